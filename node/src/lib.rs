@@ -41,7 +41,7 @@ use ledger::{Fault, RuleLevel, View};
 use parking_lot::{Mutex, MutexGuard};
 use replica::Role;
 use replica::rocks::{RocksState, TablesSnapshot};
-use tlog::witness::gossip::{Gossip, Stand};
+use tlog::witness::gossip::{Gossip, MajorityStatus};
 use tlog::{TreeSize, UnixSeconds};
 use tokio::sync::Semaphore;
 use tokio_util::sync::CancellationToken;
@@ -417,7 +417,7 @@ impl Core {
     }
 
     /// Whether this node's state agrees with the majority of `nodes` nodes, as the gossip shows it.
-    pub(crate) fn state_agreement(&self, nodes: usize) -> Stand {
+    pub(crate) fn state_agreement(&self, nodes: usize) -> MajorityStatus {
         let now = self.started.elapsed();
         self.gossip().stand(nodes, now)
     }

@@ -4,7 +4,7 @@
 use std::collections::BTreeSet;
 use std::time::Duration;
 
-use cluster_client::answer::Trouble;
+use cluster_client::answer::NodeFailure;
 use prost::Message;
 use proto::v1;
 use proto::v1::election_client::ElectionClient;
@@ -239,7 +239,7 @@ async fn below_the_disk_floor_a_node_only_answers_reads() {
     stage.cluster.initialize().await.unwrap();
     let note = stage.note(0).unwrap();
     let busy = async || match carry(&stage, 0, note.bytes()).await {
-        Err(Trouble::Busy(pause)) => Some(pause),
+        Err(NodeFailure::Busy(pause)) => Some(pause),
         _ => None,
     };
     let pause = stage

@@ -12,7 +12,7 @@ use cluster_client::connection::{Connections, NodeAddress};
 use cluster_client::outbox::EntryName;
 use receipt::Leaf;
 use serde_json::json;
-use testkit::{Answer, Program};
+use testkit::{Program, ProgramOutput};
 use tests::audit::verify_receipts;
 use tests::cluster::{Cluster, beside_this_program};
 use tests::ports;
@@ -46,7 +46,7 @@ impl Words {
         self.with("--fingerprint", cluster.made.fingerprint.to_string())
     }
 
-    async fn done(self) -> Answer {
+    async fn done(self) -> ProgramOutput {
         let answer = self.0.run_async().await.exits(0);
         assert_eq!(
             answer.json.is_null(),
@@ -149,7 +149,7 @@ async fn go_on(stage: &Stage, copy: &Path) -> RecoveredNodes {
 
 impl RecoveredNodes {
     /// Sends all notes in the stage's outbox again.
-    async fn refill(&self, stage: &Stage) -> Answer {
+    async fn refill(&self, stage: &Stage) -> ProgramOutput {
         Words::of("recover refill")
             .with("--receipts", stage.desk.outbox.disk().path())
             .with("--out", stage.folder().join("again"))

@@ -14,7 +14,7 @@ use std::path::Path;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::{Duration, Instant};
 
-use cluster_client::answer::Trouble;
+use cluster_client::answer::NodeFailure;
 use cluster_client::auditor;
 use tests::audit::{Log, verify_receipts};
 use tests::cluster::Cluster;
@@ -194,7 +194,7 @@ async fn a_node_without_room_ends_and_the_others_go_on() {
     let note = stage.note(1).unwrap();
     let refused = stage.cluster.wait("the floor to be seen", END, async || {
         let answer = super::ports::carry(stage, 0, note.bytes()).await;
-        matches!(answer, Err(Trouble::Busy(_))).then_some(())
+        matches!(answer, Err(NodeFailure::Busy(_))).then_some(())
     });
     refused.await.unwrap();
     stage.report(1).await.unwrap();

@@ -4,7 +4,7 @@
 use std::time::Duration;
 
 use serde_json::Value;
-use testkit::Answer;
+use testkit::ProgramOutput;
 use tests::metrics::metric;
 use tests::program::tally;
 use tests::stage::Stage;
@@ -16,7 +16,7 @@ use super::ports::get;
 const NOTICED: Duration = Duration::from_secs(20);
 
 /// Runs `tally WORDS` for these nodes.
-async fn ask(stage: &Stage, words: &[&str], nodes: &[String]) -> Answer {
+async fn ask(stage: &Stage, words: &[&str], nodes: &[String]) -> ProgramOutput {
     let tally = tally().word("--json").words(words);
     let tally = tally.words(["--nodes", &nodes.join(","), "--ca"]);
     tally
@@ -31,7 +31,7 @@ fn addresses(stage: &Stage) -> Vec<String> {
 }
 
 /// Repeats the command until it exits with code 5 and one of its problems contains all these words.
-async fn names(stage: &Stage, command: &[&str], nodes: &[String], words: &[&str]) -> Answer {
+async fn names(stage: &Stage, command: &[&str], nodes: &[String], words: &[&str]) -> ProgramOutput {
     let mut last = None;
     let named = stage.cluster.wait("the problem", NOTICED, async || {
         let answer = ask(stage, command, nodes).await;

@@ -5,7 +5,7 @@ use std::fs;
 use std::time::Duration;
 
 use cluster_client::clock::{Clock as _, SystemClock};
-use headquarters::{Act, Role};
+use headquarters::{DeskAction, Role};
 use ledger::View;
 use replica::rocks::RocksState;
 use tests::desks::Headquarters;
@@ -92,7 +92,7 @@ async fn log_time_ignores_a_clock_that_jumps_ahead() {
     for (n, ordinal) in stage.cluster.ordinals().into_iter().enumerate() {
         set_clock(&switched, ordinal, HOUR);
         report_through(stage, ordinal, n).await;
-        let desk = operator.act(Act::Stay).await.unwrap();
+        let desk = operator.act(DeskAction::Stay).await.unwrap();
         let shown = desk.time.unwrap() / 1_000;
         assert!(shown < SystemClock::start().unix().get() + 60, "n{ordinal}");
         // Two wrong clocks are a majority, so the others must hear of the correction before the next jump.

@@ -144,11 +144,11 @@ struct Answers {
 }
 
 impl Answers {
-    fn count(&self, answer: Result<Taken, tonic::Status>) {
+    fn count(&self, answer: Result<SubmitResult, tonic::Status>) {
         let counter = match answer {
-            Ok(Taken::Refused) => &self.refused,
-            Ok(Taken::Read) => &self.read,
-            Ok(Taken::Recorded) => &self.recorded,
+            Ok(SubmitResult::Refused) => &self.refused,
+            Ok(SubmitResult::Read) => &self.read,
+            Ok(SubmitResult::Recorded) => &self.recorded,
             Err(status) if status.code() == tonic::Code::ResourceExhausted => {
                 // A caller that is turned away must be told when to retry.
                 if status.metadata().contains_key("grpc-retry-pushback-ms") {
@@ -163,7 +163,7 @@ impl Answers {
     }
 }
 
-enum Taken {
+enum SubmitResult {
     Refused,
     Read,
     Recorded,
@@ -253,7 +253,7 @@ async fn flood(
 }
 
 /// Sends one junk request. Of five requests, two have a broken signature, one has an unknown key, and two are reads.
-async fn piece(channel: Channel, junk: &Junk, n: usize) -> Result<Taken, tonic::Status> {
+async fn piece(channel: Channel, junk: &Junk, n: usize) -> Result<SubmitResult, tonic::Status> {
     let submit = |notes: &[bytes::Bytes]| v1::SubmitRequest {
         note: notes[n % notes.len()].clone(),
         wait_ms: 1_000,
@@ -282,7 +282,7 @@ async fn unread<Question>(
     channel: Channel,
     path: &'static str,
     question: Question,
-) -> Result<Taken, tonic::Status>
+) -> Result<SubmitResult, tonic::Status>
 where
     Question: prost::Message + 'static,
 {
@@ -292,14 +292,17 @@ where
     let path = PathAndQuery::from_static(path);
     let codec = ProstCodec::<Question, ()>::default();
     let answer = calls.unary(tonic::Request::new(question), path, codec);
-    answer.await.map(|_| Taken::Read)
+    answer.await.map(|_| SubmitResult::Read)
 }
 
-async fn submitted(channel: Channel, request: v1::SubmitRequest) -> Result<Taken, tonic::Status> {
+async fn submitted(
+    channel: Channel,
+    request: v1::SubmitRequest,
+) -> Result<SubmitResult, tonic::Status> {
     let answer = SubmissionsClient::new(channel).submit(request).await?;
     Ok(match answer.into_inner().result {
-        Some(v1::submit_response::Result::Refused(_)) => Taken::Refused,
-        Some(_) | None => Taken::Recorded,
+        Some(v1::submit_response::Result::Refused(_)) => SubmitResult::Refused,
+        Some(_) | None => SubmitResult::Recorded,
     })
 }
 

@@ -5,7 +5,7 @@ use std::process::Command;
 use std::time::Duration;
 
 use anyhow::Context;
-use cluster_client::answer::{Answer, Trouble};
+use cluster_client::answer::{NodeAnswer, NodeFailure};
 use cluster_client::retry::Courier;
 use rustix::process::Signal;
 use tests::process::NodeProcess;
@@ -14,7 +14,11 @@ use tokio::io::{AsyncReadExt, AsyncWriteExt};
 use tokio::net::TcpStream;
 
 /// Sends these exact bytes to one node. Returns its answer, whether or not it has a receipt.
-pub(crate) async fn carry(stage: &Stage, index: usize, note: &[u8]) -> Result<Answer, Trouble> {
+pub(crate) async fn carry(
+    stage: &Stage,
+    index: usize,
+    note: &[u8],
+) -> Result<NodeAnswer, NodeFailure> {
     stage
         .cluster
         .connections

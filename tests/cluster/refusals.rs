@@ -2,7 +2,7 @@
 //! change.
 
 use caucus::{ElectionId, UnitId};
-use cluster_client::answer::{Effect, Outcome, Trouble};
+use cluster_client::answer::{Effect, NodeFailure, Outcome};
 use cluster_client::chair;
 use cluster_client::random::SeededRandom;
 use receipt::leaf::{
@@ -171,7 +171,7 @@ async fn a_flipped_bit_is_refused_wherever_it_is() {
         // A source of invalid signatures is slowed down, and told when to retry.
         let answer = loop {
             match carry(&stage, place % 3, &bytes).await {
-                Err(Trouble::Busy(pause)) => tokio::time::sleep(pause).await,
+                Err(NodeFailure::Busy(pause)) => tokio::time::sleep(pause).await,
                 answer => break answer.unwrap(),
             }
         };

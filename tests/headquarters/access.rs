@@ -6,7 +6,7 @@ use cluster_client::chair;
 use cluster_client::clock::Clock as _;
 use cluster_client::desks::Session;
 use cluster_client::random::SystemRandom;
-use headquarters::{Act, PersonNumber, Queue, Role};
+use headquarters::{DeskAction, PersonNumber, Queue, Role};
 use receipt::Leaf;
 use receipt::leaf::{Earlier, Revoke, Role as Place, StatedReason};
 use reqwest::{Certificate, StatusCode};
@@ -28,7 +28,7 @@ async fn nodes_log_and_count_sign_ins_by_card_and_without_names() {
     let guess = Session::begin(&place.desks, election, card, "9999", "desk 3");
     guess.await.unwrap_err();
     let person = PersonNumber(1);
-    supervisor.act(Act::Unlock { person }).await.unwrap();
+    supervisor.act(DeskAction::Unlock { person }).await.unwrap();
 
     // A node writes its log a moment after its answer.
     let read_logs = async || {

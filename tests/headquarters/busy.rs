@@ -5,7 +5,7 @@ use std::time::{Duration, Instant};
 
 use futures::future::try_join_all;
 use futures::{StreamExt as _, TryStreamExt as _, stream};
-use headquarters::{Act, Desk, ItemId, Mail, Queue, Role};
+use headquarters::{Desk, DeskAction, ItemId, Mail, Queue, Role};
 use tests::desks::{Headquarters, Person};
 use tests::figures::times;
 use tests::stage::Stage;
@@ -20,8 +20,8 @@ const WAITING: (usize, usize) = (700, 700 + 1_765);
 /// Length of a measurement. The nodes and the desks share two cores here.
 const LASTS: Duration = Duration::from_secs(4);
 
-fn mail(number: usize) -> Act {
-    Act::Mail(Mail {
+fn mail(number: usize) -> DeskAction {
+    DeskAction::Mail(Mail {
         hash: b64::encode_hash(&sha256(&number.to_be_bytes())),
         sender: "Ana Núñez <ana@example.org>".to_owned(),
         subject: format!("sheet {number}"),
@@ -39,7 +39,7 @@ async fn keystrokes(desks: &[(Person, ItemId)]) -> usize {
         let mut kept = 0_usize;
         while begun.elapsed() < LASTS {
             let cells = BTreeMap::from([("attendees".to_owned(), kept.to_string())]);
-            let seen = person.act(Act::Keep { item: *item, cells }).await?;
+            let seen = person.act(DeskAction::Keep { item: *item, cells }).await?;
             assert_eq!(held(&seen), Some(*item));
             kept += 1;
         }

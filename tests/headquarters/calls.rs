@@ -1,7 +1,7 @@
 //! Only the chair can see that her call is waiting. A shared word lets her recognize the operator who calls.
 
 use cluster_client::desks;
-use headquarters::{CallProgress, Queue, Role, Wish};
+use headquarters::{CallProgress, ChairRequestKind, Queue, Role};
 use serde_json::Value;
 use tests::desks::Headquarters;
 use tests::stage::Stage;
@@ -42,7 +42,7 @@ async fn only_the_chair_is_told_of_her_call_and_the_operator_has_her_word() {
     let [unit, other] = [0, 1].map(|n| stage.unit(n).unwrap().0);
     let [chair, neighbour] = [&unit, &other].map(|unit| stage.chair(unit).unwrap());
     let nothing = ask_about_call(&stage, None).await;
-    let call = Wish::Call {
+    let call = ChairRequestKind::Call {
         phone: "515 555 0100".to_owned(),
         caller: "the chair".to_owned(),
     };

@@ -82,12 +82,12 @@ async fn a_mailbox_that_cannot_be_read_is_not_called_read() {
 
 /// An item with announced photographs of these sizes that are never uploaded. Announced photographs count towards the
 /// limits.
-fn announced(number: u8, sizes: &[u64]) -> Act {
+fn announced(number: u8, sizes: &[u64]) -> DeskAction {
     let images = (0_u8..).zip(sizes).map(|(place, bytes)| ImageInfo {
         bytes: *bytes,
         ..ImageInfo::of("image/jpeg", &[number, place])
     });
-    Act::Mail(Mail {
+    DeskAction::Mail(Mail {
         hash: ImageInfo::of("", &[number]).hash,
         sender: "chair0@example.org".to_owned(),
         subject: String::new(),

@@ -5,8 +5,8 @@ use std::fs;
 use std::path::{Path, PathBuf};
 use std::time::{Duration, Instant};
 
-use headquarters::{Act, ChairContact, ImageInfo, Mail, Role, Wish};
-use testkit::Answer;
+use headquarters::{ChairContact, ChairRequestKind, DeskAction, ImageInfo, Mail, Role};
+use testkit::ProgramOutput;
 use tests::desks::Headquarters;
 use tests::figures::Figures;
 use tests::stage::Stage;
@@ -67,7 +67,7 @@ fn still_there(stage: &Stage, ordinal: u64) -> Vec<String> {
 }
 
 /// Runs `tally` with two keys of a role.
-async fn signed_by(stage: &Stage, role: &str, words: &[&str]) -> Answer {
+async fn signed_by(stage: &Stage, role: &str, words: &[&str]) -> ProgramOutput {
     let folder = stage.cluster.written.folder.join("keys").join(role);
     let keys = fs::read_dir(folder).unwrap().map(|key| key.unwrap().path());
     let mut keys: Vec<PathBuf> = keys
@@ -88,7 +88,7 @@ async fn has_known_people(stage: &Stage) {
     let people = [("Mailbox", Role::Mailbox), (PERSON, Role::Operator)];
     let place = Headquarters::open(&stage.cluster, &people).await.unwrap();
     let (unit, _) = stage.unit(0).unwrap();
-    let call = Wish::Call {
+    let call = ChairRequestKind::Call {
         phone: NUMBER.to_owned(),
         caller: "the chair".to_owned(),
     };
@@ -112,7 +112,7 @@ async fn has_known_people(stage: &Stage) {
         images: vec![ImageInfo::of("image/jpeg", &picture(2))],
         remarks: Vec::new(),
     };
-    mailbox.act(Act::Mail(mail)).await.unwrap();
+    mailbox.act(DeskAction::Mail(mail)).await.unwrap();
     place.desks.send_image(&picture(2)).await.unwrap();
 }
 

@@ -3,7 +3,7 @@
 
 use std::collections::BTreeMap;
 
-use headquarters::{Act, Desk, Ending, ItemContent, ItemId, Queue, Role, Wish};
+use headquarters::{ChairRequestKind, Desk, DeskAction, Ending, ItemContent, ItemId, Queue, Role};
 use tests::desks::{Headquarters, Person};
 use tests::stage::Stage;
 
@@ -33,7 +33,7 @@ async fn a_node_that_dies_at_any_step_loses_no_item_no_claim_and_no_keystroke() 
     let (unit, _) = stage.unit(0).unwrap();
     let ana = without_its_leader(&stage, place.sign_in(1, "desk 1")).await;
     let jose = without_its_leader(&stage, place.sign_in(2, "desk 2")).await;
-    let call = Wish::Call {
+    let call = ChairRequestKind::Call {
         phone: "515 555 0100".to_owned(),
         caller: "the chair".to_owned(),
     };
@@ -44,17 +44,17 @@ async fn a_node_that_dies_at_any_step_loses_no_item_no_claim_and_no_keystroke() 
     let item = held(&taken);
     let none = jose.next(Queue::Calls).await.unwrap();
     assert_eq!(none.item, None, "one item is in two hands");
-    let keep = ana.act(Act::Keep {
+    let keep = ana.act(DeskAction::Keep {
         item,
         cells: figures(41),
     });
     without_its_leader(&stage, keep).await;
-    without_its_leader(&stage, ana.act(Act::Listen { item })).await;
+    without_its_leader(&stage, ana.act(DeskAction::Listen { item })).await;
     let heard = without_its_leader(&stage, jose.next(Queue::Calls)).await;
     let listens = heard.item.unwrap();
     assert!(matches!(listens.matter, ItemContent::Listen { .. }));
     let read = |person: &Person, item, note: Option<&str>| {
-        let act = Act::Read {
+        let act = DeskAction::Read {
             item,
             figures: figures(41),
             note: note.map(str::to_owned),
@@ -71,7 +71,7 @@ async fn a_node_that_dies_at_any_step_loses_no_item_no_claim_and_no_keystroke() 
     }
     let still = ana.look().await.unwrap();
     assert_eq!(still.item.unwrap().typed.unwrap().cells, figures(41));
-    let end = ana.act(Act::End {
+    let end = ana.act(DeskAction::End {
         item,
         ending: Ending::Settled,
     });

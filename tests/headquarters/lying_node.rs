@@ -2,7 +2,7 @@
 //! credentials.
 
 use cluster_client::desks::Session;
-use headquarters::{Act, Answer, Command, PersonNumber, Refusal, Role, SecretHash};
+use headquarters::{Command, DeskAction, DeskReply, PersonNumber, Refusal, Role, SecretHash};
 use proto::raft::peer_client::PeerClient;
 use proto::raft::{WorkRequest, work_response};
 use tests::desks::Headquarters;
@@ -54,7 +54,7 @@ impl LyingNode {
         }
     }
 
-    async fn proposes(&mut self, command: &Command) -> Answer {
+    async fn proposes(&mut self, command: &Command) -> DeskReply {
         let command = serde_json::to_vec(command).unwrap().into();
         let mut request = Request::new(WorkRequest { command });
         for (name, value) in &self.headers {
@@ -84,7 +84,7 @@ async fn a_node_cannot_act_or_sign_in_for_anybody() {
     let session = SecretHash::of_session(sam.token());
     let code = place.cards[0].code.to_string();
     let station = "desk 9".to_owned();
-    let dismiss = Act::Dismiss {
+    let dismiss = DeskAction::Dismiss {
         person: PersonNumber(2),
     };
     let lies = [
@@ -108,7 +108,7 @@ async fn a_node_cannot_act_or_sign_in_for_anybody() {
         let answer = node.proposes(&lie).await;
         let is_refused = matches!(
             answer,
-            Answer::Refused(Refusal::BadSignature | Refusal::UnknownCard)
+            DeskReply::Refused(Refusal::BadSignature | Refusal::UnknownCard)
         );
         assert!(is_refused, "{lie:?}: {answer:?}");
     }
@@ -121,8 +121,8 @@ async fn a_node_cannot_act_or_sign_in_for_anybody() {
         key: None,
         source: None,
     };
-    assert_eq!(node.proposes(&knock).await, Answer::Done { item: None });
-    ana.act(Act::Stay).await.unwrap();
+    assert_eq!(node.proposes(&knock).await, DeskReply::Done { item: None });
+    ana.act(DeskAction::Stay).await.unwrap();
     assert_eq!(sam.look().await.unwrap().doors.len(), 1);
 }
 
@@ -150,7 +150,7 @@ async fn an_older_card_signs_in_as_it_always_did() {
     let program = Session::begin(&place.desks, election, card, "5831", "desk 5");
     let program = program.await.unwrap();
     assert!(!program.is_proven());
-    program.act(Act::Stay).await.unwrap();
+    program.act(DeskAction::Stay).await.unwrap();
     let sam = place.sign_in(1, "desk 1").await.unwrap();
     let stations = sam.look().await.unwrap().stations;
     let proven: Vec<bool> = stations.iter().map(|person| person.proven).collect();

@@ -3,7 +3,7 @@
 
 use std::net::{IpAddr, Ipv4Addr};
 
-use headquarters::{Desk, Role, Wish};
+use headquarters::{ChairRequestKind, Desk, Role};
 use reqwest::{Certificate, StatusCode};
 use tests::desks::Headquarters;
 use tests::stage::Stage;
@@ -43,7 +43,7 @@ async fn desks_open_in_the_networks_of_headquarters_only() {
     let people = [("Ana", Role::Operator)];
     let place = Headquarters::open(&stage.cluster, &people).await.unwrap();
     let (unit, _) = stage.unit(0).unwrap();
-    let call = Wish::Call {
+    let call = ChairRequestKind::Call {
         phone: "515 555 0100".to_owned(),
         caller: "the chair".to_owned(),
     };

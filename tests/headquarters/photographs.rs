@@ -3,8 +3,8 @@
 
 use std::fs;
 
-use cluster_client::desks::NotDone;
-use headquarters::{ImageInfo, Wish};
+use cluster_client::desks::DeskError;
+use headquarters::{ChairRequestKind, ImageInfo};
 use proto::raft::StoreImageRequest;
 use proto::raft::peer_client::PeerClient;
 use tests::desks::Headquarters;
@@ -19,11 +19,11 @@ const PICTURE: &[u8] = b"\xff\xd8\xffa picture of a sheet";
 async fn sent(stage: &Stage, place: &Headquarters) -> Result<(), String> {
     let (unit, _) = stage.unit(0).unwrap();
     let images = vec![ImageInfo::of("image/jpeg", PICTURE)];
-    let asked = place.chair_asks(&stage.cluster, &unit, Wish::Photo { images });
+    let asked = place.chair_asks(&stage.cluster, &unit, ChairRequestKind::Photo { images });
     asked.await.unwrap();
     match place.desks.send_image(PICTURE).await {
         Ok(_) => Ok(()),
-        Err(NotDone::Unavailable(why)) => Err(why),
+        Err(DeskError::Unavailable(why)) => Err(why),
         Err(refused) => panic!("{refused}"),
     }
 }
@@ -80,7 +80,7 @@ async fn a_node_takes_from_another_only_what_the_log_has_announced() {
     assert_eq!(store(PICTURE, PICTURE).await, Err(Code::InvalidArgument));
     let (unit, _) = stage.unit(0).unwrap();
     let images = vec![ImageInfo::of("image/jpeg", PICTURE)];
-    let asked = place.chair_asks(&stage.cluster, &unit, Wish::Photo { images });
+    let asked = place.chair_asks(&stage.cluster, &unit, ChairRequestKind::Photo { images });
     asked.await.unwrap();
     assert_eq!(
         store(b"another size", PICTURE).await,

@@ -8,7 +8,7 @@ use cluster_client::random::SystemRandom;
 use cluster_client::retry::Delivery;
 use cluster_client::{Client, chair};
 use headquarters::{
-    Act, DeskRequest, Forget, PersonNumber, Role, ScanRelease, Signable, text_to_sign,
+    DeskAction, DeskRequest, Forget, PersonNumber, Role, ScanRelease, Signable, text_to_sign,
 };
 use receipt::leaf::{Close, Gate, Role as Place, Scope, StatedReason};
 use receipt::{Leaf, Receipt};
@@ -50,7 +50,7 @@ async fn two_cards_publish_and_a_lost_one_does_not() {
 
     let sam = place.sign_in(1, "desk 1").await.unwrap();
     let person = PersonNumber(2);
-    sam.act(Act::Dismiss { person }).await.unwrap();
+    sam.act(DeskAction::Dismiss { person }).await.unwrap();
     is_refused(send(&stage, Leaf::Hold, &keys).await);
 
     let id = election.id().to_string();
@@ -95,7 +95,10 @@ async fn two_cards_publish_and_a_lost_one_does_not() {
 async fn unadmitted_card_removes_no_proposal(place: &Headquarters) {
     let paula = place.sign_in(2, "desk 2").await.unwrap();
     let id = "any".to_owned();
-    let refused = paula.act(Act::DropProposal { id }).await.unwrap_err();
+    let refused = paula
+        .act(DeskAction::DropProposal { id })
+        .await
+        .unwrap_err();
     assert!(refused.to_string().contains("does not allow"), "{refused}");
 }
 

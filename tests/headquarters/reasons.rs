@@ -3,12 +3,12 @@
 use headquarters::{ChairContact, Role};
 use proto::v1::GetEffectRequest;
 use proto::v1::effects_client::EffectsClient;
-use testkit::Answer;
+use testkit::ProgramOutput;
 use tests::desks::Headquarters;
 use tests::stage::Stage;
 
 /// Runs a command as two publishers.
-async fn publishers(stage: &Stage, words: &[&str]) -> Answer {
+async fn publishers(stage: &Stage, words: &[&str]) -> ProgramOutput {
     let keys = stage.cluster.written.folder.join("keys/publisher");
     let mut tally = stage.cluster.tally().folder(stage.folder()).words(words);
     for file in ["publisher-1.key", "publisher-2.key"] {
@@ -20,7 +20,7 @@ async fn publishers(stage: &Stage, words: &[&str]) -> Answer {
         .await
 }
 
-async fn hold(stage: &Stage, reason: &str, options: &[&str]) -> Answer {
+async fn hold(stage: &Stage, reason: &str, options: &[&str]) -> ProgramOutput {
     publishers(
         stage,
         &[&["hold", "--all", "--reason", reason], options].concat(),

@@ -137,7 +137,7 @@ async fn cards_and_photographs_come_back_after_all_disks_were_lost() {
         .await;
     }
     let ben = Session::begin(&desks, &recovered.election, ben, "1234", "desk 2").await;
-    assert!(matches!(ben, Err(desks::NotDone::Refused { .. })));
+    assert!(matches!(ben, Err(desks::DeskError::Refused { .. })));
     until(async || is_mailbox_unread(&desks).await).await;
     headquarters(&stage, nodes, &bring).await;
     until(async || !is_mailbox_unread(&desks).await).await;

@@ -5,7 +5,7 @@ use image::{Rgb, RgbImage};
 use receipt::ElectionKind;
 use serde_json::{Value, json};
 use tempfile::TempDir;
-use testkit::{Answer, Program};
+use testkit::{Program, ProgramOutput};
 use tests::cluster::{Cluster, LogKeys, Spec, beside_this_program};
 use tlog::UnixSeconds;
 
@@ -98,22 +98,22 @@ impl LiveNight {
         tally.variable("TALLY_PAGES", PAGES)
     }
 
-    pub(crate) async fn run(&self, line: &str) -> Answer {
+    pub(crate) async fn run(&self, line: &str) -> ProgramOutput {
         self.tally(line).run_async().await
     }
 
     /// Runs a command that knows no node.
-    pub(crate) async fn run_offline(&self, line: &str) -> Answer {
+    pub(crate) async fn run_offline(&self, line: &str) -> ProgramOutput {
         let tally = self.tally(line).without_variable("TALLY_NODES");
         tally.run_async().await
     }
 
-    pub(crate) async fn done(&self, line: &str) -> Answer {
+    pub(crate) async fn done(&self, line: &str) -> ProgramOutput {
         self.run(line).await.exits(0)
     }
 
     /// Sends a sheet with these votes for both candidates, and four rejected ballots.
-    async fn submit(&self, unit: u32, votes: u32, flags: &str) -> Answer {
+    async fn submit(&self, unit: u32, votes: u32, flags: &str) -> ProgramOutput {
         let group = json!({ "early": 1, "hall": votes - 1 });
         let sheet = json!({
             "unit": unit.to_string(), "registered": 200, "ballots": 2 * votes + 4, "rejected": 4,

@@ -5,9 +5,9 @@ use std::collections::BTreeMap;
 use std::time::Duration;
 
 use cluster_client::clock::{Clock as _, SystemClock};
-use cluster_client::desks::{NotDone, Session, request};
+use cluster_client::desks::{DeskError, Session, request};
 use futures::future::join_all;
-use headquarters::{Act, DeskRequest, Role, Wish};
+use headquarters::{ChairRequestKind, DeskAction, DeskRequest, Role};
 use receipt::VoucherCode;
 use reqwest::StatusCode;
 use tests::desks::{Headquarters, Person};
@@ -98,7 +98,14 @@ fn forged(stage: &Stage) -> DeskRequest {
     let other = stage.unit(1).unwrap().0;
     let now = SystemClock::start().unix();
     let key = stage.chair(&other).unwrap();
-    request(&stage.cluster.election, &unit, Wish::NoCall, now, key).unwrap()
+    request(
+        &stage.cluster.election,
+        &unit,
+        ChairRequestKind::NoCall,
+        now,
+        key,
+    )
+    .unwrap()
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
@@ -114,7 +121,7 @@ async fn invented_cards_sessions_and_signatures_never_reach_the_log() {
         "1234",
         "a tablet",
     );
-    assert!(matches!(proven.await, Err(NotDone::Refused { .. })));
+    assert!(matches!(proven.await, Err(DeskError::Refused { .. })));
     let forged = forged(&stage);
     let mut answers = BTreeMap::new();
     for ordinal in stage.cluster.ordinals() {
@@ -133,7 +140,7 @@ async fn invented_cards_sessions_and_signatures_never_reach_the_log() {
                 ("card", door.ask(&[], &sign_in).await),
                 (
                     "session",
-                    door.ask(&act, &DeskRequest::Act(Act::Stay)).await,
+                    door.ask(&act, &DeskRequest::Act(DeskAction::Stay)).await,
                 ),
                 ("signature", door.ask(&[], &forged).await),
             ] {
@@ -189,10 +196,17 @@ async fn strangers_are_slowed_down_and_people_with_cards_and_chairs_are_not() {
     let unit = stage.unit(0).unwrap().0;
     let now = SystemClock::start().unix();
     let chair = stage.chair(&unit).unwrap();
-    let asked = request(&stage.cluster.election, &unit, Wish::NoCall, now, chair).unwrap();
+    let asked = request(
+        &stage.cluster.election,
+        &unit,
+        ChairRequestKind::NoCall,
+        now,
+        chair,
+    )
+    .unwrap();
     assert_eq!(door.ask(&[], &asked).await, StatusCode::OK);
     place.sign_in(1, "desk 3").await.unwrap();
-    ana.act(Act::Stay).await.unwrap();
+    ana.act(DeskAction::Stay).await.unwrap();
 }
 
 /// A web site can make its visitors' browsers send requests. Browsers include the origin.

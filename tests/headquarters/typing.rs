@@ -6,7 +6,7 @@ use std::time::{Duration, Instant};
 
 use anyhow::ensure;
 use futures::future::try_join_all;
-use headquarters::{Act, Queue, Role, Wish};
+use headquarters::{ChairRequestKind, DeskAction, Queue, Role};
 use tests::desks::{Headquarters, Person};
 use tests::figures::{Figures, times};
 use tests::load::Load;
@@ -35,7 +35,7 @@ async fn desks(stage: &Stage) -> anyhow::Result<Vec<Person>> {
     let mut desks = Vec::new();
     for number in 0..DESKS {
         let (unit, _) = stage.unit(2 * CHAIRS.chairs + number)?;
-        let call = Wish::Call {
+        let call = ChairRequestKind::Call {
             phone: "515 555 0100".to_owned(),
             caller: "the chair".to_owned(),
         };
@@ -58,7 +58,7 @@ async fn type_for(desks: &[Person], lasts: Duration) -> anyhow::Result<usize> {
         let mut kept = 0_usize;
         while begun.elapsed() < lasts {
             let cells = BTreeMap::from([("attendees".to_owned(), kept.to_string())]);
-            person.act(Act::Keep { item, cells }).await?;
+            person.act(DeskAction::Keep { item, cells }).await?;
             kept += 1;
         }
         Ok(kept)

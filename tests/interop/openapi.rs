@@ -1,7 +1,7 @@
 //! Gives a cluster with reports, results and work at headquarters to `openapi.py`, which checks it against
 //! `/v1/openapi.json`.
 
-use headquarters::{Role, Wish};
+use headquarters::{ChairRequestKind, Role};
 use rehearsal::photograph;
 use serde_json::json;
 use tests::desks::Headquarters;
@@ -26,7 +26,7 @@ async fn openapi_gives_a_working_client_and_no_response_contradicts_it() {
         .add_unproven(cluster, "Sam", Role::Supervisor)
         .await
         .unwrap();
-    let call = Wish::Call {
+    let call = ChairRequestKind::Call {
         phone: "515 555 0100".into(),
         caller: "Ana".into(),
     };

@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use cluster_client::clock::{Clock as _, SystemClock};
 use files::keyfile;
-use headquarters::{ChairRequest, Wish, text_to_sign};
+use headquarters::{ChairRequest, ChairRequestKind, text_to_sign};
 use serde_json::{Value, json};
 use tlog::SignedNote;
 
@@ -187,7 +187,7 @@ impl Party {
                 genesis: genesis.trim().to_owned(),
                 unit: unit.to_owned(),
                 time: SystemClock::start().unix().get(),
-                wish: Wish::Progress {
+                wish: ChairRequestKind::Progress {
                     practised: true,
                     read: 0,
                 },

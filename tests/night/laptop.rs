@@ -4,7 +4,7 @@ use std::path::{Path, PathBuf};
 
 use cluster_client::sheet::Sheet;
 use serde_json::Value;
-use testkit::{Answer, Program};
+use testkit::{Program, ProgramOutput};
 use tests::stage::Stage;
 
 /// A laptop with its own outbox.
@@ -15,12 +15,12 @@ pub(crate) struct Laptop<'a> {
 
 impl Laptop<'_> {
     /// Runs `tally` with these arguments.
-    pub(crate) fn tally(&self, words: &[&str]) -> Answer {
+    pub(crate) fn tally(&self, words: &[&str]) -> ProgramOutput {
         self.program(words).run()
     }
 
     /// Runs `tally --json`, with `typed` on its standard input.
-    pub(crate) fn typed(&self, words: &[&str], typed: &str) -> Answer {
+    pub(crate) fn typed(&self, words: &[&str], typed: &str) -> ProgramOutput {
         self.program(words).word("--json").input(typed).run()
     }
 

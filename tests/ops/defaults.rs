@@ -24,7 +24,7 @@ const ENTERS: usize = 40;
 const CTRL_C: &str = "\x03";
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-enum Way {
+enum CommandUnderTest {
     Import,
     Rehearse,
     Setup,
@@ -42,17 +42,21 @@ fn cases() -> Vec<String> {
 }
 
 /// Runs a command at a terminal. Returns the files that describe its election, and the screen.
-fn make(way: Way, list: &str, options: &str, keys: &str) -> (Vec<String>, String) {
+fn make(way: CommandUnderTest, list: &str, options: &str, keys: &str) -> (Vec<String>, String) {
     let folder = tempfile::tempdir().unwrap();
     let path = |name: &str| folder.path().join(name);
     fs::write(path("list.csv"), list).unwrap();
     fs::write(path("contests.csv"), CONTESTS).unwrap();
     let command = match way {
-        Way::Import => "election import".to_owned(),
-        Way::Rehearse => format!("rehearse --base-port {}", ports::reserve_range().unwrap()),
-        Way::Setup => "election setup --election poll --time-zone UTC --opens '2099-01-31 7pm' \
+        CommandUnderTest::Import => "election import".to_owned(),
+        CommandUnderTest::Rehearse => {
+            format!("rehearse --base-port {}", ports::reserve_range().unwrap())
+        }
+        CommandUnderTest::Setup => {
+            "election setup --election poll --time-zone UTC --opens '2099-01-31 7pm' \
                        --pages report.example --holder Ana --holder Ben --holder Cleo"
-            .to_owned(),
+                .to_owned()
+        }
     };
     // `script` of util-linux provides the terminal.
     let mut terminal = Command::new("timeout")
@@ -82,11 +86,11 @@ fn make(way: Way, list: &str, options: &str, keys: &str) -> (Vec<String>, String
     (files.into_iter().flatten().collect(), screen)
 }
 
-fn check_same_election(way: Way) {
+fn check_same_election(way: CommandUnderTest) {
     let enters = "\r".repeat(ENTERS);
     let (keys, machines) = match way {
-        Way::Import | Way::Rehearse => (enters, String::new()),
-        Way::Setup => (
+        CommandUnderTest::Import | CommandUnderTest::Rehearse => (enters, String::new()),
+        CommandUnderTest::Setup => (
             format!("{enters}{MACHINES}\r{enters}"),
             format!("--machines {MACHINES}"),
         ),
@@ -100,7 +104,7 @@ fn check_same_election(way: Way) {
         let rules = Rules::parse(by_yes.first().expect(&screen)).unwrap();
         assert_eq!(rules, rules.clone().with_embargo().with_newest_safeguards());
         assert!(by_yes[1].contains("unit canary "), "{options}");
-        if way == Way::Setup {
+        if way == CommandUnderTest::Setup {
             assert!(by_yes[3].contains("second_pages = \"https://n2.example\""));
         }
     }
@@ -108,17 +112,17 @@ fn check_same_election(way: Way) {
 
 #[test]
 fn import_makes_the_same_election_with_enter_and_yes() {
-    check_same_election(Way::Import);
+    check_same_election(CommandUnderTest::Import);
 }
 
 #[test]
 fn rehearse_makes_the_same_election_with_enter_and_yes() {
-    check_same_election(Way::Rehearse);
+    check_same_election(CommandUnderTest::Rehearse);
 }
 
 #[test]
 fn setup_makes_the_same_election_with_enter_and_yes() {
-    check_same_election(Way::Setup);
+    check_same_election(CommandUnderTest::Setup);
 }
 
 #[test]
@@ -126,7 +130,11 @@ fn guess_that_can_change_the_outcome_has_no_default() {
     let parties = "Precinct,Democratic voters,Republican voters\nLibrary,300,400\nMill,80,700\n";
     let vote = format!("--night vote {CANDIDATES}");
     let enters = "\r".repeat(ENTERS);
-    for way in [Way::Import, Way::Rehearse, Way::Setup] {
+    for way in [
+        CommandUnderTest::Import,
+        CommandUnderTest::Rehearse,
+        CommandUnderTest::Setup,
+    ] {
         for (list, options, choice) in [
             (LIST, CANDIDATES, "--night iowa-2020"),
             (parties, &vote, "--column voters='Republican voters'  1100"),
@@ -137,7 +145,12 @@ fn guess_that_can_change_the_outcome_has_no_default() {
             }
         }
     }
-    let (files, screen) = make(Way::Import, parties, &vote, &format!("2\r{enters}"));
+    let (files, screen) = make(
+        CommandUnderTest::Import,
+        parties,
+        &vote,
+        &format!("2\r{enters}"),
+    );
     assert!(files[1].contains(" 700 Mill"), "{screen}");
 }
 

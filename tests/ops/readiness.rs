@@ -6,10 +6,10 @@ use std::time::Duration;
 use cluster_client::connection::NodeAddress;
 use cluster_client::desks;
 use cluster_client::desks::Desks;
-use headquarters::Wish;
+use headquarters::ChairRequestKind;
 use headquarters::readiness::State::{Missing, NotChecked, Proven};
 use headquarters::readiness::{Readiness, State, Topic};
-use testkit::Answer;
+use testkit::ProgramOutput;
 use tests::cluster::Cluster;
 use tests::nightly::is_nightly;
 use tests::watching::Watching;
@@ -69,7 +69,7 @@ async fn prepare(cluster: &Cluster) {
         .iter()
         .filter(|(unit, _)| !unit.is_canary())
     {
-        let wish = Wish::Progress {
+        let wish = ChairRequestKind::Progress {
             practised: true,
             read: 0,
         };
@@ -138,7 +138,7 @@ async fn doctor(cluster: &Cluster, flags: &str) -> (i32, Readiness) {
 }
 
 /// Runs `tally` in the election's folder. The nodes' authority stands in for a public one.
-async fn answer_to(cluster: &Cluster, line: &str) -> Answer {
+async fn answer_to(cluster: &Cluster, line: &str) -> ProgramOutput {
     let tally = cluster.tally().folder(&cluster.written.folder).line(line);
     let tally = tally.variable("SSL_CERT_FILE", &cluster.written.authority);
     tally.variable("TALLY_OUTBOX", "outbox").run_async().await

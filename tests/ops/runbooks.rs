@@ -4,7 +4,7 @@
 use std::collections::BTreeSet;
 use std::fs;
 
-use testkit::Answer;
+use testkit::ProgramOutput;
 use tests::manual;
 use tests::stage::Stage;
 
@@ -68,7 +68,7 @@ fn given() -> Vec<RunbookCommand> {
         .collect()
 }
 
-async fn answer_to(stage: &Stage, typed: &str) -> Answer {
+async fn answer_to(stage: &Stage, typed: &str) -> ProgramOutput {
     let tally = stage.cluster.tally().folder(stage.folder());
     tally.line(typed).run_async().await
 }

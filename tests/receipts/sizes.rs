@@ -1,7 +1,7 @@
 //! A receipt is small. Besides its entry it has at most 1.8 KiB for logs with up to a million leaves, and its QR code
 //! has at most version 25.
 
-use cluster_client::form::Handed;
+use cluster_client::form::ReceiptForm;
 use qrcode::{EcLevel, QrCode, Version};
 use receipt::CompactReceipt;
 
@@ -29,8 +29,8 @@ fn receipts_stay_small_up_to_a_million_leaves() {
                 .unwrap()
                 .to_text();
             assert!(matches!(
-                Handed::read(text.as_bytes()),
-                Ok(Handed::Compact(_))
+                ReceiptForm::read(text.as_bytes()),
+                Ok(ReceiptForm::Compact(_))
             ));
             let code = QrCode::with_error_correction_level(&text, EcLevel::L).unwrap();
             let Version::Normal(version) = code.version() else {

@@ -3,8 +3,8 @@
 use std::collections::BTreeMap;
 
 use anyhow::{Context, ensure};
-use cluster_client::desks::{Card, Desks, NotDone, Session};
-use headquarters::{Act, Desk, ItemContent, Queue, Role};
+use cluster_client::desks::{Card, DeskError, Desks, Session};
+use headquarters::{Desk, DeskAction, ItemContent, Queue, Role};
 use receipt::{Election, VoucherCode};
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
@@ -90,7 +90,7 @@ impl StaffCard {
             // A node that had lost the stored PIN would accept any.
             let wrong = Session::begin(desks, election, &code, OTHER_PIN, STATION).await;
             ensure!(
-                matches!(&wrong, Err(NotDone::Refused { code, .. }) if code == "wrong_pin"),
+                matches!(&wrong, Err(DeskError::Refused { code, .. }) if code == "wrong_pin"),
                 "a wrong PIN was not refused as such: {:?}",
                 wrong.err()
             );
@@ -158,7 +158,7 @@ async fn check_signing_key(
 /// An operator takes the next photograph, and gets the stored bytes.
 async fn check_photograph(desks: &Desks, operator: &Session) -> anyhow::Result<()> {
     let queue = Some(Queue::Photos);
-    let item = operator.act(Act::Next { queue }).await?.item;
+    let item = operator.act(DeskAction::Next { queue }).await?.item;
     let Some(ItemContent::Photo { images, .. }) = item.map(|item| item.matter) else {
         anyhow::bail!("the operator gets no photograph");
     };

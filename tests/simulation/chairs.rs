@@ -7,11 +7,11 @@ use std::sync::{Arc, Mutex};
 use std::time::Duration;
 
 use caucus::SubmissionId;
-use cluster_client::answer::{Answer, Trouble};
+use cluster_client::answer::{NodeAnswer, NodeFailure};
 use cluster_client::check_receipt;
 use cluster_client::clock::Clock;
 use cluster_client::disk::Disk;
-use cluster_client::outbox::{EntryName, Outbox, Recorded};
+use cluster_client::outbox::{EntryName, Outbox, UnprovenRecord};
 use cluster_client::retry::{Courier, Delivery, Schedule, SlowNodes, deliver};
 use ledger::Outcome;
 use receipt::Receipt;
@@ -104,16 +104,21 @@ impl Clock for VirtualClock {
 }
 
 /// Connections to the nodes.
-struct Doors {
+struct NodeConnections {
     nodes: usize,
 }
 
-impl Courier for Doors {
+impl Courier for NodeConnections {
     fn nodes(&self) -> usize {
         self.nodes
     }
 
-    async fn carry(&self, node: usize, note: &[u8], patience: Duration) -> Result<Answer, Trouble> {
+    async fn carry(
+        &self,
+        node: usize,
+        note: &[u8],
+        patience: Duration,
+    ) -> Result<NodeAnswer, NodeFailure> {
         let submit = Submit {
             note: note.to_vec(),
             patience_ms: patience.as_millis() as u64,
@@ -125,15 +130,15 @@ impl Courier for Doors {
         let to = 1 + node as u64;
         let answer = wire::ask(to, &request, patience + Duration::from_millis(300)).await;
         let answer = answer.map_err(|silence| match silence {
-            Silence::Broken => Trouble::Unreachable("no connection".to_owned()),
-            Silence::Late => Trouble::TimedOut,
+            Silence::Broken => NodeFailure::Unreachable("no connection".to_owned()),
+            Silence::Late => NodeFailure::TimedOut,
         })?;
         let Ok(outcome) = Outcome::decode(&answer.outcome) else {
-            return Err(Trouble::Unavailable(answer.trouble));
+            return Err(NodeFailure::Unavailable(answer.trouble));
         };
         let receipt = (!answer.receipt.is_empty()).then(|| answer.receipt.into());
-        let response = proto::convert::answer::Answer { outcome, receipt };
-        Ok(Answer::read(response.into()).unwrap())
+        let response = proto::convert::answer::SubmitAnswer { outcome, receipt };
+        Ok(NodeAnswer::read(response.into()).unwrap())
     }
 }
 
@@ -157,7 +162,7 @@ pub struct Observations {
 
 /// Data that all clients share.
 #[derive(Clone)]
-pub struct Crowd {
+pub struct SharedClientState {
     pub stage: Arc<SimulationStage>,
     pub seen: Arc<Mutex<Observations>>,
     /// The receipts that they got.
@@ -173,7 +178,11 @@ pub struct Crowd {
 
 /// One chair. It puts every `of`-th note, starting with `number`, into its outbox and sends it to
 /// the nodes.
-pub async fn chair(crowd: Crowd, number: u64, of: u64) -> Result<(), Box<dyn std::error::Error>> {
+pub async fn chair(
+    crowd: SharedClientState,
+    number: u64,
+    of: u64,
+) -> Result<(), Box<dyn std::error::Error>> {
     let mut generator = Random::new(crowd.seed * 31 + number);
     let outbox = Outbox::new(Laptop::default());
     let notes = crowd.stage.notes.iter().enumerate();
@@ -219,7 +228,10 @@ pub async fn chair(crowd: Crowd, number: u64, of: u64) -> Result<(), Box<dyn std
 }
 
 /// The administrator who records the manifest's successor, once the replacement of a node has begun.
-pub async fn administrator(crowd: Crowd, number: usize) -> Result<(), Box<dyn std::error::Error>> {
+pub async fn administrator(
+    crowd: SharedClientState,
+    number: usize,
+) -> Result<(), Box<dyn std::error::Error>> {
     while !crowd.promises.lock().unwrap().replacing {
         sleep(Duration::from_millis(10)).await;
     }
@@ -237,7 +249,7 @@ fn name(index: usize) -> EntryName {
     EntryName::new("note", &SubmissionId::from_bytes(id))
 }
 
-impl Crowd {
+impl SharedClientState {
     /// Sends an entry of the outbox. Returns whether the entry is still open afterwards.
     async fn carry(
         &self,
@@ -254,7 +266,7 @@ impl Crowd {
             hedge: Duration::from_millis(300),
             ..Schedule::default()
         };
-        let doors = Doors {
+        let doors = NodeConnections {
             nodes: self.stage.hosts as usize,
         };
         let invoked = now_micros();
@@ -294,7 +306,7 @@ impl Crowd {
                 self.wrote(client, invoked, number, WriteOutcome::Unknown);
                 if let Some((effect, leaf)) = known.recorded {
                     let leaf_index = leaf.index.get();
-                    let recorded = Recorded { leaf_index, effect };
+                    let recorded = UnprovenRecord { leaf_index, effect };
                     outbox.mark_recorded(name, &recorded).unwrap();
                 }
                 true
@@ -338,9 +350,9 @@ impl Crowd {
 pub const REPEATER: u64 = 99;
 
 /// A client that sends notes again that others have sent, immediately or much later.
-pub async fn repeater(crowd: Crowd) -> Result<(), Box<dyn std::error::Error>> {
+pub async fn repeater(crowd: SharedClientState) -> Result<(), Box<dyn std::error::Error>> {
     let mut generator = Random::new(crowd.seed * 37);
-    let doors = Doors {
+    let doors = NodeConnections {
         nodes: crowd.stage.hosts as usize,
     };
     while !crowd.is_over() {
@@ -387,7 +399,10 @@ pub async fn repeater(crowd: Crowd) -> Result<(), Box<dyn std::error::Error>> {
 }
 
 /// A client that repeatedly reads the size of the tree.
-pub async fn reader(crowd: Crowd, number: u64) -> Result<(), Box<dyn std::error::Error>> {
+pub async fn reader(
+    crowd: SharedClientState,
+    number: u64,
+) -> Result<(), Box<dyn std::error::Error>> {
     let mut generator = Random::new(crowd.seed * 41 + number);
     let request = Request {
         read: true,

@@ -6,7 +6,7 @@ use std::collections::VecDeque;
 use testkit::Random;
 use tests::history::{Op, OperationKind};
 
-use crate::chairs::{Crowd, REPEATER};
+use crate::chairs::{REPEATER, SharedClientState};
 use crate::cluster::Cluster;
 use crate::harm::{self, Harm};
 use crate::nemesis::{self, Counts, Fault, Kind};
@@ -70,7 +70,7 @@ impl FaultSchedule {
     }
 
     /// Starts or removes a fault if its time has come.
-    pub fn proceed(&mut self, cluster: &mut Cluster, crowd: &Crowd, now: u64) {
+    pub fn proceed(&mut self, cluster: &mut Cluster, crowd: &SharedClientState, now: u64) {
         if let Some(ended) = self.under_way.iter().position(|it| now >= it.fault.until) {
             let ended = self.under_way.remove(ended);
             if ended.is_alone {
@@ -98,7 +98,12 @@ impl FaultSchedule {
     }
 
     /// Follows a replacement, and tells the clients whether it is under way.
-    pub fn follow_replacement(&mut self, cluster: &mut Cluster, crowd: &Crowd, now: u64) {
+    pub fn follow_replacement(
+        &mut self,
+        cluster: &mut Cluster,
+        crowd: &SharedClientState,
+        now: u64,
+    ) {
         if now >= self.operator_at {
             self.operator_at = now + OPERATOR_MS;
             replacement::complete_if_agreed(cluster);
@@ -165,7 +170,7 @@ impl FaultSchedule {
     }
 
     /// Checks that a majority served clients during a fault that was the only one.
-    fn check_service(&mut self, crowd: &Crowd, fault: Fault) {
+    fn check_service(&mut self, crowd: &SharedClientState, fault: Fault) {
         let seen = crowd.seen.lock().unwrap();
         let is_served = |op: &&Op| op.invoked > fault.at * 1_000 && op.returned.is_some();
         let mut served = seen.ops.iter().filter(is_served);

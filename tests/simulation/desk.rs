@@ -14,7 +14,7 @@ use node::cosigning::cosigner::{self, Cosigner, SignOutcome};
 use receipt::UnverifiedReceipt;
 use replica::trace::Event;
 use replica::{Error, LeaderHealthSource, Observer, Replica, Role, codec};
-use tlog::witness::gate::Asked;
+use tlog::witness::gate::ProposedHead;
 use tlog::{Checkpoint, Hash, LeafIndex, SignatureLine, SignedCheckpoint, TreeSize, UnixSeconds};
 use tokio::time::{sleep, timeout};
 use turmoil::net::{TcpListener, TcpStream};
@@ -270,7 +270,7 @@ impl NodeService {
         let Some(root) = Hash::from_slice(&head.root) else {
             return declined;
         };
-        let asked = Asked {
+        let asked = ProposedHead {
             size: TreeSize::new(head.size),
             root,
         };

@@ -10,7 +10,7 @@ use replica::interfaces::State as _;
 use replica::{Replica, Role};
 use tlog::{LeafIndex, TreeSize};
 
-use crate::promises::{Promise, Remains};
+use crate::promises::{Promise, SignerDisks};
 use crate::sim::disk::{SimDisk, SimState};
 use crate::sim::net::{self, SimTransport, host};
 use crate::stage::SimulationStage;
@@ -23,7 +23,7 @@ const PATIENCE: Duration = Duration::from_secs(10);
 pub fn survive(
     plan: &Plan,
     stage: &Arc<SimulationStage>,
-    remains: &Remains,
+    remains: &SignerDisks,
 ) -> Result<u64, String> {
     let majority = (plan.nodes / 2 + 1) as usize;
     let mut choices = 0;

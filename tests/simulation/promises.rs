@@ -25,7 +25,7 @@ pub struct Promise {
 }
 
 /// The disks of a receipt's signers after a power cut.
-pub struct Remains {
+pub struct SignerDisks {
     pub promise: Promise,
     pub disks: Vec<(u64, SimDisk)>,
 }
@@ -44,7 +44,7 @@ pub struct Promises {
     /// of the voters, and could elect no leader by themselves.
     pub replacing: bool,
     /// The kept disks.
-    pub remains: Option<Remains>,
+    pub remains: Option<SignerDisks>,
 }
 
 impl Promises {
@@ -92,7 +92,7 @@ impl Promises {
             let disks = signers
                 .iter()
                 .map(|place| (place.ordinal, place.disk.copy_after_power_cut()));
-            self.remains = Some(Remains {
+            self.remains = Some(SignerDisks {
                 promise: promise.clone(),
                 disks: disks.collect(),
             });

@@ -6,14 +6,14 @@ use std::time::Duration;
 
 use caucus::Slot;
 use headquarters::{
-    Act, Answer, ChairRequest, Command, ItemId, ListedCard, ListedPerson, PersonNumber, Queue,
-    Role, SecretHash, Signable, Staff, Wish, text_to_sign,
+    ChairRequest, ChairRequestKind, Command, DeskAction, DeskReply, ItemId, ListedCard,
+    ListedPerson, PersonNumber, Queue, Role, SecretHash, Signable, Staff, text_to_sign,
 };
 use testkit::{Person, Random};
 use tlog::{SignedNote, SignerKey, b64};
 use tokio::time::sleep;
 
-use crate::chairs::Crowd;
+use crate::chairs::SharedClientState;
 use crate::wire::{self, Request};
 
 /// The longest pause between two keystrokes, in milliseconds.
@@ -23,7 +23,7 @@ const PAUSE_MS: u64 = 60;
 const SECRET: &str = "desk";
 
 /// Works until the run is over.
-pub async fn desk(crowd: Crowd) -> Result<(), Box<dyn std::error::Error>> {
+pub async fn desk(crowd: SharedClientState) -> Result<(), Box<dyn std::error::Error>> {
     let mut generator = Random::new(crowd.seed * 43);
     while !crowd.is_over() && !crowd.seen.lock().unwrap().receipted.contains(&0) {
         sleep(Duration::from_millis(10)).await;
@@ -44,9 +44,9 @@ pub async fn desk(crowd: Crowd) -> Result<(), Box<dyn std::error::Error>> {
         };
         let count = generator.below(400).to_string();
         let cells = BTreeMap::from([("attendees".to_owned(), count)]);
-        match ask(&crowd, &act(Act::Keep { item: held, cells })).await {
-            Some(Answer::Done { .. }) => crowd.seen.lock().unwrap().keystrokes += 1,
-            Some(Answer::Refused(_)) => item = None,
+        match ask(&crowd, &act(DeskAction::Keep { item: held, cells })).await {
+            Some(DeskReply::Done { .. }) => crowd.seen.lock().unwrap().keystrokes += 1,
+            Some(DeskReply::Refused(_)) => item = None,
             None => {}
         }
     }
@@ -54,7 +54,7 @@ pub async fn desk(crowd: Crowd) -> Result<(), Box<dyn std::error::Error>> {
 }
 
 /// Lists the only person at headquarters and signs her in. Returns whether both commands were answered.
-async fn begin(crowd: &Crowd) -> bool {
+async fn begin(crowd: &SharedClientState) -> bool {
     let fixture = &crowd.stage.fixture;
     let staff = Staff {
         election: fixture.election.to_string(),
@@ -80,7 +80,7 @@ async fn begin(crowd: &Crowd) -> bool {
 }
 
 /// A request for a call from the chair of the first precinct.
-fn call(crowd: &Crowd) -> Command {
+fn call(crowd: &SharedClientState) -> Command {
     let fixture = &crowd.stage.fixture;
     let unit = &fixture.night.reports[0].unit;
     let request = ChairRequest {
@@ -88,7 +88,7 @@ fn call(crowd: &Crowd) -> Command {
         genesis: b64::encode_hash(&fixture.genesis()),
         unit: unit.to_string(),
         time: crowd.places[0].clock_ms() / 1_000,
-        wish: Wish::Call {
+        wish: ChairRequestKind::Call {
             phone: "515 555 0100".to_owned(),
             caller: "the chair".to_owned(),
         },
@@ -98,21 +98,21 @@ fn call(crowd: &Crowd) -> Command {
     Command::Chair { note }
 }
 
-async fn next(crowd: &Crowd) -> Option<ItemId> {
+async fn next(crowd: &SharedClientState) -> Option<ItemId> {
     let queue = Some(Queue::Calls);
-    match ask(crowd, &act(Act::Next { queue })).await? {
-        Answer::Done { item } => item,
-        Answer::Refused(_) => None,
+    match ask(crowd, &act(DeskAction::Next { queue })).await? {
+        DeskReply::Done { item } => item,
+        DeskReply::Refused(_) => None,
     }
 }
 
-fn act(act: Act) -> Command {
+fn act(act: DeskAction) -> Command {
     let session = SecretHash::of_session(SECRET);
     Command::Act { session, act }
 }
 
 /// Sends a command to one node after the other. Only the leader has an answer.
-async fn ask(crowd: &Crowd, command: &Command) -> Option<Answer> {
+async fn ask(crowd: &SharedClientState, command: &Command) -> Option<DeskReply> {
     let request = Request {
         work: serde_json::to_vec(command).unwrap(),
         ..Request::default()

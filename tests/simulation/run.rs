@@ -8,10 +8,10 @@ use testkit::Random;
 use tlog::sha256;
 use tokio::task::spawn_local;
 
-use crate::chairs::{self, Crowd, Observations};
+use crate::chairs::{self, Observations, SharedClientState};
 use crate::cluster::Cluster;
 use crate::course::FaultSchedule;
-use crate::invariants::{self, Invariant, Rest};
+use crate::invariants::{self, Invariant, RunResults};
 use crate::nemesis::Counts;
 use crate::panics::Panics;
 use crate::place::Lines;
@@ -135,12 +135,12 @@ pub fn run(seed: u64) -> Report {
     })
 }
 
-fn crowd(plan: &Plan, stage: &Arc<SimulationStage>, cluster: &Cluster) -> Crowd {
+fn crowd(plan: &Plan, stage: &Arc<SimulationStage>, cluster: &Cluster) -> SharedClientState {
     let promises = Promises {
         keep_after: 1_000_000 + Random::new(plan.seed + 5).below(plan.heal_at) * 1_000,
         ..Promises::default()
     };
-    Crowd {
+    SharedClientState {
         stage: Arc::clone(stage),
         seen: Arc::default(),
         promises: Arc::new(Mutex::new(promises)),
@@ -153,7 +153,7 @@ fn crowd(plan: &Plan, stage: &Arc<SimulationStage>, cluster: &Cluster) -> Crowd 
 
 /// Starts the clients. Returns the number of those that have notes left to send. All clients share a host,
 /// because every host costs simulation time and no fault affects the clients' hosts.
-fn open_doors(cluster: &mut Cluster, crowd: &Crowd) -> Arc<Mutex<u64>> {
+fn open_doors(cluster: &mut Cluster, crowd: &SharedClientState) -> Arc<Mutex<u64>> {
     let successor = crowd.stage.successor.as_ref().map(|it| it.number);
     let senders = Arc::new(Mutex::new(
         cluster.plan.chairs + u64::from(successor.is_some()),
@@ -215,7 +215,7 @@ impl HealingPhase {
         }
     }
 
-    fn look(&mut self, cluster: &Cluster, crowd: &Crowd) {
+    fn look(&mut self, cluster: &Cluster, crowd: &SharedClientState) {
         if self.converged.is_some() {
             return;
         }
@@ -233,7 +233,7 @@ impl HealingPhase {
     }
 }
 
-fn served_since(crowd: &Crowd, since_ms: u64) -> bool {
+fn served_since(crowd: &SharedClientState, since_ms: u64) -> bool {
     let seen = crowd.seen.lock().unwrap();
     let mut ops = seen.ops.iter().rev();
     ops.any(|op| op.invoked >= since_ms * 1_000 && op.returned.is_some())
@@ -252,7 +252,7 @@ struct Ending<'a> {
     plan: &'a Plan,
     stage: &'a Arc<SimulationStage>,
     cluster: &'a Cluster,
-    crowd: &'a Crowd,
+    crowd: &'a SharedClientState,
     lines: &'a Lines,
     converged: u64,
     invariants: Vec<Box<dyn Invariant>>,
@@ -275,7 +275,7 @@ fn conclude(ending: Ending<'_>) -> Report {
     let lines = lines.lock().unwrap();
     let mut violations = course.violations;
     let at_rest = violations.is_empty();
-    let rest = Rest {
+    let rest = RunResults {
         stage,
         cluster,
         seen: &seen,

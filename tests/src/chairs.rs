@@ -6,7 +6,7 @@ use std::time::Duration;
 
 use anyhow::{Context, bail};
 use caucus::{SubmissionId, UnitId};
-use cluster_client::answer::{Effect, Head, Refused};
+use cluster_client::answer::{Effect, Head, NodeRefusal};
 use cluster_client::clock::{Clock, SystemClock};
 use cluster_client::disk::Directory;
 use cluster_client::outbox::{EntryName, Outbox};
@@ -59,7 +59,7 @@ pub enum SendResult {
     Receipted(Box<ReceiptedNote>),
     /// Not recorded.
     Refused {
-        refusal: Refused,
+        refusal: NodeRefusal,
         /// The unit's current report.
         head: Option<Head>,
     },
@@ -77,7 +77,7 @@ impl SendResult {
     }
 
     /// The refusal, or an error if the note was recorded.
-    pub fn refused(self) -> anyhow::Result<Refused> {
+    pub fn refused(self) -> anyhow::Result<NodeRefusal> {
         match self {
             Self::Receipted(receipted) => {
                 bail!("recorded as leaf {}", receipted.receipt.index().get())

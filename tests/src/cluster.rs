@@ -17,7 +17,7 @@ use proto::v1;
 use proto::v1::results_client::ResultsClient;
 use receipt::leaf::Role;
 use receipt::{Election, ElectionKind, NodeId};
-use setup::{Keys, Made, NodePlan, Plan, WitnessPlan, Written};
+use setup::{KeyedElection, Keys, NodePlan, Plan, WitnessPlan, WrittenPaths};
 use tlog::{Origin, SignerKey, UnixSeconds};
 use tokio::time::Instant;
 
@@ -68,9 +68,9 @@ pub struct Spec {
 #[derive(Debug)]
 pub struct Cluster {
     /// The election, with every key.
-    pub made: Arc<Made>,
+    pub made: Arc<KeyedElection>,
     /// The paths of its files.
-    pub written: Written,
+    pub written: WrittenPaths,
     /// The election as a verifier opens it from the bundle and the pinned fingerprint.
     pub election: Arc<Election>,
     /// Channels to every node, in the order of their ordinals.
@@ -89,11 +89,11 @@ struct Node {
 
 /// The same election with a log key for each node.
 fn with_own_log_keys(
-    made: Made,
+    made: KeyedElection,
     random: &mut SeededRandom,
     now: UnixSeconds,
-) -> anyhow::Result<Made> {
-    let Made {
+) -> anyhow::Result<KeyedElection> {
+    let KeyedElection {
         plan,
         people,
         units,

@@ -13,7 +13,10 @@ use cluster_client::desks::{
 use cluster_client::random::SystemRandom;
 use cluster_client::retry::Delivery;
 use cluster_client::{Client, chair};
-use headquarters::{Act, ChairContact, Desk, ImageInfo, ListedChair, Queue, QueueView, Role, Wish};
+use headquarters::{
+    ChairContact, ChairRequestKind, Desk, DeskAction, ImageInfo, ListedChair, Queue, QueueView,
+    Role,
+};
 use receipt::Election;
 use receipt::leaf::Role as Place;
 use tlog::{SignerKey, sha256};
@@ -166,7 +169,7 @@ impl Headquarters {
         &self,
         cluster: &Cluster,
         unit: &UnitId,
-        wish: Wish,
+        wish: ChairRequestKind,
     ) -> anyhow::Result<Desk> {
         let keys = cluster.made.units.get(unit);
         let key = &keys.context("a unit without keys")?.a;
@@ -183,7 +186,7 @@ impl Headquarters {
         image: &[u8],
     ) -> anyhow::Result<()> {
         let images = vec![ImageInfo::of(media_type, image)];
-        self.chair_asks(cluster, unit, Wish::Photo { images })
+        self.chair_asks(cluster, unit, ChairRequestKind::Photo { images })
             .await?;
         self.desks.send_image(image).await?;
         Ok(())
@@ -203,13 +206,13 @@ impl Person {
     }
 
     /// Does something at the desk.
-    pub async fn act(&self, act: Act) -> anyhow::Result<Desk> {
+    pub async fn act(&self, act: DeskAction) -> anyhow::Result<Desk> {
         Ok(self.session.act(act).await?)
     }
 
     /// Takes the next item of a queue.
     pub async fn next(&self, queue: Queue) -> anyhow::Result<Desk> {
-        self.act(Act::Next { queue: Some(queue) }).await
+        self.act(DeskAction::Next { queue: Some(queue) }).await
     }
 
     /// Reads the current screen.

@@ -12,7 +12,7 @@ use cluster_client::clock::{Clock, SystemClock};
 use cluster_client::connection::{Connections, NodeAddress};
 use cluster_client::random::{Random, SeededRandom, SystemRandom};
 use receipt::leaf::Role;
-use receipt::{Effect, Manifest, NodeId, NodeLine, Policy};
+use receipt::{Manifest, NodeId, NodeLine, Policy, VersionStart};
 use setup::{Desk, NodeKeys, NodePlan, make_log_key, make_node_of, successors, write_node};
 use tlog::SignedNote;
 
@@ -165,7 +165,7 @@ pub fn next_version(
     content.header.id = caucus::SubmissionId::from_bytes(SystemRandom.id());
     content.version = before.version + 1;
     content.previous = Some(tlog::sha256(before.text().as_bytes()));
-    content.effect = Effect::WithItsLeaf;
+    content.effect = VersionStart::WithItsLeaf;
     content.nodes = sorted(nodes);
     content.spares = sorted(spares);
     let policies = [

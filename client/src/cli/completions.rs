@@ -3,7 +3,7 @@
 use clap::Args;
 use clap_complete::Shell;
 
-use super::shared::{Exit, Failure, Outcome, print};
+use super::shared::{CliError, CliResult, Exit, print};
 
 /// Print a completion script for a shell.
 #[derive(Debug, Args)]
@@ -16,11 +16,11 @@ pub(crate) struct Completions {
 }
 
 impl Completions {
-    pub(crate) fn run(self) -> Outcome {
+    pub(crate) fn run(self) -> CliResult {
         let mut script = Vec::new();
         clap_complete::generate(self.shell, &mut super::command(), "tally", &mut script);
         let script = String::from_utf8(script)
-            .map_err(|_| Failure::new(Exit::Failed, "the script is not text"))?;
+            .map_err(|_| CliError::new(Exit::Failed, "the script is not text"))?;
         print(&script)
     }
 }

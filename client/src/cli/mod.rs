@@ -22,7 +22,7 @@ use clap::{CommandFactory as _, FromArgMatches as _, Parser, Subcommand};
 
 use administrator::debug::DebugCommand;
 use administrator::pages::PagesCommand;
-use shared::{ActCommand, Exit, Failure, OrFail, Outcome, Output};
+use shared::{ActCommand, CliError, CliResult, Exit, OrFail, Output};
 
 /// Send and verify reports, read results, and run the cluster of a caucus night.
 #[derive(Debug, Parser)]
@@ -204,7 +204,7 @@ fn print_usage(error: &clap::Error, json: bool) -> ExitCode {
             quiet: true,
             is_nested_command: false,
         };
-        output.failure(&Failure::usage(what).advise("see `tally --help`"));
+        output.failure(&CliError::usage(what).advise("see `tally --help`"));
         Exit::Usage.into()
     } else if error.use_stderr() {
         let _ = write!(anstream::stderr().lock(), "{}", error.render().ansi());
@@ -215,7 +215,7 @@ fn print_usage(error: &clap::Error, json: bool) -> ExitCode {
     }
 }
 
-fn dispatch(command: TallyCommand, output: Output) -> Outcome {
+fn dispatch(command: TallyCommand, output: Output) -> CliResult {
     match command {
         TallyCommand::Rehearse(command) => command.run(output),
         TallyCommand::Drill(command) => command.run(output),
@@ -274,7 +274,7 @@ fn dispatch(command: TallyCommand, output: Output) -> Outcome {
 }
 
 /// Runs a command that talks to nodes, in a new runtime.
-fn block_on<T>(work: impl Future<Output = Outcome<T>>) -> Outcome<T> {
+fn block_on<T>(work: impl Future<Output = CliResult<T>>) -> CliResult<T> {
     // Without the box, Tokio's scheduler would be compiled again for each command.
     tokio::runtime::Builder::new_current_thread()
         .enable_all()

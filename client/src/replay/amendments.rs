@@ -3,7 +3,7 @@
 
 use caucus::{ColumnId, Delegates, Kind, Unit, UnitId};
 use receipt::Leaf;
-use receipt::leaf::{Amendment, Role, RosterChange};
+use receipt::leaf::{Role, RosterChange, RosterEdit};
 use tlog::{KeyName, SignerKey};
 
 use super::Error;
@@ -31,7 +31,7 @@ fn add_site(generator: &mut Generator<'_, '_>) -> Result<(), Error> {
         kind: Kind::Satellite { pool },
         name: "A site added on the night".to_owned(),
     };
-    amend(generator, "a site added", Amendment::Add(site))?;
+    amend(generator, "a site added", RosterEdit::Add(site))?;
     let name = KeyName::parse(&format!("{}/{id}/a", generator.desk.keys.election));
     let name = name.map_err(|_| Error::TooSmall)?;
     let key = SignerKey::from_seed(name, *b"the key of a site added at night");
@@ -50,7 +50,7 @@ fn withdraw_group(generator: &mut Generator<'_, '_>) -> Result<(), Error> {
         .min_by_key(|(_, size)| *size);
     let group = smallest.and_then(|(cell, _)| cell.group.clone());
     let group = group.ok_or(Error::TooSmall)?;
-    amend(generator, "a group withdrawn", Amendment::Withdraw(group))
+    amend(generator, "a group withdrawn", RosterEdit::Withdraw(group))
 }
 
 /// Two precincts of one county meet as one.
@@ -70,7 +70,7 @@ fn merge_precincts(generator: &mut Generator<'_, '_>) -> Result<(), Error> {
     let delegates = delegates_of(&from).checked_add(delegates_of(&into));
     let delegates = delegates.ok_or(Error::TooSmall)?;
     generator.void("met with another precinct", &from)?;
-    let merge = Amendment::Merge {
+    let merge = RosterEdit::Merge {
         from,
         into,
         delegates,
@@ -82,13 +82,13 @@ fn merge_precincts(generator: &mut Generator<'_, '_>) -> Result<(), Error> {
 fn close_site(generator: &mut Generator<'_, '_>) -> Result<(), Error> {
     let unit = generator.next_precinct()?;
     generator.void("nobody met there", &unit)?;
-    amend(generator, "a site closed", Amendment::Close(unit))
+    amend(generator, "a site closed", RosterEdit::Close(unit))
 }
 
 fn amend(
     generator: &mut Generator<'_, '_>,
     what: &'static str,
-    amendment: Amendment,
+    amendment: RosterEdit,
 ) -> Result<(), Error> {
     let registrars = generator.desk.keys.two(Role::Registrar)?;
     generator.desk.record(what, &registrars, |header| {

@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use caucus::{Basis, Results, Standing, UnitId, Worksheet};
 use cluster_client::chair;
 use cluster_client::random::{Random as _, SeededRandom};
-use ledger::{Act, Command, Memory, Outcome, UnixMillis, View, apply};
+use ledger::{Command, CommandBody, Memory, Outcome, UnixMillis, View, apply};
 use receipt::{Bundle, Header, Leaf};
 use tlog::{LeafHash, LeafIndex, SignedNote, SignerKey, UnixSeconds};
 
@@ -13,7 +13,7 @@ use super::{Error, Keys};
 
 /// A note that was signed and applied.
 #[derive(Debug, Clone)]
-pub struct Noted {
+pub struct AppliedNote {
     /// A few words that describe it.
     pub what: &'static str,
     /// The unit it is about, if it is about one.
@@ -31,7 +31,7 @@ pub struct Desk<'a> {
     random: SeededRandom,
     time: UnixSeconds,
     memory: Memory,
-    notes: Vec<Noted>,
+    notes: Vec<AppliedNote>,
 }
 
 /// How many units have each standing.
@@ -79,7 +79,7 @@ impl<'a> Desk<'a> {
     }
 
     /// Every note that was recorded so far, without the manifest, in order.
-    pub fn notes(&self) -> &[Noted] {
+    pub fn notes(&self) -> &[AppliedNote] {
         &self.notes
     }
 
@@ -110,12 +110,12 @@ impl<'a> Desk<'a> {
     ) -> Result<Outcome, Error> {
         let command = Command {
             at: self.now(),
-            act: Act::Note {
+            act: CommandBody::Note {
                 bytes: note.bytes().to_vec(),
             },
         };
         let outcome = self.apply(what, unit.as_ref(), &command)?;
-        self.notes.push(Noted {
+        self.notes.push(AppliedNote {
             what,
             unit,
             note,
@@ -145,10 +145,10 @@ impl<'a> Desk<'a> {
                 continue;
             };
             let count = match unit.standing {
-                Standing::Silent => &mut standings.silent,
-                Standing::Received => &mut standings.received,
-                Standing::Verified => &mut standings.verified,
-                Standing::Held => &mut standings.held,
+                Standing::NotReported => &mut standings.silent,
+                Standing::ReportedOnce => &mut standings.received,
+                Standing::Confirmed => &mut standings.verified,
+                Standing::UnderReview => &mut standings.held,
             };
             *count = count.saturating_add(1);
             for code in unit.held_for {

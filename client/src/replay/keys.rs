@@ -7,7 +7,7 @@ use caucus::{ElectionId, Roster, UnitId};
 use cluster_client::disk::files_ending;
 use receipt::leaf::Role;
 use receipt::{Election, VoucherCode};
-use setup::{Made, UnitKeys};
+use setup::{KeyedElection, UnitKeys};
 use tlog::{Hash, SignerKey};
 
 use super::Error;
@@ -22,8 +22,8 @@ pub struct Keys {
     units: BTreeMap<UnitId, UnitKeys>,
 }
 
-impl From<Made> for Keys {
-    fn from(made: Made) -> Keys {
+impl From<KeyedElection> for Keys {
+    fn from(made: KeyedElection) -> Keys {
         Keys {
             election: made.plan.election,
             genesis: made.genesis,

@@ -19,7 +19,7 @@ mod keys;
 mod releases;
 mod sheets;
 
-pub use desk::{Desk, Noted, Standings};
+pub use desk::{AppliedNote, Desk, Standings};
 pub use generated_release::seventh;
 pub use keys::Keys;
 pub(crate) use keys::unit_keys;

@@ -60,7 +60,7 @@ fn compare(
     for (id, published) in &snapshot.units {
         let (Some(unit), Some(sheet)) = (roster.unit(id), desk.sheet(id)?) else {
             for group in published.cells.keys() {
-                let ours = caucus::Standing::Silent.in_words().to_owned();
+                let ours = caucus::Standing::NotReported.in_words().to_owned();
                 check(id.as_str(), group, "reported".to_owned(), ours);
             }
             continue;

@@ -11,7 +11,7 @@ use ledger::{
     Visit,
 };
 use receipt::leaf::{Place, Role};
-use receipt::{Leaf, Policy, Recovered};
+use receipt::{Leaf, Policy, RecoveredPrefix};
 use tlog::{
     CosignerKey, Hash, KeyName, LeafHash, Origin, SignatureLine, SignedNote, SignerKey,
     VerifierKey, b64, sha256,
@@ -274,7 +274,7 @@ impl Night {
             .clone();
         let new_origin =
             Origin::parse_election(&format!("tally.example/poll/r{}", manifest.version)).unwrap();
-        manifest.recovered = Some(Recovered {
+        manifest.recovered = Some(RecoveredPrefix {
             origin: std::mem::replace(&mut manifest.origin, new_origin),
             size,
             root: view.root().unwrap(),
@@ -513,8 +513,11 @@ fn search(start: &Night, keys: &Keys, change: &'static str) -> BTreeSet<&'static
                     "certify",
                     now.certification.map(|it| it.0) > first.certification.map(|it| it.0),
                 ),
-                ("confirm a report", has_become(Standing::Verified)),
-                ("put a precinct under review", has_become(Standing::Held)),
+                ("confirm a report", has_become(Standing::Confirmed)),
+                (
+                    "put a precinct under review",
+                    has_become(Standing::UnderReview),
+                ),
                 ("publish", now.is_published && !before.is_published),
                 ("withhold", before.is_published && !now.is_published),
                 ("close the night", now.is_closed && !before.is_closed),
@@ -590,7 +593,7 @@ fn a_call_without_a_code_stays_unconfirmed_and_yields_to_every_report() {
     let agreed = fooled.then(&election.holders[0], "false entry");
     let accepted = fooled.then(cards, "hold").then(cards, "accept");
     for night in [&fooled, &agreed, &accepted] {
-        assert_eq!(night.public_state().standing, Standing::Received);
+        assert_eq!(night.public_state().standing, Standing::ReportedOnce);
         let reported = night
             .after(&night.leaf(kind, &lines), &[&chair[0].1])
             .unwrap();

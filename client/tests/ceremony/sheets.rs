@@ -3,7 +3,7 @@
 use std::process::Command;
 
 use caucus::{Cell, Rules, Worksheet};
-use import::election::{Ballot, Night, Winning};
+use import::election::{Ballot, Night, WinningRule};
 use print::pdf;
 use receipt::{Election, Fingerprint};
 
@@ -34,7 +34,7 @@ fn rules(night: Night, candidates: usize) -> Rules {
         .map(|number| format!("Zoë Dvořák{number}"))
         .collect();
     night
-        .rules(&names, &Ballot::default(), Winning::default())
+        .rules(&names, &Ballot::default(), WinningRule::default())
         .unwrap()
 }
 

@@ -5,9 +5,9 @@
 use std::path::{Path, PathBuf};
 
 use files::keyfile;
-use receipt::{Effect, Election, Fingerprint};
+use receipt::{Election, Fingerprint, VersionStart};
 use serde_json::Value;
-use testkit::Answer;
+use testkit::ProgramOutput;
 
 use crate::tally;
 
@@ -37,12 +37,12 @@ impl CeremonyStage {
         std::fs::read_to_string(self.path(name)).unwrap()
     }
 
-    fn run(&self, line: &str) -> Answer {
+    fn run(&self, line: &str) -> ProgramOutput {
         self.run_with(line, "")
     }
 
     /// Runs the program with `input` on its standard input.
-    fn run_with(&self, line: &str, input: &str) -> Answer {
+    fn run_with(&self, line: &str, input: &str) -> ProgramOutput {
         let tally = tally().without_variables().folder(&self.folder);
         tally.line(line).input(input).run()
     }
@@ -310,7 +310,7 @@ fn every_replacement_two_deep_is_signed_beforehand_and_takes_no_effect_by_itself
     assert_eq!(election.latest().manifest().version, 1);
     for version in election.versions().iter().skip(1) {
         let manifest = version.manifest();
-        assert_eq!(manifest.effect, Effect::OnceActivated);
+        assert_eq!(manifest.effect, VersionStart::OnceActivated);
         assert_eq!(manifest.nodes.len(), 3);
         assert_eq!(version.leaf(), None);
     }

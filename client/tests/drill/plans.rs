@@ -6,7 +6,7 @@ use caucus::{Roster, Rules, Worksheet};
 use drill::sheets::{complete, first_error, generate};
 use drill::{Channel, Mistake, Plan};
 use import::comparison::{Choices, Counts, Headings, Layout};
-use import::election::{Ballot, Night as Template, Winning};
+use import::election::{Ballot, Night as Template, WinningRule};
 use testkit::{Night, NightKind, Scale, shared_data};
 
 use super::{generated, plan_of};
@@ -75,7 +75,7 @@ fn plan_of_every_night_has_every_kind_of_mistake() {
             ..Ballot::default()
         };
         let rules = night
-            .rules(&candidates, &ballot, Winning::default())
+            .rules(&candidates, &ballot, WinningRule::default())
             .unwrap();
         let roster = roster(
             if night.awards() {

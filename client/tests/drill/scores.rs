@@ -1,7 +1,7 @@
 //! Scores of a plan that is played against a ledger in memory.
 
 use caucus::{ContestId, Slot, Standing};
-use drill::score::{MissState, ReceiptsCheck, Records, Score, Task, TotalsCheck, Verdict};
+use drill::score::{DrillScore, MissState, ReceiptsCheck, Records, Task, TotalsCheck, Verdict};
 use drill::{Action, Event, Journal, JournalEntry, Mistake, Plan, StepResult};
 use ledger::{Memory, View};
 use receipt::Leaf;
@@ -74,7 +74,7 @@ impl Played {
                 .to_vec();
             let command = ledger::Command {
                 at: ledger::UnixMillis::new(1),
-                act: ledger::Act::Note { bytes },
+                act: ledger::CommandBody::Note { bytes },
             };
             let (outcome, changes) = ledger::apply(&state, &command).unwrap();
             assert!(outcome.leaf().is_some(), "{outcome:?}");
@@ -89,8 +89,8 @@ impl Played {
         }
     }
 
-    fn score(&self) -> Score {
-        Score::compute(
+    fn score(&self) -> DrillScore {
+        DrillScore::compute(
             &self.plan,
             &self.journal,
             &self.records,
@@ -179,7 +179,7 @@ fn score_fails_the_system_for_an_unflagged_contradiction() {
         .find(|part| part.mistake == Some(Mistake::Contradiction));
     let unit = &wrong.unwrap().unit.id;
     for version in &mut played.records.units.get_mut(unit).unwrap().versions {
-        version.standing = Standing::Received;
+        version.standing = Standing::ReportedOnce;
     }
     let score = played.score();
     assert_eq!(score.system, Verdict::Failed);

@@ -3,7 +3,7 @@
 
 use std::path::Path;
 
-use cluster_client::auditor::log::archive::{Archive, ArchiveError, Followed};
+use cluster_client::auditor::log::archive::{Archive, ArchiveError, ArchiveUpdate};
 use cluster_client::auditor::log::folder::{CHECKPOINT, Folder};
 use cluster_client::auditor::log::{packed, verify};
 use receipt::Election;
@@ -11,13 +11,13 @@ use testkit::Fixture;
 use tlog::{EntryBundle, Tile, TreeSize};
 
 use crate::log::made::{Writer, election, fixture, leaves, publish};
-use crate::log::serve::{Served, serve};
+use crate::log::serve::{FolderServer, serve};
 
 fn open(path: &Path) -> Archive {
     Archive::open(Folder::at(path)).unwrap()
 }
 
-async fn follow(path: &Path, served: &Served, election: &Election) -> Archive {
+async fn follow(path: &Path, served: &FolderServer, election: &Election) -> Archive {
     let mut archive = open(path);
     archive.follow(&served.source(), election).await.unwrap();
     let bundle = served.source().bundle().await.unwrap();
@@ -25,7 +25,7 @@ async fn follow(path: &Path, served: &Served, election: &Election) -> Archive {
     archive
 }
 
-fn holds(path: &Path, fixture: &Fixture) -> verify::Verified {
+fn holds(path: &Path, fixture: &Fixture) -> verify::ValidLog {
     let folder = Folder::at(path);
     let (bundle, election) = packed::open(&folder, Some(fixture.fingerprint())).unwrap();
     verify::verify(&folder, &bundle, &election).unwrap()
@@ -137,7 +137,7 @@ async fn a_source_that_is_behind_shows_the_same_log() {
     let behind = serve(old.path()).await;
     let followed = archive.follow(&behind.source(), &election).await.unwrap();
     assert!(
-        matches!(followed, Followed::Same { size } if size == TreeSize::new(100)),
+        matches!(followed, ArchiveUpdate::Same { size } if size == TreeSize::new(100)),
         "{followed:?}"
     );
     assert_eq!(contents(new.path()), before);

@@ -3,11 +3,11 @@
 use std::path::{Path, PathBuf};
 
 use cluster_client::auditor::backup::{
-    Damage, Facts, Inventory, Keep, ReadError, WriteError, read, write,
+    Damage, Facts, FileRetention, Inventory, ReadError, WriteError, read, write,
 };
 use cluster_client::auditor::log::folder::Folder;
 use cluster_client::auditor::log::packed;
-use cluster_client::auditor::log::verify::{judge, verify};
+use cluster_client::auditor::log::verify::{verify, verify_checkpoint};
 use testkit::Fixture;
 use tlog::{TreeSize, UnixSeconds};
 
@@ -26,7 +26,7 @@ fn saved(fixture: &Fixture, leaves: u64) -> (tempfile::TempDir, PathBuf, Invento
 fn save(fixture: &Fixture, log: &Path, file: &Path) -> Result<Inventory, WriteError> {
     let signed = Folder::at(log).checkpoint().unwrap().unwrap();
     let election = election(fixture);
-    let endorsed = judge(&signed, &election).unwrap();
+    let endorsed = verify_checkpoint(&signed, &election).unwrap();
     let facts = Facts {
         election: &election,
         checkpoint: signed.checkpoint(),
@@ -38,7 +38,7 @@ fn save(fixture: &Fixture, log: &Path, file: &Path) -> Result<Inventory, WriteEr
 
 /// Reads a damaged backup. Returns the damaged part and the kind of damage.
 fn refused(file: &Path) -> (String, Damage) {
-    match read(file, Keep::Nothing).unwrap_err() {
+    match read(file, FileRetention::Nothing).unwrap_err() {
         ReadError::Damaged { part, damage } => (part, damage),
         error @ ReadError::Disk(_) => panic!("{error}"),
     }
@@ -49,7 +49,7 @@ fn backup_reads_back_and_its_log_verifies() {
     let fixture = fixture(20);
     let (folder, file, inventory) = saved(&fixture, 300);
     let out = folder.path().join("out");
-    let read = read(&file, Keep::Durably(&out)).unwrap();
+    let read = read(&file, FileRetention::Durably(&out)).unwrap();
     assert_eq!(read, inventory);
     assert_eq!(read.size, TreeSize::new(300));
     for item in &inventory.files {
@@ -99,7 +99,10 @@ fn one_that_was_compressed_since_is_what_was_saved() {
     };
     let compressed = gzip(&file);
     let out = folder.path().join("out");
-    assert_eq!(read(&compressed, Keep::Durably(&out)).unwrap(), inventory);
+    assert_eq!(
+        read(&compressed, FileRetention::Durably(&out)).unwrap(),
+        inventory
+    );
     // A truncated or changed compressed file is refused as well.
     let whole = std::fs::read(&compressed).unwrap();
     std::fs::write(&file, &whole[..whole.len() / 2]).unwrap();

@@ -4,26 +4,31 @@ use std::path::Path;
 
 use cluster_client::auditor::log::archive::Archive;
 use cluster_client::auditor::log::folder::Folder;
-use cluster_client::auditor::log::monitor::{Event, Interest, Monitor, Watched};
+use cluster_client::auditor::log::monitor::{Event, Monitor, MonitorTarget, UnitFilter};
 use receipt::LeafKind;
 use testkit::Fixture;
 use tlog::{SignedCheckpoint, TreeSize, UnixSeconds, sha256};
 
 use crate::log::made::{Writer, election, fixture, leaves, publish};
-use crate::log::serve::{EMBARGO, Served, serve};
+use crate::log::serve::{EMBARGO, FolderServer, serve};
 
-fn watch(path: &Path, fixture: &Fixture, nodes: &[&Served], witnesses: &[&Served]) -> Monitor {
-    watch_for(path, fixture, nodes, witnesses, Interest::default())
+fn watch(
+    path: &Path,
+    fixture: &Fixture,
+    nodes: &[&FolderServer],
+    witnesses: &[&FolderServer],
+) -> Monitor {
+    watch_for(path, fixture, nodes, witnesses, UnitFilter::default())
 }
 
 fn watch_for(
     path: &Path,
     fixture: &Fixture,
-    nodes: &[&Served],
-    witnesses: &[&Served],
-    interest: Interest,
+    nodes: &[&FolderServer],
+    witnesses: &[&FolderServer],
+    interest: UnitFilter,
 ) -> Monitor {
-    let watched = Watched {
+    let watched = MonitorTarget {
         sources: nodes.iter().map(|served| served.source()).collect(),
         witnesses: witnesses.iter().map(|served| served.web()).collect(),
         interest,
@@ -186,9 +191,9 @@ async fn only_leaves_of_those_who_are_cared_about_are_told_and_each_once() {
     publish(&fixture, 61, node.path());
     let served = serve(node.path()).await;
     let unit = fixture.night.reports[3].unit.clone();
-    let interest = Interest {
+    let interest = UnitFilter {
         units: [unit.clone()].into(),
-        ..Interest::default()
+        ..UnitFilter::default()
     };
     let mut monitor = watch_for(kept.path(), &fixture, &[&served], &[], interest);
     let told = |events: &[Event]| {

@@ -6,10 +6,10 @@ use std::path::Path;
 use cluster_client::auditor::backup::{Facts, write};
 use cluster_client::auditor::log::folder::Folder;
 use cluster_client::auditor::log::packed;
-use cluster_client::auditor::log::verify::{VerifyError, judge, verify};
+use cluster_client::auditor::log::verify::{VerifyError, verify, verify_checkpoint};
 use cluster_client::bundle::write_folder;
 use receipt::leaf::{Activate, Role, StatedReason};
-use receipt::{Bundle, BundledManifest, Effect, Election, Leaf, Manifest, Policy};
+use receipt::{Bundle, BundledManifest, Election, Leaf, Manifest, Policy, VersionStart};
 use serde_json::Value;
 use testkit::{Fixture, Night, Person, Scale};
 use tlog::{LeafIndex, SignedNote, UnixSeconds, sha256};
@@ -32,7 +32,7 @@ impl Replaced {
         second.spares = second.nodes.split_off(3);
         let second = signed(&fixture, second, &mut bundle);
         let mut third = follows(&fixture, &second.0);
-        third.effect = Effect::OnceActivated;
+        third.effect = VersionStart::OnceActivated;
         third.nodes.truncate(2);
         third.nodes.append(&mut third.spares);
         let third = signed(&fixture, third, &mut bundle);
@@ -128,7 +128,7 @@ fn an_old_backup_holds_whatever_bundle_was_kept() {
     let facts = Facts {
         election: &election,
         checkpoint: signed.checkpoint(),
-        endorsed: &judge(&signed, &election).unwrap(),
+        endorsed: &verify_checkpoint(&signed, &election).unwrap(),
         taken: UnixSeconds::new(1_800_000_000),
     };
     write(&log, &file, &facts).unwrap();

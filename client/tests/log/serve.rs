@@ -4,25 +4,25 @@ use std::path::PathBuf;
 
 use axum::Router;
 use axum::http::{HeaderMap, StatusCode, Uri};
-use cluster_client::auditor::log::source::{Source, Web};
+use cluster_client::auditor::log::source::{LogLocation, Web};
 use proto::embargo::EmbargoNotice;
 
 /// While the folder has a file of this name, its tiles are refused as under an embargo.
 pub(crate) const EMBARGO: &str = "embargo";
 
 /// Serves a folder on the loopback address until it is dropped.
-pub(crate) struct Served {
+pub(crate) struct FolderServer {
     pub(crate) url: String,
     task: tokio::task::JoinHandle<()>,
 }
 
-impl Drop for Served {
+impl Drop for FolderServer {
     fn drop(&mut self) {
         self.task.abort();
     }
 }
 
-pub(crate) async fn serve(folder: impl Into<PathBuf>) -> Served {
+pub(crate) async fn serve(folder: impl Into<PathBuf>) -> FolderServer {
     let folder: PathBuf = folder.into();
     let listener = tokio::net::TcpListener::bind("127.0.0.1:0").await.unwrap();
     let url = format!("http://{}", listener.local_addr().unwrap());
@@ -43,7 +43,7 @@ pub(crate) async fn serve(folder: impl Into<PathBuf>) -> Served {
             .await
             .unwrap();
     });
-    Served { url, task }
+    FolderServer { url, task }
 }
 
 fn notice() -> EmbargoNotice {
@@ -56,12 +56,12 @@ fn notice() -> EmbargoNotice {
     }
 }
 
-impl Served {
+impl FolderServer {
     pub(crate) fn web(&self) -> Web {
         Web::open(&self.url, None).unwrap()
     }
 
-    pub(crate) fn source(&self) -> Source {
-        Source::Web(self.web())
+    pub(crate) fn source(&self) -> LogLocation {
+        LogLocation::Web(self.web())
     }
 }

@@ -5,8 +5,8 @@ use std::fmt::Write as _;
 use caucus::{Edit, EditSubject, GroupId, Roster, Rules, UnitId, Worksheet};
 use ledger::{Memory, Replay, View};
 use receipt::leaf::{
-    Amend, Amendment, Attest, Channel, ClaimedCell, Close, Decision, Dispute, Figures, Gate,
-    Review, Role, RosterChange, Scope, StatedReason, Void,
+    Amend, Attest, Channel, ClaimedCell, Close, Decision, Dispute, Figures, Gate, Review, Role,
+    RosterChange, RosterEdit, Scope, StatedReason, Void,
 };
 use receipt::{Bundle, Header, Leaf, ShortCode};
 use tempfile::TempDir;
@@ -53,7 +53,7 @@ fn statement_of_iowa_2012_names_corrected_and_lost_precincts() {
         log.report(unit, [paul, romney + u64::from(unit < 139), santorum]);
     }
     log.close(reason("the night is over"));
-    let night = results::canvass::Canvass::read(&log.view(), results::Shown::Everything);
+    let night = results::canvass::Canvass::read(&log.view(), results::Visibility::Everything);
     assert!(
         night
             .unwrap()
@@ -164,7 +164,7 @@ fn statement_keeps_changes_of_closed_precinct_and_warns_of_later_dispute() {
     log.act(Role::Registrar, 2, |header| {
         Leaf::Roster(RosterChange {
             header,
-            amendment: Amendment::Close(id(1)),
+            amendment: RosterEdit::Close(id(1)),
             reason: reason("it did not meet"),
         })
     });
@@ -251,7 +251,7 @@ fn statement_gives_current_status_and_lists_amendments() {
     log.act(Role::Registrar, 2, |header| {
         Leaf::Roster(RosterChange {
             header,
-            amendment: Amendment::Withdraw(group("santorum")),
+            amendment: RosterEdit::Withdraw(group("santorum")),
             reason: reason("by letter"),
         })
     });

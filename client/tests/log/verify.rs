@@ -5,7 +5,7 @@ use std::path::{Path, PathBuf};
 use cluster_client::auditor::log::folder::{CHECKPOINT, Folder};
 use cluster_client::auditor::log::hashes::Hashes;
 use cluster_client::auditor::log::packed;
-use cluster_client::auditor::log::verify::{Verified, VerifyError, verify};
+use cluster_client::auditor::log::verify::{ValidLog, VerifyError, verify};
 use ledger::{Command, Memory, UnixMillis, View, apply};
 use receipt::leaf::{Close, Role, StatedReason};
 use receipt::{Leaf, UnverifiedReceipt};
@@ -15,7 +15,7 @@ use tlog::{InclusionProof, LeafIndex, TreeSize};
 use crate::log::made::{Writer, fixture, leaves, publish};
 use crate::tally;
 
-fn judge(path: &Path, fixture: &Fixture) -> Result<Verified, VerifyError> {
+fn judge(path: &Path, fixture: &Fixture) -> Result<ValidLog, VerifyError> {
     let folder = Folder::at(path);
     let (bundle, election) = packed::open(&folder, Some(fixture.fingerprint()))?;
     verify(&folder, &bundle, &election)

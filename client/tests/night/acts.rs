@@ -10,7 +10,7 @@ use receipt::leaf::{Channel, Decision, Role, Scope};
 use tlog::SignedNote;
 
 use crate::night::fixture::{LedgerNight, night};
-use crate::night::node::{Manner, Node, authority, start};
+use crate::night::node::{Node, NodeBehaviour, authority, start};
 use crate::night::wire::answer_in;
 
 /// A night with a node, and a folder with the keys of all people.
@@ -25,7 +25,7 @@ impl Desk {
     fn open() -> Desk {
         let night = Arc::new(Mutex::new(night()));
         let authority = authority(&night.lock().unwrap());
-        let node = start(&night, &authority, Manner::Honest);
+        let node = start(&night, &authority, NodeBehaviour::Honest);
         let folder = tempfile::tempdir().unwrap();
         let path = folder.path();
         let fingerprint = {
@@ -127,7 +127,7 @@ async fn the_figures_to_take_are_named_by_number_or_hash() {
     let rival = {
         let mut night = desk.night.lock().unwrap();
         let note = night.report(1, 20);
-        let outcome = night.apply(ledger::Act::Note {
+        let outcome = night.apply(ledger::CommandBody::Note {
             bytes: note.bytes().to_vec(),
         });
         assert!(

@@ -3,9 +3,9 @@
 use caucus::{ElectionId, RawRow, RawWorksheet, Roster, Rules, Unit};
 use cluster_client::chair::{self, Report};
 use cluster_client::random::SeededRandom;
-use ledger::{Act, Command, Effect, Memory, Outcome, UnixMillis, View, apply};
+use ledger::{Command, CommandBody, Effect, Memory, Outcome, UnixMillis, View, apply};
 use receipt::{Election, ElectionKind, UnverifiedReceipt};
-use setup::{Made, NodePlan, Plan, make, small_roster};
+use setup::{KeyedElection, NodePlan, Plan, make, small_roster};
 use tlog::{
     Checkpoint, Hash, LeafIndex, Origin, SignedCheckpoint, SignedNote, TreeSize, UnixSeconds,
 };
@@ -14,7 +14,7 @@ pub(crate) const OPENS: u64 = 1_706_576_400;
 
 /// The ledger of a cluster without nodes. It records notes as a node would.
 pub(crate) struct LedgerNight {
-    pub(crate) made: Made,
+    pub(crate) made: KeyedElection,
     pub(crate) election: Election,
     pub(crate) state: Memory,
     random: SeededRandom,
@@ -56,13 +56,13 @@ pub(crate) fn night_with(seed: u64, roster: Roster, rules: Rules) -> LedgerNight
     };
     let files = night.made.bundle.files.values().cloned().collect();
     let note = night.made.manifest.bytes().to_vec();
-    let outcome = night.apply(Act::Manifest { note, files });
+    let outcome = night.apply(CommandBody::Manifest { note, files });
     assert!(outcome.effect() == Some(Effect::Applied), "{outcome:?}");
     night
 }
 
 impl LedgerNight {
-    pub(crate) fn apply(&mut self, act: Act) -> Outcome {
+    pub(crate) fn apply(&mut self, act: CommandBody) -> Outcome {
         let command = Command {
             at: UnixMillis::new(OPENS * 1_000),
             act,
@@ -111,7 +111,7 @@ impl LedgerNight {
     /// Records a note. Returns its receipt, cosigned by these nodes.
     pub(crate) fn record(&mut self, note: &SignedNote, cosigners: &[usize]) -> UnverifiedReceipt {
         let bytes = note.bytes().to_vec();
-        let outcome = self.apply(Act::Note { bytes });
+        let outcome = self.apply(CommandBody::Note { bytes });
         assert!(matches!(outcome, Outcome::Recorded { .. }), "{outcome:?}");
         self.receipt(outcome.leaf().unwrap().index, cosigners)
     }

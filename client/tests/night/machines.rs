@@ -6,7 +6,7 @@ use std::sync::{Arc, Mutex};
 use receipt::leaf::Role;
 
 use crate::night::fixture::{LedgerNight, night};
-use crate::night::node::{Manner, Node, authority, start_three};
+use crate::night::node::{Node, NodeBehaviour, authority, start_three};
 use crate::night::wire::answer_in;
 use crate::tally;
 
@@ -150,7 +150,7 @@ async fn a_status_shows_a_nodes_words_on_one_line() {
         responses.status.version = forged.to_owned();
         responses.status.problems = vec![forged.to_owned()];
     });
-    nodes[1].change(|responses| responses.manner = Manner::Mute);
+    nodes[1].change(|responses| responses.manner = NodeBehaviour::Mute);
     let addresses: Vec<String> = nodes.iter().map(|node| node.address.to_string()).collect();
     let addresses = addresses.join(",");
     for command in [&["cluster", "status"][..], &["status"], &["doctor"]] {
@@ -168,7 +168,7 @@ async fn a_status_shows_a_nodes_words_on_one_line() {
 async fn a_freeze_names_voters_that_do_not_answer_and_asks() {
     let folder = tempfile::tempdir().unwrap();
     let nodes = desk(folder.path());
-    nodes[2].change(|responses| responses.manner = Manner::Mute);
+    nodes[2].change(|responses| responses.manner = NodeBehaviour::Mute);
     // The leader does not list the node that does not answer.
     nodes[0].change(|responses| drop(responses.status.members.pop()));
     let (exit, said) = cluster(folder.path(), &nodes, &["freeze"]);

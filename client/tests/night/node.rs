@@ -33,7 +33,7 @@ use crate::night::fixture::LedgerNight;
 
 /// How a node answers its callers.
 #[derive(Debug, Clone)]
-pub(crate) enum Manner {
+pub(crate) enum NodeBehaviour {
     /// Correctly.
     Honest,
     /// Answers every note with this receipt.
@@ -50,7 +50,7 @@ pub(crate) enum Manner {
 #[derive(Debug, Clone)]
 pub(crate) struct Responses {
     /// How it answers notes, or whether it answers at all.
-    pub(crate) manner: Manner,
+    pub(crate) manner: NodeBehaviour,
     pub(crate) status: v1::NodeStatus,
     /// Its answer to every administrator's order. It accepts the order without carrying it out. After a drain it
     /// reports a new process, as if it had been restarted immediately.
@@ -113,7 +113,7 @@ pub(crate) fn now() -> UnixSeconds {
 
 /// Starts the three nodes of the night's manifest. The leader is n1.
 pub(crate) fn start_three(night: &Arc<Mutex<LedgerNight>>, authority: &Authority) -> [Node; 3] {
-    let node = |ordinal| start_as(night, authority, Manner::Honest, now(), ordinal);
+    let node = |ordinal| start_as(night, authority, NodeBehaviour::Honest, now(), ordinal);
     let nodes = [node(1), node(2), node(3)];
     let addresses = [0, 1, 2].map(|place: usize| nodes[place].address);
     for node in &nodes {
@@ -126,7 +126,7 @@ pub(crate) fn start_three(night: &Arc<Mutex<LedgerNight>>, authority: &Authority
 pub(crate) fn start(
     night: &Arc<Mutex<LedgerNight>>,
     authority: &Authority,
-    manner: Manner,
+    manner: NodeBehaviour,
 ) -> Node {
     start_at(night, authority, manner, now())
 }
@@ -135,7 +135,7 @@ pub(crate) fn start(
 pub(crate) fn start_at(
     night: &Arc<Mutex<LedgerNight>>,
     authority: &Authority,
-    manner: Manner,
+    manner: NodeBehaviour,
     made: UnixSeconds,
 ) -> Node {
     start_as(night, authority, manner, made, 1)
@@ -144,7 +144,7 @@ pub(crate) fn start_at(
 fn start_as(
     night: &Arc<Mutex<LedgerNight>>,
     authority: &Authority,
-    manner: Manner,
+    manner: NodeBehaviour,
     made: UnixSeconds,
     ordinal: u64,
 ) -> Node {
@@ -200,7 +200,7 @@ async fn unless_mute(State(api): State<Api>, request: Request, next: Next) -> Re
     if request.uri().path().ends_with("/Submit") {
         api.requests.lock().unwrap().calls += 1;
     }
-    if matches!(api.responses().manner, Manner::Mute) {
+    if matches!(api.responses().manner, NodeBehaviour::Mute) {
         std::future::pending::<()>().await;
     }
     let genesis = tlog::b64::encode_hash(api.night.lock().unwrap().election.genesis());

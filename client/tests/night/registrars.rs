@@ -9,7 +9,7 @@ use serde_json::Value;
 use tlog::{KeyName, SignerKey};
 
 use crate::night::fixture::{LedgerNight, night};
-use crate::night::node::{Manner, Node, authority, start_three};
+use crate::night::node::{Node, NodeBehaviour, authority, start_three};
 use crate::night::wire::answer_in;
 
 /// Starts three mock nodes, and writes two registrars' keys, the bundle and the authority's
@@ -92,7 +92,7 @@ async fn a_key_is_let_in_as_a_majority_of_the_nodes_names_it() {
     // One node does not answer, and another one gives a false answer. There is no majority for any
     // key.
     let before = signed.len();
-    nodes[0].change(|responses| responses.manner = Manner::Mute);
+    nodes[0].change(|responses| responses.manner = NodeBehaviour::Mute);
     let (exit, said) = admit(folder.path(), &nodes);
     assert_eq!(
         (exit, said["people"].as_array().map(Vec::len)),
@@ -100,7 +100,7 @@ async fn a_key_is_let_in_as_a_majority_of_the_nodes_names_it() {
         "{said}"
     );
     // The answer of a single node is not enough.
-    nodes[2].change(|responses| responses.manner = Manner::Mute);
+    nodes[2].change(|responses| responses.manner = NodeBehaviour::Mute);
     let (exit, said) = admit(folder.path(), &nodes);
     assert_eq!(exit, 3, "{said}");
     assert_eq!(nodes.iter().flat_map(Node::notes).count(), before);

@@ -31,12 +31,12 @@ fn build() {
 }
 
 /// The second verifier, as a process that answers one line for each request.
-pub(crate) struct Second {
+pub(crate) struct SecondVerifier {
     process: Child,
     answers: BufReader<ChildStdout>,
 }
 
-impl Second {
+impl SecondVerifier {
     fn open(night: &LedgerNight) -> Self {
         let bundle = &night.made.bundle;
         let manifests = bundle.manifests.iter().map(|it| it.note.bytes().to_vec());
@@ -100,7 +100,7 @@ impl Second {
     }
 }
 
-impl Drop for Second {
+impl Drop for SecondVerifier {
     fn drop(&mut self) {
         let _ = self.process.kill();
         let _ = self.process.wait();
@@ -161,7 +161,7 @@ fn both_verifiers_say_the_same_of_a_whole_night() {
         .flat_map(|index| cosigners.map(|nodes| night.receipt(LeafIndex::new(index), nodes)))
         .map(|receipt| receipt.to_bytes())
         .collect();
-    let answers = Second::open(&night).agrees(&receipts, &night.election);
+    let answers = SecondVerifier::open(&night).agrees(&receipts, &night.election);
     let recorded = answers.iter().filter(|it| it["verdict"] == "recorded");
     assert_eq!((answers.len(), recorded.count()), (40, 30));
 }
@@ -183,7 +183,7 @@ fn both_verifiers_read_names_as_people_write_them() {
     let mut night = night_with(7, roster, rules);
     let note = night.report(0, 20);
     let receipt = night.record(&note, &[0, 1]).to_bytes();
-    let answers = Second::open(&night).agrees(&[receipt], &night.election);
+    let answers = SecondVerifier::open(&night).agrees(&[receipt], &night.election);
     assert_eq!(answers[0]["verdict"], "recorded");
 }
 
@@ -218,7 +218,7 @@ fn both_verifiers_say_the_same_of_every_byte_with_a_bit_turned_over() {
         UnverifiedReceipt::build(entry, index, proof, good.checkpoint().clone()).to_bytes()
     };
     receipts.extend(flipped(good.entry(), 0).into_iter().map(inside));
-    let answers = Second::open(&night).agrees(&receipts, &night.election);
+    let answers = SecondVerifier::open(&night).agrees(&receipts, &night.election);
     let flips = if every { 8 } else { 1 };
     assert_eq!(
         answers.len(),
@@ -269,7 +269,7 @@ fn both_verifiers_ask_for_an_update_for_an_invented_kind() {
     files.extend([night.made.manifest.bytes().to_vec(), receipts[0].clone()]);
     let fingerprint = night.made.fingerprint;
     let election = Election::open(&Bundle::from_files(files.clone()), fingerprint).unwrap();
-    let answers = Second::open_files(&files, fingerprint).agrees(&receipts, &election);
+    let answers = SecondVerifier::open_files(&files, fingerprint).agrees(&receipts, &election);
     for (case, answer) in cases.iter().zip(answers) {
         assert_eq!(answer["verdict"], case.3, "{case:?}");
     }
@@ -298,7 +298,7 @@ fn both_verifiers_ask_for_an_update_for_an_invented_kind() {
 #[test]
 fn the_second_verifier_refuses_a_bundle_that_is_not_the_pinned_one() {
     let night = night();
-    let mut second = Second::open(&night);
+    let mut second = SecondVerifier::open(&night);
     let other = Fingerprint::of(tlog::sha256(b"another"));
     let manifest = b64::encode(night.made.manifest.bytes());
     let question = json!({ "bundle": [manifest], "fingerprint": other.to_string() });

@@ -7,8 +7,8 @@ use cluster_client::bundle::{from_wire, to_wire};
 use cluster_client::random::SeededRandom;
 use receipt::leaf::Role;
 use receipt::{
-    Bundle, BundledManifest, Effect, Election, Leaf, LeafKind, Manifest, NodeLine, Policy,
-    UnverifiedReceipt, Verdict,
+    Bundle, BundledManifest, Election, Leaf, LeafKind, Manifest, NodeLine, Policy,
+    UnverifiedReceipt, Verdict, VersionStart,
 };
 use setup::{NodeKeys, NodePlan, make_node_of};
 use tlog::{
@@ -17,7 +17,7 @@ use tlog::{
 };
 
 use crate::night::fixture::{LedgerNight, OPENS, night};
-use crate::night::second::Second;
+use crate::night::second::SecondVerifier;
 
 /// A night with two spares, and two manifest versions. They replace n3 and then n2 with the spares.
 struct Scene {
@@ -96,7 +96,7 @@ fn successor(
     next.header.id = SubmissionId::from_bytes([u8::try_from(before.version).unwrap(); 16]);
     next.version = before.version + 1;
     next.previous = Some(sha256(before.text().as_bytes()));
-    next.effect = Effect::OnceActivated;
+    next.effect = VersionStart::OnceActivated;
     next.nodes = nodes;
     for (policy, final_one) in [
         (Policy::receipt_for(&next).to_string(), false),
@@ -143,7 +143,7 @@ fn both_verifiers_take_a_successor_from_the_nodes_before_it_alone() {
         let files = scene.files(&of_versions);
         let election = Election::open(&Bundle::from_files(files.clone()), pin).unwrap();
         assert_eq!(election.in_force_count(), in_force);
-        let answers = Second::open_files(&files, pin).agrees(&receipts, &election);
+        let answers = SecondVerifier::open_files(&files, pin).agrees(&receipts, &election);
         let held = answers.iter().enumerate();
         let held = held.filter(|(_, answer)| answer["verdict"] == "recorded");
         let held: Vec<usize> = held.map(|(place, _)| place).collect();

@@ -19,7 +19,7 @@ use receipt::Leaf;
 use tlog::UnixSeconds;
 
 use crate::night::fixture::{LedgerNight, night, night_of};
-use crate::night::node::{Manner, authority, now, start, start_at};
+use crate::night::node::{NodeBehaviour, authority, now, start, start_at};
 use crate::tally;
 
 /// No program listens on this address: port 1 is reserved and unused.
@@ -46,8 +46,8 @@ fn impatient(connections: Connections, night: &Arc<Mutex<LedgerNight>>) -> Clien
 async fn one_living_node_among_dead_and_mute_ones_is_enough() {
     let night = Arc::new(Mutex::new(night()));
     let authority = authority(&night.lock().unwrap());
-    let mute = start(&night, &authority, Manner::Mute);
-    let honest = start(&night, &authority, Manner::Honest);
+    let mute = start(&night, &authority, NodeBehaviour::Mute);
+    let honest = start(&night, &authority, NodeBehaviour::Honest);
     let client = impatient(
         connect(&[NOBODY, mute.address, honest.address], &authority),
         &night,
@@ -68,7 +68,7 @@ async fn a_node_of_another_authority_never_sees_a_note() {
     let night = Arc::new(Mutex::new(night()));
     let ours = authority(&night.lock().unwrap());
     let theirs = authority(&night.lock().unwrap());
-    let stranger = start(&night, &theirs, Manner::Honest);
+    let stranger = start(&night, &theirs, NodeBehaviour::Honest);
     let client = impatient(connect(&[stranger.address], &ours), &night);
     let note = night.lock().unwrap().report(0, 30);
     let Delivery::NotYet(known) = client.submit_signed(&note).await else {
@@ -84,7 +84,7 @@ async fn a_clock_that_is_a_year_off_is_named() {
     let night = Arc::new(Mutex::new(night()));
     let authority = authority(&night.lock().unwrap());
     let next_year = UnixSeconds::new(now().get() + 366 * 86_400);
-    let node = start_at(&night, &authority, Manner::Honest, next_year);
+    let node = start_at(&night, &authority, NodeBehaviour::Honest, next_year);
     let client = impatient(connect(&[node.address], &authority), &night);
     let note = night.lock().unwrap().report(0, 30);
     let Delivery::NotYet(known) = client.submit_signed(&note).await else {
@@ -106,7 +106,7 @@ async fn a_receipt_for_another_note_is_not_believed() {
         let note = night.report(0, 30);
         night.record(&note, &[0, 1]).to_bytes()
     };
-    let liar = start(&night, &authority, Manner::SameReceipt(old));
+    let liar = start(&night, &authority, NodeBehaviour::SameReceipt(old));
     let client = impatient(connect(&[liar.address], &authority), &night);
     let note = night.lock().unwrap().report(1, 20);
     let Delivery::NotYet(known) = client.submit_signed(&note).await else {
@@ -131,7 +131,7 @@ async fn an_outcome_without_a_receipt_is_a_claim() {
         result: Some(v1::submit_response::Result::Recorded(recorded)),
         head: None,
     };
-    let liar = start(&night, &authority, Manner::Claiming(claim));
+    let liar = start(&night, &authority, NodeBehaviour::Claiming(claim));
     let client = impatient(connect(&[liar.address], &authority), &night);
     let note = night.lock().unwrap().report(0, 30);
     let Delivery::NotYet(known) = client.submit_signed(&note).await else {
@@ -145,7 +145,7 @@ async fn an_outcome_without_a_receipt_is_a_claim() {
 async fn headquarters_is_asked_where_the_nodes_are() {
     let night = Arc::new(Mutex::new(night()));
     let authority = authority(&night.lock().unwrap());
-    let node = start(&night, &authority, Manner::Honest);
+    let node = start(&night, &authority, NodeBehaviour::Honest);
     let address = NodeAddress::parse(&node.address.to_string()).unwrap();
     let ca = authority.pair().certificate.as_bytes();
     let desks = desks::Desks::open(&[address], ca).unwrap();
@@ -166,7 +166,7 @@ async fn a_bundle_of_another_election_is_refused() {
     let ours = night();
     let theirs = Arc::new(Mutex::new(night_of(1)));
     let authority = authority(&ours);
-    let node = start(&theirs, &authority, Manner::Honest);
+    let node = start(&theirs, &authority, NodeBehaviour::Honest);
     let connections = connect(&[NOBODY, node.address], &authority);
     let fetched = fetch(&connections, ours.made.fingerprint).await;
     assert!(matches!(fetched, Err(FetchError::Untrusted(_))));
@@ -180,8 +180,8 @@ async fn where_one_node_serves_another_election_the_next_is_asked() {
     let ours = Arc::new(Mutex::new(night()));
     let theirs = Arc::new(Mutex::new(night_of(1)));
     let authority = authority(&ours.lock().unwrap());
-    let liar = start(&theirs, &authority, Manner::Honest);
-    let honest = start(&ours, &authority, Manner::Honest);
+    let liar = start(&theirs, &authority, NodeBehaviour::Honest);
+    let honest = start(&ours, &authority, NodeBehaviour::Honest);
     let connections = connect(&[liar.address, honest.address], &authority);
     let pin = ours.lock().unwrap().made.fingerprint;
     let (_, election) = fetch(&connections, pin).await.unwrap();
@@ -223,7 +223,7 @@ fn prepare(folder: &Path, night: &mut LedgerNight, authority: &Authority, people
 async fn the_program_ends_with_a_receipt_that_verifies_offline() {
     let night = Arc::new(Mutex::new(night()));
     let authority = authority(&night.lock().unwrap());
-    let node = start(&night, &authority, Manner::Honest);
+    let node = start(&night, &authority, NodeBehaviour::Honest);
     let folder = tempfile::tempdir().unwrap();
     prepare(folder.path(), &mut night.lock().unwrap(), &authority, 24);
     let nodes = format!("{NOBODY},{}", node.address);
@@ -286,7 +286,7 @@ async fn the_program_ends_with_a_receipt_that_verifies_offline() {
 async fn figures_from_another_outbox_get_the_same_answer_each_time() {
     let night = Arc::new(Mutex::new(night()));
     let authority = authority(&night.lock().unwrap());
-    let node = start(&night, &authority, Manner::Honest);
+    let node = start(&night, &authority, NodeBehaviour::Honest);
     let folder = tempfile::tempdir().unwrap();
     let nodes = node.address.to_string();
     let code = night.lock().unwrap().made.fingerprint.to_string();
@@ -335,9 +335,9 @@ async fn figures_from_another_outbox_get_the_same_answer_each_time() {
 async fn correction_names_the_newest_report_although_one_node_has_old_data() {
     let [old, night] = [(); 2].map(|()| Arc::new(Mutex::new(night())));
     let authority = authority(&night.lock().unwrap());
-    let no_outcome = Manner::Claiming(proto::v1::SubmitResponse::default());
+    let no_outcome = NodeBehaviour::Claiming(proto::v1::SubmitResponse::default());
     let stale = start(&old, &authority, no_outcome);
-    let current = [(); 2].map(|()| start(&night, &authority, Manner::Honest));
+    let current = [(); 2].map(|()| start(&night, &authority, NodeBehaviour::Honest));
     let folder = tempfile::tempdir().unwrap();
     let code = night.lock().unwrap().made.fingerprint.to_string();
     let send = |command: &str, people: i64, nodes: &str| {
@@ -362,7 +362,7 @@ async fn a_nodes_words_steer_no_terminal() {
     let night = Arc::new(Mutex::new(night()));
     let authority = authority(&night.lock().unwrap());
     let forged = "no\u{1b}[2J\u{9b}31m\nReceived.\n  code  AAAA-BBBB";
-    let node = start(&night, &authority, Manner::Refusing(forged));
+    let node = start(&night, &authority, NodeBehaviour::Refusing(forged));
     let folder = tempfile::tempdir().unwrap();
     prepare(folder.path(), &mut night.lock().unwrap(), &authority, 24);
     let code = night.lock().unwrap().made.fingerprint.to_string();
@@ -377,8 +377,8 @@ async fn a_nodes_words_steer_no_terminal() {
     // If the other two nodes do not answer, the refusal of one node is not final. If it is the only configured node, it
     // is.
     let mute = [
-        start(&night, &authority, Manner::Mute),
-        start(&night, &authority, Manner::Mute),
+        start(&night, &authority, NodeBehaviour::Mute),
+        start(&night, &authority, NodeBehaviour::Mute),
     ];
     let three = format!("{},{},{}", node.address, mute[0].address, mute[1].address);
     for (nodes, exit) in [(three, 3), (node.address.to_string(), 4)] {
@@ -405,7 +405,7 @@ async fn a_nodes_words_steer_no_terminal() {
 async fn the_program_sends_nothing_to_another_election() {
     let night = Arc::new(Mutex::new(night()));
     let authority = authority(&night.lock().unwrap());
-    let node = start(&night, &authority, Manner::Honest);
+    let node = start(&night, &authority, NodeBehaviour::Honest);
     let folder = tempfile::tempdir().unwrap();
     prepare(folder.path(), &mut night.lock().unwrap(), &authority, 24);
     let nodes = node.address.to_string();
@@ -451,7 +451,7 @@ async fn where_every_node_serves_another_election_the_bundle_kept_here_is_used()
     prepare(folder.path(), &mut ours.lock().unwrap(), &authority, 24);
     let kept = folder.path().join("kept");
     cluster_client::bundle::write_folder(&ours.lock().unwrap().made.bundle, &kept).unwrap();
-    let liar = start(&theirs, &authority, Manner::Honest);
+    let liar = start(&theirs, &authority, NodeBehaviour::Honest);
     let (exit, said) = answer_in(
         folder.path(),
         &[

@@ -1,7 +1,7 @@
 //! Hawaii's general election of 2018: 249 precincts, two contests with several seats, and two thresholds.
 
 use caucus::Decision;
-use results::{Shown, Summary};
+use results::{Summary, Visibility};
 use testkit::{Night, shared_data};
 
 use super::iowa_2018::{outlook_of, published_totals};
@@ -14,7 +14,7 @@ fn ledger_without(unit: &str) -> Ledger {
 }
 
 fn assert_headline(ledger: &Ledger, contest: &str, part: &str) {
-    let summary = Summary::read(&ledger.contest(contest), Shown::Released);
+    let summary = Summary::read(&ledger.contest(contest), Visibility::Released);
     let headline = summary.unwrap().unwrap().ranking().unwrap().headline_text();
     assert!(headline.contains(part), "{headline}");
 }

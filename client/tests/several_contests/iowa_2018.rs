@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use caucus::{Cell, ColumnId, Decision, Outlook, Refusal, Sde, UnitState};
+use caucus::{Cell, ColumnId, Decision, Outlook, Refusal, Score, UnitInput};
 use ledger::Outcome;
 use results::page::{Colours, Totals};
 use serde_json::json;
@@ -55,10 +55,11 @@ pub(super) fn outlook_of(ledger: &Ledger, contest: &str) -> Outlook {
         .units()
         .map(|it| view.unit(&it.id).unwrap().unwrap())
         .collect();
-    let states = units.iter().map(|it| UnitState {
+    let states = units.iter().map(|it| UnitInput {
         unit: &it.unit,
         worksheet: it.worksheet.as_ref(),
-        open: (it.standing == caucus::Standing::Held).then_some(caucus::OpenReason::UnderReview),
+        open: (it.standing == caucus::Standing::UnderReview)
+            .then_some(caucus::OpenReason::UnderReview),
     });
     caucus::outlook(&rules, &roster, states, &BTreeMap::new())
         .unwrap()
@@ -113,7 +114,7 @@ fn house_district_is_decided_by_its_own_precincts() {
         (hd72.leader.as_str(), hd72.decision),
         ("mindy-benson", Decision::Decided)
     );
-    assert_eq!(Sde::decimal(&hd72.rivals[0].margin, 1), "10.0");
+    assert_eq!(Score::decimal(&hd72.rivals[0].margin, 1), "10.0");
 }
 
 #[test]

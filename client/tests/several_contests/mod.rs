@@ -10,7 +10,7 @@ mod straw_polls;
 use std::collections::BTreeMap;
 
 use caucus::{ContestId, UnitId, Worksheet};
-use ledger::{Act, Command, Memory, Outcome, UnitView, UnixMillis, View};
+use ledger::{Command, CommandBody, Memory, Outcome, UnitView, UnixMillis, View};
 use receipt::Leaf;
 use receipt::leaf::{Gate, Role, Scope, StatedReason};
 use results::{Download, Edition, Issuer, Moment, Publication};
@@ -67,7 +67,7 @@ impl Ledger {
         let bytes = note.bytes().to_vec();
         let command = Command {
             at: UnixMillis::new(1),
-            act: Act::Note { bytes },
+            act: CommandBody::Note { bytes },
         };
         let (outcome, changes) = ledger::apply(&self.state, &command).unwrap();
         self.state.absorb(changes);

@@ -36,7 +36,7 @@ fn one_vote_too_many_starts_a_review_that_names_the_contest() {
         with_votes(unit.worksheet.unwrap(), "house13.yew", 1),
     );
     let unit = ledger.unit("alder-001");
-    assert_eq!(unit.standing, Standing::Held);
+    assert_eq!(unit.standing, Standing::UnderReview);
     assert_eq!(ledger.whole().counts().unwrap().held, 1);
     let open = unit
         .findings

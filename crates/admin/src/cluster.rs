@@ -4,7 +4,7 @@
 use std::collections::BTreeMap;
 use std::time::Duration;
 
-use cluster_client::answer::Trouble;
+use cluster_client::answer::NodeFailure;
 use cluster_client::bundle;
 use cluster_client::clock::Clock;
 use cluster_client::connection::{Connections, NodeAddress, election_client};
@@ -177,7 +177,7 @@ fn recovery_requests(start: v1::InitRequest, leaves: &[Vec<u8>]) -> Vec<v1::Reco
 pub async fn retire(
     connections: &Connections,
     bundle: &Bundle,
-) -> Vec<(NodeAddress, Result<(), Trouble>)> {
+) -> Vec<(NodeAddress, Result<(), NodeFailure>)> {
     let request = v1::RetireRequest {
         bundle: Some(bundle::to_wire(bundle)),
     };
@@ -266,11 +266,11 @@ async fn admit_all(connections: &Connections, request: &v1::InitRequest) -> Resu
 /// whether the nodes have started.
 fn check_init_answer(
     connections: &Connections,
-    answer: Result<v1::InitResponse, Trouble>,
+    answer: Result<v1::InitResponse, NodeFailure>,
 ) -> Result<(), Error> {
     match (answer, connections.address(0)) {
         (Ok(response), _) => check_refusal(response),
-        (Err(Trouble::TimedOut), _) | (Err(_), None) => Ok(()),
+        (Err(NodeFailure::TimedOut), _) | (Err(_), None) => Ok(()),
         (Err(trouble), Some(address)) => Err(Error::NoAnswer {
             address: address.clone(),
             trouble,

@@ -13,7 +13,7 @@ use std::hint::black_box;
 
 use caucus::{
     Alignments, Award, Basis, County, Delegates, OpenReason, People, Results, Roster, Rules, Scale,
-    Sign, Standing, Totals, Unit, UnitState, Worksheet, award, outlook,
+    Sign, Standing, Totals, Unit, UnitInput, Worksheet, award, outlook,
 };
 use criterion::{BatchSize, BenchmarkId, Criterion, criterion_group, criterion_main};
 
@@ -57,9 +57,9 @@ impl InventedNight {
                 };
                 let unit = Unit::parse_line(&line).unwrap();
                 let standing = match id {
-                    held if held % 5 == 0 => Standing::Held,
-                    verified if verified % 7 == 0 => Standing::Verified,
-                    _ => Standing::Received,
+                    held if held % 5 == 0 => Standing::UnderReview,
+                    verified if verified % 7 == 0 => Standing::Confirmed,
+                    _ => Standing::ReportedOnce,
                 };
                 let sizes: Vec<u64> = rules.groups().iter().map(|_| below(40)).collect();
                 let groups = || rules.groups().iter().map(|group| group.id.clone());
@@ -141,7 +141,7 @@ fn increment(criterion: &mut Criterion) {
                 let ratio = scale.ratio(county).unwrap();
                 for (basis, (county, district, state)) in Basis::ALL.iter().zip(&mut rows) {
                     let sheet = basis
-                        .sheet(&night.rules, unit, sheet, Standing::Verified)
+                        .sheet(&night.rules, unit, sheet, Standing::Confirmed)
                         .unwrap();
                     county.change(&sheet, Sign::Add).unwrap();
                     district.change(&sheet, &ratio, Sign::Add).unwrap();
@@ -162,10 +162,11 @@ fn can_still_change(criterion: &mut Criterion) {
         group.bench_function(BenchmarkId::from_parameter(size), |bencher| {
             bencher.iter_batched(
                 || {
-                    let states = night.sheets().map(|(unit, sheet, standing)| UnitState {
+                    let states = night.sheets().map(|(unit, sheet, standing)| UnitInput {
                         unit,
                         worksheet: Some(sheet),
-                        open: (standing == Standing::Held).then_some(OpenReason::UnderReview),
+                        open: (standing == Standing::UnderReview)
+                            .then_some(OpenReason::UnderReview),
                     });
                     states.collect::<Vec<_>>()
                 },

@@ -24,7 +24,7 @@ use std::io::{self, Write as _};
 
 use caucus::{
     Award, Chance, GroupId, RawTie, RawWorksheet, Rules, Threshold, TieKind, Unit, Worksheet,
-    award, delegates_to_elect, findings, threshold, worked,
+    award, delegates_to_elect, explain_award, findings, threshold,
 };
 
 fn main() -> Result<(), Box<dyn Error>> {
@@ -80,7 +80,7 @@ fn answer(rules: &Rules, unit: &Unit, sheet: &Worksheet) -> Vec<String> {
         let needed = threshold(rules, delegates_to_elect(rules, unit, attendees), attendees);
         lines.push(format!("needed {}", people(needed)));
         lines.push(format!("award {}", describe(&award(rules, unit, sheet))));
-        let sentences = worked(rules, unit, sheet);
+        let sentences = explain_award(rules, unit, sheet);
         lines.extend(sentences.iter().map(|sentence| format!("> {sentence}")));
     }
     for finding in findings(unit, rules, sheet) {

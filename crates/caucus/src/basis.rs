@@ -42,12 +42,15 @@ impl Basis {
         standing: Standing,
     ) -> Option<BasisSheet> {
         let recomputed_delegates = match (self, standing) {
-            (Self::Reported, _) | (Self::Verified, Standing::Verified) => None,
+            (Self::Reported, _) | (Self::Verified, Standing::Confirmed) => None,
             (Self::Recomputed, _) => {
                 rules.award()?;
                 Some(recomputed(rules, unit, worksheet).by)
             }
-            (Self::Verified, Standing::Silent | Standing::Received | Standing::Held) => {
+            (
+                Self::Verified,
+                Standing::NotReported | Standing::ReportedOnce | Standing::UnderReview,
+            ) => {
                 return None;
             }
         };

@@ -4,7 +4,7 @@
 //! number = "0" / %x31-39 *DIGIT      ; at most 2^53 - 1
 //! ```
 //!
-//! Not here: fractions. A delegate's worth is an exact fraction, see [`crate::Sde`].
+//! Not here: fractions. A delegate's worth is an exact fraction, see [`crate::Score`].
 
 /// The largest count that may be written on a sheet or in a file: 2^53 - 1, the largest integer
 /// that every reader of JSON keeps exactly.

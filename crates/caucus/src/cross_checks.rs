@@ -1,6 +1,6 @@
 //! Checks that need more than one sheet, and the findings about the other records of a unit.
 //!
-//! Precincts with the same counts are found without comparing every pair. Each sheet has [`Prints`]: texts that are
+//! Precincts with the same counts are found without comparing every pair. Each sheet has [`SheetFingerprints`]: texts that are
 //! equal exactly if the counts are. The caller stores a row for each print, and looks up the other units with the same
 //! one. So the cost of one more report does not grow with the number of reports.
 
@@ -43,7 +43,7 @@ const REPORTED_DENOM: u64 = 4;
 ///
 /// Texts of different kinds are never equal, so one table can contain them all.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
-pub struct Prints {
+pub struct SheetFingerprints {
     /// All columns of people or votes together, where there are several and more than 10 people were counted:
     /// [`FindingCode::DuplicateRow`]. With contests it covers all of them, and the first must have that many votes.
     /// From level 5 every sheet with large counts has it.
@@ -52,7 +52,7 @@ pub struct Prints {
     pub columns: Vec<(ColumnId, String)>,
 }
 
-impl Prints {
+impl SheetFingerprints {
     pub fn of(rules: &Rules, worksheet: &Worksheet) -> Self {
         let columns = compared_columns(rules);
         let mut all_text = String::with_capacity(PRINT_CAPACITY.saturating_mul(columns.len()));
@@ -302,14 +302,14 @@ mod tests {
         let rules = Rules::iowa_2020();
         let first = "first biden 12 sanders 5 warren 3 yang 2\n";
         assert_eq!(
-            Prints::of(&rules, &sheet([12, 0, 5, 3, 2], [12, 0, 10, 0, 0])),
-            Prints {
+            SheetFingerprints::of(&rules, &sheet([12, 0, 5, 3, 2], [12, 0, 10, 0, 0])),
+            SheetFingerprints {
                 all: Some([first, "final biden 12 sanders 10\n"].concat()),
                 columns: alloc::vec![(ColumnId::FIRST, first.into())],
             }
         );
         // Ten people, twenty people, three groups: chance makes these alike.
-        let same = |sizes| Prints::of(&rules, &sheet(sizes, sizes));
+        let same = |sizes| SheetFingerprints::of(&rules, &sheet(sizes, sizes));
         assert_eq!(same([10, 0, 0, 0, 0]).all, None);
         assert!(same([11, 0, 0, 0, 0]).all.is_some());
         assert_eq!(same([5, 5, 5, 5, 0]).columns, []);

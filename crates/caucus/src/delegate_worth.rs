@@ -1,7 +1,7 @@
 //! Converts published state delegate equivalents back to whole delegates, with integers only.
 
 use crate::count::Delegates;
-use crate::rounded_sde::RoundedSde;
+use crate::rounded_sde::RoundedScore;
 
 /// The worth of one delegate of a unit, as a fraction.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -21,7 +21,7 @@ impl DelegateWorth {
 
     /// The whole number of delegates whose worth is nearest to the published equivalents. 0 if a delegate is worth
     /// nothing.
-    pub fn nearest(self, published: RoundedSde) -> Option<Delegates> {
+    pub fn nearest(self, published: RoundedScore) -> Option<Delegates> {
         let scaled_worth = self.numer.checked_mul(10_000)?;
         let scaled = u128::from(published.ten_thousandths())
             .checked_mul(self.denom)?
@@ -35,15 +35,15 @@ impl DelegateWorth {
 
     /// As [`DelegateWorth::nearest`], but only if the worth of this number rounds to exactly the published decimals.
     /// Halves are rounded up, as everywhere.
-    pub fn exactly(self, published: RoundedSde) -> Option<Delegates> {
+    pub fn exactly(self, published: RoundedScore) -> Option<Delegates> {
         let count = self.nearest(published)?;
         let scaled = self.numer.checked_mul(u128::from(count.get()))?;
-        (RoundedSde::of_fraction(scaled, self.denom) == Some(published)).then_some(count)
+        (RoundedScore::of_fraction(scaled, self.denom) == Some(published)).then_some(count)
     }
 
     /// As [`DelegateWorth::nearest`], but only if the worth of this number is within a hundredth of a delegate of what
     /// was published.
-    pub(crate) fn nearest_if_close(self, published: RoundedSde) -> Option<Delegates> {
+    pub(crate) fn nearest_if_close(self, published: RoundedScore) -> Option<Delegates> {
         let count = self.nearest(published)?;
         let scaled_worth = self.numer.checked_mul(10_000)?;
         let actual = u128::from(count.get()).checked_mul(scaled_worth)?;
@@ -59,7 +59,7 @@ mod tests {
 
     fn nearest(numer: u64, denom: u64, published: &str) -> (u64, bool) {
         let worth = DelegateWorth::new([numer, 1], [denom, 1]).unwrap();
-        let published = RoundedSde::parse(published).unwrap();
+        let published = RoundedScore::parse(published).unwrap();
         let nearest = worth.nearest(published).unwrap().get();
         (nearest, worth.exactly(published).is_some())
     }

@@ -4,7 +4,7 @@ use alloc::vec::Vec;
 
 use crate::count::{Delegates, People};
 use crate::rules::Rules;
-use crate::scale::Scaled;
+use crate::scale::ScaledScore;
 
 /// How many numbers a row of a sum has.
 pub(crate) const ROW_WIDTH: usize = 3;
@@ -88,8 +88,8 @@ impl Sign {
 
     pub(crate) fn apply_scaled(
         self,
-        total: &mut Scaled,
-        amount: &Scaled,
+        total: &mut ScaledScore,
+        amount: &ScaledScore,
     ) -> Result<(), TotalsError> {
         match self {
             Self::Add => *total = total.plus(amount),

@@ -8,8 +8,8 @@ use crate::id::GroupId;
 use crate::line_kind::LineKind;
 use crate::phrases::{counted, counted_as, listed, with_commas, with_full_stops};
 use crate::ranking::{Line, Measure, Ranking, Seat, take_prefix};
-use crate::rules::Needs;
-use crate::sde::Sde;
+use crate::rules::RequiredShare;
+use crate::sde::Score;
 
 /// One statement of a headline. It prints in English, without a last full stop.
 #[derive(Debug, Clone, PartialEq, Eq, derive_more::Display)]
@@ -42,7 +42,7 @@ impl Ranking {
         threshold_sentences: impl Fn(&Line) -> Vec<Sentence>,
     ) -> Vec<Sentence> {
         let (first, _) = self.first();
-        let write_ins: Sde = self.unnamed_lines().map(|it| it.total.clone()).sum();
+        let write_ins: Score = self.unnamed_lines().map(|it| it.total.clone()).sum();
         if !self.being_checked().is_empty() {
             let number = with_commas(&self.being_checked().len());
             let subject = counted_as(&number, "precinct is", "precincts are");
@@ -97,7 +97,7 @@ impl Ranking {
 
     /// What sentences call the lines for several people. Unless only write-ins have votes, it gives their names too.
     pub(crate) fn unnamed_people(&self) -> (String, Vec<String>) {
-        let lines = self.unnamed_lines().filter(|it| it.total > Sde::zero());
+        let lines = self.unnamed_lines().filter(|it| it.total > Score::zero());
         if lines.clone().all(|it| it.group.is_write_ins()) {
             return ("Write-ins".into(), Vec::new());
         }
@@ -139,7 +139,8 @@ impl Ranking {
         let yes_line = self.in_favour();
         let threshold_applies = yes_line.map_or_else(|| line.can_lead(), |it| it == line);
         let thresholds = Vec::from_iter(threshold_applies.then_some(threshold));
-        let share = Needs::percent(&thresholds, &line.total, &Sde::of_number(needed.base));
+        let share =
+            RequiredShare::percent(&thresholds, &line.total, &Score::of_number(needed.base));
         Some(share.unwrap_or_else(|| "0.0".to_string()))
     }
 
@@ -148,14 +149,14 @@ impl Ranking {
     pub fn share_of(&self, group: &GroupId) -> Option<String> {
         let is_in_base = |it: &&Line| self.has_abstentions_in_base || !it.group.is_abstention();
         let sum = self.lines().iter().filter(is_in_base);
-        let sum: Sde = sum.map(|it| it.total.clone()).sum();
+        let sum: Score = sum.map(|it| it.total.clone()).sum();
         let line = self
             .lines()
             .iter()
             .filter(is_in_base)
             .find(|it| it.group == *group)?;
         self.share_of_base(line)
-            .or_else(|| Needs::percent(&self.delegate_thresholds, &line.total, &sum))
+            .or_else(|| RequiredShare::percent(&self.delegate_thresholds, &line.total, &sum))
     }
 
     /// Who has the seats, and how close the last one is.
@@ -302,7 +303,7 @@ impl Sentence {
 }
 
 /// A margin with one decimal. A small one gets as many as it needs, so that a lead is never printed as 0.0.
-pub(crate) fn format_margin(margin: &Sde) -> String {
+pub(crate) fn format_margin(margin: &Score) -> String {
     let mut texts = (1..=u8::MAX).map(|places| margin.decimal(places));
     let text = texts.find(|text| text.contains(|digit| !matches!(digit, '0' | '.')));
     with_commas(&text.unwrap_or_default())

@@ -7,7 +7,7 @@
 //! settled by coin or straws. Each delegate is worth a fraction of a *state delegate equivalent*, and
 //! the fractions are added up by county, by satellite pool and for the state.
 //!
-//! This crate contains these rules ([`threshold`], [`award`], [`Sde`], [`Totals`]) and checks a chair's sheet:
+//! This crate contains these rules ([`threshold`], [`award`], [`Score`], [`Totals`]) and checks a chair's sheet:
 //! [`RawWorksheet`] is checked into [`Worksheet`], and [`findings`] reports what contradicts the rules. It also reads
 //! the three files that are fixed before the night: [`Rules`], [`Roster`] and [`Roll`]. The module of each file begins
 //! with its grammar in ABNF. Rule numbers (R1 to R13) in the comments are those of the 2020 Iowa rules:
@@ -85,7 +85,9 @@ pub use alignment::{Alignments, FinalAlignment, FirstAlignment, RecomputedAward,
 pub use basis::{Basis, BasisSheet};
 pub use column::{Cell, Column, ColumnId};
 pub use count::{Delegates, MAX_DELEGATES, MAX_WRITTEN, People, parse_number};
-pub use cross_checks::{Difference, Prints, differences, silent_while_neighbours_report};
+pub use cross_checks::{
+    Difference, SheetFingerprints, differences, silent_while_neighbours_report,
+};
 pub use delegate_worth::DelegateWorth;
 pub use delegates::{Award, TieToBreak, award, delegates_to_elect, permitted};
 pub use edit::{AppliedEdit, Edit, EditSubject};
@@ -114,24 +116,24 @@ pub use published_checks::{
     published_pool, published_precinct, published_site,
 };
 pub use ranking::{Line, Ranking, Seat, VotesNeeded, Winners};
-pub use recomputed_award::{Recomputed, recomputed};
+pub use recomputed_award::{AwardByRules, recomputed};
 pub use refusal::{ReadValue, Refusal, RefusalClass, WriteValue};
 pub use results::{ResultRow, Results, unit_sdes};
 pub use roll::{Roll, RollEntry, RollKind, Slot};
 pub use roster::{County, CountyWorth, Kind, NO_COUNTY, Roster, Unit};
-pub use rounded_sde::RoundedSde;
+pub use rounded_sde::RoundedScore;
 pub use rules::{
     AwardRules, Base, ContestHeading, DelegateRounding, DelegateRule, Group, Half, MAX_ALL_GROUPS,
-    MAX_CONTESTS, MAX_GROUPS, MAX_SHEETS, Method, National, Needs, Pool, Reads, Rounding, Rules,
-    SatelliteStep, Share, Variant, ViabilityRule, ViabilityStep,
+    MAX_CONTESTS, MAX_GROUPS, MAX_SHEETS, Method, National, Pool, Reads, RequiredShare, Rounding,
+    Rules, SatelliteStep, Share, Variant, ViabilityRule, ViabilityStep,
 };
-pub use scale::{Ratio, Scale, Scaled};
-pub use sde::{Sde, percent};
+pub use scale::{Ratio, Scale, ScaledScore};
+pub use sde::{Score, percent};
 pub use special_groups::is_answer;
 pub use standing::Standing;
 pub use telephone::Telephone;
 pub use tie::{BadTie, Chance, MAX_TIES, Tie, TieKind};
 pub use totals::{CountyTotal, PoolTotal, PoolWeight, PrecinctsTotal, Totals};
 pub use viability::{Threshold, Viability, threshold};
-pub use worked_example::worked;
+pub use worked_example::explain_award;
 pub use worksheet::{Problem, RawRow, RawTie, RawWorksheet, Worksheet};

@@ -15,11 +15,11 @@ use crate::line_kind::LineKind;
 use crate::phrases::listed;
 use crate::results::{ResultRow, Results};
 use crate::roster::{Roster, Unit};
-use crate::rules::{Base, DelegateRounding, DelegateRule, Needs, Rules};
-use crate::sde::Sde;
+use crate::rules::{Base, DelegateRounding, DelegateRule, RequiredShare, Rules};
+use crate::sde::Score;
 
 /// The votes or equivalents of each group in one area.
-pub(crate) type Votes = BTreeMap<GroupId, Sde>;
+pub(crate) type Votes = BTreeMap<GroupId, Score>;
 
 /// The seats of each group in each allocation.
 pub(crate) type SeatsByAllocation = Vec<BTreeMap<GroupId, Delegates>>;
@@ -120,7 +120,7 @@ impl Rules {
             districts: it.districts.clone(),
             at_large: it.at_large,
             party_leaders: it.leaders,
-            threshold: Needs::new(true, it.share, Base::Votes),
+            threshold: RequiredShare::new(true, it.share, Base::Votes),
             ..DelegateRule::default()
         });
         let ids = self.groups().iter().map(|it| it.id.clone());
@@ -140,7 +140,7 @@ impl Apportionment {
         let is_award = rules.award().is_some();
         let votes = |rows: Option<&Vec<ResultRow>>| -> Votes {
             let row = |id| rows?.iter().find(|it| it.group.as_ref() == Some(id));
-            let total = |id| row(id).map_or_else(Sde::zero, |row| row.sde.clone());
+            let total = |id| row(id).map_or_else(Score::zero, |row| row.sde.clone());
             let ids = rules.groups().iter().map(|group| &group.id);
             let ids = ids.filter(|id| is_award || !id.is_abstention());
             ids.map(|id| (id.clone(), total(id))).collect()
@@ -168,7 +168,7 @@ impl Apportionment {
 
     pub(crate) fn delegates(&self) -> NationalDelegates {
         let winner = self.rule.winner(&self.statewide);
-        let only_winner = winner.map(|group| Votes::from([(group.clone(), Sde::of_number(1))]));
+        let only_winner = winner.map(|group| Votes::from([(group.clone(), Score::of_number(1))]));
         let divide = |votes: &Votes, seats: Delegates| {
             let votes = only_winner.as_ref().unwrap_or(votes);
             self.rule.allocate(votes, seats)
@@ -197,10 +197,10 @@ impl DelegateRule {
     }
 
     /// The groups that share a part, the most votes first.
-    pub(crate) fn qualified<'v>(&self, votes: &'v Votes) -> Vec<(&'v GroupId, &'v Sde)> {
+    pub(crate) fn qualified<'v>(&self, votes: &'v Votes) -> Vec<(&'v GroupId, &'v Score)> {
         let total = votes.values().cloned().sum();
-        let has_enough = |count: &Sde| {
-            *count > Sde::zero() && self.threshold.is_none_or(|it| it.is_reached(count, &total))
+        let has_enough = |count: &Score| {
+            *count > Score::zero() && self.threshold.is_none_or(|it| it.is_reached(count, &total))
         };
         let mut qualified: Vec<_> = votes.iter().filter(|(_, it)| has_enough(it)).collect();
         qualified.retain(|(id, _)| !self.never_winning.contains(id));
@@ -216,12 +216,12 @@ impl DelegateRule {
         {
             qualified.retain(|(_, count)| *count == most);
         }
-        let total: Sde = qualified.iter().map(|(_, count)| (*count).clone()).sum();
+        let total: Score = qualified.iter().map(|(_, count)| (*count).clone()).sum();
         let shares = qualified.iter().map(|(group, count)| {
             let (whole, remainder) = count.share_of(&total, seats);
             (*group, whole, remainder)
         });
-        let mut shares: Vec<(&GroupId, Delegates, Sde)> = shares.collect();
+        let mut shares: Vec<(&GroupId, Delegates, Score)> = shares.collect();
         let open = match self.rounding {
             _ if seats == Delegates::ZERO => OpenSeats::None,
             _ if qualified.is_empty() => OpenSeats::NobodyQualifies,
@@ -245,7 +245,7 @@ impl DelegateRule {
 }
 
 /// Rounds descending shares up, until no seat is left. Each of equal groups gets what it would get as the last of them.
-fn round_up(shares: &mut [(&GroupId, Delegates, Sde)], seats: Delegates) -> OpenSeats {
+fn round_up(shares: &mut [(&GroupId, Delegates, Score)], seats: Delegates) -> OpenSeats {
     let mut vacant = seats.get();
     let mut open = OpenSeats::None;
     for equal_shares in shares.chunk_by_mut(|one, other| (one.1, &one.2) == (other.1, &other.2)) {
@@ -253,7 +253,7 @@ fn round_up(shares: &mut [(&GroupId, Delegates, Sde)], seats: Delegates) -> Open
         let mut undivided = vacant;
         let mut claimed = 0;
         for (_, whole, remainder) in equal_shares.iter_mut() {
-            let has_remainder = *remainder > Sde::zero();
+            let has_remainder = *remainder > Score::zero();
             let owed = whole.get().saturating_add(has_remainder.into());
             claimed = owed.saturating_mul(count);
             *whole = Delegates::of_sum(owed.saturating_sub(claimed.saturating_sub(vacant)));
@@ -308,13 +308,13 @@ impl Roster {
 /// Gives the seats that whole shares leave over to the groups with the largest remainders, until equal remainders
 /// compete for too few seats. Fewer seats are left over than there are groups, because each remainder is less than one
 /// seat.
-fn give_remaining(shares: &mut [(&GroupId, Delegates, Sde)], mut vacant: Delegates) -> OpenSeats {
+fn give_remaining(shares: &mut [(&GroupId, Delegates, Score)], mut vacant: Delegates) -> OpenSeats {
     let Some(one) = Delegates::new(1) else {
         return OpenSeats::None;
     };
-    let mut ceiling: Option<Sde> = None;
+    let mut ceiling: Option<Score> = None;
     while vacant > Delegates::ZERO {
-        let is_lower = |rest: &Sde| ceiling.as_ref().is_none_or(|ceiling| rest < ceiling);
+        let is_lower = |rest: &Score| ceiling.as_ref().is_none_or(|ceiling| rest < ceiling);
         let remainders = shares.iter().map(|(_, _, rest)| rest);
         let Some(largest) = remainders.filter(|rest| is_lower(rest)).max().cloned() else {
             break;
@@ -343,12 +343,12 @@ mod tests {
 
     fn shown(seats: u64, worth: &[(&str, u64)]) -> (Vec<u64>, OpenSeats) {
         let rule = DelegateRule {
-            threshold: Needs::read("15%"),
+            threshold: RequiredShare::read("15%"),
             ..DelegateRule::default()
         };
         let votes = worth
             .iter()
-            .map(|(id, worth)| (GroupId::parse(id).unwrap(), Sde::of_number(*worth)));
+            .map(|(id, worth)| (GroupId::parse(id).unwrap(), Score::of_number(*worth)));
         let allocation = rule.allocate(&votes.collect(), Delegates::of_sum(seats));
         let seats = worth.iter().map(|(id, _)| {
             let group = GroupId::parse(id).unwrap();

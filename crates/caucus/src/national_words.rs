@@ -11,8 +11,8 @@ use crate::id::{DistrictId, GroupId};
 use crate::national_delegates::{Apportionment, NationalDelegates, OpenSeats, Votes};
 use crate::phrases::{counted_as, listed, with_commas};
 use crate::ranking::{Line, Ranking};
-use crate::rules::{DelegateRounding, Needs};
-use crate::sde::Sde;
+use crate::rules::{DelegateRounding, RequiredShare};
+use crate::sde::Score;
 
 #[derive(PartialEq, Eq, PartialOrd, Ord)]
 enum OpenSeatCause<'d> {
@@ -139,7 +139,7 @@ impl Ranking {
         apportionment: &Apportionment,
         delegates: &NationalDelegates,
     ) -> Vec<Sentence> {
-        let share = apportionment.rule.threshold.map(Needs::in_words);
+        let share = apportionment.rule.threshold.map(RequiredShare::in_words);
         let share = share.unwrap_or_default();
         let mut sentences = Vec::new();
         for (cause, seats) in open_by_cause(apportionment, delegates) {
@@ -170,7 +170,7 @@ impl Ranking {
 }
 
 fn has_votes(votes: &Votes) -> bool {
-    votes.values().any(|count| *count > Sde::zero())
+    votes.values().any(|count| *count > Score::zero())
 }
 
 fn open_by_cause<'d>(

@@ -36,8 +36,8 @@ use crate::ranking::Ranking;
 use crate::results::Results;
 use crate::roster::{County, Kind, Roster, Unit};
 use crate::rules::Rules;
-use crate::scale::{Ratio, Scale, Scaled};
-use crate::sde::Sde;
+use crate::scale::{Ratio, Scale, ScaledScore};
+use crate::sde::Score;
 use crate::standing::Standing;
 use crate::totals::Totals;
 use crate::worksheet::Worksheet;
@@ -47,7 +47,7 @@ pub use prospect::lead_and_delegates_can_change;
 
 /// A unit of the roster and its current state.
 #[derive(Debug, Clone, Copy)]
-pub struct UnitState<'a> {
+pub struct UnitInput<'a> {
     pub unit: &'a Unit,
     /// The figures that count for it. `None` if it has not reported.
     pub worksheet: Option<&'a Worksheet>,
@@ -124,13 +124,13 @@ impl Decision {
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub struct OpenSizes {
     /// Units under review, and pools with such a site.
-    pub held: Sde,
+    pub held: Score,
     /// Units disputed.
-    pub disputed: Sde,
+    pub disputed: Score,
     /// Units that have not reported.
-    pub silent: Sde,
+    pub silent: Score,
     /// Games of chance that are not recorded.
-    pub chance: Sde,
+    pub chance: Score,
 }
 
 /// A group behind the leader.
@@ -138,7 +138,7 @@ pub struct OpenSizes {
 pub struct Rival {
     pub group: GroupId,
     /// How far it is behind.
-    pub margin: Sde,
+    pub margin: Score,
     /// How much of that the open questions can take, at most.
     pub open: OpenSizes,
     /// Whether they can overturn it.
@@ -152,14 +152,14 @@ pub struct OpenQuestion {
     /// Why it is open. Without a sheet it is [`OpenReason::Missing`].
     pub kind: OpenReason,
     /// Its size. Sites with `pool` have the pool's, which all of them share.
-    pub effect: Sde,
+    pub effect: Score,
     /// The pool that moves as a whole with this site.
     pub pool: Option<PoolId>,
 }
 
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Outlook {
-    pub contest: OutlookArea,
+    pub area: OutlookArea,
     /// The group with the most equivalents; of equal ones the first. It leads only if [`Outlook::tied`] is empty.
     pub leader: GroupId,
     /// All other groups, the smallest margin first.
@@ -187,7 +187,7 @@ impl Outlook {
 
     /// The groups that share the largest total; empty if one group leads.
     pub fn tied(&self) -> Vec<&GroupId> {
-        let tied_rivals = self.rivals.iter().filter(|it| it.margin == Sde::zero());
+        let tied_rivals = self.rivals.iter().filter(|it| it.margin == Score::zero());
         let mut tied: Vec<&GroupId> = tied_rivals.map(|rival| &rival.group).collect();
         if !tied.is_empty() {
             tied.insert(0, &self.leader);
@@ -201,10 +201,10 @@ impl Outlook {
 pub fn outlook<'a>(
     rules: &Rules,
     roster: &Roster,
-    units: impl IntoIterator<Item = UnitState<'a>>,
+    units: impl IntoIterator<Item = UnitInput<'a>>,
     claims: &ClaimsByUnit,
 ) -> Result<Vec<Outlook>, TotalsError> {
-    let units: Vec<UnitState<'a>> = units.into_iter().collect();
+    let units: Vec<UnitInput<'a>> = units.into_iter().collect();
     let scale = Scale::of(roster.sections());
     let totals = reported_totals(rules, roster, &units)?;
     let results = totals.results(Basis::Reported, roster.sections(), rules, &scale)?;
@@ -222,23 +222,23 @@ pub fn outlook<'a>(
 fn reported_totals(
     rules: &Rules,
     roster: &Roster,
-    units: &[UnitState<'_>],
+    units: &[UnitInput<'_>],
 ) -> Result<Totals, TotalsError> {
     // On this basis the standing of a sheet does not matter.
     let sheets = units
         .iter()
-        .filter_map(|it| Some((it.unit, it.worksheet?, Standing::Received)));
+        .filter_map(|it| Some((it.unit, it.worksheet?, Standing::ReportedOnce)));
     Totals::of(Basis::Reported, rules, roster, sheets)
 }
 
 impl OpenSizes {
     /// The sum of all reasons.
-    pub fn total(&self) -> Sde {
+    pub fn total(&self) -> Score {
         let sizes = [&self.held, &self.disputed, &self.silent, &self.chance];
         sizes.into_iter().cloned().sum()
     }
 
-    fn add(&mut self, kind: OpenReason, size: &Sde) {
+    fn add(&mut self, kind: OpenReason, size: &Score) {
         let sum = match kind {
             OpenReason::UnderReview => &mut self.held,
             OpenReason::Disputed | OpenReason::Contradicted | OpenReason::Unchecked => {
@@ -267,7 +267,7 @@ impl<'a> OutlookInput<'a> {
         (rules, roster, scale): (&'a Rules, &'a Roster, &'a Scale),
         totals: &'a Totals,
         results: &'a Results,
-        (units, claims): (&[UnitState<'a>], &ClaimsByUnit),
+        (units, claims): (&[UnitInput<'a>], &ClaimsByUnit),
     ) -> Self {
         let counties = roster.sections();
         let mut counties: BTreeMap<_, _> = counties
@@ -278,7 +278,7 @@ impl<'a> OutlookInput<'a> {
             .map(|pool| OpenPool {
                 pool,
                 rows: results.pools.get(&pool.id).map(Vec::as_slice),
-                max: Sde::of_number(pool.worth.get()),
+                max: Score::of_number(pool.worth.get()),
                 units: Vec::new(),
             })
             .collect();
@@ -355,7 +355,7 @@ impl<'a> OutlookInput<'a> {
             rivals: rivals.into_iter().map(|(_, rival)| rival).collect(),
             questions: questions.unwrap_or_default(),
             unbounded,
-            contest: area,
+            area,
             outcome: None,
             can_change: false,
         })
@@ -372,7 +372,7 @@ impl<'a> OutlookInput<'a> {
 
     /// How much the open questions of a contest can take from the margin between two groups.
     fn open_sizes(&self, area: &OutlookArea, leader: usize, rival: usize) -> OpenSizes {
-        let mut precincts: BTreeMap<OpenReason, Scaled> = BTreeMap::new();
+        let mut precincts: BTreeMap<OpenReason, ScaledScore> = BTreeMap::new();
         for (county, ratio, units) in self.counties.values() {
             let ratio = ratio.as_ref();
             let Some(ratio) = ratio.filter(|_| area.includes(county.district.as_ref())) else {
@@ -413,8 +413,8 @@ impl<'a> OutlookInput<'a> {
     /// The open questions of a contest with their sizes, the largest first.
     fn questions(&self, area: &OutlookArea, leader: usize, rival: usize) -> Vec<OpenQuestion> {
         let mut questions = Vec::new();
-        let mut add_question = |unit: &OpenUnit<'_>, effect: Sde, pool: Option<&PoolId>| {
-            if effect > Sde::zero() || unit.is_unbounded() {
+        let mut add_question = |unit: &OpenUnit<'_>, effect: Score, pool: Option<&PoolId>| {
+            if effect > Score::zero() || unit.is_unbounded() {
                 questions.push(OpenQuestion {
                     unit: unit.unit.id.clone(),
                     kind: unit.kind,
@@ -460,13 +460,13 @@ impl<'a> OutlookInput<'a> {
         unit: &OpenUnit<'_>,
         leader: usize,
         rival: usize,
-    ) -> Sde {
+    ) -> Score {
         let total = self.totals.pools.get(&pool.pool.id);
         let (Some(worksheet), Some(total)) = (unit.worksheet, total) else {
-            return Sde::zero();
+            return Score::zero();
         };
         let attendees = self.rules.attendees(worksheet);
-        Sde::satellite(
+        Score::satellite(
             pool.pool.worth,
             attendees,
             total.attendees,

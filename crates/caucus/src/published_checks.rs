@@ -17,7 +17,7 @@ use crate::delegate_worth::DelegateWorth;
 use crate::finding::{Finding, FindingCode};
 use crate::id::GroupId;
 use crate::roster::County;
-use crate::rounded_sde::RoundedSde;
+use crate::rounded_sde::RoundedScore;
 use crate::rules::{Pool, Rules};
 
 /// The largest attendance that is tried as an explanation of a site's worth. The largest site of 2020 had fewer than
@@ -31,7 +31,7 @@ pub struct PublishedFigure {
     /// People in the final alignment.
     pub last: People,
     /// The worth of the group's delegates.
-    pub sde: RoundedSde,
+    pub sde: RoundedScore,
 }
 
 /// A published row: of a unit or of a pool.
@@ -88,7 +88,7 @@ pub fn published_precinct(county: &County, row: &PublishedRow) -> Result<Reporte
     let mut cells = Vec::new();
     let mut mismatches = Vec::new();
     for (group, figure) in row {
-        let is_zero = figure.sde == RoundedSde::default();
+        let is_zero = figure.sde == RoundedScore::default();
         let count = if is_zero {
             Some(Delegates::ZERO)
         } else {
@@ -172,7 +172,7 @@ fn infer_delegates(
     let worth = DelegateWorth::new(numer, [pool_size.get(), to_elect]);
     let mut delegates = BTreeMap::new();
     for (group, figure) in row {
-        let count = if figure.sde == RoundedSde::default() {
+        let count = if figure.sde == RoundedScore::default() {
             Delegates::ZERO
         } else {
             worth?.exactly(figure.sde)?
@@ -235,14 +235,14 @@ pub fn published_pool<'a>(
     pool: &Pool,
     sites: impl IntoIterator<Item = &'a PublishedRow>,
 ) -> Option<Finding> {
-    let mut sum = RoundedSde::default();
+    let mut sum = RoundedScore::default();
     let mut rounded_cells = 0_u64;
     for figure in sites.into_iter().flat_map(BTreeMap::values) {
         let sde = figure.sde.ten_thousandths;
         sum.ten_thousandths = sum.ten_thousandths.saturating_add(sde);
         rounded_cells = rounded_cells.saturating_add(u64::from(sde > 0));
     }
-    let worth = RoundedSde::of_fraction(u128::from(pool.worth.get()), 1)?;
+    let worth = RoundedScore::of_fraction(u128::from(pool.worth.get()), 1)?;
     // Rounding explains half a ten-thousandth for every cell, and for the total.
     let deviation = sum.ten_thousandths.abs_diff(worth.ten_thousandths);
     if rounded_cells == 0 || deviation.saturating_mul(2) <= rounded_cells.saturating_add(1) {

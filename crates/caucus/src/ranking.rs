@@ -10,8 +10,8 @@ use crate::line_kind::LineKind;
 use crate::national_delegates::{Apportionment, NationalDelegates, SeatsByAllocation};
 use crate::results::{ResultRow, Results};
 use crate::roster::{Roster, Unit};
-use crate::rules::{Base, Method, Needs, Rules};
-use crate::sde::Sde;
+use crate::rules::{Base, Method, RequiredShare, Rules};
+use crate::sde::Score;
 use crate::worksheet::Worksheet;
 
 /// The groups of one count in one area, the best first.
@@ -28,7 +28,7 @@ pub struct Ranking {
     /// The place of the answer that the threshold tests.
     in_favour: Option<usize>,
     /// The shares at which national delegates are won.
-    pub(crate) delegate_thresholds: Vec<Needs>,
+    pub(crate) delegate_thresholds: Vec<RequiredShare>,
     pub(crate) has_abstentions_in_base: bool,
     /// In a whole contest with national delegates.
     pub(crate) apportionment: Option<Apportionment>,
@@ -52,7 +52,7 @@ pub struct Line {
     /// Its position on the paper, from 0.
     pub place: usize,
     /// Its votes, or its state delegate equivalents.
-    pub total: Sde,
+    pub total: Score,
     pub seat: Seat,
     /// Whether it has withdrawn. It keeps its place.
     pub withdrawn: bool,
@@ -143,7 +143,7 @@ impl Ranking {
         (part, roster): (&Rules, &Roster),
         results: &Results,
         withdrawn: &[GroupId],
-        doubtful_sheets: impl Iterator<Item = (&'s Unit, &'s BTreeMap<GroupId, Sde>, &'s Worksheet)>
+        doubtful_sheets: impl Iterator<Item = (&'s Unit, &'s BTreeMap<GroupId, Score>, &'s Worksheet)>
         + Clone,
     ) -> Option<Self> {
         let mut ranking = Self::of(part, &results.statewide, withdrawn)?
@@ -183,14 +183,14 @@ impl Ranking {
         rows: &[ResultRow],
         number: impl Fn(&ResultRow) -> u64,
     ) -> Option<Self> {
-        Self::rank_by(part, rows, &[], |row| Sde::of_number(number(row)))
+        Self::rank_by(part, rows, &[], |row| Score::of_number(number(row)))
     }
 
     fn rank_by(
         part: &Rules,
         rows: &[ResultRow],
         withdrawn: &[GroupId],
-        total: impl Fn(&ResultRow) -> Sde,
+        total: impl Fn(&ResultRow) -> Score,
     ) -> Option<Self> {
         if part.has_contests() {
             return None;
@@ -238,7 +238,7 @@ impl Ranking {
     pub fn with_doubtful_sheets<'s>(
         self,
         part: &Rules,
-        sheets: impl IntoIterator<Item = (&'s Unit, &'s BTreeMap<GroupId, Sde>, &'s Worksheet)>,
+        sheets: impl IntoIterator<Item = (&'s Unit, &'s BTreeMap<GroupId, Score>, &'s Worksheet)>,
     ) -> Self {
         let sheets = sheets.into_iter();
         let sheets = sheets.map(|(unit, sdes, sheet)| (unit, sdes, part.base_terms_of(sheet)));
@@ -247,7 +247,7 @@ impl Ranking {
 
     fn doubt_if_decisive<'s>(
         mut self,
-        sheets: impl Iterator<Item = (&'s Unit, &'s BTreeMap<GroupId, Sde>, BaseTerms)>,
+        sheets: impl Iterator<Item = (&'s Unit, &'s BTreeMap<GroupId, Score>, BaseTerms)>,
     ) -> Self {
         let mut without_doubtful = self.clone();
         let mut units = Vec::new();
@@ -297,14 +297,14 @@ impl Ranking {
 
     /// First place, and the distance between the two best candidates. It has several lines in a tie, and none without a
     /// vote.
-    pub fn first(&self) -> (&[Line], Sde) {
+    pub fn first(&self) -> (&[Line], Score) {
         let margin = match self.candidates() {
-            [] => Sde::zero(),
+            [] => Score::zero(),
             [only] => only.total.clone(),
             [first, second, ..] => first.total.minus(&second.total).unwrap_or_default(),
         };
         let max = self.candidates().first().map(|it| &it.total);
-        let is_first = |line: &Line| Some(&line.total) == max && line.total > Sde::zero();
+        let is_first = |line: &Line| Some(&line.total) == max && line.total > Score::zero();
         (take_prefix(self.candidates(), is_first), margin)
     }
 
@@ -366,7 +366,7 @@ impl Ranking {
         let write_ins = self.write_ins();
         let last = self.candidates().get(seats.saturating_sub(1));
         winners.write_ins_could_win = write_ins >= self.threshold().map_or(1, |it| it.votes)
-            && last.is_none_or(|it| Sde::of_number(write_ins) >= it.total);
+            && last.is_none_or(|it| Score::of_number(write_ins) >= it.total);
         for line in self.candidates() {
             // She is among those with at least her votes, and so is each person whom the write-ins could bring there.
             let contenders = take_prefix(self.candidates(), |it| it.total >= line.total).len();
@@ -421,8 +421,8 @@ impl Ranking {
         };
         let last = total(seats.saturating_sub(1));
         let next = total(seats);
-        let has_votes = total(0) > Sde::zero();
-        let needed = Sde::of_number(self.threshold().map_or(0, |it| it.votes));
+        let has_votes = total(0) > Score::zero();
+        let needed = Score::of_number(self.threshold().map_or(0, |it| it.votes));
         for line in &mut self.lines {
             let seat = if line.total >= needed {
                 Seat::In
@@ -433,7 +433,7 @@ impl Ranking {
                 _ if !line.can_lead() => Seat::Never,
                 Some(place) if place == line.place && has_votes => seat,
                 None if line.total > next => seat,
-                None if line.total < last || last == Sde::zero() => Seat::Out,
+                None if line.total < last || last == Score::zero() => Seat::Out,
                 None if seat == Seat::In => Seat::Tied,
                 None => Seat::Short,
                 Some(_) => Seat::Out,

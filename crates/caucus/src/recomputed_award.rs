@@ -20,7 +20,7 @@ use crate::worksheet::Worksheet;
 ///
 /// INVARIANT: if anybody came, both together are the delegates that the unit elects.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
-pub struct Recomputed {
+pub struct AwardByRules {
     /// Delegates by group, as far as they are certain; a group that is not listed gets none.
     pub by: RecomputedAward,
     /// Delegates that no group is certain of.
@@ -31,9 +31,9 @@ pub struct Recomputed {
 ///
 /// If chance had to decide and the sheet does not record the result, the chair's award counts if chance could have led
 /// to it. If the whole room elects (R8), the chair's award counts if it is one delegate.
-pub fn recomputed(rules: &Rules, unit: &Unit, worksheet: &Worksheet) -> Recomputed {
+pub fn recomputed(rules: &Rules, unit: &Unit, worksheet: &Worksheet) -> AwardByRules {
     let counts = &Alignments::of(rules, worksheet);
-    let undecided = |undecided| Recomputed {
+    let undecided = |undecided| AwardByRules {
         by: RecomputedAward::default(),
         undecided,
     };
@@ -51,14 +51,14 @@ pub fn recomputed(rules: &Rules, unit: &Unit, worksheet: &Worksheet) -> Recomput
     }
 }
 
-fn fully_decided(awards: BTreeMap<GroupId, Delegates>) -> Recomputed {
-    Recomputed {
+fn fully_decided(awards: BTreeMap<GroupId, Delegates>) -> AwardByRules {
+    AwardByRules {
         by: RecomputedAward::new(awards),
         undecided: Delegates::ZERO,
     }
 }
 
-fn as_reported(reported: &Reported) -> Recomputed {
+fn as_reported(reported: &Reported) -> AwardByRules {
     let awarded = reported.iter().filter(|(_, it)| *it > Delegates::ZERO);
     let awarded = awarded.map(|(group, count)| (group.clone(), count));
     fully_decided(awarded.collect())
@@ -66,7 +66,7 @@ fn as_reported(reported: &Reported) -> Recomputed {
 
 /// The delegates that groups keep whatever the result of the open game of chance, and the number of delegates that it
 /// decides. Of `groups` tied to give one up or to realign, all but `prizes` keep theirs.
-fn certain_part(tie: TieToBreak) -> Recomputed {
+fn certain_part(tie: TieToBreak) -> AwardByRules {
     let groups = tie.groups;
     let prizes = tie.prizes;
     let mut awards = tie.so_far;
@@ -83,7 +83,7 @@ fn certain_part(tie: TieToBreak) -> Recomputed {
         }
     };
     awards.retain(|_, count| *count > Delegates::ZERO);
-    Recomputed {
+    AwardByRules {
         by: RecomputedAward::new(awards),
         undecided: Delegates::of_sum(undecided),
     }
@@ -113,7 +113,7 @@ mod tests {
     }
 
     fn shown((unit, worksheet): &(Unit, Worksheet)) -> (Vec<(&'static str, u64)>, u64) {
-        let Recomputed { by, undecided } = recomputed(&Rules::iowa_2020(), unit, worksheet);
+        let AwardByRules { by, undecided } = recomputed(&Rules::iowa_2020(), unit, worksheet);
         let names = ["biden", "sanders", "warren"];
         let awarded = by.iter().map(|(group, count)| {
             let name = names.iter().find(|name| **name == group.as_str());

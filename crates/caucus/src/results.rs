@@ -12,7 +12,7 @@ use crate::id::{CountyId, DistrictId, GroupId, PoolId};
 use crate::roster::{County, Kind, Roster, Unit};
 use crate::rules::{Pool, Rules};
 use crate::scale::Scale;
-use crate::sde::Sde;
+use crate::sde::Score;
 use crate::standing::Standing;
 use crate::totals::{CountyTotal, PoolTotal, PrecinctsTotal, Totals};
 use crate::worksheet::Worksheet;
@@ -27,7 +27,7 @@ pub struct ResultRow {
     pub numbers: Vec<u64>,
     /// The value that ranks the groups: state delegate equivalents, or in a count the result itself. The test line is
     /// worth nothing here.
-    pub sde: Sde,
+    pub sde: Score,
 }
 
 impl ResultRow {
@@ -188,7 +188,7 @@ impl CountyTotal {
     /// The county's rows; worth nothing if the county is not known.
     pub fn rows(&self, county: Option<&County>, rules: &Rules) -> Vec<ResultRow> {
         result_rows(rules, &self.groups, |_, result| {
-            county.map_or_else(Sde::zero, |county| county.worth_of(result))
+            county.map_or_else(Score::zero, |county| county.worth_of(result))
         })
     }
 }
@@ -199,7 +199,7 @@ impl PrecinctsTotal {
         let stride = rules.form().columns().len().div_ceil(ROW_WIDTH);
         result_rows(rules, &sums, |index, _| {
             let worth = self.groups.get(index.saturating_mul(stride));
-            worth.map_or_else(Sde::zero, |(_, worth)| scale.sde(worth))
+            worth.map_or_else(Score::zero, |(_, worth)| scale.sde(worth))
         })
     }
 }
@@ -212,7 +212,7 @@ impl PoolTotal {
         result_rows(rules, &self.groups, |index, _| {
             let weights = self.weights.iter().map(|(seats, weight)| {
                 let weight = weight.groups.get(index.saturating_mul(stride));
-                Sde::pool(worth, weight.copied().unwrap_or(0), self.attendees, *seats)
+                Score::pool(worth, weight.copied().unwrap_or(0), self.attendees, *seats)
             });
             weights.sum()
         })
@@ -224,7 +224,7 @@ impl PoolTotal {
 fn result_rows(
     rules: &Rules,
     sums: &[GroupTotal],
-    sde_of: impl Fn(usize, Delegates) -> Sde,
+    sde_of: impl Fn(usize, Delegates) -> Score,
 ) -> Vec<ResultRow> {
     let groups = rules.groups().iter().enumerate().map(|(index, group)| {
         let numbers = rules.numbers_of_group(sums, index);
@@ -240,7 +240,7 @@ fn result_rows(
         rows.push(ResultRow {
             group: None,
             numbers: room_totals,
-            sde: Sde::zero(),
+            sde: Score::zero(),
         });
     }
     rows
@@ -264,18 +264,18 @@ pub fn unit_sdes(
     totals: &Totals,
     roster: &Roster,
     rules: &Rules,
-) -> BTreeMap<GroupId, Sde> {
+) -> BTreeMap<GroupId, Score> {
     let attendees = rules.attendees(worksheet);
     let worth = |result| match &unit.kind {
         Kind::Precinct { county, .. } => roster
             .section(county)
-            .map_or_else(Sde::zero, |county| county.worth_of(result)),
+            .map_or_else(Score::zero, |county| county.worth_of(result)),
         Kind::Satellite { pool: id } => {
             let worth = rules.pool(id).map_or(Delegates::ZERO, |pool| pool.worth);
             let pool = totals.pools.get(id);
             let attendance = pool.map_or(People::ZERO, |pool| pool.attendees);
             let seats = delegates_to_elect(rules, unit, attendees);
-            Sde::satellite(worth, attendees, attendance, result, seats)
+            Score::satellite(worth, attendees, attendance, result, seats)
         }
     };
     let groups = rules.groups().iter().map(|group| {

@@ -11,7 +11,7 @@ use crate::count::{Delegates, MAX_DELEGATES, parse_number};
 use crate::id::{CountyId, DistrictId, PoolId, SheetId, UnitId};
 use crate::line_reader::{LineError, Lines, field, parse_name};
 use crate::rules::{Rules, parse_district};
-use crate::sde::Sde;
+use crate::sde::Score;
 
 const HEADING: &str = "precinct-tally/roster/v1";
 
@@ -399,9 +399,9 @@ impl County {
     }
 
     /// The worth of this many delegates or votes (R10).
-    pub(crate) fn worth_of(&self, result: Delegates) -> Sde {
+    pub(crate) fn worth_of(&self, result: Delegates) -> Score {
         let (numer, denom) = self.ratio();
-        Sde::precinct(result, Delegates::of_sum(numer), Delegates::of_sum(denom))
+        Score::precinct(result, Delegates::of_sum(numer), Delegates::of_sum(denom))
     }
 }
 

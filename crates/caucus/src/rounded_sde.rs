@@ -9,11 +9,11 @@ const SCALE: u128 = 10_000;
 
 /// An amount of state delegate equivalents as published: rounded to four decimals.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord, Hash)]
-pub struct RoundedSde {
+pub struct RoundedScore {
     pub(crate) ten_thousandths: u64,
 }
 
-impl RoundedSde {
+impl RoundedScore {
     /// Reads a published decimal: digits, at most four of them after the point, no sign.
     pub fn parse(text: &str) -> Option<Self> {
         let (whole, decimals) = text.split_once('.').unwrap_or((text, "0"));
@@ -45,7 +45,7 @@ impl RoundedSde {
     }
 }
 
-impl fmt::Display for RoundedSde {
+impl fmt::Display for RoundedScore {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let whole = self.ten_thousandths.checked_div(10_000).unwrap_or_default();
         let decimals = self.ten_thousandths.checked_rem(10_000).unwrap_or_default();

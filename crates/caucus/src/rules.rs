@@ -28,7 +28,7 @@ pub use award::{
 use contests::{ContestCoverage, ContestSettings};
 pub use contests::{ContestHeading, MAX_ALL_GROUPS, MAX_CONTESTS, MAX_SHEETS};
 pub use delegate_rule::{DelegateRounding, DelegateRule};
-pub use method::{Base, Method, Needs};
+pub use method::{Base, Method, RequiredShare};
 pub(crate) use parse::parse_district;
 
 /// The most groups a contest may have. A sheet writes three lines for each within the 512 lines

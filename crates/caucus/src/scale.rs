@@ -13,7 +13,7 @@ use num_traits::{CheckedAdd, CheckedDiv, CheckedMul, CheckedSub, One};
 
 use crate::count::Delegates;
 use crate::roster::County;
-use crate::sde::{BigRational, Sde};
+use crate::sde::{BigRational, Score};
 
 /// The least common denominator of the ratios of all counties: at least one.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -24,7 +24,7 @@ pub struct Scale {
 /// State delegate equivalents of precincts as a numerator over a [`Scale`]. Two of them can only be compared and added
 /// if they have the same scale. The caller must ensure that.
 #[derive(Debug, Clone, Default, PartialEq, Eq, PartialOrd, Ord, Hash)]
-pub struct Scaled(Natural);
+pub struct ScaledScore(Natural);
 
 /// The worth of one delegate of a county, over a [`Scale`].
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -61,8 +61,8 @@ impl Scale {
     }
 
     /// The exact value of a numerator over this scale.
-    pub fn sde(&self, scaled: &Scaled) -> Sde {
-        Sde::of_ratio(BigRational::new(
+    pub fn sde(&self, scaled: &ScaledScore) -> Score {
+        Score::of_ratio(BigRational::new(
             BigInt::from(scaled.0.to_big().into_owned()),
             BigInt::from(self.denominator.clone()),
         ))
@@ -83,15 +83,15 @@ impl Scale {
 
 impl Ratio {
     /// The worth of this many delegates.
-    pub fn times(&self, delegates: Delegates) -> Scaled {
+    pub fn times(&self, delegates: Delegates) -> ScaledScore {
         let count = Natural::Small(delegates.get().into());
         // There is no upper limit, so the product always exists.
         let worth = count.checked_op(&self.0, u128::checked_mul, BigUint::checked_mul);
-        Scaled(worth.unwrap_or_default())
+        ScaledScore(worth.unwrap_or_default())
     }
 }
 
-impl Scaled {
+impl ScaledScore {
     pub fn is_zero(&self) -> bool {
         self.0 == Natural::default()
     }
@@ -117,7 +117,7 @@ impl Scaled {
         self.with_bytes(<[u8]>::to_vec)
     }
 
-    /// Lends [`Scaled::to_bytes`] to `take`. Up to 128 bits that needs no allocation.
+    /// Lends [`ScaledScore::to_bytes`] to `take`. Up to 128 bits that needs no allocation.
     pub fn with_bytes<T>(&self, take: impl FnOnce(&[u8]) -> T) -> T {
         let take_from = |bytes: &[u8], zero_bits: u32| {
             let zeros = usize::try_from(zero_bits.div_euclid(u8::BITS)).unwrap_or_default();
@@ -135,7 +135,7 @@ impl Scaled {
         }
     }
 
-    /// Reads [`Scaled::to_bytes`]; none for leading zeros.
+    /// Reads [`ScaledScore::to_bytes`]; none for leading zeros.
     pub fn from_bytes(bytes: &[u8]) -> Option<Self> {
         if bytes.first() == Some(&0) {
             return None;
@@ -250,13 +250,16 @@ mod tests {
         let ratio = Scale::of([]).ratio(&county(1, 1)).unwrap();
         for number in [0, 1, 255, 256, u64::MAX] {
             let scaled = ratio.times(Delegates::of_sum(number));
-            assert_eq!(Scaled::from_bytes(&scaled.to_bytes()), Some(scaled.clone()));
+            assert_eq!(
+                ScaledScore::from_bytes(&scaled.to_bytes()),
+                Some(scaled.clone())
+            );
             assert_eq!(scaled.plus(&scaled).minus(&scaled), Some(scaled.clone()));
             assert_eq!(scaled.is_zero(), number == 0);
         }
-        assert_eq!(Scaled::from_bytes(&[0, 1]), None);
+        assert_eq!(ScaledScore::from_bytes(&[0, 1]), None);
         let one = ratio.times(Delegates::of_sum(1));
-        assert_eq!(Scaled::default().minus(&one), None);
+        assert_eq!(ScaledScore::default().minus(&one), None);
     }
     proptest! {
         /// Worth, sum, difference, order and bytes are those of big integers, on both sides of 128 bits.
@@ -267,16 +270,16 @@ mod tests {
             delegates: u64,
         ) {
             let (big_one, big_other) = (BigUint::from_bytes_be(&one), BigUint::from_bytes_be(&other));
-            let (one, other) = (Scaled(big_one.clone().into()), Scaled(big_other.clone().into()));
+            let (one, other) = (ScaledScore(big_one.clone().into()), ScaledScore(big_other.clone().into()));
             prop_assert_eq!(one.plus(&other).0, (&big_one + &big_other).into());
             prop_assert_eq!(
                 one.minus(&other),
-                big_one.checked_sub(&big_other).map(|rest| Scaled(rest.into()))
+                big_one.checked_sub(&big_other).map(|rest| ScaledScore(rest.into()))
             );
             prop_assert_eq!(one.cmp(&other), big_one.cmp(&big_other));
             let worth = Ratio(one.0).times(Delegates::of_sum(delegates));
             prop_assert_eq!(&worth.0, &(&big_one * delegates).into());
-            prop_assert_eq!(Scaled::from_bytes(&worth.to_bytes()), Some(worth));
+            prop_assert_eq!(ScaledScore::from_bytes(&worth.to_bytes()), Some(worth));
         }
     }
 
@@ -287,7 +290,7 @@ mod tests {
                 let bytes: Vec<u8> = (0..length)
                     .map(|at| if at == 0 { first } else { 0 })
                     .collect();
-                assert_eq!(Scaled::from_bytes(&bytes).unwrap().to_bytes(), bytes);
+                assert_eq!(ScaledScore::from_bytes(&bytes).unwrap().to_bytes(), bytes);
             }
         }
     }

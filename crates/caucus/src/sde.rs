@@ -14,9 +14,9 @@ pub(crate) type BigRational = Ratio<BigInt>;
 
 /// An exact, never negative number of state delegate equivalents.
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord, Hash)]
-pub struct Sde(BigRational);
+pub struct Score(BigRational);
 
-impl Sde {
+impl Score {
     pub fn zero() -> Self {
         Self(BigRational::zero())
     }
@@ -155,24 +155,24 @@ pub(crate) fn product(left: &BigRational, right: &BigRational) -> BigRational {
 /// `part` as a percentage of `total`, with this many decimal places and halves rounded up: `96.2` with one. `None` if `total`
 /// is 0.
 pub fn percent(part: u64, total: u64, places: u8) -> Option<String> {
-    let [part, total] = [part, total].map(Sde::of_number);
+    let [part, total] = [part, total].map(Score::of_number);
     part.percent_of(&total, places)
 }
 
-impl Default for Sde {
+impl Default for Score {
     fn default() -> Self {
         Self::zero()
     }
 }
 
-impl Sum for Sde {
+impl Sum for Score {
     fn sum<I: Iterator<Item = Self>>(values: I) -> Self {
         values.fold(Self::zero(), |sum, value| sum.plus(&value))
     }
 }
 
 /// Four decimals, as the party published them.
-impl fmt::Display for Sde {
+impl fmt::Display for Score {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.pad(&self.decimal(4))
     }
@@ -188,14 +188,14 @@ mod tests {
 
     #[test]
     fn a_precinct_s_delegate_is_worth_its_county_s_ratio() {
-        let worth = Sde::precinct(delegates(3), delegates(6), delegates(75));
+        let worth = Score::precinct(delegates(3), delegates(6), delegates(75));
         assert_eq!(
             (worth.exact(), worth.decimal(4)),
             ("6/25".into(), "0.2400".into())
         );
         assert_eq!(
-            Sde::precinct(delegates(3), delegates(6), Delegates::ZERO),
-            Sde::zero()
+            Score::precinct(delegates(3), delegates(6), Delegates::ZERO),
+            Score::zero()
         );
     }
 
@@ -203,7 +203,7 @@ mod tests {
     fn a_satellite_is_worth_its_share_of_the_pool_s_attendance() {
         let people = |count| People::new(count).unwrap();
         let worth = |attendees, pool| {
-            Sde::satellite(
+            Score::satellite(
                 delegates(4),
                 people(attendees),
                 people(pool),
@@ -212,13 +212,14 @@ mod tests {
             )
         };
         assert_eq!(worth(72, 1187).exact(), "72/1187");
-        assert_eq!(worth(72, 0), Sde::zero());
-        assert_eq!(worth(0, 1187), Sde::zero());
+        assert_eq!(worth(72, 0), Score::zero());
+        assert_eq!(worth(0, 1187), Score::zero());
     }
 
     #[test]
     fn decimals_are_rounded_once_and_a_half_goes_up() {
-        let value = |numer, denom| Sde::precinct(delegates(1), delegates(numer), delegates(denom));
+        let value =
+            |numer, denom| Score::precinct(delegates(1), delegates(numer), delegates(denom));
         for (numer, denom, places, text) in [
             (0, 1, 4, "0.0000"),
             (1, 8, 2, "0.13"),
@@ -247,8 +248,8 @@ mod tests {
 
     #[test]
     fn a_thousand_thirds_are_a_whole_number() {
-        let third = Sde::precinct(delegates(1), delegates(1), delegates(3));
-        let total: Sde = core::iter::repeat_n(third, 3000).sum();
+        let third = Score::precinct(delegates(1), delegates(1), delegates(3));
+        let total: Score = core::iter::repeat_n(third, 3000).sum();
         assert_eq!(total.exact(), "1000/1");
     }
 }

@@ -3,13 +3,13 @@
 crate::words! {
     pub Standing {
         /// No report counts for it yet.
-        Silent "silent",
+        NotReported "silent",
         /// A report counts for it.
-        Received "received",
+        ReportedOnce "received",
         /// A second entry by another person agrees and no error is open, or reviewers have settled the findings.
-        Verified "verified",
+        Confirmed "verified",
         /// It is under review. Its codes give the reasons.
-        Held "held",
+        UnderReview "held",
     }
 }
 
@@ -17,10 +17,10 @@ impl Standing {
     /// The words that people read on every screen. Files and messages have [`Self::as_str`].
     pub const fn in_words(self) -> &'static str {
         match self {
-            Self::Silent => "not reported",
-            Self::Received => "reported once",
-            Self::Verified => "confirmed",
-            Self::Held => "under review",
+            Self::NotReported => "not reported",
+            Self::ReportedOnce => "reported once",
+            Self::Confirmed => "confirmed",
+            Self::UnderReview => "under review",
         }
     }
 }

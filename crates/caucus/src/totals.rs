@@ -17,7 +17,7 @@ use crate::group_total::{GroupTotal, ROW_WIDTH, Sign, TotalsError};
 use crate::id::{CountyId, DistrictId, PoolId};
 use crate::roster::{Kind, Roster, Unit};
 use crate::rules::Rules;
-use crate::scale::{Ratio, Scale, Scaled};
+use crate::scale::{Ratio, Scale, ScaledScore};
 use crate::standing::Standing;
 use crate::worksheet::Worksheet;
 
@@ -58,7 +58,7 @@ pub struct PrecinctsTotal {
     /// Precincts counted.
     pub units: u64,
     /// Sums by group, in the order of the rules, with their worth over the scale.
-    pub groups: Vec<(GroupTotal, Scaled)>,
+    pub groups: Vec<(GroupTotal, ScaledScore)>,
 }
 
 /// All sums of one contest on one basis.

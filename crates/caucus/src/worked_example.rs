@@ -14,7 +14,7 @@ use crate::worksheet::Worksheet;
 
 /// The whole award of a sheet, one sentence a line: who came, what a group needs, which groups reach it, how every
 /// delegate was given, and what is still open. Empty if the rules have no award.
-pub fn worked(rules: &Rules, unit: &Unit, worksheet: &Worksheet) -> Vec<String> {
+pub fn explain_award(rules: &Rules, unit: &Unit, worksheet: &Worksheet) -> Vec<String> {
     if rules.award().is_none() {
         return Vec::new();
     }

@@ -8,7 +8,7 @@
 
 use caucus::{Alignments, Award, GroupId, People, Rules, TieKind, Unit, Worksheet, award};
 
-use crate::second::{IOWA, Numbers, Outcome, in_these_words, outcome};
+use crate::second::{CountResult, IOWA, Numbers, in_these_words, outcome};
 
 /// Rules as a file and as the numbers that the second implementation takes.
 struct Contest {
@@ -216,7 +216,7 @@ fn compare(seed: u64, cases: u64) -> AwardCounts {
             other,
             "seed {seed}, case {case}: {elect} delegates, {room} people, {sizes:?}, {numbers:?}"
         );
-        if let Outcome::Split { tied, winners, .. } = &other {
+        if let CountResult::Split { tied, winners, .. } = &other {
             assert!(*winners < tied.len() || tied.is_empty());
         }
         seen.note(&answer);

@@ -145,7 +145,7 @@ fn the_pools_are_the_file_s() {
         };
         let sheet = Worksheet::from(read);
         let roster = Roster::new([], [unit.clone()]).unwrap();
-        let reported = [(&unit, &sheet, Standing::Received)];
+        let reported = [(&unit, &sheet, Standing::ReportedOnce)];
         let totals = Totals::of(Basis::Reported, &rules, &roster, reported).unwrap();
         let sdes = unit_sdes(&unit, &sheet, &totals, &roster, &rules);
         assert_eq!(sdes[&group("biden")].exact(), worth);

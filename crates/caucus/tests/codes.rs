@@ -11,8 +11,8 @@
 use std::fmt::Write as _;
 
 use caucus::{
-    Alignments, Chance, County, Delegates, Finding, FindingCode, GroupId, People, Prints,
-    PublishedFigure, PublishedRow, RoundedSde, Rules, Tie, TieKind, Unit, UnitId, Worksheet,
+    Alignments, Chance, County, Delegates, Finding, FindingCode, GroupId, People, PublishedFigure,
+    PublishedRow, RoundedScore, Rules, SheetFingerprints, Tie, TieKind, Unit, UnitId, Worksheet,
     changed_after_publication, differences, findings, published_pool, published_precinct,
     published_site, silent_while_neighbours_report,
 };
@@ -83,8 +83,8 @@ fn counted(room: [u64; 3], votes: [u64; 2], may: u64) -> Vec<Finding> {
 /// The findings of two sheets with the same counts.
 fn beside(one: &Worksheet, other: &Worksheet) -> Vec<Finding> {
     let rules = &Rules::iowa_2020();
-    let one = Prints::of(rules, one);
-    let other = Prints::of(rules, other);
+    let one = SheetFingerprints::of(rules, one);
+    let other = SheetFingerprints::of(rules, other);
     let partner = [UnitId::parse("P-2").unwrap()];
     let mut found = Vec::new();
     if one.all.is_some() && one.all == other.all {
@@ -105,7 +105,7 @@ fn row(cells: &[(&str, u64, u64, &str)]) -> PublishedRow {
         let figure = PublishedFigure {
             first: people(*first),
             last: people(*last),
-            sde: RoundedSde::parse(sde).unwrap(),
+            sde: RoundedScore::parse(sde).unwrap(),
         };
         (group(id), figure)
     };

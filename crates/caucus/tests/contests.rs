@@ -3,8 +3,8 @@
 use std::fmt::Write as _;
 
 use caucus::{
-    Cell, ColumnId, ContestId, Edit, EditSubject, GroupId, Prints, RawWorksheet, Roster, Rules,
-    Telephone, Unit, Worksheet, findings,
+    Cell, ColumnId, ContestId, Edit, EditSubject, GroupId, RawWorksheet, Roster, Rules,
+    SheetFingerprints, Telephone, Unit, Worksheet, findings,
 };
 
 const RULES: &str = "\
@@ -212,7 +212,7 @@ fn raw_check_names_missing_cells_and_contests_of_other_sheets() {
 
 #[test]
 fn prints_cover_the_whole_sheet_unless_it_may_be_chance() {
-    let print = |numbers| Prints::of(rules().of_unit(&alder()), &sheet(numbers)).all;
+    let print = |numbers| SheetFingerprints::of(rules().of_unit(&alder()), &sheet(numbers)).all;
     let large = print([570, 162, 403, 5, 200, 363, 7]);
     assert!(large.is_some());
     assert_ne!(large, print([570, 162, 403, 5, 201, 362, 7]));

@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use caucus::{
     Basis, Cell, ColumnId, DelegateRounding, DelegateRule, DistrictId, GroupId, Ranking, Results,
-    Roster, Rules, Standing, Totals, UnitState, Worksheet, lead_and_delegates_can_change, national,
+    Roster, Rules, Standing, Totals, UnitInput, Worksheet, lead_and_delegates_can_change, national,
     unit_sdes, with_full_stops,
 };
 use proptest::prelude::*;
@@ -56,7 +56,7 @@ fn results(rules: &Rules, roster: &Roster, sheets: &[Worksheet]) -> Results {
     let sheets = roster
         .units()
         .zip(sheets)
-        .map(|(unit, it)| (unit, it, Standing::Received));
+        .map(|(unit, it)| (unit, it, Standing::ReportedOnce));
     Results::of(Basis::Reported, rules, roster, sheets).unwrap()
 }
 
@@ -403,7 +403,7 @@ fn delegates_can_change_is_never_too_sure() {
         let roster = roster(&[("1", 999), ("2", 999), ("2", limit)]);
         let fixed: Vec<Worksheet> = votes.chunks(3).map(|it| Worksheet::new(rules.cells().zip(it.to_vec()), Vec::new())).collect();
         let now = results(&rules, &roster, &fixed);
-        let open = UnitState { unit: roster.units().last().unwrap(), worksheet: None, open: None };
+        let open = UnitInput { unit: roster.units().last().unwrap(), worksheet: None, open: None };
         if !delegates_can_change((&rules, &roster), &now, &[open]) {
             decided.set(decided.get() + 1);
             for late in all_sheets(&rules, limit) {
@@ -422,7 +422,7 @@ fn delegates_can_change_is_never_too_sure() {
 fn delegates_can_change(
     contest: (&Rules, &Roster),
     results: &Results,
-    units: &[UnitState<'_>],
+    units: &[UnitInput<'_>],
 ) -> bool {
     let ranking = Ranking::of(contest.0, &results.statewide, &[]).unwrap();
     let answer =
@@ -435,7 +435,7 @@ fn delegates_can_change_ignores_a_line_without_votes_that_cannot_win_one() {
     let rules = parse(TEN, "ash elm write-ins").unwrap();
     let roster = roster(&[("-", 9999), ("-", 20)]);
     let now = results(&rules, &roster, &[sheet(pairs("ash 700 elm 300"))]);
-    let open = UnitState {
+    let open = UnitInput {
         unit: roster.units().last().unwrap(),
         worksheet: None,
         open: None,

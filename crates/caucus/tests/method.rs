@@ -2,7 +2,7 @@
 
 use caucus::{
     Basis, ContestId, Decision, OpenReason, Outlook, Ranking, Results, Roster, Rules, Seat,
-    Standing, Unit, UnitState, Worksheet, findings, outlook,
+    Standing, Unit, UnitInput, Worksheet, findings, outlook,
 };
 use serde_json::Value;
 
@@ -135,7 +135,7 @@ impl Poll {
             .roster
             .units()
             .zip(&sheets)
-            .map(|(unit, it)| (unit, it, Standing::Received));
+            .map(|(unit, it)| (unit, it, Standing::ReportedOnce));
         let results = Results::of(Basis::Reported, &self.rules, &self.roster, sheets).unwrap();
         Ranking::of(&self.rules, &results.statewide, &[]).unwrap()
     }
@@ -143,7 +143,7 @@ impl Poll {
     /// The second precinct is under review, or missing if it has no numbers.
     fn outlook(&self, numbers: &[[u64; 4]]) -> Outlook {
         let sheets = self.sheets(numbers);
-        let units = self.roster.units().enumerate().map(|(at, unit)| UnitState {
+        let units = self.roster.units().enumerate().map(|(at, unit)| UnitInput {
             unit,
             worksheet: sheets.get(at),
             open: [None, Some(OpenReason::UnderReview)][at],

@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 
 use caucus::{
-    Basis, Decision, GroupId, OpenReason, Ranking, Results, Roster, Rules, Standing, UnitState,
+    Basis, Decision, GroupId, OpenReason, Ranking, Results, Roster, Rules, Standing, UnitInput,
     Winners, Worksheet, outlook, with_full_stops,
 };
 use proptest::prelude::*;
@@ -70,7 +70,7 @@ fn ranking(rules: &Rules, numbers: &[u64], withdrawn: &[GroupId]) -> Ranking {
     let sheets = roster
         .units()
         .take(1)
-        .map(|it| (it, &sheet, Standing::Received));
+        .map(|it| (it, &sheet, Standing::ReportedOnce));
     let results = Results::of(Basis::Reported, rules, &roster, sheets).unwrap();
     Ranking::of(rules, &results.statewide, withdrawn).unwrap()
 }
@@ -135,7 +135,7 @@ proptest! {
         let open = held.iter().fold(zero, |sum, at| plus(&sum, &ballots[**at % ballots.len()]));
         let sheets = [Some(sheet(&rules, &fixed)), held.first().map(|_| sheet(&rules, &open)), None];
         let units = roster.units().zip(&sheets).zip([None, Some(OpenReason::UnderReview), None]);
-        let units = units.take(if voters[1] == 0 { 2 } else { 3 }).map(|((unit, sheet), open)| UnitState {
+        let units = units.take(if voters[1] == 0 { 2 } else { 3 }).map(|((unit, sheet), open)| UnitInput {
             unit,
             worksheet: sheet.as_ref(),
             open,

@@ -8,14 +8,14 @@
 
 use caucus::{
     Alignments, Award, Basis, Cell, ColumnId, County, Decision, Delegates, GroupId, Kind,
-    OpenReason, Outlook, OutlookArea, People, Reported, Results, Roster, Rules, Sde, Standing,
-    TieKind, Unit, UnitState, Worksheet, award, delegates_to_elect, outlook,
+    OpenReason, Outlook, OutlookArea, People, Reported, Results, Roster, Rules, Score, Standing,
+    TieKind, Unit, UnitInput, Worksheet, award, delegates_to_elect, outlook,
 };
 use proptest::prelude::*;
 
 /// A unit, its sheet if it has one, its standing, and whether it is disputed.
 #[derive(Debug, Clone)]
-struct Told {
+struct UnitCase {
     unit: Unit,
     sheet: Option<Worksheet>,
     standing: Standing,
@@ -53,30 +53,30 @@ fn reporting(sheet: Worksheet, reported: &Reported) -> Worksheet {
     sheet.with(given.map(|(group, count)| (Cell::of(ColumnId::DELEGATES, group), count.get())))
 }
 
-fn roster(told: &[Told]) -> Roster {
+fn roster(told: &[UnitCase]) -> Roster {
     let counties = ["county A 51 4 1 A", "county B 90 7 1 B", "county C 8 3 2 C"];
     let counties = counties.map(|line| County::parse_line(line).unwrap());
     Roster::new(counties, told.iter().map(|one| one.unit.clone())).unwrap()
 }
 
-fn states(told: &[Told]) -> impl Iterator<Item = UnitState<'_>> {
-    told.iter().map(|one| UnitState {
+fn states(told: &[UnitCase]) -> impl Iterator<Item = UnitInput<'_>> {
+    told.iter().map(|one| UnitInput {
         unit: &one.unit,
         worksheet: one.sheet.as_ref(),
-        open: (one.standing == Standing::Held)
+        open: (one.standing == Standing::UnderReview)
             .then_some(OpenReason::UnderReview)
             .or(one.dispute),
     })
 }
 
-fn results(rules: &Rules, told: &[Told]) -> Results {
+fn results(rules: &Rules, told: &[UnitCase]) -> Results {
     let sheets = told
         .iter()
         .filter_map(|one| Some((&one.unit, one.sheet.as_ref()?, one.standing)));
     Results::of(Basis::Reported, rules, &roster(told), sheets).unwrap()
 }
 
-fn sde_of(results: &Results, contest: &OutlookArea, group: &GroupId) -> Sde {
+fn sde_of(results: &Results, contest: &OutlookArea, group: &GroupId) -> Score {
     let rows = match contest {
         OutlookArea::Statewide => Some(&results.statewide),
         OutlookArea::District(id) => results.districts.get(id),
@@ -85,7 +85,7 @@ fn sde_of(results: &Results, contest: &OutlookArea, group: &GroupId) -> Sde {
     row.map_or_default(|row| row.sde.clone())
 }
 
-fn night() -> impl Strategy<Value = Vec<Told>> {
+fn night() -> impl Strategy<Value = Vec<UnitCase>> {
     let one = (
         0_u8..8,
         1_u64..6,
@@ -106,11 +106,11 @@ fn night() -> impl Strategy<Value = Vec<Told>> {
                 _ => format!("unit P-{place:02} precinct C {elect} {place}"),
             };
             let (standing, dispute) = match state {
-                0 => (Standing::Silent, None),
-                1 => (Standing::Held, None),
-                2 => (Standing::Verified, Some(OpenReason::Disputed)),
-                3..=9 => (Standing::Received, None),
-                _ => (Standing::Verified, None),
+                0 => (Standing::NotReported, None),
+                1 => (Standing::UnderReview, None),
+                2 => (Standing::Confirmed, Some(OpenReason::Disputed)),
+                3..=9 => (Standing::ReportedOnce, None),
+                _ => (Standing::Confirmed, None),
             };
             // Most sheets follow the rules or leave a tie; some have any award.
             let unit = Unit::parse_line(&line).unwrap();
@@ -127,9 +127,9 @@ fn night() -> impl Strategy<Value = Vec<Told>> {
                     sheet = reporting(sheet, &reported(&rules, given));
                 }
             }
-            Told {
+            UnitCase {
                 unit,
-                sheet: (standing != Standing::Silent).then_some(sheet),
+                sheet: (standing != Standing::NotReported).then_some(sheet),
                 standing,
                 dispute,
             }
@@ -149,12 +149,12 @@ fn reported(rules: &Rules, given: impl Fn(&GroupId) -> u64) -> Reported {
 }
 
 /// An answer to every open question, made from a stream of numbers.
-fn answered(rules: &Rules, told: &[Told], mut below: impl FnMut(u64) -> u64) -> Vec<Told> {
+fn answered(rules: &Rules, told: &[UnitCase], mut below: impl FnMut(u64) -> u64) -> Vec<UnitCase> {
     let ids = groups(rules);
     let mut answers = told.to_vec();
     for (one, answer) in told.iter().zip(&mut answers) {
-        let is_open =
-            one.dispute.is_some() || matches!(one.standing, Standing::Held | Standing::Silent);
+        let is_open = one.dispute.is_some()
+            || matches!(one.standing, Standing::UnderReview | Standing::NotReported);
         if is_open {
             let room = match &one.unit.kind {
                 Kind::Precinct { .. } => 40,
@@ -176,7 +176,7 @@ fn answered(rules: &Rules, told: &[Told], mut below: impl FnMut(u64) -> u64) -> 
                 left -= some;
             }
             answer.sheet = Some(sheet(rules, room, &[1, 1, 1], &given));
-            answer.standing = Standing::Verified;
+            answer.standing = Standing::Confirmed;
         } else if let Some(sheet) = &mut answer.sheet
             && let Award::TieToBreak(tie) = award(rules, &one.unit, sheet)
         {
@@ -225,9 +225,9 @@ proptest! {
             });
             let after = results(&rules, &answers);
             for one in &outlooks {
-                let leader = sde_of(&after, &one.contest, &one.leader);
+                let leader = sde_of(&after, &one.area, &one.leader);
                 for rival in &one.rivals {
-                    let group = sde_of(&after, &one.contest, &rival.group);
+                    let group = sde_of(&after, &one.area, &rival.group);
                     let least = leader.plus(&rival.open.total());
                     prop_assert!(least >= group.plus(&rival.margin), "{one:#?}\n{answers:#?}");
                     if rival.decision == Decision::Decided {
@@ -247,16 +247,16 @@ proptest! {
             let counted = one.questions.iter().filter(|question| {
                 question.pool.as_ref().is_none_or(|pool| pools.insert(pool.clone()))
             });
-            let sum: Sde = counted.map(|question| question.effect.clone()).sum();
+            let sum: Score = counted.map(|question| question.effect.clone()).sum();
             prop_assert!(one.rivals.iter().any(|rival| rival.open.total() == sum));
             prop_assert!(one.questions.is_sorted_by(|a, b| a.effect >= b.effect));
         }
     }
 }
 
-fn told(line: &str, given: Option<[u64; 3]>, standing: Standing) -> Told {
+fn told(line: &str, given: Option<[u64; 3]>, standing: Standing) -> UnitCase {
     let rules = Rules::iowa_2020();
-    Told {
+    UnitCase {
         unit: Unit::parse_line(line).unwrap(),
         sheet: given.map(|given| sheet(&rules, 20, &[20, 0, 0], &given)),
         standing,
@@ -264,7 +264,7 @@ fn told(line: &str, given: Option<[u64; 3]>, standing: Standing) -> Told {
     }
 }
 
-fn statewide(told: &[Told]) -> Outlook {
+fn statewide(told: &[UnitCase]) -> Outlook {
     let rules = Rules::iowa_2020();
     outlook(
         &rules,
@@ -283,13 +283,16 @@ fn a_margin_is_decided_only_above_what_is_open() {
     let lead = told(
         "unit P-1 precinct C 7 One",
         Some([7, 0, 0]),
-        Standing::Verified,
+        Standing::Confirmed,
     );
     for (line, decision) in [
         ("unit P-2 precinct C 3 Two", Decision::Decided),
         ("unit P-2 precinct C 4 Two", Decision::NotDecidableYet),
     ] {
-        let mut night = vec![lead.clone(), told(line, Some([3, 0, 0]), Standing::Held)];
+        let mut night = vec![
+            lead.clone(),
+            told(line, Some([3, 0, 0]), Standing::UnderReview),
+        ];
         let four = |group: &GroupId| if group.as_str() == "bennet" { 4 } else { 0 };
         let gives = [
             reported(&Rules::iowa_2020(), four),
@@ -313,9 +316,9 @@ fn outlook_does_not_call_a_reversible_lead_decided() {
         told(
             "unit P-1 precinct C 5 One",
             Some([5, 0, 0]),
-            Standing::Verified,
+            Standing::Confirmed,
         ),
-        told("unit P-2 precinct C 8 Two", None, Standing::Silent),
+        told("unit P-2 precinct C 8 Two", None, Standing::NotReported),
     ];
     let before = statewide(&night);
     assert_eq!(before.decision, Decision::NotDecidableYet);
@@ -324,7 +327,7 @@ fn outlook_does_not_call_a_reversible_lead_decided() {
     night[1] = told(
         "unit P-2 precinct C 8 Two",
         Some([0, 8, 0]),
-        Standing::Verified,
+        Standing::Confirmed,
     );
     let after = statewide(&night);
     assert_ne!(after.leader, before.leader);
@@ -335,10 +338,10 @@ fn outlook_does_not_call_a_reversible_lead_decided() {
 fn a_dispute_that_lowers_either_of_two_tied_groups_can_end_the_tie() {
     let rules = Rules::iowa_2020();
     let sheet_with = |given: [u64; 3]| sheet(&rules, 20, &[10, 10, 0], &given);
-    let night = [Told {
+    let night = [UnitCase {
         sheet: Some(sheet_with([2, 2, 0])),
         dispute: Some(OpenReason::Disputed),
-        ..told("unit P-1 precinct A 4 One", None, Standing::Verified)
+        ..told("unit P-1 precinct A 4 One", None, Standing::Confirmed)
     }];
     for (lowest, can_change) in [([2, 2, 0], false), ([1, 2, 0], true), ([2, 1, 0], true)] {
         let claims = caucus::Claims {

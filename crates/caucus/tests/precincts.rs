@@ -27,7 +27,7 @@ use std::path::Path;
 
 use caucus::{
     Award, Chance, GroupId, RawRow, RawTie, RawWorksheet, Rules, Threshold, TieKind, Unit, award,
-    findings, worked,
+    explain_award, findings,
 };
 
 /// Reads a file's sheet, and returns the file's text with the results that the rules give now.
@@ -80,7 +80,7 @@ fn answered(text: &str, rules: &Rules) -> String {
     }
     writeln!(kept, "{line}").unwrap();
     if text.contains("\n> ") {
-        for sentence in worked(rules, &unit, &sheet) {
+        for sentence in explain_award(rules, &unit, &sheet) {
             writeln!(kept, "> {sentence}").unwrap();
         }
     }

@@ -15,7 +15,7 @@ use caucus::{
 };
 use proptest::prelude::*;
 
-use crate::second::{IOWA, Outcome, in_these_words, outcome};
+use crate::second::{CountResult, IOWA, in_these_words, outcome};
 
 fn people(count: u64) -> People {
     People::new(count).unwrap()
@@ -168,12 +168,12 @@ proptest! {
             ids[(place + turn) % 12].clone()
         };
         let there = match there {
-            Outcome::Split { certain, tied, winners } => Outcome::Split {
+            CountResult::Split { certain, tied, winners } => CountResult::Split {
                 certain: certain.iter().map(|(group, count)| (back(group), *count)).collect(),
                 tied: tied.iter().map(back).collect(),
                 winners,
             },
-            same @ (Outcome::WholeRoom | Outcome::Nobody | Outcome::Nothing) => same,
+            same @ (CountResult::WholeRoom | CountResult::Nobody | CountResult::Nothing) => same,
         };
         prop_assert_eq!(here, there);
     }
@@ -188,7 +188,7 @@ proptest! {
         prop_assert_eq!(&forward, &added(&rules, shuffled.into_iter()));
         prop_assert_eq!(&forward, &added(&rules, sheets.iter().rev()));
         // Adding up counties first gives the same totals as adding up the sheets.
-        let all = sheets.iter().map(|(unit, sheet)| (unit, sheet, Standing::Received));
+        let all = sheets.iter().map(|(unit, sheet)| (unit, sheet, Standing::ReportedOnce));
         let at_once = Totals::of(Basis::Reported, &rules, &roster(&sheets), all).unwrap();
         prop_assert_eq!(&forward, &at_once);
     }
@@ -221,7 +221,7 @@ proptest! {
         let mut by_group = BTreeMap::new();
         for (unit, sheet) in &sheets {
             for (group, sde) in unit_sdes(unit, sheet, &totals, &roster, &rules) {
-                let sum = by_group.entry(group).or_insert_with(caucus::Sde::zero);
+                let sum = by_group.entry(group).or_insert_with(caucus::Score::zero);
                 *sum = sum.plus(&sde);
             }
         }
@@ -229,7 +229,7 @@ proptest! {
             prop_assert_eq!(&row.sde, &by_group[row.group.as_ref().unwrap()]);
         }
         let of = |lists: Vec<&Vec<caucus::ResultRow>>, place: usize| {
-            lists.iter().map(|rows| rows[place].sde.clone()).sum::<caucus::Sde>()
+            lists.iter().map(|rows| rows[place].sde.clone()).sum::<caucus::Score>()
         };
         for (place, row) in results.statewide.iter().enumerate() {
             let parts = results.counties.values().chain(results.pools.values()).collect();
@@ -346,7 +346,7 @@ fn added<'a>(rules: &Rules, sheets: impl Iterator<Item = &'a (Unit, Worksheet)>)
 }
 
 fn put_in(totals: &mut Totals, rules: &Rules, roster: &Roster, unit: &Unit, sheet: &Worksheet) {
-    let sheet = Basis::Reported.sheet(rules, unit, sheet, Standing::Received);
+    let sheet = Basis::Reported.sheet(rules, unit, sheet, Standing::ReportedOnce);
     let scale = Scale::of(roster.sections());
     totals
         .add(unit, &sheet.unwrap(), rules, roster, &scale)
@@ -354,7 +354,7 @@ fn put_in(totals: &mut Totals, rules: &Rules, roster: &Roster, unit: &Unit, shee
 }
 
 fn take_away(totals: &mut Totals, rules: &Rules, roster: &Roster, unit: &Unit, sheet: &Worksheet) {
-    let sheet = Basis::Reported.sheet(rules, unit, sheet, Standing::Received);
+    let sheet = Basis::Reported.sheet(rules, unit, sheet, Standing::ReportedOnce);
     let scale = Scale::of(roster.sections());
     totals
         .remove(unit, &sheet.unwrap(), rules, roster, &scale)

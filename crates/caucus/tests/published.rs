@@ -6,9 +6,9 @@
 )]
 
 use caucus::{
-    County, FindingCode, GroupId, People, PublishedFigure, PublishedRow, PublishedSite, RoundedSde,
-    Rules, changed_after_publication, published_empty, published_pool, published_precinct,
-    published_site,
+    County, FindingCode, GroupId, People, PublishedFigure, PublishedRow, PublishedSite,
+    RoundedScore, Rules, changed_after_publication, published_empty, published_pool,
+    published_precinct, published_site,
 };
 
 fn people(count: u64) -> People {
@@ -20,7 +20,7 @@ fn row(cells: &[(&str, u64, u64, &str)]) -> PublishedRow {
         let figure = PublishedFigure {
             first: people(*first),
             last: people(*last),
-            sde: RoundedSde::parse(sde).unwrap(),
+            sde: RoundedScore::parse(sde).unwrap(),
         };
         (GroupId::parse(group).unwrap(), figure)
     };
@@ -35,14 +35,14 @@ fn a_published_decimal_is_read_exactly_and_written_with_four_places() {
         ("12.0693", 120_693, "12.0693"),
         ("2152.8894", 21_528_894, "2152.8894"),
     ] {
-        let sde = RoundedSde::parse(text).unwrap();
+        let sde = RoundedScore::parse(text).unwrap();
         assert_eq!(sde.ten_thousandths(), ten_thousandths);
         assert_eq!(sde.to_string(), shown);
     }
     for bad in [
         "", ".5", "1.", "1.23456", "-1", "01", "1e-5", "1.2.3", "0.+1",
     ] {
-        assert_eq!(RoundedSde::parse(bad), None, "{bad:?}");
+        assert_eq!(RoundedScore::parse(bad), None, "{bad:?}");
     }
 }
 

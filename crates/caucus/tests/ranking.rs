@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 use std::fmt::Write as _;
 
 use caucus::{
-    Basis, ContestId, Delegates, GroupId, Ranking, ResultRow, Results, Roster, Rules, Sde, Seat,
+    Basis, ContestId, Delegates, GroupId, Ranking, ResultRow, Results, Roster, Rules, Score, Seat,
     Standing, Unit, Worksheet,
 };
 use serde_json::{Value, json};
@@ -15,9 +15,9 @@ fn id(text: &str) -> GroupId {
     GroupId::parse(text).unwrap()
 }
 
-fn sde(number: u64, divisor: u64) -> Sde {
+fn sde(number: u64, divisor: u64) -> Score {
     let [number, one, divisor] = [number, 1, divisor].map(|it| Delegates::parse(&it.to_string()));
-    Sde::precinct(number.unwrap(), one.unwrap(), divisor.unwrap())
+    Score::precinct(number.unwrap(), one.unwrap(), divisor.unwrap())
 }
 
 fn ranking(case: &Value) -> Ranking {
@@ -48,7 +48,7 @@ fn ranking(case: &Value) -> Ranking {
         let votes = votes.map(|(group, votes)| (id(group), sde(votes.as_u64().unwrap(), 1)));
         votes.collect()
     });
-    let sheets: Vec<BTreeMap<GroupId, Sde>> = sheets.collect();
+    let sheets: Vec<BTreeMap<GroupId, Score>> = sheets.collect();
     let unit = Unit::parse_line("unit mill precinct alder - Mill").unwrap();
     let rules = Rules::parse(&text).unwrap();
     let empty = Worksheet::new([], Vec::new());
@@ -104,7 +104,7 @@ fn lines_descend_then_follow_the_paper_and_end_with_those_that_never_lead() {
     assert_eq!(lines.collect::<Vec<_>>(), expected);
     assert_eq!(
         (ranking.first().0.len(), ranking.first().1),
-        (2, Sde::zero())
+        (2, Score::zero())
     );
 }
 
@@ -127,7 +127,7 @@ fn counted_leaves_the_test_line_out_of_state_and_district() {
     let roster = Roster::parse(roster).unwrap();
     let sheets = [[60, 90], [500, 0]].map(|it| Worksheet::new(rules.cells().zip(it), Vec::new()));
     let sheets = roster.units().zip(&sheets);
-    let sheets = sheets.map(|(unit, sheet)| (unit, sheet, Standing::Received));
+    let sheets = sheets.map(|(unit, sheet)| (unit, sheet, Standing::ReportedOnce));
     let raw = Results::of(Basis::Reported, &rules, &roster, sheets).unwrap();
     let counted = raw.clone().counted(&roster);
     let votes = |rows: &[ResultRow]| rows.iter().map(|it| it.numbers[0]).collect::<Vec<_>>();

@@ -20,7 +20,7 @@ use receipt::{
 };
 use tlog::{Hash, LeafIndex, UnixSeconds};
 
-use crate::answer::Trouble;
+use crate::answer::NodeFailure;
 use crate::connection::{self, Connections};
 use crate::disk::replace;
 use crate::text_repair::as_written;
@@ -180,12 +180,14 @@ async fn fetch_matching(
             if best_versions.is_none_or(|best| best < versions) {
                 best = Some(fetched);
             }
-            Err(Trouble::Misbehaved("its bundle is not newer".to_owned()))
+            Err(NodeFailure::Misbehaved(
+                "its bundle is not newer".to_owned(),
+            ))
         }
         Err(error) => {
             let what = error.to_string();
             rejection.get_or_insert(error);
-            Err(Trouble::Misbehaved(what))
+            Err(NodeFailure::Misbehaved(what))
         }
     };
     let fetched = connections.any_that(connection::get_bundle, accept).await;

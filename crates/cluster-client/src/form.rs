@@ -12,7 +12,7 @@ use crate::text_repair::as_written;
 
 /// A receipt as it was passed on, in any form.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub enum Handed {
+pub enum ReceiptForm {
     Whole(UnverifiedReceipt),
     /// The receipt without the report, which it names by its hash.
     Compact(CompactReceipt),
@@ -32,7 +32,7 @@ pub enum FormError {
     Compact(#[from] CompactError),
 }
 
-impl Handed {
+impl ReceiptForm {
     /// Reads a receipt in any form; its first character decides which. Undoes the changes that mail
     /// programs and editors make to a text file.
     pub fn read(bytes: &[u8]) -> Result<Self, FormError> {
@@ -130,22 +130,22 @@ mod tests {
         let json = to_json(&receipt, ReceiptLevel::Receipt);
         assert_eq!(from_json(json.as_bytes()).unwrap(), receipt);
         assert_eq!(
-            Handed::read(json.as_bytes()).unwrap(),
-            Handed::Whole(receipt)
+            ReceiptForm::read(json.as_bytes()).unwrap(),
+            ReceiptForm::Whole(receipt)
         );
     }
 
     #[test]
     fn a_form_is_known_by_how_it_begins() {
         let receipt = receipt();
-        let whole = Handed::read(&receipt.to_bytes()).unwrap();
-        assert_eq!(whole, Handed::Whole(receipt.clone()));
+        let whole = ReceiptForm::read(&receipt.to_bytes()).unwrap();
+        assert_eq!(whole, ReceiptForm::Whole(receipt.clone()));
         let fixture = Fixture::small();
         let election = Election::open(&fixture.bundle(), fixture.fingerprint()).unwrap();
         assert!(receipt.verify(&election).receipt().is_some());
         let compact = CompactReceipt::of(&receipt, &election).unwrap();
-        let read = Handed::read(compact.to_text().as_bytes()).unwrap();
-        assert_eq!(read, Handed::Compact(compact));
+        let read = ReceiptForm::read(compact.to_text().as_bytes()).unwrap();
+        assert_eq!(read, ReceiptForm::Compact(compact));
     }
 
     /// A mail program or an editor changes only how the lines of a text end.
@@ -160,8 +160,8 @@ mod tests {
                 format!("{text}\n"),
                 format!("\n{text}\r\n\r\n"),
             ] {
-                let read = Handed::read(saved.as_bytes()).unwrap();
-                assert_eq!(read, Handed::Whole(receipt.clone()), "{saved:?}");
+                let read = ReceiptForm::read(saved.as_bytes()).unwrap();
+                assert_eq!(read, ReceiptForm::Whole(receipt.clone()), "{saved:?}");
             }
         }
     }
@@ -173,7 +173,7 @@ mod tests {
         let quoted = file.replace('\n', "\n> ");
         let torn: String = file.chars().take(200).collect();
         for changed in [&wrapped, &quoted, &torn] {
-            assert!(Handed::read(changed.as_bytes()).is_err());
+            assert!(ReceiptForm::read(changed.as_bytes()).is_err());
             assert!(was_receipt(changed.as_bytes()), "{changed}");
         }
         assert!(!was_receipt(b"unit = \"P-0001\"\n"));

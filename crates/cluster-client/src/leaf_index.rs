@@ -12,7 +12,7 @@ use tlog::LeafHash;
 use tonic::transport::Channel;
 use tonic::{Response, Status};
 
-use crate::answer::Trouble;
+use crate::answer::NodeFailure;
 use crate::connection::{Connections, NodeAddress};
 
 /// How long a node may take. It first waits a second for a leader if it lacks the leaf.
@@ -22,7 +22,7 @@ const NODE_TIMEOUT: Duration = Duration::from_secs(4);
 pub async fn ask_all(
     connections: &Connections,
     leaf: LeafHash,
-) -> Vec<(NodeAddress, Result<Option<u64>, Trouble>)> {
+) -> Vec<(NodeAddress, Result<Option<u64>, NodeFailure>)> {
     let answers = connections.all(NODE_TIMEOUT, |channel| ask(channel, leaf));
     answers.await
 }

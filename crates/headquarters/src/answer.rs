@@ -8,7 +8,7 @@ use crate::queue::Queue;
 /// The result of a command.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
-pub enum Answer {
+pub enum DeskReply {
     /// The command was carried out.
     Done {
         /// The item that was created or taken, if any.
@@ -18,7 +18,7 @@ pub enum Answer {
     Refused(Refusal),
 }
 
-impl Answer {
+impl DeskReply {
     /// Success without an item.
     pub(crate) const DONE: Self = Self::Done { item: None };
 

@@ -2,9 +2,9 @@
 
 use ledger::{Changes, Fault, Tables, View};
 
-use crate::answer::{Answer, Refusal};
+use crate::answer::{DeskReply, Refusal};
 use crate::command::Command;
-use crate::failure::Failure;
+use crate::failure::CommandError;
 use crate::old_rules;
 use crate::people::verify_proofs;
 use crate::signed_requests::ChairRequest;
@@ -14,16 +14,16 @@ use crate::state::rows::Rows;
 /// Applies the JSON command in `bytes` to the state in `tables`. It uses the time of the last command that had one.
 ///
 /// A refusal is a normal answer. An error means that the state cannot be read.
-pub fn apply<T: Tables>(tables: &T, bytes: &[u8]) -> Result<(Answer, Changes), Fault> {
+pub fn apply<T: Tables>(tables: &T, bytes: &[u8]) -> Result<(DeskReply, Changes), Fault> {
     apply_at(tables, View::new(tables).last_time()?.get(), bytes)
 }
 
-fn apply_at<T: Tables>(tables: &T, now: u64, bytes: &[u8]) -> Result<(Answer, Changes), Fault> {
+fn apply_at<T: Tables>(tables: &T, now: u64, bytes: &[u8]) -> Result<(DeskReply, Changes), Fault> {
     let level = View::new(tables).rule_level()?;
     let command = serde_json::from_slice::<Command>(bytes).ok();
     let Some(command) = command.filter(|command| old_rules::is_known(command, level)) else {
         let refusal = Refusal::malformed("headquarters knows no such command");
-        return Ok((Answer::Refused(refusal), Changes::default()));
+        return Ok((DeskReply::Refused(refusal), Changes::default()));
     };
     let outcome = if let Command::ProvenAct { note } = &command {
         verify_proofs::apply_proven_act(tables, now, note)
@@ -31,8 +31,8 @@ fn apply_at<T: Tables>(tables: &T, now: u64, bytes: &[u8]) -> Result<(Answer, Ch
         let mut rows = Rows::new(tables, now);
         execute(&mut rows, command).map(|answer| (answer, rows.into_changes()))
     };
-    let refused = |refusal| (Answer::Refused(refusal), Changes::default());
-    let (answer, changes) = Failure::split_refusal(outcome)?.unwrap_or_else(refused);
+    let refused = |refusal| (DeskReply::Refused(refusal), Changes::default());
+    let (answer, changes) = CommandError::split_refusal(outcome)?.unwrap_or_else(refused);
     let mut rows = Rows::new(tables, now);
     rows.add_changes_and_bump_version(changes)?;
     Ok((answer, rows.into_changes()))
@@ -50,12 +50,12 @@ pub fn find_refusal<T: Tables>(
     let now = View::new(tables).last_time()?.get().max(clock);
     let (answer, changes) = apply_at(tables, now, bytes)?;
     Ok(match answer {
-        Answer::Refused(refusal) if changes.rows.is_empty() => Some(refusal),
-        Answer::Refused(_) | Answer::Done { .. } => None,
+        DeskReply::Refused(refusal) if changes.rows.is_empty() => Some(refusal),
+        DeskReply::Refused(_) | DeskReply::Done { .. } => None,
     })
 }
 
-fn execute<T: Tables>(rows: &mut Rows<'_, T>, command: Command) -> Result<Answer, Failure> {
+fn execute<T: Tables>(rows: &mut Rows<'_, T>, command: Command) -> Result<DeskReply, CommandError> {
     match command {
         Command::Staff { note } => {
             let staff = rows.verify_registrars(&note, 1)?;

@@ -10,7 +10,7 @@ use crate::queue::Queue;
 use crate::state::item::{DisplaySettings, Ending};
 use crate::state::person::{PersonNumber, Role};
 use crate::state::secret::SecretHash;
-use crate::state::security_key::Touch;
+use crate::state::security_key::KeyAssertion;
 
 /// A command, with the identity of its author.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
@@ -44,7 +44,7 @@ pub enum Command {
         /// The text of a [`NewSession`](crate::NewSession).
         text: String,
         /// The security key's signature.
-        touch: Touch,
+        touch: KeyAssertion,
     },
     /// A person signs in with a security key that one node has checked. This is enough for people whose card is
     /// unproven.
@@ -94,14 +94,18 @@ pub enum Command {
         note: String,
     },
     /// An act in a session that began without a proof.
-    Act { session: SecretHash, act: Act },
+    Act {
+        session: SecretHash,
+        act: DeskAction,
+    },
 }
 
 /// What a signed-in person can do.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(rename_all = "snake_case")]
-pub enum Act {
+#[cfg_attr(test, schemars(rename = "Act"))]
+pub enum DeskAction {
     /// Keeps the session alive.
     Stay,
     /// Signs out. The person's item goes back to its queue.

@@ -11,8 +11,8 @@
 use ledger::{Fault, Tables};
 use serde::{Deserialize, Serialize};
 
-use crate::answer::{Answer, Refusal};
-use crate::failure::Failure;
+use crate::answer::{DeskReply, Refusal};
+use crate::failure::CommandError;
 use crate::signed_requests::Signable;
 use crate::state::rows::{DELETIONS, Deletions, ITEM_COUNTS, Rows};
 
@@ -38,12 +38,12 @@ impl Signable for Forget {
 
 impl<T: Tables> Rows<'_, T> {
     /// Deletes all personal data, unless the election or a dispute is open.
-    pub(crate) fn delete_personal_data(&mut self, note: &str) -> Result<Answer, Failure> {
+    pub(crate) fn delete_personal_data(&mut self, note: &str) -> Result<DeskReply, CommandError> {
         let Forget { time: number, .. } = self.verify_registrars(note, MIN_REGISTRARS)?;
         let deletions = self.get(DELETIONS, "")?.unwrap_or_default();
         if number == deletions.times {
             // The same request came again, because its answer was lost.
-            return Ok(Answer::DONE);
+            return Ok(DeskReply::DONE);
         }
         if Some(number) != deletions.times.checked_add(1) {
             let next = deletions.times.saturating_add(1);
@@ -58,7 +58,7 @@ impl<T: Tables> Rows<'_, T> {
         self.remove_all_but(&kept_rows)?;
         let at = self.now;
         self.put(DELETIONS, "", &Deletions { times: number, at });
-        Ok(Answer::DONE)
+        Ok(DeskReply::DONE)
     }
 
     /// Why personal data may still be needed: the election has no `close` leaf, or a dispute has no answer.

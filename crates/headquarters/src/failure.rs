@@ -6,12 +6,12 @@ use crate::answer::Refusal;
 
 /// A refusal or a fault.
 #[derive(Debug, derive_more::From)]
-pub(crate) enum Failure {
+pub(crate) enum CommandError {
     Refused(Refusal),
     Fault(Fault),
 }
 
-impl Failure {
+impl CommandError {
     /// Separates a refusal, which the caller may want to handle, from a fault, which it must pass on.
     pub(crate) fn split_refusal<V>(result: Result<V, Self>) -> Result<Result<V, Refusal>, Fault> {
         match result {

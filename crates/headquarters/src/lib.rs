@@ -53,12 +53,12 @@ mod signed_requests;
 mod state;
 mod views;
 
-pub use answer::{Answer, Refusal};
+pub use answer::{DeskReply, Refusal};
 pub use apply::{apply, find_refusal};
 pub use calls::telephone_code::FoundCode;
 pub use chairs::messages::{Addressees, ChairMessage, MessageView, Messages, SentMessage};
 pub use chairs::phone_list::{CallOfChair, ChairContact, ChairList, ChairView, ListedChair};
-pub use command::{Act, Command, Contact, ImageInfo, Mail, NewCall};
+pub use command::{Command, Contact, DeskAction, ImageInfo, Mail, NewCall};
 pub use deletion::Forget;
 pub use item_id::ItemId;
 pub use items::comments::CommentView;
@@ -74,8 +74,8 @@ pub use queries::{
 };
 pub use queue::Queue;
 pub use signed_requests::{
-    CallQuestion, ChairRequest, ListedCard, ListedPerson, Signable, Staff, Wish, parse_signed_text,
-    text_to_sign,
+    CallQuestion, ChairRequest, ChairRequestKind, ListedCard, ListedPerson, Signable, Staff,
+    parse_signed_text, text_to_sign,
 };
 pub use state::item::{
     Caller, DisplaySettings, EndRecord, Ending, Holder, Image, Item, ItemContent, Message,
@@ -84,7 +84,7 @@ pub use state::item::{
 pub use state::person::{Decision, Person, PersonNumber, Role, Session};
 pub use state::rows::{Deletions, KnownImage};
 pub use state::secret::SecretHash;
-pub use state::security_key::{AddedKey, SecurityKey, Touch};
+pub use state::security_key::{AddedKey, KeyAssertion, SecurityKey};
 pub use views::card_holders::{CardHolder, CardHolders};
 pub use views::desk::{
     ChairsOverview, Desk, DeskRequest, Me, NodeDeletion, Offer, OfferedKey, SecurityKeyView,

@@ -3,8 +3,8 @@
 use ledger::RuleLevel;
 
 use crate::answer::Refusal;
-use crate::command::{Act, Command};
-use crate::signed_requests::{ChairRequest, Staff, Wish, parse_note};
+use crate::command::{Command, DeskAction};
+use crate::signed_requests::{ChairRequest, ChairRequestKind, Staff, parse_note};
 use crate::state::person::{Person, Role};
 use crate::state::secret::SecretHash;
 
@@ -28,7 +28,10 @@ pub(crate) fn is_known(command: &Command, level: RuleLevel) -> bool {
             people.all(|person| person.role != Role::Publisher)
         }),
         Command::Chair { note } => parse_note::<ChairRequest>(note).is_none_or(|(_, request)| {
-            !matches!(request.wish, Wish::Answer { .. } | Wish::Progress { .. })
+            !matches!(
+                request.wish,
+                ChairRequestKind::Answer { .. } | ChairRequestKind::Progress { .. }
+            )
         }),
         Command::Act { act, .. } => is_of_first_level(act),
         Command::ProvenSignIn { .. }
@@ -41,33 +44,33 @@ pub(crate) fn is_known(command: &Command, level: RuleLevel) -> bool {
 }
 
 /// The acts of level 0. This list never changes.
-fn is_of_first_level(act: &Act) -> bool {
-    if let Act::Admit { role, .. } = act {
+fn is_of_first_level(act: &DeskAction) -> bool {
+    if let DeskAction::Admit { role, .. } = act {
         return *role != Role::Publisher;
     }
     matches!(
         act,
-        Act::Stay
-            | Act::SignOut
-            | Act::OfferKey { .. }
-            | Act::AddSecurityKey { .. }
-            | Act::Assign { .. }
-            | Act::Dismiss { .. }
-            | Act::Next { .. }
-            | Act::Review { .. }
-            | Act::PutIn(_)
-            | Act::Mail(_)
-            | Act::Keep { .. }
-            | Act::Place { .. }
-            | Act::Adjust { .. }
-            | Act::Read { .. }
-            | Act::Listen { .. }
-            | Act::Ask { .. }
-            | Act::Countersign { .. }
-            | Act::Later { .. }
-            | Act::HandOver { .. }
-            | Act::Reopen { .. }
-            | Act::End { .. }
+        DeskAction::Stay
+            | DeskAction::SignOut
+            | DeskAction::OfferKey { .. }
+            | DeskAction::AddSecurityKey { .. }
+            | DeskAction::Assign { .. }
+            | DeskAction::Dismiss { .. }
+            | DeskAction::Next { .. }
+            | DeskAction::Review { .. }
+            | DeskAction::PutIn(_)
+            | DeskAction::Mail(_)
+            | DeskAction::Keep { .. }
+            | DeskAction::Place { .. }
+            | DeskAction::Adjust { .. }
+            | DeskAction::Read { .. }
+            | DeskAction::Listen { .. }
+            | DeskAction::Ask { .. }
+            | DeskAction::Countersign { .. }
+            | DeskAction::Later { .. }
+            | DeskAction::HandOver { .. }
+            | DeskAction::Reopen { .. }
+            | DeskAction::End { .. }
     )
 }
 

@@ -7,8 +7,8 @@ use receipt::Leaf;
 use serde::{Deserialize, Serialize};
 use tlog::{Hash, SignedNote, VerifierKey, sha256};
 
-use crate::answer::{Answer, Refusal};
-use crate::failure::Failure;
+use crate::answer::{DeskReply, Refusal};
+use crate::failure::CommandError;
 use crate::old_rules;
 use crate::people::staff::Actor;
 use crate::queries::Headquarters;
@@ -49,7 +49,7 @@ pub struct ProposalView {
 
 impl<T: Tables> Actor<'_, '_, T> {
     /// Stores a note for a second publisher.
-    pub(crate) fn propose(&mut self, note: String) -> Result<Answer, Failure> {
+    pub(crate) fn propose(&mut self, note: String) -> Result<DeskReply, CommandError> {
         self.require_role(Role::Publisher)?;
         let parsed_note = SignedNote::parse(note.as_bytes());
         let parsed_note = parsed_note.map_err(|error| Refusal::malformed(error.to_string()))?;
@@ -85,17 +85,17 @@ impl<T: Tables> Actor<'_, '_, T> {
             note,
         };
         self.rows.put(PROPOSALS, &id, &proposal);
-        Ok(Answer::DONE)
+        Ok(DeskReply::DONE)
     }
 
     /// Drops a waiting note. Any publisher may do this, because no publisher must sign it.
-    pub(crate) fn drop_proposal(&mut self, id: &str) -> Result<Answer, Failure> {
+    pub(crate) fn drop_proposal(&mut self, id: &str) -> Result<DeskReply, CommandError> {
         self.require_role(Role::Publisher)?;
         if self.rows.get(PROPOSALS, id)?.is_none() {
             return Err(Refusal::NoItem.into());
         }
         self.rows.remove(PROPOSALS, id);
-        Ok(Answer::DONE)
+        Ok(DeskReply::DONE)
     }
 }
 

@@ -9,7 +9,7 @@ use serde::{Deserialize, Serialize};
 use tlog::{KeyId, KeyName, SignedNote, VerifierKey};
 
 use crate::answer::Refusal;
-use crate::failure::Failure;
+use crate::failure::CommandError;
 use crate::item_id::ItemId;
 use crate::people::sessions::has_expired;
 use crate::queue::Queue;
@@ -431,7 +431,7 @@ impl<'a, T: Tables> Headquarters<'a, T> {
     /// returns her unit.
     pub fn verify_call_question(&self, note: &str) -> Result<Result<String, Refusal>, Fault> {
         let question = self.rows.verify_chair(note, |it: &CallQuestion| &it.unit);
-        Failure::split_refusal(question.map(|question| question.unit))
+        CommandError::split_refusal(question.map(|question| question.unit))
     }
 
     /// When all personal data was deleted, if it was.

@@ -21,7 +21,7 @@ use tlog::{SignedNote, VerifierKey, b64};
 
 use crate::answer::Refusal;
 use crate::command::ImageInfo;
-use crate::failure::Failure;
+use crate::failure::CommandError;
 use crate::state::person::{PersonNumber, Role};
 use crate::state::rows::Rows;
 use crate::state::secret::SecretHash;
@@ -97,14 +97,15 @@ pub struct ChairRequest {
     /// When she asked, in Unix seconds by her clock. It distinguishes two equal requests.
     pub time: u64,
     /// The request.
-    pub wish: Wish,
+    pub wish: ChairRequestKind,
 }
 
 /// What a chair requests.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
 #[serde(rename_all = "snake_case")]
-pub enum Wish {
+#[cfg_attr(test, schemars(rename = "Wish"))]
+pub enum ChairRequestKind {
     /// She wants to be called.
     Call {
         /// The phone number.
@@ -191,7 +192,7 @@ impl<T: Tables> Rows<'_, T> {
         &self,
         note: &str,
         min_signers: usize,
-    ) -> Result<S, Failure> {
+    ) -> Result<S, CommandError> {
         // A long list comes in many notes, and a large election has many keys. So only the signers' keys are read.
         let signed = SignedNote::parse(note.as_bytes()).ok();
         let mut keys = Vec::new();
@@ -208,7 +209,7 @@ impl<T: Tables> Rows<'_, T> {
         &self,
         note: &str,
         unit: impl Fn(&S) -> &str,
-    ) -> Result<S, Failure> {
+    ) -> Result<S, CommandError> {
         let (payload, _) =
             self.verify_signers(note, 1, |payload| match UnitId::parse(unit(payload)) {
                 Ok(unit) => self.ledger().keys_of_unit(&unit),
@@ -224,7 +225,7 @@ impl<T: Tables> Rows<'_, T> {
         note: &str,
         min_signers: usize,
         keys: impl FnOnce(&S) -> Result<Vec<String>, Fault>,
-    ) -> Result<(S, usize), Failure> {
+    ) -> Result<(S, usize), CommandError> {
         let Some((note, payload)) = parse_note::<S>(note) else {
             return Err(Refusal::malformed("this is not a request of this kind").into());
         };

@@ -10,8 +10,8 @@ use files::text::NotText;
 use spreadsheet::{Likeness, Table};
 
 use crate::election::{
-    Ballot, CandidateColumns, Contest, ContestColumns, DelegateSettings, Night, Sheets, Winning,
-    doubtful_line_warnings, heading, is_no_candidate, is_question, proposed_kind,
+    Ballot, CandidateColumns, Contest, ContestColumns, DelegateSettings, Night, Sheets,
+    WinningRule, doubtful_line_warnings, heading, is_no_candidate, is_question, proposed_kind,
 };
 use crate::error::{ListError, Result};
 use crate::{Warn, names};
@@ -66,7 +66,7 @@ pub fn rules_of_one_contest(
     night: Night,
     names: &[String],
     (ballot, kinds): (&Ballot, &LineKinds),
-    winning: Winning,
+    winning: WinningRule,
     warn: Warn,
 ) -> Result<Rules> {
     warn_of_non_candidates(&[names], kinds, warn);
@@ -113,7 +113,7 @@ pub struct CandidateList {
     /// In the order of the file.
     pub names: Vec<String>,
     /// Seats, marks and threshold.
-    pub winning: Winning,
+    pub winning: WinningRule,
     pub delegates: DelegateSettings,
     /// Why the file may mean several seats, although it states none.
     pub seats_doubt: Option<String>,

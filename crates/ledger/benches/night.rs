@@ -77,7 +77,7 @@ fn results(fixture: &Fixture, leaves: &[Vec<u8>]) -> [Results; 3] {
     let sheets = || {
         sheets.iter().map(|submission| {
             let unit = night.roster.unit(&submission.unit).unwrap();
-            (unit, &submission.figures.worksheet, Standing::Verified)
+            (unit, &submission.figures.worksheet, Standing::Confirmed)
         })
     };
     Basis::ALL.map(|basis| Results::of(basis, &night.rules, &night.roster, sheets()).unwrap())

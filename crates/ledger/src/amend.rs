@@ -15,7 +15,7 @@ use crate::added_groups::is_canary_report;
 use crate::apply_error::ApplyError;
 use crate::assess::sums::{self, CountedHead};
 use crate::codec::RawBytes;
-use crate::examined::Examined;
+use crate::examined::ExaminedNote;
 use crate::intake::{self, Admission, AuthenticAct};
 use crate::outcome::Outcome;
 use crate::publish_gates::release_of;
@@ -120,7 +120,7 @@ pub(crate) fn restore<T: Tables>(
     files: &[Vec<u8>],
 ) -> Result<(), Fault> {
     for file in files.iter().filter(|file| Amend::begins(file)) {
-        let examined = Examined::from_cache(&*txn, file);
+        let examined = ExaminedNote::from_cache(&*txn, file);
         if let Admission::Authentic(act) = intake::admit(&*txn, examined)?
             && let Leaf::Amend(amend) = &*act.leaf
             && let Err(ApplyError::Fault(fault)) =

@@ -7,8 +7,8 @@ use receipt::Leaf;
 
 use crate::apply_error::ApplyError;
 use crate::changes::Changes;
-use crate::command::{Act, Command, UnixMillis};
-use crate::examined::Examined;
+use crate::command::{Command, CommandBody, UnixMillis};
+use crate::examined::ExaminedNote;
 use crate::intake::{self, Admission, AuthenticAct};
 use crate::old_rules::known_refusal;
 use crate::outcome::Outcome;
@@ -27,10 +27,10 @@ use crate::{
 /// error means that the state cannot be read; then nothing was decided.
 pub fn apply<T: Tables>(tables: &T, command: &Command) -> Result<(Outcome, Changes), Fault> {
     let files = match &command.act {
-        Act::Note { .. } => &[][..],
-        Act::Manifest { files, .. } => files.as_slice(),
+        CommandBody::Note { .. } => &[][..],
+        CommandBody::Manifest { files, .. } => files.as_slice(),
     };
-    let examined = Examined::from_cache(tables, command.note_bytes());
+    let examined = ExaminedNote::from_cache(tables, command.note_bytes());
     apply_examined(tables, command.at, examined, files)
 }
 
@@ -39,7 +39,7 @@ pub fn apply<T: Tables>(tables: &T, command: &Command) -> Result<(Outcome, Chang
 ///
 /// It costs less than `apply`, and keeps notes that would be refused out of the log.
 pub fn screen<T: Tables>(tables: &T, command: &Command) -> Result<Option<Outcome>, Fault> {
-    let examined = Examined::from_cache(tables, command.note_bytes());
+    let examined = ExaminedNote::from_cache(tables, command.note_bytes());
     Ok(match intake::admit(tables, examined)? {
         Admission::Authentic(_) => None,
         Admission::Decided(outcome) => Some(trials::mark_repeated(tables, outcome)?),
@@ -51,7 +51,7 @@ pub fn screen<T: Tables>(tables: &T, command: &Command) -> Result<Option<Outcome
 pub fn apply_examined<T: Tables>(
     tables: &T,
     time: UnixMillis,
-    examined: Examined,
+    examined: ExaminedNote,
     files: &[Vec<u8>],
 ) -> Result<(Outcome, Changes), Fault> {
     let mut txn = Transaction::new(tables);

@@ -78,7 +78,8 @@ fn certification_barrier<T: Tables>(
 }
 
 fn enters_or_leaves_review(change: &UnitChange) -> bool {
-    (change.before.standing == Standing::Held) != (change.after.standing == Standing::Held)
+    (change.before.standing == Standing::UnderReview)
+        != (change.after.standing == Standing::UnderReview)
 }
 
 /// Other changes of figures, names and the roster make the totals outdated.

@@ -27,12 +27,12 @@ pub struct Command {
     /// When it was proposed. [`apply`](crate::apply()) never lets the recorded time go back, and decides nothing by
     /// it.
     pub at: UnixMillis,
-    pub act: Act,
+    pub act: CommandBody,
 }
 
 /// What a command does. The first line of a note names its type.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub enum Act {
+pub enum CommandBody {
     /// A signed note of any type. Its exact bytes become a leaf if it is accepted.
     Note {
         /// The note as received.
@@ -52,22 +52,22 @@ impl Command {
     /// A command that carries a signed note.
     pub fn note(at: UnixMillis, bytes: impl Into<Vec<u8>>) -> Self {
         let bytes = bytes.into();
-        let act = Act::Note { bytes };
+        let act = CommandBody::Note { bytes };
         Self { at, act }
     }
 
     /// A command that carries a manifest and its files.
     pub fn manifest(at: UnixMillis, note: impl Into<Vec<u8>>, files: Vec<Vec<u8>>) -> Self {
         let note = note.into();
-        let act = Act::Manifest { note, files };
+        let act = CommandBody::Manifest { note, files };
         Self { at, act }
     }
 
     /// The exact bytes of the note it carries.
     pub fn note_bytes(&self) -> &[u8] {
         match &self.act {
-            Act::Note { bytes } => bytes,
-            Act::Manifest { note, .. } => note,
+            CommandBody::Note { bytes } => bytes,
+            CommandBody::Manifest { note, .. } => note,
         }
     }
 }

@@ -8,7 +8,7 @@
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use caucus::{ColumnId, Prints, Rules, UnitId, Worksheet};
+use caucus::{ColumnId, Rules, SheetFingerprints, UnitId, Worksheet};
 use tlog::{Hash, LeafIndex};
 
 use crate::correction::SheetBefore;
@@ -35,7 +35,7 @@ impl CountHashes {
         figures: &Worksheet,
     ) -> Result<Self, Fault> {
         let (sheet, leaf) = SheetBefore::compared(tables, head, figures)?;
-        let Prints { all, columns } = Prints::of(rules, &sheet);
+        let SheetFingerprints { all, columns } = SheetFingerprints::of(rules, &sheet);
         let hash = |text: String| tlog::sha256(text.as_bytes());
         let columns = columns.into_iter();
         Ok(Self {

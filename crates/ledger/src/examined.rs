@@ -2,7 +2,7 @@
 //! keys that signed them. This needs no state, so it runs once, beforehand, and on many threads;
 //! [`apply_examined`](crate::apply_examined()) then needs the state alone.
 //!
-//! An [`Examined`] can only be made from the bytes that it describes. A signature counts as verified only if the
+//! An [`ExaminedNote`] can only be made from the bytes that it describes. A signature counts as verified only if the
 //! strict rule accepted it here.
 
 use alloc::boxed::Box;
@@ -19,7 +19,7 @@ use crate::tables::{Tables, parse_cached};
 
 /// The result of parsing bytes as a note and verifying the signatures of known keys. The bytes may be no note.
 #[derive(Debug)]
-pub struct Examined {
+pub struct ExaminedNote {
     hash: LeafHash,
     content: Result<Box<ParsedNote>, UnreadableNote>,
 }
@@ -45,14 +45,14 @@ pub(crate) struct UnreadableNote {
     pub(crate) refusal: Refusal,
 }
 
-impl Examined {
+impl ExaminedNote {
     /// Reads the bytes and verifies the signatures of known keys. [`apply_examined`](crate::apply_examined())
     /// verifies the others.
     pub fn of(bytes: &[u8], known_keys: &KnownKeys) -> Self {
         Self::read(bytes, known_keys, |_, note| parse_leaf(note).map(Arc::new))
     }
 
-    /// As [`Examined::of`] without known keys, but uses the tables' cache of parsed notes.
+    /// As [`ExaminedNote::of`] without known keys, but uses the tables' cache of parsed notes.
     pub(crate) fn from_cache<T: Tables>(tables: &T, bytes: &[u8]) -> Self {
         Self::read(bytes, &KnownKeys::none(), |hash, note| {
             parse_cached(tables, hash.as_hash(), || parse_leaf(note))

@@ -24,7 +24,7 @@ use receipt::leaf::{KeyReference, Leaf, Place, Scope};
 use tlog::{Hash, KeyId, KeyName, LeafHash, SignatureLine, SignedNote, b64};
 
 use crate::apply_error::ApplyError;
-use crate::examined::{Examined, KnownKeys, ParsedNote};
+use crate::examined::{ExaminedNote, KnownKeys, ParsedNote};
 use crate::old_rules::{known_refusal, premature, reader_role_refusal, unsupported_syntax};
 use crate::outcome::{Effect, Outcome};
 use crate::rows::{self, Signer};
@@ -57,7 +57,7 @@ pub(crate) enum Admission {
 }
 
 /// Runs the checks that all types of notes share.
-pub(crate) fn admit<T: Tables>(tables: &T, examined: Examined) -> Result<Admission, Fault> {
+pub(crate) fn admit<T: Tables>(tables: &T, examined: ExaminedNote) -> Result<Admission, Fault> {
     let refuse = |refusal, head| {
         let refusal = known_refusal(tables, refusal)?;
         Ok(Admission::Decided(Outcome::Refused { refusal, head }))

@@ -32,7 +32,7 @@ use crate::view::View;
 
 /// A violated invariant.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
-pub enum Broken {
+pub enum InvariantError {
     /// A row does not match the other rows.
     #[error("table `{table}` is not valid: {what}")]
     Row {
@@ -48,13 +48,13 @@ pub enum Broken {
 }
 
 /// The state after the first `size` leaves, rebuilt in memory.
-pub fn state_at<T: Tables>(tables: &T, size: usize) -> Result<Memory, Broken> {
+pub fn state_at<T: Tables>(tables: &T, size: usize) -> Result<Memory, InvariantError> {
     let leaves = read_leaves(tables)?.into_iter().take(size);
     Ok(replay::replay_unverified(leaves, &read_files(tables)?)?)
 }
 
 /// Checks everything. Its time and its memory grow with the leaves.
-pub fn check<T: Tables>(tables: &T) -> Result<(), Broken> {
+pub fn check<T: Tables>(tables: &T) -> Result<(), InvariantError> {
     let leaves = read_leaves(tables)?;
     check_tree(tables, &leaves)?;
     check_heads(tables)?;
@@ -68,7 +68,7 @@ pub fn check<T: Tables>(tables: &T) -> Result<(), Broken> {
 ///
 /// All other rows of a node's own state are trusted. The database has a checksum for each block, and nodes compare
 /// digests, which shows rows that were computed differently.
-pub fn check_results<T: Tables>(tables: &T) -> Result<(), Broken> {
+pub fn check_results<T: Tables>(tables: &T) -> Result<(), InvariantError> {
     check_heads(tables)?;
     read_files(tables)?;
     let view = View::new(tables);
@@ -99,7 +99,7 @@ pub fn check_results<T: Tables>(tables: &T) -> Result<(), Broken> {
 }
 
 /// Reads all files, and checks that each has its hash.
-fn read_files<T: Tables>(tables: &T) -> Result<BTreeMap<Hash, Vec<u8>>, Broken> {
+fn read_files<T: Tables>(tables: &T) -> Result<BTreeMap<Hash, Vec<u8>>, InvariantError> {
     let files = rows::FILES.all(tables)?.into_iter();
     let files: BTreeMap<_, _> = files.map(|(hash, file)| (hash, file.0)).collect();
     if files.iter().any(|(hash, it)| tlog::sha256(it) != *hash) {
@@ -108,11 +108,11 @@ fn read_files<T: Tables>(tables: &T) -> Result<BTreeMap<Hash, Vec<u8>>, Broken> 
     Ok(files)
 }
 
-fn violation(table: Table, what: &'static str) -> Broken {
-    Broken::Row { table, what }
+fn violation(table: Table, what: &'static str) -> InvariantError {
+    InvariantError::Row { table, what }
 }
 
-fn read_leaves<T: Tables>(tables: &T) -> Result<Vec<Vec<u8>>, Broken> {
+fn read_leaves<T: Tables>(tables: &T) -> Result<Vec<Vec<u8>>, InvariantError> {
     let leaves = rows::LEAVES.all(tables)?;
     let indices = leaves.iter().map(|(index, _)| index.get());
     if indices.zip(0..).any(|(index, position)| index != position) {
@@ -122,7 +122,7 @@ fn read_leaves<T: Tables>(tables: &T) -> Result<Vec<Vec<u8>>, Broken> {
 }
 
 /// Rebuilds the tree from the leaves and compares every node.
-fn check_tree<T: Tables>(tables: &T, leaves: &[Vec<u8>]) -> Result<(), Broken> {
+fn check_tree<T: Tables>(tables: &T, leaves: &[Vec<u8>]) -> Result<(), InvariantError> {
     let mut frontier = Frontier::new();
     let mut node_count = 0_usize;
     for (position, leaf) in (0_u64..).zip(leaves) {
@@ -150,7 +150,7 @@ fn check_tree<T: Tables>(tables: &T, leaves: &[Vec<u8>]) -> Result<(), Broken> {
 }
 
 /// Checks that each head is a record of its unit, and that counts and sums match the heads.
-fn check_heads<T: Tables>(tables: &T) -> Result<(), Broken> {
+fn check_heads<T: Tables>(tables: &T) -> Result<(), InvariantError> {
     let statuses = rows::STATUSES.all(tables)?;
     let Some(roster) = View::new(tables).roster()? else {
         if statuses.is_empty() {
@@ -197,7 +197,7 @@ fn check_sums<T: Tables>(
     tables: &T,
     roster: &Roster,
     counted_heads: &[(&Unit, Worksheet, Standing)],
-) -> Result<(), Broken> {
+) -> Result<(), InvariantError> {
     let scale = Scale::of(roster.sections());
     if rows::WORTH_SCALE.get(tables)?.as_ref() != Some(&scale) {
         let what = "the scale does not match the counties";
@@ -227,7 +227,7 @@ fn check_contest_sums<T: Tables>(
     rules: &Rules,
     (roster, scale): (&Roster, &Scale),
     heads: &[CountedHead<'_>],
-) -> Result<(), Broken> {
+) -> Result<(), InvariantError> {
     let contest = rules.contest().map(|contest| contest.id);
     for basis in Basis::ALL {
         let mut sums = Totals::default();
@@ -244,7 +244,7 @@ fn check_contest_sums<T: Tables>(
     }
     let mut held_units = HeldUnits::default();
     for CountedHead { unit, standing, .. } in heads {
-        if *standing == Standing::Held {
+        if *standing == Standing::UnderReview {
             let count: &mut u64 = match &unit.kind {
                 Kind::Precinct { county, .. } => {
                     held_units.counties.entry(county.clone()).or_default()
@@ -266,7 +266,7 @@ fn checked_figures<T: Tables>(
     tables: &T,
     unit: &UnitId,
     row: &HeadRow,
-) -> Result<Worksheet, Broken> {
+) -> Result<Worksheet, InvariantError> {
     let is_for_unit = |leaf: &Leaf| leaf.unit() == Some(unit);
     let head = rows::parsed_leaf(tables, row.leaf.index)?;
     let is_valid = is_for_unit(&head)
@@ -303,7 +303,7 @@ fn checked_figures<T: Tables>(
 }
 
 /// Whether every table derived from leaves has the same rows as the replayed one.
-fn check_same_rows<T: Tables>(tables: &T, replayed: &impl Tables) -> Result<(), Broken> {
+fn check_same_rows<T: Tables>(tables: &T, replayed: &impl Tables) -> Result<(), InvariantError> {
     let row = |key: &[u8], value: &[u8]| Ok((key.to_vec(), value.to_vec()));
     for &table in Table::ALL.iter().filter(|it| it.origin() == Origin::Leaves) {
         let stored_rows = rows::scan(tables, table, &[], usize::MAX, row)?;

@@ -98,11 +98,11 @@ mod view;
 pub use apply::{apply, apply_examined, screen};
 pub use changes::{Changes, EMPTY_DIGEST, Row};
 pub use close::{results_file, salted_results_file};
-pub use command::{Act, Command, UnixMillis};
+pub use command::{Command, CommandBody, UnixMillis};
 pub use contact_details::has_contact_details;
 pub use dispute::MAX_DISPUTES;
-pub use examined::{Examined, KnownKeys};
-pub use invariant::{Broken, check, check_results, state_at};
+pub use examined::{ExaminedNote, KnownKeys};
+pub use invariant::{InvariantError, check, check_results, state_at};
 pub use memory::Memory;
 pub use old_rules::premature;
 pub use outcome::{Effect, Head, LeafRef, Outcome};
@@ -122,7 +122,7 @@ pub use value::{Shared, Value};
 pub use view::{
     AmendView, AttestStanding, AttestView, Certification, ComparedFinding, ContraryRecord,
     CountAgainView, Coverage, DisputeView, Exception, FindingState, GateView, HeadSource,
-    LeafChange, ManifestVersion, Mark, Marks, Membership, OpenUnit, Paper, PaperState, Reach,
+    LeafChange, ManifestVersion, Mark, Marks, Membership, OpenUnit, Paper, PaperState, ReadAccess,
     RecordKind, Recovery, ReleasedResults, RivalView, Scenario, UnitFinding, UnitSummary, UnitView,
     View, VoucherView, Worth,
 };

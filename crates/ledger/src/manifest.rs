@@ -11,7 +11,7 @@ use alloc::vec::Vec;
 
 use caucus::{Refusal, Roll, Roster, Rules, Scale, Slot, UnitId};
 use receipt::leaf::{Activate, KeyReference, Place};
-use receipt::{Effect, Manifest, NodeLine, PersonKey, Policy};
+use receipt::{Manifest, NodeLine, PersonKey, Policy, VersionStart};
 use tlog::{Algorithm, Hash, VerifierKey, b64};
 
 use crate::apply_error::ApplyError;
@@ -122,7 +122,7 @@ fn check_succession<T: Tables>(
         Some(_) | None => {}
     }
     check_node_names(txn, manifest)?;
-    if manifest.effect == Effect::OnceActivated && !rows::ACTIVATIONS.has(txn, text_hash)? {
+    if manifest.effect == VersionStart::OnceActivated && !rows::ACTIVATIONS.has(txn, text_hash)? {
         return Err(Refusal::NotActivated.into());
     }
     Ok(())

@@ -4,7 +4,7 @@ use alloc::string::ToString as _;
 
 use caucus::{ColumnId, Refusal};
 use receipt::Leaf;
-use receipt::leaf::{Amend, Amendment, Correction, Place, Role, Vouchers};
+use receipt::leaf::{Amend, Correction, Place, Role, RosterEdit, Vouchers};
 
 use crate::rows;
 use crate::rule_level::RuleLevel;
@@ -54,7 +54,7 @@ pub(crate) fn unsupported_syntax<T: Tables>(
         return Ok(Some("this election uses the sheets of Iowa 2020"));
     }
     if let Leaf::Roster(change) = leaf
-        && let Amendment::Add(unit) = &change.amendment
+        && let RosterEdit::Add(unit) = &change.amendment
         && unit.sheet().is_some()
         && !rows::rules(tables)?.is_some_and(|rules| rules.has_contests())
     {

@@ -14,7 +14,7 @@ use tlog::{Hash, LeafIndex, SignatureLine, VerifierKey};
 use crate::apply::apply_examined;
 use crate::changes::Changes;
 use crate::command::UnixMillis;
-use crate::examined::{Examined, KnownKeys};
+use crate::examined::{ExaminedNote, KnownKeys};
 use crate::memory::Memory;
 use crate::outcome::Outcome;
 use crate::replay_cache::{CachedTables, ReplayCache};
@@ -99,11 +99,11 @@ impl<'f, S: Absorb> Replay<'f, S> {
 
     /// Applies the next leaf.
     pub fn push(&mut self, leaf: &[u8]) -> Result<(), ReplayError> {
-        self.push_examined(Examined::of(leaf, &KnownKeys::none()))
+        self.push_examined(ExaminedNote::of(leaf, &KnownKeys::none()))
     }
 
     /// Applies the next leaf, which was examined beforehand.
-    pub fn push_examined(&mut self, leaf: Examined) -> Result<(), ReplayError> {
+    pub fn push_examined(&mut self, leaf: ExaminedNote) -> Result<(), ReplayError> {
         let index = self.leaf_count;
         self.leaf_count = self.leaf_count.saturating_add(1);
         if let Ok(parsed_note) = leaf.content() {
@@ -149,7 +149,7 @@ fn changes_of(
     tables: &CachedTables<'_>,
     files: &BTreeMap<Hash, Vec<u8>>,
     index: u64,
-    leaf: Examined,
+    leaf: ExaminedNote,
 ) -> Result<Option<Changes>, ReplayError> {
     let refuse = |what| ReplayError::Leaf { index, what };
     let view = View::new(tables);

@@ -7,7 +7,7 @@ use alloc::format;
 use alloc::string::String;
 
 use caucus::{Delegates, GroupId, Kind, MAX_DELEGATES, Refusal, Rules, Unit, UnitId};
-use receipt::leaf::{Amendment, RosterChange, Scope, Vouchers};
+use receipt::leaf::{RosterChange, RosterEdit, Scope, Vouchers};
 use tlog::LeafIndex;
 
 use crate::apply_error::ApplyError;
@@ -27,9 +27,9 @@ pub(crate) fn amend<T: Tables>(
 ) -> Result<Outcome, ApplyError> {
     let rules = rows::rules(txn)?.ok_or(Refusal::NoManifest)?;
     match &change.amendment {
-        Amendment::Add(unit) => add(txn, act, &rules, unit),
-        Amendment::Close(unit) => close(txn, act, unit),
-        Amendment::Merge {
+        RosterEdit::Add(unit) => add(txn, act, &rules, unit),
+        RosterEdit::Close(unit) => close(txn, act, unit),
+        RosterEdit::Merge {
             from,
             into,
             delegates,
@@ -38,7 +38,7 @@ pub(crate) fn amend<T: Tables>(
             let into = require_unit(txn, into)?;
             merge(txn, act, &rules, &from, &into, *delegates)
         }
-        Amendment::Withdraw(group) => withdraw(txn, act, &rules, group),
+        RosterEdit::Withdraw(group) => withdraw(txn, act, &rules, group),
     }
 }
 

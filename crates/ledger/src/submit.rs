@@ -179,7 +179,7 @@ pub(crate) fn next_report_needs_review<T: Tables>(
     };
     Ok(
         !matches!(row.origin, HeadOrigin::Submitted | HeadOrigin::ChangedCall)
-            || status.standing() == Standing::Verified
+            || status.standing() == Standing::Confirmed
                 && publish_gates::release_of(tables, unit)? == Release::Released,
     )
 }

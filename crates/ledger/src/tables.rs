@@ -114,19 +114,19 @@ tables! {
     /// Unit id and leaf index → a campaign's dispute and the answer to it.
     Dispute = 41, "dispute", Leaves;
     /// Unit id and leaf index → a recanvass or recount.
-    CountAgain = 42, "count_again", Leaves;
+    Recount = 42, "count_again", Leaves;
     /// Unit id → a unit that was on the roster and was closed or merged.
-    Gone = 43, "gone", Leaves;
+    RemovedUnit = 43, "gone", Leaves;
     /// Group id → the leaf that withdrew it.
     Withdrawn = 44, "withdrawn", Leaves;
     /// County or pool → how many units it has on the roster in force.
     AreaUnits = 45, "area_units", Leaves;
     /// Hash of the counts that two heads may share, and unit id → the leaf of the unit's head.
-    Print = 46, "print", Leaves;
+    CountHash = 46, "print", Leaves;
     /// Unit, county or everything, and leaf index → nothing: the leaves about that scope.
     Trail = 47, "trail", Leaves;
     /// Leaf index → what the leaf did to which units.
-    Moved = 48, "moved", Leaves;
+    UnitChange = 48, "moved", Leaves;
 }
 
 /// Which of the two digests covers a table.

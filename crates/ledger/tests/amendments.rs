@@ -184,7 +184,7 @@ fn amend_adds_a_candidate_only_while_no_precinct_has_a_report() {
     assert_eq!(stage.report(stage.draft("canary", &[3])), "recorded");
     assert_eq!(stage.amend(ADD), "applied");
     assert_eq!(stage.report(stage.draft("canary", &[])), "corrected");
-    assert_eq!(stage.unit("canary").standing, Standing::Received);
+    assert_eq!(stage.unit("canary").standing, Standing::ReportedOnce);
 
     assert_eq!(stage.report(stage.draft("P-1", &[16, 24])), "recorded");
     assert_eq!(stage.amend("edit add best Bo Best"), "bad_amendment");
@@ -219,7 +219,7 @@ fn report_without_an_added_candidate_is_under_review_until_it_is_corrected() {
     whole.figures.worksheet = stage.unit("P-1").worksheet.unwrap();
     assert_eq!(stage.report(whole), "corrected");
     // The second entry lacks the row too, so it verifies nothing.
-    assert_eq!(stage.unit("P-1").standing, Standing::Received);
+    assert_eq!(stage.unit("P-1").standing, Standing::ReportedOnce);
 }
 
 #[test]
@@ -241,7 +241,7 @@ fn successor_that_was_signed_before_an_amendment_applies_and_keeps_it() {
     let mut stage = AmendmentStage::at(RuleLevel::NEWEST);
     let mut successor = stage.election.manifest.clone();
     successor.version = 2;
-    successor.effect = receipt::Effect::OnceActivated;
+    successor.effect = receipt::VersionStart::OnceActivated;
     successor.previous = Some(stage.election.genesis());
     successor.header.genesis = successor.previous;
     successor.header.id = note_id("successor");

@@ -118,7 +118,7 @@ fn correction_of_the_levy_settles_nothing_about_the_governor() {
 
     assert_eq!(correct(&mut night, "gov.ash 60", [25, 40, 21]), "applied");
     assert_eq!(open_records(&night), ["recount 1"]);
-    assert_eq!(unit(&night, "A").standing, Standing::Verified);
+    assert_eq!(unit(&night, "A").standing, Standing::Confirmed);
 }
 
 #[test]
@@ -132,9 +132,9 @@ fn correction_keeps_an_accepted_error_only_in_another_contest() {
         &REVIEWERS,
     );
     for (was, votes, standing) in [
-        ("levy.no 20", [70, 40, 21], Standing::Verified),
-        ("gov.ash 70", [60, 40, 21], Standing::Verified),
-        ("levy.no 21", [60, 40, 71], Standing::Held),
+        ("levy.no 20", [70, 40, 21], Standing::Confirmed),
+        ("gov.ash 70", [60, 40, 21], Standing::Confirmed),
+        ("levy.no 21", [60, 40, 71], Standing::UnderReview),
     ] {
         assert_eq!(correct(&mut night, was, votes), "applied");
         assert_eq!(unit(&night, "A").standing, standing, "{was}");
@@ -150,7 +150,7 @@ fn call_without_a_code_is_checked_for_its_age_and_stays_unconfirmed() {
     assert_eq!(correct(&mut night, "levy.no 20", [60, 40, 21]), "applied");
     let recanvass = format!("unit A\n{}\nadopt yes\nreason test", cells([61, 39, 21]));
     assert_eq!(night.act("recanvass", &recanvass, &REVIEWERS), "applied");
-    assert_eq!(unit(&night, "A").standing, Standing::Received);
+    assert_eq!(unit(&night, "A").standing, Standing::ReportedOnce);
     assert_eq!(send_report(&mut night, [30, 35, 20]), "recorded");
     assert_eq!(
         night.view().replaced_calls().unwrap(),
@@ -175,7 +175,7 @@ fn repeat_is_no_rival_before_or_after_a_correction() {
     );
     assert_eq!(night.act("submission", &lines, &["A/a"]), "corrected");
     assert_eq!(night.send(&late), "superseded");
-    assert_eq!(unit(&night, "A").standing, Standing::Received);
+    assert_eq!(unit(&night, "A").standing, Standing::ReportedOnce);
     assert!(open_records(&night).is_empty());
 
     // Signed after the correction, the old figures contradict it.
@@ -190,9 +190,9 @@ fn copy_of_a_single_contest_is_reviewed_unless_chance_explains_it() {
         .replace("contest gov Governor\n", "")
         .replace("contest levy Levy\ngroup no No\ngroup yes Yes\n", "");
     for (level, [ash, elm], standing) in [
-        ("level 5", [6672, 2259], Standing::Held),
-        ("level 5", [105, 130], Standing::Received),
-        ("level 4", [6672, 2259], Standing::Received),
+        ("level 5", [6672, 2259], Standing::UnderReview),
+        ("level 5", [105, 130], Standing::ReportedOnce),
+        ("level 4", [6672, 2259], Standing::ReportedOnce),
     ] {
         let mut night = night_with(&single.replace("level 5", level));
         for id in ["A", "C"] {
@@ -234,13 +234,13 @@ fn correction_of_few_cells_leaves_a_copy_under_review() {
     let accept = "decision accept\nfinding E_duplicate_row";
     about_head(&mut night, "review", accept, &REVIEWERS);
     for (was, votes, standing) in [
-        ("levy.no 20", [60, 40, 21], Standing::Held),
-        ("gov.ash 60", [59, 40, 21], Standing::Held),
-        ("gov.elm 40", [59, 41, 21], Standing::Received),
+        ("levy.no 20", [60, 40, 21], Standing::UnderReview),
+        ("gov.ash 60", [59, 40, 21], Standing::UnderReview),
+        ("gov.elm 40", [59, 41, 21], Standing::ReportedOnce),
     ] {
         assert_eq!(correct(&mut night, was, votes), "applied");
         let standings = ["A", "B"].map(|id| unit(&night, id).standing);
-        assert_eq!(standings, [Standing::Verified, standing], "{was}");
+        assert_eq!(standings, [Standing::Confirmed, standing], "{was}");
     }
 }
 

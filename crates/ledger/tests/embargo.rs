@@ -1,7 +1,7 @@
 //! The embargo: when it ends, and what each key reads until then.
 
 use caucus::{Basis, LocalTime, Refusal, Standing, UnitId};
-use ledger::{Memory, Outcome, Reach, Release, View, as_if_decided};
+use ledger::{Memory, Outcome, ReadAccess, Release, View, as_if_decided};
 use receipt::leaf::{Attest, Channel, KeyReference, Leaf, Role, Scope};
 use receipt::{PersonKey, ReadRequest};
 use tlog::{LeafIndex, SignedNote, UnixSeconds, sha256};
@@ -86,7 +86,7 @@ impl EmbargoStage {
         )
     }
 
-    fn reach_after(&self, key: &str, change: fn(&mut ReadRequest)) -> Reach {
+    fn reach_after(&self, key: &str, change: fn(&mut ReadRequest)) -> ReadAccess {
         let mut request = ReadRequest::new(self.election.header("read"));
         let now = request.header.time;
         change(&mut request);
@@ -95,7 +95,7 @@ impl EmbargoStage {
         self.view().reach_of(&note.unwrap(), now).unwrap().unwrap()
     }
 
-    fn reach(&self, key: &str) -> Reach {
+    fn reach(&self, key: &str) -> ReadAccess {
         self.reach_after(key, |_| {})
     }
 }
@@ -139,7 +139,7 @@ fn embargo_of_level_5_is_in_force_while_everything_is_not_published() {
     ] {
         let answer = stage.act(kind, &format!("scope {scope}"), &PUBLISHERS);
         let view = stage.view();
-        let may_read = view.may_read_unit(&Reach::Nothing, &unit).unwrap();
+        let may_read = view.may_read_unit(&ReadAccess::Nothing, &unit).unwrap();
         assert_eq!(
             (answer, view.is_embargoed().unwrap(), may_read),
             (outcome, is_in_force, is_unit_public),
@@ -150,7 +150,7 @@ fn embargo_of_level_5_is_in_force_while_everything_is_not_published() {
 
 #[test]
 fn secretary_replaces_only_an_entry_from_after_the_first_opening() {
-    for (is_open, standing) in [(false, Standing::Held), (true, Standing::Verified)] {
+    for (is_open, standing) in [(false, Standing::UnderReview), (true, Standing::Confirmed)] {
         let mut stage = EmbargoStage::of_new_election();
         let report = stage.election.report("a", "P-1", &[16, 24]);
         stage.night.apply(&command(&report));
@@ -178,14 +178,14 @@ fn amendment_keeps_the_embargo() {
 #[test]
 fn reach_of_follows_the_place_of_the_key() {
     let mut stage = EmbargoStage::embargoed();
-    let own = Reach::Unit(UnitId::parse("P-1").unwrap());
+    let own = ReadAccess::Unit(UnitId::parse("P-1").unwrap());
     for (keys, reach) in [
         (
             "admin1 operator1 publisher1 registrar1 reviewer1",
-            &Reach::Everything,
+            &ReadAccess::Everything,
         ),
         ("P-1/a P-1/b", &own),
-        ("P-1/s observer1 A1 reader1", &Reach::Nothing),
+        ("P-1/s observer1 A1 reader1", &ReadAccess::Nothing),
     ] {
         keys.split(' ')
             .for_each(|key| assert_eq!(stage.reach(key), *reach, "{key}"));
@@ -194,14 +194,14 @@ fn reach_of_follows_the_place_of_the_key() {
     assert_eq!(stage.reach("P-1/s"), own);
 
     assert_eq!(stage.enrol_reader(), "applied");
-    assert_eq!(stage.reach("reader1"), Reach::Everything);
+    assert_eq!(stage.reach("reader1"), ReadAccess::Everything);
     assert_eq!(
         stage.act("hold", "scope all", &["reader1", "publisher1"]),
         "wrong_role"
     );
     let key = KeyReference::from(stage.election.key("reader1").verifier());
     stage.act("revoke", &format!("key {key}\nearlier stand"), &REGISTRARS);
-    assert_eq!(stage.reach("reader1"), Reach::Nothing);
+    assert_eq!(stage.reach("reader1"), ReadAccess::Nothing);
 }
 
 #[test]
@@ -215,7 +215,7 @@ fn reach_of_refuses_other_times_and_elections() {
         |it| it.header.genesis = None,
     ];
     for change in changes {
-        assert_eq!(stage.reach_after("admin1", change), Reach::Nothing);
+        assert_eq!(stage.reach_after("admin1", change), ReadAccess::Nothing);
     }
 }
 
@@ -269,7 +269,7 @@ fn secretary_may_mend_a_slip_before_the_report_and_has_sixteen_entries() {
     let report = stage.election.report("a", "P-1", &[16, 24]);
     stage.night.apply(&command(&report));
     let unit = stage.view().unit(&UnitId::parse("P-1").unwrap());
-    assert_eq!(unit.unwrap().unwrap().standing, Standing::Verified);
+    assert_eq!(unit.unwrap().unwrap().standing, Standing::Confirmed);
 
     for number in 3..=16 {
         assert_eq!(

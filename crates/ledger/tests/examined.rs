@@ -8,8 +8,8 @@ mod tests {
 
     use caucus::Refusal;
     use ledger::{
-        Act, Changes, Command, Effect, Examined, KnownKeys, Memory, Outcome, Replay, UnixMillis,
-        apply, apply_examined,
+        Changes, Command, CommandBody, Effect, ExaminedNote, KnownKeys, Memory, Outcome, Replay,
+        UnixMillis, apply, apply_examined,
     };
     use receipt::Leaf;
     use receipt::leaf::{Close, StatedReason};
@@ -38,7 +38,7 @@ mod tests {
 
     /// The result with these known keys. It must equal the result without any.
     fn answer(night: &CheckedNight, bytes: &[u8], known: &KnownKeys) -> (Outcome, Changes) {
-        let examined = Examined::of(bytes, known);
+        let examined = ExaminedNote::of(bytes, known);
         assert_eq!(examined.bytes(), bytes);
         assert_eq!(*examined.leaf_hash(), tlog::leaf_hash(bytes));
         let knowing = apply_examined(&night.state, AT, examined, &[]).unwrap();
@@ -129,7 +129,7 @@ mod tests {
     fn a_note_examined_before_it_was_recorded_is_recorded_once() {
         let (election, mut night) = night();
         let note = election.report("a", "P-1", &[50, 30, 20]);
-        let early = Examined::of(note.bytes(), &keys(&election, &["P-1/a"]));
+        let early = ExaminedNote::of(note.bytes(), &keys(&election, &["P-1/a"]));
         night.apply(&command(&note));
         let (outcome, _) = apply_examined(&night.state, AT, early, &[]).unwrap();
         assert!(
@@ -156,7 +156,7 @@ mod tests {
     fn a_replay_that_knows_the_signer_takes_no_changed_signature() {
         let (election, _) = night();
         let Command { act, .. } = election.begin();
-        let Act::Manifest { note: manifest, .. } = act else {
+        let CommandBody::Manifest { note: manifest, .. } = act else {
             panic!("the first command is not a manifest")
         };
         let report = election.report("a", "P-1", &[50, 30, 20]);
@@ -166,9 +166,9 @@ mod tests {
         let known = Arc::new(keys(&election, &["A1", "A2", "P-1/a"]));
         let mut replay = Replay::new(&election.files, Memory::new());
         replay
-            .push_examined(Examined::of(&manifest, &known))
+            .push_examined(ExaminedNote::of(&manifest, &known))
             .unwrap();
-        let refused = replay.push_examined(Examined::of(&changed, &known));
+        let refused = replay.push_examined(ExaminedNote::of(&changed, &known));
         let said = refused.unwrap_err().to_string();
         assert!(said.contains(&Refusal::BadSignature.to_string()), "{said}");
     }

@@ -7,7 +7,7 @@ mod tests {
     use receipt::leaf::{
         Activate, Close, Earlier, Enrol, KeyReference, Place, Revoke, Role, StatedReason,
     };
-    use receipt::{CountedFile, Effect, Leaf, Manifest, Policy, Recovered};
+    use receipt::{CountedFile, Leaf, Manifest, Policy, RecoveredPrefix, VersionStart};
     use tlog::{LeafIndex, TreeSize};
 
     use crate::common::CheckedNight;
@@ -242,7 +242,7 @@ mod tests {
         let mut election = Election::new("night");
         let mut night = CheckedNight::of(&election);
         let mut successor = next(&election, &election.manifest);
-        successor.effect = Effect::OnceActivated;
+        successor.effect = VersionStart::OnceActivated;
         successor.nodes[2] = successor.spares.remove(0);
         policies(&mut election, &mut successor);
         let version = election.manifest_command(&successor, &["A1", "A2"]);
@@ -259,7 +259,7 @@ mod tests {
         applied(&mut night, &version);
         // An ordinal is never reused for another node.
         let mut third = next(&election, &successor);
-        third.effect = Effect::WithItsLeaf;
+        third.effect = VersionStart::WithItsLeaf;
         let mut line = node_line(&third.origin, 9);
         line.ordinal = 3;
         third.spares = vec![line];
@@ -290,7 +290,7 @@ mod tests {
         version.spares = Vec::new();
         policies(&mut election, &mut version);
         let recovered = |size: u64, root| {
-            Some(Recovered {
+            Some(RecoveredPrefix {
                 origin: origin.clone(),
                 size: TreeSize::new(size),
                 root,
@@ -341,7 +341,7 @@ mod tests {
         );
         let view = View::new(&night.state);
         let mut version = next(&election, &election.manifest);
-        version.recovered = Some(Recovered {
+        version.recovered = Some(RecoveredPrefix {
             origin: version.origin.clone(),
             size: view.tree_size().unwrap(),
             root: view.root().unwrap(),

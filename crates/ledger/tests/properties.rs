@@ -6,8 +6,8 @@ mod tests {
 
     use caucus::{Basis, Slot};
     use ledger::{
-        Changes, Command, Effect, Examined, KnownKeys, LeafRef, Memory, Origin, Overlay, Replay,
-        ReplayError, Table, UnixMillis, View, apply, check, replay,
+        Changes, Command, Effect, ExaminedNote, KnownKeys, LeafRef, Memory, Origin, Overlay,
+        Replay, ReplayError, Table, UnixMillis, View, apply, check, replay,
     };
     use proptest::prelude::*;
     use receipt::{Leaf, ShortCode};
@@ -46,7 +46,7 @@ mod tests {
     ) -> Result<Memory, ReplayError> {
         let mut replay = Replay::new(&election.files, Memory::new());
         for leaf in leaves {
-            replay.push_examined(Examined::of(leaf, keys))?;
+            replay.push_examined(ExaminedNote::of(leaf, keys))?;
         }
         replay.finish()
     }
@@ -196,7 +196,7 @@ mod tests {
                 .collect();
             let (election, commands) = Cast::new().play(&only_reports);
             let unit_of = |command: &Command| {
-                let ledger::Act::Note { bytes } = &command.act else { return None };
+                let ledger::CommandBody::Note { bytes } = &command.act else { return None };
                 Leaf::parse_entry(bytes).ok()?.0.unit().cloned()
             };
             // Reorder the units, but keep the order of commands within each unit.

@@ -9,7 +9,7 @@ mod tests {
     use ledger::{Command, Outcome, UnixMillis, View};
     use proptest::prelude::*;
     use receipt::leaf::{Attest, Channel, Enrol, Place, StatedReason};
-    use receipt::{Effect, Leaf};
+    use receipt::{Leaf, VersionStart};
     use tlog::{SignatureLine, SignedNote};
 
     use crate::common::CheckedNight;
@@ -218,7 +218,7 @@ mod tests {
         let note = election.report("a", "P-1", &[50, 30, 20]);
         assert_eq!(code(&mut night, note.bytes()), "no_manifest");
         let Command { act, .. } = election.begin();
-        let ledger::Act::Manifest { note, mut files } = act else {
+        let ledger::CommandBody::Manifest { note, mut files } = act else {
             panic!("the first command is not a manifest");
         };
         assert_eq!(code(&mut night, &note), "missing_file");
@@ -268,7 +268,7 @@ mod tests {
         }
         let missing = changed(&|manifest| manifest.roll.hash = tlog::sha256(b"not sent"));
         assert_eq!(answer(&mut night, &missing, &["A1", "A2"]), "missing_file");
-        let successor = changed(&|manifest| manifest.effect = Effect::OnceActivated);
+        let successor = changed(&|manifest| manifest.effect = VersionStart::OnceActivated);
         assert_eq!(
             answer(&mut night, &successor, &["A1", "A2"]),
             "not_activated"

@@ -11,7 +11,7 @@ mod stage;
 
 use std::collections::BTreeMap;
 
-use acts::Act;
+use acts::SearchAct;
 use guarantees::{Guarantee, Record};
 use ledger::RuleLevel;
 use stage::{Guards, Ids, STARTS, SearchStage, Unchecked};
@@ -32,13 +32,13 @@ struct Search<'s> {
     /// The states from the empty election to the current one.
     points: Vec<Point>,
     /// The recorded acts between them, each with the step before which it was signed.
-    path: Vec<(Act, usize)>,
+    path: Vec<(SearchAct, usize)>,
     /// The first path that breaks each guarantee.
     broken: BTreeMap<Guarantee, String>,
 }
 
 impl<'s> Search<'s> {
-    fn after(stage: &'s SearchStage, start: &[Act]) -> Self {
+    fn after(stage: &'s SearchStage, start: &[SearchAct]) -> Self {
         let state = stage.state.clone();
         let record = Record::default();
         let mut search = Self {
@@ -56,7 +56,7 @@ impl<'s> Search<'s> {
     /// Tries every act from each state since the step `first`, and `depth - 1` more steps after each fresh one.
     fn explore(&mut self, first: usize, depth: usize) {
         let now = self.path.len();
-        for (act, made_in) in Act::all()
+        for (act, made_in) in SearchAct::all()
             .into_iter()
             .flat_map(|act| (first..=now).map(move |it| (act, it)))
         {
@@ -68,7 +68,7 @@ impl<'s> Search<'s> {
     }
 
     /// Goes on with drawn acts. Every third one was signed in a drawn earlier state.
-    fn wander(&mut self, seed: usize, acts: &[Act], mut visit: impl FnMut(&Self)) {
+    fn wander(&mut self, seed: usize, acts: &[SearchAct], mut visit: impl FnMut(&Self)) {
         for step in 0..DRAWN_STEPS {
             let drawn = tlog::sha256(format!("{seed} {step}").as_bytes());
             let [act, late, earlier, ..] = drawn.as_bytes().map(usize::from);
@@ -85,7 +85,7 @@ impl<'s> Search<'s> {
     }
 
     /// Returns whether the act was recorded. Only then the path is longer.
-    fn step(&mut self, act: Act, made_in: usize) -> bool {
+    fn step(&mut self, act: SearchAct, made_in: usize) -> bool {
         let now = self.path.len();
         let at_signing = &self.points[made_in].state;
         let Some(signed) = act.sign(self.stage, at_signing, made_in, now) else {
@@ -140,7 +140,7 @@ impl<'s> Search<'s> {
 /// The guarantees that some path breaks, each with such a path. `drawn` paths follow each start.
 fn search(guards: Guards, ids: Ids, depth: usize, drawn: usize) -> BTreeMap<Guarantee, String> {
     let mut broken = BTreeMap::new();
-    let acts = Act::all();
+    let acts = SearchAct::all();
     for (number, (has_embargo, start)) in STARTS.into_iter().enumerate() {
         let stage = SearchStage::new(guards, has_embargo, ids);
         let mut search = Search::after(&stage, start);
@@ -225,7 +225,7 @@ fn search_finds_the_known_faults_without_safeguards() {
 fn search_records_every_act_that_is_allowed() {
     let stage = SearchStage::new(SAFEGUARDS, false, Ids::NameLeaves);
     let mut search = Search::after(&stage, &[]);
-    let acts = Act::all();
+    let acts = SearchAct::all();
     let mut missing = acts.clone();
     for seed in 0..300 {
         search.wander(seed, &acts, |_| ());
@@ -234,6 +234,9 @@ fn search_records_every_act_that_is_allowed() {
     }
     assert_eq!(
         missing,
-        [Act::PublishAllWithKeyAndCard, Act::CertifyBackdated]
+        [
+            SearchAct::PublishAllWithKeyAndCard,
+            SearchAct::CertifyBackdated
+        ]
     );
 }

@@ -48,13 +48,13 @@ fn trials_of_every_card_leave_the_true_report_first() {
         night.gate(kind, "all");
         assert_eq!(night.report("P-1/a", &INVENTED), "trial");
     }
-    assert_eq!(standing(&night, "P-1"), Standing::Silent);
+    assert_eq!(standing(&night, "P-1"), Standing::NotReported);
 
     night.time = HOUR;
     assert_eq!(night.report("P-1/a", &REAL), "recorded");
     assert_eq!(night.send(&delayed), "trial");
     assert_eq!(night.report("P-1/s", &REAL), "applied");
-    assert_eq!(standing(&night, "P-1"), Standing::Verified);
+    assert_eq!(standing(&night, "P-1"), Standing::Confirmed);
     assert_eq!(night.view().contrary_records().unwrap(), []);
 }
 
@@ -78,12 +78,12 @@ fn opening_the_night_counts_the_newest_trials_of_that_day() {
 
     night.time += HOUR;
     assert_eq!(night.act("publish", OPEN, &PUBLISHERS), "applied");
-    assert_eq!(standing(&night, "P-1"), Standing::Silent);
+    assert_eq!(standing(&night, "P-1"), Standing::NotReported);
     assert_eq!(night.act("hold", OPEN, &PUBLISHERS), "applied");
-    assert_eq!(standing(&night, "P-1"), Standing::Verified);
+    assert_eq!(standing(&night, "P-1"), Standing::Confirmed);
     assert_eq!(night.send(&report), "already_recorded");
     assert_eq!(night.send(&delayed), "trial");
-    assert_eq!(standing(&night, "P-2"), Standing::Silent);
+    assert_eq!(standing(&night, "P-2"), Standing::NotReported);
     assert_eq!(night.view().contrary_records().unwrap(), []);
     night.recover();
     assert_eq!(night.report("P-2/a", &[60, 20, 20]), "recorded");

@@ -11,7 +11,7 @@ use std::{fs, io};
 use cluster_client::disk::files_ending;
 use tempfile::TempDir;
 
-use super::photo::Unfit;
+use super::photo::PhotoError;
 
 /// The exit code of `timeout` if there is no such program.
 const NOT_FOUND_CODE: i32 = 127;
@@ -69,7 +69,7 @@ impl ExternalFormat {
         max_pictures: usize,
         time_limit: Duration,
     ) -> Result<Vec<Vec<u8>>, String> {
-        let unreadable = Unfit::Unread(self.name());
+        let unreadable = PhotoError::Unread(self.name());
         let folder = private_folder().map_err(|_| unreadable.to_string())?;
         let outcome = self.convert(folder.path(), bytes, max_pictures, time_limit);
         match outcome.map_err(|_| unreadable.to_string())? {
@@ -82,7 +82,7 @@ impl ExternalFormat {
                     format!("{message} ({cause})")
                 }))
             }
-            None => Err(Unfit::NeedsProgram(self.name(), self.package()).to_string()),
+            None => Err(PhotoError::NeedsProgram(self.name(), self.package()).to_string()),
         }
     }
 

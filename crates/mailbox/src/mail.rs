@@ -26,7 +26,7 @@ const MAX_DEPTH: usize = 5;
 
 /// A message in the form that headquarters accepts.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub struct Taken {
+pub struct ParsedMail {
     /// The description of the message.
     pub mail: Mail,
     /// Its photographs, in the order in which `mail` names them.
@@ -34,8 +34,8 @@ pub struct Taken {
 }
 
 /// The item for a message that cannot be taken apart.
-pub fn unreadable(raw: &[u8]) -> Taken {
-    Taken {
+pub fn unreadable(raw: &[u8]) -> ParsedMail {
+    ParsedMail {
         mail: Mail {
             hash: b64::encode_hash(&sha256(raw)),
             sender: String::new(),
@@ -50,14 +50,14 @@ pub fn unreadable(raw: &[u8]) -> Taken {
 }
 
 /// Takes a message apart. Every message becomes an item, and its remarks name what cannot be shown.
-pub fn take_apart(raw: &[u8], roster: &Roster) -> Taken {
+pub fn parse_mail(raw: &[u8], roster: &Roster) -> ParsedMail {
     let (mut parsed, search_text) = parse_message(raw);
     parsed.mail.unit = guess_unit(&search_text, roster);
     parsed
 }
 
 /// A message without its precinct, and the words from which the precinct is guessed.
-pub(super) fn parse_message(raw: &[u8]) -> (Taken, String) {
+pub(super) fn parse_message(raw: &[u8]) -> (ParsedMail, String) {
     let mut parsed = unreadable(raw);
     let parser = MessageParser::new().max_encoded_nesting(MAX_DEPTH);
     let Some(message) = parser.parse(raw) else {
@@ -83,7 +83,7 @@ pub(super) fn parse_message(raw: &[u8]) -> (Taken, String) {
     (parsed, search_text.join("\n"))
 }
 
-impl Taken {
+impl ParsedMail {
     /// Collects the contents of a message, and then those of the messages that were forwarded with it.
     fn collect_contents(&mut self, message: MessageRef<'_>, search_text: &mut Vec<String>) {
         let mut pictures = Pictures::new();
@@ -205,7 +205,7 @@ mod tests {
             &format!("results of {}", unit.to_lowercase()),
             &[("IMG_1.jpg", &photograph(200))],
         );
-        let parsed = take_apart(&raw, &roster);
+        let parsed = parse_mail(&raw, &roster);
         assert_eq!(parsed.mail.sender, "Ana Núñez ana@example.org");
         assert_eq!(parsed.mail.unit, Some(unit));
         assert_eq!((parsed.images.len(), parsed.mail.remarks.len()), (1, 0));
@@ -214,7 +214,7 @@ mod tests {
     /// Headquarters accepts lines of 200 bytes, and one message that it refused would stop all others.
     #[test]
     fn a_subject_of_smileys_fits_on_its_line() {
-        let parsed = take_apart(&message(&"😀".repeat(90), &[]), &Night::small(20).roster);
+        let parsed = parse_mail(&message(&"😀".repeat(90), &[]), &Night::small(20).roster);
         assert!(parsed.mail.subject.starts_with("😀😀"));
         assert!(
             parsed.mail.subject.len() <= 200,
@@ -253,7 +253,7 @@ mod tests {
     fn a_hundred_thousand_messages_within_each_other_are_one_item() {
         let mut raw = "Content-Type: message/rfc822\r\n\r\n".repeat(100_000);
         raw.push_str("Subject: the innermost\r\n\r\nhello");
-        let parsed = take_apart(raw.as_bytes(), &Night::small(20).roster);
+        let parsed = parse_mail(raw.as_bytes(), &Night::small(20).roster);
         let remarks = parsed.mail.remarks.join("\n");
         assert!(remarks.contains("messages within messages"), "{remarks}");
     }
@@ -264,7 +264,7 @@ mod tests {
         let pictures: Vec<Vec<u8>> = (0..14).map(|shade| photograph(shade * 9)).collect();
         let mut attachments: Vec<(&str, &[u8])> = vec![("scan.jpg", b"%PDF-1.4 a scan")];
         attachments.extend(pictures.iter().map(|bytes| ("sheet.png", bytes.as_slice())));
-        let parsed = take_apart(&message("=HYPERLINK(1)", &attachments), &roster);
+        let parsed = parse_mail(&message("=HYPERLINK(1)", &attachments), &roster);
         assert_eq!((parsed.images.len(), parsed.mail.images.len()), (12, 12));
         let remarks = parsed.mail.remarks.join("\n");
         assert!(remarks.contains("“scan.jpg” is a PDF"), "{remarks}");
@@ -273,7 +273,7 @@ mod tests {
         assert_eq!(parsed.mail.unit, None);
 
         for raw in [&message("hello", &[])[..], b"", b"\0\xff junk"] {
-            let parsed = take_apart(raw, &roster);
+            let parsed = parse_mail(raw, &roster);
             assert!(parsed.images.is_empty());
             assert!(!parsed.mail.remarks.is_empty());
         }

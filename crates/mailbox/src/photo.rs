@@ -26,7 +26,7 @@ pub(super) const MIN_SHEET_SIDE: u32 = 300;
 
 /// Why a file is not shown. Each text completes a sentence that begins with the file's name.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
-pub enum Unfit {
+pub enum PhotoError {
     /// It is another kind of file, according to its first bytes.
     #[error("is {0}, not a photograph")]
     Is(&'static str),
@@ -75,18 +75,18 @@ pub(super) fn dimensions(bytes: &[u8]) -> Option<(u32, u32)> {
 }
 
 /// The photograph in these bytes, as a JPEG file.
-pub fn upright(bytes: &[u8]) -> Result<Vec<u8>, Unfit> {
+pub fn upright(bytes: &[u8]) -> Result<Vec<u8>, PhotoError> {
     upright_with_min_side(bytes, MIN_SHEET_SIDE)
 }
 
 /// The same for pictures whose shorter side has at least this many pixels.
-pub(super) fn upright_with_min_side(bytes: &[u8], min_side: u32) -> Result<Vec<u8>, Unfit> {
+pub(super) fn upright_with_min_side(bytes: &[u8], min_side: u32) -> Result<Vec<u8>, PhotoError> {
     to_jpeg(bytes, min_side, |image| image)
 }
 
 /// As [`upright`], for a copy on which names are covered. Every pixel that is not opaque becomes black, because an
 /// eraser leaves the colours in the file and only hides them.
-pub fn covered(bytes: &[u8]) -> Result<Vec<u8>, Unfit> {
+pub fn covered(bytes: &[u8]) -> Result<Vec<u8>, PhotoError> {
     to_jpeg(bytes, MIN_SHEET_SIDE, |image| {
         if !image.has_alpha() {
             return image;
@@ -123,9 +123,9 @@ fn to_jpeg(
     bytes: &[u8],
     min_side: u32,
     preprocess: fn(DynamicImage) -> DynamicImage,
-) -> Result<Vec<u8>, Unfit> {
+) -> Result<Vec<u8>, PhotoError> {
     let reader = ImageReader::new(Cursor::new(bytes)).with_guessed_format();
-    let mut reader = reader.map_err(|_| Unfit::Broken)?;
+    let mut reader = reader.map_err(|_| PhotoError::Broken)?;
     if reader.format().is_none() {
         return Err(other_file_kind(bytes));
     }
@@ -135,10 +135,10 @@ fn to_jpeg(
     let mut decoder = reader.into_decoder().map_err(|error| to_unfit(&error))?;
     let (width, height) = decoder.dimensions();
     if u64::from(width).saturating_mul(u64::from(height)) > MAX_PIXELS {
-        return Err(Unfit::TooLarge);
+        return Err(PhotoError::TooLarge);
     }
     if width.min(height) < min_side {
-        return Err(Unfit::TooSmall);
+        return Err(PhotoError::TooSmall);
     }
     // If the orientation cannot be read, the picture is not turned; the person who reads the sheet can
     // turn it.
@@ -159,23 +159,23 @@ fn to_jpeg(
 }
 
 /// The kind of a file that is not a photograph.
-pub(super) fn other_file_kind(bytes: &[u8]) -> Unfit {
+pub(super) fn other_file_kind(bytes: &[u8]) -> PhotoError {
     let matches = |(offset, signature, _): &&(usize, &[u8], &str)| {
         let rest = bytes.get(*offset..);
         rest.is_some_and(|rest| rest.starts_with(signature))
     };
     let kind = OTHER_FILE_SIGNATURES.iter().find(matches);
-    kind.map_or(Unfit::Unknown, |(_, _, what)| Unfit::Is(what))
+    kind.map_or(PhotoError::Unknown, |(_, _, what)| PhotoError::Is(what))
 }
 
-fn to_unfit(error: &ImageError) -> Unfit {
+fn to_unfit(error: &ImageError) -> PhotoError {
     match error {
-        ImageError::Limits(_) => Unfit::TooLarge,
-        ImageError::Unsupported(_) => Unfit::Unknown,
+        ImageError::Limits(_) => PhotoError::TooLarge,
+        ImageError::Unsupported(_) => PhotoError::Unknown,
         ImageError::Decoding(_)
         | ImageError::Encoding(_)
         | ImageError::Parameter(_)
-        | ImageError::IoError(_) => Unfit::Broken,
+        | ImageError::IoError(_) => PhotoError::Broken,
     }
 }
 
@@ -289,7 +289,7 @@ mod tests {
         png[20..24].copy_from_slice(&size);
         let check = crc(&png[12..29]);
         png[29..33].copy_from_slice(&check.to_be_bytes());
-        assert_eq!(upright(&png), Err(Unfit::TooLarge));
+        assert_eq!(upright(&png), Err(PhotoError::TooLarge));
     }
 
     /// The checksum of PNG.
@@ -302,16 +302,19 @@ mod tests {
     #[test]
     fn other_files_are_refused_with_their_kind() {
         for (bytes, expected) in [
-            (&b"%PDF-1.7 ..."[..], Unfit::Is("a PDF")),
-            (b"PK\x03\x04....", Unfit::Is("a document or an archive")),
-            (b"hello", Unfit::Unknown),
-            (b"", Unfit::Unknown),
+            (&b"%PDF-1.7 ..."[..], PhotoError::Is("a PDF")),
+            (
+                b"PK\x03\x04....",
+                PhotoError::Is("a document or an archive"),
+            ),
+            (b"hello", PhotoError::Unknown),
+            (b"", PhotoError::Unknown),
         ] {
             assert_eq!(upright(bytes), Err(expected));
         }
         let thumbnail = saved(&picture(120, 40), ImageFormat::Png);
-        assert_eq!(upright(&thumbnail), Err(Unfit::TooSmall));
+        assert_eq!(upright(&thumbnail), Err(PhotoError::TooSmall));
         let whole = saved(&picture(800, 600), ImageFormat::Png);
-        assert_eq!(upright(&whole[..whole.len() / 2]), Err(Unfit::Broken));
+        assert_eq!(upright(&whole[..whole.len() / 2]), Err(PhotoError::Broken));
     }
 }

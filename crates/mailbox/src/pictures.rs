@@ -13,7 +13,7 @@ use headquarters::ImageInfo;
 use super::convert::ExternalFormat;
 use super::one_line::one_line;
 use super::photo::{
-    MEDIA_TYPE, MIN_SHEET_SIDE, Unfit, dimensions, other_file_kind, upright_with_min_side,
+    MEDIA_TYPE, MIN_SHEET_SIDE, PhotoError, dimensions, other_file_kind, upright_with_min_side,
 };
 use super::tnef;
 
@@ -144,7 +144,7 @@ impl Pictures {
         for picture in in_order(largest) {
             pixels = pixels.saturating_add(picture.pixels());
             let jpeg = if pixels > MAX_PIXELS {
-                Err(Unfit::TooLarge)
+                Err(PhotoError::TooLarge)
             } else {
                 upright_with_min_side(&picture.bytes, 1)
             };

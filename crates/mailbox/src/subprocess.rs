@@ -18,7 +18,7 @@ use tokio::io::AsyncWriteExt as _;
 use tokio::process::Command;
 use tokio::time::timeout;
 
-use super::mail::{Taken, guess_unit, parse_message, unreadable};
+use super::mail::{ParsedMail, guess_unit, parse_message, unreadable};
 
 /// This program. The path stays valid if a new version replaces the program's file.
 const THIS_PROGRAM: &str = "/proc/self/exe";
@@ -46,7 +46,7 @@ struct ReaderOutput {
 /// # Errors
 ///
 /// The reader cannot be started, or was told to end. The message can be tried again.
-pub async fn take_apart(raw: &[u8], roster: &Roster) -> io::Result<Taken> {
+pub async fn parse_mail(raw: &[u8], roster: &Roster) -> io::Result<ParsedMail> {
     let mut reader = Command::new(THIS_PROGRAM);
     reader.args(READER_ARGS);
     run_reader(reader, READER_TIMEOUT, raw, roster).await
@@ -57,7 +57,7 @@ async fn run_reader(
     time_limit: Duration,
     raw: &[u8],
     roster: &Roster,
-) -> io::Result<Taken> {
+) -> io::Result<ParsedMail> {
     let mut reader = reader
         .stdin(Stdio::piped())
         .stdout(Stdio::piped())
@@ -99,7 +99,7 @@ pub fn serve(mut input: impl Read, mut output: impl Write) -> io::Result<()> {
     let _ = std::fs::write("/proc/self/oom_score_adj", "1000");
     let mut raw = Vec::new();
     input.read_to_end(&mut raw)?;
-    let (Taken { mail, images }, words) = parse_message(&raw);
+    let (ParsedMail { mail, images }, words) = parse_message(&raw);
     serde_json::to_writer(&mut output, &ReaderOutput { mail, words })?;
     output.write_all(b"\n")?;
     for image in images {
@@ -108,7 +108,7 @@ pub fn serve(mut input: impl Read, mut output: impl Write) -> io::Result<()> {
     output.flush()
 }
 
-fn parse_output(output: &[u8]) -> Option<(Taken, String)> {
+fn parse_output(output: &[u8]) -> Option<(ParsedMail, String)> {
     let end = output.iter().position(|byte| *byte == b'\n')?;
     let (json, mut rest) = output.split_at_checked(end)?;
     let ReaderOutput { mail, words } = serde_json::from_slice(json).ok()?;
@@ -119,7 +119,7 @@ fn parse_output(output: &[u8]) -> Option<(Taken, String)> {
         images.push(image.to_vec());
         rest = later_images;
     }
-    Some((Taken { mail, images }, words))
+    Some((ParsedMail { mail, images }, words))
 }
 
 /// Whether the reader was told to end. An operator who stops the service stops the reader too, which is
@@ -138,7 +138,7 @@ mod tests {
     use super::*;
 
     /// The result for a message whose reader runs this shell script.
-    async fn read_by(script: &str) -> io::Result<Taken> {
+    async fn read_by(script: &str) -> io::Result<ParsedMail> {
         let mut shell = Command::new("sh");
         shell.args(["-c", script]);
         let time_limit = Duration::from_millis(500);

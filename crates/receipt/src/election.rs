@@ -7,7 +7,7 @@ use alloc::vec::Vec;
 use caucus::{AppliedEdit, Edit, ElectionId, Roll, Roster, Rules, Slot, UnitId};
 use tlog::{Checkpoint, Hash, LeafIndex, Origin, TreeSize, VerifierKey};
 
-use crate::leaf::manifest::{ElectionKind, Manifest, Recovered};
+use crate::leaf::manifest::{ElectionKind, Manifest, RecoveredPrefix};
 use crate::leaf::parse_ed25519_key;
 use crate::policy::Policy;
 
@@ -145,7 +145,7 @@ impl Election {
     }
 
     /// The recovery that continued the log of this origin under another origin, if there was one.
-    pub fn recovery_of(&self, origin: &Origin) -> Option<&Recovered> {
+    pub fn recovery_of(&self, origin: &Origin) -> Option<&RecoveredPrefix> {
         self.versions
             .iter()
             .filter_map(|version| version.manifest.recovered.as_ref())

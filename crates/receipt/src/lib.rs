@@ -35,8 +35,8 @@ pub use compact::{CompactError, CompactReceipt};
 pub use election::{Election, Version};
 pub use fingerprint::Fingerprint;
 pub use leaf::manifest::{
-    Authority, CountedFile, Effect, ElectionKind, MAX_ORDINAL, Manifest, NodeId, NodeLine,
-    NotEndorsed, PersonKey, Recovered, WitnessLine,
+    Authority, CountedFile, ElectionKind, MAX_ORDINAL, Manifest, NodeId, NodeLine, NotEndorsed,
+    PersonKey, RecoveredPrefix, VersionStart, WitnessLine,
 };
 pub use leaf::{Header, Leaf, LeafKind};
 pub use order::{Order, OrderVerb};
@@ -45,5 +45,5 @@ pub use proof_file::{ReceiptError, UnverifiedReceipt};
 pub use read_request::ReadRequest;
 pub use verify::{
     Author, Check, CheckName, CheckResult, Cosigner, CosignerPlace, Reason, Receipt, ReceiptLevel,
-    Signatory, Unread, Verdict, Verification,
+    Signatory, UnreadLeaf, Verdict, Verification,
 };

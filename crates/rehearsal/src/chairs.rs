@@ -6,7 +6,7 @@ use std::time::Duration;
 use caucus::UnitId;
 use cluster_client::answer::Effect;
 use cluster_client::clock::{Clock as _, SystemClock};
-use cluster_client::desks::{Desks, NotDone, request};
+use cluster_client::desks::{DeskError, Desks, request};
 use cluster_client::disk::Directory;
 use cluster_client::outbox::{EntryName, Outbox};
 use cluster_client::retry::Delivery;
@@ -14,7 +14,7 @@ use cluster_client::{Client, chair};
 use drill::{Action, Step};
 use futures::channel::oneshot;
 use futures::{Stream, StreamExt as _, stream};
-use headquarters::{ImageInfo, Wish};
+use headquarters::{ChairRequestKind, ImageInfo};
 use receipt::Receipt;
 use setup::UnitKeys;
 use tlog::{SignedNote, leaf_hash};
@@ -57,7 +57,7 @@ pub struct Pace {
 #[derive(Debug)]
 pub struct PlayedStep<'p> {
     pub step: Step<'p>,
-    pub answer: Answer,
+    pub answer: StepReply,
     /// The clock at the first attempt.
     pub sent: Duration,
     pub answered: Duration,
@@ -65,7 +65,7 @@ pub struct PlayedStep<'p> {
 
 /// How the nodes have answered a step.
 #[derive(Debug)]
-pub enum Answer {
+pub enum StepReply {
     /// They recorded a note, and its receipt is valid.
     Receipted(Effect, Box<Receipt>),
     /// The step is done, and has no receipt.
@@ -165,13 +165,13 @@ impl Chairs<'_> {
         Ok(Some((name, note)))
     }
 
-    async fn send(&self, name: &EntryName, note: &SignedNote) -> Result<Answer, Error> {
+    async fn send(&self, name: &EntryName, note: &SignedNote) -> Result<StepReply, Error> {
         match deliver(&self.client, &self.outbox, name, note).await? {
-            Delivery::Receipted(delivered) => Ok(Answer::Receipted(
+            Delivery::Receipted(delivered) => Ok(StepReply::Receipted(
                 delivered.effect,
                 Box::new(delivered.receipt),
             )),
-            Delivery::Refused { refusal, .. } => Ok(Answer::Refused(refusal.message)),
+            Delivery::Refused { refusal, .. } => Ok(StepReply::Refused(refusal.message)),
             Delivery::NotYet(status) => {
                 let errors: Vec<String> =
                     status.troubles.values().map(ToString::to_string).collect();
@@ -181,19 +181,19 @@ impl Chairs<'_> {
     }
 
     /// Sends a request to headquarters. The nodes recognise one that is sent again.
-    async fn send_request(&self, step: Step<'_>) -> Result<Answer, Error> {
+    async fn send_request(&self, step: Step<'_>) -> Result<StepReply, Error> {
         let pictures = self.album.read(step.unit)?;
         let describe = |picture: &Vec<u8>| ImageInfo::of(JPEG, picture);
         let wish = match step.action {
-            Action::Photograph => Wish::Photo {
+            Action::Photograph => ChairRequestKind::Photo {
                 images: pictures.iter().map(describe).collect(),
             },
-            Action::Call(player) => Wish::Call {
+            Action::Call(player) => ChairRequestKind::Call {
                 phone: player.phone.clone(),
                 caller: player.name.clone(),
             },
             Action::Silence | Action::Report(_) | Action::SecondEntry(_) => {
-                return Ok(Answer::Done);
+                return Ok(StepReply::Done);
             }
         };
         let now = self.clock.unix();
@@ -209,12 +209,12 @@ impl Chairs<'_> {
         let deadline = self.clock.monotonic() + self.retry_timeout;
         loop {
             match attempt().await {
-                Ok(()) => return Ok(Answer::Done),
-                Err(NotDone::Refused { message, .. }) => return Ok(Answer::Refused(message)),
-                Err(NotDone::Unavailable(why)) if self.clock.monotonic() > deadline => {
+                Ok(()) => return Ok(StepReply::Done),
+                Err(DeskError::Refused { message, .. }) => return Ok(StepReply::Refused(message)),
+                Err(DeskError::Unavailable(why)) if self.clock.monotonic() > deadline => {
                     return Err(Error::NoAnswer(why));
                 }
-                Err(NotDone::Unavailable(_)) => {}
+                Err(DeskError::Unavailable(_)) => {}
             }
         }
     }

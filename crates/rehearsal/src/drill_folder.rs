@@ -19,7 +19,7 @@ use receipt::Election;
 use serde::{Deserialize, Serialize};
 use tlog::UnixSeconds;
 
-use crate::chairs::{Answer, PlayedStep};
+use crate::chairs::{PlayedStep, StepReply};
 use crate::error::{FolderError, unreadable, unwritable};
 use crate::photograph::{Album, photograph};
 
@@ -224,9 +224,9 @@ impl JournalWriter {
     /// Appends a step with its answer.
     pub fn write_step(&self, played: PlayedStep<'_>) -> Result<(), FolderError> {
         let (leaf, refusal) = match played.answer {
-            Answer::Receipted(_, receipt) => (Some(receipt.index().get()), None),
-            Answer::Done => (None, None),
-            Answer::Refused(why) => (None, Some(why)),
+            StepReply::Receipted(_, receipt) => (Some(receipt.index().get()), None),
+            StepReply::Done => (None, None),
+            StepReply::Refused(why) => (None, Some(why)),
         };
         self.write(Event::Step(StepResult {
             number: played.step.number,

@@ -3,7 +3,7 @@
 use caucus::ContestId;
 use cluster_client::outbox::Entry;
 use drill::Journal;
-use drill::score::{Records, Score, TotalsCheck};
+use drill::score::{DrillScore, Records, TotalsCheck};
 use ledger::{Fault, Tables, View};
 use proto::v1;
 use receipt::Election;
@@ -32,7 +32,7 @@ impl ScoreInputs {
         election: &Election,
         records: &mut Records,
         totals: Option<TotalsCheck>,
-    ) -> Result<Option<Score>, Fault> {
+    ) -> Result<Option<DrillScore>, Fault> {
         let plan = &drill.saved.plan;
         // Headquarters cannot know which of two chairs has the true sheet, so such units are not scored.
         for unit in reported_by_others(view, drill.saved.leaves, drill.id_seed(), &plan.steps())? {
@@ -40,7 +40,10 @@ impl ScoreInputs {
         }
         let receipts = check_receipts(view, election, &self.outbox)?;
         let is_complete = receipts.verified + receipts.problems.len() >= self.journal.receipts();
-        Ok(is_complete.then(|| Score::compute(plan, &self.journal, records, receipts, totals)))
+        Ok(
+            is_complete
+                .then(|| DrillScore::compute(plan, &self.journal, records, receipts, totals)),
+        )
     }
 
     /// Checks every contest against the records at the time of the export. If a contest's file is missing, all its

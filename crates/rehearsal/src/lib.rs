@@ -17,7 +17,7 @@ pub mod tables;
 mod units;
 pub mod words;
 
-pub use chairs::{Answer, Chairs, Pace, PlayedStep};
+pub use chairs::{Chairs, Pace, PlayedStep, StepReply};
 pub use drill_folder::{CHAIRS_LIST, Drill, JournalWriter, PLAN_FILE, PlanFormat, SavedPlan};
 pub use error::{Error, FolderError};
 pub use evidence::ScoreInputs;

@@ -3,7 +3,7 @@
 use std::time::Duration;
 
 use caucus::counted;
-use drill::score::{Miss, MissState, Records, Score, Verdict};
+use drill::score::{DrillScore, Miss, MissState, Records, Verdict};
 use drill::{Journal, Outage};
 use files::dates::in_words;
 use import::comparison::cell_name;
@@ -35,7 +35,7 @@ pub struct ScorePage<'a> {
     pub drill: &'a Drill,
     pub journal: &'a Journal,
     pub records: &'a Records,
-    pub score: &'a Score,
+    pub score: &'a DrillScore,
 }
 
 impl ScorePage<'_> {
@@ -220,7 +220,7 @@ impl ScorePage<'_> {
     }
 
     fn headquarters_text(&self) -> (String, Vec<String>) {
-        let Score { units, misses, .. } = self.score;
+        let DrillScore { units, misses, .. } = self.score;
         let is_missing = |miss: &&Miss| miss.state == MissState::Missing;
         let missing = misses.iter().filter(is_missing).count();
         let right = units - misses.len();

@@ -6,7 +6,7 @@
 use bytes::Bytes;
 use prost::Message;
 
-use ledger::{Act, Command, RuleLevel, UnixMillis};
+use ledger::{Command, CommandBody, RuleLevel, UnixMillis};
 use proto::log;
 
 /// Largest encoded command, in bytes: the limit for one log entry on disk, less what the entry
@@ -59,8 +59,8 @@ fn encode_with(
     rule_level: Option<RuleLevel>,
 ) -> Result<Bytes, CodecError> {
     let act = match command.act {
-        Act::Note { bytes } => log::command::Act::Note(bytes.into()),
-        Act::Manifest { note, files } => log::command::Act::Manifest(log::ManifestAct {
+        CommandBody::Note { bytes } => log::command::Act::Note(bytes.into()),
+        CommandBody::Manifest { note, files } => log::command::Act::Manifest(log::ManifestAct {
             note: note.into(),
             files: files.into_iter().map(Bytes::from).collect(),
         }),
@@ -90,10 +90,10 @@ pub fn decode_entry(bytes: Bytes) -> Result<DecodedEntry, CodecError> {
     }
     let message = log::Command::decode(bytes)?;
     let act = match message.act.ok_or(CodecError::NoAct)? {
-        log::command::Act::Note(bytes) => Act::Note {
+        log::command::Act::Note(bytes) => CommandBody::Note {
             bytes: bytes.into(),
         },
-        log::command::Act::Manifest(manifest) => Act::Manifest {
+        log::command::Act::Manifest(manifest) => CommandBody::Manifest {
             note: manifest.note.into(),
             files: manifest.files.into_iter().map(Vec::from).collect(),
         },
@@ -114,16 +114,16 @@ mod tests {
     use bytes::Bytes;
     use proptest::prelude::*;
 
-    use ledger::{Act, Command, RuleLevel, UnixMillis};
+    use ledger::{Command, CommandBody, RuleLevel, UnixMillis};
 
     use super::{CodecError, decode, decode_entry, encode, encode_headquarters, encode_with_level};
 
     fn commands() -> impl Strategy<Value = Command> {
         let bytes = || proptest::collection::vec(any::<u8>(), 0..300);
         let act = prop_oneof![
-            bytes().prop_map(|bytes| Act::Note { bytes }),
+            bytes().prop_map(|bytes| CommandBody::Note { bytes }),
             (bytes(), proptest::collection::vec(bytes(), 0..6))
-                .prop_map(|(note, files)| Act::Manifest { note, files }),
+                .prop_map(|(note, files)| CommandBody::Manifest { note, files }),
         ];
         (any::<u64>(), act).prop_map(|(at, act)| Command {
             at: UnixMillis::new(at),

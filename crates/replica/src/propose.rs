@@ -3,7 +3,7 @@
 use std::time::Duration;
 
 use bytes::Bytes;
-use headquarters::Answer;
+use headquarters::DeskReply;
 use ledger::{Command, Outcome, RuleLevel, UnixMillis};
 use openraft::async_runtime::WatchReceiver;
 use openraft::errors::{ClientWriteError, ForwardReason, RaftError};
@@ -46,7 +46,11 @@ impl<S: State> Replica<S> {
     }
 
     /// Proposes a command for headquarters, which is JSON of crate [`headquarters`].
-    pub async fn propose_headquarters(&self, at: UnixMillis, json: Bytes) -> Result<Answer, Error> {
+    pub async fn propose_headquarters(
+        &self,
+        at: UnixMillis,
+        json: Bytes,
+    ) -> Result<DeskReply, Error> {
         match self
             .propose_bytes(codec::encode_headquarters(at, json))
             .await?

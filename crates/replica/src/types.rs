@@ -7,7 +7,7 @@ use openraft::impls::leader_id_adv;
 use openraft::rt::deterministic_rng::DeterministicRng;
 use openraft_rt_tokio::TokioRuntime;
 
-use headquarters::Answer;
+use headquarters::DeskReply;
 use ledger::Outcome;
 
 use crate::peer_node::PeerNode;
@@ -53,5 +53,5 @@ pub(crate) enum Reply {
     Nothing,
     /// A command, with the ledger's outcome.
     Outcome(Outcome),
-    Headquarters(Answer),
+    Headquarters(DeskReply),
 }

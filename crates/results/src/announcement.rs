@@ -5,7 +5,7 @@ use caucus::{ContestId, GroupId, Line, Ranking, Seat, Winners};
 use ledger::{Fault, Tables, View};
 use serde::Serialize;
 
-use crate::night::Shown;
+use crate::night::Visibility;
 use crate::official::Official;
 use crate::open_precincts::OpenPrecincts;
 use crate::summary::Summary;
@@ -180,7 +180,10 @@ impl Announcement {
     }
 
     /// One for each contest of the view that has a ranking, in the order of the paper.
-    pub fn of_contests<T: Tables>(view: &View<'_, T>, shown: Shown) -> Result<Vec<Self>, Fault> {
+    pub fn of_contests<T: Tables>(
+        view: &View<'_, T>,
+        shown: Visibility,
+    ) -> Result<Vec<Self>, Fault> {
         let summaries = Summary::of_contests(view, shown)?.into_iter();
         let announcements = summaries
             .map(|it| Self::read(&view.of_contest(it.rules().contest().map(|it| it.id)), &it));

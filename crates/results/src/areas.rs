@@ -42,9 +42,9 @@ impl Counts {
             Published::Released => {
                 self.reported += 1;
                 match row.standing {
-                    Standing::Silent | Standing::Received => {}
-                    Standing::Verified => self.verified += 1,
-                    Standing::Held => self.held += 1,
+                    Standing::NotReported | Standing::ReportedOnce => {}
+                    Standing::Confirmed => self.verified += 1,
+                    Standing::UnderReview => self.held += 1,
                 }
             }
         }

@@ -6,7 +6,7 @@
 
 use std::collections::BTreeMap;
 
-use caucus::{Basis, ColumnId, GroupId, Rules, Sde, Standing};
+use caucus::{Basis, ColumnId, GroupId, Rules, Score, Standing};
 
 use crate::Format;
 use crate::areas::{Area, area_rows, areas, areas_of};
@@ -19,7 +19,7 @@ use crate::publication::{Figures, Publication, Report};
 #[derive(Default)]
 struct Sum {
     numbers: Vec<u128>,
-    sde: Sde,
+    sde: Score,
 }
 
 type Sums<'a> = BTreeMap<(PlaceId<'a>, Basis, Option<&'a GroupId>), Sum>;
@@ -45,7 +45,7 @@ pub(crate) fn check(publication: &Publication, format: Format) -> Result<(), Exp
     }
     for row in &publication.units {
         let is_silent = matches!(row.report, Report::Silent);
-        if is_silent != (row.standing == Standing::Silent) {
+        if is_silent != (row.standing == Standing::NotReported) {
             let key = Key {
                 place: Level::Unit.with_id(row.unit.as_str()),
                 column: Column::Field(Field::Standing),
@@ -88,7 +88,7 @@ fn sums(publication: &Publication) -> Sums<'_> {
                 let is_counted = match basis {
                     Basis::Reported => true,
                     Basis::Recomputed => publication.rules.award().is_some(),
-                    Basis::Verified => row.standing == Standing::Verified,
+                    Basis::Verified => row.standing == Standing::Confirmed,
                 };
                 if is_counted {
                     let rules = publication.rules.of_unit(unit);
@@ -125,7 +125,7 @@ fn add_figures<'a>(
         };
         // An area that has the unit's whole county or pool takes the equivalents from there. Most cells are 0.
         let sde = group.and_then(|group| sde.get(group));
-        if let Some(sde) = sde.filter(|sde| is_parent && **sde != Sde::zero()) {
+        if let Some(sde) = sde.filter(|sde| is_parent && **sde != Score::zero()) {
             sum.sde = sum.sde.plus(sde);
         }
     }
@@ -162,7 +162,7 @@ fn check_area_sum(
         let sdes = group_rows
             .map(|row| &row.sde)
             .chain(sum.map(|sum| &sum.sde));
-        let summed_sde: Sde = sdes.cloned().sum();
+        let summed_sde: Score = sdes.cloned().sum();
         let zero = Sum::default();
         let sum = sum.unwrap_or(&zero);
         let name = group.map_or("", GroupId::as_str);
@@ -180,7 +180,7 @@ fn check_area_sum(
         if (basis, place.level) == (Basis::Verified, Level::Pool) {
             continue;
         }
-        let listed_sde = row.map_or_else(Sde::zero, |row| row.sde.clone());
+        let listed_sde = row.map_or_else(Score::zero, |row| row.sde.clone());
         if listed_sde != summed_sde {
             let column = Column::Cell(basis, ColumnId::SDE, name);
             let listed_sde = listed_sde.exact();

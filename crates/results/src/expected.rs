@@ -8,7 +8,7 @@ use std::cell::Cell;
 use std::collections::BTreeMap;
 use std::fmt;
 
-use caucus::{Basis, ColumnId, GroupId, Rules, Sde, Unit, words};
+use caucus::{Basis, ColumnId, GroupId, Rules, Score, Unit, words};
 
 use crate::Format;
 use crate::areas::{Area, area_rows, areas};
@@ -485,14 +485,14 @@ impl<'a> ExpectedValues<'a> {
 }
 
 /// A group's equivalents with four decimals.
-pub(crate) fn sde_decimal(sdes: &BTreeMap<GroupId, Sde>, group: &GroupId) -> String {
+pub(crate) fn sde_decimal(sdes: &BTreeMap<GroupId, Score>, group: &GroupId) -> String {
     sdes.get(group)
-        .map_or_else(|| Sde::zero().decimal(4), |sde| sde.decimal(4))
+        .map_or_else(|| Score::zero().decimal(4), |sde| sde.decimal(4))
 }
 
-pub(crate) fn sde_fraction(sdes: &BTreeMap<GroupId, Sde>, group: &GroupId) -> String {
+pub(crate) fn sde_fraction(sdes: &BTreeMap<GroupId, Score>, group: &GroupId) -> String {
     sdes.get(group)
-        .map_or_else(|| Sde::zero().exact(), Sde::exact)
+        .map_or_else(|| Score::zero().exact(), Score::exact)
 }
 
 /// When the results were certified. Empty if they were not.

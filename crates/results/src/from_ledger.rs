@@ -11,7 +11,7 @@ use crate::announcement::Announcement;
 use crate::day::{Day, Moment};
 use crate::feed::{ChangeKind, LoggedChange};
 use crate::map::Map;
-use crate::night::{Night, Shown};
+use crate::night::{Night, Visibility};
 use crate::publication::{Certified, Issuer, NationalRow, Publication};
 use crate::summary::Summary;
 
@@ -33,7 +33,7 @@ impl Publication {
     pub fn of<T: Tables>(view: &View<'_, T>, edition: Edition) -> Result<Option<Self>, Fault> {
         let manifest = view.manifest_at(view.tree_size()?)?;
         let with_units = true;
-        let night = Night::read(view, Shown::Released, with_units)?;
+        let night = Night::read(view, Visibility::Released, with_units)?;
         let Some((manifest, night)) = manifest.zip(night) else {
             return Ok(None);
         };
@@ -45,7 +45,7 @@ impl Publication {
             .filter(|it| it.basis != Basis::Recomputed || rules.award().is_some());
         let summary = rules
             .national_rule()
-            .map(|_| Summary::read(view, Shown::Released));
+            .map(|_| Summary::read(view, Visibility::Released));
         let decided = summary.transpose()?.flatten().and_then(|it| it.national());
         let national = results_by_basis.filter_map(|results| {
             let delegates = match results.basis {
@@ -77,7 +77,7 @@ impl Publication {
                 })
             }),
             results: results.map(|results| (results.basis, results)).collect(),
-            outcomes: Announcement::of_contests(view, Shown::Released)?,
+            outcomes: Announcement::of_contests(view, Visibility::Released)?,
             map: whole_roster.and_then(|it| Map::of(&it).ok()),
             roster: Arc::unwrap_or_clone(night.roster),
             rules,
@@ -163,10 +163,10 @@ fn standing_change(before: Standing, after: Standing) -> Option<ChangeKind> {
         return None;
     }
     match after {
-        Standing::Silent => None,
-        Standing::Received => Some(ChangeKind::Received),
-        Standing::Verified => Some(ChangeKind::Verified),
-        Standing::Held => Some(ChangeKind::Held),
+        Standing::NotReported => None,
+        Standing::ReportedOnce => Some(ChangeKind::Received),
+        Standing::Confirmed => Some(ChangeKind::Verified),
+        Standing::UnderReview => Some(ChangeKind::Held),
     }
 }
 

@@ -62,7 +62,7 @@ pub use fault::{Difference, ExportFault};
 pub use from_ledger::{Edition, change_kinds, logged};
 pub use json::SCHEMA;
 pub use names::{as_name, as_text};
-pub use night::{Night, NightUnit, Shown};
+pub use night::{Night, NightUnit, Visibility};
 pub use nist::{Problem, ProblemKind, check as check_nist};
 pub use official::Official;
 pub use open_precincts::OpenPrecincts;

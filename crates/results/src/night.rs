@@ -12,7 +12,7 @@ use crate::publication::{Figures, Head, LogHead, Mark, Report, UnitRow};
 
 /// Which reports the results include.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-pub enum Shown {
+pub enum Visibility {
     /// Those that the publishers have released.
     Released,
     /// All that are recorded. Without an embargo anyone may read them, but they are not the published result.
@@ -24,7 +24,7 @@ pub struct Night {
     /// The log from which they were read.
     pub log: LogHead,
     /// Which reports they include.
-    pub shown: Shown,
+    pub shown: Visibility,
     /// Counties and units in force.
     pub roster: Arc<Roster>,
     /// The rules in force.
@@ -63,14 +63,14 @@ impl Night {
     /// The results with or without `with_units`. `None` before the first manifest.
     pub fn read<T: Tables>(
         view: &View<'_, T>,
-        shown: Shown,
+        shown: Visibility,
         with_units: bool,
     ) -> Result<Option<Self>, Fault> {
         let (Some(roster), Some(rules)) = (view.shared_roster()?, view.shared_rules()?) else {
             return Ok(None);
         };
         let bases = match shown {
-            Shown::Released => Basis::ALL.as_slice(),
+            Visibility::Released => Basis::ALL.as_slice(),
             // Only the numbers of released units are needed here.
             Shown::Everything => &[Basis::Verified],
         };
@@ -84,7 +84,7 @@ impl Night {
             pools = released.pools;
             results.push(released.results);
         }
-        if shown == Shown::Everything {
+        if shown == Visibility::Everything {
             let sums = Basis::ALL.into_iter();
             let sums = sums.filter_map(|basis| view.counted_results(basis).transpose());
             results = sums.collect::<Result<_, _>>()?;
@@ -142,7 +142,7 @@ impl Night {
 
 impl NightUnit {
     /// A recorded unit, without figures that may not be shown.
-    pub fn of(unit_view: UnitView, sde_calculator: &Worth, shown: Shown) -> Self {
+    pub fn of(unit_view: UnitView, sde_calculator: &Worth, shown: Visibility) -> Self {
         let UnitView {
             unit,
             standing,
@@ -154,7 +154,7 @@ impl NightUnit {
             hash: head.hash,
             seq: head.seq,
         });
-        let may_show = shown == Shown::Everything || release == Release::Released;
+        let may_show = shown == Visibility::Everything || release == Release::Released;
         let sheet = unit_view.worksheet.zip(unit_view.recomputed);
         let figures = sheet.filter(|_| may_show).map(|(worksheet, recomputed)| {
             let recomputed_sheet = sde_calculator.by_rules(&worksheet, &recomputed);

@@ -7,7 +7,7 @@ use std::sync::Arc;
 
 use caucus::{
     Cell, Claims, OpenReason, Outlook, Ranking, Roster, Rules, TotalsError, Unit, UnitId,
-    UnitState, Worksheet,
+    UnitInput, Worksheet,
 };
 use ledger::{Fault, Table, Tables, View};
 
@@ -110,8 +110,8 @@ impl OpenPrecincts {
     }
 
     /// Their states, ascending by id.
-    pub fn states(&self) -> impl Iterator<Item = UnitState<'_>> {
-        self.precincts.values().map(|it| UnitState {
+    pub fn states(&self) -> impl Iterator<Item = UnitInput<'_>> {
+        self.precincts.values().map(|it| UnitInput {
             unit: &it.unit,
             worksheet: it.sheet.as_ref(),
             open: Some(it.reason),
@@ -123,7 +123,7 @@ impl OpenPrecincts {
     pub fn outlooks<'a>(
         &'a self,
         summary: &Summary,
-        other_units: impl Iterator<Item = UnitState<'a>>,
+        other_units: impl Iterator<Item = UnitInput<'a>>,
     ) -> Result<Vec<Outlook>, Fault> {
         let mut units: Vec<_> = self.states().collect();
         let mut claims: _ = self.claims.clone();
@@ -156,12 +156,12 @@ impl OpenPrecincts {
             return Ok((false, false));
         };
         let can_change = |open: &Self, others: &[(&Unit, Option<Worksheet>)]| {
-            let others = others.iter().map(|(unit, sheet)| UnitState {
+            let others = others.iter().map(|(unit, sheet)| UnitInput {
                 unit,
                 worksheet: sheet.as_ref(),
                 open: None,
             });
-            let states: Vec<UnitState<'_>> = open.states().chain(others).collect();
+            let states: Vec<UnitInput<'_>> = open.states().chain(others).collect();
             caucus::lead_and_delegates_can_change(
                 (rules, &open.roster),
                 (ranking, results),

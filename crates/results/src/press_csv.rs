@@ -296,11 +296,11 @@ fn unit_row(
     (unit, row): UnitWithRow<'_>,
 ) -> Vec<String> {
     let status = match (&row.report, row.standing) {
-        (Report::Silent, _) | (_, Standing::Silent) => "Not reported",
+        (Report::Silent, _) | (_, Standing::NotReported) => "Not reported",
         (Report::Withheld(_), _) => "Not published",
-        (Report::Released(..), Standing::Received) => "Reported once",
-        (Report::Released(..), Standing::Verified) => "Confirmed",
-        (Report::Released(..), Standing::Held) => "Under review",
+        (Report::Released(..), Standing::ReportedOnce) => "Reported once",
+        (Report::Released(..), Standing::Confirmed) => "Confirmed",
+        (Report::Released(..), Standing::UnderReview) => "Under review",
     };
     let shown = row.report.figures();
     let figures = columns.iter().map(|column| match (shown, column.group) {
@@ -333,7 +333,7 @@ fn unit_row(
 }
 
 fn is_impossible(unit: &Unit, row: &UnitRow) -> bool {
-    let is_settled = row.standing != Standing::Held;
+    let is_settled = row.standing != Standing::UnderReview;
     let mut codes = row.findings.iter();
     codes.any(|code| code.is_impossible() && !(is_settled && unit.is_excused_once_accepted(*code)))
 }

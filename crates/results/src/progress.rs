@@ -32,11 +32,11 @@ impl Progress {
     pub(crate) fn add_unit(&mut self, standing: Standing, is_shown: bool, is_impossible: bool) {
         self.units += 1;
         match standing {
-            Standing::Silent => self.not_reported += 1,
+            Standing::NotReported => self.not_reported += 1,
             _ if !is_shown => self.unpublished += 1,
-            Standing::Verified => self.confirmed += 1,
-            Standing::Received => self.reported_once += 1,
-            Standing::Held => self.under_review += 1,
+            Standing::Confirmed => self.confirmed += 1,
+            Standing::ReportedOnce => self.reported_once += 1,
+            Standing::UnderReview => self.under_review += 1,
         }
         self.impossible += u64::from(is_shown && is_impossible);
     }

@@ -8,8 +8,8 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use caucus::{
-    Basis, ColumnId, CountyId, Delegates, ElectionId, FindingCode, GroupId, Recomputed, Results,
-    Roster, Rules, Sde, Standing, Unit, UnitId, Worksheet, words,
+    AwardByRules, Basis, ColumnId, CountyId, Delegates, ElectionId, FindingCode, GroupId, Results,
+    Roster, Rules, Score, Standing, Unit, UnitId, Worksheet, words,
 };
 use receipt::ElectionKind;
 use tlog::{Hash, LeafHash, LeafIndex, TreeSize};
@@ -124,11 +124,11 @@ pub struct Figures {
     /// The sheet as it was reported.
     pub worksheet: Worksheet,
     /// The worth of the reported delegates.
-    pub sde: BTreeMap<GroupId, Sde>,
+    pub sde: BTreeMap<GroupId, Score>,
     /// The award that the rules give.
-    pub recomputed: Recomputed,
+    pub recomputed: AwardByRules,
     /// The worth of the recomputed delegates.
-    pub recomputed_sde: BTreeMap<GroupId, Sde>,
+    pub recomputed_sde: BTreeMap<GroupId, Score>,
 }
 
 /// One group's national delegates in one part of the delegation.

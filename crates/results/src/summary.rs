@@ -5,16 +5,16 @@ use std::sync::Arc;
 
 use caucus::{
     Basis, CountyId, DistrictId, GroupId, NationalDelegates, OpenReason, PoolId, Ranking,
-    ResultRow, Results, Roster, Rules, Sde, Standing, Unit, UnitId, Worksheet,
+    ResultRow, Results, Roster, Rules, Score, Standing, Unit, UnitId, Worksheet,
 };
 use ledger::{Fault, Release, Tables, UnitSummary, View};
 
-use crate::night::Shown;
+use crate::night::Visibility;
 use crate::official::Official;
 use crate::progress::Progress;
 
 /// What a report adds to each group's total, and its sheet.
-type SheetWithSdes = (BTreeMap<GroupId, Sde>, Worksheet);
+type SheetWithSdes = (BTreeMap<GroupId, Score>, Worksheet);
 
 /// The summary of one contest, or of a whole election.
 #[derive(Debug, Clone, PartialEq)]
@@ -34,7 +34,7 @@ pub struct Summary {
 
 impl Summary {
     /// The summary of the view's contest. `None` before the first manifest.
-    pub fn read<T: Tables>(view: &View<'_, T>, shown: Shown) -> Result<Option<Self>, Fault> {
+    pub fn read<T: Tables>(view: &View<'_, T>, shown: Visibility) -> Result<Option<Self>, Fault> {
         let Some(roster) = view.shared_roster()? else {
             return Ok(None);
         };
@@ -42,7 +42,10 @@ impl Summary {
     }
 
     /// One summary for each contest in the order of the paper; one in all if the election has no contests.
-    pub fn of_contests<T: Tables>(view: &View<'_, T>, shown: Shown) -> Result<Vec<Self>, Fault> {
+    pub fn of_contests<T: Tables>(
+        view: &View<'_, T>,
+        shown: Visibility,
+    ) -> Result<Vec<Self>, Fault> {
         let Some(roster) = view.shared_roster()? else {
             return Ok(Vec::new());
         };
@@ -55,7 +58,7 @@ impl Summary {
     /// As [`Self::read`], for a caller that has the [`precincts`] of this view or of the whole election.
     pub fn of<T: Tables>(
         view: &View<'_, T>,
-        shown: Shown,
+        shown: Visibility,
         precincts: &[UnitSummary<'_>],
     ) -> Result<Option<Self>, Fault> {
         let (Some(roster), Some(rules)) = (view.shared_roster()?, view.shared_rules()?) else {
@@ -65,15 +68,15 @@ impl Summary {
         let contest_units = contest_units.filter(|it| roster.unit(&it.unit.id).is_some());
         let results = match shown {
             _ if rules.has_contests() => None,
-            Shown::Everything => view.counted_results(Basis::Reported)?,
-            Shown::Released if view.is_wholly_embargoed()? => None,
-            Shown::Released => view.released_results(Basis::Reported)?.map(|it| it.results),
+            Visibility::Everything => view.counted_results(Basis::Reported)?,
+            Visibility::Released if view.is_wholly_embargoed()? => None,
+            Visibility::Released => view.released_results(Basis::Reported)?.map(|it| it.results),
         };
         let mut progress = Progress::default();
         let mut doubted_units = Vec::new();
         let mut open_units = Vec::new();
         for summary in contest_units.clone() {
-            let is_shown = shown == Shown::Everything || summary.release == Release::Released;
+            let is_shown = shown == Visibility::Everything || summary.release == Release::Released;
             let is_impossible = is_shown && summary.is_impossible;
             let is_impossible = is_impossible && view.has_impossible_cells(summary.unit)?;
             progress.add_unit(summary.standing, is_shown, is_impossible);
@@ -85,14 +88,16 @@ impl Summary {
                 doubted_units.extend(sheet.map(|it| (summary.unit.clone(), it)));
             }
             let reason = match summary.standing {
-                Standing::Silent => OpenReason::Missing,
+                Standing::NotReported => OpenReason::Missing,
                 _ if !is_shown => OpenReason::Unpublished,
-                Standing::Received | Standing::Verified if !is_doubted => continue,
-                Standing::Held | Standing::Received | Standing::Verified => OpenReason::UnderReview,
+                Standing::ReportedOnce | Standing::Confirmed if !is_doubted => continue,
+                Standing::UnderReview | Standing::ReportedOnce | Standing::Confirmed => {
+                    OpenReason::UnderReview
+                }
             };
             open_units.push((summary.unit.id.clone(), reason));
         }
-        let mut reported = contest_units.filter(|it| it.standing != Standing::Silent);
+        let mut reported = contest_units.filter(|it| it.standing != Standing::NotReported);
         let is_corrected = view.certification()?.map(|it| it.is_corrected);
         let is_any_withheld = reported.any(|it| it.release == Release::Withheld);
         Ok(Some(Self {
@@ -169,7 +174,7 @@ impl Summary {
 
     fn doubted_sheets(
         &self,
-    ) -> impl Iterator<Item = (&Unit, &BTreeMap<GroupId, Sde>, &Worksheet)> + Clone {
+    ) -> impl Iterator<Item = (&Unit, &BTreeMap<GroupId, Score>, &Worksheet)> + Clone {
         self.doubted_units
             .iter()
             .map(|(unit, (sdes, sheet))| (unit, sdes, sheet))

@@ -1,12 +1,12 @@
 //! Describes how a version of a manifest differs from the previous one. Only the differences take effect,
 //! so the people who sign must read them.
 
-use receipt::{Effect, Manifest, NodeLine, PersonKey, WitnessLine};
+use receipt::{Manifest, NodeLine, PersonKey, VersionStart, WitnessLine};
 
 /// One line for each difference; none if the versions have the same contents.
 pub fn differences(before: &Manifest, after: &Manifest) -> Vec<String> {
     let mut lines = Vec::new();
-    if after.effect == Effect::OnceActivated {
+    if after.effect == VersionStart::OnceActivated {
         lines.push("takes effect only after two admins activate it".to_owned());
     }
     if let Some(recovered) = &after.recovered {

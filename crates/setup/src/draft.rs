@@ -6,8 +6,8 @@ use std::collections::{BTreeMap, BTreeSet};
 use caucus::{ElectionId, Roll, Roster, Rules, SubmissionId};
 use receipt::leaf::Role;
 use receipt::{
-    Authority, CountedFile, Effect, ElectionKind, Header, Leaf, Manifest, NodeLine, PersonKey,
-    Policy, WitnessLine,
+    Authority, CountedFile, ElectionKind, Header, Leaf, Manifest, NodeLine, PersonKey, Policy,
+    VersionStart, WitnessLine,
 };
 use tlog::{Hash, Origin, UnixSeconds, VerifierKey, sha256};
 
@@ -129,7 +129,7 @@ pub(super) fn build_draft(
         },
         version: before.map_or(1, |before| before.version.saturating_add(1)),
         previous: before.map(|before| hash(&before.text())),
-        effect: Effect::WithItsLeaf,
+        effect: VersionStart::WithItsLeaf,
         kind: parts.kind,
         origin: parts.origin.clone(),
         recovered: None,

@@ -35,7 +35,7 @@ pub use make::{
 };
 pub use plan::{NodePlan, Plan, WitnessPlan};
 pub use promote::{carried_over, names_of};
-pub use recover::{RecoverError, Recovering, recovering, restored_keys};
+pub use recover::{RecoverError, RecoveryVersion, recovering, restored_keys};
 pub use sample_roster::small_roster;
 pub use successors::{Successor, successors};
 pub use timeouts::raft_timeouts;

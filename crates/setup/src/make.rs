@@ -33,7 +33,7 @@ const AUTHORITY_THRESHOLD: u64 = 2;
 /// An election with all its secret keys.
 #[derive(derive_more::Debug)]
 #[debug("Made({}, {fingerprint})", plan.election)]
-pub struct Made {
+pub struct KeyedElection {
     pub plan: Plan,
     /// The manifest, signed by the required number of the authority's members.
     pub manifest: SignedNote,
@@ -96,7 +96,11 @@ fn default_names() -> Names {
 }
 
 /// Makes an election. The same plan, random bytes and time give the same election.
-pub fn make(plan: Plan, random: &mut impl Random, now: UnixSeconds) -> Result<Made, Error> {
+pub fn make(
+    plan: Plan,
+    random: &mut impl Random,
+    now: UnixSeconds,
+) -> Result<KeyedElection, Error> {
     make_for(plan, &default_names(), random, now)
 }
 
@@ -107,7 +111,7 @@ pub fn make_for(
     names: &Names,
     random: &mut impl Random,
     now: UnixSeconds,
-) -> Result<Made, Error> {
+) -> Result<KeyedElection, Error> {
     check_roster_fit(&plan.roster, &plan.rules)?;
     let keys = Keys {
         people: make_people(&plan, names, random)?,
@@ -123,7 +127,7 @@ pub fn assemble(
     keys: Keys,
     random: &mut impl Random,
     now: UnixSeconds,
-) -> Result<Made, Error> {
+) -> Result<KeyedElection, Error> {
     let parts = Parts {
         election: plan.election.clone(),
         origin: plan.origin.clone(),
@@ -149,7 +153,7 @@ pub fn assemble(
     let manifest = SignedNote::assemble(&text, signatures)?;
     receipt::Leaf::parse(&manifest).map_err(|error| Error::BadManifest(error.to_string()))?;
     let genesis = manifest.text_hash();
-    Ok(Made {
+    Ok(KeyedElection {
         plan,
         bundle: bundle_of(&manifest, &files),
         manifest,
@@ -334,7 +338,7 @@ mod tests {
         }
     }
 
-    fn made(seed: u64) -> Made {
+    fn made(seed: u64) -> KeyedElection {
         make(plan(9), &mut SeededRandom::new(seed), UnixSeconds::new(50)).unwrap()
     }
 

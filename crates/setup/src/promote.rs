@@ -10,7 +10,7 @@ use caucus::Roll;
 use receipt::leaf::Role;
 use receipt::{Manifest, Version};
 
-use super::make::{Made, Names};
+use super::make::{KeyedElection, Names};
 
 /// The people of a manifest by role, each by the last part of the key's name. The authority's keys
 /// are named by the election, not by people.
@@ -27,7 +27,7 @@ pub fn names_of(manifest: &Manifest) -> Names {
 }
 
 /// What the live election would share with the rehearsal, as texts. The list must be empty.
-pub fn carried_over(rehearsal: &[Version], live: &Made) -> Vec<String> {
+pub fn carried_over(rehearsal: &[Version], live: &KeyedElection) -> Vec<String> {
     let mut shared_items = BTreeSet::new();
     let live_roll = Roll::parse(&live.files.roll).unwrap_or_default();
     let live_keys = public_keys(&live.content, &live_roll);
@@ -79,7 +79,7 @@ mod tests {
     use crate::{NodePlan, Plan, make, small_roster};
     use cluster_client::random::SeededRandom;
 
-    fn made(name: &str, kind: ElectionKind, seed: u64) -> Made {
+    fn made(name: &str, kind: ElectionKind, seed: u64) -> KeyedElection {
         let rules = Rules::iowa_2020();
         let plan = Plan {
             election: ElectionId::parse(name).unwrap(),

@@ -3,14 +3,16 @@
 
 use cluster_client::random::Random;
 use receipt::leaf::{Enrol, Place};
-use receipt::{Effect, Election, Header, Leaf, Manifest, NodeLine, PersonKey, Recovered};
+use receipt::{
+    Election, Header, Leaf, Manifest, NodeLine, PersonKey, RecoveredPrefix, VersionStart,
+};
 use tlog::{Frontier, Origin, UnixSeconds, leaf_hash, sha256};
 
 use super::draft::set_policy_hashes;
 
 /// A recovering version with the two policy files that follow from its keys.
 #[derive(Debug, Clone)]
-pub struct Recovering {
+pub struct RecoveryVersion {
     /// The version, unsigned.
     pub manifest: Manifest,
     /// Its policy files: receipt level, final level.
@@ -38,7 +40,7 @@ pub fn recovering<L: AsRef<[u8]>>(
     nodes: Vec<NodeLine>,
     random: &mut impl Random,
     now: UnixSeconds,
-) -> Result<Recovering, RecoverError> {
+) -> Result<RecoveryVersion, RecoverError> {
     let mut frontier = Frontier::new();
     let mut last_manifest = None;
     for leaf in leaves {
@@ -72,8 +74,8 @@ pub fn recovering<L: AsRef<[u8]>>(
         },
         version: previous.version.saturating_add(1),
         previous: Some(sha256(text.as_bytes())),
-        effect: Effect::WithItsLeaf,
-        recovered: Some(Recovered {
+        effect: VersionStart::WithItsLeaf,
+        recovered: Some(RecoveredPrefix {
             origin: previous.origin.clone(),
             size,
             root: frontier.root(),
@@ -86,7 +88,7 @@ pub fn recovering<L: AsRef<[u8]>>(
         ..previous
     };
     let policies = set_policy_hashes(&mut manifest);
-    Ok(Recovering { manifest, policies })
+    Ok(RecoveryVersion { manifest, policies })
 }
 
 /// The keys that a version lists if it continues these leaves. `previous` is the last version among them.

@@ -6,7 +6,7 @@
 
 use caucus::SubmissionId;
 use cluster_client::random::Random;
-use receipt::{Effect, Manifest, NodeId, NodeLine};
+use receipt::{Manifest, NodeId, NodeLine, VersionStart};
 use tlog::UnixSeconds;
 
 use super::draft::{check_manifest, hash, set_policy_hashes};
@@ -52,7 +52,7 @@ pub fn successors(
             content.header.time = now;
             content.version = previous.version.saturating_add(1);
             content.previous = Some(hash(&previous.text()));
-            content.effect = Effect::OnceActivated;
+            content.effect = VersionStart::OnceActivated;
             let policies = set_policy_hashes(&mut content);
             check_manifest(&content)?;
             let later = successors(&content, remaining_depth, random, now)?;

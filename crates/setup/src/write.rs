@@ -25,12 +25,12 @@ use receipt::Fingerprint;
 use tlog::{Hash, SignerKey, UnixSeconds, b64};
 
 use super::draft::{Draft, Files};
-use super::make::{Made, NodeKeys, UnitKeys};
+use super::make::{KeyedElection, NodeKeys, UnitKeys};
 use super::plan::{NodePlan, WitnessPlan};
 
 /// The paths that were written, for the next steps.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub struct Written {
+pub struct WrittenPaths {
     pub folder: PathBuf,
     /// One configuration for each node, in the order of the plan.
     pub node_configs: Vec<PathBuf>,
@@ -58,7 +58,11 @@ pub enum WriteError {
 }
 
 /// Writes the whole folder, which must be empty or not exist yet.
-pub fn write(made: &Made, folder: &Path, now: UnixSeconds) -> Result<Written, WriteError> {
+pub fn write(
+    made: &KeyedElection,
+    folder: &Path,
+    now: UnixSeconds,
+) -> Result<WrittenPaths, WriteError> {
     ensure_empty(folder)?;
     write_files(&made.files, &made.genesis, folder)?;
     write_file(&folder.join("manifest.note"), made.manifest.bytes())?;
@@ -68,7 +72,7 @@ pub fn write(made: &Made, folder: &Path, now: UnixSeconds) -> Result<Written, Wr
     write_chairs(&made.units, folder)?;
     let node_configs = write_nodes(made, folder, now)?;
     write_file(&folder.join("tally.env"), env_file_text(made, folder))?;
-    Ok(Written {
+    Ok(WrittenPaths {
         folder: folder.to_owned(),
         node_configs,
         authority: folder.join("ca.crt"),
@@ -78,7 +82,11 @@ pub fn write(made: &Made, folder: &Path, now: UnixSeconds) -> Result<Written, Wr
 
 /// Adds the day of the caucuses and their time zone, `America/Chicago`, to the configurations of the nodes. Pages show
 /// times in that zone.
-pub fn write_calendar(written: &Written, day: &str, time_zone: &str) -> Result<(), WriteError> {
+pub fn write_calendar(
+    written: &WrittenPaths,
+    day: &str,
+    time_zone: &str,
+) -> Result<(), WriteError> {
     let section = format!("\n[publisher]\nday = \"{day}\"\ntime_zone = \"{time_zone}\"\n");
     for config in &written.node_configs {
         let text = std::fs::read_to_string(config).map_err(disk_error(config))?;
@@ -113,7 +121,7 @@ fn write_files(files: &Files, genesis: &Hash, folder: &Path) -> Result<(), Write
     write_file(&folder.join("fingerprint.txt"), fingerprint_text)
 }
 
-fn write_people(made: &Made, folder: &Path) -> Result<(), WriteError> {
+fn write_people(made: &KeyedElection, folder: &Path) -> Result<(), WriteError> {
     for (role, keys) in &made.people {
         let folder = folder.join("keys").join(role.to_string());
         make_folder(&folder)?;
@@ -141,7 +149,11 @@ pub fn write_chairs(units: &BTreeMap<UnitId, UnitKeys>, folder: &Path) -> Result
     Ok(())
 }
 
-fn write_nodes(made: &Made, folder: &Path, now: UnixSeconds) -> Result<Vec<PathBuf>, WriteError> {
+fn write_nodes(
+    made: &KeyedElection,
+    folder: &Path,
+    now: UnixSeconds,
+) -> Result<Vec<PathBuf>, WriteError> {
     let ca = Authority::new(&made.plan.election, now)?;
     write_file(&folder.join("ca.crt"), &ca.pair().certificate)?;
     write_secret_file(&folder.join("ca.key"), &ca.pair().key)?;
@@ -256,7 +268,7 @@ listen = "{operations}"
 }
 
 /// The environment variables with which a shell can use this cluster.
-fn env_file_text(made: &Made, folder: &Path) -> String {
+fn env_file_text(made: &KeyedElection, folder: &Path) -> String {
     let folder = std::path::absolute(folder).unwrap_or_else(|_| folder.to_owned());
     let path = |name: &str| shell_quote(&folder.join(name).display().to_string());
     let nodes = made.plan.nodes.iter();

@@ -35,7 +35,7 @@ use header::{HeaderMatcher, normalize};
 use metadata::MAX_LISTED;
 pub use metadata::{column_letters, short_list};
 use record::Record;
-use source::Source;
+use source::TableOrigin;
 
 /// The endings of tables in a folder.
 const EXTENSIONS: [&str; 4] = ["csv", "xlsx", "xls", "ods"];
@@ -44,7 +44,7 @@ const EXTENSIONS: [&str; 4] = ["csv", "xlsx", "xls", "ods"];
 #[derive(Debug)]
 pub struct Table {
     file: String,
-    source: Source,
+    source: TableOrigin,
     /// The names of the columns, as the file writes them.
     header: Vec<String>,
     /// The same names, normalised by [`normalize`].
@@ -107,10 +107,10 @@ impl Table {
         match text::decode(&bytes) {
             Ok(text) => {
                 drop(bytes);
-                let (source, body) = Source::from_csv(&text, matcher).map_err(too_large)?;
+                let (source, body) = TableOrigin::from_csv(&text, matcher).map_err(too_large)?;
                 Self::new(&file, source, body, columns)
             }
-            Err(NotText::Workbook) => match Source::from_workbook(&bytes, sheet, matcher) {
+            Err(NotText::Workbook) => match TableOrigin::from_workbook(&bytes, sheet, matcher) {
                 Ok((source, body)) => Self::new(&file, source, body, columns),
                 Err(source) => Err(TableError::Workbook { path: file, source }),
             },
@@ -118,7 +118,12 @@ impl Table {
         }
     }
 
-    fn new(file: &str, source: Source, body: Body, required: &[&str]) -> Result<Self, TableError> {
+    fn new(
+        file: &str,
+        source: TableOrigin,
+        body: Body,
+        required: &[&str],
+    ) -> Result<Self, TableError> {
         let header = body.header;
         let rows = body.rows;
         let widths = rows.iter().map(Record::filled_width);

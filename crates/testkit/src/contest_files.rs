@@ -16,7 +16,7 @@ use std::path::Path;
 
 use caucus::{
     Cell, ColumnId, ContestId, County, CountyId, CountyWorth, DelegateRule, GroupId, Kind, Method,
-    Needs, Roster, Rules, SheetId, TOKEN_MAX, Unit, UnitId, Worksheet,
+    RequiredShare, Roster, Rules, SheetId, TOKEN_MAX, Unit, UnitId, Worksheet,
 };
 use files::text;
 use spreadsheet::past_results::{CountSnapshot, NightCount};
@@ -115,7 +115,7 @@ fn parse_method(row: Row<'_>) -> Result<Method, TableError> {
     let needs = match row.text("needs") {
         "" => None,
         text => Some(
-            Needs::read(text)
+            RequiredShare::read(text)
                 .ok_or_else(|| line_error("`needs` is not such as `2/3 of ballots`"))?,
         ),
     };

@@ -10,8 +10,8 @@ use caucus::{ElectionId, Roll, RollEntry, RollKind, Slot, SubmissionId, UnitId, 
 use drill::Random;
 use receipt::leaf::{Figures, Role, Submission};
 use receipt::{
-    Authority, Bundle, BundledManifest, CountedFile, Effect, ElectionKind, Fingerprint, Header,
-    Leaf, Manifest, NodeId, NodeLine, PersonKey, Policy, VoucherCode,
+    Authority, Bundle, BundledManifest, CountedFile, ElectionKind, Fingerprint, Header, Leaf,
+    Manifest, NodeId, NodeLine, PersonKey, Policy, VersionStart, VoucherCode,
 };
 use tlog::{
     Checkpoint, CosignerKey, Hash, KeyName, LeafHash, Origin, SignedCheckpoint, SignedNote,
@@ -325,7 +325,7 @@ impl KeyDeriver {
             },
             version: 1,
             previous: None,
-            effect: Effect::WithItsLeaf,
+            effect: VersionStart::WithItsLeaf,
             kind: ElectionKind::Rehearsal,
             origin: origin.clone(),
             recovered: None,

@@ -37,7 +37,7 @@ pub use fixture::{Fixture, Person};
 pub use mail_server::{MailFailure, MailProvider, MailServer};
 pub use night::{Night, Report};
 pub use night_kind::NightKind;
-pub use program::{Answer, Program};
+pub use program::{Program, ProgramOutput};
 pub use scale::Scale;
 pub use shared_data::{NoSharedData, shared_data};
 pub use spreadsheet::TableError;

@@ -78,16 +78,16 @@ impl Program {
     }
 
     /// Runs the program, and blocks this thread until it ends.
-    pub fn run(mut self) -> Answer {
-        Answer::from_output(format!("{:?}", self.0), self.0.output())
+    pub fn run(mut self) -> ProgramOutput {
+        ProgramOutput::from_output(format!("{:?}", self.0), self.0.output())
     }
 
     /// Runs the program while other tasks go on. If the future is dropped, the program is killed.
     #[cfg(feature = "tokio")]
-    pub async fn run_async(self) -> Answer {
+    pub async fn run_async(self) -> ProgramOutput {
         let command_text = format!("{:?}", self.0);
         let mut command = tokio::process::Command::from(self.0);
-        Answer::from_output(command_text, command.kill_on_drop(true).output().await)
+        ProgramOutput::from_output(command_text, command.kill_on_drop(true).output().await)
     }
 
     /// The command, for a test that starts the program and lets it run.
@@ -98,7 +98,7 @@ impl Program {
 
 /// What a program answered. A program that does not start, is killed or prints no UTF-8 fails the test instead.
 #[derive(Debug, Clone)]
-pub struct Answer {
+pub struct ProgramOutput {
     command: String,
     pub code: i32,
     /// The standard output.
@@ -110,7 +110,7 @@ pub struct Answer {
 }
 
 #[expect(clippy::panic, reason = "these are the assertions of tests")]
-impl Answer {
+impl ProgramOutput {
     fn from_output(command: String, output: io::Result<Output>) -> Self {
         let output = output.unwrap_or_else(|error| panic!("failed to start {command}: {error}"));
         let Some(code) = output.status.code() else {

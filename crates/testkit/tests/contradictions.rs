@@ -39,8 +39,9 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use caucus::{
-    Alignments, FindingCode, Kind, People, PoolId, Prints, PublishedRow, PublishedSite, Severity,
-    UnitId, findings, published_empty, published_pool, published_precinct, published_site,
+    Alignments, FindingCode, Kind, People, PoolId, PublishedRow, PublishedSite, Severity,
+    SheetFingerprints, UnitId, findings, published_empty, published_pool, published_precinct,
+    published_site,
 };
 use testkit::{Night, shared_data};
 
@@ -90,7 +91,8 @@ impl Audit {
     fn duplicates(&mut self) {
         let mut rows: BTreeMap<(FindingCode, String), Vec<UnitId>> = BTreeMap::new();
         for report in &self.night.reports {
-            let Prints { all, columns } = Prints::of(&self.night.rules, &report.worksheet);
+            let SheetFingerprints { all, columns } =
+                SheetFingerprints::of(&self.night.rules, &report.worksheet);
             let all = all.map(|print| (FindingCode::DuplicateRow, print));
             let columns = columns
                 .into_iter()

@@ -47,9 +47,13 @@ fn every_sum_of_a_real_night_is_that_of_an_independent_script() {
             .flatten()
             .map(|it| (&it.unit, it))
             .collect();
-        let sheets = newest
-            .values()
-            .map(|report| (night.unit(report), &report.worksheet, Standing::Received));
+        let sheets = newest.values().map(|report| {
+            (
+                night.unit(report),
+                &report.worksheet,
+                Standing::ReportedOnce,
+            )
+        });
         let results = Results::of(Basis::Reported, &night.rules, &night.roster, sheets).unwrap();
         let mut sums = Vec::new();
         let mut add = |county: &str, rows: &[ResultRow]| {

@@ -9,7 +9,13 @@ fn the_national_delegates_are_those_that_were_announced() {
     let folder = shared_data("iowa2020").unwrap();
     let night = Night::from_published(&folder).unwrap();
     let sheets = night.reports.iter();
-    let sheets = sheets.map(|report| (night.unit(report), &report.worksheet, Standing::Received));
+    let sheets = sheets.map(|report| {
+        (
+            night.unit(report),
+            &report.worksheet,
+            Standing::ReportedOnce,
+        )
+    });
     let results = Results::of(Basis::Reported, &night.rules, &night.roster, sheets).unwrap();
     let delegates = national(&night.rules, &results).unwrap();
     let announced = [

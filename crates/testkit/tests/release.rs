@@ -26,7 +26,13 @@ fn release() -> Night {
 
 fn sheets(night: &Night) -> impl Iterator<Item = (&Unit, &Worksheet, Standing)> {
     let reports = night.reports.iter();
-    reports.map(|report| (night.unit(report), &report.worksheet, Standing::Received))
+    reports.map(|report| {
+        (
+            night.unit(report),
+            &report.worksheet,
+            Standing::ReportedOnce,
+        )
+    })
 }
 
 fn totals(night: &Night) -> Totals {
@@ -141,7 +147,7 @@ fn the_state_adds_up() {
     let rows = &results.statewide;
     let sum = |column: usize| rows.iter().map(|row| row.numbers[column]).sum::<u64>();
     assert_eq!((sum(0), sum(1)), (176_436, 172_521));
-    let sde: caucus::Sde = results.statewide.into_iter().map(|row| row.sde).sum();
+    let sde: caucus::Score = results.statewide.into_iter().map(|row| row.sde).sum();
     // The published cells add up to 2152.889: each of them was rounded before.
     assert_eq!(sde.decimal(3), "2152.893");
 }

@@ -23,9 +23,9 @@ use tokio::net::TcpListener;
 use tokio::signal::unix::{SignalKind, signal};
 
 use super::http::{router, serve};
-use super::keeper::Keeper;
+use super::keeper::WitnessService;
 use super::memory::{Memory, MemoryError};
-use super::pin::{Pin, Pinned};
+use super::pin::{CosignPolicy, Pin};
 
 /// How often the bundle is read again, so that a new manifest is followed.
 const RELOAD_INTERVAL: Duration = Duration::from_secs(30);
@@ -129,7 +129,7 @@ async fn run_witness(args: Args) -> Result<(), StartFailure> {
     let (Some(fingerprint), Some(listen)) = (args.fingerprint, args.listen) else {
         return Ok(());
     };
-    let source = Source::from_args(&args)?;
+    let source = BundleSource::from_args(&args)?;
     let election = source.open(fingerprint).await?;
     let followed = FollowedElection {
         origin: Pin::origin(&election).clone(),
@@ -151,7 +151,7 @@ async fn run_witness(args: Args) -> Result<(), StartFailure> {
     let current = Arc::clone(&followed.current);
     let reloads = tokio::spawn(reload(source, current));
     let stop = shutdown_signal().map_err(StartFailure::Start)?;
-    let router = router(Keeper::new(memory), followed, SystemClock::start());
+    let router = router(WitnessService::new(memory), followed, SystemClock::start());
     let result = serve(listener, router, stop).await;
     reloads.abort();
     result.map_err(|error| StartFailure::Serve(address, error))
@@ -170,40 +170,42 @@ fn shutdown_signal() -> std::io::Result<impl Future<Output = ()>> {
 }
 
 /// Where the bundle comes from.
-enum Source {
+enum BundleSource {
     Folder(PathBuf),
     Nodes(Connections),
 }
 
-impl Source {
-    fn from_args(args: &Args) -> Result<Source, StartFailure> {
+impl BundleSource {
+    fn from_args(args: &Args) -> Result<BundleSource, StartFailure> {
         if let Some(folder) = &args.bundle {
-            return Ok(Source::Folder(folder.clone()));
+            return Ok(BundleSource::Folder(folder.clone()));
         }
         let file = args.ca.clone().unwrap_or_default();
         let ca = std::fs::read(&file).map_err(|error| StartFailure::Read(file, error))?;
-        Ok(Source::Nodes(Connections::open(&args.node, &ca)?))
+        Ok(BundleSource::Nodes(Connections::open(&args.node, &ca)?))
     }
 
     async fn open(&self, fingerprint: Fingerprint) -> Result<Election, StartFailure> {
         match self {
-            Source::Folder(folder) => {
+            BundleSource::Folder(folder) => {
                 let bundle = bundle::read_folder(folder);
                 let bundle = bundle.map_err(|error| StartFailure::Read(folder.clone(), error))?;
                 Ok(Election::open(&bundle, fingerprint)?)
             }
-            Source::Nodes(connections) => Ok(bundle::fetch(connections, fingerprint).await?.1),
+            BundleSource::Nodes(connections) => {
+                Ok(bundle::fetch(connections, fingerprint).await?.1)
+            }
         }
     }
 
     /// Reads the election again. Asks several nodes if necessary, because one may be behind.
     async fn reopen(&self, known: &Election) -> Result<Option<Election>, StartFailure> {
         match self {
-            Source::Folder(_) => {
+            BundleSource::Folder(_) => {
                 let fingerprint = Fingerprint::of(*known.genesis());
                 self.open(fingerprint).await.map(Some)
             }
-            Source::Nodes(connections) => {
+            BundleSource::Nodes(connections) => {
                 let newer = bundle::fetch_newer(connections, known).await?;
                 Ok(newer.map(|(_, election)| election))
             }
@@ -222,7 +224,7 @@ impl Pin for FollowedElection {
         &self.origin
     }
 
-    fn judge(&self, checkpoint: &Checkpoint) -> Option<Pinned> {
+    fn judge(&self, checkpoint: &Checkpoint) -> Option<CosignPolicy> {
         let current = self.current.read();
         let election = Arc::clone(&current);
         drop(current);
@@ -235,7 +237,7 @@ impl Pin for FollowedElection {
 
 /// Reads the bundle at regular intervals. A bundle that is not valid, or that has no more versions in
 /// force, is ignored.
-async fn reload(source: Source, current: Arc<RwLock<Arc<Election>>>) {
+async fn reload(source: BundleSource, current: Arc<RwLock<Arc<Election>>>) {
     loop {
         tokio::time::sleep(RELOAD_INTERVAL).await;
         let known = Arc::clone(&current.read());

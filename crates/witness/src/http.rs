@@ -29,7 +29,7 @@ use tlog::witness::{Decline, MAX_REQUEST_BYTES};
 use tokio::net::TcpListener;
 use tokio::sync::Semaphore;
 
-use super::keeper::{Answer, Keeper};
+use super::keeper::{WitnessReply, WitnessService};
 use super::pin::Pin;
 
 /// How many bodies are read at the same time; further requests get the answer 503. A log sends one
@@ -43,7 +43,7 @@ const PLAIN_TYPE: &str = "text/plain; charset=utf-8";
 const METRICS_TYPE: &str = "text/plain; version=0.0.4; charset=utf-8";
 
 struct Service<D> {
-    keeper: Mutex<Keeper<D>>,
+    keeper: Mutex<WitnessService<D>>,
     followed_log: Box<dyn Pin>,
     now: Box<dyn Fn() -> UnixSeconds + Send + Sync>,
     permits: Semaphore,
@@ -53,7 +53,7 @@ struct Service<D> {
 type SharedService<D> = Arc<Service<D>>;
 
 /// The paths of this witness.
-pub fn router<D, P, C>(keeper: Keeper<D>, followed_log: P, clock: C) -> Router
+pub fn router<D, P, C>(keeper: WitnessService<D>, followed_log: P, clock: C) -> Router
 where
     D: Disk + Send + 'static,
     P: Pin,
@@ -120,15 +120,17 @@ async fn add_checkpoint<D: Disk + Send + 'static>(
     response
 }
 
-fn to_response(answer: Answer) -> Response {
+fn to_response(answer: WitnessReply) -> Response {
     match answer {
-        Answer::Cosigned(line) => text_response(StatusCode::OK, &line.to_string()),
-        Answer::Malformed(error) => text_response(StatusCode::BAD_REQUEST, &error.to_string()),
-        Answer::Stopped(why) => text_response(StatusCode::SERVICE_UNAVAILABLE, why),
-        Answer::Declined(Decline::Conflict { seen }) => {
+        WitnessReply::Cosigned(line) => text_response(StatusCode::OK, &line.to_string()),
+        WitnessReply::Malformed(error) => {
+            text_response(StatusCode::BAD_REQUEST, &error.to_string())
+        }
+        WitnessReply::Stopped(why) => text_response(StatusCode::SERVICE_UNAVAILABLE, why),
+        WitnessReply::Declined(Decline::Conflict { seen }) => {
             media_response(StatusCode::CONFLICT, SIZE_TYPE, format!("{seen}\n").into())
         }
-        Answer::Declined(decline) => {
+        WitnessReply::Declined(decline) => {
             let status = StatusCode::from_u16(decline.status());
             let status = status.unwrap_or(StatusCode::INTERNAL_SERVER_ERROR);
             text_response(status, &decline.to_string())
@@ -231,7 +233,11 @@ mod tests {
         let origin = Pin::origin(&election).clone();
         let name = KeyName::parse("observer").unwrap();
         let memory = Memory::open(folder.path(), &origin, &name, &mut SeededRandom::new(1));
-        let witness = router(Keeper::new(memory.unwrap()), election, SystemClock::start());
+        let witness = router(
+            WitnessService::new(memory.unwrap()),
+            election,
+            SystemClock::start(),
+        );
         let ask = |body| {
             let request = Request::post("/add-checkpoint").body(body).unwrap();
             witness.clone().oneshot(request)

@@ -1,14 +1,14 @@
 //! Answers one request after another, and stores each signature before it is sent.
 
 use cluster_client::disk::Disk;
-use tlog::witness::{AddCheckpoint, Considered, Decline, RequestError};
+use tlog::witness::{AddCheckpoint, Decline, RequestError, WitnessDecision};
 use tlog::{SignatureLine, SignedCheckpoint, TreeSize, UnixSeconds};
 
 use super::memory::Memory;
 use super::pin::Pin;
 
 #[derive(Debug)]
-pub enum Answer {
+pub enum WitnessReply {
     /// This witness's line.
     Cosigned(SignatureLine),
     /// The body is not a valid request.
@@ -26,12 +26,12 @@ const STALE_MEMORY: &str = "the witness found its own signature on a larger tree
 
 /// A witness of one log. It answers one request at a time.
 #[derive(Debug)]
-pub struct Keeper<D> {
+pub struct WitnessService<D> {
     memory: Memory<D>,
     stopped: Option<&'static str>,
 }
 
-impl<D: Disk> Keeper<D> {
+impl<D: Disk> WitnessService<D> {
     pub const fn new(memory: Memory<D>) -> Self {
         Self {
             memory,
@@ -54,43 +54,43 @@ impl<D: Disk> Keeper<D> {
         followed_log: &(impl Pin + ?Sized),
         body: &[u8],
         now: UnixSeconds,
-    ) -> Answer {
+    ) -> WitnessReply {
         if let Some(why) = self.stopped {
-            return Answer::Stopped(why);
+            return WitnessReply::Stopped(why);
         }
         let request = match AddCheckpoint::parse(body) {
             Ok(request) => request,
-            Err(error) => return Answer::Malformed(error),
+            Err(error) => return WitnessReply::Malformed(error),
         };
         let signed = &request.checkpoint;
         let Some(pinned) = followed_log.judge(signed.checkpoint()) else {
-            return Answer::Declined(Decline::UnknownOrigin);
+            return WitnessReply::Declined(Decline::UnknownOrigin);
         };
         if self.is_memory_stale(signed) {
             self.stopped = Some(STALE_MEMORY);
-            return Answer::Stopped(STALE_MEMORY);
+            return WitnessReply::Stopped(STALE_MEMORY);
         }
         if self.contradicts(signed)
             && pinned.signed_by_log(signed)
             && self.memory.keep_contradiction(signed).is_err()
         {
             self.stopped = Some(WRITE_FAILED);
-            return Answer::Stopped(WRITE_FAILED);
+            return WitnessReply::Stopped(WRITE_FAILED);
         }
         let last = self.memory.last_seen();
         let now = now.max(self.memory.last_time());
         match pinned.witness.consider(last.as_ref(), &request, now) {
-            Considered::Decline(decline) => Answer::Declined(decline),
-            Considered::Cosign {
+            WitnessDecision::Decline(decline) => WitnessReply::Declined(decline),
+            WitnessDecision::Cosign {
                 checkpoint, time, ..
             } => {
                 let line = self.memory.key().cosign(&checkpoint, time);
                 let cosigned = with_own_line(&request.checkpoint, &line);
                 if self.memory.remember(cosigned).is_err() {
                     self.stopped = Some(WRITE_FAILED);
-                    return Answer::Stopped(WRITE_FAILED);
+                    return WitnessReply::Stopped(WRITE_FAILED);
                 }
-                Answer::Cosigned(line)
+                WitnessReply::Cosigned(line)
             }
         }
     }

@@ -20,6 +20,6 @@ mod pin;
 
 pub use cli::run;
 pub use http::{router, serve};
-pub use keeper::{Answer, Keeper};
+pub use keeper::{WitnessReply, WitnessService};
 pub use memory::{Memory, MemoryError};
-pub use pin::{Pin, Pinned, pinned_by};
+pub use pin::{CosignPolicy, Pin, pinned_by};

@@ -1,19 +1,19 @@
 //! The keys and rules that a witness pins for the log that it follows.
 
 use receipt::{Election, Manifest};
-use tlog::witness::{NoWitness, Witness};
+use tlog::witness::{Witness, WitnessKeyError};
 use tlog::{Checkpoint, Origin, SignedCheckpoint, VerifierKey};
 
 /// The rules for cosigning one log, and the keys that the log itself signs with.
 #[derive(Debug, Clone)]
-pub struct Pinned {
+pub struct CosignPolicy {
     /// Decides what to cosign.
     pub witness: Witness,
     /// The log's keys. The log is responsible for everything that one of them signed.
     pub log_keys: Vec<VerifierKey>,
 }
 
-impl Pinned {
+impl CosignPolicy {
     /// Whether one of the log's keys signed this checkpoint.
     pub fn signed_by_log(&self, signed: &SignedCheckpoint) -> bool {
         let text = signed.checkpoint().text();
@@ -29,7 +29,7 @@ pub trait Pin: Send + Sync + 'static {
     /// The log that is followed.
     fn origin(&self) -> &Origin;
     /// The rules for this checkpoint; `None` for another log's.
-    fn judge(&self, checkpoint: &Checkpoint) -> Option<Pinned>;
+    fn judge(&self, checkpoint: &Checkpoint) -> Option<CosignPolicy>;
 }
 
 /// Uses the manifest in force at the checkpoint's size, so that the witness follows changes of the nodes.
@@ -38,7 +38,7 @@ impl Pin for Election {
         &self.latest().manifest().origin
     }
 
-    fn judge(&self, checkpoint: &Checkpoint) -> Option<Pinned> {
+    fn judge(&self, checkpoint: &Checkpoint) -> Option<CosignPolicy> {
         if checkpoint.origin != *Pin::origin(self) {
             return None;
         }
@@ -48,7 +48,7 @@ impl Pin for Election {
 }
 
 /// The receipt policy of a manifest: a log key, and cosignatures of a majority of nodes.
-pub fn pinned_by(manifest: &Manifest) -> Result<Pinned, NoWitness> {
+pub fn pinned_by(manifest: &Manifest) -> Result<CosignPolicy, WitnessKeyError> {
     let log_keys: Vec<_> = manifest.log_keys().cloned().collect();
     let cosigners = manifest.nodes.iter().map(|node| node.cosigner.clone());
     let witness = Witness::new(
@@ -57,5 +57,5 @@ pub fn pinned_by(manifest: &Manifest) -> Result<Pinned, NoWitness> {
         cosigners.collect(),
         manifest.receipt_quorum(),
     )?;
-    Ok(Pinned { witness, log_keys })
+    Ok(CosignPolicy { witness, log_keys })
 }

@@ -117,7 +117,7 @@ fn parse_manifest(note: &SignedNote) -> Result<Manifest, Status> {
 
 #[cfg(test)]
 mod tests {
-    use receipt::Effect;
+    use receipt::VersionStart;
     use testkit::{Fixture, Person};
 
     use super::*;
@@ -143,7 +143,7 @@ mod tests {
         next.header.genesis = Some(fixture.genesis());
         next.version += 1;
         next.previous = Some(tlog::sha256(before.text().as_bytes()));
-        next.effect = Effect::WithItsLeaf;
+        next.effect = VersionStart::WithItsLeaf;
         next
     }
 

@@ -10,7 +10,7 @@ use std::sync::Arc;
 
 use ledger::{Command, LeafRef, Outcome, RuleLevel};
 use proto::v1;
-use receipt::{Bundle, Election, Fingerprint, Leaf, Manifest, Recovered};
+use receipt::{Bundle, Election, Fingerprint, Leaf, Manifest, RecoveredPrefix};
 use tlog::{LeafIndex, TreeSize, leaf_hash};
 use tonic::Status;
 
@@ -27,7 +27,7 @@ pub(crate) struct RecoveryPlan {
     pub(crate) manifest: Manifest,
     bundle: Bundle,
     note: Vec<u8>,
-    recovered: Recovered,
+    recovered: RecoveredPrefix,
     /// The signed amendments that the bundle has and the recovered leaves lack.
     amendments: Vec<Vec<u8>>,
     /// The level that the rule file names.

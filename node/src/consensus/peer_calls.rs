@@ -114,7 +114,7 @@ impl PeerCalls {
         &self,
         peer: u64,
         command: Bytes,
-    ) -> ForwardAnswer<headquarters::Answer> {
+    ) -> ForwardAnswer<headquarters::DeskReply> {
         let call = self.call_peer(peer, FORWARD_TIMEOUT, |mut client| async move {
             client.work(WorkRequest { command }).await
         });

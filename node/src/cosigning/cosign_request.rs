@@ -8,8 +8,8 @@ use ledger::{Tables, View};
 use proto::raft::cosign_response::{self, Refusal};
 use proto::raft::{CosignRequest, CosignResponse};
 use replica::trace::Event;
-use tlog::witness::gate::{Asked, Decision};
-use tlog::witness::gossip::Stand;
+use tlog::witness::gate::{Decision, ProposedHead};
+use tlog::witness::gossip::MajorityStatus;
 use tlog::{Checkpoint, Hash, SignatureLine, TreeSize};
 use tokio::time::timeout;
 
@@ -25,16 +25,16 @@ const DISK_TIMEOUT: Duration = Duration::from_millis(250);
 pub(crate) type CosignAnswer = Result<SignatureLine, Refusal>;
 
 /// Reads the request from a message.
-pub(crate) fn parse_request(request: &CosignRequest) -> Option<Asked> {
+pub(crate) fn parse_request(request: &CosignRequest) -> Option<ProposedHead> {
     let root = Hash::from_slice(&request.root)?;
-    Some(Asked {
+    Some(ProposedHead {
         size: TreeSize::new(request.size),
         root,
     })
 }
 
 /// Answers a request from node `caller`. This node's own rounds also send requests.
-pub(crate) async fn handle(core: &Arc<Core>, caller: u64, tree: Asked) -> CosignAnswer {
+pub(crate) async fn handle(core: &Arc<Core>, caller: u64, tree: ProposedHead) -> CosignAnswer {
     let result = try_sign(core, caller, tree).await;
     let refusal = result.as_ref().err().copied();
     // A refusal because this node has already signed a larger tree is no problem.
@@ -43,7 +43,7 @@ pub(crate) async fn handle(core: &Arc<Core>, caller: u64, tree: Asked) -> Cosign
     result
 }
 
-async fn try_sign(core: &Arc<Core>, caller: u64, tree: Asked) -> CosignAnswer {
+async fn try_sign(core: &Arc<Core>, caller: u64, tree: ProposedHead) -> CosignAnswer {
     if !wait_flushed(core, tree.size).await {
         return Err(Refusal::NotYet);
     }
@@ -101,7 +101,7 @@ fn decide<T: Tables>(
     core: &Core,
     view: &View<'_, T>,
     caller: u64,
-    tree: Asked,
+    tree: ProposedHead,
 ) -> Result<CosignAnswer, cosigner::CosignError> {
     // Leaves that are being imported from a lost log are never signed on their own. Under this node's origin, the
     // smallest tree is the one with the recovering version.
@@ -112,7 +112,7 @@ fn decide<T: Tables>(
     if core.disk.log_replaced.is_set() {
         return Ok(Err(Refusal::Stopped));
     }
-    if core.state_agreement(active.nodes().len()) == Stand::InDoubt {
+    if core.state_agreement(active.nodes().len()) == MajorityStatus::InDoubt {
         return Ok(Err(Refusal::NotYet));
     }
     let published = core.disk.checkpoints.newest();
@@ -146,7 +146,12 @@ fn decide<T: Tables>(
 }
 
 /// Acts on a decision not to sign.
-fn handle_declined(core: &Core, caller: u64, tree: Asked, decision: Decision) -> CosignAnswer {
+fn handle_declined(
+    core: &Core,
+    caller: u64,
+    tree: ProposedHead,
+    decision: Decision,
+) -> CosignAnswer {
     match decision {
         Decision::Behind { .. } => Err(Refusal::Behind),
         Decision::Clock { ahead_seconds } => {

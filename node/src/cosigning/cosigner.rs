@@ -9,7 +9,7 @@ use parking_lot::Mutex;
 use replica::trace::Event;
 use store::DurableFile;
 use tlog::witness::LastSigned;
-use tlog::witness::gate::{self, Asked, ClockMark, Clocks, Decision, OwnRoots};
+use tlog::witness::gate::{self, ClockMark, Clocks, Decision, OwnRoots, ProposedHead};
 use tlog::{
     Checkpoint, CosignerKey, Hash, Origin, SignatureLine, TreeSize, UnixSeconds, VerifierKey,
 };
@@ -166,7 +166,7 @@ impl<F: ChecksummedFile> Cosigner<F> {
     /// a time. Blocks for an fsync.
     pub fn sign_if_allowed(
         &self,
-        tree: Asked,
+        tree: ProposedHead,
         durable_size: TreeSize,
         root_at: impl Fn(TreeSize) -> Result<Option<Hash>, Fault>,
         clocks: Clocks,
@@ -350,7 +350,7 @@ mod tests {
     }
 
     fn ask(cosigner: &Cosigner, size: u64, asked_root: Hash) -> SignOutcome {
-        let tree = Asked {
+        let tree = ProposedHead {
             size: TreeSize::new(size),
             root: asked_root,
         };

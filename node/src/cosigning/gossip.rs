@@ -13,7 +13,7 @@ use futures::future::BoxFuture;
 use ledger::{Fault, RuleLevel, Tables, View};
 use proto::raft::{GossipRequest, GossipResponse};
 use replica::rocks::TablesSnapshot;
-use tlog::witness::gossip::{Comparison, Stand, StateComparison};
+use tlog::witness::gossip::{Comparison, MajorityStatus, StateComparison};
 use tlog::{SignatureLine, SignedCheckpoint, UnixSeconds};
 use tokio::sync::oneshot;
 use tokio::task::JoinSet;
@@ -435,7 +435,7 @@ fn handle_comparison<T: Tables>(
     let Some(active) = core.manifests.current(view)? else {
         return Ok(());
     };
-    if core.state_agreement(active.nodes().len()) == Stand::Outvoted {
+    if core.state_agreement(active.nodes().len()) == MajorityStatus::Outvoted {
         // If a signed head also contradicts this node, the state differs because the tree does.
         if core.gossip().is_disputed() {
             let reason = "a majority of the nodes holds another tree than this one";

@@ -5,7 +5,7 @@
 use std::sync::Arc;
 use std::time::Duration;
 
-use tlog::witness::gossip::{Place, Stand};
+use tlog::witness::gossip::{MajorityStatus, Place};
 use tokio::time::{Instant, sleep};
 use tonic::Status;
 
@@ -73,12 +73,12 @@ async fn compare_again(core: &Arc<Core>) -> Result<(), OrderError> {
         match core.state_agreement(nodes.len()) {
             // This node itself completes the majority.
             Stand::Sound if equal_count >= nodes.len() / 2 => return Ok(()),
-            Stand::Outvoted => {
+            MajorityStatus::Outvoted => {
                 let message = "its state still differs from that of a majority of the nodes";
                 let advice = "replace the node (`tally cluster replace`)";
                 return Err(OrderRefusal::new("still_differs", message, advice).into());
             }
-            Stand::Sound | Stand::InDoubt => {}
+            MajorityStatus::Sound | MajorityStatus::InDoubt => {}
         }
         if Instant::now() >= deadline {
             let peer_count = nodes.len().saturating_sub(1);

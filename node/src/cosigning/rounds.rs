@@ -13,7 +13,7 @@ use ledger::View;
 use proto::raft::cosign_response::Refusal;
 use receipt::NodeLine;
 use replica::Role;
-use tlog::witness::gate::Asked;
+use tlog::witness::gate::ProposedHead;
 use tlog::{Checkpoint, SignedCheckpoint, TreeSize, VerifierKey};
 use tokio::sync::mpsc::{UnboundedReceiver, UnboundedSender, unbounded_channel};
 use tokio::task::{JoinError, JoinSet};
@@ -276,7 +276,7 @@ impl Round {
         } else {
             OWN_LINE_TIMEOUT
         };
-        let tree = Asked { size, root };
+        let tree = ProposedHead { size, root };
         round.request_all(core, tree, max_wait).await;
         Some(round)
     }
@@ -284,7 +284,7 @@ impl Round {
     /// Asks this node first, and the other nodes once it has answered or `max_wait` is over. If the request to the
     /// others contains this node's line, their own line completes a majority of three, so they need not wait for the
     /// published checkpoint.
-    async fn request_all(&mut self, core: &Arc<Core>, tree: Asked, max_wait: Duration) {
+    async fn request_all(&mut self, core: &Arc<Core>, tree: ProposedHead, max_wait: Duration) {
         let active = Arc::clone(&self.active);
         let is_own = |node: &&NodeLine| node.ordinal == core.whoami.ordinal;
         if let Some(own) = active.nodes().iter().find(is_own) {

@@ -5,7 +5,9 @@
 use std::io;
 
 use ledger::{Fault, Tables, View};
-use tlog::witness::gossip::{Beginning, Comparison, Contradiction, Heard, Stand};
+use tlog::witness::gossip::{
+    Comparison, Contradiction, HeadComparison, MajorityStatus, TreePrefix,
+};
 use tlog::{Checkpoint, Hash, SignedCheckpoint, TreeSize};
 
 use crate::Core;
@@ -18,7 +20,7 @@ pub(crate) fn evaluate<T: Tables>(
     core: &Core,
     view: &View<'_, T>,
     head: &SignedCheckpoint,
-) -> Result<Option<Heard>, Fault> {
+) -> Result<Option<HeadComparison>, Fault> {
     let size = head.checkpoint().size;
     let active = core.manifests.at(view, size)?;
     // Leaves that are being imported from a lost log have no head of this node's origin.
@@ -105,7 +107,7 @@ fn find_contradiction<T: Tables>(
     };
     let nodes = active.node_keys().into_iter();
     let keys: Vec<_> = nodes.flat_map(|node| [node.log, node.cosigner]).collect();
-    let beginning = Beginning { root, proof };
+    let beginning = TreePrefix { root, proof };
     Ok(Contradiction::across(&keys, head, beginning, &larger))
 }
 
@@ -124,7 +126,12 @@ fn save_evidence(core: &Core, active: &ActiveManifest, contradiction: &Contradic
         .save("split-view", &label, &contradiction.to_text());
 }
 
-fn handle_verdict(core: &Core, active: &ActiveManifest, head: &SignedCheckpoint, verdict: &Heard) {
+fn handle_verdict(
+    core: &Core,
+    active: &ActiveManifest,
+    head: &SignedCheckpoint,
+    verdict: &HeadComparison,
+) {
     let size = head.checkpoint().size;
     if let Some(contradiction) = &verdict.contradiction {
         save_evidence(core, active, contradiction);
@@ -153,7 +160,7 @@ fn handle_verdict(core: &Core, active: &ActiveManifest, head: &SignedCheckpoint,
         // keys do not count. In both cases this node stops signing.
         let reason = "a majority has cosigned another root than this node computes";
         core.stop_cosigning(StopKind::OtherTree, reason);
-    } else if core.state_agreement(active.nodes().len()) == Stand::Outvoted {
+    } else if core.state_agreement(active.nodes().len()) == MajorityStatus::Outvoted {
         let reason = "a majority of the nodes holds another tree than this one";
         core.stop_cosigning(StopKind::OtherTree, reason);
     }

@@ -7,7 +7,7 @@ use std::time::Duration;
 
 use crate::telemetry::Metrics;
 use futures::future::join_all;
-use ledger::{Broken, RuleLevel, View};
+use ledger::{InvariantError, RuleLevel, View};
 use proto::raft::{GossipRequest, GossipResponse};
 use replica::grpc::GrpcTransport;
 use replica::rocks::{RocksLog, RocksState};
@@ -319,8 +319,8 @@ fn check_state(
     match checked {
         Ok(()) if is_vetted => {}
         Ok(()) => database.set_check_passed()?,
-        Err(Broken::Fault(fault)) => return Err(NodeError::Unreadable(fault)),
-        Err(error @ (Broken::Row { .. } | Broken::Replay(_))) => {
+        Err(InvariantError::Fault(fault)) => return Err(NodeError::Unreadable(fault)),
+        Err(error @ (InvariantError::Row { .. } | InvariantError::Replay(_))) => {
             return Err(broken_error(error.to_string()));
         }
     }

@@ -12,13 +12,13 @@ use std::sync::Arc;
 
 use caucus::{Finding, Refusal, Roster, Standing, UnitId};
 use headquarters::{Headquarters, PersonNumber, SecretHash};
-use ledger::{Fault, Preview, Reach, Release, Tables, View};
+use ledger::{Fault, Preview, ReadAccess, Release, Tables, View};
 use proto::v1::{
     ActEffect, ActToSign, EarlyReport, Exception, GetEffectRequest, NightState, UnitEffect,
 };
 use receipt::Leaf;
 use receipt::leaf::{Answered, CertifiedTotals, Decision, Enrol, Gate, Role, Scope};
-use results::{Shown, Summary};
+use results::{Summary, Visibility};
 use tlog::{LeafIndex, SignatureLine, SignedNote, UnixSeconds, sha256};
 
 use super::early_reports;
@@ -68,7 +68,7 @@ impl EffectQuery {
         let is_known = match (&self.session, &self.read_request) {
             (Some(session), _) => hq.signed_in(session)?.is_some(),
             (None, Some(note)) if !note.signatures().iter().any(is_of_card) => {
-                View::new(tables).reach_of(note, now)? == Some(Reach::Everything)
+                View::new(tables).reach_of(note, now)? == Some(ReadAccess::Everything)
             }
             (None, _) => false,
         };
@@ -244,9 +244,9 @@ fn preview<T: Tables>(
                 let broken_rules = details.broken_rules.iter();
                 effect.broken_rules = broken_rules.map(Finding::for_headquarters).collect();
             } else if release_decision(leaf).is_some() {
-                totals::list_contests(effect, Shown::Released, &view, &after)?;
+                totals::list_contests(effect, Visibility::Released, &view, &after)?;
             } else if matches!(leaf, Leaf::Close(close) if close.certified().is_none()) {
-                totals::list_contests(effect, Shown::Everything, &view, &after)?;
+                totals::list_contests(effect, Visibility::Everything, &view, &after)?;
             } else if let Some(visibility) = outcomes_to_show(leaf, &view)? {
                 let all = Summary::of_contests(&after, visibility)?;
                 let all = all.iter().map(|it| super::summary::encode(&after, it));
@@ -263,21 +263,26 @@ fn preview<T: Tables>(
 }
 
 /// A certification shows all outcomes. After it, a withdrawal or a stolen key can change one without any figure.
-fn outcomes_to_show<T: Tables>(leaf: &Leaf, view: &View<'_, T>) -> Result<Option<Shown>, Fault> {
+fn outcomes_to_show<T: Tables>(
+    leaf: &Leaf,
+    view: &View<'_, T>,
+) -> Result<Option<Visibility>, Fault> {
     if certified_totals(leaf).is_some() {
-        return Ok(Some(Shown::Everything));
+        return Ok(Some(Visibility::Everything));
     }
     let can_change =
         matches!(leaf, Leaf::Roster(_) | Leaf::Revoke(_)) && view.certification()?.is_some();
-    Ok(can_change.then_some(Shown::Released))
+    Ok(can_change.then_some(Visibility::Released))
 }
 
 fn night_state<T: Tables>(view: &View<'_, T>) -> Result<NightState, Fault> {
     let roster = view.shared_roster()?;
     let units = roster.as_ref().map(|it| results::precincts(view, it));
     let units = units.transpose()?.unwrap_or_default();
-    let summary = Summary::of(view, Shown::Released, &units)?;
-    let reported = units.iter().filter(|it| it.standing != Standing::Silent);
+    let summary = Summary::of(view, Visibility::Released, &units)?;
+    let reported = units
+        .iter()
+        .filter(|it| it.standing != Standing::NotReported);
     let count_with = |standing| count(units.iter().filter(|it| it.standing == standing).count());
     let certification = match view.certification()? {
         None => "none",
@@ -290,10 +295,10 @@ fn night_state<T: Tables>(view: &View<'_, T>) -> Result<NightState, Fault> {
     Ok(NightState {
         units: count(units.len()),
         reported: count(reported.count()),
-        verified: count_with(Standing::Verified),
+        verified: count_with(Standing::Confirmed),
         published: summary.as_ref().map_or(0, |it| it.progress().included()),
         official: (summary.map_or_default(|it| it.official().as_str().to_owned())),
-        under_review: count_with(Standing::Held),
+        under_review: count_with(Standing::UnderReview),
         embargoed: view.is_embargoed()?,
         closed: view.closed()?.is_some(),
         shows_reports: view.gate(&Scope::All)?.release == Release::Released,

@@ -3,10 +3,10 @@
 
 use std::collections::BTreeMap;
 
-use caucus::{Decision, OpenReason, Outlook, OutlookArea, Rival, Roster, Rules, UnitId, UnitState};
+use caucus::{Decision, OpenReason, Outlook, OutlookArea, Rival, Roster, Rules, UnitId, UnitInput};
 use ledger::{Fault, Tables, UnitView, View};
 use proto::v1;
-use results::{OpenPrecincts, Shown, Summary};
+use results::{OpenPrecincts, Summary, Visibility};
 
 use super::contest::ContestNames;
 use super::{DECIMALS, summary};
@@ -22,7 +22,7 @@ pub(crate) enum OpenUnitFilter {
 /// The outlook of the view's contest for every area, each with at most `limit` units.
 pub(crate) fn read<T: Tables>(
     view: &View<'_, T>,
-    visibility: Shown,
+    visibility: Visibility,
     filter: OpenUnitFilter,
     limit: usize,
 ) -> Result<v1::Outlook, Fault> {
@@ -32,7 +32,7 @@ pub(crate) fn read<T: Tables>(
         contest_name: current.name,
         other_contests: others,
         tree_size: view.tree_size()?.get(),
-        unreleased: visibility == Shown::Everything,
+        unreleased: visibility == Visibility::Everything,
         ..v1::Outlook::default()
     };
     let (Some(roster), Some(summary)) = (view.shared_roster()?, Summary::read(view, visibility)?)
@@ -44,7 +44,7 @@ pub(crate) fn read<T: Tables>(
         unit_views.extend(view.unit(&unit.id)?);
     }
     let open_units = OpenPrecincts::read(view, &summary)?;
-    let units = unit_views.iter().map(|unit| UnitState {
+    let units = unit_views.iter().map(|unit| UnitInput {
         unit: &unit.unit,
         worksheet: unit.worksheet.as_ref(),
         open: None,
@@ -62,7 +62,7 @@ pub(crate) fn read<T: Tables>(
 /// The outcome of every contest of the election.
 pub(crate) fn outcomes<T: Tables>(
     view: &View<'_, T>,
-    visibility: Shown,
+    visibility: Visibility,
 ) -> Result<Vec<v1::Outcome>, Fault> {
     let summaries = Summary::of_contests(view, visibility)?;
     let outcomes = summaries.iter().map(|it| summary::outcome(view, it));
@@ -76,7 +76,7 @@ fn contrary_records<T: Tables>(
     limit: usize,
 ) -> Result<Vec<v1::ContraryRecord>, Fault> {
     let mut records = Vec::new();
-    for UnitState { unit, open, .. } in open_units.states() {
+    for UnitInput { unit, open, .. } in open_units.states() {
         if records.len() < limit && open != Some(OpenReason::Unpublished) {
             records.extend(view.open_records_of(unit)?);
         }
@@ -101,7 +101,7 @@ fn count_open_units(
 ) -> BTreeMap<String, u64> {
     let listed = outlook.questions.iter().map(|it| (&it.unit, it.kind));
     let mut kinds: BTreeMap<&UnitId, OpenReason> = listed.collect();
-    let in_area = open_units.states().filter(|it| match &outlook.contest {
+    let in_area = open_units.states().filter(|it| match &outlook.area {
         OutlookArea::Statewide => true,
         OutlookArea::District(id) => roster.district_of(rules, it.unit) == Some(id),
     });
@@ -137,7 +137,7 @@ fn encode_area(
     open_units: &OpenPrecincts,
 ) -> v1::ContestOutlook {
     let rules = summary.rules();
-    let (id, name, ranking) = match &outlook.contest {
+    let (id, name, ranking) = match &outlook.area {
         OutlookArea::Statewide => {
             let name = rules.contest().map_or_else(|| rules.title(), |it| &it.name);
             ("state".to_owned(), name.to_owned(), summary.ranking())
@@ -218,10 +218,12 @@ mod tests {
             state.absorb(ledger::apply(&state, &command).unwrap().1);
         }
         let view = View::new(&state);
-        let summary = Summary::read(&view, Shown::Everything).unwrap().unwrap();
+        let summary = Summary::read(&view, Visibility::Everything)
+            .unwrap()
+            .unwrap();
         let outlook = read(
             &view,
-            Shown::Everything,
+            Visibility::Everything,
             OpenUnitFilter::UnderReview,
             usize::MAX,
         )

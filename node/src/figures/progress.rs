@@ -37,12 +37,12 @@ impl Progress {
         let canary = canary.map(|unit| view.standing(&unit.id)).transpose()?;
         let without_canary = |count: u64, is_counted: bool| count.saturating_sub(is_counted.into());
         let total = roster.as_ref().map_or(0, |roster| roster.unit_count());
-        let has_reported = canary.is_some_and(|standing| standing != Standing::Silent);
+        let has_reported = canary.is_some_and(|standing| standing != Standing::NotReported);
         Ok(Self {
             total: without_canary(total.try_into().unwrap_or(u64::MAX), canary.is_some()),
             reported: without_canary(counts.reported, has_reported),
-            verified: without_canary(counts.verified, canary == Some(Standing::Verified)),
-            held: without_canary(counts.held, canary == Some(Standing::Held)),
+            verified: without_canary(counts.verified, canary == Some(Standing::Confirmed)),
+            held: without_canary(counts.held, canary == Some(Standing::UnderReview)),
         })
     }
 

@@ -3,7 +3,7 @@
 
 use std::collections::BTreeMap;
 
-use caucus::{Column, ColumnId, GroupId, ResultRow, Rules, Sde};
+use caucus::{Column, ColumnId, GroupId, ResultRow, Rules, Score};
 use proto::v1::GroupResult;
 
 use super::DECIMALS;
@@ -50,7 +50,7 @@ fn encode_row(rules: &Rules, row: &ResultRow) -> GroupResult {
 pub(crate) fn encode_sheet(
     rules: &Rules,
     number: impl Fn(ColumnId, Option<&GroupId>) -> u64,
-    delegate_equivalents: &BTreeMap<GroupId, Sde>,
+    delegate_equivalents: &BTreeMap<GroupId, Score>,
 ) -> Vec<GroupResult> {
     let form = rules.form();
     let row = |group: Option<&GroupId>, columns: &[Column]| ResultRow {

@@ -8,7 +8,7 @@ use caucus::{
 };
 use ledger::{Coverage, Fault, Release, Tables, UnitSummary, View};
 use proto::v1::{AreaResult, Certification, GroupResult, NationalResult, ResultsSnapshot};
-use results::{Night, Shown, Summary};
+use results::{Night, Summary, Visibility};
 
 use super::contest::ContestNames;
 use super::{Detail, rows, summary, unit};
@@ -19,7 +19,7 @@ pub(crate) fn read<T: Tables>(
     core: &Core,
     view: &View<'_, T>,
     detail: Detail,
-    visibility: Shown,
+    visibility: Visibility,
 ) -> Result<ResultsSnapshot, Fault> {
     let size = view.tree_size()?;
     let active = core.manifests.at(view, size)?;
@@ -55,10 +55,10 @@ pub(crate) fn read<T: Tables>(
         root: view.root()?.as_bytes().to_vec().into(),
         node: core.whoami.id.clone(),
         embargoed: match visibility {
-            Shown::Released => view.awaits_first_publication()?,
-            Shown::Everything => view.is_embargoed()?,
+            Visibility::Released => view.awaits_first_publication()?,
+            Visibility::Everything => view.is_embargoed()?,
         },
-        unreleased: visibility == Shown::Everything,
+        unreleased: visibility == Visibility::Everything,
         rules_hash: match (&night, &active) {
             (Some(night), Some(active))
                 if night.rules.form().column(ColumnId::ATTENDEES).is_none() =>
@@ -80,9 +80,9 @@ fn count_doubtful(snapshot: &mut ResultsSnapshot, night: &Night, units: &[UnitSu
     let mut total_impossible = 0;
     for unit_summary in units {
         let is_shown =
-            night.shown == Shown::Everything || unit_summary.release == Release::Released;
+            night.shown == Visibility::Everything || unit_summary.release == Release::Released;
         let impossible = u64::from(unit_summary.is_impossible && is_shown);
-        let held = u64::from(unit_summary.standing == Standing::Held);
+        let held = u64::from(unit_summary.standing == Standing::UnderReview);
         if impossible + held == 0 {
             continue;
         }

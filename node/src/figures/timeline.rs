@@ -219,8 +219,8 @@ impl Moment {
         if change.unit.is_canary() {
             return;
         }
-        let reported = |standing| standing != Standing::Silent;
-        let verified = |standing| standing == Standing::Verified;
+        let reported = |standing| standing != Standing::NotReported;
+        let verified = |standing| standing == Standing::Confirmed;
         let before = change.before.standing;
         let after = change.after.standing;
         adjust_count(&mut self.units_reported, reported(before), reported(after));

@@ -5,14 +5,14 @@ use std::sync::Arc;
 use caucus::{ContestId, FindingCode, Kind, Rules, Unit, UnitId};
 use ledger::{
     AttestStanding, ComparedFinding, CountAgainView, CountKind, DisputeView, Fault, FindingState,
-    HeadOrigin, LeafChange, Membership, Reach, RivalStanding, Tables, UnitFinding, UnitView, View,
-    Worth,
+    HeadOrigin, LeafChange, Membership, ReadAccess, RivalStanding, Tables, UnitFinding, UnitView,
+    View, Worth,
 };
 use proto::v1;
 use receipt::Leaf;
 use receipt::leaf::Answered;
 use results::page::{Story, StoryCell};
-use results::{NightUnit, Shown};
+use results::{NightUnit, Visibility};
 use tlog::LeafIndex;
 
 use super::{contest, rows, unit};
@@ -28,7 +28,7 @@ pub(crate) async fn read(
     core: &Arc<Core>,
     id: UnitId,
     contest: Option<ContestId>,
-    read_scope: Reach,
+    read_scope: ReadAccess,
 ) -> Result<Option<v1::UnitTrace>, ReadError> {
     core.read_low_priority(move |core, view| {
         let trace = build(core, &view.of_contest(contest), &id)?;
@@ -43,9 +43,9 @@ pub(crate) async fn read(
 fn restrict<T: Tables>(
     mut trace: v1::UnitTrace,
     view: &View<'_, T>,
-    read_scope: &Reach,
+    read_scope: &ReadAccess,
 ) -> Result<v1::UnitTrace, Fault> {
-    if *read_scope == Reach::Everything {
+    if *read_scope == ReadAccess::Everything {
         return Ok(trace);
     }
     for entry in std::mem::take(&mut trace.trail) {
@@ -128,7 +128,7 @@ fn build<T: Tables>(
         trace.figures_leaf = source.figures.get();
     }
     if let Some(sheet) = &unit_view.worksheet {
-        trace.worked = caucus::worked(valuation.rules.of_unit(unit), unit, sheet);
+        trace.worked = caucus::explain_award(valuation.rules.of_unit(unit), unit, sheet);
     }
     for dispute in &unit_view.disputes {
         trace.disputes.push(encode_dispute(view, dispute)?);
@@ -145,7 +145,7 @@ fn build<T: Tables>(
     // The trace is for people who investigate one unit. It therefore shows all records, and whether the results pages
     // show the unit's figures.
     let unit = unit_view.unit.clone();
-    let night_unit = NightUnit::of(unit_view, valuation, Shown::Everything);
+    let night_unit = NightUnit::of(unit_view, valuation, Visibility::Everything);
     trace.result = Some(unit::encode_result(&unit, &night_unit, &valuation.rules));
     Ok(Some(trace))
 }

@@ -1,4 +1,4 @@
-//! What a call may read under an embargo. Desks send their session, and keys a signed request. `ledger::Reach` has the
+//! What a call may read under an embargo. Desks send their session, and keys a signed request. `ledger::ReadAccess` has the
 //! rules for keys and leaves.
 
 use std::sync::Arc;
@@ -7,13 +7,13 @@ use std::time::Instant;
 use axum::http::request::Parts;
 use caucus::UnitId;
 use headquarters::{Headquarters, KeyStatus, PersonNumber, Role, SecretHash};
-use ledger::{Fault, Reach, Tables, View};
+use ledger::{Fault, ReadAccess, Tables, View};
 use proto::embargo::EmbargoNotice;
 use replica::rocks::TablesSnapshot;
-use results::Shown;
+use results::Visibility;
 use tlog::{LeafIndex, SignedNote};
 
-use super::source::Source;
+use super::source::CallerNetwork;
 use super::{CallError, claim, networks};
 use crate::Core;
 
@@ -29,7 +29,7 @@ enum Credential {
     #[debug("Credential(not printable)")]
     Session(SecretHash),
     #[debug("Credential(not printable)")]
-    Request(Source, SignedNote),
+    Request(CallerNetwork, SignedNote),
 }
 
 /// A hold of everything can take a node from `Open` back to `Embargo`.
@@ -37,7 +37,7 @@ enum Credential {
 enum EmbargoPhase {
     /// The node has no rules yet. A snapshot may bring rules and figures while the call is answered.
     Unknown,
-    Embargo(Box<EmbargoNotice>, Reach),
+    Embargo(Box<EmbargoNotice>, ReadAccess),
     Open,
 }
 
@@ -45,7 +45,7 @@ impl Access {
     /// The access of a request that has just arrived.
     pub(super) fn from_request(
         core: &Core,
-        source: Source,
+        source: CallerNetwork,
         request: &Parts,
     ) -> Result<Self, CallError> {
         let credential = Credential::from_request(core, source, request).map(Arc::new);
@@ -76,42 +76,42 @@ impl Access {
 
     /// Whether the response depends on the caller, so that no cache may keep it.
     pub(super) fn is_private(&self) -> bool {
-        matches!(&self.phase, EmbargoPhase::Embargo(_, read_scope) if *read_scope != Reach::Nothing)
+        matches!(&self.phase, EmbargoPhase::Embargo(_, read_scope) if *read_scope != ReadAccess::Nothing)
     }
 
-    pub(crate) const fn read_scope(&self) -> &Reach {
+    pub(crate) const fn read_scope(&self) -> &ReadAccess {
         match &self.phase {
             EmbargoPhase::Embargo(_, read_scope) => read_scope,
-            EmbargoPhase::Unknown | EmbargoPhase::Open => &Reach::Everything,
+            EmbargoPhase::Unknown | EmbargoPhase::Open => &ReadAccess::Everything,
         }
     }
 
     /// Refuses a caller who may not read all figures.
     pub(crate) fn check_all_figures(&self) -> Result<(), CallError> {
-        self.refuse_unless(*self.read_scope() == Reach::Everything, None)
+        self.refuse_unless(*self.read_scope() == ReadAccess::Everything, None)
     }
 
     /// Refuses a caller who may not read the files of published figures.
     pub(super) fn check_files(&self, core: &Core) -> Result<(), CallError> {
         self.refuse_unless_state(core, None, |view| {
-            Ok(*self.read_scope() == Reach::Everything || !view.is_wholly_embargoed()?)
+            Ok(*self.read_scope() == ReadAccess::Everything || !view.is_wholly_embargoed()?)
         })
     }
 
     /// The reports that results include, if the caller may read them.
-    pub(crate) fn visibility(&self, unreleased: bool) -> Result<Shown, CallError> {
+    pub(crate) fn visibility(&self, unreleased: bool) -> Result<Visibility, CallError> {
         if unreleased {
-            self.check_all_figures().map(|()| Shown::Everything)
+            self.check_all_figures().map(|()| Visibility::Everything)
         } else {
-            Ok(Shown::Released)
+            Ok(Visibility::Released)
         }
     }
 
     /// Streams call this between making and sending each message: sessions end, requests expire, and keys are revoked.
-    pub(crate) fn check_again(&self, core: &Core, visibility: Shown) -> Result<(), CallError> {
+    pub(crate) fn check_again(&self, core: &Core, visibility: Visibility) -> Result<(), CallError> {
         match visibility {
-            Shown::Released => Ok(()),
-            Shown::Everything => self.refresh(core)?.check_all_figures(),
+            Visibility::Released => Ok(()),
+            Visibility::Everything => self.refresh(core)?.check_all_figures(),
         }
     }
 
@@ -175,7 +175,7 @@ fn read_phase<T: Tables>(
         time: core.clock.seconds(),
         leaf: None,
     };
-    let read_scope = credential.map_or(Ok(Reach::Nothing), |it| it.read_scope(core, tables));
+    let read_scope = credential.map_or(Ok(ReadAccess::Nothing), |it| it.read_scope(core, tables));
     Ok(EmbargoPhase::Embargo(Box::new(notice), read_scope?))
 }
 
@@ -186,7 +186,7 @@ impl From<Fault> for CallError {
 }
 
 impl Credential {
-    fn from_request(core: &Core, source: Source, request: &Parts) -> Option<Self> {
+    fn from_request(core: &Core, source: CallerNetwork, request: &Parts) -> Option<Self> {
         if let Some(session) = claim::session(&request.headers) {
             let is_desk_network = networks::check(&core.desk_networks, &request.extensions).is_ok();
             return is_desk_network.then_some(Self::Session(session));
@@ -197,19 +197,19 @@ impl Credential {
         (!is_desk_key).then_some(Self::Request(source, note))
     }
 
-    fn read_scope<T: Tables>(&self, core: &Core, tables: &T) -> Result<Reach, Fault> {
+    fn read_scope<T: Tables>(&self, core: &Core, tables: &T) -> Result<ReadAccess, Fault> {
         match self {
             Self::Session(session) => {
                 let hq = Headquarters::new(tables, 0);
                 let Some((person, _)) = hq.signed_in(session)? else {
-                    return Ok(Reach::Nothing);
+                    return Ok(ReadAccess::Nothing);
                 };
                 // One supervisor can admit a person. Only two registrars can let her read.
                 let key = hq.key_status(&core.whoami.election, person.number)?;
                 if key == KeyStatus::InForce && person.role != Role::Mailbox {
-                    Ok(Reach::Everything)
+                    Ok(ReadAccess::Everything)
                 } else {
-                    Ok(Reach::Nothing)
+                    Ok(ReadAccess::Nothing)
                 }
             }
             Self::Request(source, note) => {
@@ -223,7 +223,7 @@ impl Credential {
                     }
                     (Some(_) | None, _) => {}
                 }
-                Ok(read_scope.unwrap_or(Reach::Nothing))
+                Ok(read_scope.unwrap_or(ReadAccess::Nothing))
             }
         }
     }

@@ -12,7 +12,7 @@ use futures::task::AtomicWaker;
 use parking_lot::Mutex;
 
 use super::policy::Class;
-use super::source::Source;
+use super::source::CallerNetwork;
 
 #[derive(Debug, Clone, Copy)]
 pub(crate) struct ConnectionLimits {
@@ -36,7 +36,7 @@ pub(crate) struct Connections {
 struct ConnectionTable {
     next_id: u64,
     connections: HashMap<u64, Arc<Connection>>,
-    per_source: HashMap<Source, usize>,
+    per_source: HashMap<CallerNetwork, usize>,
 }
 
 /// One connection, until it is closed.
@@ -45,7 +45,7 @@ pub(crate) struct Connection {
     id: u64,
     pub(crate) address: IpAddr,
     /// The source that its calls are counted by.
-    pub(crate) source: Source,
+    pub(crate) source: CallerNetwork,
     activity: Mutex<Activity>,
     closing: AtomicBool,
     waker: AtomicWaker,
@@ -112,7 +112,7 @@ impl Connections {
         peer: SocketAddr,
         now: Instant,
     ) -> Result<ConnectionEntry, AllBusy> {
-        let source = Source::new(peer);
+        let source = CallerNetwork::new(peer);
         let mut table = self.table.lock();
         let per_source = table.per_source.get(&source).copied().unwrap_or_default();
         if per_source >= self.limits.max_per_source {
@@ -166,7 +166,7 @@ impl Connections {
 impl ConnectionTable {
     /// Closes the connection that is least needed. If one source has too many connections, only that source's
     /// connections are considered.
-    fn make_room(&mut self, only_source: Option<Source>) -> Result<(), AllBusy> {
+    fn make_room(&mut self, only_source: Option<CallerNetwork>) -> Result<(), AllBusy> {
         let connections = self.connections.values();
         let spare = connections
             .filter(|connection| only_source.is_none_or(|source| connection.source == source))

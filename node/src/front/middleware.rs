@@ -31,7 +31,7 @@ use super::problem::Problem;
 use super::redirect::{Redirector, Visit};
 use super::request_id::REQUEST_ID;
 use super::response_body::ResponseBody;
-use super::source::Source;
+use super::source::CallerNetwork;
 use super::{CallError, Claim, Permit, claim};
 use crate::Core;
 use crate::identity::tls::TlsIdentity;
@@ -78,7 +78,7 @@ async fn handle(port: &PortKind, id: HeaderValue, request: Request, next: Next) 
     }
     let connection = request.extensions().get::<Arc<Connection>>().cloned();
     let source = connection.as_ref();
-    let source = source.map_or(Source::UNKNOWN, |connection| connection.source);
+    let source = source.map_or(CallerNetwork::UNKNOWN, |connection| connection.source);
     let deadline = policy.total_timeout;
     let deadline = deadline.and_then(|limit| Instant::now().checked_add(limit));
     let connection = connection.inspect(|it| it.classify(policy.class));
@@ -217,7 +217,7 @@ impl Core {
     async fn admit(
         self: &Arc<Self>,
         policy: &Policy,
-        source: Source,
+        source: CallerNetwork,
         request: Request,
     ) -> Result<(Request, Permit), CallError> {
         let (mut parts, body) = request.into_parts();

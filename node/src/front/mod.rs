@@ -56,7 +56,7 @@ use self::policy::{Class, IMAGE_PART, Policy, SMALL_BODY};
 use self::reputation::Reputation;
 use crate::config::Limits;
 use crate::front::rate::{RateLimit, quota};
-use crate::front::source::Source;
+use crate::front::source::CallerNetwork;
 
 /// Strangers' notes that are checked at the same time. Each costs at most one signature check, so this limits how much
 /// processor time invalid notes can use.
@@ -126,7 +126,7 @@ pub(crate) enum Claim {
 /// The caller, as far as it is known before any signature is checked.
 #[derive(Debug, Clone, Copy)]
 pub(crate) struct Caller {
-    pub(crate) source: Source,
+    pub(crate) source: CallerNetwork,
     claim: Claim,
     pub(crate) lane: Lane,
 }
@@ -135,7 +135,7 @@ impl Caller {
     /// The caller that was determined when the call was admitted.
     pub(crate) fn from_extensions(extensions: &tonic::Extensions) -> Self {
         extensions.get().copied().unwrap_or(Self {
-            source: Source::UNKNOWN,
+            source: CallerNetwork::UNKNOWN,
             claim: Claim::Nothing,
             lane: Lane::Stranger,
         })
@@ -221,7 +221,7 @@ impl Admission {
     pub(crate) fn admit_body(
         &self,
         max_bytes: usize,
-        source: Source,
+        source: CallerNetwork,
     ) -> Result<Permit, RejectReason> {
         let permits = if max_bytes > IMAGE_PART {
             &self.large_bodies
@@ -233,7 +233,7 @@ impl Admission {
         self.count_rejection(Lane::Read, permits.take(source))
     }
 
-    pub(crate) fn caller(&self, class: Class, source: Source, claim: Claim) -> Caller {
+    pub(crate) fn caller(&self, class: Class, source: CallerNetwork, claim: Claim) -> Caller {
         let is_known = match claim {
             Claim::Nothing => false,
             Claim::Key(key) => !self.reputation.is_suspect(source, key, Instant::now()),
@@ -350,7 +350,11 @@ impl Admission {
     }
 
     /// Limits the signature checks for requests to read, if this source has sent invalid ones in the key's name.
-    fn limit_signature_checks(&self, source: Source, key: KeyId) -> Result<(), RejectReason> {
+    fn limit_signature_checks(
+        &self,
+        source: CallerNetwork,
+        key: KeyId,
+    ) -> Result<(), RejectReason> {
         let is_suspect = self.reputation.is_suspect(source, key, Instant::now());
         if is_suspect && !self.stranger_rate.allows(source) {
             return Err(RejectReason::Rate);

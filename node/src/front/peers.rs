@@ -17,7 +17,7 @@ use super::acceptor::handshake;
 use super::connections::{ConnectionLimits, Connections};
 use super::guarded_stream::GuardedStream;
 use super::rate::{RateLimit, quota};
-use super::source::Source;
+use super::source::CallerNetwork;
 use crate::identity::tls::TlsIdentity;
 
 /// The limits for this port's connections. Seven nodes with four connections each need 28. The limit allows three times
@@ -58,7 +58,7 @@ pub(crate) fn incoming(
             tokio::select! {
                 accepted = listener.accept() => match accepted {
                     Ok((stream, peer)) => {
-                        if rate.allows(Source::new(peer)) {
+                        if rate.allows(CallerNetwork::new(peer)) {
                             let handshake = accept_peer(stream, Arc::clone(&connections), identity.clone());
                             let sender = sender.clone();
                             handshakes.spawn(async move {

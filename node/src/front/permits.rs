@@ -7,13 +7,13 @@ use crate::telemetry::RejectReason;
 use parking_lot::Mutex;
 use tokio::sync::{OwnedSemaphorePermit, Semaphore};
 
-use crate::front::source::Source;
+use crate::front::source::CallerNetwork;
 
 #[derive(Debug)]
 pub(crate) struct Permits {
     free: Arc<Semaphore>,
     /// The number of permits that each source has. Sources without permits are not listed.
-    in_use: Mutex<HashMap<Source, usize>>,
+    in_use: Mutex<HashMap<CallerNetwork, usize>>,
     per_source: usize,
 }
 
@@ -28,7 +28,7 @@ pub(crate) struct Permit {
 #[derive(Debug)]
 struct Share {
     permits: Arc<Permits>,
-    source: Source,
+    source: CallerNetwork,
 }
 
 impl Permits {
@@ -47,14 +47,14 @@ impl Permits {
     }
 
     /// Takes a permit, if there is one for this source.
-    pub(super) fn take(self: &Arc<Self>, source: Source) -> Result<Permit, RejectReason> {
+    pub(super) fn take(self: &Arc<Self>, source: CallerNetwork) -> Result<Permit, RejectReason> {
         self.take_within(source, self.per_source)
     }
 
     /// Like [`Self::take`], for a source that may have at most `limit` permits.
     pub(super) fn take_within(
         self: &Arc<Self>,
-        source: Source,
+        source: CallerNetwork,
         limit: usize,
     ) -> Result<Permit, RejectReason> {
         let share = self.take_share(source, limit.min(self.per_source));
@@ -82,7 +82,7 @@ impl Permits {
         permit.map_err(|_exhausted| RejectReason::InFlight)
     }
 
-    fn take_share(self: &Arc<Self>, source: Source, limit: usize) -> Option<Share> {
+    fn take_share(self: &Arc<Self>, source: CallerNetwork, limit: usize) -> Option<Share> {
         let mut in_use = self.in_use.lock();
         let count = in_use.entry(source).or_default();
         if *count >= limit {

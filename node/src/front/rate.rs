@@ -8,7 +8,7 @@ use governor::state::keyed::HashMapStateStore;
 use governor::state::{InMemoryState, NotKeyed};
 use governor::{Quota, RateLimiter};
 
-use super::source::Source;
+use super::source::CallerNetwork;
 
 /// The number of sources to remember. Above it, sources that could start a full burst again are removed.
 const MAX_SOURCES: usize = 4_096;
@@ -22,7 +22,8 @@ pub(crate) fn quota(per_second: u32, burst: u32) -> Quota {
 /// A rate limit for each source, and one for all sources together.
 #[derive(Debug)]
 pub(crate) struct RateLimit<C: Clock = DefaultClock> {
-    per_source: RateLimiter<Source, HashMapStateStore<Source>, C, NoOpMiddleware<C::Instant>>,
+    per_source:
+        RateLimiter<CallerNetwork, HashMapStateStore<CallerNetwork>, C, NoOpMiddleware<C::Instant>>,
     overall: RateLimiter<NotKeyed, InMemoryState, C, NoOpMiddleware<C::Instant>>,
 }
 
@@ -42,7 +43,7 @@ impl<C: Clock + Clone> RateLimit<C> {
 
     /// Whether another call may come from this source. Calls over a source's own limit do not count towards the limit
     /// for all.
-    pub(crate) fn allows(&self, source: Source) -> bool {
+    pub(crate) fn allows(&self, source: CallerNetwork) -> bool {
         if self.per_source.len() >= MAX_SOURCES {
             self.per_source.retain_recent();
         }

@@ -8,7 +8,7 @@ use lru::LruCache;
 use parking_lot::Mutex;
 use tlog::KeyId;
 
-use crate::front::source::Source;
+use crate::front::source::CallerNetwork;
 
 /// The number of entries of each kind. Each takes about a hundred bytes.
 const CAPACITY: NonZeroUsize = NonZeroUsize::MIN.saturating_add(4_095);
@@ -33,9 +33,9 @@ pub(super) struct Reputation(Mutex<ReputationTables>);
 
 #[derive(Debug)]
 struct ReputationTables {
-    failures: LruCache<(Source, KeyId), Failures>,
-    proven_keys: LruCache<(Source, KeyId), Instant>,
-    proven_sources: LruCache<Source, Instant>,
+    failures: LruCache<(CallerNetwork, KeyId), Failures>,
+    proven_keys: LruCache<(CallerNetwork, KeyId), Instant>,
+    proven_sources: LruCache<CallerNetwork, Instant>,
     logged_readers: LruCache<KeyId, Instant>,
 }
 
@@ -72,7 +72,7 @@ impl Reputation {
     }
 
     /// Whether notes from this source that named this key had invalid signatures lately.
-    pub(super) fn is_suspect(&self, source: Source, key: KeyId, now: Instant) -> bool {
+    pub(super) fn is_suspect(&self, source: CallerNetwork, key: KeyId, now: Instant) -> bool {
         let tables = self.0.lock();
         let failures = tables.failures.peek(&(source, key));
         failures.is_some_and(|failures| {
@@ -81,7 +81,7 @@ impl Reputation {
     }
 
     /// Whether an authentic note came from this source lately.
-    pub(super) fn is_proven(&self, source: Source, now: Instant) -> bool {
+    pub(super) fn is_proven(&self, source: CallerNetwork, now: Instant) -> bool {
         is_recent(
             self.0.lock().proven_sources.peek(&source),
             PROVEN_PERIOD,
@@ -90,7 +90,7 @@ impl Reputation {
     }
 
     /// Records that the key that a note named had not signed it.
-    pub(super) fn record_failure(&self, source: Source, key: KeyId, now: Instant) {
+    pub(super) fn record_failure(&self, source: CallerNetwork, key: KeyId, now: Instant) {
         let mut tables = self.0.lock();
         let before = tables.failures.peek(&(source, key));
         let recent = before.filter(|before| is_recent(Some(&before.last), SUSPECT_PERIOD, now));
@@ -101,7 +101,7 @@ impl Reputation {
     }
 
     /// Records an authentic note, with the key that it named, if any.
-    pub(super) fn record_authentic(&self, source: Source, key: Option<KeyId>, now: Instant) {
+    pub(super) fn record_authentic(&self, source: CallerNetwork, key: Option<KeyId>, now: Instant) {
         let mut tables = self.0.lock();
         tables.proven_sources.put(source, now);
         if let Some(key) = key {

@@ -7,9 +7,9 @@ use std::net::{IpAddr, Ipv6Addr, SocketAddr};
 /// networks of /64. A /48 would be too wide: mobile operators give each phone a /64, and 65,536 phones would share one
 /// limit.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Hash, derive_more::Display)]
-pub(crate) struct Source(IpAddr);
+pub(crate) struct CallerNetwork(IpAddr);
 
-impl Source {
+impl CallerNetwork {
     /// The source of a call whose connection has no known address. It counts as this machine.
     pub(crate) const UNKNOWN: Self = Self(IpAddr::V6(Ipv6Addr::LOCALHOST));
 
@@ -28,13 +28,13 @@ impl Source {
 pub(crate) mod tests {
     use super::*;
 
-    pub(crate) fn source(last_octet: u8) -> Source {
-        Source::new(SocketAddr::from(([192, 0, 2, last_octet], 1)))
+    pub(crate) fn source(last_octet: u8) -> CallerNetwork {
+        CallerNetwork::new(SocketAddr::from(([192, 0, 2, last_octet], 1)))
     }
 
     #[test]
     fn a_site_of_ipv6_is_one_source_and_a_mapped_address_is_its_ipv4_one() {
-        let of = |text: &str| Source::new(text.parse().unwrap());
+        let of = |text: &str| CallerNetwork::new(text.parse().unwrap());
         assert_eq!(of("[2001:db8::1]:1"), of("[2001:db8::ffff:2]:2"));
         assert_eq!(of("[2001:db8:0:1200::1]:1"), of("[2001:db8:0:12ff::1]:1"));
         assert_ne!(of("[2001:db8:0:1200::1]:1"), of("[2001:db8:0:1300::1]:1"));

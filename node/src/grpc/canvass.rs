@@ -5,7 +5,7 @@ use std::time::Duration;
 
 use proto::v1::canvass_server::Canvass;
 use proto::v1::{CanvassDocument, GetCanvassRequest};
-use results::Shown;
+use results::Visibility;
 use tonic::{Request, Response, Status};
 
 use super::Service;
@@ -20,9 +20,9 @@ impl Canvass for Service {
         let GetCanvassRequest { local, unreleased } = request.into_inner();
         catch_up_unless_local(&self.core, local).await?;
         let visibility = if unreleased {
-            Shown::Everything
+            Visibility::Everything
         } else {
-            Shown::Released
+            Visibility::Released
         };
         let compute = self.core.read_low_priority(move |_, view| {
             let canvass = results::canvass::Canvass::read(view, visibility)?;

@@ -20,7 +20,7 @@ pub(crate) mod transparency;
 
 use std::sync::Arc;
 
-use ::results::Shown;
+use ::results::Visibility;
 use proto::v1::activity_server::ActivityServer;
 use proto::v1::canvass_server::CanvassServer;
 use proto::v1::cluster_server::ClusterServer;
@@ -49,7 +49,7 @@ use crate::front::policy::LARGE_BODY;
 pub(crate) struct Service {
     core: Arc<Core>,
     exports: Arc<ExportCache>,
-    canvass: ResponseCache<Shown, CanvassDocument>,
+    canvass: ResponseCache<Visibility, CanvassDocument>,
     activity: ResponseCache<(), NodeActivity>,
     /// Allows only one start of a cluster at a time.
     start_lock: Mutex<()>,

@@ -17,7 +17,7 @@ use proto::v1::results_server::SERVICE_NAME;
 use proto::v1::{
     GetOutlookRequest, GetResultsRequest, Outlook, ResultsSnapshot, WatchResultsRequest,
 };
-use results::Shown;
+use results::Visibility;
 use tokio_stream::wrappers::ReceiverStream;
 use tonic::body::Body;
 use tonic::codegen::http;
@@ -47,7 +47,7 @@ pub(crate) struct ResultsService {
 }
 
 /// A kind of snapshot: its level of detail, which reports it contains, and its contest or `None` for all.
-type SnapshotKey = (Detail, Shown, Option<ContestId>);
+type SnapshotKey = (Detail, Visibility, Option<ContestId>);
 
 /// The pause between two snapshots for one client grows by this for each client. All clients together therefore get at
 /// most a thousand snapshots a second, which takes a small part of one core.
@@ -178,7 +178,7 @@ impl ResultsService {
         };
         let reading = self.core.read_low_priority(move |_, view| {
             let contest_view = view.of_contest(contest);
-            let visibility = Shown::Everything;
+            let visibility = Visibility::Everything;
             let mut outlook = outlook::read(&contest_view, visibility, OpenUnitFilter::All, limit)?;
             if wants_all && contest.is_some() {
                 outlook.outcomes = outlook::outcomes(&view.of_contest(None), visibility)?;

@@ -7,7 +7,7 @@ use std::time::Duration;
 
 use crate::telemetry::ImageRefusal;
 use bytes::Bytes;
-use headquarters::{Answer, Command, KnownImage};
+use headquarters::{Command, DeskReply, KnownImage};
 use store::{HashedFiles, TransferState};
 use tlog::{Hash, b64};
 use tokio::task::JoinSet;
@@ -161,8 +161,8 @@ async fn replicate(core: &Arc<Core>, hash: Hash) -> Result<(), ImageError> {
     sending.detach_all();
     let image = b64::encode_hash(&hash);
     match record(core, &Command::ImageStored { image }).await? {
-        Answer::Done { .. } => Ok(()),
-        Answer::Refused(refusal) => Err(unavailable(&refusal.to_string())),
+        DeskReply::Done { .. } => Ok(()),
+        DeskReply::Refused(refusal) => Err(unavailable(&refusal.to_string())),
     }
 }
 

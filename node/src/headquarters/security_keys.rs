@@ -9,7 +9,7 @@
 use std::collections::BTreeMap;
 use std::time::{Duration, Instant};
 
-use headquarters::{AddedKey, SecurityKey, Touch};
+use headquarters::{AddedKey, KeyAssertion, SecurityKey};
 use parking_lot::Mutex;
 use tlog::{b64, sha256};
 
@@ -83,7 +83,7 @@ impl Challenges {
     /// Whether a key has answered a challenge of this node.
     pub(crate) fn verify_assertion(
         &self,
-        assertion: &Touch,
+        assertion: &KeyAssertion,
         key: &SecurityKey,
         now: Instant,
     ) -> bool {
@@ -164,7 +164,7 @@ mod tests {
 
         // A signature of other bytes is not valid.
         let challenge = challenges.new_challenge(now).unwrap();
-        let touch = Touch {
+        let touch = KeyAssertion {
             id: credential.id.clone(),
             client_data: b64::encode(Token::client_data("webauthn.get", &challenge)),
             authenticator_data: b64::encode(Token::authenticator_data()),

@@ -8,7 +8,7 @@ use std::time::Duration;
 
 use bytes::Bytes;
 use futures::future::BoxFuture;
-use headquarters::{Answer, Command, Headquarters, Queue, QueueView, Refusal};
+use headquarters::{Command, DeskReply, Headquarters, Queue, QueueView, Refusal};
 use ledger::{Fault, Tables, View};
 use replica::AppliedPosition;
 use replica::rocks::TablesSnapshot;
@@ -25,14 +25,14 @@ use crate::{Core, ReadError, ReadPriority};
 pub(crate) fn submit<'a>(
     core: &'a Arc<Core>,
     command: &'a Command,
-) -> BoxFuture<'a, Result<Answer, RecordError>> {
+) -> BoxFuture<'a, Result<DeskReply, RecordError>> {
     Box::pin(async move {
         if find_refusal(core, command).await?.is_some() {
             // This node may not have applied a card, a session or a key that the other nodes already have.
             let result = barrier::wait(core).await;
             result.map_err(|error| unavailable(core, error.to_string()))?;
             if let Some(refusal) = find_refusal(core, command).await? {
-                return Ok(Answer::Refused(refusal));
+                return Ok(DeskReply::Refused(refusal));
             }
         }
         record(core, command).await
@@ -52,7 +52,7 @@ async fn find_refusal(core: &Arc<Core>, command: &Command) -> Result<Option<Refu
 pub(crate) fn record<'a>(
     core: &'a Arc<Core>,
     command: &Command,
-) -> BoxFuture<'a, Result<Answer, RecordError>> {
+) -> BoxFuture<'a, Result<DeskReply, RecordError>> {
     let command = Bytes::from(serde_json::to_vec(command).unwrap_or_default());
     Box::pin(async move {
         check_log_is_open(core)?;
@@ -63,7 +63,7 @@ pub(crate) fn record<'a>(
 }
 
 /// Proposes a command on this node, which must be the leader.
-pub(crate) async fn propose(core: &Arc<Core>, command: Bytes) -> Result<Answer, replica::Error> {
+pub(crate) async fn propose(core: &Arc<Core>, command: Bytes) -> Result<DeskReply, replica::Error> {
     core.replica
         .propose_headquarters(core.command_time(), command)
         .await

@@ -16,7 +16,7 @@ use bytes::Bytes;
 use caucus::ContestId;
 use futures::StreamExt as _;
 use replica::AppliedPosition;
-use results::Shown;
+use results::Visibility;
 use tokio::sync::watch;
 use tokio::time::{Instant, sleep, sleep_until};
 
@@ -44,12 +44,12 @@ const ALIVE_INTERVAL: Duration = Duration::from_secs(5);
 
 /// The last event of the results, and under `None` that of the page, for each contest.
 #[derive(Debug, Default)]
-pub(super) struct EventCache(ResponseCache<(Option<Shown>, Option<ContestId>), Event>);
+pub(super) struct EventCache(ResponseCache<(Option<Visibility>, Option<ContestId>), Event>);
 
 /// What the events of a stream contain.
 #[derive(Clone)]
 enum Topic {
-    Results(Shown, Access, Option<ContestId>),
+    Results(Visibility, Access, Option<ContestId>),
     PageTotals(Arc<PageCache>, Option<ContestId>),
 }
 

@@ -8,7 +8,7 @@ use axum::extract::{Extension, Query, State};
 use axum::http::HeaderMap;
 use axum::response::{IntoResponse, Response};
 use caucus::ContestId;
-use results::Shown;
+use results::Visibility;
 use results::canvass::Canvass;
 
 use super::compressed_json::CompressedJson;
@@ -36,9 +36,9 @@ const MAX_HELD_UNITS: usize = 200;
 /// The last responses.
 #[derive(Debug)]
 pub(super) struct ResultsCache {
-    results: ResponseCache<(Detail, Shown, Option<ContestId>), CompressedJson>,
-    outlook: ResponseCache<(OpenUnitFilter, Shown, Option<ContestId>), CompressedJson>,
-    canvass: ResponseCache<Shown, CompressedJson>,
+    results: ResponseCache<(Detail, Visibility, Option<ContestId>), CompressedJson>,
+    outlook: ResponseCache<(OpenUnitFilter, Visibility, Option<ContestId>), CompressedJson>,
+    canvass: ResponseCache<Visibility, CompressedJson>,
     timeline: ResponseCache<Option<ContestId>, CompressedJson>,
 }
 
@@ -80,7 +80,11 @@ pub(super) async fn results(
     let key = (detail, visibility, contest);
     let newest = cache.results.get(key, size, MAX_AGE, compute);
     let answer = newest.await?.respond(&headers);
-    Ok((cache_headers.only_if(visibility == Shown::Released), answer).into_response())
+    Ok((
+        cache_headers.only_if(visibility == Visibility::Released),
+        answer,
+    )
+        .into_response())
 }
 
 /// `GET /v1/outlook`
@@ -98,7 +102,7 @@ pub(super) async fn outlook(
         None => (visibility, OpenUnitFilter::All, MAX_OPEN_UNITS),
         // Reviewers settle these units before they are released.
         Some("held") => (
-            Shown::Everything,
+            Visibility::Everything,
             OpenUnitFilter::UnderReview,
             MAX_HELD_UNITS,
         ),
@@ -114,7 +118,11 @@ pub(super) async fn outlook(
     let key = (filter, visibility, contest);
     let newest = cache.outlook.get(key, size, MAX_AGE, compute);
     let answer = newest.await?.respond(&headers);
-    Ok((cache_headers.only_if(visibility == Shown::Released), answer).into_response())
+    Ok((
+        cache_headers.only_if(visibility == Visibility::Released),
+        answer,
+    )
+        .into_response())
 }
 
 /// `GET /v1/canvass?unreleased=`
@@ -131,7 +139,11 @@ pub(super) async fn canvass(
     let size = core.applied_size().get();
     let newest = cache.canvass.get(visibility, size, MAX_AGE, compute);
     let answer = newest.await?.respond(&headers);
-    Ok((cache_headers.only_if(visibility == Shown::Released), answer).into_response())
+    Ok((
+        cache_headers.only_if(visibility == Visibility::Released),
+        answer,
+    )
+        .into_response())
 }
 
 /// `GET /v1/timeline`: the course of the night.
@@ -157,7 +169,7 @@ pub(super) async fn timeline(
 pub(super) fn visibility(
     access: &Access,
     query: &BTreeMap<String, String>,
-) -> Result<Shown, Problem> {
+) -> Result<Visibility, Problem> {
     Ok(access.visibility(parse_flag(query, "unreleased")?)?)
 }
 

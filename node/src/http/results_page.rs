@@ -10,7 +10,7 @@ use axum::response::{IntoResponse as _, Response};
 use caucus::ContestId;
 use ledger::{Fault, Tables, View};
 use parking_lot::Mutex;
-use results::Shown;
+use results::Visibility;
 use results::page::{Colours, Contests, Counties, Precinct, Precincts, Scan, Totals};
 
 use super::compressed_json::CompressedJson;
@@ -104,7 +104,7 @@ impl PageCache {
                 let timeline = timeline.read(core).await?;
                 let size = timeline.size.get();
                 let read = CompressedJson::read(core, contest, move |_, view| {
-                    timeline.disputes.list(view, Shown::Released)
+                    timeline.disputes.list(view, Visibility::Released)
                 });
                 Ok((size, read.await?.1))
             }

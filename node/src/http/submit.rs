@@ -15,7 +15,7 @@ use axum::http::{Extensions, HeaderMap, HeaderName, HeaderValue, StatusCode};
 use axum::response::Response;
 use caucus::{Refusal, RefusalClass};
 use ledger::{Head, Outcome};
-use proto::convert::answer::Answer;
+use proto::convert::answer::SubmitAnswer;
 use serde::Serialize;
 
 use super::receipts::{self, HeadJson};
@@ -38,7 +38,7 @@ pub(super) async fn submit(
 ) -> Result<Response, Problem> {
     let caller = Caller::from_extensions(&extensions);
     let note = submitted_note(&headers, body)?;
-    let Answer { outcome, receipt } =
+    let SubmitAnswer { outcome, receipt } =
         submission::submit(&core, &caller, note, DEFAULT_WAIT).await?;
     let mut response = match (&outcome, receipt) {
         (Outcome::Refused { refusal, head }, _) => refusal_response(refusal, *head),

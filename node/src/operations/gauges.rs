@@ -119,10 +119,10 @@ async fn measure_units(core: &Arc<Core>) {
         let verified_or_held = progress.verified.saturating_add(progress.held);
         let received = progress.reported.saturating_sub(verified_or_held);
         let counts = [
-            (Standing::Silent, progress.missing()),
-            (Standing::Received, received),
-            (Standing::Verified, progress.verified),
-            (Standing::Held, progress.held),
+            (Standing::NotReported, progress.missing()),
+            (Standing::ReportedOnce, received),
+            (Standing::Confirmed, progress.verified),
+            (Standing::UnderReview, progress.held),
         ];
         for (standing, count) in counts {
             core.metrics.units.set(standing.as_str(), count);

@@ -16,7 +16,7 @@ use assets::runbooks::limits;
 use proto::health::{Cause, Severity};
 use proto::raft::cosign_response::Refusal;
 use replica::{PeerNode, ReplicaStatus};
-use tlog::witness::gossip::Stand;
+use tlog::witness::gossip::MajorityStatus;
 
 use crate::Core;
 use crate::consensus::barrier;
@@ -245,7 +245,7 @@ fn check_cosigning(core: &Core) -> Verdict {
     }
     // If the state cannot be read, the node ends anyway; this check does not report it.
     if let Ok(Some(active)) = core.active_manifest_now()
-        && core.state_agreement(active.nodes().len()) != Stand::Sound
+        && core.state_agreement(active.nodes().len()) != MajorityStatus::Sound
     {
         let why = "another node has another tree or state, and no majority agrees with this node; see its log";
         return Verdict::Failed(Cause::StateDisputed, why.to_owned());

@@ -28,7 +28,7 @@ use crate::telemetry::traces::TARGET;
 use bytes::Bytes;
 use futures::future::BoxFuture;
 use ledger::{Command, Effect, Outcome, RuleLevel};
-use proto::convert::answer::Answer;
+use proto::convert::answer::SubmitAnswer;
 use tracing::{Instrument as _, trace_span};
 
 pub(crate) use self::batches::NextBatch;
@@ -81,7 +81,7 @@ pub(crate) fn submit<'a>(
     caller: &'a Caller,
     note: Bytes,
     max_wait: Duration,
-) -> BoxFuture<'a, Result<Answer, RecordError>> {
+) -> BoxFuture<'a, Result<SubmitAnswer, RecordError>> {
     Box::pin(async move {
         let metrics = &core.metrics;
         let arrived = Instant::now();
@@ -115,7 +115,7 @@ pub(crate) fn submit<'a>(
             metrics.receipt_latency.observe(waited);
             core.recent_answers.add_receipt(core.uptime(), waited);
         }
-        Ok(Answer { outcome, receipt })
+        Ok(SubmitAnswer { outcome, receipt })
     })
 }
 

@@ -11,7 +11,7 @@ use std::sync::Arc;
 use crate::telemetry::ForwardResult;
 use crate::telemetry::traces::TARGET;
 use futures::future::BoxFuture;
-use ledger::{Act, Command, Effect, Outcome, RuleLevel};
+use ledger::{Command, CommandBody, Effect, Outcome, RuleLevel};
 use replica::codec::DecodedEntry;
 use tokio::runtime::Handle;
 use tracing::{Instrument as _, trace_span};
@@ -48,7 +48,7 @@ pub(super) async fn screen_and_record(
     command: Command,
     level: RuleLevel,
 ) -> Result<Outcome, RecordError> {
-    let (command, early_outcome) = if matches!(command.act, Act::Manifest { .. }) {
+    let (command, early_outcome) = if matches!(command.act, CommandBody::Manifest { .. }) {
         screen_blocking(core, command).await?
     } else {
         let screening = trace_span!(target: TARGET, "examine");
@@ -144,7 +144,7 @@ pub(crate) fn record_forwarded(
 /// Parses a forwarded note and verifies its signature on `runtime`, while the disks store it. Applying then finds both
 /// remembered. A leader with other work does not do this, because it adds a little processor time.
 pub(crate) fn verify_in_background(core: &Arc<Core>, runtime: &Handle, command: &Command) {
-    if matches!(command.act, Act::Manifest { .. }) || batches::pending_entries(core) > 0 {
+    if matches!(command.act, CommandBody::Manifest { .. }) || batches::pending_entries(core) > 0 {
         return;
     }
     let core = Arc::clone(core);

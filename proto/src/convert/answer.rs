@@ -10,15 +10,15 @@ use crate::v1::{self, submit_response};
 /// The result of submitting a note. On a client, `R` is a refusal in the node's words. A client verifies the receipt
 /// before it trusts the other fields.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub struct Answer<R = Refusal> {
+pub struct SubmitAnswer<R = Refusal> {
     /// Whether the ledger recorded the note, and with what effect.
     pub outcome: Outcome<R>,
     /// The `.tlog-proof` file of its leaf. `None` for a refusal, or if a majority did not cosign in time.
     pub receipt: Option<Bytes>,
 }
 
-impl From<Answer> for v1::SubmitResponse {
-    fn from(answer: Answer) -> Self {
+impl From<SubmitAnswer> for v1::SubmitResponse {
+    fn from(answer: SubmitAnswer) -> Self {
         let head = answer.outcome.head().map(v1::Head::from);
         let result = match answer.outcome {
             Outcome::Refused { refusal, .. } => {
@@ -50,7 +50,7 @@ impl From<Answer> for v1::SubmitResponse {
     }
 }
 
-impl<R: From<v1::Refusal>> Answer<R> {
+impl<R: From<v1::Refusal>> SubmitAnswer<R> {
     /// Reads the answer from a response. `None` if a part is missing or a hash has the wrong length.
     pub fn read(response: v1::SubmitResponse) -> Option<Self> {
         let head = response.head.as_ref().and_then(read_head);
@@ -128,7 +128,7 @@ mod tests {
 
     #[test]
     fn a_half_answer_is_no_answer() {
-        let read = |response| Answer::<v1::Refusal>::read(response);
+        let read = |response| SubmitAnswer::<v1::Refusal>::read(response);
         assert_eq!(read(v1::SubmitResponse::default()), None);
         let short = submit_response::Result::Recorded(v1::RecordedNotReceipted {
             effect: v1::Effect::Recorded.into(),
@@ -150,11 +150,12 @@ mod tests {
         });
         for effect in Effect::ALL {
             let leaf = LeafRef { index, hash };
-            let sent = Answer {
+            let sent = SubmitAnswer {
                 outcome: Outcome::Recorded { effect, leaf, head },
                 receipt: None,
             };
-            let Answer { outcome, .. } = Answer::<v1::Refusal>::read(sent.into()).unwrap();
+            let SubmitAnswer { outcome, .. } =
+                SubmitAnswer::<v1::Refusal>::read(sent.into()).unwrap();
             let effect = if effect == Effect::Applied {
                 Effect::Recorded
             } else {

@@ -7,7 +7,7 @@ use anyhow::Context;
 use reqwest::{Certificate, Client, Response};
 use tokio::task::JoinSet;
 
-use super::reader::{Got, Reader};
+use super::reader::{Reader, ReaderTotals};
 use super::tally::TallyNodes;
 
 /// Opens the pages, spread over the nodes, and reads their events until the returned set is
@@ -15,7 +15,7 @@ use super::tally::TallyNodes;
 pub(super) async fn watch(
     nodes: &TallyNodes,
     boards: usize,
-    got: &Arc<Got>,
+    got: &Arc<ReaderTotals>,
 ) -> anyhow::Result<JoinSet<()>> {
     let authority = Certificate::from_pem(nodes.authority()?.as_bytes())?;
     let mut reading = JoinSet::new();

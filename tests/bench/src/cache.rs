@@ -142,7 +142,7 @@ async fn longest_delay(cache: &Cache, publishers: &Publishers) -> anyhow::Result
 
 struct Publishers {
     desk: Desk,
-    made: Arc<setup::Made>,
+    made: Arc<setup::KeyedElection>,
 }
 
 impl Publishers {

@@ -7,7 +7,7 @@ use tokio::time::Instant;
 
 /// Everything that the readers have received so far.
 #[derive(Debug, Default)]
-pub(super) struct Got {
+pub(super) struct ReaderTotals {
     pub(super) updates: AtomicU64,
     pub(super) bytes: AtomicU64,
     /// The longest time that a reader still showed older figures than another.
@@ -18,13 +18,13 @@ pub(super) struct Got {
 
 #[derive(Debug)]
 pub(super) struct Reader {
-    got: Arc<Got>,
+    got: Arc<ReaderTotals>,
     /// Log size of the results that it shows.
     size: Option<u64>,
 }
 
 impl Reader {
-    pub(super) fn new(got: &Arc<Got>) -> Self {
+    pub(super) fn new(got: &Arc<ReaderTotals>) -> Self {
         Self {
             got: Arc::clone(got),
             size: None,

@@ -20,7 +20,7 @@ use tonic::Streaming;
 use super::generator::{LoadSettings, Pace};
 use super::measurement::Measurement;
 use super::phones::{self, Phones, Requests};
-use super::reader::{Got, Reader};
+use super::reader::{Reader, ReaderTotals};
 use super::tally::TallyNodes;
 use super::target::{Nodes, Target};
 use super::{boards, milliseconds, say};
@@ -103,7 +103,7 @@ pub(super) async fn run(
     say("the reports alone");
     let alone = measure(target, load).await?;
     say(&format!("the same with {readers} readers"));
-    let got = Arc::new(Got::default());
+    let got = Arc::new(ReaderTotals::default());
     let _reading = match kind {
         Reading::Streams => watch(target.nodes(), readers, &got).await?,
         Reading::Boards => boards::watch(target.nodes(), readers, &got).await?,
@@ -166,7 +166,11 @@ fn processor(nodes: &TallyNodes) -> anyhow::Result<Duration> {
 }
 
 /// Opens the streams, and reads them until the returned set is dropped.
-async fn watch(nodes: &TallyNodes, readers: usize, got: &Arc<Got>) -> anyhow::Result<JoinSet<()>> {
+async fn watch(
+    nodes: &TallyNodes,
+    readers: usize,
+    got: &Arc<ReaderTotals>,
+) -> anyhow::Result<JoinSet<()>> {
     let mut reading = JoinSet::new();
     let mut missing = readers;
     while missing > 0 {

@@ -19,7 +19,7 @@ use proto::v1::Effect;
 use proto::v1::submissions_client::SubmissionsClient;
 use proto::v1::submit_response::Result as Outcome;
 use receipt::Election;
-use setup::Made;
+use setup::KeyedElection;
 use testkit::{Night, Scale};
 use tests::audit;
 use tests::cluster::{Cluster, LogKeys, Spec, beside_this_program};
@@ -207,7 +207,7 @@ struct SignedReport {
 pub(super) struct UnitReport {
     unit: UnitId,
     sheets: [Worksheet; 2],
-    made: Arc<Made>,
+    made: Arc<KeyedElection>,
     election: Arc<Election>,
     time: UnixSeconds,
     ids: SeededRandom,

@@ -21,7 +21,7 @@ pub(super) struct Call {
     message: Vec<u8>,
 }
 
-pub(super) struct Answer {
+pub(super) struct CallResponse {
     pub(super) status: StatusCode,
     pub(super) headers: HeaderMap,
     pub(super) has_mark: bool,
@@ -224,7 +224,7 @@ impl Call {
         client: &Client,
         authorization: Option<&str>,
         marks: &Marks,
-    ) -> Answer {
+    ) -> CallResponse {
         let method = if self.method == "get" {
             Method::GET
         } else {
@@ -253,7 +253,7 @@ impl Call {
         let has_mark = marks.are_in(&body)
             || marks.are_in(format!("{headers:?}").as_bytes())
             || message.is_some_and(|message| marks.are_in_message(message));
-        Answer {
+        CallResponse {
             status: response.status(),
             headers,
             has_mark,

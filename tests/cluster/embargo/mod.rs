@@ -53,7 +53,7 @@ fn web_client(stage: &Stage) -> reqwest::Client {
 }
 
 /// Runs a command of `tally` in the election's folder.
-fn run(stage: &Stage, line: &str) -> testkit::Answer {
+fn run(stage: &Stage, line: &str) -> testkit::ProgramOutput {
     let tally = stage.cluster.tally().variable("TALLY_OUTBOX", "laptop");
     tally.folder(&stage.cluster.written.folder).line(line).run()
 }

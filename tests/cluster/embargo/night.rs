@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 use std::time::{Duration, Instant};
 
 use futures::StreamExt as _;
-use headquarters::{Queue, Role as DeskRole, Wish};
+use headquarters::{ChairRequestKind, Queue, Role as DeskRole};
 use import::election;
 use reqwest::{Method, StatusCode};
 use testkit::Night;
@@ -149,7 +149,7 @@ async fn headquarters_works(stage: &Stage) {
     let phone = "515-555-0101".to_owned();
     let caller = "Eva".to_owned();
     desks
-        .chair_asks(cluster, unit, Wish::Call { phone, caller })
+        .chair_asks(cluster, unit, ChairRequestKind::Call { phone, caller })
         .await
         .unwrap();
     desks

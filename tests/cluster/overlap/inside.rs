@@ -16,7 +16,7 @@ use tokio::time::sleep;
 const SIGUSR2: u64 = 1 << 11;
 
 /// A process, by its folder in `/proc`.
-pub(super) struct Inside {
+pub(super) struct ProcessInspector {
     folder: PathBuf,
 }
 
@@ -27,7 +27,7 @@ pub(super) enum Opener {
     OtherNode,
 }
 
-impl Inside {
+impl ProcessInspector {
     pub(super) fn new(id: u32) -> Self {
         let folder = PathBuf::from(format!("/proc/{id}"));
         Self { folder }

@@ -16,7 +16,7 @@ use tests::trace::Line;
 use tokio::time::{sleep, timeout};
 
 use super::deadline::STUCK;
-use super::inside::Inside;
+use super::inside::ProcessInspector;
 use crate::switched::compile;
 
 /// The sources in `faults/` of the libraries that every node preloads.
@@ -251,9 +251,9 @@ impl Machine {
     }
 
     /// The running process, to look into.
-    pub(super) fn inside(&self) -> anyhow::Result<Inside> {
+    pub(super) fn inside(&self) -> anyhow::Result<ProcessInspector> {
         let id = self.process.borrow().as_ref().and_then(NodeProcess::id);
-        Ok(Inside::new(id.context("the node does not run")?))
+        Ok(ProcessInspector::new(id.context("the node does not run")?))
     }
 
     /// Ends every fault, and starts the node if it does not run.

@@ -8,7 +8,7 @@ use cluster_client::chair;
 use cluster_client::clock::Clock as _;
 use cluster_client::random::SystemRandom;
 use drill::{Plan, UnitPlan};
-use headquarters::{Act, Ending, ItemId, Queue, Role};
+use headquarters::{DeskAction, Ending, ItemId, Queue, Role};
 use receipt::leaf::{Attest, Channel, Evidence, Figures, MediaType, Submission};
 use receipt::{Header, Leaf};
 use tests::desks::{Headquarters, Person};
@@ -67,7 +67,7 @@ impl<'a> Volunteers<'a> {
         self.take_calls(&operator).await;
         let supervisor = self.headquarters.sign_in(4, "desk 4").await.unwrap();
         supervisor
-            .act(Act::CallChairs {
+            .act(DeskAction::CallChairs {
                 units: self.silent(),
             })
             .await
@@ -255,7 +255,7 @@ impl<'a> Volunteers<'a> {
 
 async fn end(person: &Person, item: ItemId) {
     person
-        .act(Act::End {
+        .act(DeskAction::End {
             item,
             ending: Ending::Settled,
         })

@@ -8,7 +8,7 @@ use std::time::{Duration, Instant};
 use anyhow::{Context, ensure};
 use cluster_client::connection::NodeAddress;
 use cluster_client::desks::{Desks, Session};
-use headquarters::Act;
+use headquarters::DeskAction;
 use receipt::VoucherCode;
 use rustix::process::{Pid, Signal, kill_process};
 use serde_json::Value;
@@ -88,7 +88,7 @@ impl Demo {
             let card = VoucherCode::parse(code)?;
             let session = Session::begin(&desks, &election, &card, PIN, "desk 1").await?;
             let me = session.look().await?.me.context("the desk has no person")?;
-            session.act(Act::SignOut).await?;
+            session.act(DeskAction::SignOut).await?;
             staff.push(StaffCard {
                 name: me.name,
                 role: me.role,

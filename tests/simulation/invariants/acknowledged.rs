@@ -4,7 +4,7 @@ use ledger::View;
 use tests::history::{OperationKind, WriteOutcome};
 use tlog::LeafIndex;
 
-use super::{Invariant, Rest};
+use super::{Invariant, RunResults};
 
 #[derive(Default)]
 pub struct Acknowledged {
@@ -16,7 +16,7 @@ impl Invariant for Acknowledged {
         "I1 no acknowledged submission is lost"
     }
 
-    fn rest(&mut self, rest: &Rest<'_>) -> Result<(), String> {
+    fn rest(&mut self, rest: &RunResults<'_>) -> Result<(), String> {
         if !rest.at_rest {
             return Ok(());
         }

@@ -6,7 +6,7 @@ use std::collections::BTreeSet;
 use ledger::View;
 
 use super::tally::fold;
-use super::{Invariant, Rest};
+use super::{Invariant, RunResults};
 
 #[derive(Default)]
 pub struct Conflicts {
@@ -18,7 +18,7 @@ impl Invariant for Conflicts {
         "I9 conflicts are shown"
     }
 
-    fn rest(&mut self, rest: &Rest<'_>) -> Result<(), String> {
+    fn rest(&mut self, rest: &RunResults<'_>) -> Result<(), String> {
         let Some(state) = rest.states().into_iter().next() else {
             return Ok(());
         };

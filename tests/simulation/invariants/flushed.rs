@@ -6,7 +6,7 @@
 
 use std::sync::atomic::Ordering;
 
-use super::{Invariant, Rest};
+use super::{Invariant, RunResults};
 use crate::cluster::Cluster;
 
 #[derive(Default)]
@@ -27,7 +27,7 @@ impl Invariant for Flushed {
         unkept.next().map_or(Ok(()), Err)
     }
 
-    fn rest(&mut self, rest: &Rest<'_>) -> Result<(), String> {
+    fn rest(&mut self, rest: &RunResults<'_>) -> Result<(), String> {
         self.watch(rest.cluster)?;
         let looked = rest.cluster.places.iter();
         let looked = looked.map(|place| place.looked.load(Ordering::Relaxed));

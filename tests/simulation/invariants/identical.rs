@@ -7,7 +7,7 @@ use ledger::View;
 use replica::applied_index;
 use replica::interfaces::State as _;
 
-use super::{Invariant, Rest};
+use super::{Invariant, RunResults};
 use crate::cluster::Cluster;
 
 /// The root and the digest of the side state after each applied entry, from the first node that was
@@ -47,7 +47,7 @@ impl Invariant for Identical {
         Ok(())
     }
 
-    fn rest(&mut self, rest: &Rest<'_>) -> Result<(), String> {
+    fn rest(&mut self, rest: &RunResults<'_>) -> Result<(), String> {
         if !rest.at_rest {
             return Ok(());
         }

@@ -4,7 +4,7 @@ use ledger::View;
 use tests::history::{FinalLog, Verdict, check};
 use tlog::TreeSize;
 
-use super::{Invariant, Rest};
+use super::{Invariant, RunResults};
 
 #[derive(Default)]
 pub struct Linear {
@@ -16,7 +16,7 @@ impl Invariant for Linear {
         "I4 the history is linearizable"
     }
 
-    fn rest(&mut self, rest: &Rest<'_>) -> Result<(), String> {
+    fn rest(&mut self, rest: &RunResults<'_>) -> Result<(), String> {
         if !rest.at_rest {
             return Ok(());
         }

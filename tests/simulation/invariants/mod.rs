@@ -31,14 +31,14 @@ pub trait Invariant {
     }
 
     /// Checks everything at the end of the run.
-    fn rest(&mut self, rest: &Rest<'_>) -> Result<(), String>;
+    fn rest(&mut self, rest: &RunResults<'_>) -> Result<(), String>;
 
     /// Number of checks so far.
     fn evaluations(&self) -> u64;
 }
 
 /// The results of a run.
-pub struct Rest<'a> {
+pub struct RunResults<'a> {
     pub stage: &'a SimulationStage,
     pub cluster: &'a Cluster,
     pub seen: &'a Observations,
@@ -50,7 +50,7 @@ pub struct Rest<'a> {
     pub at_rest: bool,
 }
 
-impl Rest<'_> {
+impl RunResults<'_> {
     /// The states of all nodes that are up.
     pub fn states(&self) -> Vec<std::sync::Arc<SimState>> {
         let up = self.cluster.up().into_iter();

@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use tests::history::{OperationKind, WriteOutcome};
 
-use super::{Invariant, Rest};
+use super::{Invariant, RunResults};
 
 #[derive(Default)]
 pub struct Once {
@@ -16,7 +16,7 @@ impl Invariant for Once {
         "I6 a note is one leaf"
     }
 
-    fn rest(&mut self, rest: &Rest<'_>) -> Result<(), String> {
+    fn rest(&mut self, rest: &RunResults<'_>) -> Result<(), String> {
         let mut named = BTreeMap::new();
         for op in &rest.seen.ops {
             if let OperationKind::Write {

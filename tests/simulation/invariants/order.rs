@@ -2,7 +2,7 @@
 
 use tests::trace::{self, Line};
 
-use super::{Invariant, Rest};
+use super::{Invariant, RunResults};
 
 #[derive(Default)]
 pub struct LogOrder {
@@ -14,7 +14,7 @@ impl Invariant for LogOrder {
         "I8 the trace keeps the rules"
     }
 
-    fn rest(&mut self, rest: &Rest<'_>) -> Result<(), String> {
+    fn rest(&mut self, rest: &RunResults<'_>) -> Result<(), String> {
         let lines = rest.lines.iter().map(|(at, node, incarnation, event)| {
             // The event is converted to text and parsed again, like a line from a real node.
             Line::parse(&event.line(*at, *node, *incarnation)).unwrap()

@@ -4,7 +4,7 @@
 use cluster_client::check_receipt;
 use tlog::TreeSize;
 
-use super::{Invariant, Rest};
+use super::{Invariant, RunResults};
 
 #[derive(Default)]
 pub struct Receipts {
@@ -16,7 +16,7 @@ impl Invariant for Receipts {
         "I2 every receipt verifies"
     }
 
-    fn rest(&mut self, rest: &Rest<'_>) -> Result<(), String> {
+    fn rest(&mut self, rest: &RunResults<'_>) -> Result<(), String> {
         let states = rest.states();
         let mut looked = std::collections::BTreeSet::new();
         for promise in &rest.promises.all {

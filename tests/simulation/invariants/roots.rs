@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 
 use tests::history::OperationKind;
 
-use super::{Invariant, Rest};
+use super::{Invariant, RunResults};
 
 #[derive(Default)]
 pub struct Roots {
@@ -17,7 +17,7 @@ impl Invariant for Roots {
         "I3 no two roots for one size"
     }
 
-    fn rest(&mut self, rest: &Rest<'_>) -> Result<(), String> {
+    fn rest(&mut self, rest: &RunResults<'_>) -> Result<(), String> {
         let mut roots: BTreeMap<u64, Vec<u8>> = BTreeMap::new();
         let signed = rest.cluster.places.iter().flat_map(|place| {
             let signed = place.signed.lock().unwrap();

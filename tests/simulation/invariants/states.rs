@@ -3,7 +3,7 @@
 
 use std::sync::atomic::Ordering::Relaxed;
 
-use super::{Invariant, Rest};
+use super::{Invariant, RunResults};
 use crate::cluster::Cluster;
 
 /// Counts comparisons.
@@ -26,7 +26,7 @@ impl Invariant for States {
         Ok(())
     }
 
-    fn rest(&mut self, rest: &Rest<'_>) -> Result<(), String> {
+    fn rest(&mut self, rest: &RunResults<'_>) -> Result<(), String> {
         let places = rest.cluster.places.iter();
         self.evaluations = places.map(|place| place.compared.load(Relaxed)).sum();
         self.watch(rest.cluster)

@@ -8,11 +8,11 @@ use ledger::View;
 use receipt::Leaf;
 use tlog::{LeafHash, leaf_hash};
 
-use super::{Invariant, Rest};
+use super::{Invariant, RunResults};
 
 /// A report in the fold.
 #[derive(Clone, Debug)]
-pub struct Stands {
+pub struct CountedReport {
     pub hash: LeafHash,
     pub index: u64,
     /// Its sequence number in its chain.
@@ -22,13 +22,13 @@ pub struct Stands {
 }
 
 /// The submissions of a log by unit, in the log's order. The first value is the current one.
-pub fn fold(leaves: &[Vec<u8>]) -> BTreeMap<UnitId, (Stands, Vec<Stands>)> {
-    let mut units: BTreeMap<UnitId, (Stands, Vec<Stands>)> = BTreeMap::new();
+pub fn fold(leaves: &[Vec<u8>]) -> BTreeMap<UnitId, (CountedReport, Vec<CountedReport>)> {
+    let mut units: BTreeMap<UnitId, (CountedReport, Vec<CountedReport>)> = BTreeMap::new();
     for (bytes, index) in leaves.iter().zip(0..) {
         let Ok((Leaf::Submission(submission), _)) = Leaf::parse_entry(bytes) else {
             continue;
         };
-        let arrived = Stands {
+        let arrived = CountedReport {
             hash: leaf_hash(bytes),
             index,
             seq: submission.seq,
@@ -62,7 +62,7 @@ impl Invariant for Tally {
         "I7 the tally is the fold of the log"
     }
 
-    fn rest(&mut self, rest: &Rest<'_>) -> Result<(), String> {
+    fn rest(&mut self, rest: &RunResults<'_>) -> Result<(), String> {
         let units = fold(&rest.leaves());
         let Some(state) = rest.states().into_iter().next() else {
             return Ok(());

@@ -9,7 +9,7 @@ use ledger::{Memory, View};
 use proto::v1;
 use testkit::Night;
 
-use super::night::Course;
+use super::night::NightTimeline;
 use crate::audit::{Log, Receipts, same_as_view, verify_receipts};
 use crate::cluster::Cluster;
 use crate::exports;
@@ -102,7 +102,7 @@ pub(super) async fn after_the_night(
     cluster: &Cluster,
     night: &Night,
     outbox: &Path,
-    course: &Course,
+    course: &NightTimeline,
     idle: IdleNodes,
 ) -> anyhow::Result<CheckResults> {
     let reports: usize = night.count_stages().map(<[_]>::len).sum();

@@ -15,14 +15,14 @@ use crate::audit::alignments;
 /// The comparison of a night with the files that it was read from.
 #[derive(Debug, Serialize)]
 #[serde(untagged)]
-pub(super) enum Fed {
+pub(super) enum FeedCheck {
     /// The releases of Iowa 2020.
     Release(FeedComparison),
     /// Another night.
     Count(CountComparison),
 }
 
-impl Fed {
+impl FeedCheck {
     /// Compares the results of a node with the published ones.
     pub(super) fn of(night: &Night, checked: &CheckResults) -> anyhow::Result<Self> {
         if night.published.is_empty() {
@@ -142,7 +142,7 @@ fn last_of(unit: &PublishedUnit, group: &GroupId) -> u64 {
     unit.cells.get(group).map_or(0, |cell| cell.last.get())
 }
 
-impl fmt::Display for Fed {
+impl fmt::Display for FeedCheck {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
             Self::Release(compared) => write!(f, "{compared}"),

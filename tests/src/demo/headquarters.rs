@@ -2,7 +2,7 @@
 
 use anyhow::Context;
 use cluster_client::shell;
-use headquarters::{Act, ChairContact, ImageInfo, Mail, Role, Wish};
+use headquarters::{ChairContact, ChairRequestKind, DeskAction, ImageInfo, Mail, Role};
 use rehearsal::{can_photograph, photograph};
 use serde::Serialize;
 use testkit::Night;
@@ -63,7 +63,7 @@ pub(super) async fn furnish(
     });
     place.list_chairs(cluster, listed).await?;
     for (number, report) in night.reports.iter().take(CALLS).enumerate() {
-        let call = Wish::Call {
+        let call = ChairRequestKind::Call {
             phone: format!("515 555 01{number:02}"),
             caller: format!("Chair of {}", night.unit(report).name),
         };
@@ -120,9 +120,9 @@ async fn send_photographs(
     if let Some(report) = reports.next() {
         let image = first_page(None, &report.worksheet, 5)?;
         let mailbox = place.sign_in(PEOPLE.len(), "mailbox").await?;
-        mailbox.act(Act::Mail(mail(&image))).await?;
+        mailbox.act(DeskAction::Mail(mail(&image))).await?;
         place.desks.send_image(&image).await?;
-        mailbox.act(Act::SignOut).await?;
+        mailbox.act(DeskAction::SignOut).await?;
     }
     Ok(())
 }

@@ -62,7 +62,7 @@ pub async fn run(options: &DemoOptions) -> anyhow::Result<Summary> {
     let fed = options
         .feed
         .as_ref()
-        .map(|_| feed::Fed::of(&night, &checked));
+        .map(|_| feed::FeedCheck::of(&night, &checked));
     let mut summary = Summary::new(options, &night, &course, checked, fed.transpose()?);
     if !options.json {
         anstream::print!("{}", summary.night());

@@ -15,7 +15,7 @@ use drill::{Action, Step};
 use futures::TryStreamExt;
 use indicatif::{ProgressBar, ProgressStyle};
 use receipt::leaf::Role;
-use rehearsal::{Album, Answer, Chairs, Pace};
+use rehearsal::{Album, Chairs, Pace, StepReply};
 use testkit::Night;
 use tokio::sync::watch;
 
@@ -33,7 +33,7 @@ const AROUND_THE_KILL: Duration = Duration::from_secs(5);
 
 /// The events of the night. All times are from the demo's clock.
 #[derive(Debug)]
-pub(super) struct Course {
+pub(super) struct NightTimeline {
     /// Reports, in the order of their receipts.
     pub receipted: Vec<ReceiptedNote>,
     /// The leader at the beginning, and the one after the kill.
@@ -44,7 +44,7 @@ pub(super) struct Course {
     pub took: Duration,
 }
 
-impl Course {
+impl NightTimeline {
     /// The longest time without a receipt around the kill.
     pub(super) fn gap(&self) -> Duration {
         let from = self.killed.saturating_sub(AROUND_THE_KILL);
@@ -76,7 +76,7 @@ pub(super) async fn hold(
     night: &Night,
     folder: &Path,
     options: &DemoOptions,
-) -> anyhow::Result<Course> {
+) -> anyhow::Result<NightTimeline> {
     let made = Arc::clone(&cluster.made);
     let client = Client::new(cluster.connections.clone(), Arc::clone(&cluster.election));
     let desk = Desk::open(client, folder)?;
@@ -106,7 +106,7 @@ pub(super) async fn hold(
     )?;
     let took = clock.monotonic().saturating_sub(began);
     bar.finish_and_clear();
-    Ok(Course {
+    Ok(NightTimeline {
         receipted,
         leaders: fault.leaders,
         killed: fault.killed,
@@ -150,7 +150,7 @@ async fn report_all(
     let mut playing = pin!(chairs.play(steps.collect(), &pace));
     let mut all = Vec::new();
     while let Some(played) = playing.try_next().await? {
-        let Answer::Receipted(effect, receipt) = played.answer else {
+        let StepReply::Receipted(effect, receipt) = played.answer else {
             bail!("unit {}: {:?}", played.step.unit, played.answer);
         };
         ensure!(

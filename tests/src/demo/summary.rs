@@ -8,9 +8,9 @@ use serde::Serialize;
 use testkit::Night;
 
 use super::check::{CheckResults, PartResults};
-use super::feed::Fed;
+use super::feed::FeedCheck;
 use super::headquarters::SignInLinks;
-use super::night::{Course, millis};
+use super::night::{NightTimeline, millis};
 use super::observe::AlertTimes;
 use super::options::DemoOptions;
 use super::recount::Recount;
@@ -48,7 +48,7 @@ pub struct Summary {
     #[serde(skip_serializing_if = "Option::is_none")]
     delegates: Option<String>,
     #[serde(skip_serializing_if = "Option::is_none")]
-    feed: Option<Fed>,
+    feed: Option<FeedCheck>,
     #[serde(skip_serializing_if = "Option::is_none")]
     pub(super) recount: Option<Recount>,
     #[serde(skip_serializing_if = "Option::is_none")]
@@ -147,9 +147,9 @@ impl Summary {
     pub(super) fn new(
         options: &DemoOptions,
         night: &Night,
-        course: &Course,
+        course: &NightTimeline,
         checked: CheckResults,
-        feed: Option<Fed>,
+        feed: Option<FeedCheck>,
     ) -> Self {
         let status = checked.statuses.first();
         Self {
@@ -205,7 +205,7 @@ impl Summary {
             && self.exports_checked.len() == results::Format::ALL.len()
             && self.leader_killed != self.leader_after
             && !matches!(self.recount, Some(Recount::Failed { .. }))
-            && self.feed.as_ref().is_none_or(Fed::all_equal)
+            && self.feed.as_ref().is_none_or(FeedCheck::all_equal)
     }
 
     /// Formats the summary as one line of JSON.
@@ -241,7 +241,7 @@ fn results(part: &PartResults) -> Vec<GroupRow> {
 
 impl Latency {
     /// The latencies from the first sending to the verified receipt, in milliseconds.
-    fn of(course: &Course) -> Self {
+    fn of(course: &NightTimeline) -> Self {
         let mut histogram = Histogram::<u64>::new_with_bounds(1, 60_000_000, 3).ok();
         for receipted in &course.receipted {
             let took = receipted.receipted.saturating_sub(receipted.sent);

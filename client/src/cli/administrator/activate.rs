@@ -6,7 +6,7 @@ use clap::Args;
 use receipt::Leaf;
 use tlog::SignedNote;
 
-use crate::cli::shared::{Act, Failure, Outcome, ReasonFlag, SigningSession, file_io};
+use crate::cli::shared::{ActArgs, CliError, CliResult, ReasonFlag, SigningSession, file_io};
 
 /// Activate a successor manifest that was signed before the night; two administrators sign.
 #[derive(Debug, Args)]
@@ -23,11 +23,11 @@ pub(crate) struct Activate {
     why: ReasonFlag,
 }
 
-impl Act for Activate {
-    async fn leaf(self, session: &SigningSession) -> Outcome<Leaf> {
+impl ActArgs for Activate {
+    async fn leaf(self, session: &SigningSession) -> CliResult<Leaf> {
         let not_a_successor = || {
             let what = format!("`{}` is not a successor manifest", self.manifest.display());
-            Failure::usage(what)
+            CliError::usage(what)
                 .advise("give the note that the authority signed, with its line `successor`")
         };
         let note = SignedNote::parse(&file_io::read(&self.manifest)?)
@@ -35,7 +35,7 @@ impl Act for Activate {
         let leaf = Leaf::parse(&note).map_err(|error| not_a_successor().caused_by(&error))?;
         let manifest = leaf
             .manifest()
-            .filter(|manifest| manifest.effect == receipt::Effect::OnceActivated)
+            .filter(|manifest| manifest.effect == receipt::VersionStart::OnceActivated)
             .ok_or_else(not_a_successor)?;
         if !leaf.is_of(session.election.id(), session.election.genesis()) {
             return Err(not_a_successor().why("it belongs to another election"));

@@ -6,7 +6,7 @@ use clap::Args;
 use tlog::SignerKey;
 
 use crate::cli::shared::secrets::Passphrases;
-use crate::cli::shared::{Outcome, Output};
+use crate::cli::shared::{CliResult, Output};
 
 /// An administrator's key.
 #[derive(Debug, Args)]
@@ -19,7 +19,7 @@ pub(crate) struct AdminKeyFlag {
 }
 
 impl AdminKeyFlag {
-    pub(crate) fn open(&self, output: Output) -> Outcome<SignerKey> {
+    pub(crate) fn open(&self, output: Output) -> CliResult<SignerKey> {
         self.passphrases.signer(output, &self.key)
     }
 }

@@ -8,7 +8,7 @@ mod save;
 use std::path::{Path, PathBuf};
 
 use clap::{Args, Subcommand};
-use cluster_client::auditor::backup::{Inventory, Keep, ReadError, read};
+use cluster_client::auditor::backup::{FileRetention, Inventory, ReadError, read};
 use files::dates::timestamp;
 use receipt::{ElectionKind, Fingerprint};
 use serde_json::{Value, json};
@@ -18,7 +18,7 @@ use crate::cli::auditor::log::source::temporary_folder;
 use crate::cli::auditor::log::verify::{VerifiedLog, verify_folder};
 use crate::cli::block_on;
 use crate::cli::shared::args::BundleFlags;
-use crate::cli::shared::{Failure, Outcome, Output, trust};
+use crate::cli::shared::{CliError, CliResult, Output, trust};
 
 /// Save the log in one file; inspect, verify and restore such files.
 #[derive(Debug, Subcommand)]
@@ -60,7 +60,7 @@ pub(crate) struct VerifyBackup {
 }
 
 impl BackupCommand {
-    pub(crate) fn run(self, output: Output) -> Outcome {
+    pub(crate) fn run(self, output: Output) -> CliResult {
         match self {
             BackupCommand::Save(save) => block_on(save.run(output)),
             BackupCommand::Keep(keep) => block_on(keep.run(output)),
@@ -114,8 +114,8 @@ fn describe(inventory: &Inventory) -> String {
 }
 
 impl InspectBackup {
-    fn run(self, output: Output) -> Outcome {
-        let inventory = read_backup(&self.file, Keep::Nothing)?;
+    fn run(self, output: Output) -> CliResult {
+        let inventory = read_backup(&self.file, FileRetention::Nothing)?;
         let json = inventory_json(&self.file, &inventory);
         output.result("tally.backup-inspected/v1", &json, || {
             let description = describe(&inventory);
@@ -125,7 +125,7 @@ impl InspectBackup {
 }
 
 impl VerifyBackup {
-    fn run(self, output: Output) -> Outcome {
+    fn run(self, output: Output) -> CliResult {
         self.trust.warn_if_short_fingerprint(output);
         let (inventory, log) = verify_file(&self.file, &self.trust)?;
         let mut verdict = log.verdict(&self.trust);
@@ -140,20 +140,20 @@ impl VerifyBackup {
 }
 
 /// Unpacks a backup into a temporary folder and verifies it.
-pub(crate) fn verify_file(file: &Path, trust: &BundleFlags) -> Outcome<(Inventory, VerifiedLog)> {
+pub(crate) fn verify_file(file: &Path, trust: &BundleFlags) -> CliResult<(Inventory, VerifiedLog)> {
     let temporary = temporary_folder()?;
-    let inventory = read_backup(file, Keep::Passing(temporary.path()))?;
+    let inventory = read_backup(file, FileRetention::Passing(temporary.path()))?;
     let log = verify_unpacked(file, &inventory, temporary.path(), trust)?;
     Ok((inventory, log))
 }
 
 /// Reads a whole backup. If a file in it is damaged, the failure names the file.
-fn read_backup(file: &Path, keep: Keep<'_>) -> Outcome<Inventory> {
+fn read_backup(file: &Path, keep: FileRetention<'_>) -> CliResult<Inventory> {
     read(file, keep).map_err(|error| match &error {
         ReadError::Disk(_) => {
-            Failure::usage(format!("cannot read `{}`", file.display())).caused_by(&error)
+            CliError::usage(format!("cannot read `{}`", file.display())).caused_by(&error)
         }
-        ReadError::Damaged { .. } => Failure::invalid(format!("`{}` is damaged", file.display()))
+        ReadError::Damaged { .. } => CliError::invalid(format!("`{}` is damaged", file.display()))
             .caused_by(&error)
             .advise(
                 "use another copy of the backup; you can still read the undamaged files with `tar`",
@@ -167,14 +167,14 @@ fn verify_unpacked(
     inventory: &Inventory,
     folder: &Path,
     trust: &BundleFlags,
-) -> Outcome<VerifiedLog> {
+) -> CliResult<VerifiedLog> {
     if let Some(fingerprint) = trust::expected_fingerprint(trust)?
         && !fingerprint.matches(&inventory.genesis)
     {
         let what = format!("`{}` belongs to another election", file.display());
         let actual = Fingerprint::of(inventory.genesis);
         let why = format!("its fingerprint is {actual}, the one given is {fingerprint}");
-        return Err(Failure::invalid(what).why(why).advise(
+        return Err(CliError::invalid(what).why(why).advise(
             "take the backup of this election; a rehearsal and the live election have different fingerprints",
         ));
     }
@@ -193,7 +193,7 @@ fn verify_unpacked(
         && inventory.level == verified.level;
     if !is_consistent {
         let what = format!("the inventory of `{}` is not valid", file.display());
-        return Err(Failure::invalid(what)
+        return Err(CliError::invalid(what)
             .why("its log is not the one that the inventory describes")
             .advise("the inventory was changed; use another copy of the backup"));
     }

@@ -25,7 +25,7 @@ use super::watch_flags::WatchFlags;
 use super::{script_check, totals_check};
 use crate::cli::chair::report;
 use crate::cli::shared::{
-    Exit, Failure, NetworkAndBundleFlags, OrFail, Outcome, Output, Passphrases, RetryFlag, args,
+    CliError, CliResult, Exit, NetworkAndBundleFlags, OrFail, Output, Passphrases, RetryFlag, args,
     current_report, file_io, listener, trust,
 };
 
@@ -102,7 +102,7 @@ struct Reporter<'k> {
 }
 
 impl Canary {
-    pub(crate) async fn run(self, output: Output) -> Outcome {
+    pub(crate) async fn run(self, output: Output) -> CliResult {
         let key = self.passphrases.signer(output, &self.key)?;
         let mut connected = None;
         let report = async || {
@@ -127,7 +127,7 @@ impl Canary {
     }
 
     /// Starts the health page and the metrics, if they have an address.
-    async fn serve(&self, output: Output, stats: &SharedStats) -> Outcome<()> {
+    async fn serve(&self, output: Output, stats: &SharedStats) -> CliResult<()> {
         if self.metrics.or(self.watch_flags.listen).is_none() {
             return Ok(());
         }
@@ -156,7 +156,7 @@ impl Canary {
 
     /// Starts to compare the log with the remembered one, the nodes' totals with each other, and the served scripts with
     /// this program's.
-    fn start_comparisons(&self, monitor: &Monitor) -> Outcome<()> {
+    fn start_comparisons(&self, monitor: &Monitor) -> CliResult<()> {
         let network = &self.remote.network;
         let card_sites = self.watch_flags.card_sites();
         let folder = self.state.clone().or_else(|| args::data_folder("canary"));
@@ -184,7 +184,7 @@ impl Canary {
         Ok(())
     }
 
-    async fn connect<'k>(&self, key: &'k SignerKey) -> Outcome<Reporter<'k>> {
+    async fn connect<'k>(&self, key: &'k SignerKey) -> CliResult<Reporter<'k>> {
         let connections = self.remote.network.connect()?.reading_with(key);
         let fetched = bundle::fetch(&connections, self.fingerprint()?).await;
         let (_, election) =
@@ -200,9 +200,9 @@ impl Canary {
         })
     }
 
-    fn fingerprint(&self) -> Outcome<Fingerprint> {
+    fn fingerprint(&self) -> CliResult<Fingerprint> {
         trust::expected_fingerprint(&self.remote.trust)?.ok_or_else(|| {
-            Failure::usage("no election to report to")
+            CliError::usage("no election to report to")
                 .advise("set TALLY_FINGERPRINT to the published code, or give --bundle DIR")
         })
     }
@@ -210,7 +210,7 @@ impl Canary {
 
 impl Reporter<'_> {
     /// Sends the empty sheet as a correction of the previous one, and waits for the receipt.
-    async fn report(&self) -> Outcome<ReceiptedReport> {
+    async fn report(&self) -> CliResult<ReceiptedReport> {
         let mut collisions = 0..MAX_COLLISIONS;
         loop {
             let note = self.sign_next().await?;
@@ -231,7 +231,7 @@ impl Reporter<'_> {
 
     /// A correction's id follows from the report that it corrects. So if two canaries correct the same one, the nodes
     /// refuse the second. With an id of its own, that one would be a rival, which puts the test line under review.
-    async fn sign_next(&self) -> Outcome<SignedNote> {
+    async fn sign_next(&self) -> CliResult<SignedNote> {
         let election = self.client.election();
         let rules = election.latest().rules().of_unit(&self.unit);
         let connections = self.client.connections();
@@ -248,7 +248,7 @@ impl Reporter<'_> {
         if let Some(current) = &current
             && !current.worksheet.is_zero()
         {
-            return Err(Failure::usage(format!(
+            return Err(CliError::usage(format!(
                 "`{}` has a report with people: the canary would replace it",
                 self.unit.id
             ))
@@ -271,27 +271,27 @@ impl Reporter<'_> {
 }
 
 /// The verified receipt, or the reason why there is none.
-fn receipt_of(delivery: Delivery<Receipt>) -> Outcome<Receipt> {
+fn receipt_of(delivery: Delivery<Receipt>) -> CliResult<Receipt> {
     match delivery {
         Delivery::Receipted(receipted) => Ok(receipted.receipt),
         Delivery::Refused { refusal, .. } => {
-            Err(Failure::new(Exit::Refused, "the report was refused").why(refusal.message))
+            Err(CliError::new(Exit::Refused, "the report was refused").why(refusal.message))
         }
         Delivery::NotYet(pending) => {
-            let failure = Failure::new(Exit::NoAnswer, "no receipt came in time");
+            let failure = CliError::new(Exit::NoAnswer, "no receipt came in time");
             Err(failure.why_each(pending.troubles.values()))
         }
     }
 }
 
 /// Checks that the unit's county sends no delegates, so that a sheet of zeros changes no result.
-fn check_test_unit(unit: &Unit, roster: &Roster) -> Outcome<()> {
+fn check_test_unit(unit: &Unit, roster: &Roster) -> CliResult<()> {
     if let Kind::Precinct { county, .. } = &unit.kind
         && roster.county(county).is_some_and(|it| it.ratio().0 == 0)
     {
         return Ok(());
     }
-    Err(Failure::usage(format!("people may meet at `{}`", unit.id))
+    Err(CliError::usage(format!("people may meet at `{}`", unit.id))
         .why("the canary needs a precinct whose county sends no delegates to the state convention")
         .advise("`docs/ceremony.md` has the two lines for the roster"))
 }

@@ -12,7 +12,7 @@ use files::keyfile::Passphrase;
 use serde_json::json;
 
 use crate::cli::shared::{
-    Exit, Failure, OrFail, Outcome, Output, Passphrases, container, file_io, secrets,
+    CliError, CliResult, Exit, OrFail, Output, Passphrases, container, file_io, secrets,
 };
 
 /// Make and show certificates for the nodes.
@@ -82,7 +82,7 @@ pub(crate) struct ShowCertificate {
 }
 
 impl CertCommand {
-    pub(crate) fn run(self, output: Output) -> Outcome {
+    pub(crate) fn run(self, output: Output) -> CliResult {
         match self {
             CertCommand::Init(init) => init.run(output),
             CertCommand::Issue(issue) => issue.run(output),
@@ -92,7 +92,7 @@ impl CertCommand {
 }
 
 impl InitCa {
-    fn run(self, output: Output) -> Outcome {
+    fn run(self, output: Output) -> CliResult {
         let ca = Authority::new(&self.election, SystemClock::start().unix())?;
         let passphrase =
             self.encryption
@@ -103,7 +103,7 @@ impl InitCa {
 }
 
 impl IssueCertificates {
-    fn run(self, output: Output) -> Outcome {
+    fn run(self, output: Output) -> CliResult {
         let certificate = file_io::read_text(&self.ca.join("ca.crt"))?;
         let key = self.passphrases.pem(output, &self.ca.join("ca.key"))?;
         let ca = Authority::open(Pair { certificate, key })?;
@@ -130,13 +130,13 @@ impl IssueCertificates {
 }
 
 impl ShowCertificate {
-    fn run(self, output: Output) -> Outcome {
+    fn run(self, output: Output) -> CliResult {
         let describe = |file: &PathBuf| {
             certificate::describe(&file_io::read_text(file)?)
                 .or_fail(Exit::Usage, format!("cannot show `{}`", file.display()))
         };
         let certificates = self.files.iter().map(describe);
-        let certificates = certificates.collect::<Outcome<Vec<_>>>()?;
+        let certificates = certificates.collect::<CliResult<Vec<_>>>()?;
         let json = json!({ "certificates": certificates });
         output.result("tally.certificates/v1", &json, || {
             let texts: Vec<String> = certificates.iter().map(describe_certificate).collect();
@@ -170,7 +170,7 @@ fn write(
     folder: &Path,
     pairs: &[(&str, &Pair)],
     passphrase: Option<&Passphrase>,
-) -> Outcome<Vec<String>> {
+) -> CliResult<Vec<String>> {
     container::expect_lasting(folder)?;
     std::fs::create_dir_all(folder).or_unwritable(folder)?;
     let mut written = Vec::new();
@@ -188,8 +188,8 @@ fn write(
     Ok(written)
 }
 
-impl From<certificate::Error> for Failure {
-    fn from(error: certificate::Error) -> Failure {
-        Failure::new(Exit::Failed, "cannot make the certificate").caused_by(&error)
+impl From<certificate::Error> for CliError {
+    fn from(error: certificate::Error) -> CliError {
+        CliError::new(Exit::Failed, "cannot make the certificate").caused_by(&error)
     }
 }

@@ -18,7 +18,7 @@ use serde_json::json;
 use super::doctor::Checkup;
 use super::status::StatusReport;
 use crate::cli::shared::args::NetworkFlags;
-use crate::cli::shared::{Exit, Failure, OrFail, Outcome, Output, file_io};
+use crate::cli::shared::{CliError, CliResult, Exit, OrFail, Output, file_io};
 
 /// How much of a file is included. Only the end is used, because a log's last lines show what went wrong.
 const MAX_FILE_BYTES: u64 = 16 * 1024 * 1024;
@@ -58,7 +58,7 @@ pub(crate) struct DebugBundle {
 }
 
 impl DebugBundle {
-    pub(crate) async fn run(self, output: Output) -> Outcome {
+    pub(crate) async fn run(self, output: Output) -> CliResult {
         let connections = self.network.connect()?;
         let view = View::fetch_with_self_test(&connections).await;
         let verdict = health::Verdict::of_nodes(&view);
@@ -98,7 +98,7 @@ impl DebugBundle {
             *text = redaction.apply(text);
         }
         let bytes = archive(&texts)
-            .ok_or_else(|| Failure::new(Exit::Failed, "a name is too long for the archive"))?;
+            .ok_or_else(|| CliError::new(Exit::Failed, "a name is too long for the archive"))?;
         file_io::write_private(&self.out, &bytes)?;
         let file = self.out.display().to_string();
         let names = texts.into_iter();

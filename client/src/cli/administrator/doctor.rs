@@ -27,7 +27,7 @@ use super::status::{health_exit, not_checked_line, restartable_line};
 use super::{script_check, verdict};
 use crate::cli::shared::args::NetworkFlags;
 use crate::cli::shared::installed_docs::with_doc_paths;
-use crate::cli::shared::{Outcome, Output, Wording, effect, file_io, warnings, without_nulls};
+use crate::cli::shared::{CliResult, Output, Wording, effect, file_io, warnings, without_nulls};
 
 /// Check the cluster, explain how to fix problems, and say which node may be restarted now.
 #[derive(Debug, Args)]
@@ -69,7 +69,7 @@ pub(crate) struct Checkup {
 }
 
 impl Doctor {
-    pub(crate) async fn run(self, output: Output) -> Outcome {
+    pub(crate) async fn run(self, output: Output) -> CliResult {
         if self.readiness_flags.readiness {
             let (view, checklist) = self.readiness(output).await?;
             return readiness::show(output, &checklist, &view);
@@ -80,13 +80,13 @@ impl Doctor {
     }
 
     /// The list that `--readiness` prints, after the nodes' answers on which it rests.
-    pub(crate) async fn readiness(&self, output: Output) -> Outcome<(View, Readiness)> {
+    pub(crate) async fn readiness(&self, output: Output) -> CliResult<(View, Readiness)> {
         let (view, checkup) = self.run_checks(output).await?;
         let checklist = Box::pin(self.checklist(output, &view, &checkup)).await?;
         Ok((view, readiness::with_installed_paths(checklist)))
     }
 
-    async fn run_checks(&self, output: Output) -> Outcome<(View, Checkup)> {
+    async fn run_checks(&self, output: Output) -> CliResult<(View, Checkup)> {
         let connections = self.network.connect()?;
         let card_sites = self.pages.iter().filter_map(|it| it.as_str().parse().ok());
         let (view, verdict) = verdict::look(&self.network, card_sites.collect()).await?;

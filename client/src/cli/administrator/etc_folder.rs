@@ -9,7 +9,7 @@ use std::path::{Path, PathBuf};
 use cluster_client::disk::create_new;
 use cluster_client::shell;
 
-use crate::cli::shared::{Advise, Exit, Failure, OrFail, Outcome};
+use crate::cli::shared::{Advise, CliError, CliResult, Exit, OrFail};
 
 const FOLDER_MODE: u32 = 0o750;
 const FILE_MODE: u32 = 0o640;
@@ -27,7 +27,7 @@ pub(crate) struct EtcFolder {
 
 impl EtcFolder {
     /// Finds the folder, which the package creates.
-    pub(crate) fn open(root: &Path) -> Outcome<Self> {
+    pub(crate) fn open(root: &Path) -> CliResult<Self> {
         let folder = root.join("etc/tally");
         let path = folder.display();
         let metadata = std::fs::metadata(&folder)
@@ -37,7 +37,7 @@ impl EtcFolder {
         let group = metadata.gid();
         if root == Path::new("/") && group == 0 {
             let what = format!("`{path}` belongs to the group root");
-            return Err(Failure::usage(what)
+            return Err(CliError::usage(what)
                 .why("nodes run as the user tally and could not read their keys")
                 .advise(format!("run `chown root:tally {path}`")));
         }
@@ -53,7 +53,7 @@ impl EtcFolder {
     }
 
     /// Fails if the name exists.
-    pub(crate) fn require_absent(&self, name: &str) -> Outcome<()> {
+    pub(crate) fn require_absent(&self, name: &str) -> CliResult<()> {
         let path = self.path(name);
         if !path.exists() {
             return Ok(());
@@ -61,13 +61,13 @@ impl EtcFolder {
         let from = shell::path(&path);
         let to = shell::path(self.path(&format!("{name}.old")));
         let what = format!("`{}` exists", path.display());
-        Err(Failure::usage(what).advise(format!(
+        Err(CliError::usage(what).advise(format!(
             "nothing was changed; to set it up again, run `mv {from} {to}` first"
         )))
     }
 
     /// Adds a folder with all its files, or nothing.
-    pub(crate) fn add_folder(&self, name: &str, files: &[NewFile]) -> Outcome<PathBuf> {
+    pub(crate) fn add_folder(&self, name: &str, files: &[NewFile]) -> CliResult<PathBuf> {
         self.require_absent(name)?;
         let path = self.path(name);
         let temporary = self.path(&format!(".{name}.unfinished"));
@@ -82,7 +82,7 @@ impl EtcFolder {
         })
     }
 
-    pub(crate) fn add(&self, name: &str, bytes: &[u8]) -> Outcome<PathBuf> {
+    pub(crate) fn add(&self, name: &str, bytes: &[u8]) -> CliResult<PathBuf> {
         self.require_absent(name)?;
         let path = self.path(name);
         self.replace(&path, bytes)?;
@@ -90,7 +90,7 @@ impl EtcFolder {
     }
 
     /// Replaces a file atomically.
-    pub(crate) fn replace(&self, path: &Path, bytes: &[u8]) -> Outcome<()> {
+    pub(crate) fn replace(&self, path: &Path, bytes: &[u8]) -> CliResult<()> {
         let temporary = path.with_added_extension("unfinished");
         let _ = std::fs::remove_file(&temporary);
         let written = self.write(&temporary, bytes);
@@ -125,8 +125,8 @@ impl EtcFolder {
     }
 }
 
-fn cannot_write(path: &Path, error: &io::Error) -> Failure {
-    let failure = Failure::new(Exit::Failed, format!("cannot write `{}`", path.display()));
+fn cannot_write(path: &Path, error: &io::Error) -> CliError {
+    let failure = CliError::new(Exit::Failed, format!("cannot write `{}`", path.display()));
     let failure = failure.caused_by(error);
     if error.kind() == io::ErrorKind::PermissionDenied {
         return failure.advise("run the command as root, for example with `sudo`");

@@ -13,10 +13,10 @@ use std::time::Duration;
 use admin::health::Comparison;
 use admin::members::View;
 use admin::members::view::RespondingNode;
-use cluster_client::answer::Trouble;
+use cluster_client::answer::NodeFailure;
 use cluster_client::auditor::log::fetch::fetch_checkpoint;
-use cluster_client::auditor::log::source::Source;
-use cluster_client::auditor::log::verify::judge;
+use cluster_client::auditor::log::source::LogLocation;
+use cluster_client::auditor::log::verify::verify_checkpoint;
 use cluster_client::bundle;
 use cluster_client::clock::{Clock as _, SystemClock};
 use cluster_client::connection::Connections;
@@ -62,7 +62,7 @@ struct History {
 }
 
 pub(super) struct NodeLog {
-    source: Source,
+    source: LogLocation,
     /// The node was ready before it told its size.
     is_ready: bool,
     incarnation: String,
@@ -192,7 +192,7 @@ impl LogMonitor {
         logs.retain(|log| log.checkpoint.is_some());
         let is_valid = |log: &NodeLog, election: Option<&Election>| {
             let pair = log.checkpoint.as_ref().zip(election);
-            pair.is_some_and(|(signed, election)| judge(signed, election).is_ok())
+            pair.is_some_and(|(signed, election)| verify_checkpoint(signed, election).is_ok())
         };
         if !logs.iter().all(|log| is_valid(log, self.election.as_ref())) {
             let fetched = bundle::fetch(&self.connections, self.fingerprint).await;
@@ -242,10 +242,10 @@ impl NodeLog {
     pub(super) async fn fetch(
         connections: &Connections,
         node: RespondingNode<'_>,
-    ) -> Result<Self, Trouble> {
+    ) -> Result<Self, NodeFailure> {
         let (checkpoint, size, root) = fetch_checkpoint(connections, node.index).await?;
         Ok(Self {
-            source: Source::Node {
+            source: LogLocation::Node {
                 connections: connections.clone(),
                 node: node.index,
             },
@@ -258,7 +258,11 @@ impl NodeLog {
     }
 
     /// Whether the node proves that its log begins with this tree.
-    pub(super) async fn begins_with(&self, size: TreeSize, root: &Hash) -> Result<bool, Trouble> {
+    pub(super) async fn begins_with(
+        &self,
+        size: TreeSize,
+        root: &Hash,
+    ) -> Result<bool, NodeFailure> {
         if size >= self.size {
             return Ok(size == self.size && self.root == Some(*root));
         }

@@ -18,7 +18,7 @@ use setup::make_log_key;
 use tlog::{CosignerKey, Origin, SignerKey};
 
 use crate::cli::shared::secrets::{self, Passphrases};
-use crate::cli::shared::{Exit, Failure, OrFail, Outcome, Output, file_io};
+use crate::cli::shared::{CliError, CliResult, Exit, OrFail, Output, file_io};
 
 /// Make a node's keys and set up its folder, on its own machine.
 #[derive(Debug, Subcommand)]
@@ -73,7 +73,7 @@ pub(crate) struct Keygen {
 }
 
 impl NodeCommand {
-    pub(crate) fn run(self, output: Output) -> Outcome {
+    pub(crate) fn run(self, output: Output) -> CliResult {
         match self {
             NodeCommand::Keygen(keygen) => keygen.run(output),
             NodeCommand::Install(install) => install.run(output),
@@ -84,7 +84,7 @@ impl NodeCommand {
 }
 
 impl Keygen {
-    fn run(self, output: Output) -> Outcome {
+    fn run(self, output: Output) -> CliResult {
         let id_number = self
             .id
             .as_str()
@@ -94,7 +94,7 @@ impl Keygen {
             .or_else(|| id_number.parse().ok())
             .filter(|ordinal| (1..=receipt::MAX_ORDINAL).contains(ordinal))
             .ok_or_else(|| {
-                Failure::usage("the node's ordinal was not given")
+                CliError::usage("the node's ordinal was not given")
                     .advise("give --ordinal NUMBER; no node may have had it before")
             })?;
         let name = self
@@ -134,7 +134,7 @@ impl Keygen {
     }
 
     /// The log key: the given one, or a new one.
-    fn log_key(&self, output: Output) -> Outcome<SignerKey> {
+    fn log_key(&self, output: Output) -> CliResult<SignerKey> {
         let Some(file) = &self.log_key else {
             return Ok(make_log_key(&self.origin, &mut SystemRandom));
         };
@@ -145,13 +145,13 @@ impl Keygen {
             return Ok(key);
         }
         let what = format!("`{}` is not the key of `{origin}`", file.display());
-        Err(Failure::usage(what)
+        Err(CliError::usage(what)
             .why(format!("it is the key of {name}"))
             .advise("give the `log.key` of the first node of this log"))
     }
 
     /// The passphrase for this node's keys. A second file only opens the given log key.
-    fn new_passphrase(&self, output: Output) -> Outcome<Passphrase> {
+    fn new_passphrase(&self, output: Output) -> CliResult<Passphrase> {
         let mut passphrases = self.passphrases.clone();
         if self.log_key.is_some() {
             passphrases.files.truncate(1);

@@ -11,7 +11,7 @@ use serde_json::json;
 
 use crate::cli::shared::file_io::{self, EmptyFolder};
 use crate::cli::shared::page_files::{exported, uncompressed_files};
-use crate::cli::shared::{Exit, Failure, Outcome, Output};
+use crate::cli::shared::{CliError, CliResult, Exit, Output};
 
 /// Write the pages as files, for a web server that no node controls.
 #[derive(Debug, Subcommand)]
@@ -45,7 +45,7 @@ pub(crate) struct ExportPages {
 }
 
 impl ExportPages {
-    pub(crate) fn run(self, output: Output) -> Outcome {
+    pub(crate) fn run(self, output: Output) -> CliResult {
         let nodes = self.nodes.iter().map(|node| format!("https://{node}"));
         let nodes: Vec<String> = nodes.collect();
         let target = EmptyFolder::require(&self.folder)?;
@@ -57,7 +57,7 @@ impl ExportPages {
         }
         if file_count == 0 {
             return Err(
-                Failure::new(Exit::Failed, "this program was built without the pages")
+                CliError::new(Exit::Failed, "this program was built without the pages")
                     .advise("run `./ops/pages` in the checkout, then build `tally` again"),
             );
         }
@@ -72,7 +72,7 @@ impl ExportPages {
     }
 }
 
-fn write(folder: &Path, name: &str, file: &[u8]) -> Outcome<()> {
+fn write(folder: &Path, name: &str, file: &[u8]) -> CliResult<()> {
     let path = match name {
         "board.html" => folder.join("index.html"),
         _ => folder.join(name),

@@ -37,7 +37,7 @@ use crate::cli::headquarters::restore;
 use crate::cli::shared::args::{BundleFlags, NetworkAndBundleFlags};
 use crate::cli::shared::trust::VerifiedElection;
 use crate::cli::shared::{
-    Advise, Exit, Failure, OrFail, OutboxFolder, Outcome, Output, effect, file_io, trust, warn,
+    Advise, CliError, CliResult, Exit, OrFail, OutboxFolder, Output, effect, file_io, trust, warn,
 };
 pub(crate) use list::{CopySummary, EvidenceFlags};
 
@@ -98,7 +98,7 @@ pub(crate) struct RetireNodes {
 }
 
 impl RecoverCommand {
-    pub(crate) fn run(self, output: Output) -> Outcome {
+    pub(crate) fn run(self, output: Output) -> CliResult {
         match self {
             RecoverCommand::List(list) => list.run(output),
             RecoverCommand::Rebuild(rebuild) => rebuild.run(output),
@@ -111,7 +111,7 @@ impl RecoverCommand {
 }
 
 impl StartRecovery {
-    async fn run(mut self, output: Output) -> Outcome {
+    async fn run(mut self, output: Output) -> CliResult {
         let has_only_outbox = self.sources.is_empty();
         self.sources.add_outbox(&self.outbox.folder()?);
         let (opened, leaves) = open_copy(&self.remote.trust, self.from.as_deref())?;
@@ -181,7 +181,7 @@ impl StartRecovery {
         opened: &VerifiedElection,
         leaves: &[Vec<u8>],
         output: Output,
-    ) -> Outcome<RefillSummary> {
+    ) -> CliResult<RefillSummary> {
         let manifest = recovering_version(opened)?;
         let clock = SystemClock::start();
         let check = |step: Result<(), cluster::Error>| {
@@ -224,20 +224,20 @@ this data is lost: waiting calls, unfinished sheets, readings without a second r
 people without a card";
 
 /// The newest version that recovers a log.
-fn recovering_version(opened: &VerifiedElection) -> Outcome<&receipt::Manifest> {
+fn recovering_version(opened: &VerifiedElection) -> CliResult<&receipt::Manifest> {
     let versions = opened.election.versions().iter().rev();
     let mut manifests = versions.map(receipt::Version::manifest);
     manifests
         .find(|manifest| manifest.recovered.is_some())
         .ok_or_else(|| {
-            Failure::usage("the bundle has no version that recovers a log").advise(
+            CliError::usage("the bundle has no version that recovers a log").advise(
                 "`tally recover manifest` writes it; let the authority sign it, and put it into the bundle's folder",
             )
         })
 }
 
 /// The nodes store the leaves before they can compare them with the version, so a wrong copy would spoil them.
-fn check_copy(manifest: &receipt::Manifest, leaves: &[Vec<u8>]) -> Outcome<()> {
+fn check_copy(manifest: &receipt::Manifest, leaves: &[Vec<u8>]) -> CliResult<()> {
     match &manifest.recovered {
         Some(recovered) if recovered.root != root_of(leaves) => {
             let signed_size = recovered.size;
@@ -246,7 +246,7 @@ fn check_copy(manifest: &receipt::Manifest, leaves: &[Vec<u8>]) -> Outcome<()> {
             let why = format!(
                 "that copy has {signed_size} leaves; this one has {size}, and another root"
             );
-            Err(Failure::invalid(what).why(why).advise(
+            Err(CliError::invalid(what).why(why).advise(
                 "nothing was sent; give --from the folder that `tally recover manifest` got",
             ))
         }
@@ -255,7 +255,7 @@ fn check_copy(manifest: &receipt::Manifest, leaves: &[Vec<u8>]) -> Outcome<()> {
 }
 
 impl RetireNodes {
-    async fn run(self, output: Output) -> Outcome {
+    async fn run(self, output: Output) -> CliResult {
         let opened = trust::open_bundle(&self.remote.trust)?;
         recovering_version(&opened)?;
         let connections = self.remote.network.connect()?;
@@ -284,7 +284,7 @@ impl RetireNodes {
 pub(crate) fn open_copy(
     trust: &BundleFlags,
     copy: Option<&Path>,
-) -> Outcome<(VerifiedElection, Vec<Vec<u8>>)> {
+) -> CliResult<(VerifiedElection, Vec<Vec<u8>>)> {
     let bundle_folder = copy.map(|copy| copy.join(BUNDLE));
     let bundle_folder = bundle_folder.filter(|folder| folder.is_dir());
     let bundle_trust = BundleFlags {
@@ -321,7 +321,7 @@ pub(crate) fn open_copy(
 }
 
 /// The leaves of the copy. Without a copy it is only the first manifest, with which every log begins.
-fn read_copy(from: Option<&Path>, opened: &VerifiedElection) -> Outcome<Vec<Vec<u8>>> {
+fn read_copy(from: Option<&Path>, opened: &VerifiedElection) -> CliResult<Vec<Vec<u8>>> {
     if let Some(folder) = from {
         return log::read_leaves(folder);
     }
@@ -329,7 +329,7 @@ fn read_copy(from: Option<&Path>, opened: &VerifiedElection) -> Outcome<Vec<Vec<
     let mut manifests = opened.bundle.manifests.iter();
     let first = manifests.find(|bundled| bundled.note.text_hash() == *genesis);
     let first = first.ok_or_else(|| {
-        Failure::usage("the bundle has no first manifest")
+        CliError::usage("the bundle has no first manifest")
             .advise("`tally election bundle DIR` fetches a complete one")
     })?;
     Ok(vec![first.note.bytes().to_vec()])

@@ -11,7 +11,7 @@ use cluster_client::clock::{Clock as _, SystemClock};
 use parking_lot::{Mutex, MutexGuard};
 use tlog::UnixSeconds;
 
-use crate::cli::shared::{Exit, Outcome, Output};
+use crate::cli::shared::{CliResult, Exit, Output};
 
 /// The content type of Prometheus' text format.
 const METRICS_TYPE: &str = "text/plain; version=0.0.4; charset=utf-8";
@@ -68,8 +68,8 @@ pub(super) async fn repeat(
     output: Output,
     (interval, retry_interval, max_runs): (u64, u64, Option<u64>),
     stats: &SharedStats,
-    mut work: impl AsyncFnMut() -> Outcome<u64>,
-) -> Outcome {
+    mut work: impl AsyncFnMut() -> CliResult<u64>,
+) -> CliResult {
     let clock = SystemClock::start();
     let run_loop = async {
         let mut runs = 0_u64;

@@ -6,14 +6,14 @@ use admin::health::Verdict;
 use admin::members::outage::Outage;
 use admin::members::{View, checkup, faults, health, links};
 use clap::Args;
-use cluster_client::answer::Trouble;
+use cluster_client::answer::NodeFailure;
 use cluster_client::connection::NodeAddress;
 use proto::v1::NodeStatus;
 use serde_json::{Value, json};
 
 use super::verdict;
 use crate::cli::shared::args::NetworkFlags;
-use crate::cli::shared::{Exit, Outcome, Output, hex, table, without_nulls};
+use crate::cli::shared::{CliResult, Exit, Output, hex, table, without_nulls};
 
 /// Show whether chairs get receipts, and the progress of every node.
 #[derive(Debug, Args)]
@@ -41,7 +41,7 @@ pub(super) struct StatusReport {
 }
 
 impl ShowStatus {
-    pub(crate) async fn run(self, output: Output) -> Outcome {
+    pub(crate) async fn run(self, output: Output) -> CliResult {
         let (view, verdict) = verdict::look(&self.network, Vec::new()).await?;
         let report = StatusReport::new(view, verdict);
         output.result("tally.status/v1", &report.json(), || report.text())?;
@@ -111,7 +111,7 @@ impl StatusReport {
             role: "no answer".to_owned(),
             ..NodeStatus::default()
         };
-        let row = |(address, answer): &(NodeAddress, Result<NodeStatus, Trouble>)| {
+        let row = |(address, answer): &(NodeAddress, Result<NodeStatus, NodeFailure>)| {
             let status = answer.as_ref().unwrap_or(&placeholder);
             let name = links::name_at(&self.view, address).filter(|_| answer.is_err());
             let cell = |figure: u64| match answer {
@@ -230,7 +230,7 @@ mod tests {
         }
     }
 
-    fn cluster(statuses: [Result<NodeStatus, Trouble>; 3]) -> StatusReport {
+    fn cluster(statuses: [Result<NodeStatus, NodeFailure>; 3]) -> StatusReport {
         let address = NodeAddress::parse("127.0.0.1:1").unwrap();
         let nodes = statuses.map(|status| (address.clone(), status));
         StatusReport::of_nodes(View {
@@ -281,7 +281,7 @@ mod tests {
             checks: checks("cosigning_stopped", "failed", "cosigning: root mismatch"),
             ..status(2, 1)
         };
-        let cluster = cluster([Ok(status(1, 1)), Ok(stopped), Err(Trouble::TimedOut)]);
+        let cluster = cluster([Ok(status(1, 1)), Ok(stopped), Err(NodeFailure::TimedOut)]);
         let problems = cluster.problems().join("\n");
         assert!(problems.contains("does not respond"), "{problems}");
         assert!(problems.contains("root mismatch"), "{problems}");
@@ -325,7 +325,11 @@ mod tests {
             ),
             ..status(1, 1)
         };
-        let cluster = cluster([Ok(last), Err(Trouble::TimedOut), Err(Trouble::TimedOut)]);
+        let cluster = cluster([
+            Ok(last),
+            Err(NodeFailure::TimedOut),
+            Err(NodeFailure::TimedOut),
+        ]);
         assert_eq!(
             cluster.problems()[2],
             "No majority: nothing can be recorded."

@@ -11,7 +11,7 @@ use super::status::StatusReport;
 use super::watch_flags::WatchFlags;
 use crate::cli::shared::args::NetworkFlags;
 use crate::cli::shared::installed_docs::with_doc_paths;
-use crate::cli::shared::{Exit, Outcome, Output};
+use crate::cli::shared::{CliResult, Exit, Output};
 
 /// Watch the night: whether chairs get receipts, the nodes, and each problem with its runbook.
 #[derive(Debug, Args)]
@@ -41,14 +41,14 @@ const MAX_SECONDS_WITH_PAGE: u64 = 5;
 const CLEAR_SCREEN: &str = "\x1b[H\x1b[J";
 
 impl Top {
-    pub(crate) async fn run(self, output: Output) -> Outcome {
+    pub(crate) async fn run(self, output: Output) -> CliResult {
         tokio::select! {
             outcome = Box::pin(self.watch(output)) => outcome,
             _ = tokio::signal::ctrl_c() => Ok(Exit::Done),
         }
     }
 
-    async fn watch(self, output: Output) -> Outcome {
+    async fn watch(self, output: Output) -> CliResult {
         let connections = self.network.connect()?;
         let mut monitor = self.watch_flags.monitor(output, &self.network).await?;
         let page_address = self.watch_flags.listen;

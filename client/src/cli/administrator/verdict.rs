@@ -10,13 +10,13 @@ use receipt::Fingerprint;
 use super::log_monitor::LogMonitor;
 use super::script_check;
 use crate::cli::shared::installed_docs::with_doc_paths;
-use crate::cli::shared::{Exit, NetworkFlags, OrFail, Outcome, file_io};
+use crate::cli::shared::{CliResult, Exit, NetworkFlags, OrFail, file_io};
 
 /// Asks the nodes. If `card_sites` is empty, the cards' addresses are those of the environment.
 pub(super) async fn look(
     network: &NetworkFlags,
     mut card_sites: Vec<Site>,
-) -> Outcome<(View, Verdict)> {
+) -> CliResult<(View, Verdict)> {
     let connections = network.connect()?;
     let ca_pem = file_io::read(network.ca_file()?)?;
     if card_sites.is_empty() {

@@ -6,7 +6,7 @@ use std::path::PathBuf;
 use admin::health::{Monitor, Site, Targets};
 use clap::Args;
 
-use crate::cli::shared::{Exit, NetworkFlags, OrFail, Outcome, Output, file_io, listener};
+use crate::cli::shared::{CliResult, Exit, NetworkFlags, OrFail, Output, file_io, listener};
 
 /// What to watch beside the nodes. Parts that are left out are shown as not checked.
 #[derive(Debug, Args)]
@@ -52,7 +52,11 @@ pub(crate) struct WatchFlags {
 
 impl WatchFlags {
     /// Prepares to watch, and serves the page if --listen asks for it.
-    pub(super) async fn monitor(&self, output: Output, network: &NetworkFlags) -> Outcome<Monitor> {
+    pub(super) async fn monitor(
+        &self,
+        output: Output,
+        network: &NetworkFlags,
+    ) -> CliResult<Monitor> {
         let monitor = Monitor::new(Targets {
             ca_pem: file_io::read(network.ca_file()?)?,
             nodes: network.nodes.clone(),

@@ -4,7 +4,7 @@ mod simple_count;
 
 use std::path::PathBuf;
 
-use caucus::{AwardRules, FindingCode, ResultRow, Results, Rules, Sde, Severity, Sum};
+use caucus::{AwardRules, FindingCode, ResultRow, Results, Rules, Score, Severity, Sum};
 use clap::Args;
 use cluster_client::disk::folder_of;
 use serde_json::{Value, json};
@@ -16,7 +16,8 @@ use spreadsheet::past_results::{
 
 use super::results::contest_totals;
 use crate::cli::shared::{
-    Exit, Failure, OrFail, Outcome, Output, causes, describe, file_io, table, warn, without_nulls,
+    CliError, CliResult, Exit, OrFail, Output, causes, describe, file_io, table, warn,
+    without_nulls,
 };
 
 /// Check a published release against the rules: contradictions, awards, totals.
@@ -63,7 +64,7 @@ pub(crate) struct Audit {
 }
 
 impl Audit {
-    pub(crate) fn run(self, output: Output) -> Outcome {
+    pub(crate) fn run(self, output: Output) -> CliResult {
         if simple_count::is_snapshot_file(&self.release) {
             return simple_count::run(&self.release, self.office.as_deref(), self.units, output);
         }
@@ -78,7 +79,7 @@ impl Audit {
         let what = "the totals of the release cannot be calculated";
         let audit = AuditResult::of(&rules, &roster_files.roster, &series)
             .or_fail(Exit::Usage, what)?
-            .ok_or_else(|| Failure::usage("there is no release to audit"))?;
+            .ok_or_else(|| CliError::usage("there is no release to audit"))?;
         let report = self.report(&audit, &rules);
         output.result("tally.audit/v1", &report, || {
             report_text(&audit, &rules, self.units)
@@ -174,9 +175,9 @@ fn totals(rules: &Rules, audit: &AuditResult) -> Value {
         let sum = rows.iter().map(count).fold(0, u64::saturating_add);
         (groups.collect::<Value>(), sum)
     };
-    let sum: Sde = rows.iter().map(|row| row.sde.clone()).sum();
+    let sum: Score = rows.iter().map(|row| row.sde.clone()).sum();
     let has_sdes = audit.equivalents == Equivalents::Present;
-    let equivalents = |format: fn(&Sde) -> String| {
+    let equivalents = |format: fn(&Score) -> String| {
         let groups = rows.iter().map(|row| (name(row), format(&row.sde)));
         has_sdes
             .then(|| (groups.collect::<Value>(), format(&sum)))
@@ -188,7 +189,7 @@ fn totals(rules: &Rules, audit: &AuditResult) -> Value {
     let (first_votes, first_sum) = vote_totals(&alignments.first);
     let (final_votes, final_sum) = vote_totals(&alignments.last);
     let (sde, sde_sum) = equivalents(|sde| sde.decimal(4));
-    let (exact, exact_sum) = equivalents(Sde::exact);
+    let (exact, exact_sum) = equivalents(Score::exact);
     let sums = json!({
         "first_alignment": first_sum,
         "final_alignment": final_sum,

@@ -8,7 +8,7 @@ use results::canvass::{Canvass, CanvassArea, CanvassUnit};
 
 use crate::cli::shared::args::{MAX_ANSWER_BYTES, NetworkFlags};
 use crate::cli::shared::{
-    Advise, Exit, Failure, OrFail, Outcome, Output, ReadKeyFlag, print, table, trust,
+    Advise, CliError, CliResult, Exit, OrFail, Output, ReadKeyFlag, print, table, trust,
 };
 
 /// Show which precincts were checked against paper, and whether the rest matter.
@@ -62,9 +62,9 @@ const NEXT_STEPS: [(PaperState, &str); 2] = [
 ];
 
 impl ShowCanvass {
-    pub(crate) async fn run(self, output: Output) -> Outcome {
+    pub(crate) async fn run(self, output: Output) -> CliResult {
         if self.csv && output.json {
-            let failure = Failure::usage("--csv and --json are two formats");
+            let failure = CliError::usage("--csv and --json are two formats");
             return Err(failure.advise("give one of them"));
         }
         let mut canvass = fetch(&self.reader.connect(output, &self.network)?, self.local).await?;
@@ -82,7 +82,7 @@ impl ShowCanvass {
 }
 
 /// Fetches the canvass of all recorded figures, published or not.
-pub(crate) async fn fetch(connections: &Connections, local: bool) -> Outcome<Canvass> {
+pub(crate) async fn fetch(connections: &Connections, local: bool) -> CliResult<Canvass> {
     let request = v1::GetCanvassRequest {
         local,
         unreleased: true,

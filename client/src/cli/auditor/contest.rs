@@ -1,11 +1,11 @@
 //! `--contest`, and what people are told about the contests that they do not see.
 
 use clap::Args;
-use cluster_client::answer::Trouble;
+use cluster_client::answer::NodeFailure;
 use cluster_client::connection::Error;
 use proto::v1::ContestName;
 
-use crate::cli::shared::{Failure, trust};
+use crate::cli::shared::{CliError, trust};
 
 /// The choice of a contest.
 #[derive(Debug, Args)]
@@ -50,15 +50,15 @@ impl ContestFlag {
 const REFUSAL_TEXTS: [&str; 2] = ["the election has no contest `", "the contest `"];
 
 /// Like [`trust::no_answer`], but a wrong contest is an error in the command line.
-pub(crate) fn no_answer(action: &str, error: &Error) -> Failure {
+pub(crate) fn no_answer(action: &str, error: &Error) -> CliError {
     let Error::AllFailed(errors) = error else {
         return trust::no_answer(action, error);
     };
     for (_, node_error) in errors {
-        if let Trouble::Misbehaved(why) = node_error
+        if let NodeFailure::Misbehaved(why) = node_error
             && REFUSAL_TEXTS.iter().any(|start| why.starts_with(start))
         {
-            return Failure::usage(format!("cannot {action}"))
+            return CliError::usage(format!("cannot {action}"))
                 .why(why)
                 .advise("give another id or name with --contest, or leave the option out");
         }

@@ -16,7 +16,7 @@ use crate::cli::shared::agreement::Agreement;
 use crate::cli::shared::args::NetworkFlags;
 use crate::cli::shared::output::print_bytes;
 use crate::cli::shared::{
-    Exit, Failure, Outcome, Output, ReadKeyFlag, file_io, hex, print, warn, without_nulls,
+    CliError, CliResult, Exit, Output, ReadKeyFlag, file_io, hex, print, warn, without_nulls,
 };
 
 /// Fetch the published results as a file: CSV, JSON or NIST SP 1500-100.
@@ -124,7 +124,7 @@ impl Format {
 pub(in crate::cli) type ExportFile = (v1::ExportHead, Vec<u8>);
 
 impl ExportResults {
-    pub(crate) async fn run(self, output: Output) -> Outcome {
+    pub(crate) async fn run(self, output: Output) -> CliResult {
         let connections = self.reader.connect(output, &self.network)?;
         let request = v1::GetExportRequest {
             format: self.format.to_download().as_str().to_owned(),
@@ -168,11 +168,11 @@ impl ExportResults {
         )
     }
 
-    fn check(&self, (metadata, bytes): &ExportFile) -> Outcome<()> {
+    fn check(&self, (metadata, bytes): &ExportFile) -> CliResult<()> {
         let hash = tlog::sha256(bytes);
         if hash.as_bytes().as_slice() != metadata.sha256.as_ref() {
             return Err(
-                Failure::invalid("the file does not have the hash that the node sent")
+                CliError::invalid("the file does not have the hash that the node sent")
                     .why(format!("its hash is {}", hash.to_hex()))
                     .advise("try again, or ask another node with --nodes"),
             );
@@ -181,7 +181,7 @@ impl ExportResults {
             && let Some(problem) = results::check_nist(bytes).first()
         {
             return Err(
-                Failure::invalid("the file breaks a rule of its format").why(problem.to_string())
+                CliError::invalid("the file breaks a rule of its format").why(problem.to_string())
             );
         }
         Ok(())
@@ -194,14 +194,14 @@ fn save_all(
     folder: &Path,
     downloads: &[ExportFile],
     (is_confirmed, provenance): (bool, &str),
-) -> Outcome {
+) -> CliResult {
     let mut targets = Vec::new();
     for (metadata, bytes) in downloads {
         // A name must not lead out of the folder.
         let name = Path::new(&metadata.file_name);
         if name.file_name() != Some(name.as_os_str()) {
             let what = format!("the node sent the file name `{}`", metadata.file_name);
-            return Err(Failure::invalid(what).advise("ask another node with --nodes"));
+            return Err(CliError::invalid(what).advise("ask another node with --nodes"));
         }
         let path = folder.join(name);
         file_io::expect_absent(&path, "give another folder with --out")?;
@@ -287,7 +287,7 @@ fn contents(files: &[ExportFile]) -> Vec<String> {
 pub(in crate::cli) async fn download_all(
     connections: &Connections,
     request: v1::GetExportRequest,
-) -> Outcome<Vec<ExportFile>> {
+) -> CliResult<Vec<ExportFile>> {
     Ok(download(connections, request).await?.1)
 }
 
@@ -295,7 +295,7 @@ pub(in crate::cli) async fn download_all(
 async fn download(
     connections: &Connections,
     request: v1::GetExportRequest,
-) -> Outcome<(String, Vec<ExportFile>)> {
+) -> CliResult<(String, Vec<ExportFile>)> {
     let answer = connections.any_file_from(|channel| open_stream(connections, channel, &request));
     let (source, stream) = answer
         .await
@@ -333,12 +333,12 @@ async fn read_files(
     Ok(downloads)
 }
 
-fn incomplete_file(why: &str) -> Failure {
-    Failure::new(Exit::NoAnswer, "the file is incomplete").why(why)
+fn incomplete_file(why: &str) -> CliError {
+    CliError::new(Exit::NoAnswer, "the file is incomplete").why(why)
 }
 
 impl CheckExport {
-    pub(crate) fn run(self, output: Output) -> Outcome {
+    pub(crate) fn run(self, output: Output) -> CliResult {
         let bytes = file_io::read(&self.file)?;
         let problems = results::check_nist(&bytes);
         let problems: Vec<String> = problems.iter().map(ToString::to_string).collect();
@@ -358,7 +358,7 @@ impl CheckExport {
 }
 
 impl Feed {
-    pub(crate) async fn run(self, output: Output) -> Outcome {
+    pub(crate) async fn run(self, output: Output) -> CliResult {
         let connections = &self.reader.connect(output, &self.network)?;
         let mut cursor = self.cursor;
         loop {

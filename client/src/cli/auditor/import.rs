@@ -18,9 +18,9 @@ use super::results::{contest_totals, row_json};
 use crate::cli::block_on;
 use crate::cli::shared::args::{NetworkFlags, OutboxFolder, RetryFlag};
 use crate::cli::shared::{
-    Advise, Exit, Failure, OrFail, Outcome, Output, send, table, trust, warn, without_nulls,
+    Advise, CliError, CliResult, Exit, OrFail, Output, send, table, trust, warn, without_nulls,
 };
-use crate::replay::{self, Desk, Keys, Mismatch, Noted, Standings};
+use crate::replay::{self, AppliedNote, Desk, Keys, Mismatch, Standings};
 
 /// How many notes are sent at the same time for the published releases. The notes of the generated release are sent one
 /// by one.
@@ -81,7 +81,7 @@ struct SendSummary {
 }
 
 impl ReplayReleases {
-    pub(crate) fn run(self, output: Output) -> Outcome {
+    pub(crate) fn run(self, output: Output) -> CliResult {
         let rules = Rules::iowa_2020_published();
         let unreadable = "the releases cannot be read";
         let roster_files =
@@ -123,7 +123,7 @@ impl ReplayReleases {
     }
 
     /// The election's keys and bundle: from its folder, or made here.
-    fn keys(&self, roster_files: &RosterFiles, rules: &Rules) -> Outcome<(Keys, Bundle)> {
+    fn keys(&self, roster_files: &RosterFiles, rules: &Rules) -> CliResult<(Keys, Bundle)> {
         let Some(folder) = &self.election else {
             let mut random = SeededRandom::new(self.seed);
             let now = UnixSeconds::new(CAUCUS_START);
@@ -178,14 +178,14 @@ impl ReplayReleases {
         output: Output,
         folder: &std::path::Path,
         replayer: &Desk<'_>,
-        reports: &[Noted],
-        acts: &[Noted],
-    ) -> Outcome<SendSummary> {
+        reports: &[AppliedNote],
+        acts: &[AppliedNote],
+    ) -> CliResult<SendSummary> {
         let outbox = self.outbox.open()?;
         let opened = trust::open_at(&folder.join("bundle"), None)?;
         let connections = self.network.connect()?;
         let client = Client::new(connections.clone(), opened.election);
-        let send_one = |record: &Noted| {
+        let send_one = |record: &AppliedNote| {
             let outbox = &outbox;
             let client = &client;
             let note = record.note.clone();
@@ -197,7 +197,7 @@ impl ReplayReleases {
                 if result.state == "receipted" {
                     Ok(())
                 } else {
-                    Err(Failure::new(result.exit, format!("{what} has no receipt"))
+                    Err(CliError::new(result.exit, format!("{what} has no receipt"))
                         .why(result.message))
                 }
             }
@@ -212,7 +212,7 @@ impl ReplayReleases {
             send_one(record).await?;
         }
         let entries = fetch::fetch_log(&connections, 0).await.map_err(|error| {
-            Failure::new(Exit::NoAnswer, "cannot fetch the log").why(error.to_string())
+            CliError::new(Exit::NoAnswer, "cannot fetch the log").why(error.to_string())
         })?;
         let state = fetch::recompute(&opened.bundle, &entries)
             .or_fail(Exit::Invalid, "the cluster's log is not valid")?;
@@ -226,8 +226,8 @@ impl ReplayReleases {
 }
 
 /// The plan of an election with the releases' roster. It is never written to disk.
-fn plan(roster_files: &RosterFiles, rules: &Rules) -> Outcome<Plan> {
-    let failure = || Failure::new(Exit::Failed, "cannot plan the election");
+fn plan(roster_files: &RosterFiles, rules: &Rules) -> CliResult<Plan> {
+    let failure = || CliError::new(Exit::Failed, "cannot plan the election");
     Ok(Plan {
         election: ElectionId::parse("import").map_err(|_| failure())?,
         origin: Origin::parse_election("tally.example/import").map_err(|_| failure())?,
@@ -251,9 +251,9 @@ fn genesis_time(bundle: &Bundle) -> UnixSeconds {
         .unwrap_or(UnixSeconds::new(CAUCUS_START))
 }
 
-impl From<replay::Error> for Failure {
-    fn from(error: replay::Error) -> Failure {
-        Failure::new(Exit::Failed, "the replay failed").caused_by(&error)
+impl From<replay::Error> for CliError {
+    fn from(error: replay::Error) -> CliError {
+        CliError::new(Exit::Failed, "the replay failed").caused_by(&error)
     }
 }
 
@@ -310,7 +310,7 @@ fn to_json(
     rules: &Rules,
     releases: &[ReplayedRelease],
     generated: &ReplayedRelease,
-    acts: &[Noted],
+    acts: &[AppliedNote],
     summary: Option<&SendSummary>,
 ) -> Value {
     let release = |it: &ReplayedRelease| {
@@ -324,7 +324,7 @@ fn to_json(
         });
         it.json(rules, without_nulls(fields))
     };
-    let act = |it: &Noted| {
+    let act = |it: &AppliedNote| {
         let unit = it.unit.as_ref().map(ToString::to_string);
         let outcome = it.outcome.name();
         without_nulls(json!({ "what": it.what, "unit": unit, "outcome": outcome }))
@@ -344,7 +344,7 @@ fn to_text(
     rules: &Rules,
     releases: &[ReplayedRelease],
     generated: &ReplayedRelease,
-    acts: &[Noted],
+    acts: &[AppliedNote],
     summary: Option<&SendSummary>,
 ) -> String {
     let header = [

@@ -14,7 +14,7 @@ use cluster_client::auditor::log::folder::Folder;
 use tlog::{Frontier, Hash, leaf_hash};
 
 use crate::cli::block_on;
-use crate::cli::shared::{Advise, Exit, OrFail, Outcome, Output};
+use crate::cli::shared::{Advise, CliResult, Exit, OrFail, Output};
 
 /// Archive the log, verify the whole night from its leaves, or monitor that the log only grows.
 #[derive(Debug, Subcommand)]
@@ -25,7 +25,7 @@ pub(crate) enum LogCommand {
 }
 
 impl LogCommand {
-    pub(crate) fn run(self, output: Output) -> Outcome {
+    pub(crate) fn run(self, output: Output) -> CliResult {
         match self {
             LogCommand::Verify(verify) => block_on(verify.run(output)),
             LogCommand::Archive(archive) => block_on(archive.run(output)),
@@ -43,7 +43,7 @@ pub(crate) fn root_of(leaves: &[Vec<u8>]) -> Hash {
 }
 
 /// Reads the leaves of an archived log in order, without verifying them.
-pub(crate) fn read_leaves(folder: &Path) -> Outcome<Vec<Vec<u8>>> {
+pub(crate) fn read_leaves(folder: &Path) -> CliResult<Vec<Vec<u8>>> {
     let what = format!("cannot read the log in `{}`", folder.display());
     Folder::at(folder)
         .leaves()

@@ -8,7 +8,7 @@ use super::contest::{self, ContestFlag};
 use super::results;
 use crate::cli::shared::args::NetworkFlags;
 use crate::cli::shared::output::counted;
-use crate::cli::shared::{Outcome, Output, ReadKeyFlag, Wording, describe, table};
+use crate::cli::shared::{CliResult, Output, ReadKeyFlag, Wording, describe, table};
 
 /// Show whether open questions can still change the outcome of each contest.
 #[derive(Debug, Args)]
@@ -40,7 +40,7 @@ pub(crate) struct Outlook {
 }
 
 impl Outlook {
-    pub(crate) async fn run(self, output: Output) -> Outcome {
+    pub(crate) async fn run(self, output: Output) -> CliResult {
         let connections = &self.reader.connect(output, &self.network)?;
         let request = v1::GetOutlookRequest {
             local: self.local,

@@ -20,7 +20,7 @@ use crate::cli::shared::args::{MAX_ANSWER_BYTES, NetworkFlags};
 use crate::cli::shared::contests::headline;
 use crate::cli::shared::output::counted;
 use crate::cli::shared::time::WrittenTime;
-use crate::cli::shared::{Outcome, Output, ReadKeyFlag, Wording, describe, table, without_nulls};
+use crate::cli::shared::{CliResult, Output, ReadKeyFlag, Wording, describe, table, without_nulls};
 
 /// Show the results: every candidate's votes or delegates.
 #[derive(Debug, Args)]
@@ -78,7 +78,7 @@ fn is_majority<S: Serializer>(agreement: &Option<Agreement>, to: S) -> Result<S:
 }
 
 impl Results {
-    pub(crate) async fn run(self, output: Output) -> Outcome {
+    pub(crate) async fn run(self, output: Output) -> CliResult {
         let connections = self.reader.connect(output, &self.network)?;
         let request = v1::GetResultsRequest {
             units: self.units,
@@ -108,7 +108,7 @@ impl Results {
 pub(crate) async fn fetch(
     connections: &Connections,
     request: v1::GetResultsRequest,
-) -> Outcome<v1::ResultsSnapshot> {
+) -> CliResult<v1::ResultsSnapshot> {
     connections
         .any(|channel| ask(connections, channel, &request))
         .await

@@ -19,7 +19,9 @@ use crate::cli::shared::args::BundleFlags;
 use crate::cli::shared::card_addresses::ReadersFlag;
 use crate::cli::shared::output::warn;
 use crate::cli::shared::paper_size::PaperSize;
-use crate::cli::shared::{Exit, Failure, OrFail, Outcome, Output, file_io, names, without_nulls};
+use crate::cli::shared::{
+    CliError, CliResult, Exit, OrFail, Output, file_io, names, without_nulls,
+};
 
 /// Print the certified result as a PDF that anybody can make again from the log.
 #[derive(Debug, Args)]
@@ -57,13 +59,13 @@ pub(crate) struct PrintStatement {
 const READ_ERROR: &str = "cannot read the result from the log";
 
 impl PrintStatement {
-    pub(crate) async fn run(self, output: Output) -> Outcome {
+    pub(crate) async fn run(self, output: Output) -> CliResult {
         let (log, state) = self.source.read(output, replay).await?;
         let view = View::new(&state);
         let zone = self.zone().await;
         let document = Document::read(&view, &log, &zone).or_fail(Exit::Failed, READ_ERROR)?;
         let mut document =
-            document.ok_or_else(|| Failure::new(Exit::CannotVerify, "the log is empty"))?;
+            document.ok_or_else(|| CliError::new(Exit::CannotVerify, "the log is empty"))?;
         document.lists_precincts = self.precincts;
         document.readers = self.readers.address();
         let statement = document
@@ -113,7 +115,7 @@ impl PrintStatement {
         Ok(Exit::Failed.or_done_if(official != Official::Corrected))
     }
 
-    fn write(&self, pdf: &[u8], log: &CoveredLog) -> Outcome<()> {
+    fn write(&self, pdf: &[u8], log: &CoveredLog) -> CliResult<()> {
         let old_pdf = std::fs::read(&self.out).ok();
         if old_pdf.as_deref() == Some(pdf) {
             return Ok(());
@@ -124,7 +126,7 @@ impl PrintStatement {
                 self.out.display()
             );
             let advice = "for a statement that shows the correction, give --out another name; for a current one, close and certify again";
-            return Err(Failure::new(Exit::Failed, what).advise(advice));
+            return Err(CliError::new(Exit::Failed, what).advise(advice));
         }
         let advice = "it differs from this statement; give --out another name";
         file_io::expect_absent(&self.out, advice)?;
@@ -178,7 +180,7 @@ fn status_text(official: Official, document: &Document<'_>) -> String {
 }
 
 /// Verifies the whole log, and returns the state at its latest certification, or else at its end.
-fn replay(path: &Path, trust: &BundleFlags) -> Outcome<(CoveredLog, Memory)> {
+fn replay(path: &Path, trust: &BundleFlags) -> CliResult<(CoveredLog, Memory)> {
     let folder = Folder::at(path);
     let (bundle, election) = election_of(&folder, trust)?;
     let log = verify_and_read(&folder, &bundle, &election, |_, state| {
@@ -191,7 +193,7 @@ fn replay(path: &Path, trust: &BundleFlags) -> Outcome<(CoveredLog, Memory)> {
     let state = ledger::replay(leaves.map(|(_, leaf)| leaf), &bundle.files);
     let state = state.or_fail(Exit::Invalid, READ_ERROR)?;
     if View::new(&state).root().ok() != log.root {
-        return Err(Failure::invalid("the log changed while it was read"));
+        return Err(CliError::invalid("the log changed while it was read"));
     }
     Ok((log, state))
 }

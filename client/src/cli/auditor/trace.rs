@@ -16,8 +16,8 @@ use super::contest;
 use crate::cli::shared::args::NetworkAndBundleFlags;
 use crate::cli::shared::leaf_name::{FoundReceipt, fetch_receipt};
 use crate::cli::shared::{
-    Exit, Failure, OrFail, Outcome, Output, ReadKeyFlag, Wording, current_report, file_io, trust,
-    unit_name,
+    CliError, CliResult, Exit, OrFail, Output, ReadKeyFlag, Wording, current_report, file_io,
+    trust, unit_name,
 };
 
 /// Show everything that is recorded for a unit: figures, findings, award, notes and the receipt.
@@ -77,7 +77,7 @@ enum ReceiptState {
 }
 
 impl Trace {
-    pub(crate) async fn run(self, output: Output) -> Outcome {
+    pub(crate) async fn run(self, output: Output) -> CliResult {
         let opened = match &self.remote.trust.bundle {
             Some(_) => Some(trust::open_bundle(&self.remote.trust)?),
             None => None,
@@ -120,7 +120,7 @@ impl Trace {
         &self,
         connections: &Connections,
         election: Option<&Election>,
-    ) -> Outcome<v1::UnitTrace> {
+    ) -> CliResult<v1::UnitTrace> {
         let unit_id =
             election.and_then(|it| unit_name::unit_id(it.latest().roster(), &self.unit).ok());
         let request = v1::GetUnitRequest {
@@ -140,12 +140,12 @@ impl Trace {
     }
 }
 
-fn trace_failure(unit: &str, error: &Error) -> Failure {
+fn trace_failure(unit: &str, error: &Error) -> CliError {
     let action = format!("fetch the trace of `{unit}`");
     if !current_report::says_unknown(error) {
         return contest::no_answer(&action, error);
     }
-    Failure::new(Exit::NoAnswer, format!("cannot {action}"))
+    CliError::new(Exit::NoAnswer, format!("cannot {action}"))
         .why("the election has no precinct with this id")
         .advise("give the id from its card, or a name that only this precinct has")
 }
@@ -183,7 +183,7 @@ fn check_receipt(
 }
 
 /// Writes every note and the receipt to new files.
-fn save(folder: &Path, wire: &v1::UnitTrace, lookup: &FoundReceipt) -> Outcome<()> {
+fn save(folder: &Path, wire: &v1::UnitTrace, lookup: &FoundReceipt) -> CliResult<()> {
     let what = format!("cannot create the folder `{}`", folder.display());
     std::fs::create_dir_all(folder).or_fail(Exit::Failed, what)?;
     for entry in &wire.trail {

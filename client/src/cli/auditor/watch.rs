@@ -9,7 +9,7 @@ use proto::v1;
 use super::contest::{self, ContestFlag};
 use super::results::Snapshot;
 use crate::cli::shared::args::{MAX_ANSWER_BYTES, NetworkFlags};
-use crate::cli::shared::{Exit, Outcome, Output, ReadKeyFlag, Wording};
+use crate::cli::shared::{CliResult, Exit, Output, ReadKeyFlag, Wording};
 
 /// Follow the results: one line, or one JSON object, for every change.
 #[derive(Debug, Args)]
@@ -43,7 +43,7 @@ const RETRY_PAUSE: Duration = Duration::from_millis(250);
 const MAX_TRIES: u32 = 40;
 
 impl Watch {
-    pub(crate) async fn run(self, output: Output) -> Outcome {
+    pub(crate) async fn run(self, output: Output) -> CliResult {
         let connections = self.reader.connect(output, &self.network)?;
         let mut state = ShownChanges::default();
         let mut tries = 0;
@@ -74,7 +74,7 @@ impl Watch {
         output: Output,
         connections: &Connections,
         state: &mut ShownChanges,
-    ) -> Outcome<()> {
+    ) -> CliResult<()> {
         let request = v1::WatchResultsRequest {
             units: self.units,
             unreleased: self.unreleased,

@@ -11,7 +11,7 @@ use receipt::leaf::Amend;
 use receipt::{Election, Leaf};
 
 use crate::cli::shared::{
-    Act, Exit, Failure, OrFail, Outcome, ReasonFlag, SigningSession, args, names,
+    ActArgs, CliError, CliResult, Exit, OrFail, ReasonFlag, SigningSession, args, names,
 };
 
 /// Correct a name, the title, the telephone number or a district, or add a candidate.
@@ -68,10 +68,10 @@ struct Renaming {
     new: String,
 }
 
-impl Act for AmendElection {
+impl ActArgs for AmendElection {
     const READS_FIGURES: bool = false;
 
-    async fn leaf(self, session: &SigningSession) -> Outcome<Leaf> {
+    async fn leaf(self, session: &SigningSession) -> CliResult<Leaf> {
         let mut edits = self.edits(session.rules(), session.election.latest().roster())?;
         for Renaming { old, new } in &self.rename_precinct {
             let id = find_precinct(session, old).await?;
@@ -97,7 +97,7 @@ impl Act for AmendElection {
 
 impl AmendElection {
     /// The edits for which the bundle has all ids.
-    fn edits(&self, rules: &Rules, roster: &Roster) -> Outcome<Vec<Edit>> {
+    fn edits(&self, rules: &Rules, roster: &Roster) -> CliResult<Vec<Edit>> {
         let mut edits = Vec::new();
         let contest = self.contest.as_deref().map(|it| find_contest(rules, it));
         let contest = contest.transpose()?;
@@ -114,7 +114,7 @@ impl AmendElection {
             let choices = roster.counties().map(|it| (&it.id, &it.name));
             let id = find_id("county", old, choices)?;
             if roster.counties().any(|it| it.id != id && it.name == *new) {
-                return Err(Failure::usage(format!(
+                return Err(CliError::usage(format!(
                     "another county has the name `{new}`"
                 )));
             }
@@ -132,7 +132,7 @@ impl AmendElection {
         Ok(edits)
     }
 
-    fn additions(&self, rules: &Rules, contest: Option<ContestId>) -> Outcome<Vec<Edit>> {
+    fn additions(&self, rules: &Rules, contest: Option<ContestId>) -> CliResult<Vec<Edit>> {
         let contest_rules = contest.and_then(|id| rules.part(id));
         let contest_rules = contest_rules.map_or(rules, AsRef::as_ref);
         let mut groups = contest_rules.groups().to_vec();
@@ -141,7 +141,7 @@ impl AmendElection {
             if contest_rules.has_contests() {
                 let what = format!("the contest of `{input}` was not given");
                 let advice = format!("give --contest with one of {}", contest_ids(rules));
-                return Err(Failure::usage(what).advise(advice));
+                return Err(CliError::usage(what).advise(advice));
             }
             let mut group = new_group(input, &groups)?;
             if let Some(contest) = contest {
@@ -156,9 +156,9 @@ impl AmendElection {
     }
 }
 
-fn find_contest(rules: &Rules, input: &str) -> Outcome<ContestId> {
+fn find_contest(rules: &Rules, input: &str) -> CliResult<ContestId> {
     if !rules.has_contests() {
-        return Err(Failure::usage("this election has one list of candidates")
+        return Err(CliError::usage("this election has one list of candidates")
             .advise("leave out --contest and --rename-contest; --title changes the title"));
     }
     let choices = rules.parts().filter_map(Rules::contest);
@@ -173,7 +173,7 @@ fn contest_ids(rules: &Rules) -> String {
 }
 
 /// Finds a candidate by id or name, each with or without the contest in front.
-fn find_candidate(rules: &Rules, contest: Option<ContestId>, input: &str) -> Outcome<GroupId> {
+fn find_candidate(rules: &Rules, contest: Option<ContestId>, input: &str) -> CliResult<GroupId> {
     let is_selected = |contest_rules: &&Rules| {
         contest.is_none() || contest_rules.contest().map(|it| it.id) == contest
     };
@@ -209,9 +209,9 @@ fn without_contest<'n>(rules: &Rules, id: &GroupId, name: &'n str) -> &'n str {
 }
 
 /// An edit with a name as a person has typed it.
-fn new_edit(subject: EditSubject, input: &str) -> Outcome<Edit> {
+fn new_edit(subject: EditSubject, input: &str) -> CliResult<Edit> {
     let name = text::normalize_name(input);
-    let failure = Failure::usage(format!("{subject} cannot be `{name}`"));
+    let failure = CliError::usage(format!("{subject} cannot be `{name}`"));
     let fault = if matches!(subject, EditSubject::Unit(_) | EditSubject::Title) {
         names::card_name_fault(&name)
     } else {
@@ -229,7 +229,7 @@ fn find_id<'k, I: Clone + ToString + 'k>(
     what: &str,
     input: &str,
     choices: impl Iterator<Item = (&'k I, &'k String)>,
-) -> Outcome<I> {
+) -> CliResult<I> {
     let words = text::words(input);
     let mut matches = Vec::new();
     for (id, name) in choices {
@@ -242,18 +242,18 @@ fn find_id<'k, I: Clone + ToString + 'k>(
     }
     match matches.as_slice() {
         [single_id] => Ok(single_id.clone()),
-        [] => Err(Failure::usage(format!("there is no {what} `{input}`"))
+        [] => Err(CliError::usage(format!("there is no {what} `{input}`"))
             .advise("`tally election show --units` lists the ids")),
         several => {
             let ids: Vec<String> = several.iter().map(I::to_string).collect();
             let advice = format!("give one of these ids: {}", ids.join(", "));
-            Err(Failure::usage(format!("more than one {what} is called `{input}`")).advise(advice))
+            Err(CliError::usage(format!("more than one {what} is called `{input}`")).advise(advice))
         }
     }
 }
 
 /// Finds a precinct. Only the nodes know those that registrars have added.
-async fn find_precinct(session: &SigningSession, input: &str) -> Outcome<UnitId> {
+async fn find_precinct(session: &SigningSession, input: &str) -> CliResult<UnitId> {
     let units = session.election.latest().roster().units();
     let lookup = find_id("precinct", input, units.map(|it| (&it.id, &it.name)));
     match UnitId::parse(input) {
@@ -262,38 +262,38 @@ async fn find_precinct(session: &SigningSession, input: &str) -> Outcome<UnitId>
     }
 }
 
-fn find_district(roster: &Roster, input: &str) -> Outcome<DistrictId> {
+fn find_district(roster: &Roster, input: &str) -> CliResult<DistrictId> {
     let districts = roster.sections().filter_map(|it| it.district.as_ref());
     let districts = Vec::from_iter(districts.collect::<BTreeSet<_>>());
     let word = input.split_whitespace().next_back().unwrap_or_default();
     let ids: Vec<&str> = districts.iter().map(|it| it.as_str()).collect();
     let found = DistrictId::find(word, &districts).cloned();
-    found.ok_or_else(|| Failure::unknown("district", &input, ids.iter()))
+    found.ok_or_else(|| CliError::unknown("district", &input, ids.iter()))
 }
 
 /// A candidate with the given id, or with the one that an import would make.
-fn new_group(input: &str, groups: &[Group]) -> Outcome<Group> {
+fn new_group(input: &str, groups: &[Group]) -> CliResult<Group> {
     let (id, name) = match input.split_once('=') {
         Some((id, name)) => (GroupId::parse(id.trim()).ok(), name),
         None => (import::election::added_id(input, groups), input),
     };
     let name = name.to_owned();
     id.map(|id| Group { id, name }).ok_or_else(|| {
-        Failure::usage(format!("no id can be made for `{input}`")).advise(
+        CliError::usage(format!("no id can be made for `{input}`")).advise(
             "give ID=NAME, with an id of at most 32 letters from a to z, digits and hyphens",
         )
     })
 }
 
 /// Checks that sorted edits fit into one leaf.
-fn check_fits_leaf(edits: &[Edit]) -> Outcome<()> {
+fn check_fits_leaf(edits: &[Edit]) -> CliResult<()> {
     if edits.len() > Amend::MAX_EDITS {
         let what = format!("an amendment has at most {} changes", Amend::MAX_EDITS);
-        return Err(Failure::usage(what).advise("make the others with a second command"));
+        return Err(CliError::usage(what).advise("make the others with a second command"));
     }
     let mut pairs = edits.iter().zip(edits.iter().skip(1));
     match pairs.find(|(edit, next)| edit.subject().sort_key() == next.subject().sort_key()) {
-        Some((duplicate, _)) => Err(Failure::usage(format!(
+        Some((duplicate, _)) => Err(CliError::usage(format!(
             "{} is given twice",
             duplicate.subject().sort_key()
         ))
@@ -303,9 +303,9 @@ fn check_fits_leaf(edits: &[Edit]) -> Outcome<()> {
 }
 
 /// Refuses edits that the bundle shows to be impossible. Unlike the nodes, it ignores accents when it compares names.
-fn check_applicable(edits: &[Edit], election: &Election) -> Outcome<()> {
+fn check_applicable(edits: &[Edit], election: &Election) -> CliResult<()> {
     let refusal = |why: String| {
-        Failure::usage("this change is not possible")
+        CliError::usage("this change is not possible")
             .why(why)
             .advise("`tally election show` lists the candidates and all earlier changes")
     };

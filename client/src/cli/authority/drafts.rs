@@ -16,7 +16,7 @@ use super::manifest::{read_version, write_unsigned};
 use super::safeguards::ProtectionOptions;
 use super::{embargo, immutable_files, plan};
 use crate::cli::shared::{
-    Advise, BundleFlags, Exit, Facts, Failure, Outcome, Output, Progress, container, file_io,
+    Advise, BundleFlags, CliError, CliResult, Exit, Facts, Output, Progress, container, file_io,
     input_files, names, trust,
 };
 
@@ -90,7 +90,7 @@ pub(super) fn write_first_version(
     file: &Path,
     protections: ProtectionOptions,
     folder: &Path,
-) -> Outcome {
+) -> CliResult {
     let mut plan = plan::read(output, file, names::parse_roster, names::parse_rules)?;
     plan.rules = protections.apply(plan.rules);
     names::warn_of_unprintable_roster(&plan.roster);
@@ -103,7 +103,7 @@ pub(super) fn write_first_version(
 }
 
 impl NextVersion {
-    pub(crate) fn run(self, output: Output) -> Outcome {
+    pub(crate) fn run(self, output: Output) -> CliResult {
         let opened = trust::open_bundle(&self.trust)?;
         let previous = opened.election.latest().manifest();
         let plan = plan::read(output, &self.plan, Roster::parse, Rules::parse)?;
@@ -113,7 +113,7 @@ impl NextVersion {
         let differences = setup::differences(previous, &draft.content);
         if differences.is_empty() {
             return Err(
-                Failure::usage("this plan changes nothing of the version in force")
+                CliError::usage("this plan changes nothing of the version in force")
                     .advise("edit the plan or the files that it names, then run the command again"),
             );
         }
@@ -122,7 +122,7 @@ impl NextVersion {
 }
 
 impl MakeChairKeys {
-    pub(crate) fn run(self, output: Output) -> Outcome {
+    pub(crate) fn run(self, output: Output) -> CliResult {
         container::expect_lasting(&self.out)?;
         let roster = input_files::read_roster(&self.roster)?;
         let chairs = self.out.join("chairs");
@@ -130,7 +130,7 @@ impl MakeChairKeys {
         if chairs.exists() || roll_file.exists() {
             let what = format!("`{}` already contains chairs' keys", self.out.display());
             let advice = "give another folder; keys are never overwritten";
-            return Err(Failure::usage(what).advise(advice));
+            return Err(CliError::usage(what).advise(advice));
         }
         let progress = Progress::for_keys(output, &roster);
         let unit_keys =
@@ -149,11 +149,11 @@ impl MakeChairKeys {
 }
 
 impl WriteSuccessors {
-    pub(crate) fn run(self, output: Output) -> Outcome {
+    pub(crate) fn run(self, output: Output) -> CliResult {
         let manifest = read_version(&self.folder)?;
         if manifest.spares.is_empty() {
             let what = "this version names no spare node, so no node can be replaced";
-            return Err(Failure::usage(what).advise(
+            return Err(CliError::usage(what).advise(
                 "add `spare` lines to the plan's machines, made with `tally node keygen --spare`",
             ));
         }
@@ -179,7 +179,7 @@ impl WriteSuccessors {
     }
 }
 
-fn write(output: Output, draft: &Draft, folder: &Path, differences: Vec<String>) -> Outcome {
+fn write(output: Output, draft: &Draft, folder: &Path, differences: Vec<String>) -> CliResult {
     setup::write_draft(draft, folder).map_err(|error| write_failure(&error))?;
     let content = &draft.content;
     let hash = tlog::sha256(content.text().as_bytes());
@@ -202,8 +202,8 @@ fn write(output: Output, draft: &Draft, folder: &Path, differences: Vec<String>)
     Ok(Exit::Done)
 }
 
-fn write_failure(error: &WriteError) -> Failure {
-    Failure::new(Exit::Failed, "the files were not written")
+fn write_failure(error: &WriteError) -> CliError {
+    CliError::new(Exit::Failed, "the files were not written")
         .caused_by(error)
         .advise("give a folder that is empty or does not exist yet")
 }

@@ -9,7 +9,7 @@ use results::Moment;
 use tlog::UnixSeconds;
 
 use crate::cli::shared::time::{self, WrittenTime};
-use crate::cli::shared::{Failure, Outcome, Output, warn};
+use crate::cli::shared::{CliError, CliResult, Output, warn};
 
 const EMBARGO_TERMS: &str = "the public reads only what two publishers have published";
 const DAY_SECONDS: u64 = 24 * 60 * 60;
@@ -24,12 +24,12 @@ pub(crate) struct FirstResultsFlag {
 
 impl FirstResultsFlag {
     /// The rules with this time, if one was given.
-    pub(crate) fn apply(&self, rules: Rules, opening: &OpeningTime) -> Outcome<Rules> {
+    pub(crate) fn apply(&self, rules: Rules, opening: &OpeningTime) -> CliResult<Rules> {
         let Some(text) = &self.first_results else {
             return Ok(rules);
         };
         let time = opening.parse_time(text);
-        let time = time.map_err(|why| Failure::usage("cannot read --first-results").why(why))?;
+        let time = time.map_err(|why| CliError::usage("cannot read --first-results").why(why))?;
         Ok(rules.with_first_results(time))
     }
 }
@@ -101,7 +101,7 @@ pub(super) fn in_words(rules: &Rules) -> Option<String> {
 }
 
 /// Fails if the release is planned before the election opens.
-pub(crate) fn check_ends_after_opening(rules: &Rules, opens: UnixSeconds) -> Outcome<()> {
+pub(crate) fn check_ends_after_opening(rules: &Rules, opens: UnixSeconds) -> CliResult<()> {
     match rules.planned_release() {
         Some(time) if Moment::of_local(time).is_none_or(|release| release.unix() < opens.get()) => {
             let what = "the embargo is planned to end before the election opens";
@@ -109,7 +109,7 @@ pub(crate) fn check_ends_after_opening(rules: &Rules, opens: UnixSeconds) -> Out
                 "the rules have `first-results {time}`, which cannot change once they are signed"
             );
             let advice = "give a later time, such as --first-results '2028-01-31 9:00 PM'";
-            Err(Failure::usage(what).why(why).advise(advice))
+            Err(CliError::usage(what).why(why).advise(advice))
         }
         Some(_) | None => Ok(()),
     }

@@ -17,7 +17,9 @@ use crate::cli::shared::card_addresses::{
     ReadersFlag, ReportTelephoneFlag, SecondPagesFlag, web_address,
 };
 use crate::cli::shared::paper_size::PaperSize;
-use crate::cli::shared::{BundleFlags, Exit, Facts, OrFail, Outcome, Output, file_io, time, trust};
+use crate::cli::shared::{
+    BundleFlags, CliResult, Exit, Facts, OrFail, Output, file_io, time, trust,
+};
 
 /// Print instructions for the night, for chairs or for volunteers at headquarters.
 #[derive(Debug, Args)]
@@ -79,7 +81,7 @@ struct GuideInputs {
 }
 
 impl PrintGuide {
-    pub(super) fn run(self, output: Output) -> Outcome {
+    pub(super) fn run(self, output: Output) -> CliResult {
         let election = trust::open_bundle(&self.trust)?.election;
         let rules = election.latest().rules();
         let addresses = self.second_pages.addresses(&self.pages, &election)?;

@@ -7,10 +7,10 @@ use tlog::Hash;
 
 use super::safeguards::{Protections, at_newest_level};
 use crate::cli::shared::trust::VerifiedElection;
-use crate::cli::shared::{Failure, Outcome};
+use crate::cli::shared::{CliError, CliResult};
 
 /// Refuses other hashes of the rules or the roster than the version before has, and names the commands for a change.
-pub(super) fn check_unchanged(previous: &Manifest, rules: Hash, roster: Hash) -> Outcome<()> {
+pub(super) fn check_unchanged(previous: &Manifest, rules: Hash, roster: Hash) -> CliResult<()> {
     let (file, remedies) = if previous.rules != rules {
         (
             "rules",
@@ -32,7 +32,7 @@ pub(super) fn check_unchanged(previous: &Manifest, rules: Hash, roster: Hash) ->
     };
     let what = format!("a later version cannot change the {file}");
     let why = format!("any other change of the {file} needs a new election, with new cards");
-    let failure = Failure::usage(what).why_each(remedies).why(why);
+    let failure = CliError::usage(what).why_each(remedies).why(why);
     Err(failure.advise(format!(
         "copy `{file}.txt` from the bundle over the edited file, then use one of these commands"
     )))
@@ -40,7 +40,7 @@ pub(super) fn check_unchanged(previous: &Manifest, rules: Hash, roster: Hash) ->
 
 /// As [`check_unchanged`], for a plan. If its files differ only by the recorded amendments, or lack the protections that
 /// `tally election new` has added, the signed ones take their place.
-pub(super) fn checked_plan(mut plan: Parts, opened: &VerifiedElection) -> Outcome<Parts> {
+pub(super) fn checked_plan(mut plan: Parts, opened: &VerifiedElection) -> CliResult<Parts> {
     let latest = opened.election.latest();
     let text = |hash: &Hash| std::str::from_utf8(opened.bundle.files.get(hash)?).ok();
     if let Some(Ok(original)) = text(&latest.manifest().rules).map(Rules::parse) {

@@ -17,7 +17,7 @@ use caucus::{Roster, Rules, Telephone};
 use clap::Args;
 use import::candidates::{self, CandidateList};
 use import::contest_file::{self, ContestFile};
-use import::election::{self, DelegateSettings, Night, Winning};
+use import::election::{self, DelegateSettings, Night, WinningRule};
 use jiff::tz::TimeZone;
 use setup::size;
 
@@ -31,7 +31,7 @@ use self::winning_rule::WinningOptions;
 use super::embargo::{FirstResultsFlag, OpeningTime};
 use super::safeguards::{ProtectionOptions, Protections};
 use crate::cli::shared::dialogue::Dialogue;
-use crate::cli::shared::{Exit, Failure, OrFail as _, Outcome, Output, args, file_io, warn};
+use crate::cli::shared::{CliError, CliResult, Exit, OrFail as _, Output, args, file_io, warn};
 
 /// The election has no name and no vouchers yet, so its size is checked with the defaults of `tally election new`.
 const DEFAULT_NAME: &str = "caucus-desk";
@@ -131,7 +131,7 @@ pub(crate) struct ImportOptions {
 }
 
 impl ImportPrecincts {
-    pub(crate) fn run(self, output: Output) -> Outcome {
+    pub(crate) fn run(self, output: Output) -> CliResult {
         let folder = file_io::EmptyFolder::require(&self.out)?;
         let mut imported = self.options.read(&self.list, output)?;
         let opening = OpeningTime::new(None, TimeZone::system());
@@ -168,7 +168,7 @@ impl ImportOptions {
     }
 
     /// Refuses rules that lose a part of the earlier rule for delegates, unless an option has said so.
-    pub(crate) fn check_keeps_delegates(&self, old_rules: &Rules, rules: &Rules) -> Outcome<()> {
+    pub(crate) fn check_keeps_delegates(&self, old_rules: &Rules, rules: &Rules) -> CliResult<()> {
         let Some(old) = old_rules.delegate_rule().filter(|_| !rules.has_contests()) else {
             return Ok(());
         };
@@ -186,7 +186,7 @@ impl ImportOptions {
         if !is_lost {
             return Ok(());
         }
-        Err(Failure::usage("the election would lose its delegates, or a part of their rule; nothing was changed")
+        Err(CliError::usage("the election would lose its delegates, or a part of their rule; nothing was changed")
             .why(format!("it has {}", old.in_words()))
             .advise("give the whole rule again; to drop a part, write `none`, as in --delegate-threshold none"))
     }
@@ -210,10 +210,10 @@ impl ImportOptions {
     }
 
     /// Reads the list and asks for what the options leave open. [`Self::protect`] completes the rules. Writes no file.
-    pub(crate) fn read(&self, file: &Path, output: Output) -> Outcome<ImportResult> {
+    pub(crate) fn read(&self, file: &Path, output: Output) -> CliResult<ImportResult> {
         let mut options = self.clone();
         let has_one_contest =
-            self.names_candidates() || self.winning.flag_values() != Winning::default();
+            self.names_candidates() || self.winning.flag_values() != WinningRule::default();
         let may_have_contests =
             !has_one_contest && self.contests.as_deref().is_none_or(|it| it == file);
         let mut contest_tab = None;
@@ -233,7 +233,7 @@ impl ImportOptions {
     }
 
     /// `tab` is the workbook's tab with the contests.
-    fn read_with(&self, file: &Path, tab: Option<&str>, output: Output) -> Outcome<ImportResult> {
+    fn read_with(&self, file: &Path, tab: Option<&str>, output: Output) -> CliResult<ImportResult> {
         let dialogue = self.dialogue(output);
         let night = self.night(dialogue)?;
         self.ballot.check(night)?;
@@ -267,7 +267,7 @@ impl ImportOptions {
         let rules = self.with_telephone(rules, dialogue)?;
         if rules.has_contests() {
             roster = election::with_canary_sheet(&roster, &rules)
-                .map_err(|why| Failure::usage("cannot add the canary").why(why))?;
+                .map_err(|why| CliError::usage("cannot add the canary").why(why))?;
         }
         questions::show_ballot(output, &rules, &roster);
         let imported = ImportResult {
@@ -281,10 +281,10 @@ impl ImportOptions {
     }
 
     /// The roster with the test line, if it gets one. Refuses one that is too long.
-    fn checked_roster(&self, mut roster: Roster, night: Night) -> Outcome<Roster> {
+    fn checked_roster(&self, mut roster: Roster, night: Night) -> CliResult<Roster> {
         if self.ballot.has_canary() {
             roster = election::with_canary(&roster, night).map_err(|why| {
-                Failure::usage("cannot add the canary")
+                CliError::usage("cannot add the canary")
                     .why(why)
                     .advise("give --no-canary")
             })?;
@@ -303,14 +303,14 @@ impl ImportOptions {
         parts.any(|it| it.to_lowercase().contains("district"))
     }
 
-    fn night(&self, dialogue: Dialogue) -> Outcome<Night> {
+    fn night(&self, dialogue: Dialogue) -> CliResult<Night> {
         match (self.night, &self.contests) {
             (Some(night), Some(_)) if night.awards() => {
                 let what = format!(
                     "a night of the kind `{}` elects delegates, and cannot have several contests",
                     night.as_str()
                 );
-                Err(Failure::usage(what).advise(
+                Err(CliError::usage(what).advise(
                     "give --night vote to count votes, or hold the caucus as an election of its own with --candidates",
                 ))
             }
@@ -320,7 +320,7 @@ impl ImportOptions {
         }
     }
 
-    fn rules(&self, night: Night, dialogue: Dialogue) -> Outcome<(Rules, Vec<DelegateSettings>)> {
+    fn rules(&self, night: Night, dialogue: Dialogue) -> CliResult<(Rules, Vec<DelegateSettings>)> {
         let list = self.candidates(dialogue)?;
         let names = list.names;
         // A caucus has its own rule, and its list may have any column `delegates`.
@@ -340,7 +340,7 @@ impl ImportOptions {
             .merge(title, list.winning, list.seats_doubt.as_deref())?;
         if is_question {
             let name = ballot.title.as_deref().unwrap_or("Yes or no");
-            winning.needs = winning.needs.or_else(|| Winning::of_name(name).needs);
+            winning.needs = winning.needs.or_else(|| WinningRule::of_name(name).needs);
             winning_rule::ask_threshold(&mut winning, name, dialogue)?;
         }
         let rules =
@@ -348,7 +348,7 @@ impl ImportOptions {
         Ok((rules, vec![delegates]))
     }
 
-    fn candidates(&self, dialogue: Dialogue) -> Outcome<CandidateList> {
+    fn candidates(&self, dialogue: Dialogue) -> CliResult<CandidateList> {
         let mut list = match &self.candidates_file {
             Some(file) => candidates::read(file, &file_io::read(file)?, warn)?,
             None if self.candidates.is_empty() => {
@@ -360,7 +360,7 @@ impl ImportOptions {
         Ok(list)
     }
 
-    fn with_telephone(&self, rules: Rules, dialogue: Dialogue) -> Outcome<Rules> {
+    fn with_telephone(&self, rules: Rules, dialogue: Dialogue) -> CliResult<Rules> {
         let telephone = match &self.telephone {
             None => questions::ask_telephone(dialogue)?,
             telephone => telephone.clone(),
@@ -378,7 +378,7 @@ impl ImportOptions {
         rules: Rules,
         last_run: Option<&Rules>,
         opening: &OpeningTime,
-    ) -> Outcome<Rules> {
+    ) -> CliResult<Rules> {
         let kept = self.precincts.kept_rules();
         let earlier = last_run.or(kept.as_ref());
         let time = earlier.and_then(Rules::first_results);

@@ -5,7 +5,7 @@ use std::path::Path;
 use receipt::{Leaf, Manifest};
 use tlog::{Limits, SignatureLine, SignedNote};
 
-use crate::cli::shared::{Failure, Outcome, file_io};
+use crate::cli::shared::{CliError, CliResult, file_io};
 
 /// A manifest file: signed, partly signed or unsigned.
 pub(super) struct ManifestFile {
@@ -14,7 +14,7 @@ pub(super) struct ManifestFile {
 }
 
 /// Reads an unsigned manifest, or a signed note with the signatures so far.
-pub(super) fn read_manifest(file: &Path) -> Outcome<ManifestFile> {
+pub(super) fn read_manifest(file: &Path) -> CliResult<ManifestFile> {
     let bytes = file_io::read(file)?;
     if let Ok(note) = SignedNote::parse_within(&bytes, Limits::MANIFEST) {
         return Ok(ManifestFile {
@@ -23,7 +23,7 @@ pub(super) fn read_manifest(file: &Path) -> Outcome<ManifestFile> {
         });
     }
     let text = String::from_utf8(bytes)
-        .map_err(|_| Failure::usage(format!("`{}` is not a manifest", file.display())))?;
+        .map_err(|_| CliError::usage(format!("`{}` is not a manifest", file.display())))?;
     parse_manifest(&text, file)?;
     Ok(ManifestFile {
         text,
@@ -32,9 +32,9 @@ pub(super) fn read_manifest(file: &Path) -> Outcome<ManifestFile> {
 }
 
 /// Parses a manifest by the rules that every node applies.
-pub(super) fn parse_manifest(text: &str, file: &Path) -> Outcome<Manifest> {
+pub(super) fn parse_manifest(text: &str, file: &Path) -> CliResult<Manifest> {
     let invalid = || {
-        Failure::invalid(format!("`{}` is not a valid manifest", file.display())).advise(
+        CliError::invalid(format!("`{}` is not a valid manifest", file.display())).advise(
             "nothing was signed; write the text again with `tally election new` or \
              `tally election next`",
         )
@@ -46,13 +46,13 @@ pub(super) fn parse_manifest(text: &str, file: &Path) -> Outcome<Manifest> {
 }
 
 /// Reads the version in a folder: the signed manifest if there is one, else the unsigned text.
-pub(super) fn read_version(folder: &Path) -> Outcome<Manifest> {
+pub(super) fn read_version(folder: &Path) -> CliResult<Manifest> {
     let note_file = Some(folder.join("manifest.note")).filter(|file| file.exists());
     let file = note_file.unwrap_or_else(|| folder.join("manifest.txt"));
     let text = read_manifest(&file)?.text;
     match Leaf::parse_text(&text) {
         Ok(Leaf::Manifest(manifest)) => Ok(*manifest),
-        Ok(_) | Err(_) => Err(Failure::usage(format!(
+        Ok(_) | Err(_) => Err(CliError::usage(format!(
             "there is no manifest in `{}`",
             folder.display()
         ))),
@@ -60,7 +60,11 @@ pub(super) fn read_version(folder: &Path) -> Outcome<Manifest> {
 }
 
 /// Writes the text of a later version and its two policies, for the authority to sign.
-pub(crate) fn write_unsigned(folder: &Path, new: &Manifest, policies: &[String; 2]) -> Outcome<()> {
+pub(crate) fn write_unsigned(
+    folder: &Path,
+    new: &Manifest,
+    policies: &[String; 2],
+) -> CliResult<()> {
     let [receipt_level, final_level] = policies;
     file_io::make_folder(folder)?;
     file_io::write_new(&folder.join("policy.receipt.txt"), receipt_level.as_bytes())?;
@@ -69,8 +73,8 @@ pub(crate) fn write_unsigned(folder: &Path, new: &Manifest, policies: &[String; 
 }
 
 /// The failure when a plan, a roster or a version's files do not make a valid manifest.
-impl From<setup::Error> for Failure {
-    fn from(error: setup::Error) -> Failure {
-        Failure::usage("cannot write a manifest from these files").caused_by(&error)
+impl From<setup::Error> for CliError {
+    fn from(error: setup::Error) -> CliError {
+        CliError::usage("cannot write a manifest from these files").caused_by(&error)
     }
 }

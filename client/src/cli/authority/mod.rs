@@ -27,7 +27,7 @@ use cluster_client::shell;
 use files::dates::timestamp;
 use receipt::leaf::Role;
 use receipt::{ElectionKind, Fingerprint, Manifest, NodeLine, Version};
-use setup::{Made, NodePlan, Plan, WitnessPlan, Written, small_roster};
+use setup::{KeyedElection, NodePlan, Plan, WitnessPlan, WrittenPaths, small_roster};
 use spreadsheet::past_results::RosterFiles;
 use tlog::{Origin, UnixSeconds, b64};
 
@@ -37,8 +37,8 @@ use super::shared::{amendments, container, file_io, input_files, names, trust};
 use crate::cli::shared::time::{WrittenTime, hours_in_words};
 use crate::cli::shared::zone_flag::ZoneFlag;
 use crate::cli::shared::{
-    ActCommand, Advise, BundleFlags, Exit, Facts, Failure, NetworkAndBundleFlags, NetworkFlags,
-    OrFail, Outcome, Output, Progress, contests,
+    ActCommand, Advise, BundleFlags, CliError, CliResult, Exit, Facts, NetworkAndBundleFlags,
+    NetworkFlags, OrFail, Output, Progress, contests,
 };
 
 #[derive(Debug, Subcommand)]
@@ -198,7 +198,7 @@ pub(crate) struct ShowElection {
 }
 
 impl ElectionCommand {
-    pub(crate) fn run(self, output: Output) -> Outcome {
+    pub(crate) fn run(self, output: Output) -> CliResult {
         match self {
             ElectionCommand::Import(import) => import.run(output),
             ElectionCommand::New(new) => new.run(output),
@@ -220,14 +220,14 @@ impl ElectionCommand {
 }
 
 impl NewElection {
-    fn run(self, output: Output) -> Outcome {
+    fn run(self, output: Output) -> CliResult {
         let development = match (&self.plan, &self.out, &self.development) {
             (Some(plan), Some(out), _) => {
                 return drafts::write_first_version(output, plan, self.protections, out);
             }
             (_, _, Some(folder)) => folder,
             (_, _, None) => {
-                return Err(Failure::usage("no folder for the election was given")
+                return Err(CliError::usage("no folder for the election was given")
                     .advise("give --development DIR, or --plan FILE with --out DIR"));
             }
         };
@@ -268,9 +268,9 @@ impl NewElection {
         print_result(output, &election, &written)
     }
 
-    fn development_plan(&self, opens: UnixSeconds) -> Outcome<Plan> {
+    fn development_plan(&self, opens: UnixSeconds) -> CliResult<Plan> {
         const SIX_HOURS: u64 = 6 * 60 * 60;
-        let usage_error = |what: &str, why: String| Failure::usage(what).why(why);
+        let usage_error = |what: &str, why: String| CliError::usage(what).why(why);
         let rules = match &self.rules {
             Some(file) => input_files::read_rules(file)?,
             None if self.releases.is_some() => Rules::iowa_2020_published(),
@@ -329,9 +329,9 @@ impl NewElection {
         })
     }
 
-    fn node_plans(&self) -> Outcome<Vec<NodePlan>> {
+    fn node_plans(&self) -> CliResult<Vec<NodePlan>> {
         let ports_too_high = || {
-            Failure::usage("the nodes' ports are too high")
+            CliError::usage("the nodes' ports are too high")
                 .advise("give a lower --base-port, at most 65000")
         };
         if self.listed.is_empty() {
@@ -344,7 +344,7 @@ impl NewElection {
     }
 }
 
-fn print_result(output: Output, created: &Made, written: &Written) -> Outcome {
+fn print_result(output: Output, created: &KeyedElection, written: &WrittenPaths) -> CliResult {
     let folder = written.folder.display();
     let nodes = created.plan.nodes.iter().map(|node| node.api.to_string());
     let facts = Facts::default()
@@ -380,7 +380,7 @@ fn print_result(output: Output, created: &Made, written: &Written) -> Outcome {
 }
 
 impl FetchBundle {
-    async fn run(self, output: Output) -> Outcome {
+    async fn run(self, output: Output) -> CliResult {
         warn_if_short_fingerprint(Some(self.fingerprint), output);
         let bundle = if let Some(folder) = &self.from {
             trust::open_at(folder, Some(self.fingerprint))?.bundle
@@ -398,17 +398,17 @@ impl FetchBundle {
     }
 }
 
-fn fetch_failure(error: &FetchError) -> Failure {
+fn fetch_failure(error: &FetchError) -> CliError {
     match error {
         FetchError::NoAnswer(error) => trust::no_answer("fetch the bundle", error),
         FetchError::Malformed | FetchError::Untrusted(_) => {
-            Failure::invalid("the nodes serve another election").caused_by(error)
+            CliError::invalid("the nodes serve another election").caused_by(error)
         }
     }
 }
 
 impl ShowFingerprint {
-    fn run(self, output: Output) -> Outcome {
+    fn run(self, output: Output) -> CliResult {
         let opened = trust::open_bundle(&self.trust)?;
         let genesis = opened.election.genesis();
         let fingerprint = Fingerprint::of(*genesis);
@@ -424,7 +424,7 @@ impl ShowFingerprint {
 }
 
 impl ShowElection {
-    fn run(self, output: Output) -> Outcome {
+    fn run(self, output: Output) -> CliResult {
         let election = amendments::open_latest(&self.remote)?;
         let latest = election.latest();
         let rules = latest.rules();

@@ -14,7 +14,7 @@ use tlog::{Origin, UnixSeconds, VerifierKey};
 
 use crate::cli::shared::output::{self, Output};
 use crate::cli::shared::time::{WrittenTime, hours_in_words};
-use crate::cli::shared::{Exit, Failure, Outcome, file_io, zone_flag};
+use crate::cli::shared::{CliError, CliResult, Exit, file_io, zone_flag};
 
 /// Warns if each node has its own log key. Tally works with that, but other programs store one key for a log. Only a
 /// new origin can change it later.
@@ -78,7 +78,7 @@ machines = "machines.txt"
 "#;
 
 impl PrintPlan {
-    pub(crate) fn run(self) -> Outcome {
+    pub(crate) fn run(self) -> CliResult {
         // The flag is required so that the command says what it prints.
         if self.example {
             output::print(EXAMPLE)?;
@@ -112,7 +112,7 @@ impl PlanFile {
         file: &Path,
         field: &str,
         value: &toml::Value,
-    ) -> Outcome<(UnixSeconds, TimeZone)> {
+    ) -> CliResult<(UnixSeconds, TimeZone)> {
         let parsed = self.time_zone.as_deref().map(zone_flag::parse_zone);
         let zone = parsed
             .transpose()
@@ -138,7 +138,7 @@ pub(super) fn read(
     file: &Path,
     parse_roster: fn(&str) -> Result<Roster, LineError>,
     parse_rules: fn(&str) -> Result<Rules, LineError>,
-) -> Outcome<Parts> {
+) -> CliResult<Parts> {
     let plan: PlanFile = cluster_client::sheet::read(&file_io::read_text(file)?)
         .map_err(|error| invalid_plan(file, &error.to_string()))?;
     let folder = file.parent().unwrap_or_else(|| Path::new(""));
@@ -166,7 +166,7 @@ pub(super) fn read(
             .map(|(number, line)| {
                 parse_person(line).ok_or_else(|| invalid_line(&people_file, number, PERSON_FORMAT))
             })
-            .collect::<Outcome<_>>()?,
+            .collect::<CliResult<_>>()?,
         nodes: machines.nodes,
         spares: machines.spares,
         witnesses: machines.witnesses,
@@ -184,7 +184,7 @@ fn read_election_file<T: ToString>(
     file: &Path,
     parse: impl FnOnce(&str) -> Result<T, LineError>,
     kind: ExpectedFileKind,
-) -> Outcome<T> {
+) -> CliResult<T> {
     let parsed = file_io::read_lines(file, parse)
         .and_then(|parsed| parsed.map_err(|error| invalid_plan(file, &error.to_string())))
         .map_err(|failure| kind.wrong_kind_or(file, failure))?;
@@ -204,7 +204,7 @@ struct Machines {
 }
 
 impl Machines {
-    fn read(file: &Path) -> Outcome<Machines> {
+    fn read(file: &Path) -> CliResult<Machines> {
         let mut machines = Machines::default();
         for (number, line) in content_lines(&file_io::read_text(file)?) {
             machines
@@ -258,12 +258,12 @@ fn content_lines(text: &str) -> impl Iterator<Item = (usize, &str)> {
         .filter(|(_, line)| !line.is_empty() && !line.starts_with('#'))
 }
 
-fn invalid_plan(file: &Path, why: &str) -> Failure {
-    Failure::usage(format!("`{}` cannot be used", file.display()))
+fn invalid_plan(file: &Path, why: &str) -> CliError {
+    CliError::usage(format!("`{}` cannot be used", file.display()))
         .why(why)
         .advise("`tally election plan --example` prints a plan with comments")
 }
 
-fn invalid_line(file: &Path, line: usize, why: &str) -> Failure {
+fn invalid_line(file: &Path, line: usize, why: &str) -> CliError {
     invalid_plan(file, &format!("line {line}: {why}"))
 }

@@ -18,7 +18,7 @@ use super::safeguards::ProtectionOptions;
 use crate::cli::shared::time::{WrittenTime, hours_in_words};
 use crate::cli::shared::zone_flag::ZoneFlag;
 use crate::cli::shared::{
-    Advise, Exit, Facts, Failure, OrFail, Outcome, Output, Progress, container, file_io, trust,
+    Advise, CliError, CliResult, Exit, Facts, OrFail, Output, Progress, container, file_io, trust,
     warn,
 };
 
@@ -80,12 +80,12 @@ struct Listener {
 }
 
 impl PromoteRehearsal {
-    pub(crate) fn run(self, output: Output) -> Outcome {
+    pub(crate) fn run(self, output: Output) -> CliResult {
         container::expect_lasting(&self.out)?;
         let opened = trust::open_at(&self.rehearsal.join("bundle"), None)?;
         let rehearsal = &opened.election;
         if rehearsal.kind() == ElectionKind::Live {
-            return Err(Failure::usage("this election is live already")
+            return Err(CliError::usage("this election is live already")
                 .advise("give the folder of a rehearsal"));
         }
         let latest = rehearsal.latest();
@@ -98,7 +98,7 @@ impl PromoteRehearsal {
         let reused_names = setup::carried_over(rehearsal.versions(), &live);
         if !reused_names.is_empty() {
             let what = "the live election would share names or keys with the rehearsal; nothing was written";
-            let failure = Failure::usage(what).why_each(reused_names);
+            let failure = CliError::usage(what).why_each(reused_names);
             return Err(failure.advise("give other names with --election and --origin"));
         }
         let written = setup::write(&live, &self.out, now)
@@ -122,7 +122,7 @@ impl PromoteRehearsal {
         output.facts("tally.promoted/v1", headline, &facts)
     }
 
-    fn live_plan(&self, output: Output, latest: &Version) -> Outcome<setup::Plan> {
+    fn live_plan(&self, output: Output, latest: &Version) -> CliResult<setup::Plan> {
         let zone = self.zone_flag.local_zone();
         let opens = self.opens.resolve(&zone)?;
         let closes = self.closes.resolve(&zone)?;
@@ -147,7 +147,7 @@ impl PromoteRehearsal {
 }
 
 /// Everything that must be handed out again, because nothing from the rehearsal works.
-fn handout_list(live: &setup::Made) -> Vec<String> {
+fn handout_list(live: &setup::KeyedElection) -> Vec<String> {
     let mut lines = vec![
         format!("the fingerprint {}, in print", live.fingerprint),
         "the bundle, and the certificate ca.crt for clients".to_owned(),
@@ -177,7 +177,7 @@ fn handout_list(live: &setup::Made) -> Vec<String> {
 }
 
 /// The rehearsal's nodes with their addresses, numbered from 1.
-fn nodes(folder: &Path, latest: &Version) -> Outcome<Vec<NodePlan>> {
+fn nodes(folder: &Path, latest: &Version) -> CliResult<Vec<NodePlan>> {
     (1..)
         .zip(&latest.manifest().nodes)
         .map(|(ordinal, node)| {
@@ -187,7 +187,7 @@ fn nodes(folder: &Path, latest: &Version) -> Outcome<Vec<NodePlan>> {
                 toml::from_str(&file_io::read_text(&file)?).or_fail(Exit::Usage, what)?;
             let listeners = [addresses.api, addresses.peers, addresses.operations];
             NodePlan::numbered('n', ordinal, listeners.map(|listener| listener.listen))
-                .ok_or_else(|| Failure::new(Exit::Failed, "a node has no valid number"))
+                .ok_or_else(|| CliError::new(Exit::Failed, "a node has no valid number"))
         })
         .collect()
 }

@@ -14,7 +14,7 @@ use crate::cli::headquarters::publish;
 use crate::cli::shared::card_addresses::{ReadersFlag, web_address};
 use crate::cli::shared::paper_size::PaperSize;
 use crate::cli::shared::{
-    Exit, Facts, Failure, NetworkAndBundleFlags, OrFail, Outcome, Output, Progress, ReadKeyFlag,
+    CliError, CliResult, Exit, Facts, NetworkAndBundleFlags, OrFail, Output, Progress, ReadKeyFlag,
     amendments, file_io, roster_changes, unit_name, warn,
 };
 
@@ -65,7 +65,7 @@ pub(crate) struct PrintSheets {
 }
 
 impl PrintSheets {
-    pub(super) fn run(self, output: Output) -> Outcome {
+    pub(super) fn run(self, output: Output) -> CliResult {
         file_io::expect_absent(&self.out, "delete it, or choose another file")?;
         let election = amendments::open_latest(&self.remote)?;
         let roster = election.latest().roster();
@@ -95,7 +95,7 @@ impl PrintSheets {
     }
 
     /// The election's log, if nodes were given. The shell may still name those of a rehearsal.
-    fn fetch_leaves(&self, output: Output, election: &Election) -> Outcome<Vec<Leaf>> {
+    fn fetch_leaves(&self, output: Output, election: &Election) -> CliResult<Vec<Leaf>> {
         let network = &self.remote.network;
         if network.nodes.is_empty() {
             return Ok(Vec::new());
@@ -120,12 +120,12 @@ impl PrintSheets {
         &self,
         roster: &'s Roster,
         units: &'s [Unit],
-    ) -> Outcome<Vec<ReportingSheet<'s>>> {
+    ) -> CliResult<Vec<ReportingSheet<'s>>> {
         let counties = self
             .county
             .iter()
             .map(|it| publish::require_county_in(roster, it));
-        let counties = counties.collect::<Outcome<Vec<_>>>()?;
+        let counties = counties.collect::<CliResult<Vec<_>>>()?;
         let ids = unit_name::unit_ids(roster, &self.unit)?;
         Self::check_selection(roster, units, &ids, &counties)?;
         let is_all = counties.is_empty() && self.unit.is_empty() && self.blank.is_none();
@@ -149,7 +149,7 @@ impl PrintSheets {
         units: &[Unit],
         ids: &[UnitId],
         counties: &[CountyId],
-    ) -> Outcome<()> {
+    ) -> CliResult<()> {
         let is_unknown = |id: &&UnitId| units.iter().all(|unit| unit.id != **id);
         let unknown_units = ids.iter().filter(is_unknown);
         let empty_counties = counties
@@ -162,7 +162,7 @@ impl PrintSheets {
         if causes.is_empty() {
             return Ok(());
         }
-        Err(Failure::usage("no sheet was printed").why_each(causes).advise(
+        Err(CliError::usage("no sheet was printed").why_each(causes).advise(
             "`tally election show --units` lists the ids; for a precinct that was added later, give --nodes or use --blank 1",
         ))
     }

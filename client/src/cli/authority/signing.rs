@@ -12,13 +12,13 @@ use receipt::leaf::Role;
 use tlog::{SignatureLine, SignedNote};
 
 use super::manifest::ManifestFile;
-use crate::cli::shared::{Exit, Failure, OrFail, Outcome};
+use crate::cli::shared::{CliError, CliResult, Exit, OrFail};
 
 pub(crate) use assemble::Assemble;
 pub(crate) use sign::SignManifest;
 
 /// Checks that every signature so far is a valid one of the authority.
-fn check_signed(governing_version: &Manifest, input: &ManifestFile) -> Outcome<()> {
+fn check_signed(governing_version: &Manifest, input: &ManifestFile) -> CliResult<()> {
     for line in &input.signatures {
         let mut keys = governing_version.keys_of(Role::Authority);
         let key = keys.find(|key| key.claims(line));
@@ -26,7 +26,7 @@ fn check_signed(governing_version: &Manifest, input: &ManifestFile) -> Outcome<(
             let name = &line.name;
             let what =
                 format!("the signature by `{name}` is not a valid signature of the authority");
-            return Err(Failure::invalid(what).advise(
+            return Err(CliError::invalid(what).advise(
                 "the text was changed, or somebody else signed it; begin again with the unsigned text",
             ));
         }
@@ -34,7 +34,7 @@ fn check_signed(governing_version: &Manifest, input: &ManifestFile) -> Outcome<(
     Ok(())
 }
 
-fn signed_note(text: &str, signatures: Vec<SignatureLine>) -> Outcome<SignedNote> {
+fn signed_note(text: &str, signatures: Vec<SignatureLine>) -> CliResult<SignedNote> {
     SignedNote::assemble(text, signatures)
         .or_fail(Exit::Invalid, "the manifest does not fit into a note")
 }

@@ -17,7 +17,7 @@ use super::SCHEMA;
 use crate::cli::shared::current_report::{self, CurrentReport};
 use crate::cli::shared::output::counted;
 use crate::cli::shared::send::SendResult;
-use crate::cli::shared::{Exit, OrFail, Outcome, SigningSession, describe};
+use crate::cli::shared::{CliResult, Exit, OrFail, SigningSession, describe};
 
 /// How many calls are under way at the same time. A node takes eight acts of one source at once.
 const MAX_IN_FLIGHT: usize = 6;
@@ -50,7 +50,7 @@ pub(super) async fn raise(
     connections: &Connections,
     listing: &Listing<'_>,
     reason: &StatedReason,
-) -> Outcome {
+) -> CliResult {
     let plan = Plan::make(session, connections, &listing.differences(), reason).await?;
     let first_dispute = plan.disputes.first();
     let signers = first_dispute.map(|leaf| session.check_signers(leaf, &[]));
@@ -106,7 +106,7 @@ impl Plan {
         connections: &Connections,
         differences: &[(&Unit, Vec<Difference>)],
         reason: &StatedReason,
-    ) -> Outcome<Self> {
+    ) -> CliResult<Self> {
         let entries = session.outbox.list();
         let entries = entries.or_fail(Exit::Failed, "cannot read the outbox")?;
         let unsent = entries.iter().filter(|entry| entry.state.is_open());
@@ -203,7 +203,7 @@ fn own_dispute(session: &SigningSession, note: &[u8]) -> Option<Dispute> {
 
 /// Signs and sends the disputes in their order. It stops when a whole batch fails, because then the key or the cluster
 /// is at fault.
-async fn send_all(session: &SigningSession, disputes: &[Leaf]) -> Outcome<Vec<SendResult>> {
+async fn send_all(session: &SigningSession, disputes: &[Leaf]) -> CliResult<Vec<SendResult>> {
     let quiet = session.output.with_quiet(true);
     let count_text = counted(disputes.len(), "dispute");
     session.output.say(&format!("sending {count_text}"));

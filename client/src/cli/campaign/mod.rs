@@ -20,7 +20,7 @@ use receipt::leaf::StatedReason;
 
 use super::auditor::results;
 use super::shared::{
-    Advise, Exit, Failure, NetworkAndBundleFlags, OrFail, OutboxFolder, Outcome, Output,
+    Advise, CliError, CliResult, Exit, NetworkAndBundleFlags, OrFail, OutboxFolder, Output,
     Passphrases, RetryFlag, SendOptions, SignerFlags, SigningSession, current_report, file_io,
     signing_session, trust, unit_name, warn,
 };
@@ -90,14 +90,14 @@ pub(crate) struct Compare {
 const SCHEMA: &str = "tally.compared/v1";
 
 impl Compare {
-    pub(crate) async fn run(mut self, output: Output) -> Outcome {
+    pub(crate) async fn run(mut self, output: Output) -> CliResult {
         let session = self.open(output).await?;
         let contest = self.chosen_contest(session.rules())?;
         if self.template {
             return self.write_template(&session, contest);
         }
         let connections = session.reachable_connections().ok_or_else(|| {
-            Failure::new(Exit::NoAnswer, "no node of this election responds")
+            CliError::new(Exit::NoAnswer, "no node of this election responds")
                 .advise("check --nodes and the fingerprint; `tally status` shows each node")
         })?;
         let (published, tree_size) = fetch(connections, &session.election).await?;
@@ -136,10 +136,10 @@ impl Compare {
     }
 
     /// Opens the election, and the key only if it will sign.
-    async fn open(&mut self, output: Output) -> Outcome<SigningSession> {
+    async fn open(&mut self, output: Output) -> CliResult<SigningSession> {
         let NetworkAndBundleFlags { network, trust } = &self.remote;
         if trust.bundle.is_none() && trust.fingerprint.is_none() {
-            return Err(Failure::usage("no election to compare with")
+            return Err(CliError::usage("no election to compare with")
                 .advise("set TALLY_FINGERPRINT to the published code, or give --bundle DIR"));
         }
         if !self.template {
@@ -164,20 +164,20 @@ impl Compare {
     }
 
     /// The contest that `--contest` names.
-    fn chosen_contest<'r>(&self, rules: &'r Rules) -> Outcome<Option<&'r Rules>> {
+    fn chosen_contest<'r>(&self, rules: &'r Rules) -> CliResult<Option<&'r Rules>> {
         let Some(name) = &self.contest else {
             return Ok(None);
         };
         if !rules.has_contests() {
             return Err(
-                Failure::usage("this election has only one list of candidates")
+                CliError::usage("this election has only one list of candidates")
                     .advise("leave out --contest"),
             );
         }
         let ids = rules.parts().filter_map(contest_id);
         let ids: Vec<String> = ids.map(|id| id.to_string()).collect();
         let contest_rules = rules.part_named(name).map(Some);
-        contest_rules.ok_or_else(|| Failure::unknown("contest", name, ids.iter()))
+        contest_rules.ok_or_else(|| CliError::unknown("contest", name, ids.iter()))
     }
 
     /// The campaign's and the published figures of each contest that the file has, or of the election if it has none.
@@ -186,7 +186,7 @@ impl Compare {
         counts: &Counts,
         published: &PublishedSheets,
         contest: Option<&Rules>,
-    ) -> Outcome<Vec<(Counts, PublishedSheets)>> {
+    ) -> CliResult<Vec<(Counts, PublishedSheets)>> {
         let PublishedSheets { rules, roster, .. } = published;
         let selected = rules.parts().filter(|contest_rules| {
             contest.is_none_or(|contest| contest_id(contest) == contest_id(contest_rules))
@@ -204,10 +204,10 @@ impl Compare {
         Ok(contests)
     }
 
-    fn write_template(&self, session: &SigningSession, contest: Option<&Rules>) -> Outcome {
+    fn write_template(&self, session: &SigningSession, contest: Option<&Rules>) -> CliResult {
         let extension = self.file.extension();
         if !extension.is_some_and(|it| it.eq_ignore_ascii_case("csv")) {
-            return Err(Failure::usage("the template is a CSV file").advise(
+            return Err(CliError::usage("the template is a CSV file").advise(
                 "give a name that ends in .csv; a spreadsheet can then save it as a workbook",
             ));
         }
@@ -225,7 +225,7 @@ impl Compare {
     }
 
     /// The figures of the units that `--unit` names, and the rows that were summed. Fails if that leaves nothing to compare.
-    fn counts(&self, layout: &Layout<'_>, roster: &Roster) -> Outcome<(Counts, Vec<AddedRows>)> {
+    fn counts(&self, layout: &Layout<'_>, roster: &Roster) -> CliResult<(Counts, Vec<AddedRows>)> {
         let (mut counts, summed_rows) = Counts::read(layout, roster);
         if counts.units.is_empty() && counts.left_out.is_empty() {
             return Err(self
@@ -245,7 +245,7 @@ impl Compare {
         let ids = unit_name::unit_ids(roster, &self.units)?;
         if let Some(unit) = ids.iter().find(|id| !counts.units.contains_key(id)) {
             return Err(
-                Failure::usage(format!("the file has no figures of `{unit}`")).advise(
+                CliError::usage(format!("the file has no figures of `{unit}`")).advise(
                     "run the command without --unit; it shows each precinct's id in brackets",
                 ),
             );
@@ -256,8 +256,8 @@ impl Compare {
         Ok((counts, summed_rows))
     }
 
-    fn unusable_file(&self) -> Failure {
-        Failure::usage(format!("`{}` cannot be compared", self.file.display())).advise(
+    fn unusable_file(&self) -> CliError {
+        CliError::usage(format!("`{}` cannot be compared", self.file.display())).advise(
             "correct it, or fill in the table that `tally compare new.csv --template` writes",
         )
     }
@@ -268,7 +268,10 @@ fn contest_id(contest_rules: &Rules) -> Option<ContestId> {
 }
 
 /// Fetches the published sheets, and the size of the log that they are from.
-async fn fetch(connections: &Connections, election: &Election) -> Outcome<(PublishedSheets, u64)> {
+async fn fetch(
+    connections: &Connections,
+    election: &Election,
+) -> CliResult<(PublishedSheets, u64)> {
     let request = v1::GetResultsRequest {
         units: true,
         all_contests: true,
@@ -281,11 +284,11 @@ async fn fetch(connections: &Connections, election: &Election) -> Outcome<(Publi
         .map_err(|error| trust::no_answer("fetch the results", &error))?;
     if results.embargoed {
         let what = "there is nothing to compare yet: the figures are under embargo";
-        return Err(Failure::new(Exit::Refused, what)
+        return Err(CliError::new(Exit::Refused, what)
             .advise("run this again after the release; disputes can be raised then"));
     }
     let unusable_results = |why: String| {
-        Failure::new(Exit::Failed, "the node's results cannot be compared")
+        CliError::new(Exit::Failed, "the node's results cannot be compared")
             .why(why)
             .advise("check --nodes, and run the command again")
     };

@@ -8,7 +8,7 @@ use clap::Args;
 use super::report::{ReportSession, SigningFlags};
 use crate::cli::shared::current_report::{self, CurrentReport};
 use crate::cli::shared::signing_session::SigningSession;
-use crate::cli::shared::{Exit, Facts, Failure, Outcome, Output, signers, warn};
+use crate::cli::shared::{CliError, CliResult, Exit, Facts, Output, signers, warn};
 
 /// Correct a unit's current report with new figures.
 #[derive(Debug, Args)]
@@ -26,13 +26,13 @@ pub(crate) struct Correct {
 }
 
 impl Correct {
-    pub(crate) async fn run(self, output: Output) -> Outcome {
+    pub(crate) async fn run(self, output: Output) -> CliResult {
         let mut reporter =
             ReportSession::open(output, self.signing, Some(&self.sheet), None).await?;
         let worksheet = reporter.worksheet()?;
         let Some(connections) = &reporter.session.connections else {
             return Err(
-                Failure::usage("a correction needs the report that it corrects")
+                CliError::usage("a correction needs the report that it corrects")
                     .why("no nodes were given")
                     .advise("give --nodes host:port,… or set TALLY_NODES"),
             );

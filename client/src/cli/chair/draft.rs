@@ -9,7 +9,7 @@ use caucus::{RawWorksheet, UnitId};
 use cluster_client::disk::{Directory, Disk as _, write_durably};
 use cluster_client::sheet::Sheet;
 
-use crate::cli::shared::{Advise, Exit, OrFail, Outcome};
+use crate::cli::shared::{Advise, CliResult, Exit, OrFail};
 
 #[derive(Debug)]
 pub(crate) struct Draft {
@@ -19,7 +19,7 @@ pub(crate) struct Draft {
 
 impl Draft {
     /// Opens the draft of this unit in this outbox's folder.
-    pub(crate) fn open(outbox: &Path, unit: &UnitId) -> Outcome<Draft> {
+    pub(crate) fn open(outbox: &Path, unit: &UnitId) -> CliResult<Draft> {
         let folder = outbox.join("drafts");
         let what = format!("cannot open the folder of drafts `{}`", folder.display());
         let folder = Directory::open(&folder)
@@ -48,7 +48,7 @@ impl Draft {
     }
 
     /// Saves the answers so far.
-    pub(crate) fn save(&self, answers: &RawWorksheet) -> Outcome<()> {
+    pub(crate) fn save(&self, answers: &RawWorksheet) -> CliResult<()> {
         let text = Sheet::of_raw(answers)
             .to_toml()
             .or_fail(Exit::Failed, "cannot write the draft")?;

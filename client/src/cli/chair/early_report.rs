@@ -6,7 +6,7 @@ use proto::v1;
 use receipt::{Election, ElectionKind, Manifest};
 use tlog::UnixSeconds;
 
-use crate::cli::shared::{Outcome, SigningSession, warn};
+use crate::cli::shared::{CliResult, SigningSession, warn};
 
 /// Whether a report with this time is a trial by the election's date. The nodes say what it was recorded as.
 pub(super) fn is_trial_time(election: &Election, time: UnixSeconds) -> bool {
@@ -17,7 +17,7 @@ pub(super) fn is_trial_time(election: &Election, time: UnixSeconds) -> bool {
 }
 
 /// Succeeds if the report is a trial, if the election is open by the nodes' clocks, if no node answers, or if the person insists.
-pub(super) async fn confirm_if_early(session: &SigningSession) -> Outcome<()> {
+pub(super) async fn confirm_if_early(session: &SigningSession) -> CliResult<()> {
     let opens = session.election.latest().manifest().opens;
     let is_live = session.election.kind() == ElectionKind::Live;
     if is_trial_time(&session.election, session.header().time) {

@@ -15,7 +15,7 @@ use crate::cli::block_on;
 use crate::cli::shared::effect::EffectView;
 use crate::cli::shared::send::{self, SendResult};
 use crate::cli::shared::{
-    Exit, Facts, Failure, NetworkAndBundleFlags, OrFail, OutboxFolder, Outcome, Output,
+    CliError, CliResult, Exit, Facts, NetworkAndBundleFlags, OrFail, OutboxFolder, Output,
     ReadKeyFlag, RetryFlag, Wording, describe, effect, file_io, trust, warn, warnings,
 };
 
@@ -99,7 +99,7 @@ struct EntryRow {
 }
 
 impl OutboxCommand {
-    pub(crate) fn run(self, output: Output) -> Outcome {
+    pub(crate) fn run(self, output: Output) -> CliResult {
         match self {
             OutboxCommand::List(list) => list.run(output),
             OutboxCommand::Send(send) => block_on(send.send(output)),
@@ -108,14 +108,14 @@ impl OutboxCommand {
     }
 }
 
-fn find_entries(outbox: &Outbox<Directory>, prefix: &str) -> Outcome<Vec<Entry>> {
+fn find_entries(outbox: &Outbox<Directory>, prefix: &str) -> CliResult<Vec<Entry>> {
     outbox
         .find(prefix)
         .or_fail(Exit::Failed, "cannot read the outbox")
 }
 
 impl ListOutbox {
-    fn run(self, output: Output) -> Outcome {
+    fn run(self, output: Output) -> CliResult {
         let outbox = self.outbox.open()?;
         let entries = find_entries(&outbox, &self.prefix)?;
         let entries: Vec<EntryRow> = entries.iter().map(EntryRow::from_entry).collect();
@@ -167,7 +167,7 @@ impl EntryRow {
 }
 
 impl Send {
-    async fn send(self, output: Output) -> Outcome {
+    async fn send(self, output: Output) -> CliResult {
         let outbox = self.outbox.open()?;
         let mut entries = find_entries(&outbox, &self.prefix)?;
         let is_refused = |entry: &Entry| matches!(entry.state, State::Refused(_));
@@ -180,7 +180,7 @@ impl Send {
         let (opened, connections, _) =
             trust::open_for_sending(output, &self.remote, folder).await?;
         let connections = connections.ok_or_else(|| {
-            Failure::usage("no nodes were given")
+            CliError::usage("no nodes were given")
                 .advise("give --nodes host:port,… or set TALLY_NODES")
         })?;
         let connections = self.reader.add_to(output, connections)?;
@@ -210,7 +210,7 @@ impl Send {
         output: Output,
         client: &Client,
         leaf: Option<&Leaf>,
-    ) -> Outcome<Option<Exit>> {
+    ) -> CliResult<Option<Exit>> {
         let Some(leaf) = leaf.filter(|it| !matches!(it, Leaf::Submission(_) | Leaf::Attest(_)))
         else {
             return Ok(None);
@@ -286,7 +286,7 @@ fn unsent_result(
     }
 }
 
-fn print_results(output: Output, results: &[SendResult]) -> Outcome {
+fn print_results(output: Output, results: &[SendResult]) -> CliResult {
     let facts = Facts::default().with("sent", results);
     output.result("tally.outbox-sent/v1", &facts, || {
         let line = |result: &SendResult| format!("{}  {}", result.state, result.outbox_name);
@@ -308,7 +308,7 @@ fn worst_exit(results: &[SendResult]) -> Exit {
 }
 
 impl ExportOutbox {
-    fn run(self, output: Output) -> Outcome {
+    fn run(self, output: Output) -> CliResult {
         let outbox = self.outbox.open()?;
         file_io::make_folder(&self.folder)?;
         let mut copied = Vec::new();

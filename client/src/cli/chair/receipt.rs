@@ -11,7 +11,7 @@ mod upgrade;
 use std::path::{Path, PathBuf};
 
 use clap::{Args, Subcommand};
-use cluster_client::form::{self, FormError, Handed};
+use cluster_client::form::{self, FormError, ReceiptForm};
 use cluster_client::text_repair::as_written;
 use cluster_client::verify_receipt;
 use receipt::{CheckResult, Leaf, Receipt, ShortCode, UnverifiedReceipt, Verdict, Verification};
@@ -20,7 +20,7 @@ use serde_json::json;
 
 use crate::cli::block_on;
 use crate::cli::shared::args::BundleFlags;
-use crate::cli::shared::{Exit, Failure, Outcome, Output, describe, file_io, trust};
+use crate::cli::shared::{CliError, CliResult, Exit, Output, describe, file_io, trust};
 
 /// Verify, show, convert, fetch and print receipts.
 #[derive(Debug, Subcommand)]
@@ -115,7 +115,7 @@ struct CheckRow {
 }
 
 impl ReceiptCommand {
-    pub(crate) fn run(self, output: Output) -> Outcome {
+    pub(crate) fn run(self, output: Output) -> CliResult {
         match self {
             ReceiptCommand::Verify(verify) => verify.run(output),
             ReceiptCommand::Show(show) => show.run(output),
@@ -131,16 +131,16 @@ impl ReceiptCommand {
 }
 
 impl VerifyReceipts {
-    fn run(self, output: Output) -> Outcome {
+    fn run(self, output: Output) -> CliResult {
         self.trust.warn_if_short_fingerprint(output);
         let election = &trust::open_bundle(&self.trust)?.election;
         let note = self.note.as_deref().map(read_note).transpose()?;
         let verify_file = |file: &PathBuf| {
             let bytes = file_io::read(file)?;
-            let result = Handed::read(&bytes).and_then(|parsed| {
+            let result = ReceiptForm::read(&bytes).and_then(|parsed| {
                 let verification = match &parsed {
-                    Handed::Whole(receipt) => receipt.verify(election),
-                    Handed::Compact(compact) => compact.verify(election, note.as_deref())?,
+                    ReceiptForm::Whole(receipt) => receipt.verify(election),
+                    ReceiptForm::Compact(compact) => compact.verify(election, note.as_deref())?,
                 };
                 let code = parsed.code();
                 Ok(ReceiptVerdict::new(file, code, &verification, election))
@@ -148,7 +148,7 @@ impl VerifyReceipts {
             Ok(result.unwrap_or_else(|error| ReceiptVerdict::unreadable(file, &bytes, &error)))
         };
         let receipts = self.files.iter().map(verify_file);
-        let receipts = receipts.collect::<Outcome<Vec<_>>>()?;
+        let receipts = receipts.collect::<CliResult<Vec<_>>>()?;
         let exit = worst_exit(&receipts);
         let verdicts = ReceiptVerdicts {
             has_fingerprint: self.trust.fingerprint.is_some(),
@@ -258,31 +258,31 @@ const REFETCH_ADVICE: &str = "Ask for the file again, in a ZIP archive if by mai
                             from the log by its code: `tally receipt fetch CODE --out FILE`.";
 
 /// Reads a receipt in any form.
-fn read_any_form(file: &Path) -> Outcome<Handed> {
+fn read_any_form(file: &Path) -> CliResult<ReceiptForm> {
     let bytes = file_io::read(file)?;
-    Handed::read(&bytes).map_err(|error| {
+    ReceiptForm::read(&bytes).map_err(|error| {
         let file = file.display();
         if form::was_receipt(&bytes) {
             let what = format!("the receipt `{file}` was changed on its way");
-            Failure::new(Exit::CannotVerify, what)
+            CliError::new(Exit::CannotVerify, what)
                 .caused_by(&error)
                 .advise(REFETCH_ADVICE)
         } else {
-            Failure::invalid(format!("`{file}` is not a receipt")).caused_by(&error)
+            CliError::invalid(format!("`{file}` is not a receipt")).caused_by(&error)
         }
     })
 }
 
 /// Reads the signed note of a report.
-fn read_note(file: &Path) -> Outcome<Vec<u8>> {
+fn read_note(file: &Path) -> CliResult<Vec<u8>> {
     Ok(as_written(&file_io::read(file)?).into_owned())
 }
 
 /// Reads a receipt that includes its report.
-fn read_whole_receipt(file: &Path) -> Outcome<UnverifiedReceipt> {
+fn read_whole_receipt(file: &Path) -> CliResult<UnverifiedReceipt> {
     match read_any_form(file)? {
-        Handed::Whole(receipt) => Ok(receipt),
-        Handed::Compact(_) => Err(Failure::usage(format!(
+        ReceiptForm::Whole(receipt) => Ok(receipt),
+        ReceiptForm::Compact(_) => Err(CliError::usage(format!(
             "`{}` is the text of a QR code, without the report",
             file.display()
         ))
@@ -296,7 +296,7 @@ fn require_valid(
     receipt: &UnverifiedReceipt,
     election: &receipt::Election,
     advice: &str,
-) -> Outcome<Receipt> {
+) -> CliResult<Receipt> {
     trust::require_known_leaf_kind(receipt, election)?;
     verify_receipt(receipt, election).map_err(|it| trust::invalid_receipt(file, it).advise(advice))
 }
@@ -350,7 +350,7 @@ impl ReceiptVerdict {
 }
 
 impl ShowReceipt {
-    fn run(self, output: Output) -> Outcome {
+    fn run(self, output: Output) -> CliResult {
         let receipt = read_whole_receipt(&self.file)?;
         let checkpoint = receipt.checkpoint();
         let kind = Leaf::parse_entry(receipt.entry()).map(|(leaf, _)| leaf.kind().to_string());

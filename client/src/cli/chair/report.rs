@@ -19,8 +19,8 @@ use super::{early_report, sheet_file};
 use crate::cli::shared::prompts::{self, Terminal};
 use crate::cli::shared::send::SendResult;
 use crate::cli::shared::{
-    Exit, Failure, OrFail, Outcome, Output, SignerFlags, SigningSession, current_report, describe,
-    evidence, remarks, signers, unit_name, warn,
+    CliError, CliResult, Exit, OrFail, Output, SignerFlags, SigningSession, current_report,
+    describe, evidence, remarks, signers, unit_name, warn,
 };
 
 const SECRETARY_ADVICE: &str = "use `tally attest` for the secretary's own record of the sheet";
@@ -61,7 +61,7 @@ impl ReportSession {
         signing: SigningFlags,
         sheet: Option<&Path>,
         unit: Option<String>,
-    ) -> Outcome<ReportSession> {
+    ) -> CliResult<ReportSession> {
         let photos = signing.photos;
         let channel = signing.channel;
         let voucher = signing.voucher.read(output, channel, sheet)?;
@@ -89,7 +89,7 @@ impl ReportSession {
     }
 
     /// Reads the sheet from its file, or asks for its figures, and checks every cell.
-    pub(crate) fn worksheet(&mut self) -> Outcome<Worksheet> {
+    pub(crate) fn worksheet(&mut self) -> CliResult<Worksheet> {
         let raw = match self.raw_sheet.take() {
             Some(raw) => raw,
             None => self.ask()?,
@@ -102,7 +102,7 @@ impl ReportSession {
     }
 
     /// Asks for every figure and saves each answer.
-    fn ask(&mut self) -> Outcome<RawWorksheet> {
+    fn ask(&mut self) -> CliResult<RawWorksheet> {
         let output = self.session.output;
         let mut terminal = Terminal::new(output)?;
         let draft = Draft::open(self.session.outbox.disk().path(), &self.unit.id)?;
@@ -122,7 +122,7 @@ impl ReportSession {
     }
 
     /// Tells the user where the draft is and how to continue, if there is one.
-    fn with_draft_advice(&self, failure: Failure) -> Failure {
+    fn with_draft_advice(&self, failure: CliError) -> CliError {
         let Some(path) = self.draft.as_ref().map(Draft::path) else {
             return failure;
         };
@@ -140,7 +140,7 @@ impl ReportSession {
     pub(crate) async fn find_same_report(
         &self,
         worksheet: &Worksheet,
-    ) -> Outcome<Option<SignedNote>> {
+    ) -> CliResult<Option<SignedNote>> {
         let options = &self.session.options;
         if options.dry_run || options.sign_only.is_some() {
             return Ok(None);
@@ -191,7 +191,7 @@ impl ReportSession {
             "`tally outbox send` sends the saved report; if the new figures are right, send \
              them afterwards with `tally correct`"
         };
-        Err(Failure::new(Exit::Conflict, what)
+        Err(CliError::new(Exit::Conflict, what)
             .why(format!("see `{name}` in `tally outbox list`"))
             .advise(advice))
     }
@@ -229,7 +229,7 @@ impl ReportSession {
         seq: u64,
         supersedes: Option<LeafHash>,
         worksheet: &Worksheet,
-    ) -> Outcome<Option<SendResult>> {
+    ) -> CliResult<Option<SendResult>> {
         let leaf = Leaf::from(Submission {
             header: self.session.header(),
             unit: self.unit.id.clone(),
@@ -264,7 +264,7 @@ impl ReportSession {
 
     /// Shows the findings and asks whether to send the sheet. Without a terminal, a sheet that contradicts the rules is
     /// sent only with `--yes`.
-    fn confirm(&self, worksheet: &Worksheet) -> Outcome<Vec<Finding>> {
+    fn confirm(&self, worksheet: &Worksheet) -> CliResult<Vec<Finding>> {
         let output = self.session.prompt_output();
         let options = &self.session.options;
         let rules = self.session.rules();
@@ -272,7 +272,7 @@ impl ReportSession {
         let has_error = findings.iter().any(|it| it.severity() == Severity::Error);
         let skips_question = options.yes || options.dry_run;
         if has_error && !skips_question && !output.can_ask() {
-            let failure = Failure::usage("the sheet contradicts the rules; nothing was sent");
+            let failure = CliError::usage("the sheet contradicts the rules; nothing was sent");
             return Err(failure
                 .why_each(findings.iter().map(remarks::finding_line))
                 .advise(
@@ -285,7 +285,7 @@ impl ReportSession {
         }
         let wording = self.session.wording();
         let labels = std::iter::once("worked out").chain(std::iter::repeat(""));
-        for (label, award_step) in labels.zip(caucus::worked(rules, &self.unit, worksheet)) {
+        for (label, award_step) in labels.zip(caucus::explain_award(rules, &self.unit, worksheet)) {
             output.say(&describe::row(label, wording.replace_ids(&award_step)));
         }
         for finding in &findings {
@@ -300,7 +300,7 @@ impl ReportSession {
             format!("Send this for {} ({})?", self.unit.name, self.unit.id)
         };
         if !skips_question && output.can_ask() && !output.ask(&question)? {
-            let failure = Failure::new(Exit::Interrupted, "nothing was sent");
+            let failure = CliError::new(Exit::Interrupted, "nothing was sent");
             return Err(self.with_draft_advice(failure));
         }
         Ok(findings)
@@ -311,7 +311,7 @@ impl ReportSession {
         &self,
         result: &SendResult,
         current_report: Head,
-    ) -> Outcome<bool> {
+    ) -> CliResult<bool> {
         if self.is_settled || !self.session.output.can_ask() {
             return Ok(false);
         }
@@ -328,7 +328,7 @@ fn check_channel(
     channel: Option<Channel>,
     voucher: Option<&VoucherCode>,
     photos: &[PathBuf],
-) -> Outcome<()> {
+) -> CliResult<()> {
     let (what, advice) = match channel {
         Some(Channel::Phone) if voucher.is_none() => (
             "a report by phone needs the chair's voucher",
@@ -342,19 +342,19 @@ fn check_channel(
         None | Some(Channel::Paper | Channel::Phone | Channel::Photo) => return Ok(()),
         Some(Channel::Room) => ("a report cannot have the channel `room`", SECRETARY_ADVICE),
     };
-    Err(Failure::usage(what).advise(advice))
+    Err(CliError::usage(what).advise(advice))
 }
 
 /// The unit of the only key, which must be a chair's.
-async fn chair_unit(session: &SigningSession) -> Outcome<Unit> {
+async fn chair_unit(session: &SigningSession) -> CliResult<Unit> {
     let [key] = session.keys.as_slice() else {
-        return Err(Failure::usage("a chair's report has one signature")
+        return Err(CliError::usage("a chair's report has one signature")
             .advise("give one --key; two operators must also give --channel"));
     };
     let unit = match signers::slot_of(&session.election, key.verifier().name().as_str()) {
         Some((id, Slot::S)) => {
             let what = format!("this is the key of the secretary of {id}; only the chair reports");
-            return Err(Failure::usage(what).advise(SECRETARY_ADVICE));
+            return Err(CliError::usage(what).advise(SECRETARY_ADVICE));
         }
         Some((id, Slot::A | Slot::B)) => session.unit(&id).await,
         None => None,
@@ -363,7 +363,7 @@ async fn chair_unit(session: &SigningSession) -> Outcome<Unit> {
 }
 
 /// The unit in the name of a chair's key: `<election>/<unit>/<slot>`.
-pub(crate) fn unit_of_key(key: &SignerKey, election: &Election) -> Outcome<Unit> {
+pub(crate) fn unit_of_key(key: &SignerKey, election: &Election) -> CliResult<Unit> {
     let name = key.verifier().name().as_str();
     let slot = signers::slot_of(election, name);
     let unit = slot.and_then(|(unit, _)| election.latest().roster().unit(&unit));
@@ -371,9 +371,9 @@ pub(crate) fn unit_of_key(key: &SignerKey, election: &Election) -> Outcome<Unit>
         .ok_or_else(|| foreign_key_failure(key.verifier()))
 }
 
-fn foreign_key_failure(key: &VerifierKey) -> Failure {
+fn foreign_key_failure(key: &VerifierKey) -> CliError {
     let name = key.name().as_str();
-    Failure::usage("this key does not report for a unit of this election")
+    CliError::usage("this key does not report for a unit of this election")
         .why(format!("its name is `{name}`"))
         .advise("use the chair's key of your own precinct; `tally key show FILE` shows whose it is")
 }

@@ -5,7 +5,7 @@ use clap::Args;
 
 use crate::cli::block_on;
 use crate::cli::shared::{
-    Facts, Failure, NetworkAndBundleFlags, Outcome, Output, ReadKeyFlag, amendments,
+    CliError, CliResult, Facts, NetworkAndBundleFlags, Output, ReadKeyFlag, amendments,
     current_report, unit_name,
 };
 
@@ -30,7 +30,7 @@ pub(crate) struct BlankSheet {
 }
 
 impl BlankSheet {
-    pub(crate) fn run(self, output: Output) -> Outcome {
+    pub(crate) fn run(self, output: Output) -> CliResult {
         let election = amendments::open_latest(&self.remote)?;
         let version = election.latest();
         let id = unit_name::unit_id(version.roster(), &self.unit)?;
@@ -48,7 +48,7 @@ impl BlankSheet {
         })
     }
 
-    async fn added_unit(&self, output: Output, id: &UnitId) -> Outcome<Unit> {
+    async fn added_unit(&self, output: Output, id: &UnitId) -> CliResult<Unit> {
         let not_found = || unknown_unit(id);
         if self.remote.network.nodes.is_empty() {
             return Err(not_found().why("a unit that was added later is found only with --nodes"));
@@ -60,7 +60,7 @@ impl BlankSheet {
 }
 
 /// The failure for a unit that is not on the roster.
-pub(crate) fn unknown_unit(unit: &UnitId) -> Failure {
-    Failure::usage(format!("there is no unit `{unit}` in this election"))
+pub(crate) fn unknown_unit(unit: &UnitId) -> CliError {
+    CliError::usage(format!("there is no unit `{unit}` in this election"))
         .advise("check the precinct's id on the sheet; `tally election show --units` lists all")
 }

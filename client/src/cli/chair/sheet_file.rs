@@ -7,16 +7,16 @@ use cluster_client::sheet::{BadSheet, Sheet};
 use receipt::leaf::Channel;
 
 use super::sheet;
-use crate::cli::shared::{Advise, Exit, Failure, OrFail, Outcome, SigningSession, file_io};
+use crate::cli::shared::{Advise, CliError, CliResult, Exit, OrFail, SigningSession, file_io};
 
 /// Reads a sheet of figures.
-pub(crate) fn read(file: &Path) -> Outcome<RawWorksheet> {
+pub(crate) fn read(file: &Path) -> CliResult<RawWorksheet> {
     Sheet::parse(&file_io::read_text(file)?)
         .and_then(|sheet| sheet.to_raw())
         .map_err(|error| unreadable(file, &error))
 }
 
-pub(crate) async fn unit_of_sheet(session: &SigningSession, id_text: &str) -> Outcome<Unit> {
+pub(crate) async fn unit_of_sheet(session: &SigningSession, id_text: &str) -> CliResult<Unit> {
     let id = UnitId::parse(id_text)
         .or_fail(Exit::Usage, "the sheet does not name its unit")
         .advise("its first line is `unit = \"…\"`; `tally sheet UNIT` prints an empty one")?;
@@ -24,9 +24,9 @@ pub(crate) async fn unit_of_sheet(session: &SigningSession, id_text: &str) -> Ou
 }
 
 /// The unit whose figures are asked for at the terminal.
-pub(crate) async fn require_unit(session: &SigningSession, id: Option<UnitId>) -> Outcome<Unit> {
+pub(crate) async fn require_unit(session: &SigningSession, id: Option<UnitId>) -> CliResult<Unit> {
     let id = id.ok_or_else(|| {
-        Failure::usage("neither a sheet nor a unit was given")
+        CliError::usage("neither a sheet nor a unit was given")
             .advise("give the sheet as a file, or --unit UNIT to be asked")
     })?;
     let unit = session.unit(&id).await;
@@ -37,13 +37,13 @@ pub(crate) fn parse_channel(text: &str) -> Result<Channel, String> {
     Channel::parse(text).ok_or_else(|| "a channel is paper, phone, photo or room".to_owned())
 }
 
-pub(crate) fn unreadable(file: &Path, error: &BadSheet) -> Failure {
-    Failure::usage(format!("cannot read the sheet `{}`", file.display()))
+pub(crate) fn unreadable(file: &Path, error: &BadSheet) -> CliError {
+    CliError::usage(format!("cannot read the sheet `{}`", file.display()))
         .why(error.to_string())
         .advise("`tally sheet UNIT` prints an empty one to fill in")
 }
 
 /// The failure for a sheet with invalid cells; it lists all of them.
-pub(crate) fn invalid_cells(problems: &[Problem]) -> Failure {
-    Failure::usage("this sheet cannot be sent as it is").why_each(problems)
+pub(crate) fn invalid_cells(problems: &[Problem]) -> CliError {
+    CliError::usage("this sheet cannot be sent as it is").why_each(problems)
 }

@@ -5,7 +5,7 @@ use std::path::PathBuf;
 use clap::Args;
 
 use super::report::{ReportSession, SigningFlags};
-use crate::cli::shared::{Exit, Outcome, Output};
+use crate::cli::shared::{CliResult, Exit, Output};
 
 /// Report a unit's figures and get a receipt.
 #[derive(Debug, Args)]
@@ -51,7 +51,7 @@ Examples:
       --sign-only P-0001.note";
 
 impl Submit {
-    pub(crate) async fn run(self, output: Output) -> Outcome {
+    pub(crate) async fn run(self, output: Output) -> CliResult {
         let mut reporter =
             ReportSession::open(output, self.signing, self.sheet.as_deref(), self.unit).await?;
         let worksheet = reporter.worksheet()?;

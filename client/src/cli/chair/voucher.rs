@@ -7,7 +7,7 @@ use clap::Args;
 use receipt::VoucherCode;
 use receipt::leaf::Channel;
 
-use crate::cli::shared::{Exit, Failure, OrFail, Outcome, Output, file_io, secrets};
+use crate::cli::shared::{CliError, CliResult, Exit, OrFail, Output, file_io, secrets};
 
 /// The flags for a voucher.
 #[derive(Debug, Args)]
@@ -33,7 +33,7 @@ impl Voucher {
         output: Output,
         channel: Option<Channel>,
         sheet: Option<&Path>,
-    ) -> Outcome<Option<VoucherCode>> {
+    ) -> CliResult<Option<VoucherCode>> {
         let stdin = Path::new("-");
         if let Some(code) = self.voucher {
             output.say(
@@ -48,7 +48,7 @@ impl Voucher {
         };
         if file == stdin && sheet == Some(stdin) {
             let what = "standard input cannot be both the sheet and the voucher";
-            return Err(Failure::usage(what).advise("give one of them as a file"));
+            return Err(CliError::usage(what).advise("give one of them as a file"));
         }
         let text = if file == stdin {
             file_io::read_text(&file)?
@@ -64,7 +64,7 @@ impl Voucher {
 
 /// Asks until the code is valid. The typed code is visible, because it must be compared with the chair's, and it can be
 /// used only once.
-fn ask_code() -> Outcome<VoucherCode> {
+fn ask_code() -> CliResult<VoucherCode> {
     let input = dialoguer::Input::<String>::new()
         .with_prompt("the voucher that the chair reads out")
         .validate_with(|input: &String| VoucherCode::parse(input.trim()).map(drop))

@@ -9,10 +9,10 @@ use receipt::{Leaf, UnverifiedReceipt};
 
 use super::folder::Folder;
 use crate::cli::shared::roster_changes::{added_unit, added_units};
-use crate::cli::shared::{Failure, OrFail, Outcome, Output, file_io, trust};
+use crate::cli::shared::{CliError, CliResult, OrFail, Output, file_io, trust};
 
 /// The amendments, added precincts and new cards in the order of the log, each with its name in the outbox.
-pub(super) fn read_lasting_acts(folder: &Folder) -> Outcome<Vec<(String, Leaf)>> {
+pub(super) fn read_lasting_acts(folder: &Folder) -> CliResult<Vec<(String, Leaf)>> {
     let mut changes = Vec::new();
     for file in folder.list("outbox") {
         let Some(name) = file.strip_suffix(".receipt") else {
@@ -33,7 +33,7 @@ pub(super) fn read_lasting_acts(folder: &Folder) -> Outcome<Vec<(String, Leaf)>>
 }
 
 /// The precincts that have got cards since the rehearsal was made.
-pub(super) fn units_with_later_cards(folder: &Folder) -> Outcome<BTreeSet<UnitId>> {
+pub(super) fn units_with_later_cards(folder: &Folder) -> CliResult<BTreeSet<UnitId>> {
     let mut units = BTreeSet::new();
     for (_, leaf) in read_lasting_acts(folder)? {
         if let Leaf::Enrol(enrol) = leaf
@@ -46,7 +46,7 @@ pub(super) fn units_with_later_cards(folder: &Folder) -> Outcome<BTreeSet<UnitId
 }
 
 /// A rehearsal's roster and rules with its amendments and added precincts.
-pub(super) fn roster_and_rules(output: Output, folder: &Folder) -> Outcome<(Roster, Rules)> {
+pub(super) fn roster_and_rules(output: Output, folder: &Folder) -> CliResult<(Roster, Rules)> {
     let election = trust::open_at(&folder.path("bundle"), None)?.election;
     let roster = election.latest().roster();
     let rules = election.latest().rules();
@@ -60,6 +60,6 @@ pub(super) fn roster_and_rules(output: Output, folder: &Folder) -> Outcome<(Rost
     }
     let units = roster.units().chain(&added).cloned();
     let roster = Roster::new(roster.sections().cloned(), units)
-        .map_err(|why| Failure::usage("the rehearsal's roster cannot be used").why(why))?;
+        .map_err(|why| CliError::usage("the rehearsal's roster cannot be used").why(why))?;
     Ok((roster, rules.clone()))
 }

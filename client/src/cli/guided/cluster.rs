@@ -13,7 +13,7 @@ use super::step::Step;
 use crate::cli::block_on;
 use crate::cli::shared::card_addresses::CardAddresses;
 use crate::cli::shared::expected_election::ExpectedElection;
-use crate::cli::shared::{Exit, NetworkFlags, OrFail, Outcome, Output};
+use crate::cli::shared::{CliResult, Exit, NetworkFlags, OrFail, Output};
 
 /// How long nodes that have just started may take to become healthy.
 const SETTLE_TIMEOUT: Duration = Duration::from_secs(30);
@@ -38,7 +38,7 @@ impl Cluster {
     }
 
     /// Brings the saved bundle up to date.
-    pub(super) fn fetch_bundle(&self, output: Output) -> Outcome<()> {
+    pub(super) fn fetch_bundle(&self, output: Output) -> CliResult<()> {
         self.network_step("election bundle")
             .operand(self.folder.path("bundle"))
             .run(output)
@@ -51,7 +51,7 @@ impl Cluster {
             .option("--fingerprint", self.fingerprint.to_string())
     }
 
-    pub(super) fn network(&self) -> Outcome<NetworkFlags> {
+    pub(super) fn network(&self) -> CliResult<NetworkFlags> {
         let nodes: Result<_, _> = self.nodes.iter().map(|node| node.parse()).collect();
         Ok(NetworkFlags {
             // Setup itself tells which machines serve another election.
@@ -62,7 +62,7 @@ impl Cluster {
     }
 
     /// Asks the nodes for their status until it is as expected, or until they have had time to settle.
-    pub(super) fn wait_for_view(&self, is_expected: impl Fn(&View) -> bool) -> Outcome<View> {
+    pub(super) fn wait_for_view(&self, is_expected: impl Fn(&View) -> bool) -> CliResult<View> {
         block_on(async {
             let connections = self.network()?.connect()?;
             let started_at = Instant::now();
@@ -77,19 +77,19 @@ impl Cluster {
     }
 
     /// Waits for the nodes to become healthy, and returns the problems that remain.
-    pub(super) fn wait_until_healthy(&self) -> Outcome<Vec<String>> {
+    pub(super) fn wait_until_healthy(&self) -> CliResult<Vec<String>> {
         let view = self.wait_for_view(|view| Verdict::of_nodes(view).faults().is_empty())?;
         Ok(Verdict::of_nodes(&view).faults())
     }
 
     /// Writes `tally.env`, with which a shell uses this cluster from any folder.
-    pub(super) fn write_environment(&self, card_addresses: &CardAddresses) -> Outcome<()> {
+    pub(super) fn write_environment(&self, card_addresses: &CardAddresses) -> CliResult<()> {
         self.folder
             .write("tally.env", self.environment(card_addresses)?)
     }
 
     /// The lines of `tally.env`.
-    pub(super) fn environment(&self, card_addresses: &CardAddresses) -> Outcome<String> {
+    pub(super) fn environment(&self, card_addresses: &CardAddresses) -> CliResult<String> {
         let absolute = |path: &Path| {
             std::path::absolute(path)
                 .map(shell::path)

@@ -10,7 +10,7 @@ use cluster_client::shell;
 use serde::Serialize;
 use serde::de::DeserializeOwned;
 
-use crate::cli::shared::{Failure, OrFail, Outcome, file_io};
+use crate::cli::shared::{CliError, CliResult, OrFail, file_io};
 
 /// Has a file for each finished step, with the hash of the step's inputs.
 const DONE_FOLDER: &str = ".done";
@@ -45,7 +45,7 @@ impl Folder {
     }
 
     /// Creates the folder for its owner alone, unless it exists.
-    pub(super) fn create(&self) -> Outcome<()> {
+    pub(super) fn create(&self) -> CliResult<()> {
         let created = fs::DirBuilder::new()
             .recursive(true)
             .mode(0o700)
@@ -54,7 +54,7 @@ impl Folder {
     }
 
     /// Fails if other users could read a secret file here, as on a Windows drive under WSL. The folder need not exist.
-    pub(super) fn expect_private(&self) -> Outcome<()> {
+    pub(super) fn expect_private(&self) -> CliResult<()> {
         let path = std::path::absolute(&self.0).or_unwritable(&self.0)?;
         let parent = path.ancestors().find(|it| it.is_dir()).unwrap_or(&path);
         let probe = tempfile::NamedTempFile::new_in(parent).and_then(|it| it.as_file().metadata());
@@ -62,7 +62,7 @@ impl Folder {
             return Ok(());
         }
         let what = format!("the folder `{}` cannot keep secrets", parent.display());
-        Err(Failure::usage(what)
+        Err(CliError::usage(what)
             .why("its disk lets every user read every file, as Windows drives and memory sticks do")
             .advise(
                 "work in your Linux home: copy your list there, run `cd ~`, and repeat the command",
@@ -70,37 +70,37 @@ impl Folder {
     }
 
     /// Keeps a second command out until the result is dropped.
-    pub(super) fn lock(&self) -> Outcome<File> {
+    pub(super) fn lock(&self) -> CliResult<File> {
         let folder = File::open(&self.0).or_unreadable(&self.0)?;
         if matches!(folder.try_lock(), Err(TryLockError::WouldBlock)) {
             let what = format!("`tally` is running in `{}` already", self.0.display());
-            return Err(Failure::usage(what).advise("stop it with Ctrl-C in its terminal first"));
+            return Err(CliError::usage(what).advise("stop it with Ctrl-C in its terminal first"));
         }
         // Some shared and removable disks have no locks.
         Ok(folder)
     }
 
-    pub(super) fn read(&self, name: &str) -> Outcome<String> {
+    pub(super) fn read(&self, name: &str) -> CliResult<String> {
         file_io::read_text(&self.path(name))
     }
 
-    pub(super) fn read_toml<T: DeserializeOwned>(&self, name: &str) -> Outcome<T> {
+    pub(super) fn read_toml<T: DeserializeOwned>(&self, name: &str) -> CliResult<T> {
         toml::from_str(&self.read(name)?).or_unreadable(&self.path(name))
     }
 
     /// Writes or replaces a whole file, which only its owner can read.
-    pub(super) fn write(&self, name: &str, bytes: impl AsRef<[u8]>) -> Outcome<()> {
+    pub(super) fn write(&self, name: &str, bytes: impl AsRef<[u8]>) -> CliResult<()> {
         let path = self.path(name);
         replace_secret(&path, bytes.as_ref()).or_unwritable(&path)
     }
 
-    pub(super) fn write_toml(&self, name: &str, value: &impl Serialize) -> Outcome<()> {
+    pub(super) fn write_toml(&self, name: &str, value: &impl Serialize) -> CliResult<()> {
         let text = toml::to_string(value).or_unwritable(&self.path(name))?;
         self.write(name, text)
     }
 
     /// Removes a file or a folder, if it exists.
-    pub(super) fn remove(&self, name: &str) -> Outcome<()> {
+    pub(super) fn remove(&self, name: &str) -> CliResult<()> {
         let path = self.path(name);
         let removed = if path.is_dir() {
             fs::remove_dir_all(&path)
@@ -123,7 +123,7 @@ impl Folder {
     }
 
     /// Copies an inner file or folder to the same name in another folder.
-    pub(super) fn copy(&self, name: &str, to: &Folder) -> Outcome<()> {
+    pub(super) fn copy(&self, name: &str, to: &Folder) -> CliResult<()> {
         if !self.path(name).is_dir() {
             return to.write(name, file_io::read(&self.path(name))?);
         }
@@ -138,8 +138,8 @@ impl Folder {
         &self,
         step: &str,
         inputs: &str,
-        work: impl FnOnce() -> Outcome<()>,
-    ) -> Outcome<()> {
+        work: impl FnOnce() -> CliResult<()>,
+    ) -> CliResult<()> {
         let marker = format!("{DONE_FOLDER}/{step}");
         let hash = tlog::sha256(inputs.as_bytes()).to_hex();
         if self.read(&marker).is_ok_and(|saved| saved == hash) {
@@ -155,7 +155,7 @@ impl Folder {
     }
 
     /// Lets [`Folder::run_if_changed`] do a step again.
-    pub(super) fn mark_undone(&self, step: &str) -> Outcome<()> {
+    pub(super) fn mark_undone(&self, step: &str) -> CliResult<()> {
         self.remove(&format!("{DONE_FOLDER}/{step}"))
     }
 }
@@ -174,7 +174,7 @@ mod tests {
             let _ = folder.run_if_changed("step", inputs, || {
                 ran.push(run);
                 if inputs == "fails" {
-                    Err(Failure::new(Exit::Failed, "stopped"))
+                    Err(CliError::new(Exit::Failed, "stopped"))
                 } else {
                     Ok(())
                 }

@@ -15,7 +15,7 @@ use clap::Subcommand;
 pub(crate) use self::drill::DrillCommand;
 pub(crate) use self::rehearse::Rehearse;
 use crate::cli::authority;
-use crate::cli::shared::{Outcome, Output};
+use crate::cli::shared::{CliResult, Output};
 
 /// Set up an election from a spreadsheet of precincts; sign, show and change it.
 #[derive(Debug, Subcommand)]
@@ -26,7 +26,7 @@ pub(crate) enum ElectionSubcommand {
 }
 
 impl ElectionSubcommand {
-    pub(crate) fn run(self, output: Output) -> Outcome {
+    pub(crate) fn run(self, output: Output) -> CliResult {
         match self {
             Self::Setup(setup) => setup.run(output),
             Self::Step(step) => step.run(output),

@@ -10,7 +10,7 @@ use super::folder::Folder;
 use super::step::Step;
 use crate::cli::shared::card_addresses::CardAddresses;
 use crate::cli::shared::paper_size::PaperSize;
-use crate::cli::shared::{OrFail, Outcome, Output, file_io};
+use crate::cli::shared::{CliResult, OrFail, Output, file_io};
 
 pub(super) const CHAIRS_CARDS: &str = "print/cards-chairs.pdf";
 pub(super) const HEADQUARTERS_CARDS: &str = "print/cards-headquarters.pdf";
@@ -23,7 +23,7 @@ pub(super) fn cards_and_guides(
     keys: &str,
     card_addresses: &CardAddresses,
     paper: PaperSize,
-) -> Outcome<()> {
+) -> CliResult<()> {
     output.say("drawing the cards and guides");
     file_io::make_folder(&folder.path("print"))?;
     let cards = Step::new("key cards").operand(folder.path(keys));
@@ -58,7 +58,7 @@ pub(super) fn sheets(
     read_key: Option<&Path>,
     card_addresses: &CardAddresses,
     paper: PaperSize,
-) -> Outcome<()> {
+) -> CliResult<()> {
     const COMMAND: &str = "election sheets";
     output.say("drawing the reporting sheets");
     file_io::make_folder(&folder.path("print"))?;

@@ -8,7 +8,7 @@ use clap::{Command, CommandFactory as _, FromArgMatches as _};
 use crate::cli::administrator::doctor::Doctor;
 use crate::cli::authority::safeguards::Protections;
 use crate::cli::shared::card_addresses::CardAddresses;
-use crate::cli::shared::{Exit, Failure, OrFail, Outcome, Output};
+use crate::cli::shared::{CliError, CliResult, Exit, OrFail, Output};
 use crate::cli::{Cli, TallyCommand, dispatch};
 
 /// A command line. It reads no `TALLY_` variable, because the shell may be set up for another election.
@@ -76,7 +76,7 @@ impl Step {
     }
 
     /// Runs it. The user sees only its questions and warnings.
-    pub(super) fn run(self, output: Output) -> Outcome<()> {
+    pub(super) fn run(self, output: Output) -> CliResult<()> {
         self.run_verbose(Output {
             quiet: true,
             ..output
@@ -84,7 +84,7 @@ impl Step {
     }
 
     /// Runs it, and shows its messages too.
-    pub(super) fn run_verbose(self, output: Output) -> Outcome<()> {
+    pub(super) fn run_verbose(self, output: Output) -> CliResult<()> {
         let failure_text = self.failure_text();
         let step_output = Output {
             is_nested_command: true,
@@ -94,15 +94,15 @@ impl Step {
         if exit == Exit::Done {
             Ok(())
         } else {
-            Err(Failure::new(exit, failure_text))
+            Err(CliError::new(exit, failure_text))
         }
     }
 
     /// The command `tally doctor`, for a caller that needs its findings as data.
-    pub(super) fn into_doctor(self) -> Outcome<Doctor> {
+    pub(super) fn into_doctor(self) -> CliResult<Doctor> {
         let failure_text = self.failure_text();
         let TallyCommand::Doctor(doctor) = self.parse()? else {
-            return Err(Failure::usage(failure_text));
+            return Err(CliError::usage(failure_text));
         };
         Ok(doctor)
     }
@@ -111,7 +111,7 @@ impl Step {
         format!("`tally {}` has failed", self.command)
     }
 
-    fn parse(self) -> Outcome<TallyCommand> {
+    fn parse(self) -> CliResult<TallyCommand> {
         let failure_text = self.failure_text();
         let words = std::iter::once("tally").chain(self.command.split(' '));
         let arguments = words.map(OsString::from).chain(self.options);

@@ -1,7 +1,7 @@
 //! `tally headquarters admit`: two registrars admit the signing keys of the people at headquarters.
 
 use clap::Args;
-use cluster_client::desks::{Desks, NotDone, enrolment_leaf, notes_of, offers};
+use cluster_client::desks::{DeskError, Desks, enrolment_leaf, notes_of, offers};
 use headquarters::{DeskKey, Offer, PersonNumber};
 use receipt::{Election, Leaf};
 use tlog::{KeyName, VerifierKey, b64};
@@ -9,7 +9,7 @@ use tlog::{KeyName, VerifierKey, b64};
 use super::desk_failure;
 use crate::cli::shared::send::SendResult;
 use crate::cli::shared::{
-    Exit, Facts, Failure, OrFail, Outcome, Output, SignerFlags, SigningSession, warn,
+    CliError, CliResult, Exit, Facts, OrFail, Output, SignerFlags, SigningSession, warn,
 };
 
 /// Admit the signing keys of everybody who has signed in; two registrars sign once for all keys.
@@ -41,7 +41,7 @@ pub(super) struct Enrolment {
 }
 
 impl Admit {
-    pub(super) async fn run(self: Box<Self>, output: Output) -> Outcome {
+    pub(super) async fn run(self: Box<Self>, output: Output) -> CliResult {
         let desks = self.signers.options.remote.network.desk_client()?;
         let session = self.signers.open(output).await?;
         let mut enrolments = Vec::new();
@@ -89,7 +89,7 @@ pub(super) enum SendOutcome {
 pub(super) async fn send(
     session: &SigningSession,
     enrolments: Vec<Enrolment>,
-) -> Outcome<SendOutcome> {
+) -> CliResult<SendOutcome> {
     let mut people = Vec::with_capacity(enrolments.len());
     let mut exit = Exit::Done;
     for enrolment in enrolments {
@@ -109,7 +109,7 @@ pub(super) async fn send(
 }
 
 /// Makes the leaf that admits an offered key; `None` if the key has another person's name.
-fn enrolment_for(session: &SigningSession, offer: Offer) -> Outcome<Option<Enrolment>> {
+fn enrolment_for(session: &SigningSession, offer: Offer) -> CliResult<Option<Enrolment>> {
     let key = VerifierKey::parse(&offer.vkey)
         .or_fail(Exit::Refused, "a key that was offered is not valid")?;
     let label = format!("{} {}", offer.number.0, offer.name);
@@ -140,7 +140,7 @@ fn enrolment_for(session: &SigningSession, offer: Offer) -> Outcome<Option<Enrol
 }
 
 /// The new keys that a majority of the nodes agrees on. Warns about the others and skips them.
-async fn fetch_offered_keys(desks: &Desks, session: &SigningSession) -> Outcome<Vec<Offer>> {
+async fn fetch_offered_keys(desks: &Desks, session: &SigningSession) -> CliResult<Vec<Offer>> {
     let registrar = session.first_key()?;
     // An empty list changes nothing; its signature proves that a registrar asks.
     let empty_staff_lists = notes_of(&session.election, &[], registrar)
@@ -158,13 +158,13 @@ async fn fetch_offered_keys(desks: &Desks, session: &SigningSession) -> Outcome<
     let nodes = session.election.latest().manifest().nodes.len();
     let majority = nodes / 2 + 1;
     if answers.len() < majority {
-        if let Some(error @ NotDone::Refused { .. }) = refusal {
+        if let Some(error @ DeskError::Refused { .. }) = refusal {
             let what = "headquarters did not list the new keys";
             return Err(desk_failure(what, &error));
         }
         let count = answers.len();
         let what = format!("only {count} of {nodes} nodes listed the new keys");
-        return Err(Failure::new(Exit::NoAnswer, what)
+        return Err(CliError::new(Exit::NoAnswer, what)
             .why("a majority must agree, because a single node could show false keys")
             .advise("give all nodes in --nodes, and start those that are down"));
     }

@@ -10,7 +10,9 @@ use receipt::leaf::Channel;
 
 use crate::cli::chair::sheet_file;
 use crate::cli::shared::prompts::{self, Terminal};
-use crate::cli::shared::{Act, Failure, Outcome, SigningSession, evidence, file_io, signers};
+use crate::cli::shared::{
+    ActArgs, CliError, CliResult, SigningSession, evidence, file_io, signers,
+};
 
 /// Record a unit's sheet a second time; one operator, or the unit's secretary, signs.
 #[derive(Debug, Args)]
@@ -40,15 +42,15 @@ pub(crate) struct Attest {
     evidence: Vec<PathBuf>,
 }
 
-impl Act for Attest {
+impl ActArgs for Attest {
     const QUESTION: &'static str = "Does this match the sheet? Sign and send it?";
 
-    async fn leaf(self, session: &SigningSession) -> Outcome<Leaf> {
+    async fn leaf(self, session: &SigningSession) -> CliResult<Leaf> {
         let evidence = evidence::from_files(&self.evidence)?;
         let own_unit = secretary_unit(session);
         let default_channel = own_unit.is_some().then_some(Channel::Room);
         let channel = self.channel.or(default_channel).ok_or_else(|| {
-            Failure::usage("`--channel` is missing")
+            CliError::usage("`--channel` is missing")
                 .advise("say where the figures came from: paper, phone, photo or room")
         })?;
         let (unit, sheet) = if let Some(file) = &self.sheet {

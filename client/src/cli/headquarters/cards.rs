@@ -19,7 +19,7 @@ use super::{desk_failure, restore};
 use crate::cli::shared::card_addresses::{CardAddresses, SecondPagesFlag};
 use crate::cli::shared::paper_size::PaperSize;
 use crate::cli::shared::{
-    Exit, Facts, Failure, NetworkAndBundleFlags, OrFail, OutboxFolder, Outcome, Output,
+    CliError, CliResult, Exit, Facts, NetworkAndBundleFlags, OrFail, OutboxFolder, Output,
     Passphrases, RetryFlag, SendOptions, file_io, table, trust, warn,
 };
 
@@ -87,16 +87,16 @@ pub(crate) struct StaffCards {
 }
 
 impl StaffCards {
-    pub(super) async fn run(self: Box<Self>, output: Output) -> Outcome {
+    pub(super) async fn run(self: Box<Self>, output: Output) -> CliResult {
         let people = read_people(&self.list, warn)?;
         let registrars = self.passphrases.signers(output, &self.keys)?;
         let election = trust::open_bundle(&self.remote.trust)?.election;
         let desks = self.remote.network.desk_client()?;
-        let no_key = || Failure::usage("no registrar's key was given");
+        let no_key = || CliError::usage("no registrar's key was given");
         let registrar = registrars.first().ok_or_else(no_key)?;
         let holders = card_holders(&desks, &election, registrar).await?;
         let time = fetch_time_for_card_proofs(&desks).await.ok_or_else(|| {
-            Failure::new(Exit::NoAnswer, "no card was made")
+            CliError::new(Exit::NoAnswer, "no card was made")
                 .why("no node says that it checks the proofs of cards")
                 .advise("check the nodes and their rule level with `tally cluster status`")
         })?;
@@ -130,7 +130,7 @@ impl StaffCards {
         output: Output,
         assignees: &[NumberedPerson],
         signing: SigningStart,
-    ) -> Outcome {
+    ) -> CliResult {
         let numbers: Vec<u32> = assignees.iter().map(|card| card.number).collect();
         let ended_cards: Vec<String> = assignees
             .iter()
@@ -164,7 +164,7 @@ impl StaffCards {
     }
 
     /// Names the cards that will end, and asks unless the list names each by its number.
-    fn confirm(&self, output: Output, assignees: &[NumberedPerson]) -> Outcome<()> {
+    fn confirm(&self, output: Output, assignees: &[NumberedPerson]) -> CliResult<()> {
         if !self.replace {
             card_numbers::refuse_takeovers(assignees)?;
         }
@@ -180,7 +180,7 @@ impl StaffCards {
             return Ok(());
         }
         let what = "people in this list have cards already; no card was made";
-        Err(Failure::new(Exit::Interrupted, what)
+        Err(CliError::new(Exit::Interrupted, what)
             .why_each(old_cards)
             .advise(
                 "take them out of the list; or give --yes to replace their cards; \
@@ -189,7 +189,7 @@ impl StaffCards {
     }
 
     /// Shows who gets which role, and asks a person at a terminal.
-    fn confirm_roles(&self, output: Output, assignees: &[NumberedPerson]) -> Outcome<()> {
+    fn confirm_roles(&self, output: Output, assignees: &[NumberedPerson]) -> CliResult<()> {
         let row = |NumberedPerson { person, number, .. }: &NumberedPerson| {
             let role = role_name(person.role);
             [number.to_string(), person.name.clone(), role]
@@ -203,10 +203,14 @@ impl StaffCards {
         if output.ask("Sign these cards?")? {
             return Ok(());
         }
-        Err(Failure::new(Exit::Interrupted, "no card was made"))
+        Err(CliError::new(Exit::Interrupted, "no card was made"))
     }
 
-    fn write_cards(&self, election: &Election, assignees: &[NumberedPerson]) -> Outcome<Vec<Card>> {
+    fn write_cards(
+        &self,
+        election: &Election,
+        assignees: &[NumberedPerson],
+    ) -> CliResult<Vec<Card>> {
         let card = |NumberedPerson { person, number, .. }: &NumberedPerson| {
             Card::new(*number, person.name.clone(), person.role, &mut SystemRandom)
         };
@@ -225,7 +229,7 @@ impl StaffCards {
         output: Output,
         cards: &[Card],
         registrars: Vec<SignerKey>,
-    ) -> Outcome<SigningStart> {
+    ) -> CliResult<SigningStart> {
         let options = SendOptions {
             dry_run: false,
             sign_only: None,
@@ -268,7 +272,7 @@ async fn card_holders(
     desks: &Desks,
     election: &Election,
     registrar: &SignerKey,
-) -> Outcome<CardHolders> {
+) -> CliResult<CardHolders> {
     let empty_staff_lists =
         notes_of(election, &[], registrar).or_fail(Exit::Usage, "the list cannot be signed")?;
     let mut holders = None;
@@ -278,7 +282,7 @@ async fn card_holders(
         holders = desk.cards;
     }
     holders.ok_or_else(|| {
-        Failure::new(Exit::NoAnswer, "no card was made")
+        CliError::new(Exit::NoAnswer, "no card was made")
             .why("the node does not say which numbers are in use")
     })
 }
@@ -307,7 +311,7 @@ pub(crate) async fn fetch_time_for_card_proofs(desks: &Desks) -> Option<u64> {
 }
 
 /// New cards for the people in a list, numbered from 1.
-pub(crate) fn cards_for_list(list: &Path) -> Outcome<Vec<Card>> {
+pub(crate) fn cards_for_list(list: &Path) -> CliResult<Vec<Card>> {
     let people = (1..).zip(read_people(list, warn)?);
     let cards = people
         .map(|(number, person)| Card::new(number, person.name, person.role, &mut SystemRandom));
@@ -320,7 +324,7 @@ pub(crate) fn draw(
     cards: &[Card],
     addresses: Option<&CardAddresses>,
     paper: PaperSize,
-) -> Outcome<Vec<u8>> {
+) -> CliResult<Vec<u8>> {
     let pdf_cards = cards
         .iter()
         .map(|card| printed_card(election, card, addresses));

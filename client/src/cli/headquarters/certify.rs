@@ -14,7 +14,7 @@ use crate::cli::auditor::canvass;
 use crate::cli::auditor::results::{self, Snapshot};
 use crate::cli::shared::current_report::fetch_entries;
 use crate::cli::shared::{
-    Act, Failure, Outcome, SigningSession, current_report, effect, warn, warnings,
+    ActArgs, CliError, CliResult, SigningSession, current_report, effect, warn, warnings,
 };
 
 /// Certify the results; two publishers sign.
@@ -44,12 +44,12 @@ const PAGE_SIZE: u64 = 256;
 
 const RESULTS_CHANGED: &str = "the results have changed since the last totals in the log";
 
-impl Act for Certify {
+impl ActArgs for Certify {
     const QUESTION: &'static str = "Certify these results?";
 
-    async fn leaf(self, session: &SigningSession) -> Outcome<Leaf> {
+    async fn leaf(self, session: &SigningSession) -> CliResult<Leaf> {
         let connections = session.connections.as_ref().ok_or_else(|| {
-            Failure::usage("no nodes were given to fetch the results from")
+            CliError::usage("no nodes were given to fetch the results from")
                 .advise("give --nodes host:port,… or set TALLY_NODES")
         })?;
         let results = fetch_results(connections, None).await?;
@@ -67,7 +67,7 @@ fn certification(session: &SigningSession, totals: &CertifiedTotals) -> Leaf {
 }
 
 /// Shows the figures of a note that certifies results, before another person signs it.
-pub(super) async fn show_certified(session: &SigningSession, leaf: &Leaf) -> Outcome<()> {
+pub(super) async fn show_certified(session: &SigningSession, leaf: &Leaf) -> CliResult<()> {
     let Leaf::Close(close) = leaf else {
         return Ok(());
     };
@@ -89,7 +89,7 @@ pub(super) async fn show_certified(session: &SigningSession, leaf: &Leaf) -> Out
 async fn fetch_results(
     connections: &Connections,
     contest: Option<ContestId>,
-) -> Outcome<v1::ResultsSnapshot> {
+) -> CliResult<v1::ResultsSnapshot> {
     let request = v1::GetResultsRequest {
         units: false,
         local: false,
@@ -101,7 +101,7 @@ async fn fetch_results(
 }
 
 /// Finds the newest totals among the first `leaves` leaves, searching backwards.
-async fn newest_totals(connections: &Connections, tree_size: u64) -> Outcome<CertifiedTotals> {
+async fn newest_totals(connections: &Connections, tree_size: u64) -> CliResult<CertifiedTotals> {
     let mut end = tree_size;
     while end > 0 {
         let from = end.saturating_sub(PAGE_SIZE);
@@ -144,11 +144,11 @@ async fn show_results(
     connections: &Connections,
     certified: &CertifiedTotals,
     results: v1::ResultsSnapshot,
-) -> Outcome<()> {
+) -> CliResult<()> {
     let entry = current_report::fetch_entry(connections, certified.index.get()).await?;
     let totals = parse_totals(&entry).filter(|_| leaf_hash(&entry) == certified.hash);
     let totals = totals.ok_or_else(|| {
-        Failure::invalid(format!(
+        CliError::invalid(format!(
             "leaf {} is not the totals in the note",
             certified.index
         ))
@@ -181,7 +181,7 @@ async fn contests_text(
     connections: &Connections,
     totals: &DerivedTotals,
     all_results: &v1::ResultsSnapshot,
-) -> Outcome<String> {
+) -> CliResult<String> {
     let mut texts = Vec::new();
     for contest_rules in session.rules().parts() {
         let results = match contest_rules.contest() {
@@ -200,8 +200,8 @@ async fn contests_text(
 }
 
 /// The failure if there are no current totals to certify.
-fn no_totals_failure(what: &str) -> Failure {
-    Failure::usage(what).advise(warnings::CLOSE_FIRST)
+fn no_totals_failure(what: &str) -> CliError {
+    CliError::usage(what).advise(warnings::CLOSE_FIRST)
 }
 
 /// Whether a row of the totals has the result that is shown. Its other numbers include the test line.

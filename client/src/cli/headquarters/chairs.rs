@@ -15,7 +15,7 @@ use receipt::{Election, ElectionKind};
 use super::desk_failure;
 use crate::cli::shared::zone_flag::parse_zone;
 use crate::cli::shared::{
-    Exit, Facts, NetworkAndBundleFlags, OrFail, Outcome, Output, Passphrases, Progress,
+    CliResult, Exit, Facts, NetworkAndBundleFlags, OrFail, Output, Passphrases, Progress,
     guessed_columns, trust, warn,
 };
 
@@ -77,7 +77,7 @@ pub(crate) struct SendChairList {
 }
 
 impl SendChairList {
-    pub(super) async fn run(self: Box<Self>, output: Output) -> Outcome {
+    pub(super) async fn run(self: Box<Self>, output: Output) -> CliResult {
         let election = trust::open_bundle(&self.remote.trust)?.election;
         let time_context = self.time_context(&election).await?;
         let chairs = self.chairs(output, &election, &time_context)?;
@@ -115,7 +115,7 @@ impl SendChairList {
     }
 
     /// Times are in the zone of the flag, else in the election's, else in this machine's.
-    async fn time_context(&self, election: &Election) -> Outcome<Clock> {
+    async fn time_context(&self, election: &Election) -> CliResult<Clock> {
         let zone = if let Some(zone) = &self.time_zone {
             Some(zone.clone())
         } else {
@@ -137,7 +137,7 @@ impl SendChairList {
         output: Output,
         election: &Election,
         time_context: &Clock,
-    ) -> Outcome<Vec<ListedChair>> {
+    ) -> CliResult<Vec<ListedChair>> {
         let list = ChairFile::open(&self.list, self.sheet.as_deref(), &self.columns, warn)?;
         let guess = list.guessed_columns();
         if self.yes || output.can_ask() {

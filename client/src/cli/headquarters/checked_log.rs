@@ -2,32 +2,32 @@
 //! cards have made.
 
 use cluster_client::auditor::log::folder::Folder;
-use cluster_client::auditor::log::source::Source;
+use cluster_client::auditor::log::source::LogLocation;
 use cluster_client::auditor::log::verify::verify_and_read;
 use cluster_client::connection::Connections;
 use ledger::{Fault, LeafChange, Tables, UnitChange, UnitEvent, View};
 use receipt::leaf::CertifiedTotals;
 use receipt::{Fingerprint, Leaf};
-use results::{Announcement, Shown};
+use results::{Announcement, Visibility};
 use tlog::{LeafIndex, leaf_hash};
 
 use crate::cli::auditor::log::archive::download_log;
 use crate::cli::auditor::log::source::{ActivationProof, temporary_folder};
 use crate::cli::auditor::log::verify::{election_of, verify_failure};
-use crate::cli::shared::{Exit, Failure, OrFail, Outcome, SigningSession, Wording, describe};
+use crate::cli::shared::{CliError, CliResult, Exit, OrFail, SigningSession, Wording, describe};
 
 /// Fetches and verifies the whole log, which must have these totals. Returns what it says.
 pub(super) async fn describe(
     session: &SigningSession,
     connections: &Connections,
     totals: &CertifiedTotals,
-) -> Outcome<String> {
+) -> CliResult<String> {
     let temporary = temporary_folder()?;
     let path = temporary.path();
     let fingerprint = Fingerprint::of(*session.election.genesis());
     // Every node is asked, because one may hold back the newest leaves.
     let mut downloads = Vec::new();
-    for source in Source::nodes(connections).chunks(1) {
+    for source in LogLocation::nodes(connections).chunks(1) {
         let download = download_log(path, source, fingerprint, ActivationProof::ByReplay);
         downloads.push(download.await.map(drop));
     }
@@ -45,14 +45,14 @@ pub(super) async fn describe(
             verified.size,
             caucus::listed(&cosigners, "and")
         );
-        let outcomes = Announcement::of_contests(&view, Shown::Everything)?;
+        let outcomes = Announcement::of_contests(&view, Visibility::Everything)?;
         let outcomes = outcomes.iter().map(|it| format!("  {}", it.text()));
         let lines = [heading].into_iter().chain(outcomes).chain(changes(&view)?);
         Ok::<_, Fault>(Some(lines.collect::<Vec<_>>().join("\n")))
     });
     let text = text.map_err(|error| verify_failure(path, &error))?;
     text.or_fail(Exit::Failed, "cannot read the log")?.ok_or_else(|| {
-        Failure::invalid("the log that most nodes have signed lacks these totals; nothing was signed")
+        CliError::invalid("the log that most nodes have signed lacks these totals; nothing was signed")
             .advise("try again; if it stays so, leave the first node out of --nodes, and tell the administrators")
     })
 }

@@ -3,7 +3,7 @@
 use clap::Args;
 use receipt::Leaf;
 
-use crate::cli::shared::{Act, Outcome, ReasonFlag, SigningSession};
+use crate::cli::shared::{ActArgs, CliResult, ReasonFlag, SigningSession};
 
 /// Mark all reports from now on as late; two publishers sign.
 #[derive(Debug, Args)]
@@ -17,8 +17,8 @@ pub(crate) struct Close {
     why: ReasonFlag,
 }
 
-impl Act for Close {
-    async fn leaf(self, session: &SigningSession) -> Outcome<Leaf> {
+impl ActArgs for Close {
+    async fn leaf(self, session: &SigningSession) -> CliResult<Leaf> {
         Ok(Leaf::Close(receipt::leaf::Close {
             header: session.header(),
             reason: self.why.reason,

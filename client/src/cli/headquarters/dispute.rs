@@ -8,7 +8,7 @@ use receipt::leaf::{Answered, ClaimedCell};
 use crate::cli::shared::chosen_report::ChosenReport;
 use crate::cli::shared::current_report::CurrentReport;
 use crate::cli::shared::leaf_name::{LeafName, parse_leaf_name};
-use crate::cli::shared::{Act, Failure, Outcome, ReasonFlag, SigningSession, warn};
+use crate::cli::shared::{ActArgs, CliError, CliResult, ReasonFlag, SigningSession, warn};
 
 /// Dispute figures of a unit's current report; one observer signs.
 #[derive(Debug, Args)]
@@ -50,8 +50,8 @@ pub(crate) struct AnswerDispute {
     why: ReasonFlag,
 }
 
-impl Act for Dispute {
-    async fn leaf(self, session: &SigningSession) -> Outcome<Leaf> {
+impl ActArgs for Dispute {
+    async fn leaf(self, session: &SigningSession) -> CliResult<Leaf> {
         let unit = session.unit_id(&self.unit).await?;
         let cells = checked_cells(session, &unit, self.cells)?;
         let (report_hash, current) = self.report.find(session, &unit).await?;
@@ -68,15 +68,15 @@ impl Act for Dispute {
     }
 }
 
-impl Act for AnswerDispute {
-    async fn leaf(self, session: &SigningSession) -> Outcome<Leaf> {
+impl ActArgs for AnswerDispute {
+    async fn leaf(self, session: &SigningSession) -> CliResult<Leaf> {
         let entry = self.dispute.find(session).await?;
         match &entry.leaf {
             Some(leaf @ Leaf::Dispute(_)) => {
                 session.explain(&session.leaf_lines(leaf).join("\n"));
             }
             Some(leaf) => {
-                return Err(Failure::usage("that leaf is not a dispute")
+                return Err(CliError::usage("that leaf is not a dispute")
                     .why(format!("it is of kind {}", leaf.kind()))
                     .advise("give the dispute's number in the log, its hash or its receipt"));
             }
@@ -98,7 +98,7 @@ pub(super) fn checked_cells(
     session: &SigningSession,
     unit: &UnitId,
     mut cells: Vec<ClaimedCell>,
-) -> Outcome<Vec<ClaimedCell>> {
+) -> CliResult<Vec<ClaimedCell>> {
     let rules = session.rules();
     let rows = cells.iter().filter_map(|it| it.cell.group.as_ref());
     for group in rows.filter(|row| rules.row_name(row).is_none()) {
@@ -114,13 +114,13 @@ pub(super) fn checked_cells(
 }
 
 /// The failure for a cell that the unit's sheet does not have.
-fn unknown_cell(rules: &Rules, cell: &Cell) -> Failure {
+fn unknown_cell(rules: &Rules, cell: &Cell) -> CliError {
     let names = |columns: &[Column]| {
         let names = columns.iter().map(|column| format!("`{}`", column.id));
         names.collect::<Vec<_>>().join(", ")
     };
     let form = rules.form();
-    let mut failure = Failure::usage(format!("the sheet has no cell `{cell}`"))
+    let mut failure = CliError::usage(format!("the sheet has no cell `{cell}`"))
         .why(format!("each group has {}", names(form.columns())))
         .advise("give a group, a column and a number; numbers of the room have no group");
     for (row, columns) in [("the room", form.room()), ("each contest", form.each())] {
@@ -137,12 +137,12 @@ fn unknown_cell(rules: &Rules, cell: &Cell) -> Failure {
 }
 
 /// Refuses a claim that equals the current figure, because it must be a typing error.
-pub(super) fn check_claims(current: &CurrentReport, cells: &[ClaimedCell]) -> Outcome<()> {
+pub(super) fn check_claims(current: &CurrentReport, cells: &[ClaimedCell]) -> CliResult<()> {
     let sheet = &current.worksheet;
     let is_unchanged = |claim: &&ClaimedCell| sheet.get(&claim.cell) == Some(&claim.claimed);
     match cells.iter().find(is_unchanged) {
         Some(ClaimedCell { cell, claimed }) => {
-            Err(Failure::usage(format!("{cell} is already {claimed}"))
+            Err(CliError::usage(format!("{cell} is already {claimed}"))
                 .advise("give only cells that should have another number"))
         }
         None => Ok(()),

@@ -7,7 +7,9 @@ use clap::Args;
 use receipt::Leaf;
 use receipt::leaf::{KeyReference, Place, Role};
 
-use crate::cli::shared::{Act, Failure, Outcome, ReasonFlag, SigningSession, file_io, key_flags};
+use crate::cli::shared::{
+    ActArgs, CliError, CliResult, ReasonFlag, SigningSession, file_io, key_flags,
+};
 
 /// Add a person's key, for example to replace a publisher who is ill; two registrars sign.
 #[derive(Debug, Args)]
@@ -46,16 +48,16 @@ pub(crate) struct Enrol {
     why: ReasonFlag,
 }
 
-impl Act for Enrol {
+impl ActArgs for Enrol {
     const READS_FIGURES: bool = false;
 
-    async fn leaf(self, session: &SigningSession) -> Outcome<Leaf> {
+    async fn leaf(self, session: &SigningSession) -> CliResult<Leaf> {
         let unit = session.optional_unit_id(self.unit.as_deref()).await?;
         let place = match (unit, self.slot, self.role) {
             (Some(unit), Some(slot), _) => Place::Slot { unit, slot },
             (_, _, Some(role)) => Place::Role(role),
             (_, _, None) => {
-                return Err(Failure::usage("neither a unit nor a role was given")
+                return Err(CliError::usage("neither a unit nor a role was given")
                     .advise("give --unit and --slot, or --role"));
             }
         };

@@ -14,7 +14,7 @@ use tlog::b64;
 use super::{desk_failure, photographs, read_half_signed, sign_or_save};
 use crate::cli::shared::output::counted;
 use crate::cli::shared::{
-    Exit, Facts, Failure, Outcome, Output, SignerFlags, SigningSession, warn,
+    CliError, CliResult, Exit, Facts, Output, SignerFlags, SigningSession, warn,
 };
 
 /// The pause between two checks of what the nodes have deleted.
@@ -71,13 +71,13 @@ const COPY_LOCATIONS: [&str; 5] = [
 ];
 
 impl Forget {
-    pub(super) async fn run(self: Box<Self>, output: Output) -> Outcome {
+    pub(super) async fn run(self: Box<Self>, output: Output) -> CliResult {
         let desks = self.signers.options.remote.network.desk_client()?;
         let session = self.signers.open_with_locked_keys(output).await?;
         let deletion_count = count_deletions(&desks).await;
         if self.check {
             return match deletion_count? {
-                0 => Err(Failure::usage("nothing was deleted so far")),
+                0 => Err(CliError::usage("nothing was deleted so far")),
                 deletion_number => print_status(&session, &desks, deletion_number).await,
             };
         }
@@ -121,14 +121,14 @@ async fn check_preconditions(
     session: &SigningSession,
     desks: &Desks,
     earlier_signers: usize,
-) -> Outcome<()> {
+) -> CliResult<()> {
     let desk_states = desks.each().await;
     let options = &session.options;
     let refusal_reasons: Option<Vec<String>> = desk_states
         .into_iter()
         .map(|state| state.still_open)
         .collect();
-    let refusal = Failure::new(Exit::Refused, "nothing was deleted");
+    let refusal = CliError::new(Exit::Refused, "nothing was deleted");
     match refusal_reasons.and_then(|mut all| all.pop()) {
         Some(why) if options.dry_run => warn(&format!("the nodes would refuse this now: {why}")),
         Some(why) => return Err(refusal.why(why)),
@@ -147,7 +147,7 @@ async fn offer_to_save(
     session: &SigningSession,
     desks: &Desks,
     folder_flag: Option<PathBuf>,
-) -> Outcome<()> {
+) -> CliResult<()> {
     let output = session.output;
     let options = &session.options;
     let question =
@@ -188,7 +188,7 @@ fn copy_locations(election: &Election) -> Vec<String> {
 
 /// Waits until every node of the manifest has carried out the deletion with this number, or until `--wait` has passed.
 /// Prints which nodes have.
-async fn print_status(session: &SigningSession, desks: &Desks, deletion_number: u64) -> Outcome {
+async fn print_status(session: &SigningSession, desks: &Desks, deletion_number: u64) -> CliResult {
     let nodes = &session.election.latest().manifest().nodes;
     let mut missing: BTreeSet<String> = nodes.iter().map(|node| node.id.to_string()).collect();
     let mut deleted = BTreeSet::new();
@@ -222,11 +222,11 @@ async fn print_status(session: &SigningSession, desks: &Desks, deletion_number: 
 }
 
 /// How many deletions the nodes know.
-async fn count_deletions(desks: &Desks) -> Outcome<u64> {
+async fn count_deletions(desks: &Desks) -> CliResult<u64> {
     let desk_states = desks.each().await;
     if desk_states.is_empty() {
         let advice = "if `desks.networks` limits headquarters to named networks, run the command in one of them";
-        return Err(Failure::new(Exit::NoAnswer, "no node answers").advise(advice));
+        return Err(CliError::new(Exit::NoAnswer, "no node answers").advise(advice));
     }
     let deletions = desk_states
         .iter()

@@ -6,7 +6,7 @@ use std::time::Duration;
 use clap::{Args, Subcommand};
 use headquarters::hotline::Plan;
 
-use crate::cli::shared::{Facts, Outcome, Output};
+use crate::cli::shared::{CliResult, Facts, Output};
 
 /// Plan the telephones: waiting times, and the number of stations that are needed.
 #[derive(Debug, Subcommand)]
@@ -41,7 +41,7 @@ pub(crate) struct PlanHotline {
 }
 
 impl HotlineCommand {
-    pub(crate) fn run(self, output: Output) -> Outcome {
+    pub(crate) fn run(self, output: Output) -> CliResult {
         let HotlineCommand::Plan(flags) = self;
         let plan = Plan {
             calls: flags.calls,

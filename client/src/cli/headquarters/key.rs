@@ -16,7 +16,7 @@ use files::keyfile::SecretKey;
 use tlog::{KeyName, SignerKey, VerifierKey};
 
 use crate::cli::shared::{
-    Facts, Failure, Outcome, Output, Passphrases, file_io, key_flags, secrets,
+    CliError, CliResult, Facts, Output, Passphrases, file_io, key_flags, secrets,
 };
 
 /// Print the chairs' cards, replace a lost card, and make personal keys.
@@ -90,19 +90,19 @@ fn key_facts(key: &VerifierKey) -> Facts {
 }
 
 /// Prints only the public key, which people give to the registrars.
-fn print_public_key(output: Output, key: &VerifierKey) -> Outcome {
+fn print_public_key(output: Output, key: &VerifierKey) -> CliResult {
     output.result("tally.key/v1", &key_facts(key), || key.to_string())
 }
 
-fn key_name(name: &str) -> Outcome<KeyName> {
+fn key_name(name: &str) -> CliResult<KeyName> {
     KeyName::parse(name).map_err(|_| {
-        Failure::usage(format!("`{name}` cannot be the name of a key"))
+        CliError::usage(format!("`{name}` cannot be the name of a key"))
             .advise("names have no spaces, no `+` and at most 128 characters")
     })
 }
 
 impl KeyCommand {
-    pub(crate) fn run(self, output: Output) -> Outcome {
+    pub(crate) fn run(self, output: Output) -> CliResult {
         match self {
             KeyCommand::New(new) => new.run(output),
             KeyCommand::Show(show) => show.run(output),
@@ -115,12 +115,12 @@ impl KeyCommand {
 }
 
 impl NewKey {
-    fn run(self, output: Output) -> Outcome {
+    fn run(self, output: Output) -> CliResult {
         let name = match (&self.unit, self.slot, &self.person) {
             (Some(unit), Some(slot), _) => format!("{}/{unit}/{slot}", self.election),
             (_, _, Some(person)) => format!("{}/hq/{person}", self.election),
             (_, _, None) => {
-                return Err(Failure::usage("the owner of the key was not given")
+                return Err(CliError::usage("the owner of the key was not given")
                     .advise("give --unit and --slot, or --person"));
             }
         };
@@ -138,17 +138,17 @@ impl NewKey {
 }
 
 impl ShowKey {
-    fn run(self, output: Output) -> Outcome {
+    fn run(self, output: Output) -> CliResult {
         let file = secrets::read(&self.file)?;
         output.facts("tally.key/v1", "", &key_facts(file.verifier()))
     }
 }
 
 impl Encrypt {
-    fn run(self, output: Output) -> Outcome {
+    fn run(self, output: Output) -> CliResult {
         let file = secrets::read(&self.file)?;
         if file.is_sealed() {
-            return Err(Failure::usage(format!(
+            return Err(CliError::usage(format!(
                 "`{}` is encrypted already",
                 self.file.display()
             )));

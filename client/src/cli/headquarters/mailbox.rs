@@ -8,15 +8,15 @@ use std::time::Duration;
 
 use admin::certificate::platform_config;
 use clap::Args;
-use cluster_client::desks::NotDone;
-use headquarters::Act;
+use cluster_client::desks::DeskError;
+use headquarters::DeskAction;
 use mailbox::heic_problem;
 use mailbox::imap::{Address, Mailbox, Marks, SignIn, TokenFile};
 
 use super::desk_failure;
 use super::uploader::Uploader;
 use crate::cli::shared::args::NetworkAndBundleFlags;
-use crate::cli::shared::{Exit, OrFail, Outcome, Output, ReadKeyFlag, causes, secrets, warn};
+use crate::cli::shared::{CliResult, Exit, OrFail, Output, ReadKeyFlag, causes, secrets, warn};
 use poll::{PollError, Poller};
 
 /// The pause between two checks of the mailbox.
@@ -71,7 +71,7 @@ enum Credentials {
 }
 
 impl PollMailbox {
-    pub(super) async fn run(self: Box<Self>, output: Output) -> Outcome {
+    pub(super) async fn run(self: Box<Self>, output: Output) -> CliResult {
         let credentials = self.credentials()?;
         let connections = self.reader.connect(output, &self.remote.network)?;
         let uploader = Uploader::open(&self.card_file, &self.remote, connections).await?;
@@ -81,12 +81,12 @@ impl PollMailbox {
         };
         // Sign out, so that the nodes raise no alert for an unread mailbox.
         if outcome.is_ok() {
-            let _ = uploader.send_act(Act::SignOut).await;
+            let _ = uploader.send_act(DeskAction::SignOut).await;
         }
         outcome
     }
 
-    fn credentials(&self) -> Outcome<Credentials> {
+    fn credentials(&self) -> CliResult<Credentials> {
         let text = secrets::read_text(&self.password_file)?;
         if !TokenFile::is_one(&text) {
             let password = text.lines().next().unwrap_or_default();
@@ -102,7 +102,7 @@ impl PollMailbox {
         uploader: &Uploader,
         credentials: &Credentials,
         output: Output,
-    ) -> Outcome {
+    ) -> CliResult {
         let tls = platform_config().or_fail(Exit::Failed, "cannot set up an encrypted connection");
         let tls = Arc::new(tls?);
         let mut poller = Poller::new(&self.mailbox.host);
@@ -135,7 +135,7 @@ impl PollMailbox {
                     });
                 }
                 Err(PollError::Desk(error))
-                    if self.once || matches!(error, NotDone::Refused { .. }) =>
+                    if self.once || matches!(error, DeskError::Refused { .. }) =>
                 {
                     let what = "headquarters did not accept the messages";
                     return Err(desk_failure(what, &error));

@@ -29,7 +29,7 @@ use std::path::Path;
 
 use ::mailbox::subprocess;
 use clap::Subcommand;
-use cluster_client::desks::NotDone;
+use cluster_client::desks::DeskError;
 use cluster_client::shell;
 use headquarters::{Signable, parse_signed_text, text_to_sign};
 use receipt::Election;
@@ -37,7 +37,7 @@ use tlog::{SignatureLine, SignedNote};
 
 use super::block_on;
 use super::shared::file_io;
-use crate::cli::shared::{Exit, Failure, OrFail, Outcome, Output, SigningSession};
+use crate::cli::shared::{CliError, CliResult, Exit, OrFail, Output, SigningSession};
 
 /// Prepare headquarters: cards to sign in with, signing keys for the night, photographs from a mailbox.
 #[derive(Debug, Subcommand)]
@@ -54,7 +54,7 @@ pub(crate) enum HeadquartersCommand {
 }
 
 impl HeadquartersCommand {
-    pub(crate) fn run(self, output: Output) -> Outcome {
+    pub(crate) fn run(self, output: Output) -> CliResult {
         match self {
             HeadquartersCommand::Cards(cards) => block_on(cards.run(output)),
             HeadquartersCommand::Chairs(chairs) => block_on(chairs.run(output)),
@@ -72,22 +72,22 @@ impl HeadquartersCommand {
     }
 }
 
-pub(crate) fn desk_failure(what: &str, error: &NotDone) -> Failure {
+pub(crate) fn desk_failure(what: &str, error: &DeskError) -> CliError {
     let exit = match error {
-        NotDone::Refused { .. } => Exit::Refused,
-        NotDone::Unavailable(_) => Exit::NoAnswer,
+        DeskError::Refused { .. } => Exit::Refused,
+        DeskError::Unavailable(_) => Exit::NoAnswer,
     };
-    Failure::new(exit, what).caused_by(error)
+    CliError::new(exit, what).caused_by(error)
 }
 
 /// Reads a request that another person signed with `--sign-only`. Returns its content, its text and the signatures.
 fn read_half_signed<S: Signable>(
     file: &Path,
     election: &Election,
-) -> Outcome<(S, String, Vec<SignatureLine>)> {
+) -> CliResult<(S, String, Vec<SignatureLine>)> {
     let invalid_request = || {
         let what = format!("`{}` is not a request of this kind", file.display());
-        Failure::usage(what)
+        CliError::usage(what)
             .advise("take the file that the same command wrote with --sign-only for this election")
     };
     let note = SignedNote::parse(&file_io::read(file)?).map_err(|_| invalid_request())?;
@@ -110,7 +110,7 @@ fn sign_or_save(
     text: &str,
     earlier: Vec<SignatureLine>,
     next_command: impl FnOnce(&str) -> String,
-) -> Outcome<Option<SignedNote>> {
+) -> CliResult<Option<SignedNote>> {
     let output = session.output;
     session.confirm(question)?;
     if session.options.dry_run {

@@ -4,13 +4,13 @@ use std::path::{Path, PathBuf};
 
 use caucus::UnitId;
 use cluster_client::chair::read_request;
-use cluster_client::desks::{Desks, NotDone};
+use cluster_client::desks::{DeskError, Desks};
 use files::dates::timestamp;
 use headquarters::Photograph;
 use tlog::{Hash, UnixSeconds, b64, sha256};
 
 use super::desk_failure;
-use crate::cli::shared::{Exit, Failure, OrFail, Outcome, Progress, SigningSession, file_io};
+use crate::cli::shared::{CliError, CliResult, Exit, OrFail, Progress, SigningSession, file_io};
 
 /// The folder for photographs without a precinct. No unit's id has a space.
 const NO_PRECINCT: &str = "no precinct";
@@ -19,10 +19,14 @@ const LIST_FILE: &str = "photographs.csv";
 
 /// Saves every photograph into a folder that only its owner can read, and lists them there. Returns their number. A
 /// second run fetches only the missing files.
-pub(super) async fn save(session: &SigningSession, desks: &Desks, folder: &Path) -> Outcome<usize> {
+pub(super) async fn save(
+    session: &SigningSession,
+    desks: &Desks,
+    folder: &Path,
+) -> CliResult<usize> {
     let registrar = session.first_key()?;
     let what = "the photographs were not saved, and nothing was deleted";
-    let failure = |error: NotDone| desk_failure(what, &error);
+    let failure = |error: DeskError| desk_failure(what, &error);
     // A request expires after some minutes, so each call gets its own.
     let request =
         || read_request(session.header(), registrar).or_fail(Exit::Usage, "this cannot be signed");
@@ -76,7 +80,7 @@ fn saved_file(folder: &Path, subfolder: &str, hash: &Hash) -> Option<PathBuf> {
     paths.find(|file| std::fs::read(folder.join(file)).is_ok_and(|bytes| sha256(&bytes) == *hash))
 }
 
-fn write(folder: &Path, subfolder: &str, hash: &Hash, bytes: &[u8]) -> Outcome<PathBuf> {
+fn write(folder: &Path, subfolder: &str, hash: &Hash, bytes: &[u8]) -> CliResult<PathBuf> {
     if sha256(bytes) != *hash {
         return Err(wrong_photograph());
     }
@@ -111,7 +115,7 @@ fn row(photograph: &Photograph, file: &Path, hash: &Hash) -> [String; 5] {
     ]
 }
 
-fn write_list(path: &Path, rows: &[[String; 5]]) -> Outcome<()> {
+fn write_list(path: &Path, rows: &[[String; 5]]) -> CliResult<()> {
     let write = || {
         let mut list = csv::Writer::from_path(path)?;
         rows.iter().try_for_each(|row| list.write_record(row))?;
@@ -120,7 +124,7 @@ fn write_list(path: &Path, rows: &[[String; 5]]) -> Outcome<()> {
     write().or_unwritable(path)
 }
 
-fn wrong_photograph() -> Failure {
-    Failure::invalid("a node sent another photograph than it listed; nothing was deleted")
+fn wrong_photograph() -> CliError {
+    CliError::invalid("a node sent another photograph than it listed; nothing was deleted")
         .advise("ask another node with --nodes")
 }

@@ -6,7 +6,7 @@ use receipt::Leaf;
 use receipt::leaf::{Gate, Scope};
 
 use crate::cli::shared::act::NarrowerScopes;
-use crate::cli::shared::{Act, Failure, Outcome, ReasonFlag, SigningSession};
+use crate::cli::shared::{ActArgs, CliError, CliResult, ReasonFlag, SigningSession};
 
 /// Show results on the result pages and feeds; two publishers sign.
 #[derive(Debug, Args)]
@@ -79,7 +79,7 @@ struct ScopeArgs {
     unit: Option<String>,
 }
 
-impl Act for Publish {
+impl ActArgs for Publish {
     const READS_FIGURES: bool = false;
 
     fn narrower_scopes(&self) -> NarrowerScopes {
@@ -94,25 +94,25 @@ impl Act for Publish {
         self.early
     }
 
-    async fn leaf(self, session: &SigningSession) -> Outcome<Leaf> {
+    async fn leaf(self, session: &SigningSession) -> CliResult<Leaf> {
         self.args.read(session).await.map(Leaf::Publish)
     }
 }
 
-impl Act for Hold {
+impl ActArgs for Hold {
     const READS_FIGURES: bool = false;
 
     fn narrower_scopes(&self) -> NarrowerScopes {
         NarrowerScopes::Override
     }
 
-    async fn leaf(self, session: &SigningSession) -> Outcome<Leaf> {
+    async fn leaf(self, session: &SigningSession) -> CliResult<Leaf> {
         self.args.read(session).await.map(Leaf::Hold)
     }
 }
 
 impl PublishOrHoldArgs {
-    async fn read(self, session: &SigningSession) -> Outcome<Gate> {
+    async fn read(self, session: &SigningSession) -> CliResult<Gate> {
         let roster = session.election.latest().roster();
         let scope = match (self.scope.county, self.scope.unit) {
             (Some(name), _) => Scope::County(require_county_in(roster, &name)?),
@@ -128,10 +128,10 @@ impl PublishOrHoldArgs {
 }
 
 /// The county that a person has named; fails with the similar names.
-pub(crate) fn require_county_in(roster: &Roster, name: &str) -> Outcome<CountyId> {
+pub(crate) fn require_county_in(roster: &Roster, name: &str) -> CliResult<CountyId> {
     find_county(roster, name).ok_or_else(|| {
         let labels: Vec<String> = roster.counties().map(county_label).collect();
-        Failure::unknown("county", &name.to_owned(), labels.iter())
+        CliError::unknown("county", &name.to_owned(), labels.iter())
     })
 }
 

@@ -11,7 +11,8 @@ use receipt::leaf::{Answered, CountAgain, Figures};
 use crate::cli::chair::sheet_file;
 use crate::cli::shared::leaf_name::{LeafName, parse_leaf_name};
 use crate::cli::shared::{
-    Act, Failure, Outcome, ReasonFlag, SigningSession, current_report, evidence, remarks, warn,
+    ActArgs, CliError, CliResult, ReasonFlag, SigningSession, current_report, evidence, remarks,
+    warn,
 };
 
 /// Record the result of a recanvass of a unit's paper sheets; two reviewers sign.
@@ -71,8 +72,8 @@ struct CountAgainFlags {
     why: ReasonFlag,
 }
 
-impl Act for Recanvass {
-    async fn leaf(self, session: &SigningSession) -> Outcome<Leaf> {
+impl ActArgs for Recanvass {
+    async fn leaf(self, session: &SigningSession) -> CliResult<Leaf> {
         let (unit, worksheet) = match &self.from {
             Some(entry) => read_entry(session, entry).await?,
             None => read_sheet(session, &self.sheet.unwrap_or_default()).await?,
@@ -82,15 +83,15 @@ impl Act for Recanvass {
     }
 }
 
-impl Act for Recount {
-    async fn leaf(self, session: &SigningSession) -> Outcome<Leaf> {
+impl ActArgs for Recount {
+    async fn leaf(self, session: &SigningSession) -> CliResult<Leaf> {
         let (unit, worksheet) = read_sheet(session, &self.sheet).await?;
         let recount = self.flags.into_count_again(session, unit, worksheet);
         Ok(Leaf::Recount(Box::new(recount.await?)))
     }
 }
 
-async fn read_sheet(session: &SigningSession, file: &Path) -> Outcome<(Unit, Worksheet)> {
+async fn read_sheet(session: &SigningSession, file: &Path) -> CliResult<(Unit, Worksheet)> {
     let raw = sheet_file::read(file)?;
     let unit = sheet_file::unit_of_sheet(session, &raw.unit).await?;
     let worksheet = raw.check(&unit, session.rules()).map_err(|problems| {
@@ -100,10 +101,10 @@ async fn read_sheet(session: &SigningSession, file: &Path) -> Outcome<(Unit, Wor
 }
 
 /// The unit and the figures of an entry that states every cell. Cells that were corrected since keep their correction.
-async fn read_entry(session: &SigningSession, entry: &LeafName) -> Outcome<(Unit, Worksheet)> {
+async fn read_entry(session: &SigningSession, entry: &LeafName) -> CliResult<(Unit, Worksheet)> {
     let found = entry.find(session).await?;
     let leaf = found.leaf.ok_or_else(|| {
-        Failure::usage("that entry cannot be read")
+        CliError::usage("that entry cannot be read")
             .advise("give --nodes host:port,… or name the entry by its receipt")
     })?;
     let worksheet = leaf.worksheet();
@@ -119,7 +120,7 @@ async fn read_entry(session: &SigningSession, entry: &LeafName) -> Outcome<(Unit
         } else {
             format!("it is of kind {}", leaf.kind())
         };
-        return Err(Failure::usage("that entry has no whole sheet")
+        return Err(CliError::usage("that entry has no whole sheet")
             .why(why)
             .advise("check the number with `tally canvass`, or give the sheet as a file"));
     };
@@ -149,7 +150,7 @@ impl CountAgainFlags {
         session: &SigningSession,
         unit: Unit,
         worksheet: Worksheet,
-    ) -> Outcome<CountAgain> {
+    ) -> CliResult<CountAgain> {
         let rules = session.rules();
         show_differences(session, &unit.id, &worksheet).await;
         for finding in caucus::findings(&unit, rules, &worksheet) {

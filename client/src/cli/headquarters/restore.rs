@@ -6,9 +6,11 @@ use std::os::unix::fs::OpenOptionsExt as _;
 use std::path::{Path, PathBuf};
 
 use clap::{ArgGroup, Args};
-use cluster_client::desks::{Desks, NotDone};
+use cluster_client::desks::{DeskError, Desks};
 use dialoguer::Input;
-use headquarters::{Act, DeskRequest, ImageInfo, Mail, PersonNumber, Staff, parse_signed_text};
+use headquarters::{
+    DeskAction, DeskRequest, ImageInfo, Mail, PersonNumber, Staff, parse_signed_text,
+};
 use import::people::role_name;
 use receipt::{Election, Fingerprint};
 use serde::Serialize;
@@ -17,7 +19,7 @@ use tlog::{Hash, b64, sha256};
 use super::desk_failure;
 use super::uploader::Uploader;
 use crate::cli::shared::{
-    Exit, Failure, NetworkAndBundleFlags, OrFail, OutboxFolder, Outcome, Output, ReadKeyFlag,
+    CliError, CliResult, Exit, NetworkAndBundleFlags, OrFail, OutboxFolder, Output, ReadKeyFlag,
     file_io, table, warn,
 };
 
@@ -70,7 +72,7 @@ struct RestoreCounts {
 }
 
 impl RestoreData {
-    pub(super) async fn run(self, output: Output) -> Outcome {
+    pub(super) async fn run(self, output: Output) -> CliResult {
         let mut counts = RestoreCounts::default();
         if !self.lists.is_empty() {
             let lists = read_lists(&self.lists)?;
@@ -97,7 +99,7 @@ let known = counts.known;
     }
 
     /// The cards that must stay out of use. Only people know them: the lost nodes had the supervisors' decisions.
-    fn lost_cards(&self, output: Output, lists: &[SavedList]) -> Outcome<Vec<PersonNumber>> {
+    fn lost_cards(&self, output: Output, lists: &[SavedList]) -> CliResult<Vec<PersonNumber>> {
         let people = lists.iter().flat_map(|list| &list.staff.people);
         let people: BTreeMap<u32, _> = people.map(|it| (it.number.0, it)).collect();
         let parse = |text: &str| {
@@ -110,7 +112,7 @@ let known = counts.known;
         };
         if let Some(text) = &self.lost {
             let failure =
-                |advice| Failure::usage(format!("`--lost {text}` is not valid")).advise(advice);
+                |advice| CliError::usage(format!("`--lost {text}` is not valid")).advise(advice);
             return parse(text).map_err(failure);
         }
         let rows = people.iter();
@@ -120,7 +122,7 @@ let known = counts.known;
             .with_quiet(false)
             .say(&table(["card", "name", "role"], rows));
         if !output.can_ask() {
-            return Err(Failure::usage("no card was restored, because some may be lost")
+            return Err(CliError::usage("no card was restored, because some may be lost")
                 .advise("ask a supervisor which cards were out of use; give --lost NUMBERS, or --lost none"));
         }
         let answer = Input::<String>::new()
@@ -129,7 +131,7 @@ let known = counts.known;
             )
             .validate_with(|text: &String| parse(text).map(drop))
             .interact_text();
-        parse(&answer.or_fail(Exit::Interrupted, "no card was restored")?).map_err(Failure::usage)
+        parse(&answer.or_fail(Exit::Interrupted, "no card was restored")?).map_err(CliError::usage)
     }
 }
 
@@ -138,7 +140,7 @@ pub(crate) fn save_reported_photographs(
     outbox: &Path,
     election: &Election,
     hashes: &BTreeSet<String>,
-) -> Outcome<()> {
+) -> CliResult<()> {
     file_io::make_folder(outbox)?;
     let file = reported_photographs_file(outbox, election);
     let lines: Vec<&str> = hashes.iter().map(String::as_str).collect();
@@ -153,7 +155,7 @@ fn reported_photographs_file(outbox: &Path, election: &Election) -> PathBuf {
 }
 
 /// Saves the signed lists of new cards. They contain names and roles, and nothing that can be used to sign in.
-pub(super) fn save_lists(lists: &[DeskRequest], file: &Path) -> Outcome<()> {
+pub(super) fn save_lists(lists: &[DeskRequest], file: &Path) -> CliResult<()> {
     let lines = lists.iter().map(serde_json::to_string);
     let lines: Result<Vec<String>, _> = lines.collect();
     let text = lines.or_unwritable(file)?.join("\n") + "\n";
@@ -175,7 +177,7 @@ struct SavedList {
     staff: Staff,
 }
 
-fn read_lists(list_files: &[PathBuf]) -> Outcome<Vec<SavedList>> {
+fn read_lists(list_files: &[PathBuf]) -> CliResult<Vec<SavedList>> {
     let parse = |line: &str| {
         let DeskRequest::Staff { note } = serde_json::from_str(line).ok()? else {
             return None;
@@ -187,7 +189,7 @@ fn read_lists(list_files: &[PathBuf]) -> Outcome<Vec<SavedList>> {
     for file in list_files {
         for line in file_io::read_text(file)?.lines() {
             lists.push(parse(line).ok_or_else(|| {
-                Failure::usage(format!("`{}` is not a list of cards", file.display()))
+                CliError::usage(format!("`{}` is not a list of cards", file.display()))
                     .advise("give the `.lists` file that `tally headquarters cards` wrote")
             })?);
         }
@@ -200,7 +202,7 @@ async fn resend_lists(
     desks: &Desks,
     lists: Vec<SavedList>,
     lost: &[PersonNumber],
-) -> Outcome<usize> {
+) -> CliResult<usize> {
     let mut count = 0_usize;
     for SavedList { note, .. } in lists {
         let lost = lost.to_vec();
@@ -210,7 +212,7 @@ async fn resend_lists(
         {
             Ok(_) => count = count.saturating_add(1),
             // The nodes have a newer list, for example because the command ran before.
-            Err(error @ NotDone::Refused { .. }) => warn(&format!("a list was skipped: {error}")),
+            Err(error @ DeskError::Refused { .. }) => warn(&format!("a list was skipped: {error}")),
             Err(error) => return Err(desk_failure("the cards do not work yet", &error)),
         }
     }
@@ -223,7 +225,7 @@ async fn restore_photographs(
     folder: &Path,
     reported: &str,
     counts: &mut RestoreCounts,
-) -> Outcome<()> {
+) -> CliResult<()> {
     let mut names: Vec<String> = std::fs::read_dir(folder)
         .or_unreadable(folder)?
         .filter_map(|entry| entry.ok()?.file_name().into_string().ok())
@@ -234,7 +236,7 @@ async fn restore_photographs(
             continue;
         };
         let failure =
-            |error: NotDone| desk_failure("headquarters did not accept a photograph", &error);
+            |error: DeskError| desk_failure("headquarters did not accept a photograph", &error);
         let image = b64::encode_hash(&hash);
         let is_known = uploader.has_report_with_image(&image)
             || reported.lines().any(|line| line == image)
@@ -248,7 +250,7 @@ async fn restore_photographs(
             warn(&format!("`{name}` is damaged and was skipped"));
             continue;
         }
-        let item = Act::Mail(restored_mail(&name, &bytes));
+        let item = DeskAction::Mail(restored_mail(&name, &bytes));
         uploader.send_act(item).await.map_err(failure)?;
         uploader.desks.send_image(&bytes).await.map_err(failure)?;
         counts.photographs = counts.photographs.saturating_add(1);

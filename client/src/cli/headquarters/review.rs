@@ -9,7 +9,9 @@ use super::dispute::{check_claims, checked_cells, parse_cell};
 use crate::cli::shared::chosen_report::ChosenReport;
 use crate::cli::shared::current_report::{self, CurrentReport};
 use crate::cli::shared::leaf_name::{FoundLeaf, LeafName, parse_leaf_name};
-use crate::cli::shared::{Act, Failure, Outcome, ReasonFlag, SigningSession, describe, warn};
+use crate::cli::shared::{
+    ActArgs, CliError, CliResult, ReasonFlag, SigningSession, describe, warn,
+};
 
 /// Decide about a unit under review; one or two reviewers sign.
 #[derive(Debug, Args)]
@@ -62,13 +64,13 @@ pub(crate) struct Review {
     why: ReasonFlag,
 }
 
-impl Act for Review {
-    async fn leaf(self, session: &SigningSession) -> Outcome<Leaf> {
+impl ActArgs for Review {
+    async fn leaf(self, session: &SigningSession) -> CliResult<Leaf> {
         let unit = session.unit_id(&self.unit).await?;
         let (report_hash, current) = self.report.find(session, &unit).await?;
         if !self.correct.is_empty() {
             let current = current.ok_or_else(|| {
-                Failure::usage("a correction needs the current report")
+                CliError::usage("a correction needs the current report")
                     .advise("give --nodes, and leave out --of")
             })?;
             let cells = checked_cells(session, &unit, self.correct)?;
@@ -125,14 +127,14 @@ fn check_chosen_figures(
     unit: &UnitId,
     entry: &FoundLeaf,
     current: Option<&CurrentReport>,
-) -> Outcome<()> {
+) -> CliResult<()> {
     let Some(leaf) = &entry.leaf else {
         warn("the leaf could not be checked, because neither a node nor a receipt was given");
         return Ok(());
     };
     let figures = leaf.worksheet();
     let no_figures = |why: String| {
-        Failure::usage(format!("that leaf has no figures for {unit}"))
+        CliError::usage(format!("that leaf has no figures for {unit}"))
             .why(why)
             .advise("give a rival report, or a second record without unreadable cells")
     };

@@ -11,7 +11,7 @@ use tlog::KeyId;
 use super::admit::is_named_after;
 use super::key::lookup;
 use crate::cli::shared::{
-    Act, Failure, Outcome, ReasonFlag, SigningSession, file_io, key_card, warn,
+    ActArgs, CliError, CliResult, ReasonFlag, SigningSession, file_io, key_card, warn,
 };
 
 /// Revoke a key, so that it can no longer sign; two registrars sign.
@@ -47,8 +47,8 @@ pub(crate) struct Revoke {
     why: ReasonFlag,
 }
 
-impl Act for Revoke {
-    async fn leaf(self, session: &SigningSession) -> Outcome<Leaf> {
+impl ActArgs for Revoke {
+    async fn leaf(self, session: &SigningSession) -> CliResult<Leaf> {
         let key = match (&self.verifier, self.key_id) {
             (Some(file), _) => KeyReference::from(&file_io::read_verifier(file)?),
             (None, Some(id)) => key_with_id(session, id).await?,
@@ -70,7 +70,7 @@ impl Act for Revoke {
 }
 
 /// The oldest valid signing key of a card's holder.
-async fn key_of_card(session: &SigningSession, number: PersonNumber) -> Outcome<KeyReference> {
+async fn key_of_card(session: &SigningSession, number: PersonNumber) -> CliResult<KeyReference> {
     let leaves = lookup::fetch_leaves(session.output, session.connections.as_ref()).await;
     let roles = [Role::Operator, Role::Reviewer, Role::Publisher];
     let keys =
@@ -86,7 +86,7 @@ async fn key_of_card(session: &SigningSession, number: PersonNumber) -> Outcome<
     let number = number.0;
     let oldest = keys.next().ok_or_else(|| {
         let what = format!("card {number} has no key that can sign");
-        Failure::usage(what).advise("check the number on the card; the key may be revoked already")
+        CliError::usage(what).advise("check the number on the card; the key may be revoked already")
     })?;
     if keys.next().is_none() {
         let is_revoked = |leaf: &Leaf| matches!(leaf, Leaf::Revoke(it) if is_of_card(&it.key));
@@ -102,15 +102,15 @@ async fn key_of_card(session: &SigningSession, number: PersonNumber) -> Outcome<
     Ok(oldest)
 }
 
-async fn key_with_id(session: &SigningSession, id: KeyId) -> Outcome<KeyReference> {
+async fn key_with_id(session: &SigningSession, id: KeyId) -> CliResult<KeyReference> {
     let leaves = lookup::fetch_leaves(session.output, session.connections.as_ref()).await;
     let mut keys = lookup::known_keys(&session.election, &leaves);
     keys.retain(|key| key.id == id);
     match keys.split_first() {
         Some((key, others)) if others.iter().all(|other| other == key) => Ok(key.clone()),
-        Some(_) => Err(Failure::usage(format!("several keys have the id {id}"))
+        Some(_) => Err(CliError::usage(format!("several keys have the id {id}"))
             .advise("give the public key with --verifier FILE")),
-        None => Err(Failure::usage(format!("no key has the id {id}"))
+        None => Err(CliError::usage(format!("no key has the id {id}"))
             .advise("check the id, or give the public key with --verifier FILE")),
     }
 }

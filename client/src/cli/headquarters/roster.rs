@@ -6,13 +6,13 @@ use caucus::{
 };
 use clap::{Args, Subcommand};
 use receipt::Leaf;
-use receipt::leaf::{Amendment, RosterChange};
+use receipt::leaf::{RosterChange, RosterEdit};
 
 use super::key::added_unit::AddedUnitCards;
 use crate::cli::block_on;
 use crate::cli::shared::contests::sheets;
 use crate::cli::shared::{
-    Act, ActCommand, Failure, Outcome, Output, ReasonFlag, SigningSession, names,
+    ActArgs, ActCommand, CliError, CliResult, Output, ReasonFlag, SigningSession, names,
 };
 
 /// Add, close or merge precincts, or withdraw a candidate; two registrars sign.
@@ -125,7 +125,7 @@ pub(crate) struct Withdraw {
 }
 
 impl RosterCommand {
-    pub(crate) fn run(self, output: Output) -> Outcome {
+    pub(crate) fn run(self, output: Output) -> CliResult {
         match self {
             RosterCommand::Add(add) => add_unit(*add, output),
             RosterCommand::Close(close) => close.run(output),
@@ -135,7 +135,7 @@ impl RosterCommand {
     }
 }
 
-fn add_unit(command: ActCommand<AddUnit>, output: Output) -> Outcome {
+fn add_unit(command: ActCommand<AddUnit>, output: Output) -> CliResult {
     let Some(pdf) = command.act.cards.print_cards.clone() else {
         return command.run(output);
     };
@@ -150,36 +150,36 @@ fn add_unit(command: ActCommand<AddUnit>, output: Output) -> Outcome {
     })
 }
 
-impl Act for AddUnit {
-    async fn leaf(self, session: &SigningSession) -> Outcome<Leaf> {
+impl ActArgs for AddUnit {
+    async fn leaf(self, session: &SigningSession) -> CliResult<Leaf> {
         let unit = self.checked_unit(session)?;
         session
             .output
             .say("the unit gets no cards; --print-cards FILE makes them, now or later");
-        Ok(roster_leaf(session, self.why, Amendment::Add(unit)))
+        Ok(roster_leaf(session, self.why, RosterEdit::Add(unit)))
     }
 }
 
 impl AddUnit {
-    fn checked_sheet(&self, session: &SigningSession) -> Outcome<Option<SheetId>> {
+    fn checked_sheet(&self, session: &SigningSession) -> CliResult<Option<SheetId>> {
         let rules = session.rules();
         let what = match (&self.sheet, rules.sheets().next()) {
             (None, None) => return Ok(None),
             (Some(id), _) if rules.sheet(id).is_some() => return Ok(Some(id.clone())),
             (Some(_), None) => {
                 let what = "all precincts of this election have the same sheet";
-                return Err(Failure::usage(what).advise("leave --sheet out"));
+                return Err(CliError::usage(what).advise("leave --sheet out"));
             }
             (Some(id), Some(_)) => format!("there is no sheet `{id}`"),
             (None, Some(_)) => "the precinct's sheet was not given".to_owned(),
         };
-        Err(Failure::usage(what)
+        Err(CliError::usage(what)
             .why_each(sheets(rules, session.election.latest().roster()))
             .advise("give --sheet with the one of these that has the precinct's contests"))
     }
 
     /// The line of the roster that has this county in the precinct's district.
-    fn section(&self, roster: &Roster, name: &str) -> Outcome<CountyId> {
+    fn section(&self, roster: &Roster, name: &str) -> CliResult<CountyId> {
         let county = super::publish::require_county_in(roster, name)?;
         let sections: Vec<_> = roster.sections_of(&county).collect();
         let is_only = sections.len() == 1 && self.district.is_none();
@@ -193,14 +193,14 @@ impl AddUnit {
             .map(|it| it.id.clone())
             .ok_or_else(|| {
                 let districts = sections.iter().filter_map(|it| it.district.as_ref());
-                Failure::usage(format!(
+                CliError::usage(format!(
                     "the precinct needs one of the districts of `{name}`"
                 ))
                 .why_each(districts.map(|it| format!("--district {it}")))
             })
     }
 
-    fn checked_unit(&self, session: &SigningSession) -> Outcome<Unit> {
+    fn checked_unit(&self, session: &SigningSession) -> CliResult<Unit> {
         let kind = match (&self.county, self.pool.clone()) {
             (Some(county), _) => Kind::Precinct {
                 county: self.section(session.election.latest().roster(), county)?,
@@ -209,7 +209,7 @@ impl AddUnit {
             },
             (None, Some(pool)) => Kind::Satellite { pool },
             (None, None) => {
-                return Err(Failure::usage("neither a county nor a pool was given")
+                return Err(CliError::usage("neither a county nor a pool was given")
                     .advise("give --county for a precinct, or --pool for a satellite"));
             }
         };
@@ -219,7 +219,7 @@ impl AddUnit {
             name: self.name.clone(),
         };
         if let Some(fault) = names::card_name_fault(&unit.name) {
-            return Err(Failure::usage("this name cannot be used").why(fault));
+            return Err(CliError::usage("this name cannot be used").why(fault));
         }
         // Names in a roster file may have any letters, but this act is a note, and notes are ASCII.
         if !unit.name.is_ascii() {
@@ -227,46 +227,46 @@ impl AddUnit {
             let why = "an act is a signed note, which can have only ASCII letters";
             let advice =
                 "write the name without accents; a roster made before the night may have them";
-            return Err(Failure::usage(what).why(why).advise(advice));
+            return Err(CliError::usage(what).why(why).advise(advice));
         }
         // The act has a line of the roster file, so the line must be valid.
         Unit::parse_line(&unit.to_line()).map_err(|what| {
-            Failure::usage("this cannot be written as a line of the roster")
+            CliError::usage("this cannot be written as a line of the roster")
                 .why(what)
                 .advise("a name is printable, without spaces at its ends, at most 120 characters")
         })?;
         let advice = "`tally election show --units` lists counties, pools and units";
         if session.election.latest().roster().unit(&unit.id).is_some() {
             let what = format!("`{}` is already on the roster", unit.id);
-            return Err(Failure::usage(what).advise(advice));
+            return Err(CliError::usage(what).advise(advice));
         }
         if let Kind::Satellite { pool } = &unit.kind
             && session.rules().pool(pool).is_none()
         {
-            return Err(Failure::usage(format!("there is no pool `{pool}`")).advise(advice));
+            return Err(CliError::usage(format!("there is no pool `{pool}`")).advise(advice));
         }
         Ok(unit)
     }
 }
 
-impl Act for CloseUnit {
-    async fn leaf(self, session: &SigningSession) -> Outcome<Leaf> {
+impl ActArgs for CloseUnit {
+    async fn leaf(self, session: &SigningSession) -> CliResult<Leaf> {
         let unit = session.unit_id(&self.unit).await?;
-        Ok(roster_leaf(session, self.why, Amendment::Close(unit)))
+        Ok(roster_leaf(session, self.why, RosterEdit::Close(unit)))
     }
 }
 
-impl Act for Merge {
-    async fn leaf(self, session: &SigningSession) -> Outcome<Leaf> {
+impl ActArgs for Merge {
+    async fn leaf(self, session: &SigningSession) -> CliResult<Leaf> {
         let from = session.unit_id(&self.from).await?;
         let into = session.unit_id(&self.into).await?;
         if from == into {
-            return Err(Failure::usage("a precinct cannot be merged with itself")
+            return Err(CliError::usage("a precinct cannot be merged with itself")
                 .advise("give the precinct that no longer reports, then the one that does"));
         }
         Self::check_sheets(session, &from, &into).await?;
         let size = precinct_size(session, self.delegates, self.voters)?.unwrap_or_default();
-        let merge = Amendment::Merge {
+        let merge = RosterEdit::Merge {
             from,
             into,
             delegates: Delegates::new(size).unwrap_or_default(),
@@ -276,7 +276,7 @@ impl Act for Merge {
 }
 
 impl Merge {
-    async fn check_sheets(session: &SigningSession, from: &UnitId, into: &UnitId) -> Outcome<()> {
+    async fn check_sheets(session: &SigningSession, from: &UnitId, into: &UnitId) -> CliResult<()> {
         if session.rules().sheets().next().is_none() {
             return Ok(());
         }
@@ -286,22 +286,22 @@ impl Merge {
                 let why = format!("`{from}` has the sheet `{one}`, and `{into}` has `{other}`");
                 let what = "precincts with different contests cannot be merged";
                 let advice = "let each report its own sheet, even if they meet in one room";
-                Err(Failure::usage(what).why(why).advise(advice))
+                Err(CliError::usage(what).why(why).advise(advice))
             }
             _ => Ok(()),
         }
     }
 }
 
-impl Act for Withdraw {
-    async fn leaf(self, session: &SigningSession) -> Outcome<Leaf> {
+impl ActArgs for Withdraw {
+    async fn leaf(self, session: &SigningSession) -> CliResult<Leaf> {
         session.check_group(&self.group)?;
-        let withdrawal = Amendment::Withdraw(self.group);
+        let withdrawal = RosterEdit::Withdraw(self.group);
         Ok(roster_leaf(session, self.why, withdrawal))
     }
 }
 
-fn roster_leaf(session: &SigningSession, why: ReasonFlag, amendment: Amendment) -> Leaf {
+fn roster_leaf(session: &SigningSession, why: ReasonFlag, amendment: RosterEdit) -> Leaf {
     Leaf::Roster(RosterChange {
         header: session.header(),
         amendment,
@@ -315,14 +315,14 @@ fn precinct_size(
     session: &SigningSession,
     delegates: Option<Delegates>,
     voters: Option<u64>,
-) -> Outcome<Option<u64>> {
+) -> CliResult<Option<u64>> {
     let has_awards = session.rules().award().is_some();
     match (has_awards, delegates, voters) {
         (true, Some(delegates), _) => Ok(Some(delegates.get())),
         (true, None, _) => {
-            Err(Failure::usage("the number of delegates was not given").advise("give --delegates"))
+            Err(CliError::usage("the number of delegates was not given").advise("give --delegates"))
         }
-        (false, Some(_), _) => Err(Failure::usage(
+        (false, Some(_), _) => Err(CliError::usage(
             "this election counts votes and elects no delegates",
         )
         .advise("give --voters instead, or leave it out if the number is unknown")),

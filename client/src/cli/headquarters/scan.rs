@@ -4,14 +4,14 @@ use std::path::{Path, PathBuf};
 
 use caucus::UnitId;
 use clap::{ArgGroup, Args};
-use cluster_client::desks::{Desks, NotDone};
+use cluster_client::desks::{DeskError, Desks};
 use headquarters::{DeskRequest, ImageInfo, ScanRelease, parse_signed_text, text_to_sign};
 use mailbox::photo;
 use tlog::{Hash, SignedNote, b64, sha256};
 
 use super::{desk_failure, read_half_signed, sign_or_save};
 use crate::cli::shared::{
-    Exit, Facts, Failure, OrFail, Outcome, Output, SignerFlags, SigningSession, file_io,
+    CliError, CliResult, Exit, Facts, OrFail, Output, SignerFlags, SigningSession, file_io,
 };
 
 /// Publish a copy of a paper sheet, or take it back; two publishers or reviewers sign.
@@ -55,7 +55,7 @@ pub(crate) struct Scan {
 }
 
 impl Scan {
-    pub(crate) async fn run(self, output: Output) -> Outcome {
+    pub(crate) async fn run(self, output: Output) -> CliResult {
         let desks = self.signers.options.remote.network.desk_client()?;
         let picture = match &self.copy {
             Some(file) => {
@@ -75,7 +75,7 @@ impl Scan {
                 if release.copy != copy_ref {
                     let what = "the signed note names another copy";
                     let advice = "give the same file in --copy as the other person";
-                    return Err(Failure::usage(what).advise(advice));
+                    return Err(CliError::usage(what).advise(advice));
                 }
                 output.say(&format!("a copy of the sheet of {}", release.unit));
                 (text, signatures)
@@ -85,7 +85,7 @@ impl Scan {
                 let release = new_release(&session, unit, original_file_or_hash, copy_ref)?;
                 (text_to_sign(&release), Vec::new())
             }
-            (None, ..) => return Err(Failure::usage("give the precinct and --of")),
+            (None, ..) => return Err(CliError::usage("give the precinct and --of")),
         };
         if let (Some(file), Some(picture)) = (&self.copy, &picture) {
             refuse_original(file, picture, self.of.as_deref(), &text)?;
@@ -110,7 +110,7 @@ fn refuse_original(
     picture: &[u8],
     original_file_or_hash: Option<&str>,
     text: &str,
-) -> Outcome<()> {
+) -> CliResult<()> {
     let hash = b64::encode_hash(&sha256(&file_io::read(copy_file)?));
     let is_same_file =
         parse_signed_text::<ScanRelease>(text).is_some_and(|release| release.original == hash);
@@ -121,7 +121,7 @@ fn refuse_original(
             "nothing is covered in `{}`: it shows the original photograph",
             copy_file.display()
         );
-        return Err(Failure::usage(what).advise(
+        return Err(CliError::usage(what).advise(
             "paint over every name and signature, save the picture, and give it in --copy",
         ));
     }
@@ -129,7 +129,7 @@ fn refuse_original(
 }
 
 /// Saves the exact file that everybody will see, and tells the signer where it is.
-fn save_for_review(session: &SigningSession, picture: &[u8]) -> Outcome<()> {
+fn save_for_review(session: &SigningSession, picture: &[u8]) -> CliResult<()> {
     let name = format!("copy-{:.12}.jpg", sha256(picture).to_hex());
     let file = session.outbox.disk().path().join(name);
     std::fs::write(&file, picture).or_unwritable(&file)?;
@@ -142,14 +142,19 @@ fn save_for_review(session: &SigningSession, picture: &[u8]) -> Outcome<()> {
 }
 
 /// Sends the note, and then the copy that it names.
-async fn send(output: Output, desks: &Desks, note: &SignedNote, picture: Option<&[u8]>) -> Outcome {
+async fn send(
+    output: Output,
+    desks: &Desks,
+    note: &SignedNote,
+    picture: Option<&[u8]>,
+) -> CliResult {
     let signatures = note.signatures().len();
     let note = String::from_utf8_lossy(note.bytes()).into_owned();
     let answer = desks.ask(None, &DeskRequest::Scan { note }).await;
     answer.map_err(|error| {
-        if matches!(&error, NotDone::Refused { code, .. } if code == "not_recorded") {
+        if matches!(&error, DeskError::Refused { code, .. } if code == "not_recorded") {
             let what = "no report of this precinct names this photograph; nothing was changed";
-            return Failure::new(Exit::Refused, what)
+            return CliError::new(Exit::Refused, what)
                 .advise("give in --of the very file that was sent with the report");
         }
         desk_failure("nothing was changed", &error)
@@ -177,7 +182,7 @@ fn new_release(
     unit: &UnitId,
     original_file_or_hash: &str,
     copy: Option<ImageInfo>,
-) -> Outcome<ScanRelease> {
+) -> CliResult<ScanRelease> {
     let original = match Hash::from_hex(original_file_or_hash) {
         Some(hash) => hash,
         None => sha256(&file_io::read(original_file_or_hash.as_ref())?),

@@ -7,13 +7,13 @@ use cluster_client::text_repair::as_written;
 use headquarters::{ScanRelease, Signable as _};
 use proto::v1::GetEffectRequest;
 use receipt::Leaf;
-use receipt::leaf::Amendment;
+use receipt::leaf::RosterEdit;
 use tlog::SignedNote;
 
 use super::certify;
 use crate::cli::shared::confirm_and_send::{Acts, PendingAct};
 use crate::cli::shared::{
-    Exit, Failure, Outcome, Output, SendOptions, SignerFlags, SigningSession, current_report,
+    CliError, CliResult, Exit, Output, SendOptions, SignerFlags, SigningSession, current_report,
     effect, file_io, warn,
 };
 
@@ -53,15 +53,15 @@ pub(crate) struct SignNote {
 }
 
 impl SignNote {
-    pub(crate) async fn run(self, output: Output) -> Outcome {
+    pub(crate) async fn run(self, output: Output) -> CliResult {
         if self.notes.len() > 1 && self.options.sign_only.is_some() {
             return Err(
-                Failure::usage("--sign-only cannot write several notes to one file")
+                CliError::usage("--sign-only cannot write several notes to one file")
                     .advise("sign each note with a separate command"),
             );
         }
         let notes = self.notes.iter().map(|file| read_acts(file, self.early));
-        let notes = notes.collect::<Outcome<Vec<_>>>()?;
+        let notes = notes.collect::<CliResult<Vec<_>>>()?;
         let signers = SignerFlags {
             keys: self.keys,
             cards: self.cards,
@@ -74,7 +74,7 @@ impl SignNote {
             let act_exit = add_signature(&mut session, acts).await?;
             exit = Exit::first_failure([exit, act_exit]);
             // If a unit was not added, the keys that follow could go to another unit with its id.
-            let adds_unit = matches!(&acts.first.leaf, Leaf::Roster(it) if matches!(it.amendment, Amendment::Add(_)));
+            let adds_unit = matches!(&acts.first.leaf, Leaf::Roster(it) if matches!(it.amendment, RosterEdit::Add(_)));
             if adds_unit && act_exit != Exit::Done && notes.len() > 1 {
                 warn("the unit is not added, so the notes after it were not signed or sent");
                 break;
@@ -85,16 +85,16 @@ impl SignNote {
 }
 
 /// Reads a file with one note, or with a publish or hold and the same act for scopes within it.
-fn read_acts(file: &Path, may_be_early: bool) -> Outcome<Acts> {
+fn read_acts(file: &Path, may_be_early: bool) -> CliResult<Acts> {
     let not_a_note = || {
-        Failure::usage(format!("`{}` is not a signed note", file.display()))
+        CliError::usage(format!("`{}` is not a signed note", file.display()))
             .advise("copy the file again that --sign-only wrote, without changes")
     };
     let act = |bytes: &[u8]| {
         let note = SignedNote::parse(bytes).map_err(|error| not_a_note().caused_by(&error))?;
         if note.text().starts_with(ScanRelease::FIRST_LINE) {
             let what = format!("`{}` releases a scanned sheet", file.display());
-            return Err(Failure::usage(what)
+            return Err(CliError::usage(what)
                 .advise("sign it with `tally scan --note FILE --copy FILE --key FILE`"));
         }
         let leaf = Leaf::parse(&note).map_err(|error| not_a_note().caused_by(&error))?;
@@ -106,7 +106,7 @@ fn read_acts(file: &Path, may_be_early: bool) -> Outcome<Acts> {
     let notes = split_notes(&repaired);
     let mut acts = notes.iter().map(|note| act(note));
     let first = acts.next().ok_or_else(not_a_note)??;
-    let narrower = acts.collect::<Outcome<Vec<PendingAct>>>()?;
+    let narrower = acts.collect::<CliResult<Vec<PendingAct>>>()?;
     // The signer is shown only the scopes of the others, so nothing else in them may differ.
     let kind_and_reason = |leaf: &Leaf| {
         Some((
@@ -142,13 +142,13 @@ fn split_notes(bytes: &[u8]) -> Vec<Vec<u8>> {
     notes
 }
 
-async fn add_signature(session: &mut SigningSession, acts: &Acts) -> Outcome {
+async fn add_signature(session: &mut SigningSession, acts: &Acts) -> CliResult {
     let election = &session.election;
     let leaf = &acts.first.leaf;
     let is_of_election = |act: &PendingAct| act.leaf.is_of(election.id(), election.genesis());
     if !acts.all().all(is_of_election) {
         return Err(
-            Failure::usage("this note belongs to another election")
+            CliError::usage("this note belongs to another election")
                 .advise("check the bundle or the fingerprint; a rehearsal's note is valid only in the rehearsal"),
         );
     }

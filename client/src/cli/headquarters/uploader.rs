@@ -6,14 +6,14 @@ use std::sync::Arc;
 
 use cluster_client::bundle::fetch_newer;
 use cluster_client::connection::Connections;
-use cluster_client::desks::{Desks, MALFORMED, NotDone, Session, reported_images};
-use headquarters::Act;
-use mailbox::mail::{Taken, unreadable};
-use mailbox::subprocess::take_apart;
+use cluster_client::desks::{DeskError, Desks, MALFORMED, Session, reported_images};
+use headquarters::DeskAction;
+use mailbox::mail::{ParsedMail, unreadable};
+use mailbox::subprocess::parse_mail;
 use receipt::{Election, VoucherCode};
 
 use super::desk_failure;
-use crate::cli::shared::{Advise, Exit, NetworkAndBundleFlags, OrFail, Outcome, secrets, trust};
+use crate::cli::shared::{Advise, CliResult, Exit, NetworkAndBundleFlags, OrFail, secrets, trust};
 
 /// The PIN of the program. Its card is in a file, so a secret PIN would protect nothing.
 const MAILBOX_PIN: &str = "0000";
@@ -33,7 +33,7 @@ impl Uploader {
         card: &Path,
         remote: &NetworkAndBundleFlags,
         connections: Connections,
-    ) -> Outcome<Self> {
+    ) -> CliResult<Self> {
         let desks = remote.network.desk_client()?;
         let saved = trust::open_bundle(&remote.trust)?.election;
         // The bundle of a service may be older than a recovery of the log.
@@ -56,11 +56,11 @@ impl Uploader {
     }
 
     /// Puts a message into the queue. Returns the number of its photographs.
-    pub(super) async fn enqueue_message(&self, bytes: &[u8]) -> Result<usize, NotDone> {
+    pub(super) async fn enqueue_message(&self, bytes: &[u8]) -> Result<usize, DeskError> {
         let roster = self.election.latest().roster();
-        let mut parsed = take_apart(bytes, roster).await.map_err(|error| {
+        let mut parsed = parse_mail(bytes, roster).await.map_err(|error| {
             let why = format!("a message cannot be read now: {error}");
-            NotDone::Unavailable(why)
+            DeskError::Unavailable(why)
         })?;
         if self.is_reported(&parsed) {
             return Ok(0);
@@ -72,7 +72,8 @@ impl Uploader {
             parsed.mail.images.clear();
             parsed.mail.remarks = vec![format!("{why}; open it in the mailbox")];
             if self.try_enqueue(parsed.mail).await?.is_some() {
-                self.send_act(Act::Mail(unreadable(bytes).mail)).await?;
+                self.send_act(DeskAction::Mail(unreadable(bytes).mail))
+                    .await?;
             }
         }
         for image in &parsed.images {
@@ -81,7 +82,7 @@ impl Uploader {
         Ok(parsed.images.len())
     }
 
-    pub(super) async fn send_act(&self, act: Act) -> Result<(), NotDone> {
+    pub(super) async fn send_act(&self, act: DeskAction) -> Result<(), DeskError> {
         self.session.act(act).await?;
         Ok(())
     }
@@ -92,7 +93,7 @@ impl Uploader {
     }
 
     /// Whether the log had the sheets of all photographs in a message before it was recovered.
-    fn is_reported(&self, parsed: &Taken) -> bool {
+    fn is_reported(&self, parsed: &ParsedMail) -> bool {
         let mut images = parsed.mail.images.iter();
         !parsed.images.is_empty()
             && parsed.mail.remarks.is_empty()
@@ -100,15 +101,15 @@ impl Uploader {
     }
 
     /// Puts an item into the queue. Returns the reason if headquarters refuses it as malformed.
-    async fn try_enqueue(&self, mail: headquarters::Mail) -> Result<Option<String>, NotDone> {
-        match self.send_act(Act::Mail(mail)).await {
-            Err(NotDone::Refused { code, message }) if code == MALFORMED => Ok(Some(message)),
+    async fn try_enqueue(&self, mail: headquarters::Mail) -> Result<Option<String>, DeskError> {
+        match self.send_act(DeskAction::Mail(mail)).await {
+            Err(DeskError::Refused { code, message }) if code == MALFORMED => Ok(Some(message)),
             answer => answer.map(|()| None),
         }
     }
 }
 
-async fn sign_in(file: &Path, desks: &Desks, election: &Election) -> Outcome<Session> {
+async fn sign_in(file: &Path, desks: &Desks, election: &Election) -> CliResult<Session> {
     let advice =
         "print a card of the role `mailbox` and write its code into the file for --card-file";
     let text = secrets::read_text(file)?;

@@ -4,7 +4,7 @@ use clap::Args;
 use receipt::Leaf;
 
 use crate::cli::shared::chosen_report::ChosenReport;
-use crate::cli::shared::{Act, Outcome, ReasonFlag, SigningSession, warn};
+use crate::cli::shared::{ActArgs, CliResult, ReasonFlag, SigningSession, warn};
 
 /// Void a unit's current report that was sent for the wrong precinct; two registrars sign.
 #[derive(Debug, Args)]
@@ -25,8 +25,8 @@ pub(crate) struct Void {
     why: ReasonFlag,
 }
 
-impl Act for Void {
-    async fn leaf(self, session: &SigningSession) -> Outcome<Leaf> {
+impl ActArgs for Void {
+    async fn leaf(self, session: &SigningSession) -> CliResult<Leaf> {
         let unit = session.unit_id(&self.unit).await?;
         let (report_hash, current) = self.report.find(session, &unit).await?;
         let others = current.iter().flat_map(|report| &report.other_records);

@@ -7,11 +7,11 @@ use receipt::leaf::{Gate, Scope};
 use tlog::{Hash, LeafHash};
 
 use super::confirm_and_send::{Acts, PendingAct};
-use super::{Outcome, Output, SignerFlags, SigningSession, effect, warnings};
+use super::{CliResult, Output, SignerFlags, SigningSession, effect, warnings};
 use crate::cli::block_on;
 
 /// The parts that differ between acts.
-pub(crate) trait Act: Args {
+pub(crate) trait ActArgs: Args {
     /// The question before signing.
     const QUESTION: &'static str = "Sign and send this?";
 
@@ -29,7 +29,7 @@ pub(crate) trait Act: Args {
     }
 
     /// Makes the leaf to sign. If a person needs more facts to decide, print them here.
-    async fn leaf(self, session: &SigningSession) -> Outcome<Leaf>;
+    async fn leaf(self, session: &SigningSession) -> CliResult<Leaf>;
 }
 
 /// What a publish or hold does about narrower scopes with the opposite decision.
@@ -61,9 +61,9 @@ fn act_command<A: Args>() -> Command {
     A::augment_args(Command::new(""))
 }
 
-impl<A: Act> ActCommand<A> {
+impl<A: ActArgs> ActCommand<A> {
     /// Opens the election, shows the leaf, asks, signs, sends, and prints the outcome.
-    pub(crate) fn run(self, output: Output) -> Outcome {
+    pub(crate) fn run(self, output: Output) -> CliResult {
         block_on(async {
             let mut session = self.signers.open_with_locked_keys(output).await?;
             if A::READS_FIGURES {
@@ -95,7 +95,7 @@ impl<A: Act> ActCommand<A> {
 }
 
 /// Asks whether to publish what was left out by name too.
-fn ask_to_override(session: &SigningSession, answer: Option<&ActEffect>) -> Outcome<bool> {
+fn ask_to_override(session: &SigningSession, answer: Option<&ActEffect>) -> CliResult<bool> {
     let answer = answer.filter(|it| it.refusal.is_empty() && warnings::blocking(it).is_none());
     let exceptions = answer.iter().flat_map(|it| &it.exceptions);
     let names: Vec<String> = exceptions.map(ToString::to_string).collect();

@@ -1,6 +1,6 @@
 //! Asks several nodes for the same figures, because one node's word proves nothing about the others.
 
-use cluster_client::answer::Trouble;
+use cluster_client::answer::NodeFailure;
 use cluster_client::connection::Connections;
 use proto::v1;
 use tonic::transport::Channel;
@@ -26,7 +26,7 @@ impl Agreement {
         let mut agreement = Self { alike: 0, nodes };
         let accept = |answer| {
             agreement.alike += usize::from(is_alike(answer));
-            let too_few = || Trouble::Unavailable("too few nodes agree".to_owned());
+            let too_few = || NodeFailure::Unavailable("too few nodes agree".to_owned());
             agreement.is_majority().then_some(()).ok_or_else(too_few)
         };
         // The count tells the caller all that a failure would.

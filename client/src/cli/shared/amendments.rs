@@ -8,11 +8,11 @@ use cluster_client::auditor::log::fetch;
 use cluster_client::auditor::log::folder::CHECKPOINT;
 use cluster_client::bundle;
 use cluster_client::connection::Connections;
-use receipt::leaf::Amendment;
+use receipt::leaf::RosterEdit;
 use receipt::{Bundle, Election, Fingerprint, Leaf};
 
 use super::send::SendResult;
-use super::{NetworkAndBundleFlags, Outcome, SigningSession, trust, warn};
+use super::{CliResult, NetworkAndBundleFlags, SigningSession, trust, warn};
 use crate::cli::block_on;
 
 /// How long a command that also works offline waits for the nodes.
@@ -46,9 +46,9 @@ pub(crate) fn advice_on_sheets(leaf: &Leaf) -> Option<String> {
     const PRINT_ADVICE: &str = "`tally election sheets --out FILE` prints new ones.";
     if let Leaf::Roster(change) = leaf {
         return match &change.amendment {
-            Amendment::Add(unit) => Some(advice_on_sheet(&unit.id)),
-            Amendment::Merge { into, .. } => Some(advice_on_sheet(into)),
-            Amendment::Close(_) | Amendment::Withdraw(_) => None,
+            RosterEdit::Add(unit) => Some(advice_on_sheet(&unit.id)),
+            RosterEdit::Merge { into, .. } => Some(advice_on_sheet(into)),
+            RosterEdit::Close(_) | RosterEdit::Withdraw(_) => None,
         };
     }
     let Leaf::Amend(amend) = leaf else {
@@ -83,7 +83,7 @@ pub(crate) async fn fetch_leaves(connections: &Connections) -> Option<Vec<Leaf>>
 }
 
 /// Opens the bundle of `--bundle`. If nodes were given and have more amendments, it uses their bundle.
-pub(crate) fn open_latest(remote: &NetworkAndBundleFlags) -> Outcome<Arc<Election>> {
+pub(crate) fn open_latest(remote: &NetworkAndBundleFlags) -> CliResult<Arc<Election>> {
     let saved = trust::open_bundle(&remote.trust)?.election;
     let answer = block_on(async {
         let connections = remote.network.connect()?;

@@ -13,7 +13,7 @@ use cluster_client::retry::Schedule;
 use receipt::Fingerprint;
 
 use super::expected_election::ExpectedElection;
-use super::{Advise, Exit, Failure, OrFail, Outcome, Output, file_io, warn};
+use super::{Advise, CliError, CliResult, Exit, OrFail, Output, file_io, warn};
 
 /// The largest answer that the client reads. It is enough for every unit of the largest election with all its groups.
 pub(crate) const MAX_ANSWER_BYTES: usize = 256 * 1024 * 1024;
@@ -45,7 +45,7 @@ pub(crate) struct NetworkFlags {
 
 impl NetworkFlags {
     /// Prepares connections to the nodes; it sends nothing yet.
-    pub(crate) fn connect(&self) -> Outcome<Connections> {
+    pub(crate) fn connect(&self) -> CliResult<Connections> {
         let ca = file_io::read(self.ca_file()?)?;
         let connections = Connections::open(&self.nodes, &ca);
         let connections = connections.or_fail(Exit::Usage, "cannot set up the connections")?;
@@ -53,7 +53,7 @@ impl NetworkFlags {
     }
 
     /// The clients for headquarters on each node. Call this inside the runtime that drives the connections.
-    pub(crate) fn desk_client(&self) -> Outcome<Desks> {
+    pub(crate) fn desk_client(&self) -> CliResult<Desks> {
         // Fails with the same messages as other commands if a flag is missing.
         self.connect()?;
         let ca = file_io::read(self.ca_file()?)?;
@@ -63,15 +63,15 @@ impl NetworkFlags {
     }
 
     /// The file with the authority's certificate. Fails if no nodes were given.
-    pub(crate) fn ca_file(&self) -> Outcome<&Path> {
+    pub(crate) fn ca_file(&self) -> CliResult<&Path> {
         if self.nodes.is_empty() {
-            return Err(Failure::usage("no nodes were given")
+            return Err(CliError::usage("no nodes were given")
                 .advise("give --nodes host:port,host:port or set TALLY_NODES"));
         }
         let given = self.ca.as_deref();
         let file = given.or_else(|| system_ca_file().map(Path::new));
         file.ok_or_else(|| {
-            Failure::usage("no certificate to verify the nodes")
+            CliError::usage("no certificate to verify the nodes")
                 .advise("give --ca FILE or set TALLY_CA; the party has this file as ca.crt, and it is no secret")
         })
     }
@@ -157,19 +157,19 @@ pub(crate) struct OutboxFolder {
 
 impl OutboxFolder {
     /// The folder, or its default.
-    pub(crate) fn folder(&self) -> Outcome<PathBuf> {
+    pub(crate) fn folder(&self) -> CliResult<PathBuf> {
         if let Some(folder) = &self.outbox {
             return Ok(folder.clone());
         }
         data_folder("outbox").ok_or_else(|| {
-            Failure::usage("no folder for the outbox")
+            CliError::usage("no folder for the outbox")
                 .why("neither TALLY_OUTBOX nor HOME is set")
                 .advise("give --outbox DIR")
         })
     }
 
     /// Opens the outbox and creates its folder if it is missing.
-    pub(crate) fn open(&self) -> Outcome<Outbox<Directory>> {
+    pub(crate) fn open(&self) -> CliResult<Outbox<Directory>> {
         let folder = self.folder()?;
         let what = format!("cannot open the outbox `{}`", folder.display());
         Directory::open(&folder)

@@ -7,7 +7,7 @@ use clap::Args;
 use print::pdf;
 use receipt::{Election, ElectionKind};
 
-use super::{Failure, Outcome, args, warn};
+use super::{CliError, CliResult, args, warn};
 
 /// The addresses of the pages, each without a slash at its end.
 #[derive(Debug, Clone)]
@@ -69,7 +69,7 @@ pub(crate) struct SecondPagesFlag {
 
 impl SecondPagesFlag {
     /// Both addresses. It warns if they are not fit for a live election.
-    pub(crate) fn addresses(&self, first: &str, election: &Election) -> Outcome<CardAddresses> {
+    pub(crate) fn addresses(&self, first: &str, election: &Election) -> CliResult<CardAddresses> {
         let trim = |address: &str| address.trim_end_matches('/').to_owned();
         let first = trim(first);
         let second = self.second_pages.as_deref().map(trim);
@@ -77,7 +77,7 @@ impl SecondPagesFlag {
             && second.eq_ignore_ascii_case(&first)
         {
             return Err(
-                Failure::usage("--pages and --second-pages are the same address")
+                CliError::usage("--pages and --second-pages are the same address")
                     .advise("give a second name that leads to other machines"),
             );
         }

@@ -6,7 +6,7 @@ use tlog::LeafHash;
 
 use super::current_report::{self, CurrentReport};
 use super::leaf_name::{LeafName, parse_leaf_name};
-use super::{Failure, Outcome, SigningSession, warn};
+use super::{CliError, CliResult, SigningSession, warn};
 
 /// The report that an act is about.
 #[derive(Debug, Args)]
@@ -23,7 +23,7 @@ impl ChosenReport {
         &self,
         session: &SigningSession,
         unit: &UnitId,
-    ) -> Outcome<(LeafHash, Option<CurrentReport>)> {
+    ) -> CliResult<(LeafHash, Option<CurrentReport>)> {
         let given_hash = match &self.of {
             Some(name) => Some(name.find(session).await?.hash),
             None => None,
@@ -44,7 +44,7 @@ impl ChosenReport {
                 let what =
                     "this act must name the unit's current report, and no node was given to ask";
                 let advice = "give --nodes host:port,…, or --of with the leaf's hash or receipt";
-                return Err(Failure::usage(what).advise(advice));
+                return Err(CliError::usage(what).advise(advice));
             }
         };
         session.explain(&current.describe(session.rules()));

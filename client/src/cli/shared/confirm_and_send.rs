@@ -12,7 +12,7 @@ use super::effect::{self, EffectView};
 use super::send::{self, SendResult};
 use super::signers::{NoteSigners, SIGN_TOGETHER};
 use super::{
-    Exit, Failure, Outcome, SessionKey, SigningSession, Wording, amendments, warn, warnings,
+    CliError, CliResult, Exit, SessionKey, SigningSession, Wording, amendments, warn, warnings,
 };
 
 /// How many acts are on their way at the same time.
@@ -63,7 +63,7 @@ impl SigningSession {
         &mut self,
         leaf: &Leaf,
         request: GetEffectRequest,
-    ) -> Outcome<Option<ActEffect>> {
+    ) -> CliResult<Option<ActEffect>> {
         let text = leaf.text();
         let request = GetEffectRequest { text, ..request };
         let Some(connections) = self.reachable_connections() else {
@@ -95,7 +95,7 @@ impl SigningSession {
         question: &str,
         acts: &Acts,
         answer: Option<&ActEffect>,
-    ) -> Outcome {
+    ) -> CliResult {
         let leaf = &acts.first.leaf;
         let mut signers = self.check_signers(leaf, &acts.first.signatures)?;
         for act in &acts.narrower {
@@ -122,7 +122,7 @@ impl SigningSession {
         let notes = acts
             .all()
             .map(|act| self.sign(&act.leaf, act.signatures.clone()));
-        let notes = notes.collect::<Outcome<Vec<_>>>()?;
+        let notes = notes.collect::<CliResult<Vec<_>>>()?;
         if let Some(file) = &self.options.sign_only {
             return self.write_notes(file, leaf, &notes, &signers);
         }
@@ -186,7 +186,7 @@ impl SigningSession {
         answer: &ActEffect,
         signers: &NoteSigners,
         wording: &Wording,
-    ) -> Outcome<()> {
+    ) -> CliResult<()> {
         if let Some(warning) = warnings::blocking(answer) {
             return Err(warnings::failure(warning, wording));
         }
@@ -200,7 +200,7 @@ impl SigningSession {
             }
             if lacks_signers {
                 let what = format!("{needed} people must sign this, so nothing was signed");
-                return Err(Failure::new(Exit::Refused, what).advise(SIGN_TOGETHER));
+                return Err(CliError::new(Exit::Refused, what).advise(SIGN_TOGETHER));
             }
         }
         if lacks_signers && options.sign_only.is_none() {
@@ -213,12 +213,12 @@ impl SigningSession {
     }
 
     /// Enter declines to publish before the planned time, so `--yes` alone does too.
-    fn check_early(&self, acts: &Acts, answer: Option<&ActEffect>) -> Outcome<()> {
+    fn check_early(&self, acts: &Acts, answer: Option<&ActEffect>) -> CliResult<()> {
         let mut warnings = answer.iter().flat_map(|it| &it.warnings);
         let is_early = warnings.any(|it| it.is(Code::BeforePlannedTime));
         if is_early && self.options.yes && !self.options.dry_run && !acts.may_be_early {
             let what = "the planned time has not come, so nothing was signed";
-            return Err(Failure::usage(what).advise("to publish now, add --early"));
+            return Err(CliError::usage(what).advise("to publish now, add --early"));
         }
         Ok(())
     }
@@ -268,9 +268,9 @@ impl SigningSession {
     }
 
     /// Sends the first note, and then the others. The outcome is the first note's, with the others that have no receipt.
-    async fn send_all(&self, notes: &[SignedNote]) -> Outcome<SendResult> {
+    async fn send_all(&self, notes: &[SignedNote]) -> CliResult<SendResult> {
         let Some((first, narrower)) = notes.split_first() else {
-            return Err(Failure::usage("there is nothing to send"));
+            return Err(CliError::usage("there is nothing to send"));
         };
         let mut result = self.send(first).await?;
         if narrower.is_empty() || result.refusal.is_some() {

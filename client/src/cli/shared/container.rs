@@ -3,7 +3,7 @@
 use std::os::unix::fs::MetadataExt as _;
 use std::path::Path;
 
-use super::{Failure, Outcome};
+use super::{CliError, CliResult};
 
 /// The image sets this variable, and nothing else needs it.
 pub(crate) const IMAGE_VARIABLE: &str = "TALLY_REHEARSAL_LISTEN";
@@ -19,7 +19,7 @@ pub(crate) fn is_mounted(path: &Path) -> bool {
 }
 
 /// Fails if keys that are written to this path would be deleted with the container.
-pub(crate) fn expect_lasting(path: &Path) -> Outcome<()> {
+pub(crate) fn expect_lasting(path: &Path) -> CliResult<()> {
     if std::env::var_os(IMAGE_VARIABLE).is_none() || is_mounted(path) {
         return Ok(());
     }
@@ -27,7 +27,7 @@ pub(crate) fn expect_lasting(path: &Path) -> Outcome<()> {
         "`{}` is deleted with this container, so no key was made",
         path.display()
     );
-    Err(Failure::usage(what).advise(
+    Err(CliError::usage(what).advise(
         "start the container with a volume, as the manual's page \"Get Tally\" says, and work in that folder",
     ))
 }

@@ -1,7 +1,7 @@
 //! Fetches a unit's current report from the nodes.
 
 use caucus::{Cell, Rules, Unit, UnitId, Worksheet};
-use cluster_client::answer::Trouble;
+use cluster_client::answer::NodeFailure;
 use cluster_client::connection::{Connections, Error};
 use proto::v1;
 use receipt::{Election, Leaf};
@@ -9,7 +9,7 @@ use tlog::{LeafHash, leaf_hash};
 
 use super::args::MAX_ANSWER_BYTES;
 use super::describe::{self, row};
-use super::{Failure, Outcome, Wording, findings, trust, warn};
+use super::{CliError, CliResult, Wording, findings, trust, warn};
 
 /// A unit's current report and the figures that count for it, as the nodes report them. A false answer can only make an
 /// act stale or a rival, because the act names the report by its hash.
@@ -56,7 +56,7 @@ impl CurrentReport {
 pub(crate) async fn find(
     connections: &Connections,
     unit: &UnitId,
-) -> Outcome<Option<CurrentReport>> {
+) -> CliResult<Option<CurrentReport>> {
     fetch(connections, unit, false).await
 }
 
@@ -65,7 +65,7 @@ pub(crate) async fn fetch(
     connections: &Connections,
     unit: &UnitId,
     allow_stale: bool,
-) -> Outcome<Option<CurrentReport>> {
+) -> CliResult<Option<CurrentReport>> {
     let trace = fetch_trace(connections, unit, allow_stale)
         .await
         .map_err(|error| trust::no_answer("fetch the unit's current report", &error))?;
@@ -131,7 +131,7 @@ pub(crate) async fn is_unknown(connections: &Connections, id: &UnitId) -> bool {
 /// Whether a request has failed because the election has no such unit.
 pub(crate) fn says_unknown(error: &Error) -> bool {
     let is_unknown =
-        |it: &Trouble| matches!(it, Trouble::Misbehaved(why) if why == proto::NO_SUCH_UNIT);
+        |it: &NodeFailure| matches!(it, NodeFailure::Misbehaved(why) if why == proto::NO_SUCH_UNIT);
     matches!(error, Error::AllFailed(errors) if errors.iter().any(|(_, it)| is_unknown(it)))
 }
 
@@ -159,7 +159,7 @@ pub(super) async fn fetch_trace(
     let nodes = connections.addresses().count();
     let answer = connections.any_that(ask, |trace| {
         answers.push(trace);
-        let too_few = || Trouble::Unavailable("too few nodes have answered".to_owned());
+        let too_few = || NodeFailure::Unavailable("too few nodes have answered".to_owned());
         (answers.len() > nodes / 2)
             .then_some(())
             .ok_or_else(too_few)
@@ -178,16 +178,16 @@ pub(crate) fn majority(connections: &Connections, election: &Election) -> usize 
     address_majority.min(election.latest().manifest().receipt_quorum())
 }
 
-fn inconsistent_node(why: &str) -> Failure {
-    Failure::invalid("a node contradicts itself about the unit")
+fn inconsistent_node(why: &str) -> CliError {
+    CliError::invalid("a node contradicts itself about the unit")
         .why(why)
         .advise("ask another node with --nodes, and tell headquarters")
 }
 
 /// Fetches the current report of a unit; fails if there is none.
-pub(crate) async fn require(connections: &Connections, unit: &UnitId) -> Outcome<CurrentReport> {
+pub(crate) async fn require(connections: &Connections, unit: &UnitId) -> CliResult<CurrentReport> {
     find(connections, unit).await?.ok_or_else(|| {
-        Failure::usage(format!("`{unit}` has no report yet"))
+        CliError::usage(format!("`{unit}` has no report yet"))
             .advise("check the unit's id; a first report is sent with `tally submit`, and `tally trace` shows one that waits for reviewers")
     })
 }
@@ -197,7 +197,7 @@ pub(crate) async fn fetch_entries(
     connections: &Connections,
     from: u64,
     limit: u64,
-) -> Outcome<v1::GetEntriesResponse> {
+) -> CliResult<v1::GetEntriesResponse> {
     let request = v1::GetEntriesRequest { from, limit };
     let page = connections.any(|channel| async move {
         v1::transparency_client::TransparencyClient::new(channel)
@@ -210,11 +210,11 @@ pub(crate) async fn fetch_entries(
 }
 
 /// Fetches the exact bytes of a leaf.
-pub(crate) async fn fetch_entry(connections: &Connections, index: u64) -> Outcome<Vec<u8>> {
+pub(crate) async fn fetch_entry(connections: &Connections, index: u64) -> CliResult<Vec<u8>> {
     let page = fetch_entries(connections, index, 1).await?;
     let entry = page.entries.first().filter(|_| page.from == index);
     entry.map(|entry| entry.to_vec()).ok_or_else(|| {
-        Failure::usage(format!("there is no leaf {index} in the log"))
+        CliError::usage(format!("there is no leaf {index} in the log"))
             .advise("`tally log archive DIR` fetches all leaves")
     })
 }

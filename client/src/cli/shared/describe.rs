@@ -9,8 +9,8 @@ use caucus::{
     UnitId, Worksheet,
 };
 use receipt::leaf::{
-    Amendment, Answered, Attest, AttestedFigures, Channel, ClaimedCell, CountAgain, Decision,
-    Dispute, Earlier, Enrol, Figures, Place, Review, Revoke, Scope, Submission,
+    Answered, Attest, AttestedFigures, Channel, ClaimedCell, CountAgain, Decision, Dispute,
+    Earlier, Enrol, Figures, Place, Review, Revoke, RosterEdit, Scope, Submission,
 };
 use receipt::{Election, Leaf, ShortCode};
 use tlog::LeafHash;
@@ -406,14 +406,14 @@ impl Describer<'_> {
         lines
     }
 
-    fn roster_change(&self, amendment: &Amendment) -> String {
+    fn roster_change(&self, amendment: &RosterEdit) -> String {
         match amendment {
-            Amendment::Add(unit) => format!("Add to the roster: {}", unit.to_line()),
-            Amendment::Close(unit) => format!(
+            RosterEdit::Add(unit) => format!("Add to the roster: {}", unit.to_line()),
+            RosterEdit::Close(unit) => format!(
                 "{} does not meet; reports for it do not count",
                 self.unit(unit)
             ),
-            Amendment::Merge {
+            RosterEdit::Merge {
                 from,
                 into,
                 delegates,
@@ -431,7 +431,7 @@ impl Describer<'_> {
                     }
                 }
             }
-            Amendment::Withdraw(group) => {
+            RosterEdit::Withdraw(group) => {
                 let name = self::group(self.rules(), group);
                 format!(
                     "{name} ({group}) has withdrawn; reports that count people for it are flagged"

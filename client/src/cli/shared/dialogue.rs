@@ -3,7 +3,7 @@
 
 use dialoguer::{Confirm, Input, MultiSelect, Select};
 
-use super::{Exit, Failure, OrFail as _, Outcome, Output};
+use super::{CliError, CliResult, Exit, OrFail as _, Output};
 
 const NO_ANSWER: &str = "stopped at a question; nothing was written";
 
@@ -30,7 +30,7 @@ impl Dialogue {
         question: &str,
         default: Option<&str>,
         parse: impl Fn(&str) -> Result<T, String>,
-    ) -> Outcome<T> {
+    ) -> CliResult<T> {
         let is_skipped = !self.output.can_ask() || default.is_some() && self.takes_defaults;
         let preset = preset.or_else(|| is_skipped.then(String::new));
         let default = default.unwrap_or_default();
@@ -44,7 +44,7 @@ impl Dialogue {
     }
 
     /// Asks for yes or no. The default is yes.
-    pub(crate) fn confirm(self, question: &str) -> Outcome<bool> {
+    pub(crate) fn confirm(self, question: &str) -> CliResult<bool> {
         if self.takes_defaults {
             return Ok(true);
         }
@@ -57,7 +57,7 @@ impl Dialogue {
     }
 
     /// Asks for the index of one item.
-    pub(crate) fn select(self, question: &str, items: &[&str], default: usize) -> Outcome<usize> {
+    pub(crate) fn select(self, question: &str, items: &[&str], default: usize) -> CliResult<usize> {
         if self.takes_defaults {
             return Ok(default);
         }
@@ -67,7 +67,7 @@ impl Dialogue {
     }
 
     /// Asks for the indexes of some items. The default is all of them.
-    pub(crate) fn select_many(self, question: &str, items: &[&str]) -> Outcome<Vec<usize>> {
+    pub(crate) fn select_many(self, question: &str, items: &[&str]) -> CliResult<Vec<usize>> {
         if self.takes_defaults {
             return Ok((0..items.len()).collect());
         }
@@ -79,7 +79,7 @@ impl Dialogue {
     }
 
     /// Asks what Tally must not guess. Without an answer it fails, and lists the option for each choice.
-    pub(crate) fn choose<T>(self, question: &str, choices: Vec<Alternative<T>>) -> Outcome<T> {
+    pub(crate) fn choose<T>(self, question: &str, choices: Vec<Alternative<T>>) -> CliResult<T> {
         let width = choices.iter().map(|it| it.option.len()).max().unwrap_or(0);
         let line = |it: &Alternative<T>| format!("{:width$}  {}", it.option, it.meaning);
         let lines: Vec<String> = choices.iter().map(line).collect();
@@ -101,7 +101,7 @@ impl Dialogue {
         })?;
         let chosen = index.and_then(|index| choices.into_iter().nth(index));
         chosen.map(|it| it.value).ok_or_else(|| {
-            Failure::usage("a question has no default; nothing was written")
+            CliError::usage("a question has no default; nothing was written")
                 .why(question)
                 .advise(format!("give one of these options:\n{}", lines.join("\n")))
         })
@@ -121,7 +121,7 @@ pub(crate) fn ask_or_parse<T>(
     preset: Option<String>,
     question: &str,
     parse: impl Fn(&str) -> Result<T, String>,
-) -> Outcome<T> {
+) -> CliResult<T> {
     let text = match preset {
         Some(text) => text,
         None => Input::<String>::new()
@@ -137,6 +137,6 @@ pub(crate) fn ask_or_parse<T>(
     })
 }
 
-pub(crate) fn bad_answer(why: String) -> Failure {
-    Failure::usage("an answer cannot be used; nothing was changed").why(why)
+pub(crate) fn bad_answer(why: String) -> CliError {
+    CliError::usage("an answer cannot be used; nothing was changed").why(why)
 }

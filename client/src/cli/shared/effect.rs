@@ -259,7 +259,7 @@ fn phase_text(night: &NightState, wording: &Wording) -> &'static str {
 fn unit_change(unit: &UnitEffect) -> String {
     let state = |standing: &str, report: u64| match Standing::parse(standing) {
         None => "not on the roster".to_owned(),
-        Some(standing @ Standing::Silent) => standing.in_words().to_owned(),
+        Some(standing @ Standing::NotReported) => standing.in_words().to_owned(),
         Some(standing) => format!("leaf {report}, {}", standing.in_words()),
     };
     let before = state(&unit.standing_before, unit.report_before);

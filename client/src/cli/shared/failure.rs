@@ -11,7 +11,7 @@ use super::{Exit, causes};
 
 /// The error of a command. With `--json` it is printed with these fields, in this order.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize)]
-pub(crate) struct Failure {
+pub(crate) struct CliError {
     /// What failed, in one line.
     #[serde(rename = "error")]
     pub(crate) what: String,
@@ -23,12 +23,12 @@ pub(crate) struct Failure {
     pub(crate) exit: Exit,
 }
 
-pub(crate) type Outcome<T = Exit> = Result<T, Failure>;
+pub(crate) type CliResult<T = Exit> = Result<T, CliError>;
 
-impl Failure {
+impl CliError {
     /// A failure without causes.
-    pub(crate) fn new(exit: Exit, what: impl Into<String>) -> Failure {
-        Failure {
+    pub(crate) fn new(exit: Exit, what: impl Into<String>) -> CliError {
+        CliError {
             exit,
             what: what.into(),
             why: Vec::new(),
@@ -36,12 +36,12 @@ impl Failure {
         }
     }
 
-    pub(crate) fn usage(what: impl Into<String>) -> Failure {
-        Failure::new(Exit::Usage, what)
+    pub(crate) fn usage(what: impl Into<String>) -> CliError {
+        CliError::new(Exit::Usage, what)
     }
 
-    pub(crate) fn invalid(what: impl Into<String>) -> Failure {
-        Failure::new(Exit::Invalid, what)
+    pub(crate) fn invalid(what: impl Into<String>) -> CliError {
+        CliError::new(Exit::Invalid, what)
     }
 
     /// The failure for a name that the election does not have; it lists the known names.
@@ -49,22 +49,22 @@ impl Failure {
         what: &str,
         name: &N,
         choices: impl Iterator<Item = &'n N>,
-    ) -> Failure {
+    ) -> CliError {
         let choices: Vec<String> = choices.map(|name| format!("`{name}`")).collect();
         let what = format!("there is no {what} `{name}`");
-        Failure::usage(what).advise(format!("choose one of {}", choices.join(", ")))
+        CliError::usage(what).advise(format!("choose one of {}", choices.join(", ")))
     }
 
     /// Adds a cause.
     #[must_use]
-    pub(crate) fn why(mut self, why: impl Into<String>) -> Failure {
+    pub(crate) fn why(mut self, why: impl Into<String>) -> CliError {
         self.why.push(why.into());
         self
     }
 
     /// Adds several causes.
     #[must_use]
-    pub(crate) fn why_each(mut self, causes: impl IntoIterator<Item = impl ToString>) -> Failure {
+    pub(crate) fn why_each(mut self, causes: impl IntoIterator<Item = impl ToString>) -> CliError {
         self.why
             .extend(causes.into_iter().map(|cause| cause.to_string()));
         self
@@ -72,7 +72,7 @@ impl Failure {
 
     /// Adds an error and all its sources, each once.
     #[must_use]
-    pub(crate) fn caused_by(mut self, error: &dyn Error) -> Failure {
+    pub(crate) fn caused_by(mut self, error: &dyn Error) -> CliError {
         self.why.extend(causes(error));
         self.why.dedup();
         self
@@ -80,51 +80,51 @@ impl Failure {
 
     /// Sets what to do next.
     #[must_use]
-    pub(crate) fn advise(mut self, advice: impl Into<String>) -> Failure {
+    pub(crate) fn advise(mut self, advice: impl Into<String>) -> CliError {
         self.advice = Some(advice.into());
         self
     }
 }
 
-/// Turns an error into a [`Failure`] that says what the command could not do.
+/// Turns an error into a [`CliError`] that says what the command could not do.
 pub(crate) trait OrFail<T>: Sized {
     /// The value, or a failure with the error as its cause.
-    fn or_fail(self, exit: Exit, what: impl Into<String>) -> Outcome<T>;
+    fn or_fail(self, exit: Exit, what: impl Into<String>) -> CliResult<T>;
 
     /// The value, or the failure for a file or folder that cannot be read.
-    fn or_unreadable(self, path: &Path) -> Outcome<T> {
+    fn or_unreadable(self, path: &Path) -> CliResult<T> {
         self.or_fail(Exit::Usage, format!("cannot read `{}`", path.display()))
     }
 
     /// The value, or the failure for a file or folder that cannot be written.
-    fn or_unwritable(self, path: &Path) -> Outcome<T> {
+    fn or_unwritable(self, path: &Path) -> CliResult<T> {
         self.or_fail(Exit::Failed, format!("cannot write `{}`", path.display()))
     }
 }
 
 impl<T, E: Error> OrFail<T> for Result<T, E> {
-    fn or_fail(self, exit: Exit, what: impl Into<String>) -> Outcome<T> {
-        self.map_err(|error| Failure::new(exit, what).caused_by(&error))
+    fn or_fail(self, exit: Exit, what: impl Into<String>) -> CliResult<T> {
+        self.map_err(|error| CliError::new(exit, what).caused_by(&error))
     }
 }
 
 /// Adds advice to an outcome that may be a failure.
 pub(crate) trait Advise {
-    /// See [`Failure::advise`].
+    /// See [`CliError::advise`].
     #[must_use]
     fn advise(self, advice: impl Into<String>) -> Self;
 }
 
-impl<T> Advise for Outcome<T> {
+impl<T> Advise for CliResult<T> {
     fn advise(self, advice: impl Into<String>) -> Self {
         self.map_err(|failure| failure.advise(advice))
     }
 }
 
-impl From<ListError> for Failure {
-    fn from(ListError { what, why, advice }: ListError) -> Failure {
+impl From<ListError> for CliError {
+    fn from(ListError { what, why, advice }: ListError) -> CliError {
         let exit = Exit::Usage;
-        Failure {
+        CliError {
             what,
             why,
             advice,
@@ -134,13 +134,13 @@ impl From<ListError> for Failure {
 }
 
 /// A question at the terminal got no answer.
-impl From<dialoguer::Error> for Failure {
-    fn from(error: dialoguer::Error) -> Failure {
-        Failure::new(Exit::Interrupted, "no answer to the question").caused_by(&error)
+impl From<dialoguer::Error> for CliError {
+    fn from(error: dialoguer::Error) -> CliError {
+        CliError::new(Exit::Interrupted, "no answer to the question").caused_by(&error)
     }
 }
 
-impl fmt::Display for Failure {
+impl fmt::Display for CliError {
     fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
         write!(formatter, "error: {}", self.what)?;
         for why in &self.why {

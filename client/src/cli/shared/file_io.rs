@@ -10,21 +10,21 @@ use cluster_client::disk::{LARGEST_INPUT, create_new, read_input};
 use files::text;
 use tlog::VerifierKey;
 
-use super::{Advise, Exit, Failure, OrFail, Outcome, Output};
+use super::{Advise, CliError, CliResult, Exit, OrFail, Output};
 
 /// Reads all bytes of a file; `-` is standard input.
-pub(crate) fn read(path: &Path) -> Outcome<Vec<u8>> {
+pub(crate) fn read(path: &Path) -> CliResult<Vec<u8>> {
     read_input(path).or_unreadable(path)?.ok_or_else(|| {
         let path = path.display();
         let max_mib = LARGEST_INPUT >> 20;
-        Failure::usage(format!("`{path}` is larger than {max_mib} MiB"))
+        CliError::usage(format!("`{path}` is larger than {max_mib} MiB"))
             .advise("check that it is the right file; no file of an election is so large")
     })
 }
 
 /// Reads a file that a person wrote as text; see [`files::text::decode`] for the encodings. Read signed or hashed files with
 /// [`read`] instead, because their bytes must not change.
-pub(crate) fn read_text(path: &Path) -> Outcome<String> {
+pub(crate) fn read_text(path: &Path) -> CliResult<String> {
     text::decode(&read(path)?).or_unreadable(path)
 }
 
@@ -32,7 +32,7 @@ pub(crate) fn read_text(path: &Path) -> Outcome<String> {
 pub(crate) fn read_lines<T>(
     path: &Path,
     parse: impl FnOnce(&str) -> Result<T, LineError>,
-) -> Outcome<Result<T, LineError>> {
+) -> CliResult<Result<T, LineError>> {
     let lines = text::lines(&read_text(path)?);
     Ok(parse(&lines.text).map_err(|error| LineError {
         line: lines.file_line(error.line),
@@ -41,11 +41,11 @@ pub(crate) fn read_lines<T>(
 }
 
 /// The SHA-256 of a file in hexadecimal digits.
-pub(crate) fn hash(path: &Path) -> Outcome<String> {
+pub(crate) fn hash(path: &Path) -> CliResult<String> {
     Ok(tlog::sha256(&read(path)?).to_hex())
 }
 
-pub(crate) fn read_verifier(file: &Path) -> Outcome<VerifierKey> {
+pub(crate) fn read_verifier(file: &Path) -> CliResult<VerifierKey> {
     let what = format!("`{}` is not a public key", file.display());
     VerifierKey::parse(read_text(file)?.trim())
         .or_fail(Exit::Usage, what)
@@ -54,7 +54,11 @@ pub(crate) fn read_verifier(file: &Path) -> Outcome<VerifierKey> {
 
 /// Tells the user if the election's copy of a file differs from the file in line ends, spaces or accents. The copy is
 /// signed, and anyone who compares the two would find a difference.
-pub(crate) fn report_normalisation(output: Output, path: &Path, stored_text: &str) -> Outcome<()> {
+pub(crate) fn report_normalisation(
+    output: Output,
+    path: &Path,
+    stored_text: &str,
+) -> CliResult<()> {
     if path != Path::new("-") && read(path)? != stored_text.as_bytes() {
         output.say(&format!(
             "`{}` has other line ends, spaces or accents than the election's copy of it; both say the same, \
@@ -76,11 +80,11 @@ pub(crate) struct EmptyFolder<'p> {
 
 impl<'p> EmptyFolder<'p> {
     /// Refuses a folder that contains files.
-    pub(crate) fn require(path: &'p Path) -> Outcome<EmptyFolder<'p>> {
+    pub(crate) fn require(path: &'p Path) -> CliResult<EmptyFolder<'p>> {
         let existed = path.exists();
         if existed && !Self::contents(path).is_ok_and(|files| files.is_empty()) {
             let what = format!("`{}` is not empty", path.display());
-            return Err(Failure::usage(what).advise("give a new folder, or an empty one"));
+            return Err(CliError::usage(what).advise("give a new folder, or an empty one"));
         }
         Ok(EmptyFolder { path, existed })
     }
@@ -108,13 +112,13 @@ impl<'p> EmptyFolder<'p> {
 }
 
 /// Creates a folder and its parents, unless they exist.
-pub(crate) fn make_folder(path: &Path) -> Outcome<()> {
+pub(crate) fn make_folder(path: &Path) -> CliResult<()> {
     std::fs::create_dir_all(path)
         .or_fail(Exit::Failed, format!("cannot create `{}`", path.display()))
 }
 
 /// Creates a folder unless it exists, and lets only its owner open it.
-pub(crate) fn make_private_folder(path: &Path) -> Outcome<()> {
+pub(crate) fn make_private_folder(path: &Path) -> CliResult<()> {
     make_folder(path)?;
     std::fs::set_permissions(path, Permissions::from_mode(0o700)).or_unwritable(path)
 }
@@ -123,7 +127,7 @@ pub(crate) fn make_private_folder(path: &Path) -> Outcome<()> {
 const SAVED_MODE_FILE: &str = ".mode-before-embargo";
 
 /// Lets only its owner open a folder that gets figures under an embargo.
-pub(crate) fn restrict_folder(path: &Path) -> Outcome<()> {
+pub(crate) fn restrict_folder(path: &Path) -> CliResult<()> {
     make_folder(path)?;
     let mode_file = path.join(SAVED_MODE_FILE);
     if !mode_file.exists() {
@@ -134,7 +138,7 @@ pub(crate) fn restrict_folder(path: &Path) -> Outcome<()> {
 }
 
 /// Undoes [`restrict_folder`], so that a web server can read the folder after the release.
-pub(crate) fn unrestrict_folder(path: &Path) -> Outcome<()> {
+pub(crate) fn unrestrict_folder(path: &Path) -> CliResult<()> {
     let mode_file = path.join(SAVED_MODE_FILE);
     let Ok(mode) = std::fs::read_to_string(&mode_file) else {
         return Ok(());
@@ -145,24 +149,24 @@ pub(crate) fn unrestrict_folder(path: &Path) -> Outcome<()> {
 }
 
 /// Fails with this advice if the file exists.
-pub(crate) fn expect_absent(path: &Path, advice: &str) -> Outcome<()> {
+pub(crate) fn expect_absent(path: &Path, advice: &str) -> CliResult<()> {
     if path.exists() {
-        return Err(Failure::usage(format!("`{}` exists", path.display())).advise(advice));
+        return Err(CliError::usage(format!("`{}` exists", path.display())).advise(advice));
     }
     Ok(())
 }
 
 /// Writes a new file; fails if it exists.
-pub(crate) fn write_new(path: &Path, bytes: &[u8]) -> Outcome<()> {
+pub(crate) fn write_new(path: &Path, bytes: &[u8]) -> CliResult<()> {
     write(path, bytes, 0o666)
 }
 
 /// Writes a new file that only its owner can read; fails if it exists.
-pub(crate) fn write_private(path: &Path, bytes: &[u8]) -> Outcome<()> {
+pub(crate) fn write_private(path: &Path, bytes: &[u8]) -> CliResult<()> {
     write(path, bytes, 0o600)
 }
 
-fn write(path: &Path, bytes: &[u8], mode: u32) -> Outcome<()> {
+fn write(path: &Path, bytes: &[u8], mode: u32) -> CliResult<()> {
     create_new(path, mode)
         .and_then(|mut file| file.write_all(bytes))
         .or_unwritable(path)

@@ -2,7 +2,7 @@
 
 use import::table::GuessedColumns;
 
-use super::{Exit, Failure, Outcome, Output, table};
+use super::{CliError, CliResult, Exit, Output, table};
 
 pub(crate) fn show(guess: &GuessedColumns, output: Output) {
     output.say(&table(["what", "column", "first row"], guess.found.clone()));
@@ -12,12 +12,12 @@ pub(crate) fn show(guess: &GuessedColumns, output: Output) {
 }
 
 /// Continues only if a person confirms the columns.
-pub(crate) fn confirm(guess: &GuessedColumns, output: Output) -> Outcome<()> {
+pub(crate) fn confirm(guess: &GuessedColumns, output: Output) -> CliResult<()> {
     if output.can_ask() {
         if output.ask_with_default("Are these the right columns?", true)? {
             return Ok(());
         }
-        return Err(Failure::new(Exit::Interrupted, "nothing was written").advise(
+        return Err(CliError::new(Exit::Interrupted, "nothing was written").advise(
                 "name the right column with --column WHAT=HEADER; use `--column WHAT=` if there is none",
             ));
     }
@@ -25,7 +25,7 @@ pub(crate) fn confirm(guess: &GuessedColumns, output: Output) -> Outcome<()> {
     let guesses =
         columns.map(|[what, column, cell]| format!("{what} is `{column}`, such as `{cell}`"));
     let what = "the columns were guessed and must be confirmed";
-    let failure = Failure::usage(what).why_each(guesses);
+    let failure = CliError::usage(what).why_each(guesses);
     Err(failure
         .advise("repeat the command with --yes if this is right; --column WHAT=HEADER corrects it"))
 }

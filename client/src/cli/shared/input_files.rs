@@ -6,15 +6,15 @@ use caucus::{Roster, Rules};
 use import::file_kind::ExpectedFileKind;
 use import::names;
 
-use super::{Exit, OrFail as _, Outcome, file_io};
+use super::{CliResult, Exit, OrFail as _, file_io};
 
-pub(crate) fn read_roster(path: &Path) -> Outcome<Roster> {
+pub(crate) fn read_roster(path: &Path) -> CliResult<Roster> {
     file_io::read_lines(path, names::parse_roster)
         .and_then(|parsed| parsed.or_fail(Exit::Usage, "the roster cannot be read"))
         .map_err(|failure| ExpectedFileKind::Roster.wrong_kind_or(path, failure))
 }
 
-pub(crate) fn read_rules(path: &Path) -> Outcome<Rules> {
+pub(crate) fn read_rules(path: &Path) -> CliResult<Rules> {
     file_io::read_lines(path, names::parse_rules)
         .and_then(|parsed| parsed.or_fail(Exit::Usage, "the rules cannot be read"))
         .map_err(|failure| ExpectedFileKind::Rules.wrong_kind_or(path, failure))

@@ -9,7 +9,7 @@ use files::keyfile::{CardForm, KeyFile, SecretKey, TypedCard};
 use receipt::Election;
 use tlog::{KeyId, KeyName, SignerKey};
 
-use super::{Advise, Exit, Failure, OrFail, Outcome, Output, file_io, secrets, signers};
+use super::{Advise, CliError, CliResult, Exit, OrFail, Output, file_io, secrets, signers};
 
 /// The result of reading a card.
 pub(crate) enum CardContent {
@@ -20,7 +20,7 @@ pub(crate) enum CardContent {
 }
 
 /// Reads a card at the terminal, or from standard input if there is no terminal.
-pub(crate) fn read(output: Output, echo: bool) -> Outcome<CardContent> {
+pub(crate) fn read(output: Output, echo: bool) -> CliResult<CardContent> {
     let text = if output.can_ask() {
         ask_chunks(echo)?
     } else {
@@ -40,20 +40,24 @@ pub(crate) fn read(output: Output, echo: bool) -> Outcome<CardContent> {
 }
 
 /// Reads the key of a card and checks it against the key of that name in the roll or manifest.
-pub(crate) fn signer(output: Output, election: &Election, short_name: &str) -> Outcome<SignerKey> {
+pub(crate) fn signer(
+    output: Output,
+    election: &Election,
+    short_name: &str,
+) -> CliResult<SignerKey> {
     let name = full_name(election, short_name)?;
     output.say(&format!("the card of {name}:"));
     let key = match read(output, false)? {
         CardContent::Scanned(key) if *key.verifier().name() == name => return Ok(*key),
         CardContent::Scanned(key) => {
             return Err(
-                Failure::usage(format!("this is the card of {}", key.verifier().name()))
+                CliError::usage(format!("this is the card of {}", key.verifier().name()))
                     .advise(format!("take the card of {name}, or name the other one")),
             );
         }
         CardContent::Typed(card) if !card.matches_election(election.genesis().as_bytes()) => {
             return Err(
-                Failure::usage("this card is for another election")
+                CliError::usage("this card is for another election")
                     .why(format!("the bundle is that of {}", election.id()))
                     .advise("take the card of this election, or give --bundle and --fingerprint of the other one"),
             );
@@ -70,7 +74,7 @@ pub(crate) fn signer(output: Output, election: &Election, short_name: &str) -> O
     if !output.can_ask() {
         let id = key.verifier().id();
         return Err(
-            Failure::usage(format!("this is not the listed key of {name}"))
+            CliError::usage(format!("this is not the listed key of {name}"))
                 .why(format!("what was typed has the key id {id}"))
                 .advise(
                     "compare the name and every group with the card; if the card was made on \
@@ -83,12 +87,12 @@ pub(crate) fn signer(output: Output, election: &Election, short_name: &str) -> O
 }
 
 /// Fails if a typed key does not have the id that is printed on its card.
-pub(crate) fn check_id(key: &SignerKey, printed_id: KeyId) -> Outcome<()> {
+pub(crate) fn check_id(key: &SignerKey, printed_id: KeyId) -> CliResult<()> {
     let typed_id = key.verifier().id();
     if typed_id == printed_id {
         return Ok(());
     }
-    Err(Failure::usage("this is not the card's key")
+    Err(CliError::usage("this is not the card's key")
         .why(format!(
             "what was typed has the key id {typed_id}, the card {printed_id}"
         ))
@@ -96,7 +100,7 @@ pub(crate) fn check_id(key: &SignerKey, printed_id: KeyId) -> Outcome<()> {
 }
 
 /// Completes the name of a key. People may give all of it, `P-0001/b`, `hq/operator-1`, or only a unit for its chair.
-fn full_name(election: &Election, short_name: &str) -> Outcome<KeyName> {
+fn full_name(election: &Election, short_name: &str) -> CliResult<KeyName> {
     let prefix = format!("{}/", election.id());
     let name = match (short_name.starts_with(&prefix), short_name.contains('/')) {
         (true, _) => short_name.to_owned(),
@@ -115,7 +119,7 @@ fn is_scanned(text: &str) -> bool {
 
 /// Asks for each group until it is valid, so a misread group is corrected immediately. A scanner or a person may type
 /// the whole code at the prompt for the first group.
-fn ask_chunks(echo: bool) -> Outcome<String> {
+fn ask_chunks(echo: bool) -> CliResult<String> {
     let is_whole = |input: &str| is_scanned(input) || input.split_whitespace().count() > 5;
     let mut chunks: Vec<String> = Vec::new();
     // The first group determines how many groups follow.
@@ -155,10 +159,10 @@ pub(crate) fn parse_id(text: &str) -> Result<KeyId, &'static str> {
     KeyId::parse(text).ok_or("a key id is 8 of 0-9 and a-f")
 }
 
-fn ask_id() -> Outcome<KeyId> {
+fn ask_id() -> CliResult<KeyId> {
     let text = dialoguer::Input::<String>::new()
         .with_prompt("this key is not in the bundle; the key id on the card")
         .validate_with(|text: &String| parse_id(text.trim()).map(drop))
         .interact_text()?;
-    KeyId::parse(text.trim()).ok_or_else(|| Failure::usage("this is not a key id"))
+    KeyId::parse(text.trim()).ok_or_else(|| CliError::usage("this is not a key id"))
 }

@@ -10,7 +10,7 @@ use receipt::{Election, Leaf, UnverifiedReceipt};
 use tlog::{Hash, LeafHash, leaf_hash};
 
 use super::current_report::fetch_entry;
-use super::{Advise, Exit, Failure, OrFail, Outcome, SigningSession, file_io, trust};
+use super::{Advise, CliError, CliResult, Exit, OrFail, SigningSession, file_io, trust};
 
 /// A leaf as named on the command line.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -50,7 +50,7 @@ pub(crate) fn parse_hash(text: &str) -> Option<Hash> {
 
 impl LeafName {
     /// Looks the leaf up. A receipt is verified; a node's answer is compared with the given hash.
-    pub(crate) async fn find(&self, session: &SigningSession) -> Outcome<FoundLeaf> {
+    pub(crate) async fn find(&self, session: &SigningSession) -> CliResult<FoundLeaf> {
         match (self, &session.connections) {
             (LeafName::Receipt(file), _) => from_receipt(file, &session.election),
             (LeafName::Hash(hash), None) => Ok(FoundLeaf {
@@ -62,7 +62,7 @@ impl LeafName {
                 let entry = fetch_entry(connections, *index).await?;
                 Ok(FoundLeaf::from_entry(&entry))
             }
-            (LeafName::Index(index), None) => Err(Failure::usage(format!(
+            (LeafName::Index(index), None) => Err(CliError::usage(format!(
                 "leaf {index} cannot be fetched without a node"
             ))
             .advise("give --nodes host:port,… or name the leaf by its hash or its receipt")),
@@ -79,7 +79,7 @@ impl FoundLeaf {
     }
 }
 
-fn from_receipt(file: &std::path::Path, election: &Election) -> Outcome<FoundLeaf> {
+fn from_receipt(file: &std::path::Path, election: &Election) -> CliResult<FoundLeaf> {
     let name = file.display();
     let what = format!("`{name}` is neither a leaf's number, its hash nor a receipt");
     let bytes = file_io::read(file)?;
@@ -107,7 +107,7 @@ pub(crate) async fn fetch_receipt(
     connections: &Connections,
     leaf: v1::get_receipt_request::Leaf,
     level: v1::Level,
-) -> Outcome<FoundReceipt> {
+) -> CliResult<FoundReceipt> {
     use v1::get_receipt_response::Result as Answer;
     let answer = connections.receipt(leaf, level).await;
     let answer = answer.map_err(|error| trust::no_answer("fetch the receipt", &error))?;
@@ -126,7 +126,7 @@ pub(crate) fn selector_for_hash(hash: &LeafHash) -> v1::get_receipt_request::Lea
     v1::get_receipt_request::Leaf::LeafHash(hash.as_bytes().to_vec().into())
 }
 
-async fn fetch_by_hash(hash: &LeafHash, connections: &Connections) -> Outcome<FoundLeaf> {
+async fn fetch_by_hash(hash: &LeafHash, connections: &Connections) -> CliResult<FoundLeaf> {
     let selector = selector_for_hash(hash);
     let entry = match fetch_receipt(connections, selector, v1::Level::Receipt).await? {
         FoundReceipt::Receipt(receipt) => Some(receipt.entry().to_vec()),
@@ -137,7 +137,7 @@ async fn fetch_by_hash(hash: &LeafHash, connections: &Connections) -> Outcome<Fo
         .map(|entry| FoundLeaf::from_entry(&entry))
         .filter(|found| found.hash == *hash)
         .ok_or_else(|| {
-            Failure::usage("no node has a leaf with this hash")
+            CliError::usage("no node has a leaf with this hash")
                 .advise("check the hash; or give the leaf's number or receipt")
         })
 }

@@ -5,10 +5,10 @@ use std::net::SocketAddr;
 use axum::Router;
 use tokio::net::TcpListener;
 
-use super::{Exit, OrFail, Outcome};
+use super::{CliResult, Exit, OrFail};
 
 /// Serves these routes until the runtime ends.
-pub(crate) async fn serve(address: SocketAddr, routes: Router) -> Outcome<()> {
+pub(crate) async fn serve(address: SocketAddr, routes: Router) -> CliResult<()> {
     let listener = TcpListener::bind(address)
         .await
         .or_fail(Exit::Usage, format!("cannot listen at {address}"))?;

@@ -52,12 +52,12 @@ pub(crate) mod warnings;
 pub(crate) mod wording;
 pub(crate) mod zone_flag;
 
-pub(crate) use act::{Act, ActCommand};
+pub(crate) use act::{ActArgs, ActCommand};
 pub(crate) use args::{BundleFlags, NetworkAndBundleFlags, NetworkFlags, OutboxFolder, RetryFlag};
 pub(crate) use cluster_client::cause::causes;
 pub(crate) use exit::Exit;
 pub(crate) use facts::Facts;
-pub(crate) use failure::{Advise, Failure, OrFail, Outcome};
+pub(crate) use failure::{Advise, CliError, CliResult, OrFail};
 pub(crate) use output::{Output, hex, print, warn, without_nulls};
 pub(crate) use progress::Progress;
 pub(crate) use read_key::ReadKeyFlag;

@@ -11,7 +11,7 @@ use files::printable::journal::{self, Priority};
 use serde::Serialize;
 use serde_json::{Value, json};
 
-use super::{Exit, Facts, Failure, OrFail, Outcome};
+use super::{CliError, CliResult, Exit, Facts, OrFail};
 
 /// Prints a command's results and messages.
 #[derive(Debug, Clone, Copy)]
@@ -39,7 +39,7 @@ impl Output {
         schema: &str,
         value: &T,
         text: impl FnOnce() -> String,
-    ) -> Outcome {
+    ) -> CliResult {
         if self.is_nested_command {
             return Ok(Exit::Done);
         }
@@ -52,13 +52,13 @@ impl Output {
     }
 
     /// Prints the names of files that a command has written.
-    pub(crate) fn files(self, files: &[String]) -> Outcome {
+    pub(crate) fn files(self, files: &[String]) -> CliResult {
         let value = json!({ "files": files });
         self.result("tally.files/v1", &value, || files.join("\n"))
     }
 
     /// Prints facts as a result; people also see the headline.
-    pub(crate) fn facts(self, schema: &str, headline: &str, facts: &Facts) -> Outcome {
+    pub(crate) fn facts(self, schema: &str, headline: &str, facts: &Facts) -> CliResult {
         let headline = Some(headline.to_owned()).filter(|line| !line.is_empty());
         self.result(schema, facts, || {
             let lines: Vec<String> = headline.into_iter().chain(facts.lines()).collect();
@@ -79,7 +79,7 @@ impl Output {
     }
 
     /// Prints the error of a command.
-    pub(crate) fn failure(self, failure: &Failure) {
+    pub(crate) fn failure(self, failure: &CliError) {
         if self.json {
             let _ = self.result("tally.error/v1", failure, String::new);
         } else {
@@ -94,8 +94,8 @@ impl Output {
 
     /// The failure after a question that was not answered with yes. `advice` is shown if there is
     /// no terminal. A person who has said no is not told how to skip the question.
-    pub(crate) fn declined_failure(self, what: impl Into<String>, advice: &str) -> Failure {
-        let failure = Failure::new(Exit::Interrupted, what);
+    pub(crate) fn declined_failure(self, what: impl Into<String>, advice: &str) -> CliError {
+        let failure = CliError::new(Exit::Interrupted, what);
         if self.can_ask() {
             failure
         } else {
@@ -104,12 +104,12 @@ impl Output {
     }
 
     /// Asks a yes-or-no question. Without a terminal the answer is no.
-    pub(crate) fn ask(self, question: &str) -> Outcome<bool> {
+    pub(crate) fn ask(self, question: &str) -> CliResult<bool> {
         self.ask_with_default(question, false)
     }
 
     /// Like [`Self::ask`], but Enter alone answers `default`.
-    pub(crate) fn ask_with_default(self, question: &str, default: bool) -> Outcome<bool> {
+    pub(crate) fn ask_with_default(self, question: &str, default: bool) -> CliResult<bool> {
         if !self.can_ask() {
             return Ok(false);
         }
@@ -138,7 +138,7 @@ pub(crate) fn without_nulls(mut object: Value) -> Value {
 
 /// Prints lines to standard output. Control characters are replaced only on a terminal, so files and programs get the
 /// exact text. An empty text prints nothing.
-pub(crate) fn print(text: &str) -> Outcome {
+pub(crate) fn print(text: &str) -> CliResult {
     let escaped = io::stdout().is_terminal().then(|| printable::text(text));
     let text = escaped.as_deref().unwrap_or(text);
     let newline = if text.is_empty() || text.ends_with('\n') {
@@ -150,7 +150,7 @@ pub(crate) fn print(text: &str) -> Outcome {
 }
 
 /// Writes bytes to standard output. A reader that has stopped reading is not an error.
-pub(crate) fn print_bytes(bytes: &[u8]) -> Outcome {
+pub(crate) fn print_bytes(bytes: &[u8]) -> CliResult {
     let mut stdout = anstream::stdout().lock();
     match stdout.write_all(bytes).and_then(|()| stdout.flush()) {
         // The reader closed the pipe early, as in `tally results | head`. That is not an error.

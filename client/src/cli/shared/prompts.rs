@@ -10,16 +10,16 @@ use cluster_client::attested::{AttestedSheet, Cell, Dash};
 use cluster_client::typed::whole_number;
 use dialoguer::{Input, Select};
 
-use super::{Exit, Failure, OrFail, Outcome, Output, describe, remarks};
+use super::{CliError, CliResult, Exit, OrFail, Output, describe, remarks};
 
 /// The source of answers.
 pub(crate) trait Prompter {
     /// Asks for a number. `default` is the earlier answer.
-    fn number(&mut self, question: &str, default: Option<i64>) -> Outcome<i64>;
+    fn number(&mut self, question: &str, default: Option<i64>) -> CliResult<i64>;
     /// Asks for a number; the cell may be unreadable.
-    fn cell(&mut self, question: &str) -> Outcome<Cell>;
+    fn cell(&mut self, question: &str) -> CliResult<Cell>;
     /// Asks for one of the choices; returns its index.
-    fn choose(&mut self, question: &str, choices: &[String]) -> Outcome<usize>;
+    fn choose(&mut self, question: &str, choices: &[String]) -> CliResult<usize>;
     /// Shows a text before the next question.
     fn say(&mut self, text: &str);
 }
@@ -31,8 +31,8 @@ pub(crate) fn ask_sheet(
     unit: &Unit,
     rules: &Rules,
     old_answers: RawWorksheet,
-    mut save: impl FnMut(&RawWorksheet) -> Outcome<()>,
-) -> Outcome<RawWorksheet> {
+    mut save: impl FnMut(&RawWorksheet) -> CliResult<()>,
+) -> CliResult<RawWorksheet> {
     let mut raw = RawWorksheet {
         unit: unit.id.to_string(),
         ..old_answers
@@ -90,8 +90,8 @@ fn ask_contests(
     prompter: &mut impl Prompter,
     rules: &Rules,
     mut raw: RawWorksheet,
-    mut save: impl FnMut(&RawWorksheet) -> Outcome<()>,
-) -> Outcome<RawWorksheet> {
+    mut save: impl FnMut(&RawWorksheet) -> CliResult<()>,
+) -> CliResult<RawWorksheet> {
     for contest_rules in rules.parts() {
         let Some(contest) = contest_rules.contest() else {
             continue;
@@ -122,7 +122,7 @@ fn ask_cell(
     raw: &mut RawWorksheet,
     group: &caucus::Group,
     column: &Column,
-) -> Outcome<()> {
+) -> CliResult<()> {
     let cells = row_mut(raw, group);
     let default = cells.get(column.id.as_str()).copied();
     let number = prompter.number(&format!("{}, {}", column.name, group.name), default)?;
@@ -149,8 +149,8 @@ fn ask_games(
     unit: &Unit,
     rules: &Rules,
     raw: &mut RawWorksheet,
-    save: &mut impl FnMut(&RawWorksheet) -> Outcome<()>,
-) -> Outcome<()> {
+    save: &mut impl FnMut(&RawWorksheet) -> CliResult<()>,
+) -> CliResult<()> {
     let Some(mut counts) = counts_so_far(raw, unit, rules) else {
         // Invalid counts are reported at the end, together with all other errors.
         return Ok(());
@@ -173,7 +173,7 @@ fn ask_games(
         }
     }
     prompter.say("The award for these counts:");
-    for award_step in caucus::worked(rules, unit, &counts) {
+    for award_step in caucus::explain_award(rules, unit, &counts) {
         prompter.say(&format!("  {award_step}"));
     }
     Ok(())
@@ -213,7 +213,7 @@ fn ask_game(
     prompter: &mut impl Prompter,
     rules: &Rules,
     tie: &TieToBreak,
-) -> Outcome<Option<RawTie>> {
+) -> CliResult<Option<RawTie>> {
     let chances = rules.award().map_or(&[][..], AwardRules::chances);
     let methods = chances.iter().map(|chance| match chance {
         Chance::Coin => "by a coin",
@@ -248,7 +248,7 @@ pub(crate) fn ask_second_entry(
     prompter: &mut impl Prompter,
     unit: &Unit,
     rules: &Rules,
-) -> Outcome<AttestedSheet> {
+) -> CliResult<AttestedSheet> {
     let Unit { id, name, .. } = unit;
     prompter.say(&format!("{name} ({id}); - where a cell cannot be read"));
     let mut sheet = AttestedSheet {
@@ -289,18 +289,18 @@ pub(crate) struct Terminal {
 
 impl Terminal {
     /// The terminal; fails if there is none.
-    pub(crate) fn new(output: Output) -> Outcome<Terminal> {
+    pub(crate) fn new(output: Output) -> CliResult<Terminal> {
         if output.can_ask() {
             return Ok(Terminal { output });
         }
-        Err(Failure::usage("no sheet was given")
+        Err(CliError::usage("no sheet was given")
             .why("standard input is not a terminal")
             .advise("give the sheet as a file; `tally sheet UNIT` prints an empty one"))
     }
 }
 
 impl Prompter for Terminal {
-    fn number(&mut self, question: &str, default: Option<i64>) -> Outcome<i64> {
+    fn number(&mut self, question: &str, default: Option<i64>) -> CliResult<i64> {
         let mut input = Input::<String>::new()
             .with_prompt(question)
             .validate_with(|text: &String| whole_number(text).map(|_| ()));
@@ -308,10 +308,10 @@ impl Prompter for Terminal {
             input = input.default(default.to_string());
         }
         let text = input.interact_text().or_fail(Exit::Interrupted, STOPPED)?;
-        whole_number(&text).map_err(Failure::usage)
+        whole_number(&text).map_err(CliError::usage)
     }
 
-    fn cell(&mut self, question: &str) -> Outcome<Cell> {
+    fn cell(&mut self, question: &str) -> CliResult<Cell> {
         let text = Input::<String>::new()
             .with_prompt(question)
             .validate_with(|text: &String| match Cell::parse(text) {
@@ -323,7 +323,7 @@ impl Prompter for Terminal {
         Ok(Cell::parse(&text).unwrap_or(Cell::Unreadable(Dash::Dash)))
     }
 
-    fn choose(&mut self, question: &str, choices: &[String]) -> Outcome<usize> {
+    fn choose(&mut self, question: &str, choices: &[String]) -> CliResult<usize> {
         Select::new()
             .with_prompt(question)
             .items(choices)

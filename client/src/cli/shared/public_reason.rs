@@ -7,14 +7,14 @@ use proto::warning::Code;
 use receipt::Leaf;
 use tlog::UnixSeconds;
 
-use super::{Exit, Failure, OrFail, Outcome, SessionKey, SigningSession, effect, warnings};
+use super::{CliError, CliResult, Exit, OrFail, SessionKey, SigningSession, effect, warnings};
 
 /// A request to read is valid for ten minutes. Dating it back lets this machine's clock be ahead as well as behind.
 const BACKDATE_SECONDS: u64 = 240;
 
 impl SigningSession {
     /// Asks the question before an act is signed, unless its reason must not become public.
-    pub(crate) async fn confirm_act(&self, question: &str, leaf: &Leaf) -> Outcome<()> {
+    pub(crate) async fn confirm_act(&self, question: &str, leaf: &Leaf) -> CliResult<()> {
         self.check_contact_details(leaf)?;
         // The nodes compare names only for a key, and its passphrase is asked for after the question.
         if self.keys.first().is_some_and(SessionKey::is_locked) {
@@ -29,7 +29,7 @@ impl SigningSession {
     }
 
     /// Fails for a telephone number or a mail address. It needs no node.
-    pub(crate) fn check_contact_details(&self, leaf: &Leaf) -> Outcome<()> {
+    pub(crate) fn check_contact_details(&self, leaf: &Leaf) -> CliResult<()> {
         if ledger::has_contact_details(leaf, self.rules(), self.election.latest().roster()) {
             return Err(private_data());
         }
@@ -37,7 +37,7 @@ impl SigningSession {
     }
 
     /// If no node answers now, the nodes compare the names when the act is sent.
-    async fn check_listed_names(&self, leaf: &Leaf) -> Outcome<()> {
+    async fn check_listed_names(&self, leaf: &Leaf) -> CliResult<()> {
         let needs_check = leaf.free_text().is_some() && !self.keys.is_empty();
         let Some(connections) = self.reachable_connections().filter(|_| needs_check) else {
             return Ok(());
@@ -61,8 +61,8 @@ impl SigningSession {
     }
 }
 
-fn private_data() -> Failure {
-    Failure::new(Exit::Refused, warnings::NOT_RECORDABLE)
+fn private_data() -> CliError {
+    CliError::new(Exit::Refused, warnings::NOT_RECORDABLE)
         .why(Refusal::PrivateData.to_string())
         .advise(Refusal::PrivateData.advice())
 }

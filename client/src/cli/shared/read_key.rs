@@ -7,7 +7,7 @@ use clap::Args;
 use cluster_client::connection::Connections;
 use tlog::SignerKey;
 
-use super::{NetworkFlags, Outcome, Output, Passphrases, effect};
+use super::{CliResult, NetworkFlags, Output, Passphrases, effect};
 
 // A doc comment here would replace the command's own in `--help`.
 #[derive(Debug, Clone, Default, Args)]
@@ -26,7 +26,7 @@ pub(crate) struct ReadKeyFlag {
     passphrase_file: Option<PathBuf>,
     /// A command may connect several times, and asks for the passphrase only once.
     #[arg(skip)]
-    cached_key: Arc<OnceLock<Outcome<SignerKey>>>,
+    cached_key: Arc<OnceLock<CliResult<SignerKey>>>,
 }
 
 impl ReadKeyFlag {
@@ -38,11 +38,15 @@ impl ReadKeyFlag {
     }
 
     /// Prepares connections that read with the key, if one was given.
-    pub(crate) fn connect(&self, output: Output, network: &NetworkFlags) -> Outcome<Connections> {
+    pub(crate) fn connect(&self, output: Output, network: &NetworkFlags) -> CliResult<Connections> {
         self.add_to(output, network.connect()?)
     }
 
-    pub(crate) fn add_to(&self, output: Output, connections: Connections) -> Outcome<Connections> {
+    pub(crate) fn add_to(
+        &self,
+        output: Output,
+        connections: Connections,
+    ) -> CliResult<Connections> {
         let Some(file) = &self.read_key else {
             return Ok(connections);
         };

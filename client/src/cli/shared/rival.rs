@@ -6,7 +6,7 @@
 
 use cluster_client::Client;
 use cluster_client::answer::Effect;
-use cluster_client::retry::Receipted;
+use cluster_client::retry::DeliveryReceipt;
 use receipt::{Leaf, Receipt};
 
 use super::{Exit, current_report, describe};
@@ -67,7 +67,7 @@ pub(crate) async fn compare_second_entry(client: &Client, leaf: &Leaf) -> Option
 /// Compares a report with the current one. Returns `None` if its effect already says everything, and for other acts.
 pub(crate) async fn fetch_status(
     client: &Client,
-    receipted: &Receipted<Receipt>,
+    receipted: &DeliveryReceipt<Receipt>,
 ) -> Option<RivalStatus> {
     let Leaf::Submission(report) = receipted.receipt.leaf() else {
         return None;

@@ -2,7 +2,7 @@
 
 use caucus::{EditSubject, Kind, Roster, Unit};
 use receipt::Leaf;
-use receipt::leaf::Amendment;
+use receipt::leaf::RosterEdit;
 
 /// The units that meet after these leaves, with their sizes after mergers. Added units come last.
 pub(crate) fn meeting_units(roster: &Roster, leaves: &[Leaf]) -> Vec<Unit> {
@@ -11,8 +11,8 @@ pub(crate) fn meeting_units(roster: &Roster, leaves: &[Leaf]) -> Vec<Unit> {
     for leaf in leaves {
         let Leaf::Roster(change) = leaf else { continue };
         match &change.amendment {
-            Amendment::Close(closed) => units.retain(|unit| unit.id != *closed),
-            Amendment::Merge {
+            RosterEdit::Close(closed) => units.retain(|unit| unit.id != *closed),
+            RosterEdit::Merge {
                 from,
                 into,
                 delegates,
@@ -24,7 +24,7 @@ pub(crate) fn meeting_units(roster: &Roster, leaves: &[Leaf]) -> Vec<Unit> {
                     *size = Some(delegates.get()).filter(|size| *size > 0);
                 }
             }
-            Amendment::Add(_) | Amendment::Withdraw(_) => {}
+            RosterEdit::Add(_) | RosterEdit::Withdraw(_) => {}
         }
     }
     units
@@ -48,7 +48,7 @@ pub(crate) fn added_units<'l>(leaves: impl Iterator<Item = &'l Leaf>) -> Vec<Uni
 
 pub(crate) const fn added_unit(leaf: &Leaf) -> Option<&Unit> {
     if let Leaf::Roster(change) = leaf
-        && let Amendment::Add(unit) = &change.amendment
+        && let RosterEdit::Add(unit) = &change.amendment
     {
         return Some(unit);
     }

@@ -10,7 +10,7 @@ use files::keyfile;
 use files::keyfile::{ExposedSecret, KeyFile, Passphrase, SaltAndIv, SecretFile, SecretKey};
 use tlog::SignerKey;
 
-use super::{Advise, Exit, Failure, OrFail, Outcome, Output, container, warn};
+use super::{Advise, CliError, CliResult, Exit, OrFail, Output, container, warn};
 
 /// The passphrases of encrypted keys.
 #[derive(Debug, Clone, Default, Args)]
@@ -43,12 +43,12 @@ impl Encryption {
         output: Output,
         from: &Passphrases,
         hint: &str,
-    ) -> Outcome<Option<Passphrase>> {
+    ) -> CliResult<Option<Passphrase>> {
         if self.plain {
             return Ok(None);
         }
         if from.files.is_empty() && !output.can_ask() {
-            return Err(Failure::usage("no passphrase to encrypt the new key with").advise(
+            return Err(CliError::usage("no passphrase to encrypt the new key with").advise(
                 "run the command at a terminal, or give a file with the passphrase (see --help); --plain writes the key unencrypted",
             ));
         }
@@ -61,7 +61,7 @@ impl Encryption {
 
 impl Passphrases {
     /// Opens the secret key in a plain or encrypted file.
-    pub(crate) fn open(&self, output: Output, path: &Path) -> Outcome<SecretKey> {
+    pub(crate) fn open(&self, output: Output, path: &Path) -> CliResult<SecretKey> {
         let file = read(path)?;
         if !file.is_sealed() {
             return file.open(None).map_err(|error| failure(path, &error));
@@ -97,25 +97,25 @@ impl Passphrases {
         &self,
         output: Output,
         default_files: impl Iterator<Item = PathBuf>,
-    ) -> Outcome<String> {
+    ) -> CliResult<String> {
         let files = self.files.iter().cloned().chain(default_files);
         if let Some(file) = files.chain(keyfile::credential_file()).next() {
             read_passphrase(&file)?;
             return read_text(&file);
         }
         if !output.can_ask() {
-            return Err(Failure::usage("the keys are encrypted")
+            return Err(CliError::usage("the keys are encrypted")
                 .advise("give --passphrase-file FILE, or run the command at a terminal"));
         }
         dialoguer::Password::new()
             .with_prompt("passphrase of the machines' keys")
             .interact()
             .map(|input| format!("{input}\n"))
-            .map_err(Failure::from)
+            .map_err(CliError::from)
     }
 
     /// Opens the plain or encrypted key of a certificate.
-    pub(crate) fn pem(&self, output: Output, path: &Path) -> Outcome<String> {
+    pub(crate) fn pem(&self, output: Output, path: &Path) -> CliResult<String> {
         let text = read_text(path)?;
         if !keyfile::is_sealed_pem(&text) {
             return Ok(text);
@@ -124,19 +124,19 @@ impl Passphrases {
     }
 
     /// Opens a person's key.
-    pub(crate) fn signer(&self, output: Output, path: &Path) -> Outcome<SignerKey> {
+    pub(crate) fn signer(&self, output: Output, path: &Path) -> CliResult<SignerKey> {
         self.open(output, path)?
             .into_signer()
             .map_err(|error| failure(path, &error))
     }
 
     /// Opens the signing key in each of these files.
-    pub(crate) fn signers(&self, output: Output, paths: &[PathBuf]) -> Outcome<Vec<SignerKey>> {
+    pub(crate) fn signers(&self, output: Output, paths: &[PathBuf]) -> CliResult<Vec<SignerKey>> {
         paths.iter().map(|path| self.signer(output, path)).collect()
     }
 
     /// Reads a passphrase for new keys: from a file, or typed twice.
-    pub(crate) fn new_passphrase(&self, output: Output) -> Outcome<Passphrase> {
+    pub(crate) fn new_passphrase(&self, output: Output) -> CliResult<Passphrase> {
         match self.files.as_slice() {
             [file] => read_passphrase(file),
             // The first entry may be the mistyped one, so both are asked for again.
@@ -155,10 +155,10 @@ impl Passphrases {
                 }
                 warn("the passphrases differ; type both again");
             },
-            [] => Err(Failure::usage("no passphrase to encrypt with")
+            [] => Err(CliError::usage("no passphrase to encrypt with")
                 .advise("give --passphrase-file FILE, or run the command at a terminal")),
             [..] => {
-                Err(Failure::usage("one key has one passphrase")
+                Err(CliError::usage("one key has one passphrase")
                     .advise("give --passphrase-file once"))
             }
         }
@@ -166,7 +166,7 @@ impl Passphrases {
 }
 
 /// Encrypts a key with a passphrase and a new salt; returns the text of its file.
-pub(crate) fn seal(key: &SecretKey, passphrase: &Passphrase) -> Outcome<String> {
+pub(crate) fn seal(key: &SecretKey, passphrase: &Passphrase) -> CliResult<String> {
     key.to_sealed(passphrase, &new_salt_and_iv())
         .or_fail(Exit::Failed, "cannot encrypt the key")
 }
@@ -176,20 +176,20 @@ pub(crate) fn write_key(
     file: &Path,
     key: &SecretKey,
     passphrase: Option<&Passphrase>,
-) -> Outcome<()> {
+) -> CliResult<()> {
     container::expect_lasting(file)?;
     let text = passphrase.map_or_else(|| Ok(key.to_plain()), |it| seal(key, it))?;
     write_new(file, &text)
 }
 
 /// As [`seal`], for the key of a certificate.
-pub(crate) fn seal_pem(pem: &str, passphrase: &Passphrase) -> Outcome<String> {
+pub(crate) fn seal_pem(pem: &str, passphrase: &Passphrase) -> CliResult<String> {
     keyfile::seal_pem(pem, passphrase, &new_salt_and_iv())
         .or_fail(Exit::Failed, "cannot encrypt the key")
 }
 
 /// Decrypts the key of a certificate, which was read from `path`.
-pub(crate) fn open_pem(path: &Path, sealed_pem: &str, input: &str) -> Outcome<String> {
+pub(crate) fn open_pem(path: &Path, sealed_pem: &str, input: &str) -> CliResult<String> {
     let name = path.display().to_string();
     Passphrase::parse(input)
         .and_then(|passphrase| keyfile::open_pem(&name, sealed_pem, &passphrase))
@@ -205,26 +205,26 @@ fn new_salt_and_iv() -> SaltAndIv {
 }
 
 /// Reads a key file without decrypting it.
-pub(crate) fn read(path: &Path) -> Outcome<KeyFile> {
+pub(crate) fn read(path: &Path) -> CliResult<KeyFile> {
     let file = read_without_warning(path)?;
     warn_if_exposed(path, file.exposure());
     Ok(file)
 }
 
 /// As [`read`], without the warning.
-pub(crate) fn read_without_warning(path: &Path) -> Outcome<KeyFile> {
+pub(crate) fn read_without_warning(path: &Path) -> CliResult<KeyFile> {
     keyfile::read(path).map_err(|error| failure(path, &error))
 }
 
 /// Reads another secret, such as a certificate authority's key or a voucher.
-pub(crate) fn read_text(path: &Path) -> Outcome<String> {
+pub(crate) fn read_text(path: &Path) -> CliResult<String> {
     let file = SecretFile::read(path).or_unreadable(path)?;
     warn_if_exposed(path, file.exposure());
     let text = file.text().or_unreadable(path)?;
     Ok(text.to_owned())
 }
 
-fn read_passphrase(path: &Path) -> Outcome<Passphrase> {
+fn read_passphrase(path: &Path) -> CliResult<Passphrase> {
     let what = format!("there is no passphrase in `{}`", path.display());
     let passphrase = Passphrase::read(path).or_fail(Exit::Usage, what)?;
     warn_if_exposed(path, passphrase.exposure());
@@ -245,17 +245,17 @@ fn warn_if_exposed(path: &Path, exposed: Option<&ExposedSecret>) {
 }
 
 /// Writes a secret to a new file that only its owner can read, and syncs it to disk.
-pub(crate) fn write_new(path: &Path, text: &str) -> Outcome<()> {
+pub(crate) fn write_new(path: &Path, text: &str) -> CliResult<()> {
     keyfile::write_new(path, text).or_unwritable(path)
 }
 
 /// Asks again after a mistyped passphrase, so that the other signers need not type theirs again.
-fn ask_and_open(output: Output, path: &Path, file: &KeyFile) -> Outcome<SecretKey> {
+fn ask_and_open(output: Output, path: &Path, file: &KeyFile) -> CliResult<SecretKey> {
     const RETRIES: usize = 2;
     if !output.can_ask() {
         return Err(passphrase_needed(path, file));
     }
-    let attempt = || -> Outcome<Result<SecretKey, keyfile::Error>> {
+    let attempt = || -> CliResult<Result<SecretKey, keyfile::Error>> {
         let input = dialoguer::Password::new()
             .with_prompt(format!("passphrase of {}", file.verifier().name()))
             .interact()?;
@@ -275,28 +275,28 @@ fn ask_and_open(output: Output, path: &Path, file: &KeyFile) -> Outcome<SecretKe
             return failure(path, &error);
         }
         let what = format!("the key in `{}` was not opened", path.display());
-        Failure::usage(what).why("the passphrase is wrong")
+        CliError::usage(what).why("the passphrase is wrong")
     })
 }
 
-fn passphrase_needed(path: &Path, file: &KeyFile) -> Failure {
-    Failure::usage(format!("the key in `{}` is encrypted", path.display()))
+fn passphrase_needed(path: &Path, file: &KeyFile) -> CliError {
+    CliError::usage(format!("the key in `{}` is encrypted", path.display()))
         .why(format!("it is the key of {}", file.verifier().name()))
         .advise("give --passphrase-file FILE, or run the command at a terminal")
 }
 
 /// Why a key file cannot be used.
-pub(crate) fn failure(path: &Path, error: &keyfile::Error) -> Failure {
+pub(crate) fn failure(path: &Path, error: &keyfile::Error) -> CliError {
     let file_name = path.display();
     match error {
         keyfile::Error::Read { source, .. } => {
-            Failure::usage(format!("cannot read `{file_name}`")).caused_by(source)
+            CliError::usage(format!("cannot read `{file_name}`")).caused_by(source)
         }
         keyfile::Error::Write { source, .. } => {
-            Failure::new(Exit::Failed, format!("cannot write `{file_name}`")).caused_by(source)
+            CliError::new(Exit::Failed, format!("cannot write `{file_name}`")).caused_by(source)
         }
         keyfile::Error::WrongPassphrase { .. } | keyfile::Error::NeedsPassphrase { .. } => {
-            Failure::usage(format!("the key in `{file_name}` was not opened"))
+            CliError::usage(format!("the key in `{file_name}` was not opened"))
                 .caused_by(error)
                 .advise("check that the passphrase belongs to this key; `tally key show FILE` names the key")
         }
@@ -306,7 +306,7 @@ pub(crate) fn failure(path: &Path, error: &keyfile::Error) -> Failure {
         | keyfile::Error::OtherKey { .. }
         | keyfile::Error::OtherKind { .. }
         | keyfile::Error::BadPassphrase => {
-            Failure::usage(format!("`{file_name}` is not a secret key"))
+            CliError::usage(format!("`{file_name}` is not a secret key"))
                 .caused_by(error)
                 .advise("a key is one line that begins with PRIVATE+KEY+, or a file that `tally key` encrypted")
         }

@@ -4,17 +4,17 @@ use std::path::Path;
 
 use caucus::UnitId;
 use cluster_client::Client;
-use cluster_client::answer::{Effect, Head, Refused};
+use cluster_client::answer::{Effect, Head, NodeRefusal};
 use cluster_client::connection::{Connections, NodeAddress};
 use cluster_client::disk::Directory;
-use cluster_client::outbox::{EntryName, Error as OutboxError, Outbox, Recorded};
-use cluster_client::retry::{Delivery, NotYet, Receipted};
+use cluster_client::outbox::{EntryName, Error as OutboxError, Outbox, UnprovenRecord};
+use cluster_client::retry::{Delivery, DeliveryReceipt, NotYet};
 use receipt::Leaf;
 use serde::Serialize;
 use tlog::SignedNote;
 
 use super::rival::{self, RivalStatus};
-use super::{Exit, Facts, Failure, OrFail, Outcome, Output, RetryFlag};
+use super::{CliError, CliResult, Exit, Facts, OrFail, Output, RetryFlag};
 
 /// The outcome of a signed note. As JSON it is the result of `submit`, `correct`, `outbox send` and the acts of
 /// headquarters.
@@ -33,7 +33,7 @@ pub(crate) struct SendResult {
     #[serde(skip)]
     pub(crate) exit: Exit,
     #[serde(skip)]
-    pub(crate) refusal: Option<Refused>,
+    pub(crate) refusal: Option<NodeRefusal>,
     /// The unit's current report, if this report contradicts it.
     #[serde(skip)]
     pub(crate) contradicted_report: Option<Head>,
@@ -76,20 +76,20 @@ impl SendResult {
         self.message = format!("{}\n{line}", self.message);
     }
 
-    pub(crate) fn print(&self, output: Output) -> Outcome {
+    pub(crate) fn print(&self, output: Output) -> CliResult {
         output.result("tally.sent/v1", self, || self.message.clone())?;
         Ok(self.exit)
     }
 }
 
-pub(crate) fn entry_name(note: &SignedNote) -> Outcome<EntryName> {
+pub(crate) fn entry_name(note: &SignedNote) -> CliResult<EntryName> {
     let leaf = Leaf::parse(note).or_fail(Exit::Usage, "this is not a note of an election")?;
     let subject = leaf
         .unit()
         .map_or_else(|| leaf.kind().to_string(), ToString::to_string);
     let id = leaf.header().map(|header| header.id);
     id.map(|id| EntryName::new(&subject, &id))
-        .ok_or_else(|| Failure::usage("totals are never signed"))
+        .ok_or_else(|| CliError::usage("totals are never signed"))
 }
 
 /// How many copies of one text with different signatures the outbox keeps. It is more than any act needs.
@@ -97,7 +97,7 @@ const MAX_COPIES: u32 = 32;
 
 /// Saves a note to disk, which must happen before it is sent. If the outbox has the same text with other signatures,
 /// both are kept.
-pub(crate) fn save(outbox: &Outbox<Directory>, note: &SignedNote) -> Outcome<EntryName> {
+pub(crate) fn save(outbox: &Outbox<Directory>, note: &SignedNote) -> CliResult<EntryName> {
     let base_name = entry_name(note)?;
     let mut name = base_name.clone();
     let mut copies: u32 = 1;
@@ -112,7 +112,7 @@ pub(crate) fn save(outbox: &Outbox<Directory>, note: &SignedNote) -> Outcome<Ent
             }
             Err(error) => {
                 let what = "the note could not be saved, so it was not sent";
-                return Err(Failure::new(Exit::Failed, what)
+                return Err(CliError::new(Exit::Failed, what)
                     .caused_by(&error)
                     .advise("make room or give another folder with --outbox DIR, and try again"));
             }
@@ -133,7 +133,7 @@ pub(crate) async fn deliver(
     name: &EntryName,
     note: &SignedNote,
     retry: RetryFlag,
-) -> Outcome<SendResult> {
+) -> CliResult<SendResult> {
     let client = client.clone().with_schedule(retry.schedule());
     let connections = client.connections();
     let result = SendResult::unsent(outbox, name, note);
@@ -166,7 +166,7 @@ pub(crate) async fn deliver(
         }
         Delivery::NotYet(not_yet) => {
             if let Some((effect, leaf)) = not_yet.recorded {
-                let recorded = Recorded {
+                let recorded = UnprovenRecord {
                     leaf_index: leaf.index.get(),
                     effect,
                 };
@@ -180,7 +180,7 @@ pub(crate) async fn deliver(
 fn receipted_result(
     result: SendResult,
     path: &Path,
-    receipted: &Receipted<receipt::Receipt>,
+    receipted: &DeliveryReceipt<receipt::Receipt>,
     rival_status: Option<RivalStatus>,
 ) -> SendResult {
     let proof = &receipted.receipt;
@@ -257,7 +257,7 @@ fn verdict(effect: Effect, has_unit: bool) -> (Exit, String) {
 
 fn refused_result(
     result: SendResult,
-    refusal: Refused,
+    refusal: NodeRefusal,
     node: &str,
     has_other_nodes: bool,
 ) -> SendResult {
@@ -314,9 +314,9 @@ fn node_name(connections: &Connections, node: usize) -> &str {
 }
 
 /// The failure if the outbox could not save the answer after sending. The note itself is saved.
-impl From<OutboxError> for Failure {
-    fn from(error: OutboxError) -> Failure {
-        Failure::new(Exit::Failed, "the answer could not be saved in the outbox")
+impl From<OutboxError> for CliError {
+    fn from(error: OutboxError) -> CliError {
+        CliError::new(Exit::Failed, "the answer could not be saved in the outbox")
             .caused_by(&error)
             .advise(
                 "the report itself is in the outbox; `tally outbox send` fetches the answer again",

@@ -6,7 +6,7 @@ use std::sync::OnceLock;
 
 use tlog::{SignerKey, VerifierKey};
 
-use super::{Outcome, Output, Passphrases, secrets};
+use super::{CliResult, Output, Passphrases, secrets};
 
 #[derive(Debug)]
 pub(crate) struct SessionKey {
@@ -17,7 +17,7 @@ pub(crate) struct SessionKey {
 
 impl SessionKey {
     /// Reads a key file, and opens it unless that needs a person.
-    pub(crate) fn read(output: Output, passphrases: &Passphrases, path: &Path) -> Outcome<Self> {
+    pub(crate) fn read(output: Output, passphrases: &Passphrases, path: &Path) -> CliResult<Self> {
         let file = secrets::read_without_warning(path)?;
         if !(file.is_sealed() && passphrases.needs_prompt() && output.can_ask()) {
             return passphrases.signer(output, path).map(Self::from);
@@ -38,7 +38,7 @@ impl SessionKey {
     }
 
     /// The secret key. The first call may ask for the passphrase.
-    pub(crate) fn open(&self, output: Output) -> Outcome<&SignerKey> {
+    pub(crate) fn open(&self, output: Output) -> CliResult<&SignerKey> {
         if let Some(key) = self.secret.get() {
             return Ok(key);
         }

@@ -8,7 +8,7 @@ use receipt::leaf::{Place, Role, Signers};
 use receipt::{Election, Leaf};
 use tlog::{SignatureLine, VerifierKey};
 
-use super::{Failure, Outcome, SessionKey, describe};
+use super::{CliError, CliResult, SessionKey, describe};
 
 /// How two people sign one act.
 pub(crate) const SIGN_TOGETHER: &str = "give --key for each person; or use --sign-only FILE here and `tally sign FILE --key …` on the other person's machine";
@@ -41,7 +41,7 @@ pub(crate) fn check(
     signatures: &[SignatureLine],
     keys: &[SessionKey],
     may_be_partial: bool,
-) -> Outcome<NoteSigners> {
+) -> CliResult<NoteSigners> {
     let required = leaf.signers();
     let text = leaf.text();
     for line in signatures {
@@ -50,7 +50,7 @@ pub(crate) fn check(
         let known_key = find_key(election, line.name.as_str());
         if let Some((key, holder)) = known_key.filter(|(key, _)| key.claims(line)) {
             if !key.verifies(&text, line) {
-                return Err(Failure::invalid(format!(
+                return Err(CliError::invalid(format!(
                     "the signature by `{}` is not valid",
                     line.name
                 ))
@@ -63,7 +63,7 @@ pub(crate) fn check(
     for key in keys {
         let name = key.verifier().name().as_str();
         if signers.iter().any(|signer| signer == name) {
-            return Err(Failure::usage(format!("`{name}` would sign twice"))
+            return Err(CliError::usage(format!("`{name}` would sign twice"))
                 .advise("the second person must sign with another key"));
         }
         let listed = find_key(election, name).filter(|(known, _)| known == key.verifier());
@@ -77,7 +77,7 @@ pub(crate) fn check(
     let needed = needed_signatures(election, leaf);
     if signers.len() > required.most() {
         return Err(
-            Failure::usage("too many signatures on this note").why(format!(
+            CliError::usage("too many signatures on this note").why(format!(
                 "only {} sign{} it",
                 required_text(&required),
                 if required.most() == 1 { "s" } else { "" }
@@ -85,7 +85,7 @@ pub(crate) fn check(
         );
     }
     if signers.len() < needed && !may_be_partial {
-        return Err(Failure::usage(format!(
+        return Err(CliError::usage(format!(
             "{} must sign this together",
             required_text(&required)
         ))
@@ -112,7 +112,7 @@ fn check_allowed(
     unit: Option<&UnitId>,
     holder: &Place,
     name: &str,
-) -> Outcome<()> {
+) -> CliResult<()> {
     if required.allows(unit, holder) {
         return Ok(());
     }
@@ -122,7 +122,7 @@ fn check_allowed(
             format!("the key of {} of {unit}", describe::slot_holder(*slot))
         }
     };
-    Err(Failure::usage(format!("`{name}` cannot sign this"))
+    Err(CliError::usage(format!("`{name}` cannot sign this"))
         .why(format!("it is {owner}; {} may", required_text(required)))
         .advise("`tally key show FILE` shows who owns a key"))
 }

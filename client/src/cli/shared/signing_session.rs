@@ -22,7 +22,7 @@ use tlog::{SignatureLine, SignedNote, SignerKey};
 use super::send::{self, SendResult};
 use super::signers::{self, NoteSigners};
 use super::{
-    Exit, Facts, Failure, NetworkAndBundleFlags, OrFail, OutboxFolder, Outcome, Output,
+    CliError, CliResult, Exit, Facts, NetworkAndBundleFlags, OrFail, OutboxFolder, Output,
     Passphrases, RetryFlag, SessionKey, Wording, current_report, describe, effect, file_io,
     key_card, trust,
 };
@@ -98,19 +98,19 @@ impl SignerFlags {
     }
 
     /// Reads the keys and opens the election, for a command that reads figures.
-    pub(crate) async fn open(self, output: Output) -> Outcome<SigningSession> {
+    pub(crate) async fn open(self, output: Output) -> CliResult<SigningSession> {
         let mut session = self.open_with_locked_keys(output).await?;
         session.unlock_read_key().await?;
         Ok(session)
     }
 
     /// As [`Self::open`], without asking for a passphrase. Under an embargo the session may then read no figures.
-    pub(crate) async fn open_with_locked_keys(self, output: Output) -> Outcome<SigningSession> {
+    pub(crate) async fn open_with_locked_keys(self, output: Output) -> CliResult<SigningSession> {
         let read = |path: &PathBuf| SessionKey::read(output, &self.options.passphrases, path);
-        let keys = self.keys.iter().map(read).collect::<Outcome<_>>()?;
+        let keys = self.keys.iter().map(read).collect::<CliResult<_>>()?;
         let mut session = self.options.open(output, keys).await?;
         if self.cards.len() > 1 && !output.can_ask() {
-            return Err(Failure::usage("standard input can have only one card")
+            return Err(CliError::usage("standard input can have only one card")
                 .advise("run the command at a terminal, where it asks for each card"));
         }
         for card in &self.cards {
@@ -129,7 +129,7 @@ impl SendOptions {
         self,
         output: Output,
         keys: Vec<SessionKey>,
-    ) -> Outcome<SigningSession> {
+    ) -> CliResult<SigningSession> {
         let outbox = self.outbox.open()?;
         let (opened, connections, is_reachable) =
             trust::open_for_sending(output, &self.remote, outbox.disk().path()).await?;
@@ -154,14 +154,14 @@ impl SigningSession {
         chair::header(&self.election, &mut SystemRandom, self.clock.unix())
     }
 
-    pub(crate) fn first_key(&self) -> Outcome<&SignerKey> {
+    pub(crate) fn first_key(&self) -> CliResult<&SignerKey> {
         let key = self.keys.first();
-        key.ok_or_else(|| Failure::usage("no key was given"))?
+        key.ok_or_else(|| CliError::usage("no key was given"))?
             .open(self.output)
     }
 
     /// Asks for the first key's passphrase if figures can only be read with it.
-    pub(crate) async fn unlock_read_key(&mut self) -> Outcome<()> {
+    pub(crate) async fn unlock_read_key(&mut self) -> CliResult<()> {
         let is_locked = self.keys.first().is_some_and(SessionKey::is_locked);
         let may_need_key = is_locked && self.rules().has_embargo();
         let Some(connections) = self.reachable_connections().filter(|_| may_need_key) else {
@@ -177,14 +177,14 @@ impl SigningSession {
         self.use_first_key_for_reads()
     }
 
-    fn use_first_key_for_reads(&mut self) -> Outcome<()> {
+    fn use_first_key_for_reads(&mut self) -> CliResult<()> {
         let key = self.first_key()?;
         self.connections = self.connections.clone().map(|it| it.reading_with(key));
         Ok(())
     }
 
     /// The signatures of the keys here. It asks for the passphrases that are still missing.
-    pub(crate) fn signatures(&self, text: &str) -> Outcome<Vec<SignatureLine>> {
+    pub(crate) fn signatures(&self, text: &str) -> CliResult<Vec<SignatureLine>> {
         let sign = |key: &SessionKey| Ok(key.open(self.output)?.sign(text));
         self.keys.iter().map(sign).collect()
     }
@@ -215,13 +215,13 @@ impl SigningSession {
     }
 
     /// Refuses an unknown group, because an act about a misspelt group would have no effect.
-    pub(crate) fn check_group(&self, group: &GroupId) -> Outcome<()> {
+    pub(crate) fn check_group(&self, group: &GroupId) -> CliResult<()> {
         let rules = self.rules();
         if rules.group(group).is_some() {
             return Ok(());
         }
         let ids = rules.groups().iter().map(|group| &group.id);
-        Err(Failure::unknown("group", group, ids))
+        Err(CliError::unknown("group", group, ids))
     }
 
     /// The connections, if a node has answered when the session began.
@@ -252,7 +252,7 @@ impl SigningSession {
         &self,
         leaf: &Leaf,
         earlier: &[SignatureLine],
-    ) -> Outcome<NoteSigners> {
+    ) -> CliResult<NoteSigners> {
         let may_be_partial = self.options.sign_only.is_some() || self.options.dry_run;
         signers::check(&self.election, leaf, earlier, &self.keys, may_be_partial)
     }
@@ -276,7 +276,7 @@ impl SigningSession {
     }
 
     /// Continues only if the answer is yes, by flag or from a person.
-    pub(crate) fn confirm(&self, question: &str) -> Outcome<()> {
+    pub(crate) fn confirm(&self, question: &str) -> CliResult<()> {
         if self.options.yes || self.options.dry_run || self.output.ask(question)? {
             return Ok(());
         }
@@ -287,7 +287,7 @@ impl SigningSession {
     }
 
     /// Signs a leaf and sends it. With `--dry-run` or `--sign-only` it sends nothing and returns `None`.
-    pub(crate) async fn sign_and_send(&self, leaf: &Leaf) -> Outcome<Option<SendResult>> {
+    pub(crate) async fn sign_and_send(&self, leaf: &Leaf) -> CliResult<Option<SendResult>> {
         let signers = self.check_signers(leaf, &[])?;
         if self.options.dry_run {
             self.print_dry_run(leaf, &self.leaf_lines(leaf), &signers, None)?;
@@ -302,7 +302,7 @@ impl SigningSession {
     }
 
     /// The signed note of a leaf: the existing signatures and those of the keys here.
-    pub(crate) fn sign(&self, leaf: &Leaf, earlier: Vec<SignatureLine>) -> Outcome<SignedNote> {
+    pub(crate) fn sign(&self, leaf: &Leaf, earlier: Vec<SignatureLine>) -> CliResult<SignedNote> {
         self.check_contact_details(leaf)?;
         let text = leaf.text();
         let mut signatures = earlier;
@@ -322,7 +322,7 @@ impl SigningSession {
     }
 
     /// Saves a note in the outbox and sends it to the cluster.
-    pub(crate) async fn send(&self, note: &SignedNote) -> Outcome<SendResult> {
+    pub(crate) async fn send(&self, note: &SignedNote) -> CliResult<SendResult> {
         self.send_with_output(self.output, note).await
     }
 
@@ -331,7 +331,7 @@ impl SigningSession {
         &self,
         output: Output,
         note: &SignedNote,
-    ) -> Outcome<SendResult> {
+    ) -> CliResult<SendResult> {
         let name = send::save(&self.outbox, note)?;
         let Some(connections) = &self.connections else {
             let mut result = SendResult::unsent(&self.outbox, &name, note).with_attempts(0);
@@ -357,7 +357,7 @@ impl SigningSession {
         description: &[String],
         signers: &NoteSigners,
         answer: Option<&ActEffect>,
-    ) -> Outcome {
+    ) -> CliResult {
         let facts = leaf_facts(leaf)
             .with("says", description)
             .with_nonempty("warnings", answer.map(|it| &it.warnings))
@@ -379,7 +379,7 @@ let signers = signers.describe();
         leaf: &Leaf,
         notes: &[SignedNote],
         signers: &NoteSigners,
-    ) -> Outcome {
+    ) -> CliResult {
         let bytes: Vec<&[u8]> = notes.iter().map(SignedNote::bytes).collect();
         file_io::write_new(file, &bytes.concat())?;
         if matches!(leaf, Leaf::Publish(_) | Leaf::Hold(_) | Leaf::Close(_)) {

@@ -11,7 +11,7 @@ use jiff::tz::TimeZone;
 use jiff::{Timestamp, ZonedDateTime};
 use tlog::UnixSeconds;
 
-use super::{Failure, Outcome};
+use super::{CliError, CliResult};
 
 const FORMAT_ADVICE: &str = "write a date and a time, such as `2028-01-31 19:00`, `Jan 31 2028 7pm` or \
                      `2028-01-31 7:00 PM -06:00`";
@@ -37,14 +37,14 @@ impl WrittenTime {
     }
 
     /// The moment. `zone` applies if the text names none.
-    pub(crate) fn resolve(&self, zone: &TimeZone) -> Outcome<UnixSeconds> {
+    pub(crate) fn resolve(&self, zone: &TimeZone) -> CliResult<UnixSeconds> {
         let (time, zone) = match &self.0 {
             TimeForm::Exact(seconds) => return Ok(*seconds),
             TimeForm::Civil(time, text_zone) => (*time, text_zone.as_ref().unwrap_or(zone)),
         };
         let unusable = |why: &str| {
             let what = format!("the time {} cannot be used", time.strftime("%F %H:%M"));
-            Failure::usage(what).why(why)
+            CliError::usage(what).why(why)
         };
         let moment = zone.to_ambiguous_timestamp(time);
         if moment.is_ambiguous() {

@@ -3,14 +3,14 @@
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
-use cluster_client::answer::Trouble;
+use cluster_client::answer::NodeFailure;
 use cluster_client::bundle::{self, FetchError};
 use cluster_client::connection::{self, Connections};
 use receipt::leaf::UnknownKind;
 use receipt::{Bundle, Election, Fingerprint, Leaf, UnverifiedReceipt};
 
 use super::{
-    Advise, BundleFlags, Exit, Failure, NetworkAndBundleFlags, OrFail, Outcome, Output, warn,
+    Advise, BundleFlags, CliError, CliResult, Exit, NetworkAndBundleFlags, OrFail, Output, warn,
 };
 
 /// An election that was verified with a fingerprint.
@@ -20,9 +20,9 @@ pub(crate) struct VerifiedElection {
     pub(crate) election: Arc<Election>,
 }
 
-pub(crate) fn open_bundle(trust: &BundleFlags) -> Outcome<VerifiedElection> {
+pub(crate) fn open_bundle(trust: &BundleFlags) -> CliResult<VerifiedElection> {
     let folder = trust.bundle.as_ref().ok_or_else(|| {
-        Failure::usage("no election bundle").advise(
+        CliError::usage("no election bundle").advise(
             "give --bundle DIR or set TALLY_BUNDLE; `tally election bundle DIR` fetches one",
         )
     })?;
@@ -30,7 +30,7 @@ pub(crate) fn open_bundle(trust: &BundleFlags) -> Outcome<VerifiedElection> {
 }
 
 /// The fingerprint to check against: the given one, else that of the bundle in `--bundle`.
-pub(crate) fn expected_fingerprint(trust: &BundleFlags) -> Outcome<Option<Fingerprint>> {
+pub(crate) fn expected_fingerprint(trust: &BundleFlags) -> CliResult<Option<Fingerprint>> {
     if trust.fingerprint.is_some() || trust.bundle.is_none() {
         return Ok(trust.fingerprint);
     }
@@ -43,14 +43,14 @@ pub(crate) fn expected_fingerprint(trust: &BundleFlags) -> Outcome<Option<Finger
 pub(crate) fn open_at(
     folder: &Path,
     fingerprint: Option<Fingerprint>,
-) -> Outcome<VerifiedElection> {
+) -> CliResult<VerifiedElection> {
     let name = folder.display();
     let bundle = bundle::read_folder(folder)
         .or_fail(Exit::Usage, format!("cannot read the bundle in `{name}`"))
         .advise("`tally election bundle DIR` fetches one from a node")?;
     let expected = fingerprint
         .or_else(|| bundle_fingerprint(&bundle))
-        .ok_or_else(|| Failure::usage(format!("there is no manifest in `{name}`")))?;
+        .ok_or_else(|| CliError::usage(format!("there is no manifest in `{name}`")))?;
     let what = format!("the bundle in `{name}` is not valid");
     let election = Election::open(&bundle, expected)
         .or_fail(Exit::Invalid, what)
@@ -74,7 +74,7 @@ pub(crate) async fn open_for_sending(
     output: Output,
     remote: &NetworkAndBundleFlags,
     outbox: &Path,
-) -> Outcome<(VerifiedElection, Option<Connections>, bool)> {
+) -> CliResult<(VerifiedElection, Option<Connections>, bool)> {
     let NetworkAndBundleFlags { network, trust } = remote;
     trust.warn_if_short_fingerprint(output);
     let saved = saved_bundle(trust, outbox)?;
@@ -82,7 +82,7 @@ pub(crate) async fn open_for_sending(
         (_, Some(fingerprint)) => fingerprint,
         (Some(opened), None) => Fingerprint::of(*opened.election.genesis()),
         (None, None) => {
-            return Err(Failure::usage("no election to report to")
+            return Err(CliError::usage("no election to report to")
                 .why("neither a bundle nor a fingerprint was given")
                 .advise("set TALLY_FINGERPRINT to the published code, or give --bundle DIR"));
         }
@@ -111,7 +111,7 @@ pub(crate) async fn open_for_sending(
             Err(no_answer("fetch the election bundle", &error))
         }
         (Err(error @ (FetchError::Malformed | FetchError::Untrusted(_))), None) => {
-            let failure = Failure::invalid("the nodes serve another election; nothing was sent");
+            let failure = CliError::invalid("the nodes serve another election; nothing was sent");
             Err(failure.caused_by(&error).advise(OTHER_ELECTION_ADVICE))
         }
     }
@@ -138,7 +138,7 @@ fn cache_folder(outbox: &Path, fingerprint: &Fingerprint) -> PathBuf {
     outbox.join(format!("bundle-{}", fingerprint.code()))
 }
 
-fn saved_bundle(trust: &BundleFlags, outbox: &Path) -> Outcome<Option<VerifiedElection>> {
+fn saved_bundle(trust: &BundleFlags, outbox: &Path) -> CliResult<Option<VerifiedElection>> {
     if trust.bundle.is_some() {
         return open_bundle(trust).map(Some);
     }
@@ -161,9 +161,9 @@ fn awaits_init(error: &connection::Error) -> bool {
 }
 
 /// The failure if no node gave an answer, with the reason of each node.
-pub(crate) fn no_answer(action: &str, error: &connection::Error) -> Failure {
+pub(crate) fn no_answer(action: &str, error: &connection::Error) -> CliError {
     let connection::Error::AllFailed(errors) = error else {
-        return Failure::new(Exit::NoAnswer, format!("cannot {action}")).caused_by(error);
+        return CliError::new(Exit::NoAnswer, format!("cannot {action}")).caused_by(error);
     };
     if let Some(notice) = errors.iter().find_map(|(_, it)| it.embargo()) {
         return embargo_failure(action, notice);
@@ -171,12 +171,12 @@ pub(crate) fn no_answer(action: &str, error: &connection::Error) -> Failure {
     let causes = errors.iter().map(|(node, why)| format!("{node}: {why}"));
     if error.is_other_election() {
         let failure =
-            Failure::invalid(format!("cannot {action}: the nodes serve another election"));
+            CliError::invalid(format!("cannot {action}: the nodes serve another election"));
         return failure.why_each(causes).advise(OTHER_ELECTION_ADVICE);
     }
     let is_reachable = errors.iter().any(|(_, node_error)| match node_error {
-        Trouble::Unreachable(_) | Trouble::TimedOut => false,
-        Trouble::Unavailable(_) | Trouble::Busy(_) | Trouble::Misbehaved(_) => true,
+        NodeFailure::Unreachable(_) | NodeFailure::TimedOut => false,
+        NodeFailure::Unavailable(_) | NodeFailure::Busy(_) | NodeFailure::Misbehaved(_) => true,
     });
     let (what, advice) = if awaits_init(error) {
         (format!("cannot {action}: {NOT_STARTED}"), START_ADVICE)
@@ -191,14 +191,14 @@ pub(crate) fn no_answer(action: &str, error: &connection::Error) -> Failure {
             "check the addresses (TALLY_NODES), the certificate (TALLY_CA) and the network",
         )
     };
-    Failure::new(Exit::NoAnswer, what)
+    CliError::new(Exit::NoAnswer, what)
         .why_each(causes)
         .advise(advice)
 }
 
 /// The failure if a node refuses figures that are under embargo.
-pub(crate) fn embargo_failure(action: &str, notice: &str) -> Failure {
-    Failure::new(Exit::Refused, format!("cannot {action}: the figures are under embargo")).why(notice).advise(
+pub(crate) fn embargo_failure(action: &str, notice: &str) -> CliError {
+    CliError::new(Exit::Refused, format!("cannot {action}: the figures are under embargo")).why(notice).advise(
         "wait for the release, or ask the nodes with a key in force: --read-key FILE, or --key where a command signs\n\
          readers and headquarters read everything, and campaigns nothing\n\
          a chair reads her own precinct, and so does a secretary once she has sent her entry",
@@ -206,8 +206,8 @@ pub(crate) fn embargo_failure(action: &str, notice: &str) -> Failure {
 }
 
 /// The failure for a receipt that is not valid.
-pub(crate) fn invalid_receipt(file: &Path, why: String) -> Failure {
-    Failure::invalid(format!("the receipt `{}` is not valid", file.display()))
+pub(crate) fn invalid_receipt(file: &Path, why: String) -> CliError {
+    CliError::invalid(format!("the receipt `{}` is not valid", file.display()))
         .why(why)
         .advise(VERIFY_ADVICE)
 }
@@ -222,10 +222,10 @@ pub(crate) const UPDATE_ADVICE: &str =
 pub(crate) fn require_known_leaf_kind(
     receipt: &UnverifiedReceipt,
     election: &Election,
-) -> Outcome<()> {
+) -> CliResult<()> {
     match UnknownKind::of(receipt.entry(), election.id(), election.genesis()) {
         Some(kind) if receipt.verify(election).needs_newer_program() => {
-            let failure = Failure::new(Exit::CannotVerify, "the receipt cannot be verified");
+            let failure = CliError::new(Exit::CannotVerify, "the receipt cannot be verified");
             let why =
                 format!("its entry is of the kind `{kind}`, which this program does not know");
             Err(failure.why(why).advise(UPDATE_ADVICE))

@@ -3,14 +3,14 @@
 use caucus::{Roster, Unit, UnitId};
 use files::text::words;
 
-use super::{Exit, Failure, Outcome, SigningSession, current_report, warn};
+use super::{CliError, CliResult, Exit, SigningSession, current_report, warn};
 
 /// How many ids a message offers.
 const MAX_LISTED: usize = 8;
 
 /// The id for an id or a name, which may have its county before or behind it. An id that the roster lacks is returned
 /// too, because registrars may have added it.
-pub(crate) fn unit_id(roster: &Roster, input: &str) -> Outcome<UnitId> {
+pub(crate) fn unit_id(roster: &Roster, input: &str) -> CliResult<UnitId> {
     let as_id = UnitId::parse(input).ok();
     if let Some(unit) = as_id.as_ref().and_then(|id| roster.unit(id)) {
         return Ok(unit.id.clone());
@@ -35,7 +35,7 @@ pub(crate) fn unit_id(roster: &Roster, input: &str) -> Outcome<UnitId> {
         [unit] => Ok(unit.id.clone()),
         [] => as_id.ok_or_else(|| unknown_unit(roster, input, Exit::Usage)),
         ref several => Err(
-            Failure::usage(format!("more than one precinct is called `{input}`")).advise(format!(
+            CliError::usage(format!("more than one precinct is called `{input}`")).advise(format!(
                 "add its county, or give its id: {}",
                 labels(several.iter().copied())
             )),
@@ -44,11 +44,11 @@ pub(crate) fn unit_id(roster: &Roster, input: &str) -> Outcome<UnitId> {
 }
 
 /// As [`unit_id`], for each of these.
-pub(crate) fn unit_ids(roster: &Roster, inputs: &[String]) -> Outcome<Vec<UnitId>> {
+pub(crate) fn unit_ids(roster: &Roster, inputs: &[String]) -> CliResult<Vec<UnitId>> {
     inputs.iter().map(|it| unit_id(roster, it)).collect()
 }
 
-fn unknown_unit(roster: &Roster, input: &str, exit: Exit) -> Failure {
+fn unknown_unit(roster: &Roster, input: &str, exit: Exit) -> CliError {
     let input_words = words(input);
     let is_similar = |unit: &&Unit| {
         let own = words(&format!("{} {}", unit.id, unit.name));
@@ -60,7 +60,7 @@ fn unknown_unit(roster: &Roster, input: &str, exit: Exit) -> Failure {
         }
         similar => format!("did you mean {similar}?"),
     };
-    Failure::new(
+    CliError::new(
         exit,
         format!("there is no precinct `{input}`; nothing was signed"),
     )
@@ -76,7 +76,7 @@ fn labels<'u>(units: impl Iterator<Item = &'u Unit>) -> String {
 
 impl SigningSession {
     /// As [`unit_id`], but refuses a unit that the nodes do not know either. Without their answer it only warns.
-    pub(crate) async fn unit_id(&self, input: &str) -> Outcome<UnitId> {
+    pub(crate) async fn unit_id(&self, input: &str) -> CliResult<UnitId> {
         let roster = self.election.latest().roster();
         let id = unit_id(roster, input)?;
         match self.reachable_connections() {
@@ -92,7 +92,7 @@ impl SigningSession {
     }
 
     /// As [`Self::unit_id`], for an option that may be missing.
-    pub(crate) async fn optional_unit_id(&self, input: Option<&str>) -> Outcome<Option<UnitId>> {
+    pub(crate) async fn optional_unit_id(&self, input: Option<&str>) -> CliResult<Option<UnitId>> {
         match input {
             Some(input) => self.unit_id(input).await.map(Some),
             None => Ok(None),

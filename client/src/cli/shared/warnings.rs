@@ -4,7 +4,7 @@ use proto::v1::{ActEffect, Warning};
 use proto::warning::Code;
 use tlog::UnixSeconds;
 
-use super::{Exit, Failure, Wording, findings, warn};
+use super::{CliError, Exit, Wording, findings, warn};
 
 /// What to do about reports from before the election opened.
 pub(crate) const EARLY_REMEDY: &str =
@@ -36,11 +36,11 @@ pub(crate) fn blocking(answer: &ActEffect) -> Option<&Warning> {
 }
 
 /// A warning as the reason why nothing was signed.
-pub(crate) fn failure(warning: &Warning, wording: &Wording) -> Failure {
+pub(crate) fn failure(warning: &Warning, wording: &Wording) -> CliError {
     let failure = if warning.is(Code::TotalsOutdated) || warning.is(Code::TestLineVotes) {
-        Failure::usage(sentence(warning, wording))
+        CliError::usage(sentence(warning, wording))
     } else {
-        Failure::new(Exit::Refused, NOT_RECORDABLE).why(sentence(warning, wording))
+        CliError::new(Exit::Refused, NOT_RECORDABLE).why(sentence(warning, wording))
     };
     match Code::parse(&warning.code).map(remedy) {
         Some(remedy) => failure.advise(remedy),

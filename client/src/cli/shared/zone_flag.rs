@@ -4,10 +4,10 @@
 use clap::Args;
 use files::dates::{timestamp, zone_name};
 use jiff::tz::TimeZone;
-use setup::Written;
+use setup::WrittenPaths;
 use tlog::UnixSeconds;
 
-use crate::cli::shared::{Exit, OrFail, Outcome};
+use crate::cli::shared::{CliResult, Exit, OrFail};
 
 /// The time zone that dates the results.
 #[derive(Debug, Args)]
@@ -27,9 +27,9 @@ impl ZoneFlag {
     /// Writes the night's date and the time zone into the nodes' configurations.
     pub(crate) fn write_to_configs(
         &self,
-        election_files: &Written,
+        election_files: &WrittenPaths,
         opens: UnixSeconds,
-    ) -> Outcome<()> {
+    ) -> CliResult<()> {
         let Some((day, zone)) = self.day_and_zone(opens) else {
             return Ok(());
         };

@@ -1,14 +1,14 @@
 //! The mock node's answers about notes, receipts, the log and the units.
 
 use caucus::{ColumnId, UnitId};
-use ledger::{Act, LeafChange, View};
-use proto::convert::answer::Answer;
+use ledger::{CommandBody, LeafChange, View};
+use proto::convert::answer::SubmitAnswer;
 use proto::v1;
 use tlog::{LeafHash, LeafIndex};
 use tonic::service::Routes;
 use tonic::{Request, Response, Status, Streaming};
 
-use super::{Api, Manner};
+use super::{Api, NodeBehaviour};
 
 impl Api {
     /// All gRPC services of the mock node.
@@ -34,10 +34,10 @@ impl v1::submissions_server::Submissions for Api {
         let bytes = request.into_inner().note.to_vec();
         self.requests.lock().unwrap().notes.push(bytes.clone());
         let manner = self.responses().manner;
-        if let Manner::Claiming(answer) = manner {
+        if let NodeBehaviour::Claiming(answer) = manner {
             return Ok(Response::new(answer));
         }
-        if let Manner::Refusing(words) = manner {
+        if let NodeBehaviour::Refusing(words) = manner {
             let refusal = v1::Refusal {
                 code: "unknown_unit".to_owned(),
                 message: words.to_owned(),
@@ -49,14 +49,15 @@ impl v1::submissions_server::Submissions for Api {
             }));
         }
         let mut night = self.night.lock().unwrap();
-        let outcome = night.apply(Act::Note { bytes });
+        let outcome = night.apply(CommandBody::Note { bytes });
         let receipt = outcome.leaf().map(|leaf| match manner {
-            Manner::SameReceipt(receipt) => receipt.into(),
-            Manner::Honest | Manner::Mute | Manner::Refusing(_) | Manner::Claiming(_) => {
-                night.receipt(leaf.index, &[0, 1]).to_bytes().into()
-            }
+            NodeBehaviour::SameReceipt(receipt) => receipt.into(),
+            NodeBehaviour::Honest
+            | NodeBehaviour::Mute
+            | NodeBehaviour::Refusing(_)
+            | NodeBehaviour::Claiming(_) => night.receipt(leaf.index, &[0, 1]).to_bytes().into(),
         });
-        Ok(Response::new(Answer { outcome, receipt }.into()))
+        Ok(Response::new(SubmitAnswer { outcome, receipt }.into()))
     }
 }
 

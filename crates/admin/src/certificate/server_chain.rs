@@ -24,7 +24,7 @@ pub struct Chain(Vec<CertificateDer<'static>>);
 
 /// Why clients reject a certificate, or a server cannot use it.
 #[derive(Debug, thiserror::Error)]
-pub enum Unfit {
+pub enum ChainError {
     /// The file has no certificate, or no key, in PEM form.
     #[error("it is not a file in PEM form")]
     NotPem,
@@ -43,39 +43,44 @@ pub enum Unfit {
 
 impl Chain {
     /// Reads a PEM file.
-    pub fn parse(pem: &[u8]) -> Result<Self, Unfit> {
+    pub fn parse(pem: &[u8]) -> Result<Self, ChainError> {
         let parsed: Result<Vec<_>, _> = CertificateDer::pem_slice_iter(pem).collect();
         match parsed {
             Ok(certificates) if !certificates.is_empty() => Ok(Self(certificates)),
-            Ok(_) | Err(_) => Err(Unfit::NotPem),
+            Ok(_) | Err(_) => Err(ChainError::NotPem),
         }
     }
 
     /// Reads a PEM file and checks that its first certificate belongs to this key, which is PEM as well.
-    pub fn with_key(pem: &[u8], key: &[u8]) -> Result<Self, Unfit> {
+    pub fn with_key(pem: &[u8], key: &[u8]) -> Result<Self, ChainError> {
         let chain = Self::parse(pem)?;
-        let key = PrivateKeyDer::from_pem_slice(key).map_err(|_| Unfit::NotPem)?;
+        let key = PrivateKeyDer::from_pem_slice(key).map_err(|_| ChainError::NotPem)?;
         match CertifiedKey::from_der(chain.0.clone(), key, &provider()) {
             Ok(_) => Ok(chain),
-            Err(rustls::Error::InconsistentKeys(_)) => Err(Unfit::OtherKey),
-            Err(error) => Err(Unfit::Refused(error)),
+            Err(rustls::Error::InconsistentKeys(_)) => Err(ChainError::OtherKey),
+            Err(error) => Err(ChainError::Refused(error)),
         }
     }
 
     /// Checks whether clients that trust the certificates in this PEM file accept the chain for a name.
-    pub fn accepted_by(&self, ca_pem: &[u8], name: &str, now: UnixSeconds) -> Result<(), Unfit> {
+    pub fn accepted_by(
+        &self,
+        ca_pem: &[u8],
+        name: &str,
+        now: UnixSeconds,
+    ) -> Result<(), ChainError> {
         let mut roots = RootCertStore::empty();
         roots.add_parsable_certificates(Self::parse(ca_pem)?.0);
         let verifier = WebPkiServerVerifier::builder_with_provider(Arc::new(roots), provider());
-        let verifier = verifier.build().map_err(|_| Unfit::NotPem)?;
+        let verifier = verifier.build().map_err(|_| ChainError::NotPem)?;
         self.verify(&*verifier, name, now)
     }
 
     /// Checks whether browsers accept the chain for a name, using the authorities that this machine
     /// trusts.
-    pub fn accepted_by_browsers(&self, name: &str, now: UnixSeconds) -> Result<(), Unfit> {
+    pub fn accepted_by_browsers(&self, name: &str, now: UnixSeconds) -> Result<(), ChainError> {
         let verifier = Verifier::new(provider());
-        self.verify(&verifier.map_err(|_| Unfit::NoAuthorities)?, name, now)
+        self.verify(&verifier.map_err(|_| ChainError::NoAuthorities)?, name, now)
     }
 
     /// Checks whether the project's programs or browsers accept the chain for a name.
@@ -84,9 +89,9 @@ impl Chain {
         ca_pem: &[u8],
         name: &str,
         now: UnixSeconds,
-    ) -> Result<(), Unfit> {
+    ) -> Result<(), ChainError> {
         match self.accepted_by(ca_pem, name, now) {
-            Err(Unfit::UnknownAuthority) => self.accepted_by_browsers(name, now),
+            Err(ChainError::UnknownAuthority) => self.accepted_by_browsers(name, now),
             other => other,
         }
     }
@@ -96,16 +101,19 @@ impl Chain {
         verifier: &dyn ServerCertVerifier,
         name: &str,
         now: UnixSeconds,
-    ) -> Result<(), Unfit> {
-        let (leaf, intermediates) = self.0.split_first().ok_or(Unfit::NotPem)?;
-        let server = ServerName::try_from(name).map_err(|_| Unfit::OtherName(name.to_owned()))?;
+    ) -> Result<(), ChainError> {
+        let (leaf, intermediates) = self.0.split_first().ok_or(ChainError::NotPem)?;
+        let server =
+            ServerName::try_from(name).map_err(|_| ChainError::OtherName(name.to_owned()))?;
         let now = UnixTime::since_unix_epoch(Duration::from_secs(now.get()));
         let verified = verifier.verify_server_cert(leaf, intermediates, &server, &[], now);
-        verified.map(|_| ()).map_err(|error| Unfit::of(error, name))
+        verified
+            .map(|_| ())
+            .map_err(|error| ChainError::of(error, name))
     }
 }
 
-impl Unfit {
+impl ChainError {
     /// Why a client rejected a server of this name.
     pub fn of(error: rustls::Error, name: &str) -> Self {
         use CertificateError::{
@@ -171,19 +179,19 @@ mod tests {
         let certificate = api.certificate.as_bytes();
         let chain = Chain::with_key(certificate, api.key.as_bytes()).unwrap();
         let other = Chain::with_key(certificate, peer.key.as_bytes());
-        assert!(matches!(other, Err(Unfit::OtherKey)), "{other:?}");
+        assert!(matches!(other, Err(ChainError::OtherKey)), "{other:?}");
 
         let ca = authority.pair().certificate.as_bytes();
         chain.accepted_by(ca, "n1.example", NOW).unwrap();
         let other = chain.accepted_by(ca, "n2.example", NOW);
-        assert!(matches!(other, Err(Unfit::OtherName(_))), "{other:?}");
+        assert!(matches!(other, Err(ChainError::OtherName(_))), "{other:?}");
         let ended = chain.accepted_by(ca, "n1.example", UnixSeconds::new(2_000_000_000));
-        assert!(matches!(ended, Err(Unfit::Refused(_))), "{ended:?}");
+        assert!(matches!(ended, Err(ChainError::Refused(_))), "{ended:?}");
         let (stranger, _, _) = issued();
         let stranger = stranger.pair().certificate.as_bytes();
         let unknown = chain.accepted_by(stranger, "n1.example", NOW);
         assert!(
-            matches!(unknown, Err(Unfit::UnknownAuthority)),
+            matches!(unknown, Err(ChainError::UnknownAuthority)),
             "{unknown:?}"
         );
     }

@@ -4,7 +4,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
-use cluster_client::answer::Refused;
+use cluster_client::answer::NodeRefusal;
 use cluster_client::clock::Clock as _;
 use futures::future::join_all;
 use receipt::{AllowedBuilds, BuildName};
@@ -21,7 +21,7 @@ pub struct FreezeResult {
     /// The nodes that have stored them; they inform the others.
     pub nodes: Vec<String>,
     /// The nodes that refused them, each with its reason.
-    pub refused: Vec<(String, Refused)>,
+    pub refused: Vec<(String, NodeRefusal)>,
 }
 
 impl Controls<'_> {

@@ -357,7 +357,7 @@ mod tests {
     use proto::v1::node_status::Member;
 
     use super::*;
-    use cluster_client::answer::Trouble;
+    use cluster_client::answer::NodeFailure;
     use cluster_client::connection::NodeAddress;
 
     const DAY_SECONDS: u64 = 86_400;
@@ -416,14 +416,17 @@ mod tests {
     #[test]
     fn with_one_node_gone_no_other_may_be_restarted() {
         let mut view = view(three(&[3]));
-        view.nodes[2].1 = Err(Trouble::TimedOut);
+        view.nodes[2].1 = Err(NodeFailure::TimedOut);
         assert_eq!(
             problems(&view),
             [("nodes", Verdict::Failed), ("margin", Verdict::Failed)]
         );
         assert_eq!(restartable(&view), ["n3"]);
         let empty_view = View {
-            nodes: vec![(NodeAddress::parse("h:1").unwrap(), Err(Trouble::TimedOut))],
+            nodes: vec![(
+                NodeAddress::parse("h:1").unwrap(),
+                Err(NodeFailure::TimedOut),
+            )],
         };
         assert!(restartable(&empty_view).is_empty());
         assert_eq!(problems(&empty_view), [("nodes", Verdict::Failed)]);

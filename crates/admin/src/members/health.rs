@@ -3,7 +3,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use cluster_client::answer::Trouble;
+use cluster_client::answer::NodeFailure;
 use proto::health::{Cause, Severity};
 use proto::v1::NodeStatus;
 
@@ -112,7 +112,7 @@ pub fn awaits_init(view: &View) -> bool {
 /// One sentence for each address at which no node answers, with the node's id if the others know it.
 pub fn silent(view: &View) -> impl Iterator<Item = String> {
     view.silent().map(|(address, error)| {
-        let problem = if matches!(error, Trouble::Misbehaved(_)) {
+        let problem = if matches!(error, NodeFailure::Misbehaved(_)) {
             error.to_string()
         } else {
             format!("does not respond: {error}")

@@ -93,7 +93,7 @@ fn members(view: &View) -> impl Iterator<Item = &Member> {
 
 #[cfg(test)]
 mod tests {
-    use cluster_client::answer::Trouble;
+    use cluster_client::answer::NodeFailure;
 
     use super::*;
     use crate::members::faults::tests::failed;
@@ -129,7 +129,7 @@ mod tests {
         let at = |port| NodeAddress::parse(&format!("h:{port}")).unwrap();
         let nodes = (1..)
             .zip(nodes)
-            .map(|(port, it)| (at(port), it.ok_or(Trouble::TimedOut)));
+            .map(|(port, it)| (at(port), it.ok_or(NodeFailure::TimedOut)));
         View {
             nodes: nodes.collect(),
         }

@@ -40,7 +40,7 @@ pub mod view;
 
 use std::time::Duration;
 
-use cluster_client::answer::{Refused, Trouble};
+use cluster_client::answer::{NodeFailure, NodeRefusal};
 use cluster_client::clock::Clock;
 use cluster_client::connection::{self, NodeAddress};
 use tlog::NoteError;
@@ -89,18 +89,18 @@ pub(crate) async fn wait_for<T>(
 pub enum Error {
     /// No node claims to lead.
     #[error("{}", no_leader_message(.0))]
-    NoLeader(Vec<(NodeAddress, Trouble)>),
+    NoLeader(Vec<(NodeAddress, NodeFailure)>),
     #[error("the node at {address} gave no answer: {trouble}")]
     NoAnswer {
         address: NodeAddress,
-        trouble: Trouble,
+        trouble: NodeFailure,
     },
     /// No node gave an answer.
     #[error(transparent)]
     AllSilent(#[from] connection::Error),
     /// A node refused the order and gave this reason.
     #[error("refused ({}): {}", .0.code, .0.message)]
-    Refused(Refused),
+    Refused(NodeRefusal),
     /// An answer without a result.
     #[error("a node's answer is empty; it runs another version")]
     Empty,
@@ -149,7 +149,7 @@ pub enum Error {
     },
 }
 
-fn no_leader_message(errors: &[(NodeAddress, Trouble)]) -> String {
+fn no_leader_message(errors: &[(NodeAddress, NodeFailure)]) -> String {
     if errors.is_empty() {
         return "no node leads: an election may be under way".to_owned();
     }

@@ -3,7 +3,7 @@
 
 use std::time::Duration;
 
-use cluster_client::answer::Trouble;
+use cluster_client::answer::NodeFailure;
 use cluster_client::bundle;
 use cluster_client::clock::{Clock, SystemClock};
 use cluster_client::connection::Connections;
@@ -262,7 +262,7 @@ impl Error {
         if let Error::Refused(why) = self {
             return ["not_leader", "overtaken", "unknown"].contains(&why.code.as_str());
         }
-        matches!(self, Error::NoAnswer { trouble, .. } if !matches!(trouble, Trouble::Misbehaved(_)))
+        matches!(self, Error::NoAnswer { trouble, .. } if !matches!(trouble, NodeFailure::Misbehaved(_)))
     }
 }
 

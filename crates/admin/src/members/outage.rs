@@ -57,7 +57,7 @@ impl fmt::Display for Outage {
 
 #[cfg(test)]
 mod tests {
-    use cluster_client::answer::Trouble;
+    use cluster_client::answer::NodeFailure;
     use proto::v1::NodeStatus;
     use proto::v1::node_status::Member;
     use tlog::UnixSeconds;
@@ -92,7 +92,7 @@ mod tests {
         change(&mut nodes);
         let answer = |(port, status): (u16, Option<NodeStatus>)| {
             let address = format!("h:{port}").parse().unwrap();
-            (address, status.ok_or(Trouble::TimedOut))
+            (address, status.ok_or(NodeFailure::TimedOut))
         };
         View {
             nodes: (1..).zip(nodes).map(answer).collect(),

@@ -8,7 +8,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use crate::certificate;
-use crate::certificate::Unfit;
+use crate::certificate::ChainError;
 use cluster_client::connection::NodeAddress;
 use futures::future::join_all;
 use rustls::ClientConfig;
@@ -50,7 +50,7 @@ pub async fn phones(servers: &[NodeAddress], are_page_servers: bool) -> Option<C
         }
         Err(_) => vec![format!(
             "cannot check what phones accept: {}",
-            Unfit::NoAuthorities
+            ChainError::NoAuthorities
         )],
     };
     let passed = if are_page_servers {
@@ -120,7 +120,7 @@ fn shared_machine_faults(names: &[MachineChecks]) -> impl Iterator<Item = String
 enum PhoneCheck {
     /// With the last second in which its chain is valid.
     Accepted(Option<UnixSeconds>),
-    Refused(Unfit),
+    Refused(ChainError),
     NoAnswer,
 }
 
@@ -171,7 +171,7 @@ async fn check_certificate(
     tls_config: Arc<ClientConfig>,
 ) -> PhoneCheck {
     let Ok(name) = ServerName::try_from(host.to_owned()) else {
-        return PhoneCheck::Refused(Unfit::OtherName(host.to_owned()));
+        return PhoneCheck::Refused(ChainError::OtherName(host.to_owned()));
     };
     let handshake = async {
         let stream = TcpStream::connect(machine).await?;
@@ -183,7 +183,7 @@ async fn check_certificate(
             PhoneCheck::Accepted(chain.and_then(|chain| certificate::chain_expiry(chain).ok()))
         }
         Ok(Err(error)) => certificate_error(&error).map_or(PhoneCheck::NoAnswer, |error| {
-            PhoneCheck::Refused(Unfit::of(error, host))
+            PhoneCheck::Refused(ChainError::of(error, host))
         }),
         Err(_) => PhoneCheck::NoAnswer,
     }

@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use cluster_client::answer::Trouble;
+use cluster_client::answer::NodeFailure;
 use cluster_client::clock::Clock;
 use cluster_client::connection::{self, Connections, NodeAddress};
 use futures::future::join_all;
@@ -29,7 +29,7 @@ pub const OTHER_ELECTION: &str =
 #[derive(Debug, Clone)]
 pub struct View {
     /// Each address with the node's status, in the order of the addresses.
-    pub nodes: Vec<(NodeAddress, Result<NodeStatus, Trouble>)>,
+    pub nodes: Vec<(NodeAddress, Result<NodeStatus, NodeFailure>)>,
 }
 
 #[derive(Debug, Clone, Copy)]
@@ -59,7 +59,7 @@ impl View {
         if let Some(genesis) = view.genesis() {
             for (_, answer) in &mut view.nodes {
                 if answer.as_ref().is_ok_and(|it| it.genesis != genesis) {
-                    *answer = Err(Trouble::Misbehaved(OTHER_ELECTION.to_owned()));
+                    *answer = Err(NodeFailure::Misbehaved(OTHER_ELECTION.to_owned()));
                 }
             }
         }
@@ -98,7 +98,7 @@ impl View {
     }
 
     /// The addresses at which no node answered, each with the reason.
-    pub fn silent(&self) -> impl Iterator<Item = (&NodeAddress, &Trouble)> {
+    pub fn silent(&self) -> impl Iterator<Item = (&NodeAddress, &NodeFailure)> {
         let nodes = self.nodes.iter();
         nodes.filter_map(|(address, answer)| Some((address, answer.as_ref().err()?)))
     }
@@ -178,7 +178,7 @@ async fn fetch_status(
 mod tests {
     use super::*;
 
-    fn node(ordinal: u64, role: &str, term: u64) -> (NodeAddress, Result<NodeStatus, Trouble>) {
+    fn node(ordinal: u64, role: &str, term: u64) -> (NodeAddress, Result<NodeStatus, NodeFailure>) {
         let status = NodeStatus {
             node: format!("n{ordinal}"),
             ordinal,

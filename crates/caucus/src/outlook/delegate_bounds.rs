@@ -14,7 +14,7 @@ use crate::national_delegates::{Apportionment, OpenSeats, Votes};
 use crate::results::Results;
 use crate::roster::Roster;
 use crate::rules::{DelegateRounding, DelegateRule, Rules};
-use crate::sde::Sde;
+use crate::sde::Score;
 
 pub(super) fn can_change(
     (rules, roster): (&Rules, &Roster),
@@ -35,11 +35,11 @@ pub(super) fn can_change(
     let worth = |unit: &OpenUnit<'_>, number| {
         let county = unit.unit.section().and_then(|id| roster.section(id));
         county.map_or_else(
-            || Sde::of_number(number),
+            || Score::of_number(number),
             |it| it.worth_of(Delegates::of_sum(number)),
         )
     };
-    let by_group = |value: &dyn Fn(usize) -> Sde| -> Votes {
+    let by_group = |value: &dyn Fn(usize) -> Score| -> Votes {
         let groups = rules.groups().iter().enumerate();
         groups
             .map(|(index, it)| (it.id.clone(), value(index)))
@@ -74,8 +74,8 @@ pub(super) fn can_change(
 }
 
 /// Each line can gain its width, and one line the `free` votes too.
-fn extreme_cases(fixed: &Votes, widths: &Votes, free: &Sde) -> BTreeSet<Votes> {
-    let claimed = widths.iter().filter(|(_, it)| **it > Sde::zero());
+fn extreme_cases(fixed: &Votes, widths: &Votes, free: &Score) -> BTreeSet<Votes> {
+    let claimed = widths.iter().filter(|(_, it)| **it > Score::zero());
     let mut backgrounds = BTreeSet::from([fixed.clone()]);
     for least in claimed.clone().map(|(id, _)| Some(id)).chain([None]) {
         let others = claimed.clone().filter(|(id, _)| Some(*id) != least);
@@ -92,7 +92,7 @@ fn extreme_cases(fixed: &Votes, widths: &Votes, free: &Sde) -> BTreeSet<Votes> {
     cases
 }
 
-fn raised(mut votes: Votes, id: &GroupId, gain: &Sde) -> Votes {
+fn raised(mut votes: Votes, id: &GroupId, gain: &Score) -> Votes {
     votes.entry(id.clone()).and_modify(|it| *it = it.plus(gain));
     votes
 }

@@ -3,7 +3,7 @@
 use alloc::collections::BTreeMap;
 use alloc::vec::Vec;
 
-use super::{OpenReason, UnitState};
+use super::{OpenReason, UnitInput};
 use crate::ballots::BaseTerms;
 use crate::count::Delegates;
 use crate::delegates::{Award, award, delegates_to_elect};
@@ -11,7 +11,7 @@ use crate::id::UnitId;
 use crate::results::ResultRow;
 use crate::roster::{Kind, Unit};
 use crate::rules::{Pool, Rules};
-use crate::sde::Sde;
+use crate::sde::Score;
 use crate::tie::TieKind;
 use crate::worksheet::Worksheet;
 
@@ -61,13 +61,13 @@ pub(super) struct OpenPool<'a> {
     pub(super) pool: &'a Pool,
     pub(super) rows: Option<&'a [ResultRow]>,
     /// The most that one group can have of the pool, if a site's attendance is open.
-    pub(super) max: Sde,
+    pub(super) max: Score,
     pub(super) units: Vec<OpenUnit<'a>>,
 }
 
 impl<'a> OpenUnit<'a> {
     /// The unit, if something is open about it.
-    pub(super) fn new(rules: &Rules, state: &UnitState<'a>, claims: &ClaimsByUnit) -> Option<Self> {
+    pub(super) fn new(rules: &Rules, state: &UnitInput<'a>, claims: &ClaimsByUnit) -> Option<Self> {
         let unit = state.unit;
         let worksheet = state.worksheet;
         let claims = claims.get(&state.unit.id);
@@ -181,7 +181,7 @@ impl OpenPool<'_> {
     }
 
     /// How much the leader's margin over the rival shrinks if the whole pool goes to the rival.
-    pub(super) fn swing(&self, leader: usize, rival: usize) -> Sde {
+    pub(super) fn swing(&self, leader: usize, rival: usize) -> Score {
         let sde_of = |index: usize| {
             let row = self.rows.and_then(|rows| rows.get(index));
             row.map_or_default(|row| row.sde.clone())
@@ -193,13 +193,13 @@ impl OpenPool<'_> {
 
 /// What one group would have of the pool if all of the pool's people had been at this site. That is more than the pool
 /// is worth if the site's sheet awards too many delegates.
-pub(super) fn max_pool_worth(rules: &Rules, pool: &Pool, state: &UnitState<'_>) -> Sde {
+pub(super) fn max_pool_worth(rules: &Rules, pool: &Pool, state: &UnitInput<'_>) -> Score {
     let Some(worksheet) = state.worksheet else {
-        return Sde::zero();
+        return Score::zero();
     };
     let to_elect = delegates_to_elect(rules, state.unit, rules.attendees(worksheet));
     let current = Delegates::of_sum(worksheet.total(rules.form().result()));
-    Sde::precinct(current, pool.worth, to_elect)
+    Score::precinct(current, pool.worth, to_elect)
 }
 
 /// The least and the most delegates that each group can have after a game of chance that is due and not recorded, in

@@ -4,7 +4,7 @@ use alloc::vec::Vec;
 
 use super::open_questions::{ClaimsByUnit, OpenUnit};
 use super::{
-    Decision, OpenQuestion, Outlook, OutlookArea, OutlookInput, UnitState, delegate_bounds,
+    Decision, OpenQuestion, Outlook, OutlookArea, OutlookInput, UnitInput, delegate_bounds,
     reported_totals, vote_bounds,
 };
 use crate::group_total::TotalsError;
@@ -13,7 +13,7 @@ use crate::results::Results;
 use crate::roster::Roster;
 use crate::rules::Rules;
 use crate::scale::Scale;
-use crate::sde::Sde;
+use crate::sde::Score;
 
 /// Whether these units can change the seats or the leader of a whole contest with these results, and whether they can
 /// change its national delegates. Unlike [`outlook`](super::outlook) it adds up no sheets, so a count needs only its
@@ -21,7 +21,7 @@ use crate::sde::Sde;
 pub fn lead_and_delegates_can_change(
     (rules, roster): (&Rules, &Roster),
     (ranking, results): (&Ranking, &Results),
-    units: &[UnitState<'_>],
+    units: &[UnitInput<'_>],
     claims: &ClaimsByUnit,
 ) -> Result<(bool, bool), TotalsError> {
     let open: Vec<_> = units
@@ -45,7 +45,7 @@ pub fn lead_and_delegates_can_change(
 
 impl OutlookInput<'_> {
     pub(super) fn with_outcome(&self, mut outlook: Outlook) -> Outlook {
-        let area = outlook.contest.clone();
+        let area = outlook.area.clone();
         let results = self.results;
         let open = self.open_precincts(&area);
         let ranking = match &area {
@@ -63,7 +63,7 @@ impl OutlookInput<'_> {
             && (ranking.as_ref()).is_some_and(|it| self.can_overtake(&area, it));
         let Some(ranking) = ranking.filter(|_| self.rules.award().is_none()) else {
             let is_open = |it: &super::Rival| {
-                it.decision != Decision::Decided && it.open.total() > Sde::zero()
+                it.decision != Decision::Decided && it.open.total() > Score::zero()
             };
             let is_decided = outlook.decision == Decision::Decided && !delegates_can_change;
             return Outlook {
@@ -116,8 +116,8 @@ impl OutlookInput<'_> {
                 let open = self.open_sizes(area, top.place, line.place).total();
                 // A tie also ends if the first of the tied gains, or another of them loses.
                 let ends_tie = top.total == line.total
-                    && self.open_sizes(area, line.place, top.place).total() > Sde::zero();
-                ends_tie || open > Sde::zero() && top.total <= line.total.plus(&open)
+                    && self.open_sizes(area, line.place, top.place).total() > Score::zero();
+                ends_tie || open > Score::zero() && top.total <= line.total.plus(&open)
             })
     }
 
@@ -150,7 +150,7 @@ fn questions_by_max_votes(open: &[&OpenUnit<'_>]) -> Vec<OpenQuestion> {
     let questions = open.iter().map(|unit| OpenQuestion {
         unit: unit.unit.id.clone(),
         kind: unit.kind,
-        effect: Sde::of_number(unit.widest_range()),
+        effect: Score::of_number(unit.widest_range()),
         pool: None,
     });
     let mut questions: Vec<OpenQuestion> = questions.collect();

@@ -8,7 +8,7 @@ use alloc::string::String;
 use alloc::vec::Vec;
 use core::fmt;
 
-use super::Needs;
+use super::RequiredShare;
 use crate::count::Delegates;
 use crate::id::{DistrictId, GroupId};
 use crate::phrases::{counted, listed, with_full_stops};
@@ -22,9 +22,9 @@ pub struct DelegateRule {
     /// Pledged party leaders and elected officials.
     pub party_leaders: Delegates,
     /// The share of a part's votes that a candidate needs for any of its delegates.
-    pub threshold: Option<Needs>,
+    pub threshold: Option<RequiredShare>,
     /// The share of all votes that takes every delegate.
-    pub takes_all: Option<Needs>,
+    pub takes_all: Option<RequiredShare>,
     /// How shares become whole delegates.
     pub rounding: DelegateRounding,
     /// The lines whose votes count, but win no delegate. [`Rules::national_rule`](super::Rules::national_rule) fills it.
@@ -130,7 +130,7 @@ impl DelegateRule {
         let location = if is_separate { " there" } else { "" };
         let start = self.takes_all.map_or("The", |_| "Otherwise the");
         let [takes_all, threshold] =
-            [self.takes_all, self.threshold].map(|it| it.map(Needs::in_words));
+            [self.takes_all, self.threshold].map(|it| it.map(RequiredShare::in_words));
         let condition = threshold.map(|it| format!(" with {it} of the votes{location}"));
         let who = condition.unwrap_or_default();
         let proportion = "share them in proportion to their votes";
@@ -148,7 +148,8 @@ impl DelegateRule {
                 "{start} candidate{who} who has the most votes in the whole state takes all"
             ),
         };
-        let lacks = |share: Option<Needs>| share.is_none() && self.rounding.is_proportional();
+        let lacks =
+            |share: Option<RequiredShare>| share.is_none() && self.rounding.is_proportional();
         let sentences = [
             is_separate.then(|| "Each part is divided separately".into()),
             takes_all.map(|it| format!("A candidate with {it} of {owner} votes takes all")),

@@ -8,7 +8,7 @@ use core::fmt;
 
 use super::{MAX_GROUPS, Share};
 use crate::column::ColumnId;
-use crate::sde::{Sde, percent, product};
+use crate::sde::{Score, percent, product};
 
 /// How a count is won. The default is one seat, one mark and no threshold.
 ///
@@ -17,13 +17,13 @@ use crate::sde::{Sde, percent, product};
 pub struct Method {
     seats: u8,
     marks: u8,
-    threshold: Option<Needs>,
+    threshold: Option<RequiredShare>,
     is_partial: bool,
 }
 
 /// The share that an answer or a candidate must reach.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub struct Needs {
+pub struct RequiredShare {
     /// Whether exactly the share is enough.
     pub is_inclusive: bool,
     pub share: Share,
@@ -53,7 +53,11 @@ impl Default for Method {
 
 impl Method {
     /// The error says which limit the numbers break.
-    pub fn new(seats: u8, marks: u8, threshold: Option<Needs>) -> Result<Self, &'static str> {
+    pub fn new(
+        seats: u8,
+        marks: u8,
+        threshold: Option<RequiredShare>,
+    ) -> Result<Self, &'static str> {
         if !(1..=MAX_GROUPS).contains(&usize::from(seats)) {
             return Err("a contest has 1 to 64 seats");
         }
@@ -82,7 +86,7 @@ impl Method {
     }
 
     /// The threshold, if there is one.
-    pub const fn needs(self) -> Option<Needs> {
+    pub const fn needs(self) -> Option<RequiredShare> {
         self.threshold
     }
 
@@ -137,7 +141,7 @@ impl fmt::Display for Method {
     }
 }
 
-impl Needs {
+impl RequiredShare {
     /// `None` for more than everything, which no result reaches.
     pub const fn new(is_inclusive: bool, share: Share, base: Base) -> Option<Self> {
         if !is_inclusive && share.numerator() == share.denominator() {
@@ -163,15 +167,16 @@ impl Needs {
     }
 
     /// Whether `part` of `all` is enough. Zero never is.
-    pub(crate) fn is_reached(self, part: &Sde, all: &Sde) -> bool {
-        let multiply = |value: &Sde, factor| product(value.ratio(), Sde::of_number(factor).ratio());
+    pub(crate) fn is_reached(self, part: &Score, all: &Score) -> bool {
+        let multiply =
+            |value: &Score, factor| product(value.ratio(), Score::of_number(factor).ratio());
         let actual = multiply(part, self.share.denominator());
         let needed = multiply(all, self.share.numerator());
-        *part > Sde::zero() && (actual > needed || self.is_inclusive && actual == needed)
+        *part > Score::zero() && (actual > needed || self.is_inclusive && actual == needed)
     }
 
     /// Whether `part` of `all`, as a percentage with these decimals, is on its own side of the threshold.
-    fn is_clear_with(self, places: u8, part: &Sde, all: &Sde) -> bool {
+    fn is_clear_with(self, places: u8, part: &Score, all: &Score) -> bool {
         let printed = part.percent_of(all, places);
         if !self.is_reached(part, all) {
             return printed != percent(self.share.numerator(), self.share.denominator(), places);
@@ -183,10 +188,12 @@ impl Needs {
 
     /// `part` as a percentage of `all`. It has more than one decimal if rounding would carry it across a threshold,
     /// or make it nothing or everything.
-    pub(crate) fn percent(thresholds: &[Self], part: &Sde, all: &Sde) -> Option<String> {
+    pub(crate) fn percent(thresholds: &[Self], part: &Score, all: &Score) -> Option<String> {
         let is_clear = |places: &u8| {
             let ends = [0, 1].map(|it| percent(it, 1, *places));
-            (*part == Sde::zero() || part == all || !ends.contains(&part.percent_of(all, *places)))
+            (*part == Score::zero()
+                || part == all
+                || !ends.contains(&part.percent_of(all, *places)))
                 && thresholds
                     .iter()
                     .all(|it| it.is_clear_with(*places, part, all))

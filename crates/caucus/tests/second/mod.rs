@@ -13,7 +13,7 @@ use caucus::{Award, GroupId, TieKind};
 
 /// The result of the counts alone.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub(crate) enum Outcome {
+pub(crate) enum CountResult {
     /// One delegate, no groups.
     WholeRoom,
     /// No group is viable.
@@ -50,13 +50,13 @@ pub(crate) fn outcome(
     room: u64,
     ids: &[&GroupId],
     sizes: &[u64],
-) -> Outcome {
+) -> CountResult {
     if room == 0 {
-        return Outcome::Nothing;
+        return CountResult::Nothing;
     }
     let step = usize::try_from(elect.clamp(1, 4) - 1).unwrap();
     let Some((above, below)) = numbers.shares[step] else {
-        return Outcome::WholeRoom;
+        return CountResult::WholeRoom;
     };
     // If the threshold is rounded down, a group may be less than one person short of the share.
     let missing = if numbers.up { 0 } else { below - 1 };
@@ -66,7 +66,7 @@ pub(crate) fn outcome(
         .map(|(index, size)| (index, *size))
         .collect();
     if viable.is_empty() {
-        return Outcome::Nobody;
+        return CountResult::Nobody;
     }
     let seats = usize::try_from(elect).unwrap();
     let mut claims = Vec::new();
@@ -96,7 +96,7 @@ fn grant(
     granted: usize,
     viable: &[(usize, u64)],
     ids: &[&GroupId],
-) -> Outcome {
+) -> CountResult {
     let mut certain = vec![0; ids.len()];
     for (index, _) in viable {
         certain[*index] = floor;
@@ -118,7 +118,7 @@ fn grant(
         }
     }
     let certain = ids.iter().zip(certain).filter(|(_, count)| *count > 0);
-    Outcome::Split {
+    CountResult::Split {
         certain: certain.map(|(id, count)| ((*id).clone(), count)).collect(),
         tied,
         winners,
@@ -126,12 +126,12 @@ fn grant(
 }
 
 /// The first implementation's result in the types of the second.
-pub(crate) fn in_these_words(award: &Award) -> Outcome {
+pub(crate) fn in_these_words(award: &Award) -> CountResult {
     match award {
-        Award::OneDelegate { .. } => Outcome::WholeRoom,
-        Award::NobodyViable { .. } => Outcome::Nobody,
-        Award::Nothing => Outcome::Nothing,
-        Award::Settled { by, .. } => Outcome::Split {
+        Award::OneDelegate { .. } => CountResult::WholeRoom,
+        Award::NobodyViable { .. } => CountResult::Nobody,
+        Award::Nothing => CountResult::Nothing,
+        Award::Settled { by, .. } => CountResult::Split {
             certain: by
                 .iter()
                 .map(|(group, count)| (group.clone(), count.get()))
@@ -150,7 +150,7 @@ pub(crate) fn in_these_words(award: &Award) -> Outcome {
                 let lost = if tied.contains(group) { lost } else { 0 };
                 (group.clone(), count.get() - lost)
             });
-            Outcome::Split {
+            CountResult::Split {
                 certain: certain.filter(|(_, count)| *count > 0).collect(),
                 tied,
                 winners,

@@ -71,7 +71,7 @@ pub struct Desks {
 
 /// Why something was not done.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
-pub enum NotDone {
+pub enum DeskError {
     #[error("{message}")]
     Refused {
         /// The refusal's name.
@@ -128,7 +128,7 @@ impl Desks {
     }
 
     /// The desk as this session sees it; without a session, only the queues.
-    pub async fn desk(&self, session: Option<&str>) -> Result<Desk, NotDone> {
+    pub async fn desk(&self, session: Option<&str>) -> Result<Desk, DeskError> {
         let answer = self.ask_any(Method::GET, DESK_PATH, |it| with_session(it, session));
         parse_answer(&answer.await?)
     }
@@ -159,21 +159,25 @@ impl Desks {
     }
 
     /// Sends the same request to every node, and returns each answer.
-    pub async fn ask_each(&self, request: &DeskRequest) -> Vec<Result<Desk, NotDone>> {
+    pub async fn ask_each(&self, request: &DeskRequest) -> Vec<Result<Desk, DeskError>> {
         let body = serde_json::to_vec(request).unwrap_or_default();
         let answers = self.ask_all(Method::POST, ACTS_PATH, |it| it.body(body.clone()));
         answers.await
     }
 
     /// Sends a request for the person who is signed in with this session.
-    pub async fn ask(&self, session: Option<&str>, request: &DeskRequest) -> Result<Desk, NotDone> {
+    pub async fn ask(
+        &self,
+        session: Option<&str>,
+        request: &DeskRequest,
+    ) -> Result<Desk, DeskError> {
         let body = serde_json::to_vec(request).unwrap_or_default();
         let complete = |builder| with_session(builder, session).body(body.clone());
         parse_answer(&self.ask_any(Method::POST, ACTS_PATH, complete).await?)
     }
 
     /// Sends an image that was announced, until a majority of the nodes has it.
-    pub async fn send_image(&self, bytes: &[u8]) -> Result<Hash, NotDone> {
+    pub async fn send_image(&self, bytes: &[u8]) -> Result<Hash, DeskError> {
         let hash = sha256(bytes);
         let mut offset = 0;
         loop {
@@ -190,35 +194,39 @@ impl Desks {
     }
 
     /// Whether headquarters has this image: an item names it, and a majority of the nodes stores it.
-    pub async fn has_image(&self, hash: &Hash) -> Result<bool, NotDone> {
+    pub async fn has_image(&self, hash: &Hash) -> Result<bool, DeskError> {
         let path = format!("/v1/images/{}/from/0", hash.to_hex());
         match self.ask_any(Method::POST, &path, |it| it).await {
             Ok(answer) => Ok(parse_answer::<UploadProgress>(&answer)?.stored),
-            Err(NotDone::Refused { .. }) => Ok(false),
+            Err(DeskError::Refused { .. }) => Ok(false),
             Err(error) => Err(error),
         }
     }
 
     /// An image, for a person who is signed in.
-    pub async fn image(&self, session: &str, hash: &Hash) -> Result<Vec<u8>, NotDone> {
+    pub async fn image(&self, session: &str, hash: &Hash) -> Result<Vec<u8>, DeskError> {
         let path = format!("/v1/images/{}", hash.to_hex());
         let answer = self.ask_any(Method::GET, &path, |it| it.bearer_auth(session));
         answer.await
     }
 
     /// Every stored photograph. `request` is a registrar's signed request to read.
-    pub async fn photographs(&self, request: &SignedNote) -> Result<Vec<Photograph>, NotDone> {
+    pub async fn photographs(&self, request: &SignedNote) -> Result<Vec<Photograph>, DeskError> {
         let answer = self.read_signed(request, "/v1/headquarters/photographs");
         parse_answer(&answer.await?)
     }
 
     /// As [`Self::image`], for a registrar.
-    pub async fn photograph(&self, request: &SignedNote, hash: &Hash) -> Result<Vec<u8>, NotDone> {
+    pub async fn photograph(
+        &self,
+        request: &SignedNote,
+        hash: &Hash,
+    ) -> Result<Vec<u8>, DeskError> {
         self.read_signed(request, &format!("/v1/images/{}", hash.to_hex()))
             .await
     }
 
-    async fn read_signed(&self, request: &SignedNote, path: &str) -> Result<Vec<u8>, NotDone> {
+    async fn read_signed(&self, request: &SignedNote, path: &str) -> Result<Vec<u8>, DeskError> {
         let authorization = format!("Note {}", tlog::b64::encode(request.bytes()));
         let complete = |builder: RequestBuilder| builder.header("authorization", &authorization);
         self.ask_any(Method::GET, path, complete).await
@@ -230,7 +238,7 @@ impl Desks {
         method: Method,
         path: &str,
         complete: impl Fn(RequestBuilder) -> RequestBuilder,
-    ) -> Vec<Result<T, NotDone>> {
+    ) -> Vec<Result<T, DeskError>> {
         let request = |node: &String| self.client.request(method.clone(), format!("{node}{path}"));
         let requests = self.nodes.iter().map(request).map(complete);
         let calls = requests.map(|it| fetch_json(it, self.election));
@@ -243,7 +251,7 @@ impl Desks {
         method: Method,
         path: &str,
         complete: impl Fn(RequestBuilder) -> RequestBuilder,
-    ) -> Result<Vec<u8>, NotDone> {
+    ) -> Result<Vec<u8>, DeskError> {
         let start = Instant::now();
         let mut last_error = "there are no nodes".to_owned();
         loop {
@@ -252,7 +260,7 @@ impl Desks {
             for (index, node) in nodes.take(self.nodes.len()) {
                 let request = self.client.request(method.clone(), format!("{node}{path}"));
                 match send_request(complete(request), self.election).await {
-                    Err(NotDone::Unavailable(reason)) => last_error = format!("{node}: {reason}"),
+                    Err(DeskError::Unavailable(reason)) => last_error = format!("{node}: {reason}"),
                     result => {
                         self.last_answered.store(index, Ordering::Relaxed);
                         return result;
@@ -260,7 +268,7 @@ impl Desks {
                 }
             }
             if start.elapsed() > RETRY_BUDGET {
-                return Err(NotDone::Unavailable(last_error));
+                return Err(DeskError::Unavailable(last_error));
             }
             tokio::time::sleep(RETRY_PAUSE).await;
         }
@@ -277,12 +285,12 @@ fn with_session(request: RequestBuilder, session: Option<&str>) -> RequestBuilde
 async fn send_request(
     request: RequestBuilder,
     election: Option<Fingerprint>,
-) -> Result<Vec<u8>, NotDone> {
+) -> Result<Vec<u8>, DeskError> {
     let unavailable =
-        |error: reqwest::Error| NotDone::Unavailable(crate::cause::root_cause(&error));
+        |error: reqwest::Error| DeskError::Unavailable(crate::cause::root_cause(&error));
     let answer = request.send().await.map_err(unavailable)?;
     if is_of_other_election(answer.headers(), election.as_ref()) {
-        return Err(NotDone::Unavailable(OTHER_ELECTION.to_owned()));
+        return Err(DeskError::Unavailable(OTHER_ELECTION.to_owned()));
     }
     let status = answer.status();
     let body = answer.bytes().await.map_err(unavailable)?.to_vec();
@@ -295,11 +303,11 @@ async fn send_request(
         || status == StatusCode::REQUEST_TIMEOUT
         || body_text().contains(UNKNOWN_REQUEST)
     {
-        return Err(NotDone::Unavailable(body_text()));
+        return Err(DeskError::Unavailable(body_text()));
     }
     Err(match serde_json::from_slice::<RefusalBody>(&body) {
-        Ok(RefusalBody { code, message }) => NotDone::Refused { code, message },
-        Err(_) => NotDone::Refused {
+        Ok(RefusalBody { code, message }) => DeskError::Refused { code, message },
+        Err(_) => DeskError::Refused {
             code: status.as_str().to_owned(),
             message: body_text(),
         },
@@ -338,11 +346,11 @@ fn sign_as_lists<T: Clone, S: Signable>(
 async fn fetch_json<T: DeserializeOwned>(
     request: RequestBuilder,
     election: Option<Fingerprint>,
-) -> Result<T, NotDone> {
+) -> Result<T, DeskError> {
     parse_answer(&send_request(request, election).await?)
 }
 
-fn parse_answer<T: DeserializeOwned>(body: &[u8]) -> Result<T, NotDone> {
+fn parse_answer<T: DeserializeOwned>(body: &[u8]) -> Result<T, DeskError> {
     serde_json::from_slice(body)
-        .map_err(|error| NotDone::Unavailable(format!("an answer that makes no sense: {error}")))
+        .map_err(|error| DeskError::Unavailable(format!("an answer that makes no sense: {error}")))
 }

@@ -4,11 +4,11 @@ use headquarters::readiness::{Findings, Readiness};
 use reqwest::Method;
 use tlog::{NoteError, SignerKey};
 
-use crate::desks::{Desks, NotDone, sign_note};
+use crate::desks::{DeskError, Desks, sign_note};
 
 impl Desks {
     /// Each node's own checks, in the order of the nodes.
-    pub async fn readiness(&self) -> Vec<Result<Readiness, NotDone>> {
+    pub async fn readiness(&self) -> Vec<Result<Readiness, DeskError>> {
         let path = "/v1/headquarters/readiness";
         self.ask_all(Method::GET, path, |it| it).await
     }
@@ -18,7 +18,7 @@ impl Desks {
         &self,
         findings: &Findings,
         key: &SignerKey,
-    ) -> Result<Vec<Result<Readiness, NotDone>>, NoteError> {
+    ) -> Result<Vec<Result<Readiness, DeskError>>, NoteError> {
         let note = sign_note(findings, key)?;
         let path = "/v1/headquarters/findings";
         let answers = self.ask_all(Method::POST, path, |it| it.body(note.clone()));

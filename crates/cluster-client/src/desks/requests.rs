@@ -1,6 +1,6 @@
 //! The requests of chairs to headquarters.
 
-use headquarters::{ChairRequest, DeskRequest, Wish};
+use headquarters::{ChairRequest, ChairRequestKind, DeskRequest};
 use receipt::Election;
 use tlog::{NoteError, SignerKey, UnixSeconds, b64};
 
@@ -12,7 +12,7 @@ use super::sign_note;
 pub fn request(
     election: &Election,
     unit: &UnitId,
-    wish: Wish,
+    wish: ChairRequestKind,
     now: UnixSeconds,
     key: &SignerKey,
 ) -> Result<DeskRequest, NoteError> {

@@ -7,13 +7,13 @@ use std::sync::atomic::{AtomicU64, Ordering};
 use crate::clock::{Clock as _, SystemClock};
 use crate::random::{Random as _, SystemRandom};
 use headquarters::{
-    Act, Desk, DeskRequest, NewSession, SecretHash, SessionAct, SignInWith, Signable, card_key,
-    session_key,
+    Desk, DeskAction, DeskRequest, NewSession, SecretHash, SessionAct, SignInWith, Signable,
+    card_key, session_key,
 };
 use receipt::{Election, VoucherCode};
 use tlog::{SignerKey, b64};
 
-use super::{Desks, MALFORMED, NotDone, sign_note};
+use super::{DeskError, Desks, MALFORMED, sign_note};
 
 /// The session of a person or a program that is signed in.
 #[derive(Debug, Clone)]
@@ -41,7 +41,7 @@ impl Session {
         card: &VoucherCode,
         pin: &str,
         station: &str,
-    ) -> Result<Self, NotDone> {
+    ) -> Result<Self, DeskError> {
         let time = desks.desk(None).await?.time;
         let time = time.unwrap_or_else(|| SystemClock::start().unix().get().saturating_mul(1_000));
         let card_signer = card_key(card);
@@ -93,7 +93,7 @@ impl Session {
     }
 
     /// Does an act. If an answer is lost, the request is sent again, but a proven act is still done only once.
-    pub async fn act(&self, act: Act) -> Result<Desk, NotDone> {
+    pub async fn act(&self, act: DeskAction) -> Result<Desk, DeskError> {
         let request = match &self.signer {
             Some(signer) => signer.sign(act)?,
             None => DeskRequest::Act(act),
@@ -101,13 +101,13 @@ impl Session {
         self.desks.ask(Some(&self.token), &request).await
     }
 
-    pub async fn look(&self) -> Result<Desk, NotDone> {
+    pub async fn look(&self) -> Result<Desk, DeskError> {
         self.desks.desk(Some(&self.token)).await
     }
 }
 
 impl SessionSigner {
-    fn sign(&self, act: Act) -> Result<DeskRequest, NotDone> {
+    fn sign(&self, act: DeskAction) -> Result<DeskRequest, DeskError> {
         let act = SessionAct {
             election: self.election.clone(),
             genesis: self.genesis.clone(),
@@ -120,8 +120,8 @@ impl SessionSigner {
     }
 }
 
-fn sign(request: &impl Signable, key: &SignerKey) -> Result<String, NotDone> {
-    sign_note(request, key).map_err(|error| NotDone::Refused {
+fn sign(request: &impl Signable, key: &SignerKey) -> Result<String, DeskError> {
+    sign_note(request, key).map_err(|error| DeskError::Refused {
         code: MALFORMED.to_owned(),
         message: error.to_string(),
     })

@@ -7,11 +7,11 @@ use serde::{Deserialize, Serialize};
 pub use ledger::{Effect, Head, LeafRef, Outcome};
 
 /// A node's answer to one note. Its receipt must be verified before it is trusted.
-pub type Answer = proto::convert::answer::Answer<Refused>;
+pub type NodeAnswer = proto::convert::answer::SubmitAnswer<NodeRefusal>;
 
 /// Why a note was not recorded.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Refused {
+pub struct NodeRefusal {
     /// The stable name of the reason.
     pub code: String,
     /// The reason in words.
@@ -25,7 +25,7 @@ pub struct Refused {
 
 /// Why a node gave no usable answer. In every case the client tries another node.
 #[derive(Debug, Clone, PartialEq, Eq, derive_more::Display)]
-pub enum Trouble {
+pub enum NodeFailure {
     /// No connection.
     #[display("no connection ({_0})")]
     Unreachable(String),
@@ -43,7 +43,7 @@ pub enum Trouble {
     Misbehaved(String),
 }
 
-impl Trouble {
+impl NodeFailure {
     /// How a node of any release begins its answer before it has joined a cluster.
     pub(crate) const NO_ELECTION: &str = "this node has no election yet";
 

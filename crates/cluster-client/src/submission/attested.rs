@@ -19,7 +19,7 @@ use receipt::leaf::{AttestedFigures, Evidence};
 use serde::de::{Deserializer, Error, Unexpected, Visitor};
 use serde::{Deserialize, Serialize};
 
-use crate::sheet::{BadSheet, Game, Row, Sheet, Written};
+use crate::sheet::{BadSheet, CellValue, Game, Row, Sheet};
 use crate::typed;
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize)]
@@ -43,7 +43,7 @@ pub type AttestedSheet = Sheet<Cell>;
 
 pub type AttestedRow = Row<Cell>;
 
-impl Written for Cell {
+impl CellValue for Cell {
     fn read<'de, D: Deserializer<'de>>(deserializer: D) -> Result<Option<Cell>, D::Error> {
         Cell::deserialize(deserializer).map(Some)
     }

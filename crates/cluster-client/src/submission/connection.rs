@@ -20,7 +20,7 @@ use tonic::transport::{Certificate, Channel, ClientTlsConfig, Endpoint};
 
 use self::classify::{classify_status, may_be_choosing_leader};
 use super::read_key::ReadKey;
-use crate::answer::{Answer, Trouble};
+use crate::answer::{NodeAnswer, NodeFailure};
 use crate::cause;
 use crate::retry::Courier;
 
@@ -113,7 +113,7 @@ pub enum Error {
     },
     /// Every node was asked; these are their failures.
     #[error("none of {} nodes gave an answer: {}", .0.len(), each_trouble(.0))]
-    AllFailed(Vec<(NodeAddress, Trouble)>),
+    AllFailed(Vec<(NodeAddress, NodeFailure)>),
 }
 
 impl Error {
@@ -124,15 +124,16 @@ impl Error {
         };
         let answers = troubles.iter().map(|(_, trouble)| trouble);
         let mut answers = answers
-            .filter(|it| !matches!(it, Trouble::Unreachable(_) | Trouble::TimedOut))
+            .filter(|it| !matches!(it, NodeFailure::Unreachable(_) | NodeFailure::TimedOut))
             .peekable();
         answers.peek().is_some()
-            && answers.all(|it| matches!(it, Trouble::Unavailable(why) if why == OTHER_ELECTION))
+            && answers
+                .all(|it| matches!(it, NodeFailure::Unavailable(why) if why == OTHER_ELECTION))
     }
 }
 
 /// Each node with the reason why it did not answer, in one line.
-pub fn each_trouble(troubles: &[(NodeAddress, Trouble)]) -> String {
+pub fn each_trouble(troubles: &[(NodeAddress, NodeFailure)]) -> String {
     let lines = troubles
         .iter()
         .map(|(address, trouble)| format!("{address}: {trouble}"));
@@ -280,7 +281,7 @@ impl Connections {
     pub async fn any_that<T, U, F: Call<T>>(
         &self,
         ask: impl Fn(Channel) -> F,
-        accept: impl FnMut(T) -> Result<U, Trouble>,
+        accept: impl FnMut(T) -> Result<U, NodeFailure>,
     ) -> Result<U, Error> {
         let timeouts = Timeouts {
             hedge: HEDGE_DELAY,
@@ -310,7 +311,7 @@ impl Connections {
         &self,
         timeouts: Timeouts,
         ask: impl Fn(Channel) -> F,
-        mut accept: impl FnMut(T) -> Result<U, Trouble>,
+        mut accept: impl FnMut(T) -> Result<U, NodeFailure>,
     ) -> Result<(&NodeAddress, U), Error> {
         let mut first_failure = None;
         loop {
@@ -337,8 +338,8 @@ impl Connections {
         &self,
         timeouts: Timeouts,
         ask: &impl Fn(Channel) -> F,
-        mut accept: impl FnMut(T) -> Result<U, Trouble>,
-    ) -> Result<(&NodeAddress, U), Vec<(NodeAddress, Trouble)>> {
+        mut accept: impl FnMut(T) -> Result<U, NodeFailure>,
+    ) -> Result<(&NodeAddress, U), Vec<(NodeAddress, NodeFailure)>> {
         let mut troubles = Vec::new();
         let mut unasked = self.nodes.iter();
         let mut in_flight = FuturesUnordered::new();
@@ -388,14 +389,14 @@ impl Connections {
                 .get_receipt(self.request(request.clone()))
                 .await
         };
-        let unknown = Answer::Unknown(v1::Unknown {});
+        let unknown = NodeAnswer::Unknown(v1::Unknown {});
         let first_result = self.any(ask).await?.result.unwrap_or(unknown);
-        if matches!(first_result, Answer::Receipt(_)) {
+        if matches!(first_result, NodeAnswer::Receipt(_)) {
             return Ok(first_result);
         }
         let answers = self.all(CONNECT_TIMEOUT, ask).await.into_iter();
         let mut answers = answers.filter_map(|(_, answer)| answer.ok()?.result);
-        let receipt = answers.find(|answer| matches!(answer, Answer::Receipt(_)));
+        let receipt = answers.find(|answer| matches!(answer, NodeAnswer::Receipt(_)));
         Ok(receipt.unwrap_or(first_result))
     }
 
@@ -404,9 +405,9 @@ impl Connections {
         node: usize,
         timeout: Duration,
         ask: impl Fn(Channel) -> F,
-    ) -> Result<T, Trouble> {
+    ) -> Result<T, NodeFailure> {
         let Some((_, channel)) = self.nodes.get(node) else {
-            return Err(Trouble::Unreachable("no such node".to_owned()));
+            return Err(NodeFailure::Unreachable("no such node".to_owned()));
         };
         let timeout = timeout.saturating_add(GRACE_PERIOD);
         with_timeout(timeout, self.call(channel, &ask)).await
@@ -417,7 +418,7 @@ impl Connections {
         &self,
         timeout: Duration,
         ask: impl Fn(Channel) -> F,
-    ) -> Vec<(NodeAddress, Result<T, Trouble>)> {
+    ) -> Vec<(NodeAddress, Result<T, NodeFailure>)> {
         let calls = self.nodes.iter().map(|(address, channel)| {
             let call = with_timeout(timeout, self.call(channel, &ask));
             async move { (address.clone(), call.await) }
@@ -435,11 +436,11 @@ pub fn is_of_other_election(headers: &HeaderMap, expected: Option<&Fingerprint>)
         .is_some_and(|(expected, genesis)| !expected.matches(&genesis))
 }
 
-async fn with_timeout<T>(timeout: Duration, call: impl Call<T>) -> Result<T, Trouble> {
+async fn with_timeout<T>(timeout: Duration, call: impl Call<T>) -> Result<T, NodeFailure> {
     match tokio::time::timeout(timeout, call).await {
         Ok(Ok(response)) => Ok(response.into_inner()),
         Ok(Err(status)) => Err(classify_status(&status)),
-        Err(_) => Err(Trouble::TimedOut),
+        Err(_) => Err(NodeFailure::TimedOut),
     }
 }
 
@@ -448,7 +449,12 @@ impl Courier for Connections {
         self.nodes.len()
     }
 
-    async fn carry(&self, node: usize, note: &[u8], timeout: Duration) -> Result<Answer, Trouble> {
+    async fn carry(
+        &self,
+        node: usize,
+        note: &[u8],
+        timeout: Duration,
+    ) -> Result<NodeAnswer, NodeFailure> {
         let request = v1::SubmitRequest {
             note: note.to_vec().into(),
             wait_ms: u32::try_from(timeout.as_millis()).unwrap_or(u32::MAX),
@@ -460,8 +466,8 @@ impl Courier for Connections {
                     .await
             })
             .await?;
-        Answer::read(answer)
-            .ok_or_else(|| Trouble::Misbehaved("an answer without a result".to_owned()))
+        NodeAnswer::read(answer)
+            .ok_or_else(|| NodeFailure::Misbehaved("an answer without a result".to_owned()))
     }
 }
 

@@ -20,7 +20,7 @@ use caucus::SubmissionId;
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
 
-use crate::answer::{Effect, Refused};
+use crate::answer::{Effect, NodeRefusal};
 use crate::disk::{Disk, read_if_any, write_durably};
 
 /// The name of an entry: its unit (or its act, for notes without a unit), a dot, and its id.
@@ -63,14 +63,14 @@ pub enum State {
     /// No node has answered yet.
     Waiting,
     /// A node claims that it is recorded; there is no receipt yet.
-    Recorded(Recorded),
-    Refused(Refused),
+    Recorded(UnprovenRecord),
+    Refused(NodeRefusal),
     /// A receipt was verified and is stored beside it.
     Receipted {
         /// The `.tlog-proof` file.
         receipt: Vec<u8>,
         /// The node's claim that it was recorded, if it was stored before.
-        recorded: Option<Recorded>,
+        recorded: Option<UnprovenRecord>,
     },
 }
 
@@ -96,7 +96,7 @@ impl State {
 
 /// A node's claim that it recorded a note. It proves nothing.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Recorded {
+pub struct UnprovenRecord {
     pub leaf_index: u64,
     pub effect: Effect,
 }
@@ -149,12 +149,12 @@ impl<D: Disk> Outbox<D> {
     }
 
     /// Stores a node's claim that it recorded the note.
-    pub fn mark_recorded(&self, name: &EntryName, recorded: &Recorded) -> Result<(), Error> {
+    pub fn mark_recorded(&self, name: &EntryName, recorded: &UnprovenRecord) -> Result<(), Error> {
         self.mark(name, RECORDED_SUFFIX, &to_json(recorded))
     }
 
     /// Stores the refusal by a majority of the nodes.
-    pub fn mark_refused(&self, name: &EntryName, refused: &Refused) -> Result<(), Error> {
+    pub fn mark_refused(&self, name: &EntryName, refused: &NodeRefusal) -> Result<(), Error> {
         self.mark(name, REFUSED_SUFFIX, &to_json(refused))
     }
 
@@ -205,7 +205,7 @@ impl<D: Disk> Outbox<D> {
         };
         // The strongest evidence counts. A receipt is proof. A claim that the note is recorded outweighs
         // a refusal, because asking again may yield the receipt.
-        let recorded: Option<Recorded> = self.read_json(&name, RECORDED_SUFFIX)?;
+        let recorded: Option<UnprovenRecord> = self.read_json(&name, RECORDED_SUFFIX)?;
         let state = if let Some(receipt) = self.read(&name, RECEIPT_SUFFIX)? {
             State::Receipted { receipt, recorded }
         } else if let Some(recorded) = recorded {

@@ -19,7 +19,7 @@ use futures::stream::{FuturesUnordered, StreamExt};
 use parking_lot::Mutex;
 use tlog::sha256;
 
-use crate::answer::{Answer, Effect, Head, LeafRef, Outcome, Refused, Trouble};
+use crate::answer::{Effect, Head, LeafRef, NodeAnswer, NodeFailure, NodeRefusal, Outcome};
 use crate::clock::Clock;
 
 /// Sends a note to one node.
@@ -34,7 +34,7 @@ pub trait Courier: Sync {
         node: usize,
         note: &[u8],
         patience: Duration,
-    ) -> impl Future<Output = Result<Answer, Trouble>> + Send;
+    ) -> impl Future<Output = Result<NodeAnswer, NodeFailure>> + Send;
 }
 
 /// The time limits and pauses of a delivery.
@@ -67,11 +67,11 @@ impl Default for Schedule {
 #[derive(Debug)]
 pub enum Delivery<T> {
     /// There is a receipt, and it verified.
-    Receipted(Receipted<T>),
+    Receipted(DeliveryReceipt<T>),
     /// A majority of the nodes refused the note.
     Refused {
         /// The reason that most of them gave.
-        refusal: Refused,
+        refusal: NodeRefusal,
         /// The unit's current record, if there is one.
         head: Option<Head>,
         /// One of the nodes that gave this reason.
@@ -109,7 +109,7 @@ impl SlowNodes {
 
 /// A verified receipt, and what the node claimed along with it.
 #[derive(Debug)]
-pub struct Receipted<T> {
+pub struct DeliveryReceipt<T> {
     /// The value that `verify` returned.
     pub receipt: T,
     pub bytes: Vec<u8>,
@@ -130,7 +130,7 @@ pub struct NotYet {
     /// A node claims that the note is this leaf, without a receipt to prove it.
     pub recorded: Option<(Effect, LeafRef)>,
     /// The last trouble with each node, by its place in the list.
-    pub troubles: BTreeMap<usize, Trouble>,
+    pub troubles: BTreeMap<usize, NodeFailure>,
     /// How many times the note was sent to a node.
     pub attempts: u32,
 }
@@ -212,7 +212,7 @@ struct DeliveryState {
     /// The nodes that claimed that the note is recorded, but sent no receipt.
     recording_nodes: BTreeSet<usize>,
     /// The last refusal of each other node that refused the note.
-    refusals: BTreeMap<usize, (Refused, Option<Head>)>,
+    refusals: BTreeMap<usize, (NodeRefusal, Option<Head>)>,
     /// The position in the rotation. Notes start at different nodes, chosen by their hash.
     turn: usize,
     in_flight_nodes: Vec<usize>,
@@ -253,18 +253,18 @@ impl DeliveryState {
     fn on_answer<T>(
         &mut self,
         node: usize,
-        answer: Result<Answer, Trouble>,
+        answer: Result<NodeAnswer, NodeFailure>,
         verify: &impl Fn(&[u8]) -> Result<T, String>,
     ) -> Option<Delivery<T>> {
         self.in_flight_nodes.retain(|other| *other != node);
         let trouble = match answer {
             Err(trouble) => trouble,
-            Ok(Answer {
+            Ok(NodeAnswer {
                 outcome: Outcome::Recorded { effect, leaf, head },
                 receipt: Some(receipt),
             }) => match verify(&receipt) {
                 Ok(verified) => {
-                    return Some(Delivery::Receipted(Receipted {
+                    return Some(Delivery::Receipted(DeliveryReceipt {
                         receipt: verified,
                         bytes: receipt.into(),
                         effect: self.effect(effect),
@@ -274,18 +274,18 @@ impl DeliveryState {
                         attempts: self.not_yet.attempts,
                     }));
                 }
-                Err(why) => Trouble::Misbehaved(format!("its receipt does not verify: {why}")),
+                Err(why) => NodeFailure::Misbehaved(format!("its receipt does not verify: {why}")),
             },
-            Ok(Answer {
+            Ok(NodeAnswer {
                 outcome: Outcome::Recorded { effect, leaf, .. },
                 receipt: None,
             }) => {
                 self.not_yet.recorded.get_or_insert((effect, leaf));
                 self.recording_nodes.insert(node);
                 self.refusals.remove(&node);
-                Trouble::Unavailable("recorded, not yet cosigned by a majority".to_owned())
+                NodeFailure::Unavailable("recorded, not yet cosigned by a majority".to_owned())
             }
-            Ok(Answer {
+            Ok(NodeAnswer {
                 outcome: Outcome::Refused { refusal, head },
                 ..
             }) => match self.on_refusal(node, refusal, head) {
@@ -310,14 +310,14 @@ impl DeliveryState {
     fn on_refusal<T>(
         &mut self,
         node: usize,
-        refusal: Refused,
+        refusal: NodeRefusal,
         head: Option<Head>,
-    ) -> Result<Delivery<T>, Trouble> {
+    ) -> Result<Delivery<T>, NodeFailure> {
         if self.recording_nodes.contains(&node) {
             let what = format!("refuses ({}) a note that it has recorded", refusal.code);
-            return Err(Trouble::Misbehaved(what));
+            return Err(NodeFailure::Misbehaved(what));
         }
-        let minority_error = Trouble::Unavailable(format!(
+        let minority_error = NodeFailure::Unavailable(format!(
             "it refuses the note (`{}`), but only a majority can: {}",
             refusal.code, refusal.message
         ));
@@ -361,7 +361,7 @@ impl DeliveryState {
             .saturating_mul(u32::from(jitter.unwrap_or(0)))
             .checked_div(255);
         let pause = half.saturating_add(extra.unwrap_or(half));
-        if let Some(Trouble::Busy(requested)) = self.not_yet.troubles.get(&node) {
+        if let Some(NodeFailure::Busy(requested)) = self.not_yet.troubles.get(&node) {
             return pause.max(*requested);
         }
         pause

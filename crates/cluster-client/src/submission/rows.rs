@@ -12,7 +12,7 @@ use serde::de::{Deserializer, Error, IntoDeserializer, MapAccess, Visitor};
 pub type Row<N = i64> = BTreeMap<String, N>;
 
 /// A value that a cell of a file can have.
-pub trait Written: Sized {
+pub trait CellValue: Sized {
     /// Reads a cell; `None` if it is empty.
     fn read<'de, D: Deserializer<'de>>(input: D) -> Result<Option<Self>, D::Error>;
 }
@@ -27,7 +27,7 @@ enum Entry<N> {
     Table(Table<N>),
 }
 
-impl<'de, N: Written> Deserialize<'de> for Rows<N> {
+impl<'de, N: CellValue> Deserialize<'de> for Rows<N> {
     fn deserialize<D: Deserializer<'de>>(input: D) -> Result<Rows<N>, D::Error> {
         let mut rows = Rows(BTreeMap::new());
         for (id, table) in BTreeMap::<String, Table<N>>::deserialize(input)? {
@@ -62,7 +62,7 @@ impl<N> Rows<N> {
     }
 }
 
-impl<'de, N: Written> Deserialize<'de> for Entry<N> {
+impl<'de, N: CellValue> Deserialize<'de> for Entry<N> {
     fn deserialize<D: Deserializer<'de>>(input: D) -> Result<Entry<N>, D::Error> {
         input.deserialize_any(EntryVisitor(PhantomData))
     }
@@ -70,11 +70,11 @@ impl<'de, N: Written> Deserialize<'de> for Entry<N> {
 
 struct EntryVisitor<N>(PhantomData<N>);
 
-fn cell<'de, N: Written, E: Error>(value: impl IntoDeserializer<'de, E>) -> Result<Entry<N>, E> {
+fn cell<'de, N: CellValue, E: Error>(value: impl IntoDeserializer<'de, E>) -> Result<Entry<N>, E> {
     N::read(value.into_deserializer()).map(Entry::Cell)
 }
 
-impl<'de, N: Written> Visitor<'de> for EntryVisitor<N> {
+impl<'de, N: CellValue> Visitor<'de> for EntryVisitor<N> {
     type Value = Entry<N>;
 
     fn expecting(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {

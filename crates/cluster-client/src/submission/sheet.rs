@@ -37,7 +37,7 @@ use serde::de::{DeserializeOwned, Deserializer, Error as _, MapAccess, Visitor};
 use serde::{Deserialize, Serialize};
 
 use super::rows::Rows;
-pub use super::rows::{Row, Written};
+pub use super::rows::{CellValue, Row};
 use crate::typed;
 
 /// Why a text is not a sheet: the parser's message, with its line.
@@ -73,7 +73,7 @@ impl<N> Default for Sheet<N> {
 /// A cell that may be empty.
 struct OptionalCell<N>(Option<N>);
 
-impl<'de, N: Written> Deserialize<'de> for OptionalCell<N> {
+impl<'de, N: CellValue> Deserialize<'de> for OptionalCell<N> {
     fn deserialize<D: Deserializer<'de>>(input: D) -> Result<OptionalCell<N>, D::Error> {
         N::read(input).map(OptionalCell)
     }
@@ -81,11 +81,11 @@ impl<'de, N: Written> Deserialize<'de> for OptionalCell<N> {
 
 /// Every field other than the unit, the groups and the ties is a number of the room.
 /// [`RawWorksheet::check`] refuses fields that the rules do not have.
-impl<'de, N: Written> Deserialize<'de> for Sheet<N> {
+impl<'de, N: CellValue> Deserialize<'de> for Sheet<N> {
     fn deserialize<D: Deserializer<'de>>(input: D) -> Result<Sheet<N>, D::Error> {
         struct SheetVisitor<N>(PhantomData<N>);
 
-        impl<'de, N: Written> Visitor<'de> for SheetVisitor<N> {
+        impl<'de, N: CellValue> Visitor<'de> for SheetVisitor<N> {
             type Value = Sheet<N>;
 
             fn expecting(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
@@ -134,7 +134,7 @@ pub struct Game {
     pub by: String,
 }
 
-impl<N: Written> Sheet<N> {
+impl<N: CellValue> Sheet<N> {
     /// Reads a sheet; a text that begins with `{` is JSON, any other TOML.
     pub fn parse(text: &str) -> Result<Sheet<N>, BadSheet> {
         read(text)

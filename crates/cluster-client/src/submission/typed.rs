@@ -5,7 +5,7 @@ use std::fmt;
 use files::text::{DecimalMark, whole_number_digits};
 use serde::de::{Deserializer, Error, Visitor};
 
-use super::rows::Written;
+use super::rows::CellValue;
 
 /// Reads a count such as ` 60 ` or `1,060`. The error is shown to the person who typed it.
 pub fn whole_number(text: &str) -> Result<i64, String> {
@@ -20,7 +20,7 @@ pub fn whole_number(text: &str) -> Result<i64, String> {
 }
 
 /// A cell is a whole number, also in quotes. An empty cell is a missing one.
-impl Written for i64 {
+impl CellValue for i64 {
     fn read<'de, D: Deserializer<'de>>(input: D) -> Result<Option<i64>, D::Error> {
         input.deserialize_any(NumberVisitor)
     }

@@ -99,7 +99,7 @@ fn ranking(records: &Records, rules: &Rules, sheets: &[(&Unit, &Worksheet)]) -> 
     let parts: Vec<(&Unit, Worksheet)> = parts.collect();
     let entries = parts
         .iter()
-        .map(|(unit, sheet)| (*unit, sheet, Standing::Received));
+        .map(|(unit, sheet)| (*unit, sheet, Standing::ReportedOnce));
     let results = Results::of(Basis::Reported, rules, &records.roster, entries).ok()?;
     Ranking::of_contest((rules, &records.roster), &results, &[], std::iter::empty())
 }

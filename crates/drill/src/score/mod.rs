@@ -20,7 +20,7 @@ use crate::plan::{Mistake, Plan};
 
 /// The result of a drill so far. It names no volunteer.
 #[derive(Debug, Clone, Serialize)]
-pub struct Score {
+pub struct DrillScore {
     /// Whether receipts, flags and published totals are right.
     pub system: Verdict,
     /// Whether every unit has its true figures.
@@ -96,7 +96,7 @@ pub struct TaskScore {
     pub median_seconds: Option<u64>,
 }
 
-impl Score {
+impl DrillScore {
     /// Scores the steps that the journal has. `records` must not be older than the journal.
     pub fn compute(
         plan: &Plan,

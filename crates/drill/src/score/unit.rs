@@ -124,5 +124,5 @@ impl StartedUnit<'_> {
 }
 
 fn is_version_under_review(version: &UnitVersion) -> bool {
-    version.standing == Standing::Held
+    version.standing == Standing::UnderReview
 }

@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use caucus::{Cell, ContestId, Kind, People, Prints, Rules, Unit, Worksheet, findings};
+use caucus::{Cell, ContestId, Kind, People, Rules, SheetFingerprints, Unit, Worksheet, findings};
 
 use super::award_sheet::to_worksheet;
 use super::checks::satisfy_checks;
@@ -133,7 +133,7 @@ impl Generator<'_> {
             if let Some(error) = first_error(unit, self.rules, &sheet) {
                 finding = format!("{}: {}", error.code, error.figures);
             } else if ties.is_empty()
-                && Prints::of(self.rules.of_unit(unit), &sheet)
+                && SheetFingerprints::of(self.rules.of_unit(unit), &sheet)
                     .all
                     .is_none_or(|digest| self.used_digests.insert(digest))
             {

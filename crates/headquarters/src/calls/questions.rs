@@ -5,8 +5,8 @@ use std::collections::BTreeMap;
 
 use ledger::{Fault, RuleLevel, Tables};
 
-use crate::answer::{Answer, Refusal};
-use crate::failure::Failure;
+use crate::answer::{DeskReply, Refusal};
+use crate::failure::CommandError;
 use crate::item_id::ItemId;
 use crate::items::lifecycle::add_remark;
 use crate::items::processing::check_cells;
@@ -23,7 +23,7 @@ impl<T: Tables> Actor<'_, '_, T> {
         question: &str,
         cells: Vec<String>,
         item_waits: bool,
-    ) -> Result<Answer, Failure> {
+    ) -> Result<DeskReply, CommandError> {
         let mut item = self.own_item(id)?;
         let unit = item.unit.clone();
         let unit = unit.ok_or_else(|| Refusal::malformed("set the precinct first"))?;
@@ -56,7 +56,7 @@ impl<T: Tables> Actor<'_, '_, T> {
             item.waits_for = Some(call.id);
             self.rows.requeue(item)?;
         }
-        Ok(Answer::with_item(call.id))
+        Ok(DeskReply::with_item(call.id))
     }
 
     /// Passes the chair's answer to the item that waits for it. It fills in the illegible figures of the sheet's
@@ -67,7 +67,7 @@ impl<T: Tables> Actor<'_, '_, T> {
         about: ItemId,
         figures: BTreeMap<String, String>,
         answer_text: &str,
-    ) -> Result<Answer, Failure> {
+    ) -> Result<DeskReply, CommandError> {
         let mut call = self.own_item(id)?;
         check_cells(&figures)?;
         let is_about_item = |it: &Remark| {
@@ -103,7 +103,7 @@ impl<T: Tables> Actor<'_, '_, T> {
         if is_finished {
             return self.end(id, &Ending::Settled);
         }
-        Ok(Answer::DONE)
+        Ok(DeskReply::DONE)
     }
 }
 

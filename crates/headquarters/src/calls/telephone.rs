@@ -4,9 +4,9 @@
 use ledger::{Fault, Tables};
 use receipt::VoucherCode;
 
-use crate::answer::{Answer, Refusal};
+use crate::answer::{DeskReply, Refusal};
 use crate::command::Contact;
-use crate::failure::Failure;
+use crate::failure::CommandError;
 use crate::item_id::ItemId;
 use crate::items::lifecycle::add_remark;
 use crate::people::staff::{Actor, check_short_text};
@@ -14,7 +14,7 @@ use crate::state::item::{Caller, Ending, Item, ItemContent};
 
 impl<T: Tables> Actor<'_, '_, T> {
     /// Creates a call for the person who is on the actor's telephone now.
-    pub(crate) fn start_call(&mut self) -> Result<Answer, Failure> {
+    pub(crate) fn start_call(&mut self) -> Result<DeskReply, CommandError> {
         self.rows.release_item(self.person.number)?;
         let content = ItemContent::call(String::new(), String::new(), Caller::Other);
         let mut item = self.rows.new_item(content, None)?;
@@ -28,7 +28,7 @@ impl<T: Tables> Actor<'_, '_, T> {
         id: ItemId,
         unit: &str,
         code: &str,
-    ) -> Result<Answer, Failure> {
+    ) -> Result<DeskReply, CommandError> {
         let mut item = self.own_item(id)?;
         let unit = self.rows.known_unit(unit)?;
         let code = VoucherCode::parse(code)
@@ -56,11 +56,15 @@ impl<T: Tables> Actor<'_, '_, T> {
         };
         *lane = Caller::Chair;
         self.rows.put_item(&item);
-        Ok(Answer::with_item(item.id))
+        Ok(DeskReply::with_item(item.id))
     }
 
     /// Records the caller's name and number.
-    pub(crate) fn set_contact(&mut self, id: ItemId, contact: Contact) -> Result<Answer, Failure> {
+    pub(crate) fn set_contact(
+        &mut self,
+        id: ItemId,
+        contact: Contact,
+    ) -> Result<DeskReply, CommandError> {
         let mut item = self.own_item(id)?;
         let ItemContent::Call { phone, caller, .. } = &mut item.content else {
             return Err(Refusal::malformed("this is not a call").into());
@@ -68,18 +72,22 @@ impl<T: Tables> Actor<'_, '_, T> {
         *phone = check_short_text(contact.phone)?;
         *caller = check_short_text(contact.caller)?;
         self.rows.put_item(&item);
-        Ok(Answer::with_item(id))
+        Ok(DeskReply::with_item(id))
     }
 
     /// Adds a note for the next person who works on the item.
-    pub(crate) fn leave_remark(&mut self, id: ItemId, text: &str) -> Result<Answer, Failure> {
+    pub(crate) fn leave_remark(
+        &mut self,
+        id: ItemId,
+        text: &str,
+    ) -> Result<DeskReply, CommandError> {
         let mut item = self.own_item(id)?;
         add_remark(&mut item, Some(self.person.number), text)?;
         if let Some(new_remark) = item.remarks.last_mut() {
             new_remark.at = Some(self.rows.now);
         }
         self.rows.put_item(&item);
-        Ok(Answer::with_item(id))
+        Ok(DeskReply::with_item(id))
     }
 
     /// Another open call of this precinct's chair, unless a person who is present works on it.

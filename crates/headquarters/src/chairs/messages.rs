@@ -13,9 +13,9 @@ use std::collections::{BTreeMap, BTreeSet};
 use ledger::{Fault, RuleLevel, Tables};
 use serde::{Deserialize, Serialize};
 
-use crate::answer::{Answer, Refusal};
+use crate::answer::{DeskReply, Refusal};
 use crate::chairs::phone_list::CHAIRS;
-use crate::failure::Failure;
+use crate::failure::CommandError;
 use crate::people::staff::Actor;
 use crate::queries::Headquarters;
 use crate::signed_requests::{Signable, parse_note};
@@ -168,7 +168,7 @@ impl<T: Tables> Headquarters<'_, T> {
 impl<T: Tables> Actor<'_, '_, T> {
     /// Sends a message that the actor has signed. If it answers the question that the actor works on, that question
     /// ends.
-    pub(crate) fn send_message(&mut self, note: String) -> Result<Answer, Failure> {
+    pub(crate) fn send_message(&mut self, note: String) -> Result<DeskReply, CommandError> {
         let (message, key) = self.signed_message(&note)?;
         check_message(&message.text)?;
         let own_item = self.rows.current_item(self.person.number)?;
@@ -185,7 +185,7 @@ impl<T: Tables> Actor<'_, '_, T> {
         let sent_messages = self.rows.all(MESSAGES)?;
         if sent_messages.iter().any(|sent| sent.note == note) {
             // The same message came again. Chairs must not get it twice.
-            return Ok(Answer::DONE);
+            return Ok(DeskReply::DONE);
         }
         let last_number = sent_messages.last().map(|sent| sent.number);
         let number = last_number.unwrap_or_default().saturating_add(1);
@@ -200,18 +200,18 @@ impl<T: Tables> Actor<'_, '_, T> {
         self.rows.put(MESSAGES, &format!("{number:020}"), &sent);
         match answered_item {
             Some(item) => self.close_questions(item),
-            None => Ok(Answer::DONE),
+            None => Ok(DeskReply::DONE),
         }
     }
 
     /// Parses a message and finds the actor's key that has signed it.
-    fn signed_message(&self, note: &str) -> Result<(ChairMessage, String), Failure> {
+    fn signed_message(&self, note: &str) -> Result<(ChairMessage, String), CommandError> {
         let ledger = self.rows.ledger();
         let in_force = ledger.keys_of(self.person.role.signs_as())?;
         let own_keys = self.person.keys.iter().filter(|key| in_force.contains(key));
         let mut refusal = Refusal::BadSignature;
         for key in own_keys {
-            match Failure::split_refusal(
+            match CommandError::split_refusal(
                 self.rows.verify_signers(note, 1, |_| Ok(vec![key.clone()])),
             )? {
                 Ok((message, _)) => return Ok((message, key.clone())),
@@ -223,7 +223,7 @@ impl<T: Tables> Actor<'_, '_, T> {
 
     /// Ends the questions that the actor has seen. The call stays open if the chair has asked more, wants to be called,
     /// or must answer a question.
-    fn close_questions(&mut self, mut item: Item) -> Result<Answer, Failure> {
+    fn close_questions(&mut self, mut item: Item) -> Result<DeskReply, CommandError> {
         let is_only_written = item.is_only_written();
         // An answer is to the first question at least.
         item.seen_questions = item.seen_questions.map(|seen| seen.max(1));
@@ -232,14 +232,18 @@ impl<T: Tables> Actor<'_, '_, T> {
         if is_only_written && item.chair_questions.is_empty() {
             self.end(item.id, &Ending::Settled)
         } else {
-            Ok(Answer::with_item(item.id))
+            Ok(DeskReply::with_item(item.id))
         }
     }
 }
 
 impl<T: Tables> Rows<'_, T> {
     /// Adds a chair's question to the call that she waits for, or to a new one.
-    pub(crate) fn add_question(&mut self, unit: String, question: String) -> Result<Item, Failure> {
+    pub(crate) fn add_question(
+        &mut self,
+        unit: String,
+        question: String,
+    ) -> Result<Item, CommandError> {
         check_message(&question)?;
         let mut item = self.call_to_chair(unit)?;
         if item.chair_questions.len() >= MAX_QUESTIONS {
@@ -256,7 +260,7 @@ impl<T: Tables> Rows<'_, T> {
         Ok(item)
     }
 
-    fn addressed_units(&self, to: &Addressees) -> Result<BTreeSet<String>, Failure> {
+    fn addressed_units(&self, to: &Addressees) -> Result<BTreeSet<String>, CommandError> {
         let ledger = self.ledger();
         let mut units = BTreeSet::new();
         let roster = ledger.shared_roster()?;

@@ -11,8 +11,8 @@ use caucus::UnitId;
 use ledger::{Fault, RuleLevel, Tables};
 use serde::{Deserialize, Serialize};
 
-use crate::answer::{Answer, Refusal};
-use crate::failure::Failure;
+use crate::answer::{DeskReply, Refusal};
+use crate::failure::CommandError;
 use crate::people::staff::{Actor, check_short_text};
 use crate::signed_requests::Signable;
 use crate::state::item::{Caller, Item, ItemContent};
@@ -132,7 +132,7 @@ pub struct CallOfChair {
 
 impl<T: Tables> Actor<'_, '_, T> {
     /// Adds calls to these chairs to the queue. A chair who already waits for a call keeps that one.
-    pub(crate) fn call_chairs(&mut self, units: &[String]) -> Result<Answer, Failure> {
+    pub(crate) fn call_chairs(&mut self, units: &[String]) -> Result<DeskReply, CommandError> {
         if !self.person.role.may_call_chairs() {
             return Err(Refusal::NotYours.into());
         }
@@ -151,7 +151,7 @@ impl<T: Tables> Actor<'_, '_, T> {
             }
             call = Some(item.id);
         }
-        Ok(Answer::Done { item: call })
+        Ok(DeskReply::Done { item: call })
     }
 }
 
@@ -168,7 +168,7 @@ impl<T: Tables> Rows<'_, T> {
     }
 
     /// Applies a registrar's list.
-    pub(crate) fn apply_chair_list(&mut self, note: &str) -> Result<Answer, Failure> {
+    pub(crate) fn apply_chair_list(&mut self, note: &str) -> Result<DeskReply, CommandError> {
         let list: ChairList = self.verify_registrars(note, 1)?;
         self.check_list_time(list.time)?;
         for entry in list.chairs {
@@ -191,7 +191,7 @@ impl<T: Tables> Rows<'_, T> {
             chair.list_time = list.time;
             self.put(CHAIRS, &unit, &chair);
         }
-        Ok(Answer::DONE)
+        Ok(DeskReply::DONE)
     }
 
     /// Records the progress that a chair's page reports.
@@ -200,7 +200,7 @@ impl<T: Tables> Rows<'_, T> {
         unit: &str,
         practised: bool,
         last_read_message: u64,
-    ) -> Result<Answer, Failure> {
+    ) -> Result<DeskReply, CommandError> {
         let old_chair = self.chair(unit)?;
         let mut chair = old_chair.clone();
         let now = self.now;
@@ -215,7 +215,7 @@ impl<T: Tables> Rows<'_, T> {
         if chair != old_chair {
             self.put(CHAIRS, unit, &chair);
         }
-        Ok(Answer::DONE)
+        Ok(DeskReply::DONE)
     }
 
     /// A chair as displayed at headquarters, without the names of her precinct and county. Reading the roster for them

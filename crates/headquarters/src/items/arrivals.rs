@@ -4,14 +4,14 @@ use ledger::{RuleLevel, Tables};
 use receipt::VoucherCode;
 use tlog::{b64, sha256};
 
-use crate::answer::{Answer, Refusal};
+use crate::answer::{DeskReply, Refusal};
 use crate::command::{ImageInfo, Mail, NewCall};
-use crate::failure::Failure;
+use crate::failure::CommandError;
 use crate::items::lifecycle::{MAX_TEXT_BYTES, add_remark};
 use crate::people::staff::{Actor, check_short_text};
 use crate::photos::limits;
 use crate::queue::Queue;
-use crate::signed_requests::{ChairRequest, Wish};
+use crate::signed_requests::{ChairRequest, ChairRequestKind};
 use crate::state::item::{Caller, DisplaySettings, Ending, Image, Item, ItemContent, Message};
 use crate::state::person::Role;
 use crate::state::rows::{IMAGES, ITEM_BY_REQUEST_HASH, KnownImage, Rows};
@@ -24,7 +24,7 @@ const MAX_IMAGES: usize = 16;
 
 impl<T: Tables> Actor<'_, '_, T> {
     /// Adds a call that came by telephone.
-    pub(crate) fn queue_call(&mut self, call: NewCall) -> Result<Answer, Failure> {
+    pub(crate) fn queue_call(&mut self, call: NewCall) -> Result<DeskReply, CommandError> {
         let unit = call.unit.map(|unit| self.rows.known_unit(&unit));
         let mut item = match (unit.transpose()?, &call.voucher) {
             (Some(unit), Some(code)) => {
@@ -47,14 +47,14 @@ impl<T: Tables> Actor<'_, '_, T> {
         };
         add_remark(&mut item, Some(self.person.number), "put in by telephone")?;
         self.rows.put_item(&item);
-        Ok(Answer::with_item(item.id))
+        Ok(DeskReply::with_item(item.id))
     }
 
     /// Adds a message as an item. If the message is fetched again, it does not become a second item.
-    pub(crate) fn add_mail(&mut self, mail: Mail) -> Result<Answer, Failure> {
+    pub(crate) fn add_mail(&mut self, mail: Mail) -> Result<DeskReply, CommandError> {
         self.require_role(Role::Mailbox)?;
         if let Some(item) = self.rows.get(ITEM_BY_REQUEST_HASH, &mail.hash)? {
-            return Ok(Answer::with_item(item));
+            return Ok(DeskReply::with_item(item));
         }
         if mail.text.len() > MAX_TEXT_BYTES {
             return Err(Refusal::malformed("the text is too long").into());
@@ -66,7 +66,7 @@ impl<T: Tables> Actor<'_, '_, T> {
         };
         // An unknown precinct is only a wrong guess. An unreadable state is an error.
         let unit_guess = mail.unit.map(|unit| self.rows.known_unit(&unit));
-        let unit = Failure::split_refusal(unit_guess.transpose())?.unwrap_or_default();
+        let unit = CommandError::split_refusal(unit_guess.transpose())?.unwrap_or_default();
         let unit = unit.map(|unit| unit.to_string());
         let mut item = self.rows.new_photo_item(Some(message), mail.images, unit)?;
         for text in &mail.remarks {
@@ -74,7 +74,7 @@ impl<T: Tables> Actor<'_, '_, T> {
         }
         self.rows.put_item(&item);
         self.rows.put(ITEM_BY_REQUEST_HASH, &mail.hash, &item.id);
-        Ok(Answer::with_item(item.id))
+        Ok(DeskReply::with_item(item.id))
     }
 }
 
@@ -84,7 +84,7 @@ impl<T: Tables> Rows<'_, T> {
         &mut self,
         request: ChairRequest,
         note: &str,
-    ) -> Result<Answer, Failure> {
+    ) -> Result<DeskReply, CommandError> {
         let identity = match &request.wish {
             // A phone that was closed in between signs a new request when it sends the same photographs again. They are
             // therefore identified by the unit and their hashes.
@@ -93,25 +93,28 @@ impl<T: Tables> Rows<'_, T> {
                 let parts = std::iter::once(request.unit.as_str()).chain(hashes);
                 parts.collect::<Vec<_>>().join("\n")
             }
-            Wish::Call { .. } | Wish::NoCall | Wish::Answer { .. } | Wish::Progress { .. } => {
-                note.to_owned()
-            }
+            ChairRequestKind::Call { .. }
+            | ChairRequestKind::NoCall
+            | ChairRequestKind::Answer { .. }
+            | ChairRequestKind::Progress { .. } => note.to_owned(),
         };
         let request_hash = b64::encode_hash(&sha256(identity.as_bytes()));
         if let Some(item) = self.get(ITEM_BY_REQUEST_HASH, &request_hash)? {
-            return Ok(Answer::with_item(item));
+            return Ok(DeskReply::with_item(item));
         }
         let unit = request.unit;
         let item = match request.wish {
-            Wish::Call { phone, caller } => self.put_chair_call(unit, phone, caller)?.id,
-            Wish::NoCall => {
+            ChairRequestKind::Call { phone, caller } => {
+                self.put_chair_call(unit, phone, caller)?.id
+            }
+            ChairRequestKind::NoCall => {
                 // A call stays open if somebody has already taken down its figures.
                 let keeps_readings = self.has_rule_level(RuleLevel::SEPARATE_ENTRIES)?;
                 let idle_call = self.open_call_of(&unit)?.filter(|item| {
                     item.holder.is_none() && (!keeps_readings || item.readings.is_empty())
                 });
                 let Some(mut item) = idle_call else {
-                    return Ok(Answer::DONE);
+                    return Ok(DeskReply::DONE);
                 };
                 let id = item.id;
                 if !item.chair_questions.is_empty()
@@ -124,14 +127,14 @@ impl<T: Tables> Rows<'_, T> {
                 }
                 id
             }
-            Wish::Photo { images } => self.new_photo_item(None, images, Some(unit))?.id,
-            Wish::Answer { question } => self.add_question(unit, question)?.id,
-            Wish::Progress { practised, read } => {
+            ChairRequestKind::Photo { images } => self.new_photo_item(None, images, Some(unit))?.id,
+            ChairRequestKind::Answer { question } => self.add_question(unit, question)?.id,
+            ChairRequestKind::Progress { practised, read } => {
                 return self.record_progress(&unit, practised, read);
             }
         };
         self.put(ITEM_BY_REQUEST_HASH, &request_hash, &item);
-        Ok(Answer::with_item(item))
+        Ok(DeskReply::with_item(item))
     }
 
     /// Creates or updates a chair's call. If she asks again, she keeps her place.
@@ -140,7 +143,7 @@ impl<T: Tables> Rows<'_, T> {
         unit: String,
         phone: String,
         caller: String,
-    ) -> Result<Item, Failure> {
+    ) -> Result<Item, CommandError> {
         let content = ItemContent::call(
             check_short_text(phone)?,
             check_short_text(caller)?,
@@ -163,7 +166,7 @@ impl<T: Tables> Rows<'_, T> {
         mail: Option<Message>,
         images: Vec<ImageInfo>,
         unit: Option<String>,
-    ) -> Result<Item, Failure> {
+    ) -> Result<Item, CommandError> {
         if images.len() > MAX_IMAGES {
             let what = format!("more than {MAX_IMAGES} images");
             return Err(Refusal::malformed(what).into());
@@ -206,10 +209,10 @@ impl<T: Tables> Rows<'_, T> {
     }
 
     /// Marks an image as stored, in every open photo item that displays it.
-    pub(crate) fn mark_stored(&mut self, hash: &str) -> Result<Answer, Failure> {
+    pub(crate) fn mark_stored(&mut self, hash: &str) -> Result<DeskReply, CommandError> {
         let mut known_image = self.get(IMAGES, hash)?.ok_or(Refusal::NoItem)?;
         if known_image.stored {
-            return Ok(Answer::DONE);
+            return Ok(DeskReply::DONE);
         }
         known_image.stored = true;
         self.put_image(&known_image);
@@ -226,6 +229,6 @@ impl<T: Tables> Rows<'_, T> {
                 self.put_item(&item);
             }
         }
-        Ok(Answer::DONE)
+        Ok(DeskReply::DONE)
     }
 }

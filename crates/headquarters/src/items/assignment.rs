@@ -6,8 +6,8 @@ use std::time::Duration;
 use crate::hotline::CallId;
 use ledger::{Fault, RuleLevel, Tables};
 
-use crate::answer::{Answer, Refusal};
-use crate::failure::Failure;
+use crate::answer::{DeskReply, Refusal};
+use crate::failure::CommandError;
 use crate::item_id::ItemId;
 use crate::people::staff::Actor;
 use crate::queue::Queue;
@@ -18,10 +18,10 @@ use crate::state::rows::{ENDED_ITEMS, Rows, SESSIONS, item_key};
 
 impl<T: Tables> Actor<'_, '_, T> {
     /// Gives the actor the next item of a queue. An actor who already works on an item gets that one.
-    pub(crate) fn take_next(&mut self, queue: Option<Queue>) -> Result<Answer, Failure> {
+    pub(crate) fn take_next(&mut self, queue: Option<Queue>) -> Result<DeskReply, CommandError> {
         let actor = &self.person;
         if let Some(current) = self.rows.current_item(actor.number)? {
-            return Ok(Answer::with_item(current.id));
+            return Ok(DeskReply::with_item(current.id));
         }
         if let Some(mut reserved_item) = self.rows.reserved_item(actor.number)? {
             return self.take(&mut reserved_item);
@@ -83,11 +83,11 @@ impl<T: Tables> Actor<'_, '_, T> {
             return self.start_review(unit);
         }
         let next = items.into_iter().find(|item| Some(item.id) == next_id);
-        next.map_or(Ok(Answer::DONE), |mut item| self.take(&mut item))
+        next.map_or(Ok(DeskReply::DONE), |mut item| self.take(&mut item))
     }
 
     /// Gives an item to the actor, and answers with it.
-    pub(crate) fn take(&mut self, item: &mut Item) -> Result<Answer, Failure> {
+    pub(crate) fn take(&mut self, item: &mut Item) -> Result<DeskReply, CommandError> {
         let holder = Holder {
             person: self.person.number,
             since: self.rows.now,
@@ -101,11 +101,11 @@ impl<T: Tables> Actor<'_, '_, T> {
         {
             self.rows.put_person(&person);
         }
-        Ok(Answer::with_item(item.id))
+        Ok(DeskReply::with_item(item.id))
     }
 
     /// Takes a unit that is under review in the ledger, so that two people don't review the same one.
-    pub(crate) fn start_review(&mut self, unit: String) -> Result<Answer, Failure> {
+    pub(crate) fn start_review(&mut self, unit: String) -> Result<DeskReply, CommandError> {
         let id = self.rows.known_unit(&unit)?;
         let me = self.person.number;
         let present = self.rows.present_people()?;
@@ -147,7 +147,7 @@ impl<T: Tables> Actor<'_, '_, T> {
     }
 
     /// Reopens an item for the person who has just ended it or left it for others.
-    pub(crate) fn reopen(&mut self, id: ItemId) -> Result<Answer, Failure> {
+    pub(crate) fn reopen(&mut self, id: ItemId) -> Result<DeskReply, CommandError> {
         let me = self.person.number;
         if self.rows.has_rule_level(RuleLevel::SEPARATE_ENTRIES)?
             && let Some(item) = self.rows.find_open_item(id)?
@@ -180,7 +180,7 @@ impl<T: Tables> Actor<'_, '_, T> {
     }
 
     /// Takes back an item that the actor has put off or handed to a supervisor, unless somebody else works on it now.
-    fn take_back(&mut self, mut item: Item) -> Result<Answer, Failure> {
+    fn take_back(&mut self, mut item: Item) -> Result<DeskReply, CommandError> {
         let me = self.person.number;
         if let Some(holder) = item.present_holder(&self.rows.present_people()?) {
             return Err(self.rows.taken_refusal(holder)?.into());
@@ -259,7 +259,7 @@ impl<T: Tables> Rows<'_, T> {
         items: &[Item],
         present: &BTreeSet<PersonNumber>,
         is_eligible: impl Fn(&Item) -> bool,
-    ) -> Result<Option<ItemId>, Failure> {
+    ) -> Result<Option<ItemId>, CommandError> {
         let mut counts = self.counts()?;
         let callable = items
             .iter()
@@ -274,7 +274,7 @@ impl<T: Tables> Rows<'_, T> {
     }
 
     /// Puts back the item that a person works on.
-    pub(crate) fn release_item(&mut self, person: PersonNumber) -> Result<(), Failure> {
+    pub(crate) fn release_item(&mut self, person: PersonNumber) -> Result<(), CommandError> {
         if let Some(item) = self.current_item(person)? {
             self.requeue(item)?;
         }
@@ -283,7 +283,7 @@ impl<T: Tables> Rows<'_, T> {
 
     /// Puts an item back into its queue, where it has kept its place. The next person who takes a call continues with
     /// what was typed. If somebody listens to the call, that person's item ends.
-    pub(crate) fn requeue(&mut self, mut item: Item) -> Result<(), Failure> {
+    pub(crate) fn requeue(&mut self, mut item: Item) -> Result<(), CommandError> {
         let keeps_readings = self.has_rule_level(RuleLevel::SEPARATE_ENTRIES)?;
         let holder = item.holder.take();
         if keeps_readings {

@@ -6,8 +6,8 @@ use std::collections::BTreeMap;
 use ledger::{Fault, Tables};
 use serde::{Deserialize, Serialize};
 
-use crate::answer::{Answer, Refusal};
-use crate::failure::Failure;
+use crate::answer::{DeskReply, Refusal};
+use crate::failure::CommandError;
 use crate::people::staff::Actor;
 use crate::queries::Headquarters;
 use crate::state::person::{PersonNumber, Role};
@@ -42,7 +42,7 @@ pub struct CommentView {
 }
 
 impl<T: Tables> Actor<'_, '_, T> {
-    pub(crate) fn comment(&mut self, unit: &str, text: String) -> Result<Answer, Failure> {
+    pub(crate) fn comment(&mut self, unit: &str, text: String) -> Result<DeskReply, CommandError> {
         if self.person.role == Role::Mailbox {
             return Err(Refusal::NotYours.into());
         }
@@ -62,7 +62,7 @@ impl<T: Tables> Actor<'_, '_, T> {
             text,
         });
         self.rows.put(COMMENTS, unit.as_str(), &comments);
-        Ok(Answer::DONE)
+        Ok(DeskReply::DONE)
     }
 }
 

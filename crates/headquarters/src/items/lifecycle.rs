@@ -4,7 +4,7 @@ use caucus::UnitId;
 use ledger::{Fault, Tables};
 
 use crate::answer::Refusal;
-use crate::failure::Failure;
+use crate::failure::CommandError;
 use crate::item_id::ItemId;
 use crate::people::staff::Actor;
 use crate::queue::Queue;
@@ -17,7 +17,7 @@ pub(crate) const MAX_TEXT_BYTES: usize = 8_192;
 
 impl<T: Tables> Actor<'_, '_, T> {
     /// Returns the item if the actor works on it.
-    pub(crate) fn own_item(&self, id: ItemId) -> Result<Item, Failure> {
+    pub(crate) fn own_item(&self, id: ItemId) -> Result<Item, CommandError> {
         let item = self.rows.find_open_item(id)?.ok_or(Refusal::NoItem)?;
         match item.holder {
             Some(holder) if holder.person == self.person.number => Ok(item),
@@ -47,7 +47,7 @@ impl<T: Tables> Rows<'_, T> {
         self.put_ended(&item);
     }
 
-    pub(crate) fn known_unit(&self, unit: &str) -> Result<UnitId, Failure> {
+    pub(crate) fn known_unit(&self, unit: &str) -> Result<UnitId, CommandError> {
         let id = UnitId::parse(unit).map_err(|_| Refusal::UnknownUnit)?;
         if !self.ledger().knows_unit(&id)? {
             return Err(Refusal::UnknownUnit.into());

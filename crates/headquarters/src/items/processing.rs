@@ -7,8 +7,8 @@ use ledger::{Fault, RuleLevel, Tables};
 use receipt::Leaf;
 use tlog::{Hash, LeafHash};
 
-use crate::answer::{Answer, Refusal};
-use crate::failure::Failure;
+use crate::answer::{DeskReply, Refusal};
+use crate::failure::CommandError;
 use crate::item_id::ItemId;
 use crate::items::lifecycle::{MAX_TEXT_BYTES, add_remark};
 use crate::people::staff::Actor;
@@ -25,20 +25,20 @@ impl<T: Tables> Actor<'_, '_, T> {
         &mut self,
         id: ItemId,
         cells: BTreeMap<String, String>,
-    ) -> Result<Answer, Failure> {
+    ) -> Result<DeskReply, CommandError> {
         let mut item = self.own_item(id)?;
         check_cells(&cells)?;
         let by = self.person.number;
         item.typed = Some(TypedCells { by, cells });
         self.rows.put_item(&item);
-        Ok(Answer::DONE)
+        Ok(DeskReply::DONE)
     }
 
-    pub(crate) fn set_unit(&mut self, id: ItemId, unit: &str) -> Result<Answer, Failure> {
+    pub(crate) fn set_unit(&mut self, id: ItemId, unit: &str) -> Result<DeskReply, CommandError> {
         let mut item = self.own_item(id)?;
         let unit = self.rows.known_unit(unit)?.to_string();
         if item.unit.as_ref() == Some(&unit) {
-            return Ok(Answer::DONE);
+            return Ok(DeskReply::DONE);
         }
         // The readings so far were signed for another precinct, and the caller's code belongs to that precinct too.
         item.readings.clear();
@@ -51,7 +51,7 @@ impl<T: Tables> Actor<'_, '_, T> {
         }
         item.unit = Some(unit);
         self.rows.put_item(&item);
-        Ok(Answer::DONE)
+        Ok(DeskReply::DONE)
     }
 
     /// Saves a person's reading. A listener's reading is stored with the call, next to the operator's.
@@ -60,7 +60,7 @@ impl<T: Tables> Actor<'_, '_, T> {
         id: ItemId,
         figures: BTreeMap<String, String>,
         note: Option<String>,
-    ) -> Result<Answer, Failure> {
+    ) -> Result<DeskReply, CommandError> {
         let item = self.own_item(id)?;
         check_cells(&figures)?;
         if note.as_ref().is_some_and(|it| it.len() > MAX_TEXT_BYTES) {
@@ -91,10 +91,10 @@ impl<T: Tables> Actor<'_, '_, T> {
             is_completed: false,
         });
         self.rows.put_item(&sheet_item);
-        Ok(Answer::with_item(id))
+        Ok(DeskReply::with_item(id))
     }
 
-    pub(crate) fn request_listener(&mut self, id: ItemId) -> Result<Answer, Failure> {
+    pub(crate) fn request_listener(&mut self, id: ItemId) -> Result<DeskReply, CommandError> {
         let call = self.own_item(id)?;
         if self.rows.listen_item_of(id)?.is_none() {
             let station = self.session.station.clone();
@@ -102,10 +102,10 @@ impl<T: Tables> Actor<'_, '_, T> {
             let listen_item = self.rows.new_item(content, call.unit)?;
             self.rows.put(LISTEN_ITEMS, &item_key(id), &listen_item.id);
         }
-        Ok(Answer::with_item(id))
+        Ok(DeskReply::with_item(id))
     }
 
-    pub(crate) fn postpone(&mut self, id: ItemId, minutes: u32) -> Result<Answer, Failure> {
+    pub(crate) fn postpone(&mut self, id: ItemId, minutes: u32) -> Result<DeskReply, CommandError> {
         let mut item = self.own_item(id)?;
         let wait_ms = u64::from(minutes.min(24 * 60)).saturating_mul(60_000);
         item.not_before = self.rows.now.saturating_add(wait_ms);
@@ -116,20 +116,20 @@ impl<T: Tables> Actor<'_, '_, T> {
             item.for_supervisor = false;
         }
         self.rows.requeue(item)?;
-        Ok(Answer::DONE)
+        Ok(DeskReply::DONE)
     }
 
-    pub(crate) fn hand_over(&mut self, id: ItemId, why: &str) -> Result<Answer, Failure> {
+    pub(crate) fn hand_over(&mut self, id: ItemId, why: &str) -> Result<DeskReply, CommandError> {
         let mut item = self.own_item(id)?;
         add_remark(&mut item, Some(self.person.number), why)?;
         item.for_supervisor = true;
         self.rows.requeue(item)?;
-        Ok(Answer::DONE)
+        Ok(DeskReply::DONE)
     }
 
     /// Ends an item. A report from a call also ends the item of the other person on the call. Everybody whose reading
     /// became the report is credited.
-    pub(crate) fn end(&mut self, id: ItemId, ending: &Ending) -> Result<Answer, Failure> {
+    pub(crate) fn end(&mut self, id: ItemId, ending: &Ending) -> Result<DeskReply, CommandError> {
         let item = self.own_item(id)?;
         if let Ending::Recorded { leaf } = ending {
             self.rows.check_recorded(&item, leaf)?;
@@ -174,13 +174,13 @@ impl<T: Tables> Actor<'_, '_, T> {
             }
             self.rows.put_person(&person);
         }
-        Ok(Answer::DONE)
+        Ok(DeskReply::DONE)
     }
 }
 
 impl<T: Tables> Rows<'_, T> {
     /// Refuses an end whose leaf is missing from the log or belongs to another unit.
-    fn check_recorded(&self, item: &Item, leaf: &str) -> Result<(), Failure> {
+    fn check_recorded(&self, item: &Item, leaf: &str) -> Result<(), CommandError> {
         let ledger = self.ledger();
         if !ledger.follows(RuleLevel::RECORDED_LEAF_EXISTS)? {
             return Ok(());

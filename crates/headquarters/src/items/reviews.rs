@@ -9,8 +9,8 @@ use ledger::{Fault, OpenUnit, RuleLevel, Tables};
 use receipt::Leaf;
 use tlog::{LeafIndex, b64};
 
-use crate::answer::{Answer, Refusal};
-use crate::failure::Failure;
+use crate::answer::{DeskReply, Refusal};
+use crate::failure::CommandError;
 use crate::item_id::ItemId;
 use crate::items::lifecycle::{MAX_TEXT_BYTES, add_remark};
 use crate::people::staff::Actor;
@@ -25,7 +25,7 @@ impl<T: Tables> Actor<'_, '_, T> {
         &mut self,
         id: ItemId,
         note: String,
-    ) -> Result<Answer, Failure> {
+    ) -> Result<DeskReply, CommandError> {
         let mut item = self.own_item(id)?;
         let ItemContent::Review {
             note: signed_review,
@@ -46,12 +46,12 @@ impl<T: Tables> Actor<'_, '_, T> {
             is_completed: false,
         }];
         self.rows.requeue(item)?;
-        Ok(Answer::DONE)
+        Ok(DeskReply::DONE)
     }
 
     /// Rejects another reviewer's decision and puts the item back into the queue. Any reviewer can then decide it,
     /// including these two.
-    pub(crate) fn disagree(&mut self, id: ItemId, why: &str) -> Result<Answer, Failure> {
+    pub(crate) fn disagree(&mut self, id: ItemId, why: &str) -> Result<DeskReply, CommandError> {
         let mut item = self.own_item(id)?;
         let decision = match &mut item.content {
             ItemContent::Review { note, .. } => note.take(),
@@ -65,7 +65,7 @@ impl<T: Tables> Actor<'_, '_, T> {
         add_remark(&mut item, Some(self.person.number), why)?;
         item.readings.clear();
         self.rows.requeue(item)?;
-        Ok(Answer::DONE)
+        Ok(DeskReply::DONE)
     }
 }
 
@@ -81,7 +81,7 @@ impl<T: Tables> Rows<'_, T> {
             .into_iter()
             .filter(|open_unit| {
                 let is_disputed = includes_disputes && open_unit.disputes > 0;
-                (open_unit.standing == Standing::Held
+                (open_unit.standing == Standing::UnderReview
                     || is_disputed
                     || uncounted.contains(&open_unit.unit.id))
                     && !units_with_item.contains(open_unit.unit.id.as_str())
@@ -115,11 +115,11 @@ impl<T: Tables> Rows<'_, T> {
         let mut other_units = BTreeSet::from_iter(ledger.uncounted_units()?);
         if self.has_rule_level(RuleLevel::TASKS_FOLLOW_LOG)? {
             let disputed = self.disputed_units()?.into_iter();
-            let disputed = disputed.filter(|open_unit| open_unit.standing != Standing::Held);
+            let disputed = disputed.filter(|open_unit| open_unit.standing != Standing::UnderReview);
             other_units.extend(disputed.map(|open_unit| open_unit.unit.id));
         }
         for unit in self.units_with_open_counts()? {
-            if ledger.standing(&unit)? != Standing::Held {
+            if ledger.standing(&unit)? != Standing::UnderReview {
                 other_units.insert(unit);
             }
         }
@@ -128,8 +128,9 @@ impl<T: Tables> Rows<'_, T> {
         let mut waiting_count = under_review.saturating_add(to_u64(other_units.len()));
         for unit in units_with_item {
             let id = UnitId::parse(unit).ok();
-            let standing = id.map_or(Ok(Standing::Silent), |id| ledger.standing(&id))?;
-            waiting_count = waiting_count.saturating_sub(u64::from(standing == Standing::Held));
+            let standing = id.map_or(Ok(Standing::NotReported), |id| ledger.standing(&id))?;
+            waiting_count =
+                waiting_count.saturating_sub(u64::from(standing == Standing::UnderReview));
         }
         Ok(waiting_count)
     }

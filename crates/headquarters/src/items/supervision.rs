@@ -2,8 +2,8 @@
 
 use ledger::{RuleLevel, Tables};
 
-use crate::answer::{Answer, Refusal};
-use crate::failure::Failure;
+use crate::answer::{DeskReply, Refusal};
+use crate::failure::CommandError;
 use crate::item_id::ItemId;
 use crate::people::staff::Actor;
 use crate::queue::Queue;
@@ -14,18 +14,22 @@ use crate::state::rows::PEOPLE;
 impl<T: Tables> Actor<'_, '_, T> {
     /// Takes a waiting item, even if it is reserved for somebody. The item that the supervisor worked on goes back to
     /// its queue.
-    pub(crate) fn take_waiting(&mut self, id: ItemId) -> Result<Answer, Failure> {
+    pub(crate) fn take_waiting(&mut self, id: ItemId) -> Result<DeskReply, CommandError> {
         let mut item = self.waiting_item(id)?;
         let me = self.person.number;
         if !item.is_worked_on_by(me) {
             self.rows.release_item(me)?;
             self.take(&mut item)?;
         }
-        Ok(Answer::with_item(id))
+        Ok(DeskReply::with_item(id))
     }
 
     /// Reserves a waiting item for a person, who gets it next.
-    pub(crate) fn reserve_item(&mut self, id: ItemId, to: PersonNumber) -> Result<Answer, Failure> {
+    pub(crate) fn reserve_item(
+        &mut self,
+        id: ItemId,
+        to: PersonNumber,
+    ) -> Result<DeskReply, CommandError> {
         let mut item = self.waiting_item(id)?;
         let person = self.rows.person(to)?.filter(|person| !person.dismissed);
         let person = person.ok_or(Refusal::UnknownCard)?;
@@ -42,14 +46,14 @@ impl<T: Tables> Actor<'_, '_, T> {
         let since = self.rows.now;
         self.rows
             .reserve_for(&mut item, Holder { person: to, since });
-        Ok(Answer::DONE)
+        Ok(DeskReply::DONE)
     }
 
     pub(crate) fn assign_people(
         &mut self,
         people: &[PersonNumber],
         queue: Queue,
-    ) -> Result<Answer, Failure> {
+    ) -> Result<DeskReply, CommandError> {
         self.require_role(Role::Supervisor)?;
         let has_supervision = self.rows.has_rule_level(RuleLevel::SUPERVISION)?;
         // A supervisor who moves one person sees whom, so the check is only for several people.
@@ -64,11 +68,15 @@ impl<T: Tables> Actor<'_, '_, T> {
             person.queue = Some(queue);
             self.rows.put_person(&person);
         }
-        Ok(Answer::DONE)
+        Ok(DeskReply::DONE)
     }
 
     /// Refuses to move everybody who is present away from a queue.
-    fn check_queues_staffed(&self, movers: &[PersonNumber], target: Queue) -> Result<(), Failure> {
+    fn check_queues_staffed(
+        &self,
+        movers: &[PersonNumber],
+        target: Queue,
+    ) -> Result<(), CommandError> {
         let present = self.rows.present_people()?;
         let mut staff = self.rows.all(PEOPLE)?;
         staff.retain(|person| {
@@ -90,7 +98,7 @@ impl<T: Tables> Actor<'_, '_, T> {
 
     /// An item that a supervisor may take or assign. An item that another person works on is refused while that person
     /// is present.
-    fn waiting_item(&self, id: ItemId) -> Result<Item, Failure> {
+    fn waiting_item(&self, id: ItemId) -> Result<Item, CommandError> {
         self.require_role(Role::Supervisor)?;
         let item = self.rows.find_open_item(id)?.ok_or(Refusal::NoItem)?;
         let holder = item.present_holder(&self.rows.present_people()?);

@@ -2,8 +2,8 @@
 
 use ledger::{RuleLevel, Tables};
 
-use crate::answer::{Answer, Refusal};
-use crate::failure::Failure;
+use crate::answer::{DeskReply, Refusal};
+use crate::failure::CommandError;
 use crate::people::pin;
 use crate::people::staff::{Actor, FIRST_CARDLESS, check_printable, check_short_text, parse_key};
 use crate::state::person::{AdmissionRequest, Person, PersonNumber, Role};
@@ -24,7 +24,7 @@ impl<T: Tables> Actor<'_, '_, T> {
         code: &str,
         role: Role,
         key: Option<&str>,
-    ) -> Result<Answer, Failure> {
+    ) -> Result<DeskReply, CommandError> {
         self.require_role(Role::Supervisor)?;
         let mut request = self.rows.get(ADMISSION_REQUESTS, code)?;
         let is_guarded = self.rows.has_rule_level(RuleLevel::GUARDED_DESKS)?;
@@ -56,7 +56,11 @@ impl<T: Tables> Actor<'_, '_, T> {
     }
 
     /// Gives a card to a person who was admitted without one. Only the person's browser has its code.
-    pub(crate) fn issue_card(&mut self, key: String, pin: SecretHash) -> Result<Answer, Failure> {
+    pub(crate) fn issue_card(
+        &mut self,
+        key: String,
+        pin: SecretHash,
+    ) -> Result<DeskReply, CommandError> {
         let mut person = self.person.clone();
         parse_key(&key)?;
         if person.has_card() || self.rows.get(CARD_KEYS, &key)?.is_some() {
@@ -66,21 +70,21 @@ impl<T: Tables> Actor<'_, '_, T> {
         person.card_key = Some(key);
         person.pin = Some(pin);
         self.rows.put_person(&person);
-        Ok(Answer::DONE)
+        Ok(DeskReply::DONE)
     }
 
     /// Unlocks a card that was locked after wrong PINs.
-    pub(crate) fn unlock(&mut self, number: PersonNumber) -> Result<Answer, Failure> {
+    pub(crate) fn unlock(&mut self, number: PersonNumber) -> Result<DeskReply, CommandError> {
         self.require_role(Role::Supervisor)?;
         self.require_fresh_sign_in()?;
         let mut person = self.rows.person(number)?.ok_or(Refusal::UnknownCard)?;
         pin::unlock(&mut person);
         self.rows.put_person(&person);
-        Ok(Answer::DONE)
+        Ok(DeskReply::DONE)
     }
 
     /// Disables a card. Its sessions end, and its owner's item goes back to its queue.
-    pub(crate) fn dismiss(&mut self, number: PersonNumber) -> Result<Answer, Failure> {
+    pub(crate) fn dismiss(&mut self, number: PersonNumber) -> Result<DeskReply, CommandError> {
         self.require_role(Role::Supervisor)?;
         let mut person = self.rows.person(number)?.ok_or(Refusal::UnknownCard)?;
         if self.rows.has_rule_level(RuleLevel::GUARDED_DESKS)? {
@@ -91,14 +95,14 @@ impl<T: Tables> Actor<'_, '_, T> {
         self.rows.put_person(&person);
         self.rows.remove_sessions_of(number)?;
         self.rows.release_item(number)?;
-        Ok(Answer::DONE)
+        Ok(DeskReply::DONE)
     }
 }
 
 impl<T: Tables> Rows<'_, T> {
     /// The person who is admitted under this name. If she was admitted before, she keeps her number and role, so that
     /// she never counts as two people. She gets a new card.
-    fn guest_named(&mut self, name: String, role: Role) -> Result<Person, Failure> {
+    fn guest_named(&mut self, name: String, role: Role) -> Result<Person, CommandError> {
         let people = self.all(PEOPLE)?;
         let last_number = people.iter().map(|it| it.number.0).max().unwrap_or(0);
         let may_return = self.has_rule_level(RuleLevel::GUESTS_RETURN)?;
@@ -131,7 +135,7 @@ impl<T: Tables> Rows<'_, T> {
     pub(crate) fn request_admission(
         &mut self,
         mut request: AdmissionRequest,
-    ) -> Result<Answer, Failure> {
+    ) -> Result<DeskReply, CommandError> {
         request.key = match request.key {
             Some(key) if self.has_rule_level(RuleLevel::PROVEN_ACTS)? => {
                 parse_key(&key)?;
@@ -182,6 +186,6 @@ impl<T: Tables> Rows<'_, T> {
         request.station = check_short_text(request.station)?;
         request.name = check_short_text(request.name)?;
         self.put(ADMISSION_REQUESTS, &request.code, &request);
-        Ok(Answer::DONE)
+        Ok(DeskReply::DONE)
     }
 }

@@ -2,8 +2,8 @@
 
 use ledger::{RuleLevel, Tables};
 
-use crate::answer::{Answer, Refusal};
-use crate::failure::Failure;
+use crate::answer::{DeskReply, Refusal};
+use crate::failure::CommandError;
 use crate::people::proof::DeskKey;
 use crate::people::staff::{Actor, parse_key};
 use crate::state::person::Person;
@@ -22,7 +22,7 @@ impl<T: Tables> Actor<'_, '_, T> {
         &mut self,
         vkey: String,
         endorsement: Option<String>,
-    ) -> Result<Answer, Failure> {
+    ) -> Result<DeskReply, CommandError> {
         if self.rows.has_rule_level(RuleLevel::GUARDED_DESKS)? {
             self.require_fresh_sign_in()?;
         }
@@ -31,10 +31,13 @@ impl<T: Tables> Actor<'_, '_, T> {
         if person != self.person {
             self.rows.put_person(&person);
         }
-        Ok(Answer::DONE)
+        Ok(DeskReply::DONE)
     }
 
-    pub(crate) fn add_security_key(&mut self, credential: String) -> Result<Answer, Failure> {
+    pub(crate) fn add_security_key(
+        &mut self,
+        credential: String,
+    ) -> Result<DeskReply, CommandError> {
         if self.rows.has_rule_level(RuleLevel::GUARDED_DESKS)? {
             self.require_fresh_sign_in()?;
         }
@@ -44,11 +47,11 @@ impl<T: Tables> Actor<'_, '_, T> {
         }
         person.security_keys.push(credential);
         self.rows.put_person(&person);
-        Ok(Answer::DONE)
+        Ok(DeskReply::DONE)
     }
 
     /// Removes one security key. The others still work.
-    pub(crate) fn remove_security_key(&mut self, id: &str) -> Result<Answer, Failure> {
+    pub(crate) fn remove_security_key(&mut self, id: &str) -> Result<DeskReply, CommandError> {
         self.require_fresh_sign_in()?;
         let mut person = self.person.clone();
         let key_count = person.security_keys.len();
@@ -60,7 +63,7 @@ impl<T: Tables> Actor<'_, '_, T> {
             return Err(Refusal::malformed("you have no such security key").into());
         }
         self.rows.put_person(&person);
-        Ok(Answer::DONE)
+        Ok(DeskReply::DONE)
     }
 }
 
@@ -71,7 +74,7 @@ impl<T: Tables> Rows<'_, T> {
         person: &mut Person,
         vkey: String,
         endorsement: Option<String>,
-    ) -> Result<(), Failure> {
+    ) -> Result<(), CommandError> {
         let key = parse_key(&vkey)?;
         // The key's name contains its owner's number. Every entry that it signs therefore names the right person.
         let manifests = self.ledger().manifests()?;

@@ -25,7 +25,7 @@ use receipt::VoucherCode;
 use serde::{Deserialize, Serialize};
 use tlog::{KeyName, SignerKey, VerifierKey, sha256};
 
-use crate::command::{Act, Command};
+use crate::command::{Command, DeskAction};
 use crate::signed_requests::{Signable, has_signed, parse_note, parse_signed_text};
 use crate::state::person::PersonNumber;
 use crate::state::secret::SecretHash;
@@ -109,7 +109,7 @@ pub struct SessionAct {
     /// the same time can overtake each other. An act that comes again gets the same answer and changes nothing.
     pub number: u64,
     /// The act.
-    pub act: Act,
+    pub act: DeskAction,
 }
 
 /// A card's statement that a browser's signing key belongs to the card's owner.
@@ -126,7 +126,7 @@ pub struct DeskKey {
 
 impl Command {
     /// The session and the act of a person who is signed in, as the command states them. No signature is verified.
-    pub fn session_act(&self) -> Option<(SecretHash, Act)> {
+    pub fn session_act(&self) -> Option<(SecretHash, DeskAction)> {
         if let Self::Act { session, act } = self {
             Some((session.clone(), act.clone()))
         } else if let Self::ProvenAct { note } = self {

@@ -4,8 +4,8 @@ use std::collections::BTreeMap;
 
 use ledger::{Fault, RuleLevel, Tables};
 
-use crate::answer::{Answer, Refusal};
-use crate::failure::Failure;
+use crate::answer::{DeskReply, Refusal};
+use crate::failure::CommandError;
 use crate::old_rules;
 use crate::people::pin;
 use crate::people::staff::{Actor, check_short_text};
@@ -17,7 +17,7 @@ impl<T: Tables> Actor<'_, '_, T> {
     /// Ends a session, and puts the actor's item back. For the mailbox's program, this ends all its sessions,
     /// including those of earlier runs that were killed. An abandoned session would otherwise make the mailbox look
     /// unattended.
-    pub(crate) fn sign_out(&mut self, session: &SecretHash) -> Result<Answer, Failure> {
+    pub(crate) fn sign_out(&mut self, session: &SecretHash) -> Result<DeskReply, CommandError> {
         self.rows.release_item(self.person.number)?;
         match self.person.role {
             Role::Mailbox => self.rows.remove_sessions_of(self.person.number)?,
@@ -31,7 +31,7 @@ impl<T: Tables> Actor<'_, '_, T> {
                 }
             }
         }
-        Ok(Answer::DONE)
+        Ok(DeskReply::DONE)
     }
 
     /// Refuses the act unless the actor has just entered the PIN. An abandoned desk therefore cannot be used to decide
@@ -52,7 +52,7 @@ impl<'a, T: Tables> Rows<'a, T> {
         pin: &SecretHash,
         session: &SecretHash,
         station: String,
-    ) -> Result<Answer, Failure> {
+    ) -> Result<DeskReply, CommandError> {
         let number = self.get(CARDS, card.as_str())?;
         let number = number.ok_or(Refusal::UnknownCard)?;
         let mut person = self.person(number)?.ok_or(Refusal::UnknownCard)?;
@@ -63,7 +63,7 @@ impl<'a, T: Tables> Rows<'a, T> {
         }
         match pin_result {
             Ok(()) => self.begin_session(number, session, station, None),
-            Err(refusal) => Ok(Answer::Refused(refusal)),
+            Err(refusal) => Ok(DeskReply::Refused(refusal)),
         }
     }
 
@@ -89,7 +89,7 @@ impl<'a, T: Tables> Rows<'a, T> {
         number: PersonNumber,
         session: &SecretHash,
         station: String,
-    ) -> Result<Answer, Failure> {
+    ) -> Result<DeskReply, CommandError> {
         let person = self.person(number)?.ok_or(Refusal::UnknownCard)?;
         if person.dismissed {
             return Err(Refusal::Dismissed.into());
@@ -107,7 +107,7 @@ impl<'a, T: Tables> Rows<'a, T> {
         session_hash: &SecretHash,
         station: String,
         key: Option<String>,
-    ) -> Result<Answer, Failure> {
+    ) -> Result<DeskReply, CommandError> {
         let station = check_short_text(station)?;
         if self
             .session(session_hash)?
@@ -130,10 +130,13 @@ impl<'a, T: Tables> Rows<'a, T> {
             answers: BTreeMap::new(),
         };
         self.put_session(session_hash, &session);
-        Ok(Answer::DONE)
+        Ok(DeskReply::DONE)
     }
 
-    pub(crate) fn actor(&mut self, session_hash: &SecretHash) -> Result<Actor<'_, 'a, T>, Failure> {
+    pub(crate) fn actor(
+        &mut self,
+        session_hash: &SecretHash,
+    ) -> Result<Actor<'_, 'a, T>, CommandError> {
         let mut session = self.session(session_hash)?.ok_or(Refusal::SignedOut)?;
         let person = self.person(session.person)?.ok_or(Refusal::SignedOut)?;
         if self.has_rule_level(RuleLevel::GUARDED_DESKS)?

@@ -6,8 +6,8 @@ use ledger::{Fault, RuleLevel, Tables};
 use receipt::leaf::KeyReference;
 use tlog::VerifierKey;
 
-use crate::answer::{Answer, Refusal};
-use crate::failure::Failure;
+use crate::answer::{DeskReply, Refusal};
+use crate::failure::CommandError;
 use crate::people::proof::DeskKey;
 use crate::signed_requests::{ListedCard, Staff};
 use crate::state::person::{Decision, Person, PersonNumber, Role, Session};
@@ -52,7 +52,7 @@ impl<T: Tables> Actor<'_, '_, T> {
 
 impl<T: Tables> Rows<'_, T> {
     /// Applies a registrar's list. A list that has a time never replaces a later one.
-    pub(crate) fn apply_staff_list(&mut self, staff: Staff) -> Result<Answer, Failure> {
+    pub(crate) fn apply_staff_list(&mut self, staff: Staff) -> Result<DeskReply, CommandError> {
         let has_proofs = self.has_rule_level(RuleLevel::PROVEN_ACTS)?;
         let time = staff.time.filter(|_| has_proofs);
         self.check_list_time(time.unwrap_or_default())?;
@@ -105,7 +105,7 @@ impl<T: Tables> Rows<'_, T> {
             }
             self.put_person(&person);
         }
-        Ok(Answer::DONE)
+        Ok(DeskReply::DONE)
     }
 
     /// Applies a saved list. Cards that are `lost`, or whose keys the log has revoked, come back out of use. No signature
@@ -114,7 +114,7 @@ impl<T: Tables> Rows<'_, T> {
         &mut self,
         staff: Staff,
         lost: &[PersonNumber],
-    ) -> Result<Answer, Failure> {
+    ) -> Result<DeskReply, CommandError> {
         let mut old_people = Vec::new();
         for entry in &staff.people {
             old_people.push((entry.number, self.person(entry.number)?));
@@ -138,7 +138,7 @@ impl<T: Tables> Rows<'_, T> {
         Ok(answer)
     }
 
-    fn has_revoked_key(&self, person: &Person) -> Result<bool, Failure> {
+    fn has_revoked_key(&self, person: &Person) -> Result<bool, CommandError> {
         for vkey in &person.keys {
             if self
                 .ledger()

@@ -4,26 +4,27 @@
 use ledger::{Changes, Tables};
 use tlog::sha256;
 
-use crate::answer::{Answer, Refusal};
-use crate::failure::Failure;
+use crate::answer::{DeskReply, Refusal};
+use crate::failure::CommandError;
 use crate::people::proof::{NewSession, SessionAct, SignInWith};
 use crate::people::staff::{MAX_CLOCK_SKEW_MS, parse_key};
 use crate::signed_requests::parse_signed_text;
 use crate::state::person::Person;
 use crate::state::rows::{CARD_KEYS, Rows};
-use crate::state::security_key::Touch;
+use crate::state::security_key::KeyAssertion;
 
 impl<T: Tables> Rows<'_, T> {
     /// Signs in a person who has signed with the key of a card.
-    pub(crate) fn sign_in_by_card(&mut self, note: &str) -> Result<Answer, Failure> {
+    pub(crate) fn sign_in_by_card(&mut self, note: &str) -> Result<DeskReply, CommandError> {
         let mut card_owner = None;
-        let login = Failure::split_refusal(self.verify_signers(note, 1, |login: &NewSession| {
-            let SignInWith::Card { key, .. } = &login.with else {
-                return Ok(Vec::new());
-            };
-            card_owner = self.get(CARD_KEYS, key)?;
-            Ok(card_owner.map(|_| key.clone()).into_iter().collect())
-        }))?;
+        let login =
+            CommandError::split_refusal(self.verify_signers(note, 1, |login: &NewSession| {
+                let SignInWith::Card { key, .. } = &login.with else {
+                    return Ok(Vec::new());
+                };
+                card_owner = self.get(CARD_KEYS, key)?;
+                Ok(card_owner.map(|_| key.clone()).into_iter().collect())
+            }))?;
         let number = card_owner.ok_or(Refusal::UnknownCard)?;
         let mut person = self.person(number)?.ok_or(Refusal::UnknownCard)?;
         let (login, _) = login?;
@@ -40,7 +41,7 @@ impl<T: Tables> Rows<'_, T> {
         }
         match pin_result {
             Ok(()) => self.open_session(&person, login),
-            Err(refusal) => Ok(Answer::Refused(refusal)),
+            Err(refusal) => Ok(DeskReply::Refused(refusal)),
         }
     }
 
@@ -48,8 +49,8 @@ impl<T: Tables> Rows<'_, T> {
     pub(crate) fn sign_in_by_security_key(
         &mut self,
         text: &str,
-        assertion: &Touch,
-    ) -> Result<Answer, Failure> {
+        assertion: &KeyAssertion,
+    ) -> Result<DeskReply, CommandError> {
         let genesis = self.genesis()?;
         let login = parse_signed_text::<NewSession>(text)
             .filter(|login| genesis.as_ref() == Some(&login.genesis))
@@ -81,7 +82,7 @@ impl<T: Tables> Rows<'_, T> {
         &self,
         person: &mut Person,
         login: &NewSession,
-    ) -> Result<Option<Answer>, Failure> {
+    ) -> Result<Option<DeskReply>, CommandError> {
         if login.time.abs_diff(self.now) > MAX_CLOCK_SKEW_MS {
             return Err(Refusal::malformed("signing in took too long; try it again").into());
         }
@@ -90,9 +91,9 @@ impl<T: Tables> Rows<'_, T> {
             let is_same_session =
                 session.is_some_and(|session| session.key.as_ref() == Some(&login.key));
             return Ok(Some(if is_same_session {
-                Answer::DONE
+                DeskReply::DONE
             } else {
-                Answer::Refused(Refusal::SignedOut)
+                DeskReply::Refused(Refusal::SignedOut)
             }));
         }
         let is_fresh = |time: u64| self.now.saturating_sub(time) <= MAX_CLOCK_SKEW_MS;
@@ -105,7 +106,11 @@ impl<T: Tables> Rows<'_, T> {
         self.put_person(person);
     }
 
-    fn open_session(&mut self, person: &Person, login: NewSession) -> Result<Answer, Failure> {
+    fn open_session(
+        &mut self,
+        person: &Person,
+        login: NewSession,
+    ) -> Result<DeskReply, CommandError> {
         parse_key(&login.key)?;
         let key = Some(login.key);
         self.begin_session(person.number, &login.session, login.station, key)
@@ -118,13 +123,14 @@ pub(crate) fn apply_proven_act<T: Tables>(
     tables: &T,
     now: u64,
     note: &str,
-) -> Result<(Answer, Changes), Failure> {
+) -> Result<(DeskReply, Changes), CommandError> {
     let mut rows = Rows::new(tables, now);
     let mut session = None;
-    let signed_act = Failure::split_refusal(rows.verify_signers(note, 1, |act: &SessionAct| {
-        session = rows.session(&act.session)?;
-        Ok(session.iter().filter_map(|it| it.key.clone()).collect())
-    }))?;
+    let signed_act =
+        CommandError::split_refusal(rows.verify_signers(note, 1, |act: &SessionAct| {
+            session = rows.session(&act.session)?;
+            Ok(session.iter().filter_map(|it| it.key.clone()).collect())
+        }))?;
     let session = session.ok_or(Refusal::SignedOut)?;
     let (signed_act, _) = signed_act?;
     let session_hash = signed_act.session;
@@ -135,9 +141,9 @@ pub(crate) fn apply_proven_act<T: Tables>(
     let outcome = rows
         .actor(&session_hash)?
         .act(&session_hash, signed_act.act);
-    let answer = Failure::split_refusal(outcome)?.unwrap_or_else(|refusal| {
+    let answer = CommandError::split_refusal(outcome)?.unwrap_or_else(|refusal| {
         rows = Rows::new(tables, now);
-        Answer::Refused(refusal)
+        DeskReply::Refused(refusal)
     });
     // A session that has just ended has no row any more.
     if let Some(mut session) = rows.session(&session_hash)? {

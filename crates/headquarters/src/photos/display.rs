@@ -2,8 +2,8 @@
 
 use ledger::{Fault, Tables};
 
-use crate::answer::{Answer, Refusal};
-use crate::failure::Failure;
+use crate::answer::{DeskReply, Refusal};
+use crate::failure::CommandError;
 use crate::item_id::ItemId;
 use crate::people::staff::Actor;
 use crate::state::item::{DisplaySettings, Image, Item, ItemContent};
@@ -19,7 +19,7 @@ impl<T: Tables> Actor<'_, '_, T> {
         id: ItemId,
         image: usize,
         shown: DisplaySettings,
-    ) -> Result<Answer, Failure> {
+    ) -> Result<DeskReply, CommandError> {
         let mut item = self.own_item(id)?;
         if let Some(image) = item.content.images_mut().get_mut(image) {
             image.shown = shown;
@@ -31,11 +31,11 @@ impl<T: Tables> Actor<'_, '_, T> {
             }
             self.rows.put_item(&item);
         }
-        Ok(Answer::DONE)
+        Ok(DeskReply::DONE)
     }
 
     /// Creates an item for another sheet in a photograph. It has its own precinct, readings and outcome.
-    pub(crate) fn add_sheet(&mut self, id: ItemId) -> Result<Answer, Failure> {
+    pub(crate) fn add_sheet(&mut self, id: ItemId) -> Result<DeskReply, CommandError> {
         let item = self.own_item(id)?;
         if !matches!(item.content, ItemContent::Photo { .. }) {
             return Err(Refusal::malformed("this is not a photograph").into());
@@ -61,7 +61,7 @@ impl<T: Tables> Actor<'_, '_, T> {
                 }
             }
         }
-        Ok(Answer::with_item(new_id))
+        Ok(DeskReply::with_item(new_id))
     }
 }
 

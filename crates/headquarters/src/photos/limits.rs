@@ -5,7 +5,7 @@ use ledger::{Fault, Tables};
 
 use crate::answer::Refusal;
 use crate::command::ImageInfo;
-use crate::failure::Failure;
+use crate::failure::CommandError;
 use crate::state::item::Message;
 use crate::state::rows::{IMAGES, KNOWN_SENDERS, KnownImage, Rows};
 
@@ -43,7 +43,7 @@ impl<T: Tables> Rows<'_, T> {
         &self,
         quota_owner: &str,
         new_images: &[ImageInfo],
-    ) -> Result<(), Failure> {
+    ) -> Result<(), CommandError> {
         let known_images = self.all(IMAGES)?;
         let is_mailed = |image: &KnownImage| {
             let from = image.from.as_ref();

@@ -14,9 +14,9 @@ use receipt::leaf::Role as KeyRole;
 use serde::{Deserialize, Serialize};
 use tlog::{Hash, b64};
 
-use crate::answer::{Answer, Refusal};
+use crate::answer::{DeskReply, Refusal};
 use crate::command::ImageInfo;
-use crate::failure::Failure;
+use crate::failure::CommandError;
 use crate::people::staff::MAX_CLOCK_SKEW_MS;
 use crate::queries::Headquarters;
 use crate::signed_requests::Signable;
@@ -166,7 +166,7 @@ impl<T: Tables> Rows<'_, T> {
     }
 
     /// Applies a note about a copy. With one signature the copy waits, with two it is released.
-    pub(crate) fn release_scan(&mut self, note: &str) -> Result<Answer, Failure> {
+    pub(crate) fn release_scan(&mut self, note: &str) -> Result<DeskReply, CommandError> {
         let mut keys = self.ledger().keys_of(KeyRole::Publisher)?;
         keys.extend(self.ledger().keys_of(KeyRole::Reviewer)?);
         let (release, signer_count) = self.verify_signers::<ScanRelease>(note, 1, |_| Ok(keys))?;
@@ -187,7 +187,7 @@ impl<T: Tables> Rows<'_, T> {
             }
             scan.waiting = None;
             self.put(SCANS, &key, &scan);
-            return Ok(Answer::DONE);
+            return Ok(DeskReply::DONE);
         };
         self.announce_copy(&copy)?;
         let signed_copy = SignedCopy {
@@ -206,11 +206,11 @@ impl<T: Tables> Rows<'_, T> {
             scan.waiting = Some(signed_copy);
         }
         self.put(SCANS, &key, &scan);
-        Ok(Answer::DONE)
+        Ok(DeskReply::DONE)
     }
 
     /// Refuses a text that is older than the latest one, or about a photograph that the log does not have.
-    fn check_scan(&self, scan: &Scan, release: &ScanRelease) -> Result<(), Failure> {
+    fn check_scan(&self, scan: &Scan, release: &ScanRelease) -> Result<(), CommandError> {
         if release.time <= scan.time || release.time > self.now.saturating_add(MAX_CLOCK_SKEW_MS) {
             let what =
                 "something newer was signed about this photograph, or a clock is wrong; sign again";
@@ -223,7 +223,7 @@ impl<T: Tables> Rows<'_, T> {
     }
 
     /// Whether a leaf of the unit refers to the photograph.
-    fn is_evidence(&self, scan: &Scan, original: &Hash) -> Result<bool, Failure> {
+    fn is_evidence(&self, scan: &Scan, original: &Hash) -> Result<bool, CommandError> {
         let ledger = self.ledger();
         let unit = self.known_unit(&scan.unit)?;
         for change in ledger.trail(&unit)? {
@@ -243,7 +243,7 @@ impl<T: Tables> Rows<'_, T> {
 
     /// Announces a copy, so that the nodes accept its bytes. Refuses photographs that came to headquarters, because
     /// their names are not covered.
-    fn announce_copy(&mut self, copy: &ImageInfo) -> Result<(), Failure> {
+    fn announce_copy(&mut self, copy: &ImageInfo) -> Result<(), CommandError> {
         let is_valid = b64::decode_hash(&copy.hash).is_some()
             && (1..=MAX_COPY_BYTES).contains(&copy.bytes)
             && COPY_MEDIA_TYPES.contains(&copy.media_type.as_str());

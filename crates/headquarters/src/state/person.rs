@@ -5,7 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use serde::{Deserialize, Serialize};
 use tlog::KeyName;
 
-use crate::answer::{Answer, Refusal};
+use crate::answer::{DeskReply, Refusal};
 use crate::queue::Queue;
 use crate::state::pin_lock::PinLock;
 use crate::state::secret::SecretHash;
@@ -209,7 +209,7 @@ pub struct Session {
     pub key: Option<String>,
     /// The answers to the latest signed acts, by their numbers.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
-    pub(crate) answers: BTreeMap<u64, Answer>,
+    pub(crate) answers: BTreeMap<u64, DeskReply>,
 }
 
 /// A desk that waits for admission.
@@ -260,16 +260,16 @@ const MAX_STORED_ANSWERS: usize = 32;
 impl Session {
     /// The answer to the act with this number, if the act came before. An act that is older than all stored ones is
     /// refused.
-    pub(crate) fn answer_to(&self, number: u64) -> Option<Answer> {
+    pub(crate) fn answer_to(&self, number: u64) -> Option<DeskReply> {
         let oldest = self.answers.keys().next();
         if self.answers.len() >= MAX_STORED_ANSWERS && oldest.is_some_and(|it| number < *it) {
             let refusal = Refusal::malformed("later acts were carried out already");
-            return Some(Answer::Refused(refusal));
+            return Some(DeskReply::Refused(refusal));
         }
         self.answers.get(&number).cloned()
     }
 
-    pub(crate) fn store_answer(&mut self, number: u64, answer: Answer) {
+    pub(crate) fn store_answer(&mut self, number: u64, answer: DeskReply) {
         self.answers.insert(number, answer);
         while self.answers.len() > MAX_STORED_ANSWERS {
             self.answers.pop_first();

@@ -56,7 +56,8 @@ pub struct AddedKey {
 /// A challenge that a security key has signed. All fields are base64.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(test, derive(schemars::JsonSchema))]
-pub struct Touch {
+#[cfg_attr(test, schemars(rename = "Touch"))]
+pub struct KeyAssertion {
     /// The credential id.
     pub id: String,
     /// The browser's `clientDataJSON`.
@@ -93,7 +94,7 @@ impl SecurityKey {
     }
 
     /// Verifies a signature by this key. Returns the signed challenge if the key's owner was verified.
-    pub fn verified_challenge(&self, assertion: &Touch) -> Option<Vec<u8>> {
+    pub fn verified_challenge(&self, assertion: &KeyAssertion) -> Option<Vec<u8>> {
         let client_json = b64::decode(&assertion.client_data)?;
         let (site, challenge) = parse_client_data(&client_json, "webauthn.get")?;
         let mut signed_bytes = b64::decode(&assertion.authenticator_data)?;

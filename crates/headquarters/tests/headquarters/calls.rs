@@ -1,13 +1,14 @@
 //! Calls: their order, the people who listen, and how a call leads to a report.
 
 use headquarters::{
-    Act, Answer, Caller, Command, Ending, ItemContent, NewCall, Queue, Refusal, Role, Wish,
+    Caller, ChairRequestKind, Command, DeskAction, DeskReply, Ending, ItemContent, NewCall, Queue,
+    Refusal, Role,
 };
 use testkit::Person;
 
 use crate::room::{Room, figures, refused, signed};
 
-const DONE: Answer = Answer::Done { item: None };
+const DONE: DeskReply = DeskReply::Done { item: None };
 
 #[test]
 fn an_item_is_in_one_pair_of_hands_and_a_person_holds_one_item() {
@@ -20,7 +21,7 @@ fn an_item_is_in_one_pair_of_hands_and_a_person_holds_one_item() {
     let other = room.next(2, Queue::Calls).unwrap();
     assert_ne!(one.id, other.id);
     assert_eq!(room.next(1, Queue::Photos).unwrap().id, one.id);
-    let keep = Act::Keep {
+    let keep = DeskAction::Keep {
         item: other.id,
         cells: figures(&[]),
     };
@@ -35,7 +36,7 @@ fn item_of_a_silent_desk_returns_to_the_queue_with_its_cells() {
     room.wants_a_call(0);
     let held = room.next(1, Queue::Calls).unwrap();
     let cells = figures(&[("attendees", 41)]);
-    let keep = Act::Keep {
+    let keep = DeskAction::Keep {
         item: held.id,
         cells: cells.clone(),
     };
@@ -53,7 +54,7 @@ fn item_of_a_silent_desk_returns_to_the_queue_with_its_cells() {
 fn a_caller_proves_the_precinct_and_other_callers_wait_apart() {
     let mut room = Room::with(&[(1, Role::Operator)]);
     room.sign_in(1);
-    let request = room.request(0, Wish::NoCall);
+    let request = room.request(0, ChairRequestKind::NoCall);
     let stranger = room
         .fixture
         .key(&Person::Unit(room.unit(1), caucus::Slot::A));
@@ -66,7 +67,7 @@ fn a_caller_proves_the_precinct_and_other_callers_wait_apart() {
     let unit = room.unit(0);
     let code = room.fixture.voucher(&unit).to_string();
     let call = |voucher: Option<String>| {
-        Act::PutIn(NewCall {
+        DeskAction::PutIn(NewCall {
             phone: "515 555 0100".to_owned(),
             caller: "a caller".to_owned(),
             unit: Some(unit.to_string()),
@@ -75,12 +76,12 @@ fn a_caller_proves_the_precinct_and_other_callers_wait_apart() {
     };
     assert!(matches!(
         room.act(1, call(None)),
-        Answer::Done { item: Some(_) }
+        DeskReply::Done { item: Some(_) }
     ));
     room.passes(1);
     assert!(matches!(
         room.act(1, call(Some(code))),
-        Answer::Done { item: Some(_) }
+        DeskReply::Done { item: Some(_) }
     ));
     let other = room.fixture.voucher(&room.unit(1)).to_string();
     assert!(matches!(
@@ -106,7 +107,7 @@ fn a_chair_who_telephones_keeps_the_place_that_she_has() {
     room.wants_a_call(1);
     let unit = room.unit(0);
     let call = |caller: &str, voucher: Option<String>| {
-        Act::PutIn(NewCall {
+        DeskAction::PutIn(NewCall {
             phone: "515 555 0999".to_owned(),
             caller: caller.to_owned(),
             unit: Some(unit.to_string()),
@@ -136,17 +137,17 @@ fn a_call_that_broke_off_begins_anew() {
     room.sign_in(2);
     room.wants_a_call(0);
     let call = room.next(1, Queue::Calls).unwrap().id;
-    room.act(1, Act::Listen { item: call });
+    room.act(1, DeskAction::Listen { item: call });
     let heard = room.next(2, Queue::Calls).unwrap().id;
     for (person, item) in [(1, call), (2, heard)] {
-        let read = Act::Read {
+        let read = DeskAction::Read {
             item,
             figures: figures(&[("attendees", 41)]),
             note: Some("a report".to_owned()),
         };
-        assert!(matches!(room.act(person, read), Answer::Done { .. }));
+        assert!(matches!(room.act(person, read), DeskReply::Done { .. }));
     }
-    let later = Act::Later {
+    let later = DeskAction::Later {
         item: call,
         minutes: 1,
     };
@@ -166,15 +167,15 @@ fn an_item_that_was_ended_by_mistake_can_be_reopened() {
     room.sign_in(2);
     room.wants_a_call(0);
     let call = room.next(1, Queue::Calls).unwrap();
-    let end = |ending| Act::End {
+    let end = |ending| DeskAction::End {
         item: call.id,
         ending,
     };
-    let reopen = Act::Reopen { item: call.id };
+    let reopen = DeskAction::Reopen { item: call.id };
     assert_eq!(refused(room.act(1, reopen.clone())), Refusal::NoItem);
     room.act(1, end(Ending::Junk));
     assert_eq!(refused(room.act(2, reopen.clone())), Refusal::NotYours);
-    let again = Answer::Done {
+    let again = DeskReply::Done {
         item: Some(call.id),
     };
     assert_eq!(room.act(1, reopen.clone()), again);
@@ -194,7 +195,7 @@ fn nothing_is_called_recorded_whose_leaf_does_not_exist() {
     room.raise_rule_level();
     room.wants_a_call(0);
     let item = room.next(1, Queue::Calls).unwrap().id;
-    let recorded = |leaf: &str| Act::End {
+    let recorded = |leaf: &str| DeskAction::End {
         item,
         ending: Ending::Recorded {
             leaf: leaf.to_owned(),
@@ -233,8 +234,8 @@ fn a_chair_knows_her_place_and_may_change_her_mind() {
     // A call of eight minutes is in progress, and two more come before hers.
     assert_eq!(last.wait_seconds, Some(24 * 60));
     assert!(matches!(
-        room.chair(2, Wish::NoCall),
-        Answer::Done { item: Some(_) }
+        room.chair(2, ChairRequestKind::NoCall),
+        DeskReply::Done { item: Some(_) }
     ));
     assert_eq!(standing(&room, 2), None);
     assert_eq!(standing(&room, 3).unwrap().ahead, Some(1));
@@ -251,7 +252,7 @@ fn a_chair_learns_that_her_figures_are_signed() {
         let figures = figures(&[("attendees", 41)]);
         room.act(
             1,
-            Act::Read {
+            DeskAction::Read {
                 item,
                 figures,
                 note,
@@ -267,7 +268,7 @@ fn a_call_that_lacks_only_a_signature_comes_before_older_ones() {
     room.raise_rule_level();
     room.sign_in(1);
     room.sign_in(2);
-    let later = |item, minutes| Act::Later { item, minutes };
+    let later = |item, minutes| DeskAction::Later { item, minutes };
     room.wants_a_call(0);
     let older = room.next(1, Queue::Calls).unwrap().id;
     room.act(1, later(older, 1));
@@ -275,7 +276,7 @@ fn a_call_that_lacks_only_a_signature_comes_before_older_ones() {
     room.wants_a_call(1);
     for (person, attendees) in [(1, 41), (2, 14)] {
         let item = room.next(person, Queue::Calls).unwrap().id;
-        let read = Act::Read {
+        let read = DeskAction::Read {
             item,
             figures: figures(&[("attendees", attendees)]),
             note: Some("a note".to_owned()),
@@ -301,13 +302,13 @@ fn two_people_hear_a_report_and_one_ends_the_call_for_both() {
     room.wants_a_call(0);
     let call = room.next(1, Queue::Calls).unwrap().id;
     assert_eq!(
-        room.act(1, Act::Listen { item: call }),
-        Answer::Done { item: Some(call) }
+        room.act(1, DeskAction::Listen { item: call }),
+        DeskReply::Done { item: Some(call) }
     );
     let heard = room.next(2, Queue::Calls).unwrap();
     assert!(matches!(heard.matter, ItemContent::Listen { .. }));
 
-    let read = |item, cells: &[(&str, u64)], note: Option<&str>| Act::Read {
+    let read = |item, cells: &[(&str, u64)], note: Option<&str>| DeskAction::Read {
         item,
         figures: figures(cells),
         note: note.map(str::to_owned),
@@ -342,7 +343,7 @@ fn two_people_hear_a_report_and_one_ends_the_call_for_both() {
     assert_eq!(
         room.act(
             2,
-            Act::End {
+            DeskAction::End {
                 item: heard.id,
                 ending
             }
@@ -362,14 +363,14 @@ fn a_call_back_keeps_its_place_and_a_supervisor_gets_what_is_handed_over() {
     room.passes(1);
     room.wants_a_call(1);
     let first = room.next(1, Queue::Calls).unwrap().id;
-    let later = Act::Later {
+    let later = DeskAction::Later {
         item: first,
         minutes: 2,
     };
     assert_eq!(room.act(1, later), DONE);
     let second = room.next(1, Queue::Calls).unwrap().id;
     assert_ne!(first, second);
-    let over = Act::HandOver {
+    let over = DeskAction::HandOver {
         item: second,
         why: "she wants to speak with somebody".to_owned(),
     };

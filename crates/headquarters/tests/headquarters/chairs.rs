@@ -3,8 +3,8 @@
 use std::collections::BTreeSet;
 
 use headquarters::{
-    Act, Addressees, Answer, ChairContact, ChairList, ChairMessage, ChairView, Command, Ending,
-    ItemContent, ItemId, ListedChair, Queue, Refusal, Role, Wish,
+    Addressees, ChairContact, ChairList, ChairMessage, ChairRequestKind, ChairView, Command,
+    DeskAction, DeskReply, Ending, ItemContent, ItemId, ListedChair, Queue, Refusal, Role,
 };
 use receipt::Leaf;
 use receipt::leaf::{self, Enrol, Place, StatedReason};
@@ -13,7 +13,7 @@ use tlog::{KeyName, SignerKey, b64};
 
 use crate::room::{Room, refused, signed};
 
-const DONE: Answer = Answer::Done { item: None };
+const DONE: DeskReply = DeskReply::Done { item: None };
 const MINUTE: u64 = 60;
 
 fn room() -> Room {
@@ -40,12 +40,12 @@ fn listed(room: &Room, place: usize, phone: &str, ends: Option<u64>) -> ListedCh
     }
 }
 
-fn list(room: &mut Room, time: u64, chairs: Vec<ListedChair>) -> Answer {
+fn list(room: &mut Room, time: u64, chairs: Vec<ListedChair>) -> DeskReply {
     let registrar = room.fixture.key(&Person::Staff(leaf::Role::Registrar, 1));
     list_by(room, time, chairs, &registrar)
 }
 
-fn list_by(room: &mut Room, time: u64, chairs: Vec<ListedChair>, key: &SignerKey) -> Answer {
+fn list_by(room: &mut Room, time: u64, chairs: Vec<ListedChair>, key: &SignerKey) -> DeskReply {
     room.apply(&command(room, time, chairs, key))
 }
 
@@ -82,7 +82,10 @@ pub(crate) fn enrol(room: &mut Room, person: u32) -> SignerKey {
     let seed = [u8::try_from(person).unwrap(); 32];
     let key = SignerKey::from_seed(KeyName::parse(&name).unwrap(), seed);
     let vkey = key.verifier().to_string();
-    assert_eq!(room.act(person, Act::OfferKey { vkey, card: None }), DONE);
+    assert_eq!(
+        room.act(person, DeskAction::OfferKey { vkey, card: None }),
+        DONE
+    );
     let enrol = Enrol {
         header: room.fixture.header(&name),
         place: Place::Role(leaf::Role::Operator),
@@ -95,7 +98,7 @@ pub(crate) fn enrol(room: &mut Room, person: u32) -> SignerKey {
     key
 }
 
-fn message(room: &Room, to: Addressees, text: &str, key: &SignerKey) -> Act {
+fn message(room: &Room, to: Addressees, text: &str, key: &SignerKey) -> DeskAction {
     let says = ChairMessage {
         election: room.fixture.election.to_string(),
         genesis: b64::encode_hash(&room.fixture.genesis()),
@@ -103,13 +106,16 @@ fn message(room: &Room, to: Addressees, text: &str, key: &SignerKey) -> Act {
         to,
         text: text.to_owned(),
     };
-    Act::TellChairs {
+    DeskAction::TellChairs {
         note: signed(&says, key),
     }
 }
 
 fn tells(room: &mut Room, place: usize, practised: bool, read: u64) {
-    assert_eq!(room.chair(place, Wish::Progress { practised, read }), DONE);
+    assert_eq!(
+        room.chair(place, ChairRequestKind::Progress { practised, read }),
+        DONE
+    );
 }
 
 #[test]
@@ -120,11 +126,11 @@ fn nodes_of_older_rules_refuse_everything_about_chairs() {
     let own = listed(&room, 0, "515 555 0101", None);
     let now = room.now;
     assert_eq!(refused(list(&mut room, now, vec![own])).code(), "malformed");
-    let progress = Wish::Progress {
+    let progress = ChairRequestKind::Progress {
         practised: true,
         read: 0,
     };
-    let question = Wish::Answer {
+    let question = ChairRequestKind::Answer {
         question: "Where?".to_owned(),
     };
     for wish in [progress, question] {
@@ -132,7 +138,7 @@ fn nodes_of_older_rules_refuse_everything_about_chairs() {
     }
     let units = vec![room.unit(0).to_string()];
     assert_eq!(
-        refused(room.act(1, Act::CallChairs { units })).code(),
+        refused(room.act(1, DeskAction::CallChairs { units })).code(),
         "malformed"
     );
     assert_eq!(room.rows(), before);
@@ -201,7 +207,7 @@ fn a_late_chair_becomes_one_call_and_is_in_one_pair_of_hands() {
     let now = room.now;
     let own = listed(&room, 0, "515 555 0101", None);
     assert_eq!(list(&mut room, now, vec![own.clone()]), DONE);
-    let call = Act::CallChairs {
+    let call = DeskAction::CallChairs {
         units: vec![own.unit.clone()],
     };
     let made = room.act(2, call.clone());
@@ -210,7 +216,7 @@ fn a_late_chair_becomes_one_call_and_is_in_one_pair_of_hands() {
 
     let taken = room.next(2, Queue::Calls).unwrap();
     assert_eq!(
-        Answer::Done {
+        DeskReply::Done {
             item: Some(taken.id)
         },
         made
@@ -221,7 +227,7 @@ fn a_late_chair_becomes_one_call_and_is_in_one_pair_of_hands() {
         chair(&room, 0).call.unwrap().by.as_deref(),
         Some("Person 2")
     );
-    let unknown = Act::CallChairs {
+    let unknown = DeskAction::CallChairs {
         units: vec!["nowhere".to_owned()],
     };
     assert_eq!(refused(room.act(2, unknown)), Refusal::UnknownUnit);
@@ -231,7 +237,7 @@ fn a_late_chair_becomes_one_call_and_is_in_one_pair_of_hands() {
 fn call_to_a_late_chair_ends_with_her_report_unless_she_wants_it() {
     let mut room = room();
     let units = [0, 1].map(|place| room.unit(place).to_string()).into();
-    room.act(2, Act::CallChairs { units });
+    room.act(2, DeskAction::CallChairs { units });
     room.wants_a_call(1);
     room.reports(0);
     room.reports(1);
@@ -322,13 +328,13 @@ fn a_chairs_question_is_answered_on_her_page_by_the_volunteer_who_took_it() {
     let question = "May we begin late?".to_owned();
     let asked = room.chair(
         0,
-        Wish::Answer {
+        ChairRequestKind::Answer {
             question: question.clone(),
         },
     );
     assert!(matches!(
         asked,
-        Answer::Done {
+        DeskReply::Done {
             item: Some(ItemId(_))
         }
     ));
@@ -368,7 +374,7 @@ fn an_answer_does_not_end_a_call_that_she_wants_as_well() {
     room.wants_a_call(0);
     room.chair(
         0,
-        Wish::Answer {
+        ChairRequestKind::Answer {
             question: "Where?".to_owned(),
         },
     );
@@ -382,7 +388,7 @@ fn an_answer_does_not_end_a_call_that_she_wants_as_well() {
     );
     assert_eq!(
         room.act(2, act),
-        Answer::Done {
+        DeskReply::Done {
             item: Some(item.id)
         }
     );
@@ -392,7 +398,7 @@ fn an_answer_does_not_end_a_call_that_she_wants_as_well() {
 
 fn ask(room: &mut Room, question: &str) {
     let question = question.to_owned();
-    room.chair(0, Wish::Answer { question });
+    room.chair(0, ChairRequestKind::Answer { question });
 }
 
 /// The chair's unanswered questions, as her page shows them.
@@ -414,9 +420,9 @@ fn question_that_comes_during_a_task_outlasts_its_answer_and_its_end() {
             message(&room, to, "At ten.", &ana)
         } else {
             let ending = Ending::Settled;
-            Act::End { item, ending }
+            DeskAction::End { item, ending }
         };
-        assert!(matches!(room.act(2, act), Answer::Done { .. }));
+        assert!(matches!(room.act(2, act), DeskReply::Done { .. }));
         assert_eq!(waiting_questions(&room), ["We found 20 more ballots."]);
     }
 }
@@ -428,7 +434,7 @@ fn question_outlasts_a_cancelled_call() {
     ask(&mut room, "Is my sheet valid?");
     let unit = room.unit(0).to_string();
     assert!(!room.view().calls().unwrap()[&unit].only_written);
-    room.chair(0, Wish::NoCall);
+    room.chair(0, ChairRequestKind::NoCall);
     assert_eq!(waiting_questions(&room), ["Is my sheet valid?"]);
     assert!(room.view().calls().unwrap()[&unit].only_written);
 }

@@ -1,7 +1,7 @@
 //! Personal data is deleted once the election is closed and two registrars have signed.
 
 use caucus::{Cell, ColumnId, Slot};
-use headquarters::{Act, Answer, Command, Forget, Mail, Refusal, Role, Wish};
+use headquarters::{ChairRequestKind, Command, DeskAction, DeskReply, Forget, Mail, Refusal, Role};
 use receipt::leaf::{Answer as Reply, Answered, ClaimedCell, Close, Dispute, StatedReason};
 use receipt::{Leaf, leaf};
 use testkit::Person;
@@ -9,7 +9,7 @@ use tlog::{SignerKey, b64, sha256};
 
 use crate::room::{Room, refused, signed_by};
 
-const DONE: Answer = Answer::Done { item: None };
+const DONE: DeskReply = DeskReply::Done { item: None };
 
 /// A room with a chair's number, a sender, an operator and photographs.
 fn room() -> Room {
@@ -28,21 +28,21 @@ fn room() -> Room {
         remarks: Vec::new(),
     };
     assert!(matches!(
-        room.act(1, Act::Mail(mail)),
-        Answer::Done { item: Some(_) }
+        room.act(1, DeskAction::Mail(mail)),
+        DeskReply::Done { item: Some(_) }
     ));
-    let comment = Act::Comment {
+    let comment = DeskAction::Comment {
         unit: room.unit(0).to_string(),
         text: "her daughter answers".to_owned(),
     };
     assert_eq!(room.act(2, comment), DONE);
-    let progress = Wish::Progress {
+    let progress = ChairRequestKind::Progress {
         practised: true,
         read: 0,
     };
     assert_eq!(room.chair(1, progress), DONE);
     let images = vec![headquarters::ImageInfo::of("image/jpeg", b"another")];
-    room.chair(1, Wish::Photo { images });
+    room.chair(1, ChairRequestKind::Photo { images });
     room
 }
 
@@ -51,7 +51,7 @@ fn registrar(room: &Room, number: u8) -> SignerKey {
         .key(&Person::Staff(leaf::Role::Registrar, number))
 }
 
-fn forget(room: &mut Room, time: u64, registrars: &[u8]) -> Answer {
+fn forget(room: &mut Room, time: u64, registrars: &[u8]) -> DeskReply {
     let says = Forget {
         election: room.fixture.election.to_string(),
         genesis: b64::encode_hash(&room.fixture.genesis()),

@@ -2,13 +2,14 @@
 //! people.
 
 use headquarters::{
-    Act, Answer, Command, DecisionView, PersonNumber, Queue, Refusal, Role, SecretHash, card_key,
+    Command, DecisionView, DeskAction, DeskReply, PersonNumber, Queue, Refusal, Role, SecretHash,
+    card_key,
 };
 use receipt::VoucherCode;
 
 use crate::room::{Room, refused, session};
 
-const DONE: Answer = Answer::Done { item: None };
+const DONE: DeskReply = DeskReply::Done { item: None };
 
 /// The request of a desk without a card, sent from this address.
 fn knock(person: u32, name: &str, address: &str) -> Command {
@@ -22,9 +23,9 @@ fn knock(person: u32, name: &str, address: &str) -> Command {
     }
 }
 
-fn admit(person: u32, role: Role) -> Act {
+fn admit(person: u32, role: Role) -> DeskAction {
     let code = format!("{:04}", 1000 + person);
-    Act::Admit {
+    DeskAction::Admit {
         code,
         role,
         key: None,
@@ -48,7 +49,7 @@ fn a_supervisor_lets_in_operators_and_reviewers_and_no_supervisor() {
         );
     }
     assert_eq!(room.act(1, admit(3, Role::Reviewer)), DONE);
-    assert_eq!(room.act(3, Act::Stay), DONE);
+    assert_eq!(room.act(3, DeskAction::Stay), DONE);
 }
 
 #[test]
@@ -61,7 +62,7 @@ fn admit_gives_a_returning_guest_her_number_and_role() {
     assert_eq!(room.act(1, admit(3, Role::Operator)), DONE);
     let refusal = refused(room.act(1, admit(4, Role::Reviewer)));
     assert_eq!(refusal.code(), "still_open");
-    room.act(3, Act::SignOut);
+    room.act(3, DeskAction::SignOut);
     for desk in [4, 5] {
         assert_eq!(room.act(1, admit(desk, Role::Reviewer)), DONE);
     }
@@ -113,7 +114,7 @@ fn supervisors_see_who_admitted_and_who_dismissed_whom_and_when() {
     assert_eq!(room.act(1, admit(3, Role::Operator)), DONE);
     room.passes(60);
     let guest = PersonNumber(10_001);
-    assert_eq!(room.act(2, Act::Dismiss { person: guest }), DONE);
+    assert_eq!(room.act(2, DeskAction::Dismiss { person: guest }), DONE);
     let decision = |supervisor: u32, at| {
         Some(DecisionView {
             number: PersonNumber(supervisor),
@@ -140,15 +141,15 @@ fn a_session_ends_when_nobody_is_there_and_its_item_goes_to_the_next() {
     room.wants_a_call(0);
     let item = room.next(1, Queue::Calls).unwrap().id;
     let cells = [("attendees".to_owned(), "41".to_owned())].into();
-    assert_eq!(room.act(1, Act::Keep { item, cells }), DONE);
+    assert_eq!(room.act(1, DeskAction::Keep { item, cells }), DONE);
     // While a person reads a photograph, the page sends signs of life.
     for _ in 0..20 {
         room.passes(45);
-        assert_eq!(room.act(1, Act::Stay), DONE);
+        assert_eq!(room.act(1, DeskAction::Stay), DONE);
     }
     room.passes(300);
-    assert_eq!(refused(room.act(1, Act::Stay)), Refusal::SignedOut);
-    assert_eq!(room.act(3, Act::Stay), DONE, "a program");
+    assert_eq!(refused(room.act(1, DeskAction::Stay)), Refusal::SignedOut);
+    assert_eq!(room.act(3, DeskAction::Stay), DONE, "a program");
     assert_eq!(room.view().signed_in(&session(1)).unwrap(), None);
     room.sign_in(2);
     let taken = room.next(2, Queue::Calls).unwrap();
@@ -163,16 +164,16 @@ fn decisions_about_people_and_keys_need_a_recent_pin() {
     room.apply(&knock(3, "Zoë", "192.0.2.7"));
     for _ in 0..4 {
         room.passes(45);
-        assert_eq!(room.act(1, Act::Stay), DONE);
+        assert_eq!(room.act(1, DeskAction::Stay), DONE);
     }
     let credential = security_key("a2V5");
     let person = PersonNumber(2);
     for act in [
         admit(3, Role::Operator),
-        Act::Dismiss { person },
-        Act::Unlock { person },
-        Act::AddSecurityKey { credential },
-        Act::RemoveSecurityKey {
+        DeskAction::Dismiss { person },
+        DeskAction::Unlock { person },
+        DeskAction::AddSecurityKey { credential },
+        DeskAction::RemoveSecurityKey {
             id: "a2V5".to_owned(),
         },
     ] {
@@ -218,7 +219,7 @@ fn five_wrong_pins_lock_a_card_for_longer_each_time_until_a_supervisor_unlocks_i
     assert_eq!(locked, Some(3600));
     room.sign_in(2);
     let person = PersonNumber(1);
-    assert_eq!(room.act(2, Act::Unlock { person }), DONE);
+    assert_eq!(room.act(2, DeskAction::Unlock { person }), DONE);
     assert_eq!(room.sign_in_with(1, "1234", "a tablet"), DONE);
     assert_eq!(locks(&mut room), 60, "a right PIN forgives");
 }
@@ -229,9 +230,9 @@ fn one_lost_security_key_is_removed_and_the_others_stay() {
     room.sign_in(1);
     for id in ["b25l", "dHdv"] {
         let credential = security_key(id);
-        assert_eq!(room.act(1, Act::AddSecurityKey { credential }), DONE);
+        assert_eq!(room.act(1, DeskAction::AddSecurityKey { credential }), DONE);
     }
-    let remove = Act::RemoveSecurityKey {
+    let remove = DeskAction::RemoveSecurityKey {
         id: "b25l".to_owned(),
     };
     assert_eq!(room.act(1, remove.clone()), DONE);
@@ -255,8 +256,8 @@ fn before_the_rules_change_nothing_of_this_holds() {
     assert_eq!(guest.admission, None);
     let person = PersonNumber(2);
     for act in [
-        Act::Unlock { person },
-        Act::RemoveSecurityKey { id: String::new() },
+        DeskAction::Unlock { person },
+        DeskAction::RemoveSecurityKey { id: String::new() },
     ] {
         let refusal = refused(room.act(1, act));
         assert_eq!(refusal.to_string(), "headquarters knows no such command");
@@ -279,7 +280,7 @@ fn somebody_without_a_card_comes_back_with_the_one_that_the_browser_has_drawn() 
     let key = card_key(&VoucherCode::from_bytes([7; 10]))
         .verifier()
         .to_string();
-    let card = Act::TakeCard {
+    let card = DeskAction::TakeCard {
         key: key.clone(),
         pin: SecretHash::of_pin("the card", "4711"),
     };

@@ -1,15 +1,15 @@
 //! People: signing in, admission, dismissal, and what happens to their items and keys.
 
 use headquarters::{
-    Act, Answer, Command, ListedCard, ListedPerson, PersonNumber, Queue, Refusal, Role, SecretHash,
-    Staff,
+    Command, DeskAction, DeskReply, ListedCard, ListedPerson, PersonNumber, Queue, Refusal, Role,
+    SecretHash, Staff,
 };
 use testkit::Person;
 use tlog::b64;
 
 use crate::room::{Room, refused, session, signed};
 
-const DONE: Answer = Answer::Done { item: None };
+const DONE: DeskReply = DeskReply::Done { item: None };
 
 #[test]
 fn the_first_use_of_a_card_chooses_its_pin_and_five_wrong_ones_lock_it() {
@@ -38,7 +38,7 @@ fn a_lost_card_ends_with_the_next_list_and_everything_signed_in_with_it() {
         signing: None,
     };
     assert_eq!(room.list(vec![new]), DONE);
-    assert_eq!(refused(room.act(1, Act::Stay)), Refusal::SignedOut);
+    assert_eq!(refused(room.act(1, DeskAction::Stay)), Refusal::SignedOut);
     let answer = room.sign_in_with(1, "1234", "desk");
     assert_eq!(refused(answer), Refusal::UnknownCard);
 }
@@ -76,8 +76,8 @@ fn a_supervisor_lets_a_desk_in_by_its_code_and_nobody_else_does() {
         source: None,
     };
     assert_eq!(room.apply(&knock), DONE);
-    assert_eq!(refused(room.act(3, Act::Stay)), Refusal::SignedOut);
-    let admit = |code: &str| Act::Admit {
+    assert_eq!(refused(room.act(3, DeskAction::Stay)), Refusal::SignedOut);
+    let admit = |code: &str| DeskAction::Admit {
         code: code.to_owned(),
         role: Role::Operator,
         key: None,
@@ -85,7 +85,7 @@ fn a_supervisor_lets_a_desk_in_by_its_code_and_nobody_else_does() {
     assert_eq!(refused(room.act(2, admit("482"))), Refusal::NotYours);
     assert_eq!(refused(room.act(1, admit("483"))), Refusal::NoDoor);
     assert_eq!(room.act(1, admit("482")), DONE);
-    assert_eq!(room.act(3, Act::Stay), DONE);
+    assert_eq!(room.act(3, DeskAction::Stay), DONE);
     let (person, place) = room.view().signed_in(&session(3)).unwrap().unwrap();
     assert_eq!(
         (person.name.as_str(), place.station.as_str()),
@@ -103,7 +103,7 @@ fn a_supervisor_moves_people_and_sees_who_is_free() {
     for person in 1..=3 {
         room.sign_in(person);
     }
-    let assign = |people: &[u32]| Act::Assign {
+    let assign = |people: &[u32]| DeskAction::Assign {
         people: people.iter().copied().map(PersonNumber).collect(),
         queue: Queue::Photos,
     };
@@ -121,7 +121,7 @@ fn a_supervisor_moves_people_and_sees_who_is_free() {
     let item = room.next(2, Queue::Calls).unwrap().id;
     assert_eq!(owners(&room), ["Person 2", "Person 2, Person 3", ""]);
     room.passes(100);
-    room.act(2, Act::Later { item, minutes: 5 });
+    room.act(2, DeskAction::Later { item, minutes: 5 });
     room.passes(10);
     let free = room.view().staff().unwrap().into_iter();
     let free: Vec<_> = free
@@ -152,7 +152,7 @@ fn a_mailbox_that_nobody_looks_into_is_noticed_until_it_is_closed() {
     };
     assert_eq!(room.apply(&again), DONE);
     assert_eq!(silent(&room), Some(0));
-    assert_eq!(room.act(9, Act::SignOut), DONE);
+    assert_eq!(room.act(9, DeskAction::SignOut), DONE);
     assert_eq!(silent(&room), None);
 }
 
@@ -166,13 +166,13 @@ fn a_dismissed_person_is_out_everywhere_and_what_was_held_goes_back() {
     assert_eq!(
         room.act(
             1,
-            Act::Dismiss {
+            DeskAction::Dismiss {
                 person: PersonNumber(2)
             }
         ),
         DONE
     );
-    assert_eq!(refused(room.act(2, Act::Stay)), Refusal::SignedOut);
+    assert_eq!(refused(room.act(2, DeskAction::Stay)), Refusal::SignedOut);
     let answer = room.sign_in_with(2, "1234", "desk");
     assert_eq!(refused(answer), Refusal::Dismissed);
     assert_eq!(room.next(1, Queue::Calls).unwrap().id, held.id);
@@ -185,7 +185,7 @@ fn a_signing_key_has_the_number_of_the_person_who_offers_it() {
     let key = |name: &str| {
         let name = tlog::KeyName::parse(name).unwrap();
         let key = tlog::SignerKey::from_seed(name, [7; 32]);
-        Act::OfferKey {
+        DeskAction::OfferKey {
             vkey: key.verifier().to_string(),
             card: None,
         }

@@ -2,14 +2,14 @@
 //! figures.
 
 use headquarters::{
-    Act, Answer, DisplaySettings, Ending, ImageInfo, ItemContent, Mail, Queue, Refusal, Role, Turn,
-    Wish, Zoom,
+    ChairRequestKind, DeskAction, DeskReply, DisplaySettings, Ending, ImageInfo, ItemContent, Mail,
+    Queue, Refusal, Role, Turn, Zoom,
 };
 use tlog::{b64, sha256};
 
 use crate::room::{Room, figures, refused};
 
-const DONE: Answer = Answer::Done { item: None };
+const DONE: DeskReply = DeskReply::Done { item: None };
 
 fn image(of: &str) -> ImageInfo {
     ImageInfo {
@@ -19,7 +19,7 @@ fn image(of: &str) -> ImageInfo {
     }
 }
 
-fn arrives(room: &mut Room, of: &str) -> Answer {
+fn arrives(room: &mut Room, of: &str) -> DeskReply {
     room.apply(&headquarters::Command::ImageStored {
         image: image(of).hash,
     })
@@ -27,8 +27,8 @@ fn arrives(room: &mut Room, of: &str) -> Answer {
 
 fn photographed(room: &mut Room, place: usize, of: &str) {
     let images = vec![image(of)];
-    let sent = room.chair(place, Wish::Photo { images });
-    assert!(matches!(sent, Answer::Done { item: Some(_) }));
+    let sent = room.chair(place, ChairRequestKind::Photo { images });
+    assert!(matches!(sent, DeskReply::Done { item: Some(_) }));
     assert_eq!(arrives(room, of), DONE);
 }
 
@@ -37,7 +37,7 @@ fn a_photograph_waits_until_a_majority_has_it() {
     let mut room = Room::with(&[(1, Role::Operator)]);
     room.sign_in(1);
     let images = vec![image("sheet")];
-    room.chair(0, Wish::Photo { images });
+    room.chair(0, ChairRequestKind::Photo { images });
     assert_eq!(room.next(1, Queue::Photos), None);
     assert_eq!(refused(arrives(&mut room, "unasked")), Refusal::NoItem);
     assert_eq!(arrives(&mut room, "sheet"), DONE);
@@ -54,7 +54,7 @@ fn review_has_the_photograph_that_a_supervisor_has_passed_on() {
     room.next(1, Queue::Photos).unwrap();
     let unit = room.unit(0).to_string();
     for person in [1, 2] {
-        room.act(person, Act::Review { unit: unit.clone() });
+        room.act(person, DeskAction::Review { unit: unit.clone() });
         let review = room.item(person).unwrap();
         let ItemContent::Review { images, .. } = review.matter else {
             panic!("person {person} has no review");
@@ -63,7 +63,7 @@ fn review_has_the_photograph_that_a_supervisor_has_passed_on() {
         assert_eq!(hashes, [image("sheet").hash]);
         room.act(
             person,
-            Act::Later {
+            DeskAction::Later {
                 item: review.id,
                 minutes: 0,
             },
@@ -79,7 +79,7 @@ fn a_photograph_that_is_sent_again_is_the_same_item() {
     let sent = |room: &mut Room, place: usize, of: &str| {
         room.passes(1);
         let images = vec![image(of), image(of)];
-        room.chair(place, Wish::Photo { images })
+        room.chair(place, ChairRequestKind::Photo { images })
     };
     let first = sent(&mut room, 0, "sheet");
     assert_eq!(sent(&mut room, 0, "sheet"), first);
@@ -89,7 +89,7 @@ fn a_photograph_that_is_sent_again_is_the_same_item() {
     assert_eq!(room.view().queues().unwrap()[1].waiting, 2);
     let item = room.next(1, Queue::Photos).unwrap().id;
     let ending = Ending::Settled;
-    assert_eq!(room.act(1, Act::End { item, ending }), DONE);
+    assert_eq!(room.act(1, DeskAction::End { item, ending }), DONE);
     assert_eq!(sent(&mut room, 0, "sheet"), first);
     assert_eq!(room.view().queues().unwrap()[1].waiting, 1);
 }
@@ -103,16 +103,16 @@ fn reading_for_another_precinct_is_discarded() {
     room.sign_in(2);
     photographed(&mut room, 0, "sheet");
     let item = room.next(1, Queue::Photos).unwrap().id;
-    let read = |note: &str| Act::Read {
+    let read = |note: &str| DeskAction::Read {
         item,
         figures: figures(&[("attendees", 33)]),
         note: Some(note.to_owned()),
     };
     room.act(1, read("a report of the wrong precinct"));
-    room.act(1, Act::Later { item, minutes: 0 });
+    room.act(1, DeskAction::Later { item, minutes: 0 });
     assert_eq!(room.next(2, Queue::Photos).unwrap().read_by_others, 1);
     let unit = room.unit(1).to_string();
-    let place = Act::Place {
+    let place = DeskAction::Place {
         item,
         unit: unit.clone(),
     };
@@ -133,7 +133,7 @@ fn a_message_that_is_fetched_twice_is_one_item() {
     room.sign_in(1);
     room.sign_in(2);
     let mail = |of: &str, unit: &str| {
-        Act::Mail(Mail {
+        DeskAction::Mail(Mail {
             hash: b64::encode_hash(&sha256(of.as_bytes())),
             sender: "a chair <chair@example.org>".to_owned(),
             subject: "=HYPERLINK(\"x\") <b>".to_owned(),
@@ -145,7 +145,7 @@ fn a_message_that_is_fetched_twice_is_one_item() {
     };
     let unit = room.unit(3).to_string();
     let first = room.act(1, mail("a", &unit));
-    assert!(matches!(first, Answer::Done { item: Some(_) }));
+    assert!(matches!(first, DeskReply::Done { item: Some(_) }));
     assert_eq!(room.act(1, mail("a", &unit)), first);
     assert_ne!(room.act(1, mail("b", "NOWHERE")), first);
     assert_eq!(refused(room.act(2, mail("c", &unit))), Refusal::NotYours);
@@ -175,21 +175,21 @@ fn a_sheet_is_read_blind_by_two_and_they_sign_one_report() {
         contrast: 2,
         ..DisplaySettings::default()
     };
-    let turned = Act::Adjust {
+    let turned = DeskAction::Adjust {
         item,
         image: 0,
         shown,
     };
     assert_eq!(room.act(1, turned), DONE);
     let typed = figures(&[("attendees", 33)]);
-    room.act(1, Act::Keep { item, cells: typed });
-    let read = |count: u64, note: &str| Act::Read {
+    room.act(1, DeskAction::Keep { item, cells: typed });
+    let read = |count: u64, note: &str| DeskAction::Read {
         item,
         figures: figures(&[("attendees", count)]),
         note: Some(note.to_owned()),
     };
     room.act(1, read(33, "by 1"));
-    let back = Act::Later { item, minutes: 0 };
+    let back = DeskAction::Later { item, minutes: 0 };
     assert_eq!(room.act(1, back.clone()), DONE);
     assert_eq!(
         room.next(1, Queue::Photos),
@@ -224,14 +224,14 @@ fn a_cell_that_cannot_be_read_becomes_a_question_to_the_chair() {
     let question = "Warren, final alignment: 23 or 28?".to_owned();
     let asked = room.act(
         1,
-        Act::Ask {
+        DeskAction::Ask {
             item,
             question: question.clone(),
             cells: Vec::new(),
             waits: false,
         },
     );
-    assert!(matches!(asked, Answer::Done { item: Some(_) }));
+    assert!(matches!(asked, DeskReply::Done { item: Some(_) }));
     let unit = room.unit(0).to_string();
     let standing = room.view().calls().unwrap().remove(&unit).unwrap();
     assert_eq!(standing.questions, std::slice::from_ref(&question));
@@ -260,26 +260,29 @@ fn a_photograph_waits_for_the_chair_and_her_answer_completes_the_sheet() {
     let item = room.next(1, Queue::Photos).unwrap().id;
     let mut read = figures(&[("attendees", 33)]);
     read.insert("delegates biden".to_owned(), "?".to_owned());
-    let done = Act::Read {
+    let done = DeskAction::Read {
         item,
         figures: read,
         note: None,
     };
     room.act(1, done);
-    let ask = Act::Ask {
+    let ask = DeskAction::Ask {
         item,
         question: "Biden, delegates: what does your sheet say?".to_owned(),
         cells: vec!["delegates biden".to_owned()],
         waits: true,
     };
-    assert!(matches!(room.act(1, ask), Answer::Done { item: Some(_) }));
+    assert!(matches!(
+        room.act(1, ask),
+        DeskReply::Done { item: Some(_) }
+    ));
     assert_eq!(room.item(1), None, "the reader is free");
     assert_eq!(room.next(2, Queue::Photos), None, "the chair comes first");
 
     let call = room.next(3, Queue::Calls).unwrap();
     let asked = call.remarks[0].question.clone().unwrap();
     assert_eq!((asked.about, asked.images.len()), (item, 1));
-    let answer = Act::Answer {
+    let answer = DeskAction::Answer {
         item: call.id,
         about: item,
         figures: figures(&[("delegates biden", 2)]),
@@ -291,7 +294,7 @@ fn a_photograph_waits_for_the_chair_and_her_answer_completes_the_sheet() {
     let whole = figures(&[("attendees", 33), ("delegates biden", 2)]);
     let seen = room.next(1, Queue::Photos).unwrap();
     assert_eq!(seen.typed.unwrap().cells, whole, "the first can finish");
-    room.act(1, Act::Later { item, minutes: 0 });
+    room.act(1, DeskAction::Later { item, minutes: 0 });
 
     // The second reader starts with the chair's answer. The first one then only has to check the sheet and
     // sign too.
@@ -300,13 +303,13 @@ fn a_photograph_waits_for_the_chair_and_her_answer_completes_the_sheet() {
         seen.typed.unwrap().cells,
         figures(&[("delegates biden", 2)])
     );
-    let done = Act::Read {
+    let done = DeskAction::Read {
         item,
         figures: whole.clone(),
         note: Some("by 2".to_owned()),
     };
     room.act(2, done);
-    room.act(2, Act::Later { item, minutes: 0 });
+    room.act(2, DeskAction::Later { item, minutes: 0 });
     let seen = room.next(1, Queue::Photos).unwrap();
     assert_eq!(seen.typed.unwrap().cells, whole);
     assert_eq!(seen.to_sign.as_deref(), Some("by 2"));
@@ -318,7 +321,7 @@ fn a_call_for_a_question_goes_on_while_the_chair_has_one_of_her_own() {
     let mut room = readers(2);
     photographed(&mut room, 0, "sheet");
     let item = room.next(1, Queue::Photos).unwrap().id;
-    let ask = Act::Ask {
+    let ask = DeskAction::Ask {
         item,
         question: "How many delegates do you elect?".to_owned(),
         cells: Vec::new(),
@@ -326,10 +329,13 @@ fn a_call_for_a_question_goes_on_while_the_chair_has_one_of_her_own() {
     };
     room.act(1, ask);
     let question = "When do we get the results?".to_owned();
-    let asked = room.chair(0, Wish::Answer { question });
-    assert!(matches!(asked, Answer::Done { item: Some(_) }), "{asked:?}");
+    let asked = room.chair(0, ChairRequestKind::Answer { question });
+    assert!(
+        matches!(asked, DeskReply::Done { item: Some(_) }),
+        "{asked:?}"
+    );
     let call = room.next(2, Queue::Calls).unwrap().id;
-    let answer = Act::Answer {
+    let answer = DeskAction::Answer {
         item: call,
         about: item,
         figures: figures(&[]),
@@ -344,14 +350,14 @@ fn every_sheet_in_a_picture_has_its_own_precinct_and_end() {
     let mut room = readers(2);
     photographed(&mut room, 0, "two sheets");
     let first = room.next(1, Queue::Photos).unwrap().id;
-    let added = room.act(1, Act::AnotherSheet { item: first });
-    let Answer::Done { item: Some(second) } = added else {
+    let added = room.act(1, DeskAction::AnotherSheet { item: first });
+    let DeskReply::Done { item: Some(second) } = added else {
         panic!("{added:?}");
     };
     let ending = Ending::Settled;
     room.act(
         1,
-        Act::End {
+        DeskAction::End {
             item: first,
             ending,
         },
@@ -369,12 +375,12 @@ fn two_readers_settle_a_difference_with_both_figures_before_them() {
     let mut room = readers(2);
     photographed(&mut room, 0, "sheet");
     let item = room.next(1, Queue::Photos).unwrap().id;
-    let read = |count: u64, by: &str| Act::Read {
+    let read = |count: u64, by: &str| DeskAction::Read {
         item,
         figures: figures(&[("attendees", count)]),
         note: Some(by.to_owned()),
     };
-    let back = Act::Later { item, minutes: 0 };
+    let back = DeskAction::Later { item, minutes: 0 };
     room.act(1, read(33, "by 1"));
     room.act(1, back.clone());
     let seen = room.next(2, Queue::Photos).unwrap();
@@ -402,20 +408,20 @@ fn one_precinct_cannot_fill_the_disks() {
     let sends = |room: &mut Room, place: usize, time: usize| {
         let images = (0..10).map(|number| image(&format!("{place} {time} {number}")));
         let images = images.collect();
-        room.chair(place, Wish::Photo { images })
+        room.chair(place, ChairRequestKind::Photo { images })
     };
     for time in 0..25 {
-        assert!(matches!(sends(&mut room, 0, time), Answer::Done { .. }));
+        assert!(matches!(sends(&mut room, 0, time), DeskReply::Done { .. }));
     }
     room.raise_rule_level();
     let first_refused = (25..100).find(|time| {
         let sent = sends(&mut room, 0, *time);
-        matches!(sent, Answer::Refused(Refusal::Malformed { .. }))
+        matches!(sent, DeskReply::Refused(Refusal::Malformed { .. }))
     });
     assert_eq!(first_refused, Some(45), "200 photographs, and not one more");
-    assert!(matches!(sends(&mut room, 1, 0), Answer::Done { .. }));
+    assert!(matches!(sends(&mut room, 1, 0), DeskReply::Done { .. }));
     // Photographs that are already known can be sent again.
-    assert!(matches!(sends(&mut room, 0, 30), Answer::Done { .. }));
+    assert!(matches!(sends(&mut room, 0, 30), DeskReply::Done { .. }));
 }
 
 #[test]
@@ -433,7 +439,10 @@ fn photographs_of_known_senders_come_before_those_of_strangers() {
             images: Vec::new(),
             remarks: Vec::new(),
         };
-        assert!(matches!(room.act(1, Act::Mail(mail)), Answer::Done { .. }));
+        assert!(matches!(
+            room.act(1, DeskAction::Mail(mail)),
+            DeskReply::Done { .. }
+        ));
     };
     let next = |room: &mut Room, reported: Option<usize>| {
         let item = room.next(2, Queue::Photos).unwrap();
@@ -441,7 +450,7 @@ fn photographs_of_known_senders_come_before_those_of_strangers() {
             Some(place) => {
                 let leaf = room.reports(place);
                 let unit = room.unit(place).to_string();
-                let named = Act::Place {
+                let named = DeskAction::Place {
                     item: item.id,
                     unit,
                 };
@@ -453,7 +462,7 @@ fn photographs_of_known_senders_come_before_those_of_strangers() {
         assert_eq!(
             room.act(
                 2,
-                Act::End {
+                DeskAction::End {
                     item: item.id,
                     ending
                 }

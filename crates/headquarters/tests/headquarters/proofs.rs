@@ -3,8 +3,8 @@
 
 use caucus::ElectionId;
 use headquarters::{
-    Act, Answer, Command, DeskKey, ListedCard, ListedPerson, NewSession, PersonNumber, Queue,
-    Refusal, Role, SecretHash, SessionAct, SignInWith, card_key, session_key, signing_key,
+    Command, DeskAction, DeskKey, DeskReply, ListedCard, ListedPerson, NewSession, PersonNumber,
+    Queue, Refusal, Role, SecretHash, SessionAct, SignInWith, card_key, session_key, signing_key,
 };
 use receipt::VoucherCode;
 use serde::Deserialize;
@@ -13,7 +13,7 @@ use tlog::{KeyName, SignerKey, b64};
 use crate::room::{Room, listed, refused, session, signed};
 use crate::token::Token;
 
-const DONE: Answer = Answer::Done { item: None };
+const DONE: DeskReply = DeskReply::Done { item: None };
 
 fn code(person: u32) -> VoucherCode {
     let [a, b, c, d] = person.to_be_bytes();
@@ -65,7 +65,7 @@ fn sign_in(room: &Room, person: u32, pin: &str) -> Command {
     Command::ProvenSignIn { note }
 }
 
-fn act(room: &Room, person: u32, number: u64, act: Act) -> Command {
+fn act(room: &Room, person: u32, number: u64, act: DeskAction) -> Command {
     let act = SessionAct {
         election: room.fixture.election.to_string(),
         genesis: b64::encode_hash(&room.fixture.genesis()),
@@ -84,7 +84,7 @@ fn an_act_without_the_signature_of_its_session_is_refused() {
         let asked = sign_in(&room, person, "5831");
         assert_eq!(room.apply(&asked), DONE);
     }
-    let dismiss = || Act::Dismiss {
+    let dismiss = || DeskAction::Dismiss {
         person: PersonNumber(2),
     };
     // Every node knows the hash of the session.
@@ -167,7 +167,7 @@ fn a_session_that_ended_never_begins_again_and_nobody_takes_one_over() {
         station: "desk".to_owned(),
     });
     assert!(matches!(refused(taken_over), Refusal::Malformed { .. }));
-    let out = act(&room, 1, 1, Act::SignOut);
+    let out = act(&room, 1, 1, DeskAction::SignOut);
     assert_eq!(room.apply(&out), DONE);
     assert_eq!(refused(room.apply(&asked)), Refusal::SignedOut);
     room.passes(601);
@@ -181,7 +181,7 @@ fn a_wrong_pin_that_comes_again_is_counted_once() {
     let mut room = room(&[(1, Role::Operator)]);
     let first = sign_in(&room, 1, "5831");
     assert_eq!(room.apply(&first), DONE);
-    let out = act(&room, 1, 1, Act::SignOut);
+    let out = act(&room, 1, 1, DeskAction::SignOut);
     assert_eq!(room.apply(&out), DONE);
     let mut wrong = begins(
         &room,
@@ -207,19 +207,19 @@ fn an_act_that_comes_again_gets_its_answer_and_changes_nothing() {
         let asked = sign_in(&room, person, "5831");
         room.apply(&asked);
     }
-    let next = || Act::Next {
+    let next = || DeskAction::Next {
         queue: Some(Queue::Calls),
     };
     room.wants_a_call(0);
     let take = act(&room, 1, 7, next());
     let taken = room.apply(&take);
-    let Answer::Done { item: Some(item) } = taken else {
+    let DeskReply::Done { item: Some(item) } = taken else {
         panic!("{taken:?}");
     };
-    let keep = act(&room, 2, 1, Act::Listen { item });
+    let keep = act(&room, 2, 1, DeskAction::Listen { item });
     let refusal = room.apply(&keep);
-    assert!(matches!(refusal, Answer::Refused(Refusal::Taken { .. })));
-    let later = act(&room, 1, 8, Act::Later { item, minutes: 0 });
+    assert!(matches!(refusal, DeskReply::Refused(Refusal::Taken { .. })));
+    let later = act(&room, 1, 8, DeskAction::Later { item, minutes: 0 });
     assert_eq!(room.apply(&later), DONE);
 
     // A node that has stored both proposes them again.
@@ -236,14 +236,14 @@ fn acts_may_overtake_each_other_and_none_is_older_than_all_that_are_remembered()
     let asked = sign_in(&room, 1, "5831");
     room.apply(&asked);
     for number in [9, 8, 10] {
-        let stay = act(&room, 1, number, Act::Stay);
+        let stay = act(&room, 1, number, DeskAction::Stay);
         assert_eq!(room.apply(&stay), DONE, "{number}");
     }
     for number in 100..132 {
-        let stay = act(&room, 1, number, Act::Stay);
+        let stay = act(&room, 1, number, DeskAction::Stay);
         assert_eq!(room.apply(&stay), DONE);
     }
-    let old = act(&room, 1, 9, Act::Stay);
+    let old = act(&room, 1, 9, DeskAction::Stay);
     assert!(matches!(
         refused(room.apply(&old)),
         Refusal::Malformed { .. }
@@ -259,7 +259,7 @@ fn a_security_key_signs_the_session_that_it_begins() {
     }
     let token = Token::new();
     let credential = token.kept();
-    let added = act(&room, 1, 1, Act::AddSecurityKey { credential });
+    let added = act(&room, 1, 1, DeskAction::AddSecurityKey { credential });
     assert_eq!(room.apply(&added), DONE);
 
     let text_for = |room: &Room, person: u32, at: u32| {
@@ -279,7 +279,7 @@ fn a_security_key_signs_the_session_that_it_begins() {
         assert_eq!(refused(answer), Refusal::BadSignature);
     }
     assert_eq!(room.apply(&command(&text)), DONE);
-    let out = act(&room, 5, 1, Act::SignOut);
+    let out = act(&room, 5, 1, DeskAction::SignOut);
     assert_eq!(room.apply(&out), DONE);
     assert_eq!(refused(room.apply(&command(&text))), Refusal::SignedOut);
 }
@@ -299,7 +299,7 @@ fn a_card_vouches_for_its_desks_signing_key() {
     let offer = |room: &Room, number, signer: &SignerKey| {
         let card = Some(signed(&says, signer));
         let vkey = vkey.clone();
-        act(room, 7, number, Act::OfferKey { vkey, card })
+        act(room, 7, number, DeskAction::OfferKey { vkey, card })
     };
     let forged = offer(&room, 1, &key_of(8));
     assert_eq!(refused(room.apply(&forged)), Refusal::BadSignature);
@@ -328,16 +328,19 @@ fn a_supervisor_lets_in_the_key_that_her_page_has_shown() {
     let admit = |room: &Room, number, key| {
         let code = "482".to_owned();
         let role = Role::Operator;
-        act(room, 1, number, Act::Admit { code, role, key })
+        act(room, 1, number, DeskAction::Admit { code, role, key })
     };
     let another = Some(own(4).verifier().to_string());
     let exchanged = admit(&room, 1, another);
     assert_eq!(refused(room.apply(&exchanged)), Refusal::NoDoor);
     let admitted = admit(&room, 2, key);
     assert_eq!(room.apply(&admitted), DONE);
-    let stays = act(&room, 3, 1, Act::Stay);
+    let stays = act(&room, 3, 1, DeskAction::Stay);
     assert_eq!(room.apply(&stays), DONE);
-    assert_eq!(refused(room.act(3, Act::Stay)), Refusal::BadSignature);
+    assert_eq!(
+        refused(room.act(3, DeskAction::Stay)),
+        Refusal::BadSignature
+    );
     let staff = room.view().staff().unwrap();
     assert!(staff.iter().all(|person| person.proven));
 }
@@ -372,14 +375,14 @@ fn an_unproven_card_works_as_before() {
     let mut room = Room::with(&[(1, Role::Supervisor), (2, Role::Operator)]);
     room.raise_rule_level();
     room.sign_in(1);
-    assert_eq!(room.act(1, Act::Stay), DONE);
+    assert_eq!(room.act(1, DeskAction::Stay), DONE);
     let vouched = Command::VouchedSignIn {
         person: PersonNumber(2),
         session: session(2),
         station: "desk".to_owned(),
     };
     assert_eq!(room.apply(&vouched), DONE);
-    assert_eq!(room.act(2, Act::Stay), DONE);
+    assert_eq!(room.act(2, DeskAction::Stay), DONE);
     let staff = room.view().staff().unwrap();
     assert!(staff.iter().all(|person| !person.proven));
 }
@@ -493,7 +496,7 @@ fn a_card_that_is_lost_signs_no_longer_and_its_successor_does() {
         &room,
         1,
         1,
-        Act::Dismiss {
+        DeskAction::Dismiss {
             person: PersonNumber(7),
         },
     );

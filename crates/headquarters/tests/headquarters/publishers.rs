@@ -1,7 +1,7 @@
 //! Acts that one publisher has signed and that wait for a second publisher.
 
 use caucus::SubmissionId;
-use headquarters::{Act, Answer, ListedCard, Refusal, Role, SecretHash};
+use headquarters::{DeskAction, DeskReply, ListedCard, Refusal, Role, SecretHash};
 use receipt::leaf::{Gate, Scope, StatedReason};
 use receipt::{Header, Leaf};
 use testkit::Person;
@@ -9,7 +9,7 @@ use tlog::{KeyName, SignedNote, SignerKey, UnixSeconds};
 
 use crate::room::{Room, listed, refused};
 
-const DONE: Answer = Answer::Done { item: None };
+const DONE: DeskReply = DeskReply::Done { item: None };
 
 fn key_of(room: &Room, person: u8) -> SignerKey {
     let name = format!("{}/person/{person}", room.fixture.election);
@@ -52,7 +52,10 @@ fn room() -> Room {
         room.sign_in(person);
         let vkey = key_of(&room, u8::try_from(person).unwrap());
         let vkey = vkey.verifier().to_string();
-        assert_eq!(room.act(person, Act::OfferKey { vkey, card: None }), DONE);
+        assert_eq!(
+            room.act(person, DeskAction::OfferKey { vkey, card: None }),
+            DONE
+        );
     }
     room
 }
@@ -61,13 +64,16 @@ fn room() -> Room {
 fn an_act_waits_with_one_signature_until_a_publisher_drops_it() {
     let mut room = room();
     let note = signed(&room, 1);
-    assert_eq!(room.act(1, Act::Propose { note: note.clone() }), DONE);
+    assert_eq!(
+        room.act(1, DeskAction::Propose { note: note.clone() }),
+        DONE
+    );
     let waiting = room.view().proposals().unwrap();
     let [proposal] = waiting.as_slice() else {
         panic!("{waiting:?}");
     };
     assert_eq!((proposal.number.0, &proposal.note), (1, &note));
-    let drop = || Act::DropProposal {
+    let drop = || DeskAction::DropProposal {
         id: proposal.id.clone(),
     };
     assert_eq!(refused(room.act(3, drop())), Refusal::NotYours);
@@ -80,14 +86,14 @@ fn an_act_waits_with_one_signature_until_a_publisher_drops_it() {
 fn only_publishers_propose_and_only_with_their_own_keys() {
     let mut room = room();
     let foreign = signed(&room, 2);
-    let refusal = refused(room.act(1, Act::Propose { note: foreign }));
+    let refusal = refused(room.act(1, DeskAction::Propose { note: foreign }));
     assert_eq!(refusal, Refusal::BadSignature);
     let own = signed(&room, 3);
-    let refusal = refused(room.act(3, Act::Propose { note: own }));
+    let refusal = refused(room.act(3, DeskAction::Propose { note: own }));
     assert_eq!(refusal, Refusal::NotYours);
     let report = room.fixture.submission(&room.fixture.night.reports[0]);
     let note = String::from_utf8(report.bytes().to_vec()).unwrap();
-    let refusal = refused(room.act(1, Act::Propose { note }));
+    let refusal = refused(room.act(1, DeskAction::Propose { note }));
     assert!(matches!(refusal, Refusal::Malformed { .. }), "{refusal}");
 }
 
@@ -95,7 +101,7 @@ fn only_publishers_propose_and_only_with_their_own_keys() {
 fn an_act_waits_no_longer_once_the_log_has_it() {
     let mut room = room();
     let note = signed(&room, 1);
-    assert_eq!(room.act(1, Act::Propose { note }), DONE);
+    assert_eq!(room.act(1, DeskAction::Propose { note }), DONE);
     // The same text, with two valid signatures.
     let publishers = [1, 2].map(|number| Person::Staff(receipt::leaf::Role::Publisher, number));
     room.record(&publish(&room), &publishers);

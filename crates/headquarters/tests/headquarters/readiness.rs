@@ -5,7 +5,7 @@ use headquarters::readiness::{
     CanaryReports, Check, ClusterFacts, Findings, Headcount, Readiness, SharedFindings, State,
     Topic, UnusableFindings, Verdict,
 };
-use headquarters::{Act, NodeCounts, PersonNumber, Role, Wish};
+use headquarters::{ChairRequestKind, DeskAction, NodeCounts, PersonNumber, Role};
 
 use crate::chairs::enrol;
 use crate::room::Room;
@@ -157,7 +157,7 @@ fn readiness_needs_practice_in_every_county() {
         let practised = chairs
             .iter()
             .any(|it| it.unit == unit && it.county_id != *county);
-        room.chair(place, Wish::Progress { practised, read: 0 });
+        room.chair(place, ChairRequestKind::Progress { practised, read: 0 });
         waiting.extend((!practised).then_some(place));
     }
     let list = |room: &Room| Readiness::of_node(&healthy(), room.view().headcount().unwrap());
@@ -169,7 +169,7 @@ fn readiness_needs_practice_in_every_county() {
     for (done, place) in (1..).zip(waiting) {
         room.chair(
             place,
-            Wish::Progress {
+            ChairRequestKind::Progress {
                 practised: true,
                 read: 0,
             },
@@ -198,7 +198,7 @@ fn readiness_counts_only_cards_that_can_sign() {
     assert_eq!(operators(&room), (1, 1, 2));
     room.act(
         1,
-        Act::Dismiss {
+        DeskAction::Dismiss {
             person: PersonNumber(2),
         },
     );

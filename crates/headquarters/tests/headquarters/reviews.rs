@@ -1,6 +1,6 @@
 //! Reviews: units under review, and two reviewers who may disagree.
 
-use headquarters::{Act, Answer, ItemContent, Queue, Role};
+use headquarters::{DeskAction, DeskReply, ItemContent, Queue, Role};
 use ledger::View;
 use receipt::Leaf;
 use receipt::leaf::{self, Decision, Review, StatedReason};
@@ -8,7 +8,7 @@ use testkit::Person;
 
 use crate::room::Room;
 
-const DONE: Answer = Answer::Done { item: None };
+const DONE: DeskReply = DeskReply::Done { item: None };
 
 fn room() -> Room {
     let mut room = Room::guarded(&[(1, Role::Reviewer), (2, Role::Reviewer)]);
@@ -59,11 +59,11 @@ fn a_second_reviewer_disagrees_and_the_first_is_told_why() {
     hold(&mut room);
     let item = room.next(1, Queue::Review).unwrap().id;
     let note = "accept".to_owned();
-    assert_eq!(room.act(1, Act::Countersign { item, note }), DONE);
+    assert_eq!(room.act(1, DeskAction::Countersign { item, note }), DONE);
     assert_eq!(room.next(1, Queue::Review), None);
     room.next(2, Queue::Review).unwrap();
     let why = "nine are elected".to_owned();
-    assert_eq!(room.act(2, Act::Disagree { item, why }), DONE);
+    assert_eq!(room.act(2, DeskAction::Disagree { item, why }), DONE);
     let seen = room.next(1, Queue::Review).unwrap();
     assert_eq!(seen.remarks[0].text, "nine are elected");
     assert!(matches!(
@@ -90,7 +90,7 @@ fn ask(room: &mut Room) -> String {
     let question = "read the second row again".to_owned();
     room.act(
         1,
-        Act::Ask {
+        DeskAction::Ask {
             item,
             question,
             cells: Vec::new(),
@@ -146,7 +146,7 @@ fn a_dispute_waits_for_reviewers_until_it_is_answered() {
     assert_eq!((review.unit, waiting(&room)), (Some(unit.to_string()), 0));
     let item = review.id;
     let ending = headquarters::Ending::Settled;
-    room.act(1, Act::End { item, ending });
+    room.act(1, DeskAction::End { item, ending });
     assert_eq!(waiting(&room), 1);
     let answer = leaf::Answer {
         header: room.fixture.header("answer"),
@@ -167,7 +167,7 @@ fn version_follows_the_log_and_the_work_but_no_heartbeat() {
     let version = |room: &Room| room.view().version().unwrap().unwrap();
     let idle = version(&room);
     room.passes(45);
-    room.act(1, Act::Stay);
+    room.act(1, DeskAction::Stay);
     assert_eq!(version(&room), idle);
     room.reports(0);
     let reported = version(&room);

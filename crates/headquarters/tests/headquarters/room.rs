@@ -5,8 +5,9 @@ use std::collections::BTreeMap;
 
 use caucus::{Slot, UnitId};
 use headquarters::{
-    Act, Answer, ChairRequest, Command, Headquarters, Item, ItemView, ListedCard, ListedPerson,
-    PersonNumber, Queue, Refusal, Role, SecretHash, Signable, Staff, Wish, text_to_sign,
+    ChairRequest, ChairRequestKind, Command, DeskAction, DeskReply, Headquarters, Item, ItemView,
+    ListedCard, ListedPerson, PersonNumber, Queue, Refusal, Role, SecretHash, Signable, Staff,
+    text_to_sign,
 };
 use ledger::{Fault, Memory, Outcome, RuleLevel, Table, Tables, UnixMillis, Value, Visit};
 use receipt::Leaf;
@@ -37,7 +38,7 @@ impl Room {
             let hash = SecretHash::of_card(&number.to_string());
             listed(*number, *role, ListedCard::Code(hash))
         });
-        assert_eq!(room.list(people.collect()), Answer::Done { item: None });
+        assert_eq!(room.list(people.collect()), DeskReply::Done { item: None });
         room
     }
 
@@ -64,12 +65,12 @@ impl Room {
         room
     }
 
-    pub(crate) fn list(&mut self, people: Vec<ListedPerson>) -> Answer {
+    pub(crate) fn list(&mut self, people: Vec<ListedPerson>) -> DeskReply {
         self.list_at(None, people)
     }
 
     /// Applies a registrar's list with this time.
-    pub(crate) fn list_at(&mut self, time: Option<u64>, people: Vec<ListedPerson>) -> Answer {
+    pub(crate) fn list_at(&mut self, time: Option<u64>, people: Vec<ListedPerson>) -> DeskReply {
         let note = self.list_of(time, people);
         self.apply(&Command::Staff { note })
     }
@@ -87,7 +88,7 @@ impl Room {
     }
 
     /// Applies a command as a node does. For the ledger, the entry of the log is an empty note.
-    pub(crate) fn apply(&mut self, command: &Command) -> Answer {
+    pub(crate) fn apply(&mut self, command: &Command) -> DeskReply {
         let entry = ledger::Command::note(UnixMillis::new(self.now), Vec::new());
         let (_, changes) = ledger::apply(&self.state, &entry).unwrap();
         self.state.absorb(changes);
@@ -114,7 +115,7 @@ impl Room {
         let counting = Counting(&self.state, Cell::new(0));
         let bytes = serde_json::to_vec(command).unwrap();
         let (answer, _) = headquarters::apply(&counting, &bytes).unwrap();
-        assert_eq!(answer, Answer::Done { item: None });
+        assert_eq!(answer, DeskReply::Done { item: None });
         counting.1.get()
     }
 
@@ -174,7 +175,7 @@ impl Room {
         Headquarters::new(&self.state, self.now)
     }
 
-    pub(crate) fn sign_in_with(&mut self, card: u32, pin: &str, station: &str) -> Answer {
+    pub(crate) fn sign_in_with(&mut self, card: u32, pin: &str, station: &str) -> DeskReply {
         let card_code = card.to_string();
         self.apply(&Command::SignIn {
             card: SecretHash::of_card(&card_code),
@@ -186,11 +187,11 @@ impl Room {
 
     pub(crate) fn sign_in(&mut self, card: u32) {
         let answer = self.sign_in_with(card, "1234", "desk");
-        assert_eq!(answer, Answer::Done { item: None });
+        assert_eq!(answer, DeskReply::Done { item: None });
     }
 
     /// Carries out an act of a person, in the session of the person's card.
-    pub(crate) fn act(&mut self, person: u32, act: Act) -> Answer {
+    pub(crate) fn act(&mut self, person: u32, act: DeskAction) -> DeskReply {
         self.apply(&Command::Act {
             session: session(person),
             act,
@@ -199,10 +200,10 @@ impl Room {
 
     /// Takes the next item of a queue and returns it.
     pub(crate) fn next(&mut self, person: u32, queue: Queue) -> Option<ItemView> {
-        match self.act(person, Act::Next { queue: Some(queue) }) {
-            Answer::Done { item: None } => None,
-            Answer::Done { item: Some(_) } => self.item(person),
-            Answer::Refused(refusal) => panic!("{refusal}"),
+        match self.act(person, DeskAction::Next { queue: Some(queue) }) {
+            DeskReply::Done { item: None } => None,
+            DeskReply::Done { item: Some(_) } => self.item(person),
+            DeskReply::Refused(refusal) => panic!("{refusal}"),
         }
     }
 
@@ -222,7 +223,7 @@ impl Room {
         self.fixture.night.reports[place].unit.clone()
     }
 
-    pub(crate) fn request(&self, place: usize, wish: Wish) -> ChairRequest {
+    pub(crate) fn request(&self, place: usize, wish: ChairRequestKind) -> ChairRequest {
         ChairRequest {
             election: self.fixture.election.to_string(),
             genesis: b64::encode_hash(&self.fixture.genesis()),
@@ -233,7 +234,7 @@ impl Room {
     }
 
     /// Sends a request of a precinct's chair.
-    pub(crate) fn chair(&mut self, place: usize, wish: Wish) -> Answer {
+    pub(crate) fn chair(&mut self, place: usize, wish: ChairRequestKind) -> DeskReply {
         let request = self.request(place, wish);
         let chair = self.fixture.key(&Person::Unit(self.unit(place), Slot::A));
         let note = signed(&request, &chair);
@@ -242,13 +243,13 @@ impl Room {
 
     /// A precinct's chair asks to be called.
     pub(crate) fn wants_a_call(&mut self, place: usize) {
-        let wish = Wish::Call {
+        let wish = ChairRequestKind::Call {
             phone: format!("515 555 {place:04}"),
             caller: "Ana Núñez".to_owned(),
         };
         assert!(matches!(
             self.chair(place, wish),
-            Answer::Done { item: Some(_) }
+            DeskReply::Done { item: Some(_) }
         ));
     }
 }
@@ -278,9 +279,9 @@ pub(crate) fn signed_by(payload: &impl Signable, keys: &[SignerKey]) -> String {
     String::from_utf8(note.bytes().to_vec()).unwrap()
 }
 
-pub(crate) fn refused(answer: Answer) -> Refusal {
+pub(crate) fn refused(answer: DeskReply) -> Refusal {
     match answer {
-        Answer::Refused(refusal) => refusal,
-        Answer::Done { item } => panic!("done: {item:?}"),
+        DeskReply::Refused(refusal) => refusal,
+        DeskReply::Done { item } => panic!("done: {item:?}"),
     }
 }

@@ -2,7 +2,9 @@
 //! withdraw it.
 
 use caucus::Slot;
-use headquarters::{Answer, Command, ImageInfo, Refusal, Role, ScanRelease, ScanState, Wish};
+use headquarters::{
+    ChairRequestKind, Command, DeskReply, ImageInfo, Refusal, Role, ScanRelease, ScanState,
+};
 use receipt::Leaf;
 use receipt::leaf::{Evidence, MediaType, Role as Place};
 use testkit::Person;
@@ -10,7 +12,7 @@ use tlog::{b64, sha256};
 
 use crate::room::{Room, refused, signed_by};
 
-const DONE: Answer = Answer::Done { item: None };
+const DONE: DeskReply = DeskReply::Done { item: None };
 const PHOTOGRAPH: &[u8] = b"a sheet with names";
 
 /// A room in which the report of the first unit refers to a photograph that headquarters has.
@@ -30,8 +32,8 @@ fn room() -> Room {
     room.record(&Leaf::Submission(submission), &[chair]);
     let images = vec![ImageInfo::of("image/jpeg", PHOTOGRAPH)];
     assert!(matches!(
-        room.chair(0, Wish::Photo { images }),
-        Answer::Done { item: Some(_) }
+        room.chair(0, ChairRequestKind::Photo { images }),
+        DeskReply::Done { item: Some(_) }
     ));
     room
 }
@@ -47,7 +49,7 @@ fn says(room: &Room, copy: Option<&[u8]>) -> ScanRelease {
     }
 }
 
-fn sign(room: &mut Room, says: &ScanRelease, signers: &[(Place, u8)]) -> Answer {
+fn sign(room: &mut Room, says: &ScanRelease, signers: &[(Place, u8)]) -> DeskReply {
     let keys: Vec<_> = signers
         .iter()
         .map(|(role, number)| room.fixture.key(&Person::Staff(*role, *number)))

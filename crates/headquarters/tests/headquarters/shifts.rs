@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use headquarters::{Act, Answer, Command, Ending, PersonNumber, Queue, Role, SecretHash};
+use headquarters::{Command, DeskAction, DeskReply, Ending, PersonNumber, Queue, Role, SecretHash};
 
 use crate::room::{Room, session};
 
@@ -61,18 +61,21 @@ fn twelve_people_share_three_tablets_and_every_entry_has_the_right_name() {
             session: session(person),
             station: format!("tablet {tablet}"),
         });
-        assert_eq!(signed_in, Answer::Done { item: None });
+        assert_eq!(signed_in, DeskReply::Done { item: None });
         room.wants_a_call(usize::try_from(entry % 20).unwrap());
         let item = room.next(person, Queue::Calls).unwrap().id;
         room.passes(30);
         room.act(
             person,
-            Act::End {
+            DeskAction::End {
                 item,
                 ending: Ending::Settled,
             },
         );
-        assert_eq!(room.act(person, Act::SignOut), Answer::Done { item: None });
+        assert_eq!(
+            room.act(person, DeskAction::SignOut),
+            DeskReply::Done { item: None }
+        );
         *done.entry(PersonNumber(person)).or_default() += 1;
     }
     let staff = room.view().staff().unwrap();
@@ -96,6 +99,9 @@ fn signing_out_also_ends_the_session_from_before_a_reload() {
         session: session(2),
         station: "desk".to_owned(),
     });
-    assert_eq!(room.act(2, Act::SignOut), Answer::Done { item: None });
+    assert_eq!(
+        room.act(2, DeskAction::SignOut),
+        DeskReply::Done { item: None }
+    );
     assert_eq!(room.view().staff().unwrap()[0].station, None);
 }

@@ -4,12 +4,13 @@ use std::collections::BTreeMap;
 use std::time::Duration;
 
 use headquarters::{
-    Act, Answer, Ending, ItemId, OpenItem, Pace, PersonNumber, Queue, Refusal, Role, WaitReason,
+    DeskAction, DeskReply, Ending, ItemId, OpenItem, Pace, PersonNumber, Queue, Refusal, Role,
+    WaitReason,
 };
 
 use crate::room::{Room, figures, refused};
 
-const DONE: Answer = Answer::Done { item: None };
+const DONE: DeskReply = DeskReply::Done { item: None };
 
 /// A supervisor, three operators and a reviewer, who are all present, and `calls` chairs who wait to be called.
 fn room(calls: usize) -> Room {
@@ -35,14 +36,14 @@ fn items(room: &Room) -> Vec<OpenItem> {
     room.view().open_items().unwrap()
 }
 
-fn give(item: ItemId, person: u32) -> Act {
+fn give(item: ItemId, person: u32) -> DeskAction {
     let person = PersonNumber(person);
-    Act::Give { item, person }
+    DeskAction::Give { item, person }
 }
 
-fn assign(people: &[u32], queue: Queue) -> Act {
+fn assign(people: &[u32], queue: Queue) -> DeskAction {
     let people = people.iter().copied().map(PersonNumber).collect();
-    Act::Assign { people, queue }
+    DeskAction::Assign { people, queue }
 }
 
 fn done(room: &Room, person: u32) -> u32 {
@@ -55,7 +56,7 @@ fn a_supervisor_opens_what_was_handed_over_and_sees_who_did_it_and_why() {
     let mut room = room(1);
     let item = room.next(2, Queue::Calls).unwrap().id;
     let why = "She speaks only Somali".to_owned();
-    assert_eq!(room.act(2, Act::HandOver { item, why }), DONE);
+    assert_eq!(room.act(2, DeskAction::HandOver { item, why }), DONE);
     assert_eq!(room.next(3, Queue::Calls), None);
     let [open] = items(&room).try_into().unwrap();
     assert_eq!((open.awaits, open.holder), (WaitReason::Supervisor, None));
@@ -64,13 +65,16 @@ fn a_supervisor_opens_what_was_handed_over_and_sees_who_did_it_and_why() {
         (said.by.as_str(), said.text.as_str()),
         ("Person 2", "She speaks only Somali")
     );
-    assert_eq!(refused(room.act(3, Act::Open { item })), Refusal::NotYours);
     assert_eq!(
-        room.act(1, Act::Open { item }),
-        Answer::Done { item: Some(item) }
+        refused(room.act(3, DeskAction::Open { item })),
+        Refusal::NotYours
+    );
+    assert_eq!(
+        room.act(1, DeskAction::Open { item }),
+        DeskReply::Done { item: Some(item) }
     );
     assert_eq!(room.item(1).unwrap().id, item);
-    room.act(1, Act::Later { item, minutes: 0 });
+    room.act(1, DeskAction::Later { item, minutes: 0 });
     assert_eq!(items(&room)[0].awaits, WaitReason::Anybody);
 }
 
@@ -81,7 +85,7 @@ fn supervisor_cannot_take_an_item_from_its_holder() {
     let taken = Refusal::Taken {
         by: "Person 2".to_owned(),
     };
-    assert_eq!(refused(room.act(1, Act::Open { item })), taken);
+    assert_eq!(refused(room.act(1, DeskAction::Open { item })), taken);
     assert_eq!(refused(room.act(1, give(item, 3))), taken);
     // A person who has left no longer works on anything.
     room.passes(4 * 60);
@@ -114,7 +118,7 @@ fn given_item_returns_to_the_queue_if_it_is_not_taken() {
     for _ in 0..5 {
         room.passes(2 * 60);
         for person in [2, 3] {
-            assert_eq!(room.act(person, Act::Stay), DONE);
+            assert_eq!(room.act(person, DeskAction::Stay), DONE);
         }
     }
     assert_eq!(room.next(2, Queue::Calls).unwrap().id, item);
@@ -161,14 +165,14 @@ fn a_person_is_told_who_sent_them_until_they_take_an_item() {
 fn a_reported_call_is_done_by_the_operator_and_by_who_has_listened() {
     let mut room = room(1);
     let call = room.next(2, Queue::Calls).unwrap().id;
-    room.act(2, Act::Listen { item: call });
+    room.act(2, DeskAction::Listen { item: call });
     let listen = room.next(3, Queue::Calls).unwrap().id;
     for (person, item) in [(2, call), (3, listen)] {
         let figures = figures(&[("attendees", 41)]);
         let note = None;
         room.act(
             person,
-            Act::Read {
+            DeskAction::Read {
                 item,
                 figures,
                 note,
@@ -180,7 +184,7 @@ fn a_reported_call_is_done_by_the_operator_and_by_who_has_listened() {
     assert_eq!(
         room.act(
             3,
-            Act::End {
+            DeskAction::End {
                 item: listen,
                 ending
             }
@@ -194,7 +198,7 @@ fn a_reported_call_is_done_by_the_operator_and_by_who_has_listened() {
 fn calls_that_wait_for_their_time_are_counted_apart() {
     let mut room = room(2);
     let item = room.next(2, Queue::Calls).unwrap().id;
-    room.act(2, Act::Later { item, minutes: 10 });
+    room.act(2, DeskAction::Later { item, minutes: 10 });
     let calls = &room.view().queues().unwrap()[0];
     assert_eq!((calls.waiting, calls.later), (2, 1));
 }
@@ -203,7 +207,7 @@ fn calls_that_wait_for_their_time_are_counted_apart() {
 fn everybody_reads_what_somebody_writes_about_a_precinct() {
     let mut room = room(0);
     let unit = room.unit(0).to_string();
-    let comment = |text: &str| Act::Comment {
+    let comment = |text: &str| DeskAction::Comment {
         unit: unit.clone(),
         text: text.to_owned(),
     };
@@ -224,7 +228,7 @@ fn everybody_reads_what_somebody_writes_about_a_precinct() {
         let refusal = refused(room.act(5, comment(text)));
         assert!(refusal.to_string().contains("1 to 1000 bytes"), "{refusal}");
     }
-    let elsewhere = Act::Comment {
+    let elsewhere = DeskAction::Comment {
         unit: "ELSEWHERE".to_owned(),
         text: "?".to_owned(),
     };
@@ -241,9 +245,9 @@ fn new_acts_wait_until_every_node_knows_them() {
     let unit = room.unit(0).to_string();
     let text = "?".to_owned();
     for act in [
-        Act::Open { item },
+        DeskAction::Open { item },
         give(item, 2),
-        Act::Comment { unit, text },
+        DeskAction::Comment { unit, text },
     ] {
         let refusal = refused(room.act(1, act));
         assert!(refusal.to_string().contains("no such command"), "{refusal}");

@@ -4,28 +4,28 @@
 use std::collections::BTreeMap;
 
 use headquarters::{
-    Act, Answer, Caller, Contact, Ending, ItemContent, ItemId, ItemView, NewCall, Queue, Refusal,
-    Role,
+    Caller, Contact, DeskAction, DeskReply, Ending, ItemContent, ItemId, ItemView, NewCall, Queue,
+    Refusal, Role,
 };
 
 use crate::room::{Room, figures, refused};
 
-const DONE: Answer = Answer::Done { item: None };
+const DONE: DeskReply = DeskReply::Done { item: None };
 
-fn read(item: ItemId, figures: &BTreeMap<String, String>) -> Act {
-    Act::Read {
+fn read(item: ItemId, figures: &BTreeMap<String, String>) -> DeskAction {
+    DeskAction::Read {
         item,
         figures: figures.clone(),
         note: Some(format!("a report with {figures:?}")),
     }
 }
 
-const fn put_back(item: ItemId) -> Act {
-    Act::Later { item, minutes: 0 }
+const fn put_back(item: ItemId) -> DeskAction {
+    DeskAction::Later { item, minutes: 0 }
 }
 
-fn made(answer: &Answer) -> ItemId {
-    let Answer::Done { item: Some(item) } = answer else {
+fn made(answer: &DeskReply) -> ItemId {
+    let DeskReply::Done { item: Some(item) } = answer else {
         panic!("{answer:?}");
     };
     *item
@@ -41,10 +41,10 @@ fn operators(many: u32) -> Room {
 
 /// A person's telephone rings, and the caller reads out a code.
 fn answers(room: &mut Room, person: u32, place: usize) -> ItemView {
-    let item = made(&room.act(person, Act::TakeCall));
+    let item = made(&room.act(person, DeskAction::TakeCall));
     let unit = room.unit(place);
     let code = room.fixture.voucher(&unit).to_string();
-    let identify = Act::Identify {
+    let identify = DeskAction::Identify {
         item,
         unit: unit.to_string(),
         code,
@@ -62,8 +62,8 @@ fn twelve_operators_on_calls_never_wait_for_each_other() {
         .collect();
     for (person, call) in (1..).zip(&first) {
         assert_eq!(
-            room.act(person, Act::Listen { item: call.id }),
-            Answer::Done {
+            room.act(person, DeskAction::Listen { item: call.id }),
+            DeskReply::Done {
                 item: Some(call.id)
             }
         );
@@ -89,7 +89,7 @@ fn twelve_operators_on_calls_never_wait_for_each_other() {
         room.act(person, read(call.id, &sheet));
         assert!(room.item(person).unwrap().to_sign.is_some());
         let leaf = room.reports(taker - 1);
-        let recorded = Act::End {
+        let recorded = DeskAction::End {
             item: call.id,
             ending: Ending::Recorded { leaf },
         };
@@ -142,7 +142,7 @@ fn a_difference_does_not_wait_for_somebody_who_has_left() {
         room.act(person, read(call, &figures(&[("biden", biden)])));
         room.act(person, put_back(call));
     }
-    assert_eq!(room.act(1, Act::SignOut), DONE);
+    assert_eq!(room.act(1, DeskAction::SignOut), DONE);
     let third = room.next(3, Queue::Calls).unwrap();
     assert_eq!((third.id, third.typed), (call, None));
 }
@@ -152,19 +152,19 @@ fn postponed_call_keeps_its_typed_cells() {
     let mut room = operators(2);
     let call = answers(&mut room, 1, 0).id;
     let cells = figures(&[("attendees", 41)]);
-    let keep = Act::Keep {
+    let keep = DeskAction::Keep {
         item: call,
         cells: cells.clone(),
     };
     room.act(1, keep);
-    let note = Act::AddNote {
+    let note = DeskAction::AddNote {
         item: call,
         text: "the line dropped".to_owned(),
     };
     room.act(1, note);
     room.act(
         1,
-        Act::Later {
+        DeskAction::Later {
             item: call,
             minutes: 10,
         },
@@ -183,7 +183,7 @@ fn second_call_goes_to_the_operator_who_began_the_first_only_as_the_last_and_emp
     let mut room = operators(3);
     let item = answers(&mut room, 1, 0).id;
     let cells = figures(&[("attendees", 41)]);
-    let keep = Act::Keep {
+    let keep = DeskAction::Keep {
         item,
         cells: cells.clone(),
     };
@@ -196,7 +196,7 @@ fn second_call_goes_to_the_operator_who_began_the_first_only_as_the_last_and_emp
     room.act(2, read(item, &cells));
     room.act(2, put_back(item));
     assert_eq!(room.next(1, Queue::Calls), None);
-    room.act(3, Act::SignOut);
+    room.act(3, DeskAction::SignOut);
     assert_eq!(room.next(1, Queue::Calls).unwrap().typed, None);
 }
 
@@ -204,17 +204,17 @@ fn second_call_goes_to_the_operator_who_began_the_first_only_as_the_last_and_emp
 fn reopen_takes_back_an_item_however_it_was_left() {
     let mut room = operators(2);
     let call = answers(&mut room, 1, 0).id;
-    let reopen = Act::Reopen { item: call };
+    let reopen = DeskAction::Reopen { item: call };
     let endings = [
-        Act::Later {
+        DeskAction::Later {
             item: call,
             minutes: 10,
         },
-        Act::HandOver {
+        DeskAction::HandOver {
             item: call,
             why: "she asks for somebody else".to_owned(),
         },
-        Act::End {
+        DeskAction::End {
             item: call,
             ending: Ending::Junk,
         },
@@ -243,7 +243,7 @@ fn a_caller_who_waits_already_keeps_what_was_taken_down() {
     };
     room.act(
         1,
-        Act::Reach {
+        DeskAction::Reach {
             item: call,
             contact,
         },
@@ -301,8 +301,8 @@ fn a_code_is_found_in_every_spelling_and_before_its_end() {
     );
     assert!(find(&room, "no code", None).is_err());
 
-    let other = Act::Identify {
-        item: made(&room.act(1, Act::TakeCall)),
+    let other = DeskAction::Identify {
+        item: made(&room.act(1, DeskAction::TakeCall)),
         unit: room.unit(1).to_string(),
         code,
     };
@@ -318,7 +318,7 @@ fn nothing_changes_before_every_node_follows_the_new_rules() {
     let mut room = Room::with(&[(1, Role::Operator), (2, Role::Operator)]);
     room.sign_in(1);
     assert!(matches!(
-        refused(room.act(1, Act::TakeCall)),
+        refused(room.act(1, DeskAction::TakeCall)),
         Refusal::Malformed { .. }
     ));
     let call = NewCall {
@@ -327,7 +327,7 @@ fn nothing_changes_before_every_node_follows_the_new_rules() {
         unit: None,
         voucher: None,
     };
-    let call = made(&room.act(1, Act::PutIn(call)));
+    let call = made(&room.act(1, DeskAction::PutIn(call)));
     room.next(1, Queue::Calls);
     room.act(1, read(call, &figures(&[("attendees", 41)])));
     room.act(1, put_back(call));
@@ -341,7 +341,7 @@ fn an_operator_sees_the_earlier_reports_of_the_callers_precinct() {
     let call = answers(&mut room, 1, 0).id;
     room.act(
         1,
-        Act::End {
+        DeskAction::End {
             item: call,
             ending: Ending::Settled,
         },
@@ -357,8 +357,8 @@ fn an_operator_sees_the_earlier_reports_of_the_callers_precinct() {
 #[test]
 fn take_call_twice_leaves_no_blank_call_in_the_queue() {
     let mut room = operators(2);
-    room.act(1, Act::TakeCall);
-    let item = made(&room.act(1, Act::TakeCall));
+    room.act(1, DeskAction::TakeCall);
+    let item = made(&room.act(1, DeskAction::TakeCall));
     assert_eq!(room.item(1).unwrap().id, item);
     assert_eq!(room.next(2, Queue::Calls), None);
 }

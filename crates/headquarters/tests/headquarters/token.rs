@@ -2,7 +2,7 @@
 
 use aws_lc_rs::rand::SystemRandom;
 use aws_lc_rs::signature::{ECDSA_P256_SHA256_ASN1_SIGNING, EcdsaKeyPair, KeyPair as _};
-use headquarters::{SecurityKey, Touch};
+use headquarters::{KeyAssertion, SecurityKey};
 use tlog::{b64, sha256};
 
 /// The DER prefix of a public key on P-256.
@@ -31,7 +31,7 @@ impl Token {
 
     /// Signs the SHA-256 of a text, as if a browser had asked for it and the owner had touched the
     /// key.
-    pub(crate) fn touched(&self, text: &str) -> Touch {
+    pub(crate) fn touched(&self, text: &str) -> KeyAssertion {
         let challenge = b64::encode(sha256(text.as_bytes()).as_bytes());
         let challenge = challenge.replace('+', "-").replace('/', "_");
         let client = serde_json::json!({
@@ -43,7 +43,7 @@ impl Token {
         let data = [sha256(SITE.as_bytes()).as_bytes(), &[5][..], &[0; 4]].concat();
         let signed = [&data[..], sha256(client.as_bytes()).as_bytes()].concat();
         let signature = self.0.sign(&SystemRandom::new(), &signed).unwrap();
-        Touch {
+        KeyAssertion {
             id: "a2V5".to_owned(),
             client_data: b64::encode(client),
             authenticator_data: b64::encode(data),

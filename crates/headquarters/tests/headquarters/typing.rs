@@ -3,7 +3,7 @@
 
 use std::collections::BTreeMap;
 
-use headquarters::{Act, Answer, Ending, Mail, Queue, Role};
+use headquarters::{DeskAction, DeskReply, Ending, Mail, Queue, Role};
 use tlog::{b64, sha256};
 
 use crate::room::Room;
@@ -74,23 +74,23 @@ fn work(
     let id = item.id;
     let mut attempts = 0;
     loop {
-        let act = Act::Read {
+        let act = DeskAction::Read {
             item: id,
             figures: typed.clone(),
             note: Some(serde_json::to_string(&typed).unwrap()),
         };
-        assert!(matches!(room.act(person, act), Answer::Done { .. }));
+        assert!(matches!(room.act(person, act), DeskReply::Done { .. }));
         let seen = room.item(person).unwrap();
         if seen.to_sign.is_some() {
             let ending = Ending::Recorded { leaf: subject };
-            room.act(person, Act::End { item: id, ending });
+            room.act(person, DeskAction::End { item: id, ending });
             return true;
         }
         attempts += 1;
         if attempts > 1 || seen.differs_in.is_empty() {
             room.act(
                 person,
-                Act::Later {
+                DeskAction::Later {
                     item: id,
                     minutes: 0,
                 },
@@ -128,7 +128,7 @@ fn of_sixty_thousand_figures_fewer_than_five_stay_wrong() {
             sheets.insert(subject.clone(), figures);
             room.act(
                 1,
-                Act::Mail(Mail {
+                DeskAction::Mail(Mail {
                     hash: b64::encode_hash(&sha256(subject.as_bytes())),
                     sender: String::new(),
                     subject: subject.clone(),
@@ -143,7 +143,7 @@ fn of_sixty_thousand_figures_fewer_than_five_stay_wrong() {
         while idle < people.len() {
             for (person, _) in &people {
                 room.now += 1_000;
-                room.act(*person, Act::Stay);
+                room.act(*person, DeskAction::Stay);
                 if work(&mut room, *person, &sheets, &mut chance) {
                     readings = readings + 1;
                     idle = 0;

@@ -6,7 +6,7 @@ use std::collections::BTreeMap;
 use caucus::{Cell, Difference, Line, Ranking, TotalsError, Unit, Worksheet};
 
 use super::counts::Counts;
-use super::effect::{Effect, ranking};
+use super::effect::{UnitImpact, ranking};
 use super::published::PublishedSheets;
 
 /// A campaign's figures beside the published ones.
@@ -33,7 +33,7 @@ pub struct DifferingUnit<'a> {
     /// `head` is published, `other` is the campaign's. Cells that rank the candidates come first, then larger differences.
     pub cells: Vec<Difference>,
     /// What these cells would change together.
-    pub effect: Effect,
+    pub effect: UnitImpact,
 }
 
 impl<'a> Comparison<'a> {
@@ -126,7 +126,7 @@ impl<'a> DifferingUnit<'a> {
         let is_ranking_cell = |cell: &Cell| result_columns.columns().any(|it| it == cell.column);
         cells.sort_by_key(|it| Reverse((is_ranking_cell(&it.cell), difference_size(it))));
         let claimed = cells.iter().map(|it| (it.cell.clone(), it.other));
-        let effect = Effect::new(published, unit, sheet, sheet.clone().with(claimed))?;
+        let effect = UnitImpact::new(published, unit, sheet, sheet.clone().with(claimed))?;
         Ok(Some(Self {
             unit,
             cells,

@@ -5,7 +5,7 @@
 use std::collections::BTreeMap;
 
 use caucus::{
-    Basis, Cell, GroupId, Kind, Line, People, Ranking, Results, Rules, Scale, Sde, Standing,
+    Basis, Cell, GroupId, Kind, Line, People, Ranking, Results, Rules, Scale, Score, Standing,
     Totals, TotalsError, Unit, Worksheet, unit_sdes,
 };
 
@@ -13,11 +13,11 @@ use super::published::PublishedSheets;
 
 /// The effect of one unit's differences.
 #[derive(Debug)]
-pub struct Effect {
+pub struct UnitImpact {
     /// The candidates whose totals change.
     pub shifts: Vec<(GroupId, Shift)>,
     /// The largest change of the margin between any two candidates.
-    pub size: Sde,
+    pub size: Score,
     /// Delegates that the rules would leave to a game of chance or to the room. They count for no candidate.
     pub undecided: u64,
     /// The unit's delegates as published and as claimed, if these sums differ.
@@ -30,16 +30,16 @@ pub struct Effect {
 #[derive(Debug, PartialEq, Eq)]
 pub enum Shift {
     /// It rises by this much.
-    Gain(Sde),
+    Gain(Score),
     /// It falls by this much.
-    Loss(Sde),
+    Loss(Score),
 }
 
-type GroupTotals = BTreeMap<GroupId, Sde>;
+type GroupTotals = BTreeMap<GroupId, Score>;
 
-impl Effect {
+impl UnitImpact {
     /// The changes of these candidates' totals, added up.
-    pub(super) fn size_between(&self, lines: &[Line]) -> Sde {
+    pub(super) fn size_between(&self, lines: &[Line]) -> Score {
         let is_listed = |id: &GroupId| lines.iter().any(|it| it.group == *id);
         let shifts = self.shifts.iter().filter(|(id, _)| is_listed(id));
         let sizes = shifts.map(|(_, Shift::Gain(size) | Shift::Loss(size))| size.clone());
@@ -57,8 +57,8 @@ impl Effect {
         let before = affected_totals(published, unit, current)?;
         let after = affected_totals(published, unit, &sheet)?;
         let mut shifts = Vec::new();
-        let mut gain = Sde::zero();
-        let mut loss = Sde::zero();
+        let mut gain = Score::zero();
+        let mut loss = Score::zero();
         let pairs = before.into_iter().zip(after.into_values());
         for ((group, before), after) in pairs.filter(|((_, before), after)| before != after) {
             if let Some(increase) = after.minus(&before) {
@@ -140,7 +140,7 @@ fn totals<'s>(
     published: &PublishedSheets,
     sheets: impl Iterator<Item = (&'s Unit, &'s Worksheet)>,
 ) -> Result<(Totals, Results), TotalsError> {
-    let sheets = sheets.map(|(unit, sheet)| (unit, sheet, Standing::Received));
+    let sheets = sheets.map(|(unit, sheet)| (unit, sheet, Standing::ReportedOnce));
     let PublishedSheets { rules, roster, .. } = published;
     let mut totals = Totals::of(Basis::Reported, rules, roster, sheets)?;
     for (id, pool) in &mut totals.pools {

@@ -3,14 +3,14 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::num::NonZeroUsize;
 
-use caucus::{Difference, GroupId, Ranking, Rules, Sde, Unit, UnitId, counted};
+use caucus::{Difference, GroupId, Ranking, Rules, Score, Unit, UnitId, counted};
 use results::page::area_name;
 use serde::ser::{Serialize, SerializeMap as _, Serializer};
 use serde_json::{Value, json};
 
 use crate::comparison::comparison::{Comparison, DifferingUnit};
 use crate::comparison::counts::LeftOut;
-use crate::comparison::effect::{Effect, Shift};
+use crate::comparison::effect::{Shift, UnitImpact};
 use crate::comparison::headings::cell_name;
 use crate::comparison::layout::Layout;
 use crate::comparison::occurrences::AddedRows;
@@ -264,7 +264,7 @@ impl<'a> ContestListing<'a> {
         lines
     }
 
-    fn effect_text(&self, effect: &Effect) -> String {
+    fn effect_text(&self, effect: &UnitImpact) -> String {
         let shifts = effect.shifts.iter().map(|(group, shift)| {
             let known_group = self.rules().group(group);
             let name = known_group.map_or_else(|| group.as_str(), |it| &it.name);
@@ -330,7 +330,7 @@ impl<'a> ContestListing<'a> {
         }
     }
 
-    fn amount_text(&self, amount: &Sde) -> String {
+    fn amount_text(&self, amount: &Score) -> String {
         amount.decimal(self.rules().award().map_or(0, |_| 4))
     }
 

@@ -28,7 +28,7 @@ mod template;
 
 pub use comparison::{Comparison, DifferingUnit};
 pub use counts::{Counts, LeftOut};
-pub use effect::{Effect, Shift};
+pub use effect::{Shift, UnitImpact};
 pub use headings::{Headings, PLACE_KINDS, cell_name};
 pub use layout::{Choices, Layout};
 pub use listing::{ContestListing, Listing};

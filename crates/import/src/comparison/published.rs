@@ -45,7 +45,8 @@ impl PublishedSheets {
                 withheld.insert(unit.id.clone());
                 continue;
             }
-            under_review.extend((row.standing == Standing::Held.as_str()).then(|| unit.id.clone()));
+            under_review
+                .extend((row.standing == Standing::UnderReview.as_str()).then(|| unit.id.clone()));
             // A merge raises the number of delegates.
             if let (Kind::Precinct { size, .. }, 1..) = (&mut unit.kind, row.elects) {
                 *size = Some(row.elects);
@@ -112,7 +113,7 @@ impl PublishedSheets {
     }
 }
 
-/// The attendance of a whole pool, from the published worth of one site's delegates. It reverses [`caucus::Sde::satellite`].
+/// The attendance of a whole pool, from the published worth of one site's delegates. It reverses [`caucus::Score::satellite`].
 fn pool_attendance(pool: &Pool, site: &UnitResult) -> Option<u64> {
     let row = site.groups.iter().find(|row| row.delegates > 0)?;
     let (numerator, denominator) = row.sde_exact.split_once('/')?;

@@ -6,7 +6,7 @@ use caucus::{ContestId, Rules, SheetId};
 
 use super::candidates::is_question;
 use super::delegates::DelegateSettings;
-use super::winning::Winning;
+use super::winning::WinningRule;
 
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Contest {
@@ -20,7 +20,7 @@ pub struct Contest {
     /// In the order of the table, also lines such as `Under Votes`.
     pub candidates: Vec<String>,
     /// What the table says about seats, marks and threshold.
-    pub winning: Winning,
+    pub winning: WinningRule,
     /// What the table says about national delegates.
     pub delegates: DelegateSettings,
     /// Whether it has a line for blank ballots. `None` leaves that to the options.
@@ -63,7 +63,7 @@ impl Contest {
                 code: String::new(),
                 name: heading.name.clone(),
                 candidates: Self::candidates_of(part),
-                winning: Winning::of_method(part.method()),
+                winning: WinningRule::of_method(part.method()),
                 delegates: DelegateSettings::default(),
                 // The only column that imported rules omit is that of blank ballots.
                 has_blank: part.omitted_column().map(|_| false),

@@ -14,7 +14,7 @@ use super::contest_ids::name_key;
 use super::contest_row::ContestRow;
 use super::contest_warnings::{ParsedRow, column_warnings, seats_doubt, seats_warning};
 use super::delegates::DelegateSettings;
-use super::winning::{Winning, other_method};
+use super::winning::{WinningRule, other_method};
 
 const CODE_HEADINGS: &str = "contest id, contest code, contest number, contest no, race id, office id, office code, id, code, \
                     clave, codigo";
@@ -153,13 +153,13 @@ impl ContestColumns {
     pub fn single_contest_settings(
         &self,
         table: &Table,
-    ) -> Result<(Winning, DelegateSettings, TableDoubts), String> {
+    ) -> Result<(WinningRule, DelegateSettings, TableDoubts), String> {
         let rows = self.raw_rows(table);
-        let mut winning = Winning::default();
+        let mut winning = WinningRule::default();
         let mut delegates = DelegateSettings::default();
         for row in &rows {
             winning = winning.and(row.parse_winning()?)?;
-            winning = winning.and(Winning::of_name(&row.name))?;
+            winning = winning.and(WinningRule::of_name(&row.name))?;
             delegates = delegates.and(row.parse_delegates()?)?;
         }
         if self.has_unqualified_threshold {
@@ -202,7 +202,7 @@ impl ContestColumns {
         mut warnings: Vec<String>,
         table: &Table,
         rows: &'r [ContestRow],
-        contest_of: impl Fn(&'r ContestRow) -> (&'r str, Winning),
+        contest_of: impl Fn(&'r ContestRow) -> (&'r str, WinningRule),
     ) -> TableDoubts {
         let rows = rows.iter().map(|row| {
             let (contest, winning) = contest_of(row);

@@ -1,7 +1,7 @@
 //! One row of a table of contests.
 
 use super::delegates::DelegateSettings;
-use super::winning::Winning;
+use super::winning::WinningRule;
 
 /// One row, with the contest of the row above if it names none.
 #[derive(Debug, Clone, Default)]
@@ -23,8 +23,8 @@ pub(super) struct ContestRow {
 }
 
 impl ContestRow {
-    pub(super) fn parse_winning(&self) -> Result<Winning, String> {
-        Winning::from_cells(self.winning.each_ref().map(String::as_str))
+    pub(super) fn parse_winning(&self) -> Result<WinningRule, String> {
+        WinningRule::from_cells(self.winning.each_ref().map(String::as_str))
     }
 
     pub(super) fn parse_delegates(&self) -> Result<DelegateSettings, String> {

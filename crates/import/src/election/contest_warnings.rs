@@ -11,7 +11,7 @@ use super::column_kind::header_words;
 use super::columns::Columns;
 use super::contest_ids::name_key;
 use super::contest_marks::parse_yes_no;
-use super::winning::{Winning, other_method, small_number};
+use super::winning::{WinningRule, other_method, small_number};
 
 /// The beginnings of words about seats and marks.
 const SEAT_STEMS: &str = "seat elect vot vacan position opening spot slot winner member choose select pick mark top puesto \
@@ -26,7 +26,7 @@ const NON_NAME_WORDS: &str = "no none not nobody any all other others of the and
 const MAX_LISTED: usize = 12;
 
 /// A warning if names have a number of seats or marks that their contests do not have.
-pub fn seats_warning<'n>(contests: impl Iterator<Item = (&'n str, Winning)>) -> Option<String> {
+pub fn seats_warning<'n>(contests: impl Iterator<Item = (&'n str, WinningRule)>) -> Option<String> {
     let names = contests.filter(|(name, winning)| has_unused_number(name, *winning));
     Some(format!(
         "the number in {} is not read as seats",
@@ -34,7 +34,7 @@ pub fn seats_warning<'n>(contests: impl Iterator<Item = (&'n str, Winning)>) -> 
     ))
 }
 
-fn has_unused_number(name: &str, winning: Winning) -> bool {
+fn has_unused_number(name: &str, winning: WinningRule) -> bool {
     let mut spaced_name = String::new();
     for character in name.chars() {
         if character.is_alphabetic() && spaced_name.ends_with(|it: char| it.is_ascii_digit()) {
@@ -68,7 +68,7 @@ fn is_seat_word(word: &str) -> bool {
 /// One row of a table, as the import has read it.
 pub(super) struct ParsedRow<'r> {
     pub(super) contest: &'r str,
-    pub(super) winning: Winning,
+    pub(super) winning: WinningRule,
     pub(super) candidate: &'r str,
 }
 

@@ -25,7 +25,7 @@ use super::contest_row::ContestRow;
 use super::delegates::DelegateSettings;
 use super::list::invalid_name_reason;
 use super::mangled_cells::describe_mangling;
-use super::winning::Winning;
+use super::winning::WinningRule;
 use crate::names::find_fault;
 
 /// A contest that has no id yet.
@@ -35,7 +35,7 @@ struct DraftContest {
     code: String,
     name: String,
     candidates: Vec<(u64, String)>,
-    winning: Winning,
+    winning: WinningRule,
     delegates: DelegateSettings,
     has_blank: Option<bool>,
     counties: BTreeSet<Vec<String>>,
@@ -135,7 +135,7 @@ fn add_row(drafts: &mut Vec<DraftContest>, row: &ContestRow) -> Result<(), Strin
 fn add_winning_from_name(contest: &mut DraftContest) -> Result<(), Problem> {
     let problem = |what: &str| Problem::new(contest.line, format!("in `{}`, {what}", contest.name));
     let names: Vec<String> = contest.candidates.iter().map(|it| it.1.clone()).collect();
-    let mut from_name = Winning::of_name(&contest.name);
+    let mut from_name = WinningRule::of_name(&contest.name);
     let stated = contest.winning;
     if is_question(&names) {
         // The text of a question may speak of seats.

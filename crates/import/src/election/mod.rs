@@ -78,7 +78,7 @@ pub use sheets::{
 pub use staff::staff;
 pub use sums::SumLine;
 pub use unit_finder::{RowSubject, UnitFinder};
-pub use winning::{Threshold, Winning, other_method};
+pub use winning::{Threshold, WinningRule, other_method};
 
 /// A line of the list that cannot be used: the cause and the remedy.
 #[derive(Debug, Clone, PartialEq, Eq, derive_more::Display)]

@@ -8,7 +8,7 @@ use super::candidates::{
 use super::column_kind::ColumnKind;
 use super::contest::{Contest, Sheets};
 use super::districts::District;
-use super::winning::Winning;
+use super::winning::WinningRule;
 use setup::size::check_size;
 
 /// What the precincts report.
@@ -191,7 +191,7 @@ impl Night {
         self,
         candidates: &[String],
         ballot: &Ballot,
-        winning: Winning,
+        winning: WinningRule,
     ) -> Result<Rules, String> {
         let takes_write_ins =
             !is_question(candidates) || candidates.iter().any(|name| is_write_ins(name));
@@ -328,7 +328,7 @@ mod tests {
     fn rules(night: Night) -> Rules {
         let names = ["Joe Biden", "Bernie Sanders"].map(str::to_owned);
         night
-            .rules(&names, &Ballot::default(), Winning::default())
+            .rules(&names, &Ballot::default(), WinningRule::default())
             .unwrap()
     }
 
@@ -370,7 +370,7 @@ mod tests {
             .map(|number| format!("Candidate {number}"))
             .collect();
         let why = Night::Vote
-            .rules(&names, &Ballot::default(), Winning::default())
+            .rules(&names, &Ballot::default(), WinningRule::default())
             .unwrap_err();
         assert!(why.contains("at most 64"), "{why}");
     }

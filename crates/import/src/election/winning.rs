@@ -1,6 +1,6 @@
 //! Reads how a contest is won from the cells, the name and the options that say it.
 
-use caucus::{Base, ColumnId, Method, Needs};
+use caucus::{Base, ColumnId, Method, RequiredShare};
 use files::text;
 use files::text::{has_listed_word, is_listed_word, words};
 
@@ -16,7 +16,7 @@ const FILLER_WORDS: [&str; 11] = [
 
 /// What was stated about how a contest is won.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
-pub struct Winning {
+pub struct WinningRule {
     /// How many candidates are elected.
     pub seats: Option<u8>,
     /// For how many candidates a voter may vote.
@@ -30,7 +30,7 @@ pub enum Threshold {
     /// The most votes are enough.
     Plurality,
     /// A share is needed.
-    Share(Needs),
+    Share(RequiredShare),
 }
 
 impl Threshold {
@@ -40,7 +40,7 @@ impl Threshold {
             return Ok(Self::Plurality);
         }
         let plain = text::without_exponent(text);
-        Needs::read(plain.as_deref().unwrap_or(text)).map(Self::Share).ok_or_else(|| {
+        RequiredShare::read(plain.as_deref().unwrap_or(text)).map(Self::Share).ok_or_else(|| {
             format!(
                 "`{text}` is not a threshold; write `majority`, `two thirds` or `60%`, with `of ballots` behind it if \
                  blank ballots count, or `none`"
@@ -54,7 +54,7 @@ impl Threshold {
         needs.is_none_or(|it| it.base == Base::Votes)
     }
 
-    pub(super) const fn required_share(self) -> Option<Needs> {
+    pub(super) const fn required_share(self) -> Option<RequiredShare> {
         match self {
             Self::Plurality => None,
             Self::Share(needs) => Some(needs),
@@ -62,7 +62,7 @@ impl Threshold {
     }
 }
 
-impl Winning {
+impl WinningRule {
     /// Reads the cells of one row, which may be empty.
     pub(super) fn from_cells([seats, marks, needs]: [&str; 3]) -> Result<Self, String> {
         if let Some(refusal) = [seats, marks, needs].into_iter().find_map(other_method) {
@@ -116,7 +116,7 @@ impl Winning {
             let has_stem =
                 |word: &String| requirement_stems.iter().any(|stem| word.starts_with(stem));
             let is_requirement = remark_words.iter().any(has_stem);
-            let needs = Needs::read(remark).filter(|_| is_requirement);
+            let needs = RequiredShare::read(remark).filter(|_| is_requirement);
             winning.needs = winning.needs.or_else(|| needs.map(Threshold::Share));
         }
         winning
@@ -221,7 +221,7 @@ mod tests {
 
     const FORM: &str = "\nroom ballots Ballots\neach rejected Blank\n";
 
-    fn lines(winning: Winning) -> String {
+    fn lines(winning: WinningRule) -> String {
         winning.method(FORM).unwrap().to_string().replace('\n', ";")
     }
 
@@ -246,7 +246,7 @@ mod tests {
             ("Vote for 2028 platform", ""),
             ("Council, seat 2", ""),
         ] {
-            assert_eq!(lines(Winning::of_name(name)), expected, "{name}");
+            assert_eq!(lines(WinningRule::of_name(name)), expected, "{name}");
         }
     }
 
@@ -265,7 +265,7 @@ mod tests {
             ("0.0333", "at-least 333/10000 of votes"),
             ("more than 3.33%", "more-than 333/10000 of votes"),
         ] {
-            let read = Winning::from_cells(["1.0", "", cell]).unwrap();
+            let read = WinningRule::from_cells(["1.0", "", cell]).unwrap();
             assert_eq!(lines(read), format!("needs {expected};"), "{cell}");
         }
         for cell in [
@@ -277,16 +277,16 @@ mod tests {
             "3-Feb",
             "60",
         ] {
-            assert!(Winning::from_cells(["", "", cell]).is_err(), "{cell}");
+            assert!(WinningRule::from_cells(["", "", cell]).is_err(), "{cell}");
         }
     }
 
     #[test]
     fn contradictions_are_refused() {
-        let cells = |seats, marks| Winning::from_cells([seats, marks, ""]).unwrap();
+        let cells = |seats, marks| WinningRule::from_cells([seats, marks, ""]).unwrap();
         assert!(
             cells("", "3")
-                .and(Winning::of_name("Board (vote for 2)"))
+                .and(WinningRule::of_name("Board (vote for 2)"))
                 .is_err()
         );
         assert!(cells("2", "3").method(FORM).is_err());

@@ -61,8 +61,8 @@ impl<'a> CountedHead<'a> {
 
     fn review_area(self) -> Option<Area> {
         match self.standing {
-            Standing::Held => Some(Area::from_kind(&self.unit.kind)),
-            Standing::Silent | Standing::Received | Standing::Verified => None,
+            Standing::UnderReview => Some(Area::from_kind(&self.unit.kind)),
+            Standing::NotReported | Standing::ReportedOnce | Standing::Confirmed => None,
         }
     }
 }
@@ -295,7 +295,7 @@ mod tests {
         CountedHead {
             unit,
             worksheet,
-            standing: Standing::Received,
+            standing: Standing::ReportedOnce,
         }
     }
 
@@ -354,7 +354,7 @@ mod tests {
             assert_eq!(units, u64::from(basis != Basis::Verified), "{basis}");
         }
         let verified = counted.map(|counted| CountedHead {
-            standing: Standing::Verified,
+            standing: Standing::Confirmed,
             ..counted
         });
         replace_unit(&mut txn, &rules, counted, verified).unwrap();

@@ -6,7 +6,7 @@ use alloc::vec::Vec;
 
 use caucus::{
     County, CountyTotal, Delegates, ElectionId, FindingCode, GroupTotal, People, PoolTotal,
-    PoolWeight, PrecinctsTotal, Scale, Scaled, Slot, Standing, Unit, UnitId,
+    PoolWeight, PrecinctsTotal, Scale, ScaledScore, Slot, Standing, Unit, UnitId,
 };
 use receipt::leaf::{Answered, Place, Role};
 use tlog::{Frontier, Hash, KeyId, KeyName, LeafHash, LeafIndex};
@@ -51,7 +51,7 @@ impl_codec_as! {
         |reader| Self::parse(reader.text()?).map_err(|_| "an invalid unit id");
     FindingCode: |it, writer| writer.text(it.as_str()),
         |reader| Self::parse(reader.text()?).ok_or("an unknown finding code");
-    Scaled: |it, writer| it.with_bytes(|bytes| writer.blob(bytes)),
+    ScaledScore: |it, writer| it.with_bytes(|bytes| writer.blob(bytes)),
         |reader| Self::from_bytes(reader.blob()?).ok_or("a delegate worth that is not a number");
     Unit: |it, writer| writer.fixed(it.to_line().as_bytes()),
         |reader| Self::parse_line(reader.remaining_text()?).map_err(|_| "a unit's line does not parse");
@@ -170,7 +170,7 @@ impl_codec!(struct PoolWeight { units, groups });
 impl_codec!(struct PrecinctsTotal { units, groups });
 impl_codec!(struct Head { index, hash, seq });
 impl_codec!(struct LeafRef { index, hash });
-impl_codec!(enum Standing { 0 => Silent, 1 => Received, 2 => Verified, 3 => Held });
+impl_codec!(enum Standing { 0 => NotReported, 1 => ReportedOnce, 2 => Confirmed, 3 => UnderReview });
 impl_codec!(enum Slot { 0 => A, 1 => B, 2 => S });
 impl_codec!(enum Place { 0 => Slot { unit, slot }, 1 => Role(role) });
 impl_codec!(enum Answered { 0 => No, 1 => Yes });

@@ -115,7 +115,7 @@ impl GateRow {
 
 impl RemovedRow {
     pub(crate) fn unit(&self) -> Result<Unit, Fault> {
-        let table = Table::Gone;
+        let table = Table::RemovedUnit;
         Unit::from_row(self.roster_line.as_bytes()).map_err(|what| Fault::Corrupt { table, what })
     }
 }

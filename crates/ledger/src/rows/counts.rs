@@ -31,10 +31,10 @@ impl Counts {
     fn adjusted(self, standing: Standing, adjust: impl Fn(u64) -> Option<u64>) -> Option<Self> {
         let mut counts = self;
         match standing {
-            Standing::Silent => return Some(counts),
-            Standing::Received => {}
-            Standing::Verified => counts.verified = adjust(counts.verified)?,
-            Standing::Held => counts.held = adjust(counts.held)?,
+            Standing::NotReported => return Some(counts),
+            Standing::ReportedOnce => {}
+            Standing::Confirmed => counts.verified = adjust(counts.verified)?,
+            Standing::UnderReview => counts.held = adjust(counts.held)?,
         }
         counts.reported = adjust(counts.reported)?;
         Some(counts)

@@ -105,20 +105,21 @@ pub(crate) const GATES: TypedTable<Scope, GateRow> = TypedTable::new(Table::Gate
 pub(crate) const DISPUTES: TypedTable<(UnitId, LeafIndex), DisputeRow> =
     TypedTable::new(Table::Dispute);
 pub(crate) const RECOUNTS: TypedTable<(UnitId, LeafIndex), RecountRow> =
-    TypedTable::new(Table::CountAgain);
+    TypedTable::new(Table::Recount);
 /// Units that were closed or merged.
-pub(crate) const REMOVED_UNITS: TypedTable<UnitId, RemovedRow> = TypedTable::new(Table::Gone);
+pub(crate) const REMOVED_UNITS: TypedTable<UnitId, RemovedRow> =
+    TypedTable::new(Table::RemovedUnit);
 pub(crate) const WITHDRAWALS: TypedTable<GroupId, LeafIndex> = TypedTable::new(Table::Withdrawn);
 /// How many units are on the roster in force.
 pub(crate) const AREA_UNITS: TypedTable<Area, u64> = TypedTable::new(Table::AreaUnits);
 /// A hash of counts and a unit → the leaf of the unit's head.
 pub(crate) const COUNT_HASHES: TypedTable<(Hash, UnitId), LeafIndex> =
-    TypedTable::new(Table::Print);
+    TypedTable::new(Table::CountHash);
 /// The leaves about a unit, a county or everything: one row, however many units an act concerns.
 pub(crate) const TRAILS: TypedTable<(Scope, LeafIndex), ()> = TypedTable::new(Table::Trail);
 /// The units that a leaf changed, before and after.
 pub(crate) const UNIT_CHANGES: TypedTable<LeafIndex, Vec<UnitChange>> =
-    TypedTable::new(Table::Moved);
+    TypedTable::new(Table::UnitChange);
 
 pub(crate) const ELECTION: NamedRow<ElectionId> = NamedRow::new(Table::Meta, "election");
 /// The text of manifest version 1.
@@ -254,7 +255,7 @@ pub(crate) fn is_confirmed_after<T: Tables>(
 ) -> Result<bool, Fault> {
     let changes = UNIT_CHANGES.get(tables, &leaf)?.unwrap_or_default();
     let mut unit_changes = changes.iter().filter(|it| it.unit == *unit);
-    Ok(unit_changes.any(|it| it.after.standing == Standing::Verified))
+    Ok(unit_changes.any(|it| it.after.standing == Standing::Confirmed))
 }
 
 /// The leaf whose note has this text.

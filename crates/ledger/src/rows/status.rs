@@ -183,13 +183,13 @@ impl StatusRow {
 
     pub(crate) fn standing(&self) -> Standing {
         if self.head.is_none() {
-            Standing::Silent
+            Standing::NotReported
         } else if !self.open_codes.is_empty() {
-            Standing::Held
+            Standing::UnderReview
         } else if self.confirmations.is_empty() && self.acceptance_leaf.is_none() {
-            Standing::Received
+            Standing::ReportedOnce
         } else {
-            Standing::Verified
+            Standing::Confirmed
         }
     }
 

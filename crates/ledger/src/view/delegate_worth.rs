@@ -3,7 +3,7 @@
 use alloc::collections::BTreeMap;
 use alloc::sync::Arc;
 
-use caucus::{Basis, Cell, GroupId, Roster, Rules, Sde, Totals, Unit, Worksheet};
+use caucus::{Basis, Cell, GroupId, Roster, Rules, Score, Totals, Unit, Worksheet};
 
 use super::View;
 use crate::tables::{Fault, Tables};
@@ -31,12 +31,12 @@ impl Worth {
         }))
     }
 
-    pub fn of(&self, unit: &Unit, sheet: &Worksheet) -> BTreeMap<GroupId, Sde> {
+    pub fn of(&self, unit: &Unit, sheet: &Worksheet) -> BTreeMap<GroupId, Score> {
         caucus::unit_sdes(unit, sheet, &self.totals, &self.roster, &self.rules)
     }
 
     /// A sheet with the delegates that the rules give, in place of those that it reports.
-    pub fn by_rules(&self, sheet: &Worksheet, recomputed: &caucus::Recomputed) -> Worksheet {
+    pub fn by_rules(&self, sheet: &Worksheet, recomputed: &caucus::AwardByRules) -> Worksheet {
         let rules = &self.rules;
         // An award's result is one column: its delegates.
         let result = rules.form().result().columns().next();

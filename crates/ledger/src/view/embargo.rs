@@ -12,7 +12,7 @@ use crate::{embargo, second_entry};
 
 /// The figures that a caller may read, from least to most.
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord)]
-pub enum Reach {
+pub enum ReadAccess {
     /// No figures.
     Nothing,
     Unit(UnitId),
@@ -20,7 +20,7 @@ pub enum Reach {
     Everything,
 }
 
-impl Reach {
+impl ReadAccess {
     /// Whether the caller may read this unit's records.
     pub fn has_unit(&self, unit: &UnitId) -> bool {
         match self {
@@ -91,27 +91,32 @@ impl<T: Tables> View<'_, T> {
     }
 
     /// Whether a caller may read a unit's records. Those of a published unit are public.
-    pub fn may_read_unit(&self, reach: &Reach, unit: &UnitId) -> Result<bool, Fault> {
+    pub fn may_read_unit(&self, reach: &ReadAccess, unit: &UnitId) -> Result<bool, Fault> {
         Ok(reach.has_unit(unit) || self.released(unit)? == Some(Release::Released))
     }
 
     /// Whether a caller may read a leaf of the log.
-    pub fn may_read(&self, reach: &Reach, index: LeafIndex) -> Result<bool, Fault> {
-        Ok(*reach == Reach::Everything
+    pub fn may_read(&self, reach: &ReadAccess, index: LeafIndex) -> Result<bool, Fault> {
+        Ok(*reach == ReadAccess::Everything
             || reach.has_leaf(&*rows::parsed_leaf(self.tables, index)?)
             || self.is_about_published_unit(index)?)
     }
 
     fn is_about_published_unit(&self, index: LeafIndex) -> Result<bool, Fault> {
         let leaf = rows::parsed_leaf(self.tables, index)?;
-        leaf.unit()
-            .map_or(Ok(false), |unit| self.may_read_unit(&Reach::Nothing, unit))
+        leaf.unit().map_or(Ok(false), |unit| {
+            self.may_read_unit(&ReadAccess::Nothing, unit)
+        })
     }
 
     /// What a signed [`ReadRequest`] allows at the time `now`. `None` if its signature is not valid.
-    pub fn reach_of(&self, note: &SignedNote, now: UnixSeconds) -> Result<Option<Reach>, Fault> {
+    pub fn reach_of(
+        &self,
+        note: &SignedNote,
+        now: UnixSeconds,
+    ) -> Result<Option<ReadAccess>, Fault> {
         let (Ok(request), [line]) = (ReadRequest::parse(note.text()), note.signatures()) else {
-            return Ok(Some(Reach::Nothing));
+            return Ok(Some(ReadAccess::Nothing));
         };
         let is_valid = request.is_valid_at(now)
             && request.header.genesis == self.genesis()?
@@ -119,28 +124,28 @@ impl<T: Tables> View<'_, T> {
         let key = KeyReference::of_line(line);
         let row = rows::KEYS.get_shared(self.tables, &key)?;
         let Some(row) = row.filter(|row| is_valid && row.is_in_force()) else {
-            return Ok(Some(Reach::Nothing));
+            return Ok(Some(ReadAccess::Nothing));
         };
         let verifier = row.vkey.verifier_key();
         if !verifier.is_ok_and(|verifier| self.tables.accepts(verifier, note.text(), line)) {
             return Ok(None);
         }
-        let mut reach = Reach::Nothing;
+        let mut reach = ReadAccess::Nothing;
         for grant in row.grants.iter().filter(|it| it.state != GrantState::Ended) {
             reach = reach.max(self.reach_of_place(&key, &grant.place)?);
         }
         Ok(Some(reach))
     }
 
-    fn reach_of_place(&self, key: &KeyReference, place: &Place) -> Result<Reach, Fault> {
+    fn reach_of_place(&self, key: &KeyReference, place: &Place) -> Result<ReadAccess, Fault> {
         Ok(match place {
             // A second entry is independent only if the secretary has not seen the first.
             Place::Slot {
                 unit,
                 slot: Slot::S,
-            } if !self.has_full_entry(unit, key)? => Reach::Nothing,
-            Place::Slot { unit, .. } => Reach::Unit(unit.clone()),
-            Place::Role(Role::Authority | Role::Observer) => Reach::Nothing,
+            } if !self.has_full_entry(unit, key)? => ReadAccess::Nothing,
+            Place::Slot { unit, .. } => ReadAccess::Unit(unit.clone()),
+            Place::Role(Role::Authority | Role::Observer) => ReadAccess::Nothing,
             Place::Role(
                 Role::Admin
                 | Role::Operator
@@ -148,7 +153,7 @@ impl<T: Tables> View<'_, T> {
                 | Role::Reader
                 | Role::Registrar
                 | Role::Reviewer,
-            ) => Reach::Everything,
+            ) => ReadAccess::Everything,
         })
     }
 

@@ -39,7 +39,7 @@ pub use amendments::AmendView;
 pub use certification::Certification;
 pub use contrary_records::{ContraryRecord, RecordKind};
 pub use delegate_worth::Worth;
-pub use embargo::Reach;
+pub use embargo::ReadAccess;
 pub use findings::{ComparedFinding, FindingState, UnitFinding};
 pub use history::LeafChange;
 pub use membership::Membership;

@@ -10,7 +10,7 @@ use caucus::{
     Winners, Worksheet,
 };
 use receipt::Leaf;
-use receipt::leaf::Amendment;
+use receipt::leaf::RosterEdit;
 use tlog::LeafIndex;
 
 use super::{AmendView, Certification, ContraryRecord, View, doubtful_sheets};
@@ -70,7 +70,7 @@ impl Scenario {
             return Ok(false);
         }
         let basis_sheet = |sheet: Option<Worksheet>| {
-            Basis::Reported.sheet(rules, unit, &sheet?, Standing::Received)
+            Basis::Reported.sheet(rules, unit, &sheet?, Standing::ReportedOnce)
         };
         if let Some(sheet) = basis_sheet(old) {
             let removed = self.totals.remove(unit, &sheet, rules, roster, scale);
@@ -206,11 +206,11 @@ impl<T: Tables> View<'_, T> {
                 continue;
             };
             match &change.amendment {
-                Amendment::Add(unit) => sizes.push((index, unit.size())),
-                Amendment::Merge { delegates, .. } => {
+                RosterEdit::Add(unit) => sizes.push((index, unit.size())),
+                RosterEdit::Merge { delegates, .. } => {
                     sizes.push((index, Some(delegates.get()).filter(|it| *it > 0)));
                 }
-                Amendment::Close(_) | Amendment::Withdraw(_) => {}
+                RosterEdit::Close(_) | RosterEdit::Withdraw(_) => {}
             }
         }
         let mut unit = rows::known_unit(self.tables, id)?;

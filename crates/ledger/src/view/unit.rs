@@ -3,7 +3,7 @@
 use alloc::collections::BTreeMap;
 use alloc::vec::Vec;
 
-use caucus::{FindingCode, Recomputed, Standing, Unit, UnitId, Worksheet};
+use caucus::{AwardByRules, FindingCode, Standing, Unit, UnitId, Worksheet};
 use receipt::Leaf;
 use receipt::leaf::{Answered, KeyReference};
 use tlog::{LeafHash, LeafIndex};
@@ -35,7 +35,7 @@ pub struct UnitView {
     /// The head's figures as reported.
     pub worksheet: Option<Worksheet>,
     /// The delegates that the rules give, to compare with the reported ones.
-    pub recomputed: Option<Recomputed>,
+    pub recomputed: Option<AwardByRules>,
     /// Why it is under review, ascending.
     pub held_for: Vec<FindingCode>,
     /// All its findings, open or settled.
@@ -373,8 +373,8 @@ impl<T: Tables> View<'_, T> {
             let disputes = disputed.get(&unit.id).copied().unwrap_or(0);
             let standing = status.standing();
             let is_open = match standing {
-                Standing::Silent | Standing::Held => true,
-                Standing::Received | Standing::Verified => disputes > 0,
+                Standing::NotReported | Standing::UnderReview => true,
+                Standing::ReportedOnce | Standing::Confirmed => disputes > 0,
             };
             if is_open {
                 open_units.push(OpenUnit {

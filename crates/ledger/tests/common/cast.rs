@@ -6,9 +6,9 @@ use ledger::{Command, Memory, UnitView, UnixMillis, View, apply};
 use proptest::prelude::*;
 use receipt::Leaf;
 use receipt::leaf::{
-    Amendment, Answer, Answered, Attest, Channel, ClaimedCell, Close, CountAgain, Decision,
-    Dispute, Earlier, Enrol, FindingName, Gate, KeyReference, Place, Review, Revoke, RosterChange,
-    Scope, StatedReason, Void,
+    Answer, Answered, Attest, Channel, ClaimedCell, Close, CountAgain, Decision, Dispute, Earlier,
+    Enrol, FindingName, Gate, KeyReference, Place, Review, Revoke, RosterChange, RosterEdit, Scope,
+    StatedReason, Void,
 };
 use tlog::LeafHash;
 
@@ -23,7 +23,7 @@ pub(crate) enum Action {
         sheet: u64,
         follows: Follows,
         spare: bool,
-        arrives: Arrives,
+        arrives: ArrivalTime,
     },
     Desk {
         unit: usize,
@@ -56,7 +56,7 @@ pub(crate) enum Action {
     /// A review of a unit's head, by one reviewer or two.
     Review {
         unit: usize,
-        says: Says,
+        says: ReviewChoice,
         together: bool,
     },
     Void {
@@ -89,7 +89,7 @@ pub(crate) enum Action {
 
 /// A reviewer's decision.
 #[derive(Debug, Clone, Copy)]
-pub(crate) enum Says {
+pub(crate) enum ReviewChoice {
     AcceptAll,
     AcceptFirst,
     TakeRival,
@@ -100,7 +100,7 @@ pub(crate) enum Says {
 
 /// When the state machine receives a signed note.
 #[derive(Debug, Clone, Copy, PartialEq)]
-pub(crate) enum Arrives {
+pub(crate) enum ArrivalTime {
     AtOnce,
     AtTheEnd,
 }
@@ -123,7 +123,7 @@ pub(crate) fn actions() -> impl Strategy<Value = Vec<Action>> {
         1 => Just(Follows::SecondLast),
         1 => Just(Follows::Unsent),
     ];
-    let arrives = prop_oneof![4 => Just(Arrives::AtOnce), 1 => Just(Arrives::AtTheEnd)];
+    let arrives = prop_oneof![4 => Just(ArrivalTime::AtOnce), 1 => Just(ArrivalTime::AtTheEnd)];
     let action = prop_oneof![
         8 => (unit.clone(), 0_u64..4, follows, prop::bool::weighted(0.2), arrives).prop_map(|(unit, sheet, follows, spare, arrives)| Action::Report { unit, sheet, follows, spare, arrives }
         ),
@@ -152,14 +152,14 @@ pub(crate) fn actions() -> impl Strategy<Value = Vec<Action>> {
     prop::collection::vec(action, 1..24)
 }
 
-fn says() -> impl Strategy<Value = Says> {
+fn says() -> impl Strategy<Value = ReviewChoice> {
     prop::sample::select(vec![
-        Says::AcceptAll,
-        Says::AcceptFirst,
-        Says::TakeRival,
-        Says::TakeAttest,
-        Says::Ask,
-        Says::Hold,
+        ReviewChoice::AcceptAll,
+        ReviewChoice::AcceptFirst,
+        ReviewChoice::TakeRival,
+        ReviewChoice::TakeAttest,
+        ReviewChoice::Ask,
+        ReviewChoice::Hold,
     ])
 }
 
@@ -222,7 +222,7 @@ impl Cast {
                 | Action::Close => self.note(number, action),
             };
             let command = Command::note(at, bytes);
-            let late = Arrives::AtTheEnd;
+            let late = ArrivalTime::AtTheEnd;
             if matches!(action, Action::Report { arrives, .. } if *arrives == late) {
                 at_the_end.push(command);
             } else {
@@ -379,7 +379,7 @@ impl Cast {
         head.map_or(LeafHash::from_bytes([1; 32]), |head| head.hash)
     }
 
-    fn review(&self, id: &str, unit: usize, says: Says) -> Leaf {
+    fn review(&self, id: &str, unit: usize, says: ReviewChoice) -> Leaf {
         let view = self.view(unit);
         let nothing = LeafHash::from_bytes([2; 32]);
         let mut open: Vec<FindingName> = view
@@ -389,21 +389,21 @@ impl Cast {
             .collect();
         open.sort_unstable();
         let (decision, findings) = match says {
-            Says::AcceptAll => (Decision::Accept, open),
-            Says::AcceptFirst => (Decision::Accept, open.into_iter().take(1).collect()),
-            Says::TakeRival => {
+            ReviewChoice::AcceptAll => (Decision::Accept, open),
+            ReviewChoice::AcceptFirst => (Decision::Accept, open.into_iter().take(1).collect()),
+            ReviewChoice::TakeRival => {
                 let rival = view.rivals.last().map_or(nothing, |rival| rival.leaf.hash);
                 (Decision::Take(rival), Vec::new())
             }
-            Says::TakeAttest => {
+            ReviewChoice::TakeAttest => {
                 let attest = view.attests.last().map_or(nothing, |attest| {
                     let bytes = View::new(&self.state).leaf(attest.leaf).unwrap().unwrap();
                     tlog::leaf_hash(&bytes)
                 });
                 (Decision::Take(attest), Vec::new())
             }
-            Says::Ask => (Decision::Ask, Vec::new()),
-            Says::Hold => (Decision::Hold, Vec::new()),
+            ReviewChoice::Ask => (Decision::Ask, Vec::new()),
+            ReviewChoice::Hold => (Decision::Hold, Vec::new()),
         };
         Leaf::Review(Review {
             header: self.election.header(id),
@@ -480,20 +480,20 @@ impl Cast {
 
     fn amend(&self, id: &str, which: usize) -> Leaf {
         let amendment = match which {
-            0 => Amendment::Add(Unit::parse_line("unit P-7 precinct C1 3 New").unwrap()),
-            1 => Amendment::Close(unit_id(4)),
-            2 => Amendment::Close(unit_id(2)),
-            3 => Amendment::Merge {
+            0 => RosterEdit::Add(Unit::parse_line("unit P-7 precinct C1 3 New").unwrap()),
+            1 => RosterEdit::Close(unit_id(4)),
+            2 => RosterEdit::Close(unit_id(2)),
+            3 => RosterEdit::Merge {
                 from: unit_id(0),
                 into: unit_id(1),
                 delegates: Delegates::new(9).unwrap(),
             },
-            4 => Amendment::Merge {
+            4 => RosterEdit::Merge {
                 from: unit_id(1),
                 into: unit_id(0),
                 delegates: Delegates::new(8).unwrap(),
             },
-            _ => Amendment::Withdraw(GroupId::parse("sanders").unwrap()),
+            _ => RosterEdit::Withdraw(GroupId::parse("sanders").unwrap()),
         };
         Leaf::Roster(RosterChange {
             header: self.election.header(id),

@@ -10,8 +10,8 @@ use caucus::{
 use ledger::{Command, UnixMillis};
 use receipt::leaf::{Channel, Evidence, Figures, MediaType, Role, Submission};
 use receipt::{
-    Authority, CountedFile, Effect, ElectionKind, Header, Leaf, Manifest, NodeId, NodeLine,
-    PersonKey, Policy, VoucherCode,
+    Authority, CountedFile, ElectionKind, Header, Leaf, Manifest, NodeId, NodeLine, PersonKey,
+    Policy, VersionStart, VoucherCode,
 };
 use tlog::{CosignerKey, Hash, KeyName, Origin, SignedNote, SignerKey, UnixSeconds, sha256};
 
@@ -344,7 +344,7 @@ fn first_manifest(id: &ElectionId, name: &str) -> Manifest {
         },
         version: 1,
         previous: None,
-        effect: Effect::WithItsLeaf,
+        effect: VersionStart::WithItsLeaf,
         kind: ElectionKind::Rehearsal,
         recovered: None,
         lost: Vec::new(),

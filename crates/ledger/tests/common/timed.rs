@@ -2,7 +2,7 @@
 
 use ledger::{Memory, Outcome, RuleLevel, View};
 use receipt::leaf::{Attest, Channel, Header};
-use receipt::{ElectionKind, Leaf, Policy, Recovered};
+use receipt::{ElectionKind, Leaf, Policy, RecoveredPrefix};
 use tlog::{LeafIndex, SignedNote, UnixSeconds, sha256};
 
 use crate::common::CheckedNight;
@@ -127,7 +127,7 @@ impl TimedNight {
         manifest.header = header;
         let new_origin = tlog::Origin::parse_election("tally.example/night/r2").unwrap();
         let origin = std::mem::replace(&mut manifest.origin, new_origin);
-        manifest.recovered = Some(Recovered { origin, size, root });
+        manifest.recovered = Some(RecoveredPrefix { origin, size, root });
         manifest.nodes = (5..=7).map(|it| node_line(&manifest.origin, it)).collect();
         manifest.spares = Vec::new();
         let policies = [

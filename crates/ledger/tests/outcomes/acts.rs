@@ -17,27 +17,27 @@ const REVIEWERS: &str = "reviewer1 reviewer2";
 const REGISTRARS: &str = "registrar1 registrar2";
 
 /// The acts before the drawn ones.
-pub(super) const OPENING: [Act; 5] = [
-    Act::PublishAll,
-    Act::FirstReport,
-    Act::FirstReport,
-    Act::FirstReport,
-    Act::FirstReport,
+pub(super) const OPENING: [NightAct; 5] = [
+    NightAct::PublishAll,
+    NightAct::FirstReport,
+    NightAct::FirstReport,
+    NightAct::FirstReport,
+    NightAct::FirstReport,
 ];
 
 /// The acts before those, if the election's date is wrong.
-pub(super) const TRIALS: [Act; 7] = [
-    Act::OldTrial,
-    Act::FirstReport,
-    Act::Differ,
-    Act::FirstReport,
-    Act::Report,
-    Act::Differ,
-    Act::OpenNight,
+pub(super) const TRIALS: [NightAct; 7] = [
+    NightAct::OldTrial,
+    NightAct::FirstReport,
+    NightAct::Differ,
+    NightAct::FirstReport,
+    NightAct::Report,
+    NightAct::Differ,
+    NightAct::OpenNight,
 ];
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(super) enum Act {
+pub(super) enum NightAct {
     /// A report that was signed the day before.
     OldTrial,
     OpenNight,
@@ -92,10 +92,10 @@ pub(super) enum Act {
     Rename,
 }
 
-impl Act {
+impl NightAct {
     /// A new kind of leaf does not compile until it has an act here. An act that is listed twice is drawn twice as often.
     const fn of_kind(kind: LeafKind) -> &'static [Self] {
-        use Act::{Accept, Certify, Merge, Recover, Report, SendLostNote, Take, Uphold};
+        use NightAct::{Accept, Certify, Merge, Recover, Report, SendLostNote, Take, Uphold};
         match kind {
             LeafKind::Manifest => &[Recover, SendLostNote, SendLostNote],
             LeafKind::Activate => &[Self::Activate],

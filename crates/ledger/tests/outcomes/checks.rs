@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use caucus::{Basis, Cell, Ranking, Results, Standing, UnitId, Winners, Worksheet};
 use ledger::{Membership, Memory as State, View};
 use receipt::Leaf;
-use results::{Shown, Summary};
+use results::{Summary, Visibility};
 use serde_json::{Value, json};
 use tlog::LeafIndex;
 
@@ -149,7 +149,7 @@ impl Memory {
                     );
                 }
             }
-            let ranking = Summary::read(contest, Shown::Released)
+            let ranking = Summary::read(contest, Visibility::Released)
                 .unwrap()
                 .unwrap()
                 .ranking()
@@ -281,7 +281,7 @@ fn differences(it: &Outputs) -> Vec<(Check, Value, Value)> {
 }
 
 fn certified_now(view: &View<'_, State>) -> Vec<Certified> {
-    let summaries = Summary::of_contests(view, Shown::Everything).unwrap();
+    let summaries = Summary::of_contests(view, Visibility::Everything).unwrap();
     let rankings = summaries.iter().map(|it| it.ranking().unwrap());
     let certified = rankings.map(|it| Certified {
         title: it.certified_title()[0].to_string(),
@@ -325,7 +325,7 @@ fn winners_with(view: &View<'_, State>, claims: &[&Claim]) -> Winners {
     let sheets: Vec<_> = sheets.collect();
     let sheets = sheets
         .iter()
-        .map(|(unit, sheet)| (unit, sheet, Standing::Received));
+        .map(|(unit, sheet)| (unit, sheet, Standing::ReportedOnce));
     let results = Results::of(Basis::Reported, &rules, &roster, sheets).unwrap();
     let ranking = Ranking::of_contest((&rules, &roster), &results, &[], std::iter::empty());
     ranking.unwrap().winners()

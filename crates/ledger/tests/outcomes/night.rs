@@ -2,11 +2,11 @@
 
 use caucus::{Cell, ColumnId, Rules, Unit, Worksheet};
 use ledger::{Command, Memory, RuleLevel, UnixMillis, View, apply, raise_rule_level};
-use receipt::{Header, Leaf, Policy, Recovered};
+use receipt::{Header, Leaf, Policy, RecoveredPrefix};
 use serde_json::{Value, json};
 use tlog::{Hash, LeafIndex, Origin, SignedNote, UnixSeconds, sha256};
 
-use super::acts::Act;
+use super::acts::NightAct;
 use super::checks::Check;
 use super::one_act;
 use super::settled::Entry;
@@ -66,22 +66,33 @@ impl RandomNight {
     }
 
     /// Some acts are possible only while a precinct has no report.
-    pub(super) fn before_reports(&mut self) -> Vec<Act> {
-        let openings: [&[Act]; 7] = [
+    pub(super) fn before_reports(&mut self) -> Vec<NightAct> {
+        let openings: [&[NightAct]; 7] = [
             &[],
             &[
-                Act::Call,
-                Act::Call,
-                Act::DelayCall,
-                Act::Call,
-                Act::SendDelayed,
-                Act::Correct,
+                NightAct::Call,
+                NightAct::Call,
+                NightAct::DelayCall,
+                NightAct::Call,
+                NightAct::SendDelayed,
+                NightAct::Correct,
             ],
-            &[Act::Call, Act::Correct, Act::Report],
-            &[Act::PublishAll, Act::Hold, Act::Move, Act::Hold],
-            &[Act::Move, Act::Publish, Act::Move],
-            &[Act::Report, Act::Copy, Act::Copy, Act::Accept, Act::Correct],
-            &[Act::AddGroup],
+            &[NightAct::Call, NightAct::Correct, NightAct::Report],
+            &[
+                NightAct::PublishAll,
+                NightAct::Hold,
+                NightAct::Move,
+                NightAct::Hold,
+            ],
+            &[NightAct::Move, NightAct::Publish, NightAct::Move],
+            &[
+                NightAct::Report,
+                NightAct::Copy,
+                NightAct::Copy,
+                NightAct::Accept,
+                NightAct::Correct,
+            ],
+            &[NightAct::AddGroup],
         ];
         self.choose(&openings).unwrap().to_vec()
     }
@@ -126,25 +137,25 @@ impl RandomNight {
     }
 
     /// Plays this act or a drawn one. Returns its note, if it was recorded.
-    pub(super) fn play(&mut self, act: Option<Act>) -> Option<SignedNote> {
-        let act = act.or_else(|| self.choose(&Act::all())).unwrap();
+    pub(super) fn play(&mut self, act: Option<NightAct>) -> Option<SignedNote> {
+        let act = act.or_else(|| self.choose(&NightAct::all())).unwrap();
         self.step += 1;
         if self.below(4) == 0 || matches!(self.newest, Some((Leaf::Close(_), _))) {
             self.copies.push(self.state.clone());
         }
         let (note, signed_in) = match act {
-            Act::Recover => (self.recovery()?, self.step),
-            Act::SendLostNote => self.lost_note()?,
-            Act::SendDelayed => self.delayed.take()?,
-            Act::Delay | Act::DelayCall => {
+            NightAct::Recover => (self.recovery()?, self.step),
+            NightAct::SendLostNote => self.lost_note()?,
+            NightAct::SendDelayed => self.delayed.take()?,
+            NightAct::Delay | NightAct::DelayCall => {
                 let delayed = match act {
-                    Act::DelayCall => Act::Call,
+                    NightAct::DelayCall => NightAct::Call,
                     _ => self.choose(&[
-                        Act::Report,
-                        Act::Repeat,
-                        Act::Correct,
-                        Act::Take,
-                        Act::Reject,
+                        NightAct::Report,
+                        NightAct::Repeat,
+                        NightAct::Correct,
+                        NightAct::Take,
+                        NightAct::Reject,
                     ])?,
                 };
                 self.delayed = self.sign(delayed).map(|note| (note, self.step));
@@ -153,7 +164,7 @@ impl RandomNight {
             _ => (self.sign(act)?, self.step),
         };
         let leaf = Leaf::parse_text(note.text()).unwrap();
-        if act == Act::Certify && leaf.reason().is_some_and(|it| it.as_str() == "test") {
+        if act == NightAct::Certify && leaf.reason().is_some_and(|it| it.as_str() == "test") {
             self.send(&note, signed_in)?;
             return self.play(Some(act));
         }
@@ -163,7 +174,7 @@ impl RandomNight {
         Some(note)
     }
 
-    fn sign(&mut self, act: Act) -> Option<SignedNote> {
+    fn sign(&mut self, act: NightAct) -> Option<SignedNote> {
         let (leaf, signers) = act.make(self)?;
         let newest_leaf = self.view().leaf_to_name(&leaf, &[]).unwrap();
         let signers: Vec<&str> = signers.split(' ').collect();
@@ -208,7 +219,7 @@ impl RandomNight {
         manifest.header = self.header();
         let new_origin = Origin::parse_election(&format!("tally.example/random/r{}", self.step));
         let origin = std::mem::replace(&mut manifest.origin, new_origin.unwrap());
-        manifest.recovered = Some(Recovered { origin, size, root });
+        manifest.recovered = Some(RecoveredPrefix { origin, size, root });
         manifest.nodes = (1..=3).map(|it| node_line(&manifest.origin, it)).collect();
         manifest.spares = Vec::new();
         let policies = [

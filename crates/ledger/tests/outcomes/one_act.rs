@@ -54,11 +54,11 @@ pub(super) fn check(
                     .head
                     .is_some_and(|it| before.is_call_without_code(&it).unwrap());
                 let has_paper = old.attests.iter().any(|it| matches!(leaf(after, it.leaf), Leaf::Attest(it) if it.channel == Channel::Paper));
-                let is_alone = old.standing == Standing::Received
+                let is_alone = old.standing == Standing::ReportedOnce
                     && old.attests.is_empty()
                     && old.rivals.is_empty()
                     && !was_call;
-                ((was_call && !has_paper || is_alone) && new.standing == Standing::Verified)
+                ((was_call && !has_paper || is_alone) && new.standing == Standing::Confirmed)
                     .then_some(Check::CorrectionConfirmsNothing)
             }
             _ => None,
@@ -69,7 +69,7 @@ pub(super) fn check(
             .collect();
         // A call after a certification does not count, so reviewers adopt it as they would without any report.
         let is_late = has_certification(log.iter().take_while(|it| it.leaf.unit() != Some(&id)));
-        let is_confirmed = rests_on_a_call(&own) && !is_late && new.standing == Standing::Verified;
+        let is_confirmed = rests_on_a_call(&own) && !is_late && new.standing == Standing::Confirmed;
         own.pop();
         let is_ignored = is_own
             && rests_on_a_call(&own)

@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 
 use caucus::{Cell, UnitId, Worksheet};
 use receipt::Leaf;
-use receipt::leaf::{Amendment, Answered, Decision, Earlier};
+use receipt::leaf::{Answered, Decision, Earlier, RosterEdit};
 
 /// A leaf of the log.
 #[derive(Clone)]
@@ -155,5 +155,5 @@ fn is_stolen(log: &[Entry], entry: &Entry) -> bool {
 }
 
 fn removes(leaf: &Leaf, unit: &UnitId) -> bool {
-    matches!(leaf, Leaf::Roster(change) if matches!(&change.amendment, Amendment::Close(id) | Amendment::Merge { from: id, .. } if id == unit))
+    matches!(leaf, Leaf::Roster(change) if matches!(&change.amendment, RosterEdit::Close(id) | RosterEdit::Merge { from: id, .. } if id == unit))
 }

@@ -4,7 +4,7 @@
 use std::collections::BTreeSet;
 
 use caucus::{EditSubject, Slot};
-use receipt::leaf::{Amendment, Channel, DecisionWord, Scope};
+use receipt::leaf::{Channel, DecisionWord, RosterEdit, Scope};
 use receipt::{Leaf, LeafKind};
 use tlog::SignedNote;
 
@@ -34,11 +34,11 @@ variants!(edit_name, EDITS: EditSubject {
     EditSubject::Unit(_) => "unit",
 });
 
-variants!(amendment_name, AMENDMENTS: Amendment {
-    Amendment::Add(_) => "add",
-    Amendment::Close(_) => "close",
-    Amendment::Merge { .. } => "merge",
-    Amendment::Withdraw(_) => "withdraw",
+variants!(amendment_name, AMENDMENTS: RosterEdit {
+    RosterEdit::Add(_) => "add",
+    RosterEdit::Close(_) => "close",
+    RosterEdit::Merge { .. } => "merge",
+    RosterEdit::Withdraw(_) => "withdraw",
 });
 
 /// What a run must record.

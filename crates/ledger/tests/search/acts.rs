@@ -16,7 +16,7 @@ const DAY: u64 = 86_400;
 
 /// Acts are about precinct A, unless their names say otherwise.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(super) enum Act {
+pub(super) enum SearchAct {
     NextManifest,
     Activate,
     /// Her first report, or a correction of the current one.
@@ -64,7 +64,7 @@ pub(super) enum Act {
 
 /// An act with its signatures.
 pub(super) struct Signed {
-    pub(super) act: Act,
+    pub(super) act: SearchAct,
     pub(super) kind: LeafKind,
     pub(super) note: SignedNote,
     /// How many steps of the path came before its signing, and before its sending.
@@ -72,7 +72,7 @@ pub(super) struct Signed {
     pub(super) sent_in: usize,
 }
 
-impl Act {
+impl SearchAct {
     /// A new kind of leaf does not compile until it has an act here.
     const fn of_kind(kind: LeafKind) -> &'static [Self] {
         match kind {

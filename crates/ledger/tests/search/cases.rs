@@ -2,7 +2,7 @@
 
 use ledger::{MAX_RIVALS, PaperState};
 
-use super::acts::Act::{
+use super::acts::SearchAct::{
     self, AcceptWithOneKey, AcceptWithTwoKeys, CallAgrees, Certify, ChairCorrects, Close,
     OtherOperatorsPaperAgrees, PaperAgrees, PaperDiffers, Recanvass, Rename, SecretaryDiffers,
     TakeWithOneKey, TakeWithTwoKeys,
@@ -15,13 +15,13 @@ fn stage(ids: Ids) -> SearchStage {
 }
 
 /// Whether a fresh act is recorded after these.
-fn is_recorded(before: &[Act], act: Act) -> bool {
+fn is_recorded(before: &[SearchAct], act: SearchAct) -> bool {
     Search::after(&stage(Ids::NameLeaves), before).step(act, before.len())
 }
 
 #[test]
 fn mistyped_paper_agrees_only_if_reviewers_saw_the_second_entry() {
-    let paper = |last: [Act; 2]| {
+    let paper = |last: [SearchAct; 2]| {
         let stage = stage(Ids::NameLeaves);
         let search = Search::after(&stage, &[[ChairCorrects, PaperDiffers], last].concat());
         let state = &search.points[4].state;

@@ -1,10 +1,10 @@
 //! What must be true after every step. The checks use their own record of what was signed when, and never an id.
 
 use caucus::{Basis, Refusal, Standing};
-use ledger::{Outcome, PaperState, Reach, Release};
+use ledger::{Outcome, PaperState, ReadAccess, Release};
 use receipt::LeafKind;
 
-use super::acts::{Act, Signed, votes};
+use super::acts::{SearchAct, Signed, votes};
 use super::stage::{SearchStage, Unchecked, unit_id};
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
@@ -76,7 +76,7 @@ impl Record {
         use Guarantee as G;
         let &Signed { act, kind, .. } = step.signed;
         let is_recorded = step.outcome.leaf().is_some();
-        let is_of_chair = kind == LeafKind::Submission && act != Act::OperatorsTakeCall;
+        let is_of_chair = kind == LeafKind::Submission && act != SearchAct::OperatorsTakeCall;
         let is_stop = [LeafKind::Hold, LeafKind::Revoke].contains(&kind);
         let mut checks = vec![
             (G::TwoSignaturesAreTwoPeople, step.miscounts_people()),
@@ -86,7 +86,7 @@ impl Record {
         ];
         if is_recorded {
             let followed_signing = |sent: Option<usize>| sent >= Some(step.signed.made_in);
-            let certifies = act == Act::Certify;
+            let certifies = act == SearchAct::Certify;
             let lifts = (kind == LeafKind::Publish || certifies) && followed_signing(self.hold);
             let settles = act.decides_about_a() && followed_signing(self.newest_of_a);
             let is_late =
@@ -106,7 +106,7 @@ impl Record {
                 (G::CertificationCoversWhatItSaw, certifies && is_unseen()),
                 (
                     G::CertificationFollowsItsTotals,
-                    act == Act::CertifyBackdated,
+                    act == SearchAct::CertifyBackdated,
                 ),
                 (G::OperatorErasesNoDifference, step.has_operator_erased()),
                 (
@@ -143,11 +143,12 @@ impl Record {
             self.hold = Some(*sent_in);
         } else if *kind == LeafKind::Revoke {
             self.doubt = Some(*sent_in);
-        } else if [Act::Certify, Act::CertifyBackdated].contains(act) {
+        } else if [SearchAct::Certify, SearchAct::CertifyBackdated].contains(act) {
             self.certification = Some(*sent_in);
             self.certified = Some(results(step.at_signing));
         }
-        let is_withdrawn = [Act::SecretaryDiffers, Act::SecretarySendsBlanks].contains(act);
+        let is_withdrawn =
+            [SearchAct::SecretaryDiffers, SearchAct::SecretarySendsBlanks].contains(act);
         self.is_confirmed =
             is_confirmed(step.after) || self.is_confirmed && !is_withdrawn && !step.changes("A");
         self.was_confirmed = is_confirmed(step.after) || self.was_confirmed && !step.changes("A");
@@ -166,16 +167,16 @@ impl Record {
     fn has_one_reviewer_overturned(&self, step: &Step<'_>) -> bool {
         let is_closed = step.before.view().closed().unwrap().is_some();
         let is_guarded = is_closed || self.was_confirmed || self.has_two_signers;
-        step.signed.act == Act::TakeWithOneKey && step.changes("A") && is_guarded
+        step.signed.act == SearchAct::TakeWithOneKey && step.changes("A") && is_guarded
     }
 
     fn has_secretary_copied(&self, step: &Step<'_>) -> bool {
         let act = step.signed.act;
         let confirms = !self.is_confirmed && is_confirmed(step.after);
         // An entry that agreed with the report before she withdrew it was made without reading.
-        let differed = step.before.standing("A") == Standing::Held;
-        act == Act::SecretarySendsBlanks && secretary_reads(step)
-            || act == Act::SecretaryAgrees && self.read.is_some() && differed && confirms
+        let differed = step.before.standing("A") == Standing::UnderReview;
+        act == SearchAct::SecretarySendsBlanks && secretary_reads(step)
+            || act == SearchAct::SecretaryAgrees && self.read.is_some() && differed && confirms
     }
 
     /// Whether the state says "certified" although figures or names differ from those at the signing.
@@ -193,8 +194,8 @@ impl Step<'_> {
     fn miscounts_people(&self) -> bool {
         let act = self.signed.act;
         let is_recorded = self.outcome.leaf().is_some();
-        act == Act::PublishAllWithKeyAndCard && is_recorded
-            || act == Act::HoldAllWithKeyAndCard && !is_recorded
+        act == SearchAct::PublishAllWithKeyAndCard && is_recorded
+            || act == SearchAct::HoldAllWithKeyAndCard && !is_recorded
     }
 
     /// A certification may name totals that are outdated.
@@ -207,8 +208,8 @@ impl Step<'_> {
         };
         self.signed.made_in == self.signed.sent_in
             && self.is_stale()
-            && act != Act::CertifyBackdated
-            && (act != Act::Certify || has_current_totals())
+            && act != SearchAct::CertifyBackdated
+            && (act != SearchAct::Certify || has_current_totals())
     }
 
     fn is_stale(&self) -> bool {
@@ -218,8 +219,8 @@ impl Step<'_> {
     fn has_operator_erased(&self) -> bool {
         let differs = |state| [PaperState::Differs, PaperState::Overruled].contains(&paper(state));
         let ends_review = || {
-            self.before.standing("A") == Standing::Held
-                && self.after.standing("A") != Standing::Held
+            self.before.standing("A") == Standing::UnderReview
+                && self.after.standing("A") != Standing::UnderReview
         };
         let is_operator = self.signed.note.signatures()[0]
             .name
@@ -249,7 +250,7 @@ fn results(state: &Unchecked) -> Results {
 
 /// What a publisher reads about A beside its figures.
 fn outcome(state: &Unchecked) -> (bool, PaperState) {
-    (state.standing("A") == Standing::Held, paper(state))
+    (state.standing("A") == Standing::UnderReview, paper(state))
 }
 
 fn paper(state: &Unchecked) -> PaperState {
@@ -257,7 +258,7 @@ fn paper(state: &Unchecked) -> PaperState {
 }
 
 fn is_confirmed(state: &Unchecked) -> bool {
-    state.standing("A") == Standing::Verified
+    state.standing("A") == Standing::Confirmed
 }
 
 /// Whether Ash's published votes are those of the published precincts.
@@ -274,5 +275,5 @@ fn sums_are_of_precincts(state: &Unchecked) -> bool {
 fn secretary_reads(step: &Step<'_>) -> bool {
     let view = step.after.view();
     let (request, time) = &step.stage.secretarys_request;
-    view.is_embargoed().unwrap() && view.reach_of(request, *time) != Ok(Some(Reach::Nothing))
+    view.is_embargoed().unwrap() && view.reach_of(request, *time) != Ok(Some(ReadAccess::Nothing))
 }

@@ -8,7 +8,7 @@ use serde_json::{Value, json};
 use tlog::LeafIndex;
 
 use super::Search;
-use super::acts::Act;
+use super::acts::SearchAct;
 use super::stage::{Guards, Ids, STARTS, SearchStage};
 
 fn state_of(search: &Search<'_>) -> Value {
@@ -35,8 +35,8 @@ fn state_of(search: &Search<'_>) -> Value {
 }
 
 /// A secretary corrects an entry from before the log has opened, and one from after.
-const CORRECTED_ENTRIES: [&[Act]; 2] = {
-    use Act::{ChairCorrects, PublishAll, SecretaryAgrees, SecretaryDiffers};
+const CORRECTED_ENTRIES: [&[SearchAct]; 2] = {
+    use SearchAct::{ChairCorrects, PublishAll, SecretaryAgrees, SecretaryDiffers};
     [
         &[ChairCorrects, SecretaryDiffers, PublishAll, SecretaryAgrees],
         &[ChairCorrects, PublishAll, SecretaryDiffers, SecretaryAgrees],
@@ -46,8 +46,8 @@ const CORRECTED_ENTRIES: [&[Act]; 2] = {
 /// Each election with its files and its states.
 fn elections() -> Vec<Value> {
     // A later manifest is in a bundle only with its receipt.
-    let mut acts = Act::all();
-    acts.retain(|act| *act != Act::NextManifest);
+    let mut acts = SearchAct::all();
+    acts.retain(|act| *act != SearchAct::NextManifest);
     let drawn = if super::is_nightly() { 40 } else { 2 };
     let all = [
         super::SAFEGUARDS,
@@ -58,7 +58,7 @@ fn elections() -> Vec<Value> {
         .into_iter()
         .flat_map(|guards| STARTS.map(|start| (guards, start)))
         .chain(CORRECTED_ENTRIES.map(|acts| (Guards::Default, (true, acts))));
-    let election = |(number, (guards, (has_embargo, start))): (usize, (_, (_, &[Act])))| {
+    let election = |(number, (guards, (has_embargo, start))): (usize, (_, (_, &[SearchAct])))| {
         let mut stage = SearchStage::new(guards, has_embargo, Ids::NameLeaves);
         stage.has_real_signatures = true;
         let mut search = Search::after(&stage, start);

@@ -10,7 +10,7 @@ use ledger::{
 use receipt::{Header, ReadRequest};
 use tlog::{Hash, SignatureLine, SignedNote, SignerKey, UnixSeconds, VerifierKey};
 
-use super::acts::{Act, Signed};
+use super::acts::{SearchAct, Signed};
 use crate::common::election::Election;
 
 const FORM: &str = "column votes Votes\nresult votes\ngroup ash Ash\ngroup elm Elm\n";
@@ -29,10 +29,10 @@ const PEOPLE: &str = "A/a A/b A/s B/a canary/a A1 A2 admin1 admin2 observer1 ope
                       publisher2 person/7/x registrar1 registrar2 reviewer1 reviewer2";
 
 /// Whether the election has an embargo, and the acts before the search.
-pub(super) type Start = (bool, &'static [Act]);
+pub(super) type Start = (bool, &'static [SearchAct]);
 
 pub(super) const STARTS: [Start; 9] = {
-    use Act::{
+    use SearchAct::{
         AdoptRecount, BReports, Certify, ChairCorrects, ChairSendsRival, Close, Dispute,
         HoldAllWithKeyAndCard as Hold, PaperDiffers, PublishAll, SecretaryAgrees, SecretaryDiffers,
     };

@@ -3,7 +3,7 @@
 use caucus::UnitId;
 use ledger::{Fault, Recovery, Tables, UnitEvent, View};
 use results::canvass::Canvass;
-use results::{Announcement, Official, Shown, Summary};
+use results::{Announcement, Official, Summary, Visibility};
 use tlog::{Hash, LeafIndex, TreeSize};
 
 /// The part of a log that a statement covers.
@@ -27,7 +27,7 @@ pub struct CoveredLog {
 impl CoveredLog {
     /// Reads it from the state after the whole log.
     pub fn read(view: &View<'_, impl Tables>) -> Result<Self, Fault> {
-        let summary = Summary::read(view, Shown::Everything)?;
+        let summary = Summary::read(view, Visibility::Everything)?;
         let size = match view.certification()? {
             // A certification is a close, which is always followed by a leaf with the totals.
             Some(it) => TreeSize::new(it.by.get().saturating_add(2)),
@@ -60,12 +60,12 @@ impl CoveredLog {
         Ok(Self {
             size,
             later_records,
-            outcomes: Announcement::of_contests(view, Shown::Everything)?,
+            outcomes: Announcement::of_contests(view, Visibility::Everything)?,
             recovery: view.recovery()?,
             root: view.root_at(size)?,
             official: summary.map_or(Official::Unofficial, |it| it.official()),
             is_embargoed: view.is_embargoed()?,
-            canvass: Canvass::read(view, Shown::Everything)?,
+            canvass: Canvass::read(view, Visibility::Everything)?,
         })
     }
 }

@@ -9,7 +9,7 @@ use receipt::Leaf;
 use receipt::leaf::{Answered, Decision, LeafKind};
 use tlog::LeafIndex;
 
-use crate::statement::source::{Changes, Source, capitalise, change, ending_with_reason};
+use crate::statement::source::{Changes, StatementFacts, capitalise, change, ending_with_reason};
 
 /// How many cells of a record are printed.
 const MAX_CELLS: usize = 8;
@@ -25,7 +25,7 @@ pub(crate) struct DifferingRecords {
 }
 
 impl DifferingRecords {
-    pub(crate) fn read(source: &Source<'_>) -> Result<Self, Fault> {
+    pub(crate) fn read(source: &StatementFacts<'_>) -> Result<Self, Fault> {
         let contrary = source.view.contrary_records()?;
         let mut changed_by_unsettled =
             changed_contests(source, contrary.iter().filter(|it| it.settled_by.is_none()))?;
@@ -54,7 +54,7 @@ impl DifferingRecords {
     }
 
     /// The sentences of the first page.
-    pub(crate) fn summary(&self, source: &Source<'_>) -> String {
+    pub(crate) fn summary(&self, source: &StatementFacts<'_>) -> String {
         if self.records.is_empty() {
             return "No signed record differs from the figures that count.".to_owned();
         }
@@ -89,7 +89,7 @@ impl DifferingRecords {
         )
     }
 
-    pub(crate) fn table(&self, source: &Source<'_>) -> Result<Vec<Block>, Fault> {
+    pub(crate) fn table(&self, source: &StatementFacts<'_>) -> Result<Vec<Block>, Fault> {
         let mut rows = Vec::new();
         for (record, changed) in &self.records {
             let mut settled = match record.settled_by {
@@ -130,7 +130,7 @@ impl DifferingRecords {
 
 /// What changes if all these records are right.
 fn changed_contests<'r>(
-    source: &Source<'_>,
+    source: &StatementFacts<'_>,
     records: impl Iterator<Item = &'r ContraryRecord>,
 ) -> Result<Changes, Fault> {
     let mut changes: _ = Changes::new();
@@ -173,7 +173,7 @@ fn cell_name(rules: &Rules, cell: &Cell) -> String {
     }
 }
 
-fn unsettled_text(source: &Source<'_>, record: &ContraryRecord) -> Result<String, Fault> {
+fn unsettled_text(source: &StatementFacts<'_>, record: &ContraryRecord) -> Result<String, Fault> {
     let state = match record.kind {
         RecordKind::UpheldDispute => "A reviewer upheld it, but the precinct was not corrected.",
         RecordKind::Dispute => "It has no answer.",
@@ -195,7 +195,7 @@ fn unsettled_text(source: &Source<'_>, record: &ContraryRecord) -> Result<String
 
 /// Who has signed a leaf that settles a record, when, and why.
 fn describe_settlement(
-    source: &Source<'_>,
+    source: &StatementFacts<'_>,
     record: &ContraryRecord,
     index: LeafIndex,
 ) -> Result<String, Fault> {

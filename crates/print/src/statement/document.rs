@@ -7,12 +7,12 @@ use jiff::tz::TimeZone;
 use ledger::{Fault, Memory, View};
 use receipt::{ElectionKind, Fingerprint, Manifest, ShortCode};
 use results::canvass::Canvass;
-use results::{Announcement, Official, Shown};
+use results::{Announcement, Official, Visibility};
 
 use crate::statement::covered_log::CoveredLog;
 use crate::statement::differing_records::DifferingRecords;
 use crate::statement::history::History;
-use crate::statement::source::Source;
+use crate::statement::source::StatementFacts;
 use crate::statement::{first_page, totals};
 
 /// The most contests whose tables stand above the signatures.
@@ -21,7 +21,7 @@ const MAX_SIGNED_TABLES: usize = 2;
 /// A statement before it is drawn.
 #[derive(Debug)]
 pub struct Document<'v> {
-    source: Source<'v>,
+    source: StatementFacts<'v>,
     manifest: Manifest,
     fingerprint: Fingerprint,
     /// The comparison with the signed paper sheets.
@@ -46,8 +46,8 @@ impl<'v> Document<'v> {
         let (Some(manifest), Some(genesis), Some(source), Some(canvass)) = (
             view.manifest_at(view.tree_size()?)?,
             view.genesis()?,
-            Source::read(view, zone)?,
-            Canvass::read(view, Shown::Everything)?,
+            StatementFacts::read(view, zone)?,
+            Canvass::read(view, Visibility::Everything)?,
         ) else {
             return Ok(None);
         };
@@ -175,7 +175,7 @@ impl<'v> Document<'v> {
 
     /// The code of the certification, and its section. `None` for a draft.
     fn certification(&self) -> Result<Option<(String, [Block; 3])>, Fault> {
-        let Source { view, night, .. } = &self.source;
+        let StatementFacts { view, night, .. } = &self.source;
         let Some(certification) = night.certification.filter(|it| !it.is_corrected) else {
             return Ok(None);
         };

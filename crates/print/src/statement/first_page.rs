@@ -6,14 +6,17 @@ use crate::pdf::statement::{Block, LabelledRow};
 use caucus::{OpenReason, Standing, counted, counted_as, with_commas};
 use ledger::{Fault, PaperState};
 use results::canvass::{Canvass, PaperCounts};
-use results::{Announcement, Shown, Summary};
+use results::{Announcement, Summary, Visibility};
 
 use crate::statement::differing_records::DifferingRecords;
 use crate::statement::history::History;
-use crate::statement::source::{Contest, Source};
+use crate::statement::source::{Contest, StatementFacts};
 
 /// `new_outcomes` are the outcomes after a correction.
-pub(crate) fn outcome_section(source: &Source<'_>, new_outcomes: &[Announcement]) -> [Block; 2] {
+pub(crate) fn outcome_section(
+    source: &StatementFacts<'_>,
+    new_outcomes: &[Announcement],
+) -> [Block; 2] {
     let rows = source.contests.iter().map(|contest| {
         let announcement = &contest.announcement;
 let ranking = &contest.announcement.ranking;
@@ -58,7 +61,7 @@ let ranking = &contest.announcement.ranking;
 }
 
 pub(crate) fn evidence_section(
-    source: &Source<'_>,
+    source: &StatementFacts<'_>,
     canvass: &Canvass,
     differing: &DifferingRecords,
     history: &History,
@@ -88,11 +91,11 @@ fn labelled_section(
     [heading, Block::LabelledRows(rows.collect())]
 }
 
-fn precincts_text(source: &Source<'_>) -> Result<String, Fault> {
+fn precincts_text(source: &StatementFacts<'_>) -> Result<String, Fault> {
     let progress =
         |shown| Ok::<_, Fault>(Summary::read(source.view, shown)?.map(|it| it.progress()));
-    let (all, public) = progress(Shown::Everything)?
-        .zip(progress(Shown::Released)?)
+    let (all, public) = progress(Visibility::Everything)?
+        .zip(progress(Visibility::Released)?)
         .unwrap_or_default();
     let [included, units] = [all.included(), all.units].map(|it| with_commas(&it));
     let [confirmed, reported_once, under_review] =
@@ -120,7 +123,7 @@ fn precincts_text(source: &Source<'_>) -> Result<String, Fault> {
 }
 
 /// Names the precincts for which no card and no code vouches.
-fn calls_text(source: &Source<'_>) -> Result<String, Fault> {
+fn calls_text(source: &StatementFacts<'_>) -> Result<String, Fault> {
     let mut names = Vec::new();
     for unit in source.night.roster.precincts() {
         if let Some(report) = source.view.head(&unit.id)?
@@ -138,7 +141,7 @@ fn calls_text(source: &Source<'_>) -> Result<String, Fault> {
     })
 }
 
-fn paper_text(source: &Source<'_>, canvass: &Canvass) -> String {
+fn paper_text(source: &StatementFacts<'_>, canvass: &Canvass) -> String {
     let PaperCounts {
         units,
         checked,
@@ -182,7 +185,7 @@ fn paper_text(source: &Source<'_>, canvass: &Canvass) -> String {
 /// The precincts that have not reported, are under review or disputed, or lack agreeing paper although others have it. Paper that
 /// differs is among the contrary records.
 pub(crate) fn unchecked_precincts(
-    source: &Source<'_>,
+    source: &StatementFacts<'_>,
     canvass: &Canvass,
 ) -> Result<Vec<Block>, Fault> {
     let papers: BTreeMap<&str, PaperState> = canvass
@@ -194,8 +197,8 @@ pub(crate) fn unchecked_precincts(
     for row in source.night.units.iter().flatten().map(|it| &it.row) {
         let label = match (row.standing, papers.get(row.unit.as_str())) {
             (_, None) => continue,
-            (Standing::Silent, _) => "No report",
-            (Standing::Held, _) => "Under review",
+            (Standing::NotReported, _) => "No report",
+            (Standing::UnderReview, _) => "Under review",
             (_, Some(PaperState::Missing)) if canvass.has_paper => "Without a signed sheet",
             (_, Some(PaperState::Photograph)) => "With only a photograph",
             _ => continue,

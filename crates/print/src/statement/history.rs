@@ -5,11 +5,13 @@ use std::collections::BTreeSet;
 use crate::pdf::statement::Block;
 use caucus::{Ranking, counted_as};
 use ledger::{Fault, Scenario, UnitChange, UnitEvent};
-use receipt::leaf::{Amendment, Answered, Earlier};
+use receipt::leaf::{Answered, Earlier, RosterEdit};
 use receipt::{Leaf, ShortCode};
 use tlog::LeafIndex;
 
-use crate::statement::source::{Changes, Contest, Source, capitalise, change, ending_with_reason};
+use crate::statement::source::{
+    Changes, Contest, StatementFacts, capitalise, change, ending_with_reason,
+};
 
 #[derive(Debug, Default)]
 pub(crate) struct History {
@@ -30,7 +32,7 @@ struct ContestRewind<'p> {
 
 impl History {
     /// Walks from the newest leaf to the oldest.
-    pub(crate) fn read(source: &Source<'_>) -> Result<Self, Fault> {
+    pub(crate) fn read(source: &StatementFacts<'_>) -> Result<Self, Fault> {
         let view = source.view;
         let mut history = Self::default();
         let close_leaf = view.closed()?;
@@ -92,7 +94,7 @@ impl History {
     /// The words for an amendment, a change of the roster, a stolen key or a recovery.
     fn describe_act(
         &mut self,
-        source: &Source<'_>,
+        source: &StatementFacts<'_>,
         index: LeafIndex,
         leaf: &Leaf,
     ) -> Result<Vec<String>, Fault> {
@@ -123,7 +125,7 @@ impl History {
     /// The words for a close, or for an earlier certification. `rewinds` has the outcomes at that leaf.
     fn describe_close(
         &mut self,
-        source: &Source<'_>,
+        source: &StatementFacts<'_>,
         index: LeafIndex,
         leaf: &Leaf,
         rewinds: &[ContestRewind<'_>],
@@ -166,7 +168,7 @@ impl History {
 
 /// Takes a leaf back. Returns the words for the precincts that it changed, and for its effect on the outcomes.
 fn undo_and_describe(
-    source: &Source<'_>,
+    source: &StatementFacts<'_>,
     index: LeafIndex,
     leaf: &Leaf,
     rewinds: &mut [ContestRewind<'_>],
@@ -236,16 +238,19 @@ fn describe_change(change: &UnitChange, unit_name: &str) -> String {
     }
 }
 
-fn describe_roster_change(source: &Source<'_>, amendment: &Amendment) -> Result<String, Fault> {
+fn describe_roster_change(
+    source: &StatementFacts<'_>,
+    amendment: &RosterEdit,
+) -> Result<String, Fault> {
     Ok(match amendment {
-        Amendment::Add(unit) => format!("the precinct {} was added", source.unit_name(unit)),
-        Amendment::Close(unit) => format!("the precinct {} was closed", source.name_of(unit)?),
-        Amendment::Merge { from, into, .. } => format!(
+        RosterEdit::Add(unit) => format!("the precinct {} was added", source.unit_name(unit)),
+        RosterEdit::Close(unit) => format!("the precinct {} was closed", source.name_of(unit)?),
+        RosterEdit::Merge { from, into, .. } => format!(
             "the precinct {} was merged into {}",
             source.name_of(from)?,
             source.name_of(into)?
         ),
-        Amendment::Withdraw(group) => {
+        RosterEdit::Withdraw(group) => {
             let name = source.night.rules.row_name(group);
             format!("{} withdrew", name.unwrap_or(group.as_str()))
         }

@@ -8,12 +8,12 @@ use jiff::tz::TimeZone;
 use ledger::{Fault, Memory, Scenario, Table, View};
 use receipt::Leaf;
 use results::page::area_name;
-use results::{Announcement, Night, Shown, Summary};
+use results::{Announcement, Night, Summary, Visibility};
 use tlog::{LeafIndex, UnixSeconds};
 
 /// The facts of a statement. None may come from a clock, a checkpoint or the machine's settings.
 #[derive(Debug)]
-pub(crate) struct Source<'v> {
+pub(crate) struct StatementFacts<'v> {
     pub(crate) view: &'v View<'v, Memory>,
     pub(crate) zone: &'v TimeZone,
     /// The whole election. Its sums mix all contests.
@@ -43,18 +43,18 @@ pub(crate) struct Contest<'v> {
     pub(crate) scenario: Scenario,
 }
 
-impl<'v> Source<'v> {
+impl<'v> StatementFacts<'v> {
     /// `None` before the first manifest.
     pub(crate) fn read(
         view: &'v View<'v, Memory>,
         zone: &'v TimeZone,
     ) -> Result<Option<Self>, Fault> {
         let with_units = true;
-        let Some(night) = Night::read(view, Shown::Everything, with_units)? else {
+        let Some(night) = Night::read(view, Visibility::Everything, with_units)? else {
             return Ok(None);
         };
         let mut contests = Vec::new();
-        for summary in Summary::of_contests(view, Shown::Everything)? {
+        for summary in Summary::of_contests(view, Visibility::Everything)? {
             let rules = summary.rules();
             let contest = summary.rules().contest();
             let view = view.of_contest(contest.map(|it| it.id));

@@ -9,7 +9,7 @@ use caucus::{
 };
 use results::{District, Figures, Summary, with_commas};
 
-use crate::statement::source::{Contest, Source, capitalise};
+use crate::statement::source::{Contest, StatementFacts, capitalise};
 
 /// As many columns of numbers as fit beside a name.
 const MAX_COLUMNS: usize = 8;
@@ -73,7 +73,7 @@ impl<'r> Measure<'r> {
 }
 
 /// The totals of one count, in the order of its ranking.
-pub(crate) fn contest_tables(source: &Source<'_>, contest: &Contest<'_>) -> Vec<Block> {
+pub(crate) fn contest_tables(source: &StatementFacts<'_>, contest: &Contest<'_>) -> Vec<Block> {
     let summary = &contest.summary;
     let ranking = &contest.announcement.ranking;
     let rules = summary.rules();
@@ -108,7 +108,7 @@ pub(crate) fn contest_tables(source: &Source<'_>, contest: &Contest<'_>) -> Vec<
 }
 
 /// The rule, the table of the parts if there are several, and the figures of each district. Empty without delegates.
-pub(crate) fn delegate_section(source: &Source<'_>, contest: &Contest<'_>) -> Vec<Block> {
+pub(crate) fn delegate_section(source: &StatementFacts<'_>, contest: &Contest<'_>) -> Vec<Block> {
     let rules = contest.summary.rules();
     let Some(rule) = rules.national_rule() else {
         return Vec::new();
@@ -185,7 +185,11 @@ fn delegate_table(contest: &Contest<'_>, delegates: &NationalDelegates) -> Vec<B
     split_tables("Delegates", &headings, &rows.collect::<Vec<_>>())
 }
 
-fn footnotes(source: &Source<'_>, contest: &Contest<'_>, totals: &[ResultRow]) -> Vec<String> {
+fn footnotes(
+    source: &StatementFacts<'_>,
+    contest: &Contest<'_>,
+    totals: &[ResultRow],
+) -> Vec<String> {
     let rules = contest.summary.rules();
     let progress = contest.summary.progress();
     let mut notes = Vec::new();
@@ -221,7 +225,7 @@ fn footnotes(source: &Source<'_>, contest: &Contest<'_>, totals: &[ResultRow]) -
 
 /// The tables by county and by precinct. The `contradicted_units` precincts have a contrary record.
 pub(crate) fn area_tables(
-    source: &Source<'_>,
+    source: &StatementFacts<'_>,
     lists_precincts: bool,
     contradicted_units: &BTreeSet<&UnitId>,
 ) -> Vec<Block> {

@@ -23,7 +23,7 @@ use tlog::{Hash, LeafIndex, SignedNote};
 
 use super::{Bundle, BundleError};
 use crate::election::{Election, Version};
-use crate::leaf::manifest::Effect;
+use crate::leaf::manifest::VersionStart;
 use crate::proof_file::UnverifiedReceipt;
 use crate::verify::{Reason, Verdict};
 
@@ -95,7 +95,7 @@ fn proven_leaf(
             Some(_) | None => Ok(Some(index)),
         };
     }
-    if known_leaf.is_some() || effect == Effect::OnceActivated {
+    if known_leaf.is_some() || effect == VersionStart::OnceActivated {
         return Ok(known_leaf);
     }
     election.set_leaf(&hash, Some(index));

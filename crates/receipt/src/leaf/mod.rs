@@ -35,7 +35,7 @@ pub(crate) use keys::parse_ed25519_key;
 pub use keys::{Earlier, Enrol, Place, Revoke};
 pub use report::{Attest, CountAgain, Submission};
 pub use review::{Answer, ClaimedCell, Decision, DecisionWord, Dispute, FindingName, Review, Void};
-pub use roster::{Amendment, RosterChange};
+pub use roster::{RosterChange, RosterEdit};
 pub use signers::Signers;
 pub use totals::{DerivedTotals, SdeText, TotalsRow};
 pub use unknown::UnknownKind;
@@ -291,7 +291,7 @@ impl Leaf {
                 }
             })
         } else if let Self::Roster(leaf) = self
-            && let Amendment::Add(unit) = &leaf.amendment
+            && let RosterEdit::Add(unit) = &leaf.amendment
             && let Kind::Precinct { size, .. } = unit.kind
         {
             size.is_some_and(|size| (1..=MAX_DELEGATES).contains(&size))

@@ -19,12 +19,12 @@ use crate::lines::{self, Lines};
 pub struct RosterChange {
     /// The election, the note's id and its time.
     pub header: Header,
-    pub amendment: Amendment,
+    pub amendment: RosterEdit,
     pub reason: StatedReason,
 }
 
 #[derive(Debug, Clone, PartialEq, Eq, derive_more::Display)]
-pub enum Amendment {
+pub enum RosterEdit {
     /// A new precinct or satellite.
     #[display("add {}", _0.to_line())]
     Add(Unit),
@@ -47,7 +47,7 @@ pub enum Amendment {
     Withdraw(GroupId),
 }
 
-impl Field for Amendment {
+impl Field for RosterEdit {
     fn read(lines: &mut Lines<'_>, _keyword: &str) -> Result<Self, LineError> {
         if lines.is_at("add") {
             let parse = |text| Unit::parse_line(text).ok().map(Self::Add);

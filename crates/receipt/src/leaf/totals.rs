@@ -49,7 +49,7 @@ pub struct TotalsRow {
     pub sde: Option<SdeText>,
 }
 
-/// A fraction as `caucus::Sde` writes it, `<numerator>/<denominator>` in lowest terms. Only its form is
+/// A fraction as `caucus::Score` writes it, `<numerator>/<denominator>` in lowest terms. Only its form is
 /// checked here. A replay derives the value again and compares it.
 #[derive(Debug, Clone, PartialEq, Eq, derive_more::Display)]
 pub struct SdeText(String);
@@ -144,8 +144,8 @@ impl DerivedTotals {
     }
 }
 
-impl From<&caucus::Sde> for SdeText {
-    fn from(sde: &caucus::Sde) -> Self {
+impl From<&caucus::Score> for SdeText {
+    fn from(sde: &caucus::Score) -> Self {
         Self(sde.exact())
     }
 }

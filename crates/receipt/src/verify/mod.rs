@@ -20,12 +20,12 @@ use tlog::{InclusionProof, LeafHash, LeafIndex, SignedCheckpoint};
 
 use crate::code::ShortCode;
 use crate::election::{Election, Version};
-use crate::leaf::manifest::Recovered;
+use crate::leaf::manifest::RecoveredPrefix;
 use crate::proof_file::UnverifiedReceipt;
 
 pub use author::{Author, Signatory};
 pub use check::{Check, CheckName, CheckResult, Reason};
-pub use receipt::{Cosigner, CosignerPlace, Receipt, ReceiptLevel, Unread};
+pub use receipt::{Cosigner, CosignerPlace, Receipt, ReceiptLevel, UnreadLeaf};
 pub use verdict::{Verdict, Verification};
 
 impl UnverifiedReceipt {
@@ -91,7 +91,7 @@ impl ReceiptParts<'_> {
                 manifest,
                 lost: self.recovery_that_lost_leaf(election),
             })),
-            (None, None, _) => Verdict::RecordedUnread(Box::new(Unread {
+            (None, None, _) => Verdict::RecordedUnread(Box::new(UnreadLeaf {
                 leaf: self.leaf_hash,
                 index: self.index,
                 level: lines.level,
@@ -115,7 +115,7 @@ impl ReceiptParts<'_> {
     }
 
     /// The recovery that continued this log without the leaf, if there was one.
-    fn recovery_that_lost_leaf(&self, election: &Election) -> Option<Recovered> {
+    fn recovery_that_lost_leaf(&self, election: &Election) -> Option<RecoveredPrefix> {
         election
             .recovery_of(&self.checkpoint.checkpoint().origin)
             .filter(|recovered| self.index.get() >= recovered.size.get())

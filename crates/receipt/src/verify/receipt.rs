@@ -9,7 +9,7 @@ use tlog::{LeafHash, LeafIndex, SignedCheckpoint, UnixSeconds};
 use super::author::Author;
 use crate::code::ShortCode;
 use crate::leaf::Leaf;
-use crate::leaf::manifest::{NodeId, Recovered};
+use crate::leaf::manifest::{NodeId, RecoveredPrefix};
 use crate::proof_file::UnverifiedReceipt;
 
 caucus::words! {
@@ -33,12 +33,12 @@ pub struct Receipt {
     pub(super) signers: Vec<Cosigner>,
     pub(super) author: Author,
     pub(super) manifest: u64,
-    pub(super) lost: Option<Recovered>,
+    pub(super) lost: Option<RecoveredPrefix>,
 }
 
 /// A recorded leaf of which only the hash is known, not the content.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub struct Unread {
+pub struct UnreadLeaf {
     pub leaf: LeafHash,
     pub index: LeafIndex,
     /// How much the receipt proves.
@@ -48,7 +48,7 @@ pub struct Unread {
     /// The manifest version whose keys and quorum were used.
     pub manifest: u64,
     /// The recovery that continued the log without this leaf, if there was one.
-    pub lost: Option<Recovered>,
+    pub lost: Option<RecoveredPrefix>,
 }
 
 /// A node or witness that cosigned the receipt's checkpoint.
@@ -119,7 +119,7 @@ impl Receipt {
 
     /// The recovery that continued this receipt's log without its leaf, if there was one. Then this receipt
     /// proves that the note was lost, and the note must be sent again.
-    pub const fn lost(&self) -> Option<&Recovered> {
+    pub const fn lost(&self) -> Option<&RecoveredPrefix> {
         self.lost.as_ref()
     }
 
@@ -155,7 +155,7 @@ impl Receipt {
     }
 }
 
-impl Unread {
+impl UnreadLeaf {
     pub(super) fn summary(&self) -> String {
         format!(
             "RECORDED{}: a report with the code {} is leaf {} of the log, confirmed by {}, as of manifest {}. Its content is in the note, which was not given.{}",
@@ -183,7 +183,7 @@ fn count_nodes(signers: &[Cosigner]) -> String {
     caucus::counted(nodes.count(), "node")
 }
 
-fn lost_notice(lost: Option<&Recovered>) -> String {
+fn lost_notice(lost: Option<&RecoveredPrefix>) -> String {
     lost.map_or_default(|recovered| {
         format!(
             " LOST SINCE THEN: the log that continued from `{}` begins with only {} of its leaves. This receipt proves it; send the note again.",

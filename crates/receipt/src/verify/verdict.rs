@@ -6,7 +6,7 @@ use alloc::string::String;
 use alloc::vec::Vec;
 
 use super::check::{Check, CheckResult, Reason};
-use super::receipt::{Receipt, Unread};
+use super::receipt::{Receipt, UnreadLeaf};
 
 /// The outcome of all checks together.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -14,7 +14,7 @@ pub enum Verdict {
     /// The report is recorded, and the receipt proves it.
     Recorded(Box<Receipt>),
     /// A report is recorded, and the receipt proves it. Only the report's hash is known.
-    RecordedUnread(Box<Unread>),
+    RecordedUnread(Box<UnreadLeaf>),
     /// Everything is valid, but too few nodes have cosigned. The report may be recorded, but this does not
     /// prove it yet.
     NotYetWitnessed {

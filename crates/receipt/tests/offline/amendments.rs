@@ -1,7 +1,7 @@
 //! Tests the grammar of amendments, and which of their receipts change a bundle's names.
 
 use receipt::leaf::{Leaf, Role};
-use receipt::{Bundle, Election, Fingerprint, Recovered};
+use receipt::{Bundle, Election, Fingerprint, RecoveredPrefix};
 use tlog::{Origin, TreeSize, sha256};
 
 use crate::fixture::{
@@ -49,7 +49,7 @@ fn open_leaves_out_an_amendment_that_a_recovery_lost() {
     second.origin = Origin::parse(&origin).unwrap();
     second.nodes = vec![node_line(&origin, 11, "r11")];
     second.spares.clear();
-    second.recovered = Some(Recovered {
+    second.recovered = Some(RecoveredPrefix {
         origin: first.origin.clone(),
         size: TreeSize::new(2),
         root: sha256(b"root"),

@@ -1,7 +1,9 @@
 //! Tests which bundles open as an election.
 
 use receipt::leaf::Role;
-use receipt::{Bundle, BundleError, Effect, Election, Fingerprint, Manifest, Policy, Recovered};
+use receipt::{
+    Bundle, BundleError, Election, Fingerprint, Manifest, Policy, RecoveredPrefix, VersionStart,
+};
 use tlog::{Origin, SignedCheckpoint, TreeSize, sha256};
 
 use crate::fixture::{
@@ -28,14 +30,14 @@ fn replaced() -> Manifest {
     let spare = second.spares.pop().unwrap();
     second.nodes.remove(1);
     second.nodes.push(spare);
-    second.effect = Effect::OnceActivated;
+    second.effect = VersionStart::OnceActivated;
     with_policies(second)
 }
 
 /// Version 2 on a new log that continues from the first 5 leaves of the old one.
 fn recovered() -> Manifest {
     let mut second = next(&manifest());
-    second.recovered = Some(Recovered {
+    second.recovered = Some(RecoveredPrefix {
         origin: Origin::parse_election(ORIGIN).unwrap(),
         size: TreeSize::new(5),
         root: sha256(b"root"),
@@ -327,7 +329,7 @@ fn a_version_follows_from_the_one_before_it() {
 #[test]
 fn of_two_successors_one_is_in_force() {
     let mut other = next(&manifest());
-    other.effect = Effect::OnceActivated;
+    other.effect = VersionStart::OnceActivated;
     let one = replaced();
     let other = with_policies(other);
     let both = |leaf| bundle(&[(&manifest(), None), (&one, Some(7)), (&other, leaf)]);

@@ -9,8 +9,8 @@ use caucus::{
 };
 use receipt::leaf::{Figures, Header, Leaf, Role, Submission};
 use receipt::{
-    Authority, Bundle, BundledManifest, CountedFile, Effect, Election, ElectionKind, Fingerprint,
-    Manifest, NodeId, NodeLine, PersonKey, Policy, UnverifiedReceipt, WitnessLine,
+    Authority, Bundle, BundledManifest, CountedFile, Election, ElectionKind, Fingerprint, Manifest,
+    NodeId, NodeLine, PersonKey, Policy, UnverifiedReceipt, VersionStart, WitnessLine,
 };
 use tlog::{
     Checkpoint, CosignerKey, Frontier, Hash, KeyName, LeafIndex, Nodes, Origin, SignatureLine,
@@ -121,7 +121,7 @@ pub(crate) fn manifest() -> Manifest {
         header: header(None),
         version: 1,
         previous: None,
-        effect: Effect::WithItsLeaf,
+        effect: VersionStart::WithItsLeaf,
         kind: ElectionKind::Live,
         origin: Origin::parse_election(ORIGIN).unwrap(),
         recovered: None,

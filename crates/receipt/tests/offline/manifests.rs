@@ -147,7 +147,7 @@ fn version_1_begins_and_every_other_follows() {
         manifest.previous = Some(genesis());
     });
     refused("version 1 is no successor", |manifest| {
-        manifest.effect = receipt::Effect::OnceActivated;
+        manifest.effect = receipt::VersionStart::OnceActivated;
     });
     refused("only version 1 has `genesis -`", |manifest| {
         *manifest = next(manifest);

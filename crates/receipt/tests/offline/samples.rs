@@ -7,9 +7,9 @@ use caucus::{
     Worksheet,
 };
 use receipt::leaf::{
-    Activate, Amend, Amendment, Answer, Answered, Attest, AttestedFigures, Channel, ClaimedCell,
-    Close, CountAgain, Decision, DerivedTotals, Dispute, Earlier, Enrol, Evidence, Figures,
-    FindingName, Gate, KeyReference, Leaf, MediaType, Place, Review, Revoke, Role, RosterChange,
+    Activate, Amend, Answer, Answered, Attest, AttestedFigures, Channel, ClaimedCell, Close,
+    CountAgain, Decision, DerivedTotals, Dispute, Earlier, Enrol, Evidence, Figures, FindingName,
+    Gate, KeyReference, Leaf, MediaType, Place, Review, Revoke, Role, RosterChange, RosterEdit,
     Scope, SdeText, StatedReason, Submission, TotalsRow, Void, Vouchers,
 };
 use receipt::{Header, VoucherCode};
@@ -75,7 +75,7 @@ fn gate(scope: Scope) -> Gate {
     }
 }
 
-fn roster_change(amendment: Amendment) -> Leaf {
+fn roster_change(amendment: RosterEdit) -> Leaf {
     Leaf::Roster(RosterChange {
         header: own(),
         amendment,
@@ -220,9 +220,9 @@ fn opinions() -> Vec<Leaf> {
 
 fn administration() -> Vec<Leaf> {
     let mut successor = next(&manifest());
-    successor.effect = receipt::Effect::OnceActivated;
+    successor.effect = receipt::VersionStart::OnceActivated;
     let mut recovered = next(&manifest());
-    recovered.recovered = Some(receipt::Recovered {
+    recovered.recovered = Some(receipt::RecoveredPrefix {
         origin: tlog::Origin::parse_election("tally.example/before").unwrap(),
         size: tlog::TreeSize::new(9),
         root: sha256(b"root"),
@@ -298,15 +298,15 @@ fn roster_changes() -> Vec<Leaf> {
     let delegates = Delegates::new(12).unwrap();
     let [group, _] = groups();
     [
-        Amendment::Add(Unit::parse_line("unit P-3 precinct 19 2 Third hall").unwrap()),
-        Amendment::Add(Unit::parse_line("unit P-4 precinct 19 - Fourth hall").unwrap()),
-        Amendment::Close(unit("P-2")),
-        Amendment::Merge {
+        RosterEdit::Add(Unit::parse_line("unit P-3 precinct 19 2 Third hall").unwrap()),
+        RosterEdit::Add(Unit::parse_line("unit P-4 precinct 19 - Fourth hall").unwrap()),
+        RosterEdit::Close(unit("P-2")),
+        RosterEdit::Merge {
             from: unit("P-1"),
             into: unit("P-2"),
             delegates,
         },
-        Amendment::Withdraw(group),
+        RosterEdit::Withdraw(group),
     ]
     .map(roster_change)
     .into()

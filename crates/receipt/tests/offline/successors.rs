@@ -2,7 +2,8 @@
 
 use receipt::leaf::Leaf;
 use receipt::{
-    Bundle, Effect, Election, Fingerprint, Manifest, Recovered, UnverifiedReceipt, Verdict,
+    Bundle, Election, Fingerprint, Manifest, RecoveredPrefix, UnverifiedReceipt, Verdict,
+    VersionStart,
 };
 use tlog::{Origin, SignedCheckpoint, SignedNote, UnixSeconds, sha256};
 
@@ -23,7 +24,7 @@ fn first() -> Manifest {
 /// The version after `before` in which a spare replaces a node, signed before the night.
 fn successor(before: &Manifest, out: &str, by: &str) -> Manifest {
     let mut next = follows(before);
-    next.effect = Effect::OnceActivated;
+    next.effect = VersionStart::OnceActivated;
     next.nodes.retain(|node| node.id.as_str() != out);
     let spare = next.spares.iter().position(|it| it.id.as_str() == by);
     next.nodes.push(next.spares.remove(spare.unwrap()));
@@ -182,8 +183,8 @@ fn after_a_recovery_the_new_nodes_show_the_versions_of_the_old_log() {
     let old = log(&[&one, &two, &report()]);
     let stated = old.checkpoint(ORIGIN);
     let mut third = follows(&second);
-    third.effect = Effect::WithItsLeaf;
-    third.recovered = Some(Recovered {
+    third.effect = VersionStart::WithItsLeaf;
+    third.recovered = Some(RecoveredPrefix {
         origin: stated.origin,
         size: stated.size,
         root: stated.root,

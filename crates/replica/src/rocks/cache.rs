@@ -186,10 +186,10 @@ impl TableCache {
 
 impl CachedTable {
     fn new(table: Table) -> Self {
-        let is_only_scanned = matches!(table, Table::Print | Table::Trail);
+        let is_only_scanned = matches!(table, Table::CountHash | Table::Trail);
         let is_only_read_by_key = matches!(
             table,
-            Table::Moved | Table::Node | Table::Text | Table::UnitSheet
+            Table::UnitChange | Table::Node | Table::Text | Table::UnitSheet
         );
         Self {
             by_key: (!is_only_scanned).then(HashMap::default),

@@ -27,10 +27,10 @@ use super::{Authority, ELECTION, incarnation_text, secured};
 const GENESIS: &str = "genesis";
 
 /// Node 2, which answers votes and accepts snapshots without checking them.
-struct Obliging(PeerGuard);
+struct TrustingPeer(PeerGuard);
 
 #[tonic::async_trait]
-impl Raft for Obliging {
+impl Raft for TrustingPeer {
     type AppendStream = BoxStream<'static, Result<raft::AppendResponse, Status>>;
     type FetchSnapshotStream = BoxStream<'static, Result<raft::SnapshotFrame, Status>>;
 
@@ -88,7 +88,7 @@ fn serve(server: Server, listener: TcpListener, authority: &Authority) -> JoinHa
     );
     let guard = PeerGuard::new(GENESIS, 2, incarnations, certificate_check(ELECTION));
     let serving = secured(server, &authority.node(2))
-        .add_service(RaftServer::new(Obliging(guard)))
+        .add_service(RaftServer::new(TrustingPeer(guard)))
         .serve_with_incoming(TcpListenerStream::new(listener));
     tokio::spawn(async move { serving.await.unwrap() })
 }

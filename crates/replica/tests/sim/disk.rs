@@ -92,7 +92,7 @@ impl Rows {
 }
 
 #[derive(Debug)]
-struct Platter {
+struct DurableData {
     log: Contents,
     queued: Vec<Write>,
     /// `None` if the last flushed write cannot be torn off.
@@ -123,7 +123,7 @@ struct Platter {
     slow: u64,
 }
 
-impl Platter {
+impl DurableData {
     /// Puts the queued writes on the platter, as one write.
     fn flush(&mut self) {
         let queued = std::mem::take(&mut self.queued);
@@ -154,12 +154,12 @@ impl Platter {
 
 /// The disk of one host. It outlives the host's processes.
 #[derive(Clone, Debug)]
-pub struct SimDisk(Arc<Mutex<Platter>>);
+pub struct SimDisk(Arc<Mutex<DurableData>>);
 
 impl SimDisk {
     /// A disk whose fsync takes a time from `fsync_micros`, in microseconds.
     pub fn new(seed: u64, fsync_micros: Range<u64>) -> Self {
-        Self(Arc::new(Mutex::new(Platter {
+        Self(Arc::new(Mutex::new(DurableData {
             log: Contents::default(),
             queued: Vec::new(),
             before_last_write: None,
@@ -182,7 +182,7 @@ impl SimDisk {
         })))
     }
 
-    fn lock(&self) -> MutexGuard<'_, Platter> {
+    fn lock(&self) -> MutexGuard<'_, DurableData> {
         self.0.lock().unwrap()
     }
 
@@ -315,7 +315,7 @@ impl SimDisk {
     /// A copy of this disk as it would be after a power cut now that takes every unflushed write.
     pub fn copy_after_power_cut(&self) -> Self {
         let platter = self.lock();
-        Self(Arc::new(Mutex::new(Platter {
+        Self(Arc::new(Mutex::new(DurableData {
             log: platter.log.clone(),
             queued: Vec::new(),
             before_last_write: None,

@@ -5,7 +5,7 @@ use std::sync::OnceLock;
 
 use bytes::Bytes;
 
-use ledger::{Act, Command, Tables, UnixMillis};
+use ledger::{Command, CommandBody, Tables, UnixMillis};
 use replica::codec;
 use testkit::{Fixture, Night};
 
@@ -33,8 +33,8 @@ pub fn commands() -> Vec<Bytes> {
 
 pub fn note(command: &Bytes) -> Vec<u8> {
     match codec::decode(command.clone()).unwrap().act {
-        Act::Note { bytes } => bytes,
-        Act::Manifest { note, .. } => note,
+        CommandBody::Note { bytes } => bytes,
+        CommandBody::Manifest { note, .. } => note,
     }
 }
 

@@ -319,7 +319,7 @@ async fn proposed<S: State>(
 
 /// The answer to a client's command.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Answer {
+pub enum CommandReply {
     /// It was recorded as this leaf.
     Leaf(u64),
     /// Call that node instead, or any node if none is named.
@@ -329,7 +329,7 @@ pub enum Answer {
 }
 
 /// Proposes a command to node `to` and waits for an answer at most `patience`.
-pub async fn propose(to: u64, command: Bytes, patience: std::time::Duration) -> Answer {
+pub async fn propose(to: u64, command: Bytes, patience: std::time::Duration) -> CommandReply {
     use raft::forward_response::Result as Wire;
     let peer = SimPeer { from: 0, to };
     let asking = peer.ask(
@@ -342,16 +342,16 @@ pub async fn propose(to: u64, command: Bytes, patience: std::time::Duration) -> 
     let answer: Result<raft::ForwardResponse, PeerFailure> =
         match tokio::time::timeout(patience, asking).await {
             Ok(answer) => answer,
-            Err(_) => return Answer::Unknown,
+            Err(_) => return CommandReply::Unknown,
         };
     match answer.ok().and_then(|answer| answer.result) {
         Some(Wire::Outcome(bytes)) => {
             let index = bytes.first_chunk().copied().map(u64::from_be_bytes);
-            index.map_or(Answer::Unknown, Answer::Leaf)
+            index.map_or(CommandReply::Unknown, CommandReply::Leaf)
         }
-        Some(Wire::NotLeader(0)) => Answer::Elsewhere(None),
-        Some(Wire::NotLeader(leader)) => Answer::Elsewhere(Some(leader)),
-        None => Answer::Unknown,
+        Some(Wire::NotLeader(0)) => CommandReply::Elsewhere(None),
+        Some(Wire::NotLeader(leader)) => CommandReply::Elsewhere(Some(leader)),
+        None => CommandReply::Unknown,
     }
 }
 

@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use caucus::{
-    Decision, OpenReason, Outlook, OutlookArea, Ranking, Rules, UnitId, UnitState, Worksheet,
+    Decision, OpenReason, Outlook, OutlookArea, Ranking, Rules, UnitId, UnitInput, Worksheet,
     listed, with_commas,
 };
 use ledger::{Fault, PaperState, Tables, View};
@@ -119,7 +119,7 @@ pub(super) fn area_outlooks<T: Tables>(
     let sheets: Vec<Option<Worksheet>> = sheets.collect();
     let states = units.iter().zip(&sheets);
     // An unchecked unit has the bound of a disputed one: its figures count, and all of them may change.
-    let states = states.map(|(unit, sheet)| UnitState {
+    let states = states.map(|(unit, sheet)| UnitInput {
         unit: &unit.unit_view.unit,
         worksheet: sheet.as_ref(),
         open: (!unit.paper.state.is_checked()).then_some(OpenReason::Unchecked),
@@ -138,7 +138,7 @@ pub(super) fn area_outlooks<T: Tables>(
             by_id,
             open_precincts: &open_precincts,
         };
-        match &outlook.contest {
+        match &outlook.area {
             OutlookArea::Statewide => {
                 let ranking = summary.ranking();
                 let headline = ranking

@@ -1,7 +1,7 @@
 //! The canvass: which units were checked against their signed paper sheets, and whether the others could change an
 //! outcome. The canary is left out.
 //!
-//! The state of a unit's paper is public, like its standing. Reasons and margins follow [`Shown`].
+//! The state of a unit's paper is public, like its standing. Reasons and margins follow [`Visibility`].
 
 mod counts;
 mod lead;
@@ -17,7 +17,7 @@ pub use self::counts::PaperCounts;
 pub use self::lead::{CanvassContest, DistrictOutlook, Lead};
 pub use self::states::PaperStates;
 use crate::names::{area_name, as_name, as_text};
-use crate::{Shown, Summary};
+use crate::{Summary, Visibility};
 
 /// The state of every unit's paper.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
@@ -90,7 +90,7 @@ struct UnitRecords {
 
 impl Canvass {
     /// The canvass of the state that `view` shows. `None` before the first manifest.
-    pub fn read<T: Tables>(view: &View<'_, T>, shown: Shown) -> Result<Option<Self>, Fault> {
+    pub fn read<T: Tables>(view: &View<'_, T>, shown: Visibility) -> Result<Option<Self>, Fault> {
         let (Some(roster), Some(rules)) = (view.shared_roster()?, view.shared_rules()?) else {
             return Ok(None);
         };
@@ -113,7 +113,7 @@ impl Canvass {
         let rows = units.iter().map(|unit| unit.to_row(view, &roster, &rules));
         Ok(Some(Self {
             tree_size: view.tree_size()?.get(),
-            unreleased: shown == Shown::Everything,
+            unreleased: shown == Visibility::Everything,
             has_paper: counts.has_paper(),
             counts,
             summary: counts.summary(),
@@ -149,11 +149,11 @@ impl UnitRecords {
     fn read<T: Tables>(
         view: &View<'_, T>,
         unit: &Unit,
-        shown: Shown,
+        shown: Visibility,
     ) -> Result<Option<Self>, Fault> {
         let paper = view.paper(unit)?;
         Ok(view.unit(&unit.id)?.map(|unit_view| Self {
-            is_shown: shown == Shown::Everything || unit_view.release == Release::Released,
+            is_shown: shown == Visibility::Everything || unit_view.release == Release::Released,
             unit_view,
             paper,
         }))

@@ -32,7 +32,7 @@ struct SnapshotFile<'a> {
     result_status: &'static str,
     certified_at: Option<String>,
     #[serde(skip_serializing_if = "Option::is_none")]
-    outcome: Option<Outcome<'a>>,
+    outcome: Option<JsonOutcome<'a>>,
     groups: Vec<Group<'a>>,
     areas: Vec<AreaRow<'a>>,
     national: BTreeMap<&'static str, Vec<NationalSeats<'a>>>,
@@ -42,7 +42,7 @@ struct SnapshotFile<'a> {
 }
 
 #[derive(Serialize)]
-struct Outcome<'a> {
+struct JsonOutcome<'a> {
     stage: &'static str,
     text: String,
     elected: &'a [String],
@@ -224,16 +224,18 @@ pub(crate) fn write(publication: &Publication) -> Result<Vec<u8>, serde_json::Er
         log: log_json(publication.log),
         result_status: publication.status(),
         certified_at: publication.certified.map(|it| it.at.to_string()),
-        outcome: publication.outcome(&publication.rules).map(|it| Outcome {
-            stage: it.stage,
-            text: it.text(),
-            elected: &it.elected,
-            elected_names: &it.elected_names,
-            passed: it.passed,
-            is_final: it.is_final,
-            not_final: &it.not_final,
-            can_change: it.can_change,
-        }),
+        outcome: publication
+            .outcome(&publication.rules)
+            .map(|it| JsonOutcome {
+                stage: it.stage,
+                text: it.text(),
+                elected: &it.elected,
+                elected_names: &it.elected_names,
+                passed: it.passed,
+                is_final: it.is_final,
+                not_final: &it.not_final,
+                can_change: it.can_change,
+            }),
         groups: groups
             .map(|group| Group {
                 group: group.id.as_str(),

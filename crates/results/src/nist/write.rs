@@ -227,13 +227,13 @@ fn statuses(rules: &Rules, row: &UnitRow) -> Vec<OutputStatus> {
         statuses.push((Some("withheld"), "in-process"));
     }
     let second_entry = match row.standing {
-        Standing::Silent => None,
-        Standing::Received => Some("not-processed"),
-        Standing::Verified => Some("completed"),
-        Standing::Held => Some("in-process"),
+        Standing::NotReported => None,
+        Standing::ReportedOnce => Some("not-processed"),
+        Standing::Confirmed => Some("completed"),
+        Standing::UnderReview => Some("in-process"),
     };
     statuses.extend(second_entry.map(|status| (Some("second-entry"), status)));
-    if row.standing == Standing::Held {
+    if row.standing == Standing::UnderReview {
         statuses.push((Some("under-review"), "in-process"));
     }
     statuses.extend(row.marks.iter().map(|mark| match mark {

@@ -7,7 +7,7 @@ use serde::Serialize;
 use super::colours::Colours;
 use super::data_sets::to_fixed_point;
 use super::headline::Headline;
-use crate::{Announcement, Shown, Summary, precincts};
+use crate::{Announcement, Summary, Visibility, precincts};
 
 /// The contests of an election.
 #[derive(Debug, Clone, Serialize)]
@@ -92,7 +92,7 @@ pub(super) fn list<T: Tables>(
     }
     let mut contests = Vec::new();
     for view in view.contests()? {
-        let summary = Summary::of(&view, Shown::Released, units)?;
+        let summary = Summary::of(&view, Visibility::Released, units)?;
         let withdrawn = view.withdrawn_groups()?;
         let Some((mut contest, summary)) =
             summary.and_then(|it| Some((ListedContest::new(&it, &withdrawn, colours)?, it)))

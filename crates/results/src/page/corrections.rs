@@ -12,7 +12,7 @@ use super::contests::concerns_contest;
 use super::edits::{self, ListedEdit};
 use crate::announcement::Sentence;
 use crate::feed::ChangeKind;
-use crate::{Shown, Summary};
+use crate::{Summary, Visibility};
 
 /// The number of changes that are kept. A night has fewer, so the list of corrections is complete.
 const MAX_CHANGES: usize = 10_000;
@@ -233,7 +233,8 @@ impl RecordedChange {
             recount: self.is_recount,
             first: self.is_first_report,
             after_call: self.replaces_call,
-            settled: self.kind == ChangeKind::Held && view.standing(&self.unit)? != Standing::Held,
+            settled: self.kind == ChangeKind::Held
+                && view.standing(&self.unit)? != Standing::UnderReview,
             reason: reason.map(|reason| reason.as_str().to_owned()),
             moves: None,
             cells: match view.shared_rules()? {
@@ -273,8 +274,8 @@ fn delegate_moves<T: Tables>(
     let has_delegates = view
         .shared_rules()?
         .is_some_and(|it| it.national_rule().is_some());
-    let summary =
-        (has_delegates && leaves.peek().is_some()).then(|| Summary::read(view, Shown::Released));
+    let summary = (has_delegates && leaves.peek().is_some())
+        .then(|| Summary::read(view, Visibility::Released));
     let progress = summary.transpose()?.flatten().map(|it| it.progress());
     let is_whole =
         progress.is_some_and(|it| it.unpublished == 0 && (it.not_reported == 0 || close.is_some()));

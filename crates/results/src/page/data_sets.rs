@@ -1,6 +1,6 @@
 //! The data sets from which a reader chooses. An award has three; a count has its result and its columns.
 
-use caucus::{ColumnId, Ranking, ResultRow, Rules, Sde};
+use caucus::{ColumnId, Ranking, ResultRow, Rules, Score};
 use serde::Serialize;
 
 use crate::decimal::SDE_DECIMALS;
@@ -75,7 +75,7 @@ impl GroupOrder {
 }
 
 /// A value as a whole number, of which `decimals` digits are decimals.
-pub(super) fn to_fixed_point(value: &Sde, decimals: u8) -> u64 {
+pub(super) fn to_fixed_point(value: &Score, decimals: u8) -> u64 {
     let scaled = value.decimal(decimals).replace('.', "");
     scaled.parse().unwrap_or(u64::MAX)
 }

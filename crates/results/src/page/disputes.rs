@@ -12,7 +12,7 @@ use tlog::LeafIndex;
 
 use super::area_name;
 use super::contests::concerns_contest;
-use crate::Shown;
+use crate::Visibility;
 
 /// The disputes and decisions that were read from the log, the oldest first.
 #[derive(Debug, Clone, Default)]
@@ -203,7 +203,11 @@ impl DisputeLog {
 
     /// The list, with names and figures from the current state. The view of one contest leaves out other precincts,
     /// and published disputes about other contests. A listed dispute has all its cells.
-    pub fn list<T: Tables>(&self, view: &View<'_, T>, shown: Shown) -> Result<Disputes, Fault> {
+    pub fn list<T: Tables>(
+        &self,
+        view: &View<'_, T>,
+        shown: Visibility,
+    ) -> Result<Disputes, Fault> {
         let contest = view.contest();
         let view = view.of_contest(None);
         let mut list = Disputes {
@@ -241,7 +245,7 @@ impl DisputeLog {
                     act,
                     decision,
                     changed: *changed,
-                    open: unit.standing == Standing::Held,
+                    open: unit.standing == Standing::UnderReview,
                 }),
             }
         }
@@ -298,13 +302,13 @@ impl SignedAct {
 }
 
 impl AboutUnit {
-    fn new(roster: &Roster, rules: &Rules, unit_view: &UnitView, shown: Shown) -> Self {
+    fn new(roster: &Roster, rules: &Rules, unit_view: &UnitView, shown: Visibility) -> Self {
         let unit = &unit_view.unit;
         Self {
             unit: unit.id.to_string(),
             name: unit.name.clone(),
             county: area_name(roster, rules, unit).to_owned(),
-            withheld: shown == Shown::Released && unit_view.release == Release::Withheld,
+            withheld: shown == Visibility::Released && unit_view.release == Release::Withheld,
         }
     }
 }

@@ -3,7 +3,7 @@
 use caucus::{Ranking, Rules};
 use serde::Serialize;
 
-use super::outcome::Outcome;
+use super::outcome::PageOutcome;
 use crate::announcement::{Announcement, Sentence};
 
 /// Who leads in an area.
@@ -18,7 +18,7 @@ pub(super) struct Headline {
     being_checked: Vec<NamedUnit>,
     /// In a whole contest with several seats or a threshold: who has them.
     #[serde(skip_serializing_if = "Option::is_none")]
-    outcome: Option<Outcome>,
+    outcome: Option<PageOutcome>,
     /// In a whole contest: the words for this stage of the night. Pages show them instead of `headline`.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub(super) announcement: Option<Announcement>,
@@ -41,7 +41,7 @@ impl Headline {
         Self {
             sentences: sentences.collect(),
             being_checked: units.collect(),
-            outcome: Outcome::new(rules, ranking),
+            outcome: PageOutcome::new(rules, ranking),
             announcement: None,
         }
     }

@@ -44,7 +44,7 @@ use caucus::Standing;
 use ledger::{Release, UnitSummary};
 
 fn is_published(unit: &UnitSummary<'_>) -> bool {
-    unit.standing != Standing::Silent && unit.release == Release::Released
+    unit.standing != Standing::NotReported && unit.release == Release::Released
 }
 
 #[cfg(test)]

@@ -7,8 +7,8 @@ use super::data_sets::to_fixed_point;
 
 /// How a contest is won, and who has its seats.
 #[derive(Debug, Clone, Serialize)]
-#[cfg_attr(test, derive(schemars::JsonSchema), schemars(rename = "PageOutcome"))]
-pub(super) struct Outcome {
+#[cfg_attr(test, derive(schemars::JsonSchema))]
+pub(super) struct PageOutcome {
     /// How many candidates are elected.
     seats: u8,
     /// For how many candidates a voter may vote.
@@ -64,7 +64,7 @@ impl CountySupport {
     }
 }
 
-impl Outcome {
+impl PageOutcome {
     /// `None` if first place is the whole outcome.
     pub(super) fn new(rules: &Rules, ranking: &Ranking) -> Option<Self> {
         let method = ranking.method();

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use caucus::{FindingCode, GroupId, Ranking, ResultRow, Rules, Sde, Standing, UnitId, Worksheet};
+use caucus::{FindingCode, GroupId, Ranking, ResultRow, Rules, Score, Standing, UnitId, Worksheet};
 use ledger::{Fault, FindingState, Release, Tables, UnitView, View, Worth};
 use receipt::leaf::Scope;
 use serde::Serialize;
@@ -183,7 +183,7 @@ impl Lead {
         let rows = rules.groups().iter().map(|group| ResultRow {
             group: Some(group.id.clone()),
             numbers: Vec::new(),
-            sde: Sde::zero(),
+            sde: Score::zero(),
         });
         let votes_of = |group: &GroupId| sheet.of_group(vote_columns, group);
         let number = |row: &ResultRow| row.group.as_ref().map_or(0, votes_of);
@@ -251,7 +251,7 @@ impl Precinct {
 
 const fn state_word(standing: Standing, release: Release) -> &'static str {
     match (standing, release) {
-        (Standing::Silent, _) | (_, Release::Released) => standing.as_str(),
+        (Standing::NotReported, _) | (_, Release::Released) => standing.as_str(),
         (_, Release::Withheld) => "unpublished",
     }
 }

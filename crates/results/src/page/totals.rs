@@ -19,7 +19,7 @@ use super::outcome::CountySupport;
 use crate::canvass::PaperCounts;
 use crate::map::Map;
 use crate::summary::current_sheet;
-use crate::{Announcement, District, Progress, Shown, Summary, precincts};
+use crate::{Announcement, District, Progress, Summary, Visibility, precincts};
 
 /// The first screen of the results page. For a whole election with contests it has `contests` instead of `groups`,
 /// `room` and values.
@@ -205,7 +205,7 @@ impl Totals {
             return Ok(None);
         };
         let units = precincts(view, &roster)?;
-        let Some(summary) = Summary::of(view, Shown::Released, &units)? else {
+        let Some(summary) = Summary::of(view, Visibility::Released, &units)? else {
             return Ok(None);
         };
         let results = summary.results();
@@ -286,7 +286,7 @@ impl Counties {
         };
         let mut units: BTreeMap<(&str, &str), Vec<&UnitSummary<'_>>> = BTreeMap::new();
         let unit_summaries = precincts(view, &roster)?;
-        let Some(summary) = Summary::of(view, Shown::Released, &unit_summaries)? else {
+        let Some(summary) = Summary::of(view, Visibility::Released, &unit_summaries)? else {
             return Ok(None);
         };
         for unit_summary in &unit_summaries {
@@ -463,7 +463,8 @@ fn active_holds<T: Tables>(
     };
     let other_units = all_units.iter().map(|unit| (unit, false));
     let own_units = contest_units.iter();
-    let units = other_units.chain(own_units.map(|unit| (unit, unit.standing != Standing::Silent)));
+    let units =
+        other_units.chain(own_units.map(|unit| (unit, unit.standing != Standing::NotReported)));
     let mut withheld_units = BTreeMap::new();
     for (unit, is_counted) in units.filter(|(it, _)| it.release == Release::Withheld) {
         if let Some((scope, leaf)) = &unit.decided_by {

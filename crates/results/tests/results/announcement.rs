@@ -4,7 +4,7 @@ use caucus::{FindingCode, Roster, Rules, Worksheet};
 use receipt::Leaf;
 use receipt::leaf::{Close, Decision, Earlier, Revoke, Role, Scope};
 use results::page::Counties;
-use results::{Announcement, Download, Format, Shown};
+use results::{Announcement, Download, Format, Visibility};
 use serde_json::{Value, json};
 use testkit::Person;
 
@@ -76,7 +76,7 @@ fn revoke(poll: &mut Poll, role: Role) {
 }
 
 pub(crate) fn words(poll: &Poll) -> String {
-    Announcement::of_contests(&poll.view(), Shown::Released).unwrap()[0].text()
+    Announcement::of_contests(&poll.view(), Visibility::Released).unwrap()[0].text()
 }
 
 fn file(poll: &Poll, format: Format) -> Value {

@@ -10,7 +10,7 @@ use receipt::leaf::{
     Attest, Channel, Decision, Earlier, Evidence, Figures, MediaType, Revoke, Role, Scope,
     Submission,
 };
-use results::Shown;
+use results::Visibility;
 use results::canvass::{Canvass, PaperStates};
 use results::page::Precinct;
 use serde_json::json;
@@ -84,12 +84,12 @@ impl Poll {
         self.sign(&Leaf::Revoke(revoke), Role::Registrar);
     }
 
-    fn canvass(&self, shown: Shown) -> Canvass {
+    fn canvass(&self, shown: Visibility) -> Canvass {
         Canvass::read(&self.view(), shown).unwrap().unwrap()
     }
 
     fn outlook(&self) -> String {
-        self.canvass(Shown::Released).lead.outlook
+        self.canvass(Visibility::Released).lead.outlook
     }
 }
 
@@ -130,7 +130,7 @@ fn check(unit: &str, steps: &[(Step, PaperState)]) {
             Step::Doubt(role) => poll.doubt(role),
             Step::Void => poll.void(unit),
         }
-        let canvass = poll.canvass(Shown::Released);
+        let canvass = poll.canvass(Visibility::Released);
         let listed = canvass.units.iter().find(|it| it.unit == unit).unwrap();
         states.read(&poll.view()).unwrap();
         assert_eq!(
@@ -198,7 +198,7 @@ fn paper_counts_reports_that_operators_entered() {
 fn canvass_gives_the_reason_of_a_hold_while_it_lasts() {
     let mut poll = Poll::new();
     let reasons = |poll: &Poll| {
-        let units = poll.canvass(Shown::Everything).units.into_iter();
+        let units = poll.canvass(Visibility::Everything).units.into_iter();
         units.filter_map(|it| it.reason).count()
     };
     poll.review("p1", Decision::Hold, &[]);
@@ -214,11 +214,11 @@ fn canvass_has_no_margin_and_no_reason_of_withheld_units() {
     poll.review("p1", Decision::Accept, &[FindingCode::AttestDiffers]);
     let reasons = |poll: &Poll| {
         let page = Precinct::read(&poll.view(), &id("p1")).unwrap();
-        let public = json!([page, poll.canvass(Shown::Released)]).to_string();
+        let public = json!([page, poll.canvass(Visibility::Released)]).to_string();
         public.matches(r#"reason":"the cards say 7"#).count()
     };
     assert_eq!(reasons(&poll), 3);
-    let before = poll.canvass(Shown::Released);
+    let before = poll.canvass(Visibility::Released);
     assert_eq!(before.lead.margin.as_deref(), Some("16"));
     poll.decide(Leaf::Hold, Scope::Unit(id("p1")));
     assert_eq!(reasons(&poll), 0);
@@ -229,7 +229,7 @@ fn canvass_has_no_margin_and_no_reason_of_withheld_units() {
     );
     poll.decide(Leaf::Hold, Scope::All);
     assert_eq!(poll.outlook(), "No figures are published.");
-    let everything = poll.canvass(Shown::Everything);
+    let everything = poll.canvass(Visibility::Everything);
     assert_eq!(
         (everything.lead, everything.units),
         (before.lead, before.units)
@@ -243,7 +243,10 @@ fn canvass_table_keeps_names_text_and_leaves_out_the_canary() {
     let expected = "\u{feff}county,unit,name,paper,entry,reason\r\n\
         Doña Ana,d1,'=Peñasco,missing,,\r\nDoña Ana,d2,Precinct 1-2,missing,,\r\n\
         Polk,p1,Polk 1,missing,,\r\nPolk,p2,Polk 2,only-paper,7,\r\n";
-    assert_eq!(poll.canvass(Shown::Released).to_csv().unwrap(), expected);
+    assert_eq!(
+        poll.canvass(Visibility::Released).to_csv().unwrap(),
+        expected
+    );
 }
 
 fn votes_of(group: &str) -> Cell {
@@ -291,7 +294,7 @@ fn canvass_keeps_a_voided_unit_open_by_its_number_of_voters() {
         poll.attest("a", (Channel::Paper, 1), readable(&duel(1_100, 66)));
         poll.submit("b", duel(3, 9));
         poll.void("b");
-        let summary = poll.canvass(Shown::Released).summary;
+        let summary = poll.canvass(Visibility::Released).summary;
         assert_eq!(summary, "1 of 2 precincts agrees with paper. 1 is missing.");
         assert_eq!(
             poll.outlook(),
@@ -347,7 +350,7 @@ fn canvass_turns_the_quick_count_of_potosi_into_the_official_count() {
     for (unit, sheet) in &official {
         poll.attest(unit, (Channel::Paper, 1), readable(sheet));
     }
-    let canvass = poll.canvass(Shown::Released);
+    let canvass = poll.canvass(Visibility::Released);
     assert_eq!(
         canvass.summary,
         "2,118 of 2,338 precincts agree with paper. 58 differ. 162 have paper and no report."
@@ -362,7 +365,7 @@ fn canvass_turns_the_quick_count_of_potosi_into_the_official_count() {
             poll.adopt(&unit.unit, paper.worksheet().unwrap());
         }
     }
-    let canvass = poll.canvass(Shown::Released);
+    let canvass = poll.canvass(Visibility::Released);
     assert_eq!(
         canvass.summary,
         "2,338 of 2,338 precincts agree with paper."
@@ -393,7 +396,7 @@ fn canvass_decides_each_contest_by_its_own_precincts() {
             poll.attest(unit, (Channel::Paper, 1), readable(&report.worksheet));
         }
     }
-    let canvass = poll.canvass(Shown::Everything);
+    let canvass = poll.canvass(Visibility::Everything);
     let contests = canvass.contests.iter();
     let contests = contests.map(|it| (it.contest.as_str(), it.counts.missing, it.lead.decided));
     let expected = [
@@ -409,6 +412,6 @@ fn canvass_decides_each_contest_by_its_own_precincts() {
         canvass.lead.outlook,
         "Unchecked paper or open questions could change the outcome of 3 of 4 contests."
     );
-    let unpublished = poll.canvass(Shown::Released).contests;
+    let unpublished = poll.canvass(Visibility::Released).contests;
     assert!(unpublished.iter().all(|it| it.lead.leaders.is_empty()));
 }

@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use caucus::{
-    Basis, Cell, ColumnId, ElectionId, FindingCode, Recomputed, Scale, Standing, Totals, UnitId,
+    AwardByRules, Basis, Cell, ColumnId, ElectionId, FindingCode, Scale, Standing, Totals, UnitId,
     Worksheet, findings, recomputed, unit_sdes,
 };
 use results::{Day, Figures, Head, Issuer, LogHead, Mark, Moment, Publication, Report, UnitRow};
@@ -21,7 +21,7 @@ pub(crate) enum Stage {
 impl Stage {
     const fn standing(self) -> Standing {
         match self {
-            Self::Silent => Standing::Silent,
+            Self::Silent => Standing::NotReported,
             Self::Withheld(standing) | Self::Released(standing) => standing,
         }
     }
@@ -29,17 +29,17 @@ impl Stage {
 
 /// Everything reported, verified and released.
 pub(crate) fn whole(night: &Night) -> Publication {
-    publication(night, |_| Stage::Released(Standing::Verified))
+    publication(night, |_| Stage::Released(Standing::Confirmed))
 }
 
 /// A publication with units in every stage.
 pub(crate) fn mixed(night: &Night) -> Publication {
     publication(night, |position| match position % 7 {
         0 => Stage::Silent,
-        1 => Stage::Withheld(Standing::Verified),
-        2 => Stage::Released(Standing::Received),
-        3 => Stage::Released(Standing::Held),
-        _ => Stage::Released(Standing::Verified),
+        1 => Stage::Withheld(Standing::Confirmed),
+        2 => Stage::Released(Standing::ReportedOnce),
+        3 => Stage::Released(Standing::UnderReview),
+        _ => Stage::Released(Standing::Confirmed),
     })
 }
 
@@ -109,7 +109,7 @@ pub(crate) fn publication(night: &Night, stage: impl Fn(usize) -> Stage) -> Publ
 
 struct Sheet<'a> {
     worksheet: &'a Worksheet,
-    given: Recomputed,
+    given: AwardByRules,
     recomputed: Worksheet,
 }
 

@@ -4,9 +4,10 @@ use caucus::{FindingCode, Rules, Standing};
 use ledger::{Command, UnixMillis};
 use receipt::Leaf;
 use receipt::leaf::{
-    Amendment, Answer, Answered, Attest, Channel, CountAgain, Decision, Figures, Role, RosterChange,
+    Answer, Answered, Attest, Channel, CountAgain, Decision, Figures, Role, RosterChange,
+    RosterEdit,
 };
-use results::Shown;
+use results::Visibility;
 use results::canvass::Canvass;
 use results::page::Story;
 use testkit::Person;
@@ -69,7 +70,7 @@ fn type_paper(poll: &mut Poll, unit: &str, votes: [u64; 2]) {
 fn close(poll: &mut Poll, unit: &str) {
     let close = RosterChange {
         header: poll.header(),
-        amendment: Amendment::Close(id(unit)),
+        amendment: RosterEdit::Close(id(unit)),
         reason: reason("flooded"),
     };
     poll.sign(&Leaf::Roster(close), Role::Registrar);
@@ -94,7 +95,7 @@ fn contrary_records_keep_an_outcome_open_until_they_are_settled() {
     ];
     assert_eq!(records(&poll), open);
     assert!(words(&poll).ends_with("The 2 precincts with other signed figures can change this."));
-    let canvass = Canvass::read(&poll.view(), Shown::Everything)
+    let canvass = Canvass::read(&poll.view(), Visibility::Everything)
         .unwrap()
         .unwrap();
     assert!(
@@ -146,10 +147,10 @@ fn disputes_put_a_lead_in_doubt_only_by_their_own_figures_but_together() {
 fn adopted_figures_are_confirmed_and_uphold_their_dispute_only_in_a_new_election() {
     let rules = Rules::parse(&format!("{FORM}{RACE}")).unwrap();
     for (rules, standing, answer) in [
-        (rules.clone().with_safeguards(), Standing::Held, None),
+        (rules.clone().with_safeguards(), Standing::UnderReview, None),
         (
             rules.with_newest_safeguards(),
-            Standing::Verified,
+            Standing::Confirmed,
             Some(Answered::Yes),
         ),
     ] {

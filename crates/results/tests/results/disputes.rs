@@ -3,7 +3,7 @@
 use caucus::{Cell, ColumnId, GroupId};
 use receipt::Leaf;
 use receipt::leaf::{Answer, Answered, Decision, Role, Scope};
-use results::Shown;
+use results::Visibility;
 use results::page::DisputeLog;
 use serde_json::{Value, json};
 use testkit::Person;
@@ -39,7 +39,7 @@ fn disputed_poll() -> Poll {
     poll
 }
 
-fn list(poll: &Poll, shown: Shown) -> Value {
+fn list(poll: &Poll, shown: Visibility) -> Value {
     let log = DisputeLog::read(&poll.view()).unwrap();
     json!(log.list(&poll.view(), shown).unwrap())
 }
@@ -52,7 +52,7 @@ fn column(rows: &Value, field: &str) -> Value {
 #[test]
 fn disputes_are_listed_with_their_answers_and_the_reviews() {
     let poll = disputed_poll();
-    let list = list(&poll, Shown::Released);
+    let list = list(&poll, Visibility::Released);
     let disputes = &list["disputes"];
     let reviews = &list["reviews"];
     assert_eq!(
@@ -80,16 +80,16 @@ fn disputes_are_listed_with_their_answers_and_the_reviews() {
 #[test]
 fn disputes_of_withheld_units_have_no_figures_and_no_reasons() {
     let mut poll = disputed_poll();
-    let published = list(&poll, Shown::Released);
+    let published = list(&poll, Visibility::Released);
     poll.decide(Leaf::Hold, Scope::All);
-    let withheld = list(&poll, Shown::Released);
+    let withheld = list(&poll, Visibility::Released);
     assert_eq!(column(&withheld["disputes"], "cells"), json!([[], [], []]));
     assert!(
         !withheld.to_string().contains(r#""reason":""#),
         "{withheld}"
     );
     assert_eq!(
-        list(&poll, Shown::Everything)["disputes"],
+        list(&poll, Visibility::Everything)["disputes"],
         published["disputes"]
     );
 }

@@ -50,9 +50,9 @@ impl Consumer {
 /// Applies one leaf to a unit of the night.
 fn step(stage: &mut Stage, act: u8) -> Option<ChangeKind> {
     let (next, kind) = match (*stage, act % 6) {
-        (Stage::Silent, _) => (Stage::Released(Standing::Received), ChangeKind::Report),
-        (Stage::Released(_), 0) => (Stage::Released(Standing::Verified), ChangeKind::Verified),
-        (Stage::Released(_), 1) => (Stage::Released(Standing::Held), ChangeKind::Held),
+        (Stage::Silent, _) => (Stage::Released(Standing::ReportedOnce), ChangeKind::Report),
+        (Stage::Released(_), 0) => (Stage::Released(Standing::Confirmed), ChangeKind::Verified),
+        (Stage::Released(_), 1) => (Stage::Released(Standing::UnderReview), ChangeKind::Held),
         (Stage::Released(standing), 2) => (Stage::Withheld(standing), ChangeKind::Withheld),
         (Stage::Withheld(standing), 0..=2) => (Stage::Released(standing), ChangeKind::Released),
         (_, 3) => (Stage::Silent, ChangeKind::Void),
@@ -123,7 +123,7 @@ fn pull_page(
 #[test]
 fn a_correction_is_told_as_a_correction_and_moves_its_whole_pool() {
     let night = Night::small(45);
-    let publication = publication(&night, |_| Stage::Released(Standing::Received));
+    let publication = publication(&night, |_| Stage::Released(Standing::ReportedOnce));
     let satellites: Vec<_> = publication
         .roster
         .units()

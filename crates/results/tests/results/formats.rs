@@ -138,17 +138,17 @@ fn a_rehearsal_is_never_taken_for_the_night() {
 #[test]
 fn a_publication_that_contradicts_itself_is_not_written() {
     let night = Night::small(30);
-    let sound = publication(&night, |_| Stage::Released(Standing::Received));
+    let sound = publication(&night, |_| Stage::Released(Standing::ReportedOnce));
     let withheld = publication(&night, |position| match position {
-        4 => Stage::Withheld(Standing::Received),
-        _ => Stage::Released(Standing::Received),
+        4 => Stage::Withheld(Standing::ReportedOnce),
+        _ => Stage::Released(Standing::ReportedOnce),
     });
     let mut leaking = withheld;
     leaking.results.clone_from(&sound.results);
     let mut missing = sound.clone();
     missing.units.remove(3);
     let mut silent = sound.clone();
-    silent.units[2].standing = Standing::Silent;
+    silent.units[2].standing = Standing::NotReported;
     for (what, broken) in [
         ("leaking", leaking),
         ("missing", missing),

@@ -90,8 +90,8 @@ fn lines(text: &str) -> String {
 #[test]
 fn the_formats_are_what_they_were() {
     let mut publication = publication(&night(), |position| match position {
-        1 => Stage::Withheld(Standing::Held),
-        _ => Stage::Released(Standing::Verified),
+        1 => Stage::Withheld(Standing::UnderReview),
+        _ => Stage::Released(Standing::Confirmed),
     });
     publication.national.insert(
         caucus::Basis::Reported,
@@ -125,7 +125,7 @@ fn every_format_has_names_as_people_write_them() {
         .replace("Second", "Тбилиси")
         .replace("First, Ward", "Peña “Blanca”, 東京");
     let night = night_of(&rules, &roster);
-    let publication = publication(&night, |_| Stage::Released(Standing::Verified));
+    let publication = publication(&night, |_| Stage::Released(Standing::Confirmed));
     for format in [Format::CsvTidy, Format::CsvWide, Format::Json, Format::Nist] {
         let text = String::from_utf8(checked(format, &publication).unwrap()).unwrap();
         for name in ["Peña “Blanca”, 東京", "Тбилиси"] {

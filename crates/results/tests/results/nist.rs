@@ -5,7 +5,7 @@ use std::fs;
 
 use caucus::{GroupId, Roster, Rules, Standing};
 use receipt::Leaf;
-use receipt::leaf::{Amendment, Role, RosterChange, Scope};
+use receipt::leaf::{Role, RosterChange, RosterEdit, Scope};
 use results::{
     Certified, Download, Format, Problem, ProblemKind, Publication, check_nist, checked,
 };
@@ -54,7 +54,7 @@ fn the_real_night_of_2020_is_valid_by_the_official_schema() {
     let night = Night::from_published(&folder).unwrap();
     valid(
         &schema,
-        &publication(&night, |_| Stage::Released(Standing::Received)),
+        &publication(&night, |_| Stage::Released(Standing::ReportedOnce)),
     );
 }
 
@@ -72,7 +72,7 @@ fn question(precincts: &[&str]) -> Value {
     }
     let withdrawal = RosterChange {
         header: poll.header(),
-        amendment: Amendment::Withdraw(GroupId::parse("against").unwrap()),
+        amendment: RosterEdit::Withdraw(GroupId::parse("against").unwrap()),
         reason: reason("by mistake"),
     };
     poll.sign(&Leaf::Roster(withdrawal), Role::Registrar);
@@ -120,14 +120,14 @@ fn nist_status_follows_certification_despite_missing_precinct() {
         (Stage::Silent, false, "certified"),
         (Stage::Silent, true, "correction"),
         (
-            Stage::Withheld(Standing::Verified),
+            Stage::Withheld(Standing::Confirmed),
             false,
             "unofficial-partial",
         ),
     ] {
         let mut publication = publication(&night, |position| match position {
             0 => first,
-            _ => Stage::Released(Standing::Verified),
+            _ => Stage::Released(Standing::Confirmed),
         });
         let at = publication.generated;
         publication.certified = Some(Certified { at, is_corrected });
@@ -142,8 +142,8 @@ fn file() -> Value {
     let night = Night::small(12);
     let publication = publication(&night, |position| match position {
         0 => Stage::Silent,
-        1 => Stage::Released(Standing::Held),
-        _ => Stage::Released(Standing::Verified),
+        1 => Stage::Released(Standing::UnderReview),
+        _ => Stage::Released(Standing::Confirmed),
     });
     serde_json::from_slice(&checked(Format::Nist, &publication).unwrap()).unwrap()
 }

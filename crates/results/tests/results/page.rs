@@ -1,9 +1,9 @@
 //! The documents of the results page and the files, made from a ledger with a small straw poll.
 
-use caucus::{CountyId, GroupId, UnitId, UnitState};
+use caucus::{CountyId, GroupId, UnitId, UnitInput};
 use ledger::View;
 use receipt::Leaf;
-use receipt::leaf::{Amendment, Role, RosterChange, Scope, StatedReason};
+use receipt::leaf::{Role, RosterChange, RosterEdit, Scope, StatedReason};
 use results::page::{Counties, Precinct, Precincts};
 use results::{Download, Format};
 use serde_json::{Value, json};
@@ -90,10 +90,11 @@ fn outlook_never_has_write_ins_in_the_lead() {
         .units()
         .map(|unit| view.unit(&unit.id).unwrap().unwrap())
         .collect();
-    let states = units.iter().map(|it| UnitState {
+    let states = units.iter().map(|it| UnitInput {
         unit: &it.unit,
         worksheet: it.worksheet.as_ref(),
-        open: (it.standing == caucus::Standing::Held).then_some(caucus::OpenReason::UnderReview),
+        open: (it.standing == caucus::Standing::UnderReview)
+            .then_some(caucus::OpenReason::UnderReview),
     });
     let outlook =
         &caucus::outlook(rules, roster, states, &std::collections::BTreeMap::new()).unwrap()[0];
@@ -115,7 +116,7 @@ fn a_withdrawn_candidate_is_marked_on_the_page_and_in_the_files() {
     let mut poll = Poll::new();
     let withdrawal = RosterChange {
         header: poll.fixture.header("withdrawal"),
-        amendment: Amendment::Withdraw(GroupId::parse("ames").unwrap()),
+        amendment: RosterEdit::Withdraw(GroupId::parse("ames").unwrap()),
         reason: StatedReason::parse("she said so").unwrap(),
     };
     poll.sign(&Leaf::Roster(withdrawal), Role::Registrar);

@@ -3,8 +3,8 @@
 use caucus::{Cell, ColumnId, ContestId, CountyId, GroupId, Roster, Rules, Worksheet};
 use ledger::{Memory, View};
 use receipt::Leaf;
-use receipt::leaf::{Amendment, ClaimedCell, Close, Dispute, Role, RosterChange, Scope};
-use results::Shown;
+use receipt::leaf::{ClaimedCell, Close, Dispute, Role, RosterChange, RosterEdit, Scope};
+use results::Visibility;
 use results::page::{Colours, Contests, CorrectionLog, Counties, DisputeLog, Precinct, Totals};
 use serde_json::{Value, json};
 use testkit::Person;
@@ -257,7 +257,7 @@ fn corrections_of_a_contest_leave_out_the_others() {
     assert_eq!(counts(&poll), [1, 1, 0]);
 }
 
-fn change_roster(poll: &mut Poll, amendment: Amendment) {
+fn change_roster(poll: &mut Poll, amendment: RosterEdit) {
     let header = poll.header();
     let reason = reason("by letter");
     let change = RosterChange {
@@ -276,10 +276,10 @@ fn corrections_list_everything_that_changes_a_result_after_the_close() {
     poll.sign(&Leaf::Close(Close { header, reason }), Role::Publisher);
     report(&mut poll, "b2", [9, 9, 0, 0, 0, 4, 5, 0]);
     poll.void("a2");
-    change_roster(&mut poll, Amendment::Close(id("a2")));
+    change_roster(&mut poll, RosterEdit::Close(id("a2")));
     change_roster(
         &mut poll,
-        Amendment::Withdraw(GroupId::parse("house.oak").unwrap()),
+        RosterEdit::Withdraw(GroupId::parse("house.oak").unwrap()),
     );
     let mut log = CorrectionLog::default();
     for leaf in (0..poll.view().tree_size().unwrap().get()).map(LeafIndex::new) {
@@ -331,7 +331,10 @@ fn disputes_of_a_contest_leave_out_the_others() {
     };
     poll.sign_by(&Leaf::Dispute(dispute), &[Person::Staff(Role::Observer, 1)]);
     let log = DisputeLog::read(&poll.view()).unwrap();
-    let list = |contest| log.list(&view(&poll, contest), Shown::Released).unwrap();
+    let list = |contest| {
+        log.list(&view(&poll, contest), Visibility::Released)
+            .unwrap()
+    };
     let counts = ["", "governor", "house", "dues"].map(|it| list(it).disputes.len());
     assert_eq!(counts, [1, 0, 1, 0]);
     let cell = &list("house").disputes[0].cells[0];

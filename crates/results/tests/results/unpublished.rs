@@ -8,7 +8,7 @@ use receipt::leaf::Scope;
 use results::page::{
     Colours, Contests, CorrectionLog, Counties, DisputeLog, Precinct, Precincts, Totals,
 };
-use results::{Download, Format, Shown};
+use results::{Download, Format, Visibility};
 use serde_json::json;
 use tlog::LeafIndex;
 
@@ -105,7 +105,7 @@ fn public(poll: &Poll) -> impl Iterator<Item = String> {
         json!(Counties::read(&view).unwrap()),
         json!(Precincts::read(&view).unwrap()),
         json!(corrections.newest(&view, usize::MAX).unwrap()),
-        json!(disputes.list(&view, Shown::Released).unwrap()),
+        json!(disputes.list(&view, Visibility::Released).unwrap()),
         json!(["depot", "hall", "library"].map(|unit| Precinct::read(&view, &id(unit)).unwrap())),
     ];
     let downloads = Format::ALL

@@ -1,7 +1,7 @@
 //! The figures that a party published about a unit.
 
 use crate::{FieldError, has_exponent};
-use caucus::{People, PublishedFigure, PublishedRow, RoundedSde};
+use caucus::{People, PublishedFigure, PublishedRow, RoundedScore};
 use files::text;
 use files::text::is_digits;
 
@@ -43,12 +43,16 @@ impl PublishedUnit {
 }
 
 /// Reads `0.24`, `0` or `12.0693`. For any other text, returns what is wrong with it.
-pub(crate) fn parse_sde(text: &str) -> Result<RoundedSde, FieldError> {
+pub(crate) fn parse_sde(text: &str) -> Result<RoundedScore, FieldError> {
     let owned_text = || text.to_owned();
     let expanded = text::without_exponent(text);
-    RoundedSde::parse(expanded.as_deref().unwrap_or(text)).ok_or_else(|| {
+    RoundedScore::parse(expanded.as_deref().unwrap_or(text)).ok_or_else(|| {
         let whole = text.split('.').next().unwrap_or_default();
-        if text.strip_prefix('-').and_then(RoundedSde::parse).is_some() {
+        if text
+            .strip_prefix('-')
+            .and_then(RoundedScore::parse)
+            .is_some()
+        {
             FieldError::Negative(owned_text())
         } else if has_exponent(text) && expanded.is_none() {
             FieldError::Exponent(owned_text())

@@ -5,7 +5,7 @@ use std::path::Path;
 
 use crate::{FieldError, Row, SkippedLines, Table, TableError};
 use caucus::{
-    GroupId, MAX_WRITTEN, People, PublishedFigure, PublishedRow, RoundedSde, Rules, UnitId,
+    GroupId, MAX_WRITTEN, People, PublishedFigure, PublishedRow, RoundedScore, Rules, UnitId,
 };
 use files::text::is_digits;
 
@@ -172,7 +172,7 @@ fn parse_figures(
             Equivalents::Present => {
                 parse_sde(&row.decimal(SDE_COLUMN)).map_err(|error| row.wrong(SDE_COLUMN, error))?
             }
-            Equivalents::Absent => RoundedSde::default(),
+            Equivalents::Absent => RoundedScore::default(),
         },
     })
 }

@@ -28,7 +28,7 @@ const MAX_WARNINGS: usize = 20;
 
 /// Where the rows of a table come from.
 #[derive(Debug, Default)]
-pub(super) struct Source {
+pub(super) struct TableOrigin {
     /// `None` for a workbook.
     separator: Option<u8>,
     /// The name of a workbook's sheet, unless all were joined.
@@ -37,7 +37,7 @@ pub(super) struct Source {
     pub(super) warnings: Vec<String>,
 }
 
-impl Source {
+impl TableOrigin {
     /// Splits a text whose lines end in LF. Fails if it is too large.
     pub(super) fn from_csv(text: &str, matcher: HeaderMatcher<'_>) -> Result<(Self, Body), Limit> {
         let separator = detect_separator(text, matcher)?;

@@ -11,7 +11,7 @@ const SECTOR: usize = 512;
 
 /// What a power cut leaves of the data that was not durable.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(crate) enum Left {
+pub(crate) enum SurvivingData {
     /// Nothing.
     Drop,
     /// The first half of each file's changes, and all names.
@@ -141,10 +141,13 @@ impl Disk {
     }
 
     /// Writes the disk as a power cut at this moment leaves it.
-    pub(crate) fn write(&self, left: Left, root: &Path, to: &Path) -> io::Result<()> {
+    pub(crate) fn write(&self, left: SurvivingData, root: &Path, to: &Path) -> io::Result<()> {
         let names = match left {
-            Left::Drop => &self.durable,
-            Left::Prefix | Left::Torn | Left::Scattered(_) | Left::All => &self.names,
+            SurvivingData::Drop => &self.durable,
+            SurvivingData::Prefix
+            | SurvivingData::Torn
+            | SurvivingData::Scattered(_)
+            | SurvivingData::All => &self.names,
         };
         fs::create_dir_all(to)?;
         for (name, file) in names {
@@ -162,28 +165,28 @@ impl Disk {
 }
 
 impl Content {
-    fn after(&self, left: Left) -> Vec<u8> {
+    fn after(&self, left: SurvivingData) -> Vec<u8> {
         let mut bytes = self.durable.clone();
         match (left, self.pending.split_last()) {
-            (Left::Drop, _) | (_, None) => {}
-            (Left::Prefix, Some(_)) => {
+            (SurvivingData::Drop, _) | (_, None) => {}
+            (SurvivingData::Prefix, Some(_)) => {
                 for change in &self.pending[..self.pending.len() / 2] {
                     change.apply(&mut bytes);
                 }
             }
-            (Left::Torn, Some((last, before))) => {
+            (SurvivingData::Torn, Some((last, before))) => {
                 for change in before {
                     change.apply(&mut bytes);
                 }
                 last.torn().apply(&mut bytes);
             }
-            (Left::All | Left::Scattered(_), Some(_)) => {
+            (SurvivingData::All | SurvivingData::Scattered(_), Some(_)) => {
                 for change in &self.pending {
                     change.apply(&mut bytes);
                 }
             }
         }
-        if let Left::Scattered(seed) = left {
+        if let SurvivingData::Scattered(seed) = left {
             let mut old = self.durable.clone();
             old.resize(bytes.len(), 0);
             let sectors = bytes.chunks_mut(SECTOR).zip(old.chunks(SECTOR));

@@ -36,7 +36,7 @@ use store::{
     LogOptions,
 };
 
-use disk::{Disk, Left};
+use disk::{Disk, SurvivingData};
 use journal::{Journal, Record};
 
 const FOLDER: &str = "STORE_POWER_TEST_FOLDER";
@@ -211,15 +211,15 @@ fn check(journal: &Journal, data: &Path, moments: usize) -> (usize, Vec<String>)
         if said.is_none() && number % every != 0 {
             continue;
         }
-        let modes: &[Left] = if said.is_some() {
-            &[Left::Drop]
+        let modes: &[SurvivingData] = if said.is_some() {
+            &[SurvivingData::Drop]
         } else {
             &[
-                Left::Drop,
-                Left::Prefix,
-                Left::Torn,
-                Left::Scattered(1),
-                Left::Scattered(2),
+                SurvivingData::Drop,
+                SurvivingData::Prefix,
+                SurvivingData::Torn,
+                SurvivingData::Scattered(1),
+                SurvivingData::Scattered(2),
             ]
         };
         for left in modes {

@@ -5,7 +5,7 @@ use std::path::{Path, PathBuf};
 
 use store::Recovery;
 
-use crate::power::disk::{Disk, Left};
+use crate::power::disk::{Disk, SurvivingData};
 use crate::power::journal::{Journal, Record};
 use crate::power::{FOLDER, journal_of, open, record};
 
@@ -24,7 +24,7 @@ fn tear(journal: &Journal, data: &Path, to: &Path) {
         let syncs = matches!(record, Record::Synced(path) if path.extension().is_some_and(|ending| ending == "log"));
         // Just before an fsync, several sectors are being written, and one of them is missing.
         if syncs {
-            let left = Left::Scattered(3);
+            let left = SurvivingData::Scattered(3);
             let image = scratch.path().join(number.to_string());
             disk.write(left, data, &image).expect("write an image");
             if open(&image, "after").is_ok_and(|(log, _)| log.recovery() == Recovery::TornTail) {
@@ -71,7 +71,10 @@ fn a_torn_log_stays_torn_wherever_its_opening_was_stopped() {
     for (number, record) in opening.records.iter().enumerate() {
         disk.apply(record);
         // The process is killed, or the power fails again.
-        for (left, boot) in [(Left::All, "after"), (Left::Drop, "later")] {
+        for (left, boot) in [
+            (SurvivingData::All, "after"),
+            (SurvivingData::Drop, "later"),
+        ] {
             let image = scratch.path().join(format!("{number}-{left:?}"));
             disk.write(left, &torn, &image).expect("write an image");
             if let Some(flaw) = flaw(&image, boot) {

@@ -6,7 +6,7 @@ use std::path::Path;
 
 use store::DurableFile;
 
-use crate::power::disk::{Disk, Left};
+use crate::power::disk::{Disk, SurvivingData};
 use crate::power::{FOLDER, acknowledged, journal_of};
 
 const STATES: u64 = 30;
@@ -60,10 +60,10 @@ fn a_state_written_over_in_place_outlives_a_power_cut_at_any_moment() {
         acked = acked.max(acknowledged(record).unwrap_or(0));
         // A disk writes a sector whole or not at all.
         for left in [
-            Left::Drop,
-            Left::Scattered(1),
-            Left::Scattered(2),
-            Left::All,
+            SurvivingData::Drop,
+            SurvivingData::Scattered(1),
+            SurvivingData::Scattered(2),
+            SurvivingData::All,
         ] {
             let image = scratch.path().join(format!("{number}-{left:?}"));
             disk.write(left, &data, &image).expect("write an image");

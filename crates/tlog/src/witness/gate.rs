@@ -14,7 +14,7 @@ pub const MAX_LEAD_SECONDS: u64 = 60;
 
 /// The tree head that a round wants cosigned.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Asked {
+pub struct ProposedHead {
     /// How many leaves.
     pub size: TreeSize,
     /// The root that the requesting node computed over them.
@@ -115,7 +115,7 @@ pub enum ClockMark {
 /// only for a tree that would be signed.
 pub fn consider(
     last: Option<&LastSigned>,
-    request: &Asked,
+    request: &ProposedHead,
     own: &OwnRoots,
     clocks: &Clocks,
 ) -> Decision {
@@ -156,7 +156,7 @@ pub fn upper_median(clocks: &mut [UnixSeconds]) -> Option<UnixSeconds> {
     clocks.get(clocks.len() >> 1).copied()
 }
 
-fn sign(last: Option<&LastSigned>, request: &Asked, now: UnixSeconds) -> Decision {
+fn sign(last: Option<&LastSigned>, request: &ProposedHead, now: UnixSeconds) -> Decision {
     let earliest = last.map_or(UnixSeconds::new(0), |last| last.time);
     let state = LastSigned {
         size: request.size,
@@ -209,7 +209,7 @@ mod tests {
             let (size, asked) = row.asked;
             let decision = consider(
                 row.last.as_ref(),
-                &Asked {
+                &ProposedHead {
                     size: TreeSize::new(size),
                     root: root(asked),
                 },

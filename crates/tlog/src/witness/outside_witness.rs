@@ -37,7 +37,7 @@ pub struct LastSeen {
 /// A witness's decision.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[must_use]
-pub enum Considered {
+pub enum WitnessDecision {
     /// Save `seen` durably, then cosign this checkpoint at this time.
     Cosign {
         checkpoint: Checkpoint,
@@ -109,19 +109,19 @@ impl Witness {
         log_keys: Vec<VerifierKey>,
         mut cosigners: Vec<VerifierKey>,
         quorum: usize,
-    ) -> Result<Self, NoWitness> {
+    ) -> Result<Self, WitnessKeyError> {
         let is_log_key = |key: &VerifierKey| {
             key.algorithm() == Algorithm::Ed25519 && key.name() == origin.key_name()
         };
         if log_keys.is_empty() || !log_keys.iter().all(is_log_key) {
-            return Err(NoWitness::LogKeys);
+            return Err(WitnessKeyError::LogKeys);
         }
         cosigners.sort();
         cosigners.dedup();
         let cosigns = |key: &VerifierKey| key.algorithm() == Algorithm::CosignatureV1;
         let keys: BTreeSet<_> = cosigners.iter().map(VerifierKey::public_bytes).collect();
         if quorum > keys.len() || keys.len() < cosigners.len() || !cosigners.iter().all(cosigns) {
-            return Err(NoWitness::Cosigners);
+            return Err(WitnessKeyError::Cosigners);
         }
         Ok(Self {
             origin,
@@ -138,13 +138,13 @@ impl Witness {
         last: Option<&LastSeen>,
         request: &AddCheckpoint,
         now: UnixSeconds,
-    ) -> Considered {
+    ) -> WitnessDecision {
         let checkpoint = request.checkpoint.checkpoint();
         let result = self
             .check_signers(&request.checkpoint)
             .and_then(|()| check_growth(last, request));
         match result {
-            Ok(()) => Considered::Cosign {
+            Ok(()) => WitnessDecision::Cosign {
                 checkpoint: checkpoint.clone(),
                 time: now,
                 seen: LastSeen {
@@ -152,7 +152,7 @@ impl Witness {
                     root: checkpoint.root,
                 },
             },
-            Err(decline) => Considered::Decline(decline),
+            Err(decline) => WitnessDecision::Decline(decline),
         }
     }
 
@@ -232,7 +232,7 @@ fn check_growth(last: Option<&LastSeen>, request: &AddCheckpoint) -> Result<(), 
 
 /// Why keys do not make a witness.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
-pub enum NoWitness {
+pub enum WitnessKeyError {
     /// There is none, or one does not sign texts or has another name than the origin.
     #[error(
         "a log needs at least one key, and its keys must sign texts and be named after its origin"

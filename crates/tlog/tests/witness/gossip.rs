@@ -1,7 +1,8 @@
 //! What a node remembers of signed heads, and the evidence that it makes from them.
 
 use tlog::witness::gossip::{
-    Comparison, Contradiction, EvidenceError, Gossip, HEADS_A_SIGNER, Heads, NodeKeys, Stand,
+    Comparison, Contradiction, EvidenceError, Gossip, HEADS_A_SIGNER, Heads, MajorityStatus,
+    NodeKeys,
 };
 use tlog::{
     Checkpoint, CosignerKey, Hash, KeyName, Origin, SignedCheckpoint, SignerKey, TreeSize,
@@ -145,9 +146,9 @@ fn the_logs_own_key_accuses_nobody() {
     assert!(nodes.iter().all(|node| !gossip.is_equivocator(node)));
     // A node that has the key lies, so a majority must actually agree. No majority has outvoted
     // this node.
-    assert_eq!(gossip.stand(3, now), Stand::InDoubt);
+    assert_eq!(gossip.stand(3, now), MajorityStatus::InDoubt);
     gossip.note(3, Comparison::Agrees, now);
-    assert_eq!(gossip.stand(3, now), Stand::Sound);
+    assert_eq!(gossip.stand(3, now), MajorityStatus::Sound);
 }
 
 #[test]
@@ -186,13 +187,13 @@ fn a_head_is_compared_once_the_own_tree_reaches_it() {
     assert_eq!(gossip.due(TreeSize::new(8)), []);
     let due = gossip.due(TreeSize::new(9));
     assert_eq!(due, [far]);
-    assert_eq!(gossip.stand(3, now), Stand::Sound);
+    assert_eq!(gossip.stand(3, now), MajorityStatus::Sound);
     let own = head(9, "y", &[3]);
     let heard = gossip.hear(&nodes, Some(&own), &due[0], now).unwrap();
     assert_eq!(heard.own, Some(Comparison::Differs));
     assert_eq!(gossip.due(TreeSize::new(99)), []);
     // Two nodes signed another root than this node's own.
-    assert_eq!(gossip.stand(3, now), Stand::Outvoted);
+    assert_eq!(gossip.stand(3, now), MajorityStatus::Outvoted);
 }
 
 #[test]

@@ -3,7 +3,7 @@
 
 use proptest::prelude::*;
 use tlog::witness::LastSigned;
-use tlog::witness::gate::{Asked, Clocks, Decision, MAX_LEAD_SECONDS, OwnRoots, consider};
+use tlog::witness::gate::{Clocks, Decision, MAX_LEAD_SECONDS, OwnRoots, ProposedHead, consider};
 use tlog::{Frontier, Hash, TreeSize, UnixSeconds, leaf_hash};
 
 /// Leaves in the largest tree.
@@ -61,7 +61,7 @@ fn ask(moment: &Moment, last: Option<&LastSigned>, histories: &[Vec<Hash>; 2]) -
     let last_size = last.map(|last| usize::try_from(last.size.get()).unwrap());
     consider(
         last,
-        &Asked {
+        &ProposedHead {
             size: size(moment.size),
             root: histories[moment.asked][moment.size],
         },

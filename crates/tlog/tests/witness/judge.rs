@@ -2,8 +2,8 @@
 
 use proptest::prelude::*;
 use tlog::witness::{
-    AddCheckpoint, Considered, Decline, LastSeen, MAX_REQUEST_BYTES, NoWitness, RequestError,
-    Witness,
+    AddCheckpoint, Decline, LastSeen, MAX_REQUEST_BYTES, RequestError, Witness, WitnessDecision,
+    WitnessKeyError,
 };
 use tlog::{
     Checkpoint, ConsistencyProof, CosignerKey, Frontier, Hash, KeyName, LeafHash, Nodes, Origin,
@@ -109,8 +109,8 @@ fn signed(checkpoint: &Checkpoint, nodes: &[&str]) -> SignedCheckpoint {
 
 fn declined(last: Option<&LastSeen>, request: &AddCheckpoint) -> Decline {
     match witness().consider(last, request, NOW) {
-        Considered::Decline(decline) => decline,
-        signed @ Considered::Cosign { .. } => panic!("{signed:?}"),
+        WitnessDecision::Decline(decline) => decline,
+        signed @ WitnessDecision::Cosign { .. } => panic!("{signed:?}"),
     }
 }
 
@@ -122,7 +122,7 @@ fn a_tree_that_grows_is_cosigned() {
         .checkpoint
         .checkpoint()
         .clone();
-    let cosign = Considered::Cosign {
+    let cosign = WitnessDecision::Cosign {
         checkpoint,
         time: NOW,
         seen: tree.seen(9),
@@ -221,7 +221,7 @@ fn a_second_history_is_refused_wherever_it_forks() {
         for old in 1..9 {
             let request = forged.request(old, nodes);
             let considered = witness().consider(Some(&honest.seen(old)), &request, NOW);
-            let refused = considered == Considered::Decline(Decline::Inconsistent);
+            let refused = considered == WitnessDecision::Decline(Decline::Inconsistent);
             assert_eq!(refused, fork < old, "fork at {fork}, seen {old}");
         }
     }
@@ -245,7 +245,7 @@ fn a_proof_where_there_is_nothing_to_prove_is_refused() {
     let mut empty = Tree::new(0, 0).request(0, nodes);
     let considered = witness().consider(None, &empty, NOW);
     assert!(
-        matches!(considered, Considered::Cosign { .. }),
+        matches!(considered, WitnessDecision::Cosign { .. }),
         "{considered:?}"
     );
     let mut checkpoint = empty.checkpoint.checkpoint().clone();
@@ -262,23 +262,26 @@ fn keys_that_make_no_witness_are_refused() {
         Witness::new(origin(), log_keys, cosigners, quorum).map(|_| ())
     };
     assert_eq!(new(vec![key("n1")], vec![node("n1")], 1), Ok(()));
-    assert_eq!(new(vec![], vec![node("n1")], 1), Err(NoWitness::LogKeys));
+    assert_eq!(
+        new(vec![], vec![node("n1")], 1),
+        Err(WitnessKeyError::LogKeys)
+    );
     assert_eq!(
         new(vec![node("n1")], vec![node("n1")], 1),
-        Err(NoWitness::LogKeys)
+        Err(WitnessKeyError::LogKeys)
     );
     let other = SignerKey::from_seed(KeyName::parse("other").unwrap(), seed("n1"));
     assert_eq!(
         new(vec![other.verifier().clone()], vec![], 0),
-        Err(NoWitness::LogKeys)
+        Err(WitnessKeyError::LogKeys)
     );
     assert_eq!(
         new(vec![key("n1")], vec![key("n1")], 1),
-        Err(NoWitness::Cosigners)
+        Err(WitnessKeyError::Cosigners)
     );
     assert_eq!(
         new(vec![key("n1")], vec![node("n1"), node("n1")], 2),
-        Err(NoWitness::Cosigners)
+        Err(WitnessKeyError::Cosigners)
     );
     let alias = CosignerKey::from_seed(KeyName::parse("another-name").unwrap(), seed("n1"));
     assert_eq!(
@@ -287,7 +290,7 @@ fn keys_that_make_no_witness_are_refused() {
             vec![node("n1"), alias.verifier().clone()],
             2
         ),
-        Err(NoWitness::Cosigners),
+        Err(WitnessKeyError::Cosigners),
         "one key under two names is one node"
     );
 }

@@ -4,7 +4,7 @@
 use std::path::{Path, PathBuf};
 
 use serde_json::Value;
-use tlog::witness::{AddCheckpoint, Considered, Decline, LastSeen, RequestError, Witness};
+use tlog::witness::{AddCheckpoint, Decline, LastSeen, RequestError, Witness, WitnessDecision};
 use tlog::{Algorithm, CheckpointError, KeyName, NoteError, Origin, UnixSeconds, VerifierKey};
 
 /// The vectors next to the checkout, or below `TALLY_SHARED`.
@@ -49,14 +49,14 @@ fn nine_requests_of_another_log_are_answered_as_there() {
         };
         assert_eq!(request.to_bytes(), body);
         match witness.consider(last.as_ref(), &request, UnixSeconds::new(1)) {
-            Considered::Cosign {
+            WitnessDecision::Cosign {
                 checkpoint, seen, ..
             } => {
                 assert_eq!((seen.size, seen.root), (checkpoint.size, checkpoint.root));
                 last = Some(seen);
                 answers.push(200);
             }
-            Considered::Decline(decline) => {
+            WitnessDecision::Decline(decline) => {
                 if let Decline::Conflict { seen } = decline {
                     assert_eq!(Some(seen), last.map(|last| last.size));
                 }

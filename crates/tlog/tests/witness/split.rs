@@ -11,8 +11,10 @@ use std::time::Duration;
 
 use proptest::prelude::*;
 use tlog::witness::LastSigned;
-use tlog::witness::gate::{Asked, Clocks, Decision, OwnRoots, consider};
-use tlog::witness::gossip::{Beginning, Comparison, Contradiction, Gossip, NodeKeys, Stand};
+use tlog::witness::gate::{Clocks, Decision, OwnRoots, ProposedHead, consider};
+use tlog::witness::gossip::{
+    Comparison, Contradiction, Gossip, MajorityStatus, NodeKeys, TreePrefix,
+};
 use tlog::{
     Checkpoint, CosignerKey, Hash, KeyName, LeafHash, Nodes, Origin, SignatureLine,
     SignedCheckpoint, SignerKey, TreeSize, UnixSeconds, VerifierKey, leaf_hash, node_hash,
@@ -156,14 +158,14 @@ impl Node {
     }
 
     fn signs(&self, now: u64) -> bool {
-        !self.stopped && self.gossip.stand(3, Duration::from_millis(now)) == Stand::Sound
+        !self.stopped && self.gossip.stand(3, Duration::from_millis(now)) == MajorityStatus::Sound
     }
 
     fn cosign(&mut self, checkpoint: &Checkpoint, now: u64) -> Option<SignatureLine> {
         if !self.signs(now) {
             return None;
         }
-        let asked = Asked {
+        let asked = ProposedHead {
             size: checkpoint.size,
             root: checkpoint.root,
         };
@@ -219,7 +221,7 @@ impl Node {
         let (to, larger) = self.published.last_key_value()?;
         let proof = prove_consistency(self.history.as_ref(), from, *to).ok()?;
         let root = self.root(from)?;
-        Contradiction::across(&keys(self.logs), head, Beginning { root, proof }, larger)
+        Contradiction::across(&keys(self.logs), head, TreePrefix { root, proof }, larger)
     }
 
     /// The heads that it sends to another node: the last one it signed, and the newest published
@@ -249,7 +251,8 @@ impl Node {
             {
                 self.gossip.note(from, own, at);
             }
-            if heard.own == Some(Comparison::Differs) && self.gossip.stand(3, at) == Stand::Outvoted
+            if heard.own == Some(Comparison::Differs)
+                && self.gossip.stand(3, at) == MajorityStatus::Outvoted
             {
                 self.stopped = true;
             }

@@ -135,7 +135,7 @@ fn contradicts_itself(seed: u64, order: WriteOrder) -> bool {
             let branch = if size.get() < 4 { 0 } else { branch };
             tlog::sha256(&[size.get().to_be_bytes(), branch.to_be_bytes()].concat())
         };
-        let tree = Asked {
+        let tree = ProposedHead {
             size,
             root: root(size),
         };

@@ -10,7 +10,7 @@ use proto::warning::Code;
 use receipt::Leaf;
 use receipt::leaf::Scope;
 use results::canvass::PaperStates;
-use results::{Announcement, Shown, Summary};
+use results::{Announcement, Summary, Visibility};
 
 use super::warnings::{WarningList, warning};
 use super::{certified_totals, count, scope_name};
@@ -82,7 +82,7 @@ impl<T: Tables> WarningList<'_, T> {
     fn check_certified_figures(&mut self) -> Result<(), Fault> {
         let mut doubtful_units = BTreeSet::new();
         let mut messages = Vec::new();
-        for summary in Summary::of_contests(&self.view(), Shown::Everything)? {
+        for summary in Summary::of_contests(&self.view(), Visibility::Everything)? {
             let ranking = summary.ranking();
             let units = ranking.iter().flat_map(Ranking::being_checked);
             let names: Vec<String> = units.map(|unit| unit.name.clone()).collect();
@@ -121,7 +121,7 @@ impl<T: Tables> WarningList<'_, T> {
         let Some(rules) = self.view().shared_rules()? else {
             return Ok(());
         };
-        let outcomes = Announcement::of_contests(&self.view(), Shown::Everything)?;
+        let outcomes = Announcement::of_contests(&self.view(), Visibility::Everything)?;
         let names = outcomes.iter().filter(|it| it.can_change).map(|it| {
             let contest = it.contest.and_then(|id| rules.part(id)?.contest());
             contest.map_or_else(|| rules.title().to_owned(), |it| it.name.clone())
@@ -164,7 +164,7 @@ impl<T: Tables> WarningList<'_, T> {
         let mut reviews = self.before.under_review;
         let requested = items.iter().filter(|it| it.kind == ItemKind::Review);
         for id in requested.filter_map(|it| UnitId::parse(it.unit.as_deref()?).ok()) {
-            if let Standing::Received | Standing::Verified = self.view().standing(&id)? {
+            if let Standing::ReportedOnce | Standing::Confirmed = self.view().standing(&id)? {
                 reviews = reviews.saturating_add(1);
             }
         }

@@ -283,7 +283,7 @@ fn effect_of_a_void_has_the_totals_and_the_headline() {
     let (unit, _) = night.precinct();
     let void = night.void(&unit);
     let effect = night.sign(&void, Role::Registrar);
-    let after = Summary::read(&View::new(&night.state), Shown::Everything);
+    let after = Summary::read(&View::new(&night.state), Visibility::Everything);
     let headline = after.unwrap().unwrap().ranking().unwrap().headline_text();
     assert!(!effect.totals.is_empty());
     assert_eq!(

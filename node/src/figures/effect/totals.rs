@@ -6,10 +6,10 @@
 
 use std::collections::BTreeMap;
 
-use caucus::{Basis, GroupId, Line, Ranking, Results, Rules, Sde, Seat, UnitId};
+use caucus::{Basis, GroupId, Line, Ranking, Results, Rules, Score, Seat, UnitId};
 use ledger::{Fault, Tables, View};
 use proto::v1::{ActEffect, LeadEffect, TotalEffect};
-use results::{Shown, Summary};
+use results::{Summary, Visibility};
 
 use crate::figures::{DECIMALS, summary};
 
@@ -30,7 +30,7 @@ pub(super) fn compare<B: Tables, A: Tables>(
         return Ok(());
     };
     let unit = &unit_view.unit;
-    let summary_pair = summaries(Shown::Everything, before, after)?;
+    let summary_pair = summaries(Visibility::Everything, before, after)?;
     effect.totals = changed_totals(&rules, [&old, &new], &summary_pair);
     let [old, new] = summary_pair;
     let county = roster.county_of(unit);
@@ -53,11 +53,11 @@ pub(super) fn compare<B: Tables, A: Tables>(
     Ok(())
 }
 
-/// Adds every contest's summary: of the published figures, or with [`Shown::Everything`] of all reports. With contests
+/// Adds every contest's summary: of the published figures, or with [`Visibility::Everything`] of all reports. With contests
 /// it adds their totals and leaders too, also those that stay.
 pub(super) fn list_contests<B: Tables, A: Tables>(
     effect: &mut ActEffect,
-    visibility: Shown,
+    visibility: Visibility,
     before: &View<'_, B>,
     after: &View<'_, A>,
 ) -> Result<(), Fault> {
@@ -88,7 +88,7 @@ pub(super) fn list_contests<B: Tables, A: Tables>(
 }
 
 fn summaries<B: Tables, A: Tables>(
-    visibility: Shown,
+    visibility: Visibility,
     before: &View<'_, B>,
     after: &View<'_, A>,
 ) -> Result<[Vec<Summary>; 2], Fault> {
@@ -155,7 +155,7 @@ fn changed_totals(
             [&old, &new].map(|(results, national)| {
                 let mut rows = results.statewide.iter();
                 let row = rows.find(|row| row.group.as_ref() == Some(&group.id));
-                let total = row.map_or_else(Sde::zero, |row| row.sde.clone());
+                let total = row.map_or_else(Score::zero, |row| row.sde.clone());
                 let delegates = national.get(&group.id).copied().unwrap_or(0);
                 (total.decimal(decimals), delegates)
             });

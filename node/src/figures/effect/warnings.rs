@@ -6,7 +6,7 @@ use ledger::{Fault, Release, RuleLevel, Tables, View};
 use proto::v1::{ActEffect, NightState, Warning};
 use proto::warning::Code;
 use receipt::Leaf;
-use receipt::leaf::{Amendment, Answered, CertifiedTotals, Decision, Gate, Role, Scope};
+use receipt::leaf::{Answered, CertifiedTotals, Decision, Gate, Role, RosterEdit, Scope};
 use results::{Moment, Official};
 use tlog::LeafIndex;
 
@@ -296,7 +296,7 @@ impl<T: Tables> WarningList<'_, T> {
             self.add(Code::HidesCertified, text);
         }
         if let Leaf::Roster(change) = self.leaf
-            && let Amendment::Merge { from, into, .. } = &change.amendment
+            && let RosterEdit::Merge { from, into, .. } = &change.amendment
             && let Some(unit) = effect.units.iter().find(|it| it.unit == into.as_str())
             && unit.report_before > 0
         {

@@ -5,7 +5,8 @@ use std::sync::Arc;
 
 use crate::telemetry::DeskAccess;
 use headquarters::{
-    Act, Answer, Command, Headquarters, NewSession, PersonNumber, Refusal, SecretHash, SignInWith,
+    Command, DeskAction, DeskReply, Headquarters, NewSession, PersonNumber, Refusal, SecretHash,
+    SignInWith,
 };
 use ledger::{Fault, Tables};
 
@@ -16,7 +17,7 @@ use crate::headquarters::work;
 pub(super) async fn log_command(
     core: &Arc<Core>,
     command: Command,
-    answer: &Answer,
+    answer: &DeskReply,
     caller: Option<PersonNumber>,
 ) {
     let Some(event) = event_of(&command, answer) else {
@@ -24,8 +25,8 @@ pub(super) async fn log_command(
     };
     let card = work::read(core, move |hq| card_number(hq, &command)).await;
     let reason = match answer {
-        Answer::Refused(refusal) => Some(refusal.code()),
-        Answer::Done { .. } => None,
+        DeskReply::Refused(refusal) => Some(refusal.code()),
+        DeskReply::Done { .. } => None,
     };
     let is_supervised = !matches!(event, DeskAccess::SignedIn | DeskAccess::Refused);
     let supervisor = caller.filter(|_| is_supervised);
@@ -52,7 +53,7 @@ pub(super) fn log_event(
     core.metrics.desk_access.increment(event);
 }
 
-fn event_of(command: &Command, answer: &Answer) -> Option<DeskAccess> {
+fn event_of(command: &Command, answer: &DeskReply) -> Option<DeskAccess> {
     let signs_in = matches!(
         command,
         Command::SignIn { .. }
@@ -61,12 +62,12 @@ fn event_of(command: &Command, answer: &Answer) -> Option<DeskAccess> {
             | Command::VouchedSignIn { .. }
     );
     match (answer, command.session_act().map(|(_, act)| act)) {
-        (Answer::Refused(Refusal::Malformed { .. }), _) => None,
-        (Answer::Refused(_), _) => signs_in.then_some(DeskAccess::Refused),
-        (Answer::Done { .. }, Some(Act::Admit { .. })) => Some(DeskAccess::Admitted),
-        (Answer::Done { .. }, Some(Act::Unlock { .. })) => Some(DeskAccess::Unlocked),
-        (Answer::Done { .. }, Some(Act::Dismiss { .. })) => Some(DeskAccess::Dismissed),
-        (Answer::Done { .. }, _) => signs_in.then_some(DeskAccess::SignedIn),
+        (DeskReply::Refused(Refusal::Malformed { .. }), _) => None,
+        (DeskReply::Refused(_), _) => signs_in.then_some(DeskAccess::Refused),
+        (DeskReply::Done { .. }, Some(DeskAction::Admit { .. })) => Some(DeskAccess::Admitted),
+        (DeskReply::Done { .. }, Some(DeskAction::Unlock { .. })) => Some(DeskAccess::Unlocked),
+        (DeskReply::Done { .. }, Some(DeskAction::Dismiss { .. })) => Some(DeskAccess::Dismissed),
+        (DeskReply::Done { .. }, _) => signs_in.then_some(DeskAccess::SignedIn),
     }
 }
 
@@ -86,7 +87,9 @@ fn card_number<T: Tables>(
             SignInWith::Card { key, .. } => holder(Some(key), &SecretHash::of_card("")),
             SignInWith::SecurityKey { person } => Ok(Some(*person)),
         },
-        (None, Some((_, Act::Unlock { person } | Act::Dismiss { person }))) => Ok(Some(person)),
+        (None, Some((_, DeskAction::Unlock { person } | DeskAction::Dismiss { person }))) => {
+            Ok(Some(person))
+        }
         // An admitted person gets the next number.
         (None, _) => Ok(hq.people()?.iter().map(|it| it.number).max()),
     }

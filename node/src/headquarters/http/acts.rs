@@ -9,8 +9,8 @@ use axum::extract::State;
 use axum::http::{Extensions, HeaderMap, StatusCode};
 use axum::response::Response;
 use headquarters::{
-    Act, Answer, Command, DeskRequest, KeyStatus, Person, PersonNumber, Refusal, SecretHash,
-    SecurityKey, Touch,
+    Command, DeskAction, DeskReply, DeskRequest, KeyAssertion, KeyStatus, Person, PersonNumber,
+    Refusal, SecretHash, SecurityKey,
 };
 use receipt::VoucherCode;
 use serde::Serialize;
@@ -92,13 +92,13 @@ pub(crate) async fn act(
         *source = Some(SecretHash::of_source(&caller.source.to_string()));
     }
     match execute(&core, command).await? {
-        Answer::Done { item } => {
+        DeskReply::Done { item } => {
             if caller.lane == Lane::Desk {
                 core.admission.record_authenticity(&caller, true);
             }
             desk_response(&core, &cache, session, caller_kind, item).await
         }
-        Answer::Refused(refusal) => {
+        DeskReply::Refused(refusal) => {
             if refusal == Refusal::BadSignature {
                 core.admission.record_authenticity(&caller, false);
             }
@@ -109,22 +109,25 @@ pub(crate) async fn act(
 
 /// Brings a command to its answer, and logs who got access. A person whose key was revoked can only leave, or offer
 /// another key. One registrar can make a card, so a card must be admitted before it removes a waiting emergency stop.
-async fn execute(core: &Arc<Core>, command: Command) -> Result<Answer, Problem> {
+async fn execute(core: &Arc<Core>, command: Command) -> Result<DeskReply, Problem> {
     let mut author = None;
     if let Some((session, act)) = command.session_act()
         && let Some((person, key_status)) = desk_user::person_and_key_status(core, session).await?
     {
-        let needs_valid_key = !matches!(act, Act::Stay | Act::SignOut | Act::OfferKey { .. });
+        let needs_valid_key = !matches!(
+            act,
+            DeskAction::Stay | DeskAction::SignOut | DeskAction::OfferKey { .. }
+        );
         if needs_valid_key && key_status == KeyStatus::Revoked {
-            return Ok(Answer::Refused(Refusal::Dismissed));
+            return Ok(DeskReply::Refused(Refusal::Dismissed));
         }
-        if matches!(act, Act::DropProposal { .. }) && key_status != KeyStatus::InForce {
-            return Ok(Answer::Refused(Refusal::NotYours));
+        if matches!(act, DeskAction::DropProposal { .. }) && key_status != KeyStatus::InForce {
+            return Ok(DeskReply::Refused(Refusal::NotYours));
         }
         author = Some(person.number);
     }
     let answer = work::submit(core, &command).await?;
-    if matches!(answer, Answer::Done { .. }) {
+    if matches!(answer, DeskReply::Done { .. }) {
         // The leader has recorded the action. This waits until this node has applied it as well, so that the answer
         // shows it.
         let _ = barrier::wait(core).await;
@@ -228,10 +231,10 @@ async fn to_command(
             let key = challenges.accept_key(&new_key, Instant::now());
             let key = key.ok_or_else(security_key_error)?;
             let credential = serde_json::to_string(&key).unwrap_or_default();
-            session_command(session, Act::AddSecurityKey { credential })?
+            session_command(session, DeskAction::AddSecurityKey { credential })?
         }
         // Security keys can only be added with [`DeskRequest::AddKey`], because a node must check them first.
-        DeskRequest::Act(Act::AddSecurityKey { .. })
+        DeskRequest::Act(DeskAction::AddSecurityKey { .. })
         | DeskRequest::Card { .. }
         | DeskRequest::FindCode { .. }
         | DeskRequest::Challenge { .. } => {
@@ -253,7 +256,7 @@ async fn check_security_key(
     core: &Arc<Core>,
     challenges: &Challenges,
     number: PersonNumber,
-    assertion: &Touch,
+    assertion: &KeyAssertion,
 ) -> Result<(), Problem> {
     let keys = security_keys(core, number).await?;
     let has_answered = |key| challenges.verify_assertion(assertion, key, Instant::now());
@@ -289,7 +292,10 @@ fn security_key_error() -> Problem {
 }
 
 /// The command for an action of a signed-in person.
-fn session_command(session: Option<SecretHash>, act: Act) -> Result<CommandWithSession, Problem> {
+fn session_command(
+    session: Option<SecretHash>,
+    act: DeskAction,
+) -> Result<CommandWithSession, Problem> {
     let session = session.ok_or(Refusal::SignedOut)?;
     let command = Command::Act {
         session: session.clone(),

@@ -5,7 +5,7 @@ use std::sync::Arc;
 use axum::extract::State;
 use axum::http::{HeaderMap, StatusCode};
 use axum::response::Response;
-use ledger::Reach;
+use ledger::ReadAccess;
 use receipt::leaf::Role;
 use tlog::{SignedNote, VerifierKey};
 
@@ -43,7 +43,7 @@ pub(super) async fn is_registrar(core: &Arc<Core>, headers: &HeaderMap) -> Resul
         let keys = view.keys_named(Role::Registrar, line.name.as_str())?;
         let is_signer = |key: &String| VerifierKey::parse(key).is_ok_and(|key| key.claims(line));
         Ok(keys.iter().any(is_signer)
-            && view.reach_of(&request, core.clock.seconds())? == Some(Reach::Everything))
+            && view.reach_of(&request, core.clock.seconds())? == Some(ReadAccess::Everything))
     });
     Ok(checking.await?)
 }

@@ -11,7 +11,7 @@ use caucus::{CountyId, UnitId};
 use ledger::{Fault, Overlay, Release, Tables, View, as_if_decided};
 use proto::v1::GetEffectRequest;
 use receipt::leaf::Scope;
-use results::Shown;
+use results::Visibility;
 use serde::Serialize;
 use tlog::b64;
 
@@ -34,7 +34,7 @@ pub(crate) async fn preview(
     let reading = core.read_tables(ReadPriority::High, move |core, tables| {
         let overlay = proposal.apply(tables)?;
         let view = View::new(&overlay).of_contest(contest);
-        snapshot::read(core, &view, Detail::Areas, Shown::Released)
+        snapshot::read(core, &view, Detail::Areas, Visibility::Released)
     });
     Ok(response::json(&cacheable_json(&reading.await?)))
 }

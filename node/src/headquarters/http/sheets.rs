@@ -66,7 +66,7 @@ pub(crate) async fn list(
             people.sort_unstable();
             people.dedup();
             let standing = sheet.and_then(|sheet| sheet.standing);
-            let standing = standing.unwrap_or(Standing::Silent);
+            let standing = standing.unwrap_or(Standing::NotReported);
             SheetRow {
                 unit: UnitRow::new(&roster, unit, standing),
                 since: sheet.map(|sheet| sheet.since).filter(|since| *since > 0),

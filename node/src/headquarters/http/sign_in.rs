@@ -4,7 +4,7 @@
 use std::sync::Arc;
 
 use headquarters::{
-    Command, NewSession, Person, PersonNumber, Refusal, Role, SecretHash, SignInWith, Touch,
+    Command, KeyAssertion, NewSession, Person, PersonNumber, Refusal, Role, SecretHash, SignInWith,
     is_trivial_pin, parse_signed_text,
 };
 use receipt::VoucherCode;
@@ -46,7 +46,10 @@ pub(super) async fn with_card(
 }
 
 /// The command for a security key, and the session that it starts.
-pub(super) fn with_security_key(text: String, touch: Touch) -> Result<CommandWithSession, Problem> {
+pub(super) fn with_security_key(
+    text: String,
+    touch: KeyAssertion,
+) -> Result<CommandWithSession, Problem> {
     let sign_in = parse_signed_text::<NewSession>(&text).ok_or(Refusal::BadSignature)?;
     Ok((
         Command::SecurityKeySignIn { text, touch },

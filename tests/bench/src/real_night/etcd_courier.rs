@@ -3,7 +3,7 @@
 use std::time::Duration;
 
 use bytes::Bytes;
-use cluster_client::answer::{Answer, Effect, LeafRef, Outcome, Trouble};
+use cluster_client::answer::{Effect, LeafRef, NodeAnswer, NodeFailure, Outcome};
 use cluster_client::retry::Courier;
 use tlog::{LeafIndex, leaf_hash};
 use tonic::transport::Channel;
@@ -23,19 +23,25 @@ impl Courier for EtcdCourier {
     }
 
     /// Stores the note under its hash. The answer of a put stands in for a receipt.
-    async fn carry(&self, node: usize, note: &[u8], patience: Duration) -> Result<Answer, Trouble> {
+    async fn carry(
+        &self,
+        node: usize,
+        note: &[u8],
+        patience: Duration,
+    ) -> Result<NodeAnswer, NodeFailure> {
         let channel = self.0.get(node).cloned();
-        let channel = channel.ok_or_else(|| Trouble::Unreachable("no such member".to_owned()))?;
+        let channel =
+            channel.ok_or_else(|| NodeFailure::Unreachable("no such member".to_owned()))?;
         let hash = leaf_hash(note);
         let request = PutRequest {
             key: hash.to_hex().into(),
             value: Bytes::copy_from_slice(note),
         };
         let put = tokio::time::timeout(patience + GRACE, etcd_api::put(channel, request));
-        let answer = put.await.map_err(|_elapsed| Trouble::TimedOut)?;
-        answer.map_err(|status| Trouble::Unavailable(status.message().to_owned()))?;
+        let answer = put.await.map_err(|_elapsed| NodeFailure::TimedOut)?;
+        answer.map_err(|status| NodeFailure::Unavailable(status.message().to_owned()))?;
         let index = LeafIndex::new(0);
-        Ok(Answer {
+        Ok(NodeAnswer {
             outcome: Outcome::Recorded {
                 effect: Effect::Recorded,
                 leaf: LeafRef { index, hash },

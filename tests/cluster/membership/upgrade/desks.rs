@@ -10,7 +10,7 @@ use cluster_client::clock::Clock as _;
 use cluster_client::desks::Desks;
 use cluster_client::random::SystemRandom;
 use cluster_client::sheet::Sheet;
-use headquarters::{Act, Ending, ItemId, Queue, Role, Wish};
+use headquarters::{ChairRequestKind, DeskAction, Ending, ItemId, Queue, Role};
 use receipt::Leaf;
 use receipt::leaf::{Attest, Channel};
 use tests::cluster::beside_this_program;
@@ -163,7 +163,7 @@ impl<'a> Shift<'a> {
     async fn take_call(&self, typist: &Person) -> (UnitId, ItemId) {
         self.stage.report(self.unit_index()).await.unwrap();
         let (unit, _) = self.stage.unit(self.unit_index()).unwrap();
-        let wish = Wish::Call {
+        let wish = ChairRequestKind::Call {
             phone: "515 555 0100".to_owned(),
             caller: "the chair".to_owned(),
         };
@@ -175,7 +175,7 @@ impl<'a> Shift<'a> {
         assert_eq!(call.unit, Some(unit.to_string()));
         let item = call.id;
         let cells = self.cells();
-        typist.act(Act::Keep { item, cells }).await.unwrap();
+        typist.act(DeskAction::Keep { item, cells }).await.unwrap();
         (unit, item)
     }
 
@@ -209,11 +209,11 @@ impl<'a> Shift<'a> {
         listener: &Person,
         note: &SignedNote,
     ) {
-        let desk = typist.act(Act::Listen { item }).await.unwrap();
+        let desk = typist.act(DeskAction::Listen { item }).await.unwrap();
         assert_eq!(desk.item.unwrap().typed.unwrap().cells, self.cells());
         let listening = listener.next(Queue::Calls).await.unwrap().item.unwrap();
         let text = String::from_utf8(note.bytes().to_vec()).unwrap();
-        let read = |item, note| Act::Read {
+        let read = |item, note| DeskAction::Read {
             item,
             figures: self.cells(),
             note,
@@ -224,10 +224,10 @@ impl<'a> Shift<'a> {
         let sent = self.stage.desk.send(note).await.unwrap();
         let leaf = sent.receipted().unwrap().receipt.leaf_hash().to_hex();
         let ending = Ending::Recorded { leaf };
-        let ended = typist.act(Act::End { item, ending }).await.unwrap();
+        let ended = typist.act(DeskAction::End { item, ending }).await.unwrap();
         assert_eq!(ended.item, None);
         for person in [typist, listener] {
-            person.act(Act::SignOut).await.unwrap();
+            person.act(DeskAction::SignOut).await.unwrap();
         }
     }
 

@@ -19,7 +19,7 @@ use super::save::save;
 use crate::cli::administrator::log_monitor::LogMonitor;
 use crate::cli::administrator::repeat::{RunStats, SharedStats, gauge, repeat};
 use crate::cli::shared::args::NetworkAndBundleFlags;
-use crate::cli::shared::{Exit, OrFail, Outcome, Output, ReadKeyFlag, listener, trust, warn};
+use crate::cli::shared::{CliResult, Exit, OrFail, Output, ReadKeyFlag, listener, trust, warn};
 
 /// The beginning and end of a backup's name. The time of the backup is between them.
 const NAME_AFFIXES: (&str, &str) = ("tally-", ".tar");
@@ -55,7 +55,7 @@ pub(crate) struct KeepBackups {
 }
 
 impl KeepBackups {
-    pub(super) async fn run(self, output: Output) -> Outcome {
+    pub(super) async fn run(self, output: Output) -> CliResult {
         let what = format!("cannot write to `{}`", self.to.display());
         fs::create_dir_all(&self.to).or_fail(Exit::Usage, what)?;
         let mut saved_names = Vec::new();
@@ -82,7 +82,7 @@ impl KeepBackups {
 
     /// Saves a backup, removes the oldest ones, and returns the number of leaves. `saved_names` has the names of the backups
     /// that this run has saved, in order.
-    async fn save_once(&self, output: Output, saved_names: &mut Vec<String>) -> Outcome<u64> {
+    async fn save_once(&self, output: Output, saved_names: &mut Vec<String>) -> CliResult<u64> {
         let name = unused_name(&self.to, SystemClock::start().unix());
         let file = self.to.join(&name);
         let (inventory, tree) = save(output, &file, &self.remote, &self.reader).await?;

@@ -3,7 +3,7 @@
 use std::path::PathBuf;
 
 use clap::Args;
-use cluster_client::auditor::backup::{Inventory, Keep};
+use cluster_client::auditor::backup::{FileRetention, Inventory};
 use cluster_client::shell;
 use serde::Serialize;
 use serde_json::Value;
@@ -11,7 +11,7 @@ use serde_json::Value;
 use super::{describe, inventory_json, read_backup, verify_unpacked};
 use crate::cli::administrator::recover::{CopySummary, EvidenceFlags, open_copy};
 use crate::cli::shared::args::BundleFlags;
-use crate::cli::shared::{Outcome, Output, file_io};
+use crate::cli::shared::{CliResult, Output, file_io};
 
 /// Verify a backup, unpack it, and list the leaves that it lacks.
 #[derive(Debug, Args)]
@@ -45,7 +45,7 @@ struct RestoredBackup {
 }
 
 impl RestoreBackup {
-    pub(super) fn run(self, output: Output) -> Outcome {
+    pub(super) fn run(self, output: Output) -> CliResult {
         self.trust.warn_if_short_fingerprint(output);
         let target = file_io::EmptyFolder::require(&self.out)?;
         // Files that were not verified must not stay in the folder.
@@ -66,8 +66,8 @@ impl RestoreBackup {
         })
     }
 
-    fn restore(&self, output: Output) -> Outcome<(Inventory, CopySummary)> {
-        let inventory = read_backup(&self.file, Keep::Durably(&self.out))?;
+    fn restore(&self, output: Output) -> CliResult<(Inventory, CopySummary)> {
+        let inventory = read_backup(&self.file, FileRetention::Durably(&self.out))?;
         verify_unpacked(&self.file, &inventory, &self.out, &self.trust)?;
         let (opened, leaves) = open_copy(&self.trust, Some(&self.out))?;
         let summary = self.evidence.summarize(&leaves, &opened.election, output)?;

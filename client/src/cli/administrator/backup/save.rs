@@ -8,8 +8,8 @@ use clap::Args;
 use cluster_client::auditor;
 use cluster_client::auditor::backup::{Facts, Inventory, WriteError, write};
 use cluster_client::auditor::log::hashes::Hashes;
-use cluster_client::auditor::log::source::Source;
-use cluster_client::auditor::log::verify::judge;
+use cluster_client::auditor::log::source::LogLocation;
+use cluster_client::auditor::log::verify::verify_checkpoint;
 use cluster_client::clock::{Clock as _, SystemClock};
 use proto::v1::NodeStatus;
 use receipt::Election;
@@ -19,7 +19,7 @@ use super::{describe, inventory_json};
 use crate::cli::auditor::log::source::ActivationProof;
 use crate::cli::auditor::log::{archive, source};
 use crate::cli::shared::args::NetworkAndBundleFlags;
-use crate::cli::shared::{Exit, Failure, OrFail, Outcome, Output, ReadKeyFlag, warn};
+use crate::cli::shared::{CliError, CliResult, Exit, OrFail, Output, ReadKeyFlag, warn};
 
 /// A node completes a checkpoint that it has cosigned within a second.
 const CHECKPOINT_TIMEOUT: Duration = Duration::from_millis(1_500);
@@ -49,7 +49,7 @@ pub(crate) struct SaveBackup {
 }
 
 impl SaveBackup {
-    pub(super) async fn run(self, output: Output) -> Outcome {
+    pub(super) async fn run(self, output: Output) -> CliResult {
         let started_at = Instant::now();
         // Asked first, so that reports that arrive meanwhile do not count as lacking.
         let recorded = recorded_leaves(&self.remote).await?;
@@ -82,7 +82,7 @@ impl SaveBackup {
 }
 
 /// The most leaves that a node has recorded. Waits briefly until a checkpoint has them.
-async fn recorded_leaves(remote: &NetworkAndBundleFlags) -> Outcome<u64> {
+async fn recorded_leaves(remote: &NetworkAndBundleFlags) -> CliResult<u64> {
     let connections = remote.network.connect()?;
     let max_size = async |size: fn(&NodeStatus) -> u64| {
         let view = View::fetch(&connections).await;
@@ -104,7 +104,7 @@ pub(super) async fn save(
     out: &Path,
     remote: &NetworkAndBundleFlags,
     reader: &ReadKeyFlag,
-) -> Outcome<(Inventory, Hashes)> {
+) -> CliResult<(Inventory, Hashes)> {
     if out.exists() {
         return Err(save_failure(&WriteError::Exists(out.to_owned())));
     }
@@ -113,7 +113,7 @@ pub(super) async fn save(
     let mut sources = source::sources(output, &[], &remote.network, reader)?;
     // A backup matters most when the majority is lost.
     for source in &mut sources {
-        if let Source::Node { connections, .. } = source {
+        if let LogLocation::Node { connections, .. } = source {
             *connections = connections.local();
         }
     }
@@ -127,9 +127,9 @@ pub(super) async fn save(
         .or_fail(Exit::Invalid, "the log is not valid")?;
     let checkpoint = log_copy
         .checkpoint()
-        .ok_or_else(|| Failure::new(Exit::CannotVerify, "there is no checkpoint yet"))?;
-    let endorsement =
-        judge(checkpoint, &election).or_fail(Exit::Invalid, "its checkpoint is not valid")?;
+        .ok_or_else(|| CliError::new(Exit::CannotVerify, "there is no checkpoint yet"))?;
+    let endorsement = verify_checkpoint(checkpoint, &election)
+        .or_fail(Exit::Invalid, "its checkpoint is not valid")?;
     let facts = Facts {
         election: &election,
         checkpoint: checkpoint.checkpoint(),
@@ -142,13 +142,13 @@ pub(super) async fn save(
 
 /// Sorts the sources by the size of their checkpoints, largest first. Among equal sizes the final level comes first.
 /// Sources without a valid checkpoint come last.
-async fn longest_first(sources: Vec<Source>, election: &Election) -> Vec<Source> {
+async fn longest_first(sources: Vec<LogLocation>, election: &Election) -> Vec<LogLocation> {
     let mut ranked = Vec::with_capacity(sources.len());
     for source in sources {
         let checkpoint = source.checkpoint().await.ok().flatten();
         let rank = checkpoint.and_then(|bytes| {
             let signed = SignedCheckpoint::parse(&bytes).ok()?;
-            let endorsement = judge(&signed, election).ok()?;
+            let endorsement = verify_checkpoint(&signed, election).ok()?;
             Some((
                 signed.checkpoint().size,
                 endorsement.level == receipt::ReceiptLevel::Final,
@@ -160,7 +160,7 @@ async fn longest_first(sources: Vec<Source>, election: &Election) -> Vec<Source>
     ranked.into_iter().map(|(_, source)| source).collect()
 }
 
-fn save_failure(error: &WriteError) -> Failure {
+fn save_failure(error: &WriteError) -> CliError {
     let (exit, advice) = match error {
         WriteError::Exists(_) => (
             Exit::Usage,
@@ -171,7 +171,7 @@ fn save_failure(error: &WriteError) -> Failure {
             "no backup was written; try again, on another disk if this one fails",
         ),
     };
-    Failure::new(exit, "the backup was not saved")
+    CliError::new(exit, "the backup was not saved")
         .caused_by(error)
         .advise(advice)
 }

@@ -6,7 +6,7 @@ use receipt::BuildName;
 use serde_json::json;
 
 use super::members::OrderOptions;
-use crate::cli::shared::{Outcome, Output, warn};
+use crate::cli::shared::{CliResult, Output, warn};
 
 /// Freeze the cluster on the build that the nodes run now; other builds may not take part.
 #[derive(Debug, Args)]
@@ -45,7 +45,7 @@ pub(crate) struct UpgradeCluster {
 }
 
 impl FreezeBuild {
-    pub(crate) async fn run(self, output: Output) -> Outcome {
+    pub(crate) async fn run(self, output: Output) -> CliResult {
         let session = self.options.open(output)?;
         let controls = session.controls()?;
         let unresponsive_nodes = controls.silent_voters().await?;
@@ -65,19 +65,19 @@ impl FreezeBuild {
 }
 
 impl UpgradeCluster {
-    pub(crate) async fn run(self, output: Output) -> Outcome {
+    pub(crate) async fn run(self, output: Output) -> CliResult {
         let session = self.options.open(output)?;
         print_result(output, &session.controls()?.upgrade(self.to).await?)
     }
 }
 
 /// Allows any build again.
-pub(crate) async fn unfreeze(options: OrderOptions, output: Output) -> Outcome {
+pub(crate) async fn unfreeze(options: OrderOptions, output: Output) -> CliResult {
     let session = options.open(output)?;
     print_result(output, &session.controls()?.unfreeze().await?)
 }
 
-fn print_result(output: Output, result: &FreezeResult) -> Outcome {
+fn print_result(output: Output, result: &FreezeResult) -> CliResult {
     for (node, why) in &result.refused {
         warn(&format!("{node} did not save this: {}", why.message));
     }

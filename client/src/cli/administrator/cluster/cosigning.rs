@@ -8,7 +8,7 @@ use serde::Serialize;
 
 use crate::cli::administrator::status::health_exit;
 use crate::cli::shared::args::NetworkFlags;
-use crate::cli::shared::{Outcome, Output};
+use crate::cli::shared::{CliResult, Output};
 
 /// Show which nodes sign the log, why a node does not, and what to do.
 #[derive(Debug, Args)]
@@ -54,7 +54,7 @@ struct SigningNode {
 }
 
 impl ShowCosigning {
-    pub(crate) async fn run(self, output: Output) -> Outcome {
+    pub(crate) async fn run(self, output: Output) -> CliResult {
         let connections = self.network.connect()?;
         let view = View::fetch(&connections).await;
         let summary = CosigningSummary::new(&view);
@@ -110,7 +110,7 @@ impl CosigningSummary {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use cluster_client::answer::Trouble;
+    use cluster_client::answer::NodeFailure;
     use cluster_client::connection::NodeAddress;
 
     #[test]
@@ -138,7 +138,7 @@ mod tests {
         };
         let address = NodeAddress::parse("127.0.0.1:1").unwrap();
         let answers = [signs, stopped, fast].map(Ok).into_iter();
-        let answers = answers.chain([Err(Trouble::TimedOut)]);
+        let answers = answers.chain([Err(NodeFailure::TimedOut)]);
         let nodes = answers.map(|answer| (address.clone(), answer)).collect();
         let text = CosigningSummary::new(&View { nodes }).text();
         let expected = "\

@@ -8,7 +8,7 @@ use clap::Args;
 use cluster_client::clock::SystemClock;
 use cluster_client::connection::Connections;
 
-use crate::cli::shared::{Exit, Failure, Outcome, Output, warn};
+use crate::cli::shared::{CliError, CliResult, Exit, Output, warn};
 
 /// How long a node that has just started, or a new leader, may take to count.
 const SETTLE_TIMEOUT: Duration = Duration::from_secs(3);
@@ -30,7 +30,7 @@ impl MajorityGuard {
         connections: &Connections,
         loss: Loss,
         ids: &[String],
-    ) -> Outcome<()> {
+    ) -> CliResult<()> {
         let poll = async || {
             let Some(voters) = Voters::of(&View::fetch_with_self_test(connections).await) else {
                 return Err(None);
@@ -57,7 +57,7 @@ impl MajorityGuard {
                 "start, resume or fix the other node first; --force goes on, and stops reporting"
             }
         };
-        let failure = Failure::new(Exit::Unhealthy, format!("{what}; nothing was changed"));
+        let failure = CliError::new(Exit::Unhealthy, format!("{what}; nothing was changed"));
         Err(failure.why(voters).advise(advice))
     }
 }
@@ -67,7 +67,7 @@ pub(super) async fn undo_drain_if_unsafe(
     output: Output,
     controls: &Controls<'_>,
     id: &str,
-) -> Outcome<()> {
+) -> CliResult<()> {
     let poll = async || match Voters::of(&View::fetch_with_self_test(controls.connections).await) {
         Some(voters) if voters.has_healthy_majority() => Ok(()),
         voters => Err(voters),
@@ -81,7 +81,7 @@ pub(super) async fn undo_drain_if_unsafe(
     let why = voters.map_or_else(|| "no node leads".to_owned(), |it| it.describe_as(noun));
     let advice =
         "first fix the faults in `tally status`; --force drains it, and can stop reporting";
-    Err(Failure::new(Exit::Unhealthy, what).why(why).advise(advice))
+    Err(CliError::new(Exit::Unhealthy, what).why(why).advise(advice))
 }
 
 /// The word for the nodes that vote. On a caucus night voters are people, so only JSON keeps that word.

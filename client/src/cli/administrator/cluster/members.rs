@@ -20,7 +20,7 @@ use crate::cli::shared::args::NetworkAndBundleFlags;
 use crate::cli::shared::secrets::Passphrases;
 use crate::cli::shared::signing_session::ReasonFlag;
 use crate::cli::shared::{
-    Advise, Exit, Failure, OrFail, Outcome, Output, trust, warn, without_nulls,
+    Advise, CliError, CliResult, Exit, OrFail, Output, trust, warn, without_nulls,
 };
 
 /// How long the voters may take to show the effect of an order.
@@ -55,7 +55,7 @@ pub(crate) struct OrderSession {
 }
 
 impl OrderOptions {
-    pub(crate) fn open(&self, output: Output) -> Outcome<OrderSession> {
+    pub(crate) fn open(&self, output: Output) -> CliResult<OrderSession> {
         let keys = self.passphrases.signers(output, &self.keys)?;
         let mut network = self.remote.network.clone();
         for address in &self.extra_nodes {
@@ -72,11 +72,11 @@ impl OrderOptions {
 }
 
 impl OrderSession {
-    pub(crate) fn controls(&self) -> Outcome<Controls<'_>> {
+    pub(crate) fn controls(&self) -> CliResult<Controls<'_>> {
         let key = self
             .keys
             .first()
-            .ok_or_else(|| Failure::usage("no key to sign with").advise("give --key FILE"))?;
+            .ok_or_else(|| CliError::usage("no key to sign with").advise("give --key FILE"))?;
         Ok(Controls {
             connections: &self.connections,
             election: &self.election,
@@ -103,7 +103,7 @@ pub(crate) struct AddMember {
 }
 
 impl AddMember {
-    pub(crate) async fn run(self, output: Output) -> Outcome {
+    pub(crate) async fn run(self, output: Output) -> CliResult {
         let session = self.options.open(output)?;
         let token = session.controls()?.add(&self.node).await?;
         let token = token.as_deref().map(b64::encode);
@@ -135,7 +135,7 @@ pub(crate) struct PromoteMember {
 }
 
 impl PromoteMember {
-    pub(crate) async fn run(self, output: Output) -> Outcome {
+    pub(crate) async fn run(self, output: Output) -> CliResult {
         let session = self.options.open(output)?;
         let controls = session.controls()?;
         for node in &self.nodes {
@@ -167,12 +167,12 @@ pub(super) enum Order {
 
 impl NodeOrder {
     /// Sends the order, and prints what the node did.
-    pub(super) async fn run(self, output: Output, order: Order) -> Outcome {
+    pub(super) async fn run(self, output: Output, order: Order) -> CliResult {
         let guard = MajorityGuard { force: false };
         self.run_guarded(output, order, guard).await
     }
 
-    async fn run_guarded(self, output: Output, order: Order, guard: MajorityGuard) -> Outcome {
+    async fn run_guarded(self, output: Output, order: Order, guard: MajorityGuard) -> CliResult {
         let session = self.options.open(output)?;
         let controls = session.controls()?;
         let node = self.node.as_str();
@@ -222,7 +222,7 @@ pub(crate) struct GuardedOrder {
 }
 
 impl GuardedOrder {
-    pub(super) async fn run(self, output: Output, order: Order) -> Outcome {
+    pub(super) async fn run(self, output: Output, order: Order) -> CliResult {
         self.order.run_guarded(output, order, self.guard).await
     }
 }
@@ -256,7 +256,7 @@ pub(crate) struct ReplaceMember {
 }
 
 impl ReplaceMember {
-    pub(crate) async fn run(self, output: Output) -> Outcome {
+    pub(crate) async fn run(self, output: Output) -> CliResult {
         let session = self.options.open(output)?;
         let folder = &self.successors;
         let what = format!("cannot read the versions in `{}`", folder.display());
@@ -303,7 +303,7 @@ impl ReplaceMember {
 }
 
 /// The failure of a replacement. `version` is the manifest version that it has put in force, or 0.
-fn unfinished_failure(error: Error, replacement: &Replacement, version: u64) -> Failure {
+fn unfinished_failure(error: Error, replacement: &Replacement, version: u64) -> CliError {
     if version == 0 {
         return error.into();
     }
@@ -311,7 +311,7 @@ fn unfinished_failure(error: Error, replacement: &Replacement, version: u64) -> 
     let spare = &replacement.by;
     let what =
         format!("{spare} has taken the place of {old_node} in the manifest, but is not ready");
-    Failure::new(exit_and_advice(&error).0, what)
+    CliError::new(exit_and_advice(&error).0, what)
         .caused_by(&error)
         .advise(format!(
             "check that the other nodes' firewalls let {spare} in; put its address into TALLY_NODES, \
@@ -352,7 +352,7 @@ pub(crate) struct RecordVersion {
 }
 
 impl RecordVersion {
-    pub(crate) async fn run(self, output: Output) -> Outcome {
+    pub(crate) async fn run(self, output: Output) -> CliResult {
         let what = format!("no signed version in `{}`", self.folder.display());
         let version = Successor::read(&self.folder)
             .or_fail(Exit::Usage, what)
@@ -362,7 +362,7 @@ impl RecordVersion {
         if !receipt::Leaf::Manifest(Box::new(version.manifest.clone()))
             .is_of(election.id(), election.genesis())
         {
-            return Err(Failure::usage("the version belongs to another election"));
+            return Err(CliError::usage("the version belongs to another election"));
         }
         succeed(&connections, &version, &SystemClock::start()).await?;
         let version = version.manifest.version;
@@ -380,7 +380,7 @@ async fn print_result(
     action: &str,
     nodes: &[String],
     phrase: &str,
-) -> Outcome {
+) -> CliResult {
     let voters = describe_voters(output, session).await;
     let json = json!({ "did": action, "nodes": nodes, "voters": voters });
     output.result("tally.cluster-order/v1", &json, || {
@@ -400,10 +400,10 @@ async fn describe_voters(output: Output, session: &OrderSession) -> String {
     }
 }
 
-impl From<Error> for Failure {
+impl From<Error> for CliError {
     fn from(error: Error) -> Self {
         let (exit, remedy) = exit_and_advice(&error);
-        let failure = Failure::new(exit, "the cluster did not do this").caused_by(&error);
+        let failure = CliError::new(exit, "the cluster did not do this").caused_by(&error);
         if remedy.is_empty() {
             return failure;
         }

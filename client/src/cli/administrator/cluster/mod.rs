@@ -19,7 +19,7 @@ use serde_json::json;
 use self::members::{NodeOrder, Order, OrderOptions};
 use super::admin_key::AdminKeyFlag;
 use crate::cli::shared::args::NetworkAndBundleFlags;
-use crate::cli::shared::{Failure, Outcome, Output, Progress, trust};
+use crate::cli::shared::{CliError, CliResult, Output, Progress, trust};
 
 /// Start a cluster and manage its nodes.
 #[derive(Debug, Subcommand)]
@@ -96,7 +96,7 @@ pub(crate) struct InitCluster {
 }
 
 impl ClusterCommand {
-    pub(crate) async fn run(self, output: Output) -> Outcome {
+    pub(crate) async fn run(self, output: Output) -> CliResult {
         match self {
             ClusterCommand::Init(init) => init.run(output).await,
             ClusterCommand::Status(status) => status.run(output).await,
@@ -119,13 +119,15 @@ impl ClusterCommand {
 }
 
 impl InitCluster {
-    async fn run(self, output: Output) -> Outcome {
+    async fn run(self, output: Output) -> CliResult {
         self.remote.trust.warn_if_short_fingerprint(output);
         let opened = trust::open_bundle(&self.remote.trust)?;
         if self.remote.trust.fingerprint.is_none() {
-            return Err(Failure::usage("a fingerprint is needed to start a cluster")
-                .why("without it nothing proves that this is the right bundle")
-                .advise("give --fingerprint CODE as published, or set TALLY_FINGERPRINT"));
+            return Err(
+                CliError::usage("a fingerprint is needed to start a cluster")
+                    .why("without it nothing proves that this is the right bundle")
+                    .advise("give --fingerprint CODE as published, or set TALLY_FINGERPRINT"),
+            );
         }
         let connections = self.remote.network.connect()?;
         let key = self.admin_key.open(output)?;

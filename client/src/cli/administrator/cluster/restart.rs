@@ -11,7 +11,7 @@ use serde_json::json;
 
 use super::majority_guard::MajorityGuard;
 use super::members::OrderOptions;
-use crate::cli::shared::{Outcome, Output};
+use crate::cli::shared::{CliResult, Output};
 
 /// Restart every voter, one after the other, the leader last.
 #[derive(Debug, Args)]
@@ -50,7 +50,7 @@ pub(crate) struct RestartNodes {
 }
 
 impl RestartNodes {
-    pub(crate) async fn run(self, output: Output) -> Outcome {
+    pub(crate) async fn run(self, output: Output) -> CliResult {
         let session = self.options.open(output)?;
         self.guard
             .check(output, &session.connections, Loss::Stop, &self.only)

@@ -11,7 +11,7 @@ use serde::Serialize;
 use crate::cli::administrator::status::health_exit;
 use crate::cli::administrator::verdict;
 use crate::cli::shared::args::NetworkFlags;
-use crate::cli::shared::{Outcome, Output, table};
+use crate::cli::shared::{CliResult, Output, table};
 
 /// Show the members and spares: votes, the leader, their progress, and problems.
 #[derive(Debug, Args)]
@@ -79,7 +79,7 @@ struct MemberRow {
 }
 
 impl ClusterStatus {
-    pub(crate) async fn run(self, output: Output) -> Outcome {
+    pub(crate) async fn run(self, output: Output) -> CliResult {
         let (view, verdict) = verdict::look(&self.network, Vec::new()).await?;
         let summary = ClusterSummary::new(&view, verdict);
         output.result("tally.cluster-status/v1", &summary, || summary.text())?;
@@ -301,7 +301,7 @@ fn membership_problems(view: &View, members: &[MemberRow]) -> Vec<String> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use cluster_client::answer::Trouble;
+    use cluster_client::answer::NodeFailure;
     use cluster_client::connection::NodeAddress;
 
     fn address() -> NodeAddress {
@@ -330,7 +330,7 @@ mod tests {
         }
     }
 
-    fn summary_of(nodes: Vec<(NodeAddress, Result<NodeStatus, Trouble>)>) -> ClusterSummary {
+    fn summary_of(nodes: Vec<(NodeAddress, Result<NodeStatus, NodeFailure>)>) -> ClusterSummary {
         let view = View { nodes };
         ClusterSummary::new(&view, Verdict::of_nodes(&view))
     }
@@ -375,7 +375,7 @@ mod tests {
             "{:?}",
             summary.problems
         );
-        nodes[2].1 = Err(Trouble::TimedOut);
+        nodes[2].1 = Err(NodeFailure::TimedOut);
         let summary = summary_of(nodes);
         assert!(!summary.is_healthy);
         let unreachable = summary

@@ -13,7 +13,7 @@ use serde_json::{Value, json};
 use tlog::UnixSeconds;
 
 use super::monitoring::{ApiClient, parse_url, watched_nodes};
-use crate::cli::shared::Outcome;
+use crate::cli::shared::CliResult;
 
 const HOUR: u64 = 3_600;
 
@@ -47,7 +47,7 @@ pub(super) struct AlertFlags {
 }
 
 impl AlertFlags {
-    pub(super) fn prometheus(&self) -> Outcome<Option<ApiClient>> {
+    pub(super) fn prometheus(&self) -> CliResult<Option<ApiClient>> {
         self.prometheus
             .clone()
             .map(ApiClient::prometheus)

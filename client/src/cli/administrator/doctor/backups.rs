@@ -4,7 +4,7 @@ use std::path::{Path, PathBuf};
 use std::{fs, io};
 
 use admin::members::view::RespondingNode;
-use cluster_client::answer::Trouble;
+use cluster_client::answer::NodeFailure;
 use cluster_client::auditor::backup::{Inventory, read_inventory};
 use cluster_client::clock::{Clock as _, SystemClock};
 use cluster_client::connection::Connections;
@@ -161,7 +161,7 @@ async fn log_begins_with(
     backup: &Inventory,
     node: RespondingNode<'_>,
     connections: &Connections,
-) -> Result<Option<u64>, Trouble> {
+) -> Result<Option<u64>, NodeFailure> {
     let log = NodeLog::fetch(connections, node).await?;
     let is_prefix = log.begins_with(backup.size, &backup.root).await?;
     Ok(is_prefix.then_some(log.size.get()))

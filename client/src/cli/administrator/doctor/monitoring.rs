@@ -9,7 +9,7 @@ use reqwest::{Client, RequestBuilder, Url};
 use serde::de::DeserializeOwned;
 use serde_json::Value;
 
-use crate::cli::shared::{Exit, OrFail, Outcome};
+use crate::cli::shared::{CliResult, Exit, OrFail};
 
 /// How long one answer may take.
 const HTTP_TIMEOUT: Duration = Duration::from_secs(5);
@@ -41,7 +41,7 @@ pub(super) async fn watched_nodes(
 }
 
 impl ApiClient {
-    pub(crate) fn prometheus(address: Url) -> Outcome<Self> {
+    pub(crate) fn prometheus(address: Url) -> CliResult<Self> {
         let client = Client::builder().timeout(HTTP_TIMEOUT).no_proxy().build();
         Ok(Self {
             program: "Prometheus",

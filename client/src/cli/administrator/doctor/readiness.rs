@@ -5,7 +5,7 @@ use std::path::PathBuf;
 use admin::members::View;
 use clap::Args;
 use cluster_client::clock::{Clock as _, SystemClock};
-use cluster_client::desks::{Desks, NotDone};
+use cluster_client::desks::{DeskError, Desks};
 use headquarters::readiness::{Check, Findings, Readiness, Verdict};
 use proto::v1::NodeStatus;
 use tlog::{SignerKey, b64};
@@ -15,7 +15,7 @@ use super::{Checkup, Doctor, backups, checklist, health};
 use crate::cli::administrator::status::health_exit;
 use crate::cli::headquarters::desk_failure;
 use crate::cli::shared::installed_docs::with_doc_paths;
-use crate::cli::shared::{Exit, OrFail, Outcome, Output, Passphrases, warn};
+use crate::cli::shared::{CliResult, Exit, OrFail, Output, Passphrases, warn};
 
 /// The most characters of evidence in one shared finding, so that four of them fit into a note.
 const MAX_EVIDENCE_CHARS: usize = 800;
@@ -45,7 +45,7 @@ impl Doctor {
         output: Output,
         view: &View,
         checkup: &Checkup,
-    ) -> Outcome<Readiness> {
+    ) -> CliResult<Readiness> {
         let flags = &self.readiness_flags;
         let connections = self.network.connect()?;
         let open = |file: &PathBuf| flags.passphrases.signer(output, file);
@@ -93,11 +93,11 @@ fn unchecked_checklist() -> Readiness {
 async fn fetch_checklist(desks: &Desks) -> Readiness {
     first_checklist(desks.readiness().await).unwrap_or_else(|error| {
         let (cause, remedy) = match &error {
-            NotDone::Refused { code, .. } if code == "403" => (
+            DeskError::Refused { code, .. } if code == "403" => (
                 "this machine is outside the networks of headquarters".to_owned(),
                 "add `--key ADMIN.key`, or run the command at headquarters",
             ),
-            NotDone::Refused { .. } | NotDone::Unavailable(_) => {
+            DeskError::Refused { .. } | DeskError::Unavailable(_) => {
                 (error.to_string(), "run the command again")
             }
         };
@@ -112,7 +112,7 @@ async fn share_findings(
     node: &NodeStatus,
     own_checks: Vec<Check>,
     key: &SignerKey,
-) -> Outcome<Readiness> {
+) -> CliResult<Readiness> {
     const NOT_SHARED: &str = "the findings were not shared";
     let findings = Findings {
         election: node.election.clone(),
@@ -158,9 +158,9 @@ fn truncate_evidence(mut check: Check) -> Check {
 }
 
 /// The first list, or else the first error.
-fn first_checklist(answers: Vec<Result<Readiness, NotDone>>) -> Result<Readiness, NotDone> {
+fn first_checklist(answers: Vec<Result<Readiness, DeskError>>) -> Result<Readiness, DeskError> {
     let first = answers.into_iter().min_by_key(Result::is_err);
-    first.unwrap_or_else(|| Err(NotDone::Unavailable("there are no nodes".to_owned())))
+    first.unwrap_or_else(|| Err(DeskError::Unavailable("there are no nodes".to_owned())))
 }
 
 pub(super) fn with_installed_paths(mut list: Readiness) -> Readiness {
@@ -171,7 +171,7 @@ pub(super) fn with_installed_paths(mut list: Readiness) -> Readiness {
     list
 }
 
-pub(super) fn show(output: Output, list: &Readiness, view: &View) -> Outcome {
+pub(super) fn show(output: Output, list: &Readiness, view: &View) -> CliResult {
     let node = view.responding().max_by_key(|node| node.status.tree_size);
     let checklist = checklist::Checklist::new(node.map(|node| node.status), list);
     let now = SystemClock::start().unix().get();

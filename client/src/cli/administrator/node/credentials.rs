@@ -3,7 +3,7 @@
 use std::path::{Path, PathBuf};
 
 use admin::certificate;
-use admin::certificate::{Chain, NodeName, Unfit, peer_host, peer_uri};
+use admin::certificate::{Chain, ChainError, NodeName, peer_host, peer_uri};
 use files::keyfile;
 use files::keyfile::{KeyFile, Passphrase};
 use receipt::{Election, NodeId, NodeLine, Version};
@@ -12,7 +12,7 @@ use tlog::{UnixSeconds, VerifierKey};
 use crate::cli::administrator::etc_folder::NewFile;
 use crate::cli::shared::output::{self, Output};
 use crate::cli::shared::secrets::{self, Passphrases};
-use crate::cli::shared::{Advise, Exit, Failure, OrFail, Outcome, file_io};
+use crate::cli::shared::{Advise, CliError, CliResult, Exit, OrFail, file_io};
 
 const KEYGEN_HINT: &str = "`tally node keygen` writes it, on this machine";
 const ISSUE_HINT: &str = "`tally cert issue` writes it";
@@ -57,18 +57,18 @@ impl Problems {
         self.0.push(format!("{what}: {remedy}"));
     }
 
-    fn fail_if_any(&mut self, id: &NodeId) -> Outcome<()> {
+    fn fail_if_any(&mut self, id: &NodeId) -> CliResult<()> {
         if self.0.is_empty() {
             return Ok(());
         }
         let what = format!("cannot set up {id}; nothing was written");
-        Err(Failure::usage(what).why_each(self.0.drain(..)))
+        Err(CliError::usage(what).why_each(self.0.drain(..)))
     }
 }
 
 impl Credentials {
     /// Reads the files from the folders; the failure lists all that are missing.
-    pub(super) fn find(folders: &[PathBuf], id: &NodeId) -> Outcome<Self> {
+    pub(super) fn find(folders: &[PathBuf], id: &NodeId) -> CliResult<Self> {
         let mut problems = Problems::default();
         let mut files = Vec::new();
         for (name, hint) in FILES {
@@ -100,7 +100,7 @@ impl Credentials {
         &mut self,
         output: Output,
         passphrases: &Passphrases,
-    ) -> Outcome<Option<String>> {
+    ) -> CliResult<Option<String>> {
         if !self.files.iter().any(|it| keyfile::is_sealed_pem(&it.text)) {
             return Ok(None);
         }
@@ -120,7 +120,7 @@ impl Credentials {
         election: &Election,
         host: &str,
         now: UnixSeconds,
-    ) -> Outcome<()> {
+    ) -> CliResult<()> {
         let mut problems = Problems::default();
         self.check_keys(id, election, &mut problems)?;
         self.check_certificates(id, election, host, now, &mut problems);
@@ -140,7 +140,7 @@ impl Credentials {
         output: Output,
         passphrases: &Passphrases,
         typed_passphrase: Option<String>,
-    ) -> Outcome<Option<String>> {
+    ) -> CliResult<Option<String>> {
         let keys = [self.key("log.key")?, self.key("cosigner.key")?];
         let sealed: Vec<_> = keys.into_iter().filter(KeyFile::is_sealed).collect();
         if sealed.is_empty() {
@@ -158,7 +158,7 @@ impl Credentials {
         Ok(Some(text))
     }
 
-    fn ask_passphrase(&self, output: Output, passphrases: &Passphrases) -> Outcome<String> {
+    fn ask_passphrase(&self, output: Output, passphrases: &Passphrases) -> CliResult<String> {
         let candidates = self.folders.iter().map(|folder| folder.join("passphrase"));
         passphrases.text(output, candidates.filter(|path| path.exists()))
     }
@@ -171,7 +171,7 @@ impl Credentials {
         self.file(name).map_or("", |file| &file.text)
     }
 
-    fn key(&self, name: &str) -> Outcome<KeyFile> {
+    fn key(&self, name: &str) -> CliResult<KeyFile> {
         KeyFile::parse(self.text(name)).map_err(|error| {
             let path = self.file(name).map(|file| file.path.as_path());
             secrets::failure(path.unwrap_or_else(|| Path::new(name)), &error)
@@ -179,7 +179,12 @@ impl Credentials {
     }
 
     /// Checks that both keys are in the node's line of a manifest version.
-    fn check_keys(&self, id: &NodeId, election: &Election, problems: &mut Problems) -> Outcome<()> {
+    fn check_keys(
+        &self,
+        id: &NodeId,
+        election: &Election,
+        problems: &mut Problems,
+    ) -> CliResult<()> {
         let lines: Vec<_> = manifest_lines(id, election).collect();
         let Some(newest) = lines.first() else {
             problems.add(
@@ -247,7 +252,7 @@ impl Credentials {
         }
     }
 
-    fn chain(&self, kind: &str) -> Result<Chain, Unfit> {
+    fn chain(&self, kind: &str) -> Result<Chain, ChainError> {
         let [certificate, key] = ["crt", "key"].map(|ext| self.text(&format!("{kind}.{ext}")));
         Chain::with_key(certificate.as_bytes(), key.as_bytes())
     }

@@ -17,7 +17,7 @@ use crate::cli::shared::card_addresses::ReadersFlag;
 use crate::cli::shared::output::{self, Output};
 use crate::cli::shared::secrets::Passphrases;
 use crate::cli::shared::zone_flag::ZoneFlag;
-use crate::cli::shared::{Failure, Outcome, trust};
+use crate::cli::shared::{CliError, CliResult, trust};
 
 /// No timeouts are known to work for machines that are further apart.
 pub(crate) const SLOWEST_ROUND_TRIP_MS: u64 = 80;
@@ -84,7 +84,7 @@ pub(crate) struct InstallNode {
 }
 
 impl InstallNode {
-    pub(super) fn run(self, output: Output) -> Outcome {
+    pub(super) fn run(self, output: Output) -> CliResult {
         let etc = EtcFolder::open(&self.root)?;
         etc.require_absent(self.id.as_str())?;
         let opened = trust::open_bundle(&self.trust)?;
@@ -98,7 +98,7 @@ impl InstallNode {
         for WitnessAddress { id, .. } in &self.witnesses {
             if !manifest.witnesses.iter().any(|line| line.id == *id) {
                 let what = format!("the manifest has no witness `{id}`");
-                return Err(Failure::usage(what).advise(
+                return Err(CliError::usage(what).advise(
                     "a witness needs a line in the manifest: `tally election plan --example`",
                 ));
             }

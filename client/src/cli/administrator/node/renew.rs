@@ -2,7 +2,7 @@
 
 use std::path::{Path, PathBuf};
 
-use admin::certificate::{Chain, Unfit, peer_host};
+use admin::certificate::{Chain, ChainError, peer_host};
 use clap::Args;
 use cluster_client::clock::{Clock as _, SystemClock};
 use files::keyfile;
@@ -10,7 +10,7 @@ use receipt::NodeId;
 
 use super::parse_node_id;
 use crate::cli::administrator::etc_folder::EtcFolder;
-use crate::cli::shared::{Failure, OrFail, Outcome, Output, file_io, secrets};
+use crate::cli::shared::{CliError, CliResult, OrFail, Output, file_io, secrets};
 
 /// The names of certificate and key as programs write them, and the table of node.toml with their paths.
 const FILE_PAIRS: [(&str, &str, &str); 3] = [
@@ -51,25 +51,25 @@ struct NodeSettings {
 }
 
 impl NodeSettings {
-    fn read(etc: &EtcFolder, id: &NodeId) -> Outcome<Self> {
+    fn read(etc: &EtcFolder, id: &NodeId) -> CliResult<Self> {
         let folder = etc.path(id.as_str());
         let file = folder.join("node.toml");
         let settings = file_io::read_text(&file)?.parse().or_unreadable(&file)?;
         Ok(Self { folder, settings })
     }
 
-    fn field(&self, table: &str, name: &str) -> Outcome<&str> {
+    fn field(&self, table: &str, name: &str) -> CliResult<&str> {
         let value = self.settings.get(table).and_then(|table| table.get(name));
         value.and_then(toml::Value::as_str).ok_or_else(|| {
             let file = self.folder.join("node.toml");
             let what = format!("`{}` has no `{table}.{name}`", file.display());
-            Failure::usage(what)
+            CliError::usage(what)
         })
     }
 }
 
 impl RenewCertificates {
-    pub(super) fn run(self, output: Output) -> Outcome {
+    pub(super) fn run(self, output: Output) -> CliResult {
         let etc = EtcFolder::open(&self.root)?;
         let node = NodeSettings::read(&etc, &self.id)?;
         let new_files = self.checked_files(output, &node)?;
@@ -83,7 +83,7 @@ impl RenewCertificates {
                 "there is no certificate with a key in `{}`",
                 self.from.display()
             );
-            return Err(Failure::usage(what).advise(
+            return Err(CliError::usage(what).advise(
                 "give the folder with fullchain.pem and privkey.pem, or with api.crt and api.key",
             ));
         }
@@ -95,7 +95,7 @@ impl RenewCertificates {
         &self,
         output: Output,
         node: &NodeSettings,
-    ) -> Outcome<Vec<(PathBuf, String)>> {
+    ) -> CliResult<Vec<(PathBuf, String)>> {
         let mut accepted = Vec::new();
         for (certificate, key, table) in FILE_PAIRS {
             let certificate = self.from.join(certificate);
@@ -117,7 +117,7 @@ impl RenewCertificates {
                     "its names must include the host of this node's `advertise`"
                 };
                 let what = format!("`{}` cannot be used", certificate.display());
-                Failure::usage(what)
+                CliError::usage(what)
                     .caused_by(&error)
                     .advise(format!("{remedy}; nothing was changed"))
             })?;
@@ -134,7 +134,7 @@ impl RenewCertificates {
         node: &NodeSettings,
         table: &str,
         [certificate, key]: &[String; 2],
-    ) -> Result<(), Unfit> {
+    ) -> Result<(), ChainError> {
         let chain = Chain::with_key(certificate.as_bytes(), key.as_bytes())?;
         let now = SystemClock::start().unix();
         let ca = node.field("peers", "ca").unwrap_or("ca.crt");

@@ -8,7 +8,7 @@ use serde_json::json;
 use crate::cli::administrator::etc_folder::EtcFolder;
 use crate::cli::administrator::watch_flags::WatchFlags;
 use crate::cli::shared::args::NetworkAndBundleFlags;
-use crate::cli::shared::{Failure, Outcome, Output, file_io, secrets, trust};
+use crate::cli::shared::{CliError, CliResult, Output, file_io, secrets, trust};
 
 /// Set up the canary or the backups on this machine, with their settings below /etc/tally.
 #[derive(Debug, Args)]
@@ -48,7 +48,7 @@ enum Kind {
 }
 
 impl InstallService {
-    pub(super) fn run(self, output: Output) -> Outcome {
+    pub(super) fn run(self, output: Output) -> CliResult {
         let name = match self.kind {
             Kind::Canary => "canary",
             Kind::Backup => "backup",
@@ -58,7 +58,7 @@ impl InstallService {
         etc.require_absent(&env_file)?;
         let ca = self.remote.network.ca_file()?;
         let fingerprint = trust::expected_fingerprint(&self.remote.trust)?.ok_or_else(|| {
-            Failure::usage("no fingerprint was given")
+            CliError::usage("no fingerprint was given")
                 .advise("give --fingerprint CODE, as it was published, or --bundle DIR")
         })?;
         self.check_read_key()?;
@@ -87,7 +87,7 @@ impl InstallService {
     }
 
     /// Fails if backups could not read the log, as far as the key and a saved bundle show it.
-    fn check_read_key(&self) -> Outcome<()> {
+    fn check_read_key(&self) -> CliResult<()> {
         let has_embargo = || {
             trust::open_bundle(&self.remote.trust)
                 .is_ok_and(|it| it.election.latest().rules().has_embargo())
@@ -101,13 +101,13 @@ impl InstallService {
             }
             Some(_) | None => return Ok(()),
         };
-        Err(Failure::usage(problem).advise("give a reader's unencrypted key with --read-key FILE"))
+        Err(CliError::usage(problem).advise("give a reader's unencrypted key with --read-key FILE"))
     }
 }
 
 /// The path of the authority's certificate for the service. A file below /etc is used directly; any other file is
 /// copied.
-fn install_ca(etc: &EtcFolder, ca: &Path) -> Outcome<String> {
+fn install_ca(etc: &EtcFolder, ca: &Path) -> CliResult<String> {
     const CA_FILE: &str = "ca.crt";
     if ca.starts_with("/etc") {
         return Ok(ca.display().to_string());

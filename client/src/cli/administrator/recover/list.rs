@@ -15,7 +15,7 @@ use walkdir::WalkDir;
 
 use crate::cli::auditor::log;
 use crate::cli::shared::args::BundleFlags;
-use crate::cli::shared::{Failure, OrFail, Outcome, Output, file_io, warn};
+use crate::cli::shared::{CliError, CliResult, OrFail, Output, file_io, warn};
 
 /// Show the size of a copy of the log, and its known missing leaves.
 #[derive(Debug, Args)]
@@ -97,7 +97,7 @@ struct ObservedTree {
 }
 
 impl ListMissing {
-    pub(super) fn run(self, output: Output) -> Outcome {
+    pub(super) fn run(self, output: Output) -> CliResult {
         let (opened, leaves) = super::open_copy(&self.trust, self.from.as_deref())?;
         let summary = self.evidence.summarize(&leaves, &opened.election, output)?;
         output.result("tally.recover-listed/v1", &summary, || summary.text())
@@ -111,7 +111,7 @@ impl EvidenceFlags {
         leaves: &[Vec<u8>],
         election: &Election,
         output: Output,
-    ) -> Outcome<CopySummary> {
+    ) -> CliResult<CopySummary> {
         let size = u64::try_from(leaves.len()).unwrap_or(u64::MAX);
         let receipts = read_receipts(&self.receipts, election, output)?;
         check_receipts(leaves, &receipts)?;
@@ -230,13 +230,13 @@ impl MissingNote {
 }
 
 /// Checks that two copies of a log begin with the same leaves.
-fn check_same_prefix(leaves: &[Vec<u8>], other: &[Vec<u8>], folder: &Path) -> Outcome<()> {
+fn check_same_prefix(leaves: &[Vec<u8>], other: &[Vec<u8>], folder: &Path) -> CliResult<()> {
     let Some(index) = leaves.iter().zip(other).position(|(one, two)| one != two) else {
         return Ok(());
     };
     let folder = folder.display();
     let what = format!("leaf {index} differs between `{folder}` and the copy");
-    Err(Failure::invalid(what).advise(
+    Err(CliError::invalid(what).advise(
         "check both with `tally log verify`, and keep both: two cosigned histories are evidence",
     ))
 }
@@ -246,7 +246,7 @@ fn witnessed_tree(
     path: &Path,
     election: &Election,
     output: Output,
-) -> Outcome<Option<ObservedTree>> {
+) -> CliResult<Option<ObservedTree>> {
     let file = if path.is_dir() {
         path.join(CHECKPOINT)
     } else {
@@ -281,7 +281,7 @@ fn witnessed_tree(
 }
 
 /// Notes in outboxes that have no receipt and are not in the copy.
-fn waiting_notes_not_in_copy(paths: &[PathBuf], leaves: &[Vec<u8>]) -> Outcome<Vec<MissingNote>> {
+fn waiting_notes_not_in_copy(paths: &[PathBuf], leaves: &[Vec<u8>]) -> CliResult<Vec<MissingNote>> {
     let mut notes = Vec::new();
     for (file, note) in waiting_notes(paths)? {
         if leaves.iter().any(|leaf| leaf == note.bytes()) {
@@ -296,7 +296,7 @@ fn waiting_notes_not_in_copy(paths: &[PathBuf], leaves: &[Vec<u8>]) -> Outcome<V
 }
 
 /// The files with these extensions in a folder and in its subfolders, sorted by name.
-fn files_below(folder: &Path, extensions: &[&str]) -> Outcome<Vec<PathBuf>> {
+fn files_below(folder: &Path, extensions: &[&str]) -> CliResult<Vec<PathBuf>> {
     let mut paths = Vec::new();
     for entry in WalkDir::new(folder).follow_links(true).sort_by_file_name() {
         let file = entry.or_unreadable(folder)?.into_path();
@@ -309,7 +309,7 @@ fn files_below(folder: &Path, extensions: &[&str]) -> Outcome<Vec<PathBuf>> {
 }
 
 /// The notes in outboxes that have neither a receipt nor a refusal.
-pub(super) fn waiting_notes(paths: &[PathBuf]) -> Outcome<Vec<(PathBuf, SignedNote)>> {
+pub(super) fn waiting_notes(paths: &[PathBuf]) -> CliResult<Vec<(PathBuf, SignedNote)>> {
     let mut notes = Vec::new();
     for path in paths.iter().filter(|path| path.is_dir()) {
         for file in files_below(path, &["note"])? {
@@ -334,7 +334,7 @@ pub(super) fn read_receipts(
     paths: &[PathBuf],
     election: &Election,
     output: Output,
-) -> Outcome<Vec<Receipt>> {
+) -> CliResult<Vec<Receipt>> {
     let mut receipts = BTreeMap::new();
     for path in paths {
         let receipt_files = if path.is_dir() {
@@ -364,7 +364,7 @@ pub(super) fn read_receipts(
 }
 
 /// Checks that every receipt within the copy is for the leaf that the copy has there.
-fn check_receipts(leaves: &[Vec<u8>], receipts: &[Receipt]) -> Outcome<()> {
+fn check_receipts(leaves: &[Vec<u8>], receipts: &[Receipt]) -> CliResult<()> {
     for receipt in receipts {
         let index = receipt.index().get();
         let position = usize::try_from(index).unwrap_or(usize::MAX);
@@ -373,7 +373,7 @@ fn check_receipts(leaves: &[Vec<u8>], receipts: &[Receipt]) -> Outcome<()> {
             let what =
                 format!("leaf {index} of the copy differs from the one that a receipt proves");
             let why = format!("the receipt's code is {}", receipt.code());
-            return Err(Failure::invalid(what).why(why).advise(
+            return Err(CliError::invalid(what).why(why).advise(
                 "if machines were restored from snapshots, the log has two histories: leave out --receipts here, \
                  and follow ops/runbooks/TallyLogLost.md; otherwise this copy was changed, so use another one",
             ));

@@ -8,14 +8,14 @@ use std::path::{Path, PathBuf};
 
 use clap::Args;
 use cluster_client::auditor::log::folder::Folder;
-use cluster_client::auditor::log::verify::judge;
+use cluster_client::auditor::log::verify::verify_checkpoint;
 use receipt::{Election, Leaf, Receipt};
 use tlog::{LeafHash, SignedNote, UnixSeconds, leaf_hash};
 
 use super::list;
 use crate::cli::auditor::log;
 use crate::cli::shared::trust::VerifiedElection;
-use crate::cli::shared::{Failure, Outcome, Output};
+use crate::cli::shared::{CliError, CliResult, Output};
 
 // A doc comment here would replace the command's own in `--help`.
 #[derive(Debug, Args)]
@@ -62,9 +62,9 @@ impl NoteSources {
     }
 
     /// The oldest first.
-    fn read_logs(&self, election: &Election) -> Outcome<Vec<OtherLog<'_>>> {
+    fn read_logs(&self, election: &Election) -> CliResult<Vec<OtherLog<'_>>> {
         let logs = self.logs.iter().map(|it| OtherLog::read(it, election));
-        let mut logs = logs.collect::<Outcome<Vec<_>>>()?;
+        let mut logs = logs.collect::<CliResult<Vec<_>>>()?;
         logs.sort_by_key(|log| log.cosigned_at);
         Ok(logs)
     }
@@ -76,7 +76,7 @@ impl NoteSources {
         opened: &VerifiedElection,
         (current, recovered_len): (&[Vec<u8>], usize),
         output: Output,
-    ) -> Outcome<Vec<ParsedNote>> {
+    ) -> CliResult<Vec<ParsedNote>> {
         let election = &*opened.election;
         let logs = self.read_logs(election)?;
         let mut receipts = list::read_receipts(&self.receipts, election, output)?;
@@ -161,14 +161,14 @@ impl ParsedNote {
 }
 
 impl<'p> OtherLog<'p> {
-    fn read(folder: &'p Path, election: &Election) -> Outcome<Self> {
+    fn read(folder: &'p Path, election: &Election) -> CliResult<Self> {
         let leaves = log::read_leaves(folder)?;
         let signed = Folder::at(folder).checkpoint().ok().flatten();
         let signed = signed.filter(|it| it.checkpoint().root == log::root_of(&leaves));
-        let Some(endorsement) = signed.and_then(|it| judge(&it, election).ok()) else {
+        let Some(endorsement) = signed.and_then(|it| verify_checkpoint(&it, election).ok()) else {
             let what = format!("`{}` is no cosigned log of this election", folder.display());
             let advice = "`tally log verify --from DIR` names the cause";
-            return Err(Failure::invalid(what).advise(advice));
+            return Err(CliError::invalid(what).advise(advice));
         };
         let cosigned_at = endorsement.signers.into_iter().map(|(_, time)| time).min();
         Ok(Self {

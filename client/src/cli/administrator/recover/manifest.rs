@@ -12,7 +12,7 @@ use receipt::leaf::Role;
 use receipt::{Election, Leaf, NodeLine, ShortCode};
 use serde_json::json;
 use setup::{
-    Desk, NodeKeys, NodePlan, Recovering, make_log_key, make_node_of, recovering, write_node,
+    Desk, NodeKeys, NodePlan, RecoveryVersion, make_log_key, make_node_of, recovering, write_node,
 };
 use tlog::{Origin, SignedNote, sha256};
 
@@ -21,7 +21,7 @@ use crate::cli::authority::{parse_addresses, parse_origin, plan};
 use crate::cli::shared::args::BundleFlags;
 use crate::cli::shared::secrets::Passphrases;
 use crate::cli::shared::trust::VerifiedElection;
-use crate::cli::shared::{Exit, Failure, OrFail, Outcome, Output, file_io};
+use crate::cli::shared::{CliError, CliResult, Exit, OrFail, Output, file_io};
 
 /// Write the manifest version that continues from a copy of the log, with a new log name and new nodes.
 #[derive(Debug, Args)]
@@ -69,14 +69,14 @@ pub(crate) struct WriteManifest {
 }
 
 impl WriteManifest {
-    pub(crate) fn run(self, output: Output) -> Outcome {
+    pub(crate) fn run(self, output: Output) -> CliResult {
         let (opened, leaves) = super::open_copy(&self.trust, self.from.as_deref())?;
         let election = &opened.election;
         let now = SystemClock::start().unix();
         let new_nodes = self.new_nodes(election)?;
         let nodes = if new_nodes.is_empty() {
             let lines = self.lines.iter().map(|file| read_line(file));
-            lines.collect::<Outcome<Vec<_>>>()?
+            lines.collect::<CliResult<Vec<_>>>()?
         } else {
             new_nodes.iter().map(|(_, keys)| keys.line()).collect()
         };
@@ -98,7 +98,7 @@ impl WriteManifest {
     }
 
     /// Makes the keys of the new nodes, for development. Otherwise each node makes its own.
-    fn new_nodes(&self, election: &Election) -> Outcome<Vec<(NodePlan, NodeKeys)>> {
+    fn new_nodes(&self, election: &Election) -> CliResult<Vec<(NodePlan, NodeKeys)>> {
         let manifests = election.versions().iter().map(receipt::Version::manifest);
         let lines = manifests.flat_map(|manifest| manifest.nodes.iter().chain(&manifest.spares));
         let max_ordinal = lines.map(|line| line.ordinal).max().unwrap_or(0);
@@ -107,7 +107,7 @@ impl WriteManifest {
         let mut new_nodes = Vec::new();
         for (addresses, ordinal) in self.node.iter().zip(max_ordinal.saturating_add(1)..) {
             let plan = NodePlan::numbered('r', ordinal, *addresses)
-                .ok_or_else(|| Failure::usage("too many nodes for their ids"))?;
+                .ok_or_else(|| CliError::usage("too many nodes for their ids"))?;
             let keys =
                 make_node_of(&log_key, &plan, random).or_fail(Exit::Usage, "cannot make keys")?;
             new_nodes.push((plan, keys));
@@ -121,9 +121,9 @@ impl WriteManifest {
         output: Output,
         development: &Path,
         opened: &VerifiedElection,
-        draft: &Recovering,
+        draft: &RecoveryVersion,
         new_nodes: &[(NodePlan, NodeKeys)],
-    ) -> Outcome<Vec<String>> {
+    ) -> CliResult<Vec<String>> {
         let note = sign(output, &self.passphrases, development, draft)?;
         file_io::write_new(&self.out.join("manifest.note"), note.bytes())?;
         let mut full_bundle = opened.bundle.clone();
@@ -155,10 +155,15 @@ impl WriteManifest {
         new_nodes.iter().map(write).collect()
     }
 
-    fn print_result(&self, output: Output, draft: &Recovering, node_configs: &[String]) -> Outcome {
+    fn print_result(
+        &self,
+        output: Output,
+        draft: &RecoveryVersion,
+        node_configs: &[String],
+    ) -> CliResult {
         let manifest = &draft.manifest;
         let Some(recovered) = &manifest.recovered else {
-            return Err(Failure::new(Exit::Failed, "the version recovers nothing"));
+            return Err(CliError::new(Exit::Failed, "the version recovers nothing"));
         };
         let version = manifest.version;
         let origin = &manifest.origin;
@@ -191,8 +196,8 @@ fn sign(
     output: Output,
     passphrases: &Passphrases,
     development: &Path,
-    draft: &Recovering,
-) -> Outcome<SignedNote> {
+    draft: &RecoveryVersion,
+) -> CliResult<SignedNote> {
     let folder = development.join("keys").join(Role::Authority.to_string());
     let text = draft.manifest.text();
     let threshold = usize::try_from(draft.manifest.authority.threshold).unwrap_or(usize::MAX);
@@ -202,14 +207,14 @@ fn sign(
             let key = passphrases.signer(output, &file)?;
             Ok(key.sign(&text))
         })
-        .collect::<Outcome<Vec<_>>>()?;
-    let invalid = |error: String| Failure::usage("the version is not valid").why(error);
+        .collect::<CliResult<Vec<_>>>()?;
+    let invalid = |error: String| CliError::usage("the version is not valid").why(error);
     let note = SignedNote::assemble(&text, lines).map_err(|error| invalid(error.to_string()))?;
     Leaf::parse(&note).map_err(|error| invalid(error.to_string()))?;
     Ok(note)
 }
 
-fn open_ca(development: &Path) -> Outcome<Authority> {
+fn open_ca(development: &Path) -> CliResult<Authority> {
     let pair = Pair {
         certificate: file_io::read_text(&development.join("ca.crt"))?,
         key: file_io::read_text(&development.join("ca.key"))?,
@@ -217,7 +222,7 @@ fn open_ca(development: &Path) -> Outcome<Authority> {
     Authority::open(pair).or_fail(Exit::Usage, "the certificate authority cannot be used")
 }
 
-fn read_line(file: &Path) -> Outcome<NodeLine> {
+fn read_line(file: &Path) -> CliResult<NodeLine> {
     let text = file_io::read_text(file)?;
     let line = text.trim_end();
     let line = line.strip_prefix("node ").unwrap_or(line);
@@ -225,7 +230,7 @@ fn read_line(file: &Path) -> Outcome<NodeLine> {
     let ordinal = line.split(' ').next().and_then(caucus::parse_number);
     let node = ordinal.and_then(|_| plan::parse_node_line(line));
     node.ok_or_else(|| {
-        Failure::usage(format!("`{}` is not a node's line", file.display())).advise(
+        CliError::usage(format!("`{}` is not a node's line", file.display())).advise(
             "it is `<ordinal> <id> <log vkey> <cosigner vkey>`, as `tally node keygen` printed it",
         )
     })

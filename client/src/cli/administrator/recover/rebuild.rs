@@ -15,7 +15,7 @@ use tlog::{EntryBundle, SignedCheckpoint, Tile, TreeSize, leaf_hash};
 
 use super::list::read_receipts;
 use crate::cli::shared::args::BundleFlags;
-use crate::cli::shared::{Exit, Failure, OrFail, Outcome, Output, file_io, trust};
+use crate::cli::shared::{CliError, CliResult, Exit, OrFail, Output, file_io, trust};
 
 /// Rebuild a copy of the log from receipts, if no other copy is left.
 #[derive(Debug, Args)]
@@ -41,7 +41,7 @@ pub(crate) struct RebuildLog {
 const MAX_GAPS: usize = 1_000;
 
 impl RebuildLog {
-    pub(super) fn run(self, output: Output) -> Outcome {
+    pub(super) fn run(self, output: Output) -> CliResult {
         file_io::EmptyFolder::require(&self.out)?;
         let opened = trust::open_bundle(&self.trust)?;
         let manifest_leaves = super::read_copy(None, &opened)?;
@@ -60,7 +60,7 @@ impl RebuildLog {
             .collect();
         let Some((signed, tree)) = longest_tree(&prefix, &receipts)? else {
             return Err(
-                Failure::new(Exit::CannotVerify, "no part of the log can be rebuilt")
+                CliError::new(Exit::CannotVerify, "no part of the log can be rebuilt")
                     .why("the receipts do not have all leaves of any cosigned tree")
                     .advise(
                         "give more receipts, or continue without --from: everything is sent again",
@@ -105,14 +105,14 @@ impl RebuildLog {
 }
 
 /// The receipts of the log with the largest tree. If the election was recovered before, there are receipts of two logs.
-fn keep_newest_log(mut receipts: BTreeMap<u64, Receipt>) -> Outcome<BTreeMap<u64, Receipt>> {
+fn keep_newest_log(mut receipts: BTreeMap<u64, Receipt>) -> CliResult<BTreeMap<u64, Receipt>> {
     let tree_size = |receipt: &Receipt| receipt.checkpoint().checkpoint().size;
     let newest = receipts
         .values()
         .max_by_key(|receipt| tree_size(receipt))
         .map(|receipt| receipt.checkpoint().checkpoint().origin.clone())
         .ok_or_else(|| {
-            Failure::new(Exit::CannotVerify, "no receipt is valid")
+            CliError::new(Exit::CannotVerify, "no receipt is valid")
                 .advise("check the bundle; it must belong to the same election as the receipts")
         })?;
     receipts.retain(|_, receipt| receipt.checkpoint().checkpoint().origin == newest);
@@ -123,7 +123,7 @@ fn keep_newest_log(mut receipts: BTreeMap<u64, Receipt>) -> Outcome<BTreeMap<u64
 fn longest_tree(
     prefix: &[&[u8]],
     receipts: &BTreeMap<u64, Receipt>,
-) -> Outcome<Option<(SignedCheckpoint, Hashes)>> {
+) -> CliResult<Option<(SignedCheckpoint, Hashes)>> {
     let max_size = u64::try_from(prefix.len()).unwrap_or(u64::MAX);
     let largest = receipts
         .values()
@@ -140,7 +140,7 @@ fn longest_tree(
         tree.push(leaf_hash(entry));
     }
     if tree.root_at(checkpoint.size) != Some(checkpoint.root) {
-        return Err(Failure::invalid(
+        return Err(CliError::invalid(
             "the receipts' leaves do not have the root that the receipts prove",
         )
         .advise("two receipts contradict each other: keep all of them as evidence"));

@@ -20,7 +20,7 @@ use super::blocking_acts;
 use super::lost_notes::{NoteSources, ParsedNote, is_canary};
 use crate::cli::shared::args::{NetworkAndBundleFlags, RetryFlag};
 use crate::cli::shared::{
-    Exit, Failure, OrFail, Outcome, Output, ReadKeyFlag, effect, file_io, trust,
+    CliError, CliResult, Exit, OrFail, Output, ReadKeyFlag, effect, file_io, trust,
 };
 
 /// Send reports and acts again that the log has lost, in their original order.
@@ -55,12 +55,13 @@ pub(crate) struct ResendLost {
 }
 
 impl ResendLost {
-    pub(super) async fn run(self, output: Output) -> Outcome {
+    pub(super) async fn run(self, output: Output) -> CliResult {
         file_io::make_folder(&self.out)?;
         let (opened, connections, _) =
             trust::open_for_sending(output, &self.remote, &self.out).await?;
-        let connections = connections
-            .ok_or_else(|| Failure::usage("no nodes were given").advise("give --nodes and --ca"))?;
+        let connections = connections.ok_or_else(|| {
+            CliError::usage("no nodes were given").advise("give --nodes and --ca")
+        })?;
         let connections = self.reader.add_to(output, connections)?;
         let log = longest_log(&connections).await;
         let recovered_len = recovered_size(&opened.election);
@@ -96,7 +97,7 @@ pub(super) async fn send(
     notes: &[ParsedNote],
     log: Option<&[Vec<u8>]>,
     folder: &Path,
-) -> Outcome<RefillSummary> {
+) -> CliResult<RefillSummary> {
     let connections = client.connections();
     let election = client.election();
     let newer = log.map(|log| newer_notes(log, notes, election));
@@ -361,7 +362,11 @@ fn describe_leaf(leaf: &Leaf) -> String {
 }
 
 /// Sends a note again and saves its receipt. Returns what recording it did, or why there is no receipt.
-async fn resend(client: &Client, note: &SignedNote, out: &Path) -> Outcome<Result<Effect, String>> {
+async fn resend(
+    client: &Client,
+    note: &SignedNote,
+    out: &Path,
+) -> CliResult<Result<Effect, String>> {
     match client.submit_signed(note).await {
         Delivery::Receipted(receipted) => {
             let file = out.join(format!("{}.receipt", receipted.receipt.code()));

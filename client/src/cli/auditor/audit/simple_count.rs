@@ -10,7 +10,9 @@ use spreadsheet::past_results::{
     CountSnapshot, Equivalents, NightCount, has_vote_files, is_vote_file,
 };
 
-use crate::cli::shared::{Exit, Failure, OrFail as _, Outcome, Output, table, warn, without_nulls};
+use crate::cli::shared::{
+    CliError, CliResult, Exit, OrFail as _, Output, table, warn, without_nulls,
+};
 
 /// Whether a file is one snapshot of a simple count.
 pub(super) fn is_snapshot_file(file: &Path) -> bool {
@@ -19,7 +21,7 @@ pub(super) fn is_snapshot_file(file: &Path) -> bool {
 }
 
 /// Checks every sheet of a snapshot against the sums of its form.
-pub(super) fn run(file: &Path, office: Option<&str>, show_all: bool, output: Output) -> Outcome {
+pub(super) fn run(file: &Path, office: Option<&str>, show_all: bool, output: Output) -> CliResult {
     let count = NightCount::of_file(folder_of(file), file, office)
         .or_fail(Exit::Usage, "the count cannot be read")?;
     let name = file.file_stem().unwrap_or_default().to_string_lossy();
@@ -28,7 +30,7 @@ pub(super) fn run(file: &Path, office: Option<&str>, show_all: bool, output: Out
         .iter()
         .find(|snapshot| snapshot.name == name);
     let snapshot = snapshot.ok_or_else(|| {
-        Failure::usage(format!("`{name}` belongs to another vote"))
+        CliError::usage(format!("`{name}` belongs to another vote"))
             .advise("put the files of each vote into a separate folder")
     })?;
     for skipped_file in &count.skipped_files {
@@ -54,12 +56,12 @@ struct CountAudit<'c> {
 }
 
 impl<'c> CountAudit<'c> {
-    fn new(count: &'c NightCount, snapshot: &'c CountSnapshot) -> Outcome<Self> {
+    fn new(count: &'c NightCount, snapshot: &'c CountSnapshot) -> CliResult<Self> {
         let NightCount { rules, roster, .. } = count;
         let sheets = snapshot.sheets.iter();
         let sheets = sheets.filter_map(|(unit, sheet)| Some((roster.unit(unit)?, sheet)));
         let reports = sheets.clone();
-        let reports = reports.map(|(unit, sheet)| (unit, sheet, Standing::Received));
+        let reports = reports.map(|(unit, sheet)| (unit, sheet, Standing::ReportedOnce));
         let results = Results::of(Basis::Reported, rules, roster, reports)
             .or_fail(Exit::Usage, "the totals of the count cannot be calculated")?;
         let findings = sheets.flat_map(|(unit, sheet)| {

@@ -3,16 +3,16 @@
 use std::path::{Path, PathBuf};
 
 use clap::Args;
-use cluster_client::auditor::log::archive::{Archive as LogArchive, Followed};
+use cluster_client::auditor::log::archive::{Archive as LogArchive, ArchiveUpdate};
 use cluster_client::auditor::log::folder::Folder;
-use cluster_client::auditor::log::source::Source;
+use cluster_client::auditor::log::source::LogLocation;
 use serde_json::json;
 
 use super::source::{self, ActivationProof};
 use super::{results_page, time_zone};
 use crate::cli::shared::args::NetworkAndBundleFlags;
 use crate::cli::shared::output::warn;
-use crate::cli::shared::{Advise, Exit, Failure, OrFail, Outcome, Output, ReadKeyFlag, file_io};
+use crate::cli::shared::{Advise, CliError, CliResult, Exit, OrFail, Output, ReadKeyFlag, file_io};
 
 /// Write the log, its bundle and the results page to a folder, or continue one.
 #[derive(Debug, Args)]
@@ -43,7 +43,7 @@ pub(crate) struct Archive {
 }
 
 impl Archive {
-    pub(super) async fn run(self, output: Output) -> Outcome {
+    pub(super) async fn run(self, output: Output) -> CliResult {
         let fingerprint = source::expected_fingerprint(&self.remote.trust, &self.folder)?;
         let addresses = self.from.as_slice();
         let sources = source::sources(output, addresses, &self.remote.network, &self.reader)?;
@@ -94,26 +94,26 @@ impl Archive {
 /// Continues the folder from the first source that responds. Also returns how many leaves it had before.
 pub(in crate::cli) async fn download_log(
     path: &Path,
-    sources: &[Source],
+    sources: &[LogLocation],
     fingerprint: receipt::Fingerprint,
     proof: ActivationProof,
-) -> Outcome<(LogArchive, u64)> {
+) -> CliResult<(LogArchive, u64)> {
     let folder = Folder::at(path);
     let (bundle, election) = source::fetch_bundle(sources, fingerprint, proof).await?;
     let mut archive = LogArchive::open(folder.clone())
         .or_fail(Exit::Invalid, format!("`{}` is damaged", path.display()))
         .advise("archive into an empty folder")?;
     let old_size = archive.tree().size().get();
-    let mut failure = Failure::new(Exit::NoAnswer, "no source sent the log");
+    let mut failure = CliError::new(Exit::NoAnswer, "no source sent the log");
     for source in sources {
         match archive.follow(source, &election).await {
-            Ok(Followed::Grown { .. } | Followed::Same { .. }) => {
+            Ok(ArchiveUpdate::Grown { .. } | ArchiveUpdate::Same { .. }) => {
                 archive
                     .write_bundle(&bundle, &election)
                     .map_err(|error| source::archive_failure(&folder, &source.name(), &error))?;
                 return Ok((archive, old_size));
             }
-            Ok(Followed::Nothing) => {
+            Ok(ArchiveUpdate::Nothing) => {
                 failure.exit = Exit::CannotVerify;
                 failure = failure.why(format!("{}: no checkpoint yet", source.name()));
             }

@@ -10,14 +10,14 @@ use cluster_client::auditor;
 use cluster_client::auditor::log::archive::Archive;
 use cluster_client::auditor::log::folder::Folder;
 use cluster_client::auditor::log::monitor::{
-    Event, Interest, Monitor as Watch, MonitorError, Watched,
+    Event, Monitor as Watch, MonitorError, MonitorTarget, UnitFilter,
 };
 use cluster_client::clock::{Clock as _, SystemClock};
 use serde_json::{Value, json};
 
 use super::source;
 use crate::cli::shared::args::NetworkAndBundleFlags;
-use crate::cli::shared::{Exit, Failure, Outcome, Output, ReadKeyFlag, file_io, without_nulls};
+use crate::cli::shared::{CliError, CliResult, Exit, Output, ReadKeyFlag, file_io, without_nulls};
 
 /// Monitor nodes and witnesses: they must all show the same log, and it must only grow.
 #[derive(Debug, Args)]
@@ -65,7 +65,7 @@ pub(crate) struct Monitor {
 }
 
 impl Monitor {
-    pub(super) async fn run(self, output: Output) -> Outcome {
+    pub(super) async fn run(self, output: Output) -> CliResult {
         let fingerprint = source::expected_fingerprint(&self.remote.trust, &self.folder)?;
         let sources = source::sources(output, &self.from, &self.remote.network, &self.reader)?;
         let witnesses = source::web_servers(&self.witness, &self.remote.network)?;
@@ -76,10 +76,10 @@ impl Monitor {
         }
         let archive =
             Archive::open(Folder::at(&self.folder)).map_err(|error| damaged_archive(&error))?;
-        let watched = Watched {
+        let watched = MonitorTarget {
             sources,
             witnesses,
-            interest: Interest {
+            interest: UnitFilter {
                 units: self.unit.iter().cloned().collect(),
                 counties: self.county.iter().cloned().collect(),
             },
@@ -127,7 +127,7 @@ fn print_event(
     event: &Event,
     last_events: &mut BTreeMap<String, String>,
     output: Output,
-) -> Outcome<()> {
+) -> CliResult<()> {
     let line = event_json(event);
     let field = |name: &str| line.get(name).map_or_default(Value::to_string);
     if line.get("source").is_some() {
@@ -197,15 +197,15 @@ fn event_json(event: &Event) -> Value {
     }
 }
 
-fn damaged_archive(error: &auditor::log::folder::FileError) -> Failure {
-    Failure::invalid("the archive is damaged")
+fn damaged_archive(error: &auditor::log::folder::FileError) -> CliError {
+    CliError::invalid("the archive is damaged")
         .caused_by(error)
         .advise("keep it, and continue with an empty folder")
 }
 
-fn monitor_failure(error: MonitorError) -> Failure {
+fn monitor_failure(error: MonitorError) -> CliError {
     match error {
         MonitorError::File(error) => damaged_archive(&error),
-        MonitorError::Disk(_) => Failure::new(Exit::Failed, "cannot continue").caused_by(&error),
+        MonitorError::Disk(_) => CliError::new(Exit::Failed, "cannot continue").caused_by(&error),
     }
 }

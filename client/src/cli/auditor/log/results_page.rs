@@ -15,14 +15,14 @@ use std::path::PathBuf;
 use assets::pages::{PageFiles, policy};
 use cluster_client::auditor::log::folder::{Folder, RESULTS};
 use cluster_client::auditor::log::packed;
-use cluster_client::auditor::log::verify::{Verified, VerifyError, verify_and_read};
+use cluster_client::auditor::log::verify::{ValidLog, VerifyError, verify_and_read};
 use ledger::{Fault, Tables, View, Worth};
 use receipt::{Fingerprint, Leaf, ShortCode};
 use results::canvass::{PaperCounts, PaperStates};
 use results::page::{
     Colours, Contests, CorrectionLog, Counties, DisputeLog, Precinct, Precincts, Totals,
 };
-use results::{Download, DownloadFault, Edition, Format, Issuer, Moment, Publication, Shown};
+use results::{Download, DownloadFault, Edition, Format, Issuer, Moment, Publication, Visibility};
 use serde::Serialize;
 use tlog::LeafIndex;
 use walkdir::WalkDir;
@@ -106,7 +106,7 @@ pub(super) fn write(folder: &Folder, fingerprint: Fingerprint) -> Result<(), Pag
 }
 
 /// When the first signer cosigned the checkpoint, in Unix seconds.
-fn cosigned_at(verified: &Verified) -> u64 {
+fn cosigned_at(verified: &ValidLog) -> u64 {
     let times = verified.signers.iter().map(|(_, time)| time.get());
     times.min().unwrap_or_default()
 }
@@ -198,7 +198,7 @@ fn write_lists<T: Tables>(
     documents.write_json(&path_of("precincts"), &Precincts::read(view)?)?;
     let corrections = history.corrections.newest(view, usize::MAX)?;
     documents.write_json(&path_of("corrections"), &corrections)?;
-    let disputes = history.disputes.list(view, Shown::Released)?;
+    let disputes = history.disputes.list(view, Visibility::Released)?;
     Ok(documents.write_json(&path_of("disputes"), &disputes)?)
 }
 

@@ -2,15 +2,15 @@
 
 use std::path::Path;
 
-use cluster_client::answer::Trouble;
+use cluster_client::answer::NodeFailure;
 use cluster_client::auditor::log::archive::{ArchiveError, write_evidence_of};
 use cluster_client::auditor::log::folder::Folder;
-use cluster_client::auditor::log::source::{Source, Web};
+use cluster_client::auditor::log::source::{LogLocation, Web};
 use receipt::{Bundle, Election, Fingerprint};
 use tempfile::TempDir;
 
 use crate::cli::shared::args::{BundleFlags, NetworkFlags};
-use crate::cli::shared::{Exit, Failure, OrFail, Outcome, Output, ReadKeyFlag, file_io, trust};
+use crate::cli::shared::{CliError, CliResult, Exit, OrFail, Output, ReadKeyFlag, file_io, trust};
 
 /// Whether `--from` names a web server.
 pub(super) fn is_web(from: &str) -> bool {
@@ -24,16 +24,16 @@ pub(in crate::cli) fn sources(
     addresses: &[String],
     network: &NetworkFlags,
     reader: &ReadKeyFlag,
-) -> Outcome<Vec<Source>> {
+) -> CliResult<Vec<LogLocation>> {
     if addresses.is_empty() {
-        return Ok(Source::nodes(&reader.connect(output, network)?));
+        return Ok(LogLocation::nodes(&reader.connect(output, network)?));
     }
     let servers = web_servers(addresses, network)?;
-    Ok(servers.into_iter().map(Source::Web).collect())
+    Ok(servers.into_iter().map(LogLocation::Web).collect())
 }
 
 /// Connects to the web servers at these addresses. If `--ca` is given, it verifies their certificates.
-pub(super) fn web_servers(addresses: &[String], network: &NetworkFlags) -> Outcome<Vec<Web>> {
+pub(super) fn web_servers(addresses: &[String], network: &NetworkFlags) -> CliResult<Vec<Web>> {
     let ca_pem = network.ca.as_deref().map(file_io::read).transpose()?;
     let open = |address: &String| {
         Web::open(address, ca_pem.as_deref()).or_fail(Exit::Usage, "cannot set up the connection")
@@ -46,13 +46,13 @@ pub(super) fn web_servers(addresses: &[String], network: &NetworkFlags) -> Outco
 pub(in crate::cli) fn expected_fingerprint(
     trust: &BundleFlags,
     archive: &Path,
-) -> Outcome<Fingerprint> {
+) -> CliResult<Fingerprint> {
     if let Some(fingerprint) = trust::expected_fingerprint(trust)? {
         return Ok(fingerprint);
     }
     let bundle_folder = Folder::at(archive).bundle();
     if !bundle_folder.is_dir() {
-        return Err(Failure::usage("no election to archive")
+        return Err(CliError::usage("no election to archive")
             .why("neither a fingerprint nor a bundle was given")
             .advise("give --fingerprint CODE, as it was published before the night"));
     }
@@ -71,11 +71,11 @@ pub(in crate::cli) enum ActivationProof {
 
 /// The first bundle from these sources that is valid for the fingerprint.
 pub(in crate::cli) async fn fetch_bundle(
-    sources: &[Source],
+    sources: &[LogLocation],
     fingerprint: Fingerprint,
     proof: ActivationProof,
-) -> Outcome<(Bundle, Election)> {
-    let mut failure = Failure::new(Exit::NoAnswer, "no source sent the election bundle");
+) -> CliResult<(Bundle, Election)> {
+    let mut failure = CliError::new(Exit::NoAnswer, "no source sent the election bundle");
     for source in sources {
         let bundle = match source.bundle().await {
             Ok(bundle) => bundle,
@@ -119,21 +119,21 @@ fn without_receipts(bundle: &Bundle) -> Bundle {
 }
 
 /// The failure if an archive was not written. If the log was forked, it saves both checkpoints as evidence.
-pub(super) fn archive_failure(folder: &Folder, source: &str, error: &ArchiveError) -> Failure {
+pub(super) fn archive_failure(folder: &Folder, source: &str, error: &ArchiveError) -> CliError {
     let what = format!("the log of `{source}` was not archived");
     match error {
-        ArchiveError::Source(Trouble::Misbehaved(_)) | ArchiveError::Checkpoint(_) => {
-            Failure::invalid(what).caused_by(error)
+        ArchiveError::Source(NodeFailure::Misbehaved(_)) | ArchiveError::Checkpoint(_) => {
+            CliError::invalid(what).caused_by(error)
         }
         ArchiveError::Source(trouble) => match trouble.embargo() {
             Some(notice) => trust::embargo_failure("fetch the log", notice),
-            None => Failure::new(Exit::NoAnswer, what).caused_by(error),
+            None => CliError::new(Exit::NoAnswer, what).caused_by(error),
         },
-        ArchiveError::File(_) => Failure::invalid(what)
+        ArchiveError::File(_) => CliError::invalid(what)
             .caused_by(error)
             .advise("archive into an empty folder, and keep this one if you need its checkpoint"),
         ArchiveError::Forked(fork) => {
-            let failure = Failure::invalid(what).caused_by(error);
+            let failure = CliError::invalid(what).caused_by(error);
             match write_evidence_of(folder, fork) {
                 Ok(file) => failure.advise(format!(
                     "both are signed: show `{}` to the party, the campaigns and the press",
@@ -142,14 +142,14 @@ pub(super) fn archive_failure(folder: &Folder, source: &str, error: &ArchiveErro
                 Err(error) => failure.caused_by(&error),
             }
         }
-        ArchiveError::Recovered { .. } => Failure::usage(what).caused_by(error),
+        ArchiveError::Recovered { .. } => CliError::usage(what).caused_by(error),
         ArchiveError::Disk(_) | ArchiveError::Bundle(_) => {
-            Failure::new(Exit::Failed, what).caused_by(error)
+            CliError::new(Exit::Failed, what).caused_by(error)
         }
     }
 }
 
 /// A new folder for temporary files, deleted when it is dropped.
-pub(in crate::cli) fn temporary_folder() -> Outcome<TempDir> {
+pub(in crate::cli) fn temporary_folder() -> CliResult<TempDir> {
     tempfile::tempdir().or_fail(Exit::Failed, "cannot create a temporary folder")
 }

@@ -6,7 +6,7 @@ use caucus::{ResultRow, Rules};
 use clap::Args;
 use cluster_client::auditor::log::folder::{FileError, Folder};
 use cluster_client::auditor::log::packed;
-use cluster_client::auditor::log::verify::{Verified, VerifyError, verify};
+use cluster_client::auditor::log::verify::{ValidLog, VerifyError, verify};
 use receipt::{Bundle, Election, Fingerprint, ReceiptLevel};
 use serde_json::{Value, json};
 use spreadsheet::past_results::Equivalents;
@@ -15,7 +15,7 @@ use super::archive;
 use super::source::{self, ActivationProof};
 use crate::cli::auditor::results::{contest_totals, row_json};
 use crate::cli::shared::args::{BundleFlags, NetworkAndBundleFlags};
-use crate::cli::shared::{Exit, Failure, Outcome, Output, ReadKeyFlag, trust, without_nulls};
+use crate::cli::shared::{CliError, CliResult, Exit, Output, ReadKeyFlag, trust, without_nulls};
 
 /// Verify the whole log from its leaves: every signature, every rule, every total.
 #[derive(Debug, Args)]
@@ -51,7 +51,7 @@ pub(in crate::cli) struct LogSource {
 }
 
 impl VerifyLog {
-    pub(super) async fn run(self, output: Output) -> Outcome {
+    pub(super) async fn run(self, output: Output) -> CliResult {
         let log = self.source.read(output, verify_folder).await?;
         let trust = &self.source.remote.trust;
         output.result("tally.log-verified/v1", &log.verdict(trust), || {
@@ -66,8 +66,8 @@ impl LogSource {
     pub(in crate::cli) async fn read<R>(
         &self,
         output: Output,
-        read: impl FnOnce(&Path, &BundleFlags) -> Outcome<R>,
-    ) -> Outcome<R> {
+        read: impl FnOnce(&Path, &BundleFlags) -> CliResult<R>,
+    ) -> CliResult<R> {
         let trust = &self.remote.trust;
         trust.warn_if_short_fingerprint(output);
         if let Some(folder) = self.from.as_deref().filter(|from| !source::is_web(from)) {
@@ -85,7 +85,7 @@ impl LogSource {
 
 /// A valid log, and the election with which it was verified.
 pub(in crate::cli) struct VerifiedLog {
-    pub(in crate::cli) verified: Verified,
+    pub(in crate::cli) verified: ValidLog,
     pub(in crate::cli) election: Election,
 }
 
@@ -196,7 +196,7 @@ impl VerifiedLog {
 }
 
 /// Verifies an archived log with the bundle in its folder.
-pub(in crate::cli) fn verify_folder(path: &Path, trust: &BundleFlags) -> Outcome<VerifiedLog> {
+pub(in crate::cli) fn verify_folder(path: &Path, trust: &BundleFlags) -> CliResult<VerifiedLog> {
     let folder = Folder::at(path);
     let (bundle, election) = election_of(&folder, trust)?;
     let verified =
@@ -209,7 +209,7 @@ pub(in crate::cli) fn verify_folder(path: &Path, trust: &BundleFlags) -> Outcome
 pub(in crate::cli) fn election_of(
     folder: &Folder,
     trust: &BundleFlags,
-) -> Outcome<(Bundle, Election)> {
+) -> CliResult<(Bundle, Election)> {
     let opened = if folder.bundle().is_dir() || trust.bundle.is_none() {
         packed::open(folder, trust::expected_fingerprint(trust)?)
     } else {
@@ -222,9 +222,9 @@ pub(in crate::cli) fn election_of(
 }
 
 /// The failure for a log that is not valid or cannot be verified.
-pub(in crate::cli) fn verify_failure(path: &Path, error: &VerifyError) -> Failure {
+pub(in crate::cli) fn verify_failure(path: &Path, error: &VerifyError) -> CliError {
     let failure = |exit: Exit, verdict: &str| {
-        Failure::new(exit, format!("the log in `{}` {verdict}", path.display())).caused_by(error)
+        CliError::new(exit, format!("the log in `{}` {verdict}", path.display())).caused_by(error)
     };
     let unverifiable = failure(Exit::CannotVerify, "cannot be verified");
     match error {

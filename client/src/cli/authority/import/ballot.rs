@@ -5,7 +5,7 @@ use import::election::{Ballot, Night};
 
 use super::questions;
 use crate::cli::shared::dialogue::Dialogue;
-use crate::cli::shared::{Failure, Outcome};
+use crate::cli::shared::{CliError, CliResult};
 
 #[derive(Debug, Clone, Default, PartialEq, Eq, Args)]
 #[expect(clippy::struct_excessive_bools, reason = "each is a flag")]
@@ -66,7 +66,7 @@ impl BallotOptions {
     }
 
     /// Refuses options that this kind of night cannot follow.
-    pub(super) fn check(&self, night: Night) -> Outcome<()> {
+    pub(super) fn check(&self, night: Night) -> CliResult<()> {
         let (why, advice) = if night.awards() && (self.blank_ballots || self.write_ins) {
             (
                 "has no ballots",
@@ -86,10 +86,10 @@ impl BallotOptions {
             return Ok(());
         };
         let what = format!("a night of the kind `{}` {why}", night.as_str());
-        Err(Failure::usage(what).advise(advice))
+        Err(CliError::usage(what).advise(advice))
     }
 
-    pub(super) fn ballot(&self, night: Night, dialogue: Dialogue) -> Outcome<Ballot> {
+    pub(super) fn ballot(&self, night: Night, dialogue: Dialogue) -> CliResult<Ballot> {
         let title = dialogue.text(
             self.title.clone(),
             "Title on pages and guides",

@@ -3,11 +3,11 @@
 use caucus::{Roster, Rules};
 use import::candidates::{CandidateList, rules_of_contests, rules_of_one_contest};
 use import::contest_file::ContestFile;
-use import::election::{Ballot, Contest, DelegateSettings, Night, Sheets, Winning};
+use import::election::{Ballot, Contest, DelegateSettings, Night, Sheets, WinningRule};
 
 use super::{ImportOptions, PrecinctOptions, delegates, questions, winning_rule};
 use crate::cli::shared::dialogue::Dialogue;
-use crate::cli::shared::{Failure, Outcome, Output, warn};
+use crate::cli::shared::{CliError, CliResult, Output, warn};
 
 impl ImportOptions {
     /// Whether an option was given that changes the roster or the kind of night.
@@ -23,9 +23,9 @@ impl ImportOptions {
         old_rules: &Rules,
         roster: &Roster,
         output: Output,
-    ) -> Outcome<Rules> {
+    ) -> CliResult<Rules> {
         let (night, ballot) = Night::of(old_rules).ok_or_else(|| {
-            Failure::usage("options cannot change this sheet, because the import did not make it")
+            CliError::usage("options cannot change this sheet, because the import did not make it")
                 .advise("leave them out, and edit rules.txt in the new folder before it is signed")
         })?;
         self.ballot.check(night)?;
@@ -55,7 +55,7 @@ impl ImportOptions {
         old_rules: &Rules,
         ballot: &Ballot,
         dialogue: Dialogue,
-    ) -> Outcome<(Rules, Vec<DelegateSettings>)> {
+    ) -> CliResult<(Rules, Vec<DelegateSettings>)> {
         let list = if self.names_candidates() {
             self.candidates(dialogue)?
         } else {
@@ -64,12 +64,12 @@ impl ImportOptions {
             CandidateList::from_names(names)
         };
         let names = list.names;
-        let old = Winning::of_method(old_rules.method());
+        let old = WinningRule::of_method(old_rules.method());
         let new = self
             .winning
             .merge(None, list.winning, list.seats_doubt.as_deref())?;
         let keeps_seats = new.seats.or(new.marks).is_none();
-        let winning = Winning {
+        let winning = WinningRule {
             needs: new.needs.or(old.needs),
             ..if keeps_seats { old } else { new }
         };
@@ -86,9 +86,9 @@ impl ImportOptions {
         old_rules: &Rules,
         ballot: &Ballot,
         dialogue: Dialogue,
-    ) -> Outcome<(Rules, Vec<DelegateSettings>)> {
-        if self.winning.flag_values() != Winning::default() {
-            return Err(Failure::usage(
+    ) -> CliResult<(Rules, Vec<DelegateSettings>)> {
+        if self.winning.flag_values() != WinningRule::default() {
+            return Err(CliError::usage(
                 "--seats, --marks and --needs are for an election with one contest",
             )
             .advise("write them into the table of contests, and give it with --contests"));
@@ -121,11 +121,11 @@ impl ImportOptions {
     }
 
     /// What the table says about each contest's delegates. An option could not say which contest it means.
-    pub(super) fn delegates_of(&self, contests: &[Contest]) -> Outcome<Vec<DelegateSettings>> {
+    pub(super) fn delegates_of(&self, contests: &[Contest]) -> CliResult<Vec<DelegateSettings>> {
         if self.delegates.flag_values() != DelegateSettings::default() {
             let what = "the options about delegates are for an election with one contest";
             let advice = "write them into the table of contests, as columns of the same names";
-            return Err(Failure::usage(what).advise(advice));
+            return Err(CliError::usage(what).advise(advice));
         }
         Ok(contests.iter().map(|it| it.delegates.clone()).collect())
     }
@@ -145,8 +145,8 @@ fn retain_contests(sheets: &mut Sheets, contests: &[Contest]) {
     }
 }
 
-fn list_required(why: &str) -> Failure {
-    Failure::usage("this change needs the list of precincts")
+fn list_required(why: &str) -> CliError {
+    CliError::usage("this change needs the list of precincts")
         .why(why)
         .advise("give the list in place of the folder, and --keep-ids with the folder")
 }

@@ -7,7 +7,7 @@ use import::table::named_lines;
 
 use crate::cli::shared::delegate_plan::{delegate_plan, district_sizes};
 use crate::cli::shared::dialogue::Dialogue;
-use crate::cli::shared::{Failure, Outcome, Output, warn};
+use crate::cli::shared::{CliError, CliResult, Output, warn};
 
 #[derive(Debug, Clone, Default, PartialEq, Eq, Args)]
 pub(super) struct DelegateOptions {
@@ -44,9 +44,9 @@ pub(super) fn apply(
     roster: &Roster,
     settings: &[DelegateSettings],
     old_rules: Option<&Rules>,
-) -> Outcome<Rules> {
+) -> CliResult<Rules> {
     let rules = with_settings(rules, roster, settings, old_rules)
-        .map_err(|why| Failure::usage("cannot divide the delegates by this rule").why(why))?;
+        .map_err(|why| CliError::usage("cannot divide the delegates by this rule").why(why))?;
     let has_delegates = |rules: &Rules| rules.parts().any(|it| it.delegate_rule().is_some());
     if old_rules.is_some_and(has_delegates) && !has_delegates(&rules) {
         warn(
@@ -122,19 +122,19 @@ fn warn_of_districts(rules: &Rules, roster: &Roster) {
 }
 
 /// If districts have delegates, refuses a guess between their columns, and a cell with no single district.
-pub(super) fn check_district_cells(rules: &Rules, reading: &Reading) -> Outcome<()> {
+pub(super) fn check_district_cells(rules: &Rules, reading: &Reading) -> CliResult<()> {
     if !rules.parts().any(goes_by_district) {
         return Ok(());
     }
     if !reading.district_columns.is_empty() {
-        return Err(Failure::usage("delegates go by district, but several columns could have the districts; nothing was written")
+        return Err(CliError::usage("delegates go by district, but several columns could have the districts; nothing was written")
             .why(reading.district_columns.join(", "))
             .advise("name one with --column district=HEADER"));
     }
     if reading.unclear_districts.is_empty() {
         return Ok(());
     }
-    Err(Failure::usage("delegates go by district, but some precincts have no single one; nothing was written")
+    Err(CliError::usage("delegates go by district, but some precincts have no single one; nothing was written")
         .why(named_lines(&reading.unclear_districts))
         .advise("write one district; give a precinct that lies in two a line and a name for each part; write `-` if its votes count only for the whole state"))
 }
@@ -182,7 +182,7 @@ pub(super) fn ask(
     settings: &mut [DelegateSettings],
     dialogue: Dialogue,
     output: Output,
-) -> Outcome<()> {
+) -> CliResult<()> {
     let may_have_delegates = !rules.has_contests()
         && rules.award().is_none()
         && !rules.is_question()
@@ -225,7 +225,7 @@ fn ask_missing(
     districts: &[&DistrictId],
     answers: &mut [String; 4],
     dialogue: Dialogue,
-) -> Outcome<bool> {
+) -> CliResult<bool> {
     let before = settings.clone();
     for (index, (prompt, answer)) in PROMPTS.into_iter().zip(answers).enumerate() {
         let with_answer = |input: &str| {

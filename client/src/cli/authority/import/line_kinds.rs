@@ -8,7 +8,7 @@ use import::election::{Night, is_write_ins, proposed_kind};
 
 use crate::cli::shared::contests::line_meaning;
 use crate::cli::shared::dialogue::Dialogue;
-use crate::cli::shared::{Failure, Outcome, warn};
+use crate::cli::shared::{CliError, CliResult, warn};
 
 #[derive(Debug, Clone, Default, PartialEq, Eq, Args)]
 pub(super) struct LineOptions {
@@ -25,7 +25,7 @@ impl LineOptions {
         names: impl Iterator<Item = &'n String>,
         old_rules: Option<&Rules>,
         dialogue: Dialogue,
-    ) -> Outcome<LineKinds> {
+    ) -> CliResult<LineKinds> {
         let names: Vec<&String> = names
             .filter(|it| !night.awards() && !is_write_ins(it))
             .collect();
@@ -33,7 +33,7 @@ impl LineOptions {
         let is_on_ballot = |name: &str| names.iter().any(|it| is_same(it, name));
         if let Some((name, _)) = self.lines.iter().find(|(name, _)| !is_on_ballot(name)) {
             let what = format!("no line `{name}` can be given a meaning");
-            return Err(Failure::usage(what).advise(
+            return Err(CliError::usage(what).advise(
                 "give a name from the ballot of a count of votes; write-ins need no --line",
             ));
         }
@@ -64,7 +64,7 @@ fn kind_in(rules: &Rules, name: &str) -> Option<LineKind> {
     })
 }
 
-fn confirm(name: &str, proposed: LineKind, dialogue: Dialogue) -> Outcome<LineKind> {
+fn confirm(name: &str, proposed: LineKind, dialogue: Dialogue) -> CliResult<LineKind> {
     let default = LineKind::ALL.iter().position(|it| *it == proposed);
     let meanings = LineKind::ALL.map(line_meaning);
     let question = format!("The line `{name}`");

@@ -5,7 +5,7 @@ use clap::Args;
 use import::election::{DelegateSettings, Night};
 
 use crate::cli::shared::dialogue::Dialogue;
-use crate::cli::shared::{Failure, Outcome};
+use crate::cli::shared::{CliError, CliResult};
 
 #[derive(Debug, Clone, Default, PartialEq, Eq, Args)]
 pub(super) struct PartialOptions {
@@ -29,7 +29,7 @@ impl PartialOptions {
         night: Night,
         settings: &[DelegateSettings],
         dialogue: Dialogue,
-    ) -> Outcome<Rules> {
+    ) -> CliResult<Rules> {
         let has_delegates =
             |it: &DelegateSettings| it.parts.as_ref().is_some_and(|it| it != "none");
         let contests = rules.parts().zip(settings);
@@ -51,7 +51,7 @@ impl PartialOptions {
     }
 
     /// The rules with the partial counts of the options, or else of `old_rules`.
-    pub(super) fn apply_or_inherit(&self, rules: Rules, old_rules: &Rules) -> Outcome<Rules> {
+    pub(super) fn apply_or_inherit(&self, rules: Rules, old_rules: &Rules) -> CliResult<Rules> {
         if *self != Self::default() {
             return self.apply_flags(rules);
         }
@@ -63,11 +63,11 @@ impl PartialOptions {
         }))
     }
 
-    fn apply_flags(&self, rules: Rules) -> Outcome<Rules> {
+    fn apply_flags(&self, rules: Rules) -> CliResult<Rules> {
         let mut named = Vec::new();
         for name in &self.partial_contest {
             named.push(rules.part_named(name).cloned().ok_or_else(|| {
-                Failure::usage(format!("the election has no contest `{name}`"))
+                CliError::usage(format!("the election has no contest `{name}`"))
                     .advise("give a name from the table of contests, or --partial for all")
             })?);
         }
@@ -75,7 +75,7 @@ impl PartialOptions {
     }
 }
 
-fn ask(rules: Rules, dialogue: Dialogue) -> Outcome<Rules> {
+fn ask(rules: Rules, dialogue: Dialogue) -> CliResult<Rules> {
     let is_decisive = dialogue.confirm(
         "Do these precincts alone decide who wins? Answer no if they are only a part of a larger race",
     )?;

@@ -14,7 +14,7 @@ use super::result::{ROSTER_FILE, RULES_FILE};
 use super::{ImportOptions, questions};
 use crate::cli::authority::safeguards::Protections;
 use crate::cli::shared::dialogue::Alternative;
-use crate::cli::shared::{Outcome, Output, guessed_columns, input_files, names, warn};
+use crate::cli::shared::{CliResult, Output, guessed_columns, input_files, names, warn};
 
 #[derive(Debug, Clone, Default, PartialEq, Eq, Args)]
 pub(super) struct PrecinctOptions {
@@ -39,7 +39,7 @@ impl ImportOptions {
         night: Night,
         contests: Option<&ContestFile<'_>>,
         output: Output,
-    ) -> Outcome<(Reading, Roster, ContestsAndSheets)> {
+    ) -> CliResult<(Reading, Roster, ContestsAndSheets)> {
         // Without this check a roster would pass for a list with one column.
         ExpectedFileKind::Precincts.check(file)?;
         let options = &self.precincts;
@@ -114,7 +114,7 @@ fn parse_join_rows(text: &str) -> Result<JoinRows, &'static str> {
         .ok_or("write `once` or `add`")
 }
 
-fn earlier_roster(path: &Path) -> Outcome<Roster> {
+fn earlier_roster(path: &Path) -> CliResult<Roster> {
     if path.is_dir() {
         input_files::read_roster(&path.join(ROSTER_FILE))
     } else {

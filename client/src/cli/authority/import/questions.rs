@@ -10,7 +10,7 @@ use crate::cli::shared::contests::winning_rules;
 use crate::cli::shared::delegate_plan::delegate_plans;
 use crate::cli::shared::dialogue::{Alternative, Dialogue};
 use crate::cli::shared::output::counted;
-use crate::cli::shared::{Outcome, Output, args, names, warn};
+use crate::cli::shared::{CliResult, Output, args, names, warn};
 
 /// The number of left-out lines that are listed one by one.
 const MAX_LISTED: usize = 5;
@@ -28,7 +28,7 @@ pub(super) fn night_parser() -> impl TypedValueParser<Value = Night> {
 const NIGHT_QUESTION: &str = "What do the precincts report?";
 
 /// The kinds of night count differently, so there is no default.
-pub(super) fn ask_night(dialogue: Dialogue) -> Outcome<Night> {
+pub(super) fn ask_night(dialogue: Dialogue) -> CliResult<Night> {
     let choices = Night::ALL.map(|night| Alternative {
         value: night,
         option: format!("--night {}", night.as_str()),
@@ -38,7 +38,7 @@ pub(super) fn ask_night(dialogue: Dialogue) -> Outcome<Night> {
 }
 
 /// A table of contests shows that votes are counted.
-pub(super) fn ask_night_of_contests(dialogue: Dialogue) -> Outcome<Night> {
+pub(super) fn ask_night_of_contests(dialogue: Dialogue) -> CliResult<Night> {
     let mut nights = Night::ALL.to_vec();
     nights.retain(|night| !night.awards());
     let items: Vec<&str> = nights.iter().map(|night| night.about()).collect();
@@ -46,7 +46,7 @@ pub(super) fn ask_night_of_contests(dialogue: Dialogue) -> Outcome<Night> {
     Ok(nights.get(index).copied().unwrap_or(Night::Vote))
 }
 
-pub(super) fn ask_candidates(dialogue: Dialogue) -> Outcome<Vec<String>> {
+pub(super) fn ask_candidates(dialogue: Dialogue) -> CliResult<Vec<String>> {
     let mut names = Vec::new();
     loop {
         let number = names.len().saturating_add(1);
@@ -112,7 +112,7 @@ fn show_contests(output: Output, rules: &Rules) {
 }
 
 /// Asks for the number that the rule file and the pages show.
-pub(super) fn ask_telephone(dialogue: Dialogue) -> Outcome<Option<Telephone>> {
+pub(super) fn ask_telephone(dialogue: Dialogue) -> CliResult<Option<Telephone>> {
     let question =
         "Public telephone number, which anybody can read on the pages (leave empty for none)";
     dialogue.text(None, question, Some(""), |text| {

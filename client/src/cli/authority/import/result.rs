@@ -10,7 +10,7 @@ use results::page::{Map, NoMap};
 
 use crate::cli::authority::safeguards::Protections;
 use crate::cli::shared::contests::{sheets, with_contests};
-use crate::cli::shared::{Exit, Facts, Outcome, Output, file_io, warn};
+use crate::cli::shared::{CliResult, Exit, Facts, Output, file_io, warn};
 
 pub(crate) struct ImportResult {
     pub(crate) night: Night,
@@ -24,7 +24,7 @@ pub(super) const RULES_FILE: &str = "rules.txt";
 const STAFF_FILE: &str = "staff.csv";
 
 impl ImportResult {
-    pub(crate) fn write(&self, folder: &Path) -> Outcome<()> {
+    pub(crate) fn write(&self, folder: &Path) -> CliResult<()> {
         file_io::make_folder(folder)?;
         for (name, text) in [
             (ROSTER_FILE, self.roster.to_string()),
@@ -70,7 +70,7 @@ impl ImportResult {
         list: &Path,
         contests: Option<&Path>,
         folder: &Path,
-    ) -> Outcome {
+    ) -> CliResult {
         let groups = self.rules.groups().iter().map(|group| group.id.as_str());
         let sums = self.reading.sums.iter().map(|sum| sum.line);
         let other_lines = self.reading.left_out.iter().map(|it| it.line);

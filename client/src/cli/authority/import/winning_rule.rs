@@ -1,10 +1,10 @@
 //! The options for seats and thresholds, and the question about a threshold that was not stated.
 
 use clap::Args;
-use import::election::{Contest, Threshold, Winning, other_method, seats_warning};
+use import::election::{Contest, Threshold, WinningRule, other_method, seats_warning};
 
 use crate::cli::shared::dialogue::Dialogue;
-use crate::cli::shared::{Failure, Outcome, warn};
+use crate::cli::shared::{CliError, CliResult, warn};
 
 #[derive(Debug, Clone, Default, PartialEq, Eq, Args)]
 pub(super) struct WinningOptions {
@@ -20,8 +20,8 @@ pub(super) struct WinningOptions {
 }
 
 impl WinningOptions {
-    pub(super) const fn flag_values(&self) -> Winning {
-        Winning {
+    pub(super) const fn flag_values(&self) -> WinningRule {
+        WinningRule {
             seats: self.seats,
             marks: self.marks,
             needs: self.needs,
@@ -33,23 +33,23 @@ impl WinningOptions {
     pub(super) fn merge(
         &self,
         title: Option<&str>,
-        from_file: Winning,
+        from_file: WinningRule,
         file_doubt: Option<&str>,
-    ) -> Outcome<Winning> {
+    ) -> CliResult<WinningRule> {
         if let Some(warning) = title.and_then(other_method) {
             warn(&warning);
         }
-        let from_title = title.map_or_default(Winning::of_name);
+        let from_title = title.map_or_default(WinningRule::of_name);
         let merged = self.flag_values().and(from_title);
         let merged = merged.and_then(|it| it.and(from_file));
         let what = "options, title and candidates disagree about the contest";
-        let merged = merged.map_err(|why| Failure::usage(what).why(why))?;
+        let merged = merged.map_err(|why| CliError::usage(what).why(why))?;
         let title_doubt = seats_warning(title.map(|it| (it, merged)).into_iter());
         if !merged.has_seats()
             && let Some(doubt) = file_doubt.or(title_doubt.as_deref())
         {
             return Err(
-                Failure::usage("the number of seats is not clear; nothing was written")
+                CliError::usage("the number of seats is not clear; nothing was written")
                     .why(doubt)
                     .advise("give --seats NUMBER, also if it is 1"),
             );
@@ -60,13 +60,17 @@ impl WinningOptions {
 }
 
 /// Asks for the thresholds that the table of contests lacks.
-pub(super) fn ask_thresholds(contests: &mut [Contest], dialogue: Dialogue) -> Outcome<()> {
+pub(super) fn ask_thresholds(contests: &mut [Contest], dialogue: Dialogue) -> CliResult<()> {
     let mut questions = contests.iter_mut().filter(|it| it.is_question());
     questions.try_for_each(|it| ask_threshold(&mut it.winning, &it.name, dialogue))
 }
 
 /// Asks what a question needs to pass, unless that was stated.
-pub(super) fn ask_threshold(winning: &mut Winning, name: &str, dialogue: Dialogue) -> Outcome<()> {
+pub(super) fn ask_threshold(
+    winning: &mut WinningRule,
+    name: &str,
+    dialogue: Dialogue,
+) -> CliResult<()> {
     if winning.needs.is_none() {
         let question = format!("What `{name}` needs to pass (majority, 2/3, 60% of ballots, none)");
         winning.needs = Some(dialogue.text(None, &question, Some("majority"), Threshold::parse)?);

@@ -11,7 +11,7 @@ use tlog::{SignatureLine, b64};
 use super::version_files::VersionFiles;
 use super::{check_signed, signed_note, signer_names};
 use crate::cli::authority::manifest::{ManifestFile, parse_manifest, read_manifest};
-use crate::cli::shared::{Exit, Facts, Failure, OrFail, Outcome, Output, file_io};
+use crate::cli::shared::{CliError, CliResult, Exit, Facts, OrFail, Output, file_io};
 
 /// Join separate signatures of a manifest; with enough of them, write the bundle.
 #[derive(Debug, Args)]
@@ -48,13 +48,13 @@ struct SignedText {
 }
 
 impl Assemble {
-    pub(crate) fn run(self, output: Output) -> Outcome {
+    pub(crate) fn run(self, output: Output) -> CliResult {
         let signed_texts = self.signed_texts()?;
         if self.out.is_some() && signed_texts.len() > 1 {
             let what = "these notes sign different texts, and --out names one file";
             let advice = "if they should be the same, the signers had different files: begin again with one file; \
                  without --out each note is written beside its text";
-            return Err(Failure::invalid(what).advise(advice));
+            return Err(CliError::invalid(what).advise(advice));
         }
         let mut versions = VersionFiles::read(&self.notes, &self.bundle)?;
         let mut is_complete = false;
@@ -70,7 +70,7 @@ impl Assemble {
     }
 
     /// The notes grouped by their text, in the order of their versions.
-    fn signed_texts(&self) -> Outcome<Vec<SignedText>> {
+    fn signed_texts(&self) -> CliResult<Vec<SignedText>> {
         let mut signed_texts: Vec<SignedText> = Vec::new();
         for file in &self.notes {
             let input = read_manifest(file)?;
@@ -103,7 +103,7 @@ impl Assemble {
         output: Output,
         signed: SignedText,
         versions: &mut VersionFiles,
-    ) -> Outcome<bool> {
+    ) -> CliResult<bool> {
         let SignedText {
             folder,
             manifest,

@@ -5,18 +5,18 @@ use std::path::{Path, PathBuf};
 
 use cluster_client::auditor::log::folder::Folder;
 use jiff::tz::TimeZone;
-use receipt::{Leaf, Manifest, Recovered};
+use receipt::{Leaf, Manifest, RecoveredPrefix};
 
 use crate::cli::auditor::log::{root_of, time_zone};
 use crate::cli::shared::time::in_words;
-use crate::cli::shared::{Failure, Outcome};
+use crate::cli::shared::{CliError, CliResult};
 
 /// What the version changes. The copy is in `copy_flag`, or else around one of the bundles.
 pub(super) fn changes(
     (previous, next): (&Manifest, &Manifest),
     copy_flag: Option<&Path>,
     bundles: &[PathBuf],
-) -> Outcome<Vec<String>> {
+) -> CliResult<Vec<String>> {
     let Some(recovery) = &next.recovered else {
         return Ok(setup::differences(previous, next));
     };
@@ -25,7 +25,7 @@ pub(super) fn changes(
         Some(folder) => Some(read(folder.to_owned()).ok_or_else(|| {
             let folder = folder.display();
             let what = format!("`{folder}` is not the copy that this version recovers");
-            Failure::invalid(what).advise("do not sign; ask the administrator for that copy")
+            CliError::invalid(what).advise("do not sign; ask the administrator for that copy")
         })?),
         None => bundles.iter().find_map(|bundle| read(bundle.join(".."))),
     };
@@ -59,7 +59,7 @@ pub(super) fn changes(
 }
 
 /// The leaves of a folder, if they are the recovered ones.
-fn recovered_leaves(folder: &Path, recovery: &Recovered) -> Option<Vec<Vec<u8>>> {
+fn recovered_leaves(folder: &Path, recovery: &RecoveredPrefix) -> Option<Vec<Vec<u8>>> {
     let leaves = Folder::at(folder).leaves().ok()?;
     (root_of(&leaves) == recovery.root).then_some(leaves)
 }

@@ -14,7 +14,9 @@ use super::{check_signed, proofread, recovery, signed_note, signer_names};
 use crate::cli::auditor::log::time_zone;
 use crate::cli::authority::manifest::{ManifestFile, parse_manifest, read_manifest};
 use crate::cli::authority::{immutable_files, listed_roles, manifest_facts};
-use crate::cli::shared::{Exit, Facts, Failure, Outcome, Output, Passphrases, SessionKey, file_io};
+use crate::cli::shared::{
+    CliError, CliResult, Exit, Facts, Output, Passphrases, SessionKey, file_io,
+};
 
 /// Show a manifest and add one signature of the authority.
 #[derive(Debug, Args)]
@@ -52,9 +54,9 @@ pub(crate) struct SignManifest {
 }
 
 impl SignManifest {
-    pub(crate) fn run(self, output: Output) -> Outcome {
+    pub(crate) fn run(self, output: Output) -> CliResult {
         if self.out.is_some() && self.manifests.len() > 1 {
-            return Err(Failure::usage("--out names one file")
+            return Err(CliError::usage("--out names one file")
                 .advise("leave --out out: each signature is then written beside its manifest"));
         }
         let versions = VersionFiles::read(&self.manifests, &self.bundle)?;
@@ -71,7 +73,7 @@ impl SignManifest {
         file: &Path,
         versions: &VersionFiles,
         key: &SessionKey,
-    ) -> Outcome<()> {
+    ) -> CliResult<()> {
         let input = read_manifest(file)?;
         let manifest = parse_manifest(&input.text, file)?;
         let previous = versions.previous_version(&manifest)?;
@@ -131,17 +133,21 @@ impl SignManifest {
     }
 }
 
-fn check_key(governing_version: &Manifest, key: &VerifierKey, input: &ManifestFile) -> Outcome<()> {
+fn check_key(
+    governing_version: &Manifest,
+    key: &VerifierKey,
+    input: &ManifestFile,
+) -> CliResult<()> {
     let mut authority = governing_version.keys_of(Role::Authority);
     if !authority.any(|member| member.to_string() == key.to_string()) {
         let names = governing_version.authority.names.iter();
         let names: Vec<&str> = names.map(tlog::KeyName::as_str).collect();
         let what = format!("`{}` is not a key of the authority", key.name());
-        return Err(Failure::usage(what).why(format!("the authority is {}", names.join(", "))));
+        return Err(CliError::usage(what).why(format!("the authority is {}", names.join(", "))));
     }
     if input.signatures.iter().any(|line| key.claims(line)) {
         let what = format!("`{}` has already signed it", key.name());
-        return Err(Failure::usage(what).advise("sign with another key of the authority"));
+        return Err(CliError::usage(what).advise("sign with another key of the authority"));
     }
     Ok(())
 }

@@ -9,7 +9,7 @@ use cluster_client::disk::folder_of;
 use receipt::{Bundle, BundledManifest, Election, Leaf, Manifest};
 use tlog::{Hash, SignedNote};
 
-use crate::cli::shared::{Advise, Exit, Failure, OrFail, Outcome, trust};
+use crate::cli::shared::{Advise, CliError, CliResult, Exit, OrFail, trust};
 
 /// The files that manifests name, and the versions before them.
 pub(super) struct VersionFiles {
@@ -18,7 +18,7 @@ pub(super) struct VersionFiles {
 
 impl VersionFiles {
     /// Reads the files in the folders of these manifests, and the versions and files in these bundles.
-    pub(super) fn read(manifests: &[PathBuf], bundles: &[PathBuf]) -> Outcome<VersionFiles> {
+    pub(super) fn read(manifests: &[PathBuf], bundles: &[PathBuf]) -> CliResult<VersionFiles> {
         let mut merged = Bundle::default();
         let manifest_folders: BTreeSet<&Path> =
             manifests.iter().map(|file| folder_of(file)).collect();
@@ -35,7 +35,7 @@ impl VersionFiles {
     }
 
     /// The previous version, found by the hash in this one.
-    pub(super) fn previous_version(&self, manifest: &Manifest) -> Outcome<Option<Manifest>> {
+    pub(super) fn previous_version(&self, manifest: &Manifest) -> CliResult<Option<Manifest>> {
         let Some(previous) = manifest.previous else {
             return Ok(None);
         };
@@ -48,7 +48,7 @@ impl VersionFiles {
         signed.or_else(unsigned).map(Some).ok_or_else(|| {
             let version = manifest.version;
             let what = format!("the version before manifest {version} is missing");
-            Failure::new(Exit::CannotVerify, what).advise("give its folder with --bundle DIR")
+            CliError::new(Exit::CannotVerify, what).advise("give its folder with --bundle DIR")
         })
     }
 
@@ -57,9 +57,9 @@ impl VersionFiles {
     }
 
     /// Checks that every file that a manifest names is here and has the named hash.
-    pub(super) fn check_files(&self, manifest: &Manifest) -> Outcome<()> {
+    pub(super) fn check_files(&self, manifest: &Manifest) -> CliResult<()> {
         setup::check_files(manifest, &self.bundle.files)
-            .map_err(Failure::from)
+            .map_err(CliError::from)
             .advise("copy the manifest together with its files, unchanged")
     }
 
@@ -71,7 +71,7 @@ impl VersionFiles {
     }
 
     /// Adds a version, and removes any partly signed copy of it.
-    pub(super) fn add(&mut self, note: &SignedNote) -> Outcome<()> {
+    pub(super) fn add(&mut self, note: &SignedNote) -> CliResult<()> {
         let hash = note.text_hash();
         let manifests = &mut self.bundle.manifests;
         manifests.retain(|bundled| bundled.note.text_hash() != hash);
@@ -84,9 +84,9 @@ impl VersionFiles {
     }
 
     /// Verifies the versions as every client does.
-    fn verify(&self) -> Outcome<()> {
+    fn verify(&self) -> CliResult<()> {
         let fingerprint = trust::bundle_fingerprint(&self.bundle).ok_or_else(|| {
-            Failure::new(Exit::CannotVerify, "version 1 is missing")
+            CliError::new(Exit::CannotVerify, "version 1 is missing")
                 .advise("give the folder of the bundle with --bundle DIR")
         })?;
         Election::open(&self.bundle, fingerprint)
@@ -94,7 +94,7 @@ impl VersionFiles {
             .or_fail(Exit::Invalid, "the signed manifest is not valid")
     }
 
-    pub(super) fn into_bundle(mut self) -> Outcome<Bundle> {
+    pub(super) fn into_bundle(mut self) -> CliResult<Bundle> {
         self.verify()?;
         // The folders may contain unsigned texts and other files, which do not belong in a bundle.
         let manifests = self.bundle.manifests.iter().filter_map(manifest_in);

@@ -6,7 +6,7 @@ use clap::Args;
 use receipt::ShortCode;
 use serde_json::json;
 
-use crate::cli::shared::{Advise, Exit, Failure, OrFail, Outcome, Output, without_nulls};
+use crate::cli::shared::{Advise, CliError, CliResult, Exit, OrFail, Output, without_nulls};
 
 /// Print the code of a receipt to read aloud, or compare it with a code that you heard.
 #[derive(Debug, Args)]
@@ -26,7 +26,7 @@ pub(crate) struct Code {
 }
 
 impl Code {
-    pub(crate) fn run(self, output: Output) -> Outcome {
+    pub(crate) fn run(self, output: Output) -> CliResult {
         let code = super::read_any_form(&self.file)?.code();
         if let Some(heard) = &self.heard {
             compare(&code, heard)?;
@@ -43,7 +43,7 @@ impl Code {
 }
 
 /// Compares a code with the one that was heard; the failure names the group that differs.
-fn compare(code: &ShortCode, heard_code: &str) -> Outcome<()> {
+fn compare(code: &ShortCode, heard_code: &str) -> CliResult<()> {
     let other = ShortCode::parse(heard_code)
         .or_fail(Exit::Usage, "the code that you heard is not valid")
         .advise("ask for it again, group by group")?;
@@ -58,7 +58,7 @@ fn compare(code: &ShortCode, heard_code: &str) -> Outcome<()> {
         format!("group {number} is {own_code} here and {other} there")
     });
     Err(
-        Failure::invalid("the code that you heard belongs to another report")
+        CliError::invalid("the code that you heard belongs to another report")
             .why(difference)
             .advise("the other person has another report or other figures: ask them to check"),
     )

@@ -3,12 +3,12 @@
 use std::path::PathBuf;
 
 use clap::{Args, ValueEnum};
-use cluster_client::form::{self, Handed};
+use cluster_client::form::{self, ReceiptForm};
 use cluster_client::verify_receipt;
 use receipt::UnverifiedReceipt;
 
 use crate::cli::shared::args::BundleFlags;
-use crate::cli::shared::{Exit, Failure, OrFail, Outcome, print, trust};
+use crate::cli::shared::{CliError, CliResult, Exit, OrFail, print, trust};
 
 /// Write a receipt in another form, with the same content.
 #[derive(Debug, Args)]
@@ -45,7 +45,7 @@ enum TargetForm {
 }
 
 impl Convert {
-    pub(crate) fn run(self) -> Outcome {
+    pub(crate) fn run(self) -> CliResult {
         let receipt = self.read_receipt()?;
         let text = match self.to {
             TargetForm::File => String::from_utf8_lossy(&receipt.to_bytes()).into_owned(),
@@ -54,7 +54,7 @@ impl Convert {
                 trust::require_known_leaf_kind(&receipt, &election)?;
                 let valid = verify_receipt(&receipt, &election).map_err(|why| {
                     let what = "the receipt is not valid, so it has no level";
-                    Failure::invalid(what).why(why)
+                    CliError::invalid(what).why(why)
                 })?;
                 form::to_json(&receipt, valid.level())
             }
@@ -66,12 +66,12 @@ impl Convert {
         print(&text)
     }
 
-    fn read_receipt(&self) -> Outcome<UnverifiedReceipt> {
+    fn read_receipt(&self) -> CliResult<UnverifiedReceipt> {
         match (super::read_any_form(&self.file)?, &self.note) {
-            (Handed::Whole(receipt), _) => Ok(receipt),
-            (Handed::Compact(_), None) => Err(Failure::usage("a QR code has only the hash of its report")
+            (ReceiptForm::Whole(receipt), _) => Ok(receipt),
+            (ReceiptForm::Compact(_), None) => Err(CliError::usage("a QR code has only the hash of its report")
                 .advise("give the signed report with --note FILE; the outbox has every report that was sent")),
-            (Handed::Compact(compact), Some(note)) => {
+            (ReceiptForm::Compact(compact), Some(note)) => {
                 let election = trust::open_bundle(&self.trust)?.election;
                 compact
                     .expand(&election, super::read_note(note)?)

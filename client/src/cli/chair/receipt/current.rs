@@ -12,7 +12,7 @@ use tlog::LeafHash;
 
 use crate::cli::shared::current_report::{self, CurrentReport};
 use crate::cli::shared::{
-    Exit, Failure, NetworkAndBundleFlags, Outcome, Output, ReadKeyFlag, describe, trust,
+    CliError, CliResult, Exit, NetworkAndBundleFlags, Output, ReadKeyFlag, describe, trust,
 };
 
 /// Ask the cluster whether a receipt's report still counts for its unit.
@@ -61,13 +61,13 @@ struct CurrentReportAnswer {
 }
 
 impl Current {
-    pub(crate) async fn run(self, output: Output) -> Outcome {
+    pub(crate) async fn run(self, output: Output) -> CliResult {
         let saved = trust::open_bundle(&self.remote.trust)?.election;
         let unverified = super::read_whole_receipt(&self.file)?;
         let receipt = super::require_valid(&self.file, &unverified, &saved, trust::VERIFY_ADVICE)?;
         let unit = receipt.leaf().unit().ok_or_else(|| {
             let kind = receipt.leaf().kind();
-            Failure::usage(format!("the {kind} of this receipt does not belong to a unit"))
+            CliError::usage(format!("the {kind} of this receipt does not belong to a unit"))
                 .advise("give the receipt of an act for a unit; the page /check says whether a certification is current")
         })?;
         let connections = self.reader.connect(output, &self.remote.network)?;
@@ -116,7 +116,7 @@ async fn find_leaf_index(
     connections: &Connections,
     election: &Election,
     leaf: LeafHash,
-) -> Outcome<Option<u64>> {
+) -> CliResult<Option<u64>> {
     let answers = leaf_index::ask_all(connections, leaf).await;
     let indices = || answers.iter().filter_map(|(_, it)| it.as_ref().ok());
     let majority = current_report::majority(connections, election);
@@ -126,7 +126,7 @@ async fn find_leaf_index(
         let errors =
             errors.filter_map(|(node, it)| Some(format!("{node}: {}", it.as_ref().err()?)));
         let what = "could not check whether the log still has this report";
-        Failure::new(Exit::NoAnswer, what)
+        CliError::new(Exit::NoAnswer, what)
             .why("no majority of the nodes gives one answer")
             .why_each(errors)
             .advise("the receipt is valid: keep it, and try again in a moment")

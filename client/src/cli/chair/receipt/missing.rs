@@ -151,7 +151,7 @@ mod tests {
 
     use super::*;
     use cluster_client::random::SeededRandom;
-    use setup::{Made, NodePlan, Plan, WitnessPlan, make, small_roster};
+    use setup::{KeyedElection, NodePlan, Plan, WitnessPlan, make, small_roster};
 
     fn witness(id: &str, seed: u8) -> WitnessPlan {
         let name = KeyName::parse(&format!("campaign.example/{id}")).unwrap();
@@ -164,7 +164,7 @@ mod tests {
         }
     }
 
-    fn make_election(nodes: u16, witnesses: &[&str]) -> (Made, Election) {
+    fn make_election(nodes: u16, witnesses: &[&str]) -> (KeyedElection, Election) {
         let rules = Rules::iowa_2020();
         let plan = Plan {
             election: ElectionId::parse("desk").unwrap(),

@@ -12,7 +12,7 @@ use serde_json::json;
 
 use super::{figures_text, qr};
 use crate::cli::shared::args::BundleFlags;
-use crate::cli::shared::{Outcome, Output, file_io, trust};
+use crate::cli::shared::{CliResult, Output, file_io, trust};
 
 /// Verify a receipt and write it as a page to print.
 #[derive(Debug, Args)]
@@ -33,7 +33,7 @@ pub(crate) struct Page {
 }
 
 impl Page {
-    pub(crate) fn run(self, output: Output) -> Outcome {
+    pub(crate) fn run(self, output: Output) -> CliResult {
         let election = &trust::open_bundle(&self.trust)?.election;
         let unverified = super::read_whole_receipt(&self.file)?;
         let advice = "`tally receipt verify FILE` shows every check; no page was written";

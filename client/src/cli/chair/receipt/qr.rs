@@ -10,7 +10,7 @@ use serde_json::json;
 
 use crate::cli::shared::args::BundleFlags;
 use crate::cli::shared::{
-    Advise, Exit, Failure, OrFail, Outcome, Output, file_io, trust, without_nulls,
+    Advise, CliError, CliResult, Exit, OrFail, Output, file_io, trust, without_nulls,
 };
 
 /// Print a receipt as a QR code, on the terminal or as an SVG file.
@@ -47,7 +47,7 @@ const MAX_QR_VERSION: i16 = 25;
 const CORRECTION_LEVELS: [EcLevel; 3] = [EcLevel::Q, EcLevel::M, EcLevel::L];
 
 impl Qr {
-    pub(crate) fn run(self, output: Output) -> Outcome {
+    pub(crate) fn run(self, output: Output) -> CliResult {
         let opened = trust::open_bundle(&self.trust)?;
         let receipt = super::read_whole_receipt(&self.file)?;
         let (text, qr) = encode(&receipt, &opened.election)?;
@@ -76,7 +76,7 @@ impl Qr {
 pub(crate) fn encode(
     receipt: &UnverifiedReceipt,
     election: &Election,
-) -> Outcome<(String, QrCode)> {
+) -> CliResult<(String, QrCode)> {
     let text = CompactReceipt::of(receipt, election)
         .or_fail(Exit::CannotVerify, "this receipt has no short form")
         .advise("`tally election bundle DIR` fetches the newest bundle")?
@@ -88,7 +88,7 @@ pub(crate) fn encode(
     let qr = CORRECTION_LEVELS.into_iter().find_map(encode_at);
     let qr = qr.ok_or_else(|| {
         let why = format!("{} characters in version {MAX_QR_VERSION}", text.len());
-        Failure::new(Exit::Failed, "the receipt is too large for a QR code")
+        CliError::new(Exit::Failed, "the receipt is too large for a QR code")
             .why(why)
             .advise("give people the file itself, or `tally receipt page`")
     })?;
@@ -104,7 +104,7 @@ pub(crate) fn to_svg(qr: &QrCode) -> String {
 
 /// A code that fits the terminal. If the code is too wide, it is made again with the lowest error correction, which is
 /// enough on a screen. If it is still too wide, this fails, because a wrapped code cannot be scanned.
-fn fit_to_terminal(text: &str, qr: QrCode, columns: usize) -> Outcome<QrCode> {
+fn fit_to_terminal(text: &str, qr: QrCode, columns: usize) -> CliResult<QrCode> {
     if width(&qr) <= columns {
         return Ok(qr);
     }
@@ -113,7 +113,7 @@ fn fit_to_terminal(text: &str, qr: QrCode, columns: usize) -> Outcome<QrCode> {
         return Ok(qr);
     }
     Err(
-        Failure::new(Exit::Failed, "the code is wider than this terminal")
+        CliError::new(Exit::Failed, "the code is wider than this terminal")
             .why(format!("it takes {} columns of {columns}", width(&qr)))
             .advise("make the window wider, or write a picture with --svg FILE"),
     )

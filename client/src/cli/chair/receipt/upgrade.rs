@@ -17,7 +17,7 @@ use tlog::LeafIndex;
 use crate::cli::shared::args::NetworkAndBundleFlags;
 use crate::cli::shared::leaf_name::{FoundReceipt, fetch_receipt, parse_hash, selector_for_hash};
 use crate::cli::shared::{
-    Advise, Exit, Failure, OrFail, Outcome, Output, ReadKeyFlag, file_io, trust,
+    Advise, CliError, CliResult, Exit, OrFail, Output, ReadKeyFlag, file_io, trust,
 };
 
 use super::missing::MissingSignatures;
@@ -85,7 +85,7 @@ struct PendingReceipt {
 }
 
 impl UpgradeReceipt {
-    pub(crate) async fn run(self, output: Output) -> Outcome {
+    pub(crate) async fn run(self, output: Output) -> CliResult {
         let election = &trust::open_bundle(&self.remote.trust)?.election;
         let connections = self.reader.connect(output, &self.remote.network)?;
         let mut upgraded = Vec::new();
@@ -112,7 +112,7 @@ impl UpgradeReceipt {
 }
 
 impl Fetch {
-    pub(crate) async fn run(self, output: Output) -> Outcome {
+    pub(crate) async fn run(self, output: Output) -> CliResult {
         let election = &trust::open_bundle(&self.remote.trust)?.election;
         let connections = self.reader.connect(output, &self.remote.network)?;
         let selector = parse_leaf_name(&self.name)?;
@@ -122,7 +122,7 @@ impl Fetch {
         };
         if self.level == Level::Final && election.latest().final_policy().is_none() {
             return Err(
-                Failure::new(Exit::CannotVerify, NO_WITNESS).advise("ask for --level receipt")
+                CliError::new(Exit::CannotVerify, NO_WITNESS).advise("ask for --level receipt")
             );
         }
         let unverified = match fetch_receipt(&connections, selector.clone(), wire_level).await? {
@@ -135,19 +135,19 @@ impl Fetch {
             }
             FoundReceipt::Unknown => {
                 return Err(
-                    Failure::usage(format!("no node has a leaf `{}`", self.name))
+                    CliError::usage(format!("no node has a leaf `{}`", self.name))
                         .advise("ask for the code again, group by group"),
                 );
             }
         };
         trust::require_known_leaf_kind(&unverified, election)?;
         let receipt = verify_receipt(&unverified, election)
-            .map_err(|why| Failure::invalid("a node sent a receipt that is not valid").why(why))?;
+            .map_err(|why| CliError::invalid("a node sent a receipt that is not valid").why(why))?;
         if !is_receipt_of(&selector, &receipt) {
-            return Err(Failure::invalid("a node sent the receipt of another leaf"));
+            return Err(CliError::invalid("a node sent the receipt of another leaf"));
         }
         if self.level == Level::Final && receipt.level() != ReceiptLevel::Final {
-            return Err(Failure::invalid("a node sent a receipt that is not final"));
+            return Err(CliError::invalid("a node sent a receipt that is not final"));
         }
         file_io::write_new(&self.out, &receipt.to_bytes())?;
         let file = self.out.display().to_string();
@@ -163,7 +163,7 @@ impl Fetch {
     }
 }
 
-fn pending_failure(level: ReceiptLevel, missing: &MissingSignatures) -> Failure {
+fn pending_failure(level: ReceiptLevel, missing: &MissingSignatures) -> CliError {
     let advice = match level {
         ReceiptLevel::Receipt => "the leaf is recorded; try again in a moment",
         ReceiptLevel::Final => {
@@ -171,7 +171,7 @@ fn pending_failure(level: ReceiptLevel, missing: &MissingSignatures) -> Failure 
         }
     };
     let what = format!("there is no receipt of level {level} yet");
-    Failure::new(Exit::CannotVerify, what)
+    CliError::new(Exit::CannotVerify, what)
         .why(missing.to_text())
         .advise(advice)
 }
@@ -195,7 +195,7 @@ async fn upgrade(
     election: &Election,
     file: &Path,
     old_receipt: &Receipt,
-) -> Outcome<Option<PendingReceipt>> {
+) -> CliResult<Option<PendingReceipt>> {
     let pending = |sentence: String, missing| {
         let file = file.display().to_string();
         Ok(Some(PendingReceipt {
@@ -237,7 +237,7 @@ async fn upgrade(
     pending(why, None)
 }
 
-fn parse_leaf_name(text: &str) -> Outcome<v1::get_receipt_request::Leaf> {
+fn parse_leaf_name(text: &str) -> CliResult<v1::get_receipt_request::Leaf> {
     use v1::get_receipt_request::Leaf;
     if let Some(index) = caucus::parse_number(text) {
         return Ok(Leaf::LeafIndex(index));
@@ -261,7 +261,7 @@ fn is_receipt_of(selector: &v1::get_receipt_request::Leaf, receipt: &Receipt) ->
 }
 
 /// Replaces a file atomically.
-fn replace_file(file: &Path, bytes: &[u8]) -> Outcome<()> {
+fn replace_file(file: &Path, bytes: &[u8]) -> CliResult<()> {
     let write = || {
         let name = file.file_name().and_then(OsStr::to_str);
         let name = name.ok_or_else(|| io::Error::other("its name is not UTF-8"))?;

@@ -6,10 +6,10 @@ use std::path::Path;
 use receipt::Fingerprint;
 use rehearsal::{Drill, FolderError, PLAN_FILE, SavedPlan};
 
-use crate::cli::shared::{Advise, Exit, Failure, OrFail, Outcome, causes, file_io};
+use crate::cli::shared::{Advise, CliError, CliResult, Exit, OrFail, causes, file_io};
 
 /// Fails if the plan is for another election.
-pub(in crate::cli::guided) fn open_drill(folder: &Path, election: Fingerprint) -> Outcome<Drill> {
+pub(in crate::cli::guided) fn open_drill(folder: &Path, election: Fingerprint) -> CliResult<Drill> {
     let path = folder.join(PLAN_FILE);
     let parsed =
         file_io::read(&path).and_then(|bytes| serde_json::from_slice(&bytes).or_unreadable(&path));
@@ -19,18 +19,20 @@ pub(in crate::cli::guided) fn open_drill(folder: &Path, election: Fingerprint) -
             "its fingerprint is {}, and the bundle's is {election}",
             saved.fingerprint
         );
-        return Err(Failure::usage("the drill was planned for another election")
-            .why(why)
-            .advise("source the `tally.env` of that rehearsal, or make a new plan"));
+        return Err(
+            CliError::usage("the drill was planned for another election")
+                .why(why)
+                .advise("source the `tally.env` of that rehearsal, or make a new plan"),
+        );
     }
     let folder = folder.to_owned();
     Ok(Drill { folder, saved })
 }
 
-impl From<FolderError> for Failure {
-    fn from(error: FolderError) -> Failure {
+impl From<FolderError> for CliError {
+    fn from(error: FolderError) -> CliError {
         let why = error.source().map_or_default(causes);
-        let failure = |exit| Failure::new(exit, error.to_string()).why_each(why);
+        let failure = |exit| CliError::new(exit, error.to_string()).why_each(why);
         match error {
             FolderError::Unreadable(..) => failure(Exit::Usage),
             FolderError::NoPhotograph(..) => {

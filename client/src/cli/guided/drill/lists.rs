@@ -11,20 +11,20 @@ use import::table::{check_table, read_list};
 use rehearsal::tables;
 use spreadsheet::Table;
 
-use crate::cli::shared::{Advise, Failure, Outcome, file_io, warn};
+use crate::cli::shared::{Advise, CliError, CliResult, file_io, warn};
 
 /// So many problems of a file are shown.
 const MAX_PROBLEMS: usize = 10;
 
 /// The people in a list of names and telephone numbers.
-pub(super) fn read_players(file: &Path) -> Outcome<Vec<Player>> {
+pub(super) fn read_players(file: &Path) -> CliResult<Vec<Player>> {
     let columns = tables::PLAYER_COLUMNS;
     read_rows(file, "players", columns, tables::read_players)
         .advise("write the headings `Name` and `Phone`, and a row for each player")
 }
 
 /// The precincts in a list with their ids, or with county and name.
-pub(super) fn read_precincts(file: &Path, roster: &Roster) -> Outcome<BTreeSet<UnitId>> {
+pub(super) fn read_precincts(file: &Path, roster: &Roster) -> CliResult<BTreeSet<UnitId>> {
     let text = file_io::read_text(file).unwrap_or_default();
     if let Some(ids) = tables::parse_bare_ids(&text, roster) {
         return Ok(ids);
@@ -43,7 +43,7 @@ pub(super) fn read_sheets(
     file: &Path,
     rules: &Rules,
     roster: &Roster,
-) -> Outcome<BTreeMap<UnitId, Worksheet>> {
+) -> CliResult<BTreeMap<UnitId, Worksheet>> {
     let unusable = |why: String| {
         unusable(file)
             .why(why)
@@ -69,7 +69,7 @@ fn read_rows<T>(
     what: &str,
     kinds: &[ColumnKind],
     parse_rows: impl FnOnce(&Table, &Columns) -> Vec<Result<T, String>>,
-) -> Outcome<Vec<T>> {
+) -> CliResult<Vec<T>> {
     let table = read_list(file, None, (what, kinds), &[], warn)?;
     let columns = Columns::among(kinds, &table, &[]).map_err(|why| unusable(file).why(why))?;
     let mut values = Vec::new();
@@ -94,7 +94,7 @@ fn truncate_list(mut problems: Vec<String>) -> Vec<String> {
     problems
 }
 
-fn unusable(file: &Path) -> Failure {
+fn unusable(file: &Path) -> CliError {
     let what = format!("`{}` cannot be used; no plan was made", file.display());
-    Failure::usage(what)
+    CliError::usage(what)
 }

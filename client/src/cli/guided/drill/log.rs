@@ -9,14 +9,15 @@ use receipt::{Bundle, Election, ElectionKind, Fingerprint};
 
 use crate::cli::auditor::log::verify::{LogSource, election_of, verify_failure};
 use crate::cli::shared::{
-    BundleFlags, Exit, Failure, NetworkAndBundleFlags, OrFail, Outcome, Output, ReadKeyFlag, trust,
+    BundleFlags, CliError, CliResult, Exit, NetworkAndBundleFlags, OrFail, Output, ReadKeyFlag,
+    trust,
 };
 
 /// The fingerprint of the saved bundle, which must be that of a rehearsal. This connects to no node.
-pub(super) fn expect_rehearsal(trust: &BundleFlags) -> Outcome<Fingerprint> {
+pub(super) fn expect_rehearsal(trust: &BundleFlags) -> CliResult<Fingerprint> {
     let election = trust::open_bundle(trust)?.election;
     if election.kind() == ElectionKind::Live {
-        return Err(Failure::usage(format!(
+        return Err(CliError::usage(format!(
             "`{}` is a live election; no node was contacted",
             election.id()
         ))
@@ -46,8 +47,8 @@ pub(super) fn node_source(remote: &NetworkAndBundleFlags, reader: &ReadKeyFlag) 
 pub(super) async fn read<R>(
     output: Output,
     source: &LogSource,
-    inspect: impl FnOnce(&VerifiedLog<'_>) -> Outcome<R>,
-) -> Outcome<R> {
+    inspect: impl FnOnce(&VerifiedLog<'_>) -> CliResult<R>,
+) -> CliResult<R> {
     let verify = |path: &Path, trust: &BundleFlags| {
         let folder = Folder::at(path);
         let (bundle, election) = &election_of(&folder, trust)?;
@@ -67,8 +68,8 @@ pub(super) async fn read<R>(
 pub(super) const READ_ERROR: &str = "cannot read the log";
 
 /// Something that every log with a manifest has.
-pub(super) fn require_some<T>(result: Result<Option<T>, Fault>) -> Outcome<T> {
+pub(super) fn require_some<T>(result: Result<Option<T>, Fault>) -> CliResult<T> {
     result
         .or_fail(Exit::Failed, READ_ERROR)?
-        .ok_or_else(|| Failure::new(Exit::CannotVerify, "the log is empty"))
+        .ok_or_else(|| CliError::new(Exit::CannotVerify, "the log is empty"))
 }

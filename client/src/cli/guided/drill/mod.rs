@@ -13,7 +13,7 @@ use clap::Subcommand;
 
 pub(super) use self::folder::open_drill;
 pub(super) use self::score::ScoreDrill;
-use crate::cli::shared::{Outcome, Output};
+use crate::cli::shared::{CliResult, Output};
 
 /// Practise a whole night on a rehearsal cluster, with planted mistakes and a score.
 #[derive(Debug, Subcommand)]
@@ -32,7 +32,7 @@ pub(crate) enum DrillCommand {
 }
 
 impl DrillCommand {
-    pub(crate) fn run(self, output: Output) -> Outcome {
+    pub(crate) fn run(self, output: Output) -> CliResult {
         match self {
             Self::Plan(plan) => plan.run(output),
             Self::Run(run) => run.run(output),

@@ -11,7 +11,7 @@ use rehearsal::words::format_clock;
 use rehearsal::{Chairs, Drill, JournalWriter};
 
 use crate::cli::shared::output::counted;
-use crate::cli::shared::{Outcome, Output, warn};
+use crate::cli::shared::{CliResult, Output, warn};
 
 /// The time between two looks at the nodes.
 const POLL_INTERVAL: Duration = Duration::from_secs(1);
@@ -34,7 +34,7 @@ pub(super) struct DrillMonitor<'a> {
 
 impl DrillMonitor<'_> {
     /// Returns only if the journal cannot be written.
-    pub(super) async fn run(&self) -> Outcome<()> {
+    pub(super) async fn run(&self) -> CliResult<()> {
         let mut last_poll = self.writer.now();
         let mut next_report = Duration::ZERO;
         let mut last_event = None;

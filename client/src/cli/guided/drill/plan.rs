@@ -20,8 +20,8 @@ use crate::cli::guided::folder::Folder;
 use crate::cli::shared::output::counted;
 use crate::cli::shared::paper_size::PaperSize;
 use crate::cli::shared::{
-    Advise, Exit, Failure, NetworkAndBundleFlags, OrFail, Outcome, Output, Progress, ReadKeyFlag,
-    file_io, warn,
+    Advise, CliError, CliResult, Exit, NetworkAndBundleFlags, OrFail, Output, Progress,
+    ReadKeyFlag, file_io, warn,
 };
 
 /// Invent a night with mistakes, and write what the drill's leader and the players need.
@@ -76,7 +76,7 @@ pub(crate) struct PlanDrill {
 const POPPLER_ADVICE: &str = "install Poppler, on Debian with `apt-get install poppler-utils`";
 
 impl PlanDrill {
-    pub(super) fn run(self, output: Output) -> Outcome {
+    pub(super) fn run(self, output: Output) -> CliResult {
         log::expect_rehearsal(&self.remote.trust)?;
         let target =
             file_io::EmptyFolder::require(&self.out).advise("give a new folder with --out DIR")?;
@@ -95,7 +95,7 @@ impl PlanDrill {
         show(output, &drill.inspect_err(|_| target.clear())?)
     }
 
-    fn write(&self, output: Output, log: &VerifiedLog<'_>, players: &[Player]) -> Outcome<Drill> {
+    fn write(&self, output: Output, log: &VerifiedLog<'_>, players: &[Player]) -> CliResult<Drill> {
         let rules = &require_some(log.view.rules())?;
         let roster = &require_some(log.view.roster())?;
         let [a, b, c, d, ..] = SystemRandom.id();
@@ -151,12 +151,12 @@ impl PlanDrill {
         Ok(drill)
     }
 
-    fn can_photograph(&self) -> Outcome<bool> {
+    fn can_photograph(&self) -> CliResult<bool> {
         if can_photograph() {
             return Ok(true);
         }
         if self.photographs.is_some_and(|count| count > 0) {
-            return Err(Failure::usage("cannot draw photographs").advise(POPPLER_ADVICE));
+            return Err(CliError::usage("cannot draw photographs").advise(POPPLER_ADVICE));
         }
         warn(&format!(
             "the drill has no photographs, so secretaries and players give the true figures; for photographs, {POPPLER_ADVICE}"
@@ -165,14 +165,14 @@ impl PlanDrill {
     }
 }
 
-fn draw_photographs(output: Output, drill: &mut Drill, election: &Election) -> Outcome<()> {
+fn draw_photographs(output: Output, drill: &mut Drill, election: &Election) -> CliResult<()> {
     let units = drill.saved.plan.units.iter();
     let total = units.filter(|it| it.photograph.is_some()).count();
     let progress = Progress::start(output, "drawing", total, "photographs");
     Ok(drill.draw_photographs(election, |done| progress.set(done))?)
 }
 
-fn show(output: Output, drill: &Drill) -> Outcome {
+fn show(output: Output, drill: &Drill) -> CliResult {
     let plan = &drill.saved.plan;
     let units = &plan.units;
     let count = |matches: fn(&UnitPlan) -> bool| units.iter().filter(|it| matches(it)).count();

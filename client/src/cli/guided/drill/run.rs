@@ -17,7 +17,7 @@ use receipt::Election;
 use receipt::leaf::Scope;
 use rehearsal::words::{first_few, format_clock};
 use rehearsal::{
-    Answer, CHAIRS_LIST, Chairs, Drill, Error, JournalWriter, Pace, UnitsOfRun, check_receipts,
+    CHAIRS_LIST, Chairs, Drill, Error, JournalWriter, Pace, StepReply, UnitsOfRun, check_receipts,
     mark_played,
 };
 use serde_json::json;
@@ -29,8 +29,8 @@ use crate::cli::block_on;
 use crate::cli::guided::folder::Folder;
 use crate::cli::shared::output::counted;
 use crate::cli::shared::{
-    Advise, Exit, Failure, NetworkAndBundleFlags, OrFail, Outcome, Output, ReadKeyFlag, RetryFlag,
-    warn,
+    Advise, CliError, CliResult, Exit, NetworkAndBundleFlags, OrFail, Output, ReadKeyFlag,
+    RetryFlag, warn,
 };
 use crate::replay::unit_keys;
 
@@ -68,7 +68,7 @@ const MAX_IN_FLIGHT: usize = 64;
 const RETRY_WINDOW: RetryFlag = RetryFlag { wait: 600 };
 
 impl RunDrill {
-    pub(super) fn run(self, output: Output) -> Outcome {
+    pub(super) fn run(self, output: Output) -> CliResult {
         let drill = open_drill(&self.folder, log::expect_rehearsal(&self.remote.trust)?)?;
         let _lock = Folder::at(&self.folder).lock()?;
         let _chairs_lock = self.reserve_chairs(&drill)?;
@@ -90,13 +90,13 @@ impl RunDrill {
     }
 
     /// Keeps a second drill from playing the same chairs at the same time.
-    fn reserve_chairs(&self, drill: &Drill) -> Outcome<File> {
+    fn reserve_chairs(&self, drill: &Drill) -> CliResult<File> {
         let keys_folder = self.keys_folder(drill);
         std::fs::read_dir(keys_folder)
             .or_unreadable(keys_folder)
             .advise("give the folder of the chairs' keys with --chairs DIR")?;
         Folder::at(keys_folder).lock().map_err(|_| {
-            Failure::usage("another drill is playing these chairs; nothing was sent")
+            CliError::usage("another drill is playing these chairs; nothing was sent")
                 .advise("wait for its end, then plan again with the precincts that it has left")
         })
     }
@@ -106,7 +106,7 @@ impl RunDrill {
         log: &VerifiedLog<'_>,
         drill: &Drill,
         journal: &Journal,
-    ) -> Outcome<UnitsOfRun> {
+    ) -> CliResult<UnitsOfRun> {
         let keys_folder = self.keys_folder(drill);
         let ids = drill.saved.plan.units.iter().map(|it| &it.unit.id);
         let planned = ids.map(|id| unit_keys(keys_folder, id).map(|keys| (id.clone(), keys)));
@@ -136,7 +136,7 @@ impl RunDrill {
         journal: &Journal,
         election: Election,
         units: &UnitsOfRun,
-    ) -> Outcome<()> {
+    ) -> CliResult<()> {
         let plan = &drill.saved.plan;
         let mut steps = plan.steps();
         steps.retain(|step| units.keys.contains_key(step.unit));
@@ -195,7 +195,7 @@ impl RunDrill {
         drill: &Drill,
         election: Election,
         units: &'c UnitsOfRun,
-    ) -> Outcome<Chairs<'c>> {
+    ) -> CliResult<Chairs<'c>> {
         let network = &self.remote.network;
         let schedule = RETRY_WINDOW.schedule();
         Ok(Chairs {
@@ -212,7 +212,7 @@ impl RunDrill {
 }
 
 /// Fails if the plan no longer fits the log.
-fn check_log(log: &VerifiedLog<'_>, drill: &Drill) -> Outcome<()> {
+fn check_log(log: &VerifiedLog<'_>, drill: &Drill) -> CliResult<()> {
     let rules = require_some(log.view.rules())?;
     let mut units = drill.saved.plan.units.iter();
     if !units.all(|it| it.paper.lists_cells_of(rules.of_unit(&it.unit))) {
@@ -242,13 +242,13 @@ fn check_log(log: &VerifiedLog<'_>, drill: &Drill) -> Outcome<()> {
     Ok(())
 }
 
-fn outdated_plan(why: &str) -> Failure {
-    Failure::usage("the plan is out of date; nothing was sent")
+fn outdated_plan(why: &str) -> CliError {
+    CliError::usage("the plan is out of date; nothing was sent")
         .why(why)
         .advise("make a new one with `tally drill plan`")
 }
 
-fn announce(output: Output, drill: &Drill, now: Duration) -> Outcome<()> {
+fn announce(output: Output, drill: &Drill, now: Duration) -> CliResult<()> {
     // `tally rehearse` has loaded the list itself, and has other ways to stop.
     if output.is_nested_command {
         return Ok(());
@@ -276,18 +276,18 @@ async fn send_all(
     pace: &Pace,
     writer: &JournalWriter,
     steps_done: &Cell<usize>,
-) -> Outcome<()> {
+) -> CliResult<()> {
     let to_failure = |error: Error| {
         let exit = if matches!(error, Error::NoAnswer(_)) {
             Exit::NoAnswer
         } else {
             Exit::Failed
         };
-        Failure::new(exit, "the drill has stopped").caused_by(&error)
+        CliError::new(exit, "the drill has stopped").caused_by(&error)
     };
     let mut playing = pin!(chairs.play(steps, pace));
     while let Some(played) = playing.try_next().await.map_err(to_failure)? {
-        if let Answer::Refused(why) = &played.answer {
+        if let StepReply::Refused(why) = &played.answer {
             let action = played.step.action.name();
             let unit = played.step.unit;
             warn(&format!("the {action} of {unit} was refused: {why}"));
@@ -298,7 +298,7 @@ async fn send_all(
     Ok(())
 }
 
-fn show(output: Output, drill: &Drill, old_journal: &Journal) -> Outcome {
+fn show(output: Output, drill: &Drill, old_journal: &Journal) -> CliResult {
     let journal = drill.journal()?;
     let steps = journal.steps();
     let receipts = journal.receipts();

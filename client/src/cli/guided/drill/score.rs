@@ -4,7 +4,7 @@ use std::path::PathBuf;
 use std::time::Duration;
 
 use clap::Args;
-use drill::score::{Records, Score, Verdict};
+use drill::score::{DrillScore, Records, Verdict};
 use ledger::View;
 use proto::v1;
 use rehearsal::{Drill, ScoreInputs, ScorePage, read_records};
@@ -16,7 +16,7 @@ use crate::cli::auditor::export::download_all;
 use crate::cli::auditor::log::read_leaves;
 use crate::cli::auditor::log::verify::LogSource;
 use crate::cli::block_on;
-use crate::cli::shared::{Advise, Exit, Failure, OrFail, Outcome, Output, table};
+use crate::cli::shared::{Advise, CliError, CliResult, Exit, OrFail, Output, table};
 
 /// Say what the system and headquarters have caught, and write it on one page.
 #[derive(Debug, Args)]
@@ -46,12 +46,12 @@ const FETCH_ATTEMPTS: usize = 6;
 const RETRY_DELAY: Duration = Duration::from_millis(500);
 
 impl ScoreDrill {
-    pub(in crate::cli::guided) fn run(self, output: Output) -> Outcome {
+    pub(in crate::cli::guided) fn run(self, output: Output) -> CliResult {
         let fingerprint = log::expect_rehearsal(&self.source.remote.trust)?;
         let drill = &open_drill(&self.folder, fingerprint)?;
         let journal = drill.journal()?;
         if journal.0.is_empty() {
-            return Err(Failure::new(Exit::Failed, "the drill has not begun")
+            return Err(CliError::new(Exit::Failed, "the drill has not begun")
                 .advise(format!("run `{}`", drill.command("run"))));
         }
         block_on(async {
@@ -78,7 +78,7 @@ impl ScoreDrill {
         })
     }
 
-    async fn fetch_exports(&self, output: Output) -> Outcome<Vec<(v1::ExportHead, Vec<u8>)>> {
+    async fn fetch_exports(&self, output: Output) -> CliResult<Vec<(v1::ExportHead, Vec<u8>)>> {
         if self.source.from.is_some() {
             return Ok(Vec::new());
         }
@@ -100,7 +100,7 @@ impl ScoreDrill {
         output: Output,
         drill: &Drill,
         inputs: &ScoreInputs,
-    ) -> Outcome<(Score, Records)> {
+    ) -> CliResult<(DrillScore, Records)> {
         let mut source = self.source.clone();
         for _ in 0..FETCH_ATTEMPTS {
             if let Some(scored) =
@@ -115,7 +115,7 @@ impl ScoreDrill {
             tokio::time::sleep(RETRY_DELAY).await;
         }
         let what = "no node has a cosigned log that is as new as the results";
-        Err(Failure::new(Exit::CannotVerify, what).advise("run `tally doctor`, then score again"))
+        Err(CliError::new(Exit::CannotVerify, what).advise("run `tally doctor`, then score again"))
     }
 }
 
@@ -124,7 +124,7 @@ fn score_log(
     drill: &Drill,
     inputs: &ScoreInputs,
     log: &VerifiedLog<'_>,
-) -> Outcome<Option<(Score, Records)>> {
+) -> CliResult<Option<(DrillScore, Records)>> {
     let size = log.view.tree_size().or_fail(Exit::Failed, READ_ERROR)?;
     let size = size.get();
     let mut records = require_some(read_records(&log.view))?;
@@ -137,13 +137,13 @@ fn score_log(
     let score = inputs.score(drill, &log.view, log.election, &mut records, totals);
     let score = score.or_fail(Exit::Failed, READ_ERROR)?.ok_or_else(|| {
         let what = format!("receipts are missing in {}", drill.quoted_path("outbox"));
-        Failure::new(Exit::CannotVerify, what).advise("score in the folder in which the drill ran")
+        CliError::new(Exit::CannotVerify, what).advise("score in the folder in which the drill ran")
     })?;
     Ok(Some((score, records)))
 }
 
 /// The records after the first `size` leaves.
-fn records_at(log: &VerifiedLog<'_>, size: u64) -> Outcome<Records> {
+fn records_at(log: &VerifiedLog<'_>, size: u64) -> CliResult<Records> {
     let leaves = (0..size).zip(read_leaves(log.path)?).map(|(_, leaf)| leaf);
     let state = ledger::replay(leaves, &log.bundle.files).or_fail(Exit::Invalid, READ_ERROR)?;
     require_some(read_records(&View::new(&state)))

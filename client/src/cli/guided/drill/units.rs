@@ -13,7 +13,7 @@ use super::lists;
 use super::log::{READ_ERROR, VerifiedLog};
 use crate::cli::headquarters::publish::require_county_in;
 use crate::cli::shared::output::counted;
-use crate::cli::shared::{Advise, Exit, Failure, OrFail, Outcome, warn};
+use crate::cli::shared::{Advise, CliError, CliResult, Exit, OrFail, warn};
 use crate::replay::unit_keys;
 
 /// The options that choose precincts.
@@ -42,7 +42,7 @@ impl UnitOptions {
         rules: &Rules,
         roster: &Roster,
         playable: &TelephoneCodes,
-    ) -> Outcome<Vec<(Unit, Worksheet)>> {
+    ) -> CliResult<Vec<(Unit, Worksheet)>> {
         let true_sheets = self.sheets.as_ref();
         let true_sheets = true_sheets
             .map(|file| lists::read_sheets(file, rules, roster))
@@ -58,7 +58,7 @@ impl UnitOptions {
         units.truncate(max_units);
         units.sort_by(|one, other| one.id.cmp(&other.id));
         if units.is_empty() {
-            return Err(Failure::usage("no precinct is left for a drill")
+            return Err(CliError::usage("no precinct is left for a drill")
                 .why(format!("a drill plays only precincts that have no report, and that `{PLAYED_FILE}` beside the keys does not list"))
                 .advise("choose other precincts, or begin a new rehearsal; on a laptop, run `tally rehearse` with --reset"));
         }
@@ -75,12 +75,12 @@ impl UnitOptions {
         Ok(sheets)
     }
 
-    fn selected_units(&self, roster: &Roster) -> Outcome<Vec<Unit>> {
+    fn selected_units(&self, roster: &Roster) -> CliResult<Vec<Unit>> {
         let counties = self
             .county
             .iter()
             .map(|name| require_county_in(roster, name));
-        let counties = counties.collect::<Outcome<Vec<_>>>()?;
+        let counties = counties.collect::<CliResult<Vec<_>>>()?;
         let except = self.except.as_ref();
         let except = except.map(|file| lists::read_precincts(file, roster));
         let except = except.transpose()?.unwrap_or_default();
@@ -110,7 +110,7 @@ fn warn_of_errors(rules: &Rules, sheets: &[(Unit, Worksheet)]) {
 pub(super) fn playable_units_with_codes(
     log: &VerifiedLog<'_>,
     chairs: &Path,
-) -> Outcome<TelephoneCodes> {
+) -> CliResult<TelephoneCodes> {
     const ADVICE: &str = "give this rehearsal's folder `sealed/chairs` with --chairs; after `tally rehearse` it is `chairs`";
     std::fs::read_dir(chairs)
         .or_unreadable(chairs)
@@ -124,7 +124,7 @@ pub(super) fn playable_units_with_codes(
     );
     match (without_cards.is_empty(), playable.is_empty()) {
         (true, _) => {}
-        (false, true) => return Err(Failure::usage(message).advise(ADVICE)),
+        (false, true) => return Err(CliError::usage(message).advise(ADVICE)),
         (false, false) => warn(&format!(
             "{message}, which the drill leaves out: {}",
             first_few(&without_cards)

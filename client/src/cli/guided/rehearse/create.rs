@@ -17,13 +17,13 @@ use crate::cli::authority::safeguards::at_newest_level;
 use crate::cli::guided::folder::Folder;
 use crate::cli::guided::step::Step;
 use crate::cli::shared::paper_size::PaperSize;
-use crate::cli::shared::{Exit, Failure, OrFail, Outcome, Output, file_io, input_files};
+use crate::cli::shared::{CliError, CliResult, Exit, OrFail, Output, file_io, input_files};
 
 /// Files are made in this inner folder first, so that an interrupted run leaves nothing else behind.
 const STAGING: &str = ".unfinished";
 
 impl Rehearse {
-    pub(super) fn create(&self, output: Output, folder: &Folder) -> Outcome<()> {
+    pub(super) fn create(&self, output: Output, folder: &Folder) -> CliResult<()> {
         folder.remove(STAGING)?;
         let target = file_io::EmptyFolder::require(folder.root())
             .map_err(|failure| failure.advise("give a new folder with --out DIR"))?;
@@ -45,7 +45,7 @@ impl Rehearse {
         folder: &Folder,
         imported: &ImportResult,
         ports: Ports,
-    ) -> Outcome<()> {
+    ) -> CliResult<()> {
         folder.create()?;
         let staging = Folder::at(folder.path(STAGING));
         imported.write(staging.root())?;
@@ -77,7 +77,7 @@ impl Rehearse {
         &self,
         output: Output,
         rehearsal: &Rehearsal,
-    ) -> Outcome<()> {
+    ) -> CliResult<()> {
         let first_version = rehearsal.election.first();
         let list_hash = self.list_file().map(file_io::hash).transpose()?;
         let is_same_list = list_hash.is_none() || list_hash == rehearsal.settings.list_hash;
@@ -101,7 +101,7 @@ impl Rehearse {
         let folder = shell::path(rehearsal.folder.root());
         let what =
             format!("the folder {folder} has a rehearsal with another list or other options");
-        Err(Failure::usage(what).advise(format!(
+        Err(CliError::usage(what).advise(format!(
             "for a new rehearsal with new cards, give the list and --out NEW-FOLDER\n\
              to continue `{}`, run `{}`; `tally election amend` and `tally roster` change it",
             first_version.rules().title(),
@@ -113,7 +113,7 @@ impl Rehearse {
         self.source.as_deref().filter(|source| !source.is_dir())
     }
 
-    fn opening_option(&self) -> Outcome<Option<UnixSeconds>> {
+    fn opening_option(&self) -> CliResult<Option<UnixSeconds>> {
         let opens = self.opens.as_ref();
         opens
             .map(|time| time.resolve(&TimeZone::system()))
@@ -126,7 +126,7 @@ impl Rehearse {
         output: Output,
         opens: UnixSeconds,
         old_rules: Option<&Rules>,
-    ) -> Outcome<ImportResult> {
+    ) -> CliResult<ImportResult> {
         let mut imported = match self.list_file() {
             Some(list) => self.import.read(list, output)?,
             None => read_sample(&self.import.with_sample_answers(), output)?,
@@ -137,7 +137,7 @@ impl Rehearse {
     }
 }
 
-fn read_sample(options: &ImportOptions, output: Output) -> Outcome<ImportResult> {
+fn read_sample(options: &ImportOptions, output: Output) -> CliResult<ImportResult> {
     let folder = tempfile::tempdir().or_fail(Exit::Failed, "cannot write the sample")?;
     let list = folder.path().join("sample.csv");
     file_io::write_new(&list, include_bytes!("sample.csv"))?;

@@ -12,7 +12,7 @@ use crate::cli::auditor::results;
 use crate::cli::block_on;
 use crate::cli::guided::drill::{ScoreDrill, open_drill};
 use crate::cli::guided::folder::Folder;
-use crate::cli::shared::{BundleFlags, NetworkAndBundleFlags, Outcome, Output, ReadKeyFlag};
+use crate::cli::shared::{BundleFlags, CliResult, NetworkAndBundleFlags, Output, ReadKeyFlag};
 
 /// The drill's folder inside the rehearsal's.
 pub(super) const DRILL_FOLDER: &str = "drill";
@@ -28,7 +28,7 @@ impl Rehearsal {
         minutes: u16,
         publishes: bool,
         user_unit: &UnitId,
-    ) -> Outcome<()> {
+    ) -> CliResult<()> {
         let cluster = self.cluster();
         let folder = Folder::at(self.folder.path(DRILL_FOLDER));
         if folder.has(PLAN_FILE) {
@@ -60,7 +60,7 @@ impl Rehearsal {
     }
 
     /// One person must manage the work, so even a long list gets one mistake of each kind, one call and one photograph.
-    fn plan_drill(&self, output: Output, minutes: u16, user_unit: &UnitId) -> Outcome<()> {
+    fn plan_drill(&self, output: Output, minutes: u16, user_unit: &UnitId) -> CliResult<()> {
         let cluster = self.cluster();
         let request = proto::v1::GetResultsRequest {
             all_contests: true,
@@ -92,7 +92,7 @@ impl Rehearsal {
     }
 
     /// Plays the drill to its end, and shows the score.
-    pub(super) fn play_drill(&self, output: Output) -> Outcome<()> {
+    pub(super) fn play_drill(&self, output: Output) -> CliResult<()> {
         let cluster = self.cluster();
         let folder = self.folder.path(DRILL_FOLDER);
         cluster

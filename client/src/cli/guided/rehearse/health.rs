@@ -6,10 +6,14 @@ use axum::Router;
 use super::proxy::Proxy;
 use super::rehearsal::Rehearsal;
 use crate::cli::administrator::log_monitor::LogMonitor;
-use crate::cli::shared::{Exit, OrFail, Outcome, file_io, listener};
+use crate::cli::shared::{CliResult, Exit, OrFail, file_io, listener};
 
 /// Watches the rehearsal and serves the page, with the documents, until the runtime ends.
-pub(super) async fn serve(rehearsal: &Rehearsal, proxy: &Proxy, documents: Router) -> Outcome<()> {
+pub(super) async fn serve(
+    rehearsal: &Rehearsal,
+    proxy: &Proxy,
+    documents: Router,
+) -> CliResult<()> {
     let cluster = rehearsal.cluster();
     let network = cluster.network()?;
     let addresses = proxy.addresses_on_cards();

@@ -30,7 +30,7 @@ use crate::cli::authority::import::ImportOptions;
 use crate::cli::block_on;
 use crate::cli::shared::paper_size::PaperSize;
 use crate::cli::shared::time::WrittenTime;
-use crate::cli::shared::{Exit, Failure, OrFail, Outcome, Output, container, page_files, warn};
+use crate::cli::shared::{CliError, CliResult, Exit, OrFail, Output, container, page_files, warn};
 
 /// Start here: run a rehearsal on this computer, from your list of precincts or a sample.
 #[derive(Debug, Args)]
@@ -90,14 +90,14 @@ pub(crate) struct Rehearse {
 }
 
 impl Rehearse {
-    pub(crate) fn run(self, output: Output) -> Outcome {
+    pub(crate) fn run(self, output: Output) -> CliResult {
         let given_folder = self.source.as_ref().filter(|source| source.is_dir());
         let folder = Folder::at(given_folder.unwrap_or(&self.out));
         rehearsal::refuse_live(&folder)?;
         let program = nodes::find_program()?;
         let lan = match self.lan_address {
             None if self.lan && self.listen.is_some() => {
-                return Err(Failure::usage("in a container, --lan cannot find the address that phones reach")
+                return Err(CliError::usage("in a container, --lan cannot find the address that phones reach")
                     .advise("give your computer's address with --lan-address ADDRESS, and publish the ports there"));
             }
             None if self.lan => Some(proxy::lan_address()?),
@@ -149,11 +149,11 @@ impl Rehearse {
     }
 
     /// Applies the options that may differ from the last run.
-    fn prepare(&self, output: Output, rehearsal: &mut Rehearsal) -> Outcome<()> {
+    fn prepare(&self, output: Output, rehearsal: &mut Rehearsal) -> CliResult<()> {
         let ports = self.base_port.map_or(rehearsal.settings.ports, Ports::from);
         if ports != rehearsal.settings.ports && rehearsal.has_started() && !self.reset {
             let what = "nodes that have a log cannot move to other ports";
-            return Err(Failure::usage(what).advise("leave --base-port out, or add --reset"));
+            return Err(CliError::usage(what).advise("leave --base-port out, or add --reset"));
         }
         nodes::expect_none_running(&rehearsal.folder)?;
         ports.expect_free()?;
@@ -167,7 +167,7 @@ impl Rehearse {
 }
 
 /// Opens the rehearsal, and then forwards connections to its pages. Returns only on failure.
-async fn serve(output: Output, rehearsal: &Rehearsal, proxy: Proxy, mode: Mode) -> Outcome {
+async fn serve(output: Output, rehearsal: &Rehearsal, proxy: Proxy, mode: Mode) -> CliResult {
     let urls = proxy.addresses_on_cards();
     for problem in on_thread(rehearsal, move |it| it.finish_startup(output, &urls)).await? {
         warn(&problem);
@@ -197,8 +197,8 @@ async fn serve(output: Output, rehearsal: &Rehearsal, proxy: Proxy, mode: Mode) 
 /// Steps block, so they get a thread, which a signal does not wait for.
 async fn on_thread<T: Send + 'static>(
     rehearsal: &Rehearsal,
-    steps: impl FnOnce(&Rehearsal) -> Outcome<T> + Send + 'static,
-) -> Outcome<T> {
+    steps: impl FnOnce(&Rehearsal) -> CliResult<T> + Send + 'static,
+) -> CliResult<T> {
     let (sender, receiver) = tokio::sync::oneshot::channel();
     let copy = rehearsal.clone();
     std::thread::Builder::new()
@@ -212,7 +212,7 @@ async fn on_thread<T: Send + 'static>(
 const STEP_STACK_BYTES: usize = 8 << 20;
 
 /// Listens for Ctrl-C, SIGTERM and the end of the terminal from now on.
-fn stop_signal() -> Outcome<impl Future<Output = ()>> {
+fn stop_signal() -> CliResult<impl Future<Output = ()>> {
     let listen = |kind| signal(kind).or_fail(Exit::Failed, "cannot listen for signals");
     let mut interrupt = listen(SignalKind::interrupt())?;
     let mut terminate = listen(SignalKind::terminate())?;

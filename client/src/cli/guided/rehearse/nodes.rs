@@ -15,7 +15,7 @@ use tokio::process::{Child, Command};
 use super::ports::pages_address;
 use super::rehearsal::Rehearsal;
 use crate::cli::guided::folder::Folder;
-use crate::cli::shared::{Exit, Failure, OrFail, Outcome, warn};
+use crate::cli::shared::{CliError, CliResult, Exit, OrFail, warn};
 
 const PROGRAM: &str = "tally-node";
 
@@ -26,13 +26,13 @@ const STOP_TIMEOUT: Duration = Duration::from_secs(3);
 const TIMERS: &str = "[raft]\nheartbeat_ms = 160\nelection_min_ms = 500\nelection_max_ms = 700\n";
 
 /// Finds `tally-node` beside this program, or else on the search path.
-pub(super) fn find_program() -> Outcome<PathBuf> {
+pub(super) fn find_program() -> CliResult<PathBuf> {
     let sibling = std::env::current_exe().map(|program| program.with_file_name(PROGRAM));
     let search_path = std::env::var_os("PATH").unwrap_or_default();
     let on_path = std::env::split_paths(&search_path).map(|folder| folder.join(PROGRAM));
     let mut candidates = sibling.into_iter().chain(on_path);
     candidates.find(|path| path.is_file()).ok_or_else(|| {
-        Failure::usage(format!("the program `{PROGRAM}` is not installed")).advise(
+        CliError::usage(format!("the program `{PROGRAM}` is not installed")).advise(
             "install the Debian package: apt-get install ./tally_*.deb\n\
              or build it from Tally's repository: cargo install --locked --git URL node",
         )
@@ -40,7 +40,7 @@ pub(super) fn find_program() -> Outcome<PathBuf> {
 }
 
 /// Fails if nodes have outlived a rehearsal that was killed. Each node holds a lock on its log file.
-pub(super) fn expect_none_running(folder: &Folder) -> Outcome<()> {
+pub(super) fn expect_none_running(folder: &Folder) -> CliResult<()> {
     let pids = folder.list("nodes").into_iter().filter_map(|id| {
         let log = File::open(folder.path(&format!("nodes/{id}/log"))).ok()?;
         let is_locked = matches!(log.try_lock(), Err(std::fs::TryLockError::WouldBlock));
@@ -53,7 +53,7 @@ pub(super) fn expect_none_running(folder: &Folder) -> Outcome<()> {
     }
     let pids = pids.join(" ");
     let advice = format!("stop them with `kill {pids}`, and run the command again");
-    Err(Failure::usage("nodes of this rehearsal still run").advise(advice))
+    Err(CliError::usage("nodes of this rehearsal still run").advise(advice))
 }
 
 /// The running nodes. Dropping them kills them.
@@ -77,19 +77,19 @@ impl Nodes {
         rehearsal: &Rehearsal,
         readers: &str,
         command: String,
-    ) -> Outcome<Self> {
+    ) -> CliResult<Self> {
         let plans = rehearsal.settings.ports.node_plans();
         let running = plans
             .iter()
             .map(|it| Node::start(program, rehearsal, readers, it));
         Ok(Self {
-            running: running.collect::<Outcome<_>>()?,
+            running: running.collect::<CliResult<_>>()?,
             command,
         })
     }
 
     /// Reports each node that ends, and returns when none is left.
-    pub(super) async fn watch(&mut self) -> Failure {
+    pub(super) async fn watch(&mut self) -> CliError {
         while !self.running.is_empty() {
             let nodes = self.running.iter_mut();
             let waits = nodes.map(|node| Box::pin(node.process.wait()));
@@ -112,7 +112,7 @@ impl Nodes {
                 ));
             }
         }
-        Failure::new(Exit::Failed, "all nodes have stopped")
+        CliError::new(Exit::Failed, "all nodes have stopped")
     }
 
     pub(super) async fn stop(mut self) {
@@ -126,7 +126,7 @@ impl Node {
         rehearsal: &Rehearsal,
         readers: &str,
         plan: &NodePlan,
-    ) -> Outcome<Self> {
+    ) -> CliResult<Self> {
         let folder = Folder::at(rehearsal.folder.path(&format!("nodes/{}", plan.id)));
         // A user's changes to the file last until the addresses change.
         folder.run_if_changed("settings", &format!("{} {readers}", plan.api), || {

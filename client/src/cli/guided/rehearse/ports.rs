@@ -5,7 +5,7 @@ use std::net::{Ipv4Addr, SocketAddr, TcpListener};
 use serde::{Deserialize, Serialize};
 use setup::NodePlan;
 
-use crate::cli::shared::{Failure, Outcome};
+use crate::cli::shared::{CliError, CliResult};
 
 const NODE_COUNT: u16 = 3;
 const DEFAULT_BASE: u16 = 7100;
@@ -39,10 +39,12 @@ impl Ports {
         (Ipv4Addr::LOCALHOST, self.0.saturating_add(offset)).into()
     }
 
-    pub(super) fn expect_free(self) -> Outcome<()> {
+    pub(super) fn expect_free(self) -> CliResult<()> {
         self.first_in_use().map_or(Ok(()), |address| {
-            Err(Failure::usage(format!("port {} is in use", address.port()))
-                .advise("stop the other rehearsal or program, or give another --base-port"))
+            Err(
+                CliError::usage(format!("port {} is in use", address.port()))
+                    .advise("stop the other rehearsal or program, or give another --base-port"),
+            )
         })
     }
 

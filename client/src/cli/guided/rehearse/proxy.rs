@@ -17,7 +17,7 @@ use tokio::sync::watch;
 
 use super::ports::{Ports, pages_address};
 use crate::cli::shared::card_addresses::CardAddresses;
-use crate::cli::shared::{Advise, Exit, Failure, OrFail, Outcome};
+use crate::cli::shared::{Advise, CliError, CliResult, Exit, OrFail};
 
 /// Further connections wait. Each takes two of the 1,024 file descriptors that a process usually has.
 const MAX_CONNECTIONS: usize = 480;
@@ -36,7 +36,7 @@ const LAN_ADVICE: &str =
     "join the phones' network, or give this computer's address there with --lan-address ADDRESS";
 
 /// This computer's address in the private network through which it reaches others.
-pub(super) fn lan_address() -> Outcome<Ipv4Addr> {
+pub(super) fn lan_address() -> CliResult<Ipv4Addr> {
     // Connecting a UDP socket chooses a route and sends nothing. RFC 5737 reserves the address for examples.
     let socket = UdpSocket::bind((Ipv4Addr::UNSPECIFIED, 0));
     let local = socket.and_then(|socket| {
@@ -46,7 +46,7 @@ pub(super) fn lan_address() -> Outcome<Ipv4Addr> {
     match local.map(|local| local.ip()) {
         Ok(IpAddr::V4(address)) if address.is_private() => Ok(address),
         Ok(_) | Err(_) => {
-            Err(Failure::usage("no private network was found for --lan").advise(LAN_ADVICE))
+            Err(CliError::usage("no private network was found for --lan").advise(LAN_ADVICE))
         }
     }
 }
@@ -67,7 +67,7 @@ impl Proxy {
         ports: Ports,
         lan: Option<Ipv4Addr>,
         interface: Option<Ipv4Addr>,
-    ) -> Outcome<Self> {
+    ) -> CliResult<Self> {
         let listen = async |address: SocketAddr| {
             TcpListener::bind(address)
                 .await

@@ -13,7 +13,7 @@ use crate::cli::guided::cluster::Cluster;
 use crate::cli::guided::folder::Folder;
 use crate::cli::guided::setup;
 use crate::cli::shared::paper_size::PaperSize;
-use crate::cli::shared::{Failure, Outcome, trust};
+use crate::cli::shared::{CliError, CliResult, trust};
 
 pub(super) const SETTINGS_FILE: &str = "rehearsal.toml";
 
@@ -53,13 +53,13 @@ impl Rehearsal {
         folder.has(SETTINGS_FILE)
     }
 
-    pub(super) fn open(folder: Folder) -> Outcome<Self> {
+    pub(super) fn open(folder: Folder) -> CliResult<Self> {
         if !Self::exists_in(&folder) {
             let what = format!(
                 "`tally rehearse` did not make the folder `{}`",
                 folder.root().display()
             );
-            return Err(Failure::usage(what)
+            return Err(CliError::usage(what)
                 .advise("give a list of precincts, or the folder of a rehearsal"));
         }
         Ok(Self {
@@ -69,7 +69,7 @@ impl Rehearsal {
         })
     }
 
-    pub(super) fn save(&self) -> Outcome<()> {
+    pub(super) fn save(&self) -> CliResult<()> {
         self.folder.write_toml(SETTINGS_FILE, &self.settings)
     }
 
@@ -105,7 +105,7 @@ impl Rehearsal {
 }
 
 /// Fails if the folder has a live election, whose log must never be emptied or served without TLS.
-pub(super) fn refuse_live(folder: &Folder) -> Outcome<()> {
+pub(super) fn refuse_live(folder: &Folder) -> CliResult<()> {
     let opened = trust::open_at(&folder.path("bundle"), None);
     if folder.has(setup::ANSWERS_FILE)
         || opened.is_ok_and(|opened| opened.election.kind() == ElectionKind::Live)
@@ -114,7 +114,7 @@ pub(super) fn refuse_live(folder: &Folder) -> Outcome<()> {
             "`{}` has a live election; nothing was changed",
             folder.root().display()
         );
-        return Err(Failure::usage(what)
+        return Err(CliError::usage(what)
             .advise("rehearse with separate cards: `tally rehearse LIST --out NEW-FOLDER`"));
     }
     Ok(())

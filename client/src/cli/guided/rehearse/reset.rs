@@ -7,10 +7,10 @@ use super::drill::DRILL_FOLDER;
 use super::rehearsal::{Rehearsal, START_STEP};
 use super::staff;
 use crate::cli::guided::changes;
-use crate::cli::shared::{Exit, OrFail, Outcome, Output, warn};
+use crate::cli::shared::{CliResult, Exit, OrFail, Output, warn};
 
 /// Deletes the nodes' data. Of the outbox only the acts on which printed cards depend remain, without their receipts.
-pub(super) fn clear_log(output: Output, rehearsal: &mut Rehearsal) -> Outcome<()> {
+pub(super) fn clear_log(output: Output, rehearsal: &mut Rehearsal) -> CliResult<()> {
     if rehearsal.has_started() {
         let acts = changes::read_lasting_acts(&rehearsal.folder)?.into_iter();
         rehearsal.settings.kept_acts = acts.map(|(name, _)| name).collect();
@@ -40,7 +40,7 @@ pub(super) fn clear_log(output: Output, rehearsal: &mut Rehearsal) -> Outcome<()
 }
 
 /// Sends the acts that [`clear_log`] has kept to the new log.
-pub(super) fn resend_acts_after_reset(output: Output, rehearsal: &Rehearsal) -> Outcome<()> {
+pub(super) fn resend_acts_after_reset(output: Output, rehearsal: &Rehearsal) -> CliResult<()> {
     if rehearsal.settings.kept_acts.is_empty() {
         return Ok(());
     }

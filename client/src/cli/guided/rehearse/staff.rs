@@ -9,12 +9,12 @@ use super::rehearsal::{Rehearsal, SavedCard};
 use crate::cli::block_on;
 use crate::cli::headquarters::cards::{cards_for_list, fetch_time_for_card_proofs};
 use crate::cli::headquarters::desk_failure;
-use crate::cli::shared::{Exit, Failure, OrFail, Outcome, Output, Passphrases};
+use crate::cli::shared::{CliError, CliResult, Exit, OrFail, Output, Passphrases};
 
 /// The acts that admit the cards stay out of the user's outbox.
 pub(super) const OUTBOX: &str = "nodes/outbox";
 
-pub(super) fn new_cards(list: &Path) -> Outcome<Vec<SavedCard>> {
+pub(super) fn new_cards(list: &Path) -> CliResult<Vec<SavedCard>> {
     let saved = cards_for_list(list)?.into_iter().map(|card| SavedCard {
         number: card.number,
         name: card.name,
@@ -24,7 +24,7 @@ pub(super) fn new_cards(list: &Path) -> Outcome<Vec<SavedCard>> {
     Ok(saved.collect())
 }
 
-pub(super) fn cards(rehearsal: &Rehearsal) -> Outcome<Vec<Card>> {
+pub(super) fn cards(rehearsal: &Rehearsal) -> CliResult<Vec<Card>> {
     let card = |saved: &SavedCard| {
         Ok(Card {
             number: saved.number,
@@ -38,7 +38,7 @@ pub(super) fn cards(rehearsal: &Rehearsal) -> Outcome<Vec<Card>> {
 }
 
 /// Lets the cards' holders sign in and sign.
-pub(super) fn activate_cards(output: Output, rehearsal: &Rehearsal) -> Outcome<()> {
+pub(super) fn activate_cards(output: Output, rehearsal: &Rehearsal) -> CliResult<()> {
     let cluster = rehearsal.cluster();
     let key = |number| rehearsal.key_file("registrar", number);
     let registrar = Passphrases::default().signer(output, &key(1))?;
@@ -46,7 +46,7 @@ pub(super) fn activate_cards(output: Output, rehearsal: &Rehearsal) -> Outcome<(
         let message = "headquarters' cards do not work";
         let desks = cluster.network()?.desk_client()?;
         let time = fetch_time_for_card_proofs(&desks).await.ok_or_else(|| {
-            Failure::new(Exit::NoAnswer, message)
+            CliError::new(Exit::NoAnswer, message)
                 .advise("check that `tally` and `tally-node` have the same --version, and run the command again")
         })?;
         let staff_requests =

@@ -5,7 +5,7 @@ use super::{reset, staff};
 use crate::cli::guided::print;
 use crate::cli::headquarters::cards;
 use crate::cli::shared::card_addresses::CardAddresses;
-use crate::cli::shared::{Outcome, Output};
+use crate::cli::shared::{CliResult, Output};
 
 impl Rehearsal {
     /// Does what is left once the nodes were started. Returns the cluster's problems.
@@ -13,7 +13,7 @@ impl Rehearsal {
         &self,
         output: Output,
         card_addresses: &CardAddresses,
-    ) -> Outcome<Vec<String>> {
+    ) -> CliResult<Vec<String>> {
         let cluster = self.cluster();
         cluster.write_environment(card_addresses)?;
         output.say("waiting for the nodes");
@@ -44,7 +44,7 @@ impl Rehearsal {
         Ok(problems)
     }
 
-    fn print(&self, output: Output, card_addresses: &CardAddresses) -> Outcome<()> {
+    fn print(&self, output: Output, card_addresses: &CardAddresses) -> CliResult<()> {
         let folder = &self.folder;
         let paper = self.settings.paper;
         if !folder.has(print::CHAIRS_CARDS) || !folder.has(print::HEADQUARTERS_CARDS) {

@@ -11,7 +11,7 @@ use super::rehearsal::Rehearsal;
 use super::staff;
 use crate::cli::guided::changes;
 use crate::cli::headquarters::cards::sign_in_link;
-use crate::cli::shared::{Failure, Outcome, Output, Passphrases, container};
+use crate::cli::shared::{CliError, CliResult, Output, Passphrases, container};
 
 /// The addresses of a rehearsal. Those of people open a page with their card.
 #[derive(Debug, Serialize)]
@@ -51,11 +51,11 @@ pub(super) enum Mode {
 }
 
 /// The precinct whose chair the user plays.
-pub(super) fn user_unit(rehearsal: &Rehearsal) -> Outcome<&Unit> {
+pub(super) fn user_unit(rehearsal: &Rehearsal) -> CliResult<&Unit> {
     let reissued = changes::units_with_later_cards(&rehearsal.folder)?;
     let units = rehearsal.election.latest().roster().units();
     let unit = units.min_by_key(|unit| (unit.id.is_canary(), reissued.contains(&unit.id)));
-    unit.ok_or_else(|| Failure::usage("the rehearsal has no precinct"))
+    unit.ok_or_else(|| CliError::usage("the rehearsal has no precinct"))
 }
 
 pub(super) fn show(
@@ -63,7 +63,7 @@ pub(super) fn show(
     rehearsal: &Rehearsal,
     (proxy, documents): (&Proxy, &Documents),
     mode: Mode,
-) -> Outcome {
+) -> CliResult {
     let addresses = proxy.addresses_on_cards();
     let fingerprint = rehearsal.cluster().fingerprint;
     let reissued = changes::units_with_later_cards(&rehearsal.folder)?;
@@ -109,7 +109,7 @@ pub(super) fn is_temporary(rehearsal: &Rehearsal, proxy: &Proxy) -> bool {
 }
 
 /// Two people of each role are enough for every act.
-fn desk_links(rehearsal: &Rehearsal, pages: &str) -> Outcome<Vec<DeskLink>> {
+fn desk_links(rehearsal: &Rehearsal, pages: &str) -> CliResult<Vec<DeskLink>> {
     let cards = staff::cards(rehearsal)?;
     let roles = [
         Role::Publisher,

@@ -13,7 +13,9 @@ use super::answers::Holder;
 use super::next_step::{NextStep, Stage, THIS_OR_OWN_COMPUTER};
 use super::{Setup, SetupRun};
 use crate::cli::guided::folder::Folder;
-use crate::cli::shared::{Exit, Failure, OrFail, Outcome, Output, file_io, input_files, secrets};
+use crate::cli::shared::{
+    CliError, CliResult, Exit, OrFail, Output, file_io, input_files, secrets,
+};
 
 /// The file that marks a holder's folder.
 pub(super) const MARKER_FILE: &str = "holder.toml";
@@ -36,7 +38,7 @@ pub(super) struct LocalKey {
 
 impl SetupRun<'_> {
     /// Writes `people.txt`, or says whose keys are missing.
-    pub(super) fn collect_keys(&self) -> Outcome<Option<NextStep>> {
+    pub(super) fn collect_keys(&self) -> CliResult<Option<NextStep>> {
         self.import_public_keys()?;
         if self.keyless_holders().next().is_some() {
             Stage::HolderKeys.announce(self.output);
@@ -68,12 +70,12 @@ impl SetupRun<'_> {
             .map(|(holder, role)| Ok(format!("key {role} {}\n", self.public_key(holder, role)?)));
         let lines = lines.chain(self.reader_line().transpose());
         self.folder
-            .write("people.txt", lines.collect::<Outcome<String>>()?)?;
+            .write("people.txt", lines.collect::<CliResult<String>>()?)?;
         Ok(None)
     }
 
     /// Under an embargo: the line of the key with which the backup service reads. It makes the key once.
-    fn reader_line(&self) -> Outcome<Option<String>> {
+    fn reader_line(&self) -> CliResult<Option<String>> {
         const PUBLIC: &str = "public/backup-reader.pub";
         let rules = input_files::read_rules(&self.folder.path("rules.txt"))?;
         if !rules.has_embargo() {
@@ -131,7 +133,7 @@ impl SetupRun<'_> {
     }
 
     /// Takes the public lines of `--hand-in`. Signatures are taken when the manifest is drafted.
-    fn import_public_keys(&self) -> Outcome<()> {
+    fn import_public_keys(&self) -> CliResult<()> {
         for file in &self.options.hand_in {
             let text = file_io::read_text(file)?;
             if signature_lines(&text).next().is_some() {
@@ -143,9 +145,8 @@ impl SetupRun<'_> {
                 .collect();
             if keys.is_empty() {
                 let what = format!("`{}` has no public key and no signature", file.display());
-                return Err(
-                    Failure::usage(what).advise("hand in the file that the holder's command named")
-                );
+                return Err(CliError::usage(what)
+                    .advise("hand in the file that the holder's command named"));
             }
             keys.iter()
                 .try_for_each(|key| self.import_public_key(key))?;
@@ -153,14 +154,14 @@ impl SetupRun<'_> {
         Ok(())
     }
 
-    fn import_public_key(&self, key: &VerifierKey) -> Outcome<()> {
+    fn import_public_key(&self, key: &VerifierKey) -> CliResult<()> {
         let name = key.name().as_str();
         let owner = self
             .holder_roles()
             .find(|(holder, role)| self.marker(holder).key_name(*role) == name);
         let (holder, role) = owner.ok_or_else(|| {
             let what = format!("`{name}` is not the key of a holder of this election");
-            Failure::usage(what).why(format!(
+            CliError::usage(what).why(format!(
                 "their keys are named {}/hq/HOLDER-ROLE",
                 self.answers.election
             ))
@@ -168,7 +169,7 @@ impl SetupRun<'_> {
         let file = public_file(holder, role);
         if self.public_key(holder, role).is_ok_and(|it| it != *key) {
             return Err(
-                Failure::usage(format!("{} has other keys already", holder.name)).advise(format!(
+                CliError::usage(format!("{} has other keys already", holder.name)).advise(format!(
                     "if the holder confirms the new ones, delete {} and hand the file in again",
                     self.folder.quoted(&format!("public/{}", holder.id))
                 )),
@@ -188,7 +189,7 @@ impl SetupRun<'_> {
         holder: &Holder,
         role: Role,
         purpose: &str,
-    ) -> Outcome<Option<LocalKey>> {
+    ) -> CliResult<Option<LocalKey>> {
         let public = self.public_key(holder, role)?;
         let moved = self.options.keys.iter().map(Folder::at);
         let folders = moved.chain([self.folder_of(holder)]);
@@ -205,7 +206,7 @@ impl SetupRun<'_> {
         }
     }
 
-    fn confirm_presence(&self, holder: &Holder, purpose: &str) -> Outcome<bool> {
+    fn confirm_presence(&self, holder: &Holder, purpose: &str) -> CliResult<bool> {
         let has_file = !self.options.passphrase_source(&holder.id).files.is_empty();
         let question = format!("Is {} here {purpose}?", holder.name);
         Ok(has_file || self.output.ask(&question)?)
@@ -216,7 +217,7 @@ impl SetupRun<'_> {
         holders.filter(|it| it.roles.contains(&role)).collect()
     }
 
-    pub(super) fn public_key(&self, holder: &Holder, role: Role) -> Outcome<VerifierKey> {
+    pub(super) fn public_key(&self, holder: &Holder, role: Role) -> CliResult<VerifierKey> {
         file_io::read_verifier(&self.folder.path(&public_file(holder, role)))
     }
 
@@ -257,7 +258,7 @@ impl HolderMarker {
         options: &Setup,
         output: Output,
         dir: &Folder,
-    ) -> Outcome<Vec<(Role, VerifierKey)>> {
+    ) -> CliResult<Vec<(Role, VerifierKey)>> {
         let Holder { name, id, roles } = &self.holder;
         let missing = roles.iter().filter(|role| !dir.has(&key_file(**role)));
         let missing: Vec<&Role> = missing.collect();
@@ -271,7 +272,7 @@ impl HolderMarker {
                 Ok((key_file(*role), secrets::seal(&key, &passphrase)?))
             });
             // Encrypting is slow. An interruption between two keys could leave them with different passphrases.
-            for (file, text) in sealed.collect::<Outcome<Vec<_>>>()? {
+            for (file, text) in sealed.collect::<CliResult<Vec<_>>>()? {
                 secrets::write_new(&dir.path(&file), &text)?;
             }
         }
@@ -283,7 +284,7 @@ impl HolderMarker {
     }
 }
 
-fn new_key(name: &str) -> Outcome<SignerKey> {
+fn new_key(name: &str) -> CliResult<SignerKey> {
     let name = KeyName::parse(name).or_fail(Exit::Usage, "the key cannot be named")?;
     Ok(SignerKey::from_seed(name, SystemRandom.card_seed()))
 }

@@ -23,7 +23,9 @@ use crate::cli::administrator::node::own_file_names;
 use crate::cli::auditor::log::source::temporary_folder;
 use crate::cli::guided::folder::Folder;
 use crate::cli::guided::step::Step;
-use crate::cli::shared::{Exit, Failure, OrFail, Outcome, Output, hex, page_files, secrets, warn};
+use crate::cli::shared::{
+    CliError, CliResult, Exit, OrFail, Output, hex, page_files, secrets, warn,
+};
 
 /// The file that marks a machine's folder.
 pub(super) const MARKER_FILE: &str = "machine.toml";
@@ -73,7 +75,7 @@ pub(super) struct LogKey {
 }
 
 impl LogKey {
-    pub(super) fn new(origin: &Origin, passphrase: &Passphrase) -> Outcome<Self> {
+    pub(super) fn new(origin: &Origin, passphrase: &Passphrase) -> CliResult<Self> {
         let key = SecretKey::Signer(setup::make_log_key(origin, &mut SystemRandom));
         Ok(Self {
             sealed: secrets::seal(&key, passphrase)?,
@@ -81,7 +83,7 @@ impl LogKey {
         })
     }
 
-    pub(super) fn read(file: &Path) -> Outcome<Self> {
+    pub(super) fn read(file: &Path) -> CliResult<Self> {
         Ok(Self {
             sealed: secrets::read_text(file)?,
             public: secrets::read(file)?.verifier().clone(),
@@ -90,7 +92,7 @@ impl LogKey {
 }
 
 /// The host of the machine with this id; `None` if its folder is unfinished.
-pub(super) fn read_host(election: &Folder, id: &str) -> Outcome<Option<String>> {
+pub(super) fn read_host(election: &Folder, id: &str) -> CliResult<Option<String>> {
     let file = format!("{MACHINES}/{id}/{MARKER_FILE}");
     let marker = election
         .has(&file)
@@ -117,7 +119,7 @@ impl SetupRun<'_> {
     }
 
     /// Writes `machines.txt`, and the encrypted keys and the certificates of each machine.
-    pub(super) fn make_machine_keys(&self) -> Outcome<()> {
+    pub(super) fn make_machine_keys(&self) -> CliResult<()> {
         let answers = &self.answers;
         let second_page = answers.second_pages.as_deref().unwrap_or_default();
         let inputs = format!(
@@ -135,7 +137,7 @@ impl SetupRun<'_> {
         })
     }
 
-    fn write_machines(&self, passphrase: &Passphrase) -> Outcome<()> {
+    fn write_machines(&self, passphrase: &Passphrase) -> CliResult<()> {
         let origin = Origin::parse_election(&self.answers.origin).or_fail(Exit::Usage, BAD_NAME)?;
         let ca = Authority::new(&self.election_id()?, SystemClock::start().unix())?;
         write_pair(&self.folder, "ca/ca", ca.pair(), passphrase)?;
@@ -144,7 +146,7 @@ impl SetupRun<'_> {
             .machines()
             .map(|it| self.write_machine(&it, &log_key, &ca, passphrase));
         self.folder
-            .write("machines.txt", lines.collect::<Outcome<String>>()?)
+            .write("machines.txt", lines.collect::<CliResult<String>>()?)
     }
 
     /// Writes a machine's encrypted keys and its certificates. Returns its line for the manifest.
@@ -154,7 +156,7 @@ impl SetupRun<'_> {
         log_key: &LogKey,
         ca: &Authority,
         passphrase: &Passphrase,
-    ) -> Outcome<String> {
+    ) -> CliResult<String> {
         let Machine { ordinal, id, .. } = machine;
         let dir = self.folder_for(machine);
         self.write_certificates(machine, ca, passphrase)?;
@@ -175,7 +177,7 @@ impl SetupRun<'_> {
         machine: &Machine<'_>,
         ca: &Authority,
         passphrase: &Passphrase,
-    ) -> Outcome<()> {
+    ) -> CliResult<()> {
         let Machine { ordinal, id, .. } = machine;
         let dir = self.folder_for(machine);
         let node = NodeName {
@@ -192,7 +194,7 @@ impl SetupRun<'_> {
     }
 
     /// Gives the machines whose host names were corrected after signing new certificates, and saves all names.
-    pub(super) fn rename_machines(&self) -> Outcome<()> {
+    pub(super) fn rename_machines(&self) -> CliResult<()> {
         let saved: Answers = self.folder.read_toml(ANSWERS_FILE)?;
         let machines = self
             .machines()
@@ -209,7 +211,7 @@ impl SetupRun<'_> {
                     "{} is installed as {old_host}, so its name cannot change; nothing was changed",
                     machine.id
                 );
-                return Err(Failure::usage(what)
+                return Err(CliError::usage(what)
                     .advise("keep that name, and point it at the machine in the DNS"));
             }
         }
@@ -231,13 +233,13 @@ impl SetupRun<'_> {
         self.folder.write_toml(ANSWERS_FILE, &self.answers)
     }
 
-    fn election_id(&self) -> Outcome<ElectionId> {
+    fn election_id(&self) -> CliResult<ElectionId> {
         ElectionId::parse(&self.answers.election)
             .or_fail(Exit::Usage, "the election's name cannot be used")
     }
 
     /// Gets the machines' passphrase, and proves it by opening the private authority.
-    pub(super) fn unlock_machines_ca(&self) -> Outcome<(String, Authority)> {
+    pub(super) fn unlock_machines_ca(&self) -> CliResult<(String, Authority)> {
         const MAX_TRIES: usize = 3;
         let passphrases = self
             .options
@@ -261,7 +263,7 @@ impl SetupRun<'_> {
     }
 
     /// Adds the signed election to each machine's folder.
-    pub(super) fn pack_machines(&self, fingerprint: Fingerprint) -> Outcome<()> {
+    pub(super) fn pack_machines(&self, fingerprint: Fingerprint) -> CliResult<()> {
         self.machines()
             .try_for_each(|it| self.pack_machine(&it, fingerprint))
     }
@@ -270,7 +272,7 @@ impl SetupRun<'_> {
         &self,
         machine: &Machine<'_>,
         fingerprint: Fingerprint,
-    ) -> Outcome<()> {
+    ) -> CliResult<()> {
         let dir = self.folder_for(machine);
         self.folder.copy("bundle", &dir)?;
         let marker = MachineMarker {
@@ -301,7 +303,7 @@ impl SetupRun<'_> {
     }
 }
 
-fn write_pair(folder: &Folder, name: &str, pair: &Pair, passphrase: &Passphrase) -> Outcome<()> {
+fn write_pair(folder: &Folder, name: &str, pair: &Pair, passphrase: &Passphrase) -> CliResult<()> {
     folder.write(&format!("{name}.crt"), &pair.certificate)?;
     let sealed = secrets::seal_pem(&pair.key, passphrase)?;
     folder.write(&format!("{name}.key"), sealed)
@@ -312,7 +314,7 @@ fn write_pair(folder: &Folder, name: &str, pair: &Pair, passphrase: &Passphrase)
 pub(super) fn with_own_passphrase(
     dir: &Folder,
     machines_passphrase: &str,
-) -> Outcome<Vec<(String, String)>> {
+) -> CliResult<Vec<(String, String)>> {
     let text = hex(&SystemRandom.seed()) + "\n";
     let old = parse_passphrase(machines_passphrase)?;
     let new = parse_passphrase(&text)?;
@@ -332,12 +334,12 @@ pub(super) fn with_own_passphrase(
     Ok(files)
 }
 
-pub(super) fn parse_passphrase(text: &str) -> Outcome<Passphrase> {
+pub(super) fn parse_passphrase(text: &str) -> CliResult<Passphrase> {
     Passphrase::parse(text).or_fail(Exit::Usage, "the machines' passphrase cannot be used")
 }
 
 /// Does a machine's part: installs the node and starts its service.
-pub(super) fn install(options: &Setup, output: Output, dir: &Folder) -> Outcome<NextStep> {
+pub(super) fn install(options: &Setup, output: Output, dir: &Folder) -> CliResult<NextStep> {
     let MachineMarker {
         id,
         host,
@@ -399,13 +401,13 @@ pub(super) fn install(options: &Setup, output: Output, dir: &Folder) -> Outcome<
     })
 }
 
-fn cosigner_of(dir: &Folder) -> Outcome<VerifierKey> {
+fn cosigner_of(dir: &Folder) -> CliResult<VerifierKey> {
     let file = secrets::read_without_warning(&dir.path("cosigner.key"))?;
     Ok(file.verifier().clone())
 }
 
 /// Returns when the node has told systemd that it is ready.
-fn start_service(service: &str) -> Outcome<()> {
+fn start_service(service: &str) -> CliResult<()> {
     let message = format!("the node is installed, but {service} did not start");
     let result = Command::new("systemctl")
         .args(["enable", "--now", "--", service])
@@ -414,7 +416,7 @@ fn start_service(service: &str) -> Outcome<()> {
     if result.status.success() {
         return Ok(());
     }
-    Err(Failure::new(Exit::Failed, message)
+    Err(CliError::new(Exit::Failed, message)
         .why(String::from_utf8_lossy(&result.stderr).trim())
         .advise(format!(
             "`journalctl --unit {service}` says why; then run this command again"

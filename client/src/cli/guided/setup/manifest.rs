@@ -10,7 +10,7 @@ use super::{Setup, SetupRun, questions};
 use crate::cli::auditor::log::time_zone;
 use crate::cli::guided::folder::Folder;
 use crate::cli::guided::step::Step;
-use crate::cli::shared::{Exit, Failure, OrFail, Outcome, Output, file_io, input_files, warn};
+use crate::cli::shared::{CliError, CliResult, Exit, OrFail, Output, file_io, input_files, warn};
 
 pub(super) const CEREMONY_DIR: &str = "ceremony";
 
@@ -25,7 +25,7 @@ const SPARE_NOTICE: &str = "You sign the election, and then one more text for ea
 
 impl SetupRun<'_> {
     /// Makes the chairs' keys and the unsigned versions, again if one of their inputs has changed.
-    pub(super) fn draft(&self) -> Outcome<()> {
+    pub(super) fn draft(&self) -> CliResult<()> {
         let folder = &self.folder;
         self.check_report_telephone()?;
         let plan = plan_text(&self.answers, &self.answers.origin);
@@ -47,7 +47,7 @@ impl SetupRun<'_> {
             "people.txt",
             "machines.txt",
         ];
-        let inputs: Outcome<String> = inputs.iter().map(|name| folder.read(name)).collect();
+        let inputs: CliResult<String> = inputs.iter().map(|name| folder.read(name)).collect();
         folder.run_if_changed("draft", &inputs?, || {
             if folder.has(CEREMONY_DIR) {
                 warn("the election has changed; signatures of the earlier text do not count");
@@ -71,7 +71,7 @@ impl SetupRun<'_> {
     }
 
     /// Refuses a number for reports that the rule file would publish.
-    fn check_report_telephone(&self) -> Outcome<()> {
+    fn check_report_telephone(&self) -> CliResult<()> {
         let rules = input_files::read_rules(&self.folder.path("rules.txt"))?;
         let digits = |number: &str| number.replace(|it: char| !it.is_ascii_digit(), "");
         let numbers = rules
@@ -79,7 +79,7 @@ impl SetupRun<'_> {
             .zip(self.answers.report_telephone.as_deref());
         match numbers.map(|(public, own)| (digits(public.as_str()), digits(own))) {
             Some((public, own)) if public.ends_with(&own) || own.ends_with(&public) => {
-                Err(Failure::usage("the number for reports is also the public number, so strangers could jam it")
+                Err(CliError::usage("the number for reports is also the public number, so strangers could jam it")
                     .advise(format!(
                         "give another --telephone, or delete the line `telephone` in {}; if you have only this line \
                          and want it public, give --report-telephone ''",
@@ -91,7 +91,7 @@ impl SetupRun<'_> {
     }
 
     /// Writes the bundle, or says whose signatures are missing.
-    pub(super) fn collect_signatures(&self) -> Outcome<Option<NextStep>> {
+    pub(super) fn collect_signatures(&self) -> CliResult<Option<NextStep>> {
         Stage::Signatures.announce(self.output);
         self.import_signatures()?;
         let authority = self.holders_of(Role::Authority).into_iter();
@@ -123,7 +123,7 @@ impl SetupRun<'_> {
         self.assemble(&signers).map(|()| None)
     }
 
-    fn with_correction_hint(&self, failure: Failure) -> Failure {
+    fn with_correction_hint(&self, failure: CliError) -> CliError {
         if failure.exit != Exit::Interrupted {
             return failure;
         }
@@ -136,7 +136,7 @@ impl SetupRun<'_> {
         ))
     }
 
-    fn assemble(&self, signers: &[&Holder]) -> Outcome<()> {
+    fn assemble(&self, signers: &[&Holder]) -> CliResult<()> {
         const STAGING: &str = "bundle.unfinished";
         let folder = &self.folder;
         folder.remove(STAGING)?;
@@ -172,7 +172,7 @@ impl SetupRun<'_> {
     }
 
     /// Takes the signature lines of `--hand-in`.
-    fn import_signatures(&self) -> Outcome<()> {
+    fn import_signatures(&self) -> CliResult<()> {
         for file in &self.options.hand_in {
             for line in signature_lines(&file_io::read_text(file)?) {
                 if !self.import_signature(line)? {
@@ -181,7 +181,7 @@ impl SetupRun<'_> {
                         file.display()
                     );
                     let ceremony = self.folder.quoted(CEREMONY_DIR);
-                    return Err(Failure::invalid(what)
+                    return Err(CliError::invalid(what)
                         .advise(format!("send the holder {ceremony} as it is now")));
                 }
             }
@@ -190,7 +190,7 @@ impl SetupRun<'_> {
     }
 
     /// Stores a signature with the version that it signs. Returns whether there is one.
-    fn import_signature(&self, line: &str) -> Outcome<bool> {
+    fn import_signature(&self, line: &str) -> CliResult<bool> {
         for version in versions(&self.folder) {
             let text = self.folder.read(&format!("{version}/manifest.txt"))?;
             let Some(note) = signed_note(&text, line) else {
@@ -220,7 +220,7 @@ pub(super) fn sign(
     folder: &Folder,
     holder: &Holder,
     key: LocalKey,
-) -> Outcome<()> {
+) -> CliResult<()> {
     let versions = unsigned_versions(folder, holder);
     if versions.is_empty() {
         return Ok(());
@@ -249,8 +249,8 @@ pub(super) fn sign(
 }
 
 /// A holder's signature line of each version.
-pub(super) fn signatures(folder: &Folder, holder: &Holder) -> Outcome<String> {
-    let notes: Outcome<String> = versions(folder)
+pub(super) fn signatures(folder: &Folder, holder: &Holder) -> CliResult<String> {
+    let notes: CliResult<String> = versions(folder)
         .iter()
         .map(|it| folder.read(&note_file(it, holder)))
         .collect();
@@ -271,7 +271,7 @@ fn versions(folder: &Folder) -> Vec<String> {
 
 /// The versions whose present text the holder has not signed.
 fn unsigned_versions(folder: &Folder, holder: &Holder) -> Vec<String> {
-    let is_signed = |version: &str| -> Outcome<bool> {
+    let is_signed = |version: &str| -> CliResult<bool> {
         let text = folder.read(&format!("{version}/manifest.txt"))?;
         Ok(folder.read(&note_file(version, holder))?.starts_with(&text))
     };

@@ -32,7 +32,7 @@ use self::questions::AnswerOptions;
 use super::folder::Folder;
 use super::print;
 use crate::cli::authority::import::ImportOptions;
-use crate::cli::shared::{Exit, Failure, Outcome, Output, Passphrases};
+use crate::cli::shared::{CliError, CliResult, Exit, Output, Passphrases};
 
 /// Prepare the night that counts, step by step: keys, signatures, cards, machines.
 #[derive(Debug, Args)]
@@ -90,7 +90,7 @@ pub(crate) struct Setup {
 }
 
 impl Setup {
-    pub(crate) fn run(self, output: Output) -> Outcome {
+    pub(crate) fn run(self, output: Output) -> CliResult {
         let source = Folder::at(&self.source);
         if source.has(holders::MARKER_FILE) {
             return remote_holder::run_holder_step(&self, output, &source)?.show(output);
@@ -132,17 +132,17 @@ impl Setup {
         }
     }
 
-    fn new_passphrase(&self, output: Output, owner: &str) -> Outcome<Passphrase> {
+    fn new_passphrase(&self, output: Output, owner: &str) -> CliResult<Passphrase> {
         self.require_passphrase_source(output, owner)?
             .new_passphrase(output)
     }
 
     /// As [`Setup::passphrase_source`], but fails if there is no file and no terminal.
-    fn require_passphrase_source(&self, output: Output, owner: &str) -> Outcome<Passphrases> {
+    fn require_passphrase_source(&self, output: Output, owner: &str) -> CliResult<Passphrases> {
         let source = self.passphrase_source(owner);
         if source.files.is_empty() && !output.can_ask() {
             let what = format!("the passphrase of `{owner}` is needed");
-            return Err(Failure::usage(what).advise(format!(
+            return Err(CliError::usage(what).advise(format!(
                 "run the command at a terminal, or give --passphrases DIR with the file DIR/{owner}"
             )));
         }
@@ -159,7 +159,7 @@ struct SetupRun<'s> {
 }
 
 impl SetupRun<'_> {
-    fn advance(&self) -> Outcome<NextStep> {
+    fn advance(&self) -> CliResult<NextStep> {
         if !manifest::is_signed(&self.folder) {
             if let Some(next) = self.collect_keys()? {
                 return Ok(next);
@@ -195,7 +195,7 @@ impl SetupRun<'_> {
     }
 
     /// Sheets have no secret, so they are drawn again if they are missing or their content has changed.
-    fn print_sheets(&self) -> Outcome<()> {
+    fn print_sheets(&self) -> CliResult<()> {
         let folder = &self.folder;
         if !folder.has(print::SHEETS_PDF) {
             folder.mark_undone("sheets")?;
@@ -209,7 +209,7 @@ impl SetupRun<'_> {
         })
     }
 
-    fn keep_canary_key(&self) -> Outcome<()> {
+    fn keep_canary_key(&self) -> CliResult<()> {
         let keys = Folder::at(self.folder.path(CHAIRS_KEYS));
         if keys.has("canary.key") {
             keys.copy("canary.key", &self.folder)?;
@@ -222,7 +222,7 @@ impl SetupRun<'_> {
         format!("tally election setup {}", shell::path(self.folder.root()))
     }
 
-    fn with_resume_hint(&self, failure: Failure) -> Failure {
+    fn with_resume_hint(&self, failure: CliError) -> CliError {
         let command = self.command();
         let resume_hint = format!("finished steps are kept; continue with `{command}`");
         // The advice of an interrupted step is about the step's own command.

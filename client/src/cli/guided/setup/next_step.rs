@@ -2,7 +2,7 @@
 
 use serde::Serialize;
 
-use crate::cli::shared::{Exit, Facts, Outcome, Output};
+use crate::cli::shared::{CliResult, Exit, Facts, Output};
 
 /// The steps, in their order.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, derive_more::Display)]
@@ -51,14 +51,14 @@ const SCHEMA: &str = "tally.election-setup/v1";
 
 impl NextStep {
     /// Leaves out the preparations for the night, which has begun.
-    pub(super) fn show_after_opening(&self, output: Output) -> Outcome<Exit> {
+    pub(super) fn show_after_opening(&self, output: Output) -> CliResult<Exit> {
         output.result(SCHEMA, self, || {
             let next = "The election has opened. `tally results` shows the results, and whether they are certified.";
             format!("{}\n{next}", self.state.join("\n"))
         })
     }
 
-    pub(super) fn show(&self, output: Output) -> Outcome<Exit> {
+    pub(super) fn show(&self, output: Output) -> CliResult<Exit> {
         output.result(SCHEMA, self, || {
             let facts = Facts::default()
                 .with("Next", self.stage.to_string())

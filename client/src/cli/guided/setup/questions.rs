@@ -18,7 +18,7 @@ use crate::cli::shared::dialogue::{Dialogue, bad_answer};
 use crate::cli::shared::paper_size::PaperSize;
 use crate::cli::shared::time::{WrittenTime, hours_in_words, in_words};
 use crate::cli::shared::zone_flag::parse_zone;
-use crate::cli::shared::{Facts, Failure, Outcome, Output, args};
+use crate::cli::shared::{CliError, CliResult, Facts, Output, args};
 
 const DEFAULT_NIGHT_SECONDS: u64 = 6 * 60 * 60;
 
@@ -73,7 +73,7 @@ pub(super) struct AnswerOptions {
 
 impl AnswerOptions {
     /// Without a terminal, names all missing options at once.
-    pub(super) fn expect_complete(&self, output: Output) -> Outcome<()> {
+    pub(super) fn expect_complete(&self, output: Output) -> CliResult<()> {
         let required = [
             (self.election.is_none(), "--election straw-poll-2028"),
             (self.time_zone.is_none(), "--time-zone America/Chicago"),
@@ -99,7 +99,7 @@ impl AnswerOptions {
             return Ok(());
         }
         Err(
-            Failure::usage("answers are missing; nothing was written").advise(format!(
+            CliError::usage("answers are missing; nothing was written").advise(format!(
                 "run the command at a terminal, or give options like these:\n{}",
                 missing.join("\n")
             )),
@@ -111,7 +111,7 @@ impl AnswerOptions {
         dialogue: Dialogue,
         previous: Option<&Answers>,
         is_signed: bool,
-    ) -> Outcome<Answers> {
+    ) -> CliResult<Answers> {
         let preset = |option: &Option<String>, from_previous: fn(&Answers) -> String| {
             option.clone().or_else(|| previous.map(from_previous))
         };
@@ -172,7 +172,7 @@ impl AnswerOptions {
         &self,
         dialogue: Dialogue,
         previous: Option<&Answers>,
-    ) -> Outcome<Option<String>> {
+    ) -> CliResult<Option<String>> {
         let earlier = previous.map(|it| it.report_telephone.clone().unwrap_or_default());
         let preset = self.report_telephone.clone().or(earlier);
         let question = "Telephone number for reports, which stands only on the chairs' cards (leave empty for none)";
@@ -189,7 +189,7 @@ impl AnswerOptions {
         previous: Option<&Answers>,
         first: &String,
         machines: &[String],
-    ) -> Outcome<Option<String>> {
+    ) -> CliResult<Option<String>> {
         let default = free_address(machines, &[first]);
         let earlier = previous.map(|previous| {
             let is_among =
@@ -215,7 +215,7 @@ impl AnswerOptions {
         dialogue: Dialogue,
         zone: &TimeZone,
         previous: Option<&Answers>,
-    ) -> Outcome<[String; 2]> {
+    ) -> CliResult<[String; 2]> {
         let now = SystemClock::start().unix();
         let option = self.opens.clone().or_else(|| Some(previous?.opens.clone()));
         let question = "When the caucuses begin, such as 2028-01-31 7:00 PM";
@@ -241,7 +241,7 @@ impl AnswerOptions {
         Ok([opens, closes].map(text))
     }
 
-    fn holders(&self, dialogue: Dialogue, previous: Option<&Answers>) -> Outcome<Vec<Holder>> {
+    fn holders(&self, dialogue: Dialogue, previous: Option<&Answers>) -> CliResult<Vec<Holder>> {
         let earlier = previous.map(|it| &it.holders);
         let option = Some(&self.holders).filter(|holders| !holders.is_empty());
         if let Some(holders) = option.or(earlier) {
@@ -259,7 +259,7 @@ impl AnswerOptions {
 }
 
 /// When the election opens, and its time zone.
-pub(super) fn opening_time(answers: &Answers) -> Outcome<(UnixSeconds, TimeZone)> {
+pub(super) fn opening_time(answers: &Answers) -> CliResult<(UnixSeconds, TimeZone)> {
     let zone = parse_zone(&answers.time_zone).map_err(bad_answer)?;
     Ok((parse_time(&answers.opens, &zone).map_err(bad_answer)?, zone))
 }

@@ -7,10 +7,14 @@ use super::holders::{HolderMarker, LocalKey, MARKER_FILE, key_file};
 use super::next_step::{NextStep, SETUP_COMPUTER, Stage};
 use super::{Setup, manifest};
 use crate::cli::guided::folder::Folder;
-use crate::cli::shared::{Outcome, Output, container};
+use crate::cli::shared::{CliResult, Output, container};
 
 /// Makes her keys, or signs if the folder has a manifest.
-pub(super) fn run_holder_step(options: &Setup, output: Output, dir: &Folder) -> Outcome<NextStep> {
+pub(super) fn run_holder_step(
+    options: &Setup,
+    output: Output,
+    dir: &Folder,
+) -> CliResult<NextStep> {
     let marker: HolderMarker = dir.read_toml(MARKER_FILE)?;
     let Holder { name, id, .. } = &marker.holder;
     let (stage, file, text, state) = if dir.has(manifest::CEREMONY_DIR) {

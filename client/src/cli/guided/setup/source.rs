@@ -9,7 +9,9 @@ use crate::cli::authority::embargo::{self, OpeningTime};
 use crate::cli::authority::safeguards::at_newest_level;
 use crate::cli::guided::changes;
 use crate::cli::guided::folder::Folder;
-use crate::cli::shared::{Advise, Failure, Outcome, Output, container, file_io, input_files, warn};
+use crate::cli::shared::{
+    Advise, CliError, CliResult, Output, container, file_io, input_files, warn,
+};
 
 /// The hash of the list that was read last. The same list is not read again, so its questions are not repeated.
 const LIST_HASH_FILE: &str = ".list";
@@ -18,7 +20,7 @@ const AMEND_HINT: &str = "once the cluster runs, `tally election amend` changes 
                              a candidate, and `tally roster` changes precincts; the cards stay valid";
 
 /// The answers of an earlier run. Without them, the folder must be new and private.
-fn previous_answers(folder: &Folder) -> Outcome<Option<Answers>> {
+fn previous_answers(folder: &Folder) -> CliResult<Option<Answers>> {
     if folder.has(ANSWERS_FILE) {
         return folder.read_toml(ANSWERS_FILE).map(Some);
     }
@@ -28,7 +30,7 @@ fn previous_answers(folder: &Folder) -> Outcome<Option<Answers>> {
 }
 
 impl Setup {
-    pub(super) fn resolve_answers(&self, output: Output, folder: &Folder) -> Outcome<Answers> {
+    pub(super) fn resolve_answers(&self, output: Output, folder: &Folder) -> CliResult<Answers> {
         let previous = previous_answers(folder)?;
         let is_signed = manifest::is_signed(folder);
         if !is_signed {
@@ -72,7 +74,7 @@ impl Setup {
             && previous.election != answers.election
         {
             let what = "the election's name is part of every key and cannot change";
-            return Err(Failure::usage(what).advise("begin again with --out NEW-FOLDER"));
+            return Err(CliError::usage(what).advise("begin again with --out NEW-FOLDER"));
         }
         folder.create()?;
         if let Some((roster, rules)) = imported {
@@ -90,7 +92,7 @@ impl Setup {
     }
 
     /// An earlier release or a person may have written the folder's rules. They too get the options and the newest level.
-    fn protect_written_rules(&self, folder: &Folder, opening: &OpeningTime) -> Outcome<Rules> {
+    fn protect_written_rules(&self, folder: &Folder, opening: &OpeningTime) -> CliResult<Rules> {
         let written = input_files::read_rules(&folder.path("rules.txt"))?;
         let rules = self
             .import
@@ -102,7 +104,7 @@ impl Setup {
     }
 
     /// The roster and rules that the command line names; nothing if they are those in the folder.
-    fn read_source(&self, output: Output, folder: &Folder) -> Outcome<Option<(Roster, Rules)>> {
+    fn read_source(&self, output: Output, folder: &Folder) -> CliResult<Option<(Roster, Rules)>> {
         if !self.source.is_dir() {
             let hash = file_io::hash(&self.source)?;
             if self.import.is_empty() && folder.read(LIST_HASH_FILE) == Ok(hash) {
@@ -121,7 +123,7 @@ impl Setup {
                 return Err(already_signed_failure(folder));
             }
             let what = "options such as --night and --column need the list of precincts";
-            return Err(Failure::usage(what).advise(format!(
+            return Err(CliError::usage(what).advise(format!(
                 "give the list in place of the folder, or edit {} before it is signed",
                 folder.quoted("rules.txt")
             )));
@@ -146,7 +148,7 @@ impl Setup {
     }
 
     /// A source that says the same as last time does not undo corrections that were made in the folder since.
-    fn write_source(&self, folder: &Folder, roster: &Roster, rules: &Rules) -> Outcome<()> {
+    fn write_source(&self, folder: &Folder, roster: &Roster, rules: &Rules) -> CliResult<()> {
         let old_rules = folder.read("rules.txt").unwrap_or_default();
         let old_roster = input_files::read_roster(&folder.path("roster.txt")).ok();
         import::precinct_file::warn_of_id_changes(
@@ -186,19 +188,19 @@ fn warn_of_lost_lines(old_rules: &str, rules: &str) {
     }
 }
 
-fn roster_and_rules(folder: &Folder) -> Outcome<(Roster, Rules)> {
+fn roster_and_rules(folder: &Folder) -> CliResult<(Roster, Rules)> {
     Ok((
         input_files::read_roster(&folder.path("roster.txt"))?,
         input_files::read_rules(&folder.path("rules.txt"))?,
     ))
 }
 
-fn already_signed_failure(folder: &Folder) -> Failure {
+fn already_signed_failure(folder: &Folder) -> CliError {
     let what = format!(
         "the election in `{}` is signed with other answers; nothing was changed",
         folder.root().display()
     );
-    Failure::usage(what).advise(format!(
+    CliError::usage(what).advise(format!(
         "{AMEND_HINT}\nfor a new election with new cards, give --out NEW-FOLDER"
     ))
 }

@@ -14,13 +14,13 @@ use super::{CLUSTER_START_STEP, SetupRun};
 use crate::cli::guided::cluster::Cluster;
 use crate::cli::guided::print::{CHAIRS_CARDS, HEADQUARTERS_CARDS};
 use crate::cli::guided::step::Step;
-use crate::cli::shared::{Exit, Failure, Outcome, trust};
+use crate::cli::shared::{CliError, CliResult, Exit, trust};
 
 /// The signed lists of headquarters' cards. They exist once the cards work.
 const LISTS_FILE: &str = "print/cards-headquarters.lists";
 
 impl SetupRun<'_> {
-    pub(super) fn start(&self) -> Outcome<NextStep> {
+    pub(super) fn start(&self) -> CliResult<NextStep> {
         let election = trust::open_at(&self.folder.path("bundle"), None)?.election;
         let hosts = self.answers.machines.iter();
         let cluster = Cluster {
@@ -52,7 +52,11 @@ impl SetupRun<'_> {
     }
 
     /// Starts the cluster and makes headquarters' cards, or says whose signatures are missing.
-    pub(super) fn start_nodes(&self, cluster: &Cluster, view: &View) -> Outcome<Option<NextStep>> {
+    pub(super) fn start_nodes(
+        &self,
+        cluster: &Cluster,
+        view: &View,
+    ) -> CliResult<Option<NextStep>> {
         Stage::Start.announce(self.output);
         if view.statuses().any(|it| it.tree_size == 0) {
             let init = cluster.step("cluster init");
@@ -69,7 +73,7 @@ impl SetupRun<'_> {
                 "`. {} && tally doctor` says how to fix it",
                 self.folder.quoted("tally.env")
             );
-            return Err(Failure::new(Exit::Unhealthy, "the cluster is not healthy")
+            return Err(CliError::new(Exit::Unhealthy, "the cluster is not healthy")
                 .why_each(problems)
                 .advise(advice));
         }
@@ -104,7 +108,7 @@ impl SetupRun<'_> {
         role: Role,
         mut count: usize,
         purpose: &str,
-    ) -> Outcome<Option<Step>> {
+    ) -> CliResult<Option<Step>> {
         for holder in self.holders_of(role) {
             if let Some(key) = self.find_local_key(holder, role, purpose)? {
                 step = step

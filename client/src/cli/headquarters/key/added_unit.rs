@@ -10,13 +10,13 @@ use clap::Args;
 use cluster_client::random::{Random as _, SystemRandom};
 use cluster_client::shell;
 use print::pdf::Card;
-use receipt::leaf::{Amendment, Enrol, Place, RosterChange, StatedReason, Vouchers};
+use receipt::leaf::{Enrol, Place, RosterChange, RosterEdit, StatedReason, Vouchers};
 use receipt::{Leaf, VoucherCode};
 use tlog::{SignedNote, SignerKey};
 
 use super::cards::CardLayout;
 use super::{card_text, lookup};
-use crate::cli::shared::{Exit, Facts, Failure, Outcome, SigningSession, amendments, file_io};
+use crate::cli::shared::{CliError, CliResult, Exit, Facts, SigningSession, amendments, file_io};
 
 const SCHEMA: &str = "tally.unit-added/v1";
 const SLOTS: [Slot; 3] = [Slot::A, Slot::B, Slot::S];
@@ -48,7 +48,7 @@ impl AddedUnitCards {
         pdf: &Path,
         unit: &Unit,
         reason: &StatedReason,
-    ) -> Outcome {
+    ) -> CliResult {
         let addition = addition_act(session, unit, reason).await?;
         let secrets = self.make_secrets(session, unit, reason)?;
         let (enrolments, cards): (Vec<Leaf>, Vec<Card>) = secrets.into_iter().unzip();
@@ -70,7 +70,7 @@ impl AddedUnitCards {
         }
 
         let notes = leaves.iter().map(|leaf| session.sign(leaf, Vec::new()));
-        let notes = notes.collect::<Outcome<Vec<_>>>()?;
+        let notes = notes.collect::<CliResult<Vec<_>>>()?;
         // The PDF is the only copy of the secrets, so it is written before any note that names them.
         file_io::write_private(pdf, &self.layout.draw(&cards)?)?;
         for (file, note) in note_files.iter().zip(&notes) {
@@ -98,7 +98,7 @@ impl AddedUnitCards {
         session: &SigningSession,
         unit: &Unit,
         reason: &StatedReason,
-    ) -> Outcome<Vec<(Leaf, Card)>> {
+    ) -> CliResult<Vec<(Leaf, Card)>> {
         let election = &session.election;
         let pages = self.layout.addresses(election)?;
         let telephone = self.layout.telephone.number(election);
@@ -145,15 +145,15 @@ async fn addition_act(
     session: &SigningSession,
     unit: &Unit,
     reason: &StatedReason,
-) -> Outcome<Option<Leaf>> {
-    let amendment = Amendment::Add(unit.clone());
+) -> CliResult<Option<Leaf>> {
+    let amendment = RosterEdit::Add(unit.clone());
     if let Some(listed_unit) = session.unit(&unit.id).await {
         let log = lookup::fetch_leaves(session.output, session.reachable_connections()).await;
         let is_added = |leaf: &Leaf| matches!(leaf, Leaf::Roster(it) if it.amendment == amendment);
         let has_key = |slot| {
             !lookup::current_keys(&session.election, &log, &key_owner(unit, slot)).is_empty()
         };
-        let duplicate_id = Failure::usage(format!("`{}` is already on the roster", unit.id));
+        let duplicate_id = CliError::usage(format!("`{}` is already on the roster", unit.id));
         return if SLOTS.into_iter().any(has_key) {
             Err(duplicate_id.why(format!("{} has a key already", listed_unit.name)).advise(format!(
                 "choose another id, or make a single card with `tally key replace --unit {} --print-card FILE`",
@@ -180,7 +180,7 @@ fn key_owner(unit: &Unit, slot: Slot) -> Place {
 }
 
 /// Checks the signers and describes the acts. The nodes can tell the effect only of the first.
-async fn show_acts(session: &SigningSession, leaves: &[Leaf]) -> Outcome<()> {
+async fn show_acts(session: &SigningSession, leaves: &[Leaf]) -> CliResult<()> {
     for leaf in leaves {
         session.check_signers(leaf, &[])?;
         session.print_leaf(leaf);
@@ -201,7 +201,7 @@ async fn send(
     notes: &[SignedNote],
     note_files: &[PathBuf],
     facts: Facts,
-) -> Outcome {
+) -> CliResult {
     let mut results = Vec::new();
     let mut exit = Exit::Done;
     for note in notes {

@@ -17,7 +17,7 @@ use crate::cli::shared::card_addresses::{
 };
 use crate::cli::shared::paper_size::PaperSize;
 use crate::cli::shared::{
-    BundleFlags, Exit, Facts, Failure, OrFail, Outcome, Output, Passphrases, Progress, file_io,
+    BundleFlags, CliError, CliResult, Exit, Facts, OrFail, Output, Passphrases, Progress, file_io,
     key_card, secrets, trust, unit_name, warn,
 };
 
@@ -66,7 +66,7 @@ pub(super) struct CardLayout {
 
 impl CardLayout {
     /// The addresses for the cards. It warns if they would lead to no page.
-    pub(super) fn addresses(&self, election: &Election) -> Outcome<Option<CardAddresses>> {
+    pub(super) fn addresses(&self, election: &Election) -> CliResult<Option<CardAddresses>> {
         let Some(url) = &self.pages else {
             warn(
                 "without --pages URL or TALLY_PAGES a card has no address, and its code opens no page",
@@ -76,7 +76,7 @@ impl CardLayout {
         self.second_pages.addresses(url, election).map(Some)
     }
 
-    pub(super) fn draw(&self, cards: &[Card]) -> Outcome<Vec<u8>> {
+    pub(super) fn draw(&self, cards: &[Card]) -> CliResult<Vec<u8>> {
         pdf::cards(self.paper.into(), cards).or_fail(Exit::Failed, "cannot draw the cards")
     }
 }
@@ -111,7 +111,7 @@ pub(crate) struct FromCard {
 }
 
 impl KeyCards {
-    pub(super) fn run(self, output: Output) -> Outcome {
+    pub(super) fn run(self, output: Output) -> CliResult {
         let election = &trust::open_bundle(&self.trust)?.election;
         let units = self.units(election)?;
         let pages = self.layout.addresses(election)?;
@@ -132,7 +132,7 @@ impl KeyCards {
     }
 
     /// The units to print, in the order of the roster.
-    fn units<'e>(&self, election: &'e Election) -> Outcome<Vec<&'e Unit>> {
+    fn units<'e>(&self, election: &'e Election) -> CliResult<Vec<&'e Unit>> {
         let roster = election.latest().roster();
         let ids = unit_name::unit_ids(roster, &self.unit)?;
         // The test line has no chair, so it gets cards only if it is named.
@@ -148,7 +148,7 @@ impl KeyCards {
         if unknown_ids.is_empty() && !units.is_empty() {
             return Ok(units);
         }
-        Err(Failure::usage("no card was printed").why_each(unknown_ids).advise(
+        Err(CliError::usage("no card was printed").why_each(unknown_ids).advise(
             "`tally election show --units` lists the ids; for a precinct that was added later, repeat its \
              `tally roster add` with --print-cards FILE",
         ))
@@ -160,7 +160,7 @@ impl KeyCards {
         election: &Election,
         unit: &Unit,
         pages: Option<&CardAddresses>,
-    ) -> Outcome<Vec<Card>> {
+    ) -> CliResult<Vec<Card>> {
         let file = |extension| self.folder.join(format!("{}.{extension}", unit.id));
         let mut cards = Vec::new();
         let telephone = self.layout.telephone.number(election);
@@ -194,20 +194,20 @@ fn check_roll_key(
     slot: Slot,
     key: &VerifierKey,
     path: &Path,
-) -> Outcome<()> {
+) -> CliResult<()> {
     let roll_key = election.latest().chair_key(unit, slot);
     if roll_key.is_some_and(|roll_key| roll_key.to_string() == key.to_string()) {
         return Ok(());
     }
     let what = format!("`{}` is not the key in the roll", path.display());
     let why = format!("unit {unit}, slot {slot}: the key is {}", key.name());
-    Err(Failure::usage(what)
+    Err(CliError::usage(what)
         .why(why)
         .advise("give the bundle and the folder of the same election"))
 }
 
 impl FromCard {
-    pub(super) fn run(self, output: Output) -> Outcome {
+    pub(super) fn run(self, output: Output) -> CliResult {
         let key = self.key(output)?;
         if let Some(printed_id) = self.key_id {
             key_card::check_id(&key, printed_id)?;
@@ -220,13 +220,13 @@ impl FromCard {
         output.facts("tally.key/v1", "", &super::key_facts(key.verifier()))
     }
 
-    fn key(&self, output: Output) -> Outcome<SignerKey> {
+    fn key(&self, output: Output) -> CliResult<SignerKey> {
         let seed = match key_card::read(output, self.show)? {
             key_card::CardContent::Scanned(key) => return Ok(*key),
             key_card::CardContent::Typed(card) => card.seed,
         };
         let name = self.name.clone().ok_or_else(|| {
-            Failure::usage("the owner of the key was not given")
+            CliError::usage("the owner of the key was not given")
                 .advise("give --name NAME as printed on the card, and --key-id ID if it shows one")
         })?;
         if self.key_id.is_none() {

@@ -20,7 +20,7 @@ use super::{card_text, lookup};
 use crate::cli::block_on;
 use crate::cli::chair::sheet::unknown_unit;
 use crate::cli::shared::{
-    Exit, Facts, Failure, Outcome, Output, Passphrases, ReasonFlag, SignerFlags, SigningSession,
+    CliError, CliResult, Exit, Facts, Output, Passphrases, ReasonFlag, SignerFlags, SigningSession,
     file_io, key_flags, secrets, send, warn,
 };
 
@@ -96,7 +96,7 @@ struct NewKeyFiles {
 }
 
 impl ReplaceKey {
-    pub(crate) fn run(mut self: Box<Self>, output: Output) -> Outcome {
+    pub(crate) fn run(mut self: Box<Self>, output: Output) -> CliResult {
         // If a second signature is missing, the notes are written beside the new key.
         let stem = self.new_files.out.as_ref().or(self.verifier.as_ref());
         if let Some(stem) = stem.or(self.new_files.print_card.as_ref()) {
@@ -115,16 +115,16 @@ impl ReplaceKey {
         block_on(self.replace(output))
     }
 
-    fn owner(unit: Option<UnitId>, slot: Slot, role: Option<Role>) -> Outcome<Place> {
+    fn owner(unit: Option<UnitId>, slot: Slot, role: Option<Role>) -> CliResult<Place> {
         match (unit, role) {
             (Some(unit), _) => Ok(Place::Slot { unit, slot }),
             (None, Some(role)) => Ok(Place::Role(role)),
-            (None, None) => Err(Failure::usage("the owner of the key was not given")
+            (None, None) => Err(CliError::usage("the owner of the key was not given")
                 .advise("give --unit, or --role and --person")),
         }
     }
 
-    async fn replace(self, output: Output) -> Outcome {
+    async fn replace(self, output: Output) -> CliResult {
         let mut session = self.signers.open(output).await?;
         let unit = session.optional_unit_id(self.unit.as_deref()).await?;
         let owner = Self::owner(unit, self.slot, self.role)?;
@@ -193,7 +193,7 @@ impl NewKeyFiles {
         session: &SigningSession,
         owner: &Place,
         key: Option<&SignerKey>,
-    ) -> Outcome<Option<Vec<u8>>> {
+    ) -> CliResult<Option<Vec<u8>>> {
         let Some(key) = key.filter(|_| self.print_card.is_some()) else {
             return Ok(None);
         };
@@ -218,7 +218,7 @@ impl NewKeyFiles {
         key: SignerKey,
         card: Option<Vec<u8>>,
         facts: Facts,
-    ) -> Outcome<Facts> {
+    ) -> CliResult<Facts> {
         if let Some(out) = &self.out {
             let passphrases = Passphrases {
                 files: self.new_passphrase_file.into_iter().collect(),
@@ -244,7 +244,7 @@ fn sign(
     leaves: &[Leaf],
     new_key: Option<&SignerKey>,
     old_key: Option<&KeyReference>,
-) -> Outcome<Vec<SignedNote>> {
+) -> CliResult<Vec<SignedNote>> {
     let mut notes = Vec::new();
     for leaf in leaves {
         notes.push(session.sign(leaf, Vec::new())?);
@@ -257,7 +257,7 @@ fn sign(
 
 /// Sends the notes one after the other. All are saved before the first is sent, so that none is lost if this machine
 /// stops. A stolen key must be revoked even if the new one is refused.
-async fn send(session: &SigningSession, notes: &[SignedNote], facts: Facts) -> Outcome {
+async fn send(session: &SigningSession, notes: &[SignedNote], facts: Facts) -> CliResult {
     for note in notes {
         send::save(&session.outbox, note)?;
     }
@@ -288,7 +288,7 @@ fn save_half_signed(
     file: &Path,
     notes: &[SignedNote],
     facts: Facts,
-) -> Outcome {
+) -> CliResult {
     let files = [file.to_owned(), file.with_extension("revoke.note")];
     let mut paths = Vec::new();
     for (note, path) in notes.iter().zip(&files) {
@@ -319,10 +319,10 @@ fn revocation(
     session: &SigningSession,
     old_key: Option<&KeyReference>,
     reason: StatedReason,
-) -> Outcome<Leaf> {
+) -> CliResult<Leaf> {
     let old_key = old_key.ok_or_else(|| {
         let what = "this place has no key, so none can be revoked";
-        Failure::usage(what).advise("give the stolen public key with --replaces FILE")
+        CliError::usage(what).advise("give the stolen public key with --replaces FILE")
     })?;
     Ok(Leaf::Revoke(Revoke {
         header: session.header(),
@@ -338,7 +338,7 @@ async fn current_key(
     owner: &Place,
     name: &KeyName,
     is_stolen: bool,
-) -> Outcome<Option<KeyReference>> {
+) -> CliResult<Option<KeyReference>> {
     let leaves = lookup::fetch_leaves(session.output, session.connections.as_ref()).await;
     let owner_keys = lookup::current_keys(&session.election, &leaves, owner);
     let has_name = |key: &&KeyReference| key.name == *name;
@@ -364,7 +364,7 @@ async fn current_key(
         ([], Place::Role(role)) => {
             let names: Vec<&str> = owner_keys.iter().map(|key| key.name.as_str()).collect();
             Err(
-                Failure::usage(format!("`{name}` is not a key of role {role}"))
+                CliError::usage(format!("`{name}` is not a key of role {role}"))
                     .why(format!("the role's keys are {}", names.join(", ")))
                     .advise("give the person's name as listed there; `tally enrol` adds a person"),
             )
@@ -372,7 +372,7 @@ async fn current_key(
         (_, _) => {
             let keys: Vec<String> = matching_keys.iter().map(ToString::to_string).collect();
             Err(
-                Failure::usage("this place has more than one key")
+                CliError::usage("this place has more than one key")
                     .why(keys.join(", "))
                     .advise("revoke the surplus key with `tally revoke --key-id ID`, or give the lost one with --replaces FILE"),
             )
@@ -381,7 +381,7 @@ async fn current_key(
 }
 
 /// The name of a place's key. `person` may be a name at headquarters or the whole name of the key.
-fn key_name(election: &ElectionId, owner: &Place, person: Option<&str>) -> Outcome<KeyName> {
+fn key_name(election: &ElectionId, owner: &Place, person: Option<&str>) -> CliResult<KeyName> {
     let name = match (owner, person) {
         (Place::Slot { unit, slot }, _) => format!("{election}/{unit}/{slot}"),
         (Place::Role(_), Some(full_name)) if full_name.starts_with(&format!("{election}/")) => {
@@ -390,7 +390,7 @@ fn key_name(election: &ElectionId, owner: &Place, person: Option<&str>) -> Outco
         (Place::Role(_), Some(person)) => format!("{election}/hq/{person}"),
         (Place::Role(_), None) => {
             return Err(
-                Failure::usage("the owner of the key was not given").advise("give --person")
+                CliError::usage("the owner of the key was not given").advise("give --person")
             );
         }
     };
@@ -399,12 +399,12 @@ fn key_name(election: &ElectionId, owner: &Place, person: Option<&str>) -> Outco
 
 /// Checks the name of a key that was made elsewhere. It must be the name of its place, because the key is looked up by
 /// it.
-fn check_name(key: VerifierKey, name: &KeyName) -> Outcome<VerifierKey> {
+fn check_name(key: VerifierKey, name: &KeyName) -> CliResult<VerifierKey> {
     if key.name() == name {
         return Ok(key);
     }
     Err(
-        Failure::usage(format!("the new key is named {}, not {name}", key.name()))
+        CliError::usage(format!("the new key is named {}, not {name}", key.name()))
             .advise("make it again with the same --unit and --slot, or --person"),
     )
 }

@@ -2,8 +2,8 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use cluster_client::desks::NotDone;
-use headquarters::{Act, Mail};
+use cluster_client::desks::DeskError;
+use headquarters::{DeskAction, Mail};
 use mailbox::imap::{Mailbox, MailboxError};
 use mailbox::mail::unreadable;
 use serde::Serialize;
@@ -26,7 +26,7 @@ pub(super) struct MailCounts {
 #[derive(derive_more::From)]
 pub(super) enum PollError {
     Mail(MailboxError),
-    Desk(NotDone),
+    Desk(DeskError),
 }
 
 /// Identifies a message: the state of its folder, and its number in it.
@@ -111,7 +111,7 @@ impl Poller {
             }
         }
         junk_result?;
-        Ok(uploader.send_act(Act::Stay).await?)
+        Ok(uploader.send_act(DeskAction::Stay).await?)
     }
 
     /// Records that headquarters has a message that the server has not marked. A server that cannot mark messages can
@@ -144,7 +144,7 @@ impl Poller {
         key: MessageKey,
         error: &MailboxError,
         uploader: &Uploader,
-    ) -> Result<(), NotDone> {
+    ) -> Result<(), DeskError> {
         let attempts = self.failure_counts.entry(key).or_default();
         *attempts = attempts.saturating_add(1);
         if *attempts < MAX_ATTEMPTS {
@@ -153,7 +153,7 @@ impl Poller {
         let (uid_validity, uid) = key;
         let name = format!("message {uid} of mailbox state {uid_validity}");
         uploader
-            .send_act(Act::Mail(undelivered_item(&name, error)))
+            .send_act(DeskAction::Mail(undelivered_item(&name, error)))
             .await?;
         self.skipped.insert(key);
         Ok(())

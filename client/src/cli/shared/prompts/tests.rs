@@ -16,7 +16,7 @@ struct Script {
 }
 
 impl Prompter for Script {
-    fn number(&mut self, question: &str, before: Option<i64>) -> Outcome<i64> {
+    fn number(&mut self, question: &str, before: Option<i64>) -> CliResult<i64> {
         self.asked.push(question.to_owned());
         let scripted = self
             .numbers
@@ -25,18 +25,18 @@ impl Prompter for Script {
         Ok(scripted.map_or_else(|| before.unwrap_or(0), |(_, answer)| *answer))
     }
 
-    fn cell(&mut self, question: &str) -> Outcome<Cell> {
+    fn cell(&mut self, question: &str) -> CliResult<Cell> {
         Ok(match self.number(question, None)? {
             -1 => Cell::Unreadable(Dash::Dash),
             number => Cell::Number(number),
         })
     }
 
-    fn choose(&mut self, question: &str, choices: &[String]) -> Outcome<usize> {
+    fn choose(&mut self, question: &str, choices: &[String]) -> CliResult<usize> {
         self.asked.push(format!("{question} {}", choices.join("/")));
         self.choices
             .pop_front()
-            .ok_or_else(|| Failure::new(Exit::Interrupted, "stopped"))
+            .ok_or_else(|| CliError::new(Exit::Interrupted, "stopped"))
     }
 
     fn say(&mut self, text: &str) {
@@ -64,7 +64,7 @@ fn tied() -> Script {
     }
 }
 
-fn ask(script: &mut Script, typed: RawWorksheet) -> (Outcome<RawWorksheet>, Vec<RawWorksheet>) {
+fn ask(script: &mut Script, typed: RawWorksheet) -> (CliResult<RawWorksheet>, Vec<RawWorksheet>) {
     let mut kept = Vec::new();
     let rules = Rules::iowa_2020();
     let sheet = ask_sheet(script, &unit(5), &rules, typed, |raw| {

@@ -8,7 +8,7 @@ use crate::members::outage::{self, Outage};
 use crate::members::{
     EMPTY_MEMBER_ADVICE, View, faults, health, links, signing, slow_leader, view,
 };
-use cluster_client::answer::Trouble;
+use cluster_client::answer::NodeFailure;
 use proto::health::Cause;
 use proto::v1::NodeStatus;
 use tlog::UnixSeconds;
@@ -222,7 +222,7 @@ fn closed_port_panel(node: &NodeObservation, diagnosis: &mut Diagnosis) -> NodeP
 
 fn unreachable_panel(
     node: &NodeObservation,
-    failure: &Trouble,
+    failure: &NodeFailure,
     observation: &Observation,
     history: &History,
     diagnosis: &mut Diagnosis,
@@ -231,15 +231,17 @@ fn unreachable_panel(
     let last_answer = history.last_answers.get(&node.name);
     let error = failure.to_string();
     let cause = match failure {
-        Trouble::Misbehaved(why) => why.clone(),
+        NodeFailure::Misbehaved(why) => why.clone(),
         _ if error.to_lowercase().contains("refused") => {
             "its machine runs, but the node's program has stopped".to_owned()
         }
-        Trouble::TimedOut if has_just_stopped(node, history) => {
+        NodeFailure::TimedOut if has_just_stopped(node, history) => {
             "the cause is not known yet".to_owned()
         }
-        Trouble::TimedOut => "the node is frozen, or its machine is off or cut off".to_owned(),
-        Trouble::Unreachable(_) | Trouble::Unavailable(_) | Trouble::Busy(_) => plain_cause(&error),
+        NodeFailure::TimedOut => "the node is frozen, or its machine is off or cut off".to_owned(),
+        NodeFailure::Unreachable(_) | NodeFailure::Unavailable(_) | NodeFailure::Busy(_) => {
+            plain_cause(&error)
+        }
     };
     let message = format!("{name} does not respond: {cause}");
     diagnosis.add_for_node(Some(name), "TallyNodeDown", &message);

@@ -1,7 +1,7 @@
 //! Judges invented observations of three nodes, of which n1 leads.
 
 use crate::members::View;
-use cluster_client::answer::Trouble;
+use cluster_client::answer::NodeFailure;
 use proto::health::Cause;
 use proto::v1::node_activity::{Desks, LastMinute, Queue, Refusals};
 use proto::v1::node_status::Member;
@@ -97,7 +97,7 @@ impl Observation {
     }
 
     fn kill(&mut self, place: usize) {
-        self.view.nodes[place].1 = Err(Trouble::Unreachable("Connection refused".to_owned()));
+        self.view.nodes[place].1 = Err(NodeFailure::Unreachable("Connection refused".to_owned()));
         for status in self.statuses() {
             status.members[place].unreached = true;
             status.members[place].answered_ms_ago = Some(9_000);
@@ -175,7 +175,7 @@ const ATTENTION: &str = "something needs attention";
 fn health_tells_a_stopped_program_from_a_frozen_node_and_a_closed_port() {
     let stopped = "n3 does not respond: its machine runs";
     check(|it| it.kill(2), [NO_MARGIN, "TallyNodeDown", stopped]);
-    let time_out = |it: &mut Observation| it.view.nodes[2].1 = Err(Trouble::TimedOut);
+    let time_out = |it: &mut Observation| it.view.nodes[2].1 = Err(NodeFailure::TimedOut);
     let freeze = |it: &mut Observation| {
         it.kill(2);
         time_out(it);
@@ -185,7 +185,7 @@ fn health_tells_a_stopped_program_from_a_frozen_node_and_a_closed_port() {
         time_out,
         [ATTENTION, "TallyAddressUnreachable", "n3 runs and works"],
     );
-    let hide_leader = |it: &mut Observation| it.view.nodes[0].1 = Err(Trouble::TimedOut);
+    let hide_leader = |it: &mut Observation| it.view.nodes[0].1 = Err(NodeFailure::TimedOut);
     check(
         hide_leader,
         [ATTENTION, "TallyAddressUnreachable", "n1 runs and works"],

@@ -3,7 +3,7 @@
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use super::{Base, Needs};
+use super::{Base, RequiredShare};
 use crate::column::ColumnId;
 use crate::rules::Share;
 
@@ -48,7 +48,7 @@ const SPELLINGS: [(&str, &str); 17] = [
     ("three fifths", "3/5"),
 ];
 
-impl Needs {
+impl RequiredShare {
     /// Reads `majority`, `2/3`, `60%` or `more than half of ballots`. Unless the text says otherwise, the base is the
     /// votes, half must be exceeded, and any other share must be reached. `None` if a word is not understood.
     pub fn read(text: &str) -> Option<Self> {

@@ -6,7 +6,7 @@ use super::{method, optional, parse_delegate_count, read_districts, required};
 use crate::count::{Delegates, MAX_DELEGATES};
 use crate::line_reader::{LineError, Lines};
 use crate::rules::{Base, DelegateRounding, DelegateRule, Method, Rules};
-use crate::sde::Sde;
+use crate::sde::Score;
 
 /// Reads the `delegates` lines, if they come next.
 pub(super) fn read(lines: &mut Lines<'_>) -> Result<Option<DelegateRule>, LineError> {
@@ -47,7 +47,7 @@ pub(super) fn why_invalid(part: &Rules) -> Option<&'static str> {
         "the state is one district or has several, but not both"
     } else if delegate_rule
         .takes_all
-        .is_some_and(|it| it.is_reached(&Sde::of_number(1), &Sde::of_number(2)))
+        .is_some_and(|it| it.is_reached(&Score::of_number(1), &Score::of_number(2)))
     {
         "two candidates could reach the share that takes all delegates; it must be more than half"
     } else {

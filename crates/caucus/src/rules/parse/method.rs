@@ -5,7 +5,7 @@ use crate::column::ColumnId;
 use crate::count::parse_number;
 use crate::form::Form;
 use crate::line_reader::{LineError, Lines};
-use crate::rules::{Base, Method, Needs, Share};
+use crate::rules::{Base, Method, RequiredShare, Share};
 
 /// The method above the groups of a file without contests. An award can only be partial.
 pub(super) fn read_top_level(
@@ -49,7 +49,7 @@ fn take_partial(lines: &mut Lines<'_>) -> bool {
     is_next
 }
 
-fn parse_threshold(text: &str, form: &Form) -> Option<Needs> {
+fn parse_threshold(text: &str, form: &Form) -> Option<RequiredShare> {
     let (share, base) = text.split_once(" of ")?;
     let column = |text| {
         let mut columns = form.precinct_columns.iter().chain(&form.contest_columns);
@@ -65,12 +65,12 @@ fn parse_threshold(text: &str, form: &Form) -> Option<Needs> {
 }
 
 /// Reads `at-least 2/3` or `more-than 1/2`.
-pub(super) fn parse_bound(text: &str, base: Base) -> Option<Needs> {
+pub(super) fn parse_bound(text: &str, base: Base) -> Option<RequiredShare> {
     let (bound, share) = text.split_once(' ')?;
     let is_inclusive = match bound {
         "at-least" => true,
         "more-than" => false,
         _ => return None,
     };
-    Needs::new(is_inclusive, Share::parse(share)?, base)
+    RequiredShare::new(is_inclusive, Share::parse(share)?, base)
 }

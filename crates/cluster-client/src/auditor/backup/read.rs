@@ -20,7 +20,7 @@ const MAX_INVENTORY_BYTES: u64 = 128 << 20;
 
 /// What to do with the files while they are read.
 #[derive(Debug, Clone, Copy)]
-pub enum Keep<'p> {
+pub enum FileRetention<'p> {
     /// They are only checked.
     Nothing,
     /// They are written into this folder, but not synced: for use while this program runs.
@@ -63,15 +63,15 @@ pub enum Damage {
 }
 
 /// Reads all of a backup. If it fails, the files that were written must not be used.
-pub fn read(file: &Path, keep: Keep<'_>) -> Result<Inventory, ReadError> {
+pub fn read(file: &Path, keep: FileRetention<'_>) -> Result<Inventory, ReadError> {
     let mut reader = Reader::open(file)?;
     let inventory = reader.inventory()?;
     for item in &inventory.files {
         let bytes = reader.item(item)?;
         match keep {
-            Keep::Nothing => {}
-            Keep::Passing(folder) => drop(write_item(folder, item, &bytes)?),
-            Keep::Durably(folder) => {
+            FileRetention::Nothing => {}
+            FileRetention::Passing(folder) => drop(write_item(folder, item, &bytes)?),
+            FileRetention::Durably(folder) => {
                 let written = write_item(folder, item, &bytes)?;
                 with_path("sync", folder, written.sync_all())?;
             }
@@ -85,7 +85,7 @@ pub fn read(file: &Path, keep: Keep<'_>) -> Result<Inventory, ReadError> {
     if with_path("read", file, extra)? > 0 {
         return Err(damaged(TRAILER_NAME, Damage::Longer));
     }
-    if let Keep::Durably(folder) = keep {
+    if let FileRetention::Durably(folder) = keep {
         sync_folders(folder)?;
     }
     Ok(inventory)

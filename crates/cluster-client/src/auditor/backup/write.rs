@@ -11,9 +11,9 @@ use receipt::Election;
 use tlog::{UnixSeconds, sha256};
 
 use super::inventory::{INVENTORY, Inventory, Item, is_safe_path};
-use super::read::{Keep, ReadError, read};
+use super::read::{FileRetention, ReadError, read};
 use super::{DiskError, tar, with_path};
-use crate::auditor::log::verify::Endorsed;
+use crate::auditor::log::verify::CosignedHead;
 
 /// The facts about the folder's checkpoint.
 #[derive(Debug)]
@@ -21,7 +21,7 @@ pub struct Facts<'f> {
     pub election: &'f Election,
     pub checkpoint: &'f tlog::Checkpoint,
     /// The level and the signers of its cosignatures.
-    pub endorsed: &'f Endorsed,
+    pub endorsed: &'f CosignedHead,
     /// The time of the backup.
     pub taken: UnixSeconds,
 }
@@ -55,7 +55,7 @@ pub fn write(folder: &Path, file: &Path, facts: &Facts<'_>) -> Result<Inventory,
     let has_embargo = facts.election.latest().rules().has_embargo();
     let mode = if has_embargo { 0o640 } else { 0o666 };
     let result = pack(folder, &temp_file, mode, &inventory).and_then(|()| {
-        read(&temp_file, Keep::Nothing).map_err(WriteError::ReadBack)?;
+        read(&temp_file, FileRetention::Nothing).map_err(WriteError::ReadBack)?;
         // The file is complete, synced and read back, so it can get its name.
         with_path("rename", &temp_file, std::fs::rename(&temp_file, file))?;
         let parent = folder_of(file);

@@ -9,7 +9,7 @@ use std::io;
 use std::path::PathBuf;
 use std::sync::atomic::{AtomicU64, Ordering};
 
-use crate::answer::Trouble;
+use crate::answer::NodeFailure;
 use crate::bundle;
 use receipt::leaf::Amend;
 use receipt::{Bundle, Election, UnverifiedReceipt};
@@ -20,8 +20,8 @@ use tlog::{
 
 use super::folder::{BUNDLE, CHECKPOINT, FileError, Folder, RESULTS};
 use super::hashes::Hashes;
-use super::source::Source;
-use super::verify::{VerifyError, judge};
+use super::source::LogLocation;
+use super::verify::{VerifyError, verify_checkpoint};
 
 /// A folder with a log in it, and the tree over the leaves that its checkpoint covers.
 #[derive(Debug)]
@@ -35,7 +35,7 @@ pub struct Archive {
 
 /// The result of following a source.
 #[derive(Debug)]
-pub enum Followed {
+pub enum ArchiveUpdate {
     /// Leaves were added: those from `from` to the tree's new size.
     Grown {
         /// How many there were before.
@@ -55,7 +55,7 @@ pub enum Followed {
 pub enum ArchiveError {
     /// The source gave no usable answer; another source may.
     #[error("{0}")]
-    Source(Trouble),
+    Source(NodeFailure),
     /// A file in the folder is damaged.
     #[error(transparent)]
     File(#[from] FileError),
@@ -133,22 +133,22 @@ impl Archive {
     /// policy, and the leaves must lead to its root.
     pub async fn follow(
         &mut self,
-        source: &Source,
+        source: &LogLocation,
         election: &Election,
-    ) -> Result<Followed, ArchiveError> {
+    ) -> Result<ArchiveUpdate, ArchiveError> {
         let Some((bytes, signed)) = valid_checkpoint(source, election).await? else {
-            return Ok(Followed::Nothing);
+            return Ok(ArchiveUpdate::Nothing);
         };
         let checkpoint = signed.checkpoint().clone();
         self.check_origin(&checkpoint.origin)?;
         let from = self.tree.size();
         if checkpoint.size <= from {
             self.compare(&signed)?;
-            return Ok(Followed::Same {
+            return Ok(ArchiveUpdate::Same {
                 size: checkpoint.size,
             });
         }
-        for leftovers in [Leftovers::Reuse, Leftovers::Refetch] {
+        for leftovers in [UnsignedLeaves::Reuse, UnsignedLeaves::Refetch] {
             let tree = self.fetch(source, checkpoint.size, leftovers).await?;
             if tree.root_at(checkpoint.size) == Some(checkpoint.root) {
                 self.write_tiles(&tree, from)?;
@@ -156,7 +156,7 @@ impl Archive {
                 self.remove_partial_files(from, checkpoint.size);
                 self.tree = tree;
                 self.checkpoint = Some(signed);
-                return Ok(Followed::Grown { from });
+                return Ok(ArchiveUpdate::Grown { from });
             }
         }
         Err(self.mismatch_error(signed))
@@ -190,7 +190,7 @@ impl Archive {
                 ours: ours.clone(),
                 theirs,
             })),
-            None => ArchiveError::Source(Trouble::Misbehaved(
+            None => ArchiveError::Source(NodeFailure::Misbehaved(
                 "its leaves do not lead to the root of its checkpoint".to_owned(),
             )),
         }
@@ -199,9 +199,9 @@ impl Archive {
     /// Fetches the leaves up to `size`, writes them into the folder and returns their tree.
     async fn fetch(
         &self,
-        source: &Source,
+        source: &LogLocation,
         size: TreeSize,
-        leftovers: Leftovers,
+        leftovers: UnsignedLeaves,
     ) -> Result<Hashes, ArchiveError> {
         let mut tree = self.tree.clone();
         let known_leaves = tree.size().get();
@@ -228,11 +228,11 @@ impl Archive {
     /// The leaves of one file: those that an interrupted run has written, or else the source's, which are written.
     async fn entries(
         &self,
-        source: &Source,
+        source: &LogLocation,
         entry_bundle: &EntryBundle,
-        leftovers: Leftovers,
+        leftovers: UnsignedLeaves,
     ) -> Result<Vec<Vec<u8>>, ArchiveError> {
-        if leftovers == Leftovers::Reuse
+        if leftovers == UnsignedLeaves::Reuse
             && entry_bundle.width == TILE_WIDTH
             && self.folder.has(&entry_bundle.path())
             && let Ok(entries) = self.folder.entries(entry_bundle)
@@ -244,7 +244,9 @@ impl Archive {
             .await
             .map_err(ArchiveError::Source)?;
         let bytes = EntryBundle::encode(entries.iter().map(Vec::as_slice)).ok_or_else(|| {
-            ArchiveError::Source(Trouble::Misbehaved("a leaf that is too long".to_owned()))
+            ArchiveError::Source(NodeFailure::Misbehaved(
+                "a leaf that is too long".to_owned(),
+            ))
         })?;
         self.folder.write(&entry_bundle.path(), &bytes)?;
         Ok(entries)
@@ -354,22 +356,22 @@ impl Archive {
 
 /// A source's newest checkpoint with its bytes. It satisfies the election's policy.
 pub(super) async fn valid_checkpoint(
-    source: &Source,
+    source: &LogLocation,
     election: &Election,
 ) -> Result<Option<(Vec<u8>, SignedCheckpoint)>, ArchiveError> {
     let Some(bytes) = source.checkpoint().await.map_err(ArchiveError::Source)? else {
         return Ok(None);
     };
     let signed = SignedCheckpoint::parse(&bytes).map_err(|error| {
-        ArchiveError::Source(Trouble::Misbehaved(format!("a checkpoint: {error}")))
+        ArchiveError::Source(NodeFailure::Misbehaved(format!("a checkpoint: {error}")))
     })?;
-    judge(&signed, election).map_err(ArchiveError::Checkpoint)?;
+    verify_checkpoint(&signed, election).map_err(ArchiveError::Checkpoint)?;
     Ok(Some((bytes, signed)))
 }
 
 /// What to do with leaves that were written without a checkpoint.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-enum Leftovers {
+enum UnsignedLeaves {
     Reuse,
     Refetch,
 }

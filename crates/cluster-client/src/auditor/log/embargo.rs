@@ -1,13 +1,15 @@
 //! Follows a log whose leaves are under embargo, by checkpoints and consistency proofs. The newest checkpoint stays in
 //! the folder. It covers all earlier ones, and the leaves are compared with it when they are released.
 
-use crate::answer::Trouble;
+use crate::answer::NodeFailure;
 use receipt::Election;
 use tlog::{Checkpoint, ConsistencyProof, Hash, SignedCheckpoint, TreeSize, node_hash};
 
-use super::archive::{Archive, ArchiveError, Followed, Fork, valid_checkpoint, write_evidence};
+use super::archive::{
+    Archive, ArchiveError, ArchiveUpdate, Fork, valid_checkpoint, write_evidence,
+};
 use super::folder::{FileError, Folder};
-use super::source::Source;
+use super::source::LogLocation;
 
 /// The file with the newest checkpoint whose leaves could not be read.
 pub(super) const FILE: &str = "checkpoint-under-embargo";
@@ -25,12 +27,12 @@ pub(super) fn newest(archive: &Archive) -> Result<Option<SignedCheckpoint>, File
 /// Compares the checkpoint of `source` with the folder's, and keeps the larger one.
 pub(super) async fn follow(
     archive: &Archive,
-    source: &Source,
-    sources: &[Source],
+    source: &LogLocation,
+    sources: &[LogLocation],
     election: &Election,
-) -> Result<Followed, ArchiveError> {
+) -> Result<ArchiveUpdate, ArchiveError> {
     let Some((bytes, theirs)) = valid_checkpoint(source, election).await? else {
-        return Ok(Followed::Nothing);
+        return Ok(ArchiveUpdate::Nothing);
     };
     let ours = newest(archive)?;
     let size = theirs.checkpoint().size;
@@ -40,7 +42,7 @@ pub(super) async fn follow(
     if ours.is_none_or(|ours| ours.checkpoint().size < size) {
         archive.folder().write(FILE, &bytes)?;
     }
-    Ok(Followed::Same { size })
+    Ok(ArchiveUpdate::Same { size })
 }
 
 /// Checks that two checkpoints are of one log. One proof that leads to the larger checkpoint decides. Anybody can
@@ -49,7 +51,7 @@ pub(super) async fn compare(
     folder: &Folder,
     ours: &SignedCheckpoint,
     theirs: &SignedCheckpoint,
-    sources: &[Source],
+    sources: &[LogLocation],
 ) -> Result<(), ArchiveError> {
     let mut checkpoints = [ours.checkpoint(), theirs.checkpoint()];
     let origins = checkpoints.map(|it| it.origin.clone());
@@ -78,7 +80,7 @@ pub(super) async fn compare(
     let name = format!("unproven-{}.txt", ours.checkpoint().size);
     let heading = format!("Two checkpoints, each with enough signatures, that {UNPROVEN}.");
     let file = write_evidence(folder, &name, &heading, [ours, theirs])?;
-    Err(ArchiveError::Source(Trouble::Unavailable(format!(
+    Err(ArchiveError::Source(NodeFailure::Unavailable(format!(
         "checkpoints of {} and {} leaves {UNPROVEN}: no source sends a valid consistency proof; both are in `{}`",
         old.size,
         new.size,
@@ -87,7 +89,7 @@ pub(super) async fn compare(
 }
 
 /// The root that the tree of `new` had at the size of `old`, if the source proves it.
-async fn proven_root(source: &Source, old: &Checkpoint, new: &Checkpoint) -> Option<Hash> {
+async fn proven_root(source: &LogLocation, old: &Checkpoint, new: &Checkpoint) -> Option<Hash> {
     let old_root_of =
         |proof: &ConsistencyProof, root| proof.old_root(old.size, new.size, root, &new.root);
     let answer = source.consistency(old.size, new.size).await;

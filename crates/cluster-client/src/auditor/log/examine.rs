@@ -6,7 +6,7 @@
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
-use ledger::{Examined, KnownKeys};
+use ledger::{ExaminedNote, KnownKeys};
 use rayon::iter::{IntoParallelIterator as _, IntoParallelRefIterator as _, ParallelIterator as _};
 use rayon::slice::ParallelSlice as _;
 use receipt::Election;
@@ -26,11 +26,11 @@ pub(super) fn examine_in_order<E: From<FileError> + Send>(
     folder: &Folder,
     tree: &Hashes,
     keys: &KnownKeys,
-    mut apply: impl FnMut(Vec<Examined>) -> Result<(), E> + Send,
+    mut apply: impl FnMut(Vec<ExaminedNote>) -> Result<(), E> + Send,
 ) -> Result<(), E> {
     let files: Vec<_> = EntryBundle::all_of(tree.size()).into_iter().collect();
     let mut batches = files.chunks(rayon::current_num_threads().saturating_mul(FILES_PER_THREAD));
-    let examine = |batch: Option<&[EntryBundle]>| -> Vec<Result<Vec<Examined>, FileError>> {
+    let examine = |batch: Option<&[EntryBundle]>| -> Vec<Result<Vec<ExaminedNote>, FileError>> {
         let files = batch.unwrap_or_default().par_iter();
         files
             .map(|file| examine_file(file, folder, tree, keys))
@@ -54,15 +54,15 @@ fn examine_file(
     folder: &Folder,
     tree: &Hashes,
     keys: &KnownKeys,
-) -> Result<Vec<Examined>, FileError> {
+) -> Result<Vec<ExaminedNote>, FileError> {
     let bytes = folder.read(&file.path())?;
     let entries = file
         .decode(&bytes)
         .ok_or_else(|| FileError::wrong_entry_count(file))?;
     // A thread that is done with its own files helps with this one.
-    let examined = entries.into_par_iter().map(|it| Examined::of(it, keys));
-    let examined: Vec<Examined> = examined.collect();
-    let check = |(index, leaf): (u64, Examined)| {
+    let examined = entries.into_par_iter().map(|it| ExaminedNote::of(it, keys));
+    let examined: Vec<ExaminedNote> = examined.collect();
+    let check = |(index, leaf): (u64, ExaminedNote)| {
         if tree.leaf(index) == Some(*leaf.leaf_hash().as_hash()) {
             return Ok(leaf);
         }

@@ -3,7 +3,7 @@
 
 use std::time::Duration;
 
-use crate::answer::Trouble;
+use crate::answer::NodeFailure;
 use crate::connection::Connections;
 use proto::v1;
 use receipt::Bundle;
@@ -15,14 +15,17 @@ const PAGE_TIMEOUT: Duration = Duration::from_secs(10);
 const PAGE_SIZE: u64 = 256;
 
 /// Fetches every leaf that the node at this place in the list has, in order. The node may be behind.
-pub async fn fetch_log(connections: &Connections, node: usize) -> Result<Vec<Vec<u8>>, Trouble> {
+pub async fn fetch_log(
+    connections: &Connections,
+    node: usize,
+) -> Result<Vec<Vec<u8>>, NodeFailure> {
     let connections = &connections.local();
     let mut entries: Vec<Vec<u8>> = Vec::new();
     loop {
         let from = u64::try_from(entries.len()).unwrap_or(u64::MAX);
         let page = fetch_entries(connections, node, from, PAGE_SIZE).await?;
         if page.from != from {
-            return Err(Trouble::Misbehaved(
+            return Err(NodeFailure::Misbehaved(
                 "entries from another place than requested".to_owned(),
             ));
         }
@@ -33,7 +36,7 @@ pub async fn fetch_log(connections: &Connections, node: usize) -> Result<Vec<Vec
             return Ok(entries);
         }
         if entries.len() == old_count {
-            return Err(Trouble::Misbehaved(
+            return Err(NodeFailure::Misbehaved(
                 "it stops before the end of its log".to_owned(),
             ));
         }
@@ -46,7 +49,7 @@ pub(super) async fn fetch_entries(
     node: usize,
     from: u64,
     limit: u64,
-) -> Result<v1::GetEntriesResponse, Trouble> {
+) -> Result<v1::GetEntriesResponse, NodeFailure> {
     let request = v1::GetEntriesRequest { from, limit };
     connections
         .one(node, PAGE_TIMEOUT, |channel| async move {
@@ -61,7 +64,7 @@ pub(super) async fn fetch_entries(
 pub async fn fetch_checkpoint(
     connections: &Connections,
     node: usize,
-) -> Result<(Vec<u8>, TreeSize, Option<Hash>), Trouble> {
+) -> Result<(Vec<u8>, TreeSize, Option<Hash>), NodeFailure> {
     let answer = connections
         .one(node, PAGE_TIMEOUT, |channel| async move {
             v1::transparency_client::TransparencyClient::new(channel)

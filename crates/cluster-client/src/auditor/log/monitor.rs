@@ -10,34 +10,34 @@ use std::collections::BTreeSet;
 use std::io;
 use std::path::PathBuf;
 
-use crate::answer::Trouble;
+use crate::answer::NodeFailure;
 use crate::cause::causes;
 use caucus::{CountyId, UnitId};
 use receipt::{Bundle, Election, Leaf, LeafKind};
 use tlog::{EntryBundle, SignedCheckpoint, TreeSize, UnixSeconds, sha256};
 
-use super::archive::{Archive, ArchiveError, Followed, write_evidence_of};
+use super::archive::{Archive, ArchiveError, ArchiveUpdate, write_evidence_of};
 use super::embargo;
 use super::folder::{CHECKPOINT, FileError};
-use super::source::{Source, Web};
-use super::verify::judge;
+use super::source::{LogLocation, Web};
+use super::verify::verify_checkpoint;
 
 /// While the caucuses are open a checkpoint's newest cosignature is at most this old.
 pub const FRESH_SECONDS: u64 = 60;
 
 #[derive(Debug)]
-pub struct Watched {
+pub struct MonitorTarget {
     /// Nodes, or web servers with a log's files.
-    pub sources: Vec<Source>,
+    pub sources: Vec<LogLocation>,
     /// Witnesses, by the address before `/<hex of the origin's hash>/checkpoint`.
     pub witnesses: Vec<Web>,
     /// The units whose new leaves are shown.
-    pub interest: Interest,
+    pub interest: UnitFilter,
 }
 
 /// The units whose new leaves are shown. If both sets are empty, those of every unit are.
 #[derive(Debug, Default)]
-pub struct Interest {
+pub struct UnitFilter {
     pub units: BTreeSet<UnitId>,
     /// Counties, for all their precincts.
     pub counties: BTreeSet<CountyId>,
@@ -115,7 +115,7 @@ pub struct Monitor {
     archive: Archive,
     bundle: Bundle,
     election: Election,
-    watched: Watched,
+    watched: MonitorTarget,
     night: NightPhase,
     /// Whether a source has refused its leaves in the last round.
     is_embargoed: bool,
@@ -134,7 +134,7 @@ impl Monitor {
         archive: Archive,
         bundle: Bundle,
         election: Election,
-        watched: Watched,
+        watched: MonitorTarget,
     ) -> Result<Self, FileError> {
         let mut monitor = Self {
             archive,
@@ -191,7 +191,7 @@ impl Monitor {
     /// Returns the event about the source, and adds those about its new leaves.
     async fn poll_source(
         &mut self,
-        source: &Source,
+        source: &LogLocation,
         now: UnixSeconds,
         events: &mut Vec<Event>,
     ) -> Result<Event, MonitorError> {
@@ -203,15 +203,15 @@ impl Monitor {
                 embargo::follow(&self.archive, source, &self.watched.sources, &self.election).await;
         }
         let size = match outcome {
-            Ok(Followed::Grown { from }) => {
+            Ok(ArchiveUpdate::Grown { from }) => {
                 if let Err(error) = self.archive.write_bundle(&self.bundle, &self.election) {
                     return self.error_event(name, error);
                 }
                 events.extend(self.read_new_leaves(from)?);
                 self.archive.tree().size()
             }
-            Ok(Followed::Same { size }) => size,
-            Ok(Followed::Nothing) => {
+            Ok(ArchiveUpdate::Same { size }) => size,
+            Ok(ArchiveUpdate::Nothing) => {
                 let what = "it has published no checkpoint".to_owned();
                 return Ok(Event::Trouble { source: name, what });
             }
@@ -221,11 +221,17 @@ impl Monitor {
     }
 
     /// The source agrees, or it agrees but its checkpoint is old.
-    async fn agreement_event(&self, source: &Source, size: TreeSize, now: UnixSeconds) -> Event {
+    async fn agreement_event(
+        &self,
+        source: &LogLocation,
+        size: TreeSize,
+        now: UnixSeconds,
+    ) -> Event {
         let name = source.name();
         let bytes = source.checkpoint().await.ok().flatten();
         let signed = bytes.and_then(|bytes| SignedCheckpoint::parse(&bytes).ok());
-        let cosignatures = signed.and_then(|signed| judge(&signed, &self.election).ok());
+        let cosignatures =
+            signed.and_then(|signed| verify_checkpoint(&signed, &self.election).ok());
         let newest =
             cosignatures.and_then(|it| it.signers.into_iter().map(|(_, at)| at.get()).max());
         let age_seconds = now.get().saturating_sub(newest.unwrap_or(0));
@@ -301,7 +307,7 @@ impl Monitor {
             },
             ArchiveError::File(error) => return Err(error.into()),
             ArchiveError::Disk(error) => return Err(error.into()),
-            ArchiveError::Source(Trouble::Unavailable(what))
+            ArchiveError::Source(NodeFailure::Unavailable(what))
                 if what.contains(embargo::UNPROVEN) =>
             {
                 Event::Trouble { source, what }
@@ -344,7 +350,7 @@ impl Monitor {
     }
 
     fn is_of_interest(&self, unit: Option<&UnitId>) -> bool {
-        let Interest { units, counties } = &self.watched.interest;
+        let UnitFilter { units, counties } = &self.watched.interest;
         if units.is_empty() && counties.is_empty() {
             return true;
         }

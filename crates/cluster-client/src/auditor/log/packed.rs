@@ -10,7 +10,7 @@ use tlog::{Hash, LeafIndex, SignedNote, sha256};
 
 use super::folder::{BUNDLE, FileError, Folder};
 use super::hashes::Hashes;
-use super::verify::{VerifyError, judge, read_tree};
+use super::verify::{VerifyError, read_tree, verify_checkpoint};
 
 /// Opens the bundle of an archive. Without a fingerprint, the bundle's own fingerprint is used, which
 /// does not prove whose election it is.
@@ -40,7 +40,7 @@ pub fn open(
     let bundle = Bundle::from_files(files.into_values());
     let election = Election::open(&with_leaf_indices(&bundle, &tree), expected)?;
     for (name, receipt) in &receipts {
-        judge(receipt.checkpoint(), &election).map_err(|error| {
+        verify_checkpoint(receipt.checkpoint(), &election).map_err(|error| {
             bundle_file_error(name, format!("its checkpoint is not valid: {error}"))
         })?;
     }

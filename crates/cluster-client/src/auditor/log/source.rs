@@ -4,7 +4,7 @@
 use std::collections::BTreeSet;
 use std::time::Duration;
 
-use crate::answer::Trouble;
+use crate::answer::NodeFailure;
 use crate::bundle::{self, LARGEST_FILE};
 use crate::cause;
 use crate::connection::{self, Connections};
@@ -29,7 +29,7 @@ const MAX_VERSIONS: u64 = 1_000;
 
 /// A place that has a log.
 #[derive(Debug, Clone)]
-pub enum Source {
+pub enum LogLocation {
     Node {
         connections: Connections,
         /// The node's place in the list.
@@ -66,8 +66,8 @@ struct ListedVersion {
     version: u64,
 }
 
-impl Source {
-    pub fn nodes(connections: &Connections) -> Vec<Source> {
+impl LogLocation {
+    pub fn nodes(connections: &Connections) -> Vec<LogLocation> {
         let source = |node| Self::Node {
             connections: connections.clone(),
             node,
@@ -85,7 +85,7 @@ impl Source {
     }
 
     /// The newest checkpoint; `None` if none was published yet.
-    pub async fn checkpoint(&self) -> Result<Option<Vec<u8>>, Trouble> {
+    pub async fn checkpoint(&self) -> Result<Option<Vec<u8>>, NodeFailure> {
         match self {
             Self::Node { connections, node } => {
                 let (bytes, _, _) = fetch::fetch_checkpoint(connections, *node).await?;
@@ -95,12 +95,13 @@ impl Source {
         }
     }
 
-    pub async fn entries(&self, entry_bundle: &EntryBundle) -> Result<Vec<Vec<u8>>, Trouble> {
+    pub async fn entries(&self, entry_bundle: &EntryBundle) -> Result<Vec<Vec<u8>>, NodeFailure> {
         match self {
             Self::Node { connections, node } => fetch_pages(connections, *node, entry_bundle).await,
             Self::Web(web) => {
                 let bytes = web.require(&entry_bundle.path()).await?;
-                decode(entry_bundle, &bytes).map_err(|error| Trouble::Misbehaved(error.to_string()))
+                decode(entry_bundle, &bytes)
+                    .map_err(|error| NodeFailure::Misbehaved(error.to_string()))
             }
         }
     }
@@ -110,7 +111,7 @@ impl Source {
         &self,
         from: TreeSize,
         to: TreeSize,
-    ) -> Result<ConsistencyProof, Trouble> {
+    ) -> Result<ConsistencyProof, NodeFailure> {
         let proof = match self {
             Self::Node { connections, node } => {
                 let from = from.get();
@@ -131,18 +132,18 @@ impl Source {
                 AddCheckpoint::parse(&body).ok().map(|body| body.proof)
             }
         };
-        proof.ok_or_else(|| Trouble::Misbehaved("a proof that cannot be read".to_owned()))
+        proof.ok_or_else(|| NodeFailure::Misbehaved("a proof that cannot be read".to_owned()))
     }
 
     /// The election's bundle, not yet verified against a fingerprint.
-    pub async fn bundle(&self) -> Result<Bundle, Trouble> {
+    pub async fn bundle(&self) -> Result<Bundle, NodeFailure> {
         match self {
             Self::Node { connections, node } => {
                 let wire = connections
                     .one(*node, PAGE_TIMEOUT, connection::get_bundle)
                     .await?;
                 bundle::from_wire(wire).ok_or_else(|| {
-                    Trouble::Misbehaved("a manifest that is not a signed note".to_owned())
+                    NodeFailure::Misbehaved("a manifest that is not a signed note".to_owned())
                 })
             }
             Self::Web(web) => match web.get("v1/manifests").await? {
@@ -167,7 +168,7 @@ async fn fetch_pages(
     connections: &Connections,
     node: usize,
     entry_bundle: &EntryBundle,
-) -> Result<Vec<Vec<u8>>, Trouble> {
+) -> Result<Vec<Vec<u8>>, NodeFailure> {
     let leaves = entry_bundle.leaves();
     let mut entries = Vec::with_capacity(usize::from(entry_bundle.width));
     let mut from = leaves.start;
@@ -177,7 +178,7 @@ async fn fetch_pages(
         let count = u64::try_from(page.entries.len()).unwrap_or(u64::MAX);
         if page.from != from || count == 0 || count > limit {
             let what = "other leaves than were requested";
-            return Err(Trouble::Misbehaved(what.to_owned()));
+            return Err(NodeFailure::Misbehaved(what.to_owned()));
         }
         entries.extend(page.entries.iter().map(|entry| entry.to_vec()));
         from = from.saturating_add(count);
@@ -216,40 +217,40 @@ impl Web {
     }
 
     /// A file; none if the server does not have it.
-    pub async fn get(&self, file: &str) -> Result<Option<Vec<u8>>, Trouble> {
+    pub async fn get(&self, file: &str) -> Result<Option<Vec<u8>>, NodeFailure> {
         let url = format!("{}/{file}", self.base);
         let trouble = |error: reqwest::Error| classify_error(&error);
         let mut answer = self.client.get(url).send().await.map_err(trouble)?;
         if let Some(notice) = EmbargoNotice::from_headers(answer.headers()) {
-            return Err(Trouble::Unavailable(notice.to_string()));
+            return Err(NodeFailure::Unavailable(notice.to_string()));
         }
         match answer.status() {
             reqwest::StatusCode::OK => {}
             reqwest::StatusCode::NOT_FOUND => return Ok(None),
             reqwest::StatusCode::TOO_MANY_REQUESTS | reqwest::StatusCode::SERVICE_UNAVAILABLE => {
-                return Err(Trouble::Unavailable(format!("`{file}`: it is busy")));
+                return Err(NodeFailure::Unavailable(format!("`{file}`: it is busy")));
             }
-            status => return Err(Trouble::Misbehaved(format!("`{file}`: {status}"))),
+            status => return Err(NodeFailure::Misbehaved(format!("`{file}`: {status}"))),
         }
         let mut bytes = Vec::new();
         while let Some(chunk) = answer.chunk().await.map_err(trouble)? {
             bytes.extend_from_slice(&chunk);
             if u64::try_from(bytes.len()).unwrap_or(u64::MAX) > LARGEST_FILE {
-                return Err(Trouble::Misbehaved(format!("`{file}` is too large")));
+                return Err(NodeFailure::Misbehaved(format!("`{file}` is too large")));
             }
         }
         Ok(Some(bytes))
     }
 
-    async fn require(&self, file: &str) -> Result<Vec<u8>, Trouble> {
+    async fn require(&self, file: &str) -> Result<Vec<u8>, NodeFailure> {
         let bytes = self.get(file).await?;
-        bytes.ok_or_else(|| Trouble::Misbehaved(format!("it does not have `{file}`")))
+        bytes.ok_or_else(|| NodeFailure::Misbehaved(format!("it does not have `{file}`")))
     }
 
     /// The bundle as a node serves it: versions by number, files by hash.
-    async fn fetch_node_bundle(&self, list: &[u8]) -> Result<Bundle, Trouble> {
+    async fn fetch_node_bundle(&self, list: &[u8]) -> Result<Bundle, NodeFailure> {
         let listed: Vec<ListedVersion> = serde_json::from_slice(list)
-            .map_err(|error| Trouble::Misbehaved(format!("`v1/manifests`: {error}")))?;
+            .map_err(|error| NodeFailure::Misbehaved(format!("`v1/manifests`: {error}")))?;
         let mut bundle = Bundle::default();
         for ListedVersion { version } in listed {
             let note = self.require(&format!("v1/manifests/{version}")).await?;
@@ -283,7 +284,7 @@ impl Web {
     }
 
     /// The bundle as an archive has it: files by the names that [`bundle::write_folder`] gives.
-    async fn fetch_folder_bundle(&self) -> Result<Bundle, Trouble> {
+    async fn fetch_folder_bundle(&self) -> Result<Bundle, NodeFailure> {
         let mut files = Vec::new();
         let mut fetched_hashes = BTreeSet::new();
         for version in 1..=MAX_VERSIONS {
@@ -305,9 +306,9 @@ impl Web {
     }
 }
 
-fn manifest_note(bytes: &[u8]) -> Result<SignedNote, Trouble> {
+fn manifest_note(bytes: &[u8]) -> Result<SignedNote, NodeFailure> {
     SignedNote::parse_within(bytes, tlog::Limits::MANIFEST)
-        .map_err(|error| Trouble::Misbehaved(format!("a manifest: {error}")))
+        .map_err(|error| NodeFailure::Misbehaved(format!("a manifest: {error}")))
 }
 
 /// The files that a manifest names; none if the note is not a manifest.
@@ -318,9 +319,9 @@ fn named_files(note: &SignedNote) -> Vec<(&'static str, Hash)> {
     }
 }
 
-fn classify_error(error: &reqwest::Error) -> Trouble {
+fn classify_error(error: &reqwest::Error) -> NodeFailure {
     if error.is_timeout() {
-        return Trouble::TimedOut;
+        return NodeFailure::TimedOut;
     }
-    Trouble::Unreachable(cause::root_cause(error))
+    NodeFailure::Unreachable(cause::root_cause(error))
 }

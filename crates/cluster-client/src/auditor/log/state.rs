@@ -124,7 +124,7 @@ impl<'f> State<'f> {
             (Table::LeafDigest, Some(value)) => self.digest = Some((row.key, value)),
             // The tiles provide the tree.
             (Table::Node, _) => {}
-            (Table::Trail | Table::Moved, _) if self.history == History::Dropped => {}
+            (Table::Trail | Table::UnitChange, _) if self.history == History::Dropped => {}
             (table, value) => self.memory.write(Row {
                 table,
                 key: row.key,

@@ -20,7 +20,7 @@ use super::state::{History, entry_bundle_of};
 
 /// A valid log.
 #[derive(Debug, Clone)]
-pub struct Verified {
+pub struct ValidLog {
     /// How many leaves the checkpoint covers.
     pub size: TreeSize,
     pub root: Hash,
@@ -81,7 +81,7 @@ pub fn verify(
     folder: &Folder,
     bundle: &Bundle,
     election: &Election,
-) -> Result<Verified, VerifyError> {
+) -> Result<ValidLog, VerifyError> {
     let history = if election.latest().rules().has_safeguards() {
         History::Kept
     } else {
@@ -96,7 +96,7 @@ pub fn verify_and_read<R>(
     folder: &Folder,
     bundle: &Bundle,
     election: &Election,
-    read: impl FnOnce(Verified, &State<'_>) -> R,
+    read: impl FnOnce(ValidLog, &State<'_>) -> R,
 ) -> Result<R, VerifyError> {
     verify_with(folder, bundle, election, History::Kept, read)
 }
@@ -106,11 +106,11 @@ fn verify_with<R>(
     bundle: &Bundle,
     election: &Election,
     history: History,
-    read: impl FnOnce(Verified, &State<'_>) -> R,
+    read: impl FnOnce(ValidLog, &State<'_>) -> R,
 ) -> Result<R, VerifyError> {
     let signed = folder.checkpoint()?.ok_or(VerifyError::NoCheckpoint)?;
     let checkpoint = signed.checkpoint();
-    let cosignatures = judge(&signed, election).map_err(|error| {
+    let cosignatures = verify_checkpoint(&signed, election).map_err(|error| {
         // Under a version that the bundle lacks, other nodes may count.
         let mut files = EntryBundle::all_of(checkpoint.size).into_iter();
         let is_outdated = files.any(|file| {
@@ -135,7 +135,7 @@ fn verify_with<R>(
     }
     let counts = view.counts()?;
     let results = view.counted_results(Basis::Reported)?;
-    let verified = Verified {
+    let verified = ValidLog {
         size: checkpoint.size,
         root: checkpoint.root,
         level: cosignatures.level,
@@ -151,7 +151,7 @@ fn verify_with<R>(
 
 /// A checkpoint that enough nodes cosigned.
 #[derive(Debug)]
-pub struct Endorsed {
+pub struct CosignedHead {
     /// The level that its cosignatures reach.
     pub level: ReceiptLevel,
     /// The nodes and witnesses that cosigned it, by the policy's names, and when.
@@ -161,7 +161,10 @@ pub struct Endorsed {
 }
 
 /// Checks a checkpoint against the policies of the version that is in force at its size.
-pub fn judge(signed: &SignedCheckpoint, election: &Election) -> Result<Endorsed, VerifyError> {
+pub fn verify_checkpoint(
+    signed: &SignedCheckpoint,
+    election: &Election,
+) -> Result<CosignedHead, VerifyError> {
     let checkpoint = signed.checkpoint();
     let invalid = |what: String| VerifyError::from(FileError::invalid(CHECKPOINT, what));
     let origin = &checkpoint.origin;
@@ -191,7 +194,7 @@ pub fn judge(signed: &SignedCheckpoint, election: &Election) -> Result<Endorsed,
     };
     let mut signers = receipt_check.witnesses;
     signers.extend(final_check.into_iter().flat_map(|it| it.witnesses));
-    Ok(Endorsed {
+    Ok(CosignedHead {
         level,
         signers: signers.into_iter().collect(),
         manifest: version.manifest().version,

@@ -8,27 +8,27 @@ use proto::v1;
 use tonic::Code;
 
 use super::NodeAddress;
-use crate::answer::{Refused, Trouble};
+use crate::answer::{NodeFailure, NodeRefusal};
 use crate::cause;
 
 /// How long to wait for a busy node that gives no time.
 const BUSY_PAUSE: Duration = Duration::from_millis(250);
 
 /// Classifies a failed call by what the caller does next.
-pub(super) fn classify_status(status: &tonic::Status) -> Trouble {
+pub(super) fn classify_status(status: &tonic::Status) -> NodeFailure {
     match status.code() {
         Code::Unavailable | Code::Unknown if status.source().is_some() => {
-            Trouble::Unreachable(cause::root_cause(status))
+            NodeFailure::Unreachable(cause::root_cause(status))
         }
-        Code::Unavailable => Trouble::Unavailable(cause::sanitise(status.message())),
-        Code::FailedPrecondition if status.message().starts_with(Trouble::NO_ELECTION) => {
-            Trouble::Unavailable(cause::sanitise(status.message()))
+        Code::Unavailable => NodeFailure::Unavailable(cause::sanitise(status.message())),
+        Code::FailedPrecondition if status.message().starts_with(NodeFailure::NO_ELECTION) => {
+            NodeFailure::Unavailable(cause::sanitise(status.message()))
         }
         Code::PermissionDenied if status.message().starts_with(EMBARGOED) => {
-            Trouble::Unavailable(cause::sanitise(status.message()))
+            NodeFailure::Unavailable(cause::sanitise(status.message()))
         }
-        Code::ResourceExhausted => Trouble::Busy(requested_pause(status)),
-        Code::DeadlineExceeded | Code::Cancelled => Trouble::TimedOut,
+        Code::ResourceExhausted => NodeFailure::Busy(requested_pause(status)),
+        Code::DeadlineExceeded | Code::Cancelled => NodeFailure::TimedOut,
         Code::Ok
         | Code::Unknown
         | Code::InvalidArgument
@@ -41,7 +41,7 @@ pub(super) fn classify_status(status: &tonic::Status) -> Trouble {
         | Code::Unimplemented
         | Code::Internal
         | Code::DataLoss
-        | Code::Unauthenticated => Trouble::Misbehaved(with_request_id(status)),
+        | Code::Unauthenticated => NodeFailure::Misbehaved(with_request_id(status)),
     }
 }
 
@@ -68,9 +68,9 @@ fn requested_pause(status: &tonic::Status) -> Duration {
 }
 
 /// Converts a refusal. The node's texts are cleaned, so they are safe to show and to store.
-impl From<v1::Refusal> for Refused {
-    fn from(refusal: v1::Refusal) -> Refused {
-        Refused {
+impl From<v1::Refusal> for NodeRefusal {
+    fn from(refusal: v1::Refusal) -> NodeRefusal {
+        NodeRefusal {
             code: cause::sanitise(&refusal.code),
             message: cause::sanitise(&refusal.message),
             advice: cause::sanitise(&refusal.advice),
@@ -80,15 +80,15 @@ impl From<v1::Refusal> for Refused {
 }
 
 /// Whether a node is gone, and a majority runs but cannot answer yet. That is so just after the leader has died.
-pub(super) fn may_be_choosing_leader(troubles: &[(NodeAddress, Trouble)]) -> bool {
+pub(super) fn may_be_choosing_leader(troubles: &[(NodeAddress, NodeFailure)]) -> bool {
     let mut unreachable = 0_usize;
     let mut unavailable = 0_usize;
     for (_, trouble) in troubles {
         match trouble {
-            Trouble::Unreachable(_) | Trouble::TimedOut => unreachable += 1,
+            NodeFailure::Unreachable(_) | NodeFailure::TimedOut => unreachable += 1,
             _ if trouble.embargo().is_some() || trouble.is_without_election() => return false,
-            Trouble::Unavailable(_) => unavailable += 1,
-            Trouble::Busy(_) | Trouble::Misbehaved(_) => {}
+            NodeFailure::Unavailable(_) => unavailable += 1,
+            NodeFailure::Busy(_) | NodeFailure::Misbehaved(_) => {}
         }
     }
     unreachable > 0 && unavailable > troubles.len() / 2
@@ -101,13 +101,13 @@ mod tests {
     #[test]
     fn a_busy_node_says_how_long() {
         let mut status = tonic::Status::resource_exhausted("full");
-        assert_eq!(classify_status(&status), Trouble::Busy(BUSY_PAUSE));
+        assert_eq!(classify_status(&status), NodeFailure::Busy(BUSY_PAUSE));
         status
             .metadata_mut()
             .insert("grpc-retry-pushback-ms", "1200".parse().unwrap());
         assert_eq!(
             classify_status(&status),
-            Trouble::Busy(Duration::from_millis(1_200))
+            NodeFailure::Busy(Duration::from_millis(1_200))
         );
     }
 }

@@ -141,8 +141,8 @@ fn note(number: u8) -> Vec<u8> {
     format!("the note of precinct {number}, long enough to be torn\n").into_bytes()
 }
 
-fn refused() -> Refused {
-    Refused {
+fn refused() -> NodeRefusal {
+    NodeRefusal {
         code: "wrong_role".to_owned(),
         message: "not a chair's key".to_owned(),
         advice: "use your own".to_owned(),
@@ -164,7 +164,7 @@ fn run(outbox: &Outbox<CrashingDisk>, step: Step) -> Result<(), Error> {
         Step::Keep(number) => outbox.keep(&name(number), &note(number)),
         Step::Record(number) => outbox.mark_recorded(
             &name(number),
-            &Recorded {
+            &UnprovenRecord {
                 leaf_index: u64::from(number),
                 effect: Effect::Recorded,
             },
@@ -325,7 +325,7 @@ fn outbox_keeps_answers_and_prefers_a_receipt() {
     assert_eq!(state(), "waiting");
     outbox.mark_refused(&name(3), &refused()).unwrap();
     assert_eq!(state(), "refused");
-    let recorded = Recorded {
+    let recorded = UnprovenRecord {
         leaf_index: 9,
         effect: Effect::Rival,
     };

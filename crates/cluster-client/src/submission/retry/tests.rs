@@ -52,8 +52,8 @@ fn leaf() -> LeafRef {
     }
 }
 
-fn recorded(effect: Effect, receipt: Option<&'static [u8]>) -> Answer {
-    Answer {
+fn recorded(effect: Effect, receipt: Option<&'static [u8]>) -> NodeAnswer {
+    NodeAnswer {
         outcome: Outcome::Recorded {
             effect,
             leaf: leaf(),
@@ -63,8 +63,8 @@ fn recorded(effect: Effect, receipt: Option<&'static [u8]>) -> Answer {
     }
 }
 
-fn refusal() -> Refused {
-    Refused {
+fn refusal() -> NodeRefusal {
+    NodeRefusal {
         code: "unknown_unit".to_owned(),
         message: "no such unit".to_owned(),
         advice: "check it".to_owned(),
@@ -82,7 +82,7 @@ impl Courier for Network {
         node: usize,
         note: &[u8],
         _patience: Duration,
-    ) -> Result<Answer, Trouble> {
+    ) -> Result<NodeAnswer, NodeFailure> {
         let turn = {
             let mut calls = self.calls.lock();
             let before = calls.iter().filter(|(other, _)| *other == node).count();
@@ -100,16 +100,16 @@ impl Courier for Network {
             Turn::Record => Ok(recorded(Effect::Recorded, None)),
             Turn::RecordRival => Ok(recorded(Effect::Rival, None)),
             Turn::ReceiptAgain => Ok(recorded(Effect::AlreadyRecorded, Some(b"good"))),
-            Turn::Refuse => Ok(Answer {
+            Turn::Refuse => Ok(NodeAnswer {
                 outcome: Outcome::Refused {
                     refusal: refusal(),
                     head: None,
                 },
                 receipt: None,
             }),
-            Turn::Down => Err(Trouble::Unreachable("refused".to_owned())),
-            Turn::Leaderless => Err(Trouble::Unavailable("no leader".to_owned())),
-            Turn::Busy(milliseconds) => Err(Trouble::Busy(Duration::from_millis(milliseconds))),
+            Turn::Down => Err(NodeFailure::Unreachable("refused".to_owned())),
+            Turn::Leaderless => Err(NodeFailure::Unavailable("no leader".to_owned())),
+            Turn::Busy(milliseconds) => Err(NodeFailure::Busy(Duration::from_millis(milliseconds))),
             Turn::Hang => future::pending().await,
             Turn::Slow(milliseconds) => {
                 tokio::time::sleep(Duration::from_millis(milliseconds)).await;
@@ -157,7 +157,10 @@ fn a_receipt_that_verifies_ends_it_at_the_first_node() {
     let network = every(vec![Turn::Receipt]);
     let (end, elapsed) = run_delivery(&network);
     assert!(
-        matches!(end, Delivery::Receipted(Receipted { attempts: 1, .. })),
+        matches!(
+            end,
+            Delivery::Receipted(DeliveryReceipt { attempts: 1, .. })
+        ),
         "{end:?}"
     );
     assert_eq!(elapsed, Duration::ZERO);
@@ -234,7 +237,10 @@ fn a_hanging_node_is_asked_last_by_later_notes() {
 fn a_slow_answer_is_still_taken_while_the_next_node_is_asked() {
     let (end, elapsed) = run_delivery(&every(vec![Turn::Slow(1_000)]));
     assert!(
-        matches!(end, Delivery::Receipted(Receipted { attempts: 2, .. })),
+        matches!(
+            end,
+            Delivery::Receipted(DeliveryReceipt { attempts: 2, .. })
+        ),
         "{end:?}"
     );
     assert_eq!(elapsed, Duration::from_secs(1));

@@ -3,9 +3,9 @@
 use caucus::{Cell, ColumnId, CountyId, Delegates, GroupId, Unit, UnitId, Worksheet};
 use ledger::View;
 use receipt::leaf::{
-    Activate, Amendment, Answer, Answered, Attest, AttestedFigures, CertifiedTotals, ClaimedCell,
-    Close, CountAgain, Decision, Dispute, Earlier, Enrol, Figures, FindingName, Gate, KeyReference,
-    Place, Review, Revoke, Role, RosterChange, Scope, StatedReason, Submission, Void,
+    Activate, Answer, Answered, Attest, AttestedFigures, CertifiedTotals, ClaimedCell, Close,
+    CountAgain, Decision, Dispute, Earlier, Enrol, Figures, FindingName, Gate, KeyReference, Place,
+    Review, Revoke, Role, RosterChange, RosterEdit, Scope, StatedReason, Submission, Void,
 };
 use receipt::{Header, Leaf};
 use tlog::{LeafHash, LeafIndex, SignedNote};
@@ -333,27 +333,27 @@ fn gate(subject: &str, header: Header) -> Gate {
 
 /// `add=<line with _ for spaces>`, `close=<unit>`, `merge=<from>,<into>,<delegates>`,
 /// `withdraw=<group>`.
-fn amendment(words: &Words<'_>) -> Amendment {
+fn amendment(words: &Words<'_>) -> RosterEdit {
     if let Some(line) = words.option("add") {
         let line = line.replace('_', " ");
-        return Amendment::Add(Unit::parse_line(&format!("unit {line}")).unwrap());
+        return RosterEdit::Add(Unit::parse_line(&format!("unit {line}")).unwrap());
     }
     if let Some(unit) = words.option("close") {
-        return Amendment::Close(UnitId::parse(unit).unwrap());
+        return RosterEdit::Close(UnitId::parse(unit).unwrap());
     }
     if let Some(merge) = words.option("merge") {
         let parts: Vec<&str> = merge.split(',').collect();
         let [from, into, delegates] = parts.as_slice() else {
             panic!("a merge needs two units and a number of delegates: `{merge}`");
         };
-        return Amendment::Merge {
+        return RosterEdit::Merge {
             from: UnitId::parse(from).unwrap(),
             into: UnitId::parse(into).unwrap(),
             delegates: Delegates::new(delegates.parse().unwrap()).unwrap(),
         };
     }
     let group = words.option("withdraw").unwrap();
-    Amendment::Withdraw(GroupId::parse(group).unwrap())
+    RosterEdit::Withdraw(GroupId::parse(group).unwrap())
 }
 
 fn reason() -> StatedReason {

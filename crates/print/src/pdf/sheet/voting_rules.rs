@@ -1,6 +1,6 @@
 //! What a sheet says about seats, thresholds and split contests, in English and Spanish.
 
-use caucus::{Needs, Rules};
+use caucus::{RequiredShare, Rules};
 
 /// How a count is won, in one line for each language. `None` if it has one seat, no threshold and all voters.
 pub(super) fn rule_lines(sheet_rules: &Rules, contest: &Rules) -> Option<[String; 2]> {
@@ -68,7 +68,7 @@ pub(super) fn exception_notes(sheet_rules: &Rules) -> Vec<&'static str> {
     footnotes
 }
 
-fn spanish_threshold(contest: &Rules, threshold: Needs) -> String {
+fn spanish_threshold(contest: &Rules, threshold: RequiredShare) -> String {
     let bound = if threshold.is_inclusive {
         "al menos"
     } else {

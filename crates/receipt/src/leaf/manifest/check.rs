@@ -10,7 +10,7 @@ use alloc::string::{String, ToString};
 use caucus::LineError;
 use tlog::{MAX_SIGNATURES, VerifierKey};
 
-use super::{Effect, Manifest, NodeId, NodeLine};
+use super::{Manifest, NodeId, NodeLine, VersionStart};
 use crate::leaf::header::Role;
 use crate::lines::line_at;
 
@@ -71,7 +71,7 @@ fn check_version(manifest: &Manifest) -> Result<(), LineError> {
         let line = line_at(VERSION_LINE, 1);
         return Err(LineError::new(line, "only version 1 has `previous -`"));
     }
-    let needs_predecessor = manifest.effect == Effect::OnceActivated
+    let needs_predecessor = manifest.effect == VersionStart::OnceActivated
         || manifest.recovered.is_some()
         || !manifest.lost.is_empty();
     if is_first && needs_predecessor {

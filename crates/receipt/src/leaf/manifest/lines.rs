@@ -7,8 +7,8 @@ use caucus::{LineError, parse_number};
 use tlog::{Algorithm, Hash, KeyName, Origin, TreeSize, UnixSeconds, VerifierKey, b64};
 
 use super::{
-    Authority, CountedFile, Effect, ElectionKind, MAX_ORDINAL, Manifest, NodeId, NodeLine,
-    PersonKey, Recovered, WitnessLine, check,
+    Authority, CountedFile, ElectionKind, MAX_ORDINAL, Manifest, NodeId, NodeLine, PersonKey,
+    RecoveredPrefix, VersionStart, WitnessLine, check,
 };
 use crate::leaf::header::{Header, Role};
 use crate::leaf::keys::parse_ed25519_key;
@@ -25,9 +25,9 @@ impl Manifest {
             lines::parse_or_dash(text, lines::parse_hash).ok()
         })?;
         let effect = if lines.take_flag("successor") {
-            Effect::OnceActivated
+            VersionStart::OnceActivated
         } else {
-            Effect::WithItsLeaf
+            VersionStart::WithItsLeaf
         };
         let kind = lines.value("kind", "<live|rehearsal>", ElectionKind::parse)?;
         let origin = lines.value("origin", "<origin>", parse_origin)?;
@@ -81,12 +81,12 @@ impl Manifest {
         let previous = lines::hash_or_dash(self.previous.as_ref());
         writeln!(f, "previous {previous}")?;
         match self.effect {
-            Effect::WithItsLeaf => {}
-            Effect::OnceActivated => writeln!(f, "successor")?,
+            VersionStart::WithItsLeaf => {}
+            VersionStart::OnceActivated => writeln!(f, "successor")?,
         }
         writeln!(f, "kind {}", self.kind)?;
         writeln!(f, "origin {}", self.origin)?;
-        if let Some(Recovered { origin, size, root }) = &self.recovered {
+        if let Some(RecoveredPrefix { origin, size, root }) = &self.recovered {
             writeln!(f, "recovered {origin} {size} {}", b64::encode_hash(root))?;
         }
         for lost in &self.lost {
@@ -140,9 +140,9 @@ fn parse_origin(text: &str) -> Option<Origin> {
     Origin::parse_election(text).ok()
 }
 
-fn parse_recovered(text: &str) -> Option<Recovered> {
+fn parse_recovered(text: &str) -> Option<RecoveredPrefix> {
     let [old, size, root] = lines::split_fields(text)?;
-    Some(Recovered {
+    Some(RecoveredPrefix {
         origin: parse_origin(old)?,
         size: lines::parse_positive(size).map(TreeSize::new)?,
         root: lines::parse_hash(root)?,

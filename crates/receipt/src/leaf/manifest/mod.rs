@@ -28,13 +28,13 @@ pub struct Manifest {
     /// SHA-256 of the text of the version before; absent in version 1.
     pub previous: Option<Hash>,
     /// Whether the version waits for an `activate`.
-    pub effect: Effect,
+    pub effect: VersionStart,
     /// Whether this is the real election or a rehearsal.
     pub kind: ElectionKind,
     /// The log's name.
     pub origin: Origin,
     /// The log that this one continues, if a majority of its nodes was lost.
-    pub recovered: Option<Recovered>,
+    pub recovered: Option<RecoveredPrefix>,
     /// Versions of the old log that were missing in its backup, by the hash of their texts.
     pub lost: Vec<Hash>,
     /// The keys that may sign the next version.
@@ -75,7 +75,7 @@ caucus::words! {
 
 /// When a version takes effect.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum Effect {
+pub enum VersionStart {
     /// As soon as its own leaf is recorded.
     WithItsLeaf,
     /// Signed before the night (line `successor`). Its leaf needs an `activate` before it.
@@ -84,7 +84,7 @@ pub enum Effect {
 
 /// The part of an old log from which a recovered log continues.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub struct Recovered {
+pub struct RecoveredPrefix {
     /// The old log.
     pub origin: Origin,
     /// How many of its leaves the new log begins with. This version is leaf number `size`.

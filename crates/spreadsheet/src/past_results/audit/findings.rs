@@ -3,8 +3,8 @@
 use std::collections::BTreeMap;
 
 use caucus::{
-    Finding, FindingCode, People, Prints, Roster, Rules, Unit, UnitId, Worksheet, findings,
-    published_empty, published_pool,
+    Finding, FindingCode, People, Roster, Rules, SheetFingerprints, Unit, UnitId, Worksheet,
+    findings, published_empty, published_pool,
 };
 
 use super::{FindingSubject, LocatedFinding};
@@ -144,7 +144,7 @@ impl<'a> SnapshotChecks<'a> {
         // The key is a fingerprint with the column that it covers, or with none if it covers all columns.
         let mut by_print: BTreeMap<_, Vec<UnitId>> = BTreeMap::new();
         for (id, worksheet) in &self.sheets.units {
-            let Prints { all, columns } = Prints::of(self.rules, worksheet);
+            let SheetFingerprints { all, columns } = SheetFingerprints::of(self.rules, worksheet);
             let keys = columns.into_iter().map(|(id, print)| (print, Some(id)));
             for key in keys.chain(all.map(|print| (print, None))) {
                 by_print.entry(key).or_default().push(id.clone());

@@ -92,7 +92,7 @@ impl Audit {
         let sheets = &Sheets::infer(rules, roster, snapshot);
         let reported = sheets.units.iter().filter_map(|(id, worksheet)| {
             let unit = roster.unit(id)?;
-            Some((unit, worksheet, Standing::Received))
+            Some((unit, worksheet, Standing::ReportedOnce))
         });
         let totals = Totals::of(Basis::Reported, rules, roster, reported)?;
         let scale = Scale::of(roster.sections());

@@ -26,7 +26,7 @@ pub enum Comparison {
 
 /// Whether a node is on the side of the majority.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum Stand {
+pub enum MajorityStatus {
     /// No node differs and no signed head contradicts this node, or a majority agrees with it.
     Sound,
     /// A node differs or a signed head contradicts this node, and no majority has been seen on
@@ -67,7 +67,7 @@ impl Agreement {
     }
 
     /// Whether this node agrees with the majority of the manifest's `nodes` nodes, itself included.
-    pub fn stand(&self, nodes: usize, now: Duration) -> Stand {
+    pub fn stand(&self, nodes: usize, now: Duration) -> MajorityStatus {
         let majority = nodes / 2 + 1;
         let count = |wanted| {
             let is_fresh = |at: Duration| now.saturating_sub(at) <= FRESH;
@@ -81,11 +81,11 @@ impl Agreement {
         let differing = count(Comparison::Differs);
         let unopposed = differing == 0 && !self.contradicted;
         if unopposed || agreeing >= majority {
-            Stand::Sound
+            MajorityStatus::Sound
         } else if differing >= majority {
-            Stand::Outvoted
+            MajorityStatus::Outvoted
         } else {
-            Stand::InDoubt
+            MajorityStatus::InDoubt
         }
     }
 }
@@ -95,7 +95,7 @@ mod tests {
     use super::*;
 
     /// Peers are `a`grees, `d`iffers or `-` silent; all heard now.
-    fn stand(peers: &str) -> Stand {
+    fn stand(peers: &str) -> MajorityStatus {
         let mut agreement = Agreement::default();
         for (peer, result) in (2..).zip(peers.chars()) {
             match result {
@@ -110,14 +110,14 @@ mod tests {
     #[test]
     fn only_a_node_outside_the_majority_stops() {
         for (peers, expected) in [
-            ("--", Stand::Sound),
-            ("a-", Stand::Sound),
-            ("ad", Stand::Sound),
-            ("d-", Stand::InDoubt),
-            ("dd", Stand::Outvoted),
-            ("aadd", Stand::Sound),
-            ("addd", Stand::Outvoted),
-            ("add-", Stand::InDoubt),
+            ("--", MajorityStatus::Sound),
+            ("a-", MajorityStatus::Sound),
+            ("ad", MajorityStatus::Sound),
+            ("d-", MajorityStatus::InDoubt),
+            ("dd", MajorityStatus::Outvoted),
+            ("aadd", MajorityStatus::Sound),
+            ("addd", MajorityStatus::Outvoted),
+            ("add-", MajorityStatus::InDoubt),
         ] {
             assert_eq!(stand(peers), expected, "{peers}");
         }
@@ -127,13 +127,13 @@ mod tests {
     fn agreement_ignores_old_comparisons() {
         let mut agreement = Agreement::default();
         agreement.note(2, Comparison::Differs, Duration::ZERO);
-        assert_eq!(agreement.stand(3, FRESH), Stand::InDoubt);
+        assert_eq!(agreement.stand(3, FRESH), MajorityStatus::InDoubt);
         assert_eq!(
             agreement.stand(3, FRESH + Duration::from_millis(1)),
-            Stand::Sound
+            MajorityStatus::Sound
         );
         agreement.note(2, Comparison::Agrees, FRESH);
-        assert_eq!(agreement.stand(3, FRESH * 2), Stand::Sound);
+        assert_eq!(agreement.stand(3, FRESH * 2), MajorityStatus::Sound);
     }
 
     #[test]
@@ -141,24 +141,24 @@ mod tests {
         let mut agreement = Agreement::default();
         agreement.note(2, Comparison::Agrees, FRESH);
         agreement.note(3, Comparison::Differs, FRESH);
-        assert_eq!(agreement.stand(3, FRESH), Stand::Sound);
+        assert_eq!(agreement.stand(3, FRESH), MajorityStatus::Sound);
         agreement.distrust(2);
-        assert_eq!(agreement.stand(3, FRESH), Stand::InDoubt);
+        assert_eq!(agreement.stand(3, FRESH), MajorityStatus::InDoubt);
         agreement.distrust(3);
-        assert_eq!(agreement.stand(3, FRESH), Stand::Sound);
+        assert_eq!(agreement.stand(3, FRESH), MajorityStatus::Sound);
     }
 
     #[test]
     fn after_a_contradiction_silence_is_no_agreement() {
         let mut agreement = Agreement::default();
         agreement.dispute();
-        assert_eq!(agreement.stand(3, FRESH), Stand::InDoubt);
+        assert_eq!(agreement.stand(3, FRESH), MajorityStatus::InDoubt);
         agreement.note(2, Comparison::Agrees, FRESH);
-        assert_eq!(agreement.stand(3, FRESH), Stand::Sound);
+        assert_eq!(agreement.stand(3, FRESH), MajorityStatus::Sound);
         let later = FRESH * 3;
-        assert_eq!(agreement.stand(3, later), Stand::InDoubt);
+        assert_eq!(agreement.stand(3, later), MajorityStatus::InDoubt);
         agreement.note(2, Comparison::Differs, later);
         agreement.note(3, Comparison::Differs, later);
-        assert_eq!(agreement.stand(3, later), Stand::Outvoted);
+        assert_eq!(agreement.stand(3, later), MajorityStatus::Outvoted);
     }
 }

@@ -31,14 +31,14 @@ pub struct Contradiction {
     other: SignedCheckpoint,
     // INVARIANT: of one size with two roots without a beginning; with one, `other` is larger and
     // verifiably begins with another root at the size of `one`.
-    beginning: Option<Beginning>,
+    beginning: Option<TreePrefix>,
     // INVARIANT: ascending, each once.
     double_signers: Vec<VerifierKey>,
 }
 
 /// The beginning of a larger tree.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Beginning {
+pub struct TreePrefix {
     /// The root at the smaller size.
     pub root: Hash,
     /// The proof that the larger tree begins with it.
@@ -68,12 +68,12 @@ impl Contradiction {
     pub fn across(
         keys: &[VerifierKey],
         smaller: &SignedCheckpoint,
-        beginning: Beginning,
+        beginning: TreePrefix,
         larger: &SignedCheckpoint,
     ) -> Option<Self> {
         let small = smaller.checkpoint();
         let large = larger.checkpoint();
-        let Beginning { root, proof } = &beginning;
+        let TreePrefix { root, proof } = &beginning;
         let proof_check = proof.verify(small.size, large.size, root, &large.root);
         if proof_check.is_err() || small.size == large.size || small.root == *root {
             return None;
@@ -85,7 +85,7 @@ impl Contradiction {
         keys: &[VerifierKey],
         one: &SignedCheckpoint,
         other: &SignedCheckpoint,
-        beginning: Option<Beginning>,
+        beginning: Option<TreePrefix>,
     ) -> Option<Self> {
         if one.checkpoint().origin != other.checkpoint().origin {
             return None;
@@ -129,7 +129,7 @@ impl Contradiction {
         for key in &self.double_signers {
             text.extend(["both ", &key.to_string(), "\n"]);
         }
-        if let Some(Beginning { root, proof }) = &self.beginning {
+        if let Some(TreePrefix { root, proof }) = &self.beginning {
             text.push_str("begins ");
             text.push_str(&b64::encode_hash(root));
             for hash in &proof.hashes {
@@ -226,11 +226,11 @@ pub(super) fn verify_lines<'k>(
     filtered.map(|filtered| (filtered, signers))
 }
 
-fn parse_beginning(text: &str) -> Option<Beginning> {
+fn parse_beginning(text: &str) -> Option<TreePrefix> {
     let mut words = text.split(' ');
     let root = b64::decode_hash(words.next()?)?;
     let hashes = words.map(b64::decode_hash).collect::<Option<Vec<_>>>()?;
-    (hashes.len() <= MAX_PROOF_HASHES).then_some(Beginning {
+    (hashes.len() <= MAX_PROOF_HASHES).then_some(TreePrefix {
         root,
         proof: ConsistencyProof { hashes },
     })

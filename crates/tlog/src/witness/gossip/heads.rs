@@ -36,7 +36,7 @@ struct RememberedHead {
 
 /// What a received head showed.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Heard {
+pub struct HeadComparison {
     /// The known keys that signed it: at least one.
     pub signers: BTreeSet<VerifierKey>,
     /// How it compares with the node's own tree; `None` if that is too small.
@@ -64,7 +64,7 @@ impl Heads {
         keys: &[VerifierKey],
         own: Option<&SignedCheckpoint>,
         head: &SignedCheckpoint,
-    ) -> Option<Heard> {
+    ) -> Option<HeadComparison> {
         let checkpoint = head.checkpoint();
         if checkpoint.origin != self.origin {
             return None;
@@ -92,7 +92,7 @@ impl Heads {
             };
             self.remember(signer, head);
         }
-        Some(Heard {
+        Some(HeadComparison {
             signers: signers.into_iter().cloned().collect(),
             own: comparison,
             contradiction,

@@ -23,9 +23,9 @@ use core::time::Duration;
 use crate::merkle::TreeSize;
 use crate::note::{Origin, SignedCheckpoint, VerifierKey};
 
-pub use agreement::{Agreement, Comparison, FRESH, Stand};
-pub use contradiction::{Beginning, Contradiction, EvidenceError};
-pub use heads::{HEADS_A_SIGNER, Heads, Heard};
+pub use agreement::{Agreement, Comparison, FRESH, MajorityStatus};
+pub use contradiction::{Contradiction, EvidenceError, TreePrefix};
+pub use heads::{HEADS_A_SIGNER, HeadComparison, Heads};
 pub use states::{CONFIRMED_AFTER, OPEN_PLACES, Place, StateComparison, States};
 
 /// A node's keys, as the manifest in force at a head's size lists them.
@@ -71,7 +71,7 @@ impl Gossip {
         own: Option<&SignedCheckpoint>,
         head: &SignedCheckpoint,
         now: Duration,
-    ) -> Option<Heard> {
+    ) -> Option<HeadComparison> {
         let keys: Vec<_> = nodes
             .iter()
             .flat_map(|node| [node.log.clone(), node.cosigner.clone()])
@@ -147,7 +147,7 @@ impl Gossip {
     }
 
     /// Whether this node agrees with the majority of `nodes` nodes, itself included.
-    pub fn stand(&self, nodes: usize, now: Duration) -> Stand {
+    pub fn stand(&self, nodes: usize, now: Duration) -> MajorityStatus {
         self.agreement.stand(nodes, now)
     }
 

@@ -1,6 +1,6 @@
 //! Keeps on this computer what the loss of the machines would take: the log, the photographs and the journals.
 
-use cluster_client::auditor::backup::{Inventory, Keep};
+use cluster_client::auditor::backup::{FileRetention, Inventory};
 use cluster_client::clock::{Clock as _, SystemClock};
 use cluster_client::{auditor, shell};
 
@@ -11,7 +11,7 @@ use super::ssh::Ssh;
 use crate::cli::administrator::backup::{unused_name, verify_file};
 use crate::cli::guided::setup::holders::READ_KEY;
 use crate::cli::shared::args::BundleFlags;
-use crate::cli::shared::{Exit, OrFail, Outcome, file_io, warn};
+use crate::cli::shared::{CliResult, Exit, OrFail, file_io, warn};
 
 /// Has only verified backups, each with more of the log than those before it. So a recovery takes the last.
 const BACKUPS: &str = "backups";
@@ -34,7 +34,7 @@ const JOURNAL_OVERLAP_SECONDS: u64 = 60;
 
 impl Installer<'_> {
     /// Warns of each copy that fails. Returns a sentence about the backup that a recovery would use.
-    pub(super) fn fetch_copies(&self, inspection: &Inspection) -> Outcome<String> {
+    pub(super) fn fetch_copies(&self, inspection: &Inspection) -> CliResult<String> {
         let is_saved = warn_unless_copied("the nodes' log", self.save_backup());
         // Without a majority, the nodes that are left may be behind a backup on a machine.
         let needs_files = !is_saved || !self.has_majority(&self.cluster.wait_for_view(|_| true)?);
@@ -77,7 +77,7 @@ impl Installer<'_> {
         ))
     }
 
-    fn save_backup(&self) -> Outcome<()> {
+    fn save_backup(&self) -> CliResult<()> {
         let folder = &self.setup.folder;
         folder.remove(CANDIDATE)?;
         let step = self.cluster.step("backup save");
@@ -90,14 +90,14 @@ impl Installer<'_> {
         self.keep_if_better()
     }
 
-    fn fetch_backup(&self, ssh: &Ssh) -> Outcome<()> {
+    fn fetch_backup(&self, ssh: &Ssh) -> CliResult<()> {
         self.setup
             .folder
             .write(CANDIDATE, run(ssh, NEWEST_BACKUP_SCRIPT)?)?;
         self.keep_if_better()
     }
 
-    fn keep_if_better(&self) -> Outcome<()> {
+    fn keep_if_better(&self) -> CliResult<()> {
         let folder = &self.setup.folder;
         let trust = BundleFlags {
             bundle: None,
@@ -122,12 +122,12 @@ impl Installer<'_> {
         let folder = &self.setup.folder;
         let mut names = folder.list(BACKUPS).into_iter();
         let name = format!("{BACKUPS}/{}", names.rfind(|it| it.starts_with("tally-"))?);
-        let inventory = auditor::backup::read(&folder.path(&name), Keep::Nothing).ok()?;
+        let inventory = auditor::backup::read(&folder.path(&name), FileRetention::Nothing).ok()?;
         Some((name, inventory))
     }
 
     /// A photograph's name is its hash.
-    fn fetch_images(&self, ssh: &Ssh, id: &str) -> Outcome<()> {
+    fn fetch_images(&self, ssh: &Ssh, id: &str) -> CliResult<()> {
         let folder = &self.setup.folder;
         let enter = format!(
             "cd /var/lib/tally/{}/images 2>/dev/null || exit 0",
@@ -161,7 +161,7 @@ impl Installer<'_> {
     }
 
     /// Each run adds a file that is named by its time, so that no machine can change what was fetched.
-    fn fetch_journal(&self, ssh: &Ssh, server: &Server) -> Outcome<()> {
+    fn fetch_journal(&self, ssh: &Ssh, server: &Server) -> CliResult<()> {
         let folder = &self.setup.folder;
         let now = SystemClock::start().unix();
         let pieces = format!("{JOURNALS}/{}", server.name.text);
@@ -179,12 +179,12 @@ impl Installer<'_> {
     }
 }
 
-fn run(ssh: &Ssh, script: &str) -> Outcome<Vec<u8>> {
+fn run(ssh: &Ssh, script: &str) -> CliResult<Vec<u8>> {
     ssh.run(script)
         .or_fail(Exit::Failed, "the machine did not send it")
 }
 
-fn warn_unless_copied(what: &str, result: Outcome<()>) -> bool {
+fn warn_unless_copied(what: &str, result: CliResult<()>) -> bool {
     let warned = result.map_err(|failure| {
         let reasons = [vec![failure.what], failure.why].concat().join(": ");
         warn(&format!(

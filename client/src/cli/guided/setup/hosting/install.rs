@@ -11,7 +11,7 @@ use crate::cli::guided::folder::Folder;
 use crate::cli::guided::setup::answers::MACHINES;
 use crate::cli::guided::setup::holders::READ_KEY;
 use crate::cli::guided::setup::machines::with_own_passphrase;
-use crate::cli::shared::{Exit, Failure, Outcome, file_io};
+use crate::cli::shared::{CliError, CliResult, Exit, file_io};
 
 const TERMS_URL: &str = "https://letsencrypt.org/repository/";
 
@@ -21,7 +21,7 @@ impl Installer<'_> {
         &mut self,
         inspection: &mut Inspection,
         package: &Package,
-    ) -> Outcome<()> {
+    ) -> CliResult<()> {
         let is_usable =
             |it: &Server| it.session.is_some() && (!it.is_new() || it.faults.is_empty());
         let usable = inspection.servers.iter().filter(|it| is_usable(it));
@@ -63,7 +63,7 @@ impl Installer<'_> {
     }
 
     /// Starts the alerts, which would have fired while the cluster had not begun.
-    pub(super) fn start_monitoring(&mut self, inspection: &mut Inspection) -> Outcome<()> {
+    pub(super) fn start_monitoring(&mut self, inspection: &mut Inspection) -> CliResult<()> {
         self.setup.output.say("adding backups and alerts");
         for index in 0..inspection.servers.len() {
             if let Some(server) = inspection.servers.get(index)
@@ -77,7 +77,7 @@ impl Installer<'_> {
     }
 
     /// Asks before the first change. Returns the machines' passphrase.
-    fn confirm_install(&mut self, servers: &[&Server]) -> Outcome<String> {
+    fn confirm_install(&mut self, servers: &[&Server]) -> CliResult<String> {
         let setup = self.setup;
         let output = self.setup.output;
         if !self.has_cluster_started() {
@@ -119,7 +119,7 @@ impl Installer<'_> {
         inspection: &mut Inspection,
         index: usize,
         files: &[SentFile],
-    ) -> Outcome<()> {
+    ) -> CliResult<()> {
         let Some(server) = inspection.servers.get(index) else {
             return Ok(());
         };
@@ -150,7 +150,7 @@ impl Installer<'_> {
         let log = "/var/log/tally-prepare.log on that machine has the whole output";
         if server.is_required && !self.has_cluster_started() {
             let what = format!("{} could not be installed", server.label());
-            return Err(Failure::new(Exit::Failed, what)
+            return Err(CliError::new(Exit::Failed, what)
                 .why_each(error.to_string().lines())
                 .advise(log));
         }
@@ -174,14 +174,14 @@ impl Installer<'_> {
         self.watchers().contains(&server.name.text)
     }
 
-    fn read_file(&self, name: &str, path: &str) -> Outcome<SentFile> {
+    fn read_file(&self, name: &str, path: &str) -> CliResult<SentFile> {
         Ok((
             name.to_owned(),
             file_io::read(&self.setup.folder.path(path))?,
         ))
     }
 
-    fn common_files(&self, server: &Server, inspection: &Inspection) -> Outcome<Vec<SentFile>> {
+    fn common_files(&self, server: &Server, inspection: &Inspection) -> CliResult<Vec<SentFile>> {
         let folder = &self.setup.folder;
         let is_watcher = self.is_watcher(server);
         let bundle = folder.list("bundle");

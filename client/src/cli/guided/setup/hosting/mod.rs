@@ -39,7 +39,7 @@ use crate::cli::administrator::log_monitor::LogMonitor;
 use crate::cli::block_on;
 use crate::cli::guided::cluster::Cluster;
 use crate::cli::shared::args::system_ca_file;
-use crate::cli::shared::{Exit, Failure, Outcome, file_io, warn};
+use crate::cli::shared::{CliError, CliResult, Exit, file_io, warn};
 
 /// The private authority and the system's, so that programs reach a node before and after it has a public certificate.
 const TRUSTED_CA_FILE: &str = "ca/trusted.crt";
@@ -56,7 +56,7 @@ struct Installer<'r> {
 
 impl HostingOptions {
     /// Refuses answers with which setup could not install the machines, if it is to install them.
-    pub(super) fn check(&self, answers: &Answers) -> Outcome<()> {
+    pub(super) fn check(&self, answers: &Answers) -> CliResult<()> {
         let hosts = answers
             .machines
             .iter()
@@ -75,14 +75,14 @@ impl HostingOptions {
         });
         fault.filter(|_| self.ssh_user.is_some()).map_or(Ok(()), |why| {
             let advice = "give names such as n1.example.org; for an installation by hand, leave out --ssh-user";
-            Err(Failure::usage("an answer cannot be used; nothing was changed").why(why).advise(advice))
+            Err(CliError::usage("an answer cannot be used; nothing was changed").why(why).advise(advice))
         })
     }
 }
 
 impl SetupRun<'_> {
     /// Whether the machine with this id has its node. Of machines that are installed by hand, only a start shows that.
-    pub(super) fn is_installed(&self, id: &str, is_spare: bool) -> Outcome<bool> {
+    pub(super) fn is_installed(&self, id: &str, is_spare: bool) -> CliResult<bool> {
         let is_listed = self.folder.has(HOSTING_FILE) && {
             let hosting: HostingSettings = self.folder.read_toml(HOSTING_FILE)?;
             hosting.installed.iter().any(|it| it == id)
@@ -91,7 +91,7 @@ impl SetupRun<'_> {
     }
 
     /// The settings, unless the machines are installed by hand.
-    pub(super) fn hosting(&self) -> Outcome<Option<HostingSettings>> {
+    pub(super) fn hosting(&self) -> CliResult<Option<HostingSettings>> {
         let options = &self.options.hosting;
         let mut hosting = if self.folder.has(HOSTING_FILE) {
             self.folder.read_toml(HOSTING_FILE)?
@@ -106,11 +106,11 @@ impl SetupRun<'_> {
         Ok(Some(hosting))
     }
 
-    fn ask_ssh_user(&self) -> Outcome<Option<String>> {
+    fn ask_ssh_user(&self) -> CliResult<Option<String>> {
         let options = &self.options.hosting;
         if options.recover.is_some() {
             let missing = || {
-                Failure::usage("the new nodes are installed through `ssh`")
+                CliError::usage("the new nodes are installed through `ssh`")
                     .advise("add --ssh-user USER")
             };
             return options.ssh_user.clone().map(Some).ok_or_else(missing);
@@ -143,11 +143,11 @@ impl SetupRun<'_> {
         hosting: HostingSettings,
         cluster: Cluster,
         genesis: &tlog::Hash,
-    ) -> Outcome<NextStep> {
+    ) -> CliResult<NextStep> {
         self.folder
             .run_if_changed("pack", "", || self.pack_machines(Fingerprint::of(*genesis)))?;
         let system_cas = system_ca_file().ok_or_else(|| {
-            Failure::new(Exit::Failed, "this computer knows no public authorities")
+            CliError::new(Exit::Failed, "this computer knows no public authorities")
                 .advise("install the package `ca-certificates`")
         })?;
         let trusted = [
@@ -179,7 +179,7 @@ impl<'r> Installer<'r> {
         &self.setup.options.hosting
     }
 
-    fn save(&self) -> Outcome<()> {
+    fn save(&self) -> CliResult<()> {
         let setup = self.setup;
         let hosting = &self.hosting;
         setup.folder.write_toml(HOSTING_FILE, hosting)?;
@@ -209,7 +209,7 @@ impl<'r> Installer<'r> {
         self.setup.folder.is_done(CLUSTER_START_STEP)
     }
 
-    fn set_up_machines(&mut self) -> Outcome<NextStep> {
+    fn set_up_machines(&mut self) -> CliResult<NextStep> {
         let setup = self.setup;
         let output = self.setup.output;
         if self.has_cluster_started() {
@@ -237,7 +237,7 @@ impl<'r> Installer<'r> {
         self.report(&inspection)
     }
 
-    fn report(&mut self, inspection: &Inspection) -> Outcome<NextStep> {
+    fn report(&mut self, inspection: &Inspection) -> CliResult<NextStep> {
         let setup = self.setup;
         Stage::Done.announce(setup.output);
         let checklist = self.check_readiness(inspection)?;
@@ -274,7 +274,7 @@ impl<'r> Installer<'r> {
     }
 
     /// Checks all machines. Before the start, any fault ends the run.
-    fn inspect_machines(&mut self, package: &Package) -> Outcome<Inspection> {
+    fn inspect_machines(&mut self, package: &Package) -> CliResult<Inspection> {
         let output = self.setup.output;
         output.say("checking the machines");
         let card_names = self.setup.answers.page_hosts();
@@ -326,7 +326,7 @@ impl<'r> Installer<'r> {
     }
 
     /// The nodes, then the others. A spare whose name leads nowhere does not exist yet.
-    fn servers(&self) -> Outcome<Vec<Server>> {
+    fn servers(&self) -> CliResult<Vec<Server>> {
         let mut servers = Vec::new();
         for id in self.setup.folder.list(MACHINES) {
             if let Some(host) = read_host(&self.setup.folder, &id)? {
@@ -341,17 +341,17 @@ impl<'r> Installer<'r> {
         Ok(servers)
     }
 
-    fn node_hosts(&self) -> Outcome<Vec<String>> {
+    fn node_hosts(&self) -> CliResult<Vec<String>> {
         let host = |id: &String| {
             read_host(&self.setup.folder, id)?.ok_or_else(|| {
                 let what = format!("`{MACHINES}/{id}` is missing in the election's folder");
-                Failure::usage(what).advise("put it back; setup reads the node's host name there")
+                CliError::usage(what).advise("put it back; setup reads the node's host name there")
             })
         };
         self.hosting.nodes.iter().map(host).collect()
     }
 
-    fn refresh_nodes(&mut self) -> Outcome<()> {
+    fn refresh_nodes(&mut self) -> CliResult<()> {
         let hosts = self.node_hosts()?;
         self.cluster.nodes = hosts.iter().map(|host| format!("{host}:443")).collect();
         self.hosting
@@ -360,7 +360,7 @@ impl<'r> Installer<'r> {
     }
 
     /// Takes the list of nodes from the cluster, in which a node may have been replaced.
-    fn sync_members(&mut self) -> Outcome<()> {
+    fn sync_members(&mut self) -> CliResult<()> {
         // A node that was just added gets its vote within seconds.
         let is_changing = |leader: RespondingNode<'_>| {
             let mut members = leader.status.members.iter();
@@ -394,7 +394,7 @@ impl<'r> Installer<'r> {
     }
 
     /// Compares the log with the checkpoint on this computer, which no restore of the machines brings back.
-    fn compare_log(&self) -> Outcome<String> {
+    fn compare_log(&self) -> CliResult<String> {
         let comparison = block_on(async {
             let connections = self.cluster.network()?.connect()?;
             let folder = self.setup.folder.path("checkpoints");
@@ -408,7 +408,7 @@ impl<'r> Installer<'r> {
             Comparison::Unknown(why) => Ok(format!(
                 "The log was not compared with this computer's checkpoint: {why}."
             )),
-            Comparison::Differs(difference) => Err(Failure::invalid(
+            Comparison::Differs(difference) => Err(CliError::invalid(
                 "the log has lost entries that this computer has seen",
             )
             .why(difference)
@@ -417,9 +417,9 @@ impl<'r> Installer<'r> {
     }
 }
 
-fn expect_no_faults(what: &str, faults: Vec<String>) -> Outcome<()> {
+fn expect_no_faults(what: &str, faults: Vec<String>) -> CliResult<()> {
     if faults.is_empty() {
         return Ok(());
     }
-    Err(Failure::new(Exit::Unhealthy, what).why_each(faults))
+    Err(CliError::new(Exit::Unhealthy, what).why_each(faults))
 }

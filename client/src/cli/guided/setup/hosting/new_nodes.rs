@@ -13,7 +13,7 @@ use crate::cli::guided::setup::machines::{LogKey, Machine, parse_passphrase};
 use crate::cli::guided::setup::manifest::plan_text;
 use crate::cli::guided::setup::next_step::{NextStep, Stage, THIS_COMPUTER};
 use crate::cli::guided::step::Step;
-use crate::cli::shared::{Exit, Failure, OrFail, Outcome, trust};
+use crate::cli::shared::{CliError, CliResult, Exit, OrFail, trust};
 
 /// The folders of the nodes that no longer take part.
 const RETIRED_FOLDER: &str = "retired";
@@ -22,7 +22,7 @@ const RETIRED_FOLDER: &str = "retired";
 const RECOVERY_FOLDER: &str = "recovery";
 
 impl Installer<'_> {
-    pub(super) fn add_node(&mut self, host: &str) -> Outcome<NextStep> {
+    pub(super) fn add_node(&mut self, host: &str) -> CliResult<NextStep> {
         let folder = &self.setup.folder;
         self.sync_members()?;
         self.cluster.fetch_bundle(self.setup.output)?;
@@ -46,7 +46,7 @@ impl Installer<'_> {
         Ok(next_step(state, "Replace a lost node"))
     }
 
-    pub(super) fn recover(&mut self, log_copy: &Path) -> Outcome<NextStep> {
+    pub(super) fn recover(&mut self, log_copy: &Path) -> CliResult<NextStep> {
         let setup = self.setup;
         let folder = &self.setup.folder;
         let view = self.cluster.wait_for_view(|_| true)?;
@@ -56,7 +56,7 @@ impl Installer<'_> {
                 "the cluster still has a leader, {}; nothing was changed",
                 leader.status.node
             );
-            return Err(Failure::usage(what).advise(
+            return Err(CliError::usage(what).advise(
                 "replace single nodes instead; if the log itself is lost, stop all nodes first",
             ));
         }
@@ -108,7 +108,7 @@ impl Installer<'_> {
     }
 
     /// The lines of `machines.txt` for the version in force. A replacement leaves the file as it was.
-    fn current_lines(&self) -> Outcome<String> {
+    fn current_lines(&self) -> CliResult<String> {
         let folder = &self.setup.folder;
         let election = trust::open_at(&folder.path("bundle"), None)?.election;
         let manifest = election.latest().manifest();
@@ -129,7 +129,7 @@ impl Installer<'_> {
     }
 
     /// Moves a node's folder aside, so that it is not installed again.
-    pub(super) fn retire(&self, id: &str) -> Outcome<()> {
+    pub(super) fn retire(&self, id: &str) -> CliResult<()> {
         let folder = &self.setup.folder;
         Folder::at(folder.path(RETIRED_FOLDER)).create()?;
         let [from, to] = [MACHINES, RETIRED_FOLDER].map(|name| folder.path(name).join(id));
@@ -147,7 +147,7 @@ impl Installer<'_> {
     }
 }
 
-fn expect_best_copy(log_copy: &Path, survivors: &View) -> Outcome<()> {
+fn expect_best_copy(log_copy: &Path, survivors: &View) -> CliResult<()> {
     let copied = u64::try_from(read_leaves(log_copy)?.len()).unwrap_or(u64::MAX);
     let Some(better) = survivors.statuses().find(|it| it.checkpoint_size > copied) else {
         return Ok(());
@@ -156,7 +156,7 @@ fn expect_best_copy(log_copy: &Path, survivors: &View) -> Outcome<()> {
     let size = better.checkpoint_size;
     let what =
         format!("{node} still has {size} leaves, and the copy only {copied}; nothing was changed");
-    Err(Failure::usage(what).advise(
+    Err(CliError::usage(what).advise(
         "run setup without --recover, and unpack the backup that it names; to give up that node's log, stop the node",
     ))
 }

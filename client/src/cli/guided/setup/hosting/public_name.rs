@@ -8,7 +8,7 @@ use super::dns::{DnsName, public_name_faults};
 use super::inspection::Inspection;
 use crate::cli::block_on;
 use crate::cli::guided::setup::answers::host_of;
-use crate::cli::shared::Outcome;
+use crate::cli::shared::CliResult;
 
 /// Nodes and caches both serve it, also under an embargo.
 const TOTALS_PATH: &str = "/v1/page/totals";
@@ -17,7 +17,7 @@ const REFUSAL_SCRIPT: &str = "sed -n 's/^The authority says: //p' /var/log/tally
 
 impl Installer<'_> {
     /// The faults, or a sentence that says where the address works.
-    pub(super) fn check_public_name(&self, inspection: &Inspection) -> Outcome<Vec<String>> {
+    pub(super) fn check_public_name(&self, inspection: &Inspection) -> CliResult<Vec<String>> {
         let address = self.setup.answers.readers.as_deref().unwrap_or_default();
         let (Some(host), Ok(site)) = (host_of(address), address.parse::<Site>()) else {
             let advice = "The public has no address that survives the loss of a machine. Add one with --readers URL.";

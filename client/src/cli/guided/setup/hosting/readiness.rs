@@ -15,7 +15,7 @@ use crate::cli::block_on;
 use crate::cli::guided::setup::questions::{ask_or_parse, opening_time};
 use crate::cli::guided::step::Step;
 use crate::cli::shared::installed_docs::with_doc_paths;
-use crate::cli::shared::{Outcome, warn};
+use crate::cli::shared::{CliResult, warn};
 
 /// The canary needs two reports, a minute apart.
 const STARTUP_TIMEOUT: Duration = Duration::from_secs(150);
@@ -47,7 +47,7 @@ impl Watcher<'_> {
 }
 
 impl Installer<'_> {
-    pub(super) fn check_readiness(&mut self, inspection: &Inspection) -> Outcome<Readiness> {
+    pub(super) fn check_readiness(&mut self, inspection: &Inspection) -> CliResult<Readiness> {
         let server_of = |host: &String| inspection.servers.iter().find(|it| it.name.text == *host);
         let watchers = self.hosting.watchers.iter().filter_map(server_of);
         let watchers: Vec<Watcher<'_>> = watchers
@@ -76,7 +76,7 @@ impl Installer<'_> {
     }
 
     /// From the eve on, a PDF of cards is a fault: a person who copies it can sign with every card in it.
-    fn cards_on_disk(&self) -> Outcome<Option<Check>> {
+    fn cards_on_disk(&self) -> CliResult<Option<Check>> {
         let files = self.setup.card_files();
         let files: Vec<String> = files.map(|file| self.setup.folder.quoted(file)).collect();
         let is_fault = !files.is_empty() && self.is_eve()?;
@@ -86,7 +86,7 @@ impl Installer<'_> {
         Ok(is_fault.then(|| Check::missing(Topic::Chairs, message, remedy)))
     }
 
-    fn is_eve(&self) -> Outcome<bool> {
+    fn is_eve(&self) -> CliResult<bool> {
         let (opens, _) = opening_time(&self.setup.answers)?;
         let now = SystemClock::start().unix();
         Ok(opens.get().saturating_sub(now.get()) <= EVE_SECONDS)
@@ -100,7 +100,7 @@ impl Installer<'_> {
     }
 
     /// Outside headquarters' networks the nodes show their own items only to an administrator.
-    fn signed_doctor_step(&self) -> Outcome<Step> {
+    fn signed_doctor_step(&self) -> CliResult<Step> {
         if self.hosting.desk_networks.is_empty() {
             return Ok(self.doctor_step());
         }
@@ -111,7 +111,7 @@ impl Installer<'_> {
     }
 
     /// The checklist, in which every watcher must pass. `doctor` asks the first.
-    fn checklist(&self, watchers: &[Watcher<'_>], doctor: Step) -> Outcome<Readiness> {
+    fn checklist(&self, watchers: &[Watcher<'_>], doctor: Step) -> CliResult<Readiness> {
         let Some((first_host, other_hosts)) = watchers.split_first() else {
             return self.run_doctor(doctor);
         };
@@ -135,7 +135,7 @@ impl Installer<'_> {
         Ok(readiness)
     }
 
-    fn run_doctor(&self, doctor: Step) -> Outcome<Readiness> {
+    fn run_doctor(&self, doctor: Step) -> CliResult<Readiness> {
         let doctor = doctor.into_doctor()?;
         let (_, readiness) = block_on(Box::pin(doctor.readiness(self.setup.output)))?;
         Ok(readiness)
@@ -145,7 +145,7 @@ impl Installer<'_> {
         &self,
         watchers: &[Watcher<'_>],
         mut readiness: Readiness,
-    ) -> Outcome<Readiness> {
+    ) -> CliResult<Readiness> {
         let is_starting = |readiness: &Readiness| {
             let topics = [Topic::Phones, Topic::Canary, Topic::Alerts];
             topics
@@ -173,7 +173,7 @@ impl Installer<'_> {
         }
     }
 
-    fn test_alerts(&mut self, watchers: &[Watcher<'_>]) -> Outcome<()> {
+    fn test_alerts(&mut self, watchers: &[Watcher<'_>]) -> CliResult<()> {
         let output = self.setup.output;
         let destination = self.alerts_destination_text();
         output.say(&format!("{destination}. Warn the person on call."));
@@ -196,7 +196,7 @@ impl Installer<'_> {
         Ok(())
     }
 
-    fn ask_for_code(&mut self, watcher: &Watcher<'_>) -> Outcome<()> {
+    fn ask_for_code(&mut self, watcher: &Watcher<'_>) -> CliResult<()> {
         let question = format!(
             "The code in the test alert from {}, six digits (leave empty if none came)",
             watcher.label
@@ -218,7 +218,7 @@ impl Installer<'_> {
         Ok(())
     }
 
-    fn offer_freeze(&self) -> Outcome<()> {
+    fn offer_freeze(&self) -> CliResult<()> {
         let setup = self.setup;
         let question = "Freeze the build, so that no update changes the nodes before the night?";
         if !self.is_eve()?

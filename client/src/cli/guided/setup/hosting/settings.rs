@@ -11,7 +11,7 @@ use serde::{Deserialize, Serialize};
 
 use crate::cli::administrator::node::install::{parse_host, parse_network};
 use crate::cli::guided::folder::Folder;
-use crate::cli::shared::{Exit, Failure, OrFail, Outcome, Output, file_io};
+use crate::cli::shared::{CliError, CliResult, Exit, OrFail, Output, file_io};
 
 pub(in crate::cli::guided::setup) const HOSTING_FILE: &str = "hosting.toml";
 
@@ -93,11 +93,11 @@ impl HostingSettings {
     }
 
     /// Replaces earlier answers by the options of this run.
-    pub(super) fn update(&mut self, options: &HostingOptions) -> Outcome<()> {
+    pub(super) fn update(&mut self, options: &HostingOptions) -> CliResult<()> {
         if !options.desk_networks.is_empty() && options.desk_networks != self.desk_networks {
             if !self.installed.is_empty() {
                 let what = "the nodes have their networks already; nothing was changed";
-                return Err(Failure::usage(what).advise(
+                return Err(CliError::usage(what).advise(
                     "change `desks.networks` in each node's node.toml, and restart the nodes",
                 ));
             }
@@ -147,7 +147,7 @@ impl Package {
         file_option: Option<&Path>,
         folder: &Folder,
         output: Output,
-    ) -> Outcome<Self> {
+    ) -> CliResult<Self> {
         let names = Folder::at(".").list("").into_iter();
         let local_packages = names.filter(|it| {
             it.starts_with("tally_") && Path::new(it).extension() == Some("deb".as_ref())
@@ -176,7 +176,7 @@ impl Package {
                     .map(|()| package)
             }
             None if folder.has(PACKAGE) => Self::read(&folder.path(PACKAGE)),
-            None => Err(Failure::usage("Tally's Debian package is missing")
+            None => Err(CliError::usage("Tally's Debian package is missing")
                 .advise("put it into the current folder, or give --package FILE")),
         }
     }
@@ -191,7 +191,7 @@ impl Package {
         comparison.is_ok_and(|it| it.success())
     }
 
-    fn read(file: &Path) -> Outcome<Self> {
+    fn read(file: &Path) -> CliResult<Self> {
         let message = format!("`{}` is not Tally's Debian package", file.display());
         let fields = "--showformat=${Package} ${Version} ${Architecture} ${Depends}";
         let result = Command::new("dpkg-deb")
@@ -208,7 +208,7 @@ impl Package {
                 depends: depends.to_owned(),
             }),
             _ => {
-                Err(Failure::usage(message)
+                Err(CliError::usage(message)
                     .why_each(String::from_utf8_lossy(&result.stderr).lines()))
             }
         }
