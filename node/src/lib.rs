@@ -128,7 +128,6 @@ pub(crate) struct Core {
     pub(crate) seen_orders: SeenOrders,
     /// Commands that wait to be proposed.
     pub(crate) next_batch: NextBatch,
-    /// Callers that wait for a receipt.
     pub(crate) awaited_receipts: AwaitedReceipts,
     pub(crate) recent_answers: RecentAnswers,
     pub(crate) self_tester: SelfTester,

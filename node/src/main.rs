@@ -66,7 +66,6 @@ const BASE_LOG_FILTER: &str = "openraft=error";
 /// Threads that serve calls. Small machines have two cores, and each thread costs memory.
 const WORKER_THREADS: usize = 2;
 
-/// Threads for reads of the database.
 const READER_THREADS: usize = 16;
 
 /// How long the last threads may take to end. The process waits for them: a thread that still reads the database

@@ -38,7 +38,6 @@ pub struct EmbargoNotice {
 }
 
 impl EmbargoNotice {
-    /// The notice in an answer, if it has one.
     pub fn from_headers(headers: &HeaderMap) -> Option<Self> {
         let [expected, election, genesis, time, leaf] =
             HEADERS.map(|name| headers.get(name)?.to_str().ok());

@@ -20,7 +20,6 @@ pub(crate) const fn is_zero(number: &u64) -> bool {
     *number == 0
 }
 
-/// Serializes a note as text.
 pub(crate) fn text<S: Serializer>(bytes: &Bytes, serializer: S) -> Result<S::Ok, S::Error> {
     serializer.serialize_str(&String::from_utf8_lossy(bytes))
 }
@@ -56,7 +55,6 @@ impl ReceiptJson {
     /// The value of `format`.
     pub const FORMAT: &'static str = "precinct-tally/receipt/v1";
 
-    /// Converts a receipt to this form.
     pub fn new(receipt: &UnverifiedReceipt, level: ReceiptLevel) -> Self {
         let hashes = &receipt.proof().hashes;
         Self {

@@ -47,7 +47,6 @@ pub fn is_near(leader: &NodeStatus, member: &Member) -> bool {
     answers(leader, member) && behind(leader, member).is_some_and(|entries| entries <= NEAR)
 }
 
-/// Whether a majority of these members answers the leader.
 pub fn majority_answers(leader: &NodeStatus, voters: &BTreeSet<u64>) -> bool {
     let members = leader.members.iter();
     let answering = members.filter(|it| voters.contains(&it.ordinal) && answers(leader, it));

@@ -175,7 +175,6 @@ pub fn run(arguments: impl IntoIterator<Item = OsString>) -> ExitCode {
     }
 }
 
-/// All commands with their flags.
 fn command() -> clap::Command {
     shared::expected_election::add_flag(Cli::command())
 }

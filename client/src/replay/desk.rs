@@ -11,15 +11,12 @@ use tlog::{LeafHash, LeafIndex, SignedNote, SignerKey, UnixSeconds};
 
 use super::{Error, Keys};
 
-/// A note that was signed and applied.
 #[derive(Debug, Clone)]
 pub struct AppliedNote {
     /// A few words that describe it.
     pub what: &'static str,
-    /// The unit it is about, if it is about one.
     pub unit: Option<UnitId>,
     pub note: SignedNote,
-    /// The result of recording it.
     pub outcome: Outcome,
 }
 
@@ -124,7 +121,6 @@ impl<'a> Desk<'a> {
         Ok(outcome)
     }
 
-    /// The hash and the sequence number of the unit's head.
     pub fn head(&self, unit: &UnitId) -> Result<Option<(LeafHash, u64)>, Error> {
         let current_report = self.view().head(unit)?;
         Ok(current_report.map(|report| (report.hash, report.seq)))

@@ -16,7 +16,6 @@ use super::Error;
 #[derive(Debug)]
 pub struct Keys {
     pub election: ElectionId,
-    /// Hash of its first manifest.
     pub genesis: Hash,
     people: BTreeMap<Role, Vec<SignerKey>>,
     units: BTreeMap<UnitId, UnitKeys>,

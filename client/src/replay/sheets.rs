@@ -42,7 +42,6 @@ pub(super) fn with_extra_voter(sheet: &Worksheet) -> Worksheet {
     sheet.clone().with(cells)
 }
 
-/// A photograph of a unit's sheet.
 pub(super) fn photo(unit: &UnitId) -> Option<Evidence> {
     Some(Evidence {
         hash: sha256(format!("photograph of the sheet of {unit}").as_bytes()),

@@ -31,7 +31,6 @@ pub struct Start<'s> {
     pub connections: &'s Connections,
     /// The manifest versions and their files.
     pub bundle: &'s Bundle,
-    /// The election that the bundle describes.
     pub election: &'s Election,
     /// An administrator's key, which signs the order that names the first members.
     pub key: &'s SignerKey,
@@ -130,7 +129,6 @@ impl Start<'_> {
     }
 }
 
-/// The first version alone, with its files.
 fn first_version(bundle: &Bundle, manifest: &Manifest) -> Bundle {
     let is_first = |bundled: &&BundledManifest| bundled.note.text_hash() == manifest.genesis();
     let named_files = manifest.named_files();

@@ -26,13 +26,11 @@ const PLACEHOLDER: &str = "[a secret was here]";
 /// Redacts several texts in the same way.
 #[derive(Debug, Default)]
 pub struct Redaction {
-    /// The addresses of the nodes, which are public.
     public_addresses: BTreeSet<IpAddr>,
     aliases: BTreeMap<IpAddr, usize>,
 }
 
 impl Redaction {
-    /// A redaction that keeps these addresses.
     pub fn except(public_addresses: BTreeSet<IpAddr>) -> Self {
         Self {
             public_addresses,

@@ -115,7 +115,6 @@ macro_rules! columns {
                 cell.map_or_else($count::default, |(_, count)| *count)
             }
 
-            /// The sum of the column.
             pub fn total(&self) -> $count {
                 $count::sum(self.0.iter().map(|(_, count)| *count))
             }

@@ -47,7 +47,6 @@ macro_rules! counts {
                 Self(sum)
             }
 
-            /// Reads a written count, see [`parse_number`].
             pub fn parse(text: &str) -> Option<Self> {
                 parse_number(text).map(Self)
             }

@@ -149,7 +149,6 @@ pub struct Difference {
     pub cell: Cell,
     /// The head's figure.
     pub head: u64,
-    /// The other record's figure.
     pub other: u64,
 }
 
@@ -253,7 +252,6 @@ impl Finding {
         Self::new(FindingCode::HeldByReview, Vec::new(), String::from(reason))
     }
 
-    /// The report was recorded after the close.
     pub fn late_report(leaf: u64, close: u64) -> Self {
         let detail = alloc::format!("recorded as leaf {leaf}, the close is leaf {close}");
         Self::new(FindingCode::LateReport, Vec::new(), detail)

@@ -24,7 +24,6 @@ use shares::Shares;
 /// The result of applying the rules to a sheet.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum Award {
-    /// Every delegate is given to a group.
     Settled {
         /// Delegates by group; a group that is not listed gets none.
         by: BTreeMap<GroupId, Delegates>,
@@ -67,7 +66,6 @@ pub fn delegates_to_elect(rules: &Rules, unit: &Unit, attendees: People) -> Dele
     }
 }
 
-/// The award the rules give for this sheet.
 pub fn award(rules: &Rules, unit: &Unit, worksheet: &Worksheet) -> Award {
     let counts = Alignments::of(rules, worksheet);
     settled_award(rules, unit, &counts, &mut StepLog::discarding())
@@ -114,7 +112,6 @@ impl Award {
 }
 
 impl TieToBreak {
-    /// An award that is left with this tie.
     fn open_award(
         kind: TieKind,
         groups: Vec<GroupId>,

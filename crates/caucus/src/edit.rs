@@ -33,7 +33,6 @@ pub enum EditSubject {
     /// A group's name. With the row of a contest, that contest's name.
     #[display("candidate {_0}")]
     Group(GroupId),
-    /// Headquarters' telephone number.
     #[display("the telephone number")]
     Telephone,
     #[display("the title")]

@@ -24,7 +24,6 @@ crate::words! {
     }
 }
 
-/// One finding about one sheet.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Finding {
     pub code: FindingCode,

@@ -56,7 +56,6 @@ fn part_findings(unit: &Unit, part: &Rules, sheet: &Worksheet) -> Vec<Finding> {
     findings.collect()
 }
 
-/// The findings about the arithmetic of an award.
 fn award_findings(unit: &Unit, rules: &Rules, counts: &Alignments) -> Vec<Finding> {
     let planned = delegates_to_elect(rules, unit, counts.attendees);
     let computed_award = award_before_ties(rules, unit, counts);

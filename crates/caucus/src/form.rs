@@ -45,7 +45,6 @@ pub struct Check {
 }
 
 crate::words! {
-    /// The effect of a failed check.
     pub Weight {
         /// The unit comes under review.
         Must "must",
@@ -136,7 +135,6 @@ impl Form {
         self.column(ColumnId::ATTENDEES).is_none()
     }
 
-    /// The names of a sum's columns, for people.
     pub(crate) fn names(&self, sum: &Sum) -> String {
         let columns = sum.columns().filter_map(|id| self.column(id));
         let names: Vec<&str> = columns.map(|column| column.name.as_str()).collect();

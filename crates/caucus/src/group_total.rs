@@ -48,7 +48,6 @@ impl Rules {
         numbers.take(self.form().room().len()).collect()
     }
 
-    /// The result that ranks a group with these numbers.
     pub(crate) fn result_of(&self, numbers: &[u64]) -> Delegates {
         let columns = self.form().columns().iter().zip(numbers);
         let counts =

@@ -109,12 +109,10 @@ macro_rules! tokens {
         pub struct $name(Token);
 
         impl $name {
-            /// Reads a token; anything else is [`BadToken`].
             pub fn parse(text: &str) -> Result<Self, BadToken> {
                 Token::parse(text).map(Self).ok_or_else(|| BadToken::new(text))
             }
 
-            /// The token as it was read.
             pub fn as_str(&self) -> &str {
                 self.0.as_str()
             }

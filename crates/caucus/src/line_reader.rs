@@ -59,12 +59,10 @@ impl<'a> Lines<'a> {
         })
     }
 
-    /// The number of the line that comes next.
     pub(crate) const fn number(&self) -> u32 {
         self.number
     }
 
-    /// An error at the line that comes next.
     pub(crate) fn error(&self, what: impl Into<String>) -> LineError {
         LineError::new(self.number, what)
     }
@@ -89,7 +87,6 @@ impl<'a> Lines<'a> {
         self.next
     }
 
-    /// Takes the next line.
     pub(crate) fn advance(&mut self) {
         self.next = self.rest.next();
         self.number = self.number.saturating_add(1);

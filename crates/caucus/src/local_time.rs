@@ -7,7 +7,6 @@ use alloc::string::{String, ToString};
 pub struct LocalTime(String);
 
 impl LocalTime {
-    /// Reads a time of this form.
     pub fn parse(text: &str) -> Option<Self> {
         let pattern = "dddd-dd-ddTdd:dd*dd:dd".bytes();
         let fits = |(byte, pattern): (u8, u8)| match pattern {

@@ -21,7 +21,6 @@ use crate::sde::Score;
 /// The votes or equivalents of each group in one area.
 pub(crate) type Votes = BTreeMap<GroupId, Score>;
 
-/// The seats of each group in each allocation.
 pub(crate) type SeatsByAllocation = Vec<BTreeMap<GroupId, Delegates>>;
 
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -55,7 +54,6 @@ pub enum OpenSeats {
     Tied {
         /// The groups, ascending.
         groups: Vec<GroupId>,
-        /// The seats left for them.
         seats: Delegates,
     },
     /// No group has the required share, so all seats are open.
@@ -89,7 +87,6 @@ impl Allocation {
         self.by.get(group).copied().unwrap_or_default()
     }
 
-    /// The seats that no group has.
     pub const fn open_seats(&self) -> Delegates {
         match self.open {
             OpenSeats::None => Delegates::ZERO,

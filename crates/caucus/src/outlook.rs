@@ -66,7 +66,6 @@ pub enum OpenReason {
     Unpublished,
     /// It is under review, or its figures cannot be right.
     UnderReview,
-    /// A dispute has no answer.
     Disputed,
     /// A signed record has other figures, and no reviewer has settled it.
     Contradicted,
@@ -95,7 +94,6 @@ impl OpenReason {
 
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord)]
 pub enum OutlookArea {
-    /// The whole contest.
     Statewide,
     /// A district's precincts and pools.
     District(DistrictId),
@@ -232,7 +230,6 @@ fn reported_totals(
 }
 
 impl OpenSizes {
-    /// The sum of all reasons.
     pub fn total(&self) -> Score {
         let sizes = [&self.held, &self.disputed, &self.silent, &self.chance];
         sizes.into_iter().cloned().sum()

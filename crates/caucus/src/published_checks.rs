@@ -41,13 +41,9 @@ pub type PublishedRow = BTreeMap<GroupId, PublishedFigure>;
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum PublishedSite {
     /// The worth follows from the people counted.
-    AsCounted {
-        /// Delegates by group.
-        given: Reported,
-    },
+    AsCounted { given: Reported },
     /// The worth follows from an earlier attendance of its pool, not from the current one.
     Stale {
-        /// Delegates by group.
         given: Reported,
         /// The earlier attendance of the pool.
         pool_attendees: People,
@@ -56,7 +52,6 @@ pub enum PublishedSite {
     },
     /// The worth follows from another attendance than the first alignment's total.
     OtherAttendance {
-        /// Delegates by group.
         given: Reported,
         /// The attendance that it follows from. If there are several, this is the nearest one with the right sum of
         /// delegates, or else the nearest one.

@@ -44,7 +44,6 @@ pub struct VotesNeeded {
     pub base: u64,
 }
 
-/// One group in a ranking.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Line {
     pub group: GroupId,
@@ -91,7 +90,6 @@ crate::words! {
 pub struct Winners {
     /// Who has a seat that nothing below puts in question.
     pub elected: BTreeSet<GroupId>,
-    /// Who is tied for a seat.
     pub tied: BTreeSet<GroupId>,
     /// Who would be elected, but has withdrawn.
     pub withdrawn: BTreeSet<GroupId>,
@@ -290,7 +288,6 @@ impl Ranking {
         &self.lines
     }
 
-    /// The lines that can lead.
     pub fn candidates(&self) -> &[Line] {
         take_prefix(&self.lines, |line| line.seat != Seat::Never)
     }
@@ -321,7 +318,6 @@ impl Ranking {
         self.method
     }
 
-    /// The threshold in votes, if there is one.
     pub fn threshold(&self) -> Option<VotesNeeded> {
         let base = self.base.net();
         let threshold = self.method.needs()?;

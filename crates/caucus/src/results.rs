@@ -43,7 +43,6 @@ impl ResultRow {
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Results {
     pub basis: Basis,
-    /// The whole contest.
     pub statewide: Vec<ResultRow>,
     /// By district: its precincts and the pools that count for it, only those with a counted unit.
     pub districts: BTreeMap<DistrictId, Vec<ResultRow>>,

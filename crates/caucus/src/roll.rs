@@ -34,7 +34,6 @@ pub struct Roll {
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct RollEntry {
     pub unit: UnitId,
-    /// A key or a voucher.
     pub kind: RollKind,
 }
 

@@ -60,7 +60,6 @@ pub enum CountyWorth {
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Unit {
     pub id: UnitId,
-    /// Precinct or satellite.
     pub kind: Kind,
     pub name: String,
 }
@@ -278,7 +277,6 @@ impl Roster {
         self.units().filter(|unit| !self.is_test_line(unit))
     }
 
-    /// Whether a unit is in a [test county](Self::is_test_county).
     pub fn is_test_line(&self, unit: &Unit) -> bool {
         let county = unit.section().and_then(|id| self.section(id));
         county.is_some_and(|it| self.is_test_county(it))

@@ -90,7 +90,6 @@ impl Rules {
         self.telephone.as_ref()
     }
 
-    /// When the first results are expected.
     pub const fn first_results(&self) -> Option<&LocalTime> {
         self.first_results.as_ref()
     }
@@ -275,7 +274,6 @@ impl Rules {
         self.national.as_ref()
     }
 
-    /// How the threshold is rounded.
     pub fn rounding(&self) -> Rounding {
         self.award().map_or(Rounding::Up, |award| award.rounding)
     }

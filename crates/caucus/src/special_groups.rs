@@ -45,7 +45,6 @@ impl GroupId {
 }
 
 impl Rules {
-    /// Whether this line of a count can lead.
     pub fn can_lead(&self, id: &GroupId) -> bool {
         id.can_lead() && self.line_kind(id) == LineKind::Candidate
     }

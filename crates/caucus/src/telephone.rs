@@ -10,7 +10,6 @@ impl Telephone {
     /// The longest number in bytes, including the characters between its digits.
     const MAX_BYTES: usize = 32;
 
-    /// Reads a number.
     pub fn parse(text: &str) -> Option<Self> {
         let digits = text.bytes().filter(u8::is_ascii_digit).count();
         let is_allowed = |byte: u8| byte.is_ascii_digit() || b" +()-./".contains(&byte);
@@ -22,7 +21,6 @@ impl Telephone {
         valid.then(|| Self(text.to_string()))
     }
 
-    /// The number as it was written.
     pub fn as_str(&self) -> &str {
         &self.0
     }

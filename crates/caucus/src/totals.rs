@@ -33,7 +33,6 @@ pub struct CountyTotal {
 /// The sums of one pool's satellites. A pool without a counted site has none.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub struct PoolTotal {
-    /// Sites counted.
     pub units: u64,
     /// Attendance of all sites counted. Before the worth is computed, it must be set to that of the whole pool.
     pub attendees: People,
@@ -46,7 +45,6 @@ pub struct PoolTotal {
 /// The sites of a pool that elect the same number of delegates. There is no entry without a site.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub struct PoolWeight {
-    /// Sites counted.
     pub units: u64,
     /// By group, in the order of the rules: the sum over the sites of attendance times delegates.
     pub groups: Vec<u128>,

@@ -57,7 +57,6 @@ fn share_of(attendees: People, share: Share, rounding: Rounding) -> People {
 }
 
 impl Threshold {
-    /// Whether a group of this size is viable.
     pub fn viability(self, size: People) -> Viability {
         match self {
             Self::AtLeast { people, .. } if size >= people => Viability::Viable,

@@ -30,7 +30,6 @@ pub struct Worksheet<N = u64> {
 /// A sheet as typed. Any cell may be missing, and any name may be wrong.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub struct RawWorksheet {
-    /// The unit that the sheet names.
     pub unit: String,
     /// Numbers of the whole room, by column.
     pub room: RawRow,
@@ -51,7 +50,6 @@ pub struct RawTie {
     pub groups: Vec<String>,
     /// Who won the delegate, lost it, or must realign.
     pub settled_for: String,
-    /// How it was played.
     pub by: Chance,
 }
 

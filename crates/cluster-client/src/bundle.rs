@@ -101,7 +101,6 @@ pub fn file_name(file_kind: &str, version: u64) -> String {
     }
 }
 
-/// The name for the receipt of the amendment at this leaf.
 pub fn amendment_name(leaf: LeafIndex) -> String {
     format!("amend-{leaf}.receipt")
 }

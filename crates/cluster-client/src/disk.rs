@@ -12,7 +12,6 @@ use std::path::{Path, PathBuf};
 pub trait Disk {
     /// Names of all files, in no particular order.
     fn list(&self) -> io::Result<Vec<String>>;
-    /// All bytes of one file.
     fn read(&self, name: &str) -> io::Result<Vec<u8>>;
     /// Writes a file that did not exist. It may be torn or missing after a power cut.
     fn create(&self, name: &str, bytes: &[u8]) -> io::Result<()>;
@@ -52,7 +51,6 @@ pub fn read_if_any(disk: &impl Disk, name: &str) -> io::Result<Option<Vec<u8>>> 
     }
 }
 
-/// A directory of the file system.
 #[derive(Debug, Clone)]
 pub struct Directory {
     path: PathBuf,

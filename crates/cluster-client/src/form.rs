@@ -67,7 +67,6 @@ pub fn was_receipt(bytes: &[u8]) -> bool {
         || text.trim_start().starts_with("PT1:")
 }
 
-/// The JSON form, on one line.
 pub fn to_json(receipt: &UnverifiedReceipt, level: ReceiptLevel) -> String {
     serde_json::to_string(&ReceiptJson::new(receipt, level)).unwrap_or_default()
 }

@@ -7,7 +7,6 @@
 use files::keyfile;
 use tlog::sha256;
 
-/// A source of random bytes.
 pub trait Random {
     fn fill(&mut self, bytes: &mut [u8]);
 

@@ -40,7 +40,6 @@ pub enum Event {
     },
 }
 
-/// How a step has ended.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct StepResult {
     pub number: usize,
@@ -48,7 +47,6 @@ pub struct StepResult {
     pub action: String,
     /// The time from the first attempt to the answer.
     pub took_ms: u64,
-    /// The leaf that its receipt names.
     pub leaf: Option<u64>,
     /// Why the nodes refused it.
     pub refusal: Option<String>,

@@ -22,7 +22,6 @@ pub struct Plan {
 pub struct UnitPlan {
     #[serde(with = "json::unit")]
     pub unit: Unit,
-    /// The true sheet.
     #[serde(with = "json::sheet")]
     pub paper: Worksheet,
     /// When the chair reports, in milliseconds from the start.
@@ -42,7 +41,6 @@ pub struct UnitPlan {
 pub enum Channel {
     /// She signs and sends a report.
     Page {
-        /// The figures that she types.
         #[serde(with = "json::sheet")]
         typed: Worksheet,
         /// Whether the secretary enters the true sheet afterwards.
@@ -50,13 +48,10 @@ pub enum Channel {
     },
     /// She sends only a photograph.
     Photograph,
-    /// She asks to be called.
     Call,
-    /// She sends nothing.
     Nothing,
 }
 
-/// A kind of planted mistake.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Mistake {
@@ -105,7 +100,6 @@ pub struct Photograph {
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub struct Player {
     pub name: String,
-    /// The telephone number.
     pub phone: String,
 }
 

@@ -12,9 +12,7 @@ const FREQUENCIES: [u64; 6] = [20, 4, 1, 1, 2, 2];
 /// How many units cause work at headquarters. No unit is in two of these counts.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Workload {
-    /// Units with a planted mistake.
     pub mistakes: usize,
-    /// Units that ask to be called.
     pub calls: usize,
     /// Units that send only a photograph.
     pub photographs: usize,

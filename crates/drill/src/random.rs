@@ -1,6 +1,5 @@
 //! A repeatable sequence of numbers from a seed: splitmix64. Do not use it for keys of a real election.
 
-/// A sequence of numbers.
 #[derive(Debug, Clone)]
 pub struct Random(u64);
 

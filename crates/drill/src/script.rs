@@ -17,16 +17,13 @@ pub struct Step<'p> {
     pub action: Action<'p>,
 }
 
-/// What a step does.
 #[derive(Debug, Clone, Copy)]
 pub enum Action<'p> {
     /// The chair reports. A later report of the same unit is a correction.
     Report(&'p Worksheet),
-    /// The secretary sends a second entry.
     SecondEntry(&'p Worksheet),
     /// The chair uploads her photographs.
     Photograph,
-    /// The chair asks to be called.
     Call(&'p Player),
     /// The chair should have reported now.
     Silence,

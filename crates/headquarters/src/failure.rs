@@ -4,7 +4,6 @@ use ledger::Fault;
 
 use crate::answer::Refusal;
 
-/// A refusal or a fault.
 #[derive(Debug, derive_more::From)]
 pub(crate) enum CommandError {
     Refused(Refusal),

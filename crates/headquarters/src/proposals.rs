@@ -121,7 +121,6 @@ impl<T: Tables> Headquarters<'_, T> {
 }
 
 impl<T: Tables> Rows<'_, T> {
-    /// Whether the log has this note.
     fn is_recorded(&self, proposal: &Proposal) -> Result<bool, Fault> {
         match Hash::from_hex(&proposal.id) {
             Some(text) => Ok(self.ledger().leaf_by_text(&text)?.is_some()),

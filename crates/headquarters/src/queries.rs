@@ -162,7 +162,6 @@ impl<'a, T: Tables> Headquarters<'a, T> {
         Ok(!self.rows.all(PEOPLE)?.is_empty() || self.rows.get(DELETIONS, "")?.is_some())
     }
 
-    /// The person and session behind this token hash.
     pub fn signed_in(&self, session: &SecretHash) -> Result<Option<(Person, Session)>, Fault> {
         let Some(session) = self.rows.session(session)? else {
             return Ok(None);
@@ -188,7 +187,6 @@ impl<'a, T: Tables> Headquarters<'a, T> {
         Ok(self.rows.get(CARD_KEYS, key)?.is_some())
     }
 
-    /// Whether a registrar has listed this card.
     pub fn knows_card(&self, card: &SecretHash) -> Result<bool, Fault> {
         Ok(self.rows.get(CARDS, card.as_str())?.is_some())
     }
@@ -370,7 +368,6 @@ impl<'a, T: Tables> Headquarters<'a, T> {
         staff.collect()
     }
 
-    /// A decision with the name of the supervisor.
     pub fn decision_view(&self, decision: Option<Decision>) -> Result<Option<DecisionView>, Fault> {
         let Some(Decision { by, at }) = decision else {
             return Ok(None);
@@ -383,7 +380,6 @@ impl<'a, T: Tables> Headquarters<'a, T> {
         }))
     }
 
-    /// Desks that wait for admission.
     pub fn admission_requests(&self) -> Result<Vec<AdmissionRequestView>, Fault> {
         let requests = self.rows.all(ADMISSION_REQUESTS)?.into_iter();
         let waiting = requests.filter(|request| request.is_waiting(self.rows.now));

@@ -176,7 +176,6 @@ pub fn text_to_sign<S: Signable>(payload: &S) -> String {
     text
 }
 
-/// Parses a text, if it is of this kind.
 pub fn parse_signed_text<S: Signable>(text: &str) -> Option<S> {
     read_json::<S, S>(text)
 }

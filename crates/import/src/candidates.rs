@@ -37,7 +37,6 @@ pub fn clean_names(names: &[String]) -> Result<Vec<String>> {
     Ok(names)
 }
 
-/// The rules of an election with several contests.
 pub fn rules_of_contests(
     night: Night,
     contests: &[Contest],

@@ -20,7 +20,6 @@ impl NumberedPerson {
         holder.is_some_and(|holder| !is_same_name(&holder.name, &self.person.name))
     }
 
-    /// Names the card that ends.
     pub fn describe_replaced(&self) -> Option<String> {
         let CardHolder { name, role, .. } = self.replaced_holder.as_ref()?;
         let role = role_name(*role);
@@ -76,7 +75,6 @@ pub fn assign(
     Ok(new_cards)
 }
 
-/// Refuses to give a person's number to another.
 pub fn refuse_takeovers(new_cards: &[NumberedPerson]) -> Result<()> {
     let takeovers = new_cards.iter().filter(|card| card.is_taken_over());
     let takeovers = takeovers.filter_map(NumberedPerson::describe_replaced);

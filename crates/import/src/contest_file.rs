@@ -14,7 +14,6 @@ use crate::table::{check_table, has_several_tabs, problems_error};
 
 pub type ContestsAndSheets = (Vec<Contest>, Sheets);
 
-/// The contests, and the file that lists them.
 #[derive(Debug)]
 pub struct ContestFile<'f> {
     file: &'f Path,

@@ -8,7 +8,6 @@ pub struct ListError {
     pub what: String,
     /// The causes, one in each line.
     pub why: Vec<String>,
-    /// What to do next.
     pub advice: Option<String>,
 }
 

@@ -10,7 +10,6 @@ use crate::error::{ListError, Result};
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum ExpectedFileKind {
-    /// Counties and units.
     Roster,
     Rules,
     /// The public keys that may report for each unit.
@@ -18,7 +17,6 @@ pub enum ExpectedFileKind {
     People,
     /// A folder with published releases.
     Releases,
-    /// A party's list of precincts.
     Precincts,
 }
 
@@ -33,7 +31,6 @@ enum FoundFileKind {
 }
 
 impl ExpectedFileKind {
-    /// Refuses a file of another kind.
     pub fn check(self, path: &Path) -> Result<()> {
         let Some(found) = FoundFileKind::detect(path).filter(|found| !self.accepts(*found)) else {
             return Ok(());

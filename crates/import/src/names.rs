@@ -8,7 +8,6 @@ use print::pdf;
 /// Characters with which a formula begins in spreadsheets.
 const FORMULA_PREFIXES: [char; 5] = ['=', '+', '-', '@', '\t'];
 
-/// Reads the roster of a new election.
 pub fn parse_roster(text: &str) -> Result<Roster, LineError> {
     check_direction(text)?;
     let roster = Roster::parse(text)?;
@@ -18,7 +17,6 @@ pub fn parse_roster(text: &str) -> Result<Roster, LineError> {
     Ok(roster)
 }
 
-/// Reads the rules of a new election.
 pub fn parse_rules(text: &str) -> Result<Rules, LineError> {
     check_direction(text)?;
     let rules = Rules::parse(text)?;

@@ -11,7 +11,6 @@ use crate::error::{ListError, Result};
 use crate::file_kind::ExpectedFileKind;
 use crate::{Warn, names};
 
-/// The highest number of a card.
 pub(crate) const MAX_CARD: u32 = 10_000;
 
 /// What the columns with whole, first and last names may be called.
@@ -28,7 +27,6 @@ pub struct ListedPerson {
     pub number: Option<u32>,
 }
 
-/// A role as the list writes it.
 pub fn role_name(role: Role) -> String {
     format!("{role:?}").to_lowercase()
 }
@@ -109,7 +107,6 @@ pub(crate) fn line_error(line: u64, why: &str) -> ListError {
     ListError::new(what).why([why])
 }
 
-/// Parses a role in English or Spanish.
 fn parse_role(text: &str) -> Option<Role> {
     match text.trim().to_lowercase().as_str() {
         "operator" | "operators" | "operador" | "operadora" => Some(Role::Operator),

@@ -198,7 +198,6 @@ pub fn warn_of_id_changes(
     }
 }
 
-/// Names the precincts of `roster` that `other` lacks.
 fn warn_of_missing(roster: &Roster, other: &Roster, what: &str, warn: Warn) {
     let mut missing: Vec<_> = roster.precincts().collect();
     missing.retain(|unit| other.unit(&unit.id).is_none());

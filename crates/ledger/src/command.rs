@@ -49,21 +49,18 @@ pub enum CommandBody {
 }
 
 impl Command {
-    /// A command that carries a signed note.
     pub fn note(at: UnixMillis, bytes: impl Into<Vec<u8>>) -> Self {
         let bytes = bytes.into();
         let act = CommandBody::Note { bytes };
         Self { at, act }
     }
 
-    /// A command that carries a manifest and its files.
     pub fn manifest(at: UnixMillis, note: impl Into<Vec<u8>>, files: Vec<Vec<u8>>) -> Self {
         let note = note.into();
         let act = CommandBody::Manifest { note, files };
         Self { at, act }
     }
 
-    /// The exact bytes of the note it carries.
     pub fn note_bytes(&self) -> &[u8] {
         match &self.act {
             CommandBody::Note { bytes } => bytes,

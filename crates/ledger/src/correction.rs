@@ -252,7 +252,6 @@ impl CorrectedCells {
         Ok(Self { cells, sheet: next })
     }
 
-    /// The correction that has overruled this cell of the record in the leaf `record`.
     pub(crate) fn overruling(&self, record: LeafIndex, cell: &Cell) -> Option<LeafIndex> {
         self.cells
             .get(cell)

@@ -36,7 +36,6 @@ pub(crate) fn is_in_force<T: Tables>(tables: &T) -> Result<bool, Fault> {
     })
 }
 
-/// Whether the embargo forbids to publish this scope now.
 pub(crate) fn forbids_publish<T: Tables>(tables: &T, scope: &Scope) -> Result<bool, Fault> {
     // The worth of a satellite would reveal the attendance of its whole pool.
     let is_satellite = match scope {

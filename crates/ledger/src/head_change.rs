@@ -27,11 +27,9 @@ pub(crate) enum RivalsToReset {
 pub(crate) struct HeadChange<'c> {
     pub(crate) unit: &'c Unit,
     pub(crate) rules: &'c Rules,
-    /// The unit's status before the change.
     pub(crate) old_status: StatusRow,
     /// The new head; `None` leaves the unit without a report.
     pub(crate) head: Option<HeadRow>,
-    /// The new head's figures, if the caller has them.
     pub(crate) figures: Option<&'c Worksheet>,
     pub(crate) leaf: LeafIndex,
     pub(crate) rivals_to_reset: RivalsToReset,

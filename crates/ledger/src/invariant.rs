@@ -30,7 +30,6 @@ use crate::tables::{Fault, Origin, Table, Tables};
 use crate::totals::{self, HeldUnits};
 use crate::view::View;
 
-/// A violated invariant.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum InvariantError {
     /// A row does not match the other rows.
@@ -98,7 +97,6 @@ pub fn check_results<T: Tables>(tables: &T) -> Result<(), InvariantError> {
     Ok(())
 }
 
-/// Reads all files, and checks that each has its hash.
 fn read_files<T: Tables>(tables: &T) -> Result<BTreeMap<Hash, Vec<u8>>, InvariantError> {
     let files = rows::FILES.all(tables)?.into_iter();
     let files: BTreeMap<_, _> = files.map(|(hash, file)| (hash, file.0)).collect();

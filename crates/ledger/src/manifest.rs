@@ -159,7 +159,6 @@ fn check_node_names<T: Tables>(
 /// The files that a manifest binds, each found and parsed once.
 #[derive(Debug)]
 struct Files {
-    /// The files that the manifest names, by hash.
     by_hash: BTreeMap<Hash, Vec<u8>>,
     roster: Roster,
     roll: Roll,

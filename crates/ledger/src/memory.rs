@@ -29,7 +29,6 @@ impl Memory {
         Self::default()
     }
 
-    /// Writes what a command changes.
     pub fn absorb(&mut self, changes: Changes) {
         for row in changes.rows {
             self.write(row);

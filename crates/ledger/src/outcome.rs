@@ -33,7 +33,6 @@ pub struct Head {
     pub seq: u64,
 }
 
-/// The effect of a recorded note.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Effect {
@@ -91,7 +90,6 @@ impl Effect {
 /// that the client does not know.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum Outcome<R = Refusal> {
-    /// The note is a leaf.
     Recorded {
         effect: Effect,
         leaf: LeafRef,

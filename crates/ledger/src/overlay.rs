@@ -43,7 +43,6 @@ impl<'a, T: Tables> Overlay<'a, T> {
         }
     }
 
-    /// Adds a command's changes.
     pub fn absorb(&mut self, changes: Changes) {
         for row in changes.rows {
             self.set_row(row.table, row.key, row.value);

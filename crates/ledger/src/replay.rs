@@ -66,7 +66,6 @@ fn replay_into<L: AsRef<[u8]>, S: Absorb>(
 
 /// A state that changes can be written to.
 pub trait Absorb: Tables {
-    /// Writes what a command changes.
     fn absorb(&mut self, changes: Changes);
 }
 
@@ -97,7 +96,6 @@ impl<'f, S: Absorb> Replay<'f, S> {
         }
     }
 
-    /// Applies the next leaf.
     pub fn push(&mut self, leaf: &[u8]) -> Result<(), ReplayError> {
         self.push_examined(ExaminedNote::of(leaf, &KnownKeys::none()))
     }
@@ -121,7 +119,6 @@ impl<'f, S: Absorb> Replay<'f, S> {
         Ok(())
     }
 
-    /// The state so far.
     pub const fn state(&self) -> &S {
         &self.state
     }

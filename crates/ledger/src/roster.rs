@@ -19,7 +19,6 @@ use crate::rows::{self, Area, RemovedRow, VoucherRow};
 use crate::tables::{Fault, Table, Tables, corrupt};
 use crate::transaction::Transaction;
 
-/// Applies an amendment.
 pub(crate) fn amend<T: Tables>(
     txn: &mut Transaction<'_, T>,
     act: &AuthenticAct,
@@ -199,7 +198,6 @@ fn require_no_head<T: Tables>(tables: &T, unit: &UnitId) -> Result<(), ApplyErro
     Ok(())
 }
 
-/// Removes a unit from the roster in force.
 fn remove<T: Tables>(
     txn: &mut Transaction<'_, T>,
     unit: &Unit,

@@ -112,7 +112,6 @@ pub(crate) fn compared_entries<T: Tables>(
     entries.into_iter().map(read).collect()
 }
 
-/// The figures of a second entry.
 pub(crate) fn attested_figures<T: Tables>(
     tables: &T,
     index: LeafIndex,

@@ -41,7 +41,6 @@ pub enum Table {
                 self as usize
             }
 
-            /// The table's name, for databases and for people.
             pub const fn name(self) -> &'static str {
                 match self { $(Table::$table => $name,)* }
             }
@@ -143,12 +142,7 @@ pub enum Origin {
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum Fault {
     #[error("read table `{table}`: {what}")]
-    Storage {
-        /// The table that was being read.
-        table: Table,
-        /// The error of the storage.
-        what: String,
-    },
+    Storage { table: Table, what: String },
     /// A row is not in the form that this crate writes.
     #[error("row of table `{table}` is corrupt: {what}")]
     Corrupt { table: Table, what: &'static str },
@@ -166,7 +160,6 @@ pub type Visit<'v> = &'v mut (dyn FnMut(&[u8], &[u8]) -> ControlFlow<()> + 'v);
 /// An adapter must show one consistent state for as long as a call of
 /// [`apply`](crate::apply()) or a [`View`](crate::View) borrows it.
 pub trait Tables {
-    /// The value at `key`, if the row exists.
     fn read(&self, table: Table, key: &[u8]) -> Result<Option<Value>, Fault>;
 
     /// Visits every row whose key begins with `prefix`, in ascending order of keys, until the

@@ -144,7 +144,6 @@ pub(crate) fn first_bytes<const N: usize>(hash: &[u8]) -> [u8; N] {
     core::array::from_fn(|index| hash.get(index).copied().unwrap_or(0))
 }
 
-/// The ten check bits of these bytes.
 fn check_bits(bytes: &[u8]) -> u16 {
     let mut input = Vec::from(&b"precinct-tally/code\0"[..]);
     input.extend_from_slice(bytes);

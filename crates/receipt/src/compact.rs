@@ -59,7 +59,6 @@ pub struct CompactReceipt {
     lines: Vec<CompactLine>,
 }
 
-/// A signature and its signer.
 #[derive(Debug, Clone, PartialEq, Eq)]
 struct CompactLine {
     signer: Signer,

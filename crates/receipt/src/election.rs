@@ -152,7 +152,6 @@ impl Election {
             .find(|recovered| recovered.origin == *origin)
     }
 
-    /// The version whose text has this hash.
     pub fn version_of(&self, hash: &Hash) -> Option<&Version> {
         self.versions.iter().find(|version| version.hash == *hash)
     }
@@ -188,7 +187,6 @@ impl Version {
         &self.roll
     }
 
-    /// The election's units.
     pub fn roster(&self) -> &Roster {
         &self.roster
     }

@@ -12,7 +12,6 @@ use core::fmt::Write as _;
 
 use tlog::{Hash, sha256};
 
-/// One of the first members.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Founder<'f> {
     /// The ordinal of its line in the manifest.

@@ -84,7 +84,6 @@ pub enum OrderVerb {
     /// This node accepts no submissions and does not lead until its process stops.
     #[display("drain {_0}")]
     Drain(u64),
-    /// Ends a drain.
     #[display("resume {_0}")]
     Resume(u64),
     /// This node cosigns again after it stopped because its state differed from the others. It does so only

@@ -70,7 +70,6 @@ pub enum StepReply {
     Receipted(Effect, Box<Receipt>),
     /// The step is done, and has no receipt.
     Done,
-    /// They refused it for this reason.
     Refused(String),
 }
 

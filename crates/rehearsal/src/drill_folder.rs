@@ -31,10 +31,8 @@ const JOURNAL_FILE: &str = "journal.jsonl";
 /// Headquarters lists a chair as late this long after the end of her caucus.
 const LATE_AFTER: Duration = Duration::from_mins(45);
 
-/// The content of `plan.json`.
 #[derive(Debug, Serialize, Deserialize)]
 pub struct SavedPlan {
-    /// The version of the file.
     pub format: PlanFormat,
     pub fingerprint: String,
     /// The size of the log when the plan was made. It keeps the ids of two drills with one seed apart.
@@ -47,11 +45,9 @@ pub struct SavedPlan {
     pub outage: bool,
     /// The names of each unit's files.
     pub photographs: BTreeMap<String, Vec<String>>,
-    /// What each chair does.
     pub plan: Plan,
 }
 
-/// The versions of `plan.json`.
 #[derive(Debug, Serialize, Deserialize)]
 pub enum PlanFormat {
     /// The only one.
@@ -62,7 +58,6 @@ pub enum PlanFormat {
 #[derive(Debug)]
 pub struct Drill {
     pub folder: PathBuf,
-    /// The content of its `plan.json`.
     pub saved: SavedPlan,
 }
 
@@ -124,7 +119,6 @@ impl Drill {
         replace_secret(&path, bytes).map_err(unwritable(&path))
     }
 
-    /// `tally drill VERB` for this folder.
     pub fn command(&self, verb: &str) -> String {
         format!("tally drill {verb} {}", shell::path(&self.folder))
     }
@@ -141,7 +135,6 @@ impl Drill {
             .map_err(unwritable(&path))
     }
 
-    /// The notes in the outbox, with their receipts.
     pub fn outbox_entries(&self) -> Result<Vec<Entry>, FolderError> {
         self.outbox()?.list().map_err(unreadable(&self.folder))
     }
@@ -221,7 +214,6 @@ impl JournalWriter {
         self.earlier_runs + self.clock.monotonic()
     }
 
-    /// Appends a step with its answer.
     pub fn write_step(&self, played: PlayedStep<'_>) -> Result<(), FolderError> {
         let (leaf, refusal) = match played.answer {
             StepReply::Receipted(_, receipt) => (Some(receipt.index().get()), None),

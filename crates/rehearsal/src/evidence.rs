@@ -14,9 +14,7 @@ use crate::records::{check_receipts, reported_by_others};
 /// What the log is compared with. It is read in this order and before the log, so a running drill cannot overtake it.
 #[derive(Debug)]
 pub struct ScoreInputs {
-    /// What the drill has done.
     pub journal: Journal,
-    /// Its notes and their receipts.
     pub outbox: Vec<Entry>,
     /// One file for each contest, all of one size of the log. Empty if the log is a copy.
     pub exports: Vec<(v1::ExportHead, Vec<u8>)>,

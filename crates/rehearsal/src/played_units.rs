@@ -10,7 +10,6 @@ use files::text;
 
 use crate::error::{FolderError, unwritable};
 
-/// The name of the list.
 pub const PLAYED_FILE: &str = "played-by-drills.txt";
 
 /// The units in the list of the folder `keys_folder`. There are none if it cannot be read.

@@ -23,7 +23,6 @@ pub enum CodecError {
     /// The act is missing, or it is one of a later version.
     #[error("the command's act is missing or unknown to this version")]
     NoAct,
-    /// The command is larger than [`MAX_COMMAND_BYTES`].
     #[error("a command of {bytes} bytes; the most is {MAX_COMMAND_BYTES}")]
     TooLarge { bytes: usize },
 }
@@ -83,7 +82,6 @@ pub fn decode(bytes: Bytes) -> Result<Command, CodecError> {
     Ok(decode_entry(bytes)?.command)
 }
 
-/// Decodes a whole log entry.
 pub fn decode_entry(bytes: Bytes) -> Result<DecodedEntry, CodecError> {
     if bytes.len() > MAX_COMMAND_BYTES {
         return Err(CodecError::TooLarge { bytes: bytes.len() });

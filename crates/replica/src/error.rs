@@ -32,7 +32,6 @@ pub enum Error {
     MembershipChanged {
         /// The position that the caller has read.
         expected: u64,
-        /// The current position.
         found: u64,
     },
     /// The replica has stopped for good. The process ends, and the next start decides what to do.
@@ -63,7 +62,6 @@ impl Error {
     }
 }
 
-/// Why a peer's message was refused.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum RefusedMessage {
     /// The message breaks a rule of the protocol. It did not reach consensus.

@@ -225,7 +225,6 @@ impl<S: State> Inbound<S> {
         agrees.then_some(request).ok_or(conflict)
     }
 
-    /// openraft's answers to `requests`.
     fn answers(
         &self,
         requests: impl Stream<Item = AppendEntries> + Send + 'static,

@@ -241,7 +241,6 @@ pub trait Peer: Send + Sync + 'static {
         request: raft::VoteRequest,
     ) -> impl Future<Output = Result<raft::VoteResponse, PeerFailure>> + Send;
 
-    /// Asks whether a vote would be given.
     fn pre_vote(
         &self,
         request: raft::VoteRequest,

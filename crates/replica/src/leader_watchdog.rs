@@ -47,7 +47,6 @@ pub fn leader_test_entry() -> Command {
     Command::note(UnixMillis::default(), Vec::new())
 }
 
-/// This node's waits for the leader.
 #[derive(Debug, Default)]
 pub(crate) struct WatchdogState {
     has_unanswered_report: AtomicBool,
@@ -57,7 +56,6 @@ pub(crate) struct WatchdogState {
 }
 
 impl WatchdogState {
-    /// The node that a majority has deposed last.
     pub(crate) fn last_deposed(&self) -> Option<u64> {
         self.complaint.lock().last_deposed
     }

@@ -13,7 +13,6 @@ use crate::types::Membership;
 /// spares that are catching up.
 pub(crate) const MAX_NODES: usize = 10;
 
-/// The members as a status shows them.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct MembersStatus {
     /// The voters. While the membership changes, these are the old and the new ones.

@@ -157,7 +157,6 @@ impl<S: State> Replica<S> {
         drop(first_commit.await);
     }
 
-    /// The status, if this node leads.
     pub(crate) fn leader_status(&self) -> Result<ReplicaStatus, Error> {
         let status = self.status();
         if status.role == Role::Leader {

@@ -15,7 +15,6 @@ use crate::interfaces::State;
 use crate::types::{CommandBytes, Reply, TypeConfig};
 use crate::{Error, Replica, codec};
 
-/// The result of a write to the Raft log.
 type WriteResult =
     Result<ClientWriteResponse<TypeConfig>, RaftError<TypeConfig, ClientWriteError<TypeConfig>>>;
 

@@ -9,7 +9,6 @@ use tlog::Hash;
 /// How many digests are kept: those of some seconds of a busy headquarters, in 160 KiB.
 const CAPACITY: usize = 4_096;
 
-/// Digests by log index.
 #[derive(Debug, Default)]
 pub(crate) struct RecentDigests {
     // INVARIANT: the indexes follow each other without a gap.

@@ -271,7 +271,6 @@ fn decode_position(header: SnapshotHeader) -> Result<(LogId, SnapshotMeta), Refu
     Ok((last, meta))
 }
 
-/// Why a frame was refused.
 #[derive(derive_more::From)]
 enum FrameError {
     Frame(&'static str),

@@ -35,7 +35,6 @@ pub(crate) struct StateMachine<S> {
     digests: Arc<RecentDigests>,
     blocking: BlockingExecutor,
     observer: Arc<dyn Observer>,
-    /// Most entries in one step.
     max_entries: usize,
     announce_delay: Duration,
 }
@@ -185,7 +184,6 @@ pub(crate) fn last_applied<S: State>(state: &S) -> io::Result<SnapshotMeta> {
     read_position(state.applied()?)
 }
 
-/// Decodes the position in a state's label.
 pub(crate) fn read_position(applied: Option<Bytes>) -> io::Result<SnapshotMeta> {
     let Some(bytes) = applied else {
         return Ok(SnapshotMeta::default());
@@ -196,7 +194,6 @@ pub(crate) fn read_position(applied: Option<Bytes>) -> io::Result<SnapshotMeta> 
     })
 }
 
-/// Position and tree size of `state`.
 pub(crate) fn applied_position<S: State>(state: &S) -> io::Result<AppliedPosition> {
     let applied = last_applied(state)?;
     Ok(AppliedPosition {

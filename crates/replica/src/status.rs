@@ -22,9 +22,7 @@ use crate::types::{LogId, Metrics};
 pub enum Role {
     /// It orders the commands.
     Leader,
-    /// It votes and follows.
     Follower,
-    /// It stands for election.
     Candidate,
     /// It follows without a vote.
     Learner,

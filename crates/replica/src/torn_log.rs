@@ -36,7 +36,6 @@ use crate::wire;
 
 pub(crate) use newest_vote::save_newest_vote;
 
-/// Whether this node's log is complete.
 #[derive(Debug)]
 pub(crate) struct TornLogRecovery {
     torn: AtomicBool,
@@ -71,7 +70,6 @@ impl TornLogRecovery {
         let _ = flushed.wait_for(|flushed| *flushed >= last).await;
     }
 
-    /// Records that the log is complete.
     fn set_repaired(&self) {
         self.torn.store(false, Ordering::Release);
     }

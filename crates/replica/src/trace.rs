@@ -19,9 +19,7 @@ pub enum Event {
     /// It started from its disk: the state was applied and synced up to `applied`, the log went up
     /// to `last`.
     Started {
-        /// The last applied entry.
         applied: Option<u64>,
-        /// The last entry of the log.
         last: Option<u64>,
     },
     /// A vote is on its disk: for `node` in `term` or, if `committed`, for `node` as the leader.
@@ -83,8 +81,9 @@ pub enum Event {
         /// Leaves in its tree.
         size: u64,
     },
-    /// It has become the leader.
-    Leads { term: u64 },
+    Leads {
+        term: u64,
+    },
     /// It gave its cosignature, with `durable` leaves on its own disk.
     Cosigned {
         /// For a tree of this size.

@@ -46,7 +46,6 @@ pub(crate) type AppendResult = openraft::raft::AppendResult<TypeConfig>;
 #[display("{self:?}")]
 pub(crate) struct CommandBytes(pub(crate) Bytes);
 
-/// The reply to one applied entry.
 #[derive(Clone, Debug)]
 pub(crate) enum Reply {
     /// A blank entry or a membership, which the ledger does not see.

@@ -18,7 +18,6 @@ use tokio::sync::watch;
 pub struct AppliedPosition {
     /// The last applied log index; `None` before the first entry.
     pub log_index: Option<u64>,
-    /// Leaves in the tree after it.
     pub tree_size: u64,
 }
 

@@ -171,7 +171,6 @@ pub(crate) fn decode_entry(entry: raft::Entry) -> Decoded<Entry> {
     Ok(Entry { log_id, payload })
 }
 
-/// Encodes an entry for the log.
 pub(crate) fn entry_to_bytes(entry: Entry) -> Bytes {
     encode_entry(entry).encode_to_vec().into()
 }

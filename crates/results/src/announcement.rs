@@ -200,7 +200,6 @@ impl Announcement {
         join_sentences(self.all_sentences().skip(1))
     }
 
-    /// All sentences.
     pub fn text(&self) -> String {
         join_sentences(self.all_sentences())
     }

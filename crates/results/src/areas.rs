@@ -24,12 +24,10 @@ pub struct Counts {
 }
 
 impl Counts {
-    /// Percent reporting with two decimals.
     pub fn percent_reporting(&self) -> String {
         percent_rounded_down(self.reported, self.units)
     }
 
-    /// Percent verified with two decimals.
     pub fn percent_verified(&self) -> String {
         percent_rounded_down(self.verified, self.units)
     }

@@ -6,7 +6,6 @@ use caucus::{Basis, ColumnId, GroupId, ResultRow, Rules};
 use crate::expected::sde_decimal;
 use crate::publication::Figures;
 
-/// A figure with its basis and its column.
 pub(crate) type Cell = (Basis, ColumnId, String);
 
 /// One group's figures in an area, or the room's.

@@ -4,7 +4,6 @@ use crate::fault::ExportFault;
 use crate::press_csv::{self, PressFault};
 use crate::{Format, Publication};
 
-/// A file of results.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Download {
     /// A format for programs.

@@ -111,7 +111,6 @@ impl Field {
         Self::OUTCOME_FIELDS.contains(&self) || matches!(self, Self::Fips | Self::Winner)
     }
 
-    /// Whether tables repeat it in every row.
     pub(crate) const fn is_in_every_row(self) -> bool {
         matches!(
             self,
@@ -501,13 +500,11 @@ pub(crate) fn certified_at(publication: &Publication) -> String {
     certified.map_or_else(String::new, |certified| certified.at.to_string())
 }
 
-/// Joins words with spaces, for one cell.
 pub(crate) fn join_words(words: impl IntoIterator<Item = impl fmt::Display>) -> String {
     let words: Vec<String> = words.into_iter().map(|word| word.to_string()).collect();
     words.join(" ")
 }
 
-/// Whether files of a format contain a value.
 fn format_has_value(format: Format, place: PlaceId<'_>, column: Column<'_>) -> bool {
     match format {
         Format::Json => !matches!(column, Column::Total(_) | Column::Field(Field::Winner)),

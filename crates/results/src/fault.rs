@@ -17,7 +17,6 @@ pub struct ExportFault {
     pub what: Difference,
 }
 
-/// What is wrong with a cell.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum Difference {
     /// The fact is missing in the file.
@@ -28,14 +27,10 @@ pub enum Difference {
     },
     /// The file contains something that was not published.
     #[error("`{written}` was never published")]
-    Stranger {
-        /// The text in the file.
-        written: String,
-    },
+    Stranger { written: String },
     /// The text in the file is different.
     #[error("the file has `{written}` instead of `{meant}`")]
     Differs {
-        /// The text in the file.
         written: String,
         /// The expected text.
         meant: String,

@@ -25,7 +25,6 @@ use tlog::LeafIndex;
 use crate::json;
 use crate::publication::Publication;
 
-/// The name of the format.
 pub const SCHEMA: &str = "precinct-tally/feed/v1";
 
 words! {

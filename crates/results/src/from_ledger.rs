@@ -23,7 +23,6 @@ pub struct Edition {
     pub day: Day,
     /// When the publication is created.
     pub generated: Moment,
-    /// The program and its version.
     pub build: String,
 }
 
@@ -157,7 +156,6 @@ pub fn change_kinds(change: &UnitChange) -> BTreeSet<ChangeKind> {
     events.chain(standing).collect()
 }
 
-/// The change to a new standing, if there is one.
 fn standing_change(before: Standing, after: Standing) -> Option<ChangeKind> {
     if before == after {
         return None;

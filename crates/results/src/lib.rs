@@ -134,7 +134,6 @@ pub fn reimport(
     compare(format, &part_for_format(format, publication), bytes)
 }
 
-/// The part of a publication that files of a format have.
 fn part_for_format(format: Format, publication: &Publication) -> Cow<'_, Publication> {
     match format {
         Format::CsvTidy | Format::CsvWide | Format::Json => Cow::Borrowed(publication),

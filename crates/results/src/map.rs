@@ -45,7 +45,6 @@ pub struct Map {
     fips_codes: BTreeMap<CountyId, &'static str>,
 }
 
-/// Why an election has no map.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum NoMap {
     /// There is nothing to compare on a map.
@@ -66,7 +65,6 @@ pub enum NoMap {
 }
 
 impl Map {
-    /// The map for the counties that have precincts.
     pub fn of(roster: &Roster) -> Result<Self, NoMap> {
         let areas: BTreeSet<&str> = roster.precincts().map(|it| roster.area_of(it)).collect();
         let counties: Vec<&County> = roster

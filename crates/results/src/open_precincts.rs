@@ -37,7 +37,6 @@ struct OpenPrecinct {
 }
 
 impl OpenPrecincts {
-    /// Reads them from the view of the summary's contest.
     pub fn read<T: Tables>(view: &View<'_, T>, summary: &Summary) -> Result<Self, Fault> {
         let mut open = Self::read_briefly(view, summary)?;
         open.read_claims(view, summary, &OPEN_IN_ANY_CASE)?;

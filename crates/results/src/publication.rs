@@ -33,7 +33,6 @@ pub struct Publication {
     pub day: Day,
     /// When the publication was created. It is an argument, because this crate reads no clock.
     pub generated: Moment,
-    /// The program and its version.
     pub build: String,
     /// SHA-256 of the rule file in force.
     pub rules_hash: Hash,
@@ -67,21 +66,17 @@ pub struct Certified {
     pub is_corrected: bool,
 }
 
-/// The publisher of the results.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Issuer {
-    /// The full name of the party.
     pub name: String,
     pub abbreviation: String,
     pub state: String,
 }
 
-/// The log's size and root.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct LogHead {
     /// How many leaves it has.
     pub size: TreeSize,
-    /// The root of these leaves.
     pub root: Hash,
 }
 
@@ -121,13 +116,10 @@ pub struct Head {
 /// A released unit's figures.
 #[derive(Debug, Clone, PartialEq)]
 pub struct Figures {
-    /// The sheet as it was reported.
     pub worksheet: Worksheet,
     /// The worth of the reported delegates.
     pub sde: BTreeMap<GroupId, Score>,
-    /// The award that the rules give.
     pub recomputed: AwardByRules,
-    /// The worth of the recomputed delegates.
     pub recomputed_sde: BTreeMap<GroupId, Score>,
 }
 
@@ -304,7 +296,6 @@ impl Report {
         }
     }
 
-    /// The current report, if there is one.
     pub const fn head(&self) -> Option<&Head> {
         match self {
             Self::Silent => None,
@@ -312,7 +303,6 @@ impl Report {
         }
     }
 
-    /// The figures, if they are released.
     pub fn figures(&self) -> Option<&Figures> {
         match self {
             Self::Silent | Self::Withheld(_) => None,

@@ -73,7 +73,6 @@ struct CsvRow<'a> {
 /// A figure: basis, group, set and number. The group is empty for a figure of the room.
 type LabelledFigure<'a> = (Basis, &'a str, Cow<'a, str>, String);
 
-/// The table's bytes.
 pub(crate) fn write(publication: &Publication) -> Result<Vec<u8>, csv::Error> {
     let mut table = crate::csv_table();
     let result_status = publication.status();
@@ -131,7 +130,6 @@ pub(crate) fn write(publication: &Publication) -> Result<Vec<u8>, csv::Error> {
     bytes.map_err(|error| error.into_error().into())
 }
 
-/// A row with the facts about an area.
 fn area_row<'a>(publication: &Publication, area: &Area<'a>, row: CsvRow<'a>) -> CsvRow<'a> {
     let outcome = (area.place == PlaceId::STATE).then(|| publication.outcome_cells());
     let [outcome_text, outcome_elected, outcome_passed, outcome_final] =

@@ -37,7 +37,6 @@ const HEADER: [&str; 14] = [
     "leaf_hash",
 ];
 
-/// The table's bytes.
 pub(crate) fn write(publication: &Publication) -> Result<Vec<u8>, csv::Error> {
     let mut table = crate::csv_table();
     let rules = &publication.rules;

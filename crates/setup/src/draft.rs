@@ -18,7 +18,6 @@ use super::size::{check_roster_bytes, check_size};
 #[derive(Debug, Clone)]
 pub struct Parts {
     pub election: ElectionId,
-    /// The log's name.
     pub origin: Origin,
     /// The night, or a rehearsal of it.
     pub kind: ElectionKind,

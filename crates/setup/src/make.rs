@@ -30,7 +30,6 @@ const AUTHORITY_MEMBERS: u8 = 3;
 /// How many of the authority's members sign a manifest.
 const AUTHORITY_THRESHOLD: u64 = 2;
 
-/// An election with all its secret keys.
 #[derive(derive_more::Debug)]
 #[debug("Made({}, {fingerprint})", plan.election)]
 pub struct KeyedElection {

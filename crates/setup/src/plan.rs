@@ -11,7 +11,6 @@ use tlog::{Origin, UnixSeconds, VerifierKey};
 pub struct Plan {
     /// The election's name, which is in every note.
     pub election: ElectionId,
-    /// The log's name.
     pub origin: Origin,
     /// The night itself, or a rehearsal of it.
     pub kind: ElectionKind,

@@ -13,7 +13,6 @@ use super::draft::set_policy_hashes;
 /// A recovering version with the two policy files that follow from its keys.
 #[derive(Debug, Clone)]
 pub struct RecoveryVersion {
-    /// The version, unsigned.
     pub manifest: Manifest,
     /// Its policy files: receipt level, final level.
     pub policies: [String; 2],

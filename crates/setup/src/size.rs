@@ -54,7 +54,6 @@ pub(super) fn check_roster_bytes(units: usize, bytes: usize) -> Result<(), Error
     )))
 }
 
-/// The greatest number that a cell can have.
 const MAX_CELL_VALUE: u64 = 1 << 53;
 
 /// With contests, room is kept for this number in every cell. No precinct has more voters, and room for

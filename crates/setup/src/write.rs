@@ -284,7 +284,6 @@ fn env_file_text(made: &KeyedElection, folder: &Path) -> String {
     )
 }
 
-/// Quotes a word for a POSIX shell.
 fn shell_quote(text: &str) -> String {
     format!("'{}'", text.replace('\'', r"'\''"))
 }

@@ -6,7 +6,6 @@ use caucus::{GroupId, MAX_WRITTEN};
 use files::printable;
 use files::text::{NotText, is_digits};
 
-/// A place in a file.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Location {
     /// The file, as the caller has named it.
@@ -56,7 +55,6 @@ pub enum TableError {
     /// A file or folder does not exist or cannot be read.
     #[error("read `{path}`; check that it exists and that you may read it")]
     Unreadable {
-        /// The file or folder.
         path: String,
         #[source]
         source: io::Error,
@@ -74,7 +72,6 @@ pub enum TableError {
         #[source]
         source: Limit,
     },
-    /// A workbook gives no table.
     #[error("read `{path}`")]
     Workbook {
         path: String,
@@ -224,7 +221,6 @@ pub enum FieldError {
     /// A kind of unit that does not exist.
     #[error("`{0}` is not a kind of unit")]
     UnknownKind(String),
-    /// An unknown pool or county.
     #[error("`{0}` is not known")]
     UnknownPlace(String),
     /// Another row has the same id.
@@ -248,7 +244,6 @@ pub enum FieldError {
 }
 
 impl FieldError {
-    /// Advice on how to fix it.
     pub fn advice(&self) -> &'static str {
         match self {
             Self::NoColumn => "add the column, or rename the column that has its values",
@@ -294,7 +289,6 @@ impl FieldError {
     }
 }
 
-/// Whether a number is written with an exponent.
 pub fn has_exponent(text: &str) -> bool {
     text.split_once(['e', 'E'])
         .is_some_and(|(number, exponent)| {

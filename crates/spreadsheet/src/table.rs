@@ -53,7 +53,6 @@ pub struct Table {
     decimal_mark: DecimalMark,
     /// The lines that ended before the last named column.
     short_lines: Vec<u64>,
-    /// Lines above the header.
     pub skipped: Option<SkippedLines>,
 }
 
@@ -352,7 +351,6 @@ impl<'a> Row<'a> {
         self.parse(field, name, FieldError::NotAName)
     }
 
-    /// A number of delegates in this range.
     pub fn delegates(
         self,
         field: &str,

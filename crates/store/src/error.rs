@@ -22,7 +22,6 @@ pub enum Error {
     ForeignDirectory {
         /// The directory or the file that names another owner.
         path: PathBuf,
-        /// The owner found there.
         found: String,
         expected: String,
     },
@@ -31,7 +30,6 @@ pub enum Error {
     Damaged {
         /// What was found, with the file and, where known, the entry.
         what: String,
-        /// What to do about it.
         advice: String,
     },
     /// The data on disk was written by another version of the node. No damage was found.
@@ -48,7 +46,6 @@ pub enum Error {
     Disk {
         /// What was being done, verb and object.
         action: String,
-        /// Why it failed.
         #[source]
         source: Box<dyn StdError + Send + Sync>,
     },

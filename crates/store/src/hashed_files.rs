@@ -17,7 +17,6 @@ use crate::directory::{DataDir, make_directory};
 use crate::error::Error;
 use crate::files;
 
-/// A folder of such files.
 #[derive(Debug)]
 pub struct HashedFiles {
     folder: PathBuf,
@@ -47,7 +46,6 @@ impl HashedFiles {
         })
     }
 
-    /// The bytes of a file, if it exists.
     pub fn read(&self, hash: &[u8; 32]) -> Result<Option<Vec<u8>>, Error> {
         files::DurableFile::new(self.path(hash)).read()
     }

@@ -32,13 +32,11 @@ pub struct Identity {
     pub genesis: String,
     /// The checkpoint origin of the log this node signs for; printable ASCII.
     pub origin: String,
-    /// The node's ordinal in the manifest.
     pub ordinal: u64,
     pub incarnation: Incarnation,
 }
 
 impl Identity {
-    /// The owner as a text for messages.
     pub fn owner(&self) -> String {
         describe_owner(self.ordinal, &self.origin, &self.genesis)
     }

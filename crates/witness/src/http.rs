@@ -52,7 +52,6 @@ struct Service<D> {
 
 type SharedService<D> = Arc<Service<D>>;
 
-/// The paths of this witness.
 pub fn router<D, P, C>(keeper: WitnessService<D>, followed_log: P, clock: C) -> Router
 where
     D: Disk + Send + 'static,

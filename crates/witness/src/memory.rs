@@ -47,7 +47,6 @@ pub enum MemoryError {
         /// The file.
         missing: &'static str,
     },
-    /// A file has the wrong contents.
     #[error("`{file}` cannot be read: start with a new folder and a new key")]
     Damaged { file: &'static str },
     /// The folder belongs to the witness of another log.
@@ -163,7 +162,6 @@ impl<D: Disk> Memory<D> {
         self.newest.as_ref()
     }
 
-    /// Its size and root.
     pub fn last_seen(&self) -> Option<LastSeen> {
         self.newest
             .as_ref()
@@ -206,7 +204,6 @@ impl<D: Disk> Memory<D> {
         write_durably(&self.disk, &name, &bytes)
     }
 
-    /// The names of the files with contradictions.
     pub fn contradictions(&self) -> io::Result<Vec<String>> {
         let is_complete =
             |name: &String| name.starts_with(CONTRADICTION) && !name.ends_with(TEMPORARY);

@@ -14,7 +14,6 @@ pub struct CosignPolicy {
 }
 
 impl CosignPolicy {
-    /// Whether one of the log's keys signed this checkpoint.
     pub fn signed_by_log(&self, signed: &SignedCheckpoint) -> bool {
         let text = signed.checkpoint().text();
         self.log_keys.iter().any(|key| {
@@ -26,7 +25,6 @@ impl CosignPolicy {
 
 /// Finds the rules that apply to a checkpoint.
 pub trait Pin: Send + Sync + 'static {
-    /// The log that is followed.
     fn origin(&self) -> &Origin;
     /// The rules for this checkpoint; `None` for another log's.
     fn judge(&self, checkpoint: &Checkpoint) -> Option<CosignPolicy>;

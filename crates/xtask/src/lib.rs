@@ -10,7 +10,6 @@ pub mod tidy;
 
 use std::path::{Path, PathBuf};
 
-/// The workspace's root folder.
 pub fn root() -> PathBuf {
     let here = Path::new(env!("CARGO_MANIFEST_DIR"));
     here.ancestors().nth(2).unwrap_or(here).to_path_buf()

@@ -116,7 +116,6 @@ fn strip_rust_links(value: &mut Value) {
     }
 }
 
-/// Checks that the file has these schemas.
 pub fn compare_schemas(schemas: Schemas) -> anyhow::Result<()> {
     compare(|_, all| all.extend(schemas))
 }

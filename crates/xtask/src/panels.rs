@@ -38,7 +38,6 @@ enum PanelKind {
     Stat,
     /// One sentence, coloured by a number.
     Headline,
-    /// Lines over time.
     TimeSeries,
     /// A row for each node or alert, as it is now.
     Table,

@@ -69,7 +69,6 @@ fn submission_path_problems(root: &Path, document: &str) -> anyhow::Result<Vec<S
     Ok(problems)
 }
 
-/// The fenced block with this heading.
 fn fenced_block<'a>(document: &'a str, heading: &str) -> anyhow::Result<&'a str> {
     document
         .split(&format!("```{heading}\n"))

@@ -21,7 +21,6 @@ use tonic::Status;
 use crate::Core;
 use crate::directory::membership::AdmitError;
 
-/// The members of a new cluster.
 #[derive(Debug, Clone)]
 pub(crate) struct InitialMembers(BTreeMap<u64, PeerNode>);
 

@@ -21,7 +21,6 @@ use crate::{Core, submission};
 
 /// The content of a checked request to continue a log.
 pub(crate) struct RecoveryPlan {
-    /// The nodes of the new cluster.
     pub(crate) members: InitialMembers,
     /// The version that recovers the log.
     pub(crate) manifest: Manifest,

@@ -12,7 +12,6 @@ const MAX_HOST_PORT: usize = 260;
 #[serde(try_from = "String")]
 pub struct HostPort(String);
 
-/// A loopback address with a port.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Deserialize)]
 #[serde(try_from = "SocketAddr")]
 pub struct Loopback(SocketAddr);
@@ -110,7 +109,6 @@ impl TryFrom<String> for HostPort {
 }
 
 impl HostPort {
-    /// The text as configured.
     pub fn as_str(&self) -> &str {
         &self.0
     }

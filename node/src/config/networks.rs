@@ -23,7 +23,6 @@ impl Networks {
 }
 
 impl Proxies {
-    /// Whether an address belongs to one of the proxies.
     pub fn contains(&self, address: IpAddr) -> bool {
         any_contains(&self.0, address)
     }

@@ -34,7 +34,6 @@ const AGREE_TIMEOUT: Duration = Duration::from_secs(5);
 /// The deadline for an image of several megabytes, which is written to a disk.
 const IMAGE_TIMEOUT: Duration = Duration::from_secs(10);
 
-/// The deadline for all other calls.
 const DEFAULT_TIMEOUT: Duration = Duration::from_millis(800);
 
 /// The result of forwarding a command to the presumed leader.
@@ -129,7 +128,6 @@ impl PeerCalls {
         }
     }
 
-    /// Sends `peer` an image to keep.
     pub(crate) async fn store_image(
         &self,
         peer: u64,

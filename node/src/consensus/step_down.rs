@@ -7,7 +7,6 @@ use std::time::Duration;
 use crate::Core;
 use crate::process::tasks::every;
 
-/// The interval between two checks.
 const CHECK_INTERVAL: Duration = Duration::from_millis(250);
 
 /// The pause after a hand-over has failed.

@@ -9,10 +9,8 @@ use tokio::time::sleep;
 use crate::Core;
 use crate::process::blocking;
 
-/// The pause between two writes.
 const PAUSE: Duration = Duration::from_millis(200);
 
-/// Writes for as long as the node runs.
 pub(crate) async fn run(core: Arc<Core>) {
     let mut applied = core.replica.applied_watch();
     loop {

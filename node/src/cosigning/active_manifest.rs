@@ -141,7 +141,6 @@ impl ActiveManifest {
         lines.fold(filtered, SignedCheckpoint::with_line)
     }
 
-    /// The level of a checkpoint that is [`ActiveManifest::has_quorum`].
     pub(crate) fn level_of(&self, signed: &SignedCheckpoint) -> CheckpointLevel {
         let final_policy = self.final_policy.as_ref();
         if final_policy.is_some_and(|policy| self.satisfies(policy, signed)) {

@@ -88,7 +88,6 @@ struct RecordFile {
     end: u64,
     /// The position of the newest record for each covered size.
     positions: BTreeMap<TreeSize, RecordPosition>,
-    /// The sizes whose checkpoint is final.
     final_sizes: BTreeSet<TreeSize>,
     /// The newest size of at least the level `Witnessable`.
     witnessable_size: TreeSize,
@@ -101,7 +100,6 @@ struct RecordPosition {
     length: usize,
 }
 
-/// The result of keeping a checkpoint.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) enum InsertResult {
     /// It has a new size or new lines.
@@ -300,7 +298,6 @@ impl Checkpoints {
         self.store.lock().newest_within(size).unwrap_or_default()
     }
 
-    /// The published checkpoint of exactly this size.
     pub(crate) fn at_size(&self, size: TreeSize) -> io::Result<Option<SignedCheckpoint>> {
         self.store.lock().read(size)
     }

@@ -57,7 +57,6 @@ impl CompletionTracker {
             .is_some_and(|signed| *signed >= size)
     }
 
-    /// Records that a node has forwarded a note.
     pub(crate) fn record_caller(&self, node: u64, now: Duration) {
         self.0.lock().forwarded_at.insert(node, now);
     }
@@ -73,7 +72,6 @@ impl CompletionTracker {
         self.0.lock().deferred = Some((checkpoint, line));
     }
 
-    /// Removes and returns that request.
     pub(crate) fn take_deferred(&self) -> Option<(Bytes, SignatureLine)> {
         self.0.lock().deferred.take()
     }

@@ -24,7 +24,6 @@ const DISK_TIMEOUT: Duration = Duration::from_millis(250);
 /// The answer to a request: the node's line, or why it does not sign now.
 pub(crate) type CosignAnswer = Result<SignatureLine, Refusal>;
 
-/// Reads the request from a message.
 pub(crate) fn parse_request(request: &CosignRequest) -> Option<ProposedHead> {
     let root = Hash::from_slice(&request.root)?;
     Some(ProposedHead {

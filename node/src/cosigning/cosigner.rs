@@ -93,7 +93,6 @@ pub enum SignOutcome {
     Signed(SignatureLine),
     /// The gate decided not to sign.
     Declined(Decision),
-    /// This node has stopped cosigning.
     Stopped,
 }
 
@@ -156,7 +155,6 @@ impl<F: ChecksummedFile> Cosigner<F> {
         })
     }
 
-    /// The public half of the key.
     pub fn verifier(&self) -> &VerifierKey {
         self.key.verifier()
     }

@@ -31,7 +31,6 @@ use crate::{Core, ReadError, ReadPriority};
 /// The pause between two rounds. A split view is detected within two rounds.
 const ROUND_INTERVAL: Duration = Duration::from_secs(1);
 
-/// Gossips for as long as the node runs.
 pub(crate) async fn run(core: Arc<Core>) {
     let mut tick = every(ROUND_INTERVAL);
     loop {

@@ -29,7 +29,6 @@ const GRACE: Duration = Duration::from_millis(10);
 /// The cluster size at which two nodes are a majority.
 const SMALL_CLUSTER: usize = 3;
 
-/// Publishes for as long as the node runs.
 pub(crate) async fn run(core: Arc<Core>) {
     let mut newest = core.disk.checkpoints.watch();
     let mut status = core.replica.watch();

@@ -26,7 +26,6 @@ pub(crate) enum ReceiptLookup {
     Unknown,
 }
 
-/// Where the log has a leaf.
 #[derive(Debug, Clone, Copy)]
 pub(crate) enum LeafLocation {
     At(LeafIndex),

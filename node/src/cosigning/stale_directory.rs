@@ -32,7 +32,6 @@ struct PeerRecord {
 }
 
 impl PeerRecords {
-    /// Records a tree head that `peer` has signed.
     pub(crate) fn record_signed(&self, peer: u64, signed: &SignedCheckpoint) {
         let mut records = self.0.lock();
         let largest = &mut records.entry(peer).or_default().signed;

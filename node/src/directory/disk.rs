@@ -31,7 +31,6 @@ pub(crate) struct Disk {
     pub(crate) public_keys: PublicKeys,
     pub(crate) cosigner: Cosigner,
     pub(crate) checkpoints: Checkpoints,
-    /// Photographs of sheets.
     pub(crate) images: HashedFiles,
     pub(crate) log_key: tlog::SignerKey,
     /// The random id of this data directory.

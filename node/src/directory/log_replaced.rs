@@ -14,7 +14,6 @@ pub(crate) struct LogReplacedMark {
 }
 
 impl LogReplacedMark {
-    /// Reads the mark of this directory.
     pub(crate) fn open(file: DurableFile) -> Result<Self, store::Error> {
         let is_set = AtomicBool::new(file.read_checksummed()?.is_some());
         Ok(Self { file, is_set })

@@ -67,7 +67,6 @@ pub(crate) enum AdmitError {
 }
 
 impl DirectoryMembership {
-    /// Reads the decision for this directory.
     pub(crate) fn open(file: DurableFile) -> Result<Self, NodeError> {
         let text = file.read_checksummed()?;
         if let Some(reason) = text.as_deref().and_then(|text| text.strip_prefix(EXCLUDED)) {

@@ -57,7 +57,6 @@ pub(crate) struct ContestNames {
 }
 
 impl ContestNames {
-    /// The names for an answer that is read from `view`.
     pub(crate) fn read<T: Tables>(view: &View<'_, T>) -> Result<Self, Fault> {
         let mut names = Self::default();
         let rules = view.of_contest(None).shared_rules()?;

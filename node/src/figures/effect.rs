@@ -26,7 +26,6 @@ use crate::{Core, ReadError, ReadPriority};
 use preview_details::PreviewDetails;
 use warnings::WarningList;
 
-/// The largest number of units that are listed.
 const MAX_UNITS: usize = 20;
 
 /// The act that a caller asks about.

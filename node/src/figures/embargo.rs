@@ -6,7 +6,6 @@ use receipt::leaf::Role;
 use results::Moment;
 use tlog::UnixSeconds;
 
-/// The embargo, while it lasts.
 pub(crate) fn status<T: Tables>(
     view: &View<'_, T>,
     now: UnixSeconds,

@@ -11,7 +11,6 @@ use results::{OpenPrecincts, Summary, Visibility};
 use super::contest::ContestNames;
 use super::{DECIMALS, summary};
 
-/// The open questions to list.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) enum OpenUnitFilter {
     All,
@@ -59,7 +58,6 @@ pub(crate) fn read<T: Tables>(
     Ok(answer)
 }
 
-/// The outcome of every contest of the election.
 pub(crate) fn outcomes<T: Tables>(
     view: &View<'_, T>,
     visibility: Visibility,

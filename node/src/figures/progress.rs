@@ -11,7 +11,6 @@ const CAUCUS_SECONDS: u64 = 75 * 60;
 /// A few precincts are always late. Reports count as stalled only if this many are missing, and a fifth of all.
 const MIN_MISSING: u64 = 3;
 
-/// The precincts by standing.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
 pub(crate) struct Progress {
     pub(crate) total: u64,

@@ -228,7 +228,6 @@ impl Moment {
     }
 }
 
-/// Adjusts a count after one unit has changed.
 fn adjust_count(count: &mut u64, before: bool, after: bool) {
     *count = match (before, after) {
         (false, true) => count.saturating_add(1),

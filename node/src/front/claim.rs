@@ -89,7 +89,6 @@ pub(crate) fn signer_claim<T: Tables>(tables: &T, note: &[u8]) -> Result<Claim, 
 /// The content type for programs and pages.
 pub(crate) const JSON: &str = "application/json";
 
-/// The session in a desk's request.
 pub(crate) fn session(headers: &HeaderMap) -> Option<SecretHash> {
     let value = headers.get(header::AUTHORIZATION)?.to_str().ok()?;
     let session = value.strip_prefix("Bearer ")?.trim();

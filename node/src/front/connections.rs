@@ -16,9 +16,7 @@ use super::source::CallerNetwork;
 
 #[derive(Debug, Clone, Copy)]
 pub(crate) struct ConnectionLimits {
-    /// The largest number of connections.
     pub(crate) max_total: usize,
-    /// The largest number of connections from one source.
     pub(crate) max_per_source: usize,
     /// How long a new connection may take until its first call. This includes the handshake and the headers.
     pub(crate) first_call_timeout: Duration,
@@ -39,7 +37,6 @@ struct ConnectionTable {
     per_source: HashMap<CallerNetwork, usize>,
 }
 
-/// One connection, until it is closed.
 #[derive(Debug)]
 pub(crate) struct Connection {
     id: u64,
@@ -55,7 +52,6 @@ pub(crate) struct Connection {
 struct Activity {
     /// Since when no call has been in progress.
     idle_since: Instant,
-    /// Whether there was ever a call.
     has_called: bool,
     user: User,
     next_id: u64,
@@ -146,7 +142,6 @@ impl Connections {
         })
     }
 
-    /// The current number of connections.
     pub(crate) fn count(&self) -> usize {
         self.table.lock().connections.len()
     }

@@ -23,7 +23,6 @@ pub(crate) struct GuardedStream {
 }
 
 impl GuardedStream {
-    /// Adds a new connection to the list.
     pub(crate) fn admit(
         connections: &Arc<Connections>,
         stream: TcpStream,
@@ -42,7 +41,6 @@ impl GuardedStream {
         })
     }
 
-    /// The connection's entry in the list.
     pub(crate) const fn connection(&self) -> &Arc<Connection> {
         self.entry.connection()
     }

@@ -77,7 +77,6 @@ pub(crate) const SHORT_RETRY: Duration = Duration::from_millis(250);
 /// Like [`SHORT_RETRY`], for problems that take the node or its operator longer.
 const LONG_RETRY: Duration = Duration::from_secs(1);
 
-/// When to retry after a rejection.
 pub(crate) const fn retry_after(reason: RejectReason) -> Duration {
     match reason {
         RejectReason::InFlight
@@ -91,7 +90,6 @@ pub(crate) const fn retry_after(reason: RejectReason) -> Duration {
 /// Why a call was rejected before it reached its service.
 #[derive(Debug, Clone, PartialEq, Eq, derive_more::From)]
 pub(crate) enum CallError {
-    /// A limit is reached.
     #[from]
     Rejected(RejectReason),
     /// The node has no election yet, so it cannot answer.

@@ -46,7 +46,6 @@ pub(crate) enum Disclosure {
     Figures,
 }
 
-/// The rules for the HTTP routes.
 pub(crate) type RoutePolicies = BTreeMap<&'static str, Policy>;
 
 /// Classes of calls. Calls of one class share their permits, and no class can use another's.
@@ -244,7 +243,6 @@ pub(crate) const POSTED_NOTE: Policy = Policy {
     ..NOTE
 };
 
-/// All requests on the operations port.
 pub(crate) const OPERATIONS: Policy = Policy {
     class: Class::Operations,
     ..READ.no_figures()
@@ -253,7 +251,6 @@ pub(crate) const OPERATIONS: Policy = Policy {
 /// The rules for unknown paths, which get an error response.
 pub(super) const UNKNOWN: Policy = PROBE.no_figures();
 
-/// The methods of gRPC.
 pub(crate) const METHODS: [(&str, Policy); 27] = [
     ("/tally.v1.Submissions/Submit", NOTE.no_figures()),
     ("/tally.v1.Receipts/GetReceipt", RECEIPT),

@@ -28,7 +28,6 @@ const V2_FIXED_BYTES: usize = 16;
 /// The longest header that is read. It has the addresses, and what proxies add about TLS.
 const MAX_HEADER_BYTES: usize = 4 * 1024;
 
-/// The first byte of a TLS handshake.
 const TLS_HANDSHAKE: u8 = 0x16;
 
 /// The machine that opened a connection.
@@ -42,7 +41,6 @@ pub(crate) enum ConnectionOrigin {
 }
 
 impl ConnectionOrigin {
-    /// The address that limits are counted by.
     pub(crate) const fn address(self) -> SocketAddr {
         match self {
             Self::Known(address) | Self::ProxyMachine(address) => address,

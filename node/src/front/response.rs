@@ -97,12 +97,10 @@ fn list_entries(headers: &HeaderMap, name: HeaderName) -> impl Iterator<Item = &
     values.flat_map(|value| value.split(','))
 }
 
-/// The requested form of a receipt.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) enum ReceiptFormat {
     /// The `.tlog-proof` file.
     File,
-    /// JSON with the same content.
     Json,
 }
 

@@ -69,7 +69,6 @@ impl ResponseBody {
     }
 }
 
-/// The deadline for the piece after this one.
 fn next_deadline(deadline: Option<Instant>, now: Instant) -> Option<Instant> {
     let latest = now.checked_add(MAX_LAG)?;
     let extended = deadline.and_then(|deadline| deadline.checked_add(CREDIT_PER_CHUNK));

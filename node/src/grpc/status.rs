@@ -7,7 +7,6 @@ use crate::front::problem::Problem;
 use crate::front::{CallError, SHORT_RETRY};
 use crate::submission::RecordError;
 
-/// Reads a hash in a request.
 pub(crate) fn parse_hash(bytes: &[u8]) -> Result<tlog::Hash, Status> {
     tlog::Hash::from_slice(bytes).ok_or_else(|| invalid("a hash has 32 bytes"))
 }

@@ -28,7 +28,6 @@ use tokio::time::{sleep, timeout};
 use super::work::{RemainingWork, read, wait_for_check};
 use crate::Core;
 
-/// The interval between two checks.
 const CHECK_INTERVAL: Duration = Duration::from_secs(1);
 
 /// How long consensus may take to make a snapshot, and to cut off the log.
@@ -166,7 +165,6 @@ async fn wait_for_status(core: &Core, condition: impl Fn(&ReplicaStatus) -> bool
     timeout(SNAPSHOT_TIMEOUT, waiting).await.is_ok()
 }
 
-/// The folders of the snapshots on this disk.
 async fn snapshots(core: &Arc<Core>) -> Result<BTreeSet<PathBuf>, EraseError> {
     let core = Arc::clone(core);
     run_disk_io(move || core.disk.directory.list_snapshots()).await

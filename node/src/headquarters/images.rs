@@ -31,7 +31,6 @@ pub(crate) enum UploadState {
     HashMismatch,
 }
 
-/// Why an image is refused.
 #[derive(Debug, thiserror::Error)]
 pub(crate) enum ImageError {
     #[error("no request names this image; send the request first")]
@@ -172,7 +171,6 @@ fn unavailable(what: &str) -> ImageError {
     RecordError::Unavailable { what, leader }.into()
 }
 
-/// The bytes of an image, if this disk has them.
 pub(crate) async fn read_local(core: &Arc<Core>, hash: Hash) -> Result<Option<Bytes>, ImageError> {
     let bytes = run_disk_io(core, move |images| images.read(hash.as_bytes())).await?;
     Ok(bytes.map(Bytes::from))

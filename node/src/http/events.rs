@@ -116,7 +116,6 @@ fn stream(
     (headers, Body::from_stream(events)).into_response()
 }
 
-/// One client of the event stream.
 struct Subscriber {
     core: Arc<Core>,
     cache: Arc<EventCache>,

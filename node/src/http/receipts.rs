@@ -60,7 +60,6 @@ pub(super) async fn receipt(
     }
 }
 
-/// A receipt in the requested form.
 pub(super) async fn receipt_response(
     core: &Arc<Core>,
     receipt: Bytes,

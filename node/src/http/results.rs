@@ -27,13 +27,11 @@ use crate::front::problem::Problem;
 /// must be visible within five.
 const MAX_AGE: Duration = Duration::from_secs(1);
 
-/// The number of units listed for each area.
 const MAX_OPEN_UNITS: usize = 20;
 
 /// The number of units listed for reviewers. They settle fewer between two updates.
 const MAX_HELD_UNITS: usize = 200;
 
-/// The last responses.
 #[derive(Debug)]
 pub(super) struct ResultsCache {
     results: ResponseCache<(Detail, Visibility, Option<ContestId>), CompressedJson>,

@@ -28,10 +28,8 @@ use crate::{Core, ReadPriority};
 /// be visible within five.
 const MAX_AGE: Duration = Duration::from_millis(500);
 
-/// The number of corrections on the front page.
 pub(super) const NEWEST_CORRECTIONS: usize = 4;
 
-/// The last documents.
 #[derive(Debug, Default)]
 pub(super) struct PageCache {
     documents: ResponseCache<(Document, Option<ContestId>), CompressedJson>,

@@ -34,7 +34,6 @@ pub(crate) struct Credentials {
     transport: Arc<GrpcTransport>,
     clock: Arc<dyn Clock>,
     metrics: Arc<Metrics>,
-    /// The certificate of the API's listener.
     pub(crate) api_identity: TlsIdentity,
     /// The certificate of the peers' listener, and the authority that callers' certificates need.
     pub(crate) peers_identity: TlsIdentity,

@@ -156,7 +156,6 @@ pub(crate) fn peer_name(certificate: &CertificateDer<'_>) -> Option<PeerName> {
     })
 }
 
-/// The host names and addresses in a certificate.
 fn hosts(certificate: &CertificateDer<'static>) -> Option<Vec<String>> {
     let (_, parsed) = X509Certificate::from_der(certificate).ok()?;
     let names = parsed.subject_alternative_name().ok()??;

@@ -14,7 +14,6 @@ pub(crate) struct NodeIdentity {
     /// The ordinal of its line, which is its Raft id.
     pub(crate) ordinal: u64,
     pub(crate) election: String,
-    /// The log that it signs for.
     pub(crate) origin: Origin,
     /// The hash of the election's first manifest, as pinned in the configuration.
     pub(crate) genesis: Hash,

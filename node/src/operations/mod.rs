@@ -37,7 +37,6 @@ const LIVENESS_TIMEOUT: Duration = Duration::from_secs(3);
 pub(crate) struct MetricsToken(Hash);
 
 impl MetricsToken {
-    /// Reads the configured token file.
     pub(crate) fn load(
         config: &Operations,
         secret_policy: SecretFilePolicy,

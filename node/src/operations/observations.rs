@@ -69,7 +69,6 @@ struct RefusalStreak {
 }
 
 impl Observations {
-    /// Records whether a freeze excludes a node's build.
     pub(crate) fn record_build_excluded(&mut self, peer: u64, is_excluded: bool) {
         if is_excluded {
             self.peers_with_excluded_build.insert(peer);
@@ -147,13 +146,11 @@ impl Observations {
         present.count()
     }
 
-    /// Records that another node called this one.
     pub(crate) fn record_call(&mut self, now: Duration) {
         self.last_call = Some(now);
         self.uncalled_since = None;
     }
 
-    /// Records that another node answered this one.
     pub(crate) fn record_answer(&mut self, now: Duration) {
         let is_called = |at: Duration| now.saturating_sub(at) <= FRESH;
         if !self.last_call.is_some_and(is_called) {

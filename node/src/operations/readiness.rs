@@ -38,10 +38,8 @@ pub(crate) struct ReadinessCheck {
     pub(crate) verdict: Verdict,
 }
 
-/// The result of a check.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(crate) enum Verdict {
-    /// Nothing is wrong.
     Passed,
     /// The node works, but an operator should look at the problem.
     Warning(Cause, String),
@@ -144,7 +142,6 @@ pub(crate) fn checks(core: &Core) -> Vec<ReadinessCheck> {
     ]
 }
 
-/// Whether no check has failed.
 pub(crate) fn all_passed(checks: &[ReadinessCheck]) -> bool {
     checks.iter().all(|check| check.failure().is_none())
 }
@@ -407,7 +404,6 @@ fn check_leader(core: &Core, status: &ReplicaStatus) -> Verdict {
 /// What this node knows about the leader.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 enum LeaderStatus {
-    /// No leader is known.
     Unknown,
     /// A leader is known, possibly this node, but it has not shown lately that a majority follows it.
     Silent,

@@ -44,7 +44,6 @@ impl SignedBuildFreeze {
 }
 
 impl AllowedBuilds {
-    /// Reads the freeze from this directory.
     pub(crate) fn open(file: DurableFile) -> Result<Self, NodeError> {
         let text = file.read_checksummed()?;
         let stored = text.map(|text| SignedBuildFreeze::parse(text.as_bytes()));
@@ -74,7 +73,6 @@ impl AllowedBuilds {
         self.was_ready.store(true, Ordering::Release);
     }
 
-    /// Whether the node was ready in this run.
     pub(crate) fn was_ready(&self) -> bool {
         self.was_ready.load(Ordering::Acquire)
     }

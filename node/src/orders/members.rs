@@ -143,7 +143,6 @@ fn members(core: &Core, status: &ReplicaStatus, manifest: Option<&ManifestMember
     status.members.nodes.iter().map(member).collect()
 }
 
-/// This node's role as one word.
 pub(crate) fn role_name(status: &ReplicaStatus) -> &'static str {
     if status.members.nodes.is_empty() && status.role != Role::Stopped {
         return "uninitialized";

@@ -19,7 +19,6 @@ use crate::{Core, ReadError};
 pub(crate) enum NextLevel {
     /// A member does not support a higher level, or has not reported one lately.
     Unsupported,
-    /// An administrator currently allows several builds.
     SeveralBuildsAllowed,
     /// The level will be raised after this time.
     After(RuleLevel, Duration),

@@ -8,7 +8,6 @@ use tlog::UnixSeconds;
 
 /// Gives the current time. Tests use a clock that they move themselves.
 pub trait Clock: fmt::Debug + Send + Sync + 'static {
-    /// The time since the Unix epoch.
     fn since_epoch(&self) -> Duration;
 
     /// The time in whole seconds, as in cosignatures.

@@ -28,7 +28,6 @@ impl FatalError {
         self.is_set.cancelled().await;
     }
 
-    /// Takes the reason, if there is one.
     pub(crate) fn take(&self) -> Option<NodeError> {
         self.reason.lock().take()
     }

@@ -48,11 +48,7 @@ pub enum NodeError {
     },
     /// The keys, certificates, configuration and manifest do not belong together.
     #[error("{what}; {advice}")]
-    Identity {
-        what: String,
-        /// How to resolve it.
-        advice: &'static str,
-    },
+    Identity { what: String, advice: &'static str },
     #[error(
         "this is build {build}, and the cluster is frozen at {}; install that build, or let this one in \
          with `tally cluster upgrade`", .allowed.join(" and ")
@@ -62,13 +58,8 @@ pub enum NodeError {
         /// The builds that may take part.
         allowed: Vec<String>,
     },
-    /// The state on the disk is inconsistent.
     #[error("the state in `{}` is inconsistent: {reason}; keep the directory as evidence and replace this node", directory.display())]
-    Broken {
-        directory: PathBuf,
-        /// The invariant that is violated.
-        reason: String,
-    },
+    Broken { directory: PathBuf, reason: String },
     /// The state on the disk cannot be read. The reason says what to do.
     #[error("{0}")]
     Unreadable(#[source] ledger::Fault),

@@ -52,7 +52,6 @@ const KNOWN_ERRORS: [(&str, Cause, Option<&str>); 13] = [
     ("File exists (os error", Cause::Setup, None),
 ];
 
-/// The cause of the system's error in `text`, if it is a known one.
 pub(crate) fn cause(text: &str) -> Option<Cause> {
     let known = KNOWN_ERRORS
         .iter()

@@ -24,7 +24,6 @@ pub fn notify_ready() {
     }
 }
 
-/// Reports that the node is stopping.
 pub fn notify_stopping() {
     notify(&[NotifyState::Stopping]);
 }

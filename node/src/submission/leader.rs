@@ -83,7 +83,6 @@ impl<'a> LeaderSearch<'a> {
         }
     }
 
-    /// Records that the last leader failed.
     fn mark_failed(&mut self, reason: &str) {
         self.failed = self.last_found;
         reason.clone_into(&mut self.reason);

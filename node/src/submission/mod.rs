@@ -64,7 +64,6 @@ pub(crate) enum RecordError {
         "this log was replaced by a recovery and continues under another origin: fetch the newest bundle"
     )]
     LogReplaced,
-    /// This node must end.
     #[error("this node has stopped: {0}")]
     Stopped(String),
 }

@@ -19,10 +19,8 @@ use crate::{Core, ReadError};
 /// Up to this many receipts are built on the current thread.
 const MAX_INLINE: usize = 4;
 
-/// The waiting callers, by leaf.
 type Waiters = BTreeMap<LeafIndex, Vec<oneshot::Sender<Bytes>>>;
 
-/// The callers that wait for receipts.
 #[derive(Debug, Default)]
 pub(crate) struct AwaitedReceipts {
     waiting: Mutex<Waiters>,

@@ -16,7 +16,6 @@ pub(crate) struct LostNotes {
 }
 
 impl LostNotes {
-    /// Reads the gate of this directory.
     pub(crate) fn open(file: DurableFile) -> Result<Self, store::Error> {
         let text = file.read_checksummed()?.unwrap_or_default();
         let lost_leaves = Mutex::new(text.lines().filter_map(Hash::from_hex).collect());

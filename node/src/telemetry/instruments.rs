@@ -95,7 +95,6 @@ impl DurationGaugeByName {
 }
 
 impl Timer {
-    /// Adds one observation.
     pub fn observe(&self, duration: Duration) {
         self.0.observe(duration.as_secs_f64());
     }
@@ -127,7 +126,6 @@ impl CounterByName {
         self.0.with_label_values(&[name]).inc();
     }
 
-    /// Adds one under `name` and `label`.
     pub fn increment_with<L: Label>(&self, name: &str, label: L) {
         self.0.with_label_values(&[name, label.as_str()]).inc();
     }
@@ -138,12 +136,10 @@ impl GaugeByName {
         self.0.with_label_values(&[name]).set(saturating_i64(value));
     }
 
-    /// Removes every series.
     pub fn clear(&self) {
         self.0.reset();
     }
 
-    /// Sets the value under two names.
     pub fn set_pair(&self, first: &str, second: &str, value: impl TryInto<i64>) {
         let series = self.0.with_label_values(&[first, second]);
         series.set(saturating_i64(value));

@@ -42,7 +42,6 @@ pub enum LoggingError {
         filter: String,
         reason: String,
     },
-    /// A subscriber is installed already.
     #[error("logging was started twice")]
     AlreadyStarted,
 }

@@ -5,7 +5,6 @@ use tlog::{LeafIndex, SignedNote, sha256};
 
 use crate::v1;
 
-/// Converts a bundle to its wire form.
 pub fn to_wire(bundle: &Bundle) -> v1::Bundle {
     let version = |bundled: &BundledManifest| v1::ManifestVersion {
         note: bundled.note.bytes().to_vec().into(),

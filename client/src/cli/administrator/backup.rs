@@ -71,7 +71,6 @@ impl BackupCommand {
     }
 }
 
-/// The content of a backup as JSON.
 fn inventory_json(file: &Path, inventory: &Inventory) -> Value {
     json!({
         "file": file.display().to_string(),
@@ -89,7 +88,6 @@ fn inventory_json(file: &Path, inventory: &Inventory) -> Value {
     })
 }
 
-/// The content of a backup for people.
 fn describe(inventory: &Inventory) -> String {
     let rehearsal = match inventory.kind {
         ElectionKind::Rehearsal => "REHEARSAL: ",

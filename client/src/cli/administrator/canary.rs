@@ -296,7 +296,6 @@ fn check_test_unit(unit: &Unit, roster: &Roster) -> CliResult<()> {
         .advise("`docs/ceremony.md` has the two lines for the roster"))
 }
 
-/// A sheet with zero in every cell.
 fn empty_sheet(rules: &Rules) -> Worksheet {
     Worksheet::new(rules.cells().map(|cell| (cell, 0)), Vec::new())
 }

@@ -26,7 +26,6 @@ pub(crate) struct EtcFolder {
 }
 
 impl EtcFolder {
-    /// Finds the folder, which the package creates.
     pub(crate) fn open(root: &Path) -> CliResult<Self> {
         let folder = root.join("etc/tally");
         let path = folder.display();
@@ -52,7 +51,6 @@ impl EtcFolder {
         self.folder.join(name)
     }
 
-    /// Fails if the name exists.
     pub(crate) fn require_absent(&self, name: &str) -> CliResult<()> {
         let path = self.path(name);
         if !path.exists() {

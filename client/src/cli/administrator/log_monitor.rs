@@ -32,7 +32,6 @@ use crate::cli::shared::{current_report, warn};
 /// The pause between two checks.
 const CHECK_INTERVAL: Duration = Duration::from_secs(2);
 
-/// The memory of one election's log.
 #[derive(Debug)]
 pub(crate) struct LogMonitor {
     folder: PathBuf,

@@ -223,7 +223,6 @@ new cards with the same numbers with `tally headquarters cards`
 this data is lost: waiting calls, unfinished sheets, readings without a second reader, security keys, and the admission of \
 people without a card";
 
-/// The newest version that recovers a log.
 fn recovering_version(opened: &VerifiedElection) -> CliResult<&receipt::Manifest> {
     let versions = opened.election.versions().iter().rev();
     let mut manifests = versions.map(receipt::Version::manifest);

@@ -72,7 +72,6 @@ impl WatchFlags {
         Ok(monitor)
     }
 
-    /// The addresses on the cards.
     pub(super) fn card_sites(&self) -> Vec<Site> {
         let card_sites = self.pages.iter().chain(&self.second_pages);
         card_sites.cloned().collect()

@@ -339,7 +339,6 @@ fn to_json(
     }))
 }
 
-/// The result for people.
 fn to_text(
     rules: &Rules,
     releases: &[ReplayedRelease],

@@ -285,7 +285,6 @@ fn new_group(input: &str, groups: &[Group]) -> CliResult<Group> {
     })
 }
 
-/// Checks that sorted edits fit into one leaf.
 fn check_fits_leaf(edits: &[Edit]) -> CliResult<()> {
     if edits.len() > Amend::MAX_EDITS {
         let what = format!("an amendment has at most {} changes", Amend::MAX_EDITS);

@@ -176,7 +176,6 @@ fn with_advice(
     pages
 }
 
-/// Numbered steps.
 fn steps_section<const STEPS: usize>(title: &str, texts: [&str; STEPS]) -> Section {
     let items = (1..).zip(texts);
     Section {

@@ -498,7 +498,6 @@ pub(crate) fn parse_origin(text: &str) -> Result<Origin, String> {
         .map_err(|_| format!("`{text}` is not an origin: at most 64 of a-z 0-9 . / -"))
 }
 
-/// Reads an outside witness.
 fn parse_witness(text: &str) -> Result<WitnessPlan, String> {
     WitnessPlan::parse(text).ok_or_else(|| {
         "give the witness's id, URL and public key, separated by spaces, as tally-witness prints them"

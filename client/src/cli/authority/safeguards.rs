@@ -87,7 +87,6 @@ pub(crate) fn at_newest_level(rules: &Rules) -> Rules {
     Protections::of(rules).apply(rules.clone())
 }
 
-/// The safeguards of these rules, for proofreading.
 pub(crate) fn in_words(rules: &Rules) -> String {
     if rules.has_safeguards() {
         "yes: no single key changes a confirmed result or undoes a hold".to_owned()

@@ -163,7 +163,6 @@ impl Compare {
         signers.open(output).await
     }
 
-    /// The contest that `--contest` names.
     fn chosen_contest<'r>(&self, rules: &'r Rules) -> CliResult<Option<&'r Rules>> {
         let Some(name) = &self.contest else {
             return Ok(None);

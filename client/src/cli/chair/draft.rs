@@ -18,7 +18,6 @@ pub(crate) struct Draft {
 }
 
 impl Draft {
-    /// Opens the draft of this unit in this outbox's folder.
     pub(crate) fn open(outbox: &Path, unit: &UnitId) -> CliResult<Draft> {
         let folder = outbox.join("drafts");
         let what = format!("cannot open the folder of drafts `{}`", folder.display());
@@ -47,7 +46,6 @@ impl Draft {
         sheet
     }
 
-    /// Saves the answers so far.
     pub(crate) fn save(&self, answers: &RawWorksheet) -> CliResult<()> {
         let text = Sheet::of_raw(answers)
             .to_toml()

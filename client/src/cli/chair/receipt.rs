@@ -257,7 +257,6 @@ impl CheckRow {
 const REFETCH_ADVICE: &str = "Ask for the file again, in a ZIP archive if by mail, or fetch it \
                             from the log by its code: `tally receipt fetch CODE --out FILE`.";
 
-/// Reads a receipt in any form.
 fn read_any_form(file: &Path) -> CliResult<ReceiptForm> {
     let bytes = file_io::read(file)?;
     ReceiptForm::read(&bytes).map_err(|error| {
@@ -273,7 +272,6 @@ fn read_any_form(file: &Path) -> CliResult<ReceiptForm> {
     })
 }
 
-/// Reads the signed note of a report.
 fn read_note(file: &Path) -> CliResult<Vec<u8>> {
     Ok(as_written(&file_io::read(file)?).into_owned())
 }

@@ -205,7 +205,6 @@ impl ReportSession {
         matches!(current, Ok(None))
     }
 
-    /// Whether every key of this session has signed the note.
     fn has_same_signers(&self, note: &SignedNote) -> bool {
         self.session.keys.iter().all(|key| {
             let mut lines = note.signatures().iter();

@@ -9,7 +9,6 @@ use receipt::leaf::Channel;
 use super::sheet;
 use crate::cli::shared::{Advise, CliError, CliResult, Exit, OrFail, SigningSession, file_io};
 
-/// Reads a sheet of figures.
 pub(crate) fn read(file: &Path) -> CliResult<RawWorksheet> {
     Sheet::parse(&file_io::read_text(file)?)
         .and_then(|sheet| sheet.to_raw())

@@ -24,7 +24,6 @@ const POLL_INTERVAL: Duration = Duration::from_millis(100);
 pub(super) struct Cluster {
     /// Has `bundle` and `outbox`.
     pub(super) folder: Folder,
-    /// Each as `host:port`.
     pub(super) nodes: Vec<String>,
     pub(super) ca: PathBuf,
     pub(super) fingerprint: Fingerprint,

@@ -63,7 +63,6 @@ impl Step {
             .any(|it| it.as_encoded_bytes().starts_with(prefix.as_bytes()))
     }
 
-    /// Adds the option once for each value.
     pub(super) fn options(self, name: &str, values: impl IntoIterator<Item: AsRef<OsStr>>) -> Self {
         values
             .into_iter()

@@ -85,7 +85,6 @@ pub(super) enum SendOutcome {
     Stopped(Box<SendResult>),
 }
 
-/// Signs and sends one act for each key.
 pub(super) async fn send(
     session: &SigningSession,
     enrolments: Vec<Enrolment>,

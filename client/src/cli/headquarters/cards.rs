@@ -318,7 +318,6 @@ pub(crate) fn cards_for_list(list: &Path) -> CliResult<Vec<Card>> {
     Ok(cards.collect())
 }
 
-/// The PDF with a sheet for each card.
 pub(crate) fn draw(
     election: &Election,
     cards: &[Card],
@@ -332,7 +331,6 @@ pub(crate) fn draw(
     pdf::cards(paper.into(), &pdf_cards).or_fail(Exit::Failed, "cannot draw the cards")
 }
 
-/// The address that signs a card's holder in.
 pub(crate) fn sign_in_link(base_url: &str, card: &Card) -> String {
     format!("{}/desk#card={}", base_url.trim_end_matches('/'), card.code)
 }

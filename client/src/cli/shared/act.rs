@@ -12,7 +12,6 @@ use crate::cli::block_on;
 
 /// The parts that differ between acts.
 pub(crate) trait ActArgs: Args {
-    /// The question before signing.
     const QUESTION: &'static str = "Sign and send this?";
 
     /// Whether making or previewing the act reads figures. Under an embargo that needs the first key's passphrase.
@@ -23,7 +22,6 @@ pub(crate) trait ActArgs: Args {
         NarrowerScopes::Keep
     }
 
-    /// Whether `--early` was given.
     fn may_be_early(&self) -> bool {
         false
     }

@@ -66,7 +66,6 @@ pub(crate) fn advice_on_sheets(leaf: &Leaf) -> Option<String> {
     is_printed.then(|| format!("Printed sheets still work, with the old names. {PRINT_ADVICE}"))
 }
 
-/// How to print the sheet of one unit.
 pub(crate) fn advice_on_sheet(unit: &UnitId) -> String {
     format!("`tally election sheets --unit {unit} --out FILE` prints the unit's reporting sheet.")
 }

@@ -18,7 +18,6 @@ use super::{Advise, CliError, CliResult, Exit, OrFail, Output, file_io, warn};
 /// The largest answer that the client reads. It is enough for every unit of the largest election with all its groups.
 pub(crate) const MAX_ANSWER_BYTES: usize = 256 * 1024 * 1024;
 
-/// Parses headquarters' telephone number.
 pub(crate) fn parse_telephone(text: &str) -> Result<Telephone, &'static str> {
     Telephone::parse(text).ok_or("a telephone number is written like 515-555-0100")
 }
@@ -156,7 +155,6 @@ pub(crate) struct OutboxFolder {
 }
 
 impl OutboxFolder {
-    /// The folder, or its default.
     pub(crate) fn folder(&self) -> CliResult<PathBuf> {
         if let Some(folder) = &self.outbox {
             return Ok(folder.clone());

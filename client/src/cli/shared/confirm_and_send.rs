@@ -25,7 +25,6 @@ pub(crate) struct PendingAct {
     pub(crate) signatures: Vec<SignatureLine>,
 }
 
-/// What one confirmation signs.
 #[derive(Debug)]
 pub(crate) struct Acts {
     pub(crate) first: PendingAct,
@@ -43,7 +42,6 @@ impl From<Leaf> for PendingAct {
 }
 
 impl Acts {
-    /// The first act and the others.
     pub(crate) fn all(&self) -> impl Iterator<Item = &PendingAct> {
         std::iter::once(&self.first).chain(&self.narrower)
     }

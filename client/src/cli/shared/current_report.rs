@@ -30,7 +30,6 @@ pub(crate) struct CurrentReport {
     pub(crate) other_records: Vec<v1::Beside>,
     /// The leaves of the unit, with the effects that each had when it was recorded.
     trail: Vec<v1::TrailEntry>,
-    /// The figures that count.
     pub(crate) worksheet: Worksheet,
 }
 

@@ -24,7 +24,6 @@ pub(crate) fn district_sizes<'r>(
     sizes
 }
 
-/// The [`delegate_plan`] of each count that has one.
 pub(crate) fn delegate_plans(rules: &Rules, roster: &Roster) -> Vec<String> {
     let plans = rules.parts().filter_map(|part| {
         let name = part

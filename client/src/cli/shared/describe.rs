@@ -141,7 +141,6 @@ pub(crate) fn row(name: &str, value: impl AsRef<str>) -> String {
         .to_owned()
 }
 
-/// Describes a game of chance.
 fn game_text(tie: &Tie, wording: &Wording) -> String {
     let groups = tie.groups().iter().map(|it| wording.row_name(it.as_str()));
     let groups: Vec<&str> = groups.collect();

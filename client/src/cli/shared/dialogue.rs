@@ -56,7 +56,6 @@ impl Dialogue {
             .or_fail(Exit::Interrupted, NO_ANSWER)
     }
 
-    /// Asks for the index of one item.
     pub(crate) fn select(self, question: &str, items: &[&str], default: usize) -> CliResult<usize> {
         if self.takes_defaults {
             return Ok(default);

@@ -88,7 +88,6 @@ pub(crate) struct EffectView<'e> {
 }
 
 impl EffectView<'_> {
-    /// What the act will change.
     pub(crate) fn changes(&self, wording: &Wording) -> Vec<String> {
         let answer = self.answer;
         if answer.recorded {

@@ -17,7 +17,6 @@ pub(crate) struct CliError {
     pub(crate) what: String,
     /// The causes, one in each line.
     pub(crate) why: Vec<String>,
-    /// What to do next.
     #[serde(rename = "now", skip_serializing_if = "Option::is_none")]
     pub(crate) advice: Option<String>,
     pub(crate) exit: Exit,
@@ -55,14 +54,12 @@ impl CliError {
         CliError::usage(what).advise(format!("choose one of {}", choices.join(", ")))
     }
 
-    /// Adds a cause.
     #[must_use]
     pub(crate) fn why(mut self, why: impl Into<String>) -> CliError {
         self.why.push(why.into());
         self
     }
 
-    /// Adds several causes.
     #[must_use]
     pub(crate) fn why_each(mut self, causes: impl IntoIterator<Item = impl ToString>) -> CliError {
         self.why

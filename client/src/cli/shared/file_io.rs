@@ -148,7 +148,6 @@ pub(crate) fn unrestrict_folder(path: &Path) -> CliResult<()> {
     std::fs::remove_file(&mode_file).or_unwritable(&mode_file)
 }
 
-/// Fails with this advice if the file exists.
 pub(crate) fn expect_absent(path: &Path, advice: &str) -> CliResult<()> {
     if path.exists() {
         return Err(CliError::usage(format!("`{}` exists", path.display())).advise(advice));

@@ -7,7 +7,6 @@ pub(crate) fn parse_slot(text: &str) -> Result<Slot, String> {
     Slot::parse(text).ok_or_else(|| "a slot is a, b or s".to_owned())
 }
 
-/// Parses a role that can be enrolled.
 pub(crate) fn parse_role(text: &str) -> Result<Role, String> {
     Role::parse(text)
         .filter(|role| *role != Role::Authority)

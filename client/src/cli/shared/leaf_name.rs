@@ -21,7 +21,6 @@ pub(crate) enum LeafName {
     Receipt(PathBuf),
 }
 
-/// A leaf that was looked up.
 #[derive(Debug, Clone)]
 pub(crate) struct FoundLeaf {
     pub(crate) hash: LeafHash,

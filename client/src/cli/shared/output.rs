@@ -78,7 +78,6 @@ impl Output {
         }
     }
 
-    /// Prints the error of a command.
     pub(crate) fn failure(self, failure: &CliError) {
         if self.json {
             let _ = self.result("tally.error/v1", failure, String::new);
@@ -87,7 +86,6 @@ impl Output {
         }
     }
 
-    /// Whether questions can be asked at a terminal.
     pub(crate) fn can_ask(self) -> bool {
         !self.json && io::stdin().is_terminal() && io::stderr().is_terminal()
     }

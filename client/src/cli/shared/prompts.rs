@@ -281,7 +281,6 @@ pub(crate) fn ask_second_entry(
     Ok(sheet)
 }
 
-/// Asks a person at the terminal.
 #[derive(Debug)]
 pub(crate) struct Terminal {
     output: Output,

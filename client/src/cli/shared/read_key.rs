@@ -37,7 +37,6 @@ impl ReadKeyFlag {
         }
     }
 
-    /// Prepares connections that read with the key, if one was given.
     pub(crate) fn connect(&self, output: Output, network: &NetworkFlags) -> CliResult<Connections> {
         self.add_to(output, network.connect()?)
     }

@@ -123,7 +123,6 @@ impl Passphrases {
         open_pem(path, &text, &self.text(output, std::iter::empty())?)
     }
 
-    /// Opens a person's key.
     pub(crate) fn signer(&self, output: Output, path: &Path) -> CliResult<SignerKey> {
         self.open(output, path)?
             .into_signer()

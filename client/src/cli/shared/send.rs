@@ -27,7 +27,6 @@ pub(crate) struct SendResult {
     /// `receipted`, `recorded`, `refused` or `waiting`.
     #[serde(skip)]
     pub(crate) state: &'static str,
-    /// The text for people.
     #[serde(skip)]
     pub(crate) message: String,
     #[serde(skip)]

@@ -209,7 +209,6 @@ impl SigningSession {
         self.wording().with_zone_of(network).await
     }
 
-    /// A leaf in plain words.
     pub(crate) fn leaf_lines(&self, leaf: &Leaf) -> Vec<String> {
         describe::leaf_lines(leaf, &self.election, &self.wording())
     }

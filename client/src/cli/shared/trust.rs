@@ -13,7 +13,6 @@ use super::{
     Advise, BundleFlags, CliError, CliResult, Exit, NetworkAndBundleFlags, OrFail, Output, warn,
 };
 
-/// An election that was verified with a fingerprint.
 #[derive(Debug)]
 pub(crate) struct VerifiedElection {
     pub(crate) bundle: Bundle,
@@ -59,7 +58,6 @@ pub(crate) fn open_at(
     Ok(VerifiedElection { bundle, election })
 }
 
-/// The fingerprint of the bundle's own first manifest.
 pub(crate) fn bundle_fingerprint(bundle: &Bundle) -> Option<Fingerprint> {
     let first = bundle.manifests.iter().find(|bundled| {
         matches!(Leaf::parse(&bundled.note), Ok(Leaf::Manifest(manifest)) if manifest.version == 1)

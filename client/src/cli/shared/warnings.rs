@@ -20,7 +20,6 @@ pub(crate) fn print(warning: &Warning, wording: &Wording) {
     warn(&describe(warning, wording));
 }
 
-/// A warning with what to do about it.
 pub(crate) fn describe(warning: &Warning, wording: &Wording) -> String {
     let sentence = sentence(warning, wording);
     match Code::parse(&warning.code).map(remedy) {

@@ -85,7 +85,6 @@ impl Wording {
         if self.is_json { json } else { screen }
     }
 
-    /// The name of a candidate or contest.
     pub(crate) fn row_name<'w>(&'w self, id: &'w str) -> &'w str {
         self.rows.get(id).map_or(id, String::as_str)
     }

@@ -57,7 +57,6 @@ pub struct NodeName<'a> {
     pub ordinal: u64,
 }
 
-/// A certificate authority for one election.
 #[derive(derive_more::Debug)]
 #[debug("Authority")]
 pub struct Authority {
@@ -89,7 +88,6 @@ impl Authority {
         Ok(Authority { issuer, pair })
     }
 
-    /// Its own certificate and key.
     pub fn pair(&self) -> &Pair {
         &self.pair
     }

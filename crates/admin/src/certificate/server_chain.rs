@@ -42,7 +42,6 @@ pub enum ChainError {
 }
 
 impl Chain {
-    /// Reads a PEM file.
     pub fn parse(pem: &[u8]) -> Result<Self, ChainError> {
         let parsed: Result<Vec<_>, _> = CertificateDer::pem_slice_iter(pem).collect();
         match parsed {

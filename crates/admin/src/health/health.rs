@@ -67,7 +67,6 @@ pub(crate) struct ChartMinute {
     pub(crate) start: u64,
     pub(crate) receipts: Option<u64>,
     pub(crate) longest_wait_ms: Option<u64>,
-    /// The nodes that stopped answering.
     pub(crate) stopped: Vec<String>,
 }
 

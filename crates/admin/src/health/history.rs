@@ -24,7 +24,6 @@ pub(crate) struct History {
 pub(crate) struct LastAnswer {
     pub(crate) unix_seconds: u64,
     pub(crate) was_leader: bool,
-    /// The number of polls since then.
     pub(crate) missed_polls: u64,
     /// An idle node tells none, so the last figure is kept.
     pub(crate) flush_microseconds: Option<u64>,

@@ -40,7 +40,6 @@ pub struct Targets {
     pub backups: Option<PathBuf>,
 }
 
-/// Watches one cluster.
 #[derive(Debug)]
 pub struct Monitor {
     targets: Targets,

@@ -43,12 +43,10 @@ pub enum Comparison {
     Same(String),
     /// It could not be made.
     Unknown(String),
-    /// It has found a difference.
     Differs(String),
 }
 
 impl Comparison {
-    /// Whether it has found a difference.
     pub const fn differs(&self) -> bool {
         matches!(self, Self::Differs(_))
     }

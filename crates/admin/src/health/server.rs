@@ -30,7 +30,6 @@ struct Observation {
 }
 
 impl LatestHealth {
-    /// The health page at `/`, with its runbooks.
     pub fn routes(&self) -> Router {
         let style = async || response("text/css", page::STYLE);
         let script = async || response("text/javascript", page::SCRIPT);

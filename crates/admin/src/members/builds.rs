@@ -20,7 +20,6 @@ pub struct FreezeResult {
     pub builds: AllowedBuilds,
     /// The nodes that have stored them; they inform the others.
     pub nodes: Vec<String>,
-    /// The nodes that refused them, each with its reason.
     pub refused: Vec<(String, NodeRefusal)>,
 }
 
@@ -58,7 +57,6 @@ impl Controls<'_> {
         self.set_allowed(&view, AllowedBuilds::Only(builds)).await
     }
 
-    /// Allows any build.
     pub async fn unfreeze(&self) -> Result<FreezeResult, Error> {
         let view = self.led().await?;
         self.set_allowed(&view, AllowedBuilds::Any).await
@@ -105,7 +103,6 @@ impl Controls<'_> {
     }
 }
 
-/// The builds that the nodes run.
 fn running_builds(view: &View) -> Result<BTreeSet<BuildName>, Error> {
     let builds = view.statuses().map(|status| {
         let version = &status.version;

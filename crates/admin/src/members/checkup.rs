@@ -23,17 +23,14 @@ pub struct Check {
     /// Its name, for programs.
     pub check: &'static str,
     pub verdict: Verdict,
-    /// The result as a sentence.
     pub message: String,
     /// What to do if the check did not pass.
     pub remedy: Option<&'static str>,
 }
 
-/// The result of a check.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Verdict {
-    /// Everything is as it should be.
     Passed,
     /// There is a problem, but nothing fails yet.
     Warning,

@@ -42,7 +42,6 @@ pub fn list(status: &NodeStatus) -> Vec<Fault<'_>> {
     faults
 }
 
-/// The first fault of a node that has one of these causes.
 pub fn find<'a>(status: &'a NodeStatus, causes: &[Cause]) -> Option<Fault<'a>> {
     list(status)
         .into_iter()

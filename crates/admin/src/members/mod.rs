@@ -87,7 +87,6 @@ pub(crate) async fn wait_for<T>(
 /// Why an operation on the nodes was not done. The variants differ by who has to act.
 #[derive(Debug, thiserror::Error)]
 pub enum Error {
-    /// No node claims to lead.
     #[error("{}", no_leader_message(.0))]
     NoLeader(Vec<(NodeAddress, NodeFailure)>),
     #[error("the node at {address} gave no answer: {trouble}")]

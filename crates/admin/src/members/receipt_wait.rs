@@ -7,7 +7,6 @@ use super::view::{self, View};
 /// The nodes replace a leader after four seconds, so a longer wait needs a person.
 const LONG_WAIT_SECONDS: u64 = 5;
 
-/// A long wait of a majority.
 pub(super) struct ReceiptWait<'v> {
     pub(super) seconds: u64,
     pub(super) leader: Option<&'v str>,

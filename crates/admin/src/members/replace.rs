@@ -61,13 +61,11 @@ pub struct Successor {
     pub files: Vec<Vec<u8>>,
 }
 
-/// The progress of a replacement.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum ReplaceStep {
     /// The spare is receiving the log.
     Joining,
     CaughtUp,
-    /// The version is in the log.
     InForce(u64),
     /// The spare has a vote, and the old node has none.
     Voting,

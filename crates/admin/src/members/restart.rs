@@ -38,7 +38,6 @@ impl Restart {
 pub enum RestartStep {
     /// A node takes no more submissions and does not lead.
     Drained(String),
-    /// Its command has succeeded.
     Restarted(String),
     /// It is healthy again.
     Well {
@@ -49,7 +48,6 @@ pub enum RestartStep {
     },
 }
 
-/// What a restart requires of the other nodes.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum OtherNodes {
     /// All must be healthy before the first node is restarted.

@@ -40,7 +40,6 @@ const NETWORK_ADVICE: &str = "start all nodes, and check the network between the
 /// Why a node does not sign.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct NotSigning<'a> {
-    /// The node's own words.
     pub reason: &'a str,
     pub advice: &'a str,
     /// Whether it has stopped for good. Otherwise it signs again when the cause is gone.

@@ -41,7 +41,6 @@ pub struct RespondingNode<'v> {
 }
 
 impl View {
-    /// Asks every node.
     pub async fn fetch(connections: &Connections) -> View {
         fetch_view(connections, None).await
     }

@@ -19,11 +19,9 @@ pub const REFUSALS: u64 = 10;
 pub const NO_REPORT_SECONDS: u64 = 900;
 /// The greatest age of the readers' results. Pages warn their readers after the same time.
 pub const RESULTS_AGE_SECONDS: u64 = 30;
-/// The greatest age of the newest backup.
 pub const BACKUP_AGE_SECONDS: u64 = 3_600;
 /// The longest time that new entries may wait for a witness.
 pub const WITNESS_LAG_SECONDS: u64 = 120;
-/// The longest wait of a call at headquarters.
 pub const CALL_WAIT_SECONDS: u64 = 900;
 /// The longest wait of a photograph or a review at headquarters.
 pub const SHEET_WAIT_SECONDS: u64 = 600;

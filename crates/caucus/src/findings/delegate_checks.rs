@@ -190,7 +190,6 @@ impl SheetFacts<'_> {
     }
 }
 
-/// A group's final alignment and delegates.
 fn award_cells(group: &GroupId) -> Vec<Cell> {
     group_cells(&[ColumnId::FINAL, ColumnId::DELEGATES], group)
 }

@@ -26,7 +26,6 @@ pub struct Claims {
     pub is_complete: bool,
 }
 
-/// The units with open records.
 pub(super) type ClaimsByUnit = BTreeMap<UnitId, Claims>;
 
 impl Claims {
@@ -66,7 +65,6 @@ pub(super) struct OpenPool<'a> {
 }
 
 impl<'a> OpenUnit<'a> {
-    /// The unit, if something is open about it.
     pub(super) fn new(rules: &Rules, state: &UnitInput<'a>, claims: &ClaimsByUnit) -> Option<Self> {
         let unit = state.unit;
         let worksheet = state.worksheet;

@@ -88,7 +88,6 @@ impl Roster {
         self.sections.get(id)
     }
 
-    /// All sections of the county that [`Self::county`] finds.
     pub fn sections_of(&self, id: &CountyId) -> impl Iterator<Item = &County> {
         let county = self.county(id).map(|it| &it.id);
         let own = self

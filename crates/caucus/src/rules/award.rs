@@ -31,7 +31,6 @@ pub struct Reads {
     pub attendees: Sum,
     /// The first alignment.
     pub first: Sum,
-    /// The final alignment.
     pub last: Sum,
 }
 
@@ -94,7 +93,6 @@ crate::words! {
 pub struct SatelliteStep {
     /// The smallest attendance that it applies to.
     pub from: People,
-    /// Delegates the site elects.
     pub delegates: Delegates,
 }
 

@@ -29,10 +29,8 @@ pub const MAX_ALL_GROUPS: usize = 512;
 /// The most kinds of sheets. Every program that reads the rules keeps the groups of each in memory.
 pub const MAX_SHEETS: usize = 4_096;
 
-/// A contest's id and name.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct ContestHeading {
-    /// Its id in files and addresses.
     pub id: ContestId,
     pub name: String,
 }
@@ -60,7 +58,6 @@ pub(super) enum ContestCoverage {
         /// In the order of the paper.
         parts: Vec<Arc<Rules>>,
         sheets: Arc<BTreeMap<SheetId, Rules>>,
-        /// The id, if these are the rules of a sheet.
         own_id: Option<SheetId>,
     },
 }
@@ -91,7 +88,6 @@ impl Rules {
         matches!(self.coverage, ContestCoverage::Several { .. })
     }
 
-    /// The contest, if these rules are a part.
     pub const fn contest(&self) -> Option<&ContestHeading> {
         match &self.coverage {
             ContestCoverage::Part { heading, .. } => Some(heading),
@@ -149,7 +145,6 @@ impl Rules {
         }
     }
 
-    /// The `each` numbers in the row of this contest.
     pub fn columns_in_row(&self, row: &GroupId) -> &[Column] {
         let part = ContestId::parse(row.as_str()).and_then(|id| self.part(id));
         part.map_or(&[], |it| it.per_contest_columns())
@@ -188,7 +183,6 @@ impl Rules {
         part.is_split_on(self.sheet_id())
     }
 
-    /// Whether this contest is split on any sheet.
     pub fn is_split(&self) -> bool {
         self.split_on().is_some_and(|sheets| !sheets.is_empty())
     }

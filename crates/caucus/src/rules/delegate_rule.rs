@@ -82,7 +82,6 @@ impl DistrictId {
         same_id.or_else(|| same_number.next().filter(|_| same_number.next().is_none()))
     }
 
-    /// Whether this district of a [`DelegateRule`] has all precincts.
     pub fn is_state(&self) -> bool {
         self.as_str() == "state"
     }

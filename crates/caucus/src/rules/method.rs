@@ -85,7 +85,6 @@ impl Method {
         self.marks
     }
 
-    /// The threshold, if there is one.
     pub const fn needs(self) -> Option<RequiredShare> {
         self.threshold
     }

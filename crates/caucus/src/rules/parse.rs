@@ -326,7 +326,6 @@ fn read_pools(lines: &mut Lines<'_>) -> Result<Vec<Pool>, LineError> {
     repeated(lines, "pool", parse_pool, |pool| pool.id.clone())
 }
 
-/// Checks that the district of every pool has a `national district` line.
 fn check_districts(first_line: u32, pools: &[Pool], national: &National) -> Result<(), LineError> {
     for (line, pool) in (first_line..).zip(pools) {
         if let Some(district) = &pool.district
@@ -363,7 +362,6 @@ fn read_group_lines(lines: &mut Lines<'_>) -> Result<Vec<Group>, LineError> {
     Ok(groups)
 }
 
-/// Reads the lines `word DISTRICT DELEGATES`.
 fn read_districts(
     lines: &mut Lines<'_>,
     keyword: &str,
@@ -391,7 +389,6 @@ fn read_national(lines: &mut Lines<'_>) -> Result<Option<National>, LineError> {
     }))
 }
 
-/// The delegates that a unit elects.
 fn parse_delegate_count(text: Option<&str>) -> Result<Delegates, String> {
     field(text, "a number of delegates from 1 to 10000", |text| {
         Delegates::parse(text).filter(|count| (1..=MAX_DELEGATES).contains(&count.get()))

@@ -14,9 +14,7 @@ pub type NodeAnswer = proto::convert::answer::SubmitAnswer<NodeRefusal>;
 pub struct NodeRefusal {
     /// The stable name of the reason.
     pub code: String,
-    /// The reason in words.
     pub message: String,
-    /// What to do now.
     pub advice: String,
     /// The leaf that the refusal is about, if there is one.
     #[serde(skip_serializing_if = "Option::is_none", default)]

@@ -48,7 +48,6 @@ impl Client {
         }
     }
 
-    /// The same client with another schedule.
     #[must_use]
     pub fn with_schedule(mut self, schedule: Schedule) -> Client {
         self.schedule = schedule;

@@ -111,7 +111,6 @@ pub enum Error {
         #[source]
         source: tonic::transport::Error,
     },
-    /// Every node was asked; these are their failures.
     #[error("none of {} nodes gave an answer: {}", .0.len(), each_trouble(.0))]
     AllFailed(Vec<(NodeAddress, NodeFailure)>),
 }

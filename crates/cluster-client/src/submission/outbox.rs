@@ -57,7 +57,6 @@ pub struct Entry {
     pub state: State,
 }
 
-/// The state of a stored note.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum State {
     /// No node has answered yet.
@@ -107,9 +106,7 @@ pub enum Error {
     /// The disk failed. A note is sent only after it was stored.
     #[error("{doing} in the outbox")]
     Disk {
-        /// What was being done.
         doing: &'static str,
-        /// The error of the operating system.
         #[source]
         source: io::Error,
     },
@@ -175,7 +172,6 @@ impl<D: Disk> Outbox<D> {
         self.read(name, NOTE_SUFFIX)
     }
 
-    /// All entries, by name.
     pub fn list(&self) -> Result<Vec<Entry>, Error> {
         let files = self.disk.list().map_err(disk_error("list the notes"))?;
         let names = files.iter().filter_map(|it| it.strip_suffix(NOTE_SUFFIX));

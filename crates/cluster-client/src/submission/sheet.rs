@@ -48,7 +48,6 @@ pub struct BadSheet(String);
 /// The file's shape. A cell is a count; in a second entry it is a [`Cell`](crate::attested::Cell).
 #[derive(Debug, Clone, PartialEq, Eq, Serialize)]
 pub struct Sheet<N = i64> {
-    /// The precinct or satellite.
     pub unit: String,
     /// Numbers of the whole room, by column.
     #[serde(flatten)]
@@ -70,7 +69,6 @@ impl<N> Default for Sheet<N> {
     }
 }
 
-/// A cell that may be empty.
 struct OptionalCell<N>(Option<N>);
 
 impl<'de, N: CellValue> Deserialize<'de> for OptionalCell<N> {
@@ -126,7 +124,6 @@ impl<'de, N: CellValue> Deserialize<'de> for Sheet<N> {
 pub struct Game {
     /// `award`, `reduce` or `merge`.
     pub kind: String,
-    /// The groups that took part.
     pub groups: Vec<String>,
     /// The group that won or lost it.
     pub settled_for: String,

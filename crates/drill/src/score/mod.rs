@@ -54,7 +54,6 @@ pub struct DrillScore {
     pub true_leaders: Vec<String>,
     /// Who leads on their current reports.
     pub current_leaders: Vec<String>,
-    /// The leaders of each contest, if the election has contests.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub contests: Vec<ContestLeaders>,
     /// The national delegates of each count that has any.
@@ -67,7 +66,6 @@ pub struct DrillScore {
 pub enum Verdict {
     /// All steps were played, and nothing is wrong.
     Passed,
-    /// Something is wrong.
     Failed,
     /// Steps are still to come.
     Unfinished,

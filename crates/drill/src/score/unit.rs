@@ -25,7 +25,6 @@ pub struct Miss {
     pub name: String,
     /// `None` if its chair's report was right.
     pub kind: Option<Task>,
-    /// What headquarters has done with it.
     pub state: MissState,
     /// The cells that differ, with the current and the true figure.
     #[serde(skip)]
@@ -42,7 +41,6 @@ pub enum MissState {
     Unnoticed,
     /// No report counts.
     Missing,
-    /// The unit is still under review.
     UnderReview,
 }
 

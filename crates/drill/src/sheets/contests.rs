@@ -4,7 +4,6 @@ use std::collections::BTreeMap;
 
 use caucus::{Cell, Rules, Worksheet};
 
-/// The cells of one contest's sheet, as a report names them.
 pub(super) fn report_cells(part: &Rules, sheet: &Worksheet) -> Vec<(Cell, u64)> {
     let cells = sheet.cells().iter();
     cells
@@ -12,7 +11,6 @@ pub(super) fn report_cells(part: &Rules, sheet: &Worksheet) -> Vec<(Cell, u64)> 
         .collect()
 }
 
-/// The numbers on one contest's sheet that all contests share.
 pub(super) fn shared_cells(part: &Rules, sheet: &Worksheet) -> Vec<(Cell, u64)> {
     let mut cells = report_cells(part, sheet);
     cells.retain(|(cell, _)| cell.group.is_none());

@@ -58,7 +58,6 @@ pub enum BadCard {
     Length {
         /// How many were typed.
         found: usize,
-        /// How many chunks the card has.
         chunks: usize,
     },
     /// A character that no card contains.
@@ -82,7 +81,6 @@ fn join_chunks(chunks: &[usize]) -> String {
 }
 
 impl CardForm {
-    /// The number of chunks on such a card.
     pub const fn chunk_count(self) -> usize {
         match self {
             Self::Short => 7,
@@ -90,7 +88,6 @@ impl CardForm {
         }
     }
 
-    /// The form of the card that begins with this chunk.
     pub fn from_first_chunk(chunk: &str) -> Result<Self, BadCard> {
         let is_long = Self::Long.check_chunk(1, chunk).is_ok();
         let form = if is_long { Self::Long } else { Self::Short };

@@ -7,7 +7,6 @@ use std::path::Path;
 
 use crate::keyfile::{Error, KeyFile, SecretFile};
 
-/// Reads a key file of either form.
 pub fn read(path: &Path) -> Result<KeyFile, Error> {
     let read_error = |source| Error::Read {
         path: path.to_owned(),

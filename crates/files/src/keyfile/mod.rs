@@ -34,12 +34,9 @@ pub use secret_file::{ExposedSecret, SecretFile};
 /// The beginning of a plain secret key.
 const PLAIN_PREFIX: &str = "PRIVATE+KEY+";
 
-/// A secret key of either kind.
 #[derive(Debug)]
 pub enum SecretKey {
-    /// Signs texts.
     Signer(SignerKey),
-    /// Cosigns checkpoints.
     Cosigner(CosignerKey),
 }
 
@@ -127,7 +124,6 @@ impl KeyFile {
         })
     }
 
-    /// The public half.
     pub fn verifier(&self) -> &VerifierKey {
         &self.verifier
     }
@@ -138,7 +134,6 @@ impl KeyFile {
         self.exposure.as_ref()
     }
 
-    /// Whether a passphrase is needed.
     pub fn is_sealed(&self) -> bool {
         matches!(self.content, Content::Sealed(_))
     }
@@ -176,7 +171,6 @@ impl SecretKey {
         }
     }
 
-    /// The public half.
     pub fn verifier(&self) -> &VerifierKey {
         match self {
             Self::Signer(key) => key.verifier(),
@@ -184,7 +178,6 @@ impl SecretKey {
         }
     }
 
-    /// The key as one that signs texts.
     pub fn into_signer(self) -> Result<SignerKey, Error> {
         match self {
             Self::Signer(key) => Ok(key),
@@ -192,7 +185,6 @@ impl SecretKey {
         }
     }
 
-    /// The key as one that cosigns checkpoints.
     pub fn into_cosigner(self) -> Result<CosignerKey, Error> {
         match self {
             Self::Cosigner(key) => Ok(key),

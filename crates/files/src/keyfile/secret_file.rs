@@ -37,7 +37,6 @@ pub struct ExposedSecret {
 }
 
 impl SecretFile {
-    /// Reads a secret of any form.
     pub fn read(path: &Path) -> io::Result<Self> {
         let file = File::open(path)?;
         let metadata = file.metadata()?;

@@ -8,11 +8,9 @@ use std::os::unix::fs::MetadataExt as _;
 /// How urgent a line is, by the names of `syslog(3)`.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Priority {
-    /// Something failed.
     Error,
     /// Something needs attention.
     Warning,
-    /// A normal event.
     Info,
     Debug,
 }

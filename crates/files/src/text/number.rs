@@ -12,7 +12,6 @@ pub enum DecimalMark {
 }
 
 impl DecimalMark {
-    /// The character itself.
     pub const fn as_char(self) -> char {
         match self {
             Self::Point => '.',

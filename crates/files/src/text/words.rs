@@ -31,7 +31,6 @@ pub fn is_listed_word(word: &str, word_list: &str) -> bool {
     word_list.split(' ').any(|it| it == word)
 }
 
-/// Whether [`is_listed_word`] is true for one of the words.
 pub fn has_listed_word(words: &[String], word_list: &str) -> bool {
     words.iter().any(|word| is_listed_word(word, word_list))
 }

@@ -167,7 +167,6 @@ impl<T: Tables> Rows<'_, T> {
         Ok(self.get(CHAIRS, unit)?.unwrap_or_default())
     }
 
-    /// Applies a registrar's list.
     pub(crate) fn apply_chair_list(&mut self, note: &str) -> Result<DeskReply, CommandError> {
         let list: ChairList = self.verify_registrars(note, 1)?;
         self.check_list_time(list.time)?;

@@ -10,7 +10,6 @@ const MIN_REPORTS: u64 = 5;
 pub struct MissingReports {
     /// Precincts that have not reported.
     pub missing: u64,
-    /// Reports that came recently.
     pub recent_reports: u64,
     /// The period in which they came.
     pub within: Duration,

@@ -21,7 +21,6 @@ pub struct CallId(pub u64);
 pub enum Lane {
     /// A caller with the code of a precinct.
     Chair,
-    /// Any other caller.
     Other,
 }
 
@@ -82,7 +81,6 @@ impl Queue {
         self.lane_mut(lane).calls.insert((since, call), not_before);
     }
 
-    /// Adds a new call that a station has taken.
     pub fn add_taken(&mut self, call: CallId, lane: Lane, since: Duration) {
         self.taken.insert(call, TakenCall { lane, since });
     }

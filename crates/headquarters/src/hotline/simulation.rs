@@ -10,7 +10,6 @@ use crate::hotline::queue::{CallId, Lane, Queue};
 /// A call that will come.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Call {
-    /// When it comes.
     pub at: Duration,
     pub lane: Lane,
     /// How long it will take.
@@ -22,7 +21,6 @@ pub struct ServedCall {
     /// Its id, which is its index in the simulated calls.
     pub id: CallId,
     pub call: Call,
-    /// How long it waited.
     pub waited: Duration,
 }
 

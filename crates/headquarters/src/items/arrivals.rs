@@ -19,7 +19,6 @@ use crate::state::rows::{IMAGES, ITEM_BY_REQUEST_HASH, KnownImage, Rows};
 /// The largest accepted image, in bytes. Pages and the mailbox's program shrink larger ones.
 const MAX_IMAGE_BYTES: u64 = 12 << 20;
 
-/// Most images of one item.
 const MAX_IMAGES: usize = 16;
 
 impl<T: Tables> Actor<'_, '_, T> {

@@ -16,7 +16,6 @@ use crate::state::rows::Rows;
 pub(crate) const MAX_TEXT_BYTES: usize = 8_192;
 
 impl<T: Tables> Actor<'_, '_, T> {
-    /// Returns the item if the actor works on it.
     pub(crate) fn own_item(&self, id: ItemId) -> Result<Item, CommandError> {
         let item = self.rows.find_open_item(id)?.ok_or(Refusal::NoItem)?;
         match item.holder {

@@ -32,7 +32,6 @@ pub(crate) const FIRST_CARDLESS: u32 = 10_001;
 pub(crate) const MAX_CLOCK_SKEW_MS: u64 = 10 * 60 * 1000;
 
 impl<T: Tables> Actor<'_, '_, T> {
-    /// A decision that this person takes now.
     pub(crate) const fn decision_now(&self) -> Decision {
         Decision {
             by: self.person.number,
@@ -190,7 +189,6 @@ fn card_identity(
     }
 }
 
-/// Parses a public key, or refuses it.
 pub(crate) fn parse_key(vkey: &str) -> Result<VerifierKey, Refusal> {
     VerifierKey::parse(vkey).map_err(|error| Refusal::malformed(error.to_string()))
 }

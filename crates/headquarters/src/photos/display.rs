@@ -66,7 +66,6 @@ impl<T: Tables> Actor<'_, '_, T> {
 }
 
 impl<T: Tables> Rows<'_, T> {
-    /// An item, open or ended.
     pub(crate) fn any_item(&self, id: ItemId) -> Result<Option<Item>, Fault> {
         match self.find_open_item(id)? {
             Some(item) => Ok(Some(item)),

@@ -177,7 +177,6 @@ impl Readiness {
         self
     }
 
-    /// The number of checks with this result.
     pub fn count(&self, state: State) -> usize {
         self.checks.iter().filter(|it| it.state == state).count()
     }

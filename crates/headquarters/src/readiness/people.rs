@@ -56,7 +56,6 @@ pub struct RoleCards {
 }
 
 impl<T: Tables> Headquarters<'_, T> {
-    /// Counts the chairs and the people at headquarters.
     pub fn headcount(&self) -> Result<Headcount, Fault> {
         let counties = self.chairs_by_county()?;
         let precincts: u64 = counties.iter().map(|county| county.chairs).sum();

@@ -4,7 +4,6 @@ use serde::{Deserialize, Serialize};
 
 use crate::state::item::{Caller, ItemContent};
 
-/// Statistics over all items.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub(crate) struct ItemCounts {
     /// How many items were ever created.

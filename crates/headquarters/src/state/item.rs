@@ -119,7 +119,6 @@ pub enum ItemContent {
 }
 
 impl ItemContent {
-    /// A call to this number and person.
     pub(crate) const fn call(phone: String, caller: String, lane: Caller) -> Self {
         Self::Call {
             phone,
@@ -128,7 +127,6 @@ impl ItemContent {
         }
     }
 
-    /// The images that belong to it.
     pub(crate) fn images_mut(&mut self) -> &mut [Image] {
         match self {
             Self::Photo { images, .. } | Self::Review { images, .. } => images,
@@ -363,7 +361,6 @@ impl Item {
         }
     }
 
-    /// The queue that it belongs to.
     pub const fn queue(&self) -> Queue {
         match &self.content {
             ItemContent::Call { .. } | ItemContent::Listen { .. } => Queue::Calls,
@@ -386,7 +383,6 @@ impl Item {
         Some(self.holder?.person).filter(|person| present.contains(person))
     }
 
-    /// Whether a person who is present works on it.
     pub(crate) fn is_being_worked_on(&self, present: &BTreeSet<PersonNumber>) -> bool {
         self.present_holder(present).is_some()
     }

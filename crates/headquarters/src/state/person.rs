@@ -236,7 +236,6 @@ pub(crate) struct AdmissionRequest {
 const ADMISSION_WAIT_MS: u64 = 10 * 60 * 1000;
 
 impl AdmissionRequest {
-    /// Whether the desk still waits.
     pub(crate) const fn is_waiting(&self, now: u64) -> bool {
         now.saturating_sub(self.since) < ADMISSION_WAIT_MS
     }
@@ -281,12 +280,10 @@ impl Session {
         now.saturating_sub(self.last_seen) >= IDLE_AFTER_MS
     }
 
-    /// Whether the person has just signed in.
     pub(crate) const fn is_fresh(&self, now: u64) -> bool {
         now.saturating_sub(self.since) < FRESH_SIGN_IN_MS
     }
 
-    /// Whether the person is present.
     pub const fn is_present(&self, now: u64) -> bool {
         now.saturating_sub(self.last_seen) < ABSENT_AFTER_MS
     }

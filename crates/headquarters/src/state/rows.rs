@@ -59,7 +59,6 @@ pub(crate) const ITEM_COUNTS: RowKind<ItemCounts> = RowKind::new("work/counts");
 pub(crate) const CHANGE_COUNT: RowKind<u64> = RowKind::new("work/changes");
 pub(crate) const DELETIONS: RowKind<Deletions> = RowKind::new("work/forgotten");
 
-/// The prefix of every key of this crate.
 const KEY_PREFIX: &str = "work/";
 
 /// An announced image. Nodes accept only the bytes of announced images.
@@ -78,7 +77,6 @@ pub struct KnownImage {
     pub shown: DisplaySettings,
 }
 
-/// The deletions of all personal data.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Deletions {
     /// How many there were.
@@ -151,7 +149,6 @@ impl<'a, T: Tables> Rows<'a, T> {
         self.remove_sessions(|_, session| Ok(session.person == person))
     }
 
-    /// Removes the sessions for which `is_over` is true.
     pub(crate) fn remove_sessions(
         &mut self,
         is_over: impl Fn(&Self, &Session) -> Result<bool, Fault>,
@@ -192,7 +189,6 @@ impl<'a, T: Tables> Rows<'a, T> {
         Ok(item.filter(|item| item.is_worked_on_by(person)))
     }
 
-    /// Gives an item to a person.
     pub(crate) fn set_holder(&mut self, item: &mut Item, to: Holder) {
         item.holder = Some(to);
         self.put_item(item);
@@ -222,7 +218,6 @@ impl<'a, T: Tables> Rows<'a, T> {
         id.map_or(Ok(None), |id| self.find_open_item(id))
     }
 
-    /// Moves an item to the ended ones.
     pub(crate) fn put_ended(&mut self, item: &Item) {
         let key = item_key(item.id);
         self.remove(OPEN_ITEMS, &key);
@@ -242,7 +237,6 @@ impl<'a, T: Tables> Rows<'a, T> {
         Ok(())
     }
 
-    /// Removes every row of this crate except `kept_rows`.
     pub(crate) fn remove_all_but(&mut self, kept_rows: &[String]) -> Result<(), Fault> {
         let mut keys = Vec::new();
         self.overlay

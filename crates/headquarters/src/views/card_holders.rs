@@ -32,7 +32,6 @@ pub struct CardHolder {
 }
 
 impl<T: Tables> Headquarters<'_, T> {
-    /// The card numbers in use.
     pub fn card_holders(&self) -> Result<CardHolders, Fault> {
         let has_card = |number: &PersonNumber| number.0 < FIRST_CARDLESS;
         let people = self.people()?.into_iter();

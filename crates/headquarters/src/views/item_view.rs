@@ -243,7 +243,6 @@ impl<T: Tables> Headquarters<'_, T> {
             .collect())
     }
 
-    /// A remark with its author's name.
     pub(crate) fn remark_view(&self, remark: &Remark) -> Result<RemarkView, Fault> {
         Ok(RemarkView {
             by: self.rows.name_of(remark.by)?.unwrap_or_default(),

@@ -11,7 +11,6 @@ use caucus::{
 
 use super::published::PublishedSheets;
 
-/// The effect of one unit's differences.
 #[derive(Debug)]
 pub struct UnitImpact {
     /// The candidates whose totals change.
@@ -29,9 +28,7 @@ pub struct UnitImpact {
 /// The change of one candidate's total.
 #[derive(Debug, PartialEq, Eq)]
 pub enum Shift {
-    /// It rises by this much.
     Gain(Score),
-    /// It falls by this much.
     Loss(Score),
 }
 

@@ -61,7 +61,6 @@ pub struct Headings {
     names: BTreeMap<String, Option<Heading>>,
     candidates: Vec<Candidate>,
     contests: Vec<Contest>,
-    /// The rules, if they have contests.
     pub(super) election_rules: Option<Rules>,
 }
 

@@ -29,13 +29,11 @@ pub struct Listing<'a> {
     pub layout: &'a Layout<'a>,
     /// The rows and cells that were not compared.
     pub left_out: &'a [LeftOut],
-    /// The rows that were added up.
     pub added: &'a [AddedRows],
     /// One for each contest that the file has; only one in an election without contests.
     pub contests: Vec<ContestListing<'a>>,
 }
 
-/// The comparison of one count.
 #[derive(Debug)]
 pub struct ContestListing<'a> {
     published: &'a PublishedSheets,

@@ -24,7 +24,6 @@ pub(super) struct Occurrence<'a> {
 #[derive(Debug, Default, PartialEq, Eq, Serialize)]
 pub struct AddedRows {
     pub column: String,
-    /// The line numbers of the parts.
     pub lines: BTreeSet<u64>,
     /// The line numbers of the totals that equal their parts, and were not added.
     pub totals: BTreeSet<u64>,

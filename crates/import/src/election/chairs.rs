@@ -24,7 +24,6 @@ pub struct Clock {
     pub zone: TimeZone,
     /// A time without a date is the first one after this.
     pub opens: Timestamp,
-    /// When the election closes.
     pub closes: Timestamp,
     /// Whether a later time is refused. A rehearsal may use the list of the real night.
     pub is_live: bool,

@@ -35,7 +35,6 @@ pub enum ColumnKind {
     Chair,
     /// The chair's last name.
     Surname,
-    /// The chair's telephone number.
     Phone,
     /// When its caucus should have ended.
     Ends,

@@ -12,7 +12,6 @@ use super::winning::WinningRule;
 pub struct Contest {
     /// Its first line in an editor.
     pub(super) line: u64,
-    /// Its id in files and addresses.
     pub id: ContestId,
     /// What the table has in place of an id; empty if it has only a name.
     pub(super) code: String,

@@ -8,7 +8,6 @@ use super::candidates::is_electable_name;
 use super::contest_ids::name_key;
 use super::contest_row::ContestRow;
 
-/// The candidates of one contest, by the county in their rows.
 type CandidatesByCounty = BTreeMap<Vec<String>, BTreeSet<Vec<String>>>;
 
 /// A county's name without the word for a county.

@@ -84,7 +84,6 @@ pub use winning::{Threshold, WinningRule, other_method};
 #[derive(Debug, Clone, PartialEq, Eq, derive_more::Display)]
 #[display("line {line}: {what}")]
 pub struct Problem {
-    /// The line number in an editor.
     pub(crate) line: u64,
     /// What is wrong there, and what to do.
     pub(crate) what: String,
@@ -97,7 +96,6 @@ impl Problem {
     }
 }
 
-/// Reads a text as a list with columns of these kinds.
 #[cfg(test)]
 fn table_of(text: &str, kinds: &[ColumnKind]) -> spreadsheet::Table {
     let file = tempfile::NamedTempFile::new().unwrap();

@@ -4,7 +4,6 @@ use caucus::SheetId;
 
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub struct Precinct {
-    /// The line number in an editor.
     pub(crate) line: u64,
     /// Its index among the rows of the table.
     pub(crate) row_index: usize,
@@ -41,7 +40,6 @@ impl Precinct {
 
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct NamedLine {
-    /// The line number in an editor.
     pub line: u64,
     /// The text by which a person recognises it.
     pub text: String,

@@ -89,7 +89,6 @@ impl<'a> ColumnProfile<'a> {
         kind.is_regional_heading(&self.header) && (self.row_count == 0 || !self.values.is_empty())
     }
 
-    /// Whether its name has one of these words.
     pub(super) fn header_has(&self, words: &str) -> bool {
         has_listed_word(&self.header, words)
     }

@@ -180,7 +180,6 @@ impl<'c> RowPattern<'c> {
         start.unwrap_or(rows.len())
     }
 
-    /// The kind of a row with one value.
     fn classify(
         &self,
         row: &ClassifiedRow<'_>,

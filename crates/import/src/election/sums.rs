@@ -19,13 +19,11 @@ const MIN_SUMMED_PRECINCTS: u64 = 3;
 /// A line that is the sum of others and was left out.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct SumLine {
-    /// The line number in an editor.
     pub line: u64,
     pub label: String,
     pub size: Option<u64>,
 }
 
-/// A number of precincts, and the sum of their sizes.
 #[derive(Debug, Clone, Copy, Default)]
 struct PrecinctSum {
     precincts: u64,

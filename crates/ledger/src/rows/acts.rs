@@ -16,7 +16,6 @@ use crate::tables::{Fault, Table};
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) struct GateRow {
     pub(crate) release: Release,
-    /// The act that set it.
     pub(crate) leaf: LeafIndex,
     /// The last act that withheld figures which had been shown. `None` if there was none.
     pub(crate) shown_until: Option<LeafIndex>,
@@ -63,11 +62,9 @@ pub(crate) struct RemovedRow {
     pub(crate) roster_line: String,
     /// The act that closed or merged it.
     pub(crate) leaf: LeafIndex,
-    /// The unit it meets with, if it was merged.
     pub(crate) merged_into: Option<UnitId>,
 }
 
-/// An authentic note that was refused.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(crate) struct RefusedRow {
     pub(crate) time: UnixMillis,
@@ -75,7 +72,6 @@ pub(crate) struct RefusedRow {
     pub(crate) note: Vec<u8>,
 }
 
-/// A manifest version in force.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) struct ManifestRow {
     pub(crate) index: LeafIndex,

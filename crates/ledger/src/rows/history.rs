@@ -97,7 +97,6 @@ unit_events! {
     Repeated = 30, "repeated";
 }
 
-/// A unit's head and standing.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct UnitState {
     pub head: Option<Head>,

@@ -59,7 +59,6 @@ pub(crate) const TREE_NODES: TypedTable<(u8, u64), Hash> = TypedTable::new(Table
 pub(crate) const TEXTS: TypedTable<Hash, LeafIndex> = TypedTable::new(Table::Text);
 pub(crate) const LEAF_HASHES: TypedTable<LeafHash, LeafIndex> = TypedTable::new(Table::LeafHash);
 pub(crate) const KEYS: TypedTable<KeyReference, KeyRow> = TypedTable::cached(Table::Key);
-/// The leaf in which a signer used an id.
 pub(crate) const USED_NOTE_IDS: TypedTable<(KeyReference, SubmissionId), LeafIndex> =
     TypedTable::new(Table::SignerId);
 /// The roster in force.
@@ -126,14 +125,12 @@ pub(crate) const ELECTION: NamedRow<ElectionId> = NamedRow::new(Table::Meta, "el
 pub(crate) const GENESIS: NamedRow<Hash> = NamedRow::new(Table::Meta, "genesis");
 /// The tree's right edge.
 pub(crate) const FRONTIER: NamedRow<Frontier> = NamedRow::new(Table::Meta, "frontier");
-/// The rule file in force.
 pub(crate) const RULES: NamedRow<Hash> = NamedRow::new(Table::Meta, "rules");
 /// The authority's amendments: each leaf with the texts that its edits have replaced.
 pub(crate) const AMENDMENTS: NamedRow<Vec<(LeafIndex, Vec<Option<String>>)>> =
     NamedRow::new(Table::Meta, "amendments");
 /// The common denominator of the worth of all counties' delegates.
 pub(crate) const WORTH_SCALE: NamedRow<Scale> = NamedRow::new(Table::Meta, "scale");
-/// The manifest version in force.
 pub(crate) const VERSION: NamedRow<u64> = NamedRow::new(Table::Meta, "version");
 pub(crate) const UNIT_COUNTS: NamedRow<Counts> = NamedRow::new(Table::Meta, "counts");
 pub(crate) const FIRST_CLOSE: NamedRow<LeafIndex> = NamedRow::new(Table::Meta, "closed");
@@ -159,7 +156,6 @@ pub(crate) fn rules<T: Tables>(tables: &T) -> Result<Option<Arc<Rules>>, Fault> 
     parse_cached(tables, &hash, read).map(Some)
 }
 
-/// Whether the rules in force have safeguards.
 pub(crate) fn has_safeguards<T: Tables>(tables: &T) -> Result<bool, Fault> {
     Ok(rules(tables)?.is_some_and(|rules| rules.has_safeguards()))
 }
@@ -200,12 +196,10 @@ pub(crate) fn rule_level<T: Tables>(tables: &T) -> Result<u32, Fault> {
     u32::try_from(level).map_err(|_| corrupt(Table::Side, "the rule level is beyond 32 bits"))
 }
 
-/// A file that a manifest binds.
 pub(crate) fn file<T: Tables>(tables: &T, hash: &Hash) -> Result<Option<Vec<u8>>, Fault> {
     Ok(FILES.get(tables, hash)?.map(|file| file.0))
 }
 
-/// A leaf's exact bytes.
 pub(crate) fn leaf<T: Tables>(tables: &T, index: LeafIndex) -> Result<Option<Vec<u8>>, Fault> {
     Ok(LEAVES.get(tables, &index)?.map(|leaf| leaf.0))
 }
@@ -258,7 +252,6 @@ pub(crate) fn is_confirmed_after<T: Tables>(
     Ok(unit_changes.any(|it| it.after.standing == Standing::Confirmed))
 }
 
-/// The leaf whose note has this text.
 pub(crate) fn leaf_by_text<T: Tables>(
     tables: &T,
     text_hash: &Hash,

@@ -199,7 +199,6 @@ impl StatusRow {
         settlement.map(|(_, review)| *review)
     }
 
-    /// Settles a code by a review of this head.
     pub(crate) fn settle(&mut self, code: FindingCode, review: LeafIndex) {
         self.settlements.retain(|(it, _)| *it != code);
         self.settlements.push((code, review));

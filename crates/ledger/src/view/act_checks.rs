@@ -12,7 +12,6 @@ use crate::tables::{Fault, Tables};
 use crate::{rows, signers};
 
 impl<T: Tables> View<'_, T> {
-    /// Whether the rules have [safeguards](caucus::Rules::has_safeguards).
     pub fn has_safeguards(&self) -> Result<bool, Fault> {
         rows::has_safeguards(self.tables)
     }

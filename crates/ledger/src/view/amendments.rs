@@ -12,7 +12,6 @@ use crate::outcome::LeafRef;
 use crate::rows;
 use crate::tables::{Fault, Table, Tables, corrupt};
 
-/// A recorded amendment.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct AmendView {
     pub leaf: LeafRef,

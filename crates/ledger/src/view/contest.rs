@@ -49,7 +49,6 @@ impl<T: Tables> View<'_, T> {
         Ok(rules.is_some_and(|rules| rules.of_unit(unit).part(contest).is_some()))
     }
 
-    /// The contest's part of the whole roster.
     pub(super) fn contest_roster(&self, roster: &Roster) -> Result<Option<Roster>, Fault> {
         let rules = rows::rules(self.tables)?.zip(self.shared_rules()?);
         Ok(rules.map(|(rules, contest_rules)| roster.part(&rules, &contest_rules)))

@@ -35,7 +35,6 @@ pub enum RecordKind {
     OfClosedPrecinct,
     /// A second entry from the signed paper.
     Paper,
-    /// Any other second entry.
     SecondEntry,
     /// A dispute that is open or was rejected.
     Dispute,

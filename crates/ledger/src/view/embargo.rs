@@ -13,10 +13,8 @@ use crate::{embargo, second_entry};
 /// The figures that a caller may read, from least to most.
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord)]
 pub enum ReadAccess {
-    /// No figures.
     Nothing,
     Unit(UnitId),
-    /// The whole log.
     Everything,
 }
 

@@ -147,7 +147,6 @@ impl<'a, T: Tables> View<'a, T> {
         tlog::root_at(&StoredNodes(self.tables), size)
     }
 
-    /// A leaf's exact bytes.
     pub fn leaf(&self, index: LeafIndex) -> Result<Option<Vec<u8>>, Fault> {
         rows::leaf(self.tables, index)
     }
@@ -421,7 +420,6 @@ impl<'a, T: Tables> View<'a, T> {
         Ok(rows.map(|(key, row)| VoucherView::new(key, row)).collect())
     }
 
-    /// The voucher of a unit with this code, if the roll has it.
     pub fn voucher(&self, unit: &UnitId, code: &VoucherCode) -> Result<Option<VoucherView>, Fault> {
         let key = (unit.clone(), code.hash(unit));
         let row = rows::VOUCHERS.get(self.tables, &key)?;
@@ -457,7 +455,6 @@ impl<'a, T: Tables> View<'a, T> {
         }))
     }
 
-    /// The leaf that closed the night, if it is closed.
     pub fn closed(&self) -> Result<Option<LeafIndex>, Fault> {
         rows::FIRST_CLOSE.get(self.tables)
     }

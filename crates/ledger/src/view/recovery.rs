@@ -16,7 +16,6 @@ pub struct Recovery {
 }
 
 impl<T: Tables> View<'_, T> {
-    /// The newest recovery, if there was one.
     pub fn recovery(&self) -> Result<Option<Recovery>, Fault> {
         let Some(leaf) = staleness::newest_recovery(self.tables)? else {
             return Ok(None);

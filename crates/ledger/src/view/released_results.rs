@@ -177,7 +177,6 @@ impl<T: Tables> View<'_, T> {
         }))
     }
 
-    /// The sums of the released units.
     fn released_totals(&self, basis: Basis, inputs: &ResultInputs) -> Result<Totals, Fault> {
         let mut totals = self.totals(basis)?;
         let global_release = gate_release(rows::GATES.get(self.tables, &Scope::All)?);

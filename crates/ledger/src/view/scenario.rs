@@ -33,7 +33,6 @@ pub struct Scenario {
 }
 
 impl Scenario {
-    /// The ranking of the whole contest.
     pub fn ranking(&self) -> Option<Ranking> {
         let rules = &self.rules;
         let roster = &self.roster;

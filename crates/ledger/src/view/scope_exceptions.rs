@@ -16,7 +16,6 @@ use crate::tables::{Fault, Tables};
 /// A county or unit that was published or withheld by name.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Exception {
-    /// The county or unit.
     pub scope: Scope,
     /// The number of units with a head for which it decides.
     pub reported: u64,

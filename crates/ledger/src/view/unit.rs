@@ -38,7 +38,6 @@ pub struct UnitView {
     pub recomputed: Option<AwardByRules>,
     /// Why it is under review, ascending.
     pub held_for: Vec<FindingCode>,
-    /// All its findings, open or settled.
     pub findings: Vec<UnitFinding>,
     /// Leaves of other signers whose compared cells equal the head's, ascending.
     pub witnesses: Vec<LeafIndex>,
@@ -113,7 +112,6 @@ pub struct RivalView {
     pub leaf: LeafRef,
     /// How it relates to the head.
     pub standing: RivalStanding,
-    /// Who signed it.
     pub signers: Vec<Signer>,
 }
 
@@ -121,7 +119,6 @@ pub struct RivalView {
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct AttestView {
     pub leaf: LeafIndex,
-    /// Who signed it.
     pub signer: Signer,
     /// How it relates to the head.
     pub standing: AttestStanding,
@@ -145,7 +142,6 @@ pub struct DisputeView {
     pub leaf: LeafRef,
     /// The head it was about.
     pub of: LeafHash,
-    /// Who raised it.
     pub by: KeyReference,
     /// The leaf that answered it, and whether the claim was right. `None` while it is open.
     pub answer: Option<(LeafIndex, Answered)>,

@@ -39,7 +39,6 @@ pub(super) struct Connection {
 pub(super) struct Responses {
     /// The numbers that a search has found.
     pub(super) uids: Vec<u32>,
-    /// The reports about messages.
     pub(super) messages: Vec<FetchedMessage>,
     /// The folders that a list has named, as the server writes them, each with whether it is marked as junk.
     pub(super) folders: Vec<(String, bool)>,

@@ -2,7 +2,6 @@
 
 use tlog::b64;
 
-/// A folder's name, quoted for a command.
 pub(super) fn quoted(name: &str) -> String {
     let escaped = to_utf7(name).replace('\\', r"\\").replace('"', "\\\"");
     format!("\"{escaped}\"")

@@ -27,7 +27,6 @@ impl Default for Marks {
 }
 
 impl Marks {
-    /// The marks of an election's newest log.
     pub fn of(election: &Election) -> Self {
         let manifests = election.versions().iter().map(receipt::Version::manifest);
         let recoveries = manifests.filter(|manifest| manifest.recovered.is_some());

@@ -41,7 +41,6 @@ const FLAGS_BATCH_SIZE: usize = 500;
 
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Address {
-    /// The server's name.
     pub host: String,
     pub port: u16,
     pub user: String,
@@ -60,7 +59,6 @@ pub enum SignIn {
     Token(String),
 }
 
-/// What went wrong with a mailbox.
 #[derive(Debug, thiserror::Error)]
 pub enum MailboxError {
     #[error("`{0}` is not a mailbox: write imaps://user@host/FOLDER")]

@@ -48,7 +48,6 @@ pub enum TokenError {
     Refused(String),
 }
 
-/// A token server's answer.
 #[derive(Deserialize)]
 struct TokenResponse {
     access_token: Option<String>,

@@ -18,7 +18,6 @@ pub struct Guide {
     pub sections: Vec<Section>,
 }
 
-/// A part of a guide.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub struct Section {
     pub title: String,

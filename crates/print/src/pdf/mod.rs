@@ -85,7 +85,6 @@ pub struct SecondQr {
     pub qr_text: String,
     /// When to use it, with a sentence for each language.
     pub advice: Vec<String>,
-    /// The address to type instead.
     pub address: String,
 }
 
@@ -149,11 +148,7 @@ pub enum Error {
          Vietnamese",
         quoted_list(characters)
     )]
-    Unprintable {
-        text: String,
-        /// The letters, each once.
-        characters: Vec<char>,
-    },
+    Unprintable { text: String, characters: Vec<char> },
     #[error("the fonts in this program cannot be used")]
     Font,
     /// There are more sheets than one file can have.

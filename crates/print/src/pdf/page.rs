@@ -133,7 +133,6 @@ fn max_length(column: &[String]) -> f32 {
 pub(crate) struct Page<'f> {
     fonts: &'f mut Fonts,
     content: Content,
-    /// The greatest width of a line.
     width: f32,
     /// The top of the next line.
     pub(crate) y: f32,

@@ -60,7 +60,6 @@ impl ReportingSheet<'_> {
     }
 }
 
-/// Reporting sheets as one file.
 #[derive(Debug)]
 pub struct PrintedSheets {
     pub pdf: Vec<u8>,

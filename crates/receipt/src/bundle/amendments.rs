@@ -18,7 +18,6 @@ use crate::verify::{Author, Receipt};
 const MAX_RECEIPTS: usize = 4 * Amend::MAX_LEAVES;
 
 impl Bundle {
-    /// Reads one of [`Bundle::files`] if it is the receipt of an amendment.
     pub fn amendment_in(file: &[u8]) -> Option<UnverifiedReceipt> {
         let receipt = UnverifiedReceipt::parse(file).ok()?;
         Amend::begins(receipt.entry()).then_some(receipt)

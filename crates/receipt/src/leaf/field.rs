@@ -12,7 +12,6 @@ pub(crate) trait Field: Sized {
     /// Reads the field's lines. The keyword is the field's name, unless the type has its own keywords.
     fn read(lines: &mut Lines<'_>, keyword: &str) -> Result<Self, LineError>;
 
-    /// Writes the lines that [`Field::read`] reads.
     fn write(&self, keyword: &str, f: &mut fmt::Formatter<'_>) -> fmt::Result;
 }
 

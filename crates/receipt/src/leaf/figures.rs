@@ -77,7 +77,6 @@ impl MediaType {
 /// not be read.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Figures<N = u64> {
-    /// The cells and the ties.
     pub worksheet: Worksheet<N>,
     /// Files that show the sheet, ascending by the text of their hashes.
     pub evidence: Vec<Evidence>,
@@ -88,7 +87,6 @@ pub type AttestedFigures = Figures<Option<u64>>;
 
 /// The number of a cell in a note.
 pub trait Count: Copy {
-    /// Reads the number.
     fn parse(text: &str) -> Option<Self>;
 
     fn write(self, f: &mut fmt::Formatter<'_>) -> fmt::Result;
@@ -184,7 +182,6 @@ fn read_iowa_2020<N: Count>(lines: &mut Lines<'_>) -> Result<Vec<(Cell, N)>, Lin
 }
 
 impl<N> Figures<N> {
-    /// Whether the first release can read these figures.
     pub(super) fn fit_first_release(&self) -> bool {
         let attendees = self.worksheet.get(&Cell::total(ColumnId::ATTENDEES));
         let mut ties = self.worksheet.ties.iter();
@@ -211,7 +208,6 @@ impl AttestedFigures {
         cells.all(|(cell, number)| cell.group.is_none() || number.is_some())
     }
 
-    /// The worksheet, if every cell has a number.
     pub fn as_worksheet(&self) -> Option<Worksheet> {
         let cells = self.worksheet.cells().iter();
         let cells: Option<Vec<_>> = cells
@@ -256,7 +252,6 @@ impl<N: Count> fmt::Display for Figures<N> {
     }
 }
 
-/// Writes a line that [`read_cells`] reads.
 pub(super) fn write_cell(
     f: &mut fmt::Formatter<'_>,
     keyword: &str,

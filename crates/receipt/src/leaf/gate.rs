@@ -21,7 +21,6 @@ use crate::lines::{self, Lines};
 pub struct Gate {
     /// The election, the note's id and its time.
     pub header: Header,
-    /// The results that it applies to.
     pub scope: Scope,
     pub reason: StatedReason,
 }
@@ -43,7 +42,6 @@ pub enum Scope {
     All,
     #[display("county {_0}")]
     County(CountyId),
-    /// One precinct or satellite.
     #[display("unit {_0}")]
     Unit(UnitId),
 }

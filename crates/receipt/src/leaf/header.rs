@@ -95,7 +95,6 @@ caucus::words! {
 }
 
 impl Role {
-    /// The roles that an election with these rules has.
     pub fn of_rules(rules: &Rules) -> impl Iterator<Item = Self> {
         let all = Self::ALL.iter().copied();
         all.filter(|role| *role != Self::Reader || rules.has_embargo())

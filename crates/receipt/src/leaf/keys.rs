@@ -35,11 +35,7 @@ pub struct Enrol {
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Place {
     /// A chair's (a, b) or a secretary's (s) key.
-    Slot {
-        /// The precinct or satellite.
-        unit: UnitId,
-        slot: Slot,
-    },
+    Slot { unit: UnitId, slot: Slot },
     /// A role at headquarters. Never [`Role::Authority`], because only manifests list its keys.
     Role(Role),
 }

@@ -46,7 +46,6 @@ use crate::lines::{Lines, line_at};
 use manifest::Manifest;
 
 caucus::words! {
-    /// The types of leaves.
     pub LeafKind {
         /// The people, nodes, keys and files of the election.
         Manifest "manifest",

@@ -25,11 +25,9 @@ use crate::lines::{self, Lines};
 pub struct Submission {
     /// The election, the note's id and its time.
     pub header: Header,
-    /// The precinct or satellite.
     pub unit: UnitId,
     /// 1 for the first report of a unit, one more for each correction.
     pub seq: u64,
-    /// The leaf that this report corrects.
     pub supersedes: Option<LeafHash>,
     /// How operators received the report. Absent if the chair keyed it. Never [`Channel::Room`].
     pub channel: Option<Channel>,
@@ -87,11 +85,9 @@ impl Submission {
 pub struct Attest {
     /// The election, the note's id and its time.
     pub header: Header,
-    /// The precinct or satellite.
     pub unit: UnitId,
     /// How the signer read the sheet.
     pub channel: Channel,
-    /// The figures that the signer read.
     pub figures: AttestedFigures,
 }
 
@@ -109,7 +105,6 @@ fields!(Attest: unit, channel, figures);
 pub struct CountAgain {
     /// The election, the note's id and its time.
     pub header: Header,
-    /// The precinct or satellite.
     pub unit: UnitId,
     pub figures: Figures,
     /// Whether these figures become the unit's.

@@ -12,7 +12,6 @@ use super::figures;
 use super::header::{Answered, Header, StatedReason};
 use crate::lines::Lines;
 
-/// Maximum number of findings in one review.
 const MAX_FINDINGS: usize = 256;
 
 /// A reviewer's decision about a unit's current report.
@@ -29,7 +28,6 @@ const MAX_FINDINGS: usize = 256;
 pub struct Review {
     /// The election, the note's id and its time.
     pub header: Header,
-    /// The precinct or satellite.
     pub unit: UnitId,
     /// The current report that the reviewer looked at.
     pub of: LeafHash,
@@ -140,7 +138,6 @@ fields!(Review: unit, of, decision, findings, reason);
 pub struct Void {
     /// The election, the note's id and its time.
     pub header: Header,
-    /// The precinct or satellite.
     pub unit: UnitId,
     /// The report that is withdrawn.
     pub of: LeafHash,
@@ -161,7 +158,6 @@ fields!(Void: unit, of, reason);
 pub struct Dispute {
     /// The election, the note's id and its time.
     pub header: Header,
-    /// The precinct or satellite.
     pub unit: UnitId,
     /// The current report that is disputed.
     pub of: LeafHash,
@@ -170,7 +166,6 @@ pub struct Dispute {
     pub reason: StatedReason,
 }
 
-/// One cell and the number that the campaign claims.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct ClaimedCell {
     pub cell: Cell,
@@ -206,7 +201,6 @@ pub struct Answer {
     pub header: Header,
     /// The dispute.
     pub to: LeafHash,
-    /// Whether the campaign was right.
     pub upheld: Answered,
     pub reason: StatedReason,
 }

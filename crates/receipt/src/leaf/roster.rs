@@ -25,7 +25,6 @@ pub struct RosterChange {
 
 #[derive(Debug, Clone, PartialEq, Eq, derive_more::Display)]
 pub enum RosterEdit {
-    /// A new precinct or satellite.
     #[display("add {}", _0.to_line())]
     Add(Unit),
     /// A unit that does not meet. Notes for it are recorded, but do not count.

@@ -17,11 +17,7 @@ pub enum Signers {
     /// One operator, or the unit's secretary.
     OperatorOrSecretary,
     /// At least `count` different keys of one role.
-    Of {
-        role: Role,
-        /// How many.
-        count: usize,
-    },
+    Of { role: Role, count: usize },
     /// No signature: the leaf is derived.
     Nobody,
 }
@@ -67,7 +63,6 @@ impl Signers {
 }
 
 impl Leaf {
-    /// The signatures that this leaf must have.
     pub fn signers(&self) -> Signers {
         let keys = |role, count| Signers::Of { role, count };
         match self {

@@ -59,7 +59,6 @@ impl SdeText {
     /// thousand delegates each need about 2,000.
     pub const MAX_LEN: usize = 4_096;
 
-    /// Checks the form.
     pub fn parse(text: &str) -> Option<Self> {
         let (numerator, denominator) = text.split_once('/')?;
         let is_number = |part: &str| {

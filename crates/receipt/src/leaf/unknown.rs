@@ -8,7 +8,6 @@ use tlog::{Hash, Limits, b64};
 
 use super::LeafKind;
 
-/// The longest name of a kind.
 const MAX_NAME_LEN: usize = 32;
 
 /// The most digits of a kind's version.

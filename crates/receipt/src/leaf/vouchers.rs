@@ -22,7 +22,6 @@ use crate::lines::{Lines, parse_hash};
 pub struct Vouchers {
     /// The election, the note's id and its time.
     pub header: Header,
-    /// The precinct or satellite.
     pub unit: UnitId,
     /// The [hash](crate::VoucherCode::hash) of each code.
     pub hashes: BTreeSet<Hash>,

@@ -34,7 +34,6 @@ pub struct PolicyLog {
     pub url: Option<String>,
 }
 
-/// A witness that may be counted.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct PolicyWitness {
     pub name: String,

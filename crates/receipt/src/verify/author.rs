@@ -24,10 +24,7 @@ pub enum Author {
     /// totals, which are not signed.
     Known(Vec<Signatory>),
     /// A key is not in the bundle. It may have been enrolled during the night.
-    NotKnown {
-        /// The first such key.
-        name: Option<KeyName>,
-    },
+    NotKnown { name: Option<KeyName> },
 }
 
 /// A signer of a report.

@@ -41,7 +41,6 @@ pub enum CheckResult {
     NotChecked,
 }
 
-/// Why a check failed.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum Reason {
     /// The leaf's index is not below the tree's size.
@@ -79,10 +78,7 @@ pub enum Reason {
     WrongSigner { name: KeyName },
     /// Fewer or more signatures than the report's type has.
     #[error("the report has {got} signatures, which is not as many as its type has")]
-    WrongCount {
-        /// How many it has.
-        got: usize,
-    },
+    WrongCount { got: usize },
 }
 
 impl Check {

@@ -11,7 +11,6 @@ use super::check::{Check, CheckName, Reason};
 use crate::election::Election;
 use crate::leaf::{Leaf, Submission, UnknownKind};
 
-/// The result of reading the entry.
 pub(super) struct ParsedEntry {
     pub(super) check: Check,
     /// The content, if it is a leaf of this election.

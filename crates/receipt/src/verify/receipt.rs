@@ -54,7 +54,6 @@ pub struct UnreadLeaf {
 /// A node or witness that cosigned the receipt's checkpoint.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Cosigner {
-    /// Its name in the manifest.
     pub id: NodeId,
     /// Node or outside witness.
     pub place: CosignerPlace,

@@ -27,10 +27,7 @@ pub enum Verdict {
     ///
     /// It is also the verdict if the program is out of date: see [`Verification::needs_newer_program`]. Released
     /// programs match every variant of this enum, so it cannot gain one.
-    NeedsNewerBundle {
-        /// The manifest version that was used.
-        manifest: u64,
-    },
+    NeedsNewerBundle { manifest: u64 },
     /// Not a receipt of this election.
     Invalid(Reason),
 }
@@ -63,7 +60,6 @@ impl Verification {
             && !self.checks.iter().any(has_failed)
     }
 
-    /// The verdict in a sentence.
     pub fn summary(&self) -> String {
         match &self.verdict {
             Verdict::Recorded(receipt) => receipt.summary(),

@@ -56,7 +56,6 @@ impl Incarnations {
         is_own
     }
 
-    /// The incarnation of this node's directory.
     pub(super) fn own(&self) -> &str {
         &self.own
     }
@@ -83,7 +82,6 @@ pub(super) fn mismatch_message(node: u64, expected: &str, found: &str) -> String
     )
 }
 
-/// The incarnation that an answer names.
 pub(super) fn from_metadata(metadata: &MetadataMap) -> Option<&str> {
     metadata.get(INCARNATION)?.to_str().ok()
 }

@@ -14,7 +14,6 @@ use crate::interfaces::State;
 
 type Reply<T> = Result<Response<T>, Status>;
 
-/// The consensus service of one node.
 #[derive(Debug)]
 pub struct RaftService<S: State> {
     inbound: Inbound<S>,

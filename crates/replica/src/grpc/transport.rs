@@ -44,7 +44,6 @@ type RaftConnection = RaftClient<Channel>;
 #[debug("PeerTls (a private key is not shown)")]
 pub struct PeerTls {
     pub ca_pem: Vec<u8>,
-    /// This node's certificate chain.
     pub certificate_pem: Vec<u8>,
     pub key_pem: Vec<u8>,
 }
@@ -54,11 +53,9 @@ pub struct PeerTls {
 pub struct TransportConfig {
     /// The election's genesis, as 44 characters of base64.
     pub genesis: String,
-    /// This node's ordinal.
     pub from: u64,
     /// The incarnation of this node's data directory.
     pub incarnation: String,
-    /// This node's credentials.
     pub tls: PeerTls,
     /// The domain that follows a node's id in the name that its certificate must have.
     pub domain: String,

@@ -49,7 +49,6 @@ impl LinkMap {
         viable_voters
     }
 
-    /// Whether the probes of `from` to `to` are known to fail.
     pub fn probes_fail(&self, from: u64, to: u64) -> bool {
         let caller = self.report(from);
         let callee = self.report(to);
@@ -120,7 +119,6 @@ impl LinkMap {
         self.report(node).is_some_and(|it| it.has_torn_log)
     }
 
-    /// The votes of the other nodes.
     pub(crate) fn votes(&self) -> impl Iterator<Item = Vote> {
         self.reports.values().filter_map(|report| report.vote)
     }

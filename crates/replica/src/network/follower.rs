@@ -23,7 +23,6 @@ const SLOWEST_FLUSH: Duration = Duration::from_secs(3);
 /// The answers to the requests of one stream, in their order.
 pub(super) type Answers = BoxStream<'static, Result<AppendResult, RpcError>>;
 
-/// The leader's record of one follower.
 #[derive(Debug)]
 pub(super) struct Follower {
     pub(super) ordinal: u64,

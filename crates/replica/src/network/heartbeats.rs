@@ -25,7 +25,6 @@ struct OpenStream {
 }
 
 impl Heartbeats {
-    /// Sends one heartbeat and waits for its answer.
     pub(super) async fn send(
         &self,
         follower: &Follower,

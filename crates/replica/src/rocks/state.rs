@@ -40,7 +40,6 @@ const DECODED_CAPACITY: NonZeroUsize = NonZeroUsize::new(4_096).unwrap();
 /// With this many unwritten rows, a commit writes them itself. These are some hundred reports.
 const MAX_BUFFERED_ROWS: usize = 8_192;
 
-/// The tables that a roster is read from.
 const ROSTER_TABLES: [Table; 2] = [Table::County, Table::Unit];
 
 #[derive(Debug)]

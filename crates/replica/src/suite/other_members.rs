@@ -30,7 +30,6 @@ pub(crate) fn members() -> Membership {
     Membership::new(vec![[1, 2, 3].into()], nodes).unwrap()
 }
 
-/// A member's vote and the end of its log.
 type VoteState = (Vote, Option<LogId>);
 
 #[derive(Default)]
@@ -56,7 +55,6 @@ impl OtherMembers {
     }
 }
 
-/// A client for one of them.
 pub(crate) struct OtherMember {
     snapshot: Option<LogId>,
     vote: Option<VoteState>,

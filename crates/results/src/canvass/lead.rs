@@ -77,7 +77,6 @@ pub(super) struct AreaOutlooks {
     can_change: bool,
 }
 
-/// The outlook of all contests together, and of each.
 pub(super) fn contest_outlooks<T: Tables>(
     view: &View<'_, T>,
     summaries: &[Summary],

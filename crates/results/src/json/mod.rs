@@ -42,7 +42,6 @@ mod write;
 pub(crate) use read::verify;
 pub(crate) use write::{Log, Unit, log_json, unit_json, write};
 
-/// The name of the format.
 pub const SCHEMA: &str = "precinct-tally/results/v1";
 
 /// The name of the format if the rule file has its own form.

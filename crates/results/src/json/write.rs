@@ -190,7 +190,6 @@ struct UnitFigures<'a> {
     groups: Vec<GroupRow<'a>>,
 }
 
-/// The document's bytes.
 pub(crate) fn write(publication: &Publication) -> Result<Vec<u8>, serde_json::Error> {
     let groups = publication.rules.groups().iter();
     let areas = areas(publication);
@@ -304,7 +303,6 @@ fn sum_row<'a>(rules: &Rules, row: &'a ResultRow) -> GroupRow<'a> {
     }
 }
 
-/// A unit in the document and the feed.
 pub(crate) fn unit_json<'a>(
     rules: &'a Rules,
     roster: &'a caucus::Roster,

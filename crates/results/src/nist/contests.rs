@@ -46,7 +46,6 @@ impl<'a> Contest<'a> {
         Some(Level::Contest.with_id(heading.id.as_str()))
     }
 
-    /// The id that a group has in the publication.
     fn row_id(&self, group: &Group) -> GroupId {
         match self.heading() {
             Some(_) => self.rules.whole_group(&group.id),

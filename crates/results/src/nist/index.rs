@@ -26,7 +26,6 @@ pub(super) struct Reference<'a> {
     /// The class of the object that contains it.
     pub(super) class: Cow<'a, str>,
     pub(super) field: Cow<'a, str>,
-    /// The id that it points to.
     pub(super) target: Cow<'a, str>,
 }
 

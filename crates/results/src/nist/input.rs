@@ -155,7 +155,6 @@ pub(super) struct Selection<'a> {
     pub(super) id: String,
     #[serde(default)]
     pub(super) candidate_ids: Vec<String>,
-    /// The answer to a ballot measure.
     #[serde(rename = "Selection")]
     pub(super) answer: Option<Text>,
     #[serde(borrow, default)]
@@ -182,7 +181,6 @@ impl Text {
     }
 }
 
-/// The value of the identifier with this `OtherType`.
 pub(super) fn identifier_value<'a>(list: &'a [Identifier], kind: &str) -> Option<&'a str> {
     list.iter()
         .find(|one| one.r#type == "other" && one.other_type == kind)

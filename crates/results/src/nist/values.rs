@@ -33,7 +33,6 @@ pub(super) fn gp_id(place: PlaceId<'_>) -> String {
     }
 }
 
-/// The `Type` and `OtherType` of a column.
 pub(super) fn count_type(name: &str) -> (&'static str, Option<String>) {
     if name == EARLY {
         (EARLY, None)

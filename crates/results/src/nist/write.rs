@@ -22,7 +22,6 @@ use crate::areas::{Area, areas, areas_of};
 use crate::place::{Level, PlaceId};
 use crate::publication::{Mark, Publication, Published, UnitRow};
 
-/// The document's bytes.
 pub(crate) fn write(publication: &Publication) -> Result<Vec<u8>, serde_json::Error> {
     let areas = areas(publication);
     let contests = Contest::all(publication);

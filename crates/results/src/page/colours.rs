@@ -29,7 +29,6 @@ pub struct Colours {
     palettes: BTreeMap<Option<ContestId>, Palette>,
 }
 
-/// The colours of one contest.
 #[derive(Debug, Clone, Default)]
 struct Palette {
     reports: u64,

@@ -29,7 +29,6 @@ use votes::{ListedPrecinct, Turnout, VOTE_COLUMNS, VotesFile, name_key};
 
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct NightCount {
-    /// The rules, derived from the files.
     pub rules: Rules,
     /// Every precinct that is in any snapshot.
     pub roster: Roster,
@@ -62,7 +61,6 @@ struct ParsedSnapshot {
     warnings: Vec<String>,
 }
 
-/// Whether a folder contains files of this kind.
 pub fn has_vote_files(folder: &Path) -> bool {
     snapshot_paths(folder, "votes-").is_ok_and(|files| !files.is_empty())
 }

@@ -33,7 +33,6 @@ const COUNTY_COLUMNS: [&str; 5] = [
 /// The units of a contest, and how its releases name them.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct RosterFiles {
-    /// Counties and units.
     pub roster: Roster,
     /// The units by their ids in the party's feed.
     labels: BTreeMap<String, UnitLabel>,

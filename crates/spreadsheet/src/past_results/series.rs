@@ -95,7 +95,6 @@ fn cells_after(before: &CellsByUnit, snapshot: &Snapshot) -> CellsByUnit {
     units.collect()
 }
 
-/// The counts of one row with the equivalents of another.
 fn merge_equivalents(counts: &PublishedRow, other: &PublishedRow) -> PublishedRow {
     let cells = counts.iter().map(|(group, cell)| {
         let sde = other.get(group).map_or_default(|other| other.sde);

@@ -12,7 +12,6 @@ use crate::past_results::pools;
 use crate::past_results::published::PublishedUnit;
 use crate::past_results::snapshot::{Equivalents, Snapshot};
 
-/// The inferred sheets of a snapshot.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Sheets {
     /// The sheet of every unit that the snapshot shows.

@@ -34,7 +34,6 @@ pub enum Equivalents {
     Absent,
 }
 
-/// The figures of one release.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Snapshot {
     /// The file's name without its ending.
@@ -43,7 +42,6 @@ pub struct Snapshot {
     pub units: BTreeMap<UnitId, PublishedUnit>,
     /// Whether it has more than counts of people.
     pub equivalents: Equivalents,
-    /// The skipped lines above its header.
     pub skipped: Option<SkippedLines>,
 }
 

@@ -24,11 +24,9 @@ pub(super) type HeaderMatcher<'a> = &'a dyn Fn(&str) -> Option<Likeness>;
 /// The row with the names of the columns.
 #[derive(Clone, Copy)]
 pub(super) struct Header {
-    /// Its index among the records.
     pub(super) index: usize,
     /// How many of its names are known exactly.
     pub(super) exact_name_count: usize,
-    /// How many names it has.
     name_count: usize,
 }
 

@@ -27,7 +27,6 @@ pub(super) struct Workbook {
     pub(super) hidden: Vec<String>,
 }
 
-/// A visible sheet that has values.
 pub(super) struct WorkbookSheet {
     pub(super) name: String,
     /// Its place among the visible sheets, from 1.

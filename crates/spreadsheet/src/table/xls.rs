@@ -43,7 +43,6 @@ const UNICODE_VERSION: usize = 0x0600;
 /// A full record. The library takes quadratic time in the number of records that continue the strings.
 const RECORD_BYTES: usize = 8 << 10;
 
-/// What the sheets share.
 #[derive(Default)]
 struct WorkbookGlobals {
     /// Where each sheet begins in the stream.
@@ -77,7 +76,6 @@ fn workbook_stream(bytes: &[u8]) -> std::io::Result<Vec<u8>> {
     Ok(stream)
 }
 
-/// The kind and the body of each record.
 fn records(mut stream: &[u8]) -> impl Iterator<Item = (usize, &[u8])> {
     std::iter::from_fn(move || {
         let (head, rest) = stream.split_at_checked(4)?;

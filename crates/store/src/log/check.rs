@@ -30,7 +30,6 @@ use crate::files;
 use crate::identity::{Identity, describe_owner};
 use crate::options::TornTailPolicy;
 
-/// A log that has passed all checks.
 pub(super) struct OpenedLog {
     pub(super) disk: LogDatabase,
     pub(super) stored_bounds: StoredBounds,

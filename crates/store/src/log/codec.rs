@@ -12,7 +12,6 @@ pub(super) fn key(index: u64) -> [u8; 8] {
     index.to_be_bytes()
 }
 
-/// The index of a key, if it is one.
 pub(super) fn index(key: &[u8]) -> Option<u64> {
     Some(u64::from_be_bytes(key.try_into().ok()?))
 }
@@ -38,7 +37,6 @@ pub(super) fn decode(index: u64, value: &[u8]) -> Option<Entry> {
     })
 }
 
-/// The value of the `purged` row.
 pub(super) fn encode_purged(purged: &PurgePoint) -> Vec<u8> {
     let mut value = purged.position.index.to_be_bytes().to_vec();
     value.extend_from_slice(&purged.position.term.to_be_bytes());

@@ -75,7 +75,6 @@ impl Entry {
 /// The end of the purged part of the log.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct PurgePoint {
-    /// The last purged entry.
     pub position: Position,
     /// The bytes given to [`LogDb::purge_to`] with it.
     pub caller_data: Bytes,

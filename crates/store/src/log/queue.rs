@@ -85,7 +85,6 @@ pub(super) struct AcceptedOperation {
     pub(super) removed: Range<u64>,
 }
 
-/// What the writer does next.
 pub(super) enum NextWrite {
     /// Write these.
     Group(Vec<AcceptedOperation>),

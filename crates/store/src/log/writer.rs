@@ -321,7 +321,6 @@ impl Drop for PanicGuard {
     }
 }
 
-/// An error with its causes, as one line.
 fn error_chain(error: &Error) -> String {
     let mut text = error.to_string();
     let mut source = error.source();

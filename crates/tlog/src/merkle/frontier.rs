@@ -27,7 +27,6 @@ pub struct Frontier {
 }
 
 impl Frontier {
-    /// The frontier of the empty tree.
     pub fn new() -> Self {
         Self::default()
     }
@@ -70,7 +69,6 @@ impl Frontier {
         fold_peaks(self.peaks.iter().flatten().copied()).unwrap_or(EMPTY_ROOT)
     }
 
-    /// The stored form.
     pub fn to_bytes(&self) -> Vec<u8> {
         let mut bytes = Vec::with_capacity((self.peaks.len() + 1) * Hash::LEN);
         bytes.extend_from_slice(&self.size.to_be_bytes());
@@ -80,7 +78,6 @@ impl Frontier {
         bytes
     }
 
-    /// Reads the stored form.
     pub fn from_bytes(bytes: &[u8]) -> Result<Self, FrontierError> {
         let (size, hashes) = bytes.split_first_chunk().ok_or(FrontierError)?;
         let size = u64::from_be_bytes(*size);

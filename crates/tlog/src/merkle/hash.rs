@@ -109,7 +109,6 @@ pub fn sha256(bytes: &[u8]) -> Hash {
     Hash(Sha256::digest(bytes).into())
 }
 
-/// The leaf hash of an entry's exact bytes.
 pub fn leaf_hash(entry: &[u8]) -> LeafHash {
     LeafHash(sha256(&[&[LEAF_PREFIX], entry].concat()))
 }

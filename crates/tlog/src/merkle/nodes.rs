@@ -24,7 +24,6 @@ impl<N: Nodes + ?Sized> Nodes for &N {
     }
 }
 
-/// The root of the first `size` leaves.
 pub fn root_at<N: Nodes>(nodes: &N, size: TreeSize) -> Result<Hash, N::Error> {
     Ok(right_edge(nodes, size.get(), LEVELS)?.unwrap_or(EMPTY_ROOT))
 }

@@ -19,7 +19,6 @@ impl TreeSize {
         Self(leaves)
     }
 
-    /// The number of leaves.
     pub const fn get(self) -> u64 {
         self.0
     }

@@ -124,7 +124,6 @@ impl EntryBundle {
             .collect()
     }
 
-    /// Whether a tree of that size has all entries of this bundle.
     pub fn fits(&self, size: TreeSize) -> bool {
         (1..=TILE_WIDTH).contains(&self.width) && ends_within(self.index, self.width, size.get())
     }

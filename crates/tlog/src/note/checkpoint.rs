@@ -11,11 +11,9 @@ use crate::note::{NoteError, Origin, UnixSeconds, b64, parse_decimal};
 /// The state of a log at one size.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Checkpoint {
-    /// The log's name.
     pub origin: Origin,
     /// How many leaves.
     pub size: TreeSize,
-    /// The root over them.
     pub root: Hash,
 }
 

@@ -4,7 +4,6 @@
 /// manifest may not name more nodes and witnesses than fit.
 pub const MAX_SIGNATURES: usize = 32;
 
-/// The size limits of a note.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Limits {
     /// Bytes of the whole note, signature lines included.

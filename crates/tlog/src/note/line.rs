@@ -12,9 +12,7 @@ const DASH: &str = "\u{2014} ";
 
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct SignatureLine {
-    /// The name of the key that the line claims.
     pub name: KeyName,
-    /// The id of the key that the line claims.
     pub id: KeyId,
     /// The signature's bytes without the key id, at least one byte. Their length and meaning depend on the
     /// key's algorithm.

@@ -77,7 +77,6 @@ impl SignedCheckpoint {
         &self.lines
     }
 
-    /// The line that claims to be this key's.
     pub fn line_of(&self, key: &VerifierKey) -> Option<&SignatureLine> {
         self.lines.iter().find(|line| key.claims(line))
     }

@@ -182,7 +182,6 @@ fn parse_signatures(parts: &NoteParts<'_>) -> Result<Vec<SignatureLine>, NoteErr
     Ok(signatures)
 }
 
-/// The number of complete lines.
 fn count_lines(text: &str) -> usize {
     memchr::memchr_iter(b'\n', text.as_bytes()).count()
 }

@@ -40,7 +40,6 @@ impl SignerKey {
         self.0.key.to_bytes()
     }
 
-    /// The public key, as it is enrolled.
     pub const fn verifier(&self) -> &VerifierKey {
         &self.0.verifier
     }

@@ -12,12 +12,10 @@ impl UnixSeconds {
     /// readers with signed numbers read the same time.
     pub const MAX_COSIGNED: Self = Self(u64::MAX >> 1);
 
-    /// The time `seconds` after the epoch.
     pub const fn new(seconds: u64) -> Self {
         Self(seconds)
     }
 
-    /// Seconds since the epoch.
     pub const fn get(self) -> u64 {
         self.0
     }

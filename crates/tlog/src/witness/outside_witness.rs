@@ -30,11 +30,9 @@ pub struct Witness {
 pub struct LastSeen {
     /// How many leaves.
     pub size: TreeSize,
-    /// The root over them.
     pub root: Hash,
 }
 
-/// A witness's decision.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[must_use]
 pub enum WitnessDecision {
@@ -67,7 +65,6 @@ pub enum Decline {
     BelowQuorum {
         /// Distinct nodes with a valid cosignature.
         have: usize,
-        /// Nodes needed.
         need: usize,
     },
     #[error("the old size is larger than the checkpoint's")]

@@ -51,7 +51,6 @@ impl AddCheckpoint {
         })
     }
 
-    /// The body that [`AddCheckpoint::parse`] reads.
     pub fn to_bytes(&self) -> Vec<u8> {
         let mut body = format!("old {}\n", self.old);
         for hash in &self.proof.hashes {

@@ -17,7 +17,6 @@ const VERSION: &str = "tally-cosigner/v1";
 pub struct LastSigned {
     /// How many leaves.
     pub size: TreeSize,
-    /// The root over them.
     pub root: Hash,
     /// The time stated, which never decreases.
     pub time: UnixSeconds,

@@ -31,7 +31,6 @@ use crate::headquarters::work;
 /// The minimum length of a session: 128 random bits in base64.
 const MIN_SESSION_CHARS: usize = 22;
 
-/// The minimum number of digits of a PIN.
 const MIN_PIN_DIGITS: usize = 4;
 
 /// The challenge for a security key, and the keys that a person has added. All are in base64.
@@ -157,7 +156,6 @@ const fn is_signed(request: &DeskRequest) -> bool {
     )
 }
 
-/// Creates a challenge for a security key.
 async fn new_challenge(
     core: &Arc<Core>,
     challenges: &Challenges,

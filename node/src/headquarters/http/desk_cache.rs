@@ -18,7 +18,6 @@ pub(super) const QUEUES_MAX_AGE: Duration = Duration::from_millis(500);
 /// The largest age of a chair's call status.
 pub(super) const CALLS_MAX_AGE: Duration = Duration::from_secs(2);
 
-/// The last results.
 #[derive(Debug, Default)]
 pub(crate) struct DeskCache {
     waiting_work: ResponseCache<(), WaitingWork>,
@@ -30,7 +29,6 @@ pub(crate) struct DeskCache {
 }
 
 impl DeskCache {
-    /// The queues and the mailbox.
     pub(super) async fn waiting_work(
         &self,
         core: &Arc<Core>,

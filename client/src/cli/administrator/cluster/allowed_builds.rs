@@ -71,7 +71,6 @@ impl UpgradeCluster {
     }
 }
 
-/// Allows any build again.
 pub(crate) async fn unfreeze(options: OrderOptions, output: Output) -> CliResult {
     let session = options.open(output)?;
     print_result(output, &session.controls()?.unfreeze().await?)

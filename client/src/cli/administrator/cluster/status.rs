@@ -107,7 +107,6 @@ impl MemberRow {
             status,
         }
     }
-    /// The node's row in the table.
     fn row(&self) -> [String; 9] {
         let status = &self.status;
         let role = status.role.as_str();

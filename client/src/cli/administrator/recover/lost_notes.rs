@@ -55,7 +55,6 @@ impl NoteSources {
         self.receipts.is_empty() && self.logs.is_empty()
     }
 
-    /// Adds a folder to search, if it exists.
     pub(super) fn add_outbox(&mut self, folder: &Path) {
         self.receipts
             .extend(folder.is_dir().then(|| folder.to_owned()));

@@ -37,7 +37,6 @@ pub(crate) struct RebuildLog {
     trust: BundleFlags,
 }
 
-/// The largest number of gaps that are listed.
 const MAX_GAPS: usize = 1_000;
 
 impl RebuildLog {

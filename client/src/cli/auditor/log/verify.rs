@@ -90,7 +90,6 @@ pub(in crate::cli) struct VerifiedLog {
 }
 
 impl VerifiedLog {
-    /// The result as JSON.
     pub(in crate::cli) fn verdict(&self, trust: &BundleFlags) -> Value {
         let verified = &self.verified;
         let rules = self.election.latest().rules();
@@ -117,7 +116,6 @@ impl VerifiedLog {
         }))
     }
 
-    /// The result for people.
     pub(in crate::cli) fn describe(&self, trust: &BundleFlags) -> String {
         let verified = &self.verified;
         let mut units = self.election.latest().roster().units();

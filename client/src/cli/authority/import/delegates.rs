@@ -76,7 +76,6 @@ pub(super) fn apply(
     Ok(rules)
 }
 
-/// The districts that have delegates.
 fn districts(contest_rules: &Rules) -> impl Iterator<Item = &DistrictId> {
     let rule = contest_rules.delegate_rule().into_iter();
     rule.flat_map(|it| &it.districts).map(|(id, _)| id)

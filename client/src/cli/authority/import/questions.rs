@@ -95,7 +95,6 @@ fn show_sheet(output: Output, rules: &Rules) {
     output.say(&format!("the sheet of `{}` has: {lines}", rules.title()));
 }
 
-/// Shows the lines of each contest.
 fn show_contests(output: Output, rules: &Rules) {
     let form = rules.form();
     let precinct_lines: Vec<&str> = form.room().iter().map(|it| it.name.as_str()).collect();

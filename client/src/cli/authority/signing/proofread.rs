@@ -76,7 +76,6 @@ pub(super) fn json_lines(rules: &Rules, roster: &Roster) -> Vec<String> {
     section(HEADING, &with_terms(facts, rules, roster).lines())
 }
 
-/// What a later version changes.
 pub(super) fn changes(manifest: &Manifest, differences: &[String]) -> Vec<String> {
     let heading = format!("Check what version {} changes:", manifest.version);
     section(&heading, differences)

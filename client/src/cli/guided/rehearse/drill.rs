@@ -14,7 +14,6 @@ use crate::cli::guided::drill::{ScoreDrill, open_drill};
 use crate::cli::guided::folder::Folder;
 use crate::cli::shared::{BundleFlags, CliResult, NetworkAndBundleFlags, Output, ReadKeyFlag};
 
-/// The drill's folder inside the rehearsal's.
 pub(super) const DRILL_FOLDER: &str = "drill";
 
 /// The precincts that the drill leaves to the user.

@@ -60,7 +60,6 @@ pub(super) fn expect_none_running(folder: &Folder) -> CliResult<()> {
 #[derive(Debug)]
 pub(super) struct Nodes {
     running: Vec<Node>,
-    /// The command that starts them again.
     command: String,
 }
 

@@ -39,7 +39,6 @@ pub(super) struct Settings {
     pub(super) cards: Vec<SavedCard>,
 }
 
-/// A card in `rehearsal.toml`.
 #[derive(Debug, Clone, Serialize, Deserialize)]
 pub(super) struct SavedCard {
     pub(super) number: PersonNumber,

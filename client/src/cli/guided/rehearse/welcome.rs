@@ -20,7 +20,6 @@ struct Welcome {
     fingerprint: String,
     pages: String,
     second_pages: Option<String>,
-    /// The address for the public.
     readers: String,
     health: String,
     /// The first page of the manual, if it is on this computer.

@@ -34,7 +34,6 @@ pub(super) const MACHINES: &str = "machines";
 #[serde(deny_unknown_fields)]
 pub(super) struct Answers {
     pub(super) election: String,
-    /// The log's name.
     pub(super) origin: String,
     pub(super) time_zone: String,
     /// With its distance from UTC, like `closes`.
@@ -80,7 +79,6 @@ impl Answers {
         without_hosts(self) == without_hosts(other)
     }
 
-    /// The host names on the cards.
     pub(super) fn page_hosts(&self) -> Vec<String> {
         self.page_addresses()
             .filter_map(|address| host_of(address))

@@ -29,7 +29,6 @@ pub(super) struct HolderMarker {
     pub(super) holder: Holder,
 }
 
-/// A holder's key on this computer.
 pub(super) struct LocalKey {
     pub(super) file: PathBuf,
     /// Empty if the holder types the passphrase.

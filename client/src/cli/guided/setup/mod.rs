@@ -217,7 +217,6 @@ impl SetupRun<'_> {
         Ok(())
     }
 
-    /// The command that continues.
     fn command(&self) -> String {
         format!("tally election setup {}", shell::path(self.folder.root()))
     }

@@ -36,7 +36,6 @@ pub(super) const SETUP_COMPUTER: &str = "the computer with the election's folder
 
 #[derive(Debug, Serialize)]
 pub(super) struct NextStep {
-    /// What is true now.
     pub(super) state: Vec<String>,
     #[serde(rename = "next")]
     pub(super) stage: Stage,

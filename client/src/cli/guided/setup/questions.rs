@@ -258,7 +258,6 @@ impl AnswerOptions {
     }
 }
 
-/// When the election opens, and its time zone.
 pub(super) fn opening_time(answers: &Answers) -> CliResult<(UnixSeconds, TimeZone)> {
     let zone = parse_zone(&answers.time_zone).map_err(bad_answer)?;
     Ok((parse_time(&answers.opens, &zone).map_err(bad_answer)?, zone))

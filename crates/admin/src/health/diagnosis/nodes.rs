@@ -258,7 +258,6 @@ fn unreachable_panel(
     State::Failed.badge("Not responding").panel(name, lines)
 }
 
-/// The nodes' one list of checks.
 fn add_node_faults(view: &View, diagnosis: &mut Diagnosis) {
     let is_shared = |cause| SHARED_CAUSES.contains(&cause) && count_faulty(view, cause) > 1;
     let is_leaderless = health::leaderless(view).is_some();

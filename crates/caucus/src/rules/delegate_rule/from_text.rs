@@ -9,7 +9,6 @@ use super::DelegateRule;
 use crate::count::Delegates;
 use crate::id::DistrictId;
 
-/// Words that change nothing.
 const FILLER_WORDS: [&str; 7] = [
     "congressional",
     "delegate",

@@ -7,7 +7,6 @@ use super::{Base, RequiredShare};
 use crate::column::ColumnId;
 use crate::rules::Share;
 
-/// Words that change nothing.
 const FILLER_WORDS: [&str; 17] = [
     "a",
     "all",

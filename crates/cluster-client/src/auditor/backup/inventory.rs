@@ -22,12 +22,10 @@ use caucus::ElectionId;
 use receipt::{ElectionKind, ReceiptLevel};
 use tlog::{Hash, Origin, TreeSize, UnixSeconds, b64, parse_decimal, sha256};
 
-/// The name of the inventory's file.
 pub const INVENTORY: &str = "inventory";
 
 const FIRST_LINE: &str = "tally backup 1";
 
-/// The contents of a backup.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Inventory {
     pub election: ElectionId,
@@ -49,7 +47,6 @@ pub struct Inventory {
     pub files: Vec<Item>,
 }
 
-/// One file of a backup.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Item {
     /// Its path, which stays inside the folder it is unpacked into.
@@ -104,7 +101,6 @@ impl Inventory {
         (is_sorted && inventory.text() == text).then_some(inventory)
     }
 
-    /// The bytes of all files together.
     pub fn bytes(&self) -> u64 {
         self.files
             .iter()

@@ -42,9 +42,7 @@ pub use tar::archive;
 #[error("{action} `{}`", path.display())]
 pub struct DiskError {
     pub action: &'static str,
-    /// The file or folder.
     pub path: PathBuf,
-    /// The error of the operating system.
     #[source]
     pub source: io::Error,
 }

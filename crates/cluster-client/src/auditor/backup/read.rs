@@ -35,7 +35,6 @@ pub enum ReadError {
     /// Reading the backup, or writing a file from it, failed.
     #[error(transparent)]
     Disk(#[from] DiskError),
-    /// It differs from what was written.
     #[error("{part}: {damage}")]
     Damaged { part: String, damage: Damage },
 }

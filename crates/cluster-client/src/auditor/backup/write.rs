@@ -32,7 +32,6 @@ pub enum WriteError {
     /// A file of this name exists. It is not overwritten.
     #[error("`{}` already exists", .0.display())]
     Exists(PathBuf),
-    /// An operation on the disk failed.
     #[error(transparent)]
     Disk(#[from] DiskError),
     /// A file in the folder has a name or a size that no file of a log has.
@@ -99,7 +98,6 @@ fn build_inventory(folder: &Path, facts: &Facts<'_>) -> Result<Inventory, WriteE
     })
 }
 
-/// The paths of all files below a folder.
 fn list_files(root: &Path, prefix: &str, paths: &mut Vec<String>) -> Result<(), WriteError> {
     let folder = root.join(prefix);
     for entry in with_path("list", &folder, std::fs::read_dir(&folder))? {

@@ -30,7 +30,6 @@ pub enum FileError {
     Unreadable {
         /// The file, by its path in the folder.
         file: String,
-        /// The error of the operating system.
         #[source]
         source: io::Error,
     },
@@ -82,7 +81,6 @@ impl Folder {
         self.0.join(BUNDLE)
     }
 
-    /// Whether there is a file of this name.
     pub fn has(&self, file: &str) -> bool {
         self.0.join(file).is_file()
     }

@@ -24,7 +24,6 @@ pub struct NoNode {
 }
 
 impl Hashes {
-    /// The hashes of an empty tree.
     pub fn new() -> Self {
         Self::default()
     }

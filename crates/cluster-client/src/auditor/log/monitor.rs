@@ -43,14 +43,11 @@ pub struct UnitFilter {
     pub counties: BTreeSet<CountyId>,
 }
 
-/// An observation of the monitor.
 #[derive(Debug)]
 pub enum Event {
-    /// A new leaf.
     Entry {
         index: u64,
         kind: LeafKind,
-        /// The unit it is about, if it is about one.
         unit: Option<UnitId>,
     },
     /// The checkpoint of a source or a witness is of the same log.
@@ -76,7 +73,6 @@ pub enum Event {
     },
     /// Two signed checkpoints cannot both be of one log.
     Forked {
-        /// The source of the second checkpoint.
         source: String,
         /// How many leaves the first and the second cover.
         sizes: (TreeSize, TreeSize),
@@ -129,7 +125,6 @@ enum NightPhase {
 }
 
 impl Monitor {
-    /// Opens a monitor that continues from the archive.
     pub fn open(
         archive: Archive,
         bundle: Bundle,

@@ -4,7 +4,6 @@
 use receipt::{Election, ElectionKind, Fingerprint};
 use tlog::Checkpoint;
 
-/// The contents of the description.
 #[derive(Debug)]
 pub(super) struct Readme {
     title: String,

@@ -27,7 +27,6 @@ const CONNECT_TIMEOUT: Duration = Duration::from_secs(2);
 /// The highest manifest version that is looked up in a folder.
 const MAX_VERSIONS: u64 = 1_000;
 
-/// A place that has a log.
 #[derive(Debug, Clone)]
 pub enum LogLocation {
     Node {
@@ -54,7 +53,6 @@ pub enum BadWeb {
     #[error("set up the connection to `{address}`")]
     SetUp {
         address: String,
-        /// The error of the HTTP library.
         #[source]
         source: reqwest::Error,
     },

@@ -18,13 +18,11 @@ use super::hashes::Hashes;
 pub use super::state::State;
 use super::state::{History, entry_bundle_of};
 
-/// A valid log.
 #[derive(Debug, Clone)]
 pub struct ValidLog {
     /// How many leaves the checkpoint covers.
     pub size: TreeSize,
     pub root: Hash,
-    /// The level that its cosignatures reach.
     pub level: ReceiptLevel,
     /// The nodes and witnesses that cosigned it, by the policy's names, and when.
     pub signers: Vec<(String, UnixSeconds)>,
@@ -152,7 +150,6 @@ fn verify_with<R>(
 /// A checkpoint that enough nodes cosigned.
 #[derive(Debug)]
 pub struct CosignedHead {
-    /// The level that its cosignatures reach.
     pub level: ReceiptLevel,
     /// The nodes and witnesses that cosigned it, by the policy's names, and when.
     pub signers: Vec<(String, UnixSeconds)>,

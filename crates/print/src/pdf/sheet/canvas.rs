@@ -45,7 +45,6 @@ impl<'f> Canvas<'f> {
         self.add_rects(areas).fill_nonzero().set_fill_gray(BLACK);
     }
 
-    /// Draws white boxes to write in.
     pub(super) fn draw_boxes(&mut self, areas: impl IntoIterator<Item = Rect>) {
         self.content.set_fill_gray(1.0).set_stroke_gray(GREY);
         self.add_rects(areas)
@@ -53,7 +52,6 @@ impl<'f> Canvas<'f> {
             .set_fill_gray(BLACK);
     }
 
-    /// Draws a dashed line around an area.
     pub(super) fn draw_cutting_line(&mut self, area: Rect) {
         self.content
             .save_state()

@@ -149,7 +149,6 @@ fn heading_line(y: f32, height: f32) -> Rect {
     Rect::new(0.0, y, QR_AREA.x - 16.0, height)
 }
 
-/// A label, and a line to write on.
 fn draw_field(canvas: &mut Canvas<'_>, area: Rect, label_width: f32, label: &str) {
     let (left, line) = area.split_left(label_width);
     let size = if label.contains('\n') {

@@ -153,7 +153,6 @@ impl SheetPage<'_> {
             .map(|figures| figures.number(column, group))
     }
 
-    /// The number of boxes for a column's figures.
     pub(super) fn box_count(&self, column: ColumnId) -> u16 {
         let size = self.sheet.unit.and_then(Unit::size);
         let size_digits = size.map(|size| len_u16(size.to_string().as_bytes()));

@@ -31,7 +31,6 @@ pub(super) fn skips_sum_check(sheet_rules: &Rules, contest: &Rules) -> bool {
         || contest.omitted_column().is_some()
 }
 
-/// The exceptions from the check of the totals.
 pub(super) fn exception_notes(sheet_rules: &Rules) -> Vec<&'static str> {
     let mut footnotes = Vec::new();
     let contests = || sheet_rules.parts();

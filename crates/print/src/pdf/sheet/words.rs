@@ -85,7 +85,6 @@ pub(super) fn printable_name(fonts: &Fonts, name: &str, id: &str) -> String {
     format!("{} ({id})", name.replace(missing.as_slice(), "?"))
 }
 
-/// A column's name in English and Spanish.
 pub(super) fn column_names(fonts: &Fonts, column: &Column) -> [String; 2] {
     let known = COLUMNS
         .into_iter()

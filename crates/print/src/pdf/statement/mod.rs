@@ -21,7 +21,6 @@ pub struct Statement {
     pub blocks: Vec<Block>,
 }
 
-/// A part of a statement.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum Block {
     /// A title. It begins a page.
@@ -29,9 +28,7 @@ pub enum Block {
     /// The heading of a section. It is never the last line of a page, and is repeated on the section's other pages.
     Heading(String),
     Paragraph(String),
-    /// A paragraph in small type.
     SmallPrint(String),
-    /// The next block begins a page.
     PageBreak,
     /// Labels, each beside its text.
     LabelledRows(Vec<LabelledRow>),
@@ -50,7 +47,6 @@ pub enum Block {
     },
     /// A code to scan, and beside it lines to sign on.
     Signatures {
-        /// The content of the code.
         qr_text: String,
         /// The name under each line.
         signers: Vec<String>,

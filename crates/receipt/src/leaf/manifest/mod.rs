@@ -18,7 +18,6 @@ use super::header::{Header, Role};
 /// The largest ordinal. The short form of a receipt has six bits for a node.
 pub const MAX_ORDINAL: u64 = 63;
 
-/// One version of an election's manifest.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Manifest {
     /// The header. Only version 1 has no genesis.
@@ -31,7 +30,6 @@ pub struct Manifest {
     pub effect: VersionStart,
     /// Whether this is the real election or a rehearsal.
     pub kind: ElectionKind,
-    /// The log's name.
     pub origin: Origin,
     /// The log that this one continues, if a majority of its nodes was lost.
     pub recovered: Option<RecoveredPrefix>,
@@ -89,7 +87,6 @@ pub struct RecoveredPrefix {
     pub origin: Origin,
     /// How many of its leaves the new log begins with. This version is leaf number `size`.
     pub size: TreeSize,
-    /// The root of these leaves.
     pub root: Hash,
 }
 
@@ -125,7 +122,6 @@ pub struct NodeLine {
 
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct WitnessLine {
-    /// Its name in policies.
     pub id: NodeId,
     /// Its key, of the cosignature type.
     pub key: VerifierKey,
@@ -147,7 +143,6 @@ pub struct CountedFile {
 pub struct NodeId(String);
 
 impl NodeId {
-    /// Reads a name.
     pub fn parse(text: &str) -> Option<Self> {
         let is_valid = (1..=32).contains(&text.len())
             && !text.starts_with('-')
@@ -187,7 +182,6 @@ impl Manifest {
         UnixSeconds::new(opens.get().saturating_sub(12 * 3600))
     }
 
-    /// The text that the authority signs.
     pub fn text(&self) -> String {
         Leaf::from(self.clone()).text()
     }

@@ -43,7 +43,6 @@ pub struct Problem {
     pub kind: ProblemKind,
     /// The place: an id, or a class and field.
     pub place: String,
-    /// What was found there.
     pub what: String,
 }
 

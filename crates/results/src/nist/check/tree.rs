@@ -48,7 +48,6 @@ impl<'a> Tree<'a> {
         self.units.get(id).copied()
     }
 
-    /// The units that a unit is composed of.
     pub(super) fn children<'u>(&self, unit: &'u GpUnit) -> impl Iterator<Item = &'u str> {
         let children = unit.composing_gp_unit_ids.iter().map(String::as_str);
         children.filter(|id| self.units.contains_key(*id))

@@ -36,7 +36,6 @@ pub struct Contradiction {
     double_signers: Vec<VerifierKey>,
 }
 
-/// The beginning of a larger tree.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct TreePrefix {
     /// The root at the smaller size.

@@ -17,7 +17,6 @@ use super::contradiction::{Contradiction, verify_lines};
 /// only its own oldest heads, so no node can make another one forget what a third one signed.
 pub const HEADS_A_SIGNER: usize = 128;
 
-/// The heads that a node remembers.
 #[derive(Clone, Debug)]
 pub struct Heads {
     origin: Origin,
@@ -34,7 +33,6 @@ struct RememberedHead {
     comparison: Option<Comparison>,
 }
 
-/// What a received head showed.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct HeadComparison {
     /// The known keys that signed it: at least one.

@@ -57,7 +57,6 @@ impl DnsName {
         self.address().is_some() && self.address() == other.address()
     }
 
-    /// The faults of a machine's own name.
     pub(super) fn fault_as_host(&self) -> Option<String> {
         let name = &self.text;
         match self.ipv4.len() {
@@ -84,7 +83,6 @@ impl DnsName {
     }
 }
 
-/// The faults of the names on the cards, each with its cure.
 pub(super) fn card_name_faults(card_names: &[DnsName], servers: &[PageServer<'_>]) -> Vec<String> {
     let is_unused = |it: &&PageServer<'_>| {
         it.ipv6_addresses.is_some()

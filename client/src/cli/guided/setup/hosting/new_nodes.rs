@@ -18,7 +18,6 @@ use crate::cli::shared::{CliError, CliResult, Exit, OrFail, trust};
 /// The folders of the nodes that no longer take part.
 const RETIRED_FOLDER: &str = "retired";
 
-/// The unsigned version of a recovery.
 const RECOVERY_FOLDER: &str = "recovery";
 
 impl Installer<'_> {

@@ -7,10 +7,8 @@ use super::server::Server;
 use super::ssh::Prober;
 use crate::cli::administrator::node::install::SLOWEST_ROUND_TRIP_MS;
 
-/// The ports for certbot and for phones.
 const PUBLIC_PORTS: [u16; 2] = [80, 443];
 
-/// The ports for consensus and for metrics.
 const PRIVATE_PORTS: [u16; 2] = [7101, 7102];
 
 const CONNECT_TIMEOUT: Duration = Duration::from_secs(3);
