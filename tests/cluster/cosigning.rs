@@ -7,7 +7,7 @@ use std::time::Duration;
 use ledger::{Command as LedgerCommand, UnixMillis, View};
 use proto::v1;
 use proto::v1::submissions_client::SubmissionsClient;
-use proto::v1::submit_response::Result as Answer;
+use proto::v1::submit_response::Result as SubmitResult;
 use replica::interfaces::State as _;
 use replica::rocks::RocksState;
 use serde_json::Value;
@@ -83,7 +83,7 @@ async fn a_stop_for_a_differing_state_is_lifted_after_a_comparison() {
 }
 
 /// Sends the first report of unit `n` to one node, once.
-async fn submit(stage: &Stage, ordinal: u64, n: usize, wait_ms: u32) -> Answer {
+async fn submit(stage: &Stage, ordinal: u64, n: usize, wait_ms: u32) -> SubmitResult {
     let note = stage.note(n).unwrap().bytes().to_vec().into();
     let request = v1::SubmitRequest { note, wait_ms };
     let ask = |channel| {
@@ -105,7 +105,10 @@ async fn reports_are_recorded_while_too_few_nodes_cosign() {
     }
     for n in 0..12 {
         let answer = submit(&stage, 1, n, 1).await;
-        assert!(matches!(answer, Answer::Recorded(_)), "{n}: {answer:?}");
+        assert!(
+            matches!(answer, SubmitResult::Recorded(_)),
+            "{n}: {answer:?}"
+        );
     }
     assert_eq!(resume(&stage, "n2").await.0, 0);
     stage.cluster.settled(13).await.unwrap();
@@ -119,7 +122,10 @@ async fn a_node_that_took_no_report_gives_all_receipts() {
     for ordinal in [leader, leader % 3 + 1] {
         for n in 0..12 {
             let answer = submit(&stage, ordinal, n, 10_000).await;
-            assert!(matches!(answer, Answer::Receipted(_)), "{n}: {answer:?}");
+            assert!(
+                matches!(answer, SubmitResult::Receipted(_)),
+                "{n}: {answer:?}"
+            );
         }
     }
     let statuses = stage.cluster.settled(13).await.unwrap();

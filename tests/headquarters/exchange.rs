@@ -1,7 +1,7 @@
 //! A mail server that behaves like Exchange Online. An unreadable mailbox is never reported as read, and each message
 //! becomes one item. The time that the nodes report decides whether the alert for an unread mailbox fires.
 
-use headquarters::{Act, ImageInfo, Mail, Queue, Role};
+use headquarters::{DeskAction, ImageInfo, Mail, Queue, Role};
 use rustix::process::Signal;
 use testkit::{MailFailure, MailProvider, MailServer};
 use tests::desks::Headquarters;

@@ -105,7 +105,7 @@ pub use line_reader::{LineError, parse_name};
 pub use local_time::LocalTime;
 pub use national_delegates::{Allocation, NationalDelegates, OpenSeats, national};
 pub use outlook::{
-    Claims, Decision, OpenQuestion, OpenReason, OpenSizes, Outlook, OutlookArea, Rival, UnitState,
+    Claims, Decision, OpenQuestion, OpenReason, OpenSizes, Outlook, OutlookArea, Rival, UnitInput,
     lead_and_delegates_can_change, outlook,
 };
 pub use phrases::{

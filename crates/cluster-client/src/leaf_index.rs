@@ -4,7 +4,7 @@ use std::time::Duration;
 
 use proto::embargo::EmbargoNotice;
 use proto::v1::get_receipt_request::Leaf;
-use proto::v1::get_receipt_response::Result as Answer;
+use proto::v1::get_receipt_response::Result as ReceiptResult;
 use proto::v1::receipts_client::ReceiptsClient;
 use proto::v1::{GetReceiptRequest, Level};
 use receipt::UnverifiedReceipt;
@@ -42,11 +42,11 @@ async fn ask(channel: Channel, leaf: LeafHash) -> Result<Response<Option<u64>>, 
         }
     };
     let index = match &answer.get_ref().result {
-        Some(Answer::Receipt(bytes)) => UnverifiedReceipt::parse(bytes)
+        Some(ReceiptResult::Receipt(bytes)) => UnverifiedReceipt::parse(bytes)
             .ok()
             .map(|it| it.index().get()),
-        Some(Answer::Pending(pending)) => Some(pending.leaf_index),
-        Some(Answer::Unknown(_)) | None => None,
+        Some(ReceiptResult::Pending(pending)) => Some(pending.leaf_index),
+        Some(ReceiptResult::Unknown(_)) | None => None,
     };
     if index.is_none()
         && !answer

@@ -205,17 +205,7 @@ fn reassess<T: Tables>(
     confirmations.sort_unstable();
     status.confirmations = confirmations;
 
-    let mut settlements = BTreeMap::new();
-    for (code, leaf) in &status.settlements {
-        // A settlement signed with a stolen key does not count, and a reviewer must look at it.
-        let signers = second_entry::signers_of_leaf(txn, *leaf)?;
-        match second_entry::last_theft_revocation(txn, &signers)? {
-            Some(revocation) => reasons.raise(FindingCode::KeyDoubted, revocation),
-            None => {
-                settlements.insert(*code, *leaf);
-            }
-        }
-    }
+    let settlements = valid_settlements(txn, &status, &mut reasons)?;
     status.acceptance_leaf = settlements.values().copied().max();
     status.open_codes = reasons.into_open_codes(&settlements);
     // Nothing shows who gave the figures of a call without a code, so nothing confirms them.
@@ -224,6 +214,25 @@ fn reassess<T: Tables>(
         status.acceptance_leaf = None;
     }
     Ok(status)
+}
+
+/// The settlements that count. One signed with a stolen key does not, and is a reason for a review.
+fn valid_settlements<T: Tables>(
+    txn: &Transaction<'_, T>,
+    status: &StatusRow,
+    reasons: &mut ReviewReasons,
+) -> Result<BTreeMap<FindingCode, LeafIndex>, Fault> {
+    let mut settlements = BTreeMap::new();
+    for (code, leaf) in &status.settlements {
+        let signers = second_entry::signers_of_leaf(txn, *leaf)?;
+        match second_entry::last_theft_revocation(txn, &signers)? {
+            Some(revocation) => reasons.raise(FindingCode::KeyDoubted, revocation),
+            None => {
+                settlements.insert(*code, *leaf);
+            }
+        }
+    }
+    Ok(settlements)
 }
 
 /// Reasons for a review, each with the last leaf that raised it.

@@ -157,11 +157,7 @@ impl<S: State> Replica<S> {
         transport: Arc<T>,
     ) -> Result<Self, Error> {
         let mut raft_config = config.openraft()?;
-        check_complete(&*log, &*state)?;
-        if log.is_torn() {
-            rejoin(&config, &*log, &*state, &*transport).await?;
-        }
-        let watermark = Arc::new(watermark_at_start(&config, &*log, &state).await?);
+        let watermark = Arc::new(open_disk(&config, &*log, &state, &*transport).await?);
         let torn_log = Arc::new(TornLogRecovery::new(log.is_torn()));
         raft_config.enable_elect = !log.is_torn();
         let rng = Arc::new(SeededRng::new(config.seed));
@@ -190,11 +186,11 @@ impl<S: State> Replica<S> {
             tokio::spawn(probing),
         ];
         if torn_log.is_torn() {
-            let raft = raft.clone();
-            let config = config.clone();
             let torn_log = Arc::clone(&torn_log);
             let candidacy = Arc::clone(&candidacy);
-            let recovering = torn_log::recover(raft, log, transport, config, torn_log, candidacy);
+            let config = config.clone();
+            let recovering =
+                torn_log::recover(raft.clone(), log, transport, config, torn_log, candidacy);
             tasks.push(tokio::spawn(recovering));
         }
         Ok(Self {
@@ -463,6 +459,20 @@ async fn rejoin<L: Log, S: State, T: Transport>(
         return log.set_repaired().await.map_err(Error::fatal);
     }
     torn_log::save_newest_vote(config, log, state, transport).await
+}
+
+/// Checks what is on the disk, rejoins the cluster if the log is torn, and returns how far the disk goes.
+async fn open_disk<L: Log, S: State, T: Transport>(
+    config: &ReplicaConfig,
+    log: &L,
+    state: &Arc<S>,
+    transport: &T,
+) -> Result<DurableWatermark, Error> {
+    check_complete(log, &**state)?;
+    if log.is_torn() {
+        rejoin(config, log, &**state, transport).await?;
+    }
+    watermark_at_start(config, log, state).await
 }
 
 /// Puts the applied state on disk and returns how far it and the log go. The durable watermark and

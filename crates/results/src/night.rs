@@ -72,7 +72,7 @@ impl Night {
         let bases = match shown {
             Visibility::Released => Basis::ALL.as_slice(),
             // Only the numbers of released units are needed here.
-            Shown::Everything => &[Basis::Verified],
+            Visibility::Everything => &[Basis::Verified],
         };
         let (mut counties, mut pools, mut released_verified) = Default::default();
         let mut results = Vec::with_capacity(Basis::ALL.len());

@@ -125,7 +125,7 @@ impl OpenPrecincts {
         other_units: impl Iterator<Item = UnitInput<'a>>,
     ) -> Result<Vec<Outlook>, Fault> {
         let mut units: Vec<_> = self.states().collect();
-        let mut claims: _ = self.claims.clone();
+        let mut claims = self.claims.clone();
         for state in other_units {
             if let Some(claims) = claims.get_mut(&state.unit.id) {
                 claims.is_complete &= state.open.is_none();

@@ -30,8 +30,8 @@ pub use differences::{authority_words, differences};
 pub use draft::{Draft, Files, Parts, check_files, draft};
 pub use error::Error;
 pub use make::{
-    Keys, Made, Names, NodeKeys, UnitKeys, assemble, make, make_for, make_log_key, make_node_of,
-    make_roll, make_units,
+    KeyedElection, Keys, Names, NodeKeys, UnitKeys, assemble, make, make_for, make_log_key,
+    make_node_of, make_roll, make_units,
 };
 pub use plan::{NodePlan, Plan, WitnessPlan};
 pub use promote::{carried_over, names_of};
@@ -40,6 +40,6 @@ pub use sample_roster::small_roster;
 pub use successors::{Successor, successors};
 pub use timeouts::raft_timeouts;
 pub use write::{
-    Desk, WriteError, Written, node_config, write, write_calendar, write_chairs, write_draft,
+    Desk, WriteError, WrittenPaths, node_config, write, write_calendar, write_chairs, write_draft,
     write_node,
 };

@@ -223,12 +223,12 @@ impl Dashboard {
             let (w, h) = panel.size;
             if x + w > GRID_WIDTH {
                 x = 0;
-                y = y + row_height;
+                y += row_height;
                 row_height = 0;
             }
             let position = (x, y);
             row_height = row_height.max(h);
-            x = x + w;
+            x += w;
             panel.json(index + 1, position)
         });
         let panels: Vec<Value> = panels.collect();

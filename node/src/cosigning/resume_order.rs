@@ -72,7 +72,7 @@ async fn compare_again(core: &Arc<Core>) -> Result<(), OrderError> {
         let equal_count = by_peer.values().filter(is_same).count();
         match core.state_agreement(nodes.len()) {
             // This node itself completes the majority.
-            Stand::Sound if equal_count >= nodes.len() / 2 => return Ok(()),
+            MajorityStatus::Sound if equal_count >= nodes.len() / 2 => return Ok(()),
             MajorityStatus::Outvoted => {
                 let message = "its state still differs from that of a majority of the nodes";
                 let advice = "replace the node (`tally cluster replace`)";

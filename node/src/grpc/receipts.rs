@@ -1,7 +1,7 @@
 //! `Receipts`: the receipt of a leaf, by its index, its hash, the hash of its text or its code.
 
 use proto::v1::get_receipt_request::Leaf;
-use proto::v1::get_receipt_response::Result as Answer;
+use proto::v1::get_receipt_response::Result as ReceiptResult;
 use proto::v1::receipts_server::Receipts;
 use proto::v1::{self, GetReceiptRequest, GetReceiptResponse};
 use receipt::{ReceiptLevel, ShortCode};
@@ -67,16 +67,18 @@ impl Receipts for Service {
         let leaf = leaf.ok_or_else(|| status::invalid("the leaf is missing"))?;
         let location = self.locate(leaf).await?;
         let result = match location {
-            LeafLocation::NotInLog | LeafLocation::NotOnThisNode => Answer::Unknown(v1::Unknown {}),
+            LeafLocation::NotInLog | LeafLocation::NotOnThisNode => {
+                ReceiptResult::Unknown(v1::Unknown {})
+            }
             LeafLocation::At(index) => match receipts::find(&self.core, index, level).await? {
                 ReceiptLookup::Receipt(receipt) => {
                     access.check_leaf(&self.core, index)?;
-                    Answer::Receipt(receipt)
+                    ReceiptResult::Receipt(receipt)
                 }
-                ReceiptLookup::Pending => Answer::Pending(v1::Pending {
+                ReceiptLookup::Pending => ReceiptResult::Pending(v1::Pending {
                     leaf_index: index.get(),
                 }),
-                ReceiptLookup::Unknown => Answer::Unknown(v1::Unknown {}),
+                ReceiptLookup::Unknown => ReceiptResult::Unknown(v1::Unknown {}),
             },
         };
         let mut response = Response::new(GetReceiptResponse {

@@ -199,12 +199,12 @@ impl TallyNodes {
     /// Fetches the receipt of the leaf with this index.
     async fn receipt(&self, index: u64) -> anyhow::Result<()> {
         use proto::v1::get_receipt_request::Leaf;
-        use proto::v1::get_receipt_response::Result as Answer;
+        use proto::v1::get_receipt_response::Result as ReceiptResult;
         let leaf = Leaf::LeafIndex(index);
         let level = proto::v1::Level::Receipt;
         match self.cluster().connections.receipt(leaf, level).await? {
-            Answer::Receipt(_) => Ok(()),
-            other @ (Answer::Pending(_) | Answer::Unknown(_)) => {
+            ReceiptResult::Receipt(_) => Ok(()),
+            other @ (ReceiptResult::Pending(_) | ReceiptResult::Unknown(_)) => {
                 Err(anyhow!("leaf {index} has no receipt: {other:?}"))
             }
         }

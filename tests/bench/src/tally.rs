@@ -17,7 +17,7 @@ use cluster_client::random::SeededRandom;
 use proto::v1;
 use proto::v1::Effect;
 use proto::v1::submissions_client::SubmissionsClient;
-use proto::v1::submit_response::Result as Outcome;
+use proto::v1::submit_response::Result as SubmitResult;
 use receipt::Election;
 use setup::KeyedElection;
 use testkit::{Night, Scale};
@@ -274,7 +274,7 @@ impl Record for UnitReport {
             Err(status) => return RequestResult::of_failed(status),
         };
         match answer.result.context("the answer has no result")? {
-            Outcome::Receipted(receipted) => {
+            SubmitResult::Receipted(receipted) => {
                 let effect = receipted.effect();
                 ensure!(
                     matches!(
@@ -289,8 +289,8 @@ impl Record for UnitReport {
                 self.ready.pop_front();
                 Ok(RequestResult::Done)
             }
-            Outcome::Recorded(_) => Ok(RequestResult::Again("no receipt in time")),
-            Outcome::Refused(refusal) => {
+            SubmitResult::Recorded(_) => Ok(RequestResult::Again("no receipt in time")),
+            SubmitResult::Refused(refusal) => {
                 bail!("unit {} was refused: {}", self.unit, refusal.message)
             }
         }

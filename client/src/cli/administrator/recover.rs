@@ -23,6 +23,7 @@ use admin::cluster;
 use clap::{Args, Subcommand};
 use cluster_client::auditor::log::folder::BUNDLE;
 use cluster_client::clock::SystemClock;
+use cluster_client::connection::Connections;
 use cluster_client::desks::images_of;
 use cluster_client::{Client, bundle};
 use receipt::{BundledManifest, Election, Fingerprint};
@@ -110,6 +111,19 @@ impl RecoverCommand {
     }
 }
 
+/// What the publishers must do after a recovery.
+async fn publication_advice(connections: &Connections) -> &'static str {
+    match effect::fetch_night_state(connections).await {
+        Some(night) if night.published == 0 && !night.shows_reports => {
+            "nothing is published; publishers check the results, then run `tally publish`"
+        }
+        Some(_) => {
+            "results are published as in the copy; if publishers have withheld any since, they must run `tally hold` again now"
+        }
+        None => "no node reports which figures are published; look at the results page now",
+    }
+}
+
 impl StartRecovery {
     async fn run(mut self, output: Output) -> CliResult {
         let has_only_outbox = self.sources.is_empty();
@@ -137,15 +151,7 @@ impl StartRecovery {
                 )),
             }
         }
-        let publication = match effect::fetch_night_state(&connections).await {
-            Some(night) if night.published == 0 && !night.shows_reports => {
-                "nothing is published; publishers check the results, then run `tally publish`"
-            }
-            Some(_) => {
-                "results are published as in the copy; if publishers have withheld any since, they must run `tally hold` again now"
-            }
-            None => "no node reports which figures are published; look at the results page now",
-        };
+        let publication = publication_advice(&connections).await;
         // The photographs that are named by reports in the log.
         let photographs = images_of(&leaves).len();
         let origin = &manifest.origin;

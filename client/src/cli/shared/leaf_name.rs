@@ -107,17 +107,17 @@ pub(crate) async fn fetch_receipt(
     leaf: v1::get_receipt_request::Leaf,
     level: v1::Level,
 ) -> CliResult<FoundReceipt> {
-    use v1::get_receipt_response::Result as Answer;
+    use v1::get_receipt_response::Result as ReceiptResult;
     let answer = connections.receipt(leaf, level).await;
     let answer = answer.map_err(|error| trust::no_answer("fetch the receipt", &error))?;
     Ok(match answer {
-        Answer::Receipt(bytes) => {
+        ReceiptResult::Receipt(bytes) => {
             let receipt = UnverifiedReceipt::parse(&bytes)
                 .or_fail(Exit::Invalid, "a node sent an invalid receipt")?;
             FoundReceipt::Receipt(receipt)
         }
-        Answer::Pending(pending) => FoundReceipt::Pending(pending.leaf_index),
-        Answer::Unknown(_) => FoundReceipt::Unknown,
+        ReceiptResult::Pending(pending) => FoundReceipt::Pending(pending.leaf_index),
+        ReceiptResult::Unknown(_) => FoundReceipt::Unknown,
     })
 }
 

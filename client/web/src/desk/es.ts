@@ -159,7 +159,7 @@ export const es: DeskWords = {
     drops: (request: string) => `¿Cerrar esta petición sin cambiar ninguna cifra? «${request}»`,
     send: "Pasarlo a los revisores",
     waits: (place: string) =>
-      `${place} está en la lista de los revisores, con su comentario. Sus cifras no han cambiado.`,
+      `${place} pasó a los revisores, con su comentario. Eso no cambió ninguna cifra.`,
   },
   alsoOpen: (items: string) => `También pendiente en este precinto: ${items}.`,
   codeLater: "Preguntar el código más tarde",

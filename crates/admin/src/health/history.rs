@@ -5,8 +5,8 @@ use std::collections::{BTreeMap, VecDeque};
 use crate::members::outage::Outage;
 use jiff::tz::TimeZone;
 
-use crate::health::health::ChartMinute;
 use crate::health::observation::Observation;
+use crate::health::report::ChartMinute;
 
 pub(crate) const CHART_MINUTES: u64 = 60;
 

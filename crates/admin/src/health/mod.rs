@@ -16,13 +16,13 @@
 mod browser;
 mod diagnosis;
 mod download;
-mod health;
 mod history;
 mod members;
 mod metrics;
 mod monitor;
 mod observation;
 mod page;
+mod report;
 mod server;
 mod site;
 mod text;
@@ -31,9 +31,9 @@ mod wording;
 
 pub use browser::check_results;
 pub use download::{Download, FileResponse, download};
-pub use health::Health;
 pub use monitor::{Monitor, Targets};
 pub use observation::{CanaryState, Comparison, Comparisons};
+pub use report::Health;
 pub use server::LatestHealth;
 pub use site::Site;
 pub use verdict::Verdict;

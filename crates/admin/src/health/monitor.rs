@@ -12,12 +12,12 @@ use futures::future::OptionFuture;
 use tokio::sync::watch;
 
 use crate::health::browser::Browser;
-use crate::health::health::Health;
 use crate::health::history::History;
 use crate::health::members::Members;
 use crate::health::observation::{
     BackupState, CanaryState, Comparison, Comparisons, ExternalChecks,
 };
+use crate::health::report::Health;
 use crate::health::server::LatestHealth;
 use crate::health::site::Site;
 use crate::health::verdict::Verdict;

@@ -4,7 +4,7 @@ use std::fmt;
 
 use caucus::with_commas;
 
-use crate::health::health::{Badge, Health, Row};
+use crate::health::report::{Badge, Health, Row};
 
 impl fmt::Display for Health {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {

@@ -378,7 +378,7 @@ impl Connections {
         leaf: v1::get_receipt_request::Leaf,
         level: v1::Level,
     ) -> Result<v1::get_receipt_response::Result, Error> {
-        use v1::get_receipt_response::Result as Answer;
+        use v1::get_receipt_response::Result as ReceiptResult;
         let request = v1::GetReceiptRequest {
             leaf: Some(leaf),
             level: level.into(),
@@ -388,14 +388,14 @@ impl Connections {
                 .get_receipt(self.request(request.clone()))
                 .await
         };
-        let unknown = NodeAnswer::Unknown(v1::Unknown {});
+        let unknown = ReceiptResult::Unknown(v1::Unknown {});
         let first_result = self.any(ask).await?.result.unwrap_or(unknown);
-        if matches!(first_result, NodeAnswer::Receipt(_)) {
+        if matches!(first_result, ReceiptResult::Receipt(_)) {
             return Ok(first_result);
         }
         let answers = self.all(CONNECT_TIMEOUT, ask).await.into_iter();
         let mut answers = answers.filter_map(|(_, answer)| answer.ok()?.result);
-        let receipt = answers.find(|answer| matches!(answer, NodeAnswer::Receipt(_)));
+        let receipt = answers.find(|answer| matches!(answer, ReceiptResult::Receipt(_)));
         Ok(receipt.unwrap_or(first_result))
     }
 

@@ -87,7 +87,7 @@ impl<T: Tables> Rows<'_, T> {
         let identity = match &request.wish {
             // A phone that was closed in between signs a new request when it sends the same photographs again. They are
             // therefore identified by the unit and their hashes.
-            Wish::Photo { images } => {
+            ChairRequestKind::Photo { images } => {
                 let hashes = images.iter().map(|image| image.hash.as_str());
                 let parts = std::iter::once(request.unit.as_str()).chain(hashes);
                 parts.collect::<Vec<_>>().join("\n")

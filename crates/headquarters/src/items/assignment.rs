@@ -59,19 +59,12 @@ impl<T: Tables> Actor<'_, '_, T> {
                 }
         };
         let next_id = match queue {
-            Queue::Calls => {
-                let is_listen_item = |it: &&Item| matches!(it.content, ItemContent::Listen { .. });
-                let prefers_signing = self.rows.has_rule_level(RuleLevel::SIGNATURES_FIRST)?;
-                let needs_signature =
-                    |item: &&Item| prefers_signing && item.reading_of(actor.number).is_some();
-                let eligible = || items.iter().filter(is_eligible);
-                let listen_item = eligible().find(is_listen_item);
-                let is_free = |item: &Item| is_eligible(&item);
-                match listen_item.or_else(|| eligible().find(needs_signature)) {
-                    Some(urgent) => Some(urgent.id),
-                    None => self.rows.next_call(&items, &present, is_free)?,
-                }
-            }
+            Queue::Calls => match self.urgent_call(items.iter().filter(is_eligible))? {
+                Some(urgent) => Some(urgent),
+                None => self
+                    .rows
+                    .next_call(&items, &present, |item| is_eligible(&item))?,
+            },
             Queue::Photos => self.rows.next_photo(items.iter().filter(is_eligible))?,
             Queue::Review => items.iter().find(is_eligible).map(|item| item.id),
         };
@@ -84,6 +77,20 @@ impl<T: Tables> Actor<'_, '_, T> {
         }
         let next = items.into_iter().find(|item| Some(item.id) == next_id);
         next.map_or(Ok(DeskReply::DONE), |mut item| self.take(&mut item))
+    }
+
+    /// What comes before the line of calls: a call to listen to, then one that lacks only the actor's signature.
+    fn urgent_call<'i>(
+        &self,
+        mut eligible: impl Iterator<Item = &'i Item> + Clone,
+    ) -> Result<Option<ItemId>, Fault> {
+        let is_listen_item = |item: &&Item| matches!(item.content, ItemContent::Listen { .. });
+        let prefers_signing = self.rows.has_rule_level(RuleLevel::SIGNATURES_FIRST)?;
+        let needs_signature =
+            |item: &&Item| prefers_signing && item.reading_of(self.person.number).is_some();
+        let listen_item = eligible.clone().find(is_listen_item);
+        let urgent = listen_item.or_else(|| eligible.find(needs_signature));
+        Ok(urgent.map(|item| item.id))
     }
 
     /// Gives an item to the actor, and answers with it.

@@ -8,8 +8,8 @@ use results::page::area_name;
 use serde::ser::{Serialize, SerializeMap as _, Serializer};
 use serde_json::{Value, json};
 
-use crate::comparison::comparison::{Comparison, DifferingUnit};
 use crate::comparison::counts::LeftOut;
+use crate::comparison::differences::{Comparison, DifferingUnit};
 use crate::comparison::effect::{Shift, UnitImpact};
 use crate::comparison::headings::cell_name;
 use crate::comparison::layout::Layout;

@@ -13,9 +13,9 @@
 
 mod blank;
 mod cells;
-mod comparison;
 mod contest_name;
 mod counts;
+mod differences;
 mod effect;
 mod headings;
 mod layout;
@@ -26,8 +26,8 @@ mod published;
 mod splits;
 mod template;
 
-pub use comparison::{Comparison, DifferingUnit};
 pub use counts::{Counts, LeftOut};
+pub use differences::{Comparison, DifferingUnit};
 pub use effect::{Shift, UnitImpact};
 pub use headings::{Headings, PLACE_KINDS, cell_name};
 pub use layout::{Choices, Layout};

@@ -31,7 +31,7 @@ impl DifferingRecords {
             changed_contests(source, contrary.iter().filter(|it| it.settled_by.is_none()))?;
         let together = changed_contests(source, contrary.iter())?.into_keys();
         let mut changed_by_any: BTreeSet<_> = together.collect();
-        let mut records: _ = Vec::new();
+        let mut records = Vec::new();
         for record in contrary {
             let changed = changed_contests(source, std::iter::once(&record))?;
             changed_by_any.extend(changed.keys());
@@ -133,7 +133,7 @@ fn changed_contests<'r>(
     source: &StatementFacts<'_>,
     records: impl Iterator<Item = &'r ContraryRecord>,
 ) -> Result<Changes, Fault> {
-    let mut changes: _ = Changes::new();
+    let mut changes = Changes::new();
     let records: Vec<_> = records.collect();
     for (position, contest) in source.contests.iter().enumerate() {
         if let Some(ranking) = contest.scenario.ranking_with(records.iter().copied())? {

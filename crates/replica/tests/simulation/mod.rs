@@ -32,7 +32,7 @@ use tlog::LeafIndex;
 use cluster::{Cluster, Fault, Place, cluster, plan};
 use sim::disk::SimState;
 use sim::election;
-use sim::net::{self, Answer, host};
+use sim::net::{self, CommandReply, host};
 
 /// The results of a run.
 #[derive(Debug, PartialEq)]
@@ -80,13 +80,13 @@ async fn send(number: usize, command: Bytes, told: &Mutex<Vec<(usize, u64, u64)>
     loop {
         let answer = net::propose(to, command.clone(), Duration::from_millis(400)).await;
         match answer {
-            Answer::Leaf(index) => {
+            CommandReply::Leaf(index) => {
                 let at = turmoil::elapsed().as_micros() as u64;
                 told.lock().unwrap().push((number, index, at));
                 return;
             }
-            Answer::Elsewhere(Some(leader)) => to = leader,
-            Answer::Elsewhere(None) | Answer::Unknown => {
+            CommandReply::Elsewhere(Some(leader)) => to = leader,
+            CommandReply::Elsewhere(None) | CommandReply::Unknown => {
                 to = 1 + to % 3;
                 tokio::time::sleep(Duration::from_millis(20)).await;
             }

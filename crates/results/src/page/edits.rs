@@ -72,9 +72,17 @@ pub(super) fn read<T: Tables>(view: &View<'_, T>) -> Result<Vec<ListedEdit>, Fau
             });
         }
     }
+    listed.extend(withdrawals(view, &rules)?);
+    listed.sort_by_key(|it| Reverse(it.leaf));
+    Ok(listed)
+}
+
+fn withdrawals<T: Tables>(view: &View<'_, T>, rules: &Rules) -> Result<Vec<ListedEdit>, Fault> {
+    let mut listed = Vec::new();
+    let selected = view.contest();
     for (row_id, leaf) in view.withdrawals()? {
-        let contest = contest_of(&rules, &EditSubject::Group(row_id.clone())).map(|(id, _)| id);
-        let contest_rules = contest.map_or(Some(&rules), |id| rules.part(id));
+        let contest = contest_of(rules, &EditSubject::Group(row_id.clone())).map(|(id, _)| id);
+        let contest_rules = contest.map_or(Some(rules), |id| rules.part(id));
         let contest_rules = contest_rules.filter(|_| selected.is_none() || selected == contest);
         let Some((contest_rules, group)) =
             contest_rules.and_then(|it| Some((it, it.group(&it.part_group(&row_id)?)?)))
@@ -95,7 +103,6 @@ pub(super) fn read<T: Tables>(view: &View<'_, T>) -> Result<Vec<ListedEdit>, Fau
             reason: reason.map_or_default(|it| it.to_string()),
         });
     }
-    listed.sort_by_key(|it| Reverse(it.leaf));
     Ok(listed)
 }
 

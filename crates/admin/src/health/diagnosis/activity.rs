@@ -5,8 +5,8 @@ use caucus::with_commas;
 use proto::v1::node_activity::{Desks, Queue};
 
 use super::{Diagnosis, Impact};
-use crate::health::health::{Badge, Row};
 use crate::health::observation::Observation;
+use crate::health::report::{Badge, Row};
 use crate::health::verdict::State;
 use crate::health::wording::{counted, duration_text};
 

@@ -3,8 +3,8 @@
 use assets::runbooks::limits;
 
 use super::{Diagnosis, Impact};
-use crate::health::health::{Badge, Row};
 use crate::health::observation::{ExternalChecks, MachineProbe, Observation, SiteProbe};
+use crate::health::report::{Badge, Row};
 use crate::health::verdict::State;
 use crate::health::wording::duration_text;
 

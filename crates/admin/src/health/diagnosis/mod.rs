@@ -12,9 +12,9 @@ use crate::members::View;
 use crate::members::health::awaits_init;
 use assets::runbooks;
 
-use crate::health::health::{ChartData, Health, Progress};
 use crate::health::history::{CHART_MINUTES, History};
 use crate::health::observation::Observation;
+use crate::health::report::{ChartData, Health, Progress};
 use crate::health::verdict::{Problem, State, UNKNOWN_HEADLINE, Verdict};
 use crate::health::wording;
 

@@ -14,9 +14,9 @@ use proto::v1::NodeStatus;
 use tlog::UnixSeconds;
 
 use super::{Diagnosis, Impact};
-use crate::health::health::{Badge, NodePanel, Row};
 use crate::health::history::History;
 use crate::health::observation::{NodeObservation, Observation};
+use crate::health::report::{Badge, NodePanel, Row};
 use crate::health::verdict::State;
 use crate::health::wording::{duration_text, plain_cause, time};
 

@@ -3,10 +3,10 @@
 use assets::runbooks::limits;
 
 use super::{Diagnosis, Impact};
-use crate::health::health::{Badge, Row};
 use crate::health::observation::{
     BackupState, Comparison, Comparisons, ExternalChecks, Observation,
 };
+use crate::health::report::{Badge, Row};
 use crate::health::verdict::State;
 use crate::health::wording::{counted, duration_text};
 

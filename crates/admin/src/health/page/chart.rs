@@ -4,8 +4,8 @@
 use caucus::with_commas;
 use maud::{Html, html};
 
-use crate::health::health::{ChartData, ChartMinute};
 use crate::health::history::CHART_MINUTES;
+use crate::health::report::{ChartData, ChartMinute};
 use crate::health::text::NO_FIGURE;
 
 /// The top and the bottom of the drawing, in pixels.

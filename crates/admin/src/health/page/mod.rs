@@ -8,7 +8,7 @@ use assets::runbooks;
 use caucus::with_commas;
 use maud::{DOCTYPE, Html, html};
 
-use crate::health::health::{Badge, Health, NodePanel, Progress, Row};
+use crate::health::report::{Badge, Health, NodePanel, Progress, Row};
 use crate::health::text::{
     NO_FIGURE, PROGRESS_TITLE, QUEUES_TITLE, RECEIPTS_TITLE, SERVICES_TITLE, WAIT_TITLE,
 };

@@ -32,7 +32,7 @@ use std::io;
 use std::path::{Path, PathBuf};
 
 pub use inventory::{INVENTORY, Inventory, Item};
-pub use read::{Damage, Keep, ReadError, read, read_inventory};
+pub use read::{Damage, FileRetention, ReadError, read, read_inventory};
 pub use write::{Facts, WriteError, write};
 
 pub use tar::archive;
