@@ -31,8 +31,8 @@ const START: Duration = Duration::from_secs(20);
 /// would keep half a core busy.
 const SHORTEST_PAUSE: Duration = Duration::from_millis(10);
 const LONGEST_PAUSE: Duration = Duration::from_millis(200);
-/// How long one node may take to answer a request.
-const PATIENCE: Duration = Duration::from_secs(2);
+/// How long one node may take for the results of every unit, which take seconds in a debug build on a busy machine.
+const PATIENCE: Duration = Duration::from_secs(10);
 
 /// Which nodes have the key that signs the log's checkpoints.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
