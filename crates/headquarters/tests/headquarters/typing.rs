@@ -145,7 +145,7 @@ fn of_sixty_thousand_figures_fewer_than_five_stay_wrong() {
                 room.now += 1_000;
                 room.act(*person, DeskAction::Stay);
                 if work(&mut room, *person, &sheets, &mut chance) {
-                    readings = readings + 1;
+                    readings += 1;
                     idle = 0;
                 } else {
                     idle += 1;

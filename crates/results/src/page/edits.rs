@@ -1,6 +1,7 @@
 //! The public list of what the authority has changed since it signed the election, and of withdrawals.
 
 use std::cmp::Reverse;
+use std::sync::Arc;
 
 use caucus::{AppliedEdit, ContestId, EditSubject, Rules};
 use ledger::{Fault, Tables, View};
@@ -77,7 +78,10 @@ pub(super) fn read<T: Tables>(view: &View<'_, T>) -> Result<Vec<ListedEdit>, Fau
     Ok(listed)
 }
 
-fn withdrawals<T: Tables>(view: &View<'_, T>, rules: &Rules) -> Result<Vec<ListedEdit>, Fault> {
+fn withdrawals<T: Tables>(
+    view: &View<'_, T>,
+    rules: &Arc<Rules>,
+) -> Result<Vec<ListedEdit>, Fault> {
     let mut listed = Vec::new();
     let selected = view.contest();
     for (row_id, leaf) in view.withdrawals()? {
