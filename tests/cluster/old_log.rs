@@ -82,7 +82,7 @@ async fn age(stage: &Stage, pages: SocketAddr, reports: u64) -> anyhow::Result<(
         cluster
             .wait("a report", Duration::from_mins(1), carry)
             .await?;
-        report.seq = report.seq + 1;
+        report.seq += 1;
         report.supersedes = Some(note.leaf_hash());
     }
     Ok(())

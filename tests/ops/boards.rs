@@ -36,10 +36,8 @@ async fn every_panel_has_data_and_every_figure_is_true() {
     let night = CanaryNight::start(PRECINCTS, 0).await;
     let second = night.cluster.made.plan.nodes[2].api;
     let readers = night.pages[0];
-    let sites = format!(
-        "--pages http://{readers} --second-pages https://{second} --readers http://{readers}"
-    );
-    let canary = night.run_canary_for(&format!("--every 5 {sites}"));
+    let pages = format!("--pages http://{readers} --second-pages https://{second}");
+    let canary = night.run_canary_for(&format!("--every 5 {pages} --readers http://{readers}"));
     let watching = watch(&night).await;
     let _keep = keep_backups(&night, &watching);
     for index in 0..night.generated.reports.len() {

@@ -111,12 +111,8 @@ async fn a_canary_tells_prometheus_whether_chairs_get_receipts() {
     let running = night.run_canary("--every 1 --wait 2");
     let shows = async |parts: &[&str]| {
         let shown = async || {
-            let page = reqwest::get(format!("http://{place}/"))
-                .await
-                .ok()?
-                .text()
-                .await
-                .ok()?;
+            let response = reqwest::get(format!("http://{place}/")).await;
+            let page = response.ok()?.text().await.ok()?;
             parts.iter().all(|part| page.contains(part)).then_some(())
         };
         cluster

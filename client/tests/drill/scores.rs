@@ -48,11 +48,8 @@ impl Played {
                 last.get(step.unit).copied(),
                 Vec::new(),
             );
-            let slot = if matches!(step.action, Action::Report(_)) {
-                Slot::A
-            } else {
-                Slot::S
-            };
+            let is_report = matches!(step.action, Action::Report(_));
+            let slot = if is_report { Slot::A } else { Slot::S };
             let note =
                 leaf.map(|leaf| fixture.sign(&leaf, &[Person::Unit(step.unit.clone(), slot)]));
             last.extend(note.as_ref().map(|note| (step.unit, (1, note.leaf_hash()))));

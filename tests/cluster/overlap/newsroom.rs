@@ -88,7 +88,7 @@ impl Newsroom {
             let last = self.last_event;
             ensure!(id > last, "{node} sends the event {id} after {last}");
             self.last_event = id;
-            self.events = self.events + 1;
+            self.events += 1;
         }
         Ok(())
     }

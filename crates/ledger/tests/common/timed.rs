@@ -123,7 +123,7 @@ impl TimedNight {
         let root = view.root().unwrap();
         let mut manifest = view.manifest_at(size).unwrap().unwrap();
         manifest.previous = Some(sha256(manifest.text().as_bytes()));
-        manifest.version = manifest.version + 1;
+        manifest.version += 1;
         manifest.header = header;
         let new_origin = tlog::Origin::parse_election("tally.example/night/r2").unwrap();
         let origin = std::mem::replace(&mut manifest.origin, new_origin);

@@ -215,7 +215,7 @@ impl RandomNight {
         let root = view.root().unwrap();
         let mut manifest = view.manifest_at(size).unwrap().unwrap();
         manifest.previous = Some(sha256(manifest.text().as_bytes()));
-        manifest.version = manifest.version + 1;
+        manifest.version += 1;
         manifest.header = self.header();
         let new_origin = Origin::parse_election(&format!("tally.example/random/r{}", self.step));
         let origin = std::mem::replace(&mut manifest.origin, new_origin.unwrap());
