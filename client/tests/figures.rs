@@ -10,9 +10,9 @@ mod made;
 
 use std::time::Instant;
 
-use cluster_client::auditor::log::folder::Folder;
-use cluster_client::auditor::log::packed;
-use cluster_client::auditor::log::verify::verify;
+use admin::auditor::log::folder::Folder;
+use admin::auditor::log::packed;
+use admin::auditor::log::verify::verify;
 use mimalloc::MiMalloc;
 
 /// The same allocator as in `tally`.

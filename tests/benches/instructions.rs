@@ -17,8 +17,8 @@ use std::path::Path;
 use std::process::{Command as Process, ExitCode};
 use std::sync::Arc;
 
+use admin::auditor::log::hashes::Hashes;
 use caucus::{ColumnId, Roster, Rules, Worksheet, award, findings};
-use cluster_client::auditor::log::hashes::Hashes;
 use ledger::{
     Command, Effect, Fault, Memory, Outcome, Shared, Table, Tables, UnixMillis, Value, View, Visit,
     apply,

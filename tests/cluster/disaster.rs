@@ -7,7 +7,7 @@ use std::ops::Range;
 use std::path::{Path, PathBuf};
 use std::time::{Duration, Instant};
 
-use cluster_client::auditor;
+use admin::auditor;
 use cluster_client::connection::{Connections, NodeAddress};
 use cluster_client::outbox::EntryName;
 use receipt::Leaf;

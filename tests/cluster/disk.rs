@@ -14,8 +14,8 @@ use std::path::Path;
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::{Duration, Instant};
 
+use admin::auditor;
 use cluster_client::answer::NodeFailure;
-use cluster_client::auditor;
 use tests::audit::{Log, verify_receipts};
 use tests::cluster::Cluster;
 use tests::figures::Figures;

@@ -2,8 +2,8 @@
 
 use std::time::Duration;
 
+use admin::auditor;
 use cluster_client::answer::Effect;
-use cluster_client::auditor;
 use tests::audit::{Log, verify_receipts};
 use tests::stage::Stage;
 

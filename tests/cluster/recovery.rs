@@ -4,10 +4,11 @@
 use std::sync::Arc;
 use std::time::Duration;
 
+use admin::auditor;
 use admin::cluster;
 use admin::members::View;
+use cluster_client::Client;
 use cluster_client::connection::Connections;
-use cluster_client::{Client, auditor};
 use ledger::RuleLevel;
 use receipt::{Election, Receipt};
 use testkit::Program;

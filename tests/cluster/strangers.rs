@@ -3,9 +3,9 @@
 
 use std::time::Duration;
 
+use admin::auditor;
 use admin::cluster::{Error, Start};
 use admin::members::Controls;
-use cluster_client::auditor;
 use cluster_client::clock::{Clock, SystemClock};
 use proto::v1;
 use receipt::leaf::{Earlier, KeyReference, Revoke, Role, StatedReason};

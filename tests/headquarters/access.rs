@@ -2,9 +2,9 @@
 
 use std::time::Duration;
 
+use admin::desks::Session;
 use cluster_client::chair;
 use cluster_client::clock::Clock as _;
-use cluster_client::desks::Session;
 use cluster_client::random::SystemRandom;
 use headquarters::{DeskAction, PersonNumber, Queue, Role};
 use receipt::Leaf;

@@ -1,6 +1,6 @@
 //! Only the chair can see that her call is waiting. A shared word lets her recognize the operator who calls.
 
-use cluster_client::desks;
+use admin::desks;
 use headquarters::{CallProgress, ChairRequestKind, Queue, Role};
 use serde_json::Value;
 use tests::desks::Headquarters;

@@ -1,7 +1,7 @@
 //! A malicious node sends the other nodes commands in the names of people at headquarters, with its own valid
 //! credentials.
 
-use cluster_client::desks::Session;
+use admin::desks::Session;
 use headquarters::{Command, DeskAction, DeskReply, PersonNumber, Refusal, Role, SecretHash};
 use proto::raft::peer_client::PeerClient;
 use proto::raft::{WorkRequest, work_response};

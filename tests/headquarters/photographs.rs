@@ -3,7 +3,7 @@
 
 use std::fs;
 
-use cluster_client::desks::DeskError;
+use admin::desks::DeskError;
 use headquarters::{ChairRequestKind, ImageInfo};
 use proto::raft::StoreImageRequest;
 use proto::raft::peer_client::PeerClient;

@@ -4,9 +4,9 @@
 use std::path::{Path, PathBuf};
 
 use admin::cluster::Start;
+use admin::desks::{Desks, Session};
+use admin::{auditor, desks};
 use cluster_client::connection::Connections;
-use cluster_client::desks::{Desks, Session};
-use cluster_client::{auditor, desks};
 use headquarters::{Queue, Role};
 use receipt::Election;
 use testkit::{MailProvider, MailServer};

@@ -4,8 +4,8 @@
 use std::collections::BTreeMap;
 use std::time::Duration;
 
+use admin::desks::{DeskError, Session, request};
 use cluster_client::clock::{Clock as _, SystemClock};
-use cluster_client::desks::{DeskError, Session, request};
 use futures::future::join_all;
 use headquarters::{ChairRequestKind, DeskAction, DeskRequest, Role};
 use receipt::VoucherCode;

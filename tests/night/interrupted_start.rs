@@ -2,9 +2,9 @@
 
 use std::time::Duration;
 
+use admin::auditor;
 use admin::cluster::Start;
 use admin::members::View;
-use cluster_client::auditor;
 use cluster_client::clock::SystemClock;
 use cluster_client::connection::{self, Connections, NodeAddress};
 use ledger::RuleLevel;

@@ -3,9 +3,9 @@
 use std::fs;
 use std::time::Duration;
 
+use admin::desks;
+use admin::desks::Desks;
 use cluster_client::connection::NodeAddress;
-use cluster_client::desks;
-use cluster_client::desks::Desks;
 use headquarters::ChairRequestKind;
 use headquarters::readiness::State::{Missing, NotChecked, Proven};
 use headquarters::readiness::{Readiness, State, Topic};

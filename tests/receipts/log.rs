@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use cluster_client::auditor::log::hashes::Hashes;
+use admin::auditor::log::hashes::Hashes;
 use receipt::{Election, UnverifiedReceipt};
 use testkit::{Fixture, Night};
 use tlog::{Hash, LeafIndex, SignedCheckpoint, TreeSize, leaf_hash, prove_inclusion};

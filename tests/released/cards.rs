@@ -2,8 +2,8 @@
 
 use std::collections::BTreeMap;
 
+use admin::desks::{Card, DeskError, Desks, Session};
 use anyhow::{Context, ensure};
-use cluster_client::desks::{Card, DeskError, Desks, Session};
 use headquarters::{Desk, DeskAction, ItemContent, Queue, Role};
 use receipt::{Election, VoucherCode};
 use serde::{Deserialize, Serialize};

@@ -12,10 +12,10 @@ use std::process::{Command, Output};
 use std::time::{Duration, Instant};
 
 use admin::certificate::{Authority, NodeName, Pair, describe};
+use admin::desks::Desks;
 use anyhow::{Context, ensure};
 use cluster_client::clock::{Clock as _, SystemClock};
 use cluster_client::connection::NodeAddress;
-use cluster_client::desks::Desks;
 use reqwest::{RequestBuilder, StatusCode};
 use tests::cluster::beside_this_program;
 use tests::ports;

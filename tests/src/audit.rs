@@ -4,9 +4,9 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
 
+use admin::auditor;
 use anyhow::{Context, ensure};
 use caucus::{AwardRules, Basis, ColumnId, ResultRow, Results, Rules};
-use cluster_client::auditor;
 use proto::v1;
 use receipt::{Bundle, Election, Fingerprint, Leaf, UnverifiedReceipt};
 use tlog::{Frontier, Hash, LeafHash, leaf_hash};

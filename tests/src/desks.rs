@@ -3,13 +3,13 @@
 use std::sync::Arc;
 use std::time::Duration;
 
+use admin::desks::{
+    Card, Desks, Session, chair_lists, enrolment_leaf, notes_of, notes_with_keys, request,
+};
 use anyhow::{Context, bail};
 use caucus::UnitId;
 use cluster_client::clock::{Clock as _, SystemClock};
 use cluster_client::connection::Connections;
-use cluster_client::desks::{
-    Card, Desks, Session, chair_lists, enrolment_leaf, notes_of, notes_with_keys, request,
-};
 use cluster_client::random::SystemRandom;
 use cluster_client::retry::Delivery;
 use cluster_client::{Client, chair};

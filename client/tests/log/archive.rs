@@ -3,9 +3,9 @@
 
 use std::path::Path;
 
-use cluster_client::auditor::log::archive::{Archive, ArchiveError, ArchiveUpdate};
-use cluster_client::auditor::log::folder::{CHECKPOINT, Folder};
-use cluster_client::auditor::log::{packed, verify};
+use admin::auditor::log::archive::{Archive, ArchiveError, ArchiveUpdate};
+use admin::auditor::log::folder::{CHECKPOINT, Folder};
+use admin::auditor::log::{packed, verify};
 use receipt::Election;
 use testkit::Fixture;
 use tlog::{EntryBundle, Tile, TreeSize};

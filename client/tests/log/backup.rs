@@ -2,12 +2,12 @@
 
 use std::path::{Path, PathBuf};
 
-use cluster_client::auditor::backup::{
+use admin::auditor::backup::{
     Damage, Facts, FileRetention, Inventory, ReadError, WriteError, read, write,
 };
-use cluster_client::auditor::log::folder::Folder;
-use cluster_client::auditor::log::packed;
-use cluster_client::auditor::log::verify::{verify, verify_checkpoint};
+use admin::auditor::log::folder::Folder;
+use admin::auditor::log::packed;
+use admin::auditor::log::verify::{verify, verify_checkpoint};
 use testkit::Fixture;
 use tlog::{TreeSize, UnixSeconds};
 

@@ -4,10 +4,10 @@
 use std::collections::BTreeMap;
 use std::path::Path;
 
+use admin::auditor::log::archive::Archive;
+use admin::auditor::log::folder::{CHECKPOINT, Folder};
+use admin::auditor::log::hashes::Hashes;
 use caucus::{ColumnId, UnitId, Worksheet};
-use cluster_client::auditor::log::archive::Archive;
-use cluster_client::auditor::log::folder::{CHECKPOINT, Folder};
-use cluster_client::auditor::log::hashes::Hashes;
 use receipt::{Bundle, Election};
 use testkit::{Fixture, Night, Scale};
 use tlog::{EntryBundle, LeafHash, SignedCheckpoint, Tile, TreeSize, leaf_hash};

@@ -2,9 +2,9 @@
 
 use std::path::Path;
 
-use cluster_client::auditor::log::archive::Archive;
-use cluster_client::auditor::log::folder::Folder;
-use cluster_client::auditor::log::monitor::{Event, Monitor, MonitorTarget, UnitFilter};
+use admin::auditor::log::archive::Archive;
+use admin::auditor::log::folder::Folder;
+use admin::auditor::log::monitor::{Event, Monitor, MonitorTarget, UnitFilter};
 use receipt::LeafKind;
 use testkit::Fixture;
 use tlog::{SignedCheckpoint, TreeSize, UnixSeconds, sha256};

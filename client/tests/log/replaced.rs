@@ -3,10 +3,10 @@
 
 use std::path::Path;
 
-use cluster_client::auditor::backup::{Facts, write};
-use cluster_client::auditor::log::folder::Folder;
-use cluster_client::auditor::log::packed;
-use cluster_client::auditor::log::verify::{VerifyError, verify, verify_checkpoint};
+use admin::auditor::backup::{Facts, write};
+use admin::auditor::log::folder::Folder;
+use admin::auditor::log::packed;
+use admin::auditor::log::verify::{VerifyError, verify, verify_checkpoint};
 use cluster_client::bundle::write_folder;
 use receipt::leaf::{Activate, Role, StatedReason};
 use receipt::{Bundle, BundledManifest, Election, Leaf, Manifest, Policy, VersionStart};

@@ -2,9 +2,9 @@
 
 use std::path::PathBuf;
 
+use admin::auditor::log::source::{LogLocation, Web};
 use axum::Router;
 use axum::http::{HeaderMap, StatusCode, Uri};
-use cluster_client::auditor::log::source::{LogLocation, Web};
 use proto::embargo::EmbargoNotice;
 
 /// While the folder has a file of this name, its tiles are refused as under an embargo.

@@ -2,10 +2,10 @@
 
 use std::path::{Path, PathBuf};
 
-use cluster_client::auditor::log::folder::{CHECKPOINT, Folder};
-use cluster_client::auditor::log::hashes::Hashes;
-use cluster_client::auditor::log::packed;
-use cluster_client::auditor::log::verify::{ValidLog, VerifyError, verify};
+use admin::auditor::log::folder::{CHECKPOINT, Folder};
+use admin::auditor::log::hashes::Hashes;
+use admin::auditor::log::packed;
+use admin::auditor::log::verify::{ValidLog, VerifyError, verify};
 use ledger::{Command, Memory, UnixMillis, View, apply};
 use receipt::leaf::{Close, Role, StatedReason};
 use receipt::{Leaf, UnverifiedReceipt};

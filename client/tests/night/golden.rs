@@ -11,7 +11,7 @@
 
 use std::path::{Path, PathBuf};
 
-use cluster_client::auditor;
+use admin::auditor;
 use ledger::View;
 use receipt::{Election, Fingerprint, UnverifiedReceipt, Verdict};
 use tlog::LeafIndex;

@@ -1,8 +1,8 @@
 //! Successors that were signed before the night are in the public bundle. These tests show when they take effect, for
 //! both verifiers and for clients that fetch the bundle from a node.
 
+use admin::auditor::log::hashes::Hashes;
 use caucus::SubmissionId;
-use cluster_client::auditor::log::hashes::Hashes;
 use cluster_client::bundle::{from_wire, to_wire};
 use cluster_client::random::SeededRandom;
 use receipt::leaf::Role;

@@ -7,12 +7,13 @@ use std::sync::{Arc, Mutex};
 use std::time::Duration;
 
 use admin::certificate::Authority;
+use admin::desks;
+use cluster_client::Client;
 use cluster_client::answer::Effect;
 use cluster_client::bundle::{FetchError, fetch};
 use cluster_client::connection::{Connections, NodeAddress};
 use cluster_client::retry::{Delivery, Schedule};
 use cluster_client::sheet::Sheet;
-use cluster_client::{Client, desks};
 use proto::v1::GetStatusRequest;
 use proto::v1::status_client::StatusClient;
 use receipt::Leaf;

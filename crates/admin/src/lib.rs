@@ -1,16 +1,20 @@
-//! Administers a cluster from outside.
+//! Administers and audits a cluster from outside.
 //!
 //! ```text
+//! auditor      the public log and backups: fetched, archived, verified, monitored
 //! certificate  makes and describes the nodes' TLS certificates
 //! cluster      starts a cluster, and retires it
+//! desks        headquarters over HTTPS: desks, staff cards, chairs' requests
 //! health       watches a night: the verdict and the health page
 //! members      the nodes of a running cluster: check, replace, restart
 //! order        signs the orders of administrators
 //! redaction    removes secrets from text that is given to other people
 //! ```
 
+pub mod auditor;
 pub mod certificate;
 pub mod cluster;
+pub mod desks;
 pub mod health;
 pub mod members;
 pub mod order;

@@ -2,8 +2,6 @@
 //!
 //! ```text
 //! submission   from a sheet to a receipt: read, sign, store, send, verify
-//! auditor      the public log and backups: fetched, archived, verified, monitored
-//! desks        headquarters over HTTPS: desks, staff cards, chairs' requests
 //! bundle       the files that verify a receipt: read from a folder or fetched from a node
 //! form         a receipt as a file, as JSON, and as the text of a QR code
 //! leaf_index   where the current log has a leaf, or whether it has lost it
@@ -17,11 +15,9 @@
 //! The client trusts no answer of a node until it has verified a receipt for it. It keeps no state
 //! besides the outbox's directory.
 
-pub mod auditor;
 pub mod bundle;
 pub mod cause;
 pub mod clock;
-pub mod desks;
 pub mod disk;
 pub mod form;
 pub mod leaf_index;

@@ -3,10 +3,10 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
+use admin::desks::{DeskError, Desks, request};
 use caucus::UnitId;
 use cluster_client::answer::Effect;
 use cluster_client::clock::{Clock as _, SystemClock};
-use cluster_client::desks::{DeskError, Desks, request};
 use cluster_client::disk::Directory;
 use cluster_client::outbox::{EntryName, Outbox};
 use cluster_client::retry::Delivery;

@@ -2,8 +2,8 @@
 
 use std::collections::BTreeSet;
 
+use admin::auditor;
 use caucus::UnitId;
-use cluster_client::auditor;
 use futures::StreamExt as _;
 use headquarters::Role as DeskRole;
 use receipt::leaf::{KeyReference, Role};

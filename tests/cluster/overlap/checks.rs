@@ -1,7 +1,7 @@
 //! The checks at the end of a cluster's life: the nodes' logs, the clients' history and the nodes' traces.
 
+use admin::auditor;
 use anyhow::{Context, anyhow, bail, ensure};
-use cluster_client::auditor;
 use cluster_client::connection::Connections;
 use receipt::Fingerprint;
 use tests::audit::Log;

@@ -5,8 +5,8 @@
 
 use std::time::Duration;
 
+use admin::auditor;
 use anyhow::{Context, anyhow, ensure};
-use cluster_client::auditor;
 use receipt::OrderVerb;
 use serde_json::Value;
 use testkit::Random;

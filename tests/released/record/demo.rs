@@ -5,9 +5,9 @@ use std::path::{Path, PathBuf};
 use std::process::Command;
 use std::time::{Duration, Instant};
 
+use admin::desks::{Desks, Session};
 use anyhow::{Context, ensure};
 use cluster_client::connection::NodeAddress;
-use cluster_client::desks::{Desks, Session};
 use headquarters::DeskAction;
 use receipt::VoucherCode;
 use rustix::process::{Pid, Signal, kill_process};

@@ -2,9 +2,9 @@
 
 use std::path::Path;
 
+use admin::auditor;
 use anyhow::{Context, ensure};
 use caucus::{Basis, Rules};
-use cluster_client::auditor;
 use ledger::{Memory, View};
 use proto::v1;
 use testkit::Night;

@@ -7,8 +7,8 @@ mod save;
 
 use std::path::{Path, PathBuf};
 
+use admin::auditor::backup::{FileRetention, Inventory, ReadError, read};
 use clap::{Args, Subcommand};
-use cluster_client::auditor::backup::{FileRetention, Inventory, ReadError, read};
 use files::dates::timestamp;
 use receipt::{ElectionKind, Fingerprint};
 use serde_json::{Value, json};

@@ -6,12 +6,12 @@ use std::io::{self, Read as _, Seek as _, SeekFrom};
 use std::net::{IpAddr, ToSocketAddrs as _};
 use std::path::{Path, PathBuf};
 
+use admin::auditor::backup::archive;
+use admin::auditor::log::source::Web;
 use admin::health;
 use admin::members::View;
 use admin::redaction::{Redaction, is_secret_name};
 use clap::{Args, Subcommand};
-use cluster_client::auditor::backup::archive;
-use cluster_client::auditor::log::source::Web;
 use cluster_client::connection::NodeAddress;
 use serde_json::json;
 

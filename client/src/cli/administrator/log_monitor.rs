@@ -10,13 +10,13 @@ use std::io;
 use std::path::PathBuf;
 use std::time::Duration;
 
+use admin::auditor::log::fetch::fetch_checkpoint;
+use admin::auditor::log::source::LogLocation;
+use admin::auditor::log::verify::verify_checkpoint;
 use admin::health::Comparison;
 use admin::members::View;
 use admin::members::view::RespondingNode;
 use cluster_client::answer::NodeFailure;
-use cluster_client::auditor::log::fetch::fetch_checkpoint;
-use cluster_client::auditor::log::source::LogLocation;
-use cluster_client::auditor::log::verify::verify_checkpoint;
 use cluster_client::bundle;
 use cluster_client::clock::{Clock as _, SystemClock};
 use cluster_client::connection::Connections;

@@ -19,12 +19,12 @@ mod refill;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
+use admin::auditor::log::folder::BUNDLE;
 use admin::cluster;
+use admin::desks::images_of;
 use clap::{Args, Subcommand};
-use cluster_client::auditor::log::folder::BUNDLE;
 use cluster_client::clock::SystemClock;
 use cluster_client::connection::Connections;
-use cluster_client::desks::images_of;
 use cluster_client::{Client, bundle};
 use receipt::{BundledManifest, Election, Fingerprint};
 use serde_json::json;

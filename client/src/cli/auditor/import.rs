@@ -2,10 +2,10 @@
 
 use std::path::PathBuf;
 
+use admin::auditor::log::fetch;
 use caucus::{ElectionId, ResultRow, Rules};
 use clap::Args;
 use cluster_client::Client;
-use cluster_client::auditor::log::fetch;
 use cluster_client::random::SeededRandom;
 use futures::StreamExt as _;
 use receipt::{Bundle, ElectionKind, Leaf};

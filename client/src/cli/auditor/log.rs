@@ -9,8 +9,8 @@ pub(crate) mod verify;
 
 use std::path::Path;
 
+use admin::auditor::log::folder::Folder;
 use clap::Subcommand;
-use cluster_client::auditor::log::folder::Folder;
 use tlog::{Frontier, Hash, leaf_hash};
 
 use crate::cli::block_on;

@@ -2,9 +2,9 @@
 
 use std::path::{Path, PathBuf};
 
+use admin::auditor::log::folder::Folder;
+use admin::auditor::log::verify::verify_and_read;
 use clap::Args;
-use cluster_client::auditor::log::folder::Folder;
-use cluster_client::auditor::log::verify::verify_and_read;
 use files::dates::zone_name;
 use jiff::tz::TimeZone;
 use ledger::{Memory, View};

@@ -1,7 +1,7 @@
 //! `tally headquarters admit`: two registrars admit the signing keys of the people at headquarters.
 
+use admin::desks::{DeskError, Desks, enrolment_leaf, notes_of, offers};
 use clap::Args;
-use cluster_client::desks::{DeskError, Desks, enrolment_leaf, notes_of, offers};
 use headquarters::{DeskKey, Offer, PersonNumber};
 use receipt::{Election, Leaf};
 use tlog::{KeyName, VerifierKey, b64};

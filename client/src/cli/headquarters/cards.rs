@@ -2,8 +2,8 @@
 
 use std::path::{Path, PathBuf};
 
+use admin::desks::{Card, Desks, enrolment_leaf, notes_of, notes_with_keys};
 use clap::Args;
-use cluster_client::desks::{Card, Desks, enrolment_leaf, notes_of, notes_with_keys};
 use cluster_client::random::SystemRandom;
 use files::text;
 use headquarters::CardHolders;

@@ -3,8 +3,8 @@
 
 use std::path::PathBuf;
 
+use admin::desks::chair_lists;
 use clap::Args;
-use cluster_client::desks::chair_lists;
 use files::dates::timestamp;
 use headquarters::ListedChair;
 use import::chair_file::{ChairFile, describe_end_times};

@@ -1,9 +1,9 @@
 //! What people must see before they certify: the outcome by a log that this computer has verified, and the changes that
 //! cards have made.
 
-use cluster_client::auditor::log::folder::Folder;
-use cluster_client::auditor::log::source::LogLocation;
-use cluster_client::auditor::log::verify::verify_and_read;
+use admin::auditor::log::folder::Folder;
+use admin::auditor::log::source::LogLocation;
+use admin::auditor::log::verify::verify_and_read;
 use cluster_client::connection::Connections;
 use ledger::{Fault, LeafChange, Tables, UnitChange, UnitEvent, View};
 use receipt::leaf::CertifiedTotals;

@@ -4,8 +4,8 @@ use std::collections::BTreeSet;
 use std::path::PathBuf;
 use std::time::{Duration, Instant};
 
+use admin::desks::Desks;
 use clap::Args;
-use cluster_client::desks::Desks;
 use dialoguer::Input;
 use headquarters::{DeskRequest, Forget as ForgetRequest, parse_signed_text, text_to_sign};
 use receipt::Election;

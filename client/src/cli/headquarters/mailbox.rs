@@ -7,8 +7,8 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use admin::certificate::platform_config;
+use admin::desks::DeskError;
 use clap::Args;
-use cluster_client::desks::DeskError;
 use headquarters::DeskAction;
 use mailbox::heic_problem;
 use mailbox::imap::{Address, Mailbox, Marks, SignIn, TokenFile};

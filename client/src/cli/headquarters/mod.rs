@@ -28,8 +28,8 @@ pub(crate) mod void;
 use std::path::Path;
 
 use ::mailbox::subprocess;
+use admin::desks::DeskError;
 use clap::Subcommand;
-use cluster_client::desks::DeskError;
 use cluster_client::shell;
 use headquarters::{Signable, parse_signed_text, text_to_sign};
 use receipt::Election;

@@ -2,9 +2,9 @@
 
 use std::path::{Path, PathBuf};
 
+use admin::desks::{DeskError, Desks};
 use caucus::UnitId;
 use cluster_client::chair::read_request;
-use cluster_client::desks::{DeskError, Desks};
 use files::dates::timestamp;
 use headquarters::Photograph;
 use tlog::{Hash, UnixSeconds, b64, sha256};

@@ -5,8 +5,8 @@ use std::io::Write as _;
 use std::os::unix::fs::OpenOptionsExt as _;
 use std::path::{Path, PathBuf};
 
+use admin::desks::{DeskError, Desks};
 use clap::{ArgGroup, Args};
-use cluster_client::desks::{DeskError, Desks};
 use dialoguer::Input;
 use headquarters::{
     DeskAction, DeskRequest, ImageInfo, Mail, PersonNumber, Staff, parse_signed_text,

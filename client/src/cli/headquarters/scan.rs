@@ -2,9 +2,9 @@
 
 use std::path::{Path, PathBuf};
 
+use admin::desks::{DeskError, Desks};
 use caucus::UnitId;
 use clap::{ArgGroup, Args};
-use cluster_client::desks::{DeskError, Desks};
 use headquarters::{DeskRequest, ImageInfo, ScanRelease, parse_signed_text, text_to_sign};
 use mailbox::photo;
 use tlog::{Hash, SignedNote, b64, sha256};

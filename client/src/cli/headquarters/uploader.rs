@@ -4,9 +4,9 @@ use std::collections::BTreeSet;
 use std::path::Path;
 use std::sync::Arc;
 
+use admin::desks::{DeskError, Desks, MALFORMED, Session, reported_images};
 use cluster_client::bundle::fetch_newer;
 use cluster_client::connection::Connections;
-use cluster_client::desks::{DeskError, Desks, MALFORMED, Session, reported_images};
 use headquarters::DeskAction;
 use mailbox::mail::{ParsedMail, unreadable};
 use mailbox::subprocess::parse_mail;

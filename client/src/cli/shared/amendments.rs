@@ -3,9 +3,9 @@
 use std::sync::Arc;
 use std::time::Duration;
 
+use admin::auditor::log::fetch;
+use admin::auditor::log::folder::CHECKPOINT;
 use caucus::{EditSubject, UnitId};
-use cluster_client::auditor::log::fetch;
-use cluster_client::auditor::log::folder::CHECKPOINT;
 use cluster_client::bundle;
 use cluster_client::connection::Connections;
 use receipt::leaf::RosterEdit;

@@ -3,10 +3,10 @@
 use std::path::{Path, PathBuf};
 use std::time::Duration;
 
+use admin::desks::Desks;
 use caucus::Telephone;
 use clap::Args;
 use cluster_client::connection::{Connections, NodeAddress};
-use cluster_client::desks::Desks;
 use cluster_client::disk::Directory;
 use cluster_client::outbox::Outbox;
 use cluster_client::retry::Schedule;

@@ -158,8 +158,7 @@ export const es: DeskWords = {
     ends: (request: string) => `Esta decisión cierra una petición. Firme solo si la atiende: «${request}»`,
     drops: (request: string) => `¿Cerrar esta petición sin cambiar ninguna cifra? «${request}»`,
     send: "Pasarlo a los revisores",
-    waits: (place: string) =>
-      `${place} pasó a los revisores, con su comentario. Eso no cambió ninguna cifra.`,
+    waits: (place: string) => `${place} pasó a los revisores, con su comentario. Eso no cambió ninguna cifra.`,
   },
   alsoOpen: (items: string) => `También pendiente en este precinto: ${items}.`,
   codeLater: "Preguntar el código más tarde",

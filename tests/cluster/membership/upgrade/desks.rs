@@ -3,11 +3,11 @@
 use std::collections::BTreeMap;
 use std::path::Path;
 
+use admin::desks::Desks;
 use caucus::UnitId;
 use cluster_client::attested::AttestedSheet;
 use cluster_client::chair;
 use cluster_client::clock::Clock as _;
-use cluster_client::desks::Desks;
 use cluster_client::random::SystemRandom;
 use cluster_client::sheet::Sheet;
 use headquarters::{ChairRequestKind, DeskAction, Ending, ItemId, Queue, Role};

@@ -7,8 +7,8 @@ use std::net::SocketAddr;
 use std::path::{Path, PathBuf};
 use std::{fs, io};
 
+use admin::auditor::backup::{Inventory, read_inventory};
 use clap::Args;
-use cluster_client::auditor::backup::{Inventory, read_inventory};
 use cluster_client::clock::{Clock as _, SystemClock};
 use files::dates::timestamp;
 use tlog::UnixSeconds;
@@ -177,7 +177,7 @@ mod tests {
     use tlog::{Origin, TreeSize, sha256};
 
     use super::*;
-    use cluster_client::auditor::backup::{INVENTORY, archive};
+    use admin::auditor::backup::{INVENTORY, archive};
 
     /// The inventory of a backup with so many leaves.
     fn inventory(leaves: u64, origin: &str) -> Inventory {

@@ -2,8 +2,8 @@
 
 use std::path::PathBuf;
 
+use admin::auditor::backup::{FileRetention, Inventory};
 use clap::Args;
-use cluster_client::auditor::backup::{FileRetention, Inventory};
 use cluster_client::shell;
 use serde::Serialize;
 use serde_json::Value;

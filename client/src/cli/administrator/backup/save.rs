@@ -3,13 +3,13 @@
 use std::path::{Path, PathBuf};
 use std::time::{Duration, Instant};
 
+use admin::auditor;
+use admin::auditor::backup::{Facts, Inventory, WriteError, write};
+use admin::auditor::log::hashes::Hashes;
+use admin::auditor::log::source::LogLocation;
+use admin::auditor::log::verify::verify_checkpoint;
 use admin::members::{View, poll_until};
 use clap::Args;
-use cluster_client::auditor;
-use cluster_client::auditor::backup::{Facts, Inventory, WriteError, write};
-use cluster_client::auditor::log::hashes::Hashes;
-use cluster_client::auditor::log::source::LogLocation;
-use cluster_client::auditor::log::verify::verify_checkpoint;
 use cluster_client::clock::{Clock as _, SystemClock};
 use proto::v1::NodeStatus;
 use receipt::Election;

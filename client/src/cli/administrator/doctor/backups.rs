@@ -3,9 +3,9 @@
 use std::path::{Path, PathBuf};
 use std::{fs, io};
 
+use admin::auditor::backup::{Inventory, read_inventory};
 use admin::members::view::RespondingNode;
 use cluster_client::answer::NodeFailure;
-use cluster_client::auditor::backup::{Inventory, read_inventory};
 use cluster_client::clock::{Clock as _, SystemClock};
 use cluster_client::connection::Connections;
 use cluster_client::disk::TEMPORARY;

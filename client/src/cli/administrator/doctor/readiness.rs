@@ -2,10 +2,10 @@
 
 use std::path::PathBuf;
 
+use admin::desks::{DeskError, Desks};
 use admin::members::View;
 use clap::Args;
 use cluster_client::clock::{Clock as _, SystemClock};
-use cluster_client::desks::{DeskError, Desks};
 use headquarters::readiness::{Check, Findings, Readiness, Verdict};
 use proto::v1::NodeStatus;
 use tlog::{SignerKey, b64};

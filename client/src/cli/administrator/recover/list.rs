@@ -4,8 +4,8 @@
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 
+use admin::auditor::log::folder::CHECKPOINT;
 use clap::Args;
-use cluster_client::auditor::log::folder::CHECKPOINT;
 use cluster_client::text_repair::as_written;
 use cluster_client::verify_receipt;
 use receipt::{Election, Leaf, Receipt, ShortCode, UnverifiedReceipt};

@@ -6,9 +6,9 @@
 use std::collections::{BTreeSet, HashSet};
 use std::path::{Path, PathBuf};
 
+use admin::auditor::log::folder::Folder;
+use admin::auditor::log::verify::verify_checkpoint;
 use clap::Args;
-use cluster_client::auditor::log::folder::Folder;
-use cluster_client::auditor::log::verify::verify_checkpoint;
 use receipt::{Election, Leaf, Receipt};
 use tlog::{LeafHash, SignedNote, UnixSeconds, leaf_hash};
 

@@ -5,10 +5,10 @@
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 
+use admin::auditor::log::archive::Archive;
+use admin::auditor::log::folder::{CHECKPOINT, Folder};
+use admin::auditor::log::hashes::Hashes;
 use clap::Args;
-use cluster_client::auditor::log::archive::Archive;
-use cluster_client::auditor::log::folder::{CHECKPOINT, Folder};
-use cluster_client::auditor::log::hashes::Hashes;
 use receipt::Receipt;
 use serde_json::json;
 use tlog::{EntryBundle, SignedCheckpoint, Tile, TreeSize, leaf_hash};

@@ -5,11 +5,11 @@ use std::collections::{BTreeSet, HashSet};
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
+use admin::auditor::log::fetch::fetch_log;
 use caucus::UnitId;
 use clap::Args;
 use cluster_client::Client;
 use cluster_client::answer::Effect;
-use cluster_client::auditor::log::fetch::fetch_log;
 use cluster_client::connection::Connections;
 use cluster_client::retry::Delivery;
 use receipt::{Election, Leaf};

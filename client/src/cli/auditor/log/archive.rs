@@ -2,10 +2,10 @@
 
 use std::path::{Path, PathBuf};
 
+use admin::auditor::log::archive::{Archive as LogArchive, ArchiveUpdate};
+use admin::auditor::log::folder::Folder;
+use admin::auditor::log::source::LogLocation;
 use clap::Args;
-use cluster_client::auditor::log::archive::{Archive as LogArchive, ArchiveUpdate};
-use cluster_client::auditor::log::folder::Folder;
-use cluster_client::auditor::log::source::LogLocation;
 use serde_json::json;
 
 use super::source::{self, ActivationProof};

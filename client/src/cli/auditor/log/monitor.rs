@@ -4,14 +4,14 @@ use std::collections::BTreeMap;
 use std::path::PathBuf;
 use std::time::Duration;
 
-use caucus::{CountyId, UnitId};
-use clap::Args;
-use cluster_client::auditor;
-use cluster_client::auditor::log::archive::Archive;
-use cluster_client::auditor::log::folder::Folder;
-use cluster_client::auditor::log::monitor::{
+use admin::auditor;
+use admin::auditor::log::archive::Archive;
+use admin::auditor::log::folder::Folder;
+use admin::auditor::log::monitor::{
     Event, Monitor as Watch, MonitorError, MonitorTarget, UnitFilter,
 };
+use caucus::{CountyId, UnitId};
+use clap::Args;
 use cluster_client::clock::{Clock as _, SystemClock};
 use serde_json::{Value, json};
 

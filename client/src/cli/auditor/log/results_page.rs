@@ -12,10 +12,10 @@ use std::collections::{BTreeMap, HashSet};
 use std::io;
 use std::path::PathBuf;
 
+use admin::auditor::log::folder::{Folder, RESULTS};
+use admin::auditor::log::packed;
+use admin::auditor::log::verify::{ValidLog, VerifyError, verify_and_read};
 use assets::pages::{PageFiles, policy};
-use cluster_client::auditor::log::folder::{Folder, RESULTS};
-use cluster_client::auditor::log::packed;
-use cluster_client::auditor::log::verify::{ValidLog, VerifyError, verify_and_read};
 use ledger::{Fault, Tables, View, Worth};
 use receipt::{Fingerprint, Leaf, ShortCode};
 use results::canvass::{PaperCounts, PaperStates};

@@ -2,10 +2,10 @@
 
 use std::path::Path;
 
+use admin::auditor::log::archive::{ArchiveError, write_evidence_of};
+use admin::auditor::log::folder::Folder;
+use admin::auditor::log::source::{LogLocation, Web};
 use cluster_client::answer::NodeFailure;
-use cluster_client::auditor::log::archive::{ArchiveError, write_evidence_of};
-use cluster_client::auditor::log::folder::Folder;
-use cluster_client::auditor::log::source::{LogLocation, Web};
 use receipt::{Bundle, Election, Fingerprint};
 use tempfile::TempDir;
 

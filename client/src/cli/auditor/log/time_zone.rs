@@ -2,8 +2,8 @@
 
 use std::path::Path;
 
-use cluster_client::auditor::log::folder::Folder;
-use cluster_client::auditor::log::source::Web;
+use admin::auditor::log::folder::Folder;
+use admin::auditor::log::source::Web;
 use files::dates::zone_name;
 use jiff::tz::{TimeZone, TimeZoneDatabase};
 use serde_json::Value;

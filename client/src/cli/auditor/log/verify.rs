@@ -2,11 +2,11 @@
 
 use std::path::Path;
 
+use admin::auditor::log::folder::{FileError, Folder};
+use admin::auditor::log::packed;
+use admin::auditor::log::verify::{ValidLog, VerifyError, verify};
 use caucus::{ResultRow, Rules};
 use clap::Args;
-use cluster_client::auditor::log::folder::{FileError, Folder};
-use cluster_client::auditor::log::packed;
-use cluster_client::auditor::log::verify::{ValidLog, VerifyError, verify};
 use receipt::{Bundle, Election, Fingerprint, ReceiptLevel};
 use serde_json::{Value, json};
 use spreadsheet::past_results::Equivalents;

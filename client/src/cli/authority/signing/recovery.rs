@@ -3,7 +3,7 @@
 
 use std::path::{Path, PathBuf};
 
-use cluster_client::auditor::log::folder::Folder;
+use admin::auditor::log::folder::Folder;
 use jiff::tz::TimeZone;
 use receipt::{Leaf, Manifest, RecoveredPrefix};
 

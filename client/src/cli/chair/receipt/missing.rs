@@ -3,7 +3,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use cluster_client::auditor::log::fetch;
+use admin::auditor::log::fetch;
 use cluster_client::connection::Connections;
 use receipt::{Election, Manifest, Receipt, ReceiptLevel, Version};
 use serde::Serialize;

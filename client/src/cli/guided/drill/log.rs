@@ -2,8 +2,8 @@
 
 use std::path::Path;
 
-use cluster_client::auditor::log::folder::Folder;
-use cluster_client::auditor::log::verify::{State, verify_and_read};
+use admin::auditor::log::folder::Folder;
+use admin::auditor::log::verify::{State, verify_and_read};
 use ledger::{Fault, View};
 use receipt::{Bundle, Election, ElectionKind, Fingerprint};
 

@@ -2,7 +2,7 @@
 
 use std::path::Path;
 
-use cluster_client::desks::{Card, notes_with_keys};
+use admin::desks::{Card, notes_with_keys};
 use receipt::VoucherCode;
 
 use super::rehearsal::{Rehearsal, SavedCard};

@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use cluster_client::desks::DeskError;
+use admin::desks::DeskError;
 use headquarters::{DeskAction, Mail};
 use mailbox::imap::{Mailbox, MailboxError};
 use mailbox::mail::unreadable;

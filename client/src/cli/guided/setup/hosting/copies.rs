@@ -1,8 +1,9 @@
 //! Keeps on this computer what the loss of the machines would take: the log, the photographs and the journals.
 
-use cluster_client::auditor::backup::{FileRetention, Inventory};
+use admin::auditor;
+use admin::auditor::backup::{FileRetention, Inventory};
 use cluster_client::clock::{Clock as _, SystemClock};
-use cluster_client::{auditor, shell};
+use cluster_client::shell;
 
 use super::Installer;
 use super::inspection::Inspection;

@@ -1,7 +1,7 @@
 //! Follows a log whose leaves are under embargo, by checkpoints and consistency proofs. The newest checkpoint stays in
 //! the folder. It covers all earlier ones, and the leaves are compared with it when they are released.
 
-use crate::answer::NodeFailure;
+use cluster_client::answer::NodeFailure;
 use receipt::Election;
 use tlog::{Checkpoint, ConsistencyProof, Hash, SignedCheckpoint, TreeSize, node_hash};
 

@@ -4,8 +4,8 @@
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
 
-use crate::clock::{Clock as _, SystemClock};
-use crate::random::{Random as _, SystemRandom};
+use cluster_client::clock::{Clock as _, SystemClock};
+use cluster_client::random::{Random as _, SystemRandom};
 use headquarters::{
     Desk, DeskAction, DeskRequest, NewSession, SecretHash, SessionAct, SignInWith, Signable,
     card_key, session_key,

@@ -6,7 +6,7 @@ use std::io::{self, BufWriter, Write as _};
 use std::os::unix::fs::OpenOptionsExt as _;
 use std::path::{Path, PathBuf};
 
-use crate::disk::{TEMPORARY, folder_of};
+use cluster_client::disk::{TEMPORARY, folder_of};
 use receipt::Election;
 use tlog::{UnixSeconds, sha256};
 

@@ -10,9 +10,9 @@ use std::collections::BTreeSet;
 use std::io;
 use std::path::PathBuf;
 
-use crate::answer::NodeFailure;
-use crate::cause::causes;
 use caucus::{CountyId, UnitId};
+use cluster_client::answer::NodeFailure;
+use cluster_client::cause::causes;
 use receipt::{Bundle, Election, Leaf, LeafKind};
 use tlog::{EntryBundle, SignedCheckpoint, TreeSize, UnixSeconds, sha256};
 

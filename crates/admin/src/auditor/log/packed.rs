@@ -3,7 +3,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use crate::bundle;
+use cluster_client::bundle;
 use receipt::leaf::{Amend, UnknownKind};
 use receipt::{Bundle, BundledManifest, Election, Fingerprint, Leaf, Manifest, UnverifiedReceipt};
 use tlog::{Hash, LeafIndex, SignedNote, sha256};

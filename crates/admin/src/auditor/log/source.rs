@@ -4,10 +4,10 @@
 use std::collections::BTreeSet;
 use std::time::Duration;
 
-use crate::answer::NodeFailure;
-use crate::bundle::{self, LARGEST_FILE};
-use crate::cause;
-use crate::connection::{self, Connections};
+use cluster_client::answer::NodeFailure;
+use cluster_client::bundle::{self, LARGEST_FILE};
+use cluster_client::cause;
+use cluster_client::connection::{self, Connections};
 use proto::embargo::EmbargoNotice;
 use proto::v1;
 use receipt::{Bundle, BundledManifest, Election, Leaf, UnverifiedReceipt};

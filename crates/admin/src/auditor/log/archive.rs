@@ -9,8 +9,8 @@ use std::io;
 use std::path::PathBuf;
 use std::sync::atomic::{AtomicU64, Ordering};
 
-use crate::answer::NodeFailure;
-use crate::bundle;
+use cluster_client::answer::NodeFailure;
+use cluster_client::bundle;
 use receipt::leaf::Amend;
 use receipt::{Bundle, Election, UnverifiedReceipt};
 use tlog::{

@@ -23,7 +23,7 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicUsize, Ordering};
 use std::time::{Duration, Instant};
 
-use crate::connection::{NodeAddress, OTHER_ELECTION, is_of_other_election};
+use cluster_client::connection::{NodeAddress, OTHER_ELECTION, is_of_other_election};
 use futures::stream::{FuturesUnordered, StreamExt as _};
 use headquarters::{Desk, DeskRequest, Photograph, Signable, text_to_sign};
 use receipt::Fingerprint;
@@ -287,7 +287,7 @@ async fn send_request(
     election: Option<Fingerprint>,
 ) -> Result<Vec<u8>, DeskError> {
     let unavailable =
-        |error: reqwest::Error| DeskError::Unavailable(crate::cause::root_cause(&error));
+        |error: reqwest::Error| DeskError::Unavailable(cluster_client::cause::root_cause(&error));
     let answer = request.send().await.map_err(unavailable)?;
     if is_of_other_election(answer.headers(), election.as_ref()) {
         return Err(DeskError::Unavailable(OTHER_ELECTION.to_owned()));

@@ -6,8 +6,8 @@ use std::fs::File;
 use std::io::{self, BufRead as _, BufReader, Read, Write as _};
 use std::path::Path;
 
-use crate::bundle::LARGEST_FILE;
-use crate::disk::Directory;
+use cluster_client::bundle::LARGEST_FILE;
+use cluster_client::disk::Directory;
 use flate2::bufread::MultiGzDecoder;
 use tlog::sha256;
 

@@ -115,7 +115,7 @@ impl Folder {
         if let Some(parent) = path.parent() {
             std::fs::create_dir_all(parent)?;
         }
-        crate::disk::replace(&path, bytes)
+        cluster_client::disk::replace(&path, bytes)
     }
 
     /// The checkpoint; none if there is no such file.

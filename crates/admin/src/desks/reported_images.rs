@@ -4,7 +4,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use crate::auditor::log::fetch::fetch_log;
-use crate::connection::Connections;
+use cluster_client::connection::Connections;
 use receipt::{Election, Leaf};
 use tlog::{SignedNote, b64};
 

@@ -3,8 +3,8 @@
 
 use std::time::Duration;
 
-use crate::answer::NodeFailure;
-use crate::connection::Connections;
+use cluster_client::answer::NodeFailure;
+use cluster_client::connection::Connections;
 use proto::v1;
 use receipt::Bundle;
 use tlog::{Hash, TreeSize};

@@ -1,7 +1,7 @@
 //! The people who work at headquarters: a card for each, and the lists with which a registrar makes the
 //! cards valid.
 
-use crate::random::Random;
+use cluster_client::random::Random;
 use headquarters::{
     DeskKey, DeskRequest, ListedCard, ListedPerson, PersonNumber, Role, SecretHash, Staff,
     card_key, signing_key,
