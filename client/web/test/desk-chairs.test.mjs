@@ -39,6 +39,17 @@ const isMissing = (page) => page.route("**/v1/headquarters/chairs", async (route
   }
 });
 
+/** The same for an operator, who is otherwise told that no call is needed. */
+const isMissingInCalls = (page) => page.route("**/v1/headquarters/**", async (route) => {
+  try {
+    const answer = await route.fetch();
+    const unreported = (key, value) => (key === "chair" && value?.reported ? { ...value, reported: false } : value);
+    await route.fulfill({ response: answer, json: JSON.parse(await answer.text(), unreported) });
+  } catch {
+    await route.abort().catch(() => undefined);
+  }
+});
+
 /** A registrar loads the telephone list. */
 function loadList(rows) {
   const file = join(folder, "chairs.csv");
@@ -103,6 +114,7 @@ test("a registrar's list says whom to call, and who is late becomes a call", asy
   await row.getByRole("button", { name: say.queue }).click();
   await hurry(sam, row.getByText(say.queued).waitFor());
 
+  await isMissingInCalls(ana);
   await takeHerCall(ana);
   await ana.locator(".dial").getByRole("link", { name: NUMBER }).waitFor();
   await hold(ana, "desk-chairs-call");
