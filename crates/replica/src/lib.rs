@@ -461,7 +461,7 @@ async fn rejoin<L: Log, S: State, T: Transport>(
     torn_log::save_newest_vote(config, log, state, transport).await
 }
 
-/// Checks what is on the disk, rejoins the cluster if the log is torn, and returns how far the disk goes.
+/// Checks that the log and the state are complete, rejoins the cluster if the log is torn, and returns the watermark.
 async fn open_disk<L: Log, S: State, T: Transport>(
     config: &ReplicaConfig,
     log: &L,

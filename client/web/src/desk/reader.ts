@@ -61,7 +61,7 @@ function isDue({ pace, askedAt, pending, hasFailed }: Followed): boolean {
   return pending === 0 && age >= (mayBeOld ? pace.pauseMs : pace.maxAgeMs);
 }
 
-/** Reads what is due. An answer without a version counts as a change. */
+/** Refreshes the documents that are due. An answer without a version counts as a change. */
 export function follow(version: string | undefined, isAfterAct = false): void {
   if (version === undefined || version !== known.version) known = { version, since: Date.now() };
   for (const followed of documents) if (isAfterAct || isDue(followed)) refresh(followed);

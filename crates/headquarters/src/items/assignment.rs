@@ -79,7 +79,7 @@ impl<T: Tables> Actor<'_, '_, T> {
         next.map_or(Ok(DeskReply::DONE), |mut item| self.take(&mut item))
     }
 
-    /// What comes before the line of calls: a call to listen to, then one that lacks only the actor's signature.
+    /// The call that skips the line: one to listen to, or else one that lacks only the actor's signature.
     fn urgent_call<'i>(
         &self,
         mut eligible: impl Iterator<Item = &'i Item> + Clone,

@@ -72,7 +72,7 @@ pub struct Item {
     /// Questions that the chair has sent from her page.
     #[serde(rename = "asked", default, skip_serializing_if = "Vec::is_empty")]
     pub chair_questions: Vec<String>,
-    /// How many of them its holder was given. `None` unless more have come since.
+    /// How many of the chair's questions its holder was given. `None` unless more have come since.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub seen_questions: Option<usize>,
     /// The outcome.
@@ -422,8 +422,8 @@ impl Item {
     /// Removes the questions that have come since its holder took it, and returns them.
     pub(crate) fn take_unseen_questions(&mut self) -> Vec<String> {
         let count = self.chair_questions.len();
-        let seen = self.seen_questions.take().unwrap_or(count);
-        self.chair_questions.split_off(seen.min(count))
+        let seen_count = self.seen_questions.take().unwrap_or(count);
+        self.chair_questions.split_off(seen_count.min(count))
     }
 
     /// The code word that the operator says first when calling a chair. Her page displays it too.
