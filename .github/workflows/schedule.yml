@@ -1,4 +1,4 @@
-# Runs every night what .ci/run leaves out. If a part prints an estimate of 40 minutes, add a number to its list.
+# Runs every night what .ci/run leaves out. If a part takes more than an hour, add a number to its list.
 name: Schedule
 
 on:

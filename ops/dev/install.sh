@@ -5,7 +5,6 @@
 #   ops/dev/install.sh --has TOOL   ends with 0 if the tool is installed, and installs nothing
 #
 #   build      a C++ compiler, and libclang for RocksDB's bindings
-#   python     Python and git, which choose the checks of ./ops/test --quick
 #   paper      Poppler, which reads PDF files
 #   watch      Prometheus and Alertmanager
 #   browser    the tools of the browser tests
@@ -33,7 +32,6 @@ say() { printf '%s\n' "$*" >&2; }
 # The tools of each group. An optional one ends with a question mark.
 declare -A groups=(
     [build]="c++ libclang"
-    [python]="git python3"
     [paper]="Poppler"
     [watch]="Prometheus"
     [download]="curl unzip zstd"
@@ -48,9 +46,9 @@ declare -A groups=(
     [firefox]="c++ libclang Firefox"
     [webkit]="WebKit?"
 )
-groups[first]="${groups[build]} ${groups[download]} ${groups[python]} Poppler Chromium?
+groups[first]="${groups[build]} ${groups[download]} git python3 Poppler Chromium?
     chromium-headless-shell? ip? libheif?"
-groups[test]="${groups[first]} venv xz nginx? Dovecot? faketime? HAProxy? Prometheus? systemd?"
+groups[test]="${groups[first]} venv xz shellcheck nginx? Dovecot? faketime? HAProxy? Prometheus? systemd?"
 groups[ops]="${groups[test]} ${groups[package]} ${groups[image]} ${groups[try]} bindfs docker-registry lintian nft systemd-nspawn"
 
 # Debian's packages of each tool whose name differs.

@@ -4,13 +4,12 @@
 set -euo pipefail
 
 added=()
-kind=crate
 # Optimising the tests takes longer than running them. The libraries that they link keep the level of Cargo.toml.
-if [[ " $* " == *" --test "* ]]; then added+=(-C opt-level=0) kind=tests-of; fi
+if [[ " $* " == *" --test "* ]]; then added+=(-C opt-level=0); fi
 # Optimising across the units of a crate would add a fifth to its compile time.
 if [[ " $* " == *" embed-bitcode=no "* && " $* " != *" lto="* ]]; then added+=(-C lto=off); fi
 # ./ops/test --quick names a folder. In small units, a changed line compiles little again.
 if [ -n "${TALLY_INCREMENTAL:-}" ] && [[ ${CARGO_MANIFEST_DIR:-} == "${0%/ops/dev/*}"/* ]]; then
     added+=(-C "incremental=$TALLY_INCREMENTAL" -C codegen-units=256)
 fi
-TALLY_TIMED_NAME=${CARGO_CRATE_NAME:+$kind $CARGO_PKG_NAME $CARGO_CRATE_NAME} exec "${0%/*}/timed.sh" "$@" "${added[@]}"
+exec "$@" "${added[@]}"

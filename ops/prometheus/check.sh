@@ -37,8 +37,8 @@ hears desk alertname=TallyNodeDown severity=ticket
 hears dead-mans-switch alertname=Watchdog severity=none
 
 mkdir "$folder/boards"
-# ./ops/test sets XTASK to the program that it has built.
+# ./ops/test sets TALLY_BIN to the folder of the programs that it has built.
 xtask=(cargo xtask)
-if [ -n "${XTASK:-}" ]; then xtask=("$XTASK"); fi
+if [ -n "${TALLY_BIN:-}" ]; then xtask=("$TALLY_BIN/xtask"); fi
 "${xtask[@]}" dashboard-rules "$folder/boards"
 promtool check rules "$folder"/boards/*.yml

@@ -9,10 +9,10 @@ use std::time::Duration;
 
 use files::keyfile;
 use testkit::Program;
-use tests::cluster::beside_this_program;
 use tests::manual::{self, Step};
 use tests::ports;
 use tests::process::NodeProcess;
+use tests::programs;
 
 /// Prompts and editors of the manual, replaced by options that need no terminal.
 const TYPED: [(&str, &str); 7] = [
@@ -96,7 +96,7 @@ impl Desk {
         for (manual, here) in TYPED {
             typed = typed.replace(manual, here);
         }
-        let programs = beside_this_program("tally").unwrap();
+        let programs = programs::path("tally").unwrap();
         let programs = programs.parent().unwrap().display();
         let path = std::env::var("PATH").unwrap();
         let bash = Program::new("bash")
@@ -124,7 +124,7 @@ impl Desk {
         }
         let data = self.path("data").display().to_string();
         std::fs::write(&config, text.replace("/var/lib/tally", &data)).unwrap();
-        let binary = beside_this_program("tally-node").unwrap();
+        let binary = programs::path("tally-node").unwrap();
         let log = folder.join("node.log");
         let node = NodeProcess::start(&[], &binary, &config, &log).unwrap();
         self.running.push(node);

@@ -14,10 +14,11 @@ use receipt::Leaf;
 use serde_json::json;
 use testkit::{Program, ProgramOutput};
 use tests::audit::verify_receipts;
-use tests::cluster::{Cluster, beside_this_program};
+use tests::cluster::Cluster;
 use tests::ports;
 use tests::process::NodeProcess;
 use tests::program::tally;
+use tests::programs;
 use tests::stage::Stage;
 
 /// A call of `tally --json`, built flag by flag.
@@ -105,7 +106,7 @@ async fn go_on(stage: &Stage, copy: &Path) -> RecoveredNodes {
         manifest = manifest.with("--node", node.join(","));
     }
     let written = manifest.done().await;
-    let binary = beside_this_program("tally-node").unwrap();
+    let binary = programs::path("tally-node").unwrap();
     let nodes = written
         .list("node_configs")
         .iter()

@@ -9,7 +9,7 @@ use admin::members::Controls;
 use cluster_client::clock::SystemClock;
 use receipt::BuildName;
 use rustix::process::Signal;
-use tests::cluster::beside_this_program;
+use tests::programs;
 use tests::stage::Stage;
 
 /// Starts a node that reports another build name.
@@ -113,7 +113,7 @@ async fn a_ready_node_that_a_freeze_excludes_keeps_running() {
 
 /// A Debian package after an upgrade: `other-build` is installed below `root`, and the `frozen` build was kept.
 fn upgraded(root: &Path, frozen: &str) -> PathBuf {
-    let program = beside_this_program("tally-node").unwrap();
+    let program = programs::path("tally-node").unwrap();
     let place = |program_of: &Path| {
         fs::create_dir_all(program_of.parent().unwrap()).unwrap();
         fs::hard_link(&program, program_of)

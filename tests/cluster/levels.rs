@@ -101,7 +101,7 @@ impl Campaign {
 }
 
 fn program(folder: &tempfile::TempDir) -> tokio::process::Command {
-    let binary = tests::cluster::beside_this_program("tally-witness").unwrap();
+    let binary = tests::programs::path("tally-witness").unwrap();
     let mut command = tokio::process::Command::new(binary);
     command.arg("--state").arg(folder.path().join("state"));
     command.kill_on_drop(true);

@@ -8,11 +8,11 @@ use std::time::Duration;
 use anyhow::{Context, ensure};
 use cluster_client::clock::Clock;
 use futures::future::join_all;
-use tests::cluster::beside_this_program;
 use tests::figures::{self, Figures};
 use tests::load::{Load, Tally, Times};
 use tests::net::Network;
 use tests::net::link::Link;
+use tests::programs;
 use tests::stage::{PATIENT_RAFT, Stage};
 
 use super::failover::nothing_is_lost;
@@ -391,7 +391,7 @@ async fn cosigning_rounds_overlap_between_distant_nodes() {
 #[test]
 #[ignore = "needs network namespaces"]
 fn bench_of_the_real_night_measures_every_report() {
-    let mut bench = std::process::Command::new(beside_this_program("bench").unwrap());
+    let mut bench = std::process::Command::new(programs::path("bench").unwrap());
     bench.args(["--real-night", "--night-seconds", "4", "--json"]);
     let output = bench.output().unwrap();
     assert!(output.status.success(), "{output:?}");

@@ -12,8 +12,8 @@ use cluster_client::connection::Connections;
 use ledger::RuleLevel;
 use receipt::{Election, Receipt};
 use testkit::Program;
-use tests::cluster::beside_this_program;
 use tests::process::NodeProcess;
+use tests::programs;
 use tests::stage::Stage;
 use tests::succession::Succession;
 use tlog::{Frontier, LeafIndex, leaf_hash};
@@ -59,7 +59,7 @@ async fn everything_is_lost() -> Loss {
 }
 
 fn start(succession: &Succession) -> Vec<NodeProcess> {
-    let binary = beside_this_program("tally-node").unwrap();
+    let binary = programs::path("tally-node").unwrap();
     succession
         .configs
         .iter()

@@ -4,8 +4,8 @@ use std::time::Duration;
 
 use ledger::RuleLevel;
 use proto::v1::NodeStatus;
-use tests::cluster::beside_this_program;
 use tests::ports;
+use tests::programs;
 use tests::stage::Stage;
 
 use crate::levels::witness_at;
@@ -42,7 +42,7 @@ async fn a_new_cluster_begins_with_the_newest_rules() {
 #[ignore = "runs with ./ops/test --only ops"]
 async fn an_upgraded_cluster_changes_its_rules_when_every_node_knows_them() {
     let released = released_node::newest();
-    let this = beside_this_program("tally-node").unwrap();
+    let this = programs::path("tally-node").unwrap();
     let absent_witness = witness_at(ports::reserve(1).unwrap()[0]);
     let stage = Stage::prepare_released(4, absent_witness, released.clone()).unwrap();
     let stage = stage.run().await.unwrap();

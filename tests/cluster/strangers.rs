@@ -224,7 +224,7 @@ async fn a_revoked_administrator_founds_no_successor() {
         admins.any(|admin| admin == key.verifier())
     };
     assert!(listed(revoked), "the version does not know better");
-    let binary = tests::cluster::beside_this_program("tally-node").unwrap();
+    let binary = tests::programs::path("tally-node").unwrap();
     let start = |config: &std::path::PathBuf| {
         let log = config.with_file_name("node.log");
         NodeProcess::start(&[], &binary, config, &log).unwrap()

@@ -10,9 +10,9 @@ use cluster_client::connection::Connections;
 use headquarters::{Queue, Role};
 use receipt::Election;
 use testkit::{MailProvider, MailServer};
-use tests::cluster::beside_this_program;
 use tests::desks::Headquarters;
 use tests::process::NodeProcess;
+use tests::programs;
 use tests::stage::Stage;
 use tests::succession::Succession;
 
@@ -34,7 +34,7 @@ async fn lose_and_recover(stage: &Stage) -> Recovered {
     }
     let folder = stage.folder().join("recovery");
     let succession = Succession::prepare(&stage.cluster, &copy, &folder).unwrap();
-    let binary = beside_this_program("tally-node").unwrap();
+    let binary = programs::path("tally-node").unwrap();
     let start = |config: &PathBuf| {
         NodeProcess::start(&[], &binary, config, &config.with_file_name("node.log")).unwrap()
     };

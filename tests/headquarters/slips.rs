@@ -6,7 +6,8 @@ use receipt::ElectionKind;
 use serde_json::{Value, json};
 use tempfile::TempDir;
 use testkit::{Program, ProgramOutput};
-use tests::cluster::{Cluster, LogKeys, Spec, beside_this_program};
+use tests::cluster::{Cluster, LogKeys, Spec};
+use tests::programs;
 use tlog::UnixSeconds;
 
 const ROSTER: &str = "\
@@ -75,7 +76,7 @@ impl LiveNight {
             witnesses: Vec::new(),
             seed: 7,
             folder: folder.path().join("election"),
-            binary: beside_this_program("tally-node").unwrap(),
+            binary: programs::path("tally-node").unwrap(),
             network: None,
         };
         let cluster = Cluster::prepare_changed(spec, |plan| {

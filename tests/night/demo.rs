@@ -6,7 +6,7 @@ use serde_json::{Value, json};
 use testkit::Program;
 
 fn summary(arguments: &[&str]) -> Value {
-    let demo = Program::new(env!("CARGO_BIN_EXE_demo")).word("--json");
+    let demo = Program::new(tests::programs::path("demo").unwrap()).word("--json");
     demo.words(arguments).run().exits(0).only_json()
 }
 
@@ -52,7 +52,8 @@ fn recount_confirms_the_21_contests_of_2018() {
 
 #[test]
 fn demo_without_node_says_that_it_skipped_the_recount() {
-    let demo = Program::new(env!("CARGO_BIN_EXE_demo")).variable("PATH", "/nonexistent");
+    let demo =
+        Program::new(tests::programs::path("demo").unwrap()).variable("PATH", "/nonexistent");
     let demo = demo.words(["--recount", "--feed", testkit::Night::STRAW_POLLS]);
     let printed = demo.run().exits(0).stdout;
     let skipped = "recount was skipped: Node.js is not installed";
@@ -68,9 +69,14 @@ fn demo_prints_the_result_without_waiting_for_the_recount() {
         wait='for i in $(seq 600); do grep -q leads printed && break; sleep 0.1; done'
         printf '#!/bin/sh\n%s\ncp printed printed-before\nexit 1\n' "$wait" >node && chmod +x node
         PATH=$PWD:$PATH "$0" --recount --feed "$1" >printed"#;
-    let demo = env!("CARGO_BIN_EXE_demo");
+    let demo = tests::programs::path("demo").unwrap();
     let shell = Program::new("sh").folder(folder.path());
-    let shell = shell.words(["-c", script, demo, testkit::Night::STRAW_POLLS]);
+    let shell = shell.words([
+        "-c",
+        script,
+        demo.to_str().unwrap(),
+        testkit::Night::STRAW_POLLS,
+    ]);
     shell.run().exits(0);
     let printed = std::fs::read_to_string(folder.path().join("printed-before")).unwrap();
     assert!(

@@ -11,8 +11,8 @@ use ledger::RuleLevel;
 use proto::v1;
 use receipt::Election;
 use testkit::{Night, NightKind, Scale};
-use tests::cluster::beside_this_program;
 use tests::process::NodeProcess;
+use tests::programs;
 use tests::stage::Stage;
 
 use crate::laptop::{keys, sheet};
@@ -143,7 +143,7 @@ async fn recovery_is_closed_and_at_the_newest_level_after_every_interruption() {
     for node in running {
         node.kill().await.unwrap();
     }
-    let binary = beside_this_program("tally-node").unwrap();
+    let binary = programs::path("tally-node").unwrap();
     let node_folders = std::fs::read_dir(stage.folder().join("recovery/nodes")).unwrap();
     let restart = |folder: std::path::PathBuf| {
         NodeProcess::start(

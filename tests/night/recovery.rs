@@ -8,9 +8,9 @@ use caucus::{Cell, ColumnId, GroupId};
 use cluster_client::sheet::Sheet;
 use serde_json::Value;
 use testkit::{Night, Scale};
-use tests::cluster::beside_this_program;
 use tests::ports;
 use tests::process::NodeProcess;
+use tests::programs;
 use tests::stage::Stage;
 
 use crate::laptop::{Laptop, keys};
@@ -105,7 +105,7 @@ pub(crate) fn new_nodes(laptop: &Laptop<'_>, folders: &Folders) -> (String, Vec<
     words.extend(triples.iter().flat_map(|three| ["--node", three.as_str()]));
     let made = laptop.json(&words, 0);
     assert_eq!(made["signed"], true, "{made}");
-    let binary = beside_this_program("tally-node").unwrap();
+    let binary = programs::path("tally-node").unwrap();
     let start = |config: &Value| {
         let config = Path::new(config.as_str().unwrap());
         let log = config.with_file_name("node.log");

@@ -6,9 +6,9 @@ use std::process::{Child, Command, Stdio};
 
 use rustix::process::{Pid, Signal, kill_process};
 use serde_json::Value;
-use tests::cluster::beside_this_program;
 use tests::manual::{Block, blocks};
 use tests::ports;
+use tests::programs;
 
 /// The list of the quick start.
 const PRECINCTS: &str =
@@ -69,7 +69,7 @@ impl Drop for Rehearsal {
 }
 
 fn shell(folder: &tempfile::TempDir, script: &str) -> Command {
-    let tally = beside_this_program("tally").unwrap();
+    let tally = programs::path("tally").unwrap();
     let path = format!("{}:/usr/bin:/bin", tally.parent().unwrap().display());
     let mut shell = Command::new("bash");
     shell.args(["-eo", "pipefail", "-c", script]);

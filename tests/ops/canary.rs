@@ -11,9 +11,10 @@ use cluster_client::clock::{Clock as _, SystemClock};
 use cluster_client::random::SystemRandom;
 use receipt::leaf::Header;
 use testkit::Scale;
-use tests::cluster::{Cluster, LogKeys, Spec, beside_this_program};
+use tests::cluster::{Cluster, LogKeys, Spec};
 use tests::ports;
 use tests::process::NodeProcess;
+use tests::programs;
 use tests::stage::with_canary;
 use tlog::UnixSeconds;
 
@@ -44,7 +45,7 @@ impl CanaryNight {
             rules: generated.rules.clone(),
             seed: SEED,
             folder: folder.path().join("election"),
-            binary: beside_this_program("tally-node").unwrap(),
+            binary: programs::path("tally-node").unwrap(),
         };
         let cluster = Cluster::prepare_changed(spec, |plan| {
             plan.opens = UnixSeconds::new(plan.opens.get().saturating_add_signed(opens_in));

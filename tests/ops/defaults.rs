@@ -8,8 +8,8 @@ use std::time::Duration;
 
 use caucus::Rules;
 use import::election::Night;
-use tests::cluster::beside_this_program;
 use tests::ports;
+use tests::programs;
 
 const LIST: &str = "County,Precinct,Voters,Delegates,State Delegates,CONGDIST
 Alder,North,900,4,9,1
@@ -65,7 +65,7 @@ fn make(way: CommandUnderTest, list: &str, options: &str, keys: &str) -> (Vec<St
             "exec \"$TALLY\" {command} list.csv --out out {options}"
         ))
         .arg("screen")
-        .env("TALLY", beside_this_program("tally").unwrap())
+        .env("TALLY", programs::path("tally").unwrap())
         .current_dir(&folder)
         .stdin(Stdio::piped())
         .stdout(Stdio::null())

@@ -4,7 +4,7 @@
 use std::ffi::OsStr;
 use std::path::{Path, PathBuf};
 
-use tests::cluster::beside_this_program;
+use tests::programs;
 use tests::stage::Stage;
 
 use crate::package::run;
@@ -54,7 +54,7 @@ fn unpack(archive: &Path, folder: &Path) -> PathBuf {
 #[ignore = "runs with ./ops/test --only ops; needs root to run containers"]
 async fn three_nodes_run_from_the_image() {
     let folder = tempfile::tempdir().unwrap();
-    let programs = beside_this_program("tally").unwrap();
+    let programs = programs::path("tally").unwrap();
     let words = [
         OsStr::new("--programs"),
         programs.parent().unwrap().as_os_str(),

@@ -8,13 +8,13 @@ use std::fs;
 use std::process::Command;
 
 use serde_json::Value;
-use tests::cluster::beside_this_program;
 use tests::manual::{Step, steps};
+use tests::programs;
 use xtask::manual::compare_part;
 
 /// The help text of a command.
 fn help(program: &str, words: &[&str]) -> String {
-    let program = beside_this_program(program).unwrap();
+    let program = programs::path(program).unwrap();
     let output = Command::new(program).args(words).arg("--help").output();
     String::from_utf8(output.unwrap().stdout).unwrap()
 }

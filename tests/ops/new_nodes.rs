@@ -9,8 +9,8 @@ use cluster_client::clock::SystemClock;
 use cluster_client::connection::NodeAddress;
 use receipt::leaf::{Role, StatedReason};
 use serde_json::Value;
-use tests::cluster::beside_this_program;
 use tests::process::NodeProcess;
+use tests::programs;
 use tests::{ports, spares};
 
 use crate::canary::CanaryNight;
@@ -77,7 +77,7 @@ fn recover(night: &CanaryNight) -> (Vec<NodeProcess>, String) {
     );
     let start = |config: &Value| {
         let config = night.path("").join(Path::new(config.as_str().unwrap()));
-        let binary = beside_this_program("tally-node").unwrap();
+        let binary = programs::path("tally-node").unwrap();
         NodeProcess::start(&[], &binary, &config, &config.with_file_name("log")).unwrap()
     };
     let running = made["node_configs"].as_array().unwrap().iter().map(start);

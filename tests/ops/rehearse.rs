@@ -6,9 +6,9 @@ use std::process::{Child, Command, Stdio};
 
 use rustix::process::{Pid, Signal, kill_process};
 use serde_json::Value;
-use tests::cluster::beside_this_program;
 use tests::manual::{Step, steps};
 use tests::ports;
+use tests::programs;
 
 /// A user's folder and ports.
 struct Laptop {
@@ -32,7 +32,7 @@ impl Laptop {
     }
 
     fn shell(&self, script: &str) -> Command {
-        let tally = beside_this_program("tally").unwrap();
+        let tally = programs::path("tally").unwrap();
         let path = format!("{}:/usr/bin:/bin", tally.parent().unwrap().display());
         let mut shell = Command::new("bash");
         shell

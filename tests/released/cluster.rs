@@ -17,9 +17,9 @@ use anyhow::{Context, ensure};
 use cluster_client::clock::{Clock as _, SystemClock};
 use cluster_client::connection::NodeAddress;
 use reqwest::{RequestBuilder, StatusCode};
-use tests::cluster::beside_this_program;
 use tests::ports;
 use tests::process::NodeProcess;
+use tests::programs;
 
 use super::night::{StoredNight, output_of, printed_by};
 use super::release::{entries, source_folder};
@@ -62,7 +62,7 @@ impl StoredCluster {
             listeners,
         };
         for folder in folders {
-            let mut command = Command::new(beside_this_program("tally-node")?);
+            let mut command = Command::new(programs::path("tally-node")?);
             command.arg("--config").arg(folder.join("node.toml"));
             let command = cluster.with_free_ports(command).into();
             let process = NodeProcess::spawn(command, &folder.join("node.log"))?;

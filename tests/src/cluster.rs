@@ -567,22 +567,3 @@ fn plan(spec: &Spec, now: UnixSeconds) -> anyhow::Result<Plan> {
         witnesses: spec.witnesses.clone(),
     })
 }
-
-/// The folder of this program: `tally-node` and `tally` are built into the same one.
-pub fn beside_this_program(name: &str) -> anyhow::Result<PathBuf> {
-    let here = std::env::current_exe().context("find this program")?;
-    // Tests run from `build/PACKAGE/HASH/out` below the programs.
-    let found = here
-        .ancestors()
-        .skip(1)
-        .take(5)
-        .map(|folder| folder.join(name))
-        .find(|path| is_file(path));
-    found.with_context(|| {
-        format!("`{name}` is not built: run `cargo build --workspace --bins --tests`")
-    })
-}
-
-fn is_file(path: &Path) -> bool {
-    path.is_file()
-}

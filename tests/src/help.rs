@@ -5,14 +5,14 @@ use std::process::Command;
 
 use anyhow::ensure;
 
-use crate::cluster::beside_this_program;
+use crate::programs;
 
 #[derive(Debug)]
 pub struct Help(String);
 
 impl Help {
     pub fn of(program: &str, words: &[&str]) -> anyhow::Result<Self> {
-        let mut command = Command::new(beside_this_program(program)?);
+        let mut command = Command::new(programs::path(program)?);
         let output = command.args(words).arg("--help").output()?;
         ensure!(
             output.status.success(),

@@ -21,6 +21,7 @@ pub mod nightly;
 pub mod package;
 pub mod process;
 pub mod program;
+pub mod programs;
 pub mod seed;
 pub mod snapshots;
 pub mod spares;

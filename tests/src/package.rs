@@ -6,7 +6,7 @@ use std::process::{Command, Stdio};
 
 use anyhow::{Context, ensure};
 
-use crate::cluster::beside_this_program;
+use crate::programs;
 
 const ROOT: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/..");
 
@@ -25,7 +25,7 @@ const CONTENTS: [&str; 9] = [
 
 /// Builds the package, unless there is one that is newer than its content. Returns its path.
 pub fn build() -> anyhow::Result<PathBuf> {
-    let tally = beside_this_program("tally")?;
+    let tally = programs::path("tally")?;
     let programs = tally.parent().context("find the programs' folder")?;
     let folder = programs.join("package");
     fs::create_dir_all(&folder)?;

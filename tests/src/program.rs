@@ -4,11 +4,12 @@ use std::ffi::OsString;
 
 use testkit::Program;
 
-use crate::cluster::{Cluster, beside_this_program};
+use crate::cluster::Cluster;
+use crate::programs;
 
 /// The program `tally` of this build. It knows no election.
 pub fn tally() -> Program {
-    Program::new(beside_this_program("tally").expect("the program"))
+    Program::new(programs::path("tally").expect("the program"))
 }
 
 impl Cluster {

@@ -16,8 +16,9 @@ use receipt::{Manifest, NodeId, NodeLine, Policy, VersionStart};
 use setup::{Desk, NodeKeys, NodePlan, make_log_key, make_node_of, successors, write_node};
 use tlog::SignedNote;
 
-use crate::cluster::{Cluster, beside_this_program};
+use crate::cluster::Cluster;
 use crate::process::NodeProcess;
+use crate::programs;
 
 /// The seed that all keys of the spares are derived from.
 const SEED: u64 = 23;
@@ -89,7 +90,7 @@ impl Spares {
         let node = self.node(ordinal)?;
         ensure!(node.process.is_none(), "node {ordinal} runs already");
         let log = node.config.with_file_name("node.log");
-        let binary = beside_this_program("tally-node")?;
+        let binary = programs::path("tally-node")?;
         node.process = Some(NodeProcess::start(&[], &binary, &node.config, &log)?);
         Ok(())
     }

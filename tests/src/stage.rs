@@ -14,9 +14,10 @@ use testkit::{Night, Scale};
 use tlog::{LeafHash, SignedNote, SignerKey};
 
 use crate::chairs::{Desk, ReceiptedNote, SendResult};
-use crate::cluster::{Cluster, LogKeys, Spec, beside_this_program};
+use crate::cluster::{Cluster, LogKeys, Spec};
 use crate::net::Network;
 use crate::nightly::is_nightly;
+use crate::programs;
 
 /// The seed of every small night. All tests have the same units and reports.
 const SEED: u64 = 7;
@@ -170,7 +171,7 @@ impl Stage {
             rules: night.rules.clone(),
             seed: SEED,
             folder: folder.path().join("election"),
-            binary: beside_this_program("tally-node")?,
+            binary: programs::path("tally-node")?,
         })?;
         let client = Client::new(cluster.connections.clone(), Arc::clone(&cluster.election));
         let desk = Desk::open(client, &folder.path().join("outbox"))?;

@@ -10,9 +10,10 @@ use std::time::Duration;
 use anyhow::Context;
 use tokio::process::Command;
 
-use crate::cluster::{Cluster, beside_this_program};
+use crate::cluster::Cluster;
 use crate::ports;
 use crate::process::NodeProcess;
+use crate::programs;
 use crate::watching::{Phone, Watching};
 
 /// The monitoring of all machines, by the ordinals of their nodes.
@@ -99,7 +100,7 @@ impl Watchers {
         };
         // Prometheus watches its own folder for changes.
         let state = self.folder.join(format!("canary-{node}"));
-        let mut canary = Command::new(beside_this_program("tally")?);
+        let mut canary = Command::new(programs::path("tally")?);
         canary
             .envs(self.variables.clone())
             .env("TALLY_PROMETHEUS", machine.address().to_string())

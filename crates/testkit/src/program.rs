@@ -83,7 +83,6 @@ impl Program {
     }
 
     /// Runs the program while other tasks go on. If the future is dropped, the program is killed.
-    #[cfg(feature = "tokio")]
     pub async fn run_async(self) -> ProgramOutput {
         let command_text = format!("{:?}", self.0);
         let mut command = tokio::process::Command::from(self.0);

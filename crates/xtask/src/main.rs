@@ -1,24 +1,36 @@
-//! Automation in Rust, run as `cargo xtask <task>`. It checks the repository against its documents and writes generated
-//! files. It is not part of any node or client.
+//! Automation in Rust, run as `cargo xtask TASK`. It is not part of any node or client.
+
+mod lint;
+mod test;
 
 use std::path::PathBuf;
 use std::process::ExitCode;
 
-use anyhow::{Context, bail};
+use anyhow::ensure;
+use clap::Parser;
+use xshell::{Shell, cmd};
 
 use xtask::{dashboards, tidy};
 
-const USAGE: &str = "\
-usage: cargo xtask <task>
-
-  tidy               check dependencies, source files and documents against the project's rules
-  codegen            write proto/src/gen from the .proto files
-  dashboards         write the dashboards into ops/grafana/dashboards
-  dashboard-rules D  write every expression of the dashboards into D as rules, for promtool to parse";
+#[derive(Debug, Parser)]
+#[command(name = "cargo xtask")]
+enum Task {
+    /// Build and test; `./ops/test --help` explains the options
+    Test(test::Options),
+    /// Check the sources; `./ops/lint --help` explains the checks
+    Lint(lint::Options),
+    /// Check dependencies, source files and documents against the project's rules
+    Tidy,
+    /// Write proto/src/gen from the .proto files
+    Codegen,
+    /// Write the dashboards into ops/grafana/dashboards
+    Dashboards,
+    /// Write every expression of the dashboards into a folder as rules, for promtool to parse
+    DashboardRules { folder: PathBuf },
+}
 
 fn main() -> ExitCode {
-    let arguments: Vec<String> = std::env::args().skip(1).collect();
-    match run(&arguments) {
+    match run(Task::parse()) {
         Ok(()) => ExitCode::SUCCESS,
         Err(error) => {
             anstream::eprintln!("error: {error:#}");
@@ -27,28 +39,23 @@ fn main() -> ExitCode {
     }
 }
 
-fn run(arguments: &[String]) -> anyhow::Result<()> {
-    let words: Vec<&str> = arguments.iter().map(String::as_str).collect();
-    match words.as_slice() {
-        ["tidy"] => {
-            let problems = tidy::problems(&xtask::root())?;
-            if !problems.is_empty() {
-                bail!("the tree is not tidy:\n  {}", problems.join("\n  "));
-            }
+fn run(task: Task) -> anyhow::Result<()> {
+    let root = xtask::root();
+    let shell = Shell::new()?;
+    shell.change_dir(&root);
+    match task {
+        Task::Test(options) => test::run(&shell, &options),
+        Task::Lint(options) => lint::run(&shell, &options),
+        Task::Tidy => {
+            let problems = tidy::problems(&root)?.join("\n  ");
+            ensure!(problems.is_empty(), "the tree is not tidy:\n  {problems}");
             Ok(())
         }
-        ["codegen"] => {
-            let shell = xshell::Shell::new()?;
-            shell.change_dir(xtask::root());
-            let _regenerate = shell.push_env("UPDATE_GEN", "1");
-            xshell::cmd!(shell, "cargo test --quiet --package proto --test generated")
-                .run()
-                .context("generate proto/src/gen")
+        Task::Codegen => {
+            let generate = cmd!(shell, "cargo test --quiet --package proto --test generated");
+            Ok(generate.env("UPDATE_GEN", "1").run()?)
         }
-        ["dashboards"] => dashboards::write(&xtask::root()),
-        ["dashboard-rules", folder] => {
-            dashboards::write_rules(&xtask::root(), &PathBuf::from(folder))
-        }
-        _ => bail!("{USAGE}"),
+        Task::Dashboards => dashboards::write(&root),
+        Task::DashboardRules { folder } => dashboards::write_rules(&root, &folder),
     }
 }

@@ -22,9 +22,10 @@ use receipt::Election;
 use setup::KeyedElection;
 use testkit::{Night, Scale};
 use tests::audit;
-use tests::cluster::{Cluster, LogKeys, Spec, beside_this_program};
+use tests::cluster::{Cluster, LogKeys, Spec};
 use tests::net::Network;
 use tests::process::NodeProcess;
+use tests::programs;
 use tlog::{LeafHash, UnixSeconds};
 use tonic::transport::Channel;
 
@@ -91,7 +92,7 @@ pub(super) fn prepare(
         witnesses: Vec::new(),
         seed: SEED,
         folder: folder.to_path_buf(),
-        binary: beside_this_program("tally-node")?,
+        binary: programs::path("tally-node")?,
         network: setting.network,
     };
     let cluster = Cluster::prepare(spec)?;

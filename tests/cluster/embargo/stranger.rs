@@ -6,10 +6,10 @@ use std::time::Duration;
 use caucus::{Kind, Rules, UnitId};
 use receipt::Receipt;
 use receipt::leaf::Role;
-use tests::cluster::beside_this_program;
 use tests::ports;
 use tests::process::NodeProcess;
 use tests::program::tally;
+use tests::programs;
 use tests::stage::Stage;
 use tlog::b64;
 
@@ -227,7 +227,7 @@ impl<'s> Stranger<'s> {
         );
         run_expecting_exit(stage, &manifest, 0);
         let folder = stage.cluster.written.folder.join("new");
-        let program = beside_this_program("tally-node").unwrap();
+        let program = programs::path("tally-node").unwrap();
         let start = |node: std::io::Result<std::fs::DirEntry>| {
             let node = node.unwrap().path();
             NodeProcess::start(

@@ -5,9 +5,9 @@ use std::time::{Duration, Instant};
 use admin::members::restart::{self, Restart};
 use admin::members::{Error, View};
 use cluster_client::clock::Clock;
-use tests::cluster::beside_this_program;
 use tests::figures::times;
 use tests::load::Times;
+use tests::programs;
 use tests::stage::Stage;
 
 use super::{controls, every_receipt_verifies, under_load};
@@ -89,7 +89,7 @@ async fn a_rolling_restart_fails_no_report() {
     }
     let nodes = stage.cluster.folder(1).unwrap();
     let nodes = nodes.parent().unwrap().display();
-    let binary = beside_this_program("tally-node").unwrap();
+    let binary = programs::path("tally-node").unwrap();
     // A process that has exited stays a zombie of this test, so the command checks its state.
     let command = format!(
         "pid=$(cat {here}/{{id}}.first); kill -TERM $pid; \

@@ -9,9 +9,9 @@ use std::path::Path;
 use admin::members::replace::Replacement;
 use cluster_client::clock::Clock as _;
 use receipt::leaf::{Role, StatedReason};
-use tests::cluster::beside_this_program;
 use tests::figures::Figures;
 use tests::ports;
+use tests::programs;
 use tests::spares::{prepared, until_up};
 use tests::stage::Stage;
 
@@ -37,7 +37,7 @@ async fn go_over(stage: &Stage, program: &Path) {
 #[ignore = "runs with ./ops/test --only ops"]
 async fn the_released_version_goes_over_to_this_one_and_back() {
     let released = released_node::newest();
-    let this = beside_this_program("tally-node").unwrap();
+    let this = programs::path("tally-node").unwrap();
     let absent_witness = witness_at(ports::reserve(1).unwrap()[0]);
     let stage = Stage::prepare_released(24, absent_witness, released.clone()).unwrap();
     let stage = stage.run().await.unwrap();

@@ -9,8 +9,8 @@ use std::time::Duration;
 
 use anyhow::{Context, ensure};
 use rustix::process::{Pid, Signal, kill_process};
-use tests::cluster::beside_this_program;
 use tests::process::NodeProcess;
+use tests::programs;
 use tests::snapshots;
 use tests::trace::Line;
 use tokio::time::{sleep, timeout};
@@ -140,7 +140,7 @@ impl Machine {
             *process = None;
         }
         if process.is_none() && self.is_enabled.get() {
-            let program = beside_this_program("tally-node")?;
+            let program = programs::path("tally-node")?;
             let config = self.node_folder.join("node.toml");
             let log = self.folder.join("node.log");
             *process = Some(NodeProcess::start(&self.prefix, &program, &config, &log)?);

@@ -13,7 +13,7 @@ use receipt::VoucherCode;
 use rustix::process::{Pid, Signal, kill_process};
 use serde_json::Value;
 use tempfile::TempDir;
-use tests::cluster::beside_this_program;
+use tests::programs;
 
 use super::files::{self, write_json};
 use crate::cards::{Cards, StaffCard, waiting_items};
@@ -66,7 +66,7 @@ struct Demo {
 impl Demo {
     fn run() -> anyhow::Result<Self> {
         let parent = tempfile::tempdir()?;
-        let mut demo = Command::new(beside_this_program("demo")?);
+        let mut demo = Command::new(programs::path("demo")?);
         demo.args(["--quick", "--keep", "--kind", KIND]);
         let kept = json_of(demo.env("TMPDIR", parent.path()))?["kept"].take();
         let folder = entries(parent.path())?.pop();

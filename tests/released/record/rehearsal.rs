@@ -10,8 +10,8 @@ use std::process::{Child, Command, Stdio};
 use anyhow::{Context, ensure};
 use rustix::process::{Pid, Signal, kill_process};
 use serde_json::{Value, json};
-use tests::cluster::beside_this_program;
 use tests::ports;
+use tests::programs;
 
 use super::files::{self, write_json};
 use crate::cards::Cards;
@@ -117,7 +117,7 @@ impl Rehearsal {
     fn start(folder: &Path, publication: Publication) -> anyhow::Result<Self> {
         fs::write(folder.join("contests.csv"), CONTESTS)?;
         fs::write(folder.join("precincts.csv"), PRECINCTS)?;
-        let mut tally = Command::new(beside_this_program("tally")?);
+        let mut tally = Command::new(programs::path("tally")?);
         tally
             .args(["rehearse", "precincts.csv", "--contests", "contests.csv"])
             .args(["--partial-contest", "house"])

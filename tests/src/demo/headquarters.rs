@@ -8,8 +8,9 @@ use serde::Serialize;
 use testkit::Night;
 use tlog::{b64, sha256};
 
-use crate::cluster::{Cluster, beside_this_program};
+use crate::cluster::Cluster;
 use crate::desks::Headquarters;
+use crate::programs;
 
 const PEOPLE: [(&str, Role); 8] = [
     ("Olivia Operator", Role::Operator),
@@ -93,7 +94,7 @@ pub(super) async fn furnish(
         unproven: card(PEOPLE.len())?,
         admit: format!(
             "{} headquarters admit --yes {} {}",
-            shell::path(beside_this_program("tally")?),
+            shell::path(programs::path("tally")?),
             registrar(1),
             registrar(2)
         ),

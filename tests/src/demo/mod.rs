@@ -20,9 +20,10 @@ use cluster_client::clock::{Clock, SystemClock};
 use cluster_client::{chair, shell};
 use testkit::{Night, Scale};
 
-use crate::cluster::{Cluster, LogKeys, Spec, beside_this_program};
+use crate::cluster::{Cluster, LogKeys, Spec};
 use crate::ports;
 use crate::process::NodeProcess;
+use crate::programs;
 use crate::stage::with_canary;
 use crate::watchers::Watchers;
 
@@ -109,7 +110,7 @@ fn prepare_cluster(options: &DemoOptions, night: &Night, place: &Place) -> anyho
         rules: night.rules.clone(),
         seed: options.seed,
         folder: place.path.join("election"),
-        binary: beside_this_program("tally-node")?,
+        binary: programs::path("tally-node")?,
     };
     let cluster = Cluster::prepare(spec)?;
     cluster.configure("\n[publisher]\ntime_zone = \"America/Chicago\"\n")?;
@@ -165,7 +166,7 @@ fn serve_health(
     pages: &[SocketAddr],
 ) -> anyhow::Result<(SocketAddr, NodeProcess)> {
     let address = ports::reserve(1)?.pop().context("no port is free")?;
-    let mut top = tokio::process::Command::new(beside_this_program("tally")?);
+    let mut top = tokio::process::Command::new(programs::path("tally")?);
     top.envs(cluster.variables());
     top.args(["top", "--every=2", &format!("--listen={address}")]);
     for (flag, page) in [
@@ -202,7 +203,7 @@ fn keep(
         .iter()
         .map(|node| format!("http://{}/metrics", node.operations))
         .collect();
-    let tally = beside_this_program("tally")?;
+    let tally = programs::path("tally")?;
     let node = pages.first().context("no node shows pages")?;
     let node = format!("http://{node}");
     let chair = cluster.made.units.values().next();

@@ -12,7 +12,8 @@ use serde::Serialize;
 use tokio::process::Command;
 use tokio_util::task::AbortOnDropHandle;
 
-use crate::cluster::{Cluster, beside_this_program};
+use crate::cluster::Cluster;
+use crate::programs;
 
 const ROOT: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/..");
 
@@ -97,7 +98,7 @@ async fn write_with_tally(
     words: &[&str],
     path: &Path,
 ) -> anyhow::Result<()> {
-    let mut tally = Command::new(beside_this_program("tally")?);
+    let mut tally = Command::new(programs::path("tally")?);
     tally.envs(variables.iter().cloned());
     let output = output_of(tally.args(words).arg(path)).await;
     let output = output.context("start `tally`")?;

@@ -13,11 +13,11 @@ use cluster_client::sheet::Sheet;
 use headquarters::{ChairRequestKind, DeskAction, Ending, ItemId, Queue, Role};
 use receipt::Leaf;
 use receipt::leaf::{Attest, Channel};
-use tests::cluster::beside_this_program;
 use tests::desks::{Headquarters, Person};
 use tests::figures::Figures;
 use tests::load::{GOES_ON, NEVER, Tally};
 use tests::metrics::metric;
+use tests::programs;
 use tests::stage::Stage;
 use tlog::SignedNote;
 
@@ -44,7 +44,7 @@ const DIFFERENCES: [&str; 3] = [
 #[ignore = "runs with ./ops/test --only ops"]
 async fn desks_enter_sheets_while_released_and_current_nodes_lead_in_turn() {
     let released = released_node::newest();
-    let current = beside_this_program("tally-node").unwrap();
+    let current = programs::path("tally-node").unwrap();
     let units = u64::try_from(2 * CHAIRS + SHEETS).unwrap();
     let mut stage = Stage::prepare(units, 3).unwrap();
     stage.cluster.run_program(released.clone());

@@ -1,1 +1,0 @@
-//! Is empty, because this package only selects features. Its `Cargo.toml` says why.
