@@ -139,8 +139,13 @@ pub(super) fn read(
     parse_roster: fn(&str) -> Result<Roster, LineError>,
     parse_rules: fn(&str) -> Result<Rules, LineError>,
 ) -> CliResult<Parts> {
-    let plan: PlanFile = cluster_client::sheet::read(&file_io::read_text(file)?)
-        .map_err(|error| invalid_plan(file, &error.to_string()))?;
+    let text = file_io::read_text(file)?;
+    let plan: PlanFile = cluster_client::sheet::read(&text).map_err(|error| {
+        let cause = (files::text::straighten_quotes(&text) != text).then_some(
+            "\nthe file has typographic quotes or spaces; write plain ones around each value",
+        );
+        invalid_plan(file, &format!("{error}{}", cause.unwrap_or_default()))
+    })?;
     let folder = file.parent().unwrap_or_else(|| Path::new(""));
     let [roster, rules, roll] =
         [&plan.roster, &plan.rules, &plan.roll].map(|name| folder.join(name));

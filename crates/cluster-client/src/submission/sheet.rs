@@ -134,7 +134,8 @@ pub struct Game {
 impl<N: CellValue> Sheet<N> {
     /// Reads a sheet; a text that begins with `{` is JSON, any other TOML.
     pub fn parse(text: &str) -> Result<Sheet<N>, BadSheet> {
-        read(text)
+        // A sheet has only ids and numbers, so no typographic quote is part of a value.
+        read(&text::straighten_quotes(text))
     }
 }
 
@@ -257,18 +258,9 @@ fn blank_table(contest_rules: &Rules) -> String {
     text
 }
 
-/// Reads a file of this shape or a similar one. A text that begins with `{` is JSON, any other TOML. If
-/// it does not parse, it is read again with straight quotes and plain spaces in place of typographic
-/// ones.
+/// Reads a file of this shape or a similar one. A text that begins with `{` is JSON, any other TOML.
 pub fn read<T: DeserializeOwned>(text: &str) -> Result<T, BadSheet> {
     let text = text.trim_start_matches('\u{feff}');
-    read_exactly(text).or_else(|error| match text::straighten_quotes(text) {
-        Some(repaired) => read_exactly(&repaired),
-        None => Err(error),
-    })
-}
-
-fn read_exactly<T: DeserializeOwned>(text: &str) -> Result<T, BadSheet> {
     let mut lines = text.lines().map(str::trim_start);
     let first_line = lines.find(|line| !line.is_empty() && !line.starts_with(['#', '/', '*']));
     if text.trim_start().starts_with('{') {

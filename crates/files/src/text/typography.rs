@@ -16,18 +16,15 @@ pub fn normalize_name(text: &str) -> String {
     text.trim_matches(' ').to_owned()
 }
 
-/// The text with straight quotes and plain spaces. None if that changes nothing. Use this only for
-/// formats in which other quotes and spaces have no meaning, and preferably after the original text
-/// was refused.
-pub fn straighten_quotes(text: &str) -> Option<String> {
+/// The text with straight quotes and plain spaces, for formats in which the others have no meaning.
+pub fn straighten_quotes(text: &str) -> String {
     let straighten = |character: char| match character {
         '“' | '”' | '„' | '‟' | '″' => '"',
         '‘' | '’' | '‚' | '‛' | '′' => '\'',
         other if is_unusual_space(other) => ' ',
         other => other,
     };
-    let changed: String = text.chars().map(straighten).collect();
-    (changed != text).then_some(changed)
+    text.chars().map(straighten).collect()
 }
 
 const fn is_unusual_space(character: char) -> bool {
@@ -57,7 +54,7 @@ mod tests {
     fn quotes_are_straightened_where_there_are_others() {
         let straight = "unit = \"F-005\" 'x'";
         let curly = "unit\u{a0}= “F-005” ‘x’";
-        assert_eq!(straighten_quotes(curly).as_deref(), Some(straight));
-        assert_eq!(straighten_quotes(straight), None);
+        assert_eq!(straighten_quotes(curly), straight);
+        assert_eq!(straighten_quotes(straight), straight);
     }
 }
