@@ -15,6 +15,7 @@ pub mod auditor;
 pub mod certificate;
 pub mod cluster;
 pub mod desks;
+pub mod exposition;
 pub mod health;
 pub mod members;
 pub mod order;

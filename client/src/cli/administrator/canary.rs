@@ -6,6 +6,7 @@ use std::path::PathBuf;
 use std::sync::Arc;
 use std::time::Duration;
 
+use admin::exposition::{counters, duration_gauge, gauge};
 use admin::health::{CanaryState, Monitor};
 use admin::members::poll_until;
 use caucus::{Kind, Refusal, Roster, Rules, SubmissionId, Unit, Worksheet};
@@ -20,7 +21,7 @@ use tlog::{SignedNote, SignerKey};
 
 use super::doctor::monitoring::{ApiClient, parse_url};
 use super::log_monitor::LogMonitor;
-use super::repeat::{RunStats, SharedStats, gauge, repeat};
+use super::repeat::{RunStats, SharedStats, repeat};
 use super::watch_flags::WatchFlags;
 use super::{script_check, totals_check};
 use crate::cli::chair::report;
@@ -301,23 +302,26 @@ fn empty_sheet(rules: &Rules) -> Worksheet {
 }
 
 fn encode_metrics(stats: &RunStats) -> String {
-    let reports = format!(
-        "# HELP tally_canary_reports_total Reports of the canary, by whether a receipt came that verifies.\n\
-         # TYPE tally_canary_reports_total counter\n\
-         tally_canary_reports_total{{result=\"receipted\"}} {}\n\
-         tally_canary_reports_total{{result=\"failed\"}} {}\n",
-        stats.succeeded, stats.failed
+    let reports = counters(
+        "tally_canary_reports_total",
+        "Reports of the canary, by whether a receipt came that verifies.",
+        "result",
+        &[("receipted", stats.succeeded), ("failed", stats.failed)],
     );
     let help = "Reports without a receipt since the last that got one.";
     let streak = stats.failure_streak;
     let failures = gauge("tally_canary_failed_since_success", help, streak);
     let last_success = stats.last_success.map(|(time, elapsed)| {
         let help = "When the last receipt came.";
-        let time = gauge("tally_canary_last_success_timestamp_seconds", help, time);
-        let elapsed = gauge(
+        let time = gauge(
+            "tally_canary_last_success_timestamp_seconds",
+            help,
+            time.get(),
+        );
+        let elapsed = duration_gauge(
             "tally_canary_roundtrip_seconds",
             "How long the last receipt took.",
-            format_args!("{}.{:03}", elapsed / 1_000, elapsed % 1_000),
+            Duration::from_millis(elapsed),
         );
         time + &elapsed
     });

@@ -1,6 +1,5 @@
 //! Runs a command repeatedly, and serves its metrics to Prometheus.
 
-use std::fmt::Display;
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -98,9 +97,4 @@ pub(super) async fn repeat(
         outcome = run_loop => outcome,
         _ = tokio::signal::ctrl_c() => Ok(Exit::Done),
     }
-}
-
-/// A gauge without labels, in Prometheus' text format.
-pub(super) fn gauge(name: &str, help: &str, value: impl Display) -> String {
-    format!("# HELP {name} {help}\n# TYPE {name} gauge\n{name} {value}\n")
 }

@@ -8,6 +8,7 @@ use std::path::{Path, PathBuf};
 use std::{fs, io};
 
 use admin::auditor::backup::{Inventory, read_inventory};
+use admin::exposition::gauge;
 use clap::Args;
 use cluster_client::clock::{Clock as _, SystemClock};
 use files::dates::timestamp;
@@ -17,7 +18,7 @@ use tokio::sync::watch;
 use super::inventory_json;
 use super::save::save;
 use crate::cli::administrator::log_monitor::LogMonitor;
-use crate::cli::administrator::repeat::{RunStats, SharedStats, gauge, repeat};
+use crate::cli::administrator::repeat::{RunStats, SharedStats, repeat};
 use crate::cli::shared::args::NetworkAndBundleFlags;
 use crate::cli::shared::{CliResult, Exit, OrFail, Output, ReadKeyFlag, listener, trust, warn};
 
@@ -73,7 +74,7 @@ impl KeepBackups {
             let help =
                 "1 if the log lacks leaves of a checkpoint that the backup service has seen.";
             let loss_gauge =
-                move || gauge("tally_backup_log_lost", help, u8::from(*is_lost.borrow()));
+                move || gauge("tally_backup_log_lost", help, u64::from(*is_lost.borrow()));
             let routes = stats.metrics_route(move |it| encode_metrics(it) + &loss_gauge());
             listener::serve(address, routes).await?;
         }
@@ -163,7 +164,11 @@ fn encode_metrics(stats: &RunStats) -> String {
     let failures = gauge("tally_backup_failed_since_success", help, streak);
     let last_success = stats.last_success.map(|(time, leaves)| {
         let help = "When the newest backup was saved.";
-        let time = gauge("tally_backup_last_success_timestamp_seconds", help, time);
+        let time = gauge(
+            "tally_backup_last_success_timestamp_seconds",
+            help,
+            time.get(),
+        );
         let help = "Leaves in the newest backup.";
         time + &gauge("tally_backup_leaves", help, leaves)
     });

@@ -1,0 +1,61 @@
+//! Writes metrics of the canary and of the backups in Prometheus' text format. A metric without a series is left out.
+
+use std::time::Duration;
+
+use prometheus::core::{AtomicU64, Collector, GenericGaugeVec};
+use prometheus::{Gauge, IntCounterVec, Opts, TextEncoder};
+
+/// One gauge for each combination of these labels' values.
+pub(crate) fn gauges<const N: usize>(
+    name: &str,
+    help: &str,
+    labels: [&str; N],
+    series: impl IntoIterator<Item = ([String; N], u64)>,
+) -> String {
+    let family = GenericGaugeVec::<AtomicU64>::new(Opts::new(name, help), &labels);
+    encode(family, |family| {
+        for (values, number) in series {
+            family.with_label_values(&values).set(number);
+        }
+    })
+}
+
+pub fn gauge(name: &str, help: &str, number: u64) -> String {
+    gauges(name, help, [], [([], number)])
+}
+
+pub fn duration_gauge(name: &str, help: &str, time: Duration) -> String {
+    encode(Gauge::new(name, help), |it| it.set(time.as_secs_f64()))
+}
+
+/// One counter for each value of this label.
+pub fn counters(name: &str, help: &str, label: &str, series: &[(&str, u64)]) -> String {
+    let family = IntCounterVec::new(Opts::new(name, help), &[label]);
+    encode(family, |family| {
+        for (value, number) in series {
+            family.with_label_values(&[value]).inc_by(*number);
+        }
+    })
+}
+
+fn encode<M: Collector>(metric: prometheus::Result<M>, fill: impl FnOnce(&M)) -> String {
+    let families = metric.inspect(fill).map(|metric| metric.collect());
+    let text = families.and_then(|families| TextEncoder.encode_to_string(&families));
+    text.unwrap_or_default()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    /// Prometheus refuses a whole answer that has any other escape than those of `\`, `"` and a line end.
+    #[test]
+    fn gauges_escape_only_what_the_format_escapes() {
+        let label = "\"Añasco\"\u{a0}\t\n".to_owned();
+        let text = gauges("up", "Up.", ["name"], [([label], 1)]);
+        assert!(
+            text.ends_with("up{name=\"\\\"Añasco\\\"\u{a0}\t\\n\"} 1\n"),
+            "{text}"
+        );
+    }
+}
