@@ -18,7 +18,7 @@ use std::process::{Command as Process, ExitCode};
 use std::sync::Arc;
 
 use admin::auditor::log::hashes::Hashes;
-use caucus::{ColumnId, Roster, Rules, Worksheet, award, findings};
+use caucus::{ColumnId, ElectionRules, Roster, SheetRules, Worksheet, award, findings};
 use ledger::{
     Command, Effect, Fault, Memory, Outcome, Shared, Table, Tables, UnixMillis, Value, View, Visit,
     apply,
@@ -200,7 +200,7 @@ fn night_with_contests(contests: u64, on_sheet: u64) -> Night {
         )
         .unwrap();
     }
-    let rules = Rules::parse(&rules).unwrap();
+    let rules = ElectionRules::parse(&rules).unwrap();
     let roster = Roster::parse(&roster).unwrap();
     let reports = roster.units().zip(100..).map(|(unit, votes)| Report {
         unit: unit.id.clone(),
@@ -219,7 +219,7 @@ fn night_with_contests(contests: u64, on_sheet: u64) -> Night {
 }
 
 /// A sheet that moves all sums: with contests each number is doubled, otherwise the final alignment is empty.
-fn corrected(rules: &Rules, sheet: &Worksheet) -> Worksheet {
+fn corrected(rules: &SheetRules, sheet: &Worksheet) -> Worksheet {
     let (cells, factor) = if rules.has_contests() {
         (sheet.cells(), 2)
     } else {

@@ -6,7 +6,7 @@
 use std::path::Path;
 
 use bytes::Bytes;
-use caucus::{Roll, Roster, Rules};
+use caucus::{ElectionRules, Roll, Roster};
 use ledger::Outcome;
 use prost::Message;
 use proto::{log, raft, v1};
@@ -283,7 +283,7 @@ fn roster(bytes: &[u8]) {
 
 fn rules(bytes: &[u8]) {
     let Some(text) = text(bytes) else { return };
-    if let Ok(rules) = Rules::parse(text) {
+    if let Ok(rules) = ElectionRules::parse(text) {
         assert_eq!(rules.to_string(), text);
     }
 }

@@ -40,7 +40,7 @@ async fn listed_people_are_refused_before_a_signature_and_hidden_from_strangers(
     let place = Headquarters::open(&stage.cluster, &people).await.unwrap();
     let (unit, _) = stage.unit(0).unwrap();
     let rules = std::fs::read_to_string(stage.cluster.written.folder.join("bundle/rules.txt"));
-    let rules = caucus::Rules::parse(&rules.unwrap()).unwrap();
+    let rules = caucus::ElectionRules::parse(&rules.unwrap()).unwrap();
     let mut names = rules.groups().iter().map(|group| group.name.as_str());
     let candidate = names
         .find(|name| name.contains(' '))

@@ -1,6 +1,6 @@
 //! Ordinary slips with `tally`, in a live count that opens in three weeks. No command does harm without a warning.
 
-use caucus::{Roster, Rules};
+use caucus::{ElectionRules, Roster};
 use image::{Rgb, RgbImage};
 use receipt::ElectionKind;
 use serde_json::{Value, json};
@@ -72,7 +72,7 @@ impl LiveNight {
             log_keys: LogKeys::Shared,
             nodes: 3,
             roster: Roster::parse(ROSTER).unwrap(),
-            rules: Rules::parse(RULES).unwrap(),
+            rules: ElectionRules::parse(RULES).unwrap(),
             witnesses: Vec::new(),
             seed: 7,
             folder: folder.path().join("election"),

@@ -6,7 +6,7 @@ use std::path::Path;
 use std::process::{Command, Stdio};
 use std::time::Duration;
 
-use caucus::Rules;
+use caucus::ElectionRules;
 use import::election::Night;
 use tests::ports;
 use tests::programs;
@@ -101,7 +101,7 @@ fn check_same_election(way: CommandUnderTest) {
         let (by_yes, _) = make(way, LIST, &format!("{options} {machines} --yes"), &keys);
         assert_eq!(by_enter, by_yes, "{options}\n{screen}");
 
-        let rules = Rules::parse(by_yes.first().expect(&screen)).unwrap();
+        let rules = ElectionRules::parse(by_yes.first().expect(&screen)).unwrap();
         assert_eq!(rules, rules.clone().with_embargo().with_newest_safeguards());
         assert!(by_yes[1].contains("unit canary "), "{options}");
         if way == CommandUnderTest::Setup {

@@ -6,7 +6,7 @@ use std::path::Path;
 
 use admin::auditor;
 use anyhow::{Context, ensure};
-use caucus::{AwardRules, Basis, ColumnId, ResultRow, Results, Rules};
+use caucus::{AwardRules, Basis, ColumnId, ResultRow, Results, SheetRules};
 use proto::v1;
 use receipt::{Bundle, Election, Fingerprint, Leaf, UnverifiedReceipt};
 use tlog::{Frontier, Hash, LeafHash, leaf_hash};
@@ -203,7 +203,7 @@ fn areas_of(results: &Results) -> impl Iterator<Item = (&str, &Vec<ResultRow>)> 
         .chain(districts.map(|(id, rows)| (id.as_str(), rows)))
 }
 
-fn is_same(rules: &Rules, shown: &v1::GroupResult, computed: &ResultRow) -> bool {
+fn is_same(rules: &SheetRules, shown: &v1::GroupResult, computed: &ResultRow) -> bool {
     let group = computed.group.as_ref();
     let mut row = v1::GroupResult {
         group: group.map_or_default(ToString::to_string),
@@ -232,7 +232,7 @@ fn is_same(rules: &Rules, shown: &v1::GroupResult, computed: &ResultRow) -> bool
 }
 
 /// The number of people in a row at the first and at the final alignment.
-pub(crate) fn alignments(rules: &Rules, row: &ResultRow) -> [u64; 2] {
+pub(crate) fn alignments(rules: &SheetRules, row: &ResultRow) -> [u64; 2] {
     let reads = rules.award().map(AwardRules::reads);
     reads.map_or([0, 0], |reads| {
         [&reads.first, &reads.last].map(|sum| row.of(rules, sum))

@@ -9,7 +9,7 @@ use std::time::Duration;
 use admin::cluster::Start;
 use admin::members::View;
 use anyhow::{Context, bail, ensure};
-use caucus::{ContestId, ElectionId, Roster, Rules};
+use caucus::{ContestId, ElectionId, ElectionRules, Roster};
 use cluster_client::clock::{Clock, SystemClock};
 use cluster_client::connection::{Connections, NodeAddress};
 use cluster_client::random::SeededRandom;
@@ -51,7 +51,7 @@ pub struct Spec {
     pub nodes: u64,
     /// The units that report.
     pub roster: Roster,
-    pub rules: Rules,
+    pub rules: ElectionRules,
     /// Outside witnesses that the manifest names and the nodes send checkpoints to.
     pub witnesses: Vec<WitnessPlan>,
     /// The seed that all keys are derived from.

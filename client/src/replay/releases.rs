@@ -1,6 +1,6 @@
 //! Replays one published release: the units that it adds report, and their sums are compared with it.
 
-use caucus::{AwardRules, ColumnId, GroupId, Roster, Rules, unit_sdes};
+use caucus::{AwardRules, ColumnId, GroupId, Roster, SheetRules, unit_sdes};
 use receipt::Leaf;
 use spreadsheet::past_results::{Sheets, Snapshot, Step, arrivals};
 
@@ -24,7 +24,7 @@ pub struct Mismatch {
 /// published.
 pub fn release(
     desk: &mut Desk<'_>,
-    rules: &Rules,
+    rules: &SheetRules,
     roster: &Roster,
     step: &Step,
 ) -> Result<Vec<Mismatch>, Error> {
@@ -42,7 +42,7 @@ pub fn release(
 
 fn compare(
     desk: &Desk<'_>,
-    rules: &Rules,
+    rules: &SheetRules,
     roster: &Roster,
     snapshot: &Snapshot,
 ) -> Result<Vec<Mismatch>, Error> {

@@ -1,6 +1,6 @@
 //! From a table of contests to an election, and the acts that change one.
 
-use caucus::{Roster, Rules};
+use caucus::{ElectionRules, Roster};
 
 use super::steps::CeremonyStage;
 
@@ -19,7 +19,7 @@ fn stage() -> CeremonyStage {
 
 /// The contests and sheets of an import, as `contests.txt` writes them.
 fn imported(stage: &CeremonyStage) -> String {
-    let rules = Rules::parse(&stage.text("caucus/rules.txt")).unwrap();
+    let rules = ElectionRules::parse(&stage.text("caucus/rules.txt")).unwrap();
     let roster = Roster::parse(&stage.text("caucus/roster.txt")).unwrap();
     roster.check(&rules).unwrap();
     let contests = rules.parts().map(|part| {

@@ -2,7 +2,7 @@
 
 use std::process::Command;
 
-use caucus::{Cell, Rules, Worksheet};
+use caucus::{Cell, ElectionRules, SheetRules, Worksheet};
 use import::election::{Ballot, Night, WinningRule};
 use print::pdf;
 use receipt::{Election, Fingerprint};
@@ -29,7 +29,7 @@ fn overlap(one: Edges, other: Edges) -> bool {
     one[0] < other[2] && other[0] < one[2] && one[1] < other[3] && other[1] < one[3]
 }
 
-fn rules(night: Night, candidates: usize) -> Rules {
+fn rules(night: Night, candidates: usize) -> ElectionRules {
     let names: Vec<String> = (0..candidates)
         .map(|number| format!("Zoë Dvořák{number}"))
         .collect();
@@ -38,7 +38,7 @@ fn rules(night: Night, candidates: usize) -> Rules {
         .unwrap()
 }
 
-fn election(rules: &Rules, roster: &str) -> (CeremonyStage, Election) {
+fn election(rules: &ElectionRules, roster: &str) -> (CeremonyStage, Election) {
     let stage = CeremonyStage::new();
     stage.write("rules.txt", &rules.to_string());
     stage.write(
@@ -106,7 +106,7 @@ fn words(stage: &CeremonyStage, page: usize, (left, top): (f32, f32)) -> Vec<(Ed
 }
 
 /// The cells of a page, found from the digits of its code as a reader of photographs finds them.
-fn cells(rules: &Rules, mut digits: &str) -> Vec<(Cell, Edges)> {
+fn cells(rules: &SheetRules, mut digits: &str) -> Vec<(Cell, Edges)> {
     let [page, _, groups, check, first, rows, top, pitch, width] =
         [2, 2, 2, 3, 2, 2, 3, 2, 3].map(|length| {
             let field;
@@ -144,7 +144,12 @@ fn cells(rules: &Rules, mut digits: &str) -> Vec<(Cell, Edges)> {
 }
 
 /// Prints a sheet with another figure in each cell, and reads all of them back. Returns the number of pages.
-fn check(rules: &Rules, id: &str, name: &str, (paper, left, top): (pdf::Paper, f32, f32)) -> usize {
+fn check(
+    rules: &ElectionRules,
+    id: &str,
+    name: &str,
+    (paper, left, top): (pdf::Paper, f32, f32),
+) -> usize {
     let worth = rules.award().map_or("- -", |_| "6 2");
     let (stage, election) = election(
         rules,
@@ -220,7 +225,7 @@ fn sheet_fits_the_largest_form_with_the_longest_names() {
         lines(12, &|n| format!("group g{n:02} {long}g{n}\n")),
     );
     check(
-        &Rules::parse(&text).unwrap(),
+        &ElectionRules::parse(&text).unwrap(),
         &"a_1Z".repeat(8),
         &"W".repeat(120),
         LETTER,
@@ -233,7 +238,7 @@ const CONTESTS: &str = "precinct-tally/rules/v1\ntitle Straw polls\nroom ballots
     contest west West ward\ngroup yew Yew\nsheet e mayor east\nsheet w mayor west\n";
 
 /// The name and the cells of each row of a sheet with contests, as a reader of photographs counts them.
-fn contest_rows(rules: &Rules) -> Vec<(String, Vec<Cell>)> {
+fn contest_rows(rules: &ElectionRules) -> Vec<(String, Vec<Cell>)> {
     let form = rules.form();
     let mut rows = Vec::new();
     for part in rules.parts() {
@@ -263,7 +268,7 @@ fn check_contests(text: &str, place: &str) -> Vec<String> {
         "county c - - - Polk\nunit {} precinct {place} - Ames",
         "a_1Z".repeat(8)
     );
-    let (stage, election) = election(&Rules::parse(text).unwrap(), &roster);
+    let (stage, election) = election(&ElectionRules::parse(text).unwrap(), &roster);
     let unit = election.latest().roster().units().next().unwrap();
     let rules = election.latest().rules().of_unit(unit);
     let figures = Worksheet::new(rules.cells().zip(1..), Vec::new());
@@ -348,7 +353,7 @@ fn sheet_with_contests_divides_only_a_contest_that_is_longer_than_a_page() {
 #[test]
 fn sheets_have_only_their_contests_and_spares_come_in_each_kind() {
     let roster = "county p - - - Polk\nunit a precinct p/e - A\nunit b precinct p/w - B";
-    let (stage, _) = election(&Rules::parse(CONTESTS).unwrap(), roster);
+    let (stage, _) = election(&ElectionRules::parse(CONTESTS).unwrap(), roster);
     for (options, expected) in [
         ("", "East West"),
         ("--blank 1", "SpareEast SpareWest"),
@@ -415,7 +420,10 @@ fn sheets_state_each_units_threshold() {
             .to_string()
             .replacen("group ", "pool far 3 - Abroad\ngroup ", 1);
     let roster = "county p 9 2 - Polk\nunit a precinct p 1 A\nunit b precinct p 3 B\nunit c precinct p 5 C\nunit d satellite far D";
-    let pages = print(&election(&Rules::parse(&rules).unwrap(), roster).0, "");
+    let pages = print(
+        &election(&ElectionRules::parse(&rules).unwrap(), roster).0,
+        "",
+    );
     for (page, words) in [
         (0, "REHEARSAL"),
         (0, "whole room"),
@@ -437,7 +445,7 @@ fn sheets_state_musts_and_show_the_id_of_an_unprintable_name() {
         1,
     );
     let (stage, _) = election(
-        &Rules::parse(&rules).unwrap(),
+        &ElectionRules::parse(&rules).unwrap(),
         "county p - - - 東京\nunit a precinct p - A",
     );
     let page = print(&stage, "").concat();

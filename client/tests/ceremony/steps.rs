@@ -66,11 +66,11 @@ impl CeremonyStage {
     fn prepare(&self) {
         self.write(
             "roster.txt",
-            &setup::small_roster(2, &caucus::Rules::iowa_2020())
+            &setup::small_roster(2, &caucus::ElectionRules::iowa_2020())
                 .unwrap()
                 .to_string(),
         );
-        self.write("rules.txt", &caucus::Rules::iowa_2020().to_string());
+        self.write("rules.txt", &caucus::ElectionRules::iowa_2020().to_string());
         let mut people = String::new();
         for (role, many) in [
             ("authority", 3),

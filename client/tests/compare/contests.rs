@@ -1,6 +1,6 @@
 //! Files of an election with contests.
 
-use caucus::{ContestId, Roster, Rules};
+use caucus::{ContestId, ElectionRules, Roster};
 use import::comparison::{Counts, template, template_of};
 
 use super::read;
@@ -32,8 +32,11 @@ unit p1 precinct C1/all - One
 unit p2 precinct C1/few - Two
 ";
 
-fn election() -> (Rules, Roster) {
-    (Rules::parse(RULES).unwrap(), Roster::parse(ROSTER).unwrap())
+fn election() -> (ElectionRules, Roster) {
+    (
+        ElectionRules::parse(RULES).unwrap(),
+        Roster::parse(ROSTER).unwrap(),
+    )
 }
 
 pub(super) fn cells(counts: &Counts) -> Vec<String> {

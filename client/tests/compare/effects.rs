@@ -1,6 +1,6 @@
 //! The effect of differences, and their order.
 
-use caucus::{Roster, Rules, Worksheet};
+use caucus::{ElectionRules, Roster, Worksheet};
 use import::comparison::{Comparison, PublishedSheets, Shift};
 use proto::v1::UnitResult;
 
@@ -10,7 +10,7 @@ const HEADER: &str =
     "id,attendees,biden first,biden final,biden delegates,yang first,yang final,yang delegates\n";
 
 /// Results with the figures of a table, and zero in all other cells.
-fn results(rules: &Rules, roster: &Roster, text: &str) -> Vec<UnitResult> {
+fn results(rules: &ElectionRules, roster: &Roster, text: &str) -> Vec<UnitResult> {
     let units = read(rules, roster, text, None).unwrap().0.units.into_iter();
     let zeros = Worksheet::new(rules.cells().map(|cell| (cell, 0)), Vec::new());
     units
@@ -37,7 +37,7 @@ fn lead(ranking: Option<&caucus::Ranking>) -> String {
 
 #[test]
 fn comparison_orders_by_the_worth_of_moved_delegates() {
-    let rules = Rules::iowa_2020();
+    let rules = ElectionRules::iowa_2020();
     let roster = roster();
     // The chair of p2 has awarded the delegates wrongly.
     let sheets = "a1,100,75,75,3,25,25,1\np1,100,55,63,3,30,37,1\np2,100,50,50,1,50,50,3\np3,80,40,49,2,20,31,2\n";
@@ -63,7 +63,7 @@ fn comparison_orders_by_the_worth_of_moved_delegates() {
 
 #[test]
 fn comparison_completes_or_questions_one_candidates_delegates() {
-    let rules = Rules::iowa_2020();
+    let rules = ElectionRules::iowa_2020();
     let roster = roster();
     let rows = results(
         &rules,
@@ -109,7 +109,7 @@ fn comparison_orders_a_vote_by_margins_and_reports_a_tie() {
 
 #[test]
 fn comparison_keeps_the_published_worth_beside_a_withheld_site() {
-    let rules = Rules::iowa_2020();
+    let rules = ElectionRules::iowa_2020();
     let roster = roster();
     let mut rows = results(&rules, &roster, &format!("{HEADER}s1,10,10,10,4,0,0,0\n"));
     rows[0].elects = 4;

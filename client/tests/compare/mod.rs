@@ -9,13 +9,13 @@ mod planted;
 mod spellings;
 mod tables;
 
-use caucus::{Roster, Rules, UnitId, Worksheet};
+use caucus::{ElectionRules, Roster, SheetRules, UnitId, Worksheet};
 use import::comparison::{Choices, Counts, Headings, Layout, PublishedSheets};
 use proto::v1::{GroupResult, UnitResult};
 
 /// Reads a text as a campaign's file: its figures, and the columns that were not read.
 fn read(
-    rules: &Rules,
+    rules: &ElectionRules,
     roster: &Roster,
     text: &str,
     figures: Option<&str>,
@@ -39,7 +39,7 @@ fn counts(published: &PublishedSheets, text: &str) -> Counts {
 }
 
 /// A published unit in a node's results.
-fn result(rules: &Rules, unit: &UnitId, sheet: &Worksheet) -> UnitResult {
+fn result(rules: &SheetRules, unit: &UnitId, sheet: &Worksheet) -> UnitResult {
     let groups = rules.groups().iter().map(|group| Some(&group.id));
     let rows = groups.chain([None]).map(|group| {
         let cells = sheet
@@ -65,7 +65,7 @@ fn result(rules: &Rules, unit: &UnitId, sheet: &Worksheet) -> UnitResult {
 
 /// A delegate is worth 1/10 in Adair and 1/2 in Polk.
 fn roster() -> Roster {
-    let pool = Rules::iowa_2020().pools()[0].id.clone();
+    let pool = ElectionRules::iowa_2020().pools()[0].id.clone();
     Roster::parse(&format!(
         "precinct-tally/roster/v1
 county C1 50 5 1 Adair
@@ -81,9 +81,9 @@ unit s2 satellite {pool} Tucson
     .unwrap()
 }
 
-fn vote(groups: &str) -> Rules {
+fn vote(groups: &str) -> ElectionRules {
     let form = "room ballots Ballots cast\ncolumn votes Votes\nresult votes";
-    Rules::parse(&format!(
+    ElectionRules::parse(&format!(
         "precinct-tally/rules/v1\ntitle Vote\n{form}\n{groups}\n"
     ))
     .unwrap()

@@ -1,6 +1,6 @@
 //! Names of candidates and contests as other people write them.
 
-use caucus::{Roster, Rules};
+use caucus::{ElectionRules, Roster};
 
 use super::contests::cells;
 use super::tables::lines;
@@ -58,7 +58,7 @@ fn counts_match_no_name_that_fits_two_candidates_or_none() {
 
 #[test]
 fn counts_read_the_form_of_open_elections() {
-    let rules = Rules::parse(RULES).unwrap();
+    let rules = ElectionRules::parse(RULES).unwrap();
     let roster = "precinct-tally/roster/v1\ncounty C1 - - - Alder\nunit p1 precinct C1 - Mill\n";
     let roster = Roster::parse(roster).unwrap();
     let text = "\

@@ -1,12 +1,12 @@
 //! Tables as campaigns keep them.
 
-use caucus::{Roster, Rules};
+use caucus::{ElectionRules, Roster};
 use import::comparison::template;
 
 use super::{read, roster, vote};
 
 /// Everything that was read or left out, one line each.
-pub(super) fn lines(rules: &Rules, text: &str, figures: Option<&str>) -> Vec<String> {
+pub(super) fn lines(rules: &ElectionRules, text: &str, figures: Option<&str>) -> Vec<String> {
     let (counts, unread) =
         read(rules, &roster(), text, figures).unwrap_or_else(|why| panic!("{text}: {why}"));
     let cells = counts.units.iter().flat_map(|(unit, cells)| {
@@ -33,7 +33,11 @@ fn counts_are_the_same_in_every_layout() {
         "County,Precinct,First,,Final,\n,,Biden,Yang,Biden,Yang\nAdair,Ward 1,1060,,0,\nPolk,Ward 1,,,,7\n",
     ] {
         let expected = ["a1 biden final 0", "a1 biden first 1060", "p1 yang final 7"];
-        assert_eq!(lines(&Rules::iowa_2020(), text, None), expected, "{text}");
+        assert_eq!(
+            lines(&ElectionRules::iowa_2020(), text, None),
+            expected,
+            "{text}"
+        );
     }
 }
 
@@ -64,7 +68,7 @@ Story,Ward 1,1,,,,
         "Bidden first",
         "Biden final %",
     ];
-    let found = lines(&Rules::iowa_2020(), text, None);
+    let found = lines(&ElectionRules::iowa_2020(), text, None);
     assert_eq!(found.len(), expected.len(), "{found:#?}");
     for (found, expected) in found.iter().zip(expected) {
         assert!(found.starts_with(expected), "{found}");
@@ -73,7 +77,7 @@ Story,Ward 1,1,,,,
 
 #[test]
 fn layout_does_not_guess_the_alignment() {
-    let rules = Rules::iowa_2020();
+    let rules = ElectionRules::iowa_2020();
     let text = "id,Attendance,Biden\na1,,5\n";
     let refused = read(&rules, &roster(), text, None).unwrap_err();
     assert!(
@@ -99,7 +103,7 @@ fn layout_takes_no_candidate_for_a_precinct_number() {
 
 #[test]
 fn template_keeps_names_text_and_is_read_back() {
-    let rules = Rules::iowa_2020();
+    let rules = ElectionRules::iowa_2020();
     let empty = String::from_utf8(template(&rules, &roster()).unwrap()).unwrap();
     assert!(
         empty.contains("p2,Polk,Precinct 1-2,") && empty.contains("p3,Polk,'=Peñasco,"),

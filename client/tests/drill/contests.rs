@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use caucus::{Cell, ColumnId, Roster, Rules, Worksheet};
+use caucus::{Cell, ColumnId, ElectionRules, Roster, Worksheet};
 use drill::sheets::{complete, first_error};
 use drill::{Channel, Mistake};
 use testkit::Night;
@@ -66,7 +66,7 @@ fn generate_satisfies_each_form_in_every_contest() {
          must early = mailed\nmust hall = present",
     ] {
         let text = format!("precinct-tally/rules/v1\ntitle Vote\n{form}\n{contests}");
-        let rules = Rules::parse(&text).unwrap();
+        let rules = ElectionRules::parse(&text).unwrap();
         for (unit, sheet) in generated(1, &rules, &roster) {
             assert!(sheet.lists_cells_of(rules.of_unit(&unit)), "{form}");
             assert_eq!(first_error(&unit, &rules, &sheet), None, "{form}");
@@ -103,7 +103,7 @@ fn generate_deals_several_marks_and_makes_seat_and_threshold_close() {
          contest house House\ngroup best Best\ngroup wu Wu\n{}",
         ids.collect::<String>()
     );
-    let rules = Rules::parse(&text).unwrap();
+    let rules = ElectionRules::parse(&text).unwrap();
     let sheets = generated(3, &rules, &roster);
     let mut sums: BTreeMap<String, u64> = BTreeMap::new();
     for (unit, sheet) in &sheets {

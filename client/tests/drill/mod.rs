@@ -6,16 +6,21 @@ mod contests;
 mod plans;
 mod scores;
 
-use caucus::{Roster, Rules, Unit, Worksheet};
+use caucus::{ElectionRules, Roster, Unit, Worksheet};
 use drill::sheets::generate;
 use drill::{Plan, Planner, Player, Workload};
 
-fn generated(seed: u64, rules: &Rules, roster: &Roster) -> Vec<(Unit, Worksheet)> {
+fn generated(seed: u64, rules: &ElectionRules, roster: &Roster) -> Vec<(Unit, Worksheet)> {
     generate(seed, rules, roster.units().cloned().collect()).unwrap()
 }
 
 /// The plan of an hour with the usual amounts.
-fn plan_of(seed: u64, rules: &Rules, sheets: &[(Unit, Worksheet)], can_photograph: bool) -> Plan {
+fn plan_of(
+    seed: u64,
+    rules: &ElectionRules,
+    sheets: &[(Unit, Worksheet)],
+    can_photograph: bool,
+) -> Plan {
     let players = &[Player {
         name: "Ana".to_owned(),
         phone: "515 555 0101".to_owned(),

@@ -2,7 +2,7 @@
 
 use std::net::TcpListener;
 
-use caucus::{Roster, Rules, Worksheet};
+use caucus::{ElectionRules, Roster, Worksheet};
 use drill::sheets::{complete, first_error, generate};
 use drill::{Channel, Mistake, Plan};
 use import::comparison::{Choices, Counts, Headings, Layout};
@@ -16,15 +16,15 @@ fn roster(night_kind: NightKind, units: u64) -> Roster {
     Night::generate_of_kind(night_kind, 1, &Scale::units(units)).roster
 }
 
-fn form(lines: &str) -> Rules {
-    Rules::parse(&format!(
+fn form(lines: &str) -> ElectionRules {
+    ElectionRules::parse(&format!(
         "precinct-tally/rules/v1\ntitle Vote\n{lines}\ngroup park Jo Park\ngroup ruiz Ana Ruiz\n"
     ))
     .unwrap()
 }
 
 /// Every true sheet follows the rules, every mistake is what its name says, and headquarters can learn the truth.
-pub(super) fn check(rules: &Rules, plan: &Plan) {
+pub(super) fn check(rules: &ElectionRules, plan: &Plan) {
     for part in &plan.units {
         assert!(
             part.paper.lists_cells_of(rules.of_unit(&part.unit)),

@@ -2,7 +2,7 @@
 
 use std::fmt::Write as _;
 
-use caucus::{Edit, EditSubject, GroupId, Roster, Rules, UnitId, Worksheet};
+use caucus::{Edit, EditSubject, ElectionRules, GroupId, Roster, UnitId, Worksheet};
 use ledger::{Memory, Replay, View};
 use receipt::leaf::{
     Amend, Attest, Channel, ClaimedCell, Close, Decision, Dispute, Figures, Gate, Review, Role,
@@ -366,7 +366,7 @@ fn election(units: u64) -> (Fixture, Bundle) {
         writeln!(roster, "unit {} precinct {county} - {name}", id(unit)).unwrap();
     }
     let night = Night {
-        rules: Rules::parse(RULES).unwrap(),
+        rules: ElectionRules::parse(RULES).unwrap(),
         roster: Roster::parse(&roster).unwrap(),
         reports: Vec::new(),
         ..Night::small(1)

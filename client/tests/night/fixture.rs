@@ -1,6 +1,6 @@
 //! A night in memory: an election generated from a seed, and the ledger that a cluster would have.
 
-use caucus::{ElectionId, RawRow, RawWorksheet, Roster, Rules, Unit};
+use caucus::{ElectionId, ElectionRules, RawRow, RawWorksheet, Roster, Unit};
 use cluster_client::chair::{self, Report};
 use cluster_client::random::SeededRandom;
 use ledger::{Command, CommandBody, Effect, Memory, Outcome, UnixMillis, View, apply};
@@ -27,12 +27,12 @@ pub(crate) fn night() -> LedgerNight {
 
 /// The same night with keys from this seed.
 pub(crate) fn night_of(seed: u64) -> LedgerNight {
-    let rules = Rules::iowa_2020();
+    let rules = ElectionRules::iowa_2020();
     night_with(seed, small_roster(9, &rules).unwrap(), rules)
 }
 
 /// A night with these units and rules.
-pub(crate) fn night_with(seed: u64, roster: Roster, rules: Rules) -> LedgerNight {
+pub(crate) fn night_with(seed: u64, roster: Roster, rules: ElectionRules) -> LedgerNight {
     let plan = Plan {
         election: ElectionId::parse("golden").unwrap(),
         origin: Origin::parse_election("tally.example/golden").unwrap(),

@@ -8,7 +8,7 @@ use std::io::{BufRead, BufReader, Write};
 use std::path::{Path, PathBuf};
 use std::process::{Child, ChildStdout, Command, Stdio};
 
-use caucus::{Roster, Rules, Unit};
+use caucus::{ElectionRules, Roster, Unit};
 use receipt::{Bundle, CheckResult, Election, Fingerprint, Reason, UnverifiedReceipt, Verdict};
 use serde_json::{Value, json};
 use setup::small_roster;
@@ -169,8 +169,8 @@ fn both_verifiers_say_the_same_of_a_whole_night() {
 /// Candidates and places may have names with letters of any language. Julián Castro was a candidate until January 2020.
 #[test]
 fn both_verifiers_read_names_as_people_write_them() {
-    let rules = Rules::iowa_2020().to_string();
-    let rules = Rules::parse(&rules.replace("Joe Biden", "Julián Castro")).unwrap();
+    let rules = ElectionRules::iowa_2020().to_string();
+    let rules = ElectionRules::parse(&rules.replace("Joe Biden", "Julián Castro")).unwrap();
     let roster = small_roster(9, &rules).unwrap();
     let mut names = ["Peña Blanca", "O’Brien’s Hall", "Тбилиси", "東京"]
         .into_iter()

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use caucus::Rules;
+use caucus::ContestRules;
 use results::{Download, Format};
 use serde_json::Value;
 
@@ -24,7 +24,7 @@ pub(super) fn totals(ledger: &Ledger, download: Download) -> Totals {
     let mut totals = Totals::new();
     for view in ledger.whole().contests().unwrap() {
         let part = view.rules().unwrap().unwrap();
-        for (name, votes) in of_contest(&part, download, &file(&view, download)) {
+        for (name, votes) in of_contest(part.first_contest(), download, &file(&view, download)) {
             totals.insert((part.contest().unwrap().name.clone(), name), votes);
         }
     }
@@ -36,7 +36,7 @@ pub(super) fn rows(csv: &[u8]) -> Vec<BTreeMap<String, String>> {
     rows.map(Result::unwrap).collect()
 }
 
-fn of_contest(part: &Rules, download: Download, file: &[u8]) -> Vec<(String, u64)> {
+fn of_contest(part: &ContestRules, download: Download, file: &[u8]) -> Vec<(String, u64)> {
     let number = |text: &str| text.parse::<u64>().unwrap();
     let (table, json) = match download {
         Download::Data(Format::Json) => (Vec::new(), serde_json::from_slice(file).unwrap()),

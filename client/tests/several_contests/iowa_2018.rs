@@ -61,7 +61,7 @@ pub(super) fn outlook_of(ledger: &Ledger, contest: &str) -> Outlook {
         open: (it.standing == caucus::Standing::UnderReview)
             .then_some(caucus::OpenReason::UnderReview),
     });
-    caucus::outlook(&rules, &roster, states, &BTreeMap::new())
+    caucus::outlook(rules.first_contest(), &roster, states, &BTreeMap::new())
         .unwrap()
         .remove(0)
 }

@@ -119,9 +119,10 @@ fn every_file_reads_a_split_contest_without_blank_ballots() {
         .lines()
         .find(|it| it.starts_with("contest levy "))
         .unwrap();
-    night.rules =
-        caucus::Rules::parse(&text.replace(heading, &format!("{heading}\nwithout rejected")))
-            .unwrap();
+    night.rules = caucus::ElectionRules::parse(
+        &text.replace(heading, &format!("{heading}\nwithout rejected")),
+    )
+    .unwrap();
     for report in &mut night.reports {
         let cells = report
             .worksheet

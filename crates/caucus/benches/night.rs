@@ -12,8 +12,8 @@
 use std::hint::black_box;
 
 use caucus::{
-    Alignments, Award, Basis, County, Delegates, OpenReason, People, Results, Roster, Rules, Scale,
-    Sign, Standing, Totals, Unit, UnitInput, Worksheet, award, outlook,
+    Alignments, Award, Basis, County, Delegates, ElectionRules, OpenReason, People, Results,
+    Roster, Scale, Sign, Standing, Totals, Unit, UnitInput, Worksheet, award, outlook,
 };
 use criterion::{BatchSize, BenchmarkId, Criterion, criterion_group, criterion_main};
 
@@ -22,14 +22,14 @@ const SIZES: [u64; 2] = [1_765, 200_000];
 /// A made-up night: 99 counties in four districts. One unit in twenty is a satellite, every fifth unit is under review,
 /// and every seventh of the others is verified.
 struct InventedNight {
-    rules: Rules,
+    rules: ElectionRules,
     roster: Roster,
     sheets: Vec<(Unit, Worksheet, Standing)>,
 }
 
 impl InventedNight {
     fn of(size: u64) -> Self {
-        let rules = Rules::iowa_2020_published();
+        let rules = ElectionRules::iowa_2020_published();
         let counties: Vec<County> = (0..99_u64)
             .map(|id| {
                 let convention = 40 + (id * 7919) % 1_400;
@@ -172,7 +172,7 @@ fn can_still_change(criterion: &mut Criterion) {
                 },
                 |states| {
                     outlook(
-                        &night.rules,
+                        night.rules.first_contest(),
                         &night.roster,
                         states,
                         &std::collections::BTreeMap::new(),

@@ -23,26 +23,26 @@ use std::error::Error;
 use std::io::{self, Write as _};
 
 use caucus::{
-    Award, Chance, GroupId, RawTie, RawWorksheet, Rules, Threshold, TieKind, Unit, Worksheet,
-    award, delegates_to_elect, explain_award, findings, threshold,
+    Award, Chance, ElectionRules, GroupId, RawTie, RawWorksheet, Threshold, TieKind, Unit,
+    Worksheet, award, delegates_to_elect, explain_award, findings, threshold,
 };
 
 fn main() -> Result<(), Box<dyn Error>> {
     let input = io::read_to_string(io::stdin())?;
     let mut output = io::BufWriter::new(io::stdout().lock());
-    let mut rules = Rules::iowa_2020();
+    let mut rules = ElectionRules::iowa_2020();
     for block in input.split("\n\n").map(str::trim_end) {
         if block.starts_with("unit ") {
             let (unit, sheet) = parse_sheet(block, &rules)?;
             writeln!(output, "{}\n", answer(&rules, &unit, &sheet).join("\n"))?;
         } else {
-            rules = Rules::parse(&format!("{block}\n"))?;
+            rules = ElectionRules::parse(&format!("{block}\n"))?;
         }
     }
     Ok(output.flush()?)
 }
 
-fn parse_sheet(block: &str, rules: &Rules) -> Result<(Unit, Worksheet), Box<dyn Error>> {
+fn parse_sheet(block: &str, rules: &ElectionRules) -> Result<(Unit, Worksheet), Box<dyn Error>> {
     let mut lines = block.lines();
     let unit = Unit::parse_line(lines.next().unwrap_or_default())?;
     let mut raw = RawWorksheet {
@@ -73,7 +73,7 @@ fn parse_sheet(block: &str, rules: &Rules) -> Result<(Unit, Worksheet), Box<dyn 
     Ok((unit, sheet))
 }
 
-fn answer(rules: &Rules, unit: &Unit, sheet: &Worksheet) -> Vec<String> {
+fn answer(rules: &ElectionRules, unit: &Unit, sheet: &Worksheet) -> Vec<String> {
     let mut lines = vec!["sheet".to_owned()];
     if rules.award().is_some() {
         let attendees = rules.attendees(sheet);

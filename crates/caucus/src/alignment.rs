@@ -12,7 +12,7 @@ use crate::column::{Cell, ColumnId};
 use crate::count::{Delegates, People};
 use crate::form::Sum;
 use crate::id::GroupId;
-use crate::rules::{AwardRules, Rules};
+use crate::rules::{AwardRules, SheetRules};
 use crate::tie::Tie;
 use crate::worksheet::Worksheet;
 
@@ -33,7 +33,7 @@ pub struct Alignments {
 
 impl Alignments {
     /// Reads the columns that the rules' award uses. Empty if the rules have no award.
-    pub fn of(rules: &Rules, worksheet: &Worksheet) -> Self {
+    pub fn of(rules: &SheetRules, worksheet: &Worksheet) -> Self {
         let Some(award) = rules.award() else {
             return Self::default();
         };
@@ -48,7 +48,7 @@ impl Alignments {
     }
 }
 
-impl Rules {
+impl SheetRules {
     /// The people who signed in, as an award reads them. 0 if the rules have no award.
     pub fn attendees(&self, worksheet: &Worksheet) -> People {
         let inputs = self.award().map(AwardRules::reads);
@@ -58,7 +58,7 @@ impl Rules {
 
 /// Adds up several columns into one.
 fn sum_columns<T, C: FromIterator<(GroupId, T)>>(
-    rules: &Rules,
+    rules: &SheetRules,
     worksheet: &Worksheet,
     sum: &Sum,
     to_count: impl Fn(u64) -> T,

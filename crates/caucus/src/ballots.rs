@@ -10,7 +10,7 @@ use crate::form::Sum;
 use crate::id::GroupId;
 use crate::results::ResultRow;
 use crate::roster::Unit;
-use crate::rules::{Base, Rules};
+use crate::rules::{Base, ContestRules};
 use crate::worksheet::Worksheet;
 
 /// The two numbers whose difference is the base of a threshold. They stay apart, because the difference of an impossible
@@ -41,7 +41,7 @@ impl BaseTerms {
     }
 }
 
-impl Rules {
+impl ContestRules {
     /// Whether only some voters of this unit have this contest.
     pub fn is_split_in(&self, unit: &Unit) -> bool {
         self.is_split_on(unit.sheet())

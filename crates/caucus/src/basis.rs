@@ -6,7 +6,7 @@ use crate::count::{Delegates, People};
 use crate::group_total::GroupTotal;
 use crate::recomputed_award::recomputed;
 use crate::roster::Unit;
-use crate::rules::Rules;
+use crate::rules::SheetRules;
 use crate::standing::Standing;
 use crate::worksheet::Worksheet;
 
@@ -32,28 +32,28 @@ pub struct BasisSheet {
 }
 
 impl Basis {
-    /// A unit's sheet on this basis. `None` if it does not count there. Rules without an award give no recomputed
-    /// figures.
+    /// Whether a sheet of this standing counts on this basis. Rules without an award give no recomputed figures.
+    pub fn counts(self, rules: &SheetRules, standing: Standing) -> bool {
+        match self {
+            Self::Reported => true,
+            Self::Verified => standing == Standing::Confirmed,
+            Self::Recomputed => rules.award().is_some(),
+        }
+    }
+
+    /// A unit's sheet on this basis. `None` if it does not [count](Self::counts) there.
     pub fn sheet(
         self,
-        rules: &Rules,
+        rules: &SheetRules,
         unit: &Unit,
         worksheet: &Worksheet,
         standing: Standing,
     ) -> Option<BasisSheet> {
-        let recomputed_delegates = match (self, standing) {
-            (Self::Reported, _) | (Self::Verified, Standing::Confirmed) => None,
-            (Self::Recomputed, _) => {
-                rules.award()?;
-                Some(recomputed(rules, unit, worksheet).by)
-            }
-            (
-                Self::Verified,
-                Standing::NotReported | Standing::ReportedOnce | Standing::UnderReview,
-            ) => {
-                return None;
-            }
-        };
+        if !self.counts(rules, standing) {
+            return None;
+        }
+        let recomputed_delegates =
+            (self == Self::Recomputed).then(|| recomputed(rules, unit, worksheet).by);
         let form = rules.form();
         let mut rows = Vec::with_capacity(rules.groups().len());
         let mut results = Vec::with_capacity(rules.groups().len());

@@ -11,7 +11,7 @@ use core::fmt::Write as _;
 use crate::column::{Cell, ColumnId};
 use crate::finding::{Finding, FindingCode};
 use crate::id::{GroupId, UnitId};
-use crate::rules::Rules;
+use crate::rules::{ElectionRules, SheetRules};
 use crate::worksheet::Worksheet;
 
 /// With no more people than this, two precincts often have the same two columns by chance.
@@ -53,7 +53,7 @@ pub struct SheetFingerprints {
 }
 
 impl SheetFingerprints {
-    pub fn of(rules: &Rules, worksheet: &Worksheet) -> Self {
+    pub fn of(rules: &ElectionRules, worksheet: &Worksheet) -> Self {
         let columns = compared_columns(rules);
         let mut all_text = String::with_capacity(PRINT_CAPACITY.saturating_mul(columns.len()));
         let mut prints = Self::default();
@@ -81,7 +81,7 @@ impl SheetFingerprints {
 }
 
 /// The columns of people or votes. Delegates follow from people, so they add no information.
-fn compared_columns(rules: &Rules) -> Vec<ColumnId> {
+fn compared_columns(rules: &SheetRules) -> Vec<ColumnId> {
     let first_result = rules.form().result().columns().next();
     let result = rules.award().and(first_result);
     let columns = rules.form().columns().iter().map(|column| column.id);
@@ -105,7 +105,7 @@ fn is_rare(columns: &[ColumnId], worksheet: &Worksheet) -> bool {
 }
 
 /// Whether a sheet with contests has enough votes that another precinct hardly has the same by chance.
-fn is_unlikely_by_chance(rules: &Rules, worksheet: &Worksheet) -> bool {
+fn is_unlikely_by_chance(rules: &ElectionRules, worksheet: &Worksheet) -> bool {
     let sheet = rules.parts().find_map(|part| worksheet.part(part));
     let votes = sheet.map_or(0, |sheet| sheet.total(rules.form().result()));
     let columns = rules.form().columns().iter();
@@ -155,7 +155,7 @@ pub struct Difference {
 /// The cells in which another sheet differs from the head's, in the order of the paper. Cells that the other sheet does
 /// not state are skipped, and ties are not compared.
 pub fn differences<N: Copy + Into<Option<u64>>>(
-    rules: &Rules,
+    rules: &SheetRules,
     head: &Worksheet,
     other: &Worksheet<N>,
 ) -> Vec<Difference> {
@@ -169,7 +169,7 @@ pub fn differences<N: Copy + Into<Option<u64>>>(
 
 impl Finding {
     /// Other precincts have the same counts in every column.
-    pub fn duplicate_row(rules: &Rules, duplicates: &[UnitId]) -> Self {
+    pub fn duplicate_row(rules: &SheetRules, duplicates: &[UnitId]) -> Self {
         let columns = compared_columns(rules);
         let names: Vec<&str> = columns.iter().map(ColumnId::as_str).collect();
         let detail = duplicate_text(rules, &names.join(" and "), duplicates);
@@ -178,7 +178,7 @@ impl Finding {
     }
 
     /// Other precincts have the same counts in one column.
-    pub fn duplicate_half(rules: &Rules, column: ColumnId, duplicates: &[UnitId]) -> Self {
+    pub fn duplicate_half(rules: &SheetRules, column: ColumnId, duplicates: &[UnitId]) -> Self {
         let cells = alloc::vec![Cell::total(column)];
         let detail = duplicate_text(rules, column.as_str(), duplicates);
         Self::new(FindingCode::DuplicateHalf, cells, detail)
@@ -193,7 +193,11 @@ impl Finding {
     }
 
     /// A group that has withdrawn, if the sheet counts people or delegates for it.
-    pub fn withdrawn_group(rules: &Rules, group: &GroupId, worksheet: &Worksheet) -> Option<Self> {
+    pub fn withdrawn_group(
+        rules: &SheetRules,
+        group: &GroupId,
+        worksheet: &Worksheet,
+    ) -> Option<Self> {
         let mut nonzero = Vec::new();
         let mut details = Vec::new();
         for column in rules.form().columns() {
@@ -211,7 +215,7 @@ impl Finding {
     }
 
     /// The sheet has no row for a group that was added to the rules.
-    pub fn missing_group(rules: &Rules, group: &GroupId) -> Self {
+    pub fn missing_group(rules: &SheetRules, group: &GroupId) -> Self {
         let columns = rules.form().columns().iter();
         let cells = columns.map(|column| Cell::of(column.id, group)).collect();
         let detail = String::from("not in the report, counted as 0");
@@ -265,7 +269,7 @@ impl Finding {
 }
 
 /// `same first alignment as 12, 13`.
-fn duplicate_text(rules: &Rules, columns: &str, units: &[UnitId]) -> String {
+fn duplicate_text(rules: &SheetRules, columns: &str, units: &[UnitId]) -> String {
     let suffix = rules.award().map_or("", |_| " alignment");
     let ids: Vec<&str> = units.iter().map(UnitId::as_str).collect();
     alloc::format!("same {columns}{suffix} as {}", ids.join(", "))
@@ -297,7 +301,7 @@ mod tests {
 
     #[test]
     fn equal_counts_have_equal_prints_and_small_rooms_none() {
-        let rules = Rules::iowa_2020();
+        let rules = ElectionRules::iowa_2020();
         let first = "first biden 12 sanders 5 warren 3 yang 2\n";
         assert_eq!(
             SheetFingerprints::of(&rules, &sheet([12, 0, 5, 3, 2], [12, 0, 10, 0, 0])),
@@ -344,7 +348,7 @@ mod tests {
     #[test]
     fn differing_cells_are_named_with_both_figures() {
         let head = sheet([12, 0, 5, 3, 2], [12, 0, 10, 0, 0]);
-        let rules = Rules::iowa_2020();
+        let rules = ElectionRules::iowa_2020();
         assert_eq!(differences(&rules, &head, &head), Vec::new());
         let other = sheet([12, 0, 5, 3, 3], [12, 0, 10, 0, 1]);
         let finding = Finding::rival_differs(differences(&rules, &head, &other));

@@ -15,7 +15,7 @@ use crate::award_steps::{self, StepLog, people_text};
 use crate::count::{Delegates, People};
 use crate::id::GroupId;
 use crate::roster::{Kind, Unit};
-use crate::rules::{AwardRules, Rules};
+use crate::rules::{AwardRules, SheetRules};
 use crate::tie::TieKind;
 use crate::viability::{Threshold, threshold};
 use crate::worksheet::Worksheet;
@@ -59,21 +59,21 @@ pub struct TieToBreak {
 
 /// The delegates that the unit elects with this attendance. A precinct's number is fixed; a satellite's depends on the
 /// attendance (R9).
-pub fn delegates_to_elect(rules: &Rules, unit: &Unit, attendees: People) -> Delegates {
+pub fn delegates_to_elect(rules: &SheetRules, unit: &Unit, attendees: People) -> Delegates {
     match &unit.kind {
         Kind::Precinct { size, .. } => Delegates::of_sum(size.unwrap_or(0)),
         Kind::Satellite { .. } => rules.satellite_delegates(attendees),
     }
 }
 
-pub fn award(rules: &Rules, unit: &Unit, worksheet: &Worksheet) -> Award {
+pub fn award(rules: &SheetRules, unit: &Unit, worksheet: &Worksheet) -> Award {
     let counts = Alignments::of(rules, worksheet);
     settled_award(rules, unit, &counts, &mut StepLog::discarding())
 }
 
 /// The award after the games of chance that the sheet records.
 pub(crate) fn settled_award(
-    rules: &Rules,
+    rules: &SheetRules,
     unit: &Unit,
     counts: &Alignments,
     log: &mut StepLog,
@@ -83,7 +83,7 @@ pub(crate) fn settled_award(
 }
 
 /// The award before any game of chance is settled.
-pub(crate) fn award_before_ties(rules: &Rules, unit: &Unit, counts: &Alignments) -> Award {
+pub(crate) fn award_before_ties(rules: &SheetRules, unit: &Unit, counts: &Alignments) -> Award {
     compute_award(rules, unit, counts, &mut StepLog::discarding())
 }
 
@@ -91,7 +91,12 @@ pub(crate) fn award_before_ties(rules: &Rules, unit: &Unit, counts: &Alignments)
 ///
 /// If the whole room elects (R8), any one group may have the delegate. If no group is viable or no voter came, an award
 /// must not contain any delegates.
-pub fn permitted(rules: &Rules, unit: &Unit, worksheet: &Worksheet, reported: &Reported) -> bool {
+pub fn permitted(
+    rules: &SheetRules,
+    unit: &Unit,
+    worksheet: &Worksheet,
+    reported: &Reported,
+) -> bool {
     award_before_ties(rules, unit, &Alignments::of(rules, worksheet)).permits(reported)
 }
 
@@ -187,7 +192,7 @@ fn adjust_by_one(before: Delegates, kind: TieKind) -> Option<Delegates> {
 }
 
 /// The award before the recorded games of chance are applied.
-fn compute_award(rules: &Rules, unit: &Unit, counts: &Alignments, log: &mut StepLog) -> Award {
+fn compute_award(rules: &SheetRules, unit: &Unit, counts: &Alignments, log: &mut StepLog) -> Award {
     let attendees = counts.attendees;
     if attendees == People::ZERO {
         return Award::Nothing;

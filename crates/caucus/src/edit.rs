@@ -10,7 +10,7 @@ use alloc::vec::Vec;
 use crate::id::{ContestId, CountyId, DistrictId, GroupId, UnitId};
 use crate::line_reader::parse_name;
 use crate::roster::Roster;
-use crate::rules::Rules;
+use crate::rules::{ContestRules, ElectionRules, SheetRules};
 use crate::telephone::Telephone;
 
 /// A new text for one subject.
@@ -80,7 +80,7 @@ impl Edit {
     /// Changes the rules or the roster. `earlier` are all edits before this one. After an error nothing has changed.
     pub fn apply(
         &self,
-        rules: &mut Rules,
+        rules: &mut ElectionRules,
         roster: &mut Roster,
         earlier: &[AppliedEdit],
     ) -> Result<AppliedEdit, String> {
@@ -117,7 +117,7 @@ impl Edit {
     /// With contests a group is compared with those of its contest, and a contest with the other contests.
     pub fn other_owner<'a, K: PartialEq>(
         &self,
-        rules: &'a Rules,
+        rules: &'a ElectionRules,
         earlier: &'a [AppliedEdit],
         fold: impl Fn(&str) -> K,
     ) -> Option<&'a GroupId> {
@@ -134,17 +134,19 @@ impl Edit {
 }
 
 /// The rows whose names must differ from that of `row`, with their names.
-fn sibling_names<'a>(rules: &'a Rules, row: &GroupId) -> Vec<(&'a GroupId, &'a String)> {
+fn sibling_names<'a>(rules: &'a ElectionRules, row: &GroupId) -> Vec<(&'a GroupId, &'a String)> {
     let contest_rules = match ContestId::split(row).filter(|_| rules.has_contests()) {
-        None => rules,
-        Some((_, None)) => return rules.parts().filter_map(Rules::contest_row).collect(),
-        Some((contest, Some(_))) => match rules.part(contest) {
-            Some(part) => part,
-            None => return Vec::new(),
-        },
+        None => rules.only_contest(),
+        Some((_, None)) => {
+            return rules
+                .parts()
+                .filter_map(ContestRules::contest_row)
+                .collect();
+        }
+        Some((contest, Some(_))) => rules.part(contest),
     };
     let rows = rules.groups().iter().filter_map(|entry| {
-        let group = contest_rules.group(&contest_rules.part_group(&entry.id)?)?;
+        let group = contest_rules?.group(&contest_rules?.part_group(&entry.id)?)?;
         Some((&entry.id, &group.name))
     });
     rows.collect()
@@ -206,7 +208,7 @@ impl EditSubject {
 
 impl AppliedEdit {
     /// A sentence for people. The rules say whether a renamed row is a candidate or a contest.
-    pub fn words(&self, rules: &Rules) -> String {
+    pub fn words(&self, rules: &SheetRules) -> String {
         let Edit { subject, text } = &self.edit;
         let is_contest = |row| rules.group(row).is_none() && rules.row_name(row).is_some();
         let subject = match subject.group() {

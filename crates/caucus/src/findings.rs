@@ -18,7 +18,7 @@ use crate::delegates::{Award, award_before_ties, delegates_to_elect};
 use crate::finding::{Finding, FindingCode};
 use crate::id::GroupId;
 use crate::roster::Unit;
-use crate::rules::{AwardRules, Rules};
+use crate::rules::{AwardRules, ContestRules, ElectionRules, SheetRules};
 use crate::viability::{Threshold, threshold};
 use crate::worksheet::Worksheet;
 
@@ -26,14 +26,19 @@ use crate::worksheet::Worksheet;
 ///
 /// A sheet of a unit where no voter came and every cell is zero has no findings: it is an explicit zero.
 /// With contests each one is checked by itself, in the order of the paper, and then the split ones together.
-pub fn findings(unit: &Unit, rules: &Rules, worksheet: &Worksheet) -> Vec<Finding> {
-    if rules.has_contests() {
-        let unit_rules = rules.of_unit(unit);
-        let parts = unit_rules.parts();
-        let found = parts.flat_map(|part| part_findings(unit, part, worksheet));
-        let across_parts = split_contests::split_findings(unit, unit_rules, worksheet);
-        return found.chain(across_parts).collect();
+pub fn findings(unit: &Unit, rules: &ElectionRules, worksheet: &Worksheet) -> Vec<Finding> {
+    if let Some(contest) = rules.only_contest() {
+        return contest_findings(unit, contest, worksheet);
     }
+    let unit_rules = rules.of_unit(unit);
+    let parts = unit_rules.parts();
+    let found = parts.flat_map(|part| part_findings(unit, part, worksheet));
+    let across_parts = split_contests::split_findings(unit, unit_rules, worksheet);
+    found.chain(across_parts).collect()
+}
+
+/// As [`findings`], for the sheet of one contest.
+pub fn contest_findings(unit: &Unit, rules: &ContestRules, worksheet: &Worksheet) -> Vec<Finding> {
     let mut findings = match rules.award() {
         Some(_) => award_findings(unit, rules, &Alignments::of(rules, worksheet)),
         None => count_checks::plain_vote_findings(unit, rules, worksheet),
@@ -43,11 +48,11 @@ pub fn findings(unit: &Unit, rules: &Rules, worksheet: &Worksheet) -> Vec<Findin
 }
 
 /// The findings about one contest, with the cells of the whole sheet. Their figures begin with the contest's name.
-fn part_findings(unit: &Unit, part: &Rules, sheet: &Worksheet) -> Vec<Finding> {
+fn part_findings(unit: &Unit, part: &ContestRules, sheet: &Worksheet) -> Vec<Finding> {
     let (Some(contest), Some(worksheet)) = (part.contest(), sheet.part(part)) else {
         return Vec::new();
     };
-    let findings = findings(unit, part, &worksheet).into_iter();
+    let findings = contest_findings(unit, part, &worksheet).into_iter();
     let findings = findings.map(|finding| {
         let cells = finding.cells.iter().map(|cell| part.whole_cell(cell));
         let detail = alloc::format!("{}: {}", contest.name, finding.figures);
@@ -56,7 +61,7 @@ fn part_findings(unit: &Unit, part: &Rules, sheet: &Worksheet) -> Vec<Finding> {
     findings.collect()
 }
 
-fn award_findings(unit: &Unit, rules: &Rules, counts: &Alignments) -> Vec<Finding> {
+fn award_findings(unit: &Unit, rules: &SheetRules, counts: &Alignments) -> Vec<Finding> {
     let planned = delegates_to_elect(rules, unit, counts.attendees);
     let computed_award = award_before_ties(rules, unit, counts);
     let threshold = threshold(rules, planned, counts.attendees);
@@ -131,7 +136,7 @@ fn count_viable(rows: &[Row<'_>], needed: People, size: impl Fn(&Row<'_>) -> Peo
 }
 
 /// The rows of all groups. Rules and columns ascend by group, so one pass over all four is enough.
-fn group_rows<'a>(rules: &'a Rules, counts: &Alignments) -> Vec<Row<'a>> {
+fn group_rows<'a>(rules: &'a SheetRules, counts: &Alignments) -> Vec<Row<'a>> {
     let mut first = counts.first.iter().peekable();
     let mut last = counts.last.iter().peekable();
     let mut reported = counts.reported.iter().peekable();

@@ -3,7 +3,7 @@
 use alloc::vec::Vec;
 
 use crate::count::{Delegates, People};
-use crate::rules::Rules;
+use crate::rules::SheetRules;
 use crate::scale::ScaledScore;
 
 /// How many numbers a row of a sum has.
@@ -29,7 +29,7 @@ impl GroupTotal {
     }
 }
 
-impl Rules {
+impl SheetRules {
     /// The numbers of one group in the rows of a sum, in the order of the form.
     pub(crate) fn numbers_of_group(&self, rows: &[GroupTotal], index: usize) -> Vec<u64> {
         let columns = self.form().columns().len();

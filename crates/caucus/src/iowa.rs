@@ -1,6 +1,6 @@
 //! The rules of the Iowa Democratic caucuses of 3 February 2020, as rule files.
 
-use crate::rules::Rules;
+use crate::rules::ElectionRules;
 
 /// The rules with the twelve groups that chairs reported (R12).
 pub(crate) const IOWA_2020: &str = "\
@@ -44,7 +44,7 @@ national leaders 5
 national share 15/100
 ";
 
-impl Rules {
+impl ElectionRules {
     /// The Iowa Democratic rules of 2020 with the twelve groups on the chairs' sheets.
     pub fn iowa_2020() -> Self {
         parse_builtin(IOWA_2020)
@@ -64,8 +64,8 @@ impl Rules {
     clippy::expect_used,
     reason = "the text is the constant above, as it is or with two groups more, and a test parses both"
 )]
-fn parse_builtin(text: &str) -> Rules {
-    Rules::parse(text).expect("a rule file of this crate parses")
+fn parse_builtin(text: &str) -> ElectionRules {
+    ElectionRules::parse(text).expect("a rule file of this crate parses")
 }
 
 #[cfg(test)]
@@ -74,8 +74,8 @@ mod tests {
 
     #[test]
     fn both_files_parse_and_differ_in_two_groups() {
-        assert_eq!(Rules::iowa_2020().groups().len(), 12);
-        let published = Rules::iowa_2020_published();
+        assert_eq!(ElectionRules::iowa_2020().groups().len(), 12);
+        let published = ElectionRules::iowa_2020_published();
         assert_eq!(published.groups().len(), 14);
         let text = published.to_string();
         let added: Vec<&str> = text

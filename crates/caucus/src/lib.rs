@@ -9,7 +9,7 @@
 //!
 //! This crate contains these rules ([`threshold`], [`award`], [`Score`], [`Totals`]) and checks a chair's sheet:
 //! [`RawWorksheet`] is checked into [`Worksheet`], and [`findings`] reports what contradicts the rules. It also reads
-//! the three files that are fixed before the night: [`Rules`], [`Roster`] and [`Roll`]. The module of each file begins
+//! the three files that are fixed before the night: [`ElectionRules`], [`Roster`] and [`Roll`]. The module of each file begins
 //! with its grammar in ABNF. Rule numbers (R1 to R13) in the comments are those of the 2020 Iowa rules:
 //!
 //! ```text
@@ -92,7 +92,7 @@ pub use delegate_worth::DelegateWorth;
 pub use delegates::{Award, TieToBreak, award, delegates_to_elect, permitted};
 pub use edit::{AppliedEdit, Edit, EditSubject};
 pub use finding::{Finding, FindingCode, Severity};
-pub use findings::findings;
+pub use findings::{contest_findings, findings};
 pub use form::{Check, Form, MAX_CELLS, MAX_COLUMNS, MAX_ROOM, Relation, Sum, Weight};
 pub use group_total::{GroupTotal, Sign, TotalsError};
 pub use headline::Sentence;
@@ -123,9 +123,10 @@ pub use roll::{Roll, RollEntry, RollKind, Slot};
 pub use roster::{County, CountyWorth, Kind, NO_COUNTY, Roster, Unit};
 pub use rounded_sde::RoundedScore;
 pub use rules::{
-    AwardRules, Base, ContestHeading, DelegateRounding, DelegateRule, Group, Half, MAX_ALL_GROUPS,
-    MAX_CONTESTS, MAX_GROUPS, MAX_SHEETS, Method, National, Pool, Reads, RequiredShare, Rounding,
-    Rules, SatelliteStep, Share, Variant, ViabilityRule, ViabilityStep,
+    AwardRules, Base, ContestHeading, ContestRules, DelegateRounding, DelegateRule, ElectionRules,
+    Group, Half, MAX_ALL_GROUPS, MAX_CONTESTS, MAX_GROUPS, MAX_SHEETS, Method, National, Pool,
+    Reads, RequiredShare, Rounding, SatelliteStep, Share, SheetRules, Variant, ViabilityRule,
+    ViabilityStep,
 };
 pub use scale::{Ratio, Scale, ScaledScore};
 pub use sde::{Score, percent};

@@ -15,7 +15,9 @@ use crate::line_kind::LineKind;
 use crate::phrases::listed;
 use crate::results::{ResultRow, Results};
 use crate::roster::{Roster, Unit};
-use crate::rules::{Base, DelegateRounding, DelegateRule, RequiredShare, Rules};
+use crate::rules::{
+    Base, ContestRules, DelegateRounding, DelegateRule, ElectionRules, RequiredShare,
+};
 use crate::sde::Score;
 
 /// The votes or equivalents of each group in one area.
@@ -97,7 +99,7 @@ impl Allocation {
 }
 
 /// The national delegates that these results give. `None` if the rules allocate none.
-pub fn national(rules: &Rules, results: &Results) -> Option<NationalDelegates> {
+pub fn national(rules: &ContestRules, results: &Results) -> Option<NationalDelegates> {
     Some(Apportionment::new(rules, results)?.delegates())
 }
 
@@ -110,7 +112,7 @@ pub(crate) struct Apportionment {
     pub(crate) districts: BTreeMap<DistrictId, Votes>,
 }
 
-impl Rules {
+impl ContestRules {
     /// How this count or caucus divides its national delegates.
     pub fn national_rule(&self) -> Option<DelegateRule> {
         let from_award = self.national().map(|it| DelegateRule {
@@ -132,7 +134,7 @@ impl Rules {
 }
 
 impl Apportionment {
-    pub(crate) fn new(rules: &Rules, results: &Results) -> Option<Self> {
+    pub(crate) fn new(rules: &ContestRules, results: &Results) -> Option<Self> {
         let rule = rules.national_rule()?;
         let is_award = rules.award().is_some();
         let votes = |rows: Option<&Vec<ResultRow>>| -> Votes {
@@ -271,7 +273,11 @@ fn round_up(shares: &mut [(&GroupId, Delegates, Score)], seats: Delegates) -> Op
 
 impl Roster {
     /// The districts of the precincts that have the contest `part` of these rules.
-    pub fn districts_of<'r>(&'r self, rules: &'r Rules, part: &Rules) -> BTreeSet<&'r DistrictId> {
+    pub fn districts_of<'r>(
+        &'r self,
+        rules: &'r ElectionRules,
+        part: &ContestRules,
+    ) -> BTreeSet<&'r DistrictId> {
         let contest = part.contest().map(|contest| contest.id);
         let has_part = |it: &&Unit| contest.is_none_or(|id| rules.of_unit(it).part(id).is_some());
         let units = self.precincts().filter(has_part);
@@ -279,7 +285,11 @@ impl Roster {
     }
 
     /// Checks that a contest's delegates have the districts of its precincts, or none.
-    pub fn check_delegate_districts(&self, rules: &Rules, part: &Rules) -> Result<(), String> {
+    pub fn check_delegate_districts(
+        &self,
+        rules: &ElectionRules,
+        part: &ContestRules,
+    ) -> Result<(), String> {
         let in_rules = part
             .delegate_rule()
             .into_iter()

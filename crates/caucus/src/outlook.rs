@@ -35,7 +35,7 @@ use crate::id::{CountyId, DistrictId, GroupId, PoolId, UnitId};
 use crate::ranking::Ranking;
 use crate::results::Results;
 use crate::roster::{County, Kind, Roster, Unit};
-use crate::rules::Rules;
+use crate::rules::{ContestRules, SheetRules};
 use crate::scale::{Ratio, Scale, ScaledScore};
 use crate::sde::Score;
 use crate::standing::Standing;
@@ -195,9 +195,9 @@ impl Outlook {
 }
 
 /// The outlook of the reported results: the whole contest first, then its districts. `units` are all units of the
-/// roster, each once, and `claims` those of open records. Rules with several contests have no outlook; ask for each part.
+/// roster, each once, and `claims` those of open records.
 pub fn outlook<'a>(
-    rules: &Rules,
+    rules: &ContestRules,
     roster: &Roster,
     units: impl IntoIterator<Item = UnitInput<'a>>,
     claims: &ClaimsByUnit,
@@ -218,7 +218,7 @@ pub fn outlook<'a>(
 }
 
 fn reported_totals(
-    rules: &Rules,
+    rules: &SheetRules,
     roster: &Roster,
     units: &[UnitInput<'_>],
 ) -> Result<Totals, TotalsError> {
@@ -250,7 +250,7 @@ impl OpenSizes {
 
 /// The data that all contests share.
 struct OutlookInput<'a> {
-    rules: &'a Rules,
+    rules: &'a ContestRules,
     roster: &'a Roster,
     scale: &'a Scale,
     totals: &'a Totals,
@@ -261,7 +261,7 @@ struct OutlookInput<'a> {
 
 impl<'a> OutlookInput<'a> {
     fn new(
-        (rules, roster, scale): (&'a Rules, &'a Roster, &'a Scale),
+        (rules, roster, scale): (&'a ContestRules, &'a Roster, &'a Scale),
         totals: &'a Totals,
         results: &'a Results,
         (units, claims): (&[UnitInput<'a>], &ClaimsByUnit),
@@ -321,7 +321,7 @@ impl<'a> OutlookInput<'a> {
             OutlookArea::Statewide => Some(&self.results.statewide),
             OutlookArea::District(id) => self.results.districts.get(id),
         };
-        let ranking = Ranking::of(self.rules, rows.map_or(&[], Vec::as_slice), &[])?;
+        let ranking = Ranking::of(self.rules, rows.map_or(&[], Vec::as_slice), &[]);
         let (top, trailing) = ranking.candidates().split_first()?;
         let leader = top.place;
         let unbounded = self.count_unbounded(&area);

@@ -18,7 +18,7 @@ use crate::finding::{Finding, FindingCode};
 use crate::id::GroupId;
 use crate::roster::County;
 use crate::rounded_sde::RoundedScore;
-use crate::rules::{Pool, Rules};
+use crate::rules::{Pool, SheetRules};
 
 /// The largest attendance that is tried as an explanation of a site's worth. The largest site of 2020 had fewer than
 /// three hundred people.
@@ -112,7 +112,7 @@ pub fn published_precinct(county: &County, row: &PublishedRow) -> Result<Reporte
 /// More likely explanations are tried first: the people counted, then an earlier attendance of the pool, then another
 /// attendance of the site.
 pub fn published_site(
-    rules: &Rules,
+    rules: &SheetRules,
     pool: &Pool,
     pool_attendees: People,
     earlier: &[People],
@@ -156,7 +156,7 @@ pub fn published_site(
 /// The delegates whose worth rounds to exactly these decimals at a site of `attendees` in a pool of `pool_size` (R9). `None`
 /// if there are none for some cell.
 fn infer_delegates(
-    rules: &Rules,
+    rules: &SheetRules,
     pool: &Pool,
     attendees: People,
     pool_size: People,

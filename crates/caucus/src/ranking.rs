@@ -10,7 +10,7 @@ use crate::line_kind::LineKind;
 use crate::national_delegates::{Apportionment, NationalDelegates, SeatsByAllocation};
 use crate::results::{ResultRow, Results};
 use crate::roster::{Roster, Unit};
-use crate::rules::{Base, Method, RequiredShare, Rules};
+use crate::rules::{Base, ContestRules, Method, RequiredShare};
 use crate::sde::Score;
 use crate::worksheet::Worksheet;
 
@@ -116,10 +116,9 @@ pub(crate) enum Measure {
 }
 
 impl Ranking {
-    /// Ranks an area's rows by their results, in which the test line is worth nothing. `None` for rules with several
-    /// contests, whose rows must not be compared.
-    pub fn of(part: &Rules, rows: &[ResultRow], withdrawn: &[GroupId]) -> Option<Self> {
-        let mut ranking = Self::of_area(part, rows, withdrawn)?;
+    /// Ranks an area's rows by their results, in which the test line is worth nothing.
+    pub fn of(part: &ContestRules, rows: &[ResultRow], withdrawn: &[GroupId]) -> Self {
+        let mut ranking = Self::of_area(part, rows, withdrawn);
         let method = part.method().for_ranking();
         if method != Method::default() {
             let threshold = method.needs();
@@ -132,19 +131,19 @@ impl Ranking {
             ranking.base_name = part.base_name();
             ranking.assign_seats();
         }
-        Some(ranking)
+        ranking
     }
 
     /// The ranking of a whole contest with its national delegates. The `doubtful_sheets` are as in
     /// [`Self::with_doubtful_sheets`].
     pub fn of_contest<'s>(
-        (part, roster): (&Rules, &Roster),
+        (part, roster): (&ContestRules, &Roster),
         results: &Results,
         withdrawn: &[GroupId],
         doubtful_sheets: impl Iterator<Item = (&'s Unit, &'s BTreeMap<GroupId, Score>, &'s Worksheet)>
         + Clone,
-    ) -> Option<Self> {
-        let mut ranking = Self::of(part, &results.statewide, withdrawn)?
+    ) -> Self {
+        let mut ranking = Self::of(part, &results.statewide, withdrawn)
             .with_doubtful_sheets(part, doubtful_sheets.clone());
         if let Some(apportionment) = Apportionment::new(part, results) {
             let mut without_doubtful = apportionment.clone();
@@ -161,7 +160,7 @@ impl Ranking {
             }
             ranking.apportionment = Some(apportionment);
         }
-        Some(ranking)
+        ranking
     }
 
     /// The national delegates. `None` without any, and while sheets that cannot be right decide them.
@@ -171,28 +170,25 @@ impl Ranking {
     }
 
     /// As [`Self::of`], for a county or a district. Seats and thresholds are not decided there, so it has none.
-    pub fn of_area(part: &Rules, rows: &[ResultRow], withdrawn: &[GroupId]) -> Option<Self> {
+    pub fn of_area(part: &ContestRules, rows: &[ResultRow], withdrawn: &[GroupId]) -> Self {
         Self::rank_by(part, rows, withdrawn, |row| row.sde.clone())
     }
 
     /// As [`Self::of_area`], by another number of the rows, such as the people of the first alignment.
     pub fn by_number(
-        part: &Rules,
+        part: &ContestRules,
         rows: &[ResultRow],
         number: impl Fn(&ResultRow) -> u64,
-    ) -> Option<Self> {
+    ) -> Self {
         Self::rank_by(part, rows, &[], |row| Score::of_number(number(row)))
     }
 
     fn rank_by(
-        part: &Rules,
+        part: &ContestRules,
         rows: &[ResultRow],
         withdrawn: &[GroupId],
         total: impl Fn(&ResultRow) -> Score,
-    ) -> Option<Self> {
-        if part.has_contests() {
-            return None;
-        }
+    ) -> Self {
         let lines = part.groups().iter().enumerate().map(|(place, group)| {
             let row = rows.iter().find(|it| it.group.as_ref() == Some(&group.id));
             Line {
@@ -227,7 +223,7 @@ impl Ranking {
             doubtful_sheet_count: 0,
         };
         ranking.assign_seats();
-        Some(ranking)
+        ranking
     }
 
     /// Takes sheets that are in the totals and cannot be right, each with its [worth](crate::unit_sdes). If the outcome
@@ -235,7 +231,7 @@ impl Ranking {
     #[must_use]
     pub fn with_doubtful_sheets<'s>(
         self,
-        part: &Rules,
+        part: &ContestRules,
         sheets: impl IntoIterator<Item = (&'s Unit, &'s BTreeMap<GroupId, Score>, &'s Worksheet)>,
     ) -> Self {
         let sheets = sheets.into_iter();

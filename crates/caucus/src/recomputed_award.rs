@@ -12,7 +12,7 @@ use crate::count::Delegates;
 use crate::delegates::{Award, TieToBreak, delegates_to_elect, settled_award};
 use crate::id::GroupId;
 use crate::roster::Unit;
-use crate::rules::Rules;
+use crate::rules::SheetRules;
 use crate::tie::TieKind;
 use crate::worksheet::Worksheet;
 
@@ -31,7 +31,7 @@ pub struct AwardByRules {
 ///
 /// If chance had to decide and the sheet does not record the result, the chair's award counts if chance could have led
 /// to it. If the whole room elects (R8), the chair's award counts if it is one delegate.
-pub fn recomputed(rules: &Rules, unit: &Unit, worksheet: &Worksheet) -> AwardByRules {
+pub fn recomputed(rules: &SheetRules, unit: &Unit, worksheet: &Worksheet) -> AwardByRules {
     let counts = &Alignments::of(rules, worksheet);
     let undecided = |undecided| AwardByRules {
         by: RecomputedAward::default(),
@@ -92,6 +92,7 @@ fn certain_part(tie: TieToBreak) -> AwardByRules {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::ElectionRules;
     use crate::count::People;
     use crate::tie::{Chance, Tie};
     use alloc::vec::Vec;
@@ -113,7 +114,8 @@ mod tests {
     }
 
     fn shown((unit, worksheet): &(Unit, Worksheet)) -> (Vec<(&'static str, u64)>, u64) {
-        let AwardByRules { by, undecided } = recomputed(&Rules::iowa_2020(), unit, worksheet);
+        let AwardByRules { by, undecided } =
+            recomputed(&ElectionRules::iowa_2020(), unit, worksheet);
         let names = ["biden", "sanders", "warren"];
         let awarded = by.iter().map(|(group, count)| {
             let name = names.iter().find(|name| **name == group.as_str());

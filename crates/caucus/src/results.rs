@@ -10,7 +10,7 @@ use crate::form::Sum;
 use crate::group_total::{GroupTotal, ROW_WIDTH, Sign, TotalsError};
 use crate::id::{CountyId, DistrictId, GroupId, PoolId};
 use crate::roster::{County, Kind, Roster, Unit};
-use crate::rules::{Pool, Rules};
+use crate::rules::{ContestRules, Pool, SheetRules};
 use crate::scale::Scale;
 use crate::sde::Score;
 use crate::standing::Standing;
@@ -32,7 +32,7 @@ pub struct ResultRow {
 
 impl ResultRow {
     /// A sum of columns of the groups.
-    pub fn of(&self, rules: &Rules, sum: &Sum) -> u64 {
+    pub fn of(&self, rules: &SheetRules, sum: &Sum) -> u64 {
         let columns = rules.form().columns().iter().zip(&self.numbers);
         let terms = columns.filter(|(column, _)| sum.columns().any(|id| id == column.id));
         terms.fold(0, |total, (_, number)| total.saturating_add(*number))
@@ -55,7 +55,7 @@ pub struct Results {
 impl Results {
     pub fn of<'s>(
         basis: Basis,
-        rules: &Rules,
+        rules: &SheetRules,
         roster: &Roster,
         sheets: impl IntoIterator<Item = (&'s Unit, &'s Worksheet, Standing)>,
     ) -> Result<Self, TotalsError> {
@@ -109,7 +109,10 @@ impl Results {
 
     /// The rows of several contests in one list for each area, with the ids of reports and without the room. An area
     /// has the rows of those contests that count one of its units.
-    pub fn of_parts<'p>(basis: Basis, parts: impl IntoIterator<Item = (&'p Rules, Self)>) -> Self {
+    pub fn of_parts<'p>(
+        basis: Basis,
+        parts: impl IntoIterator<Item = (&'p ContestRules, Self)>,
+    ) -> Self {
         let mut merged = Self {
             basis,
             statewide: Vec::new(),
@@ -148,7 +151,7 @@ impl Totals {
         &self,
         basis: Basis,
         counties: impl IntoIterator<Item = &'c County>,
-        rules: &Rules,
+        rules: &SheetRules,
         scale: &Scale,
     ) -> Result<Results, TotalsError> {
         let mut pools = BTreeMap::new();
@@ -185,7 +188,7 @@ impl Totals {
 
 impl CountyTotal {
     /// The county's rows; worth nothing if the county is not known.
-    pub fn rows(&self, county: Option<&County>, rules: &Rules) -> Vec<ResultRow> {
+    pub fn rows(&self, county: Option<&County>, rules: &SheetRules) -> Vec<ResultRow> {
         result_rows(rules, &self.groups, |_, result| {
             county.map_or_else(Score::zero, |county| county.worth_of(result))
         })
@@ -193,7 +196,7 @@ impl CountyTotal {
 }
 
 impl PrecinctsTotal {
-    pub fn rows(&self, rules: &Rules, scale: &Scale) -> Vec<ResultRow> {
+    pub fn rows(&self, rules: &SheetRules, scale: &Scale) -> Vec<ResultRow> {
         let sums: Vec<GroupTotal> = self.groups.iter().map(|(total, _)| *total).collect();
         let stride = rules.form().columns().len().div_ceil(ROW_WIDTH);
         result_rows(rules, &sums, |index, _| {
@@ -205,7 +208,7 @@ impl PrecinctsTotal {
 
 impl PoolTotal {
     /// The pool's rows (R9); worth nothing if the pool is not known or no voter came.
-    pub fn rows(&self, pool: Option<&Pool>, rules: &Rules) -> Vec<ResultRow> {
+    pub fn rows(&self, pool: Option<&Pool>, rules: &SheetRules) -> Vec<ResultRow> {
         let worth = pool.map_or(Delegates::ZERO, |pool| pool.worth);
         let stride = rules.form().columns().len().div_ceil(ROW_WIDTH);
         result_rows(rules, &self.groups, |index, _| {
@@ -221,7 +224,7 @@ impl PoolTotal {
 /// One row for every group, and one for the room if it is added up. A group that the sums do not contain has zeros.
 /// `worth` computes the worth from a group's index and its result.
 fn result_rows(
-    rules: &Rules,
+    rules: &SheetRules,
     sums: &[GroupTotal],
     sde_of: impl Fn(usize, Delegates) -> Score,
 ) -> Vec<ResultRow> {
@@ -262,7 +265,7 @@ pub fn unit_sdes(
     worksheet: &Worksheet,
     totals: &Totals,
     roster: &Roster,
-    rules: &Rules,
+    rules: &SheetRules,
 ) -> BTreeMap<GroupId, Score> {
     let attendees = rules.attendees(worksheet);
     let worth = |result| match &unit.kind {

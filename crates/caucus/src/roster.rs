@@ -10,7 +10,7 @@ use core::fmt;
 use crate::count::{Delegates, MAX_DELEGATES, parse_number};
 use crate::id::{CountyId, DistrictId, PoolId, SheetId, UnitId};
 use crate::line_reader::{LineError, Lines, field, parse_name};
-use crate::rules::{Rules, parse_district};
+use crate::rules::{ElectionRules, SheetRules, parse_district};
 use crate::sde::Score;
 
 const HEADING: &str = "precinct-tally/roster/v1";
@@ -236,7 +236,7 @@ impl Roster {
 
     /// The precincts that have the contest `part` of these rules, and their counties.
     #[must_use]
-    pub fn part(&self, rules: &Rules, part: &Rules) -> Self {
+    pub fn part(&self, rules: &ElectionRules, part: &SheetRules) -> Self {
         let Some(contest) = part.contest() else {
             return self.clone();
         };
@@ -298,7 +298,7 @@ impl Roster {
     }
 
     /// Checks that these counties and units fit the rules. The error names what does not, and what it should be.
-    pub fn check(&self, rules: &Rules) -> Result<(), String> {
+    pub fn check(&self, rules: &ElectionRules) -> Result<(), String> {
         for county in self.sections() {
             let fits = match county.worth {
                 CountyWorth::Delegates { .. } => rules.award().is_some(),
@@ -321,7 +321,7 @@ impl Roster {
     }
 
     /// The first satellite whose pool the rules do not have, if there is one.
-    pub fn unknown_pool(&self, rules: &Rules) -> Option<&Unit> {
+    pub fn unknown_pool(&self, rules: &SheetRules) -> Option<&Unit> {
         self.units().find(|unit| match &unit.kind {
             Kind::Precinct { .. } => false,
             Kind::Satellite { pool } => rules.pool(pool).is_none(),
@@ -465,7 +465,7 @@ impl Unit {
         }
     }
 
-    pub fn check(&self, rules: &Rules) -> Result<(), String> {
+    pub fn check(&self, rules: &ElectionRules) -> Result<(), String> {
         let id = &self.id;
         match &self.kind {
             Kind::Precinct { size, .. } => {
@@ -507,7 +507,7 @@ impl Unit {
     }
 }
 
-impl Rules {
+impl ElectionRules {
     /// The rules with only the contests on this unit's sheet.
     pub fn of_unit(&self, unit: &Unit) -> &Self {
         unit.sheet().and_then(|id| self.sheet(id)).unwrap_or(self)
@@ -548,7 +548,7 @@ unit sat-1111 satellite OOS Tucson, AZ - Flowing Wells Library
         let again = Roster::new(roster.sections().cloned(), roster.units().cloned()).unwrap();
         assert_eq!(again, roster);
         assert_eq!(roster.unit_count(), 3);
-        assert!(roster.unknown_pool(&Rules::iowa_2020()).is_none());
+        assert!(roster.unknown_pool(&ElectionRules::iowa_2020()).is_none());
     }
 
     #[test]
@@ -570,7 +570,7 @@ unit sat-1111 satellite OOS Tucson, AZ - Flowing Wells Library
     #[test]
     fn a_pool_that_the_rules_lack_is_named() {
         let roster = Roster::parse(&TEXT.replace("OOS", "Mars")).unwrap();
-        let unit = roster.unknown_pool(&Rules::iowa_2020()).unwrap();
+        let unit = roster.unknown_pool(&ElectionRules::iowa_2020()).unwrap();
         assert_eq!(unit.id.as_str(), "sat-1111");
     }
 

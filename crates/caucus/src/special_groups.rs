@@ -6,7 +6,7 @@ use alloc::vec::Vec;
 
 use crate::id::GroupId;
 use crate::line_kind::LineKind;
-use crate::rules::{Group, Rules};
+use crate::rules::{ContestRules, Group};
 
 const ABSTENTIONS: [&str; 4] = ["abstain", "abstencion", "abstention", "abstentions"];
 
@@ -44,7 +44,7 @@ impl GroupId {
     }
 }
 
-impl Rules {
+impl ContestRules {
     pub fn can_lead(&self, id: &GroupId) -> bool {
         id.can_lead() && self.line_kind(id) == LineKind::Candidate
     }
@@ -52,7 +52,7 @@ impl Rules {
     /// Whether this count is a question: all lines that can lead are answers, by their ids or by their names.
     pub fn is_question(&self) -> bool {
         let mut lines = self.groups().iter().filter(|it| self.can_lead(&it.id));
-        (self.award().is_none() && !self.has_contests() && lines.clone().count() > 1)
+        (self.award().is_none() && lines.clone().count() > 1)
             && self.method().seats() == 1
             && lines.all(|it| is_answer(it.id.without_number()) || is_answer(&it.name))
     }

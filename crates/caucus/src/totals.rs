@@ -16,7 +16,7 @@ use crate::count::{Delegates, People};
 use crate::group_total::{GroupTotal, ROW_WIDTH, Sign, TotalsError};
 use crate::id::{CountyId, DistrictId, PoolId};
 use crate::roster::{Kind, Roster, Unit};
-use crate::rules::Rules;
+use crate::rules::SheetRules;
 use crate::scale::{Ratio, Scale, ScaledScore};
 use crate::standing::Standing;
 use crate::worksheet::Worksheet;
@@ -115,7 +115,7 @@ impl PrecinctsTotal {
         &mut self,
         county: &CountyTotal,
         ratio: &Ratio,
-        rules: &Rules,
+        rules: &SheetRules,
     ) -> Result<(), TotalsError> {
         let units = self.units.checked_add(county.units);
         self.units = units.ok_or(TotalsError::TooLarge)?;
@@ -133,7 +133,7 @@ impl PrecinctsTotal {
 }
 
 /// The results that rank the groups, each at the index of the group's first row. All other entries are 0.
-fn results_of(rules: &Rules, rows: &[GroupTotal]) -> Vec<Delegates> {
+fn results_of(rules: &SheetRules, rows: &[GroupTotal]) -> Vec<Delegates> {
     let stride = rules.form().columns().len().div_ceil(ROW_WIDTH);
     let mut results = Vec::with_capacity(rows.len());
     for index in 0..rules.groups().len() {
@@ -150,7 +150,7 @@ impl PoolTotal {
     pub fn change(
         &mut self,
         sheet: &BasisSheet,
-        rules: &Rules,
+        rules: &SheetRules,
         sign: Sign,
     ) -> Result<(), TotalsError> {
         let groups = sheet.rows().len();
@@ -181,7 +181,7 @@ impl Totals {
     /// added up.
     pub fn of<'s>(
         basis: Basis,
-        rules: &Rules,
+        rules: &SheetRules,
         roster: &Roster,
         sheets: impl IntoIterator<Item = (&'s Unit, &'s Worksheet, Standing)>,
     ) -> Result<Self, TotalsError> {
@@ -218,7 +218,7 @@ impl Totals {
     pub fn of_areas(
         counties: BTreeMap<CountyId, CountyTotal>,
         pools: BTreeMap<PoolId, PoolTotal>,
-        (rules, roster, scale): (&Rules, &Roster, &Scale),
+        (rules, roster, scale): (&SheetRules, &Roster, &Scale),
     ) -> Result<Self, TotalsError> {
         let mut totals = Self {
             counties,
@@ -242,7 +242,7 @@ impl Totals {
         &mut self,
         unit: &Unit,
         sheet: &BasisSheet,
-        rules: &Rules,
+        rules: &SheetRules,
         roster: &Roster,
         scale: &Scale,
     ) -> Result<(), TotalsError> {
@@ -254,7 +254,7 @@ impl Totals {
         &mut self,
         unit: &Unit,
         sheet: &BasisSheet,
-        rules: &Rules,
+        rules: &SheetRules,
         roster: &Roster,
         scale: &Scale,
     ) -> Result<(), TotalsError> {
@@ -265,7 +265,7 @@ impl Totals {
         &mut self,
         unit: &Unit,
         sheet: &BasisSheet,
-        (rules, roster, scale): (&Rules, &Roster, &Scale),
+        (rules, roster, scale): (&SheetRules, &Roster, &Scale),
         sign: Sign,
     ) -> Result<(), TotalsError> {
         match &unit.kind {

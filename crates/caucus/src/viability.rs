@@ -1,7 +1,7 @@
 //! The viability threshold (R2): how many people a group needs.
 
 use crate::count::{Delegates, People};
-use crate::rules::{Rounding, Rules, Share, ViabilityRule};
+use crate::rules::{Rounding, Share, SheetRules, ViabilityRule};
 
 /// What a group needs in one unit.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, derive_more::Display)]
@@ -30,7 +30,7 @@ pub enum Viability {
 
 /// The threshold if `attendees` elect `delegates` (R2): the share of the rules, rounded as they state, and at least one
 /// person.
-pub fn threshold(rules: &Rules, delegates: Delegates, attendees: People) -> Threshold {
+pub fn threshold(rules: &SheetRules, delegates: Delegates, attendees: People) -> Threshold {
     match rules.viability(delegates) {
         ViabilityRule::WholeRoom => Threshold::WholeRoom,
         ViabilityRule::Share(share) => Threshold::AtLeast {
@@ -76,12 +76,13 @@ impl Threshold {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::ElectionRules;
     use proptest::prelude::*;
 
     fn people(delegates: u64, attendees: u64) -> Option<u64> {
         let delegates = Delegates::new(delegates).unwrap();
         let attendees = People::new(attendees).unwrap();
-        threshold(&Rules::iowa_2020(), delegates, attendees)
+        threshold(&ElectionRules::iowa_2020(), delegates, attendees)
             .people()
             .map(People::get)
     }

@@ -9,12 +9,12 @@ use crate::count::{Delegates, People};
 use crate::delegates::{Award, delegates_to_elect, settled_award};
 use crate::phrases::counted;
 use crate::roster::{Kind, Unit};
-use crate::rules::Rules;
+use crate::rules::SheetRules;
 use crate::worksheet::Worksheet;
 
 /// The whole award of a sheet, one sentence a line: who came, what a group needs, which groups reach it, how every
 /// delegate was given, and what is still open. Empty if the rules have no award.
-pub fn explain_award(rules: &Rules, unit: &Unit, worksheet: &Worksheet) -> Vec<String> {
+pub fn explain_award(rules: &SheetRules, unit: &Unit, worksheet: &Worksheet) -> Vec<String> {
     if rules.award().is_none() {
         return Vec::new();
     }

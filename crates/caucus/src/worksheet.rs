@@ -14,7 +14,7 @@ use crate::count::MAX_WRITTEN;
 use crate::form::Sum;
 use crate::id::GroupId;
 use crate::roster::Unit;
-use crate::rules::{AwardRules, Rules};
+use crate::rules::{AwardRules, ContestRules, ElectionRules, SheetRules};
 use crate::tie::{Chance, MAX_TIES, Tie, TieKind};
 
 /// A checked sheet: a chair's report for one unit, with the columns of the rules' form. `N` is the content of a cell: a
@@ -99,7 +99,7 @@ impl<N> Worksheet<N> {
     }
 
     /// The sheet of one contest, with the cells that `part` has. `None` if this sheet has no group of that contest.
-    pub fn part(&self, part: &Rules) -> Option<Self>
+    pub fn part(&self, part: &SheetRules) -> Option<Self>
     where
         N: Clone,
     {
@@ -116,7 +116,7 @@ impl<N> Worksheet<N> {
     }
 
     /// The groups of the rules for which it has no cell. The sheet must have no other groups than theirs.
-    pub fn missing_groups<'r>(&self, rules: &'r Rules) -> Vec<&'r GroupId> {
+    pub fn missing_groups<'r>(&self, rules: &'r SheetRules) -> Vec<&'r GroupId> {
         let first = rules.form().columns().first();
         // Nearly every sheet has all rows, and this runs for each report.
         if first.is_some_and(|column| self.column(column.id).len() == rules.groups().len()) {
@@ -130,7 +130,7 @@ impl<N> Worksheet<N> {
 
     /// The same sheet with an empty row for each missing group.
     #[must_use]
-    pub fn completed(self, rules: &Rules) -> Self
+    pub fn completed(self, rules: &SheetRules) -> Self
     where
         N: Default,
     {
@@ -144,7 +144,7 @@ impl<N> Worksheet<N> {
     }
 
     /// Whether it has exactly the cells of the form. With contests the rules must be those of its unit.
-    pub fn lists_cells_of(&self, rules: &Rules) -> bool {
+    pub fn lists_cells_of(&self, rules: &SheetRules) -> bool {
         if rules.has_contests() {
             return self.cells.len() == rules.cells().count()
                 && rules.cells().all(|cell| self.get(&cell).is_some());
@@ -172,7 +172,11 @@ impl Worksheet {
     }
 
     /// One column's numbers for the groups of the rules, in their order. 0 for a cell that the sheet does not list.
-    pub(crate) fn numbers(&self, column: ColumnId, rules: &Rules) -> impl Iterator<Item = u64> {
+    pub(crate) fn numbers(
+        &self,
+        column: ColumnId,
+        rules: &SheetRules,
+    ) -> impl Iterator<Item = u64> {
         // Groups and cells both ascend, so one pass is enough.
         let mut cells = self.column(column);
         rules.groups().iter().map(move |group| {
@@ -211,7 +215,7 @@ impl Worksheet {
 
 impl RawWorksheet {
     /// Checks the sheet for this unit under these rules. The error lists all problems at once.
-    pub fn check(&self, unit: &Unit, rules: &Rules) -> Result<Worksheet, Vec<Problem>> {
+    pub fn check(&self, unit: &Unit, rules: &ElectionRules) -> Result<Worksheet, Vec<Problem>> {
         let election_rules = rules;
         let rules = rules.of_unit(unit);
         let mut problems = Vec::new();
@@ -231,7 +235,8 @@ impl RawWorksheet {
         check_unknown(&self.room, rules.form().room(), "", &mut problems);
         for row in self.groups.keys() {
             let id = GroupId::parse(row).ok();
-            let has_row = |rules: &Rules| id.as_ref().and_then(|id| rules.row_name(id)).is_some();
+            let has_row =
+                |rules: &SheetRules| id.as_ref().and_then(|id| rules.row_name(id)).is_some();
             if !has_row(election_rules) {
                 problems.push(problem(row, "there is no such group"));
             } else if !has_row(rules) {
@@ -241,7 +246,7 @@ impl RawWorksheet {
         let form = rules.form();
         let empty = RawRow::new();
         let groups = rules.groups().iter().map(|it| (&it.id, form.columns()));
-        let contests = rules.parts().filter_map(Rules::contest_row);
+        let contests = rules.parts().filter_map(ContestRules::contest_row);
         let contests = contests.filter(|_| rules.has_contests());
         for (id, columns) in groups.chain(contests.map(|(row, _)| (row, rules.columns_in_row(row))))
         {
@@ -261,7 +266,7 @@ impl RawWorksheet {
         }
     }
 
-    fn check_ties(&self, rules: &Rules, problems: &mut Vec<Problem>) -> Vec<Tie> {
+    fn check_ties(&self, rules: &SheetRules, problems: &mut Vec<Problem>) -> Vec<Tie> {
         if self.ties.len() > MAX_TIES {
             problems.push(problem("ties", "at most 16 may be written"));
         }
@@ -277,7 +282,7 @@ impl RawWorksheet {
 }
 
 impl RawTie {
-    fn check(&self, rules: &Rules) -> Result<Tie, String> {
+    fn check(&self, rules: &SheetRules) -> Result<Tie, String> {
         let to_id = |text: &String| {
             let mut ids = rules.groups().iter().map(|group| &group.id);
             let id = ids.find(|id| id.as_str() == text).cloned();
@@ -340,7 +345,7 @@ mod tests {
     use crate::roster::Unit;
 
     fn raw() -> RawWorksheet {
-        let rules = Rules::iowa_2020();
+        let rules = ElectionRules::iowa_2020();
         let zero = ["first", "final", "delegates"].map(|column| (column.to_string(), 0));
         let zero = RawRow::from(zero);
         let groups = rules
@@ -357,9 +362,9 @@ mod tests {
 
     fn problems(raw: &RawWorksheet) -> Vec<String> {
         let unit = Unit::parse_line("unit P-1 precinct C 4 One").unwrap();
-        match raw.check(&unit, &Rules::iowa_2020()) {
+        match raw.check(&unit, &ElectionRules::iowa_2020()) {
             Ok(sheet) => {
-                assert!(sheet.lists_cells_of(&Rules::iowa_2020()));
+                assert!(sheet.lists_cells_of(&ElectionRules::iowa_2020()));
                 Vec::new()
             }
             Err(problems) => problems.iter().map(ToString::to_string).collect(),
@@ -408,7 +413,7 @@ mod tests {
 
     #[test]
     fn a_missing_surplus_or_misplaced_cell_is_not_the_form() {
-        let rules = Rules::iowa_2020();
+        let rules = ElectionRules::iowa_2020();
         let all: Vec<Cell> = rules.cells().collect();
         let fits = |cells: Vec<&Cell>| {
             let cells = cells.into_iter().map(|cell| (cell.clone(), 0_u64));
@@ -434,7 +439,7 @@ mod tests {
 
     #[test]
     fn one_pass_over_a_column_finds_what_a_search_finds() {
-        let rules = Rules::iowa_2020();
+        let rules = ElectionRules::iowa_2020();
         let unknown = ["a", "nobody", "zz"].map(|id| GroupId::parse(id).unwrap());
         let surplus = unknown.iter().map(|id| Cell::of(ColumnId::FIRST, id));
         let cells = rules.cells().step_by(2).chain(surplus);

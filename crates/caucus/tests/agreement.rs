@@ -6,13 +6,13 @@
     reason = "a test fails by panicking, in its helpers too"
 )]
 
-use caucus::{Alignments, Award, GroupId, People, Rules, TieKind, Unit, Worksheet, award};
+use caucus::{Alignments, Award, ElectionRules, GroupId, People, TieKind, Unit, Worksheet, award};
 
 use crate::second::{CountResult, IOWA, Numbers, in_these_words, outcome};
 
 /// Rules as a file and as the numbers that the second implementation takes.
 struct Contest {
-    rules: Rules,
+    rules: ElectionRules,
     numbers: Numbers,
 }
 
@@ -20,12 +20,12 @@ struct Contest {
 /// a half, in whether one delegate is elected by groups, and in all of these.
 fn contests() -> [Contest; 6] {
     let contest = |changes: &[(&str, &str)], numbers| {
-        let mut text = Rules::iowa_2020().to_string();
+        let mut text = ElectionRules::iowa_2020().to_string();
         for (from, to) in changes {
             assert!(text.contains(from), "{from}");
             text = text.replacen(from, to, 1);
         }
-        let rules = Rules::parse(&text).unwrap();
+        let rules = ElectionRules::parse(&text).unwrap();
         Contest { rules, numbers }
     };
     let [_, two, three, more] = IOWA.shares;

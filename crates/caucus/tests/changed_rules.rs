@@ -9,15 +9,15 @@
 use std::collections::BTreeMap;
 
 use caucus::{
-    Alignments, Award, Basis, Delegates, GroupId, People, Reported, Roster, Rules, Standing,
-    Totals, Unit, Worksheet, award, permitted, unit_sdes,
+    Alignments, Award, Basis, Delegates, ElectionRules, GroupId, People, Reported, Roster,
+    SheetRules, Standing, Totals, Unit, Worksheet, award, permitted, unit_sdes,
 };
 
 /// The rules of 2020 with one line changed.
-fn rules(from: &str, to: &str) -> Rules {
-    let text = Rules::iowa_2020().to_string();
+fn rules(from: &str, to: &str) -> ElectionRules {
+    let text = ElectionRules::iowa_2020().to_string();
     assert!(text.contains(from), "{from}");
-    Rules::parse(&text.replacen(from, to, 1)).unwrap()
+    ElectionRules::parse(&text.replacen(from, to, 1)).unwrap()
 }
 
 fn group(id: &str) -> GroupId {
@@ -44,7 +44,7 @@ fn precinct(delegates: u64) -> Unit {
     Unit::parse_line(&format!("unit P-1 precinct C {delegates} One")).unwrap()
 }
 
-fn split(rules: &Rules, delegates: u64, sheet: &Worksheet) -> BTreeMap<GroupId, u64> {
+fn split(rules: &SheetRules, delegates: u64, sheet: &Worksheet) -> BTreeMap<GroupId, u64> {
     let Award::Settled { by, .. } = award(rules, &precinct(delegates), sheet) else {
         panic!("nothing is tied here");
     };
@@ -61,7 +61,7 @@ fn counts<const N: usize>(counts: [(&str, u64); N]) -> BTreeMap<GroupId, u64> {
 #[test]
 fn the_threshold_is_the_file_s() {
     let sheet = sheet(106, &[("biden", 15), ("sanders", 50), ("warren", 41)]);
-    let strict = split(&Rules::iowa_2020(), 9, &sheet);
+    let strict = split(&ElectionRules::iowa_2020(), 9, &sheet);
     assert_eq!(strict, counts([("sanders", 5), ("warren", 4)]));
     for rules in [
         rules("viability 4 15/100", "viability 4 1/10"),
@@ -103,7 +103,7 @@ fn one_delegate_may_be_elected_by_groups() {
     let rules = rules("viability 1 whole-room", "viability 1 1/2");
     let sheet = sheet(10, &[("biden", 4), ("sanders", 6)]);
     assert_eq!(split(&rules, 1, &sheet), counts([("sanders", 1)]));
-    let room = Rules::iowa_2020();
+    let room = ElectionRules::iowa_2020();
     for (reported, either, groups) in [
         (given(&[("sanders", 1)]), true, true),
         (given(&[("biden", 1)]), true, false),

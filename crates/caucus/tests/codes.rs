@@ -11,10 +11,10 @@
 use std::fmt::Write as _;
 
 use caucus::{
-    Alignments, Chance, County, Delegates, Finding, FindingCode, GroupId, People, PublishedFigure,
-    PublishedRow, RoundedScore, Rules, SheetFingerprints, Tie, TieKind, Unit, UnitId, Worksheet,
-    changed_after_publication, differences, findings, published_pool, published_precinct,
-    published_site, silent_while_neighbours_report,
+    Alignments, Chance, County, Delegates, ElectionRules, Finding, FindingCode, GroupId, People,
+    PublishedFigure, PublishedRow, RoundedScore, SheetFingerprints, Tie, TieKind, Unit, UnitId,
+    Worksheet, changed_after_publication, differences, findings, published_pool,
+    published_precinct, published_site, silent_while_neighbours_report,
 };
 
 fn group(id: &str) -> GroupId {
@@ -30,7 +30,7 @@ type Rows<'a> = &'a [(&'a str, u64, u64, u64)];
 
 fn sheet(attendees: u64, rows: Rows<'_>) -> Worksheet {
     let of = |place: fn(&(&str, u64, u64, u64)) -> u64| {
-        let rules = Rules::iowa_2020();
+        let rules = ElectionRules::iowa_2020();
         let ids: Vec<GroupId> = rules.groups().iter().map(|one| one.id.clone()).collect();
         ids.into_iter().map(move |id| {
             let row = rows.iter().find(|row| row.0 == id.as_str());
@@ -62,7 +62,7 @@ fn judged(elect: u64, sheet: &Worksheet) -> Vec<Finding> {
     };
     findings(
         &Unit::parse_line(&line).unwrap(),
-        &Rules::iowa_2020(),
+        &ElectionRules::iowa_2020(),
         sheet,
     )
 }
@@ -73,7 +73,7 @@ fn counted(room: [u64; 3], votes: [u64; 2], may: u64) -> Vec<Finding> {
     let rules = "precinct-tally/rules/v1\ntitle Poll\nroom ballots Ballots cast\nroom early Early ballots\n\
         room rejected Rejected\ncolumn votes Votes\nresult votes\nmust votes + rejected = ballots\n\
         should early <= ballots\ngroup romney Mitt Romney\ngroup santorum Rick Santorum\n";
-    let rules = Rules::parse(rules).unwrap();
+    let rules = ElectionRules::parse(rules).unwrap();
     let sheet = Worksheet::new(rules.cells().zip(room.into_iter().chain(votes)), Vec::new());
     assert!(sheet.lists_cells_of(&rules));
     let unit = Unit::parse_line(&format!("unit P-1 precinct C {may} One")).unwrap();
@@ -82,7 +82,7 @@ fn counted(room: [u64; 3], votes: [u64; 2], may: u64) -> Vec<Finding> {
 
 /// The findings of two sheets with the same counts.
 fn beside(one: &Worksheet, other: &Worksheet) -> Vec<Finding> {
-    let rules = &Rules::iowa_2020();
+    let rules = &ElectionRules::iowa_2020();
     let one = SheetFingerprints::of(rules, one);
     let other = SheetFingerprints::of(rules, other);
     let partner = [UnitId::parse("P-2").unwrap()];
@@ -114,7 +114,7 @@ fn row(cells: &[(&str, u64, u64, &str)]) -> PublishedRow {
 
 /// A site with these figures in a pool of 1,187 people that had 1,100 before.
 fn site(cells: &[(&str, u64, u64, &str)]) -> Vec<Finding> {
-    let rules = Rules::iowa_2020();
+    let rules = ElectionRules::iowa_2020();
     let pool = rules.pools().last().unwrap();
     let site = published_site(&rules, pool, people(1187), &[people(1100)], &row(cells));
     site.finding().into_iter().collect()
@@ -130,7 +130,7 @@ const SOUND: Rows<'_> = &[("biden", 16, 16, 2), ("sanders", 24, 24, 2)];
 /// The findings of a sheet that should raise the code, and of one that narrowly should not.
 #[expect(clippy::too_many_lines, reason = "a table with a row for each code")]
 fn cases(code: FindingCode) -> [Vec<Finding>; 2] {
-    let rules = &Rules::iowa_2020();
+    let rules = &ElectionRules::iowa_2020();
     match code {
         FindingCode::Must => [46, 47].map(|santorum| counted([182, 0, 0], [135, santorum], 500)),
         FindingCode::Should => [183, 182].map(|early| counted([182, early, 0], [135, 47], 500)),
@@ -384,7 +384,7 @@ fn cases(code: FindingCode) -> [Vec<Finding>; 2] {
         }),
         FindingCode::CountyRowDiffers => [Vec::new(), Vec::new()],
         FindingCode::PoolTotalDiffers => ["4.0002", "4.0001"].map(|sde| {
-            let rules = Rules::iowa_2020();
+            let rules = ElectionRules::iowa_2020();
             let pool = rules.pools().last().unwrap();
             one(published_pool(pool, [&row(&[("biden", 9, 9, sde)])]))
         }),

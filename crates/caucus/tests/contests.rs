@@ -3,8 +3,8 @@
 use std::fmt::Write as _;
 
 use caucus::{
-    Cell, ColumnId, ContestId, Edit, EditSubject, GroupId, RawWorksheet, Roster, Rules,
-    SheetFingerprints, Telephone, Unit, Worksheet, findings,
+    Cell, ColumnId, ContestId, ContestRules, Edit, EditSubject, ElectionRules, GroupId,
+    RawWorksheet, Roster, SheetFingerprints, SheetRules, Telephone, Unit, Worksheet, findings,
 };
 
 const RULES: &str = "\
@@ -36,8 +36,8 @@ unit alder-1 precinct alder/s13 924 Northfield 1
 unit birch-1 precinct birch/s12 - Southfield
 ";
 
-fn rules() -> Rules {
-    Rules::parse(RULES).unwrap()
+fn rules() -> ElectionRules {
+    ElectionRules::parse(RULES).unwrap()
 }
 
 fn alder() -> Unit {
@@ -48,7 +48,7 @@ fn group(id: &str) -> GroupId {
     GroupId::parse(id).unwrap()
 }
 
-fn part<'r>(rules: &'r Rules, id: &str) -> &'r Rules {
+fn part<'r>(rules: &'r SheetRules, id: &str) -> &'r ContestRules {
     rules.part(ContestId::parse(id).unwrap()).unwrap()
 }
 
@@ -95,7 +95,7 @@ fn parse_refuses_wrong_contests_at_their_line() {
         ),
         ("each rejected", "each ballots", 4, "listed twice"),
     ] {
-        let error = Rules::parse(&RULES.replacen(from, to, 1)).unwrap_err();
+        let error = ElectionRules::parse(&RULES.replacen(from, to, 1)).unwrap_err();
         assert!(
             error.line == line && error.what.contains(what),
             "{to}: {error}"
@@ -116,7 +116,9 @@ fn parse_limits_contests_groups_and_the_cells_of_each_sheet() {
         for contest in (0..contests).filter(|_| has_sheets) {
             writeln!(text, "sheet s{contest:03} c{contest}").unwrap();
         }
-        Rules::parse(&text).map(drop).map_err(|error| error.what)
+        ElectionRules::parse(&text)
+            .map(drop)
+            .map_err(|error| error.what)
     };
     assert_eq!(parse(128, 4, true), Ok(()));
     assert!(parse(129, 1, true).unwrap_err().contains("at most 128"));
@@ -128,7 +130,7 @@ fn parse_limits_contests_groups_and_the_cells_of_each_sheet() {
 #[test]
 fn roster_check_needs_a_known_sheet_exactly_if_the_rules_have_sheets() {
     let check = |roster: &str, rules: &str| {
-        let rules = Rules::parse(rules).unwrap();
+        let rules = ElectionRules::parse(rules).unwrap();
         Roster::parse(roster).unwrap().check(&rules).unwrap_err()
     };
     assert!(check(&ROSTER.replace("/s13", ""), RULES).contains("names no sheet"));
@@ -262,7 +264,10 @@ fn edits_and_a_new_heading_reach_every_part_and_sheet() {
         }
     }
     let rules = rules.with_telephone(Telephone::parse("515-555-0100").unwrap());
-    assert_eq!(Rules::parse(&rules.to_string()).as_ref(), Ok(&rules));
+    assert_eq!(
+        ElectionRules::parse(&rules.to_string()).as_ref(),
+        Ok(&rules)
+    );
     let own = rules.of_unit(&alder());
     assert_eq!(own.row_name(&group("dues.yes")), Some("Dues: Yes"));
     assert_eq!(

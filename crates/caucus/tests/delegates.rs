@@ -3,9 +3,9 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use caucus::{
-    Basis, Cell, ColumnId, DelegateRounding, DelegateRule, DistrictId, GroupId, Ranking, Results,
-    Roster, Rules, Standing, Totals, UnitInput, Worksheet, lead_and_delegates_can_change, national,
-    unit_sdes, with_full_stops,
+    Basis, Cell, ColumnId, ContestRules, DelegateRounding, DelegateRule, DistrictId, ElectionRules,
+    GroupId, Ranking, Results, Roster, SheetRules, Standing, Totals, UnitInput, Worksheet,
+    lead_and_delegates_can_change, national, unit_sdes, with_full_stops,
 };
 use proptest::prelude::*;
 use proptest::test_runner::{Config, RngSeed};
@@ -13,14 +13,14 @@ use proptest::test_runner::{Config, RngSeed};
 const FORM: &str = "precinct-tally/rules/v1\ntitle Vote\ncolumn votes Votes\nresult votes\n";
 
 /// `lines` are separated by `|`.
-fn parse(lines: &str, groups: &str) -> Result<Rules, String> {
+fn parse(lines: &str, groups: &str) -> Result<ElectionRules, String> {
     let groups: BTreeSet<&str> = groups.split(' ').collect();
     let groups: Vec<String> = groups
         .iter()
         .map(|id| format!("group {id} {id}\n"))
         .collect();
     let text = format!("{FORM}{}\n{}", lines.replace('|', "\n"), groups.concat());
-    let rules = Rules::parse(&text).map_err(|it| it.to_string())?;
+    let rules = ElectionRules::parse(&text).map_err(|it| it.to_string())?;
     assert_eq!(rules.to_string(), text);
     Ok(rules)
 }
@@ -52,7 +52,7 @@ fn sheet(votes: impl IntoIterator<Item = (GroupId, u64)>) -> Worksheet {
     )
 }
 
-fn results(rules: &Rules, roster: &Roster, sheets: &[Worksheet]) -> Results {
+fn results(rules: &SheetRules, roster: &Roster, sheets: &[Worksheet]) -> Results {
     let sheets = roster
         .units()
         .zip(sheets)
@@ -86,7 +86,8 @@ fn national_gives_the_published_delegates_and_breaks_no_tie() {
         );
         assert_eq!(roster.check(&rules), Ok(()), "{case}");
         let sheets: Vec<Worksheet> = areas.iter().map(|(_, votes)| sheet(pairs(votes))).collect();
-        let delegates = national(&rules, &results(&rules, &roster, &sheets)).unwrap();
+        let delegates =
+            national(rules.first_contest(), &results(&rules, &roster, &sheets)).unwrap();
         let given = rules
             .groups()
             .iter()
@@ -199,12 +200,11 @@ fn ranking(lines: &str, votes: &[&str], withdrawn: &[GroupId]) -> Ranking {
         .collect();
     let doubted = doubted.iter().map(|(unit, worth, it)| (*unit, worth, *it));
     Ranking::of_contest(
-        (&rules, &roster),
+        (rules.first_contest(), &roster),
         &results(&rules, &roster, &sheets),
         withdrawn,
         doubted,
     )
-    .unwrap()
 }
 
 #[test]
@@ -308,7 +308,7 @@ fn most_votes_by_part_gives_each_district_to_its_first() {
     let rules = parse(lines, "ash elm").unwrap();
     let roster = roster(&[("1", 99), ("2", 99)]);
     let sheets = ["ash 30 elm 10", "ash 20 elm 21"].map(|it| sheet(pairs(it)));
-    let delegates = national(&rules, &results(&rules, &roster, &sheets)).unwrap();
+    let delegates = national(rules.first_contest(), &results(&rules, &roster, &sheets)).unwrap();
     let seats = ["ash", "elm"].map(|it| delegates.of(&GroupId::parse(it).unwrap()).get());
     assert_eq!(seats, [12, 3]);
 }
@@ -351,7 +351,7 @@ fn winners_change_with_a_delegate_and_not_with_a_withdrawal() {
 }
 
 /// Every sheet of three lines with at most so many votes.
-fn all_sheets(rules: &Rules, limit: u64) -> Vec<Worksheet> {
+fn all_sheets(rules: &SheetRules, limit: u64) -> Vec<Worksheet> {
     let numbers = (0..=limit).flat_map(|a| {
         (0..=limit - a).flat_map(move |b| (0..=limit - a - b).map(move |c| [a, b, c]))
     });
@@ -404,11 +404,11 @@ fn delegates_can_change_is_never_too_sure() {
         let fixed: Vec<Worksheet> = votes.chunks(3).map(|it| Worksheet::new(rules.cells().zip(it.to_vec()), Vec::new())).collect();
         let now = results(&rules, &roster, &fixed);
         let open = UnitInput { unit: roster.units().last().unwrap(), worksheet: None, open: None };
-        if !delegates_can_change((&rules, &roster), &now, &[open]) {
+        if !delegates_can_change((rules.first_contest(), &roster), &now, &[open]) {
             decided.set(decided.get() + 1);
             for late in all_sheets(&rules, limit) {
                 let later = results(&rules, &roster, &[fixed.clone(), vec![late]].concat());
-                prop_assert_eq!(national(&rules, &later), national(&rules, &now));
+                prop_assert_eq!(national(rules.first_contest(), &later), national(rules.first_contest(), &now));
             }
         }
     });
@@ -420,11 +420,11 @@ fn delegates_can_change_is_never_too_sure() {
 }
 
 fn delegates_can_change(
-    contest: (&Rules, &Roster),
+    contest: (&ContestRules, &Roster),
     results: &Results,
     units: &[UnitInput<'_>],
 ) -> bool {
-    let ranking = Ranking::of(contest.0, &results.statewide, &[]).unwrap();
+    let ranking = Ranking::of(contest.0, &results.statewide, &[]);
     let answer =
         lead_and_delegates_can_change(contest, (&ranking, results), units, &BTreeMap::new());
     answer.unwrap().1
@@ -440,7 +440,11 @@ fn delegates_can_change_ignores_a_line_without_votes_that_cannot_win_one() {
         worksheet: None,
         open: None,
     };
-    assert!(!delegates_can_change((&rules, &roster), &now, &[open]));
+    assert!(!delegates_can_change(
+        (rules.first_contest(), &roster),
+        &now,
+        &[open]
+    ));
 }
 
 #[test]

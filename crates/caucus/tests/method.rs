@@ -1,7 +1,7 @@
 //! Seats, marks, thresholds and split contests. The pages and the second verifier are tested with the same `methods.json`.
 
 use caucus::{
-    Basis, ContestId, Decision, OpenReason, Outlook, Ranking, Results, Roster, Rules, Seat,
+    Basis, ContestId, Decision, ElectionRules, OpenReason, Outlook, Ranking, Results, Roster, Seat,
     Standing, Unit, UnitInput, Worksheet, findings, outlook,
 };
 use serde_json::Value;
@@ -21,7 +21,7 @@ fn text(method: &str, is_split: bool) -> String {
 fn parse_keeps_the_text_of_a_method_and_refuses_others() {
     for method in cases()["valid"].as_array().unwrap() {
         let text = text(method.as_str().unwrap(), false);
-        let rules = Rules::parse(&text).unwrap();
+        let rules = ElectionRules::parse(&text).unwrap();
         assert_eq!(
             rules.with_safeguards().without_safeguards().to_string(),
             text
@@ -29,17 +29,17 @@ fn parse_keeps_the_text_of_a_method_and_refuses_others() {
     }
     for method in cases()["invalid"].as_array().unwrap() {
         assert!(
-            Rules::parse(&text(method.as_str().unwrap(), false)).is_err(),
+            ElectionRules::parse(&text(method.as_str().unwrap(), false)).is_err(),
             "{method}"
         );
     }
-    assert!(Rules::parse(&text("needs at-least 1/2 of ballots\n", true)).is_err());
+    assert!(ElectionRules::parse(&text("needs at-least 1/2 of ballots\n", true)).is_err());
 }
 
 #[test]
 fn rules_of_a_unit_keep_their_brackets() {
     let text = text("seats 2\n", true);
-    let rules = Rules::parse(&text)
+    let rules = ElectionRules::parse(&text)
         .unwrap()
         .with_safeguards()
         .without_safeguards();
@@ -54,7 +54,7 @@ fn rules_of_a_unit_keep_their_brackets() {
 fn findings_compare_the_ballots_behind_the_votes() {
     let unit = Unit::parse_line("unit mill precinct alder/mill 120 Mill").unwrap();
     for case in cases()["sheets"].as_array().unwrap() {
-        let rules = Rules::parse(&text(
+        let rules = ElectionRules::parse(&text(
             case["method"].as_str().unwrap(),
             case["split"] == true,
         ))
@@ -77,7 +77,7 @@ fn findings_compare_the_ballots_behind_the_votes() {
         }
         let board = rules.part(ContestId::parse("board").unwrap()).unwrap();
         assert_eq!(
-            findings(&unit, board, &sheet.part(board).unwrap()).len(),
+            caucus::contest_findings(&unit, board, &sheet.part(board).unwrap()).len(),
             found.len()
         );
     }
@@ -88,7 +88,7 @@ fn findings_add_the_ballots_of_contests_in_one_pair_of_brackets() {
     let unit = Unit::parse_line("unit mill precinct alder/mill 120 Mill").unwrap();
     let with = |sheet: &Value| text("", false).replace("board mayor", sheet.as_str().unwrap());
     for case in cases()["districts"].as_array().unwrap() {
-        let rules = Rules::parse(&with(&case["sheet"])).unwrap();
+        let rules = ElectionRules::parse(&with(&case["sheet"])).unwrap();
         assert_eq!(rules.to_string(), with(&case["sheet"]));
         let [board, mayor] = [0, 1].map(|at| case["votes"][at].as_u64().unwrap());
         let sheet = Worksheet::new(
@@ -99,13 +99,13 @@ fn findings_add_the_ballots_of_contests_in_one_pair_of_brackets() {
         assert_eq!(found.map(|it| it.figures).collect::<Value>(), case["says"]);
     }
     for sheet in cases()["unclosed"].as_array().unwrap() {
-        assert!(Rules::parse(&with(sheet)).is_err(), "{sheet}");
+        assert!(ElectionRules::parse(&with(sheet)).is_err(), "{sheet}");
     }
 }
 
 /// One contest with a precinct that has reported, and a second one of `voters`.
 struct Poll {
-    rules: Rules,
+    rules: ElectionRules,
     roster: Roster,
 }
 
@@ -117,7 +117,7 @@ impl Poll {
             "precinct-tally/roster/v1\ncounty alder - - - Alder\nunit a precinct alder - A\nunit b precinct alder {voters} B\n"
         );
         Self {
-            rules: Rules::parse(&format!("{form}{method}{groups}")).unwrap(),
+            rules: ElectionRules::parse(&format!("{form}{method}{groups}")).unwrap(),
             roster: Roster::parse(&roster).unwrap(),
         }
     }
@@ -137,7 +137,7 @@ impl Poll {
             .zip(&sheets)
             .map(|(unit, it)| (unit, it, Standing::ReportedOnce));
         let results = Results::of(Basis::Reported, &self.rules, &self.roster, sheets).unwrap();
-        Ranking::of(&self.rules, &results.statewide, &[]).unwrap()
+        Ranking::of(self.rules.first_contest(), &results.statewide, &[])
     }
 
     /// The second precinct is under review, or missing if it has no numbers.
@@ -149,7 +149,7 @@ impl Poll {
             open: [None, Some(OpenReason::UnderReview)][at],
         });
         outlook(
-            &self.rules,
+            self.rules.first_contest(),
             &self.roster,
             units,
             &std::collections::BTreeMap::new(),

@@ -3,8 +3,8 @@
 use std::collections::BTreeSet;
 
 use caucus::{
-    Basis, Decision, GroupId, OpenReason, Ranking, Results, Roster, Rules, Standing, UnitInput,
-    Winners, Worksheet, outlook, with_full_stops,
+    Basis, ContestRules, Decision, ElectionRules, GroupId, OpenReason, Ranking, Results, Roster,
+    SheetRules, Standing, UnitInput, Winners, Worksheet, outlook, with_full_stops,
 };
 use proptest::prelude::*;
 use proptest::test_runner::{Config, RngSeed};
@@ -42,12 +42,12 @@ const KINDS: [(&str, &str); 14] = [
 /// Ballots, blank ballots, and the votes of each line.
 type Numbers = Vec<u64>;
 
-fn rules(method: &str, lines: &str) -> Rules {
+fn rules(method: &str, lines: &str) -> ElectionRules {
     let groups: Vec<String> = lines
         .split(' ')
         .map(|id| format!("group {id} {id}\n"))
         .collect();
-    Rules::parse(&format!("{FORM}{method}{}", groups.concat())).unwrap()
+    ElectionRules::parse(&format!("{FORM}{method}{}", groups.concat())).unwrap()
 }
 
 /// A large precinct, and two small ones with so many voters.
@@ -60,11 +60,11 @@ fn roster([one, two]: [u64; 2]) -> Roster {
     .unwrap()
 }
 
-fn sheet(rules: &Rules, numbers: &[u64]) -> Worksheet {
+fn sheet(rules: &SheetRules, numbers: &[u64]) -> Worksheet {
     Worksheet::new(rules.cells().zip(numbers.iter().copied()), Vec::new())
 }
 
-fn ranking(rules: &Rules, numbers: &[u64], withdrawn: &[GroupId]) -> Ranking {
+fn ranking(rules: &ContestRules, numbers: &[u64], withdrawn: &[GroupId]) -> Ranking {
     let roster = roster([1, 1]);
     let sheet = sheet(rules, numbers);
     let sheets = roster
@@ -72,7 +72,7 @@ fn ranking(rules: &Rules, numbers: &[u64], withdrawn: &[GroupId]) -> Ranking {
         .take(1)
         .map(|it| (it, &sheet, Standing::ReportedOnce));
     let results = Results::of(Basis::Reported, rules, &roster, sheets).unwrap();
-    Ranking::of(rules, &results.statewide, withdrawn).unwrap()
+    Ranking::of(rules, &results.statewide, withdrawn)
 }
 
 fn plus(one: &[u64], other: &[u64]) -> Numbers {
@@ -83,7 +83,7 @@ fn plus(one: &[u64], other: &[u64]) -> Numbers {
 }
 
 /// Every way to fill in one ballot. Only write-ins can get two marks.
-fn ballots(rules: &Rules) -> Vec<Numbers> {
+fn ballots(rules: &ContestRules) -> Vec<Numbers> {
     let lines = rules.groups().len();
     let ballot = |marked: &[usize]| {
         let votes = (0..lines).map(|line| marked.iter().filter(|it| **it == line).map(|_| 1).sum());
@@ -106,7 +106,7 @@ fn ballots(rules: &Rules) -> Vec<Numbers> {
 }
 
 /// The sums that at most so many more ballots can give.
-fn completions(rules: &Rules, fixed: Numbers, voters: u64) -> BTreeSet<Numbers> {
+fn completions(rules: &ContestRules, fixed: Numbers, voters: u64) -> BTreeSet<Numbers> {
     (0..voters).fold(BTreeSet::from([fixed]), |sums, _| {
         let more = ballots(rules)
             .into_iter()
@@ -127,7 +127,7 @@ proptest! {
         voters in [0..3_u64, 0..2],
     ) {
         let rules = rules(KINDS[kind].0, KINDS[kind].1);
-        let (ballots, roster) = (ballots(&rules), roster(voters));
+        let (ballots, roster) = (ballots(rules.first_contest()), roster(voters));
         let zero = vec![0; ballots[0].len()];
         let cast = ballots.iter().zip(&weights).flat_map(|(it, weight)| (0..weight.pow(3) / 3).map(move |_| it));
         let fixed = cast.fold(zero.clone(), |sum, it| plus(&sum, it));
@@ -140,15 +140,15 @@ proptest! {
             worksheet: sheet.as_ref(),
             open,
         });
-        let outlook = outlook(&rules, &roster, units, &std::collections::BTreeMap::new()).unwrap().remove(0);
-        let outcomes = completions(&rules, fixed.clone(), voters[0] + voters[1]).into_iter();
-        let now = ranking(&rules, &plus(&fixed, &open), &[]).winners();
-        let can_change = voters[0] == 0 || outcomes.into_iter().any(|it| ranking(&rules, &it, &[]).winners() != now);
+        let outlook = outlook(rules.first_contest(), &roster, units, &std::collections::BTreeMap::new()).unwrap().remove(0);
+        let outcomes = completions(rules.first_contest(), fixed.clone(), voters[0] + voters[1]).into_iter();
+        let now = ranking(rules.first_contest(), &plus(&fixed, &open), &[]).winners();
+        let can_change = voters[0] == 0 || outcomes.into_iter().any(|it| ranking(rules.first_contest(), &it, &[]).winners() != now);
         prop_assert!(outlook.can_change || !can_change, "{fixed:?} {open:?}");
         prop_assert!(outlook.outcome_decision() != Decision::Decided || !can_change);
         prop_assert!(!outlook.questions.is_empty() || !can_change);
         // With one seat and no threshold it is not too careful either, unless write-ins are ahead.
-        if rules.method().is_plain() && !now.write_ins_could_win {
+        if rules.first_contest().method().is_plain() && !now.write_ins_could_win {
             prop_assert_eq!(outlook.can_change, can_change);
         }
     }
@@ -159,7 +159,7 @@ proptest! {
         let method = if seats > 1 { format!("seats {seats}\n") } else { String::new() };
         let rules = rules(&method, "ash elm fir write-ins");
         let numbers = [&[99, 0], &votes[..], &[written.iter().sum()]].concat();
-        let Winners { elected, .. } = ranking(&rules, &numbers, &[]).winners();
+        let Winners { elected, .. } = ranking(rules.first_contest(), &numbers, &[]).winners();
         for (group, own) in rules.groups().iter().zip(votes).filter(|(it, _)| elected.contains(&it.id)) {
             let level = votes.iter().chain(&written).filter(|it| **it >= own).count();
             prop_assert!(own > 0 && level <= seats, "{group:?}");
@@ -299,7 +299,11 @@ fn final_words_elect_nobody_where_the_party_must_settle() {
         let rules = rules(method, lines);
         let withdrawn = Vec::from_iter(GroupId::parse(withdrawn).ok());
         assert!(rules.to_string().contains(method));
-        let ranking = ranking(&rules, &[&[9999, 0], votes].concat(), &withdrawn);
+        let ranking = ranking(
+            rules.first_contest(),
+            &[&[9999, 0], votes].concat(),
+            &withdrawn,
+        );
         assert_eq!(with_full_stops(ranking.final_sentences()), words);
     }
 }
@@ -310,12 +314,14 @@ fn words_before_a_certification_name_a_partial_count_and_a_seat_that_a_correctio
     let votes = &[9999, 0, 9, 5, 3];
     let partial = rules("seats 2\npartial\n", race);
     assert_eq!(
-        with_full_stops(ranking(&partial, votes, &[]).interim_sentences()),
+        with_full_stops(ranking(partial.first_contest(), votes, &[]).interim_sentences()),
         "Most votes in this count: ash and elm. This count does not decide the contest."
     );
     let whole = rules("seats 2\n", race);
     let withdrawn = [GroupId::parse("elm").unwrap()];
-    let words = with_full_stops(ranking(&whole, votes, &withdrawn).correction_sentences(&[]));
+    let words = with_full_stops(
+        ranking(whole.first_contest(), votes, &withdrawn).correction_sentences(&[]),
+    );
     assert!(
         words.ends_with("The party must settle who is elected instead."),
         "{words}"

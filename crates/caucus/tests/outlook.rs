@@ -7,9 +7,9 @@
 )]
 
 use caucus::{
-    Alignments, Award, Basis, Cell, ColumnId, County, Decision, Delegates, GroupId, Kind,
-    OpenReason, Outlook, OutlookArea, People, Reported, Results, Roster, Rules, Score, Standing,
-    TieKind, Unit, UnitInput, Worksheet, award, delegates_to_elect, outlook,
+    Alignments, Award, Basis, Cell, ColumnId, County, Decision, Delegates, ElectionRules, GroupId,
+    Kind, OpenReason, Outlook, OutlookArea, People, Reported, Results, Roster, Score, SheetRules,
+    Standing, TieKind, Unit, UnitInput, Worksheet, award, delegates_to_elect, outlook,
 };
 use proptest::prelude::*;
 
@@ -22,12 +22,12 @@ struct UnitCase {
     dispute: Option<OpenReason>,
 }
 
-fn groups(rules: &Rules) -> Vec<GroupId> {
+fn groups(rules: &SheetRules) -> Vec<GroupId> {
     let groups = rules.groups().iter();
     groups.map(|group| group.id.clone()).take(3).collect()
 }
 
-fn sheet(rules: &Rules, room: u64, sizes: &[u64], given: &[u64]) -> Worksheet {
+fn sheet(rules: &SheetRules, room: u64, sizes: &[u64], given: &[u64]) -> Worksheet {
     let ids = groups(rules);
     let people = |count: &u64| People::new(*count).unwrap();
     let cells = |counts: &[u64]| {
@@ -69,7 +69,7 @@ fn states(told: &[UnitCase]) -> impl Iterator<Item = UnitInput<'_>> {
     })
 }
 
-fn results(rules: &Rules, told: &[UnitCase]) -> Results {
+fn results(rules: &SheetRules, told: &[UnitCase]) -> Results {
     let sheets = told
         .iter()
         .filter_map(|one| Some((&one.unit, one.sheet.as_ref()?, one.standing)));
@@ -95,7 +95,7 @@ fn night() -> impl Strategy<Value = Vec<UnitCase>> {
         0_u8..20,
     );
     prop::collection::vec(one, 1..12).prop_map(|units| {
-        let rules = Rules::iowa_2020();
+        let rules = ElectionRules::iowa_2020();
         let told = units.into_iter().enumerate();
         told.map(|(place, (place_of, elect, room, sizes, given, state))| {
             let line = match place_of {
@@ -138,7 +138,7 @@ fn night() -> impl Strategy<Value = Vec<UnitCase>> {
     })
 }
 
-fn reported(rules: &Rules, given: impl Fn(&GroupId) -> u64) -> Reported {
+fn reported(rules: &SheetRules, given: impl Fn(&GroupId) -> u64) -> Reported {
     let groups = groups(rules).into_iter();
     groups
         .map(|group| {
@@ -149,7 +149,11 @@ fn reported(rules: &Rules, given: impl Fn(&GroupId) -> u64) -> Reported {
 }
 
 /// An answer to every open question, made from a stream of numbers.
-fn answered(rules: &Rules, told: &[UnitCase], mut below: impl FnMut(u64) -> u64) -> Vec<UnitCase> {
+fn answered(
+    rules: &SheetRules,
+    told: &[UnitCase],
+    mut below: impl FnMut(u64) -> u64,
+) -> Vec<UnitCase> {
     let ids = groups(rules);
     let mut answers = told.to_vec();
     for (one, answer) in told.iter().zip(&mut answers) {
@@ -215,8 +219,8 @@ proptest! {
     /// its leader.
     #[test]
     fn no_answer_overturns_what_is_decided(told in night(), seed in any::<u64>()) {
-        let rules = Rules::iowa_2020();
-        let outlooks = outlook(&rules, &roster(&told), states(&told), &std::collections::BTreeMap::new()).unwrap();
+        let rules = ElectionRules::iowa_2020();
+        let outlooks = outlook(rules.first_contest(), &roster(&told), states(&told), &std::collections::BTreeMap::new()).unwrap();
         let mut state = seed;
         for _ in 0..8 {
             let answers = answered(&rules, &told, |limit| {
@@ -241,8 +245,8 @@ proptest! {
     /// The sizes are the sums over the questions, with each pool counted once.
     #[test]
     fn a_question_is_counted_once(told in night()) {
-        let rules = Rules::iowa_2020();
-        for one in outlook(&rules, &roster(&told), states(&told), &std::collections::BTreeMap::new()).unwrap() {
+        let rules = ElectionRules::iowa_2020();
+        for one in outlook(rules.first_contest(), &roster(&told), states(&told), &std::collections::BTreeMap::new()).unwrap() {
             let mut pools = std::collections::BTreeSet::new();
             let counted = one.questions.iter().filter(|question| {
                 question.pool.as_ref().is_none_or(|pool| pools.insert(pool.clone()))
@@ -255,7 +259,7 @@ proptest! {
 }
 
 fn told(line: &str, given: Option<[u64; 3]>, standing: Standing) -> UnitCase {
-    let rules = Rules::iowa_2020();
+    let rules = ElectionRules::iowa_2020();
     UnitCase {
         unit: Unit::parse_line(line).unwrap(),
         sheet: given.map(|given| sheet(&rules, 20, &[20, 0, 0], &given)),
@@ -265,9 +269,9 @@ fn told(line: &str, given: Option<[u64; 3]>, standing: Standing) -> UnitCase {
 }
 
 fn statewide(told: &[UnitCase]) -> Outlook {
-    let rules = Rules::iowa_2020();
+    let rules = ElectionRules::iowa_2020();
     outlook(
-        &rules,
+        rules.first_contest(),
         &roster(told),
         states(told),
         &std::collections::BTreeMap::new(),
@@ -295,8 +299,8 @@ fn a_margin_is_decided_only_above_what_is_open() {
         ];
         let four = |group: &GroupId| if group.as_str() == "bennet" { 4 } else { 0 };
         let gives = [
-            reported(&Rules::iowa_2020(), four),
-            reported(&Rules::iowa_2020(), |_| 0),
+            reported(&ElectionRules::iowa_2020(), four),
+            reported(&ElectionRules::iowa_2020(), |_| 0),
         ];
         for (told, gives) in night.iter_mut().zip(&gives) {
             told.sheet = told.sheet.take().map(|sheet| reporting(sheet, gives));
@@ -336,7 +340,7 @@ fn outlook_does_not_call_a_reversible_lead_decided() {
 
 #[test]
 fn a_dispute_that_lowers_either_of_two_tied_groups_can_end_the_tie() {
-    let rules = Rules::iowa_2020();
+    let rules = ElectionRules::iowa_2020();
     let sheet_with = |given: [u64; 3]| sheet(&rules, 20, &[10, 10, 0], &given);
     let night = [UnitCase {
         sheet: Some(sheet_with([2, 2, 0])),
@@ -350,7 +354,13 @@ fn a_dispute_that_lowers_either_of_two_tied_groups_can_end_the_tie() {
             is_complete: true,
         };
         let claims = [(night[0].unit.id.clone(), claims)].into();
-        let outlooks = outlook(&rules, &roster(&night), states(&night), &claims).unwrap();
+        let outlooks = outlook(
+            rules.first_contest(),
+            &roster(&night),
+            states(&night),
+            &claims,
+        )
+        .unwrap();
         assert_eq!(outlooks[0].can_change, can_change, "{lowest:?}");
     }
 }

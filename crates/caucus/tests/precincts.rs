@@ -26,12 +26,12 @@ use std::fmt::Write as _;
 use std::path::Path;
 
 use caucus::{
-    Award, Chance, GroupId, RawRow, RawTie, RawWorksheet, Rules, Threshold, TieKind, Unit, award,
-    explain_award, findings,
+    Award, Chance, ElectionRules, GroupId, RawRow, RawTie, RawWorksheet, Threshold, TieKind, Unit,
+    award, explain_award, findings,
 };
 
 /// Reads a file's sheet, and returns the file's text with the results that the rules give now.
-fn answered(text: &str, rules: &Rules) -> String {
+fn answered(text: &str, rules: &ElectionRules) -> String {
     let mut unit = None;
     let mut raw = RawWorksheet {
         unit: "P-1".to_owned(),
@@ -115,7 +115,7 @@ fn shown(award: &Award) -> String {
 #[test]
 fn every_sheet_gets_the_award_and_the_findings_it_expects() {
     let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/precincts");
-    let rules = Rules::iowa_2020();
+    let rules = ElectionRules::iowa_2020();
     let mut sheets = BTreeMap::new();
     for entry in std::fs::read_dir(folder).unwrap() {
         let path = entry.unwrap().path();

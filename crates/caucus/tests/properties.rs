@@ -9,9 +9,9 @@
 use std::collections::BTreeMap;
 
 use caucus::{
-    Alignments, Award, Basis, Chance, Delegates, FinalAlignment, FirstAlignment, GroupId, Kind,
-    People, PoolId, Reported, Roster, Rules, Scale, Standing, Tie, Totals, Unit, UnitId, Worksheet,
-    award, delegates_to_elect, findings, permitted, recomputed, unit_sdes,
+    Alignments, Award, Basis, Chance, Delegates, ElectionRules, FinalAlignment, FirstAlignment,
+    GroupId, Kind, People, PoolId, Reported, Roster, Scale, SheetRules, Standing, Tie, Totals,
+    Unit, UnitId, Worksheet, award, delegates_to_elect, findings, permitted, recomputed, unit_sdes,
 };
 use proptest::prelude::*;
 
@@ -35,7 +35,7 @@ fn unit(elect: u64) -> Unit {
 }
 
 /// A sheet of these group sizes at both alignments; groups beyond the list have zeros.
-fn sheet(rules: &Rules, attendees: u64, sizes: &[u64], given: &[u64]) -> Worksheet {
+fn sheet(rules: &SheetRules, attendees: u64, sizes: &[u64], given: &[u64]) -> Worksheet {
     let ids = || rules.groups().iter().map(|group| group.id.clone());
     let column = |cells: &[u64]| {
         let cells = cells.iter().copied().chain(std::iter::repeat(0));
@@ -58,7 +58,7 @@ fn sheet(rules: &Rules, attendees: u64, sizes: &[u64], given: &[u64]) -> Workshe
 
 /// Settles every game of chance for the first group of the tie, until the award is complete.
 fn played(
-    rules: &Rules,
+    rules: &SheetRules,
     unit: &Unit,
     sheet: &mut Worksheet,
 ) -> Option<BTreeMap<GroupId, Delegates>> {
@@ -92,7 +92,7 @@ proptest! {
     /// one, unless there are too many groups, and no other group has any.
     #[test]
     fn delegates_all_awarded((elect, room, sizes) in rooms()) {
-        let rules = Rules::iowa_2020();
+        let rules = ElectionRules::iowa_2020();
         let unit = unit(elect);
         let mut sheet = sheet(&rules, room, &sizes, &[]);
         let elect = delegates_to_elect(&rules, &unit, rules.attendees(&sheet));
@@ -111,7 +111,7 @@ proptest! {
     /// Every award of the rules is permitted. The same award with one more delegate for each of its groups is not.
     #[test]
     fn award_of_the_rules_is_permitted((elect, room, sizes) in rooms()) {
-        let rules = Rules::iowa_2020();
+        let rules = ElectionRules::iowa_2020();
         let unit = unit(elect);
         let mut sheet = sheet(&rules, room, &sizes, &[]);
         let Some(by) = played(&rules, &unit, &mut sheet) else { return Ok(()) };
@@ -135,7 +135,7 @@ proptest! {
         (elect, room, sizes) in rooms(),
         given in proptest::collection::vec(0_u64..3, 12),
     ) {
-        let rules = Rules::iowa_2020();
+        let rules = ElectionRules::iowa_2020();
         let unit = unit(elect);
         let mut sheet = sheet(&rules, room, &sizes, &given);
         let elect = delegates_to_elect(&rules, &unit, rules.attendees(&sheet));
@@ -153,7 +153,7 @@ proptest! {
     /// implementation.
     #[test]
     fn order_of_groups_irrelevant((elect, room, mut sizes) in rooms(), turn in 0_usize..12) {
-        let rules = Rules::iowa_2020();
+        let rules = ElectionRules::iowa_2020();
         let unit = unit(elect);
         sizes.resize(12, 0);
         let mut turned = sizes.clone();
@@ -181,10 +181,10 @@ proptest! {
     /// Sheets may be added in any order.
     #[test]
     fn totals_order_irrelevant(sheets in sheets(), seed in any::<u64>()) {
-        let rules = Rules::iowa_2020();
+        let rules = ElectionRules::iowa_2020();
         let forward = added(&rules, sheets.iter());
         let mut shuffled: Vec<_> = sheets.iter().collect();
-        shuffled.sort_by_key(|(_, sheet)| seed.rotate_left(7).wrapping_mul(Rules::iowa_2020().attendees(sheet).get() | 1));
+        shuffled.sort_by_key(|(_, sheet)| seed.rotate_left(7).wrapping_mul(ElectionRules::iowa_2020().attendees(sheet).get() | 1));
         prop_assert_eq!(&forward, &added(&rules, shuffled.into_iter()));
         prop_assert_eq!(&forward, &added(&rules, sheets.iter().rev()));
         // Adding up counties first gives the same totals as adding up the sheets.
@@ -196,7 +196,7 @@ proptest! {
     /// Adding a sheet and subtracting it again restores the totals, to the last row.
     #[test]
     fn adding_then_removing_leaves_nothing(sheets in sheets(), which in any::<prop::sample::Index>()) {
-        let rules = Rules::iowa_2020();
+        let rules = ElectionRules::iowa_2020();
         let roster = roster(&sheets);
         let (unit, sheet) = which.get(&sheets);
         let mut without = sheets.clone();
@@ -213,7 +213,7 @@ proptest! {
     /// The statewide row is the sum of every unit's worth. That of a satellite depends on its whole pool.
     #[test]
     fn statewide_is_the_sum_of_the_units(sheets in sheets()) {
-        let rules = Rules::iowa_2020();
+        let rules = ElectionRules::iowa_2020();
         let roster = roster(&sheets);
         let totals = added(&rules, sheets.iter());
         let scale = Scale::of(roster.sections());
@@ -272,8 +272,8 @@ proptest! {
     fn parsed_files_are_written_back_unchanged(
         edits in proptest::collection::vec((any::<prop::sample::Index>(), any::<u8>(), b' '..=b'~'), 0..4),
     ) {
-        let rules = damaged(&Rules::iowa_2020().to_string(), &edits);
-        if let Ok(read) = Rules::parse(&rules) {
+        let rules = damaged(&ElectionRules::iowa_2020().to_string(), &edits);
+        if let Ok(read) = ElectionRules::parse(&rules) {
             prop_assert_eq!(read.to_string(), rules);
         }
         let roster = damaged(ROSTER, &edits);
@@ -309,7 +309,7 @@ fn sheets() -> impl Strategy<Value = Vec<(Unit, Worksheet)>> {
         proptest::collection::vec(0_u64..4, 12),
     );
     proptest::collection::vec(one, 1..20).prop_map(|rooms| {
-        let rules = Rules::iowa_2020();
+        let rules = ElectionRules::iowa_2020();
         let sheets = rooms
             .into_iter()
             .enumerate()
@@ -335,7 +335,7 @@ fn roster(sheets: &[(Unit, Worksheet)]) -> Roster {
     Roster::new(counties, sheets.iter().map(|(unit, _)| unit.clone())).unwrap()
 }
 
-fn added<'a>(rules: &Rules, sheets: impl Iterator<Item = &'a (Unit, Worksheet)>) -> Totals {
+fn added<'a>(rules: &SheetRules, sheets: impl Iterator<Item = &'a (Unit, Worksheet)>) -> Totals {
     let sheets: Vec<_> = sheets.cloned().collect();
     let roster = roster(&sheets);
     let mut totals = Totals::default();
@@ -345,7 +345,13 @@ fn added<'a>(rules: &Rules, sheets: impl Iterator<Item = &'a (Unit, Worksheet)>)
     totals
 }
 
-fn put_in(totals: &mut Totals, rules: &Rules, roster: &Roster, unit: &Unit, sheet: &Worksheet) {
+fn put_in(
+    totals: &mut Totals,
+    rules: &SheetRules,
+    roster: &Roster,
+    unit: &Unit,
+    sheet: &Worksheet,
+) {
     let sheet = Basis::Reported.sheet(rules, unit, sheet, Standing::ReportedOnce);
     let scale = Scale::of(roster.sections());
     totals
@@ -353,7 +359,13 @@ fn put_in(totals: &mut Totals, rules: &Rules, roster: &Roster, unit: &Unit, shee
         .unwrap();
 }
 
-fn take_away(totals: &mut Totals, rules: &Rules, roster: &Roster, unit: &Unit, sheet: &Worksheet) {
+fn take_away(
+    totals: &mut Totals,
+    rules: &SheetRules,
+    roster: &Roster,
+    unit: &Unit,
+    sheet: &Worksheet,
+) {
     let sheet = Basis::Reported.sheet(rules, unit, sheet, Standing::ReportedOnce);
     let scale = Scale::of(roster.sections());
     totals
@@ -364,7 +376,7 @@ fn take_away(totals: &mut Totals, rules: &Rules, roster: &Roster, unit: &Unit, s
 /// One corrected satellite changes the worth of every site of its pool, and of no other pool.
 #[test]
 fn a_corrected_satellite_moves_its_whole_pool() {
-    let rules = Rules::iowa_2020();
+    let rules = ElectionRules::iowa_2020();
     let site = |name: &str, pool: &str| Unit {
         id: UnitId::parse(name).unwrap(),
         kind: Kind::Satellite {

@@ -6,8 +6,8 @@
 )]
 
 use caucus::{
-    County, FindingCode, GroupId, People, PublishedFigure, PublishedRow, PublishedSite,
-    RoundedScore, Rules, changed_after_publication, published_empty, published_pool,
+    County, ElectionRules, FindingCode, GroupId, People, PublishedFigure, PublishedRow,
+    PublishedSite, RoundedScore, changed_after_publication, published_empty, published_pool,
     published_precinct, published_site,
 };
 
@@ -77,7 +77,7 @@ fn a_precinct_s_worth_is_a_whole_number_of_delegates() {
 /// A site of 16 in a pool of 1,187 worth 4 elects four, each worth 4*16/(1187*4) = 0.0135.
 #[test]
 fn a_site_s_worth_follows_from_its_head_count_and_its_pool_s() {
-    let rules = Rules::iowa_2020();
+    let rules = ElectionRules::iowa_2020();
     let pool = rules.pools().last().unwrap();
     let site = |cells: &[(&str, u64, u64, &str)]| {
         published_site(&rules, pool, people(1187), &[people(1100)], &row(cells))
@@ -113,7 +113,7 @@ fn a_site_s_worth_follows_from_its_head_count_and_its_pool_s() {
 
 #[test]
 fn a_pool_s_sites_add_up_to_what_it_is_worth() {
-    let rules = Rules::iowa_2020();
+    let rules = ElectionRules::iowa_2020();
     let pool = rules.pools().last().unwrap();
     let sites = |sde| {
         [

@@ -4,8 +4,8 @@ use std::collections::BTreeMap;
 use std::fmt::Write as _;
 
 use caucus::{
-    Basis, ContestId, Delegates, GroupId, Ranking, ResultRow, Results, Roster, Rules, Score, Seat,
-    Standing, Unit, Worksheet,
+    Basis, ContestId, Delegates, ElectionRules, GroupId, Ranking, ResultRow, Results, Roster,
+    Score, Seat, Standing, Unit, Worksheet,
 };
 use serde_json::{Value, json};
 
@@ -22,7 +22,7 @@ fn sde(number: u64, divisor: u64) -> Score {
 
 fn ranking(case: &Value) -> Ranking {
     let is_award = case["hundredths"] == true;
-    let iowa = Rules::iowa_2020().to_string();
+    let iowa = ElectionRules::iowa_2020().to_string();
     let mut text = match iowa.split_once("group ") {
         Some((head, _)) if is_award => head.to_owned(),
         _ => format!("{COUNT}{}", case["method"].as_str().unwrap_or("")),
@@ -50,11 +50,14 @@ fn ranking(case: &Value) -> Ranking {
     });
     let sheets: Vec<BTreeMap<GroupId, Score>> = sheets.collect();
     let unit = Unit::parse_line("unit mill precinct alder - Mill").unwrap();
-    let rules = Rules::parse(&text).unwrap();
+    let rules = ElectionRules::parse(&text).unwrap();
     let empty = Worksheet::new([], Vec::new());
-    let ranking = Ranking::of(&rules, &rows, &withdrawn).unwrap();
+    let ranking = Ranking::of(rules.first_contest(), &rows, &withdrawn);
     let ranking = ranking.omitting_reports(case["unpublished"] == true);
-    ranking.with_doubtful_sheets(&rules, sheets.iter().map(|sheet| (&unit, sheet, &empty)))
+    ranking.with_doubtful_sheets(
+        rules.first_contest(),
+        sheets.iter().map(|sheet| (&unit, sheet, &empty)),
+    )
 }
 
 #[test]
@@ -109,19 +112,20 @@ fn lines_descend_then_follow_the_paper_and_end_with_those_that_never_lead() {
 }
 
 #[test]
-fn ranking_refuses_rules_with_several_contests() {
+fn rules_with_several_contests_give_none_to_rank() {
     let contests =
         "contest mayor Mayor\ngroup ash Ash\ncontest levy Levy\ngroup no No\ngroup yes Yes\n";
-    let rules = Rules::parse(&format!("{COUNT}{contests}")).unwrap();
-    assert_eq!(Ranking::of(&rules, &[], &[]), None);
+    let rules = ElectionRules::parse(&format!("{COUNT}{contests}")).unwrap();
+    assert_eq!(rules.only_contest(), None);
     let part = |id| rules.part(ContestId::parse(id).unwrap()).unwrap();
-    assert!(Ranking::of(part("levy"), &[], &[]).is_some());
+    assert_eq!(Ranking::of(part("levy"), &[], &[]).lines().len(), 2);
     assert!(part("levy").is_question() && !part("mayor").is_question());
 }
 
 #[test]
 fn counted_leaves_the_test_line_out_of_state_and_district() {
-    let rules = Rules::parse(&format!("{COUNT}group park Park\ngroup ruiz Ruiz\n")).unwrap();
+    let rules =
+        ElectionRules::parse(&format!("{COUNT}group park Park\ngroup ruiz Ruiz\n")).unwrap();
     let roster = "precinct-tally/roster/v1\ncounty alder - - 1 Alder\ncounty trial - 0 1 Trial\n\
                   unit mill precinct alder - Mill\nunit probe precinct trial - Probe\n";
     let roster = Roster::parse(roster).unwrap();

@@ -1,6 +1,6 @@
 //! Gives each true sheet a channel and a time, and plants the mistakes.
 
-use caucus::{Cell, MAX_WRITTEN, Rules, Unit, Worksheet};
+use caucus::{Cell, ElectionRules, MAX_WRITTEN, Unit, Worksheet};
 
 use crate::plan::{Channel, Mistake, Photograph, Plan, Player, UnitPlan};
 use crate::random::Random;
@@ -62,7 +62,7 @@ pub struct TooFewUnits {
 /// The choices from which a plan follows.
 #[derive(Debug)]
 pub struct Planner<'a> {
-    pub rules: &'a Rules,
+    pub rules: &'a ElectionRules,
     /// The source of all random choices.
     pub seed: u64,
     /// The length of the drill.

@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
 
-use caucus::{LineKind, Rules};
+use caucus::{ElectionRules, LineKind};
 use cluster_client::cause::causes;
 use files::text;
 use files::text::NotText;
@@ -43,7 +43,7 @@ pub fn rules_of_contests(
     sheets: &Sheets,
     (ballot, kinds): (&Ballot, &LineKinds),
     warn: Warn,
-) -> Result<Rules> {
+) -> Result<ElectionRules> {
     let name_lists: Vec<&[String]> = contests.iter().map(|it| it.candidates.as_slice()).collect();
     warn_of_non_candidates(&name_lists, kinds, warn);
     let rules = night.rules_of_contests(contests, sheets, ballot);
@@ -67,7 +67,7 @@ pub fn rules_of_one_contest(
     (ballot, kinds): (&Ballot, &LineKinds),
     winning: WinningRule,
     warn: Warn,
-) -> Result<Rules> {
+) -> Result<ElectionRules> {
     warn_of_non_candidates(&[names], kinds, warn);
     let rules_error = |why| ListError::new("cannot make a rule file").why([why]);
     let rules = night.rules(names, ballot, winning);
@@ -79,7 +79,7 @@ pub fn rules_of_one_contest(
 /// What the organiser has said about lines, by their names.
 pub type LineKinds = BTreeMap<String, LineKind>;
 
-fn with_kinds(rules: Rules, kinds: &LineKinds) -> Rules {
+fn with_kinds(rules: ElectionRules, kinds: &LineKinds) -> ElectionRules {
     rules.with_line_kinds(|line| {
         let stated = kinds.get(&line.name).copied();
         stated.unwrap_or_else(|| proposed_kind(&line.name))

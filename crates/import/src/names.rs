@@ -2,7 +2,7 @@
 //!
 //! Each error has the line, the cause and the remedy.
 
-use caucus::{LineError, Roster, Rules};
+use caucus::{ElectionRules, LineError, Roster};
 use print::pdf;
 
 /// Characters with which a formula begins in spreadsheets.
@@ -17,12 +17,12 @@ pub fn parse_roster(text: &str) -> Result<Roster, LineError> {
     Ok(roster)
 }
 
-pub fn parse_rules(text: &str) -> Result<Rules, LineError> {
+pub fn parse_rules(text: &str) -> Result<ElectionRules, LineError> {
     check_direction(text)?;
-    let rules = Rules::parse(text)?;
-    let groups = rules.parts().flat_map(Rules::groups);
+    let rules = ElectionRules::parse(text)?;
+    let groups = rules.parts().flat_map(|it| it.groups());
     check_names(text, groups.map(|group| group.name.as_str()))?;
-    let contests = rules.parts().filter_map(Rules::contest);
+    let contests = rules.parts().filter_map(|it| it.contest());
     check_names(text, contests.map(|it| it.name.as_str()))?;
     check_names(text, rules.pools().iter().map(|pool| pool.name.as_str()))?;
     Ok(rules)
@@ -93,7 +93,7 @@ mod tests {
 
     #[test]
     fn a_new_roster_has_names_that_tables_and_cards_can_show() {
-        let rules = Rules::iowa_2020();
+        let rules = ElectionRules::iowa_2020();
         let made = setup::small_roster(4, &rules).unwrap().to_string();
         assert!(made.starts_with(ROSTER));
         assert!(parse_roster(&made).is_ok());
@@ -141,7 +141,7 @@ mod tests {
 
     #[test]
     fn new_rules_have_no_such_group() {
-        let good = Rules::iowa_2020().to_string();
+        let good = ElectionRules::iowa_2020().to_string();
         assert!(parse_rules(&good).is_ok());
         let error = parse_rules(&good.replacen(" Joe Biden\n", " =Joe Biden\n", 1)).unwrap_err();
         assert!(

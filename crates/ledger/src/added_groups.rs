@@ -3,7 +3,7 @@
 
 use alloc::vec::Vec;
 
-use caucus::{EditSubject, GroupId, Kind, Refusal, Rules, Unit, UnitId, Worksheet};
+use caucus::{EditSubject, ElectionRules, GroupId, Kind, Refusal, Unit, UnitId, Worksheet};
 use receipt::Leaf;
 
 use crate::apply_error::ApplyError;
@@ -27,7 +27,7 @@ pub(crate) fn is_canary_report<T: Tables>(
 /// Refuses a sheet unless it has exactly the cells of its unit. Only whole rows of added groups may be missing.
 pub(crate) fn check_cells<T: Tables, N: Clone + Default>(
     tables: &T,
-    rules: &Rules,
+    rules: &ElectionRules,
     unit: &UnitId,
     worksheet: &Worksheet<N>,
 ) -> Result<(), ApplyError> {
@@ -55,7 +55,7 @@ pub(crate) fn check_cells<T: Tables, N: Clone + Default>(
 pub(crate) fn missing_added_groups<'r, T: Tables>(
     tables: &T,
     unit: &Unit,
-    rules: &'r Rules,
+    rules: &'r ElectionRules,
     worksheet: &Worksheet,
 ) -> Result<Vec<&'r GroupId>, Fault> {
     let missing = worksheet.missing_groups(rules.of_unit(unit));

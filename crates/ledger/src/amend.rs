@@ -8,7 +8,7 @@ use alloc::format;
 use alloc::string::ToString;
 use alloc::vec::Vec;
 
-use caucus::{Edit, EditSubject, Refusal, Roster, Rules, Unit, UnitId};
+use caucus::{Edit, EditSubject, ElectionRules, Refusal, Roster, Unit, UnitId};
 use receipt::leaf::{Amend, Leaf, Scope};
 
 use crate::added_groups::is_canary_report;
@@ -169,8 +169,8 @@ fn write_edited_rows<T: Tables>(
 fn widen_sums<T: Tables>(
     txn: &mut Transaction<'_, T>,
     roster: &Roster,
-    old_rules: &Rules,
-    rules: &Rules,
+    old_rules: &ElectionRules,
+    rules: &ElectionRules,
 ) -> Result<(), ApplyError> {
     if rows::FIRST_CLOSE.get(txn)?.is_some() {
         let what = "the night is closed, so no candidate can be added";

@@ -13,7 +13,7 @@ pub(crate) mod sums;
 use alloc::collections::BTreeMap;
 use alloc::vec::Vec;
 
-use caucus::{FindingCode, Rules, Severity, Standing, Unit, UnitId, Worksheet};
+use caucus::{ElectionRules, FindingCode, Severity, Standing, Unit, UnitId, Worksheet};
 use tlog::{Hash, LeafIndex};
 
 use crate::apply_error::ApplyError;
@@ -32,7 +32,7 @@ use sums::CountedHead;
 pub(crate) fn update_unit<T: Tables>(
     txn: &mut Transaction<'_, T>,
     unit: &Unit,
-    rules: &Rules,
+    rules: &ElectionRules,
     status: StatusRow,
     figures: Option<&Worksheet>,
 ) -> Result<(), ApplyError> {
@@ -44,7 +44,7 @@ pub(crate) fn update_changed_unit<T: Tables>(
     txn: &mut Transaction<'_, T>,
     old_unit: &Unit,
     unit: &Unit,
-    rules: &Rules,
+    rules: &ElectionRules,
     status: StatusRow,
     figures: Option<&Worksheet>,
 ) -> Result<(), ApplyError> {
@@ -129,7 +129,7 @@ fn replace_hashes<T: Tables>(
 /// Updates the other units that have this hash. Most are under review for it already and stay so; they are skipped.
 fn update_duplicates<T: Tables>(
     txn: &mut Transaction<'_, T>,
-    rules: &Rules,
+    rules: &ElectionRules,
     hash: Option<Hash>,
     duplicates: Vec<(UnitId, LeafIndex)>,
 ) -> Result<(), ApplyError> {
@@ -155,7 +155,7 @@ fn update_duplicates<T: Tables>(
 fn reassess<T: Tables>(
     txn: &mut Transaction<'_, T>,
     unit: &Unit,
-    rules: &Rules,
+    rules: &ElectionRules,
     mut status: StatusRow,
     figures: Option<&Worksheet>,
     copied_in: Option<LeafIndex>,
@@ -296,7 +296,7 @@ impl Comparison<'_> {
     fn compare_second_entries<T: Tables>(
         &mut self,
         txn: &Transaction<'_, T>,
-        rules: &Rules,
+        rules: &ElectionRules,
     ) -> Result<(), Fault> {
         for (signer, index) in rows::attests(txn, &self.unit.id)? {
             let entries =

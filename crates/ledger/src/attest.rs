@@ -1,7 +1,7 @@
 //! Attestations: second entries of a sheet, made without seeing the first. They need no head, and are compared with
 //! the current head and with every later one.
 
-use caucus::{Refusal, Rules, Slot, Unit};
+use caucus::{ElectionRules, Refusal, Slot, Unit};
 use receipt::leaf::Attest;
 use tlog::LeafIndex;
 
@@ -47,7 +47,7 @@ pub(crate) fn record<T: Tables>(
 pub(crate) fn count<T: Tables>(
     txn: &mut Transaction<'_, T>,
     unit: &Unit,
-    rules: &Rules,
+    rules: &ElectionRules,
     signers: &[Signer],
     leaf: LeafIndex,
 ) -> Result<(), ApplyError> {

@@ -6,7 +6,7 @@
 use alloc::string::String;
 use core::ops::Range;
 
-use caucus::{Refusal, Roster, Rules};
+use caucus::{ElectionRules, Refusal, Roster};
 use receipt::Leaf;
 
 use crate::rows;
@@ -51,7 +51,7 @@ const CALL_WORDS: [&str; 14] = [
 const LINK_WORDS: [&str; 5] = ["al", "at", "is", "number", "on"];
 
 /// Whether the reason of a leaf has a mail address, or a telephone number that is not public in the election.
-pub fn has_contact_details(leaf: &Leaf, rules: &Rules, roster: &Roster) -> bool {
+pub fn has_contact_details(leaf: &Leaf, rules: &ElectionRules, roster: &Roster) -> bool {
     let Some(text) = leaf.free_text() else {
         return false;
     };
@@ -74,7 +74,7 @@ pub(crate) fn refusal<T: Tables>(tables: &T, leaf: &Leaf) -> Result<Option<Refus
 }
 
 /// Whether a number is that of headquarters, the one that the leaf gives it, or part of a precinct's id or name.
-fn is_public(number: &str, leaf: &Leaf, rules: &Rules, roster: &Roster) -> bool {
+fn is_public(number: &str, leaf: &Leaf, rules: &ElectionRules, roster: &Roster) -> bool {
     let digits = |text: &str| -> String { text.chars().filter(char::is_ascii_digit).collect() };
     let found = digits(number);
     let is_own = |own: &str| digits(own).ends_with(found.strip_prefix('1').unwrap_or(&found));

@@ -5,7 +5,7 @@ use alloc::borrow::Cow;
 use alloc::collections::BTreeMap;
 use alloc::vec::Vec;
 
-use caucus::{Cell, Difference, FindingCode, Refusal, Rules, Unit, Worksheet};
+use caucus::{Cell, Difference, ElectionRules, FindingCode, Refusal, Unit, Worksheet};
 use receipt::leaf::{AttestedFigures, Correction, Decision, Leaf};
 use tlog::LeafIndex;
 
@@ -118,7 +118,7 @@ fn accepted_elsewhere<T: Tables>(
 /// The errors that only unchanged contests have after a correction. Their acceptance stays.
 pub(crate) fn lasting_codes(
     unit: &Unit,
-    rules: &Rules,
+    rules: &ElectionRules,
     correction: &Correction,
 ) -> Vec<FindingCode> {
     let after = &correction.figures.worksheet;
@@ -132,7 +132,7 @@ pub(crate) fn lasting_codes(
             // Split contests are also checked together.
             let is_own = |cell: &Cell| cell.group.is_some() && contest.part_cell(cell).is_some();
             let shared = findings.iter().filter(|it| it.cells.iter().any(is_own));
-            let own = caucus::findings(unit, contest, &sheet);
+            let own = caucus::contest_findings(unit, contest, &sheet);
             codes.retain(|code| own.iter().chain(shared.clone()).all(|it| it.code != *code));
         }
     }

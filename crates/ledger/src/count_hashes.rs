@@ -8,7 +8,7 @@
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use caucus::{ColumnId, Rules, SheetFingerprints, UnitId, Worksheet};
+use caucus::{ColumnId, ElectionRules, SheetFingerprints, UnitId, Worksheet};
 use tlog::{Hash, LeafIndex};
 
 use crate::correction::SheetBefore;
@@ -30,7 +30,7 @@ pub(crate) struct CountHashes {
 impl CountHashes {
     pub(crate) fn of_head<T: Tables>(
         tables: &T,
-        rules: &Rules,
+        rules: &ElectionRules,
         head: &HeadRow,
         figures: &Worksheet,
     ) -> Result<Self, Fault> {

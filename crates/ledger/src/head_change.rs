@@ -3,7 +3,7 @@
 //! With [`RuleLevel::DECISIONS_SETTLE`], reviewers who adopt a count or take other figures have decided between all records
 //! so far. These open no second review, the unit is confirmed, and disputes that claim the new figures are upheld.
 
-use caucus::{FindingCode, Rules, Unit, Worksheet};
+use caucus::{ElectionRules, FindingCode, Unit, Worksheet};
 use tlog::LeafIndex;
 
 use crate::apply_error::ApplyError;
@@ -26,7 +26,7 @@ pub(crate) enum RivalsToReset {
 #[derive(Debug)]
 pub(crate) struct HeadChange<'c> {
     pub(crate) unit: &'c Unit,
-    pub(crate) rules: &'c Rules,
+    pub(crate) rules: &'c ElectionRules,
     pub(crate) old_status: StatusRow,
     /// The new head; `None` leaves the unit without a report.
     pub(crate) head: Option<HeadRow>,

@@ -17,7 +17,7 @@
 use alloc::collections::{BTreeMap, BTreeSet};
 use alloc::vec::Vec;
 
-use caucus::{Basis, Kind, Roster, Rules, Scale, Standing, Totals, Unit, UnitId, Worksheet};
+use caucus::{Basis, Kind, Roster, Scale, SheetRules, Standing, Totals, Unit, UnitId, Worksheet};
 use receipt::Leaf;
 use receipt::leaf::{Answered, Decision};
 use tlog::{Frontier, Hash, LeafIndex, ProveError};
@@ -222,7 +222,7 @@ fn check_sums<T: Tables>(
 /// As [`check_sums`], for one contest or for the whole election.
 fn check_contest_sums<T: Tables>(
     tables: &T,
-    rules: &Rules,
+    rules: &SheetRules,
     (roster, scale): (&Roster, &Scale),
     heads: &[CountedHead<'_>],
 ) -> Result<(), InvariantError> {

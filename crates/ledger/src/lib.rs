@@ -22,7 +22,7 @@
 //! bytes and trusts no result of the proposing node. If a note is not recorded, the [`Outcome`] contains a
 //! [`Refusal`](caucus::Refusal). A [`Fault`] means that the state cannot be read.
 //!
-//! If the rules have [safeguards](caucus::Rules::has_safeguards), more reports are rivals and more acts are refused.
+//! If the rules have [safeguards](caucus::ElectionRules::has_safeguards), more reports are rivals and more acts are refused.
 //! These rules also read the trails and the unit changes. `docs/guarantees.md` lists what they promise.
 //!
 //! The state is plain rows ([`Table`], [`Tables`]). [`Memory`] keeps them in maps; a node keeps them in its database.

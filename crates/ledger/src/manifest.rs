@@ -9,7 +9,7 @@ use alloc::format;
 use alloc::string::{String, ToString};
 use alloc::vec::Vec;
 
-use caucus::{Refusal, Roll, Roster, Rules, Scale, Slot, UnitId};
+use caucus::{ElectionRules, Refusal, Roll, Roster, Scale, Slot, UnitId};
 use receipt::leaf::{Activate, KeyReference, Place};
 use receipt::{Manifest, NodeLine, PersonKey, Policy, VersionStart};
 use tlog::{Algorithm, Hash, VerifierKey, b64};
@@ -193,7 +193,7 @@ impl Files {
             let bytes = by_hash.get(hash).map_or_default(Vec::as_slice);
             core::str::from_utf8(bytes).unwrap_or_default()
         };
-        let rules = Rules::parse(text(&manifest.rules))
+        let rules = ElectionRules::parse(text(&manifest.rules))
             .map_err(|error| bad_manifest(format!("the rules: {error}")))?;
         let roster = Roster::parse(text(&manifest.roster.hash))
             .map_err(|error| bad_manifest(format!("the roster: {error}")))?;

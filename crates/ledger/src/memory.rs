@@ -5,7 +5,7 @@ use alloc::sync::Arc;
 use alloc::vec::Vec;
 use core::ops::Bound;
 
-use caucus::Rules;
+use caucus::ElectionRules;
 use receipt::Leaf;
 use tlog::{Hash, leaf_hash};
 
@@ -18,7 +18,7 @@ use crate::value::{Shared, Value};
 pub struct Memory {
     tables: BTreeMap<Table, BTreeMap<Vec<u8>, Value>>,
     /// The files that are rules, by their keys. Nearly every read needs them, and parsing grows with the contests.
-    rules: BTreeMap<Vec<u8>, Arc<Rules>>,
+    rules: BTreeMap<Vec<u8>, Arc<ElectionRules>>,
     /// The leaves that are manifests, by their hashes. Parsing one checks every key in it.
     manifests: BTreeMap<Hash, Arc<Leaf>>,
 }
@@ -89,6 +89,6 @@ impl Tables for Memory {
             return Some(Arc::<Leaf>::clone(manifest));
         }
         let rules = self.rules.get(hash.as_bytes().as_slice())?;
-        Some(Arc::<Rules>::clone(rules))
+        Some(Arc::<ElectionRules>::clone(rules))
     }
 }

@@ -6,7 +6,9 @@
 use alloc::format;
 use alloc::string::String;
 
-use caucus::{Delegates, GroupId, Kind, MAX_DELEGATES, Refusal, Rules, Unit, UnitId};
+use caucus::{
+    Delegates, ElectionRules, GroupId, Kind, MAX_DELEGATES, Refusal, SheetRules, Unit, UnitId,
+};
 use receipt::leaf::{RosterChange, RosterEdit, Scope, Vouchers};
 use tlog::LeafIndex;
 
@@ -78,7 +80,7 @@ fn require_unit<T: Tables>(tables: &T, id: &UnitId) -> Result<Unit, ApplyError> 
 fn add<T: Tables>(
     txn: &mut Transaction<'_, T>,
     act: &AuthenticAct,
-    rules: &Rules,
+    rules: &ElectionRules,
     unit: &Unit,
 ) -> Result<Outcome, ApplyError> {
     if rows::is_known_unit(txn, &unit.id)? {
@@ -122,7 +124,7 @@ fn close<T: Tables>(
 fn merge<T: Tables>(
     txn: &mut Transaction<'_, T>,
     act: &AuthenticAct,
-    rules: &Rules,
+    rules: &ElectionRules,
     from: &Unit,
     into: &Unit,
     delegates: Delegates,
@@ -173,7 +175,7 @@ fn merge<T: Tables>(
 fn withdraw<T: Tables>(
     txn: &mut Transaction<'_, T>,
     act: &AuthenticAct,
-    rules: &Rules,
+    rules: &SheetRules,
     group: &GroupId,
 ) -> Result<Outcome, ApplyError> {
     if rules.group(group).is_none() {

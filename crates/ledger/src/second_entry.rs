@@ -2,7 +2,7 @@
 
 use alloc::vec::Vec;
 
-use caucus::{Kind, Rules, Slot, Unit, UnitId, Worksheet};
+use caucus::{ElectionRules, Kind, Slot, Unit, UnitId, Worksheet};
 use receipt::leaf::{AttestedFigures, KeyReference, Leaf};
 use tlog::LeafIndex;
 
@@ -72,7 +72,7 @@ pub(crate) fn differs_from(figures: &AttestedFigures, sheet: &Worksheet) -> bool
 
 /// Whether an attestation states enough to verify a head: all votes and delegates, and for a satellite also the
 /// attendees, because its delegates depend on them.
-pub(crate) fn can_confirm(figures: &AttestedFigures, unit: &Unit, rules: &Rules) -> bool {
+pub(crate) fn can_confirm(figures: &AttestedFigures, unit: &Unit, rules: &ElectionRules) -> bool {
     let rules = rules.of_unit(unit);
     figures.is_complete()
         && figures.worksheet.missing_groups(rules).is_empty()
@@ -89,7 +89,7 @@ pub(crate) fn can_confirm(figures: &AttestedFigures, unit: &Unit, rules: &Rules)
 /// from after the log's first opening was never blind, so her next one replaces it.
 pub(crate) fn compared_entries<T: Tables>(
     tables: &T,
-    rules: &Rules,
+    rules: &ElectionRules,
     unit: &UnitId,
     (signer, newest): (&Signer, LeafIndex),
 ) -> Result<Vec<(LeafIndex, AttestedFigures)>, Fault> {

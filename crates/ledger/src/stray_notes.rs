@@ -1,6 +1,6 @@
 //! Notes for closed or merged units, and with safeguards votes for the test line. They are recorded and get a receipt, but count nowhere.
 
-use caucus::{Refusal, Rules, Unit, UnitId};
+use caucus::{ElectionRules, Refusal, Unit, UnitId};
 
 use crate::apply_error::ApplyError;
 use crate::intake::AuthenticAct;
@@ -13,7 +13,7 @@ use crate::transaction::Transaction;
 /// The unit for which a note counts; `None` makes the note a stray. `has_votes`: one of its figures is not zero.
 pub(crate) fn unit_unless_stray<T: Tables>(
     tables: &T,
-    rules: &Rules,
+    rules: &ElectionRules,
     id: &UnitId,
     has_votes: bool,
 ) -> Result<Option<Unit>, Fault> {

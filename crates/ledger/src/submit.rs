@@ -3,7 +3,7 @@
 //! Wrong arithmetic, a late arrival or an unexpected place in the chain are no reasons to refuse an authentic report.
 //! They only decide how it is recorded.
 
-use caucus::{Refusal, Rules, Standing, Unit, UnitId};
+use caucus::{ElectionRules, Refusal, Standing, Unit, UnitId};
 use receipt::leaf::{Channel, Leaf, Submission};
 use tlog::{Hash, LeafHash};
 
@@ -237,7 +237,7 @@ fn check_rival_limit<T: Tables>(
 #[derive(Debug)]
 pub(crate) struct Report<'r> {
     pub(crate) unit: &'r Unit,
-    pub(crate) rules: &'r Rules,
+    pub(crate) rules: &'r ElectionRules,
     pub(crate) submission: &'r Submission,
     pub(crate) signers: &'r [Signer],
     pub(crate) leaf: LeafRef,

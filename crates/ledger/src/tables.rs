@@ -9,7 +9,7 @@ use alloc::string::String;
 use alloc::sync::Arc;
 use core::ops::ControlFlow;
 
-use caucus::{Roster, Rules};
+use caucus::{ElectionRules, Roster};
 use tlog::{Hash, SignatureLine, VerifierKey};
 
 use crate::value::{Shared, Value};
@@ -208,9 +208,9 @@ pub(crate) fn parse_cached<T: Tables, V: Send + Sync + 'static, E>(
 }
 
 /// Reads the bytes of a rule file that is in the state.
-pub fn read_rules(bytes: &[u8]) -> Result<Rules, Fault> {
+pub fn read_rules(bytes: &[u8]) -> Result<ElectionRules, Fault> {
     let text = core::str::from_utf8(bytes).ok();
-    let rules = text.and_then(|text| Rules::parse(text).ok());
+    let rules = text.and_then(|text| ElectionRules::parse(text).ok());
     rules.ok_or(corrupt(Table::File, "the rule file does not parse"))
 }
 

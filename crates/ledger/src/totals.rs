@@ -4,7 +4,10 @@
 use alloc::collections::BTreeMap;
 use alloc::vec::Vec;
 
-use caucus::{Basis, ContestId, CountyId, PoolId, Refusal, Results, Rules, Totals, TotalsError};
+use caucus::{
+    Basis, ContestId, ContestRules, CountyId, ElectionRules, PoolId, Refusal, Results, SheetRules,
+    Totals, TotalsError,
+};
 
 use crate::apply_error::ApplyError;
 use crate::rows::{self, Area, RowKey as _, SumsKey};
@@ -41,13 +44,13 @@ pub(crate) fn read_sums<T: Tables>(tables: &T, key: SumsKey) -> Result<Totals, F
 /// The results that the sums on one basis give, for each part of these rules.
 pub(crate) fn results<'r, T: Tables>(
     tables: &T,
-    rules: &'r Rules,
+    rules: &'r ElectionRules,
     basis: Basis,
-) -> Result<Vec<(&'r Rules, Results)>, ApplyError> {
+) -> Result<Vec<(&'r ContestRules, Results)>, ApplyError> {
     let scale = rows::WORTH_SCALE.get(tables)?;
     let scale = scale.ok_or(corrupt(Table::Meta, "the scale is missing"))?;
     let counties = rows::counties(tables)?;
-    let contest_results = |contest_rules: &'r Rules| {
+    let contest_results = |contest_rules: &'r ContestRules| {
         let mut totals = read_sums(tables, (contest_rules.contest().map(|it| it.id), basis))?;
         use_whole_pool_attendance(tables, &mut totals)?;
         let results = totals.results(basis, &counties, contest_rules, &scale);
@@ -59,9 +62,9 @@ pub(crate) fn results<'r, T: Tables>(
 
 /// The results of all parts of these rules as one, see [`Results::of_parts`].
 pub(crate) fn join_contests(
-    rules: &Rules,
+    rules: &SheetRules,
     basis: Basis,
-    mut contests: Vec<(&Rules, Results)>,
+    mut contests: Vec<(&ContestRules, Results)>,
 ) -> Results {
     match contests.pop_if(|_| !rules.has_contests()) {
         Some((_, results)) => results,

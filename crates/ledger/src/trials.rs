@@ -9,7 +9,7 @@
 use alloc::collections::BTreeMap;
 use alloc::vec::Vec;
 
-use caucus::{Refusal, Rules, Unit, UnitId};
+use caucus::{ElectionRules, Refusal, Unit, UnitId};
 use receipt::leaf::{Gate, Header, Leaf};
 use receipt::{ElectionKind, Manifest};
 use tlog::UnixSeconds;
@@ -164,7 +164,7 @@ pub(crate) fn open_night<T: Tables>(
 /// Treats a trial as if it arrived now.
 fn count<T: Tables>(
     txn: &mut Transaction<'_, T>,
-    rules: &Rules,
+    rules: &ElectionRules,
     RecentTrial { unit, leaf, row }: &RecentTrial,
 ) -> Result<(), ApplyError> {
     let content = rows::parsed_leaf_by_ref(txn, leaf)?;

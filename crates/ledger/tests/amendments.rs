@@ -268,8 +268,11 @@ fn precinct_moves_to_another_district_until_it_reports() {
              delegates district 1 3\ndelegates district 2 3\ndelegates at-large 0\ndelegates rounding most-votes-by-part\n\
              group ash Ash\ngroup elm Elm\n"
         );
-        let election =
-            Election::with_rules("moved", caucus::Rules::parse(&rules).unwrap(), DISTRICTS);
+        let election = Election::with_rules(
+            "moved",
+            caucus::ElectionRules::parse(&rules).unwrap(),
+            DISTRICTS,
+        );
         let mut night = CheckedNight::of(&election);
         night.judge_by(RuleLevel::NEWEST);
         AmendmentStage { election, night }

@@ -3,7 +3,7 @@
 use std::fmt::Write as _;
 use std::sync::Arc;
 
-use caucus::{Basis, ContestId, FindingCode, Rules, UnitId, Worksheet};
+use caucus::{Basis, ContestId, ElectionRules, FindingCode, UnitId, Worksheet};
 use ledger::{Memory, Outcome, RuleLevel, UnitView, View, apply};
 use receipt::leaf::{Figures, Leaf, Submission};
 use tlog::LeafIndex;
@@ -60,7 +60,7 @@ impl ContestsStage {
     }
 
     fn of(rules: &str, roster: &str) -> Self {
-        let election = Election::with_rules("polls", Rules::parse(rules).unwrap(), roster);
+        let election = Election::with_rules("polls", ElectionRules::parse(rules).unwrap(), roster);
         let mut night = CheckedNight::of(&election);
         night.judge_by(RuleLevel::NEWEST);
         Self { election, night }

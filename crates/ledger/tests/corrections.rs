@@ -1,6 +1,6 @@
 //! Corrections, calls without a code, repeats and copies in a new election with two contests and a split county.
 
-use caucus::{FindingCode, Rules, Standing};
+use caucus::{ElectionRules, FindingCode, Standing};
 use ledger::{Release, RuleLevel, UnitView};
 use tlog::{SignedNote, b64};
 
@@ -16,7 +16,7 @@ const ROSTER: &str = "precinct-tally/roster/v1\ncounty alder - - 1 Alder\ncounty
 const REVIEWERS: [&str; 2] = ["reviewer1", "reviewer2"];
 
 fn night_with(rules: &str) -> TimedNight {
-    let election = Election::with_rules("night", Rules::parse(rules).unwrap(), ROSTER);
+    let election = Election::with_rules("night", ElectionRules::parse(rules).unwrap(), ROSTER);
     let mut night = CheckedNight::of(&election);
     night.judge_by(RuleLevel::NEWEST);
     TimedNight::of(election, night)

@@ -4,7 +4,7 @@
 use alloc::sync::Arc;
 use alloc::vec::Vec;
 
-use caucus::{AppliedEdit, Edit, ElectionId, Roll, Roster, Rules, Slot, UnitId};
+use caucus::{AppliedEdit, Edit, ElectionId, ElectionRules, Roll, Roster, Slot, UnitId};
 use tlog::{Checkpoint, Hash, LeafIndex, Origin, TreeSize, VerifierKey};
 
 use crate::leaf::manifest::{ElectionKind, Manifest, RecoveredPrefix};
@@ -30,7 +30,7 @@ pub struct Version {
     pub(crate) final_policy: Option<Policy>,
     pub(crate) roll: Arc<Roll>,
     pub(crate) roster: Arc<Roster>,
-    pub(crate) rules: Arc<Rules>,
+    pub(crate) rules: Arc<ElectionRules>,
 }
 
 impl Election {
@@ -191,7 +191,7 @@ impl Version {
         &self.roster
     }
 
-    pub fn rules(&self) -> &Rules {
+    pub fn rules(&self) -> &ElectionRules {
         &self.rules
     }
 

@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use caucus::{GroupId, Roster, Rules, Worksheet, counted};
+use caucus::{ContestRules, ElectionRules, GroupId, Roster, Worksheet, counted};
 use drill::score::Task;
 use drill::{Channel, Mistake, Player, UnitPlan};
 use print::pdf;
@@ -30,7 +30,7 @@ pub(crate) fn document(footer: &str, blocks: Vec<Block>) -> Statement {
 #[derive(Debug)]
 pub struct Handouts<'a> {
     pub drill: &'a Drill,
-    pub rules: &'a Rules,
+    pub rules: &'a ElectionRules,
     pub roster: &'a Roster,
     /// The codes that players read.
     pub codes: &'a TelephoneCodes,
@@ -182,7 +182,7 @@ impl Handouts<'_> {
 }
 
 /// A unit's figures in the order of the paper.
-fn figure_blocks(rules: &Rules, sheet: &Worksheet) -> Vec<Block> {
+fn figure_blocks(rules: &ElectionRules, sheet: &Worksheet) -> Vec<Block> {
     let line = |column: &caucus::Column, row: Option<&GroupId>| {
         Block::Paragraph(format!("{}: {}", column.name, sheet.number(column.id, row)))
     };
@@ -202,7 +202,7 @@ fn figure_blocks(rules: &Rules, sheet: &Worksheet) -> Vec<Block> {
     blocks
 }
 
-fn candidate_table(part: &Rules, sheet: &Worksheet) -> Block {
+fn candidate_table(part: &ContestRules, sheet: &Worksheet) -> Block {
     let columns = part.form().columns();
     let rows = part.groups().iter().map(|group| {
         let group_id = part.whole_group(&group.id);

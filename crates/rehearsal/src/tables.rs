@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use caucus::{Roster, Rules, UnitId, Worksheet};
+use caucus::{ElectionRules, Roster, UnitId, Worksheet};
 use drill::Player;
 use drill::sheets::complete;
 use import::comparison::{Choices, Counts, Headings, Layout};
@@ -79,7 +79,7 @@ fn id_in(roster: &Roster, text: &str) -> Option<UnitId> {
 pub fn read_true_sheets(
     table: &Table,
     headings: &Headings,
-    rules: &Rules,
+    rules: &ElectionRules,
     roster: &Roster,
 ) -> Result<(TrueSheets, Vec<String>), String> {
     let layout = Layout::of(table, headings, rules, &Choices::default())?;

@@ -1,7 +1,7 @@
 //! The figures of a unit or an area, cell by cell, as the tables and the NIST file write them. `expected.rs`
 //! takes the expected figures from the publication and does not use this module.
 
-use caucus::{Basis, ColumnId, GroupId, ResultRow, Rules};
+use caucus::{Basis, ColumnId, GroupId, ResultRow, SheetRules};
 
 use crate::expected::sde_decimal;
 use crate::publication::Figures;
@@ -9,7 +9,7 @@ use crate::publication::Figures;
 pub(crate) type Cell = (Basis, ColumnId, String);
 
 /// One group's figures in an area, or the room's.
-pub(crate) fn area_cells(rules: &Rules, basis: Basis, row: &ResultRow) -> Vec<Cell> {
+pub(crate) fn area_cells(rules: &SheetRules, basis: Basis, row: &ResultRow) -> Vec<Cell> {
     let columns = match &row.group {
         Some(_) => rules.form().columns(),
         None => rules.form().room(),
@@ -24,7 +24,11 @@ pub(crate) fn area_cells(rules: &Rules, basis: Basis, row: &ResultRow) -> Vec<Ce
 
 /// One group's figures at a unit: those reported, then those that the rules of an award give. The rules never
 /// change the numbers of people.
-pub(crate) fn unit_group_cells(rules: &Rules, figures: &Figures, group: &GroupId) -> Vec<Cell> {
+pub(crate) fn unit_group_cells(
+    rules: &SheetRules,
+    figures: &Figures,
+    group: &GroupId,
+) -> Vec<Cell> {
     let sheet = &figures.worksheet;
     let columns = rules.form().columns().iter();
     let mut cells: Vec<Cell> = columns

@@ -6,7 +6,7 @@
 
 use std::collections::BTreeMap;
 
-use caucus::{Basis, ColumnId, GroupId, Rules, Score, Standing};
+use caucus::{Basis, ColumnId, GroupId, Score, SheetRules, Standing};
 
 use crate::Format;
 use crate::areas::{Area, area_rows, areas, areas_of};
@@ -26,7 +26,7 @@ type Sums<'a> = BTreeMap<(PlaceId<'a>, Basis, Option<&'a GroupId>), Sum>;
 
 /// The rows of an area: one for each group, and in a count one for the room. A whole election with contests has
 /// none for the room.
-fn row_layouts(rules: &Rules) -> impl Iterator<Item = (Option<&GroupId>, &[caucus::Column])> {
+fn row_layouts(rules: &SheetRules) -> impl Iterator<Item = (Option<&GroupId>, &[caucus::Column])> {
     let form = rules.form();
     let groups = rules.groups().iter();
     let has_sheet_wide_row =
@@ -106,7 +106,7 @@ fn sums(publication: &Publication) -> Sums<'_> {
 }
 
 fn add_figures<'a>(
-    rules: &'a Rules,
+    rules: &'a SheetRules,
     sums: &mut Sums<'a>,
     (place, is_parent): (PlaceId<'a>, bool),
     basis: Basis,

@@ -39,7 +39,9 @@ pub struct DistrictLine {
 impl District {
     /// Empty if the contest has no delegates by district, and where the summary has no ranking.
     pub fn all(summary: &Summary) -> Vec<Self> {
-        let rules = summary.rules();
+        let Some(rules) = summary.contest_rules() else {
+            return Vec::new();
+        };
         let national = summary.national();
         let decimals = rules.award().map_or(0, |_| SDE_DECIMALS);
         let districts = rules

@@ -8,7 +8,9 @@ use std::cell::Cell;
 use std::collections::BTreeMap;
 use std::fmt;
 
-use caucus::{Basis, ColumnId, GroupId, Rules, Score, Unit, words};
+use caucus::{
+    Basis, ColumnId, ContestRules, ElectionRules, GroupId, Score, SheetRules, Unit, words,
+};
 
 use crate::Format;
 use crate::areas::{Area, area_rows, areas};
@@ -266,7 +268,7 @@ impl<'a> ExpectedValues<'a> {
         }
     }
 
-    fn add_outcomes(&mut self, rules: &'a Rules) {
+    fn add_outcomes(&mut self, rules: &'a ElectionRules) {
         let cells = self.publication.outcome_cells();
         for (field, text) in Field::OUTCOME_FIELDS.into_iter().zip(cells) {
             if !text.is_empty() {
@@ -292,7 +294,7 @@ impl<'a> ExpectedValues<'a> {
     }
 
     /// One contest of a whole election, and its groups.
-    fn add_contest(&mut self, publication: &'a Publication, contest_rules: &'a Rules) {
+    fn add_contest(&mut self, publication: &'a Publication, contest_rules: &'a ContestRules) {
         let Some(contest) = contest_rules.contest() else {
             return;
         };
@@ -335,7 +337,7 @@ impl<'a> ExpectedValues<'a> {
         }
     }
 
-    fn add_figures(&mut self, place: PlaceId<'a>, rules: &'a Rules, figures: &'a Figures) {
+    fn add_figures(&mut self, place: PlaceId<'a>, rules: &'a SheetRules, figures: &'a Figures) {
         let Figures {
             worksheet,
             sde,

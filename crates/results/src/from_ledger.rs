@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
-use caucus::{Basis, NationalDelegates, Roster, Rules, Standing, UnitId};
+use caucus::{Basis, ContestRules, NationalDelegates, Roster, Standing, UnitId};
 use ledger::{Fault, LeafChange, Tables, UnitChange, UnitEvent, View};
 use receipt::leaf::{LeafKind, Scope};
 
@@ -42,16 +42,16 @@ impl Publication {
             .results
             .iter()
             .filter(|it| it.basis != Basis::Recomputed || rules.award().is_some());
-        let summary = rules
-            .national_rule()
-            .map(|_| Summary::read(view, Visibility::Released));
+        let contest = rules.only_contest();
+        let delegate_rule = contest.and_then(|it| it.national_rule());
+        let summary = delegate_rule.map(|_| Summary::read(view, Visibility::Released));
         let decided = summary.transpose()?.flatten().and_then(|it| it.national());
         let national = results_by_basis.filter_map(|results| {
             let delegates = match results.basis {
                 Basis::Reported => decided.clone(),
-                Basis::Recomputed | Basis::Verified => caucus::national(&rules, results),
+                Basis::Recomputed | Basis::Verified => caucus::national(contest?, results),
             };
-            Some((results.basis, national_rows(&rules, delegates.as_ref())?))
+            Some((results.basis, national_rows(contest?, delegates.as_ref())?))
         });
         let results = night.results.iter().cloned();
         let units = night.units.unwrap_or_default().into_iter();
@@ -89,6 +89,7 @@ impl Publication {
         let given: u64 = rows.map(|it| it.delegates.get()).sum();
         Some(
             self.rules
+                .only_contest()?
                 .delegate_rule()?
                 .total()
                 .get()
@@ -99,7 +100,10 @@ impl Publication {
 
 /// The delegates of every group in every part, in the order of the rules; zeros if none are decided. `None` if the rules
 /// have none.
-fn national_rows(rules: &Rules, delegates: Option<&NationalDelegates>) -> Option<Vec<NationalRow>> {
+fn national_rows(
+    rules: &ContestRules,
+    delegates: Option<&NationalDelegates>,
+) -> Option<Vec<NationalRow>> {
     let districts = rules.national_rule()?.districts.into_iter();
     let parts = districts.map(|(id, _)| id.to_string());
     let parts = parts.chain(["at-large", "leaders"].map(str::to_owned));

@@ -1,9 +1,9 @@
 //! Names for people to read, on pages and in spreadsheets.
 
-use caucus::{Kind, Roster, Rules, Unit};
+use caucus::{Kind, Roster, SheetRules, Unit};
 
 /// The name of a unit's county or pool. Empty if it has neither.
-pub fn area_name<'a>(roster: &'a Roster, rules: &'a Rules, unit: &Unit) -> &'a str {
+pub fn area_name<'a>(roster: &'a Roster, rules: &'a SheetRules, unit: &Unit) -> &'a str {
     let name = match &unit.kind {
         Kind::Precinct { .. } => roster.county_of(unit).map(|county| &county.name),
         Kind::Satellite { pool } => rules.pool(pool).map(|pool| &pool.name),

@@ -4,7 +4,7 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-use caucus::{Basis, CountyId, FindingCode, PoolId, Results, Roster, Rules};
+use caucus::{Basis, CountyId, ElectionRules, FindingCode, PoolId, Results, Roster};
 use ledger::{Certification, Counts, Coverage, Fault, Release, Tables, UnitView, View, Worth};
 use receipt::leaf::{Scope, StatedReason};
 
@@ -28,7 +28,7 @@ pub struct Night {
     /// Counties and units in force.
     pub roster: Arc<Roster>,
     /// The rules in force.
-    pub rules: Arc<Rules>,
+    pub rules: Arc<ElectionRules>,
     /// How many units have reported, are verified, under review and disputed, released or not.
     pub counts: Counts,
     /// How many units are released and verified.

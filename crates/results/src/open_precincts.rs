@@ -6,7 +6,7 @@ use std::collections::btree_map::Entry;
 use std::sync::Arc;
 
 use caucus::{
-    Cell, Claims, OpenReason, Outlook, Ranking, Roster, Rules, TotalsError, Unit, UnitId,
+    Cell, Claims, OpenReason, Outlook, Ranking, Roster, SheetRules, TotalsError, Unit, UnitId,
     UnitInput, Worksheet,
 };
 use ledger::{Fault, Table, Tables, View};
@@ -124,6 +124,9 @@ impl OpenPrecincts {
         summary: &Summary,
         other_units: impl Iterator<Item = UnitInput<'a>>,
     ) -> Result<Vec<Outlook>, Fault> {
+        let Some(rules) = summary.contest_rules() else {
+            return Ok(Vec::new());
+        };
         let mut units: Vec<_> = self.states().collect();
         let mut claims = self.claims.clone();
         for state in other_units {
@@ -132,7 +135,7 @@ impl OpenPrecincts {
             }
             units.extend(self.reason(&state.unit.id).is_none().then_some(state));
         }
-        caucus::outlook(summary.rules(), &self.roster, units, &claims).map_err(overflow_fault)
+        caucus::outlook(rules, &self.roster, units, &claims).map_err(overflow_fault)
     }
 
     pub(crate) fn counts(&self) -> BTreeMap<OpenReason, u64> {
@@ -151,7 +154,7 @@ impl OpenPrecincts {
         summary: &Summary,
         ranking: &Ranking,
     ) -> Result<(bool, bool), Fault> {
-        let (rules, Some(results)) = (summary.rules(), summary.results()) else {
+        let (Some(rules), Some(results)) = (summary.contest_rules(), summary.results()) else {
             return Ok((false, false));
         };
         let can_change = |open: &Self, others: &[(&Unit, Option<Worksheet>)]| {
@@ -190,7 +193,7 @@ impl OpenPrecincts {
 
 impl OpenPrecinct {
     /// `cells` are those of its open records, with the ids of a whole sheet.
-    fn claims(&self, rules: &Rules, cells: impl Iterator<Item = (Cell, u64)>) -> Claims {
+    fn claims(&self, rules: &SheetRules, cells: impl Iterator<Item = (Cell, u64)>) -> Claims {
         let current = self.sheet.iter().flat_map(Worksheet::cells);
         let current = current.map(|(cell, number)| (cell.clone(), [*number; 2]));
         let mut ranges: BTreeMap<Cell, [u64; 2]> = current.collect();

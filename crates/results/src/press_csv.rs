@@ -13,7 +13,10 @@
 
 use std::collections::BTreeMap;
 
-use caucus::{Basis, Column, ColumnId, Group, GroupId, NationalDelegates, Rules, Standing, Unit};
+use caucus::{
+    Basis, Column, ColumnId, ContestRules, Group, GroupId, NationalDelegates, SheetRules, Standing,
+    Unit,
+};
 use receipt::ElectionKind;
 
 use crate::areas::{area_rows, percent_rounded_down};
@@ -67,23 +70,21 @@ type UnitWithRow<'a> = (&'a Unit, &'a UnitRow);
 
 /// Writes the file, reads it back, and compares its figures with the sheets.
 pub(crate) fn write_checked(publication: &Publication) -> Result<Vec<u8>, PressFault> {
-    if publication.rules.has_contests() {
-        return Err(PressFault::SeveralContests);
-    }
-    let bytes = write(publication)?;
-    check_sums(publication, &bytes)?;
+    let rules = publication.rules.only_contest();
+    let rules = rules.ok_or(PressFault::SeveralContests)?;
+    let bytes = write(publication, rules)?;
+    check_sums(publication, rules, &bytes)?;
     Ok(bytes)
 }
 
-fn write(publication: &Publication) -> Result<Vec<u8>, csv::Error> {
+fn write(publication: &Publication, rules: &ContestRules) -> Result<Vec<u8>, csv::Error> {
     let columns = figure_columns(publication);
     let mut table = crate::csv_table();
     let headings = columns.iter().map(|column| column.heading.as_str());
     let headings = FIRST_HEADINGS.into_iter().chain(headings);
     let contest = publication.rules.contest().map(|_| CONTEST_HEADING);
     let headings = headings.chain(LAST_HEADINGS).chain(contest);
-    let rules = &publication.rules;
-    let holders = delegate_headings(&publication.rules);
+    let holders = delegate_headings(rules);
     let headings = headings.chain(EXTRA_HEADINGS);
     table.write_record(headings.chain(holders.iter().map(String::as_str)))?;
     let national = publication
@@ -105,10 +106,11 @@ fn write(publication: &Publication) -> Result<Vec<u8>, csv::Error> {
         extra.resize(EXTRA_HEADINGS.len() + holders.len(), String::new());
         table.write_record(cells.iter().chain(&repeated_cells).chain(&extra))
     };
-    let total_row = area_row(publication, &columns, ("", PlaceId::STATE), &units);
+    let total_row = area_row(publication, rules, &columns, ("", PlaceId::STATE), &units);
     write_row(total_row, PlaceId::STATE, &units)?;
     for (area, units) in areas.iter().filter(|((name, _), _)| !name.is_empty()) {
-        write_row(area_row(publication, &columns, *area, units), area.1, units)?;
+        let row = area_row(publication, rules, &columns, *area, units);
+        write_row(row, area.1, units)?;
     }
     for ((name, place), units) in &areas {
         for unit in units {
@@ -127,7 +129,7 @@ fn write(publication: &Publication) -> Result<Vec<u8>, csv::Error> {
         let place = PlaceId { level, id };
         let mut units = units.clone();
         units.retain(|(unit, _)| publication.roster.district_of(rules, unit) == Some(&district));
-        let row = area_row(publication, &columns, (&name, place), &units);
+        let row = area_row(publication, rules, &columns, (&name, place), &units);
         write_row(row, place, &units)?;
     }
     let table = table
@@ -137,7 +139,7 @@ fn write(publication: &Publication) -> Result<Vec<u8>, csv::Error> {
 }
 
 /// Empty without national delegates.
-fn delegate_headings(rules: &Rules) -> Vec<String> {
+fn delegate_headings(rules: &ContestRules) -> Vec<String> {
     let names = rules.groups().iter().map(|it| &it.name);
     let headings = names.map(|it| as_text(&format!("{it}, National delegates")));
     let headings = headings.chain(["Open national delegates".to_owned()]);
@@ -146,7 +148,11 @@ fn delegate_headings(rules: &Rules) -> Vec<String> {
 }
 
 /// Each group's delegates in the state or a district, and the open ones. Empty for another place.
-fn delegate_cells(rules: &Rules, national: &NationalDelegates, place: PlaceId<'_>) -> Vec<String> {
+fn delegate_cells(
+    rules: &SheetRules,
+    national: &NationalDelegates,
+    place: PlaceId<'_>,
+) -> Vec<String> {
     let groups = rules.groups().iter().map(|it| &it.id);
     let mut districts = national.districts.iter();
     let counts: Vec<_> =
@@ -191,7 +197,7 @@ fn extra_cells(
 /// The room's columns, then one column after the other for all groups. The figures that rank the groups come first.
 fn figure_columns(publication: &Publication) -> Vec<FigureColumn<'_>> {
     let rules = &publication.rules;
-    let form = publication.rules.form();
+    let form = rules.form();
     let id_and_name = |column: &Column| (column.id, column.name.clone());
     let total_column = match rules.award() {
         Some(_) => Some((ColumnId::SDE, "State delegates".to_owned())),
@@ -224,11 +230,11 @@ const TOTAL_COLUMN: ColumnId = ColumnId::SDE;
 
 fn area_row(
     publication: &Publication,
+    rules: &ContestRules,
     columns: &[FigureColumn<'_>],
     (name, place): (&str, PlaceId<'_>),
     units: &[UnitWithRow<'_>],
 ) -> Vec<String> {
-    let rules = &publication.rules;
     let published = units.iter().filter(|(_, it)| it.report.figures().is_some());
     let impossible = published
         .clone()
@@ -290,7 +296,7 @@ fn note_on_sum(impossible: usize, withheld: usize) -> String {
 }
 
 fn unit_row(
-    rules: &Rules,
+    rules: &SheetRules,
     columns: &[FigureColumn<'_>],
     area: &str,
     (unit, row): UnitWithRow<'_>,
@@ -352,7 +358,11 @@ fn repeated_cells(publication: &Publication) -> impl Iterator<Item = String> {
 }
 
 /// Adds up every column of whole numbers, for each level of rows. Each sum must be that of the published sheets.
-fn check_sums(publication: &Publication, bytes: &[u8]) -> Result<(), PressFault> {
+fn check_sums(
+    publication: &Publication,
+    rules: &ContestRules,
+    bytes: &[u8],
+) -> Result<(), PressFault> {
     let mut table = csv::Reader::from_reader(bytes);
     let headings = table.headers()?.clone();
     let records: Vec<csv::StringRecord> = table.records().collect::<Result<_, _>>()?;
@@ -391,7 +401,7 @@ fn check_sums(publication: &Publication, bytes: &[u8]) -> Result<(), PressFault>
             }
         }
         for ((sum, expected), it) in sums.into_iter().zip(&expected).zip(&columns) {
-            let has_sums = it.group.is_some() || publication.rules.has_total_of(it.column);
+            let has_sums = it.group.is_some() || rules.has_total_of(it.column);
             if sum != Some(*expected) && (has_sums || level == "Precinct") {
                 return Err(differs(it));
             }

@@ -8,8 +8,9 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use caucus::{
-    AwardByRules, Basis, ColumnId, CountyId, Delegates, ElectionId, FindingCode, GroupId, Results,
-    Roster, Rules, Score, Standing, Unit, UnitId, Worksheet, words,
+    AwardByRules, Basis, ColumnId, ContestRules, CountyId, Delegates, ElectionId, ElectionRules,
+    FindingCode, GroupId, Results, Roster, Score, SheetRules, Standing, Unit, UnitId, Worksheet,
+    words,
 };
 use receipt::ElectionKind;
 use tlog::{Hash, LeafHash, LeafIndex, TreeSize};
@@ -40,7 +41,7 @@ pub struct Publication {
     /// Counties and units in force.
     pub roster: Roster,
     /// The rules in force.
-    pub rules: Rules,
+    pub rules: ElectionRules,
     /// The groups that have withdrawn, ascending.
     pub withdrawn: Vec<GroupId>,
     /// Every unit of the roster, ascending by id.
@@ -163,7 +164,7 @@ impl Figures {
     /// reported.
     pub fn number(
         &self,
-        rules: &Rules,
+        rules: &SheetRules,
         basis: Basis,
         column: ColumnId,
         group: Option<&GroupId>,
@@ -211,7 +212,7 @@ impl Publication {
     /// The rows of the units that have this part of the rules on their sheet.
     pub(crate) fn units_of<'a>(
         &'a self,
-        contest_rules: &'a Rules,
+        contest_rules: &'a ContestRules,
     ) -> impl Iterator<Item = &'a UnitRow> {
         let contest = contest_rules
             .contest()
@@ -234,7 +235,7 @@ impl Publication {
         units.filter(|(unit, _)| !self.roster.is_test_line(unit))
     }
 
-    pub(crate) fn outcome(&self, rules: &Rules) -> Option<&Announcement> {
+    pub(crate) fn outcome(&self, rules: &SheetRules) -> Option<&Announcement> {
         let contest = rules.contest().map(|it| it.id);
         self.outcomes.iter().find(|it| it.contest == contest)
     }
@@ -254,7 +255,7 @@ impl Publication {
     }
 
     /// The ids that a contest's elected have in the publication's rules, if the certified outcome stands.
-    pub(crate) fn certified_winners(&self, contest_rules: &Rules) -> Vec<GroupId> {
+    pub(crate) fn certified_winners(&self, contest_rules: &ContestRules) -> Vec<GroupId> {
         let outcome = self.outcome(contest_rules);
         let ids = outcome.iter().flat_map(|it| &it.elected);
         let ids = ids.filter_map(|id| GroupId::parse(id).ok());

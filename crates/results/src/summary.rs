@@ -4,8 +4,9 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use caucus::{
-    Basis, CountyId, DistrictId, GroupId, NationalDelegates, OpenReason, PoolId, Ranking,
-    ResultRow, Results, Roster, Rules, Score, Standing, Unit, UnitId, Worksheet,
+    Basis, ContestRules, CountyId, DistrictId, ElectionRules, GroupId, NationalDelegates,
+    OpenReason, PoolId, Ranking, ResultRow, Results, Roster, Score, SheetRules, Standing, Unit,
+    UnitId, Worksheet,
 };
 use ledger::{Fault, Release, Tables, UnitSummary, View};
 
@@ -19,7 +20,7 @@ type SheetWithSdes = (BTreeMap<GroupId, Score>, Worksheet);
 /// The summary of one contest, or of a whole election.
 #[derive(Debug, Clone, PartialEq)]
 pub struct Summary {
-    rules: Arc<Rules>,
+    rules: Arc<ElectionRules>,
     pub(crate) roster: Arc<Roster>,
     /// The precincts that are missing, not shown, under review or in doubt.
     pub(crate) open_units: Vec<(UnitId, OpenReason)>,
@@ -72,6 +73,8 @@ impl Summary {
             Visibility::Released if view.is_wholly_embargoed()? => None,
             Visibility::Released => view.released_results(Basis::Reported)?.map(|it| it.results),
         };
+        let contest = rules.only_contest();
+        let counts_ballots = contest.is_some_and(|it| it.threshold_counts_ballots());
         let mut progress = Progress::default();
         let mut doubted_units = Vec::new();
         let mut open_units = Vec::new();
@@ -80,7 +83,7 @@ impl Summary {
             let is_impossible = is_shown && summary.is_impossible;
             let is_impossible = is_impossible && view.has_impossible_cells(summary.unit)?;
             progress.add_unit(summary.standing, is_shown, is_impossible);
-            let may_be_doubted = is_impossible || is_shown && rules.threshold_counts_ballots();
+            let may_be_doubted = is_impossible || is_shown && counts_ballots;
             let is_doubted =
                 may_be_doubted && results.is_some() && view.is_in_doubt(summary.unit)?;
             if is_doubted {
@@ -112,8 +115,13 @@ impl Summary {
         }))
     }
 
-    pub fn rules(&self) -> &Rules {
+    pub fn rules(&self) -> &ElectionRules {
         &self.rules
+    }
+
+    /// `None` in the summary of a whole election with contests.
+    pub fn contest_rules(&self) -> Option<&ContestRules> {
+        self.rules.only_contest().map(Arc::as_ref)
     }
 
     /// The sums as reported, without the test line. `None` where there is no ranking.
@@ -133,9 +141,9 @@ impl Summary {
 
     /// The ranking of the whole contest. `None` for several contests, and for the public under an embargo.
     pub fn ranking(&self) -> Option<Ranking> {
-        let contest = (self.rules(), &*self.roster);
+        let contest = (self.contest_rules()?, &*self.roster);
         let doubted = self.doubted_sheets();
-        let ranking = Ranking::of_contest(contest, self.results()?, &self.withdrawn, doubted)?;
+        let ranking = Ranking::of_contest(contest, self.results()?, &self.withdrawn, doubted);
         Some(ranking.omitting_reports(self.progress.unpublished > 0))
     }
 
@@ -166,10 +174,11 @@ impl Summary {
         is_inside: impl Fn(&Unit) -> bool,
     ) -> Option<Ranking> {
         let rows = rows.map_or(&[][..], Vec::as_slice);
-        let ranking = Ranking::of_area(&self.rules, rows, &self.withdrawn)?;
+        let rules = self.contest_rules()?;
+        let ranking = Ranking::of_area(rules, rows, &self.withdrawn);
         let ranking = ranking.omitting_reports(self.progress.unpublished > 0);
         let doubted = self.doubted_sheets().filter(|(unit, ..)| is_inside(unit));
-        Some(ranking.with_doubtful_sheets(&self.rules, doubted))
+        Some(ranking.with_doubtful_sheets(rules, doubted))
     }
 
     fn doubted_sheets(
@@ -196,7 +205,7 @@ fn sheet_with_sdes<T: Tables>(
     view: &View<'_, T>,
     unit: &Unit,
     roster: &Roster,
-    rules: &Rules,
+    rules: &SheetRules,
 ) -> Result<Option<SheetWithSdes>, Fault> {
     let sheet = current_sheet(view, &unit.id, rules)?;
     // Only a satellite's worth depends on other units.
@@ -214,7 +223,7 @@ fn sheet_with_sdes<T: Tables>(
 pub(crate) fn current_sheet<T: Tables>(
     view: &View<'_, T>,
     unit: &UnitId,
-    rules: &Rules,
+    rules: &SheetRules,
 ) -> Result<Option<Worksheet>, Fault> {
     let current_report = view.head(unit)?;
     let sheet = current_report.map(|report| view.figures_of(&report));

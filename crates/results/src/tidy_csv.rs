@@ -22,7 +22,7 @@
 
 use std::borrow::Cow;
 
-use caucus::{Basis, DistrictId, GroupId, Rules};
+use caucus::{Basis, DistrictId, GroupId, SheetRules};
 use serde::Serialize;
 
 use crate::areas::{Area, area_rows, areas};
@@ -155,7 +155,10 @@ fn area_row<'a>(publication: &Publication, area: &Area<'a>, row: CsvRow<'a>) -> 
 }
 
 /// The figures of a unit: those of the room, then group by group.
-pub(crate) fn sheet_figures<'a>(rules: &'a Rules, figures: &Figures) -> Vec<LabelledFigure<'a>> {
+pub(crate) fn sheet_figures<'a>(
+    rules: &'a SheetRules,
+    figures: &Figures,
+) -> Vec<LabelledFigure<'a>> {
     let sheet_wide = rules.form().room().iter().map(|column| {
         let number = figures.worksheet.number(column.id, None).to_string();
         (Basis::Reported, "", column.id.as_str().into(), number)

@@ -13,7 +13,7 @@
 //! Zeros are written. A unit that is silent or withheld has empty cells from the room's numbers on. The table
 //! has no areas, so that a spreadsheet cannot add them to the units by mistake.
 
-use caucus::{Column, Rules, Unit};
+use caucus::{Column, SheetRules, Unit};
 
 use crate::expected::{Field, certified_at, join_words};
 use crate::names::as_text;
@@ -74,7 +74,7 @@ pub(crate) fn write(publication: &Publication) -> Result<Vec<u8>, csv::Error> {
 }
 
 /// The headings of all figures, in the order of [`sheet_figures`].
-fn figure_headings(rules: &Rules) -> Vec<String> {
+fn figure_headings(rules: &SheetRules) -> Vec<String> {
     let form = rules.form();
     let name = |column: &Column| column.id.to_string();
     let mut headings: Vec<String> = form.room().iter().map(name).collect();

@@ -3,7 +3,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use caucus::{ElectionId, Roll, Roster, Rules, SubmissionId};
+use caucus::{ElectionId, ElectionRules, Roll, Roster, SubmissionId};
 use receipt::leaf::Role;
 use receipt::{
     Authority, CountedFile, ElectionKind, Header, Leaf, Manifest, NodeLine, PersonKey, Policy,
@@ -35,7 +35,7 @@ pub struct Parts {
     /// When they end.
     pub closes: UnixSeconds,
     pub roster: Roster,
-    pub rules: Rules,
+    pub rules: ElectionRules,
     /// Which keys may report for which unit.
     pub roll: Roll,
 }
@@ -93,7 +93,7 @@ pub fn draft(
 }
 
 /// Checks that the roster fits the rules, and that every sheet fits into a note.
-pub(super) fn check_roster_fit(roster: &Roster, rules: &Rules) -> Result<(), Error> {
+pub(super) fn check_roster_fit(roster: &Roster, rules: &ElectionRules) -> Result<(), Error> {
     if let Some(unit) = roster.unknown_pool(rules) {
         return Err(Error::UnknownPool(unit.id.clone()));
     }
@@ -269,7 +269,7 @@ pub fn check_files(manifest: &Manifest, files: &BTreeMap<Hash, Vec<u8>>) -> Resu
         let why = "it is not the strong quorum and an outside witness";
         return Err(file_error("final policy", why.into()));
     }
-    Rules::parse(file_text("rule", &manifest.rules)?)
+    ElectionRules::parse(file_text("rule", &manifest.rules)?)
         .map_err(|e| file_error("rule", e.to_string()))?;
     let roster = Roster::parse(file_text("roster", &manifest.roster.hash)?)
         .map_err(|error| file_error("roster", error.to_string()))?;

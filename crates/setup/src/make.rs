@@ -313,7 +313,7 @@ fn key_name(name: &str) -> Result<KeyName, Error> {
 
 #[cfg(test)]
 mod tests {
-    use caucus::Rules;
+    use caucus::ElectionRules;
     use receipt::{Election, ElectionKind};
     use tlog::Origin;
 
@@ -322,7 +322,7 @@ mod tests {
     use cluster_client::random::SeededRandom;
 
     fn plan(units: u32) -> Plan {
-        let rules = Rules::iowa_2020();
+        let rules = ElectionRules::iowa_2020();
         Plan {
             election: ElectionId::parse("desk").unwrap(),
             origin: Origin::parse_election("tally.example/desk").unwrap(),
@@ -384,7 +384,7 @@ mod tests {
 
     #[test]
     fn make_refuses_rules_whose_largest_sheet_does_not_fit() {
-        let mut text = Rules::iowa_2020().to_string();
+        let mut text = ElectionRules::iowa_2020().to_string();
         let line = |n| format!("group zz-a-rather-long-name-{n} Group {n}\n");
         let groups = (10..60).map(line).collect::<Vec<_>>().concat();
         text = text.replace("group yang Andrew Yang\n", "");
@@ -393,7 +393,7 @@ mod tests {
             &format!("{groups}national district 1 "),
         );
         let mut plan = plan(3);
-        plan.rules = Rules::parse(&text).unwrap();
+        plan.rules = ElectionRules::parse(&text).unwrap();
         let error = make(plan, &mut SeededRandom::new(1), UnixSeconds::new(0)).unwrap_err();
         assert!(matches!(error, Error::SheetTooLarge { .. }), "{error}");
     }

@@ -2,7 +2,7 @@
 
 use std::net::SocketAddr;
 
-use caucus::{ElectionId, Roster, Rules};
+use caucus::{ElectionId, ElectionRules, Roster};
 use receipt::{ElectionKind, NodeId, WitnessLine};
 use tlog::{Origin, UnixSeconds, VerifierKey};
 
@@ -15,7 +15,7 @@ pub struct Plan {
     /// The night itself, or a rehearsal of it.
     pub kind: ElectionKind,
     pub roster: Roster,
-    pub rules: Rules,
+    pub rules: ElectionRules,
     /// The voting nodes, by ordinal from 1.
     pub nodes: Vec<NodePlan>,
     /// When the caucuses begin.

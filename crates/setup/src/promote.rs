@@ -71,7 +71,7 @@ fn public_keys(manifest: &Manifest, roll: &Roll) -> Vec<(String, String)> {
 
 #[cfg(test)]
 mod tests {
-    use caucus::{ElectionId, Rules};
+    use caucus::{ElectionId, ElectionRules};
     use receipt::{Election, ElectionKind};
     use tlog::{Origin, UnixSeconds};
 
@@ -80,7 +80,7 @@ mod tests {
     use cluster_client::random::SeededRandom;
 
     fn made(name: &str, kind: ElectionKind, seed: u64) -> KeyedElection {
-        let rules = Rules::iowa_2020();
+        let rules = ElectionRules::iowa_2020();
         let plan = Plan {
             election: ElectionId::parse(name).unwrap(),
             origin: Origin::parse_election(&format!("tally.example/{name}")).unwrap(),

@@ -1,7 +1,8 @@
 //! A small election for development, with enough counties, precincts and satellites to show every rule.
 
 use caucus::{
-    County, CountyId, CountyWorth, Delegates, Kind, PoolId, Roster, Rules, SheetId, Unit, UnitId,
+    County, CountyId, CountyWorth, Delegates, ElectionRules, Kind, PoolId, Roster, SheetId, Unit,
+    UnitId,
 };
 
 /// Convention and state delegates of the three counties, modelled on three of Iowa's: a small, a medium
@@ -20,7 +21,7 @@ const PRECINCT_VOTERS: [u64; 6] = [180, 420, 650, 900, 1_400, 2_300];
 
 /// A roster of `units` units, at least one: every eighth is a satellite if the rules have a pool,
 /// the others are precincts spread over three counties. The same number gives the same roster.
-pub fn small_roster(units: u32, rules: &Rules) -> Result<Roster, String> {
+pub fn small_roster(units: u32, rules: &ElectionRules) -> Result<Roster, String> {
     let delegates = |number| Delegates::new(number).ok_or("a count beyond 2^53");
     let counties = COUNTIES.into_iter().map(|(id, name, convention, state)| {
         Ok(County {
@@ -85,10 +86,11 @@ fn unit_id(text: &str) -> Result<UnitId, String> {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use caucus::ElectionRules;
 
     #[test]
     fn the_small_roster_is_sound_under_the_rules_and_the_same_each_time() {
-        let rules = Rules::iowa_2020();
+        let rules = ElectionRules::iowa_2020();
         let roster = small_roster(24, &rules).unwrap();
         assert_eq!(roster.unit_count(), 24);
         assert!(roster.unknown_pool(&rules).is_none());

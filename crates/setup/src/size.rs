@@ -1,7 +1,9 @@
 //! The length of the longest possible report, and of the election's files. They are checked before any key is made, so
 //! that the nodes can take the election and every report.
 
-use caucus::{Chance, GroupId, MAX_TIES, Roster, Rules, Tie, TieKind, Worksheet};
+use caucus::{
+    Chance, ElectionRules, GroupId, MAX_TIES, Roster, SheetRules, Tie, TieKind, Worksheet,
+};
 use receipt::leaf::{Evidence, Figures, MAX_EVIDENCE, MediaType};
 use tlog::{KeyName, Limits};
 
@@ -64,7 +66,7 @@ const MAX_CELL_VALUE_WITH_CONTESTS: u64 = 9_999_999;
 const SUM_DIGITS: usize = 12;
 
 /// Refuses an election in which some sheet could not be sent, or the totals could not be published.
-pub fn check_size(rules: &Rules) -> Result<(), Error> {
+pub fn check_size(rules: &ElectionRules) -> Result<(), Error> {
     if rules.has_contests() {
         return check_sheets(rules).and_then(|()| check_totals(rules));
     }
@@ -85,7 +87,7 @@ pub fn check_size(rules: &Rules) -> Result<(), Error> {
     }
 }
 
-fn check_sheets(rules: &Rules) -> Result<(), Error> {
+fn check_sheets(rules: &ElectionRules) -> Result<(), Error> {
     let named = rules
         .sheets()
         .map(|(id, sheet)| (format!("the sheet `{id}`"), sheet));
@@ -101,7 +103,7 @@ fn check_sheets(rules: &Rules) -> Result<(), Error> {
 }
 
 /// A totals leaf has the limits of a manifest. It has fewer lines than that allows, however many groups there are.
-fn check_totals(rules: &Rules) -> Result<(), Error> {
+fn check_totals(rules: &SheetRules) -> Result<(), Error> {
     // First line, election, genesis, leaf index and the hash of the results.
     const HEADER_BYTES: usize = 25 + (10 + caucus::TOKEN_MAX) + (9 + 44) + (4 + 16) + (9 + 44);
     // `row <group> <sum>… <sum>/1`
@@ -123,7 +125,7 @@ fn fits_in_note((bytes, lines): (usize, usize)) -> bool {
 /// Bytes and lines of the longest note that a unit could have to send if the form had only its first
 /// `columns` columns. Every count has its greatest length, all ties are between all groups, and there is
 /// all possible evidence.
-fn longest_note(rules: &Rules, columns: usize) -> (usize, usize) {
+fn longest_note(rules: &SheetRules, columns: usize) -> (usize, usize) {
     let count = if rules.has_contests() {
         MAX_CELL_VALUE_WITH_CONTESTS
     } else {
@@ -148,7 +150,7 @@ fn longest_note(rules: &Rules, columns: usize) -> (usize, usize) {
 }
 
 /// The longest game of chance, between all groups. An election that only counts votes has none.
-fn longest_tie(rules: &Rules) -> Option<Tie> {
+fn longest_tie(rules: &SheetRules) -> Option<Tie> {
     rules.award()?;
     let groups: Vec<GroupId> = rules.groups().iter().map(|it| it.id.clone()).collect();
     let longest_id = groups.iter().max_by_key(|id| id.as_str().len())?.clone();
@@ -158,16 +160,17 @@ fn longest_tie(rules: &Rules) -> Option<Tie> {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use caucus::ElectionRules;
 
     /// Thirty candidates with names of ordinary length, and this many columns for each.
-    fn rules(columns: usize) -> Rules {
+    fn rules(columns: usize) -> ElectionRules {
         let columns =
             (1..=columns).map(|column| format!("column column-{column} Votes {column}\n"));
         let groups = (10..40).map(|group| format!("group candidate{group} Candidate {group}\n"));
         let columns: String = columns.collect();
         let groups: String = groups.collect();
         let head = "precinct-tally/rules/v1\ntitle A long sheet\nroom ballots Ballots\n";
-        Rules::parse(&format!("{head}{columns}result column-1\n{groups}")).unwrap()
+        ElectionRules::parse(&format!("{head}{columns}result column-1\n{groups}")).unwrap()
     }
 
     #[test]
@@ -182,7 +185,7 @@ mod tests {
     }
 
     /// Contests of two candidates whose ids end in `suffix`, and a sheet for every `on_sheet` of them.
-    fn contests(count: usize, columns: usize, suffix: &str, on_sheet: usize) -> Rules {
+    fn contests(count: usize, columns: usize, suffix: &str, on_sheet: usize) -> ElectionRules {
         let mut lines = vec!["precinct-tally/rules/v1\ntitle Many".to_owned()];
         lines.extend((0..columns).map(|column| format!("column votes{column} Votes {column}")));
         lines.push("result votes0".to_owned());
@@ -195,7 +198,7 @@ mod tests {
             .zip(ids.chunks(on_sheet))
             .filter(|_| on_sheet < count);
         lines.extend(sheets.map(|(number, ids)| format!("sheet s{number} {}", ids.join(" "))));
-        Rules::parse(&(lines.join("\n") + "\n")).unwrap()
+        ElectionRules::parse(&(lines.join("\n") + "\n")).unwrap()
     }
 
     #[test]
@@ -213,9 +216,9 @@ mod tests {
     fn check_size_refuses_totals_that_no_leaf_can_take() {
         let long = "x".repeat(24);
         let text = contests(128, 8, &long, 2).to_string();
-        check_size(&Rules::parse(&text).unwrap()).unwrap();
+        check_size(&ElectionRules::parse(&text).unwrap()).unwrap();
         let wider = text.replace(" elm\n", &format!(" elm\ngroup fir{long} fir\n"));
-        let error = check_size(&Rules::parse(&wider).unwrap()).unwrap_err();
+        let error = check_size(&ElectionRules::parse(&wider).unwrap()).unwrap_err();
         assert!(
             matches!(error, Error::TotalsTooLarge { groups: 384, .. }),
             "{error}"
@@ -224,6 +227,6 @@ mod tests {
 
     #[test]
     fn the_rules_of_iowa_fit() {
-        check_size(&Rules::iowa_2020()).unwrap();
+        check_size(&ElectionRules::iowa_2020()).unwrap();
     }
 }

@@ -15,8 +15,9 @@ use std::fmt::Write as _;
 use std::path::Path;
 
 use caucus::{
-    Cell, ColumnId, ContestId, County, CountyId, CountyWorth, DelegateRule, GroupId, Kind, Method,
-    RequiredShare, Roster, Rules, SheetId, TOKEN_MAX, Unit, UnitId, Worksheet,
+    Cell, ColumnId, ContestId, ContestRules, County, CountyId, CountyWorth, DelegateRule,
+    ElectionRules, GroupId, Kind, Method, RequiredShare, Roster, SheetId, TOKEN_MAX, Unit, UnitId,
+    Worksheet,
 };
 use files::text;
 use spreadsheet::past_results::{CountSnapshot, NightCount};
@@ -214,7 +215,7 @@ fn build_rules(
     contests: &[ListedContest],
     sheets: &Sheets,
     has_turnout: bool,
-) -> Result<Rules, TableError> {
+) -> Result<ElectionRules, TableError> {
     let has_several = contests.len() > 1;
     let (turnout_lines, check) = if has_turnout {
         let keyword = if has_several { "each" } else { "room" };
@@ -243,12 +244,12 @@ fn build_rules(
         let indexes: Vec<&str> = indexes.map(|contest| contest.id.as_str()).collect();
         let _ = writeln!(text, "sheet {id} {}", indexes.join(" "));
     }
-    Rules::parse(&text).map_err(|error| build_error(error.to_string()))
+    ElectionRules::parse(&text).map_err(|error| build_error(error.to_string()))
 }
 
 /// The cells that the files have given so far.
 struct Figures<'a> {
-    rules: &'a Rules,
+    rules: &'a ElectionRules,
     roster: &'a Roster,
     /// Rules with only this contest do not have its id.
     first_contest: Option<ContestId>,
@@ -284,13 +285,13 @@ impl<'a> Figures<'a> {
         }
     }
 
-    fn unit_and_contest(&self, row: Row<'_>) -> Result<(&'a UnitId, &'a Rules), TableError> {
+    fn unit_and_contest(&self, row: Row<'_>) -> Result<(&'a UnitId, &'a ContestRules), TableError> {
         let unit = |id| self.roster.unit(&UnitId::parse(id).ok()?);
         let unit = row.parse("precinct_id", unit, FieldError::UnknownUnit)?;
         let sheet = self.rules.of_unit(unit);
         let part = |id| match ContestId::parse(id)? {
             id if sheet.has_contests() => sheet.part(id).map(AsRef::as_ref),
-            id => (Some(id) == self.first_contest).then_some(sheet),
+            id => (Some(id) == self.first_contest).then(|| sheet.first_contest()),
         };
         Ok((
             &unit.id,
@@ -302,7 +303,7 @@ impl<'a> Figures<'a> {
     fn store_figure(
         &mut self,
         row: Row<'_>,
-        (unit, part): (&'a UnitId, &Rules),
+        (unit, part): (&'a UnitId, &ContestRules),
         field: &str,
         group: Option<&GroupId>,
     ) -> Result<Option<u64>, TableError> {

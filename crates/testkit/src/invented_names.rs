@@ -1,6 +1,6 @@
 //! Gives a generated night invented candidates, so that made-up results never appear under the names of real people.
 
-use caucus::{Cell, GroupId, Rules, Tie, Worksheet};
+use caucus::{Cell, ElectionRules, GroupId, Tie, Worksheet};
 
 use crate::night::Night;
 
@@ -40,7 +40,8 @@ impl Night {
                 None => [line, "\n"].concat(),
             }
         });
-        self.rules = Rules::parse(&lines.collect::<String>()).expect("only names have changed");
+        self.rules =
+            ElectionRules::parse(&lines.collect::<String>()).expect("only names have changed");
         for report in &mut self.reports {
             report.worksheet = with_invented_ids(&report.worksheet);
         }

@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 use std::path::Path;
 
-use caucus::{Roster, Rules, Unit, UnitId, Worksheet};
+use caucus::{ElectionRules, Roster, Unit, UnitId, Worksheet};
 use drill::Random;
 use drill::sheets::{Slip, plant_slip};
 use spreadsheet::past_results::{
@@ -19,7 +19,7 @@ use crate::{contest_files, geography};
 /// All reports of one night, with the files that are fixed before it.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Night {
-    pub rules: Rules,
+    pub rules: ElectionRules,
     /// Counties and units.
     pub roster: Roster,
     /// One report a unit, in the order of arrival.
@@ -96,7 +96,7 @@ impl Night {
     /// The night of the published releases. `dir` must contain `precincts.csv`, `counties.csv` and
     /// `snapshots/`. Only the last snapshot in the order of names is read.
     pub fn from_published(dir: &Path) -> Result<Self, TableError> {
-        let rules = Rules::iowa_2020_published();
+        let rules = ElectionRules::iowa_2020_published();
         let roster_files = RosterFiles::read(dir, &rules)?;
         let files = snapshot_files(&dir.join("snapshots"))?;
         let last_snapshot = files

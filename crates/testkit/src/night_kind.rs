@@ -1,8 +1,8 @@
 //! The kind of a generated night: its rules, and a roster and sheets that match them.
 
 use caucus::{
-    Cell, ColumnId, County, CountyId, CountyWorth, DistrictId, Kind, People, Roster, Rules, Unit,
-    Worksheet,
+    Cell, ColumnId, County, CountyId, CountyWorth, DistrictId, ElectionRules, Kind, People, Roster,
+    SheetRules, Unit, Worksheet,
 };
 use drill::Random;
 use drill::sheets::{CandidateStrengths, cast_votes, simulate_caucus, to_worksheet};
@@ -49,13 +49,13 @@ pub enum NightKind {
 }
 
 impl NightKind {
-    pub(crate) fn rules(self) -> Rules {
+    pub(crate) fn rules(self) -> ElectionRules {
         let text = match self {
-            Self::Iowa2020 => return Rules::iowa_2020(),
+            Self::Iowa2020 => return ElectionRules::iowa_2020(),
             Self::Nevada2020 => include_str!("rules/nevada-2020.txt"),
             Self::Count => include_str!("rules/count.txt"),
         };
-        Rules::parse(text).expect("a rule file of this crate is sound")
+        ElectionRules::parse(text).expect("a rule file of this crate is sound")
     }
 
     /// The same number of units; only Iowa had satellites.
@@ -98,7 +98,7 @@ impl NightKind {
     pub(crate) fn make_worksheet(
         self,
         random: &mut Random,
-        rules: &Rules,
+        rules: &SheetRules,
         unit: &Unit,
         attendees: People,
     ) -> Worksheet {

@@ -8,13 +8,13 @@
     reason = "a test fails by panicking, in its helpers too"
 )]
 
-use caucus::{FindingCode, Rules};
+use caucus::{ElectionRules, FindingCode};
 use spreadsheet::past_results::{Audit, Fraction, RosterFiles, Series, Sheets, Snapshot};
 use testkit::shared_data;
 
-fn read() -> (Rules, RosterFiles, Series) {
+fn read() -> (ElectionRules, RosterFiles, Series) {
     let folder = shared_data("iowa2020").unwrap();
-    let rules = Rules::iowa_2020_published();
+    let rules = ElectionRules::iowa_2020_published();
     let roster_files = RosterFiles::read(&folder, &rules).unwrap();
     let series = Series::read(&folder, &roster_files, &rules).unwrap();
     (rules, roster_files, series)

@@ -7,8 +7,8 @@
 )]
 
 use caucus::{
-    Cell, ColumnId, CountyId, FindingCode, GroupId, Kind, Roster, Rules, Unit, UnitId, Worksheet,
-    differences, findings,
+    Cell, ColumnId, CountyId, ElectionRules, FindingCode, GroupId, Kind, Roster, Unit, UnitId,
+    Worksheet, differences, findings,
 };
 
 /// The rules of an observers' count, with the figures that the checks need.
@@ -35,7 +35,7 @@ fn found(ballots: u64, rejected: u64, votes: [u64; 3]) -> Vec<FindingCode> {
         },
         name: "Table 1".to_owned(),
     };
-    let rules = Rules::parse(RULES).unwrap();
+    let rules = ElectionRules::parse(RULES).unwrap();
     let found = findings(&unit, &rules, &sheet(ballots, rejected, votes));
     found.into_iter().map(|finding| finding.code).collect()
 }
@@ -87,7 +87,7 @@ fn votes_in_the_wrong_line_are_found_by_the_second_reader() {
     assert_eq!(found(213, 0, [0, 0, 213]), none);
     let typed = sheet(213, 0, [0, 0, 213]);
     let read = sheet(213, 0, [0, 213, 0]);
-    let differs = differences(&Rules::parse(RULES).unwrap(), &typed, &read);
+    let differs = differences(&ElectionRules::parse(RULES).unwrap(), &typed, &read);
     let cells: Vec<String> = differs.iter().map(|it| it.cell.to_string()).collect();
     assert_eq!(cells, ["mas votes", "mts votes"]);
 }

@@ -17,7 +17,7 @@ fn the_national_delegates_are_those_that_were_announced() {
         )
     });
     let results = Results::of(Basis::Reported, &night.rules, &night.roster, sheets).unwrap();
-    let delegates = national(&night.rules, &results).unwrap();
+    let delegates = national(night.rules.first_contest(), &results).unwrap();
     let announced = [
         ("buttigieg", 14),
         ("sanders", 12),

@@ -10,8 +10,8 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
 
 use caucus::{
-    Cell, ColumnId, CountyId, FindingCode, Kind, Reported, Rules, Severity, Unit, UnitId,
-    Worksheet, findings, permitted,
+    Cell, ColumnId, CountyId, ElectionRules, FindingCode, Kind, Reported, Severity, SheetRules,
+    Unit, UnitId, Worksheet, findings, permitted,
 };
 use spreadsheet::Table;
 use testkit::{Program, shared_data};
@@ -55,7 +55,7 @@ struct Precinct {
 
 /// The precincts with at least two delegates and a final alignment. The number of planned delegates is
 /// assumed to be the number that was awarded.
-fn precincts(folder: &Path, rules: &Rules) -> Vec<Precinct> {
+fn precincts(folder: &Path, rules: &SheetRules) -> Vec<Precinct> {
     let turnout = folder.join("turnout-20200224-1830.csv");
     let turnout = Table::read(&turnout, &["precinct_id", "attended"]).unwrap();
     let people: BTreeMap<&str, u64> = turnout
@@ -113,7 +113,7 @@ fn the_awards_of_2020_are_judged_as_an_independent_script_judges_them() {
         .map(|name| format!("group {} {name}\n", name.to_lowercase()))
         .collect();
     groups.sort();
-    let rules = Rules::parse(&format!("{RULES}{}", groups.concat())).unwrap();
+    let rules = ElectionRules::parse(&format!("{RULES}{}", groups.concat())).unwrap();
 
     let precincts = precincts(&folder, &rules);
     let permitted: Vec<&Precinct> = precincts

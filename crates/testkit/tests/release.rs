@@ -15,8 +15,9 @@ mod second;
 use std::collections::{BTreeMap, BTreeSet};
 
 use caucus::{
-    Alignments, Award, Basis, FindingCode, GroupId, Kind, People, Results, Roster, Rules, Standing,
-    Totals, Unit, UnitId, Worksheet, award, delegates_to_elect, findings, permitted, unit_sdes,
+    Alignments, Award, Basis, ElectionRules, FindingCode, GroupId, Kind, People, Results, Roster,
+    Standing, Totals, Unit, UnitId, Worksheet, award, delegates_to_elect, findings, permitted,
+    unit_sdes,
 };
 use testkit::{Night, Report, shared_data};
 
@@ -236,7 +237,10 @@ fn a_release_makes_files_and_an_order() {
         Roster::parse(&night.roster.to_string()).unwrap(),
         night.roster
     );
-    assert_eq!(Rules::parse(&night.rules.to_string()).unwrap(), night.rules);
+    assert_eq!(
+        ElectionRules::parse(&night.rules.to_string()).unwrap(),
+        night.rules
+    );
     assert!(night.roster.unknown_pool(&night.rules).is_none());
     let unit = UnitId::parse("19153-DM-080").unwrap();
     assert!(night.roster.unit(&unit).is_some());

@@ -1,7 +1,7 @@
 //! Chooses the contest that a caller asks for, and names it in answers. Caches use only ids that were chosen here, so
 //! a caller cannot fill them with invented ones.
 
-use caucus::{ContestHeading, ContestId, Rules, UnitId};
+use caucus::{ContestHeading, ContestId, ElectionRules, UnitId};
 use ledger::{Fault, Tables, View};
 use proto::v1::ContestName;
 
@@ -25,10 +25,10 @@ pub(crate) fn choose_if_named(core: &Core, query: &str) -> Result<Option<Contest
     choose(core, query)
 }
 
-fn find_contest(rules: Option<&Rules>, query: &str) -> Result<Option<ContestId>, Problem> {
-    let contest_rules = rules.into_iter().flat_map(Rules::parts);
+fn find_contest(rules: Option<&ElectionRules>, query: &str) -> Result<Option<ContestId>, Problem> {
+    let contest_rules = rules.into_iter().flat_map(ElectionRules::parts);
     let mut ids = contest_rules
-        .filter_map(Rules::contest)
+        .filter_map(|it| it.contest())
         .map(|contest| contest.id);
     if query.is_empty() {
         return Ok(ids.next());
@@ -61,7 +61,7 @@ impl ContestNames {
         let mut names = Self::default();
         let rules = view.of_contest(None).shared_rules()?;
         let contest_rules = rules.iter().flat_map(|rules| rules.parts());
-        for contest in contest_rules.filter_map(Rules::contest) {
+        for contest in contest_rules.filter_map(|it| it.contest()) {
             if Some(contest.id) == view.contest() {
                 names.current = encode_name(contest);
             } else {
@@ -93,9 +93,9 @@ pub(crate) fn unit_contests<T: Tables>(
         Some(unit) => Some(rules.of_unit(unit)),
         None => view.unit(id)?.map(|closed| rules.of_unit(&closed.unit)),
     };
-    let contest_rules = unit_rules.into_iter().flat_map(Rules::parts);
+    let contest_rules = unit_rules.into_iter().flat_map(ElectionRules::parts);
     Ok(contest_rules
-        .filter_map(Rules::contest)
+        .filter_map(|it| it.contest())
         .map(|it| it.id)
         .collect())
 }

@@ -3,7 +3,9 @@
 
 use std::collections::BTreeMap;
 
-use caucus::{Decision, OpenReason, Outlook, OutlookArea, Rival, Roster, Rules, UnitId, UnitInput};
+use caucus::{
+    Decision, OpenReason, Outlook, OutlookArea, Rival, Roster, SheetRules, UnitId, UnitInput,
+};
 use ledger::{Fault, Tables, UnitView, View};
 use proto::v1;
 use results::{OpenPrecincts, Summary, Visibility};
@@ -93,7 +95,7 @@ fn contrary_records<T: Tables>(
 /// cannot help the nearest rival, although the outlook does not list it.
 fn count_open_units(
     outlook: &Outlook,
-    rules: &Rules,
+    rules: &SheetRules,
     roster: &Roster,
     open_units: &OpenPrecincts,
 ) -> BTreeMap<String, u64> {

@@ -3,16 +3,16 @@
 
 use std::collections::BTreeMap;
 
-use caucus::{Column, ColumnId, GroupId, ResultRow, Rules, Score};
+use caucus::{Column, ColumnId, ElectionRules, GroupId, ResultRow, Score, SheetRules};
 use proto::v1::GroupResult;
 
 use super::DECIMALS;
 
-pub(crate) fn encode_area(rules: &Rules, rows: &[ResultRow]) -> Vec<GroupResult> {
+pub(crate) fn encode_area(rules: &SheetRules, rows: &[ResultRow]) -> Vec<GroupResult> {
     rows.iter().map(|row| encode_row(rules, row)).collect()
 }
 
-fn encode_row(rules: &Rules, row: &ResultRow) -> GroupResult {
+fn encode_row(rules: &SheetRules, row: &ResultRow) -> GroupResult {
     let form = rules.form();
     let group = row.group.as_ref();
     let name = group.and_then(|group| rules.row_name(group));
@@ -48,7 +48,7 @@ fn encode_row(rules: &Rules, row: &ResultRow) -> GroupResult {
 
 /// The rows of a sheet, with the worth of its results. `number` returns the number that counts for a cell.
 pub(crate) fn encode_sheet(
-    rules: &Rules,
+    rules: &ElectionRules,
     number: impl Fn(ColumnId, Option<&GroupId>) -> u64,
     delegate_equivalents: &BTreeMap<GroupId, Score>,
 ) -> Vec<GroupResult> {

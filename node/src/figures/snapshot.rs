@@ -28,10 +28,13 @@ pub(crate) fn read<T: Tables>(
     let mut units = Vec::new();
     let mut summary = None;
     let has_areas = detail != Detail::Statewide;
-    if let Some(night) = night
-        .as_ref()
-        .filter(|it| has_areas || it.rules.national_rule().is_some())
-    {
+    if let Some(night) = night.as_ref().filter(|it| {
+        has_areas
+            || it
+                .rules
+                .only_contest()
+                .is_some_and(|it| it.national_rule().is_some())
+    }) {
         units = results::precincts(view, &night.roster)?;
         summary = Summary::of(view, visibility, &units)?;
     }
@@ -145,10 +148,13 @@ fn encode(
         recomputed: total.recomputed,
         verified: total.verified,
         national: national_results.unwrap_or_default(),
-        national_open: rules.delegate_rule().map(|rule| {
-            let open = national.map_or_else(|| rule.total(), NationalDelegates::open);
-            open.get()
-        }),
+        national_open: rules
+            .only_contest()
+            .and_then(|it| it.delegate_rule())
+            .map(|rule| {
+                let open = national.map_or_else(|| rule.total(), NationalDelegates::open);
+                open.get()
+            }),
         first_results: first_results.unwrap_or_default(),
         certification: night.certification.map(|certification| Certification {
             leaf_index: certification.by.get(),
@@ -252,7 +258,10 @@ fn add_areas(night: &Night, summary: &Summary, snapshot: &mut ResultsSnapshot) {
 }
 
 /// The national delegates of every group, including groups without any.
-fn encode_national(rules: &caucus::Rules, national: &NationalDelegates) -> Vec<NationalResult> {
+fn encode_national(
+    rules: &caucus::SheetRules,
+    national: &NationalDelegates,
+) -> Vec<NationalResult> {
     let encode_group = |group: &caucus::Group| {
         let id = &group.id;
         let districts = national.districts.iter();

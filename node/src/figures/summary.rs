@@ -1,6 +1,6 @@
 //! Summaries and rankings as messages.
 
-use caucus::{Line, Ranking, Rules};
+use caucus::{Line, Ranking, SheetRules};
 use ledger::{Fault, Tables, View};
 use proto::v1;
 use results::{Announcement, Summary};
@@ -49,7 +49,7 @@ pub(super) fn outcome<T: Tables>(
     }))
 }
 
-pub(super) fn ranking(rules: &Rules, ranking: &Ranking) -> v1::Ranking {
+pub(super) fn ranking(rules: &SheetRules, ranking: &Ranking) -> v1::Ranking {
     let ids = |lines: &[Line]| lines.iter().map(|it| it.group.to_string()).collect();
     let (leaders, margin) = ranking.first();
     let doubtful_units = ranking.being_checked().iter();

@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use caucus::{ContestId, FindingCode, Kind, Rules, Unit, UnitId};
+use caucus::{ContestId, FindingCode, Kind, Unit, UnitId};
 use ledger::{
     AttestStanding, ComparedFinding, CountAgainView, CountKind, DisputeView, Fault, FindingState,
     HeadOrigin, LeafChange, Membership, ReadAccess, RivalStanding, Tables, UnitFinding, UnitView,
@@ -155,7 +155,7 @@ fn empty_trace<T: Tables>(view: &View<'_, T>, unit: &Unit) -> Result<v1::UnitTra
     let current = contest::ContestNames::read(view)?.current;
     let all_rules = view.of_contest(None).shared_rules()?;
     let contest_rules = all_rules.iter().flat_map(|it| it.of_unit(unit).parts());
-    let contests = contest_rules.filter_map(Rules::contest);
+    let contests = contest_rules.filter_map(|it| it.contest());
     Ok(v1::UnitTrace {
         contest: current.id,
         contest_name: current.name,

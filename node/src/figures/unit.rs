@@ -1,6 +1,6 @@
 //! The row of one unit in the results, with its current report.
 
-use caucus::{Basis, Roster, Rules, Standing, Unit};
+use caucus::{Basis, ElectionRules, Roster, Standing, Unit};
 use ledger::Release;
 use proto::v1::UnitResult;
 use results::NightUnit;
@@ -10,7 +10,11 @@ use super::rows;
 
 /// The unit's row: its figures as reported and as recomputed, with their current worth. The equivalents of a satellite
 /// change with the attendance of its whole pool. Figures that must not be shown are omitted.
-pub(crate) fn encode_result(unit: &Unit, night_unit: &NightUnit, rules: &Rules) -> UnitResult {
+pub(crate) fn encode_result(
+    unit: &Unit,
+    night_unit: &NightUnit,
+    rules: &ElectionRules,
+) -> UnitResult {
     let NightUnit { row, release, .. } = night_unit;
     let head = row.report.head();
     let rules = rules.of_unit(unit);

@@ -7,7 +7,7 @@ use axum::extract::{Extension, Path, Query, State};
 use axum::http::{HeaderMap, HeaderValue, StatusCode, header};
 use axum::response::{IntoResponse as _, Response};
 use bytes::Bytes;
-use caucus::{FindingCode, Rules, Slot};
+use caucus::{ContestRules, FindingCode, Slot};
 use ledger::{AttestStanding, Fault, Head, LeafRef, Tables, UnitView, View};
 use proto::json::ReceiptJson;
 use proto::v1::Beside;
@@ -205,8 +205,8 @@ fn differing_contests<T: Tables>(
     findings.retain(|it| it.finding.code == FindingCode::AttestDiffers);
     let cells = findings.iter().flat_map(|it| &it.differences);
     let cells = cells.map(|it| &it.cell).filter(|it| it.group.is_some());
-    let differs = |contest: &&Rules| cells.clone().any(|it| contest.part_cell(it).is_some());
-    let contests = rules.parts().filter(differs).filter_map(Rules::contest);
+    let differs = |contest: &&ContestRules| cells.clone().any(|it| contest.part_cell(it).is_some());
+    let contests = rules.parts().filter(differs).filter_map(|it| it.contest());
     Ok(contests.map(|it| it.id.to_string()).collect())
 }
 

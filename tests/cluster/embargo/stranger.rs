@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 use std::time::Duration;
 
-use caucus::{Kind, Rules, UnitId};
+use caucus::{ElectionRules, Kind, UnitId};
 use receipt::Receipt;
 use receipt::leaf::Role;
 use tests::ports;
@@ -91,14 +91,14 @@ async fn stranger_reads_only_published_figures_of_a_default_election() {
 }
 
 /// The rules of an election for which no option is given.
-fn default_rules() -> Rules {
+fn default_rules() -> ElectionRules {
     let folder = tempfile::tempdir().unwrap();
     let new = tally().folder(folder.path());
     new.line("election new --development new --units 1")
         .run()
         .exits(0);
     let text = std::fs::read_to_string(folder.path().join("new/bundle/rules.txt"));
-    Rules::parse(&text.unwrap()).unwrap()
+    ElectionRules::parse(&text.unwrap()).unwrap()
 }
 
 /// A county, a precinct in it, and a precinct of another county.

@@ -4,7 +4,7 @@ use std::path::Path;
 
 use admin::auditor;
 use anyhow::{Context, ensure};
-use caucus::{Basis, Rules};
+use caucus::{Basis, ElectionRules};
 use ledger::{Memory, View};
 use proto::v1;
 use testkit::Night;
@@ -41,7 +41,7 @@ pub(super) struct CheckResults {
 
 #[derive(Debug)]
 pub(super) struct PartResults {
-    pub rules: Rules,
+    pub rules: ElectionRules,
     /// The results computed from the leaves.
     pub results: caucus::Results,
     /// The results of one node, with every unit.

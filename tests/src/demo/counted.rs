@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;
 
 use anyhow::Context;
-use caucus::{Cell, FindingCode, Group, Rules, Severity, UnitId, Worksheet, findings};
+use caucus::{Cell, FindingCode, Group, Severity, SheetRules, UnitId, Worksheet, findings};
 use serde::Serialize;
 use testkit::{Night, Report};
 
@@ -84,7 +84,7 @@ impl CountComparison {
 
     fn add_votes(
         &mut self,
-        whole: &Rules,
+        whole: &SheetRules,
         part: &PartResults,
         sheets: &BTreeMap<&UnitId, Worksheet>,
     ) -> anyhow::Result<()> {

@@ -180,10 +180,9 @@ impl Summary {
             units_held: checked.units_held,
             results: checked.parts.first().map_or_default(results),
             contests: checked.parts.iter().filter_map(ContestTotals::of).collect(),
-            delegates: (checked
-                .parts
-                .first()
-                .filter(|it| it.rules.delegate_rule().is_some() && it.rules.contest().is_none()))
+            delegates: (checked.parts.first().filter(|it| {
+                it.rules.contest().is_none() && it.rules.first_contest().delegate_rule().is_some()
+            }))
             .map(headline),
             feed,
             recount: None,

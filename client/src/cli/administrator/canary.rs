@@ -9,7 +9,7 @@ use std::time::Duration;
 use admin::exposition::{counters, duration_gauge, gauge};
 use admin::health::{CanaryState, Monitor};
 use admin::members::poll_until;
-use caucus::{Kind, Refusal, Roster, Rules, SubmissionId, Unit, Worksheet};
+use caucus::{Kind, Refusal, Roster, SheetRules, SubmissionId, Unit, Worksheet};
 use clap::Args;
 use cluster_client::clock::{Clock as _, SystemClock};
 use cluster_client::random::SystemRandom;
@@ -297,7 +297,7 @@ fn check_test_unit(unit: &Unit, roster: &Roster) -> CliResult<()> {
         .advise("`docs/ceremony.md` has the two lines for the roster"))
 }
 
-fn empty_sheet(rules: &Rules) -> Worksheet {
+fn empty_sheet(rules: &SheetRules) -> Worksheet {
     Worksheet::new(rules.cells().map(|cell| (cell, 0)), Vec::new())
 }
 

@@ -4,7 +4,9 @@ mod simple_count;
 
 use std::path::PathBuf;
 
-use caucus::{AwardRules, FindingCode, ResultRow, Results, Rules, Score, Severity, Sum};
+use caucus::{
+    AwardRules, ElectionRules, FindingCode, ResultRow, Results, Score, Severity, SheetRules, Sum,
+};
 use clap::Args;
 use cluster_client::disk::folder_of;
 use serde_json::{Value, json};
@@ -69,9 +71,9 @@ impl Audit {
             return simple_count::run(&self.release, self.office.as_deref(), self.units, output);
         }
         let rules = match &self.rules {
-            Some(file) => file_io::read_lines(file, Rules::parse)?
+            Some(file) => file_io::read_lines(file, ElectionRules::parse)?
                 .or_fail(Exit::Usage, "the rules cannot be read")?,
-            None => Rules::iowa_2020_published(),
+            None => ElectionRules::iowa_2020_published(),
         };
         let (roster_files, series) = self
             .read(&rules)
@@ -87,7 +89,7 @@ impl Audit {
     }
 
     /// Reads the release and the earlier ones.
-    fn read(&self, rules: &Rules) -> Result<(RosterFiles, Series), TableError> {
+    fn read(&self, rules: &SheetRules) -> Result<(RosterFiles, Series), TableError> {
         let folder = folder_of(&self.release);
         let parent = || folder.join("..");
         let roster_files = RosterFiles::read(&self.roster.clone().unwrap_or_else(parent), rules)?;
@@ -110,7 +112,7 @@ impl Audit {
         Ok((roster_files, Series::of(snapshots)))
     }
 
-    fn report(&self, audit: &AuditResult, rules: &Rules) -> Value {
+    fn report(&self, audit: &AuditResult, rules: &ElectionRules) -> Value {
         let codes = FindingCode::ALL.into_iter();
         let codes = codes.filter(|code| occurs_in_release(*code));
         let counts = codes.clone().map(|code| (code.as_str(), audit.count(code)));
@@ -163,7 +165,7 @@ const fn occurs_in_release(code: FindingCode) -> bool {
 }
 
 /// The three data sets by group, with their sums. Equivalents are included only if the release has them.
-fn totals(rules: &Rules, audit: &AuditResult) -> Value {
+fn totals(rules: &SheetRules, audit: &AuditResult) -> Value {
     let rows = &audit.results.statewide;
     let name = |row: &ResultRow| {
         let group = row.group.as_ref();
@@ -206,11 +208,12 @@ fn totals(rules: &Rules, audit: &AuditResult) -> Value {
 }
 
 /// The groups that win national delegates with these figures, and how many; the most first.
-fn national_seats(rules: &Rules, audit: &AuditResult) -> Vec<(String, u64)> {
+fn national_seats(rules: &ElectionRules, audit: &AuditResult) -> Vec<(String, u64)> {
     if audit.equivalents == Equivalents::Absent {
         return Vec::new();
     }
-    let Some(national) = caucus::national(rules, &audit.results) else {
+    let contest = rules.only_contest();
+    let Some(national) = contest.and_then(|it| caucus::national(it, &audit.results)) else {
         return Vec::new();
     };
     let groups = rules.groups().iter();
@@ -224,7 +227,7 @@ fn national_seats(rules: &Rules, audit: &AuditResult) -> Vec<(String, u64)> {
 
 /// The report for people: the totals, how well the rules explain the awards, and every contradiction, the most serious
 /// first.
-fn report_text(audit: &AuditResult, rules: &Rules, show_all: bool) -> String {
+fn report_text(audit: &AuditResult, rules: &ElectionRules, show_all: bool) -> String {
     let share = |fraction: Fraction| match fraction.percent() {
         Some(percent) => format!("{fraction} ({percent} %)"),
         None => fraction.to_string(),
@@ -270,7 +273,7 @@ fn report_text(audit: &AuditResult, rules: &Rules, show_all: bool) -> String {
     parts.join("\n\n")
 }
 
-fn totals_table(rules: &Rules, results: &Results, equivalents: Equivalents) -> String {
+fn totals_table(rules: &SheetRules, results: &Results, equivalents: Equivalents) -> String {
     let mut rows: Vec<&ResultRow> = results.statewide.iter().collect();
     rows.sort_by(|one, other| other.sde.cmp(&one.sde));
     contest_totals(rules, rows, equivalents, |it| describe::group(rules, it))

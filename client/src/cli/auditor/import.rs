@@ -3,7 +3,7 @@
 use std::path::PathBuf;
 
 use admin::auditor::log::fetch;
-use caucus::{ElectionId, ResultRow, Rules};
+use caucus::{ElectionId, ElectionRules, ResultRow, SheetRules};
 use clap::Args;
 use cluster_client::Client;
 use cluster_client::random::SeededRandom;
@@ -82,7 +82,7 @@ struct SendSummary {
 
 impl ReplayReleases {
     pub(crate) fn run(self, output: Output) -> CliResult {
-        let rules = Rules::iowa_2020_published();
+        let rules = ElectionRules::iowa_2020_published();
         let unreadable = "the releases cannot be read";
         let roster_files =
             RosterFiles::read(&self.folder, &rules).or_fail(Exit::Usage, unreadable)?;
@@ -123,7 +123,7 @@ impl ReplayReleases {
     }
 
     /// The election's keys and bundle: from its folder, or made here.
-    fn keys(&self, roster_files: &RosterFiles, rules: &Rules) -> CliResult<(Keys, Bundle)> {
+    fn keys(&self, roster_files: &RosterFiles, rules: &ElectionRules) -> CliResult<(Keys, Bundle)> {
         let Some(folder) = &self.election else {
             let mut random = SeededRandom::new(self.seed);
             let now = UnixSeconds::new(CAUCUS_START);
@@ -146,7 +146,7 @@ impl ReplayReleases {
         replayer: &mut Desk<'_>,
         series: &Series,
         roster_files: &RosterFiles,
-        rules: &Rules,
+        rules: &SheetRules,
     ) -> Result<(Vec<ReplayedRelease>, usize, ReplayedRelease), replay::Error> {
         let mut releases = Vec::new();
         for step in &series.steps {
@@ -226,7 +226,7 @@ impl ReplayReleases {
 }
 
 /// The plan of an election with the releases' roster. It is never written to disk.
-fn plan(roster_files: &RosterFiles, rules: &Rules) -> CliResult<Plan> {
+fn plan(roster_files: &RosterFiles, rules: &ElectionRules) -> CliResult<Plan> {
     let failure = || CliError::new(Exit::Failed, "cannot plan the election");
     Ok(Plan {
         election: ElectionId::parse("import").map_err(|_| failure())?,
@@ -272,7 +272,7 @@ impl ReplayedRelease {
     }
 
     /// Adds the current results to these JSON fields.
-    fn json(&self, rules: &Rules, mut fields: Value) -> Value {
+    fn json(&self, rules: &SheetRules, mut fields: Value) -> Value {
         let by_group = |column: &str| {
             let rows = self.totals.iter().map(|row| row_json(rules, row));
             let rows = rows.filter_map(|row| {
@@ -307,7 +307,7 @@ impl ReplayedRelease {
 }
 
 fn to_json(
-    rules: &Rules,
+    rules: &SheetRules,
     releases: &[ReplayedRelease],
     generated: &ReplayedRelease,
     acts: &[AppliedNote],
@@ -340,7 +340,7 @@ fn to_json(
 }
 
 fn to_text(
-    rules: &Rules,
+    rules: &SheetRules,
     releases: &[ReplayedRelease],
     generated: &ReplayedRelease,
     acts: &[AppliedNote],

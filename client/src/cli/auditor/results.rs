@@ -2,7 +2,7 @@
 
 use std::cmp::Reverse;
 
-use caucus::{GroupId, ResultRow, Rules};
+use caucus::{GroupId, ResultRow, SheetRules};
 use clap::Args;
 use cluster_client::connection::{CallResult, Connections};
 use jiff::tz::TimeZone;
@@ -418,7 +418,7 @@ fn totals_table(
 /// The table of a contest: people or votes, and the result that ranks the groups, if it is known. `name` returns the
 /// name of a group.
 pub(crate) fn contest_totals<'r>(
-    rules: &Rules,
+    rules: &SheetRules,
     rows: impl IntoIterator<Item = &'r ResultRow>,
     equivalents: Equivalents,
     name: impl Fn(&GroupId) -> String,
@@ -448,7 +448,7 @@ pub(crate) fn contest_totals<'r>(
     table(header, rows)
 }
 
-pub(crate) fn row_json(rules: &Rules, row: &ResultRow) -> Value {
+pub(crate) fn row_json(rules: &SheetRules, row: &ResultRow) -> Value {
     let group = row.group.as_ref().map(ToString::to_string);
     let result = || row.of(rules, rules.form().result());
     if let Some(award) = rules.award() {

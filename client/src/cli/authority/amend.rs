@@ -3,7 +3,8 @@
 use std::collections::BTreeSet;
 
 use caucus::{
-    ContestId, DistrictId, Edit, EditSubject, Group, GroupId, Roster, Rules, Telephone, UnitId,
+    ContestId, ContestRules, DistrictId, Edit, EditSubject, ElectionRules, Group, GroupId, Roster,
+    SheetRules, Telephone, UnitId,
 };
 use clap::{ArgGroup, Args};
 use files::text;
@@ -97,7 +98,7 @@ impl ActArgs for AmendElection {
 
 impl AmendElection {
     /// The edits for which the bundle has all ids.
-    fn edits(&self, rules: &Rules, roster: &Roster) -> CliResult<Vec<Edit>> {
+    fn edits(&self, rules: &ElectionRules, roster: &Roster) -> CliResult<Vec<Edit>> {
         let mut edits = Vec::new();
         let contest = self.contest.as_deref().map(|it| find_contest(rules, it));
         let contest = contest.transpose()?;
@@ -132,9 +133,9 @@ impl AmendElection {
         Ok(edits)
     }
 
-    fn additions(&self, rules: &Rules, contest: Option<ContestId>) -> CliResult<Vec<Edit>> {
+    fn additions(&self, rules: &ElectionRules, contest: Option<ContestId>) -> CliResult<Vec<Edit>> {
         let contest_rules = contest.and_then(|id| rules.part(id));
-        let contest_rules = contest_rules.map_or(rules, AsRef::as_ref);
+        let contest_rules: &SheetRules = contest_rules.map_or(rules, |it| it);
         let mut groups = contest_rules.groups().to_vec();
         let mut edits = Vec::new();
         for input in &self.add_candidate {
@@ -156,25 +157,29 @@ impl AmendElection {
     }
 }
 
-fn find_contest(rules: &Rules, input: &str) -> CliResult<ContestId> {
+fn find_contest(rules: &ElectionRules, input: &str) -> CliResult<ContestId> {
     if !rules.has_contests() {
         return Err(CliError::usage("this election has one list of candidates")
             .advise("leave out --contest and --rename-contest; --title changes the title"));
     }
-    let choices = rules.parts().filter_map(Rules::contest);
+    let choices = rules.parts().filter_map(|it| it.contest());
     find_id("contest", input, choices.map(|it| (&it.id, &it.name)))
         .map_err(|failure| failure.advise(format!("choose one of {}", contest_ids(rules))))
 }
 
-fn contest_ids(rules: &Rules) -> String {
-    let contests = rules.parts().filter_map(Rules::contest);
+fn contest_ids(rules: &ElectionRules) -> String {
+    let contests = rules.parts().filter_map(|it| it.contest());
     let ids: Vec<&str> = contests.map(|it| it.id.as_str()).collect();
     ids.join(", ")
 }
 
 /// Finds a candidate by id or name, each with or without the contest in front.
-fn find_candidate(rules: &Rules, contest: Option<ContestId>, input: &str) -> CliResult<GroupId> {
-    let is_selected = |contest_rules: &&Rules| {
+fn find_candidate(
+    rules: &ElectionRules,
+    contest: Option<ContestId>,
+    input: &str,
+) -> CliResult<GroupId> {
+    let is_selected = |contest_rules: &&ContestRules| {
         contest.is_none() || contest_rules.contest().map(|it| it.id) == contest
     };
     let mut choices = Vec::new();
@@ -200,10 +205,10 @@ fn find_candidate(rules: &Rules, contest: Option<ContestId>, input: &str) -> Cli
 }
 
 /// `Ash` for `Governor: Ash`, which is how `tally election show` lists a candidate.
-fn without_contest<'n>(rules: &Rules, id: &GroupId, name: &'n str) -> &'n str {
+fn without_contest<'n>(rules: &ElectionRules, id: &GroupId, name: &'n str) -> &'n str {
     let contest_rules = rules.parts().find(|it| it.part_group(id).is_some());
     contest_rules
-        .and_then(Rules::contest)
+        .and_then(|it| it.contest())
         .and_then(|contest| name.trim().strip_prefix(&contest.name)?.strip_prefix(':'))
         .unwrap_or(name)
 }

@@ -3,7 +3,7 @@
 
 use std::path::{Path, PathBuf};
 
-use caucus::{ElectionId, Roster, Rules};
+use caucus::{ElectionId, ElectionRules, Roster};
 use clap::Args;
 use cluster_client::clock::{Clock as _, SystemClock};
 use cluster_client::random::{Random as _, SystemRandom};
@@ -106,7 +106,7 @@ impl NextVersion {
     pub(crate) fn run(self, output: Output) -> CliResult {
         let opened = trust::open_bundle(&self.trust)?;
         let previous = opened.election.latest().manifest();
-        let plan = plan::read(output, &self.plan, Roster::parse, Rules::parse)?;
+        let plan = plan::read(output, &self.plan, Roster::parse, ElectionRules::parse)?;
         let plan = immutable_files::checked_plan(plan, &opened)?;
         let now = SystemClock::start().unix();
         let draft = setup::draft(&plan, Some(previous), SystemRandom.id(), now)?;

@@ -1,6 +1,6 @@
 //! The time for the first results, which is also the planned end of an embargo.
 
-use caucus::{LocalTime, Rules};
+use caucus::{ElectionRules, LocalTime};
 use clap::Args;
 use cluster_client::clock::{Clock as _, SystemClock};
 use files::dates::timestamp;
@@ -24,7 +24,11 @@ pub(crate) struct FirstResultsFlag {
 
 impl FirstResultsFlag {
     /// The rules with this time, if one was given.
-    pub(crate) fn apply(&self, rules: Rules, opening: &OpeningTime) -> CliResult<Rules> {
+    pub(crate) fn apply(
+        &self,
+        rules: ElectionRules,
+        opening: &OpeningTime,
+    ) -> CliResult<ElectionRules> {
         let Some(text) = &self.first_results else {
             return Ok(rules);
         };
@@ -48,7 +52,7 @@ impl OpeningTime {
     }
 
     /// Prints the planned release in this zone, if the rules have one.
-    pub(crate) fn say_planned_release(&self, output: Output, rules: &Rules) {
+    pub(crate) fn say_planned_release(&self, output: Output, rules: &ElectionRules) {
         if let Some(release) = rules.planned_release().and_then(Moment::of_local) {
             let time = time::in_words(UnixSeconds::new(release.unix()), &self.zone);
             output.say(&format!("the first results are planned for {time}"));
@@ -92,7 +96,7 @@ fn check_time_syntax(text: &str) -> Result<String, String> {
 }
 
 /// The embargo of these rules for proofreading, if they have one.
-pub(super) fn in_words(rules: &Rules) -> Option<String> {
+pub(super) fn in_words(rules: &ElectionRules) -> Option<String> {
     let time = rules.planned_release().map(time::local_in_words);
     let plan = time.map_or_else(String::new, |time| format!("; planned for {time}"));
     rules
@@ -101,7 +105,7 @@ pub(super) fn in_words(rules: &Rules) -> Option<String> {
 }
 
 /// Fails if the release is planned before the election opens.
-pub(crate) fn check_ends_after_opening(rules: &Rules, opens: UnixSeconds) -> CliResult<()> {
+pub(crate) fn check_ends_after_opening(rules: &ElectionRules, opens: UnixSeconds) -> CliResult<()> {
     match rules.planned_release() {
         Some(time) if Moment::of_local(time).is_none_or(|release| release.unix() < opens.get()) => {
             let what = "the embargo is planned to end before the election opens";

@@ -1,6 +1,6 @@
 //! Keeps a later version of the manifest from naming other rules or another roster. The nodes would refuse it.
 
-use caucus::{Roster, Rules};
+use caucus::{ElectionRules, Roster};
 use receipt::Manifest;
 use setup::Parts;
 use tlog::Hash;
@@ -43,7 +43,7 @@ pub(super) fn check_unchanged(previous: &Manifest, rules: Hash, roster: Hash) ->
 pub(super) fn checked_plan(mut plan: Parts, opened: &VerifiedElection) -> CliResult<Parts> {
     let latest = opened.election.latest();
     let text = |hash: &Hash| std::str::from_utf8(opened.bundle.files.get(hash)?).ok();
-    if let Some(Ok(original)) = text(&latest.manifest().rules).map(Rules::parse) {
+    if let Some(Ok(original)) = text(&latest.manifest().rules).map(ElectionRules::parse) {
         let protected = Protections::of(&original).apply(plan.rules.clone());
         let adds_embargo = plan.rules.has_embargo() && !original.has_embargo();
         let adds_safeguards = (plan.rules.has_safeguards(), plan.rules.level())

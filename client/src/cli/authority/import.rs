@@ -13,7 +13,7 @@ mod winning_rule;
 
 use std::path::{Path, PathBuf};
 
-use caucus::{Roster, Rules, Telephone};
+use caucus::{ElectionRules, Roster, Telephone};
 use clap::Args;
 use import::candidates::{self, CandidateList};
 use import::contest_file::{self, ContestFile};
@@ -168,8 +168,13 @@ impl ImportOptions {
     }
 
     /// Refuses rules that lose a part of the earlier rule for delegates, unless an option has said so.
-    pub(crate) fn check_keeps_delegates(&self, old_rules: &Rules, rules: &Rules) -> CliResult<()> {
-        let Some(old) = old_rules.delegate_rule().filter(|_| !rules.has_contests()) else {
+    pub(crate) fn check_keeps_delegates(
+        &self,
+        old_rules: &ElectionRules,
+        rules: &ElectionRules,
+    ) -> CliResult<()> {
+        let old = old_rules.only_contest().and_then(|it| it.delegate_rule());
+        let Some((old, rules)) = old.zip(rules.only_contest()) else {
             return Ok(());
         };
         let flags = self.delegates.flag_values();
@@ -320,7 +325,11 @@ impl ImportOptions {
         }
     }
 
-    fn rules(&self, night: Night, dialogue: Dialogue) -> CliResult<(Rules, Vec<DelegateSettings>)> {
+    fn rules(
+        &self,
+        night: Night,
+        dialogue: Dialogue,
+    ) -> CliResult<(ElectionRules, Vec<DelegateSettings>)> {
         let list = self.candidates(dialogue)?;
         let names = list.names;
         // A caucus has its own rule, and its list may have any column `delegates`.
@@ -360,7 +369,7 @@ impl ImportOptions {
         Ok(list)
     }
 
-    fn with_telephone(&self, rules: Rules, dialogue: Dialogue) -> CliResult<Rules> {
+    fn with_telephone(&self, rules: ElectionRules, dialogue: Dialogue) -> CliResult<ElectionRules> {
         let telephone = match &self.telephone {
             None => questions::ask_telephone(dialogue)?,
             telephone => telephone.clone(),
@@ -375,13 +384,13 @@ impl ImportOptions {
     /// the rules of the `last_run` stay, or else those of `--keep-ids`.
     pub(crate) fn protect(
         &self,
-        rules: Rules,
-        last_run: Option<&Rules>,
+        rules: ElectionRules,
+        last_run: Option<&ElectionRules>,
         opening: &OpeningTime,
-    ) -> CliResult<Rules> {
+    ) -> CliResult<ElectionRules> {
         let kept = self.precincts.kept_rules();
         let earlier = last_run.or(kept.as_ref());
-        let time = earlier.and_then(Rules::first_results);
+        let time = earlier.and_then(ElectionRules::first_results);
         let time = time.or_else(|| rules.first_results()).cloned();
         let protections = earlier.map_or(Protections::ALL, Protections::of);
         let rules = self.protections.over(protections).apply(rules);

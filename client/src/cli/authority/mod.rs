@@ -18,7 +18,7 @@ use std::net::SocketAddr;
 use std::path::PathBuf;
 
 use ::import::file_kind::ExpectedFileKind;
-use caucus::{ElectionId, Rules, Telephone};
+use caucus::{ElectionId, ElectionRules, Telephone};
 use clap::{Args, Subcommand};
 use cluster_client::bundle::{self, FetchError};
 use cluster_client::clock::{Clock as _, SystemClock};
@@ -273,8 +273,8 @@ impl NewElection {
         let usage_error = |what: &str, why: String| CliError::usage(what).why(why);
         let rules = match &self.rules {
             Some(file) => input_files::read_rules(file)?,
-            None if self.releases.is_some() => Rules::iowa_2020_published(),
-            None => Rules::iowa_2020(),
+            None if self.releases.is_some() => ElectionRules::iowa_2020_published(),
+            None => ElectionRules::iowa_2020(),
         };
         let rules = match &self.telephone {
             Some(telephone) => rules.with_telephone(telephone.clone()),

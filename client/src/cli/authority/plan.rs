@@ -2,7 +2,7 @@
 
 use std::path::{Path, PathBuf};
 
-use caucus::{ElectionId, LineError, Roll, Roster, Rules};
+use caucus::{ElectionId, ElectionRules, LineError, Roll, Roster};
 use clap::Args;
 use import::file_kind::ExpectedFileKind;
 use jiff::tz::TimeZone;
@@ -137,7 +137,7 @@ pub(super) fn read(
     output: Output,
     file: &Path,
     parse_roster: fn(&str) -> Result<Roster, LineError>,
-    parse_rules: fn(&str) -> Result<Rules, LineError>,
+    parse_rules: fn(&str) -> Result<ElectionRules, LineError>,
 ) -> CliResult<Parts> {
     let text = file_io::read_text(file)?;
     let plan: PlanFile = cluster_client::sheet::read(&text).map_err(|error| {

@@ -1,6 +1,6 @@
 //! The embargo and the safeguards. Every new election gets both and the newest rule level, unless an option waives one.
 
-use caucus::Rules;
+use caucus::ElectionRules;
 use clap::Args;
 
 /// What an election without safeguards allows.
@@ -35,7 +35,7 @@ impl ProtectionOptions {
     }
 
     /// The rules of a new election. A line that they lack waives nothing, because older files lack it unasked.
-    pub(crate) fn apply(self, rules: Rules) -> Rules {
+    pub(crate) fn apply(self, rules: ElectionRules) -> ElectionRules {
         self.over(Protections::ALL).apply(rules)
     }
 }
@@ -53,7 +53,7 @@ impl Protections {
         has_safeguards: true,
     };
 
-    pub(crate) const fn of(rules: &Rules) -> Self {
+    pub(crate) fn of(rules: &ElectionRules) -> Self {
         Self {
             has_embargo: rules.has_embargo(),
             has_safeguards: rules.has_safeguards(),
@@ -61,7 +61,7 @@ impl Protections {
     }
 
     /// The rules with exactly these protections. Safeguards come at the newest level.
-    pub(crate) fn apply(self, rules: Rules) -> Rules {
+    pub(crate) fn apply(self, rules: ElectionRules) -> ElectionRules {
         let rules = if self.has_embargo {
             rules.with_embargo()
         } else {
@@ -83,11 +83,11 @@ impl Protections {
 }
 
 /// The same rules at the newest level. Rules of different releases can be compared in this form.
-pub(crate) fn at_newest_level(rules: &Rules) -> Rules {
+pub(crate) fn at_newest_level(rules: &ElectionRules) -> ElectionRules {
     Protections::of(rules).apply(rules.clone())
 }
 
-pub(crate) fn in_words(rules: &Rules) -> String {
+pub(crate) fn in_words(rules: &ElectionRules) -> String {
     if rules.has_safeguards() {
         "yes: no single key changes a confirmed result or undoes a hold".to_owned()
     } else {

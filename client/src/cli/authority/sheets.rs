@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 use std::path::PathBuf;
 
-use caucus::{CountyId, Roster, Rules, Unit, UnitId};
+use caucus::{CountyId, ElectionRules, Roster, SheetRules, Unit, UnitId};
 use clap::Args;
 use print::pdf;
 use print::pdf::ReportingSheet;
@@ -169,7 +169,10 @@ impl PrintSheets {
 }
 
 /// The kinds of sheets that the printed units have, or all kinds if only spares are printed.
-fn spare_sheet_rules<'r>(rules: &'r Rules, sheets: &[ReportingSheet<'_>]) -> Vec<&'r Rules> {
+fn spare_sheet_rules<'r>(
+    rules: &'r ElectionRules,
+    sheets: &[ReportingSheet<'_>],
+) -> Vec<&'r ElectionRules> {
     let sheet_ids: BTreeSet<_> = sheets.iter().filter_map(|it| it.unit?.sheet()).collect();
     let kinds = rules
         .sheets()
@@ -177,7 +180,7 @@ fn spare_sheet_rules<'r>(rules: &'r Rules, sheets: &[ReportingSheet<'_>]) -> Vec
     kinds.map(|(_, kind)| kind).collect()
 }
 
-fn warn_of_missing_letters(rules: &Rules, sheets: &[ReportingSheet<'_>]) {
+fn warn_of_missing_letters(rules: &SheetRules, sheets: &[ReportingSheet<'_>]) {
     let form = rules.form();
     let columns = form.room().iter().chain(form.each()).chain(form.columns());
     let mut names = BTreeSet::from([rules.title()]);

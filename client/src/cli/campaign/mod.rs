@@ -5,7 +5,7 @@ mod disputes;
 use std::num::NonZeroUsize;
 use std::path::PathBuf;
 
-use caucus::{ContestId, Roster, Rules, UnitId};
+use caucus::{ContestId, ContestRules, ElectionRules, Roster, UnitId};
 use clap::Args;
 use cluster_client::connection::Connections;
 use import::comparison::{
@@ -163,7 +163,7 @@ impl Compare {
         signers.open(output).await
     }
 
-    fn chosen_contest<'r>(&self, rules: &'r Rules) -> CliResult<Option<&'r Rules>> {
+    fn chosen_contest<'r>(&self, rules: &'r ElectionRules) -> CliResult<Option<&'r ContestRules>> {
         let Some(name) = &self.contest else {
             return Ok(None);
         };
@@ -184,7 +184,7 @@ impl Compare {
         &self,
         counts: &Counts,
         published: &PublishedSheets,
-        contest: Option<&Rules>,
+        contest: Option<&ContestRules>,
     ) -> CliResult<Vec<(Counts, PublishedSheets)>> {
         let PublishedSheets { rules, roster, .. } = published;
         let selected = rules.parts().filter(|contest_rules| {
@@ -203,7 +203,11 @@ impl Compare {
         Ok(contests)
     }
 
-    fn write_template(&self, session: &SigningSession, contest: Option<&Rules>) -> CliResult {
+    fn write_template(
+        &self,
+        session: &SigningSession,
+        contest: Option<&ContestRules>,
+    ) -> CliResult {
         let extension = self.file.extension();
         if !extension.is_some_and(|it| it.eq_ignore_ascii_case("csv")) {
             return Err(CliError::usage("the template is a CSV file").advise(
@@ -262,7 +266,7 @@ impl Compare {
     }
 }
 
-fn contest_id(contest_rules: &Rules) -> Option<ContestId> {
+fn contest_id(contest_rules: &ContestRules) -> Option<ContestId> {
     contest_rules.contest().map(|contest| contest.id)
 }
 

@@ -3,7 +3,7 @@
 
 use std::collections::BTreeSet;
 
-use caucus::{Roster, Rules, UnitId};
+use caucus::{ElectionRules, Roster, UnitId};
 use receipt::leaf::Place;
 use receipt::{Leaf, UnverifiedReceipt};
 
@@ -46,7 +46,10 @@ pub(super) fn units_with_later_cards(folder: &Folder) -> CliResult<BTreeSet<Unit
 }
 
 /// A rehearsal's roster and rules with its amendments and added precincts.
-pub(super) fn roster_and_rules(output: Output, folder: &Folder) -> CliResult<(Roster, Rules)> {
+pub(super) fn roster_and_rules(
+    output: Output,
+    folder: &Folder,
+) -> CliResult<(Roster, ElectionRules)> {
     let election = trust::open_at(&folder.path("bundle"), None)?.election;
     let roster = election.latest().roster();
     let rules = election.latest().rules();

@@ -2,7 +2,7 @@
 
 use std::ffi::{OsStr, OsString};
 
-use caucus::Rules;
+use caucus::ElectionRules;
 use clap::{Command, CommandFactory as _, FromArgMatches as _};
 
 use crate::cli::administrator::doctor::Doctor;
@@ -52,7 +52,7 @@ impl Step {
     }
 
     /// Tells `election new` which protections were waived for these rules.
-    pub(super) fn protections_of(self, rules: &Rules) -> Self {
+    pub(super) fn protections_of(self, rules: &ElectionRules) -> Self {
         Protections::of(rules).flags().fold(self, Self::flag)
     }
 

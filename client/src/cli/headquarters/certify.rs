@@ -1,7 +1,7 @@
 //! `tally certify`: two publishers certify the results. They sign the totals in the log, and the command shows them the
 //! figures.
 
-use caucus::{ContestId, Rules};
+use caucus::{ContestId, ContestRules};
 use clap::Args;
 use cluster_client::connection::Connections;
 use proto::v1;
@@ -205,7 +205,11 @@ fn no_totals_failure(what: &str) -> CliError {
 }
 
 /// Whether a row of the totals has the result that is shown. Its other numbers include the test line.
-fn matches_results(contest_rules: &Rules, row: &TotalsRow, current: &[v1::GroupResult]) -> bool {
+fn matches_results(
+    contest_rules: &ContestRules,
+    row: &TotalsRow,
+    current: &[v1::GroupResult],
+) -> bool {
     let id = row.group.as_ref();
     let id_in_contest = id.and_then(|id| contest_rules.part_group(id));
     let Some((group, signed_result)) = id_in_contest.zip(row.sde.as_ref()) else {

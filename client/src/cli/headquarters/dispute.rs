@@ -1,6 +1,6 @@
 //! `tally dispute` and `tally answer`: a campaign disputes figures, and a reviewer answers.
 
-use caucus::{Cell, Column, ColumnId, GroupId, Rules, UnitId, parse_number};
+use caucus::{Cell, Column, ColumnId, ElectionRules, GroupId, UnitId, parse_number};
 use clap::Args;
 use receipt::Leaf;
 use receipt::leaf::{Answered, ClaimedCell};
@@ -114,7 +114,7 @@ pub(super) fn checked_cells(
 }
 
 /// The failure for a cell that the unit's sheet does not have.
-fn unknown_cell(rules: &Rules, cell: &Cell) -> CliError {
+fn unknown_cell(rules: &ElectionRules, cell: &Cell) -> CliError {
     let names = |columns: &[Column]| {
         let names = columns.iter().map(|column| format!("`{}`", column.id));
         names.collect::<Vec<_>>().join(", ")
@@ -129,7 +129,7 @@ fn unknown_cell(rules: &Rules, cell: &Cell) -> CliError {
         }
     }
     if rules.has_contests() {
-        let contests = rules.parts().filter_map(Rules::contest);
+        let contests = rules.parts().filter_map(|it| it.contest());
         let ids: Vec<String> = contests.map(|it| format!("`{}`", it.id)).collect();
         failure = failure.why(format!("this precinct has the contests {}", ids.join(", ")));
     }

@@ -2,14 +2,14 @@
 
 use std::collections::BTreeMap;
 
-use caucus::{LineKind, Method, Roster, Rules, SheetId, listed};
+use caucus::{ContestRules, ElectionRules, LineKind, Method, Roster, SheetId, listed};
 use proto::v1;
 
 use super::Facts;
 use super::output::counted;
 
 /// Each candidate's name and id, in the order of the paper.
-pub(crate) fn candidates(rules: &Rules) -> Vec<String> {
+pub(crate) fn candidates(rules: &ElectionRules) -> Vec<String> {
     let qualified_ids = rules.parts().flat_map(|contest_rules| {
         let groups = contest_rules.groups().iter();
         groups.map(|group| contest_rules.whole_group(&group.id))
@@ -21,7 +21,7 @@ pub(crate) fn candidates(rules: &Rules) -> Vec<String> {
 }
 
 /// How each contest is won and where, in one line each. Empty for one contest in which the most votes win.
-pub(crate) fn winning_rules(rules: &Rules, roster: &Roster) -> Vec<String> {
+pub(crate) fn winning_rules(rules: &ElectionRules, roster: &Roster) -> Vec<String> {
     const MAX_NAMES: usize = 8;
     let contests = rules.parts().filter(|contest_rules| {
         rules.has_contests()
@@ -67,7 +67,7 @@ pub(crate) fn winning_rules(rules: &Rules, roster: &Roster) -> Vec<String> {
     lines.collect()
 }
 
-fn marked_lines(rules: &Rules) -> impl Iterator<Item = String> {
+fn marked_lines(rules: &ContestRules) -> impl Iterator<Item = String> {
     let groups = rules
         .groups()
         .iter()
@@ -87,11 +87,11 @@ pub(crate) fn line_meaning(kind: LineKind) -> &'static str {
 }
 
 /// Adds the contests and the sheets, if the election has any.
-pub(crate) fn with_contests(facts: Facts, rules: &Rules, roster: &Roster) -> Facts {
+pub(crate) fn with_contests(facts: Facts, rules: &ElectionRules, roster: &Roster) -> Facts {
     if !rules.has_contests() {
         return facts;
     }
-    let contests = rules.parts().filter_map(Rules::contest);
+    let contests = rules.parts().filter_map(|it| it.contest());
     let contests = contests.map(|contest| format!("{} ({})", contest.name, contest.id));
     facts
         .with("contests", contests.collect::<Vec<_>>())
@@ -99,7 +99,7 @@ pub(crate) fn with_contests(facts: Facts, rules: &Rules, roster: &Roster) -> Fac
 }
 
 /// Each sheet with its number of precincts and its contests. The canary is not counted.
-pub(crate) fn sheets(rules: &Rules, roster: &Roster) -> Vec<String> {
+pub(crate) fn sheets(rules: &ElectionRules, roster: &Roster) -> Vec<String> {
     let mut counts: BTreeMap<Option<&SheetId>, usize> = BTreeMap::new();
     for unit in roster.precincts() {
         let count = counts.entry(unit.sheet()).or_default();
@@ -110,7 +110,7 @@ pub(crate) fn sheets(rules: &Rules, roster: &Roster) -> Vec<String> {
         return vec![format!("one sheet with all contests ({})", precincts(None))];
     }
     let lines = rules.sheets().map(|(id, sheet)| {
-        let contests = sheet.parts().filter_map(Rules::contest);
+        let contests = sheet.parts().filter_map(|it| it.contest());
         let contests: Vec<&str> = contests.map(|contest| contest.id.as_str()).collect();
         format!("{id} ({}): {}", precincts(Some(id)), contests.join(", "))
     });

@@ -1,6 +1,6 @@
 //! Fetches a unit's current report from the nodes.
 
-use caucus::{Cell, Rules, Unit, UnitId, Worksheet};
+use caucus::{Cell, ElectionRules, Unit, UnitId, Worksheet};
 use cluster_client::answer::NodeFailure;
 use cluster_client::connection::{Connections, Error};
 use proto::v1;
@@ -238,7 +238,7 @@ impl CurrentReport {
     }
 
     /// The current report in words, to read before a decision about it.
-    pub(crate) fn describe(&self, rules: &Rules) -> String {
+    pub(crate) fn describe(&self, rules: &ElectionRules) -> String {
         let mut lines = vec![format!(
             "Current report: leaf {}, {}, report {} of the precinct, {}",
             self.leaf_index,
@@ -264,7 +264,7 @@ impl CurrentReport {
 }
 
 /// The cells in which two sheets differ, one line each.
-pub(crate) fn changes(rules: &Rules, before: &Worksheet, after: &Worksheet) -> Vec<String> {
+pub(crate) fn changes(rules: &ElectionRules, before: &Worksheet, after: &Worksheet) -> Vec<String> {
     let mut differences = caucus::differences(rules, before, after);
     // Sorted by row, in the order in which a person compares sheets.
     differences.sort_by(|one, other| one.cell.group.cmp(&other.cell.group));

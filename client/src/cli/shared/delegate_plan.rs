@@ -2,13 +2,13 @@
 
 use std::collections::BTreeMap;
 
-use caucus::{DelegateRule, Delegates, DistrictId, Roster, Rules};
+use caucus::{DelegateRule, Delegates, DistrictId, ElectionRules, Roster, SheetRules};
 
 use super::table::table;
 
 /// The precincts of each district, and their voters if all are known. The roster is that of the contest.
 pub(crate) fn district_sizes<'r>(
-    rules: &'r Rules,
+    rules: &'r SheetRules,
     roster: &'r Roster,
 ) -> BTreeMap<Option<&'r DistrictId>, (u64, Option<u64>)> {
     let mut sizes = BTreeMap::new();
@@ -24,7 +24,7 @@ pub(crate) fn district_sizes<'r>(
     sizes
 }
 
-pub(crate) fn delegate_plans(rules: &Rules, roster: &Roster) -> Vec<String> {
+pub(crate) fn delegate_plans(rules: &ElectionRules, roster: &Roster) -> Vec<String> {
     let plans = rules.parts().filter_map(|part| {
         let name = part
             .contest()
@@ -38,7 +38,7 @@ pub(crate) fn delegate_plans(rules: &Rules, roster: &Roster) -> Vec<String> {
 }
 
 /// A table of a rule's parts with their precincts, voters and delegates, and the rules that Tally cannot apply.
-pub(crate) fn delegate_plan(rule: &DelegateRule, rules: &Rules, roster: &Roster) -> String {
+pub(crate) fn delegate_plan(rule: &DelegateRule, rules: &SheetRules, roster: &Roster) -> String {
     const CANNOT_APPLY: &str = "Does your party also have one of the following rules? Tally cannot apply them; see delegates.md.
   - a lower threshold, or none, if nobody or only few reach it
   - passing on the delegates of a candidate who has left the race

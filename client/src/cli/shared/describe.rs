@@ -5,8 +5,8 @@
 mod amend;
 
 use caucus::{
-    Cell, Column, ColumnId, FindingCode, GroupId, Rules, Slot, Standing, Tie, TieKind, Unit,
-    UnitId, Worksheet,
+    Cell, Column, ColumnId, ElectionRules, FindingCode, GroupId, SheetRules, Slot, Standing, Tie,
+    TieKind, Unit, UnitId, Worksheet,
 };
 use receipt::leaf::{
     Answered, Attest, AttestedFigures, Channel, ClaimedCell, CountAgain, Decision, Dispute,
@@ -67,7 +67,7 @@ pub(crate) fn leaf_lines(leaf: &Leaf, election: &Election, wording: &Wording) ->
 }
 
 /// A short summary of a sheet, to compare with the paper.
-pub(crate) fn summary(rules: &Rules, unit: &Unit, worksheet: &Worksheet) -> String {
+pub(crate) fn summary(rules: &ElectionRules, unit: &Unit, worksheet: &Worksheet) -> String {
     let heading = match rules.award() {
         Some(_) => {
             let people = rules.attendees(worksheet);
@@ -83,7 +83,7 @@ pub(crate) fn summary(rules: &Rules, unit: &Unit, worksheet: &Worksheet) -> Stri
 }
 
 /// A sheet's columns and games of chance, one line each.
-pub(crate) fn columns(rules: &Rules, worksheet: &Worksheet) -> Vec<String> {
+pub(crate) fn columns(rules: &ElectionRules, worksheet: &Worksheet) -> Vec<String> {
     let figures = Figures {
         worksheet: worksheet.clone(),
         evidence: Vec::new(),
@@ -91,7 +91,7 @@ pub(crate) fn columns(rules: &Rules, worksheet: &Worksheet) -> Vec<String> {
     sheet_lines(rules, &figures.attested(), &Wording::from_rules(rules))
 }
 
-pub(crate) fn cell(rules: &Rules, cell: &Cell, wording: &Wording) -> String {
+pub(crate) fn cell(rules: &SheetRules, cell: &Cell, wording: &Wording) -> String {
     let column = rules.form().column(cell.column);
     let column = column.map_or(cell.column.as_str(), |column| &column.name);
     let uses_names = rules.has_contests() || !wording.is_json();
@@ -105,7 +105,7 @@ pub(crate) fn cell(rules: &Rules, cell: &Cell, wording: &Wording) -> String {
 }
 
 /// A group's name, or its id if the rules do not have it.
-pub(crate) fn group(rules: &Rules, id: &GroupId) -> String {
+pub(crate) fn group(rules: &SheetRules, id: &GroupId) -> String {
     let group = rules.group(id);
     group.map_or_else(|| id.to_string(), |group| group.name.clone())
 }
@@ -159,7 +159,7 @@ fn game_text(tie: &Tie, wording: &Wording) -> String {
 
 /// The room's numbers, the columns and the games of chance. Groups with zero people are left out; `?` is an unreadable
 /// cell.
-fn sheet_lines(rules: &Rules, figures: &AttestedFigures, wording: &Wording) -> Vec<String> {
+fn sheet_lines(rules: &ElectionRules, figures: &AttestedFigures, wording: &Wording) -> Vec<String> {
     let cell_text =
         |cell: &Option<u64>| cell.map_or_else(|| "?".to_owned(), |number| number.to_string());
     let total_row = |sheet: &Worksheet<_>, column: &Column| {
@@ -439,7 +439,7 @@ impl Describer<'_> {
         }
     }
 
-    fn rules(&self) -> &Rules {
+    fn rules(&self) -> &ElectionRules {
         self.election.latest().rules()
     }
 

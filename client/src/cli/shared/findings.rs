@@ -103,7 +103,7 @@ fn differences(finding: &v1::Finding, other_label: &str, wording: &Wording) -> S
 
 #[cfg(test)]
 mod tests {
-    use caucus::Rules;
+    use caucus::ElectionRules;
 
     use super::*;
 
@@ -120,7 +120,7 @@ mod tests {
             ..v1::Finding::default()
         };
         assert_eq!(
-            describe(&sent, &Wording::from_rules(&Rules::iowa_2020())),
+            describe(&sent, &Wording::from_rules(&ElectionRules::iowa_2020())),
             "a second entry differs from the report \
              (Joe Biden, final alignment: report 30, second entry 21) [E_attest_differs]"
         );

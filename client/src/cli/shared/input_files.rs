@@ -2,7 +2,7 @@
 
 use std::path::Path;
 
-use caucus::{Roster, Rules};
+use caucus::{ElectionRules, Roster};
 use import::file_kind::ExpectedFileKind;
 use import::names;
 
@@ -14,7 +14,7 @@ pub(crate) fn read_roster(path: &Path) -> CliResult<Roster> {
         .map_err(|failure| ExpectedFileKind::Roster.wrong_kind_or(path, failure))
 }
 
-pub(crate) fn read_rules(path: &Path) -> CliResult<Rules> {
+pub(crate) fn read_rules(path: &Path) -> CliResult<ElectionRules> {
     file_io::read_lines(path, names::parse_rules)
         .and_then(|parsed| parsed.or_fail(Exit::Usage, "the rules cannot be read"))
         .map_err(|failure| ExpectedFileKind::Rules.wrong_kind_or(path, failure))

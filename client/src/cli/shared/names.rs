@@ -1,6 +1,6 @@
 //! Warns of names that printed papers cannot show.
 
-use caucus::{Roster, Rules, counted};
+use caucus::{ElectionRules, Roster, counted};
 pub(crate) use import::names::{card_name_fault, find_fault, parse_roster, parse_rules};
 use print::pdf;
 
@@ -23,9 +23,9 @@ fn is_unprintable(name: &str) -> bool {
 }
 
 /// Warns of the names in these rules that printed papers cannot show.
-pub(crate) fn warn_of_unprintable_rules(rules: &Rules) {
-    let groups = rules.parts().flat_map(Rules::groups);
-    let contests = rules.parts().filter_map(Rules::contest);
+pub(crate) fn warn_of_unprintable_rules(rules: &ElectionRules) {
+    let groups = rules.parts().flat_map(|it| it.groups());
+    let contests = rules.parts().filter_map(|it| it.contest());
     let names = contests.map(|it| it.name.as_str());
     let names = names.chain(groups.map(|it| it.name.as_str()));
     let names: Vec<&str> = names.filter(|name| is_unprintable(name)).collect();

@@ -3,8 +3,8 @@
 //! [`Prompter`] is a trait so that tests can answer without a terminal.
 
 use caucus::{
-    Alignments, Award, AwardRules, Chance, Column, People, RawRow, RawTie, RawWorksheet, Rules,
-    TieToBreak, Unit, Worksheet,
+    Alignments, Award, AwardRules, Chance, Column, ElectionRules, People, RawRow, RawTie,
+    RawWorksheet, SheetRules, TieToBreak, Unit, Worksheet,
 };
 use cluster_client::attested::{AttestedSheet, Cell, Dash};
 use cluster_client::typed::whole_number;
@@ -29,7 +29,7 @@ pub(crate) trait Prompter {
 pub(crate) fn ask_sheet(
     prompter: &mut impl Prompter,
     unit: &Unit,
-    rules: &Rules,
+    rules: &ElectionRules,
     old_answers: RawWorksheet,
     mut save: impl FnMut(&RawWorksheet) -> CliResult<()>,
 ) -> CliResult<RawWorksheet> {
@@ -88,7 +88,7 @@ pub(crate) fn ask_sheet(
 /// Asks for the cells of each contest of a unit's sheet.
 fn ask_contests(
     prompter: &mut impl Prompter,
-    rules: &Rules,
+    rules: &ElectionRules,
     mut raw: RawWorksheet,
     mut save: impl FnMut(&RawWorksheet) -> CliResult<()>,
 ) -> CliResult<RawWorksheet> {
@@ -131,7 +131,7 @@ fn ask_cell(
 }
 
 /// How many people a group needs to be viable, if the answers so far determine it.
-fn threshold(unit: &Unit, rules: &Rules, raw: &RawWorksheet) -> Option<People> {
+fn threshold(unit: &Unit, rules: &ElectionRules, raw: &RawWorksheet) -> Option<People> {
     rules.award()?;
     let people = rules.attendees(&counts_so_far(raw, unit, rules)?);
     let delegates = caucus::delegates_to_elect(rules, unit, people);
@@ -147,7 +147,7 @@ fn row_mut<'a>(raw: &'a mut RawWorksheet, group: &caucus::Group) -> &'a mut RawR
 fn ask_games(
     prompter: &mut impl Prompter,
     unit: &Unit,
-    rules: &Rules,
+    rules: &ElectionRules,
     raw: &mut RawWorksheet,
     save: &mut impl FnMut(&RawWorksheet) -> CliResult<()>,
 ) -> CliResult<()> {
@@ -180,7 +180,7 @@ fn ask_games(
 }
 
 /// Whether the games typed before still belong to these counts: without them the same game must be due.
-fn ties_still_apply(unit: &Unit, rules: &Rules, counts: &Worksheet) -> bool {
+fn ties_still_apply(unit: &Unit, rules: &SheetRules, counts: &Worksheet) -> bool {
     if counts.ties.is_empty() {
         return true;
     }
@@ -194,7 +194,7 @@ fn ties_still_apply(unit: &Unit, rules: &Rules, counts: &Worksheet) -> bool {
 }
 
 /// The counts so far as a sheet, with zeros for delegates and for missing answers.
-fn counts_so_far(raw: &RawWorksheet, unit: &Unit, rules: &Rules) -> Option<Worksheet> {
+fn counts_so_far(raw: &RawWorksheet, unit: &Unit, rules: &ElectionRules) -> Option<Worksheet> {
     let mut counts = raw.clone();
     for group in rules.groups() {
         let cells = row_mut(&mut counts, group);
@@ -211,7 +211,7 @@ fn counts_so_far(raw: &RawWorksheet, unit: &Unit, rules: &Rules) -> Option<Works
 /// Asks for the result of one game of chance; `None` if it was not played.
 fn ask_game(
     prompter: &mut impl Prompter,
-    rules: &Rules,
+    rules: &SheetRules,
     tie: &TieToBreak,
 ) -> CliResult<Option<RawTie>> {
     let chances = rules.award().map_or(&[][..], AwardRules::chances);
@@ -247,7 +247,7 @@ fn ask_game(
 pub(crate) fn ask_second_entry(
     prompter: &mut impl Prompter,
     unit: &Unit,
-    rules: &Rules,
+    rules: &ElectionRules,
 ) -> CliResult<AttestedSheet> {
     let Unit { id, name, .. } = unit;
     prompter.say(&format!("{name} ({id}); - where a cell cannot be read"));

@@ -6,7 +6,7 @@
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
-use caucus::{GroupId, Rules, Unit, UnitId};
+use caucus::{ElectionRules, GroupId, Unit, UnitId};
 use clap::Args;
 use cluster_client::clock::{Clock as _, SystemClock};
 use cluster_client::connection::Connections;
@@ -190,7 +190,7 @@ impl SigningSession {
     }
 
     /// The rules in force.
-    pub(crate) fn rules(&self) -> &Rules {
+    pub(crate) fn rules(&self) -> &ElectionRules {
         self.election.latest().rules()
     }
 

@@ -5,7 +5,7 @@
 use std::collections::BTreeMap;
 use std::time::Duration;
 
-use caucus::Rules;
+use caucus::ElectionRules;
 use files::dates::timestamp;
 use jiff::tz::TimeZone;
 use tlog::UnixSeconds;
@@ -34,12 +34,12 @@ impl Wording {
     }
 
     /// For a screen, with the names of the candidates, contests and columns of these rules.
-    pub(crate) fn from_rules(rules: &Rules) -> Self {
+    pub(crate) fn from_rules(rules: &ElectionRules) -> Self {
         let qualified_ids = rules.parts().flat_map(|contest_rules| {
             let groups = contest_rules.groups().iter();
             groups.map(|group| contest_rules.whole_group(&group.id))
         });
-        let contests = rules.parts().filter_map(Rules::contest);
+        let contests = rules.parts().filter_map(|it| it.contest());
         let rows = qualified_ids.chain(contests.map(|contest| contest.id.row()));
         let rows = rows.filter_map(|id| Some((id.to_string(), rules.row_name(&id)?.to_owned())));
         let form = rules.form();
@@ -127,10 +127,11 @@ impl Wording {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use caucus::ElectionRules;
 
     #[test]
     fn wording_names_cells_and_keeps_unknown_ids() {
-        let wording = Wording::from_rules(&Rules::iowa_2020());
+        let wording = Wording::from_rules(&ElectionRules::iowa_2020());
         assert_eq!(wording.cell("biden final"), "Joe Biden, final alignment");
         assert_eq!(wording.cell("attendees"), "people present");
         assert_eq!(wording.cell("later extra"), "later, extra");

@@ -11,13 +11,13 @@ use crate::finding::{Finding, FindingCode};
 use crate::form::{Check, Relation, Sum, Weight};
 use crate::id::GroupId;
 use crate::roster::Unit;
-use crate::rules::Rules;
+use crate::rules::{ContestRules, SheetRules};
 use crate::worksheet::Worksheet;
 
 /// The findings about a count, apart from the form's own checks.
 pub(super) fn plain_vote_findings(
     unit: &Unit,
-    rules: &Rules,
+    rules: &ContestRules,
     worksheet: &Worksheet,
 ) -> Vec<Finding> {
     let mut findings = Vec::new();
@@ -62,7 +62,7 @@ impl Unit {
 /// Adds a finding for each of the form's own checks that fails.
 pub(super) fn check_form(
     unit: &Unit,
-    rules: &Rules,
+    rules: &ContestRules,
     worksheet: &Worksheet,
     findings: &mut Vec<Finding>,
 ) {
@@ -100,7 +100,12 @@ impl CheckSide {
         }
     }
 
-    pub(super) fn from_sheet(unit: &Unit, rules: &Rules, worksheet: &Worksheet, sum: &Sum) -> Self {
+    pub(super) fn from_sheet(
+        unit: &Unit,
+        rules: &ContestRules,
+        worksheet: &Worksheet,
+        sum: &Sum,
+    ) -> Self {
         let total = worksheet.total(sum);
         let is_split = rules.is_split_in(unit);
         if rules.method().marks() == 1 && !is_split {
@@ -131,7 +136,7 @@ impl CheckSide {
 
 /// Runs a check for one group or for the whole sheet. Returns a finding if it fails.
 fn run_check(
-    rules: &Rules,
+    rules: &SheetRules,
     check: &Check,
     side: impl Fn(&Sum) -> CheckSide,
     group: Option<&GroupId>,

@@ -10,11 +10,15 @@ use crate::finding::{Finding, FindingCode};
 use crate::form::{Check, Weight};
 use crate::phrases::listed;
 use crate::roster::Unit;
-use crate::rules::Rules;
+use crate::rules::{ContestRules, ElectionRules, SheetRules};
 use crate::worksheet::Worksheet;
 
 /// The findings about a unit's whole sheet, whose rules these are.
-pub(super) fn split_findings(unit: &Unit, rules: &Rules, sheet: &Worksheet) -> Vec<Finding> {
+pub(super) fn split_findings(
+    unit: &Unit,
+    rules: &ElectionRules,
+    sheet: &Worksheet,
+) -> Vec<Finding> {
     let checks = rules.form().checks().iter();
     let checks = checks.filter(|it| it.weight == Weight::Must);
     let is_precinct_column = |id| rules.form().room().iter().any(|it| it.id == id);
@@ -34,12 +38,12 @@ pub(super) fn split_findings(unit: &Unit, rules: &Rules, sheet: &Worksheet) -> V
 
 fn run_check(
     unit: &Unit,
-    rules: &Rules,
-    parts: &[&Rules],
+    rules: &SheetRules,
+    parts: &[&ContestRules],
     check: &Check,
     sheet: &Worksheet,
 ) -> Option<Finding> {
-    let min = |part: &&Rules| {
+    let min = |part: &&ContestRules| {
         Some(CheckSide::from_sheet(unit, part, &sheet.part(part)?, &check.left).min)
     };
     let minimums: Vec<u64> = parts.iter().filter_map(min).collect();

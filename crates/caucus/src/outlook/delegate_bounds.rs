@@ -13,11 +13,11 @@ use crate::id::{DistrictId, GroupId};
 use crate::national_delegates::{Apportionment, OpenSeats, Votes};
 use crate::results::Results;
 use crate::roster::Roster;
-use crate::rules::{DelegateRounding, DelegateRule, Rules};
+use crate::rules::{ContestRules, DelegateRounding, DelegateRule};
 use crate::sde::Score;
 
 pub(super) fn can_change(
-    (rules, roster): (&Rules, &Roster),
+    (rules, roster): (&ContestRules, &Roster),
     results: &Results,
     open: &[&OpenUnit<'_>],
 ) -> bool {

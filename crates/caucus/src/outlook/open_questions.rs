@@ -10,7 +10,7 @@ use crate::delegates::{Award, award, delegates_to_elect};
 use crate::id::UnitId;
 use crate::results::ResultRow;
 use crate::roster::{Kind, Unit};
-use crate::rules::{Pool, Rules};
+use crate::rules::{ContestRules, Pool, SheetRules};
 use crate::sde::Score;
 use crate::tie::TieKind;
 use crate::worksheet::Worksheet;
@@ -30,7 +30,7 @@ pub(super) type ClaimsByUnit = BTreeMap<UnitId, Claims>;
 
 impl Claims {
     /// In a caucus, other numbers of people can give any award.
-    fn limit(&self, rules: &Rules, unit: &Unit) -> bool {
+    fn limit(&self, rules: &SheetRules, unit: &Unit) -> bool {
         let keeps_award = rules.award().is_none_or(|it| {
             let mut people = [&it.reads().attendees, &it.reads().last].into_iter();
             people.all(|sum| self.lowest.total(sum) == self.highest.total(sum))
@@ -65,7 +65,11 @@ pub(super) struct OpenPool<'a> {
 }
 
 impl<'a> OpenUnit<'a> {
-    pub(super) fn new(rules: &Rules, state: &UnitInput<'a>, claims: &ClaimsByUnit) -> Option<Self> {
+    pub(super) fn new(
+        rules: &ContestRules,
+        state: &UnitInput<'a>,
+        claims: &ClaimsByUnit,
+    ) -> Option<Self> {
         let unit = state.unit;
         let worksheet = state.worksheet;
         let claims = claims.get(&state.unit.id);
@@ -191,7 +195,7 @@ impl OpenPool<'_> {
 
 /// What one group would have of the pool if all of the pool's people had been at this site. That is more than the pool
 /// is worth if the site's sheet awards too many delegates.
-pub(super) fn max_pool_worth(rules: &Rules, pool: &Pool, state: &UnitInput<'_>) -> Score {
+pub(super) fn max_pool_worth(rules: &SheetRules, pool: &Pool, state: &UnitInput<'_>) -> Score {
     let Some(worksheet) = state.worksheet else {
         return Score::zero();
     };
@@ -202,7 +206,7 @@ pub(super) fn max_pool_worth(rules: &Rules, pool: &Pool, state: &UnitInput<'_>) 
 
 /// The least and the most delegates that each group can have after a game of chance that is due and not recorded, in
 /// the order of the rules. `None` if there is no such game.
-fn tie_ranges(rules: &Rules, unit: &Unit, worksheet: &Worksheet) -> Option<Vec<(u64, u64)>> {
+fn tie_ranges(rules: &SheetRules, unit: &Unit, worksheet: &Worksheet) -> Option<Vec<(u64, u64)>> {
     let Award::TieToBreak(tie) = award(rules, unit, worksheet) else {
         return None;
     };

@@ -11,7 +11,7 @@ use crate::group_total::TotalsError;
 use crate::ranking::{Line, Ranking};
 use crate::results::Results;
 use crate::roster::Roster;
-use crate::rules::Rules;
+use crate::rules::ContestRules;
 use crate::scale::Scale;
 use crate::sde::Score;
 
@@ -19,7 +19,7 @@ use crate::sde::Score;
 /// change its national delegates. Unlike [`outlook`](super::outlook) it adds up no sheets, so a count needs only its
 /// open units.
 pub fn lead_and_delegates_can_change(
-    (rules, roster): (&Rules, &Roster),
+    (rules, roster): (&ContestRules, &Roster),
     (ranking, results): (&Ranking, &Results),
     units: &[UnitInput<'_>],
     claims: &ClaimsByUnit,
@@ -59,9 +59,8 @@ impl OutlookInput<'_> {
             crate::national(self.rules, results).filter(|_| area == OutlookArea::Statewide);
         let delegates_can_change = national.is_some()
             && delegate_bounds::can_change((self.rules, self.roster), results, &open);
-        let can_end_tie = !outlook.tied().is_empty()
-            && (ranking.as_ref()).is_some_and(|it| self.can_overtake(&area, it));
-        let Some(ranking) = ranking.filter(|_| self.rules.award().is_none()) else {
+        let can_end_tie = !outlook.tied().is_empty() && self.can_overtake(&area, &ranking);
+        if self.rules.award().is_some() {
             let is_open = |it: &super::Rival| {
                 it.decision != Decision::Decided && it.open.total() > Score::zero()
             };
@@ -75,7 +74,7 @@ impl OutlookInput<'_> {
                     .map(|it| Decision::decided_if(is_decided && it.open().get() == 0)),
                 ..outlook
             };
-        };
+        }
         let can_change = vote_bounds::can_change(self.rules, &ranking, &open);
         let is_simple_plurality = ranking.method().is_plain();
         if !is_simple_plurality && let Some((ahead, behind)) = self.closest_pair(&ranking) {

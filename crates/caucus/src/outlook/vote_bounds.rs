@@ -9,7 +9,7 @@ use alloc::vec::Vec;
 
 use super::open_questions::OpenUnit;
 use crate::ranking::{Line, Ranking, Seat};
-use crate::rules::Rules;
+use crate::rules::ContestRules;
 
 struct VoteBounds<'b> {
     ranking: &'b Ranking,
@@ -21,7 +21,7 @@ struct VoteBounds<'b> {
 }
 
 /// It is never too sure, but with several seats it may be too careful.
-pub(super) fn can_change(rules: &Rules, ranking: &Ranking, open: &[&OpenUnit<'_>]) -> bool {
+pub(super) fn can_change(rules: &ContestRules, ranking: &Ranking, open: &[&OpenUnit<'_>]) -> bool {
     if !open.iter().any(|unit| unit.has_effect()) {
         return false;
     }

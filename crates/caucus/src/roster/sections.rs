@@ -6,7 +6,7 @@ use alloc::vec::Vec;
 
 use super::{County, Kind, Roster, Unit};
 use crate::id::{CountyId, DistrictId};
-use crate::rules::Rules;
+use crate::rules::SheetRules;
 
 impl County {
     /// The name of a section's county. Moves, and the imports of 1.2 and 1.3, write the district behind it.
@@ -98,7 +98,7 @@ impl Roster {
     }
 
     /// The district that a unit counts for: that of its county or its pool.
-    pub fn district_of<'a>(&'a self, rules: &'a Rules, unit: &Unit) -> Option<&'a DistrictId> {
+    pub fn district_of<'a>(&'a self, rules: &'a SheetRules, unit: &Unit) -> Option<&'a DistrictId> {
         match &unit.kind {
             Kind::Precinct { county, .. } => self.section(county)?.district.as_ref(),
             Kind::Satellite { pool } => rules.pool(pool)?.district.as_ref(),

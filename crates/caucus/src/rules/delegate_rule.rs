@@ -27,7 +27,7 @@ pub struct DelegateRule {
     pub takes_all: Option<RequiredShare>,
     /// How shares become whole delegates.
     pub rounding: DelegateRounding,
-    /// The lines whose votes count, but win no delegate. [`Rules::national_rule`](super::Rules::national_rule) fills it.
+    /// The lines whose votes count, but win no delegate. [`ContestRules::national_rule`](super::ContestRules::national_rule) fills it.
     pub(crate) never_winning: Vec<GroupId>,
 }
 

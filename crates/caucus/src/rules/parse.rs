@@ -10,9 +10,11 @@ mod delegate_rule;
 mod form;
 mod method;
 
-use super::contests::{ContestCoverage, ContestOutline, ContestSettings};
+use super::contest::ContestSettings;
+use super::outline::{ContestOutline, Outline, SheetOutline};
+use super::sheet::Preamble;
 use super::{
-    AwardRules, Group, HEADING, Half, MAX_GROUPS, National, Pool, Reads, Rounding, Rules,
+    AwardRules, ElectionRules, Group, HEADING, Half, MAX_GROUPS, National, Pool, Reads, Rounding,
     SatelliteStep, Share, Variant, ViabilityRule, ViabilityStep,
 };
 use crate::count::{Delegates, MAX_DELEGATES, People, parse_number};
@@ -27,28 +29,18 @@ use crate::telephone::Telephone;
 /// thresholds, pools or districts.
 const MAX_LINES: usize = MAX_GROUPS;
 
-impl Rules {
+impl ElectionRules {
     /// Reads a rule file. The error names the first line that is wrong.
     pub fn parse(text: &str) -> Result<Self, LineError> {
         let mut lines = Lines::new(text)?;
         lines.expect_line(HEADING)?;
-        let title = required(&mut lines, "title", "a title", parse_name)?;
-        let number = "a telephone number";
-        let telephone = optional(&mut lines, "telephone", number, Telephone::parse)?;
-        let time = "a time such as 2020-02-03T20:30-06:00";
-        let first_results = optional(&mut lines, "first-results", time, LocalTime::parse)?;
-        let has_embargo = read_flag(&mut lines, "embargo")?;
-        let has_safeguards = read_flag(&mut lines, "safeguards")?;
-        let level = optional(&mut lines, "level", "4 or 5, below `safeguards`", |text| {
-            let mut levels = super::FIRST_NAMED_LEVEL..=super::NEWEST_LEVEL;
-            levels.find(|level| has_safeguards && level.to_string() == text)
-        })?;
+        let preamble = read_preamble(&mut lines)?;
         let (form, award, first_pool_line) = read_form_and_award(&mut lines)?;
         let settings = ContestSettings {
-            omitted: None,
             method: method::read_top_level(&mut lines, &form, award.is_some())?,
             delegate_rule: delegate_rule::read(&mut lines)?,
             line_kinds: read_line_kinds(&mut lines)?,
+            ..ContestSettings::default()
         };
         if (settings.delegate_rule.is_some() || !settings.line_kinds.is_empty())
             && lines.peek_after("contest").is_some()
@@ -57,7 +49,7 @@ impl Rules {
                 lines.error("write the `delegates` and `line` lines below their `contest` line")
             );
         }
-        let (groups, outline) = read_groups_or_contests(&mut lines, &form, award.as_ref())?;
+        let (contests, sheets) = read_contests(&mut lines, &form, award.as_ref(), settings)?;
         let national = match award {
             Some(_) => read_national(&mut lines)?,
             None => None,
@@ -66,30 +58,43 @@ impl Rules {
         if let (Some(national), Some(award)) = (&national, &award) {
             check_districts(first_pool_line, &award.pools, national)?;
         }
-        let rules = Self {
-            title,
-            telephone,
-            first_results,
-            has_embargo,
-            has_safeguards,
-            level: level.unwrap_or(0),
+        let rules = Outline {
+            preamble,
             form,
             award,
-            settings,
-            groups,
             national,
-            coverage: ContestCoverage::Single,
-        };
-        let rules = match outline {
-            Some(outline) => rules.with_outline(outline),
-            None => rules,
-        };
+            contests,
+            sheets,
+        }
+        .build();
         check_counts(&rules, text).map(|()| rules)
     }
 }
 
+fn read_preamble(lines: &mut Lines<'_>) -> Result<Preamble, LineError> {
+    let title = required(lines, "title", "a title", parse_name)?;
+    let number = "a telephone number";
+    let telephone = optional(lines, "telephone", number, Telephone::parse)?;
+    let time = "a time such as 2020-02-03T20:30-06:00";
+    let first_results = optional(lines, "first-results", time, LocalTime::parse)?;
+    let has_embargo = read_flag(lines, "embargo")?;
+    let has_safeguards = read_flag(lines, "safeguards")?;
+    let level = optional(lines, "level", "4 or 5, below `safeguards`", |text| {
+        let mut levels = super::FIRST_NAMED_LEVEL..=super::NEWEST_LEVEL;
+        levels.find(|level| has_safeguards && level.to_string() == text)
+    })?;
+    Ok(Preamble {
+        title,
+        telephone,
+        first_results,
+        has_embargo,
+        has_safeguards,
+        level: level.unwrap_or(0),
+    })
+}
+
 /// Checks each count's `line` and `delegates` lines against its groups.
-fn check_counts(rules: &Rules, text: &str) -> Result<(), LineError> {
+fn check_counts(rules: &ElectionRules, text: &str) -> Result<(), LineError> {
     let numbers = |start| {
         (1..)
             .zip(text.lines())
@@ -154,17 +159,18 @@ fn read_form_and_award(
     Ok((Form::iowa_2020(), Some(award), first_pool_line))
 }
 
-/// Reads one list of groups, or the contests with theirs.
-fn read_groups_or_contests(
+/// Reads the contests and sheets, or the groups of the only contest, which has these settings.
+fn read_contests(
     lines: &mut Lines<'_>,
     form: &Form,
     award: Option<&AwardRules>,
-) -> Result<(Vec<Group>, Option<ContestOutline>), LineError> {
+    settings: ContestSettings,
+) -> Result<(Vec<ContestOutline>, Vec<SheetOutline>), LineError> {
     if lines.peek_after("contest").is_some() {
         if award.is_some() {
             return Err(lines.error("rules that award delegates cannot have `contest` lines"));
         }
-        return Ok((Vec::new(), Some(contests::read(lines, form)?)));
+        return contests::read(lines, form);
     }
     if !form.contest_columns.is_empty() {
         return Err(lines.error("expected `contest …`, because the form has `each` lines"));
@@ -174,7 +180,12 @@ fn read_groups_or_contests(
     if form.is_explicit() {
         form::check_size(form, first_line, &groups)?;
     }
-    Ok((groups, None))
+    let only = ContestOutline {
+        heading: None,
+        settings,
+        groups,
+    };
+    Ok((alloc::vec![only], Vec::new()))
 }
 
 /// Reads a line that is only this word, if it comes next.

@@ -14,7 +14,7 @@
 
 use std::fmt;
 
-use caucus::{Problem, RawRow, RawWorksheet, Rules, Unit, Worksheet};
+use caucus::{ElectionRules, Problem, RawRow, RawWorksheet, Unit, Worksheet};
 use receipt::leaf::{AttestedFigures, Evidence};
 use serde::de::{Deserializer, Error, Unexpected, Visitor};
 use serde::{Deserialize, Serialize};
@@ -100,7 +100,7 @@ impl AttestedSheet {
     pub fn check(
         &self,
         unit: &Unit,
-        rules: &Rules,
+        rules: &ElectionRules,
         evidence: Vec<Evidence>,
     ) -> Result<AttestedFigures, Vec<Problem>> {
         let ties = self.ties.iter().map(Game::to_raw);
@@ -154,7 +154,7 @@ mod tests {
     use super::*;
 
     fn sheet(text: &str) -> AttestedSheet {
-        let rules = Rules::iowa_2020();
+        let rules = ElectionRules::iowa_2020();
         let mut sheet = AttestedSheet::parse(text).unwrap();
         for group in rules.groups() {
             let zeros =
@@ -176,7 +176,7 @@ mod tests {
              biden = { first = 40, final = \"-\", delegates = 0 }\n",
         );
         let figures = sheet
-            .check(&unit(), &Rules::iowa_2020(), Vec::new())
+            .check(&unit(), &ElectionRules::iowa_2020(), Vec::new())
             .unwrap();
         let biden = caucus::GroupId::parse("biden").unwrap();
         let cell = |column, group| {
@@ -195,7 +195,7 @@ mod tests {
         let mut sheet = sheet("unit = \"P-1\"\n");
         sheet.groups.get_mut("yang").unwrap().remove("delegates");
         let problems = sheet
-            .check(&unit(), &Rules::iowa_2020(), Vec::new())
+            .check(&unit(), &ElectionRules::iowa_2020(), Vec::new())
             .unwrap_err();
         let fields: Vec<&str> = problems.iter().map(|one| one.field.as_str()).collect();
         assert_eq!(fields, ["attendees", "yang delegates"]);

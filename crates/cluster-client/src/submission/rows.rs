@@ -108,7 +108,7 @@ impl<'de, N: CellValue> Visitor<'de> for EntryVisitor<N> {
 
 #[cfg(test)]
 mod tests {
-    use caucus::{Rules, Unit};
+    use caucus::{ElectionRules, Unit};
 
     use crate::sheet::Sheet;
 
@@ -118,7 +118,7 @@ mod tests {
 
     #[test]
     fn blank_sheet_has_a_table_for_each_contest_and_is_read_back() {
-        let rules = Rules::parse(RULES).unwrap();
+        let rules = ElectionRules::parse(RULES).unwrap();
         let unit = Unit::parse_line("unit P-1 precinct C - One").unwrap();
         let blank = Sheet::blank(&unit.id, &rules);
         assert!(blank.contains("[groups.mayor]  # Mayor\n"), "{blank}");

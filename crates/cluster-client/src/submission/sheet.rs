@@ -31,7 +31,9 @@ use std::collections::BTreeMap;
 use std::fmt::{self, Write as _};
 use std::marker::PhantomData;
 
-use caucus::{Chance, Group, RawTie, RawWorksheet, Rules, TieKind, UnitId, Worksheet};
+use caucus::{
+    Chance, ContestRules, ElectionRules, Group, RawTie, RawWorksheet, TieKind, UnitId, Worksheet,
+};
 use files::text;
 use serde::de::{DeserializeOwned, Deserializer, Error as _, MapAccess, Visitor};
 use serde::{Deserialize, Serialize};
@@ -198,7 +200,7 @@ impl Sheet {
 
     /// An empty sheet to fill in, as TOML, with the names of columns and groups in comments. With contests the rules
     /// must be those of the unit.
-    pub fn blank(unit: &UnitId, rules: &Rules) -> String {
+    pub fn blank(unit: &UnitId, rules: &ElectionRules) -> String {
         let form = rules.form();
         let mut text = format!("unit = \"{unit}\"\n");
         for column in form.room() {
@@ -222,7 +224,7 @@ impl Sheet {
 }
 
 /// The empty table of one contest, with its `each` numbers.
-fn blank_table(contest_rules: &Rules) -> String {
+fn blank_table(contest_rules: &ContestRules) -> String {
     let contest_columns = contest_rules.per_contest_columns();
     let columns = contest_rules.form().columns().iter();
     let names: Vec<&str> = columns.clone().map(|it| it.name.as_str()).collect();
@@ -333,7 +335,7 @@ mod tests {
         ] {
             let sheet = read(&TOML.replace(input, to)).unwrap();
             let raw = sheet.to_raw().unwrap();
-            let problems = raw.check(&unit, &Rules::iowa_2020()).unwrap_err();
+            let problems = raw.check(&unit, &ElectionRules::iowa_2020()).unwrap_err();
             for name in named {
                 assert!(
                     problems.iter().any(|one| one.field == name),
@@ -414,7 +416,7 @@ mod tests {
 
     #[test]
     fn a_blank_sheet_can_be_read_and_lists_every_group() {
-        let rules = Rules::iowa_2020();
+        let rules = ElectionRules::iowa_2020();
         let unit = UnitId::parse("P-12").unwrap();
         let sheet = read(&Sheet::blank(&unit, &rules)).unwrap();
         assert_eq!(sheet.groups.len(), rules.groups().len());

@@ -1,7 +1,7 @@
 //! Who leads on some sheets. No verdict depends on this.
 
 use caucus::{
-    Basis, Line, Ranking, Results, Rules, Seat, Standing, Unit, Worksheet, with_full_stops,
+    Basis, ContestRules, Line, Ranking, Results, Seat, Standing, Unit, Worksheet, with_full_stops,
 };
 use serde::Serialize;
 
@@ -41,7 +41,7 @@ impl ContestLeaders {
 /// The names of the candidates who have the seats in the contest `rules`: several in a tie, none without a vote.
 pub(super) fn leaders(
     records: &Records,
-    rules: &Rules,
+    rules: &ContestRules,
     sheets: &[(&Unit, &Worksheet)],
 ) -> Vec<String> {
     let ranking = ranking(records, rules, sheets);
@@ -93,7 +93,11 @@ impl ContestDelegates {
     }
 }
 
-fn ranking(records: &Records, rules: &Rules, sheets: &[(&Unit, &Worksheet)]) -> Option<Ranking> {
+fn ranking(
+    records: &Records,
+    rules: &ContestRules,
+    sheets: &[(&Unit, &Worksheet)],
+) -> Option<Ranking> {
     let parts = sheets.iter();
     let parts = parts.filter_map(|(unit, sheet)| Some((*unit, sheet.part(rules)?)));
     let parts: Vec<(&Unit, Worksheet)> = parts.collect();
@@ -101,5 +105,10 @@ fn ranking(records: &Records, rules: &Rules, sheets: &[(&Unit, &Worksheet)]) -> 
         .iter()
         .map(|(unit, sheet)| (*unit, sheet, Standing::ReportedOnce));
     let results = Results::of(Basis::Reported, rules, &records.roster, entries).ok()?;
-    Ranking::of_contest((rules, &records.roster), &results, &[], std::iter::empty())
+    Some(Ranking::of_contest(
+        (rules, &records.roster),
+        &results,
+        &[],
+        std::iter::empty(),
+    ))
 }

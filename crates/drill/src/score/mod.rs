@@ -122,7 +122,7 @@ impl DrillScore {
         let refused = results().filter(|step| step.refusal.is_some());
         let ids = plan.units.iter().map(|it| &it.unit.id);
         let unflagged = units.iter().filter(|unit| unit.escaped_review());
-        let first_contest = records.rules.parts().next().unwrap_or(&records.rules);
+        let first_contest = records.rules.first_contest();
         let mut score = Self {
             system: Verdict::Unfinished,
             headquarters: Verdict::Unfinished,

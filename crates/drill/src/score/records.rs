@@ -2,13 +2,13 @@
 
 use std::collections::BTreeMap;
 
-use caucus::{Roster, Rules, Standing, UnitId, Worksheet};
+use caucus::{ElectionRules, Roster, Standing, UnitId, Worksheet};
 
 /// The state of an election, without any sum.
 #[derive(Debug, Clone)]
 pub struct Records {
     /// The rules in force.
-    pub rules: Rules,
+    pub rules: ElectionRules,
     /// The roster in force.
     pub roster: Roster,
     pub units: BTreeMap<UnitId, UnitRecord>,

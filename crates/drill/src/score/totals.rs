@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use caucus::{ContestId, GroupId, Kind, Rules};
+use caucus::{ContestId, ContestRules, GroupId, Kind};
 use serde::{Deserialize, Serialize};
 
 use super::records::Records;
@@ -37,7 +37,7 @@ impl TotalsCheck {
     pub fn for_contest(records: &Records, contest: Option<ContestId>, export: &[u8]) -> Self {
         let rules = &records.rules;
         let part = contest.and_then(|id| rules.part(id)).map(AsRef::as_ref);
-        let part = part.or_else(|| rules.parts().next()).unwrap_or(rules);
+        let part = part.unwrap_or_else(|| rules.first_contest());
         let (reports, sums) = sum_reports(records, part);
         let mut differences = compare(sums, export)
             .unwrap_or_else(|error| vec![format!("the export cannot be read: {error}")]);
@@ -62,7 +62,7 @@ impl TotalsCheck {
 }
 
 /// The number of all published reports, and their sums in one contest.
-fn sum_reports(records: &Records, part: &Rules) -> (usize, Sums) {
+fn sum_reports(records: &Records, part: &ContestRules) -> (usize, Sums) {
     let mut reports = 0;
     let mut sums = Sums::new();
     for unit in records.roster.units() {

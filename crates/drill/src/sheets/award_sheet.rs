@@ -2,12 +2,12 @@
 
 use std::collections::BTreeMap;
 
-use caucus::{Alignments, AwardRules, Cell, ColumnId, GroupId, Rules, Sum, Worksheet};
+use caucus::{Alignments, AwardRules, Cell, ColumnId, GroupId, SheetRules, Sum, Worksheet};
 
 /// The sheet from which an award reads these figures. If the award adds up two columns, `early_part_of` returns the
 /// part of a number that belongs in the first. The sheet is empty if the rules award nothing.
 pub fn to_worksheet(
-    rules: &Rules,
+    rules: &SheetRules,
     counts: &Alignments,
     mut early_part_of: impl FnMut(u64) -> u64,
 ) -> Worksheet {

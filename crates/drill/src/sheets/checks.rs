@@ -1,13 +1,13 @@
 //! Chooses the free figures of a sheet so that the checks of its form pass.
 
-use caucus::{Cell, Check, GroupId, Relation, Rules, Sum, Worksheet};
+use caucus::{Cell, Check, GroupId, Relation, SheetRules, Sum, Worksheet};
 
 use crate::random::Random;
 
 /// Changes only cells in `free_cells`. The result may still fail a check.
 pub(super) fn satisfy_checks(
     random: &mut Random,
-    rules: &Rules,
+    rules: &SheetRules,
     mut sheet: Worksheet,
     free_cells: &[Cell],
 ) -> Worksheet {
@@ -23,7 +23,7 @@ pub(super) fn satisfy_checks(
 }
 
 /// A check applies to the whole sheet if it names a number of the room, and otherwise to each group.
-fn checked_rows<'r>(rules: &'r Rules, check: &Check) -> Vec<Option<&'r GroupId>> {
+fn checked_rows<'r>(rules: &'r SheetRules, check: &Check) -> Vec<Option<&'r GroupId>> {
     let mut columns = check.left.columns().chain(check.right.columns());
     if columns.any(|column| rules.has(&Cell::total(column))) {
         vec![None]

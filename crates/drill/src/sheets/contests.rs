@@ -2,16 +2,16 @@
 
 use std::collections::BTreeMap;
 
-use caucus::{Cell, Rules, Worksheet};
+use caucus::{Cell, ContestRules, Worksheet};
 
-pub(super) fn report_cells(part: &Rules, sheet: &Worksheet) -> Vec<(Cell, u64)> {
+pub(super) fn report_cells(part: &ContestRules, sheet: &Worksheet) -> Vec<(Cell, u64)> {
     let cells = sheet.cells().iter();
     cells
         .map(|(cell, number)| (part.whole_cell(cell), *number))
         .collect()
 }
 
-pub(super) fn shared_cells(part: &Rules, sheet: &Worksheet) -> Vec<(Cell, u64)> {
+pub(super) fn shared_cells(part: &ContestRules, sheet: &Worksheet) -> Vec<(Cell, u64)> {
     let mut cells = report_cells(part, sheet);
     cells.retain(|(cell, _)| cell.group.is_none());
     cells
@@ -19,7 +19,7 @@ pub(super) fn shared_cells(part: &Rules, sheet: &Worksheet) -> Vec<(Cell, u64)> 
 
 /// A sheet of `part` with the room and the column totals of `model`, the sheet of another contest. Each of its rows is a
 /// sum of the model's rows, so it passes the same checks.
-pub(super) fn derive_sheet(part: &Rules, model: &Worksheet) -> Worksheet {
+pub(super) fn derive_sheet(part: &ContestRules, model: &Worksheet) -> Worksheet {
     let initial_cells = part.cells().map(|cell| {
         let number = model.get(&cell).filter(|_| cell.group.is_none());
         (cell, number.copied().unwrap_or_default())

@@ -1,6 +1,6 @@
 //! Turns a sheet on which every voter has marked one name into that of a contest with several marks, or of a split one.
 
-use caucus::{Cell, Rules, Unit, Worksheet};
+use caucus::{Cell, ContestRules, ElectionRules, Unit, Worksheet};
 
 use super::room_simulation::CandidateStrengths;
 use crate::random::Random;
@@ -8,8 +8,8 @@ use crate::random::Random;
 /// The sheet of one contest, with its further marks and only those voters who have the contest.
 pub(super) fn apply_marks(
     random: &mut Random,
-    (unit, sheet_rules): (&Unit, &Rules),
-    part: &Rules,
+    (unit, sheet_rules): (&Unit, &ElectionRules),
+    part: &ContestRules,
     strengths: &CandidateStrengths,
     mut sheet: Worksheet,
 ) -> Worksheet {
@@ -42,7 +42,7 @@ pub(super) fn apply_marks(
 /// For each group, the marks that it gets from voters whose first mark is another group's.
 fn extra_marks(
     random: &mut Random,
-    part: &Rules,
+    part: &ContestRules,
     strengths: &CandidateStrengths,
     sheet: &Worksheet,
 ) -> Vec<u64> {

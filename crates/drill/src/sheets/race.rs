@@ -2,23 +2,23 @@
 
 use std::cmp::Reverse;
 
-use caucus::{Cell, GroupId, Rules, Unit, Worksheet};
+use caucus::{Cell, ContestRules, ElectionRules, GroupId, SheetRules, Unit, Worksheet};
 
 /// The last group with a seat and the first one without, by their ids in reports.
 pub(crate) struct SeatRace<'r> {
-    rules: &'r Rules,
+    rules: &'r ContestRules,
     ahead: GroupId,
     behind: GroupId,
 }
 
 impl<'r> SeatRace<'r> {
     /// The race of each contest that has two candidates.
-    pub(crate) fn all(rules: &'r Rules, sheets: &[(Unit, Worksheet)]) -> Vec<Self> {
+    pub(crate) fn all(rules: &'r ElectionRules, sheets: &[(Unit, Worksheet)]) -> Vec<Self> {
         let race = |part| Self::for_contest(part, sheets);
         rules.parts().filter_map(race).collect()
     }
 
-    fn for_contest(rules: &'r Rules, sheets: &[(Unit, Worksheet)]) -> Option<Self> {
+    fn for_contest(rules: &'r ContestRules, sheets: &[(Unit, Worksheet)]) -> Option<Self> {
         let groups = rules.groups().iter().map(|group| &group.id);
         let groups = groups.filter(|id| id.can_lead());
         let mut groups: Vec<GroupId> = groups.map(|id| rules.whole_group(id)).collect();
@@ -101,7 +101,7 @@ impl<'r> SeatRace<'r> {
 
 /// A group's votes or delegates on these sheets.
 fn votes<'s>(
-    rules: &Rules,
+    rules: &SheetRules,
     sheets: impl IntoIterator<Item = &'s Worksheet>,
     group: &GroupId,
 ) -> i128 {

@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use caucus::{
-    Alignments, Award, AwardRules, Chance, Delegates, Group, GroupId, People, Reported, Rules,
+    Alignments, Award, AwardRules, Chance, Delegates, Group, GroupId, People, Reported, SheetRules,
     Threshold, Tie, TieToBreak, Unit, Variant, Viability, award, delegates_to_elect, threshold,
 };
 
@@ -20,7 +20,7 @@ const LEAVERS_PER_MILLE: u64 = 80;
 /// A sheet that follows the rules, with every game of chance played and recorded.
 pub fn simulate_caucus(
     random: &mut Random,
-    rules: &Rules,
+    rules: &SheetRules,
     strengths: &CandidateStrengths,
     unit: &Unit,
     attendees: People,
@@ -52,7 +52,7 @@ pub fn simulate_caucus(
 /// How many people stand for each group.
 pub fn cast_votes(
     random: &mut Random,
-    rules: &Rules,
+    rules: &SheetRules,
     strengths: &CandidateStrengths,
     people: People,
 ) -> BTreeMap<GroupId, u64> {
@@ -72,7 +72,7 @@ impl Room {
     /// Every person stands for a group. Each room has its own preferences.
     fn populate(
         random: &mut Random,
-        rules: &Rules,
+        rules: &SheetRules,
         strengths: &CandidateStrengths,
         attendees: u64,
     ) -> Self {
@@ -190,7 +190,7 @@ impl Room {
 /// Awards the delegates. If the rules require a coin or straws, the result is drawn and recorded.
 fn award_delegates(
     random: &mut Random,
-    rules: &Rules,
+    rules: &SheetRules,
     unit: &Unit,
     counts: &mut Alignments,
 ) -> BTreeMap<GroupId, Delegates> {
@@ -211,7 +211,7 @@ fn award_delegates(
     }
 }
 
-fn break_tie(random: &mut Random, rules: &Rules, tie: TieToBreak) -> Option<Tie> {
+fn break_tie(random: &mut Random, rules: &SheetRules, tie: TieToBreak) -> Option<Tie> {
     let tie_breakers = rules.award().map_or(&[][..], AwardRules::chances);
     let tie_breaker = match (tie_breakers, tie.groups.len()) {
         ([only], _) => *only,

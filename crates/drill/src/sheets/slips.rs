@@ -2,7 +2,9 @@
 
 use std::ops::RangeBounds;
 
-use caucus::{Cell, ColumnId, Finding, Rules, Severity, Unit, Worksheet, findings};
+use caucus::{
+    Cell, ColumnId, ElectionRules, Finding, Severity, SheetRules, Unit, Worksheet, findings,
+};
 
 use crate::random::Random;
 
@@ -48,7 +50,7 @@ const FREQUENCIES: [(Slip, u64); 9] = [
 /// cannot have such a mistake and stays unchanged.
 pub fn plant_slip(
     random: &mut Random,
-    rules: &Rules,
+    rules: &ElectionRules,
     unit: &Unit,
     worksheet: &mut Worksheet,
 ) -> Option<Slip> {
@@ -71,7 +73,7 @@ pub fn plant_slip(
 }
 
 /// The first finding that puts a sheet under review.
-pub fn first_error(unit: &Unit, rules: &Rules, worksheet: &Worksheet) -> Option<Finding> {
+pub fn first_error(unit: &Unit, rules: &ElectionRules, worksheet: &Worksheet) -> Option<Finding> {
     findings(unit, rules, worksheet)
         .into_iter()
         .find(|finding| finding.severity() == Severity::Error)
@@ -80,7 +82,7 @@ pub fn first_error(unit: &Unit, rules: &Rules, worksheet: &Worksheet) -> Option<
 /// Outside Iowa: one delegate too many, or in a count a number with two digits too many.
 fn plant_slip_without_alignments(
     random: &mut Random,
-    rules: &Rules,
+    rules: &SheetRules,
     worksheet: &mut Worksheet,
 ) -> Option<Slip> {
     let (slip, cell, number) = if rules.award().is_some() {

@@ -2,7 +2,10 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use caucus::{Cell, ContestId, Kind, People, Rules, SheetFingerprints, Unit, Worksheet, findings};
+use caucus::{
+    Cell, ContestId, ContestRules, ElectionRules, Kind, People, SheetFingerprints, SheetRules,
+    Unit, Worksheet,
+};
 
 use super::award_sheet::to_worksheet;
 use super::checks::satisfy_checks;
@@ -30,7 +33,7 @@ pub struct Unsatisfiable {
 /// A sheet without errors for each unit. In a count, the last seat and the threshold of each contest are close.
 pub fn generate(
     seed: u64,
-    rules: &Rules,
+    rules: &ElectionRules,
     units: Vec<Unit>,
 ) -> Result<Vec<(Unit, Worksheet)>, Unsatisfiable> {
     let mut random = Random::fork(seed, "sheets");
@@ -57,11 +60,11 @@ pub fn generate(
 
 /// A whole sheet with the given cells. A missing number of the room follows from the rules; any other missing cell is 0.
 /// With contests the rules must be those of the sheet's unit.
-pub fn complete(rules: &Rules, known: &BTreeMap<Cell, u64>) -> Worksheet {
+pub fn complete(rules: &ElectionRules, known: &BTreeMap<Cell, u64>) -> Worksheet {
     if !rules.has_contests() {
         return complete_part(rules, known);
     }
-    let complete_contest = |part: &Rules, known: &BTreeMap<Cell, u64>| {
+    let complete_contest = |part: &ContestRules, known: &BTreeMap<Cell, u64>| {
         let cells = known.iter();
         let part_cells = cells.filter_map(|(cell, number)| Some((part.part_cell(cell)?, *number)));
         complete_part(part, &part_cells.collect())
@@ -79,7 +82,7 @@ pub fn complete(rules: &Rules, known: &BTreeMap<Cell, u64>) -> Worksheet {
     Worksheet::new(cells, Vec::new())
 }
 
-fn complete_part(rules: &Rules, known: &BTreeMap<Cell, u64>) -> Worksheet {
+fn complete_part(rules: &SheetRules, known: &BTreeMap<Cell, u64>) -> Worksheet {
     let zeros = rules.cells().map(|cell| (cell, 0));
     let mut sheet = Worksheet::new(zeros.chain(known.clone()), Vec::new());
     let is_free = |cell: &Cell| cell.group.is_none() && !known.contains_key(cell);
@@ -97,7 +100,7 @@ fn complete_part(rules: &Rules, known: &BTreeMap<Cell, u64>) -> Worksheet {
 }
 
 /// Candidates get a random rank, and each is weaker than the one before.
-fn draw_strengths(random: &mut Random, rules: &Rules) -> CandidateStrengths {
+fn draw_strengths(random: &mut Random, rules: &SheetRules) -> CandidateStrengths {
     let mut groups: Vec<_> = rules.groups().iter().map(|it| it.id.clone()).collect();
     random.shuffle(&mut groups);
     let mut strength = 1_000;
@@ -111,13 +114,13 @@ fn draw_strengths(random: &mut Random, rules: &Rules) -> CandidateStrengths {
     weighted.collect()
 }
 
-fn contest_of(part: &Rules) -> Option<ContestId> {
+fn contest_of(part: &ContestRules) -> Option<ContestId> {
     part.contest().map(|contest| contest.id)
 }
 
 struct Generator<'r> {
     random: Random,
-    rules: &'r Rules,
+    rules: &'r ElectionRules,
     strengths: BTreeMap<Option<ContestId>, CandidateStrengths>,
     used_digests: BTreeSet<String>,
 }
@@ -151,17 +154,18 @@ impl Generator<'_> {
     fn draw(&mut self, unit: &Unit) -> Worksheet {
         let people = self.turnout(unit);
         let rules = self.rules.of_unit(unit);
-        let mut parts = rules.parts();
-        let first = parts.next().unwrap_or(rules);
+        let first = rules.first_contest();
         let first_sheet = self.draw_part(unit, first, people, &[]);
         let shared = shared_cells(first, &first_sheet);
         let mut cells = self.contest_cells(unit, first, first_sheet.clone());
-        for part in parts {
+        for part in rules.parts().skip(1) {
             // Some people skip a contest, if the form allows that.
             let fewer = People::of_sum(people.get() - self.random.below(people.get() / 15));
             let drawn = [fewer, people].into_iter().find_map(|people| {
                 let sheet = self.draw_part(unit, part, people, &shared);
-                findings(unit, part, &sheet).is_empty().then_some(sheet)
+                caucus::contest_findings(unit, part, &sheet)
+                    .is_empty()
+                    .then_some(sheet)
             });
             let sheet = drawn.unwrap_or_else(|| derive_sheet(part, &first_sheet));
             cells.extend(self.contest_cells(unit, part, sheet));
@@ -170,7 +174,12 @@ impl Generator<'_> {
     }
 
     /// The cells of one contest, from a sheet with one mark of every voter.
-    fn contest_cells(&mut self, unit: &Unit, part: &Rules, sheet: Worksheet) -> Vec<(Cell, u64)> {
+    fn contest_cells(
+        &mut self,
+        unit: &Unit,
+        part: &ContestRules,
+        sheet: Worksheet,
+    ) -> Vec<(Cell, u64)> {
         let strengths = self.strengths.get(&contest_of(part));
         let strengths = strengths.cloned().unwrap_or_default();
         let context = (unit, self.rules.of_unit(unit));
@@ -182,7 +191,7 @@ impl Generator<'_> {
     fn draw_part(
         &mut self,
         unit: &Unit,
-        rules: &Rules,
+        rules: &ContestRules,
         people: People,
         shared: &[(Cell, u64)],
     ) -> Worksheet {
@@ -226,7 +235,7 @@ impl Generator<'_> {
     /// Each group's votes, spread over the columns of the result.
     fn draw_votes(
         &mut self,
-        rules: &Rules,
+        rules: &SheetRules,
         strengths: &CandidateStrengths,
         people: People,
     ) -> Worksheet {

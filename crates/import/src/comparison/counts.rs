@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use crate::election::{RowSubject, UnitFinder};
-use caucus::{Cell, ColumnId, GroupId, Roster, Rules, UnitId};
+use caucus::{Cell, ColumnId, ContestRules, ElectionRules, GroupId, Roster, UnitId};
 use serde::Serialize;
 use spreadsheet::Row;
 
@@ -83,18 +83,18 @@ impl Counts {
     #[must_use]
     pub fn part(
         &self,
-        rules: &Rules,
+        rules: &ElectionRules,
         roster: &Roster,
-        contest: &Rules,
+        contest: &ContestRules,
         is_only_contest: bool,
     ) -> Self {
         let cell_pairs = contest.cells().map(|it| (contest.whole_cell(&it), it));
         let cell_pairs: Vec<(Cell, Cell)> = cell_pairs.collect();
         let units = self.units.iter().filter_map(|(id, cells)| {
             let contests = rules.of_unit(roster.unit(id)?).parts();
-            let is_this_contest = |part: &Rules| part.contest() == contest.contest();
+            let is_this_contest = |part: &ContestRules| part.contest() == contest.contest();
             contests.clone().find(|it| is_this_contest(it))?;
-            let has_figures = |contest: &&Rules| {
+            let has_figures = |contest: &&ContestRules| {
                 let mut contest_cells = contest.cells().map(|cell| contest.whole_cell(&cell));
                 contest_cells.any(|cell| cell.group.is_some() && cells.contains_key(&cell))
             };

@@ -5,7 +5,7 @@
 use std::collections::BTreeMap;
 
 use caucus::{
-    Basis, Cell, GroupId, Kind, Line, People, Ranking, Results, Rules, Scale, Score, Standing,
+    Basis, Cell, GroupId, Kind, Line, People, Ranking, Results, Scale, Score, SheetRules, Standing,
     Totals, TotalsError, Unit, Worksheet, unit_sdes,
 };
 
@@ -83,7 +83,7 @@ impl UnitImpact {
 /// its own delegates: if the rules confirm them, the others follow the rules. If it states no other delegates, the rules
 /// apply only if its figures change what they give: a chair's wrong award is no effect of the campaign's figures.
 fn apply_award(
-    rules: &Rules,
+    rules: &SheetRules,
     unit: &Unit,
     current: &Worksheet,
     claimed: Worksheet,
@@ -165,10 +165,7 @@ pub(super) fn ranking(
     let doubted = impossible_sheets.map(|&(unit, sheet)| (unit, sdes(unit, sheet), sheet));
     let doubted: Vec<_> = doubted.collect();
     let doubted = doubted.iter().map(|(unit, sdes, it)| (*unit, sdes, *it));
-    Ok(Ranking::of_contest(
-        (rules, roster),
-        &results,
-        &published.withdrawn,
-        doubted,
-    ))
+    let rank =
+        |contest| Ranking::of_contest((contest, roster), &results, &published.withdrawn, doubted);
+    Ok(rules.only_contest().map(AsRef::as_ref).map(rank))
 }

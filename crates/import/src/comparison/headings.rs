@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 use std::path::Path;
 
 use crate::election::{Choice, ColumnKind, Columns};
-use caucus::{Cell, Column, ColumnId, ContestId, Group, GroupId, Rules};
+use caucus::{Cell, Column, ColumnId, ContestId, ElectionRules, Group, GroupId, SheetRules};
 use files::text;
 use spreadsheet::{Likeness, Table, TableError};
 
@@ -34,7 +34,7 @@ pub(super) enum Heading {
 
 impl Heading {
     /// The same heading of one contest, with the ids of reports.
-    fn with_qualified_ids(self, rules: &Rules) -> Self {
+    fn with_qualified_ids(self, rules: &SheetRules) -> Self {
         match self {
             Self::Cell(cell) => Self::Cell(rules.whole_cell(&cell)),
             Self::Group(group) => Self::Group(rules.whole_group(&group)),
@@ -61,7 +61,7 @@ pub struct Headings {
     names: BTreeMap<String, Option<Heading>>,
     candidates: Vec<Candidate>,
     contests: Vec<Contest>,
-    pub(super) election_rules: Option<Rules>,
+    pub(super) election_rules: Option<ElectionRules>,
 }
 
 #[derive(Debug, Clone)]
@@ -119,12 +119,12 @@ const LONG_TABLE_HEADINGS: [(&str, Heading); 3] = [
 
 impl Headings {
     /// The headings for these rules. Ids and whole names go before last names.
-    pub fn of(rules: &Rules) -> Self {
+    pub fn of(rules: &ElectionRules) -> Self {
         Self::preferring(rules, None)
     }
 
     /// As [`Self::of`]. A name that several contests have, such as `Yes`, means that of the `default_contest` contest.
-    pub fn preferring(rules: &Rules, default_contest: Option<ContestId>) -> Self {
+    pub fn preferring(rules: &ElectionRules, default_contest: Option<ContestId>) -> Self {
         if !rules.has_contests() {
             return Self::for_single_count(rules);
         }
@@ -159,7 +159,7 @@ impl Headings {
     }
 
     /// The names of one contest: alone, and behind each of the contest's `keys`.
-    fn for_contest(rules: &Rules, keys: &[String; 2]) -> Self {
+    fn for_contest(rules: &SheetRules, keys: &[String; 2]) -> Self {
         let mut headings = Self::for_single_count(rules);
         for meaning in headings.names.values_mut() {
             *meaning = meaning
@@ -179,7 +179,7 @@ impl Headings {
         headings
     }
 
-    fn for_single_count(rules: &Rules) -> Self {
+    fn for_single_count(rules: &SheetRules) -> Self {
         let mut headings = Self::default();
         let form = rules.form();
         let cells = rules.cells();
@@ -346,7 +346,7 @@ fn only_item<T>(mut all: impl Iterator<Item = T>) -> Option<T> {
 }
 
 /// A cell's name for people, as in the file for the press: `Joe Biden, final alignment`.
-pub fn cell_name(rules: &Rules, cell: &Cell) -> String {
+pub fn cell_name(rules: &SheetRules, cell: &Cell) -> String {
     let group = cell.group.as_ref().and_then(|id| rules.row_name(id));
     let column = rules.form().column(cell.column);
     let names = [group, column.map(|it| it.name.as_str())];
@@ -354,7 +354,7 @@ pub fn cell_name(rules: &Rules, cell: &Cell) -> String {
 }
 
 /// One name of a candidate: alone, before each column and after it.
-fn group_headings(rules: &Rules, group: &Group, name: &str) -> Vec<(String, Heading)> {
+fn group_headings(rules: &SheetRules, group: &Group, name: &str) -> Vec<(String, Heading)> {
     let mut names = vec![(name.to_owned(), Heading::Group(group.id.clone()))];
     for column in rules.form().columns() {
         let combined =

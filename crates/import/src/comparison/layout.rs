@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 
 use crate::election::{Choice, ColumnKind, Columns};
-use caucus::{ColumnId, Rules};
+use caucus::{ColumnId, SheetRules};
 use files::text;
 use spreadsheet::{Row, Table};
 
@@ -59,7 +59,7 @@ impl<'a> Layout<'a> {
     pub fn of(
         table: &'a Table,
         headings: &'a Headings,
-        rules: &Rules,
+        rules: &SheetRules,
         choices: &Choices,
     ) -> Result<Self, String> {
         let has_heading = |name: &&str| table.header().iter().any(|heading| heading == name);
@@ -165,7 +165,7 @@ impl<'a> Layout<'a> {
 
     fn check_figures(
         &self,
-        rules: &Rules,
+        rules: &SheetRules,
         column_headings: &[(usize, &Heading)],
     ) -> Result<(), String> {
         let lacks_column = |heading: &Heading| {
@@ -286,7 +286,7 @@ fn guess_precinct_columns(
 
 fn default_sheet_column(
     headings: &Headings,
-    rules: &Rules,
+    rules: &SheetRules,
     choices: &Choices,
 ) -> Result<Option<ColumnId>, String> {
     match (&choices.figures, rules.form().columns()) {
@@ -302,7 +302,7 @@ fn default_sheet_column(
     }
 }
 
-fn figures_advice(rules: &Rules) -> String {
+fn figures_advice(rules: &SheetRules) -> String {
     let columns = rules.form().columns();
     let ids: Vec<&str> = columns.iter().map(|it| it.id.as_str()).collect();
     format!("give --figures with one of {}", ids.join(", "))

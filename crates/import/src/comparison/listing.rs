@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::num::NonZeroUsize;
 
-use caucus::{Difference, GroupId, Ranking, Rules, Score, Unit, UnitId, counted};
+use caucus::{Difference, ElectionRules, GroupId, Ranking, Score, Unit, UnitId, counted};
 use results::page::area_name;
 use serde::ser::{Serialize, SerializeMap as _, Serializer};
 use serde_json::{Value, json};
@@ -338,7 +338,7 @@ impl<'a> ContestListing<'a> {
             .map_or("votes", |_| "delegate equivalents")
     }
 
-    const fn rules(&self) -> &Rules {
+    const fn rules(&self) -> &ElectionRules {
         &self.published.rules
     }
 }

@@ -3,7 +3,8 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use caucus::{
-    Cell, ColumnId, GroupId, Kind, Pool, PoolId, Roster, Rules, Standing, Unit, UnitId, Worksheet,
+    Cell, ColumnId, ContestRules, ElectionRules, GroupId, Kind, Pool, PoolId, Roster, Standing,
+    Unit, UnitId, Worksheet,
 };
 use proto::v1::{GroupResult, UnitResult};
 
@@ -11,7 +12,7 @@ use proto::v1::{GroupResult, UnitResult};
 #[derive(Debug)]
 pub struct PublishedSheets {
     /// The rules in force.
-    pub rules: Rules,
+    pub rules: ElectionRules,
     /// The units, with those that were added or enlarged on the night.
     pub roster: Roster,
     /// The published figures. Results have no games of chance, so these sheets have none.
@@ -27,7 +28,7 @@ pub struct PublishedSheets {
 impl PublishedSheets {
     /// Reads the rows of a node's results. `added_units` has the units that the roster lacks. The error says what does not fit.
     pub fn of(
-        rules: &Rules,
+        rules: &ElectionRules,
         roster: &Roster,
         added_units: Vec<Unit>,
         rows: &[UnitResult],
@@ -89,14 +90,15 @@ impl PublishedSheets {
     }
 
     #[must_use]
-    pub fn part(&self, contest: &Rules) -> Self {
+    pub fn part(&self, contest: &ContestRules) -> Self {
         let roster = self.roster.part(&self.rules, contest);
         let sheets = self.sheets.iter();
         let sheets = sheets.filter_map(|(id, sheet)| Some((id.clone(), sheet.part(contest)?)));
         let withheld = self.withheld.iter().filter(|id| roster.unit(id).is_some());
         let withdrawn = self.withdrawn.iter();
+        let only = contest.contest().and_then(|it| self.rules.with_only(it.id));
         Self {
-            rules: contest.clone(),
+            rules: only.unwrap_or_else(|| self.rules.clone()),
             sheets: sheets.collect(),
             withheld: withheld.cloned().collect(),
             withheld_attendance: self.withheld_attendance.clone(),

@@ -1,6 +1,6 @@
 //! An empty table for a campaign's figures.
 
-use caucus::{Cell, Roster, Rules};
+use caucus::{Cell, ContestRules, ElectionRules, Roster};
 use results::page::area_name;
 use results::{as_name, as_text};
 
@@ -8,18 +8,26 @@ use super::headings::cell_name;
 
 /// A CSV file with one row for each unit and one column for each cell, in the order of the paper sheet. It begins with
 /// a byte order mark, without which Excel misreads accents.
-pub fn template(rules: &Rules, roster: &Roster) -> Result<Vec<u8>, csv::Error> {
+pub fn template(rules: &ElectionRules, roster: &Roster) -> Result<Vec<u8>, csv::Error> {
     write_csv(rules, roster, &rules.cells().collect::<Vec<_>>())
 }
 
 /// As [`template`], with only the units and cells of one contest. Its headings name the contest.
-pub fn template_of(rules: &Rules, roster: &Roster, contest: &Rules) -> Result<Vec<u8>, csv::Error> {
+pub fn template_of(
+    rules: &ElectionRules,
+    roster: &Roster,
+    contest: &ContestRules,
+) -> Result<Vec<u8>, csv::Error> {
     let cells: Vec<Cell> = contest.cells().map(|it| contest.whole_cell(&it)).collect();
     write_csv(rules, &roster.part(rules, contest), &cells)
 }
 
 /// A cell that is not on a unit's sheet has `n/a`.
-fn write_csv(rules: &Rules, roster: &Roster, cells: &[Cell]) -> Result<Vec<u8>, csv::Error> {
+fn write_csv(
+    rules: &ElectionRules,
+    roster: &Roster,
+    cells: &[Cell],
+) -> Result<Vec<u8>, csv::Error> {
     let mut table = csv::Writer::from_writer(Vec::from("\u{feff}"));
     let names = cells.iter().map(|cell| as_text(&cell_name(rules, cell)));
     let labels = ["Precinct ID", "County", "Precinct name"].map(str::to_owned);

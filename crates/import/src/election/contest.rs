@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use caucus::{ContestId, Rules, SheetId};
+use caucus::{ContestId, ElectionRules, SheetId, SheetRules};
 
 use super::candidates::is_question;
 use super::delegates::DelegateSettings;
@@ -52,7 +52,7 @@ impl Contest {
     }
 
     /// The contests and the sheets of existing rules, without the lines for write-ins.
-    pub fn all_of(rules: &Rules) -> (Vec<Self>, Sheets) {
+    pub fn all_of(rules: &ElectionRules) -> (Vec<Self>, Sheets) {
         let contests = rules.parts().filter_map(|part| {
             let heading = part.contest()?;
             let split_on = rules.sheets().filter(|(_, sheet)| sheet.splits(part));
@@ -78,7 +78,7 @@ impl Contest {
     }
 
     /// The names in one existing count, without the line for write-ins.
-    pub fn candidates_of(contest: &Rules) -> Vec<String> {
+    pub fn candidates_of(contest: &SheetRules) -> Vec<String> {
         let groups = contest.groups().iter().filter(|it| !it.id.is_write_ins());
         groups.map(|it| it.name.clone()).collect()
     }

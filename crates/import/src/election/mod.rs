@@ -3,7 +3,7 @@
 //!
 //! ```text
 //! Table ─► Columns::guess ─► list ─► roster ─► Roster
-//! names, Ballot ─► Night::rules ─► Rules            each kind of night has its template in nights/
+//! names, Ballot ─► Night::rules ─► ElectionRules    each kind of night has its template in nights/
 //! Table ─► contests ─► assign_sheets ─► Night::rules_of_contests
 //! Roster ─► staff                                   the people whom headquarters needs
 //! Table, Roster ─► chairs                           whom headquarters can call

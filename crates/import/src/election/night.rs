@@ -1,6 +1,6 @@
 //! Kinds of night, each with a template of its rule file.
 
-use caucus::{ContestId, Group, GroupId, MAX_GROUPS, Rules, SheetId};
+use caucus::{ContestId, ElectionRules, Group, GroupId, MAX_GROUPS, SheetId};
 
 use super::candidates::{
     groups, is_blank_ballots, is_no_candidate, is_question, is_write_ins, keep_order, shorten_ids,
@@ -129,10 +129,10 @@ impl Night {
     }
 
     /// The kind of night and the ballot from which these rules were made. `None` for a form of a party's own.
-    pub fn of(rules: &Rules) -> Option<(Self, Ballot)> {
+    pub fn of(rules: &ElectionRules) -> Option<(Self, Ballot)> {
         let form = rules.form();
         let mut total_columns = form.room().iter().chain(form.each());
-        let mut groups = rules.parts().flat_map(Rules::groups);
+        let mut groups = rules.parts().flat_map(|it| it.groups());
         let ballot = Ballot {
             title: Some(rules.title().to_owned()),
             blank: total_columns.any(|it| it.id.as_str() == "rejected"),
@@ -147,7 +147,8 @@ impl Night {
             } else {
                 night.form_text(&ballot) + "group a A\n"
             };
-            Rules::parse(&text).is_ok_and(|it| it.form() == form && it.award() == rules.award())
+            ElectionRules::parse(&text)
+                .is_ok_and(|it| it.form() == form && it.award() == rules.award())
         };
         let night = Self::ALL.into_iter().find(makes_same_rules)?;
         Some((night, ballot))
@@ -192,7 +193,7 @@ impl Night {
         candidates: &[String],
         ballot: &Ballot,
         winning: WinningRule,
-    ) -> Result<Rules, String> {
+    ) -> Result<ElectionRules, String> {
         let takes_write_ins =
             !is_question(candidates) || candidates.iter().any(|name| is_write_ins(name));
         let write_ins = ballot.write_ins && takes_write_ins;
@@ -204,7 +205,7 @@ impl Night {
             return Err(what.to_owned());
         }
         let text = format!("{form}{method}{}", group_lines(groups));
-        let rules = Rules::parse(&text).map_err(|error| error.what)?;
+        let rules = ElectionRules::parse(&text).map_err(|error| error.what)?;
         check_size(&rules).map_err(|error| error.to_string())?;
         Ok(rules)
     }
@@ -215,7 +216,7 @@ impl Night {
         contests: &[Contest],
         sheets: &Sheets,
         ballot: &Ballot,
-    ) -> Result<Rules, String> {
+    ) -> Result<ElectionRules, String> {
         let default_ballot = ballot.with_blank_from(contests.iter().flat_map(|it| &it.candidates));
         let blank_by_default = default_ballot.blank || self == Self::Observers;
         let has_blank = |it: &Contest| it.has_blank.unwrap_or(blank_by_default);
@@ -251,7 +252,7 @@ impl Night {
             lines.push(sheet_line(sheet, ids, contests));
         }
         let text = lines.concat();
-        let rules = Rules::parse(&text).map_err(|error| {
+        let rules = ElectionRules::parse(&text).map_err(|error| {
             let mut numbered_lines = (1..).zip(text.lines());
             let line = numbered_lines.find(|(number, _)| *number == error.line);
             format!("{}, at `{}`", error.what, line.map_or("", |(_, line)| line))
@@ -324,8 +325,9 @@ const UNCOMMITTED: &str = "uncommitted";
 #[cfg(test)]
 mod tests {
     use super::*;
+    use caucus::{ElectionRules, SheetRules};
 
-    fn rules(night: Night) -> Rules {
+    fn rules(night: Night) -> ElectionRules {
         let names = ["Joe Biden", "Bernie Sanders"].map(str::to_owned);
         night
             .rules(&names, &Ballot::default(), WinningRule::default())
@@ -355,8 +357,8 @@ mod tests {
     #[test]
     fn iowa_2020_awards_as_it_did() {
         let rules = rules(Night::Iowa2020);
-        let before = Rules::iowa_2020();
-        let award = |rules: &Rules| {
+        let before = ElectionRules::iowa_2020();
+        let award = |rules: &SheetRules| {
             let text = rules.award().unwrap().to_string();
             let lines = text.lines().filter(|line| !line.starts_with("pool "));
             lines.collect::<Vec<_>>().join("\n")

@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use caucus::{ContestId, Kind, Roster, Rules, SheetId};
+use caucus::{ContestId, ElectionRules, Kind, Roster, SheetId};
 use files::text::is_listed_word;
 use spreadsheet::Table;
 
@@ -221,7 +221,7 @@ pub fn overlooked_contests(
 }
 
 /// The roster in which the canary has the sheet with the fewest cells.
-pub fn with_canary_sheet(roster: &Roster, rules: &Rules) -> Result<Roster, String> {
+pub fn with_canary_sheet(roster: &Roster, rules: &ElectionRules) -> Result<Roster, String> {
     let sheets = rules.sheets();
     let shortest = sheets.min_by_key(|(_, sheet)| sheet.cells().count());
     let units = roster.units().cloned().map(|mut unit| {

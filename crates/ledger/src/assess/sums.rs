@@ -4,8 +4,8 @@ use alloc::collections::BTreeMap;
 use alloc::collections::btree_map::Entry;
 
 use caucus::{
-    Basis, BasisSheet, ContestId, CountyId, CountyTotal, DistrictId, Kind, PoolId, PoolTotal,
-    PrecinctsTotal, Ratio, Rules, Sign, Standing, TotalsError, Unit, Worksheet,
+    Basis, BasisSheet, ContestId, CountyId, CountyTotal, DistrictId, ElectionRules, Kind, PoolId,
+    PoolTotal, PrecinctsTotal, Ratio, SheetRules, Sign, Standing, TotalsError, Unit, Worksheet,
 };
 
 use crate::apply_error::ApplyError;
@@ -36,24 +36,22 @@ impl<'a> CountedHead<'a> {
     pub(crate) fn contribution(
         self,
         basis: Basis,
-        rules: &Rules,
+        rules: &SheetRules,
     ) -> Option<(&'a Unit, BasisSheet)> {
         self.contributions(rules)(basis)
     }
 
     /// As [`CountedHead::contribution`] for any basis. A contest's figures are taken from the sheet only once.
-    fn contributions(self, rules: &Rules) -> impl Fn(Basis) -> Option<(&'a Unit, BasisSheet)> {
+    fn contributions(self, rules: &SheetRules) -> impl Fn(Basis) -> Option<(&'a Unit, BasisSheet)> {
         let sheet_part = rules.contest().map(|_| self.worksheet.part(rules));
         move |basis| {
-            let sheet_for = |rules: &Rules, worksheet: &Worksheet| {
-                basis.sheet(rules, self.unit, worksheet, self.standing)
-            };
+            let sheet_for = |worksheet| basis.sheet(rules, self.unit, worksheet, self.standing);
             let sheet = match &sheet_part {
-                _ if rules.has_contests() => {
-                    sheet_for(rules.of_unit(self.unit), self.worksheet).map(|_| BasisSheet::EMPTY)
-                }
-                Some(sheet_part) => sheet_for(rules, sheet_part.as_ref()?),
-                None => sheet_for(rules, self.worksheet),
+                _ if rules.has_contests() => basis
+                    .counts(rules, self.standing)
+                    .then_some(BasisSheet::EMPTY),
+                Some(sheet_part) => sheet_for(sheet_part.as_ref()?),
+                None => sheet_for(self.worksheet),
             };
             Some((self.unit, sheet?))
         }
@@ -71,7 +69,7 @@ impl<'a> CountedHead<'a> {
 /// written.
 pub(crate) fn replace_unit<T: Tables>(
     txn: &mut Transaction<'_, T>,
-    rules: &Rules,
+    rules: &ElectionRules,
     before: Option<CountedHead<'_>>,
     after: Option<CountedHead<'_>>,
 ) -> Result<(), ApplyError> {
@@ -88,7 +86,7 @@ pub(crate) fn replace_unit<T: Tables>(
 /// As [`replace_unit`], in the sums of one contest or of the whole election.
 fn replace_in_contest<T: Tables>(
     txn: &mut Transaction<'_, T>,
-    rules: &Rules,
+    rules: &SheetRules,
     before: Option<CountedHead<'_>>,
     after: Option<CountedHead<'_>>,
 ) -> Result<(), ApplyError> {
@@ -154,7 +152,7 @@ struct CountyInputs {
 /// The rows that one unit's move changes, each read once and written once.
 #[derive(Debug)]
 struct ChangedSums<'m> {
-    rules: &'m Rules,
+    rules: &'m SheetRules,
     county_inputs: BTreeMap<CountyId, CountyInputs>,
     counties: BTreeMap<(SumsKey, CountyId), CountyTotal>,
     pools: BTreeMap<(SumsKey, PoolId), PoolTotal>,
@@ -163,7 +161,7 @@ struct ChangedSums<'m> {
 }
 
 impl<'m> ChangedSums<'m> {
-    const fn new(rules: &'m Rules) -> Self {
+    const fn new(rules: &'m SheetRules) -> Self {
         Self {
             rules,
             county_inputs: BTreeMap::new(),
@@ -304,7 +302,7 @@ mod tests {
     #[test]
     fn a_sheet_that_would_wrap_a_sum_is_refused() {
         let unit = Unit::parse_line("unit P-1 precinct C1 4 One").unwrap();
-        let rules = Rules::iowa_2020();
+        let rules = ElectionRules::iowa_2020();
         let place = rules
             .groups()
             .iter()
@@ -343,7 +341,7 @@ mod tests {
     #[test]
     fn taking_the_last_sheet_away_leaves_no_row() {
         let unit = Unit::parse_line("unit S-1 satellite CD1 One").unwrap();
-        let rules = Rules::iowa_2020();
+        let rules = ElectionRules::iowa_2020();
         let state = Memory::new();
         let mut txn = Transaction::new(&state);
         let sheet = sheet(25);

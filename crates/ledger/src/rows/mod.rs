@@ -20,8 +20,8 @@ use alloc::sync::Arc;
 use alloc::vec::Vec;
 
 use caucus::{
-    Basis, ContestId, County, CountyId, CountyTotal, DistrictId, ElectionId, GroupId, PoolId,
-    PoolTotal, PrecinctsTotal, Rules, Scale, Standing, SubmissionId, Unit, UnitId,
+    Basis, ContestId, County, CountyId, CountyTotal, DistrictId, ElectionId, ElectionRules,
+    GroupId, PoolId, PoolTotal, PrecinctsTotal, Scale, Standing, SubmissionId, Unit, UnitId,
 };
 use receipt::leaf::{KeyReference, Scope};
 use receipt::{Leaf, Manifest};
@@ -145,7 +145,7 @@ pub(crate) const RECORDED_AT: TypedTable<LeafIndex, UnixMillis> = TypedTable::ne
 pub(crate) const SIDE_DIGEST: NamedRow<Hash> = NamedRow::new(Table::Side, "digest");
 
 /// The rules in force. `None` before the first manifest.
-pub(crate) fn rules<T: Tables>(tables: &T) -> Result<Option<Arc<Rules>>, Fault> {
+pub(crate) fn rules<T: Tables>(tables: &T) -> Result<Option<Arc<ElectionRules>>, Fault> {
     let Some(hash) = RULES.get(tables)? else {
         return Ok(None);
     };
@@ -176,9 +176,9 @@ pub(crate) fn is_test_line<T: Tables>(tables: &T, unit: &Unit) -> Result<bool, F
 /// The rules with the contests of a unit, also of one that was closed or merged.
 pub(crate) fn unit_rules<'r, T: Tables>(
     tables: &T,
-    rules: &'r Rules,
+    rules: &'r ElectionRules,
     unit: &UnitId,
-) -> Result<&'r Rules, Fault> {
+) -> Result<&'r ElectionRules, Fault> {
     if !rules.has_contests() {
         return Ok(rules);
     }

@@ -6,7 +6,7 @@
 use alloc::collections::{BTreeMap, BTreeSet};
 use alloc::vec::Vec;
 
-use caucus::{Basis, Cell, ContestId, Roster, Rules, Unit, UnitId};
+use caucus::{Basis, Cell, ContestId, Roster, SheetRules, Unit, UnitId};
 
 use super::findings::{FindingState, UnitFinding};
 use super::{UnitView, View};
@@ -37,7 +37,7 @@ impl<T: Tables> View<'_, T> {
         Ok(views.collect())
     }
 
-    pub(super) fn of_contest_rules(&self, rules: &Rules) -> Self {
+    pub(super) fn of_contest_rules(&self, rules: &SheetRules) -> Self {
         self.of_contest(rules.contest().map(|contest| contest.id))
     }
 
@@ -96,7 +96,7 @@ impl<T: Tables> View<'_, T> {
 impl UnitView {
     /// What one contest shows of the unit. The unit has one standing, so the reasons for a review stay, whichever
     /// contest they are about.
-    pub(super) fn for_contest(mut self, rules: &Rules) -> Self {
+    pub(super) fn for_contest(mut self, rules: &SheetRules) -> Self {
         self.worksheet = self.worksheet.and_then(|sheet| sheet.part(rules));
         self.counts_again.retain_mut(|count| {
             let sheet = count.worksheet.part(rules);
@@ -108,7 +108,7 @@ impl UnitView {
 }
 
 /// Leaves a finding only the cells of one contest. Returns whether that contest shows it.
-fn narrow_to_contest(finding: &mut UnitFinding, rules: &Rules) -> bool {
+fn narrow_to_contest(finding: &mut UnitFinding, rules: &SheetRules) -> bool {
     let own_cells = contest_cells(&finding.finding.cells, rules);
     let is_shown = own_cells.is_some() || finding.state == FindingState::Open;
     finding.finding.cells = own_cells.unwrap_or_default();
@@ -116,7 +116,7 @@ fn narrow_to_contest(finding: &mut UnitFinding, rules: &Rules) -> bool {
 }
 
 /// The places that a finding's cells have in one contest. `None` if the finding is about other contests.
-pub(super) fn contest_cells(cells: &[Cell], rules: &Rules) -> Option<Vec<Cell>> {
+pub(super) fn contest_cells(cells: &[Cell], rules: &SheetRules) -> Option<Vec<Cell>> {
     let rows = || cells.iter().filter(|cell| cell.group.is_some());
     let is_other_contest = rows().count() > 0 && rows().all(|cell| rules.part_cell(cell).is_none());
     let own_cells = cells.iter().filter_map(|cell| rules.part_cell(cell));

@@ -17,7 +17,7 @@ use alloc::collections::BTreeMap;
 use alloc::sync::Arc;
 use alloc::vec::Vec;
 
-use caucus::{Cell, FindingCode, OpenReason, Rules, Unit, UnitId, Worksheet};
+use caucus::{Cell, ElectionRules, FindingCode, OpenReason, SheetRules, Unit, UnitId, Worksheet};
 use receipt::leaf::{Answered, Channel, Decision, Leaf};
 use tlog::LeafIndex;
 
@@ -77,7 +77,7 @@ pub struct ContraryRecord {
 
 impl ContraryRecord {
     /// Its cells that belong to the contest with these rules.
-    fn cells_in(&self, rules: &Rules) -> Vec<&Cell> {
+    fn cells_in(&self, rules: &SheetRules) -> Vec<&Cell> {
         let cells = self.cells.iter().map(|(cell, _)| cell);
         cells.filter(|it| rules.part_cell(it).is_some()).collect()
     }
@@ -88,7 +88,7 @@ impl ContraryRecord {
     }
 
     /// The precinct's whole sheet if this record were right. `rules` are those of the whole election.
-    pub fn sheet_if_correct(&self, rules: &Rules) -> Worksheet {
+    pub fn sheet_if_correct(&self, rules: &ElectionRules) -> Worksheet {
         let zeros = rules.of_unit(&self.unit).cells().map(|it| (it, 0));
         let sheet = self.counted.clone();
         let sheet = sheet.unwrap_or_else(|| Worksheet::new(zeros, Vec::new()));
@@ -303,7 +303,7 @@ impl<T: Tables> View<'_, T> {
         record: &mut ContraryRecord,
         claims: &[(Cell, u64)],
         steps: &[Step],
-        rules: &Rules,
+        rules: &SheetRules,
     ) -> Result<(), Fault> {
         let leaf = record.leaf;
         let unit = &record.unit.id;

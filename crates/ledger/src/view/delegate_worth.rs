@@ -3,7 +3,7 @@
 use alloc::collections::BTreeMap;
 use alloc::sync::Arc;
 
-use caucus::{Basis, Cell, GroupId, Roster, Rules, Score, Totals, Unit, Worksheet};
+use caucus::{Basis, Cell, ElectionRules, GroupId, Roster, Score, Totals, Unit, Worksheet};
 
 use super::View;
 use crate::tables::{Fault, Tables};
@@ -13,7 +13,7 @@ use crate::tables::{Fault, Tables};
 pub struct Worth {
     pub roster: Arc<Roster>,
     /// The rules in force.
-    pub rules: Arc<Rules>,
+    pub rules: Arc<ElectionRules>,
     /// The sums as reported.
     pub totals: Totals,
 }

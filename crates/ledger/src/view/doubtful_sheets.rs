@@ -61,7 +61,7 @@ impl<T: Tables> View<'_, T> {
         end: LeafIndex,
     ) -> Result<bool, Fault> {
         let Some(rules) = self
-            .shared_rules()?
+            .contest_rules()?
             .filter(|it| it.threshold_counts_ballots())
         else {
             return Ok(false);

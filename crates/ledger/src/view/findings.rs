@@ -9,7 +9,7 @@ use alloc::string::String;
 use alloc::vec::Vec;
 
 use caucus::{
-    Basis, Difference, Finding, FindingCode, Kind, Rules, Severity, Unit, UnitId, Worksheet,
+    Basis, Difference, ElectionRules, Finding, FindingCode, Kind, Severity, Unit, UnitId, Worksheet,
 };
 use receipt::Leaf;
 use receipt::leaf::KeyReference;
@@ -193,7 +193,7 @@ impl<T: Tables> View<'_, T> {
     fn duplicate_findings(
         &self,
         unit: &Unit,
-        rules: &Rules,
+        rules: &ElectionRules,
         worksheet: &Worksheet,
     ) -> Result<Vec<ComparedFinding>, Fault> {
         let mut findings = Vec::new();
@@ -225,7 +225,7 @@ impl<T: Tables> View<'_, T> {
     fn other_record_findings(
         &self,
         unit: &Unit,
-        rules: &Rules,
+        rules: &ElectionRules,
         (figures_leaf, current_sheet): (LeafIndex, &Worksheet),
     ) -> Result<Vec<ComparedFinding>, Fault> {
         let mut findings = Vec::new();

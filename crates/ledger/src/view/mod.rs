@@ -26,7 +26,8 @@ use alloc::vec::Vec;
 use core::cmp::Ordering;
 
 use caucus::{
-    Basis, ContestId, Results, Roster, Rules, Scale, Slot, Standing, Totals, Unit, UnitId,
+    Basis, ContestId, ContestRules, ElectionRules, Results, Roster, Scale, Slot, Standing, Totals,
+    Unit, UnitId,
 };
 use receipt::leaf::{KeyReference, Place, Role};
 use receipt::{Manifest, ShortCode, VoucherCode};
@@ -260,9 +261,9 @@ impl<'a, T: Tables> View<'a, T> {
 
     fn contest_results<'r>(
         &self,
-        rules: &'r Rules,
+        rules: &'r ElectionRules,
         basis: Basis,
-    ) -> Result<Vec<(&'r Rules, Results)>, Fault> {
+    ) -> Result<Vec<(&'r ContestRules, Results)>, Fault> {
         totals::results(self.tables, rules, basis).map_err(|error| match error {
             ApplyError::Fault(fault) => fault,
             ApplyError::Refused(_) => {
@@ -316,17 +317,23 @@ impl<'a, T: Tables> View<'a, T> {
     }
 
     /// The rules in force. `None` before the first manifest.
-    pub fn rules(&self) -> Result<Option<Rules>, Fault> {
+    pub fn rules(&self) -> Result<Option<ElectionRules>, Fault> {
         Ok(self.shared_rules()?.map(Arc::unwrap_or_clone))
     }
 
     /// As [`View::rules`], without a copy.
-    pub fn shared_rules(&self) -> Result<Option<Arc<Rules>>, Fault> {
+    pub fn shared_rules(&self) -> Result<Option<Arc<ElectionRules>>, Fault> {
         let all_rules = rows::rules(self.tables)?;
         Ok(match self.contest {
             None => all_rules,
-            Some(contest) => all_rules.and_then(|all_rules| all_rules.part(contest).cloned()),
+            Some(contest) => all_rules.and_then(|rules| rules.with_only(contest).map(Arc::new)),
         })
+    }
+
+    /// The rules of the one contest that this view shows. `None` if it shows several, and before the first manifest.
+    pub fn contest_rules(&self) -> Result<Option<Arc<ContestRules>>, Fault> {
+        let rules = self.shared_rules()?;
+        Ok(rules.and_then(|rules| rules.only_contest().cloned()))
     }
 
     pub fn manifests(&self) -> Result<Vec<ManifestVersion>, Fault> {

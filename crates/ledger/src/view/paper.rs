@@ -7,7 +7,7 @@
 use alloc::collections::BTreeMap;
 use alloc::vec::Vec;
 
-use caucus::{FindingCode, Rules, Unit, UnitId, Worksheet};
+use caucus::{ElectionRules, FindingCode, Unit, UnitId, Worksheet};
 use receipt::leaf::{Channel, KeyReference, Leaf};
 use tlog::LeafIndex;
 
@@ -186,7 +186,7 @@ fn compare(
     leaf: &Leaf,
     current: Option<&Worksheet>,
     unit: &Unit,
-    rules: &Rules,
+    rules: &ElectionRules,
 ) -> Option<(Channel, Comparison)> {
     if let Leaf::Submission(report) = leaf {
         let comparison = match current {

@@ -4,7 +4,9 @@ use alloc::collections::BTreeMap;
 use alloc::sync::Arc;
 use alloc::vec::Vec;
 
-use caucus::{Basis, CountyId, Kind, PoolId, Results, Roster, Rules, Scale, Totals, Unit, UnitId};
+use caucus::{
+    Basis, CountyId, ElectionRules, Kind, PoolId, Results, Roster, Scale, Totals, Unit, UnitId,
+};
 use receipt::leaf::Scope;
 use tlog::LeafIndex;
 
@@ -191,7 +193,7 @@ impl<T: Tables> View<'_, T> {
             }
             counties.insert(county.id.clone(), release);
         }
-        let context = (&*inputs.rules, &*inputs.roster, &inputs.scale);
+        let context = (&**inputs.rules, &*inputs.roster, &inputs.scale);
         let sums = Totals::of_areas(totals.counties, totals.pools, context);
         let mut sums = sums.map_err(|_| TOO_LARGE)?;
         for (scope, row) in rows::GATES.all(self.tables)? {
@@ -243,7 +245,7 @@ impl<T: Tables> View<'_, T> {
 /// The data that turns sums into results.
 struct ResultInputs {
     roster: Arc<Roster>,
-    rules: Arc<Rules>,
+    rules: Arc<ElectionRules>,
     scale: Scale,
 }
 

@@ -6,8 +6,8 @@ use alloc::sync::Arc;
 use alloc::vec::Vec;
 
 use caucus::{
-    Basis, Edit, GroupId, Kind, Ranking, Roster, Rules, Scale, Standing, Totals, Unit, UnitId,
-    Winners, Worksheet,
+    Basis, ContestRules, Edit, ElectionRules, GroupId, Kind, Ranking, Roster, Scale, Standing,
+    Totals, Unit, UnitId, Winners, Worksheet,
 };
 use receipt::Leaf;
 use receipt::leaf::RosterEdit;
@@ -21,8 +21,8 @@ use crate::tables::{Fault, Table, Tables, corrupt};
 /// The sums of one contest with all reports, published or not.
 #[derive(Debug, Clone)]
 pub struct Scenario {
-    rules: Arc<Rules>,
-    whole_rules: Arc<Rules>,
+    rules: Arc<ContestRules>,
+    whole_rules: Arc<ElectionRules>,
     amendments: Vec<AmendView>,
     /// That of the whole election, which keeps the counties of closed precincts.
     roster: Arc<Roster>,
@@ -47,7 +47,12 @@ impl Scenario {
         let sdes: Vec<_> = self.doubtful_sheets.values().map(sdes).collect();
         let sheets = self.doubtful_sheets.values().zip(&sdes);
         let sheets = sheets.map(|((unit, sheet), sdes)| (unit, sdes, sheet));
-        Ranking::of_contest((rules, roster), &results, &withdrawn, sheets)
+        Some(Ranking::of_contest(
+            (rules, roster),
+            &results,
+            &withdrawn,
+            sheets,
+        ))
     }
 
     pub fn winners(&self) -> Winners {
@@ -124,7 +129,9 @@ impl Scenario {
                 .rules
                 .contest()
                 .and_then(|it| self.whole_rules.part(it.id));
-            self.rules = Arc::clone(part.unwrap_or(&self.whole_rules));
+            if let Some(contest) = part.or_else(|| self.whole_rules.only_contest()) {
+                self.rules = Arc::clone(contest);
+            }
         }
     }
 
@@ -143,7 +150,7 @@ impl Scenario {
 impl<T: Tables> View<'_, T> {
     /// This view's contest as it is now. `None` before the first manifest, and for several contests.
     pub fn scenario(&self) -> Result<Option<Scenario>, Fault> {
-        let rules = self.shared_rules()?.filter(|it| !it.has_contests());
+        let rules = self.contest_rules()?;
         let roster = self.of_contest(None).shared_roster()?;
         let whole_rules = rows::rules(self.tables)?;
         let (Some((rules, whole_rules)), Some(roster), Some(scale)) =

@@ -4,8 +4,8 @@
 use std::collections::BTreeMap;
 
 use caucus::{
-    Alignments, Delegates, ElectionId, People, Reported, Roster, Rules, Slot, SubmissionId, UnitId,
-    Worksheet,
+    Alignments, Delegates, ElectionId, ElectionRules, People, Reported, Roster, Slot, SubmissionId,
+    UnitId, Worksheet,
 };
 use ledger::{Command, UnixMillis};
 use receipt::leaf::{Channel, Evidence, Figures, MediaType, Role, Submission};
@@ -40,7 +40,7 @@ const VOUCHERS: u8 = 2;
 #[derive(Debug, Clone)]
 pub(crate) struct Election {
     pub(crate) id: ElectionId,
-    pub(crate) rules: Rules,
+    pub(crate) rules: ElectionRules,
     pub(crate) roster: Roster,
     pub(crate) manifest: Manifest,
     pub(crate) files: BTreeMap<Hash, Vec<u8>>,
@@ -56,16 +56,16 @@ impl Election {
     pub(crate) fn with_safeguards(name: &str) -> Self {
         let county = "county canary 1 0 - Test line\nunit P-1";
         let roster = ROSTER.replace("unit P-1", county) + "unit canary precinct canary 1 Test\n";
-        Self::with_rules(name, Rules::iowa_2020().with_safeguards(), &roster)
+        Self::with_rules(name, ElectionRules::iowa_2020().with_safeguards(), &roster)
     }
 
     /// An election with these units.
     pub(crate) fn with_roster(name: &str, roster: &str) -> Self {
-        Self::with_rules(name, Rules::iowa_2020(), roster)
+        Self::with_rules(name, ElectionRules::iowa_2020(), roster)
     }
 
     /// An election with these rules and units.
-    pub(crate) fn with_rules(name: &str, rules: Rules, roster: &str) -> Self {
+    pub(crate) fn with_rules(name: &str, rules: ElectionRules, roster: &str) -> Self {
         let id = ElectionId::parse(name).unwrap();
         let roster = Roster::parse(roster).unwrap();
         let mut lines: Vec<String> = Vec::new();

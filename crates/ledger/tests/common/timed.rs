@@ -25,7 +25,7 @@ impl TimedNight {
         let guarded = Election::with_safeguards("night");
         let rules = guarded.rules.to_string();
         let rules = rules.replace("safeguards\n", &format!("safeguards\nlevel {level}\n"));
-        let rules = caucus::Rules::parse(&rules).unwrap();
+        let rules = caucus::ElectionRules::parse(&rules).unwrap();
         let mut election = Election::with_rules("night", rules, &guarded.roster.to_string());
         election.manifest.kind = kind;
         let mut night = CheckedNight::of(&election);

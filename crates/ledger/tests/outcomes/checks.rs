@@ -327,6 +327,11 @@ fn winners_with(view: &View<'_, State>, claims: &[&Claim]) -> Winners {
         .iter()
         .map(|(unit, sheet)| (unit, sheet, Standing::ReportedOnce));
     let results = Results::of(Basis::Reported, &rules, &roster, sheets).unwrap();
-    let ranking = Ranking::of_contest((&rules, &roster), &results, &[], std::iter::empty());
-    ranking.unwrap().winners()
+    let ranking = Ranking::of_contest(
+        (rules.first_contest(), &roster),
+        &results,
+        &[],
+        std::iter::empty(),
+    );
+    ranking.winners()
 }

@@ -1,6 +1,6 @@
 //! An election for every kind of contest. They are small, so that one precinct often decides.
 
-use caucus::Rules;
+use caucus::ElectionRules;
 use receipt::ElectionKind;
 use tlog::UnixSeconds;
 
@@ -133,7 +133,7 @@ pub(super) fn elections() -> Vec<Election> {
         .iter()
         .flat_map(|guards| kinds.iter().map(move |it| (guards, it)));
     let election = |(guards, (rules, roster)): (&&str, &(String, &str))| {
-        let rules = Rules::parse(&format!(
+        let rules = ElectionRules::parse(&format!(
             "precinct-tally/rules/v1\ntitle Night\n{guards}{rules}"
         ));
         Election::with_rules("random", rules.unwrap(), roster)

@@ -1,6 +1,6 @@
 //! One random night: its state, the copies from which it can be recovered, and the notes that anybody can send again.
 
-use caucus::{Cell, ColumnId, Rules, Unit, Worksheet};
+use caucus::{Cell, ColumnId, ContestRules, ElectionRules, Unit, Worksheet};
 use ledger::{Command, Memory, RuleLevel, UnixMillis, View, apply, raise_rule_level};
 use receipt::{Header, Leaf, Policy, RecoveredPrefix};
 use serde_json::{Value, json};
@@ -112,7 +112,7 @@ impl RandomNight {
         View::new(&self.state)
     }
 
-    pub(super) fn rules(&self) -> Rules {
+    pub(super) fn rules(&self) -> ElectionRules {
         self.view().rules().unwrap().unwrap()
     }
 
@@ -286,7 +286,7 @@ impl RandomNight {
             }
         } else {
             let parts = rules.parts().map(|it| (it, sheet.part(it).unwrap()));
-            let votes: Vec<(&Rules, u64)> =
+            let votes: Vec<(&ContestRules, u64)> =
                 parts.map(|(part, it)| (part, it.total(result))).collect();
             let ballots =
                 votes.iter().map(|it| it.1).max().unwrap() + self.below(2) * self.below(12);

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use caucus::{Rules, Standing, UnitId};
+use caucus::{ElectionRules, Standing, UnitId};
 use ledger::{
     Command, Fault, Head, Memory, Outcome, RuleLevel, Shared, Table, Tables, UnitView, UnixMillis,
     Value, View, Visit, apply, raise_rule_level,
@@ -109,7 +109,8 @@ impl SearchStage {
             Guards::Default => ("safeguards\nlevel 5\n", RuleLevel::NEWEST),
         };
         let rules = format!("precinct-tally/rules/v1\ntitle Poll\n{embargo}{safeguards}{FORM}");
-        let election = Election::with_rules("search", Rules::parse(&rules).unwrap(), ROSTER);
+        let election =
+            Election::with_rules("search", ElectionRules::parse(&rules).unwrap(), ROSTER);
         let mut state = Memory::new();
         state.absorb(apply(&state, &election.begin()).unwrap().1);
         state.absorb(raise_rule_level(&state, level).unwrap());

@@ -13,7 +13,7 @@ mod table;
 mod voting_rules;
 mod words;
 
-use caucus::{Cell, County, Rules, Unit, Worksheet};
+use caucus::{Cell, County, ElectionRules, Unit, Worksheet};
 use qrcode::types::QrResult;
 use receipt::{Election, ElectionKind};
 
@@ -40,9 +40,9 @@ pub struct ReportingSheet<'s> {
 impl ReportingSheet<'_> {
     fn rules_of_variants<'r>(
         &self,
-        all_rules: &'r Rules,
-        sheet_rules: &[&'r Rules],
-    ) -> Vec<&'r Rules> {
+        all_rules: &'r ElectionRules,
+        sheet_rules: &[&'r ElectionRules],
+    ) -> Vec<&'r ElectionRules> {
         if let Some(unit) = self.unit {
             return vec![all_rules.of_unit(unit)];
         }
@@ -77,7 +77,7 @@ pub fn sheets(
     sheets: &[ReportingSheet<'_>],
 ) -> Result<PrintedSheets, Error> {
     let sheet_rules = election.latest().rules().sheets();
-    let sheet_rules: Vec<&Rules> = sheet_rules.map(|(_, rules)| rules).collect();
+    let sheet_rules: Vec<&ElectionRules> = sheet_rules.map(|(_, rules)| rules).collect();
     sheets_with_spare_kinds(paper, election, sheets, &sheet_rules)
 }
 
@@ -86,7 +86,7 @@ pub fn sheets_with_spare_kinds(
     paper: Paper,
     election: &Election,
     sheets: &[ReportingSheet<'_>],
-    sheet_rules: &[&Rules],
+    sheet_rules: &[&ElectionRules],
 ) -> Result<PrintedSheets, Error> {
     let all_rules = election.latest().rules();
     let fonts = Fonts::new();
@@ -127,7 +127,7 @@ pub fn banner(election: &Election) -> String {
 
 struct SheetPage<'s> {
     election: &'s Election,
-    rules: &'s Rules,
+    rules: &'s ElectionRules,
     sheet: ReportingSheet<'s>,
     /// The sentences under the table of the last page.
     footnotes: Vec<String>,

@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use crate::pdf::statement::Block;
-use caucus::{Cell, Rules, UnitId, counted_as, with_commas};
+use caucus::{Cell, ElectionRules, SheetRules, UnitId, counted_as, with_commas};
 use ledger::{ContraryRecord, Fault, RecordKind};
 use receipt::Leaf;
 use receipt::leaf::{Answered, Decision, LeafKind};
@@ -144,7 +144,7 @@ fn changed_contests<'r>(
 }
 
 /// The differing cells, in the order of the paper.
-fn describe_cells(rules: &Rules, record: &ContraryRecord) -> String {
+fn describe_cells(rules: &ElectionRules, record: &ContraryRecord) -> String {
     let stated: BTreeMap<&Cell, u64> = record.cells.iter().map(|(cell, it)| (cell, *it)).collect();
     let lines = rules.of_unit(&record.unit).cells().filter_map(|cell| {
         let claimed = with_commas(stated.get(&cell)?);
@@ -159,7 +159,7 @@ fn describe_cells(rules: &Rules, record: &ContraryRecord) -> String {
     lines.join("\n")
 }
 
-fn cell_name(rules: &Rules, cell: &Cell) -> String {
+fn cell_name(rules: &SheetRules, cell: &Cell) -> String {
     let form = rules.form();
     let mut columns = form.room().iter().chain(form.each()).chain(form.columns());
     let name = columns

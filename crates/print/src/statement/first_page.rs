@@ -43,9 +43,9 @@ let ranking = &contest.announcement.ranking;
         };
         LabelledRow {
             label: contest.name.clone(),
-            caption: match contest.summary.rules().national_rule() {
+            caption: match contest.rules.national_rule() {
                 Some(it) => counted(it.total(), "national delegate"),
-                None => contest.summary.rules().method_in_words().join("; "),
+                None => contest.rules.method_in_words().join("; "),
             },
             title: format!("{prefix}{}", announcement.title()),
             text: (announcement.details() + &correction.unwrap_or_default())

@@ -1,8 +1,9 @@
 //! The state from which a statement is made, and the words that its sections share.
 
 use std::collections::BTreeMap;
+use std::sync::Arc;
 
-use caucus::{Ranking, Sentence, Unit, UnitId, listed};
+use caucus::{ContestRules, Ranking, Sentence, Unit, UnitId, listed};
 use files::dates::timestamp;
 use jiff::tz::TimeZone;
 use ledger::{Fault, Memory, Scenario, Table, View};
@@ -38,6 +39,7 @@ pub(crate) fn change(position: usize, before: &Ranking, after: &Ranking) -> Chan
 pub(crate) struct Contest<'v> {
     pub(crate) view: View<'v, Memory>,
     pub(crate) name: String,
+    pub(crate) rules: Arc<ContestRules>,
     pub(crate) summary: Summary,
     pub(crate) announcement: Announcement,
     pub(crate) scenario: Scenario,
@@ -55,17 +57,19 @@ impl<'v> StatementFacts<'v> {
         };
         let mut contests = Vec::new();
         for summary in Summary::of_contests(view, Visibility::Everything)? {
-            let rules = summary.rules();
             let contest = summary.rules().contest();
             let view = view.of_contest(contest.map(|it| it.id));
             let announcement = Announcement::read(&view, &summary)?;
-            if let Some((announcement, scenario)) = announcement.zip(view.scenario()?) {
+            if let Some((announcement, scenario)) = announcement.zip(view.scenario()?)
+                && let Some(rules) = view.contest_rules()?
+            {
                 let name = contest
                     .map_or_else(|| rules.title(), |it| &it.name)
                     .to_owned();
                 contests.push(Contest {
                     view,
                     name,
+                    rules,
                     summary,
                     announcement,
                     scenario,

@@ -5,7 +5,8 @@ use std::iter::once;
 
 use crate::pdf::statement::{Block, Column};
 use caucus::{
-    Allocation, Delegates, Line, NationalDelegates, Ranking, ResultRow, Roster, Rules, Unit, UnitId,
+    Allocation, Delegates, Line, NationalDelegates, Ranking, ResultRow, Roster, SheetRules, Unit,
+    UnitId,
 };
 use results::{District, Figures, Summary, with_commas};
 
@@ -33,7 +34,7 @@ enum Measure<'r> {
 }
 
 impl<'r> Measure<'r> {
-    fn all(rules: &'r Rules) -> Vec<Self> {
+    fn all(rules: &'r SheetRules) -> Vec<Self> {
         let form = rules.form();
         // Delegates are not added up, because their worth differs between counties.
         let is_shown = |id| rules.award().is_none() || form.result().columns().all(|it| it != id);
@@ -57,7 +58,7 @@ impl<'r> Measure<'r> {
         })
     }
 
-    fn cell_text(self, rules: &Rules, rows: &[ResultRow], line: &Line) -> String {
+    fn cell_text(self, rules: &SheetRules, rows: &[ResultRow], line: &Line) -> String {
         let row = rows
             .iter()
             .find(|it| it.group.as_ref() == Some(&line.group));
@@ -76,7 +77,7 @@ impl<'r> Measure<'r> {
 pub(crate) fn contest_tables(source: &StatementFacts<'_>, contest: &Contest<'_>) -> Vec<Block> {
     let summary = &contest.summary;
     let ranking = &contest.announcement.ranking;
-    let rules = summary.rules();
+    let rules = &*contest.rules;
     let lines = ranking.lines();
     let totals = summary.results().map_or(&[][..], |it| &it.statewide);
     let national = ranking.delegates();
@@ -109,7 +110,7 @@ pub(crate) fn contest_tables(source: &StatementFacts<'_>, contest: &Contest<'_>)
 
 /// The rule, the table of the parts if there are several, and the figures of each district. Empty without delegates.
 pub(crate) fn delegate_section(source: &StatementFacts<'_>, contest: &Contest<'_>) -> Vec<Block> {
-    let rules = contest.summary.rules();
+    let rules = &*contest.rules;
     let Some(rule) = rules.national_rule() else {
         return Vec::new();
     };
@@ -190,7 +191,7 @@ fn footnotes(
     contest: &Contest<'_>,
     totals: &[ResultRow],
 ) -> Vec<String> {
-    let rules = contest.summary.rules();
+    let rules = &*contest.rules;
     let progress = contest.summary.progress();
     let mut notes = Vec::new();
     if source.contests.len() > 1 {
@@ -234,7 +235,7 @@ pub(crate) fn area_tables(
     let is_large = night.roster.precincts().count() > MAX_PRECINCTS && source.is_multi_area;
     let mut has_asterisks = false;
     for contest in &source.contests {
-        let roster = night.roster.part(&night.rules, contest.summary.rules());
+        let roster = night.roster.part(&night.rules, &contest.rules);
         let counties = counties(&roster, &contest.summary);
         if is_large && counties.len() > 1 {
             blocks.extend(place_tables("County", contest, &counties));
@@ -249,7 +250,7 @@ pub(crate) fn area_tables(
             } else {
                 ""
             };
-            let rows = figures.map(|it| rows_of(contest.summary.rules(), it));
+            let rows = figures.map(|it| rows_of(&contest.rules, it));
             (source.unit_name(unit) + asterisk, rows.unwrap_or_default())
         };
         let precincts: Vec<NamedSums> = units.map(precinct).collect();
@@ -269,7 +270,7 @@ pub(crate) fn area_tables(
 
 /// A table for each figure of a caucus, or one for the result of a count, with a row for each place and the total.
 fn place_tables(noun: &str, contest: &Contest<'_>, places: &[NamedSums]) -> Vec<Block> {
-    let rules = contest.summary.rules();
+    let rules = &*contest.rules;
     let lines = contest.announcement.ranking.lines();
     let statewide = contest.summary.results().map(|it| it.statewide.clone());
     let total = ("Total".to_owned(), statewide.unwrap_or_default());
@@ -331,7 +332,7 @@ fn split_tables(
 }
 
 /// A precinct's sheet in the form of an area's sums.
-fn rows_of(rules: &Rules, figures: &Figures) -> Vec<ResultRow> {
+fn rows_of(rules: &SheetRules, figures: &Figures) -> Vec<ResultRow> {
     let Some(sheet) = figures.worksheet.part(rules) else {
         return Vec::new();
     };

@@ -6,7 +6,7 @@ use alloc::string::{String, ToString};
 use alloc::sync::Arc;
 use alloc::vec::Vec;
 
-use caucus::{LineError, Roll, Roster, Rules};
+use caucus::{ElectionRules, LineError, Roll, Roster};
 use tlog::{Hash, sha256};
 
 use super::chain::ChainLink;
@@ -20,7 +20,7 @@ pub(super) struct FileCache<'b> {
     bytes: &'b BTreeMap<Hash, Vec<u8>>,
     rolls: BTreeMap<Hash, Arc<Roll>>,
     rosters: BTreeMap<Hash, Arc<Roster>>,
-    rules: BTreeMap<Hash, Arc<Rules>>,
+    rules: BTreeMap<Hash, Arc<ElectionRules>>,
 }
 
 impl<'b> FileCache<'b> {
@@ -46,7 +46,7 @@ impl<'b> FileCache<'b> {
         } = link;
         let (receipt_policy, final_policy) = self.policies(&manifest)?;
         let file = self.open(&manifest, "rule", manifest.rules)?;
-        let rules = file.parse_once(&mut self.rules, Rules::parse)?;
+        let rules = file.parse_once(&mut self.rules, ElectionRules::parse)?;
         let roster = self.roster(&manifest, &rules)?;
         let roll = self.roll(&manifest, &roster)?;
         Ok(Version {
@@ -97,7 +97,11 @@ impl<'b> FileCache<'b> {
         Ok((derived, Policy::final_for(manifest)))
     }
 
-    fn roster(&mut self, manifest: &Manifest, rules: &Rules) -> Result<Arc<Roster>, BundleError> {
+    fn roster(
+        &mut self,
+        manifest: &Manifest,
+        rules: &ElectionRules,
+    ) -> Result<Arc<Roster>, BundleError> {
         let file = self.open(manifest, "roster", manifest.roster.hash)?;
         let roster = file.parse_once(&mut self.rosters, Roster::parse)?;
         file.check_count(manifest.roster.count, roster.unit_count(), "units")?;

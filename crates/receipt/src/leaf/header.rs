@@ -3,7 +3,7 @@
 use alloc::string::String;
 use core::fmt;
 
-use caucus::{ElectionId, LineError, Rules, SubmissionId, parse_number};
+use caucus::{ElectionId, ElectionRules, LineError, SubmissionId, parse_number};
 use tlog::{Hash, KeyId, KeyName, LeafHash, SignatureLine, UnixSeconds, VerifierKey};
 
 use crate::lines::{self, Lines};
@@ -95,7 +95,7 @@ caucus::words! {
 }
 
 impl Role {
-    pub fn of_rules(rules: &Rules) -> impl Iterator<Item = Self> {
+    pub fn of_rules(rules: &ElectionRules) -> impl Iterator<Item = Self> {
         let all = Self::ALL.iter().copied();
         all.filter(|role| *role != Self::Reader || rules.has_embargo())
     }

@@ -4,7 +4,7 @@ use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use caucus::{Alignments, Column, Rules, Worksheet};
+use caucus::{Alignments, Column, ElectionRules, Worksheet};
 use tlog::SignedNote;
 
 use super::check::{Check, CheckName, Reason};
@@ -100,7 +100,7 @@ fn describe_report(report: &Submission, election: &Election) -> String {
 }
 
 /// The numbers of the room, and the sum of each column in each contest of the sheet.
-fn totals(rules: &Rules, sheet: &Worksheet) -> Vec<String> {
+fn totals(rules: &ElectionRules, sheet: &Worksheet) -> Vec<String> {
     let total = |sheet: &Worksheet, column: &Column| {
         let cells = sheet.column(column.id).iter();
         let total = cells.fold(0, |sum: u64, (_, number)| sum.saturating_add(*number));

@@ -5,7 +5,8 @@ use std::convert::Infallible;
 use std::sync::LazyLock;
 
 use caucus::{
-    Alignments, Delegates, ElectionId, GroupId, People, Rules, SubmissionId, UnitId, Worksheet,
+    Alignments, Delegates, ElectionId, ElectionRules, GroupId, People, SubmissionId, UnitId,
+    Worksheet,
 };
 use receipt::leaf::{Figures, Header, Leaf, Role, Submission};
 use receipt::{
@@ -113,7 +114,7 @@ fn people() -> Vec<PersonKey> {
 
 /// Version 1: three nodes, one spare, one witness.
 pub(crate) fn manifest() -> Manifest {
-    let rules = Rules::iowa_2020().to_string();
+    let rules = ElectionRules::iowa_2020().to_string();
     let nodes = (1..=3)
         .map(|n| node_line(ORIGIN, n, &format!("n{n}")))
         .collect();
@@ -178,7 +179,11 @@ pub(crate) fn endorse(manifest: &Manifest) -> SignedNote {
 
 /// Every file that these manifests name.
 pub(crate) fn files(manifests: &[&Manifest]) -> BTreeMap<Hash, Vec<u8>> {
-    let mut files = vec![ROSTER.to_owned(), roll(), Rules::iowa_2020().to_string()];
+    let mut files = vec![
+        ROSTER.to_owned(),
+        roll(),
+        ElectionRules::iowa_2020().to_string(),
+    ];
     for manifest in manifests {
         files.push(Policy::receipt_for(manifest).to_string());
         files.push(Policy::final_file(manifest));

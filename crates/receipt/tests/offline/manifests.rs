@@ -1,6 +1,6 @@
 //! Tests the rules within one manifest.
 
-use caucus::{LineError, Rules};
+use caucus::{ElectionRules, LineError};
 use receipt::leaf::Role;
 use receipt::{Leaf, Manifest, NotEndorsed};
 use tlog::{KeyName, SignerKey};
@@ -236,6 +236,6 @@ fn genesis_is_the_hash_of_version_1_for_ever() {
     assert_eq!(next(&next(&first)).genesis(), first.genesis());
     assert_eq!(
         first.rules,
-        tlog::sha256(Rules::iowa_2020().to_string().as_bytes())
+        tlog::sha256(ElectionRules::iowa_2020().to_string().as_bytes())
     );
 }

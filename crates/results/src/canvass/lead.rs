@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use caucus::{
-    Decision, OpenReason, Outlook, OutlookArea, Ranking, Rules, UnitId, UnitInput, Worksheet,
+    Decision, OpenReason, Outlook, OutlookArea, Ranking, SheetRules, UnitId, UnitInput, Worksheet,
     listed, with_commas,
 };
 use ledger::{Fault, PaperState, Tables, View};
@@ -177,7 +177,7 @@ impl Lead {
     }
 
     fn new(
-        rules: &Rules,
+        rules: &SheetRules,
         ranking_and_headline: Option<(Ranking, String)>,
         outlook: &Outlook,
         units: &AreaUnits<'_>,

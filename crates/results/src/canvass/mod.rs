@@ -9,7 +9,7 @@ mod states;
 
 use std::collections::BTreeMap;
 
-use caucus::{FindingCode, Roster, Rules, Unit};
+use caucus::{FindingCode, Roster, SheetRules, Unit};
 use ledger::{Fault, Paper, PaperState, Release, Tables, UnitEvent, UnitView, View};
 use serde::{Deserialize, Serialize};
 
@@ -163,7 +163,7 @@ impl UnitRecords {
         &self,
         view: &View<'_, T>,
         roster: &Roster,
-        rules: &Rules,
+        rules: &SheetRules,
     ) -> Result<CanvassUnit, Fault> {
         let unit = &self.unit_view.unit;
         Ok(CanvassUnit {
@@ -203,7 +203,7 @@ pub(crate) fn overrule_reason<T: Tables>(
     Ok(reason.transpose()?.flatten().map(|it| it.to_string()))
 }
 
-fn areas(roster: &Roster, rules: &Rules, units: &[UnitRecords]) -> Vec<CanvassArea> {
+fn areas(roster: &Roster, rules: &SheetRules, units: &[UnitRecords]) -> Vec<CanvassArea> {
     let mut areas = BTreeMap::new();
     for records in units {
         let unit = &records.unit_view.unit;

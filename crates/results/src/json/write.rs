@@ -3,7 +3,7 @@
 
 use std::collections::BTreeMap;
 
-use caucus::{Basis, Column, ColumnId, GroupId, ResultRow, Rules};
+use caucus::{Basis, Column, ColumnId, GroupId, ResultRow, SheetRules};
 use serde::{Serialize, Serializer};
 
 use super::{CUSTOM_FORM_SCHEMA, SCHEMA};
@@ -286,7 +286,7 @@ fn area_row<'a>(publication: &'a Publication, area: &Area<'a>) -> AreaRow<'a> {
     }
 }
 
-fn sum_row<'a>(rules: &Rules, row: &'a ResultRow) -> GroupRow<'a> {
+fn sum_row<'a>(rules: &SheetRules, row: &'a ResultRow) -> GroupRow<'a> {
     let columns = match &row.group {
         Some(_) => rules.form().columns(),
         None => rules.form().room(),
@@ -304,7 +304,7 @@ fn sum_row<'a>(rules: &Rules, row: &'a ResultRow) -> GroupRow<'a> {
 }
 
 pub(crate) fn unit_json<'a>(
-    rules: &'a Rules,
+    rules: &'a SheetRules,
     roster: &'a caucus::Roster,
     unit: &'a caucus::Unit,
     row: &'a UnitRow,
@@ -333,7 +333,7 @@ fn head_row(head: &Head) -> HeadRow {
     }
 }
 
-fn unit_figures<'a>(rules: &'a Rules, figures: &Figures) -> UnitFigures<'a> {
+fn unit_figures<'a>(rules: &'a SheetRules, figures: &Figures) -> UnitFigures<'a> {
     let groups = rules.groups().iter();
     UnitFigures {
         sheet_wide: numbers(rules.form().room(), figures, Basis::Reported, None, rules),
@@ -344,7 +344,7 @@ fn unit_figures<'a>(rules: &'a Rules, figures: &Figures) -> UnitFigures<'a> {
     }
 }
 
-fn group_row<'a>(rules: &Rules, figures: &Figures, group: &'a GroupId) -> GroupRow<'a> {
+fn group_row<'a>(rules: &SheetRules, figures: &Figures, group: &'a GroupId) -> GroupRow<'a> {
     let equivalents = |sdes| {
         rules.award().map(|_| Equivalents {
             sde: Decimal(sde_decimal(sdes, group)),
@@ -377,7 +377,7 @@ fn numbers(
     figures: &Figures,
     basis: Basis,
     group: Option<&GroupId>,
-    rules: &Rules,
+    rules: &SheetRules,
 ) -> Numbers {
     let columns = columns.iter();
     let number = |column: &Column| (column.id, figures.number(rules, basis, column.id, group));

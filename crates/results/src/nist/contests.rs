@@ -2,7 +2,9 @@
 
 use std::cmp::Ordering;
 
-use caucus::{Base, Basis, ColumnId, ContestHeading, Group, GroupId, Method, Rules};
+use caucus::{
+    Base, Basis, ColumnId, ContestHeading, ContestRules, Group, GroupId, Method, SheetRules,
+};
 
 use super::output::{
     OutputCandidate, OutputContest, OutputGpUnit, OutputSelection, OutputVoteCounts,
@@ -17,7 +19,7 @@ use crate::publication::{Publication, UnitRow};
 
 pub(super) struct Contest<'a> {
     publication: &'a Publication,
-    rules: &'a Rules,
+    rules: &'a ContestRules,
     /// The units whose sheet has it.
     units: Vec<&'a UnitRow>,
 }
@@ -184,7 +186,7 @@ impl<'a> Contest<'a> {
 }
 
 /// The name of a contest, or the title of an election without contests.
-pub(super) fn contest_name(rules: &Rules) -> &str {
+pub(super) fn contest_name(rules: &SheetRules) -> &str {
     rules.contest().map_or_else(|| rules.title(), |it| &it.name)
 }
 

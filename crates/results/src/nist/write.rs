@@ -4,7 +4,7 @@ use std::borrow::Cow;
 
 use std::collections::BTreeMap;
 
-use caucus::{Cell, ColumnId, Kind, Rules, Standing, Unit};
+use caucus::{Cell, ColumnId, Kind, SheetRules, Standing, Unit};
 use receipt::ElectionKind;
 
 use super::contests::{Contest, contest_name};
@@ -183,7 +183,7 @@ fn area_gp_unit<'a>(
     }
 }
 
-fn roster_gp_unit<'a>(rules: &Rules, unit: &'a Unit, row: &'a UnitRow) -> OutputGpUnit<'a> {
+fn roster_gp_unit<'a>(rules: &SheetRules, unit: &'a Unit, row: &'a UnitRow) -> OutputGpUnit<'a> {
     let (r#type, other_type) = match &unit.kind {
         Kind::Precinct { .. } => ("precinct", None),
         Kind::Satellite { .. } => ("other", Some(SATELLITE)),
@@ -209,7 +209,7 @@ fn roster_gp_unit<'a>(rules: &Rules, unit: &'a Unit, row: &'a UnitRow) -> Output
     }
 }
 
-fn statuses(rules: &Rules, row: &UnitRow) -> Vec<OutputStatus> {
+fn statuses(rules: &SheetRules, row: &UnitRow) -> Vec<OutputStatus> {
     let total = match row.report.published() {
         Published::Silent => "not-processed",
         Published::Withheld => "in-process",
@@ -316,7 +316,7 @@ fn contest_numbers(
 ) -> Vec<(String, Vec<(String, u64)>)> {
     let rules = &publication.rules;
     let mut named_numbers = Vec::new();
-    for contest in rules.parts().filter_map(Rules::contest) {
+    for contest in rules.parts().filter_map(|it| it.contest()) {
         for column in rules.columns_in_row(&contest.id.row()) {
             let numbers = cell_numbers(publication, areas, &Cell::of(column.id, &contest.id.row()));
             named_numbers.push((format!("{}.{}", contest.id, column.id), numbers));

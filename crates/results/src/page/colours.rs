@@ -7,7 +7,7 @@
 use std::cmp::Reverse;
 use std::collections::BTreeMap;
 
-use caucus::{ContestId, GroupId, Rules, Worksheet};
+use caucus::{ContestId, ContestRules, ElectionRules, GroupId, Worksheet};
 use ledger::{Fault, Tables, View};
 use tlog::{LeafIndex, TreeSize};
 
@@ -65,12 +65,12 @@ impl Colours {
         palettes.find_map(|palette| palette.assigned.iter().position(|it| it == group))
     }
 
-    fn has_free_colour(&self, contest_rules: &Rules) -> bool {
+    fn has_free_colour(&self, contest_rules: &ContestRules) -> bool {
         let palette = self.palettes.get(&contest_rules.contest().map(|it| it.id));
         palette.map_or(0, |it| it.assigned.len()) < MAX_COLOURS.min(contest_rules.groups().len())
     }
 
-    fn add_sheet(&mut self, rules: &Rules, sheet: &Worksheet) {
+    fn add_sheet(&mut self, rules: &ElectionRules, sheet: &Worksheet) {
         for contest_rules in rules.parts() {
             if let Some(contest_sheet) = sheet.part(contest_rules) {
                 let contest = contest_rules.contest().map(|it| it.id);
@@ -82,7 +82,7 @@ impl Colours {
 }
 
 impl Palette {
-    fn add_sheet(&mut self, rules: &Rules, sheet: &Worksheet) {
+    fn add_sheet(&mut self, rules: &ContestRules, sheet: &Worksheet) {
         let final_columns = rules.award().map(|award| &award.reads().last);
         let columns = final_columns.unwrap_or_else(|| rules.form().result());
         for group in rules.groups().iter().filter(|it| rules.can_lead(&it.id)) {

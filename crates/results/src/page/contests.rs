@@ -1,6 +1,6 @@
 //! The contests of an election, each with its published votes and its leader.
 
-use caucus::{Cell, ContestId, GroupId, Ranking, Rules};
+use caucus::{Cell, ContestId, ElectionRules, GroupId, Ranking, SheetRules};
 use ledger::{Fault, Tables, UnitSummary, View};
 use serde::Serialize;
 
@@ -83,7 +83,7 @@ impl Contests {
 /// The contests of `rules`. `units` are the precincts of the whole election.
 pub(super) fn list<T: Tables>(
     view: &View<'_, T>,
-    rules: &Rules,
+    rules: &SheetRules,
     units: &[UnitSummary<'_>],
     colours: &Colours,
 ) -> Result<Vec<ListedContest>, Fault> {
@@ -109,11 +109,11 @@ pub(super) fn list<T: Tables>(
 
 impl ListedContest {
     fn new(summary: &Summary, withdrawn: &[GroupId], colours: &Colours) -> Option<Self> {
-        let rules = summary.rules();
+        let rules = summary.contest_rules()?;
         let progress = summary.progress();
         let heading = rules.contest()?;
         let ranking = summary.ranking();
-        let ranking = ranking.or_else(|| Ranking::of(rules, &[], withdrawn))?;
+        let ranking = ranking.unwrap_or_else(|| Ranking::of(rules, &[], withdrawn));
         // Colours follow from all reports, and would tell who leads before anything is published.
         let is_shown = progress.included() > 0;
         let candidates = ranking.lines().iter().map(|line| Candidate {
@@ -143,8 +143,8 @@ impl ListedContest {
 }
 
 /// The ids of the contests of a whole election or of a sheet.
-pub(super) fn ids(rules: &Rules) -> impl Iterator<Item = ContestId> {
-    rules.parts().filter_map(Rules::contest).map(|it| it.id)
+pub(super) fn ids(rules: &ElectionRules) -> impl Iterator<Item = ContestId> {
+    rules.parts().filter_map(|it| it.contest()).map(|it| it.id)
 }
 
 /// Whether an act that names these cells concerns a contest. One that names none, or the room, concerns all.

@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-use caucus::{Difference, GroupId, Roster, Rules, Standing, UnitId, Worksheet};
+use caucus::{Difference, ElectionRules, GroupId, Roster, SheetRules, Standing, UnitId, Worksheet};
 use ledger::{Fault, Head, Release, Tables, UnitChange, UnitEvent, View};
 use serde::Serialize;
 use tlog::LeafIndex;
@@ -251,7 +251,7 @@ impl RecordedChange {
 
 impl ChangedCell {
     /// `None` for a cell of another contest.
-    fn new(rules: &Rules, difference: &Difference) -> Option<Self> {
+    fn new(rules: &SheetRules, difference: &Difference) -> Option<Self> {
         let cell = rules.part_cell(&difference.cell)?;
         let row = cell.group.as_ref().and_then(|id| rules.row_name(id));
         Some(Self {
@@ -272,7 +272,7 @@ fn delegate_moves<T: Tables>(
     let mut leaves = leaves.peekable();
     let close = view.closed()?;
     let has_delegates = view
-        .shared_rules()?
+        .contest_rules()?
         .is_some_and(|it| it.national_rule().is_some());
     let summary = (has_delegates && leaves.peek().is_some())
         .then(|| Summary::read(view, Visibility::Released));
@@ -342,7 +342,7 @@ fn is_listed(kind: ChangeKind, is_first_report: bool) -> bool {
 
 /// Sorts the differences of two sheets like the cells of the paper sheet.
 pub(super) fn in_order_of_paper(
-    rules: &Rules,
+    rules: &ElectionRules,
     mut differences: Vec<Difference>,
 ) -> Vec<Difference> {
     let mut row_ids = Vec::new();

@@ -1,6 +1,6 @@
 //! The data sets from which a reader chooses. An award has three; a count has its result and its columns.
 
-use caucus::{ColumnId, Ranking, ResultRow, Rules, Score};
+use caucus::{ColumnId, ContestRules, Ranking, ResultRow, Score, SheetRules};
 use serde::Serialize;
 
 use crate::decimal::SDE_DECIMALS;
@@ -18,7 +18,7 @@ pub(super) struct DataSet {
 }
 
 impl DataSet {
-    pub(super) fn all(rules: &Rules) -> Vec<Self> {
+    pub(super) fn all(rules: &SheetRules) -> Vec<Self> {
         let set = |id: &str, name: &str, decimals| Self {
             id: id.to_owned(),
             name: name.to_owned(),
@@ -55,20 +55,20 @@ pub(super) struct GroupOrder {
 
 impl GroupOrder {
     /// One for each of [`DataSet::all`]. `result` is the ranking of the first.
-    pub(super) fn all(rules: &Rules, result: &Ranking, rows: &[ResultRow]) -> Vec<Self> {
+    pub(super) fn all(rules: &ContestRules, result: &Ranking, rows: &[ResultRow]) -> Vec<Self> {
         let sets = DataSet::all(rules).into_iter().enumerate();
-        let orders = sets.filter_map(|(index, set)| {
+        let orders = sets.map(|(index, set)| {
             let value = |row: &ResultRow| values(rules, row).get(index).copied().unwrap_or(0);
             let ranking = match index {
                 0 => result.clone(),
-                _ => Ranking::by_number(rules, rows, value)?,
+                _ => Ranking::by_number(rules, rows, value),
             };
             let (leaders, margin) = ranking.first();
-            Some(Self {
+            Self {
                 positions: ranking.lines().iter().map(|line| line.place).collect(),
                 leaders: leaders.len(),
                 margin: to_fixed_point(&margin, set.decimals),
-            })
+            }
         });
         orders.collect()
     }
@@ -81,7 +81,7 @@ pub(super) fn to_fixed_point(value: &Score, decimals: u8) -> u64 {
 }
 
 /// A group's values, in the order of [`DataSet::all`].
-pub(super) fn values(rules: &Rules, row: &ResultRow) -> Vec<u64> {
+pub(super) fn values(rules: &SheetRules, row: &ResultRow) -> Vec<u64> {
     if let Some(award) = rules.award() {
         return vec![
             to_fixed_point(&row.sde, SDE_DECIMALS),
@@ -98,6 +98,6 @@ pub(super) fn values(rules: &Rules, row: &ResultRow) -> Vec<u64> {
 }
 
 /// Whether this column alone ranks the groups.
-fn is_result(rules: &Rules, column: ColumnId) -> bool {
+fn is_result(rules: &SheetRules, column: ColumnId) -> bool {
     rules.form().result().columns().eq([column])
 }

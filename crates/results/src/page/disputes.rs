@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 use std::collections::btree_map::Entry;
 use std::sync::Arc;
 
-use caucus::{Roster, Rules, Standing, UnitId, Worksheet};
+use caucus::{Roster, SheetRules, Standing, UnitId, Worksheet};
 use ledger::{Fault, Release, Tables, UnitChange, UnitEvent, UnitView, View};
 use receipt::leaf::{Answered, ClaimedCell, Leaf};
 use serde::Serialize;
@@ -302,7 +302,7 @@ impl SignedAct {
 }
 
 impl AboutUnit {
-    fn new(roster: &Roster, rules: &Rules, unit_view: &UnitView, shown: Visibility) -> Self {
+    fn new(roster: &Roster, rules: &SheetRules, unit_view: &UnitView, shown: Visibility) -> Self {
         let unit = &unit_view.unit;
         Self {
             unit: unit.id.to_string(),
@@ -314,7 +314,7 @@ impl AboutUnit {
 }
 
 impl DisputedCell {
-    fn new(rules: &Rules, unit: &UnitView, (claim, reported): &(ClaimedCell, u64)) -> Self {
+    fn new(rules: &SheetRules, unit: &UnitView, (claim, reported): &(ClaimedCell, u64)) -> Self {
         let row = claim.cell.group.as_ref().and_then(|id| rules.row_name(id));
         Self {
             column: claim.cell.column.to_string(),

@@ -1,9 +1,8 @@
 //! The public list of what the authority has changed since it signed the election, and of withdrawals.
 
 use std::cmp::Reverse;
-use std::sync::Arc;
 
-use caucus::{AppliedEdit, ContestId, EditSubject, Rules};
+use caucus::{AppliedEdit, ContestId, EditSubject, ElectionRules, SheetRules};
 use ledger::{Fault, Tables, View};
 use serde::Serialize;
 
@@ -80,13 +79,13 @@ pub(super) fn read<T: Tables>(view: &View<'_, T>) -> Result<Vec<ListedEdit>, Fau
 
 fn withdrawals<T: Tables>(
     view: &View<'_, T>,
-    rules: &Arc<Rules>,
+    rules: &ElectionRules,
 ) -> Result<Vec<ListedEdit>, Fault> {
     let mut listed = Vec::new();
     let selected = view.contest();
     for (row_id, leaf) in view.withdrawals()? {
         let contest = contest_of(rules, &EditSubject::Group(row_id.clone())).map(|(id, _)| id);
-        let contest_rules = contest.map_or(Some(rules), |id| rules.part(id));
+        let contest_rules = contest.map_or_else(|| rules.only_contest(), |id| rules.part(id));
         let contest_rules = contest_rules.filter(|_| selected.is_none() || selected == contest);
         let Some((contest_rules, group)) =
             contest_rules.and_then(|it| Some((it, it.group(&it.part_group(&row_id)?)?)))
@@ -111,7 +110,7 @@ fn withdrawals<T: Tables>(
 }
 
 /// The contest that an edit is about, and whether it renames the contest itself.
-fn contest_of(rules: &Rules, subject: &EditSubject) -> Option<(ContestId, bool)> {
+fn contest_of(rules: &SheetRules, subject: &EditSubject) -> Option<(ContestId, bool)> {
     match subject {
         EditSubject::Group(row_id) | EditSubject::NewGroup(row_id) => {
             let (contest, group) = ContestId::split(row_id).filter(|_| rules.has_contests())?;

@@ -1,6 +1,6 @@
 //! A ranking's sentences in page documents.
 
-use caucus::{Ranking, Rules};
+use caucus::{ContestRules, Ranking};
 use serde::Serialize;
 
 use super::outcome::PageOutcome;
@@ -32,7 +32,7 @@ struct NamedUnit {
 }
 
 impl Headline {
-    pub(super) fn new(rules: &Rules, ranking: &Ranking) -> Self {
+    pub(super) fn new(rules: &ContestRules, ranking: &Ranking) -> Self {
         let sentences = ranking.headline().into_iter().map(Sentence::from);
         let units = ranking.being_checked().iter().map(|unit| NamedUnit {
             id: unit.id.to_string(),

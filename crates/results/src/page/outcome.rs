@@ -1,6 +1,6 @@
 //! A ranking's seats and threshold in page documents.
 
-use caucus::{Ranking, ResultRow, Rules};
+use caucus::{ContestRules, Ranking, ResultRow};
 use serde::Serialize;
 
 use super::data_sets::to_fixed_point;
@@ -51,8 +51,8 @@ pub(super) struct CountySupport {
 
 impl CountySupport {
     /// `None` unless the contest is a question with a threshold, and the county has votes.
-    pub(super) fn new(rules: &Rules, rows: &[ResultRow]) -> Option<Self> {
-        let ranking = Ranking::of(rules, rows, &[])?;
+    pub(super) fn new(rules: &ContestRules, rows: &[ResultRow]) -> Option<Self> {
+        let ranking = Ranking::of(rules, rows, &[]);
         let answer = ranking.in_favour()?;
         let threshold = ranking.threshold()?;
         let distance = to_fixed_point(&answer.total, 0).abs_diff(threshold.votes);
@@ -66,7 +66,7 @@ impl CountySupport {
 
 impl PageOutcome {
     /// `None` if first place is the whole outcome.
-    pub(super) fn new(rules: &Rules, ranking: &Ranking) -> Option<Self> {
+    pub(super) fn new(rules: &ContestRules, ranking: &Ranking) -> Option<Self> {
         let method = ranking.method();
         let threshold_rule = method.needs();
         let threshold = threshold_rule.zip(ranking.threshold());

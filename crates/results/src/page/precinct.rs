@@ -2,7 +2,9 @@
 
 use std::collections::BTreeMap;
 
-use caucus::{FindingCode, GroupId, Ranking, ResultRow, Rules, Score, Standing, UnitId, Worksheet};
+use caucus::{
+    ContestRules, FindingCode, GroupId, Ranking, ResultRow, Score, Standing, UnitId, Worksheet,
+};
 use ledger::{Fault, FindingState, Release, Tables, UnitView, View, Worth};
 use receipt::leaf::Scope;
 use serde::Serialize;
@@ -153,12 +155,13 @@ impl Precincts {
         let (Some(roster), Some(rules)) = (view.shared_roster()?, view.shared_rules()?) else {
             return Ok(None);
         };
-        let has_leads = !rules.has_contests();
+        let contest = rules.only_contest();
         let mut units = Vec::new();
         for summary in crate::precincts(view, &roster)? {
             let unit = summary.unit;
             let is_published = is_published(&summary);
-            let sheet = (has_leads && is_published).then(|| current_sheet(view, &unit.id, &rules));
+            let sheet =
+                (contest.is_some() && is_published).then(|| current_sheet(view, &unit.id, &rules));
             let sheet = sheet.transpose()?.flatten();
             units.push(ListedUnit {
                 id: unit.id.to_string(),
@@ -166,7 +169,9 @@ impl Precincts {
                 area: roster.area_of(unit).to_owned(),
                 state: state_word(summary.standing, summary.release),
                 impossible: summary.is_impossible && is_published,
-                lead: sheet.and_then(|sheet| Lead::new(&rules, &sheet)),
+                lead: contest
+                    .zip(sheet)
+                    .map(|(rules, sheet)| Lead::new(rules, &sheet)),
             });
         }
         Ok(Some(Self {
@@ -177,7 +182,7 @@ impl Precincts {
 }
 
 impl Lead {
-    fn new(rules: &Rules, sheet: &Worksheet) -> Option<Self> {
+    fn new(rules: &ContestRules, sheet: &Worksheet) -> Self {
         let final_columns = rules.award().map(|award| &award.reads().last);
         let vote_columns = final_columns.unwrap_or_else(|| rules.form().result());
         let rows = rules.groups().iter().map(|group| ResultRow {
@@ -187,13 +192,13 @@ impl Lead {
         });
         let votes_of = |group: &GroupId| sheet.of_group(vote_columns, group);
         let number = |row: &ResultRow| row.group.as_ref().map_or(0, votes_of);
-        let ranking = Ranking::by_number(rules, &rows.collect::<Vec<_>>(), number)?;
+        let ranking = Ranking::by_number(rules, &rows.collect::<Vec<_>>(), number);
         let (leaders, _) = ranking.first();
-        Some(Self {
+        Self {
             groups: leaders.iter().map(|line| line.group.to_string()).collect(),
             value: leaders.first().map_or(0, |line| votes_of(&line.group)),
             sum: sheet.total(vote_columns),
-        })
+        }
     }
 }
 
@@ -229,7 +234,7 @@ impl Precinct {
             .rules
             .of_unit(unit)
             .parts()
-            .filter_map(Rules::contest);
+            .filter_map(|it| it.contest());
         let is_shown = sheet.is_some() || unit_view.head.is_none();
         Ok(Some(Self {
             tree_size: view.tree_size()?.get(),

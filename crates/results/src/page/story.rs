@@ -3,7 +3,7 @@
 
 use std::slice;
 
-use caucus::{Difference, FindingCode, Rules, UnitId, Worksheet};
+use caucus::{Difference, ElectionRules, FindingCode, SheetRules, UnitId, Worksheet};
 use ledger::{Fault, LeafChange, Tables, UnitEvent, UnitView, View};
 use receipt::Leaf;
 use receipt::leaf::{Answered, Channel};
@@ -90,7 +90,7 @@ impl Story {
 
 fn events<T: Tables>(
     view: &View<'_, T>,
-    rules: &Rules,
+    rules: &ElectionRules,
     trail: &[LeafChange],
 ) -> Result<Vec<StoryEvent>, Fault> {
     let figures_now = figures_after(view, trail)?;
@@ -197,7 +197,7 @@ fn figures_after<T: Tables>(
 }
 
 /// The cells that a leaf states with other figures. Empty for a leaf without figures.
-fn differences(rules: &Rules, figures: &Worksheet, leaf: &Leaf) -> Vec<Difference> {
+fn differences(rules: &SheetRules, figures: &Worksheet, leaf: &Leaf) -> Vec<Difference> {
     if let Leaf::Attest(attest) = leaf {
         return caucus::differences(rules, figures, &attest.figures.worksheet);
     }
@@ -205,7 +205,7 @@ fn differences(rules: &Rules, figures: &Worksheet, leaf: &Leaf) -> Vec<Differenc
     stated.map_or_else(Vec::new, |it| caucus::differences(rules, figures, &it))
 }
 
-fn story_cells(rules: &Rules, differences: Vec<Difference>) -> Vec<StoryCell> {
+fn story_cells(rules: &ElectionRules, differences: Vec<Difference>) -> Vec<StoryCell> {
     let ordered = in_order_of_paper(rules, differences).into_iter();
     let cells = ordered.map(|Difference { cell, head, other }| StoryCell {
         column: cell.column.to_string(),

@@ -3,7 +3,9 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::num::NonZeroUsize;
 
-use caucus::{ColumnId, DelegateRule, Ranking, ResultRow, Results, Roster, Rules, Standing, Unit};
+use caucus::{
+    ColumnId, ContestRules, DelegateRule, Ranking, ResultRow, Roster, SheetRules, Standing, Unit,
+};
 use ledger::{Fault, Release, Tables, UnitSummary, View};
 use receipt::ElectionKind;
 use receipt::leaf::Scope;
@@ -208,9 +210,10 @@ impl Totals {
         let Some(summary) = Summary::of(view, Visibility::Released, &units)? else {
             return Ok(None);
         };
+        let contest = summary.contest_rules();
         let results = summary.results();
         let statewide = results.map(|it| &it.statewide).zip(summary.ranking());
-        let mut whole = Area::new(&rules, ("", ""), &units, statewide);
+        let mut whole = Area::new(contest, ("", ""), &units, statewide);
         if !whole.values.is_empty() {
             whole.headline.announcement = Announcement::read(view, &summary)?;
         }
@@ -239,15 +242,19 @@ impl Totals {
             revoked_certification: view.revoked_certification()?.map(LeafIndex::get),
             recovered: view.recovery()?.map(|it| it.signed_at.get()),
             official: summary.official().as_str(),
-            question: rules.is_question(),
-            split: rules.is_split(),
+            question: contest.is_some_and(ContestRules::is_question),
+            split: contest.is_some_and(ContestRules::is_split),
             sets: DataSet::all(&rules),
             columns: column_names(&rules),
             groups: groups(view, &summary, colours)?,
-            sheet_wide: sheet_wide_totals(view, &rules, results, &units)?,
-            national: rules.national_rule().map_or(0, |it| it.total().get()),
+            sheet_wide: sheet_wide_totals(view, &summary, &units)?,
+            national: contest
+                .and_then(ContestRules::national_rule)
+                .map_or(0, |it| it.total().get()),
             not_met: NonZeroUsize::new(view.closed_units()?.len()),
-            national_rule: rules.delegate_rule().map(DelegateRule::in_words),
+            national_rule: contest
+                .and_then(ContestRules::delegate_rule)
+                .map(DelegateRule::in_words),
             whole,
             withheld: active_holds(view, &units)?,
         }))
@@ -296,6 +303,7 @@ impl Counties {
                 .or_default();
             area.push(unit_summary);
         }
+        let contest = summary.contest_rules();
         let area = |kind, id: &str, name: &str, rows| {
             let units = units.get(&(kind, id))?;
             let unit_rules = units.iter().map(|it| rules.of_unit(it.unit));
@@ -304,20 +312,18 @@ impl Counties {
                 .flat_map(contests::ids);
             Some(Area {
                 contests: ids.map(|id| id.to_string()).collect(),
-                ..Area::new(&rules, (id, name), units.iter().copied(), rows)
+                ..Area::new(contest, (id, name), units.iter().copied(), rows)
             })
         };
         // A contest of a few counties is drawn on the map of the whole election.
         let whole_roster = view.of_contest(None).shared_roster()?;
-        let map = whole_roster
-            .as_ref()
-            .and_then(|roster| Map::of(roster).ok());
+        let map = whole_roster.as_ref().and_then(|it| Map::of(it).ok());
         let counties = roster.counties().filter_map(|it| {
             let rows = summary.results().and_then(|all| all.counties.get(&it.id));
             let ranked_rows = rows.zip(summary.of_county(&it.id));
             Some(Area {
                 outline: map.as_ref().and_then(|map| map.outline(&it.id)),
-                support: rows.and_then(|rows| CountySupport::new(&rules, rows)),
+                support: rows.and_then(|rows| CountySupport::new(contest?, rows)),
                 ..area("precinct", it.id.as_str(), &it.name, ranked_rows)?
             })
         });
@@ -345,7 +351,7 @@ impl Counties {
     }
 }
 
-fn name_with_area(roster: &Roster, rules: &Rules, unit: &Unit) -> String {
+fn name_with_area(roster: &Roster, rules: &SheetRules, unit: &Unit) -> String {
     match super::area_name(roster, rules, unit) {
         area if area.is_empty() || area == unit.name => unit.name.clone(),
         area => format!("{area}: {}", unit.name),
@@ -355,7 +361,7 @@ fn name_with_area(roster: &Roster, rules: &Rules, unit: &Unit) -> String {
 impl Area {
     /// Until a precinct is published, it has only `progress`.
     fn new<'u>(
-        rules: &Rules,
+        contest: Option<&ContestRules>,
         (id, name): (&str, &str),
         units: impl IntoIterator<Item = &'u UnitSummary<'u>>,
         ranked_rows: Option<(&Vec<ResultRow>, Ranking)>,
@@ -371,7 +377,9 @@ impl Area {
             area.progress
                 .add_unit(standing, is_published(unit), is_impossible);
         }
-        if let Some((rows, ranking)) = ranked_rows.filter(|_| area.progress.included() > 0) {
+        if area.progress.included() > 0
+            && let Some((rules, (rows, ranking))) = contest.zip(ranked_rows)
+        {
             let group_rows = rows.iter().filter(|row| row.group.is_some());
             area.values = group_rows
                 .map(|row| data_sets::values(rules, row))
@@ -383,7 +391,7 @@ impl Area {
     }
 }
 
-fn column_names(rules: &Rules) -> BTreeMap<String, String> {
+fn column_names(rules: &SheetRules) -> BTreeMap<String, String> {
     let form = rules.form();
     let all_columns = form.room().iter().chain(form.each()).chain(form.columns());
     let custom_columns = all_columns.filter(|_| form.column(ColumnId::ATTENDEES).is_none());
@@ -397,10 +405,9 @@ fn groups<T: Tables>(
     summary: &Summary,
     colours: Option<&Colours>,
 ) -> Result<Vec<Group>, Fault> {
-    let rules = summary.rules();
-    if rules.has_contests() {
+    let Some(rules) = summary.contest_rules() else {
         return Ok(Vec::new());
-    }
+    };
     let withdrawn = view.withdrawn_groups()?;
     let ranking = summary.ranking();
     let national = ranking.as_ref().and_then(Ranking::delegates);
@@ -420,14 +427,13 @@ fn groups<T: Tables>(
 
 fn sheet_wide_totals<T: Tables>(
     view: &View<'_, T>,
-    rules: &Rules,
-    results: Option<&Results>,
+    summary: &Summary,
     units: &[UnitSummary<'_>],
 ) -> Result<Vec<SheetWideTotal>, Fault> {
-    if rules.award().is_some() || rules.has_contests() {
+    let Some(rules) = summary.contest_rules().filter(|it| it.award().is_none()) else {
         return Ok(Vec::new());
-    }
-    let mut rows = results.iter().flat_map(|it| &it.statewide);
+    };
+    let mut rows = summary.results().into_iter().flat_map(|it| &it.statewide);
     let sums = rows.find(|row| row.group.is_none()).map(|row| &row.numbers);
     let mut sheets = Vec::new();
     for summary in units {

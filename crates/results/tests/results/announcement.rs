@@ -1,6 +1,6 @@
 //! The words and the data of an outcome through the stages of a night, on the page and in the files.
 
-use caucus::{FindingCode, Roster, Rules, Worksheet};
+use caucus::{ElectionRules, FindingCode, Roster, Worksheet};
 use receipt::Leaf;
 use receipt::leaf::{Close, Decision, Earlier, Revoke, Role, Scope};
 use results::page::Counties;
@@ -27,10 +27,10 @@ unit library precinct gila 1000 Library
 ";
 
 pub(crate) fn published(count: &str) -> Poll {
-    published_with(Rules::parse(&format!("{FORM}{count}")).unwrap())
+    published_with(ElectionRules::parse(&format!("{FORM}{count}")).unwrap())
 }
 
-pub(crate) fn published_with(rules: Rules) -> Poll {
+pub(crate) fn published_with(rules: ElectionRules) -> Poll {
     let mut poll = Poll::empty(rules, Roster::parse(ROSTER).unwrap());
     poll.decide(Leaf::Publish, Scope::All);
     poll

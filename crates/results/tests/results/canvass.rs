@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 use std::fmt::Write as _;
 
-use caucus::{Basis, Cell, ColumnId, FindingCode, GroupId, Roster, Rules, Worksheet};
+use caucus::{Basis, Cell, ColumnId, ElectionRules, FindingCode, GroupId, Roster, Worksheet};
 use ledger::PaperState::{self, Agrees, Differs, Missing, OnlyPaper, Overruled, Photograph};
 use receipt::Leaf;
 use receipt::leaf::{
@@ -268,7 +268,7 @@ fn count<'u>(groups: &[&str], units: impl IntoIterator<Item = (&'u str, &'u str)
         writeln!(roster, "unit {unit} precinct all {voters} {unit}").unwrap();
     }
     let mut poll = Poll::empty(
-        Rules::parse(&rules).unwrap(),
+        ElectionRules::parse(&rules).unwrap(),
         Roster::parse(&roster).unwrap(),
     );
     poll.decide(Leaf::Publish, Scope::All);

@@ -1,6 +1,6 @@
 //! What settles a record that differs from the figures that count, and what an open one leaves in doubt.
 
-use caucus::{FindingCode, Rules, Standing};
+use caucus::{ElectionRules, FindingCode, Standing};
 use ledger::{Command, UnixMillis};
 use receipt::Leaf;
 use receipt::leaf::{
@@ -145,7 +145,7 @@ fn disputes_put_a_lead_in_doubt_only_by_their_own_figures_but_together() {
 
 #[test]
 fn adopted_figures_are_confirmed_and_uphold_their_dispute_only_in_a_new_election() {
-    let rules = Rules::parse(&format!("{FORM}{RACE}")).unwrap();
+    let rules = ElectionRules::parse(&format!("{FORM}{RACE}")).unwrap();
     for (rules, standing, answer) in [
         (rules.clone().with_safeguards(), Standing::UnderReview, None),
         (

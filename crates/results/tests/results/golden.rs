@@ -3,7 +3,7 @@
 use std::fs;
 use std::path::Path;
 
-use caucus::{Delegates, RawWorksheet, Roster, Rules, Standing};
+use caucus::{Delegates, ElectionRules, RawWorksheet, Roster, Standing};
 use results::{Format, checked};
 use testkit::{Night, Report};
 
@@ -40,7 +40,7 @@ fn night() -> Night {
 
 /// The same rooms with other names.
 fn night_of(rules: &str, roster: &str) -> Night {
-    let rules = Rules::parse(rules).unwrap();
+    let rules = ElectionRules::parse(rules).unwrap();
     let roster = Roster::parse(roster).unwrap();
     let sheets = [
         ("p-1", [14, 10], [15, 9], [3, 1]),

@@ -3,7 +3,7 @@
 
 use std::fs;
 
-use caucus::{GroupId, Roster, Rules, Standing};
+use caucus::{ElectionRules, GroupId, Roster, Standing};
 use receipt::Leaf;
 use receipt::leaf::{Role, RosterChange, RosterEdit, Scope};
 use results::{
@@ -65,7 +65,10 @@ fn question(precincts: &[&str]) -> Value {
         group against Against\ngroup for For\ngroup write-ins Write-ins\n";
     let roster = "precinct-tally/roster/v1\ncounty canary - 0 9 Test line\ncounty polk - - 1 Polk\n\
         unit canary precinct canary - Test line\nunit p1 precinct polk 5000 Polk 1\n";
-    let mut poll = Poll::empty(Rules::parse(rules).unwrap(), Roster::parse(roster).unwrap());
+    let mut poll = Poll::empty(
+        ElectionRules::parse(rules).unwrap(),
+        Roster::parse(roster).unwrap(),
+    );
     poll.report("canary", 777, [777, 0, 0]);
     for unit in precincts {
         poll.report(unit, 12, [5, 7, 0]);

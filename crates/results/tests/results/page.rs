@@ -96,8 +96,13 @@ fn outlook_never_has_write_ins_in_the_lead() {
         open: (it.standing == caucus::Standing::UnderReview)
             .then_some(caucus::OpenReason::UnderReview),
     });
-    let outlook =
-        &caucus::outlook(rules, roster, states, &std::collections::BTreeMap::new()).unwrap()[0];
+    let outlook = &caucus::outlook(
+        rules.first_contest(),
+        roster,
+        states,
+        &std::collections::BTreeMap::new(),
+    )
+    .unwrap()[0];
     let rivals: Vec<_> = outlook.rivals.iter().map(|it| it.group.as_str()).collect();
     assert_eq!((outlook.leader.as_str(), rivals), ("nunez", vec!["ames"]));
 }

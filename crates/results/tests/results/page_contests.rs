@@ -1,6 +1,6 @@
 //! The documents of the results page for an election with several contests.
 
-use caucus::{Cell, ColumnId, ContestId, CountyId, GroupId, Roster, Rules, Worksheet};
+use caucus::{Cell, ColumnId, ContestId, CountyId, ElectionRules, GroupId, Roster, Worksheet};
 use ledger::{Memory, View};
 use receipt::Leaf;
 use receipt::leaf::{ClaimedCell, Close, Dispute, Role, RosterChange, RosterEdit, Scope};
@@ -59,7 +59,10 @@ fn report(poll: &mut Poll, unit: &str, numbers: [u64; 8]) {
 
 /// Birch 2 has not reported, and nothing is published.
 fn reported() -> Poll {
-    let mut poll = Poll::empty(Rules::parse(RULES).unwrap(), Roster::parse(ROSTER).unwrap());
+    let mut poll = Poll::empty(
+        ElectionRules::parse(RULES).unwrap(),
+        Roster::parse(ROSTER).unwrap(),
+    );
     report(&mut poll, "canary", [0; 8]);
     report(&mut poll, "a1", [100, 10, 20, 69, 1, 49, 49, 2]);
     report(&mut poll, "a2", [50, 5, 6, 39, 0, 30, 17, 3]);

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use caucus::{Cell, ColumnId, FindingCode, Roster, Rules, UnitId, Worksheet};
+use caucus::{Cell, ColumnId, ElectionRules, FindingCode, Roster, UnitId, Worksheet};
 use ledger::{Command, Memory, Outcome, UnixMillis, View};
 use receipt::leaf::{
     Answered, ClaimedCell, CountAgain, Decision, Dispute, Figures, FindingName, Gate, Review, Role,
@@ -47,7 +47,10 @@ pub(crate) struct Poll {
 impl Poll {
     /// Everything is published. Polk 2 has not reported, and the ballots of 1-2 cannot be right.
     pub(crate) fn new() -> Self {
-        let mut poll = Self::empty(Rules::parse(RULES).unwrap(), Roster::parse(ROSTER).unwrap());
+        let mut poll = Self::empty(
+            ElectionRules::parse(RULES).unwrap(),
+            Roster::parse(ROSTER).unwrap(),
+        );
         poll.report("canary", 0, [0, 0, 0]);
         poll.report("d1", 100, [10, 20, 70]);
         poll.report("d2", 4000, [11, 19, 10]);
@@ -57,7 +60,7 @@ impl Poll {
     }
 
     /// An election without reports.
-    pub(crate) fn empty(rules: Rules, roster: Roster) -> Self {
+    pub(crate) fn empty(rules: ElectionRules, roster: Roster) -> Self {
         let night = Night {
             rules,
             roster,

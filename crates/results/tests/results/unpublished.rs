@@ -1,7 +1,7 @@
 //! Public documents do not depend on unpublished figures. A search for the figures themselves would miss a leader's name
 //! or a "cannot change" that follows from them.
 
-use caucus::{Cell, ColumnId, CountyId, GroupId, Roster, Rules};
+use caucus::{Cell, ColumnId, CountyId, ElectionRules, GroupId, Roster};
 use ledger::{Release, View};
 use receipt::Leaf;
 use receipt::leaf::Scope;
@@ -25,7 +25,10 @@ const ROSTER: &str = "precinct-tally/roster/v1\ncounty alder - - - Alder\ncounty
 
 /// The public documents after each step of a night, in which Birch has these votes and is never shown with them.
 fn night(secret: [u64; 3]) -> Vec<(&'static str, String)> {
-    let mut poll = Poll::empty(Rules::parse(RULES).unwrap(), Roster::parse(ROSTER).unwrap());
+    let mut poll = Poll::empty(
+        ElectionRules::parse(RULES).unwrap(),
+        Roster::parse(ROSTER).unwrap(),
+    );
     let mut documents = Vec::new();
     let mut step = |poll: &Poll, name| {
         check_previews(poll);

@@ -18,8 +18,8 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
 
 use caucus::{
-    Cell, County, CountyId, CountyWorth, GroupId, Kind, Roster, Rules, TOKEN_MAX, Unit, UnitId,
-    Worksheet,
+    Cell, County, CountyId, CountyWorth, ElectionRules, GroupId, Kind, Roster, SheetRules,
+    TOKEN_MAX, Unit, UnitId, Worksheet,
 };
 
 use crate::past_results::paths::stem_of;
@@ -29,7 +29,7 @@ use votes::{ListedPrecinct, Turnout, VOTE_COLUMNS, VotesFile, name_key};
 
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct NightCount {
-    pub rules: Rules,
+    pub rules: ElectionRules,
     /// Every precinct that is in any snapshot.
     pub roster: Roster,
     /// The snapshots, in the order of their days.
@@ -259,7 +259,7 @@ impl NameRegistry {
 }
 
 impl PrecinctCount {
-    fn sheet(&self, rules: &Rules) -> Worksheet {
+    fn sheet(&self, rules: &SheetRules) -> Worksheet {
         let votes: u64 = self.votes.values().sum();
         let rejected = self.turnout.rejected.unwrap_or_default();
         let attended = self.turnout.attended;
@@ -283,7 +283,7 @@ fn build_rules(
     groups: &BTreeMap<GroupId, String>,
     has_attended: bool,
     has_rejected: bool,
-) -> Result<Rules, TableError> {
+) -> Result<ElectionRules, TableError> {
     let (turnout_lines, checks) = match (has_attended, has_rejected) {
         (false, _) => ("", ""),
         (true, false) => (
@@ -299,7 +299,7 @@ fn build_rules(
     let groups: String = groups.iter().map(line).collect();
     let header = "precinct-tally/rules/v1\ntitle A night that was counted before\n";
     let text = format!("{header}{turnout_lines}column votes Votes\nresult votes\n{checks}{groups}");
-    Rules::parse(&text).map_err(|error| election_error(error.to_string()))
+    ElectionRules::parse(&text).map_err(|error| election_error(error.to_string()))
 }
 
 fn election_error(what: String) -> TableError {

@@ -7,14 +7,14 @@
 
 use std::collections::BTreeMap;
 
-use caucus::{DelegateWorth, Kind, People, Pool, PoolId, Roster, Rules};
+use caucus::{DelegateWorth, Kind, People, Pool, PoolId, Roster, SheetRules};
 
 use crate::past_results::published::PublishedUnit;
 use crate::past_results::snapshot::Snapshot;
 
 /// The attendance of every pool that has a site in the snapshot.
 pub(crate) fn infer_attendance(
-    rules: &Rules,
+    rules: &SheetRules,
     roster: &Roster,
     snapshot: &Snapshot,
 ) -> BTreeMap<PoolId, People> {
@@ -44,7 +44,7 @@ pub(crate) fn sites_by_pool<'a>(
 
 /// The number by which most sites' figures were divided. If several numbers explain as many sites, it is
 /// the one nearest to the counted heads.
-fn best_attendance(rules: &Rules, pool: &Pool, sites: &[&PublishedUnit]) -> u64 {
+fn best_attendance(rules: &SheetRules, pool: &Pool, sites: &[&PublishedUnit]) -> u64 {
     let head_counts = sites.iter().map(|site| site.head_count().get());
     let head_count = head_counts.fold(0, u64::saturating_add);
     // Attendance and first alignment differ by a few percent. The search covers 20 percent in both
@@ -67,7 +67,7 @@ fn best_attendance(rules: &Rules, pool: &Pool, sites: &[&PublishedUnit]) -> u64 
 }
 
 /// Whether a pool of `attendance` people explains every figure of a site.
-fn fits_site(rules: &Rules, pool: &Pool, attendance: u64, site: &PublishedUnit) -> bool {
+fn fits_site(rules: &SheetRules, pool: &Pool, attendance: u64, site: &PublishedUnit) -> bool {
     let worth = delegate_worth(rules, pool, attendance, site);
     worth.is_some_and(|it| {
         site.cells
@@ -78,7 +78,7 @@ fn fits_site(rules: &Rules, pool: &Pool, attendance: u64, site: &PublishedUnit) 
 
 /// The worth of one delegate of a site, in a pool of `attendance` people.
 pub(crate) fn delegate_worth(
-    rules: &Rules,
+    rules: &SheetRules,
     pool: &Pool,
     attendance: u64,
     site: &PublishedUnit,

@@ -5,8 +5,8 @@ use std::path::Path;
 
 use crate::{FieldError, Row, SkippedLines, Table, TableError, table_path};
 use caucus::{
-    County, CountyId, CountyWorth, DistrictId, Kind, MAX_DELEGATES, PoolId, Roster, Rules, Unit,
-    UnitId, parse_name,
+    County, CountyId, CountyWorth, DistrictId, Kind, MAX_DELEGATES, PoolId, Roster, SheetRules,
+    Unit, UnitId, parse_name,
 };
 
 use crate::past_results::batch_time::BatchTime;
@@ -53,7 +53,7 @@ pub(crate) struct UnitLabel {
 
 impl RosterFiles {
     /// Reads `precincts.csv` and `counties.csv` from a folder. The pools of satellites come from `rules`.
-    pub fn read(dir: &Path, rules: &Rules) -> Result<Self, TableError> {
+    pub fn read(dir: &Path, rules: &SheetRules) -> Result<Self, TableError> {
         let county_table = Table::read(&table_path(dir, "counties"), &COUNTY_COLUMNS)?;
         let counties = parse_counties(&county_table)?;
         let table = Table::read(&table_path(dir, "precincts"), &UNIT_COLUMNS)?;
@@ -123,7 +123,7 @@ fn parse_counties(table: &Table) -> Result<BTreeMap<CountyId, County>, TableErro
 
 fn parse_unit(
     row: Row<'_>,
-    rules: &Rules,
+    rules: &SheetRules,
     counties: &BTreeMap<CountyId, County>,
 ) -> Result<Unit, TableError> {
     let kind = match row.text("kind") {
@@ -157,7 +157,7 @@ fn parse_precinct(row: Row<'_>, counties: &BTreeMap<CountyId, County>) -> Result
 
 fn parse_satellite(
     row: Row<'_>,
-    rules: &Rules,
+    rules: &SheetRules,
     field: &str,
     pool: &str,
 ) -> Result<Kind, TableError> {

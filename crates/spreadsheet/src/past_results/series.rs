@@ -4,7 +4,9 @@ use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 
 use crate::{TableError, is_table};
-use caucus::{Finding, PublishedFigure, PublishedRow, Rules, UnitId, changed_after_publication};
+use caucus::{
+    Finding, PublishedFigure, PublishedRow, SheetRules, UnitId, changed_after_publication,
+};
 
 use crate::past_results::paths::paths_in;
 use crate::past_results::roster_files::RosterFiles;
@@ -31,7 +33,11 @@ pub struct Step {
 
 impl Series {
     /// Reads all numbered snapshots of `<dir>/snapshots`.
-    pub fn read(dir: &Path, roster_files: &RosterFiles, rules: &Rules) -> Result<Self, TableError> {
+    pub fn read(
+        dir: &Path,
+        roster_files: &RosterFiles,
+        rules: &SheetRules,
+    ) -> Result<Self, TableError> {
         let files = snapshot_files(&dir.join("snapshots"))?;
         let read = |file: &PathBuf| Snapshot::read(file, roster_files, rules);
         let snapshots = files.iter().map(read).collect::<Result<Vec<_>, _>>()?;

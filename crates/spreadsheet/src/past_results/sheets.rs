@@ -5,7 +5,8 @@ use std::collections::BTreeMap;
 
 use caucus::{
     Alignments, County, DelegateWorth, Delegates, Finding, Kind, People, Pool, PoolId,
-    PublishedSite, Reported, Roster, Rules, UnitId, Worksheet, published_precinct, published_site,
+    PublishedSite, Reported, Roster, SheetRules, UnitId, Worksheet, published_precinct,
+    published_site,
 };
 
 use crate::past_results::pools;
@@ -25,7 +26,7 @@ pub struct Sheets {
 impl Sheets {
     /// Infers the sheets of a snapshot that was read with this roster and these rules. If it has no
     /// equivalents, the sheets have no delegates.
-    pub fn infer(rules: &Rules, roster: &Roster, snapshot: &Snapshot) -> Self {
+    pub fn infer(rules: &SheetRules, roster: &Roster, snapshot: &Snapshot) -> Self {
         let mut sheets = Self {
             units: BTreeMap::new(),
             pools: pools::infer_attendance(rules, roster, snapshot),
@@ -69,7 +70,7 @@ fn infer_precinct(county: &County, published: &PublishedUnit) -> (Worksheet, Opt
 }
 
 fn infer_site(
-    rules: &Rules,
+    rules: &SheetRules,
     pool: &Pool,
     pool_attendance: People,
     published: &PublishedUnit,

@@ -5,7 +5,7 @@ use std::path::Path;
 
 use crate::{FieldError, Row, SkippedLines, Table, TableError};
 use caucus::{
-    GroupId, MAX_WRITTEN, People, PublishedFigure, PublishedRow, RoundedScore, Rules, UnitId,
+    GroupId, MAX_WRITTEN, People, PublishedFigure, PublishedRow, RoundedScore, SheetRules, UnitId,
 };
 use files::text::is_digits;
 
@@ -51,7 +51,7 @@ impl Snapshot {
     pub fn read(
         path: &Path,
         roster_files: &RosterFiles,
-        rules: &Rules,
+        rules: &SheetRules,
     ) -> Result<Self, TableError> {
         let table = Table::read(path, &REQUIRED_COLUMNS)?.with_decimals_in(SDE_COLUMN);
         let equivalents = if table.lacks(SDE_COLUMN) {
@@ -139,7 +139,7 @@ fn matches_listed(actual: &str, listed: &str) -> bool {
 }
 
 /// Finds a candidate's group, by the group's id in upper or lower case, or by its name in the rules.
-fn find_group(row: Row<'_>, rules: &Rules) -> Result<GroupId, TableError> {
+fn find_group(row: Row<'_>, rules: &SheetRules) -> Result<GroupId, TableError> {
     let text = row.text("candidate");
     let id = text.to_lowercase();
     let matches_name = |group: &&caucus::Group| group.id.as_str() == id || group.name == text;

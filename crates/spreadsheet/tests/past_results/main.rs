@@ -12,7 +12,7 @@ mod votes;
 use std::fs;
 use std::path::Path;
 
-use caucus::{Alignments, Rules, UnitId};
+use caucus::{Alignments, ElectionRules, UnitId};
 use spreadsheet::past_results::{RosterFiles, Series, Sheets, Snapshot, snapshot_files};
 use spreadsheet::{FieldError, TableError};
 use tempfile::TempDir;
@@ -69,8 +69,8 @@ precinct_id,county,code,candidate,first_alignment,final_alignment,sde
 13,CD1 Satellite,Mill,Sanders,0,0,0
 ";
 
-fn rules() -> Rules {
-    Rules::parse(RULES).unwrap()
+fn rules() -> ElectionRules {
+    ElectionRules::parse(RULES).unwrap()
 }
 
 fn unit(text: &str) -> UnitId {

@@ -6,7 +6,7 @@
 
 use std::collections::BTreeMap;
 
-use caucus::{Basis, GroupId, Line, Ranking, Results, Rules, Score, Seat, UnitId};
+use caucus::{Basis, GroupId, Line, Ranking, Results, Score, Seat, SheetRules, UnitId};
 use ledger::{Fault, Tables, View};
 use proto::v1::{ActEffect, LeadEffect, TotalEffect};
 use results::{Summary, Visibility};
@@ -100,7 +100,7 @@ fn summaries<B: Tables, A: Tables>(
 
 /// The seats in one area, before and after. If some of several seats change, it names only those.
 fn leader_change(
-    rules: &Rules,
+    rules: &SheetRules,
     area: &str,
     summaries: [&Summary; 2],
     ranking: impl Fn(&Summary) -> Option<Ranking>,
@@ -113,7 +113,10 @@ fn leader_change(
         });
         seated.collect()
     });
-    let has_seats = summaries.iter().any(|it| it.rules().method().seats() > 1);
+    let has_seats = summaries
+        .iter()
+        .filter_map(|it| it.contest_rules())
+        .any(|it| it.method().seats() > 1);
     if has_seats && before != after && area.is_empty() {
         let earlier = before.clone();
         before.retain(|name| !after.contains(name));
@@ -137,14 +140,14 @@ fn seat_suffix(ranking: &Ranking, line: &Line) -> &'static str {
     }
 }
 
-fn full_name(rules: &Rules, contest: &Summary, line: &Line) -> String {
+fn full_name(rules: &SheetRules, contest: &Summary, line: &Line) -> String {
     let name = rules.row_name(&contest.rules().whole_group(&line.group));
     name.unwrap_or(&line.name).to_owned()
 }
 
 /// The groups whose total or whose national delegates change.
 fn changed_totals(
-    rules: &Rules,
+    rules: &SheetRules,
     [old, new]: [&Results; 2],
     [before, after]: &[Vec<Summary>; 2],
 ) -> Vec<TotalEffect> {

@@ -5,7 +5,7 @@ use std::path::Path;
 use admin::auditor::log::folder::{FileError, Folder};
 use admin::auditor::log::packed;
 use admin::auditor::log::verify::{ValidLog, VerifyError, verify};
-use caucus::{ResultRow, Rules};
+use caucus::{ContestRules, ResultRow};
 use clap::Args;
 use receipt::{Bundle, Election, Fingerprint, ReceiptLevel};
 use serde_json::{Value, json};
@@ -154,7 +154,7 @@ impl VerifiedLog {
     }
 
     /// The totals of one part's candidates, with the ids that they have there.
-    fn rows_of(&self, contest_rules: &Rules) -> impl Iterator<Item = ResultRow> {
+    fn rows_of(&self, contest_rules: &ContestRules) -> impl Iterator<Item = ResultRow> {
         self.verified.statewide.iter().filter_map(|row| {
             let id_in_contest = Some(contest_rules.part_group(row.group.as_ref()?)?);
             Some(ResultRow {

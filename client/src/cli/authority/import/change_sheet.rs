@@ -1,6 +1,6 @@
 //! Applies the options about the sheet to the rules of a rehearsal. Its precincts and their sheets stay.
 
-use caucus::{Roster, Rules};
+use caucus::{ElectionRules, Roster, SheetRules};
 use import::candidates::{CandidateList, rules_of_contests, rules_of_one_contest};
 use import::contest_file::ContestFile;
 use import::election::{Ballot, Contest, DelegateSettings, Night, Sheets, WinningRule};
@@ -20,10 +20,10 @@ impl ImportOptions {
     /// The earlier rules with the sheet that the options ask for. [`Self::protect`] completes them.
     pub(crate) fn change_sheet(
         &self,
-        old_rules: &Rules,
+        old_rules: &ElectionRules,
         roster: &Roster,
         output: Output,
-    ) -> CliResult<Rules> {
+    ) -> CliResult<ElectionRules> {
         let (night, ballot) = Night::of(old_rules).ok_or_else(|| {
             CliError::usage("options cannot change this sheet, because the import did not make it")
                 .advise("leave them out, and edit rules.txt in the new folder before it is signed")
@@ -52,10 +52,10 @@ impl ImportOptions {
     fn rules_for_vote(
         &self,
         night: Night,
-        old_rules: &Rules,
+        old_rules: &ElectionRules,
         ballot: &Ballot,
         dialogue: Dialogue,
-    ) -> CliResult<(Rules, Vec<DelegateSettings>)> {
+    ) -> CliResult<(ElectionRules, Vec<DelegateSettings>)> {
         let list = if self.names_candidates() {
             self.candidates(dialogue)?
         } else {
@@ -64,7 +64,8 @@ impl ImportOptions {
             CandidateList::from_names(names)
         };
         let names = list.names;
-        let old = WinningRule::of_method(old_rules.method());
+        let old_method = old_rules.only_contest().map_or_default(|it| it.method());
+        let old = WinningRule::of_method(old_method);
         let new = self
             .winning
             .merge(None, list.winning, list.seats_doubt.as_deref())?;
@@ -83,10 +84,10 @@ impl ImportOptions {
     fn rules_for_contests(
         &self,
         night: Night,
-        old_rules: &Rules,
+        old_rules: &ElectionRules,
         ballot: &Ballot,
         dialogue: Dialogue,
-    ) -> CliResult<(Rules, Vec<DelegateSettings>)> {
+    ) -> CliResult<(ElectionRules, Vec<DelegateSettings>)> {
         if self.winning.flag_values() != WinningRule::default() {
             return Err(CliError::usage(
                 "--seats, --marks and --needs are for an election with one contest",
@@ -132,7 +133,7 @@ impl ImportOptions {
 }
 
 /// The name of a count's write-ins, such as `Scattering`, if the ballot keeps them.
-fn write_ins_name(rules: &Rules, ballot: &Ballot) -> Option<String> {
+fn write_ins_name(rules: &SheetRules, ballot: &Ballot) -> Option<String> {
     let line = rules.groups().iter().find(|it| it.id.is_write_ins())?;
     (ballot.write_ins && import::election::is_write_ins(&line.name)).then(|| line.name.clone())
 }

@@ -1,6 +1,9 @@
 //! The options and the questions about the national delegates of a plain vote.
 
-use caucus::{DelegateRounding, DelegateRule, DistrictId, Method, Roster, Rules, Unit, counted};
+use caucus::{
+    ContestRules, DelegateRounding, DelegateRule, DistrictId, ElectionRules, Method, Roster,
+    SheetRules, Unit, counted,
+};
 use clap::Args;
 use import::election::{DelegateSettings, Reading, Threshold};
 use import::table::named_lines;
@@ -40,21 +43,22 @@ impl DelegateOptions {
 /// The rules with the delegates of `settings`, which has one entry for each count. They change those of the earlier
 /// rules.
 pub(super) fn apply(
-    rules: Rules,
+    rules: ElectionRules,
     roster: &Roster,
     settings: &[DelegateSettings],
-    old_rules: Option<&Rules>,
-) -> CliResult<Rules> {
+    old_rules: Option<&ElectionRules>,
+) -> CliResult<ElectionRules> {
     let rules = with_settings(rules, roster, settings, old_rules)
         .map_err(|why| CliError::usage("cannot divide the delegates by this rule").why(why))?;
-    let has_delegates = |rules: &Rules| rules.parts().any(|it| it.delegate_rule().is_some());
+    let has_delegates =
+        |rules: &ElectionRules| rules.parts().any(|it| it.delegate_rule().is_some());
     if old_rules.is_some_and(has_delegates) && !has_delegates(&rules) {
         warn(
             "this election awards NO national delegates, unlike the earlier one; to keep them, give the table of contests a column `delegates`, and columns for the rest of the rule",
         );
     } else if !has_delegates(&rules)
         && settings.iter().all(|it| it.parts.is_none())
-        && let Some(contest) = (rules.parts().filter_map(Rules::contest))
+        && let Some(contest) = (rules.parts().filter_map(|it| it.contest()))
             .find(|it| it.name.to_lowercase().starts_with("president"))
     {
         warn(&format!(
@@ -76,17 +80,17 @@ pub(super) fn apply(
     Ok(rules)
 }
 
-fn districts(contest_rules: &Rules) -> impl Iterator<Item = &DistrictId> {
+fn districts(contest_rules: &ContestRules) -> impl Iterator<Item = &DistrictId> {
     let rule = contest_rules.delegate_rule().into_iter();
     rule.flat_map(|it| &it.districts).map(|(id, _)| id)
 }
 
-fn goes_by_district(contest_rules: &Rules) -> bool {
+fn goes_by_district(contest_rules: &ContestRules) -> bool {
     districts(contest_rules).any(|id| !id.is_state())
 }
 
 /// Warns of precincts without a district, and of districts so small that they may be typing errors.
-fn warn_of_districts(rules: &Rules, roster: &Roster) {
+fn warn_of_districts(rules: &SheetRules, roster: &Roster) {
     const MAX_RATIO: u64 = 5;
     let precincts_in = |district: Option<&DistrictId>| -> Vec<&Unit> {
         let is_in = |unit: &&Unit| roster.district_of(rules, unit) == district;
@@ -121,7 +125,7 @@ fn warn_of_districts(rules: &Rules, roster: &Roster) {
 }
 
 /// If districts have delegates, refuses a guess between their columns, and a cell with no single district.
-pub(super) fn check_district_cells(rules: &Rules, reading: &Reading) -> CliResult<()> {
+pub(super) fn check_district_cells(rules: &ElectionRules, reading: &Reading) -> CliResult<()> {
     if !rules.parts().any(goes_by_district) {
         return Ok(());
     }
@@ -139,15 +143,15 @@ pub(super) fn check_district_cells(rules: &Rules, reading: &Reading) -> CliResul
 }
 
 fn with_settings(
-    rules: Rules,
+    rules: ElectionRules,
     roster: &Roster,
     settings: &[DelegateSettings],
-    old_rules: Option<&Rules>,
-) -> Result<Rules, String> {
-    let mut delegations: Vec<(Rules, DelegateRule)> = Vec::new();
+    old_rules: Option<&ElectionRules>,
+) -> Result<ElectionRules, String> {
+    let mut delegations: Vec<(ContestRules, DelegateRule)> = Vec::new();
     for (contest_rules, settings) in rules.parts().zip(settings) {
-        let id = |contest_rules: &Rules| contest_rules.contest().map(|it| it.id);
-        let is_same = |other: &&Rules| id(other) == id(contest_rules);
+        let id = |contest_rules: &ContestRules| contest_rules.contest().map(|it| it.id);
+        let is_same = |other: &&ContestRules| id(other) == id(contest_rules);
         let old_delegation = old_rules.and_then(|it| it.parts().find(is_same)?.delegate_rule());
         let districts = Vec::from_iter(roster.districts_of(&rules, contest_rules));
         let in_contest = |why: String| match contest_rules.contest() {
@@ -162,7 +166,7 @@ fn with_settings(
     if delegations.is_empty() {
         return Ok(rules);
     }
-    let delegation_of = |contest_rules: &Rules| {
+    let delegation_of = |contest_rules: &ContestRules| {
         let found = delegations.iter().find(|(owner, _)| owner == contest_rules);
         found.map(|(_, it)| it.clone())
     };
@@ -176,16 +180,15 @@ fn with_settings(
 /// Asks for what `settings` leave open about each count's delegates, until the person agrees with the rule. A single count
 /// that could have delegates is asked for their number too.
 pub(super) fn ask(
-    rules: &Rules,
+    rules: &ElectionRules,
     roster: &Roster,
     settings: &mut [DelegateSettings],
     dialogue: Dialogue,
     output: Output,
 ) -> CliResult<()> {
-    let may_have_delegates = !rules.has_contests()
-        && rules.award().is_none()
-        && !rules.is_question()
-        && rules.method() == Method::default();
+    let may_have_delegates = rules.only_contest().is_some_and(|it| {
+        it.award().is_none() && !it.is_question() && it.method() == Method::default()
+    });
     let parts = rules.parts().zip(settings);
     for (part, settings) in parts.filter(|(_, it)| may_have_delegates || it.parts.is_some()) {
         let districts = Vec::from_iter(roster.districts_of(rules, part));

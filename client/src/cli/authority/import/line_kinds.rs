@@ -1,6 +1,6 @@
 //! The option and the question about lines that are no candidates.
 
-use caucus::{LineKind, Rules};
+use caucus::{ElectionRules, LineKind};
 use clap::Args;
 use files::text;
 use import::candidates::LineKinds;
@@ -23,7 +23,7 @@ impl LineOptions {
         &self,
         night: Night,
         names: impl Iterator<Item = &'n String>,
-        old_rules: Option<&Rules>,
+        old_rules: Option<&ElectionRules>,
         dialogue: Dialogue,
     ) -> CliResult<LineKinds> {
         let names: Vec<&String> = names
@@ -57,7 +57,7 @@ impl LineOptions {
 }
 
 /// What the first line with this name means in these rules.
-fn kind_in(rules: &Rules, name: &str) -> Option<LineKind> {
+fn kind_in(rules: &ElectionRules, name: &str) -> Option<LineKind> {
     rules.parts().find_map(|part| {
         let group = part.groups().iter().find(|it| it.name == name)?;
         Some(part.line_kind(&group.id))

@@ -1,6 +1,6 @@
 //! The options and the question about counts that do not decide their contest.
 
-use caucus::Rules;
+use caucus::{ContestRules, ElectionRules};
 use clap::Args;
 use import::election::{DelegateSettings, Night};
 
@@ -25,11 +25,11 @@ impl PartialOptions {
     /// entry for each count. A count with delegates is whole, unless an option says otherwise.
     pub(super) fn apply_or_ask(
         &self,
-        rules: Rules,
+        rules: ElectionRules,
         night: Night,
         settings: &[DelegateSettings],
         dialogue: Dialogue,
-    ) -> CliResult<Rules> {
+    ) -> CliResult<ElectionRules> {
         let has_delegates =
             |it: &DelegateSettings| it.parts.as_ref().is_some_and(|it| it != "none");
         let contests = rules.parts().zip(settings);
@@ -51,11 +51,15 @@ impl PartialOptions {
     }
 
     /// The rules with the partial counts of the options, or else of `old_rules`.
-    pub(super) fn apply_or_inherit(&self, rules: Rules, old_rules: &Rules) -> CliResult<Rules> {
+    pub(super) fn apply_or_inherit(
+        &self,
+        rules: ElectionRules,
+        old_rules: &ElectionRules,
+    ) -> CliResult<ElectionRules> {
         if *self != Self::default() {
             return self.apply_flags(rules);
         }
-        let id = |contest_rules: &Rules| contest_rules.contest().map(|it| it.id);
+        let id = |contest_rules: &ContestRules| contest_rules.contest().map(|it| it.id);
         let partial = || old_rules.parts().filter(|it| it.method().is_partial());
         let all_partial = partial().count() == old_rules.parts().count();
         Ok(rules.with_partial(|contest_rules| {
@@ -63,7 +67,7 @@ impl PartialOptions {
         }))
     }
 
-    fn apply_flags(&self, rules: Rules) -> CliResult<Rules> {
+    fn apply_flags(&self, rules: ElectionRules) -> CliResult<ElectionRules> {
         let mut named = Vec::new();
         for name in &self.partial_contest {
             named.push(rules.part_named(name).cloned().ok_or_else(|| {
@@ -75,14 +79,18 @@ impl PartialOptions {
     }
 }
 
-fn ask(rules: Rules, dialogue: Dialogue) -> CliResult<Rules> {
+fn ask(rules: ElectionRules, dialogue: Dialogue) -> CliResult<ElectionRules> {
     let is_decisive = dialogue.confirm(
         "Do these precincts alone decide who wins? Answer no if they are only a part of a larger race",
     )?;
     if is_decisive || !rules.has_contests() {
         return Ok(rules.with_partial(|_| !is_decisive));
     }
-    let contests: Vec<_> = rules.parts().filter_map(Rules::contest).cloned().collect();
+    let contests: Vec<_> = rules
+        .parts()
+        .filter_map(|it| it.contest())
+        .cloned()
+        .collect();
     let names: Vec<&str> = contests.iter().map(|it| it.name.as_str()).collect();
     let indices = dialogue.select_many(
         "The contests that these precincts do NOT decide (Space marks or unmarks one, Enter continues)",

@@ -2,7 +2,7 @@
 
 use std::path::{Path, PathBuf};
 
-use caucus::{Roster, Rules};
+use caucus::{ElectionRules, Roster};
 use clap::Args;
 use cluster_client::shell;
 use import::contest_file::{ContestFile, ContestsAndSheets};
@@ -92,7 +92,7 @@ impl ImportOptions {
 impl PrecinctOptions {
     /// The rules beside the roster of `--keep-ids`, with only those choices that somebody must have made. Before level
     /// 5, rules lacked their protections unasked. A rehearsal's time is not that of the night.
-    pub(super) fn kept_rules(&self) -> Option<Rules> {
+    pub(super) fn kept_rules(&self) -> Option<ElectionRules> {
         const EMBARGO_IS_DEFAULT_FROM_LEVEL: u32 = 5;
         let path = self.keep_ids.as_deref()?;
         let folder = if path.is_dir() { path } else { path.parent()? };

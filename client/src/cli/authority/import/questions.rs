@@ -1,6 +1,6 @@
 //! What `tally election import` shows and asks before it writes anything.
 
-use caucus::{Roster, Rules, Telephone};
+use caucus::{ElectionRules, Roster, SheetRules, Telephone};
 use clap::builder::{PossibleValue, PossibleValuesParser, TypedValueParser};
 use files::text;
 use import::election::{HeadingUse, JoinRows, Night, Reading, SumLine};
@@ -67,7 +67,7 @@ pub(super) fn parse_title(text: &str) -> Result<String, String> {
 }
 
 /// Shows what chairs will fill in, and how each contest is won.
-pub(super) fn show_ballot(output: Output, rules: &Rules, roster: &Roster) {
+pub(super) fn show_ballot(output: Output, rules: &ElectionRules, roster: &Roster) {
     if rules.has_contests() {
         show_contests(output, rules);
     } else {
@@ -88,14 +88,14 @@ pub(super) fn show_ballot(output: Output, rules: &Rules, roster: &Roster) {
 }
 
 /// Shows the title and the lines that chairs will fill in.
-fn show_sheet(output: Output, rules: &Rules) {
+fn show_sheet(output: Output, rules: &SheetRules) {
     let precinct_lines = rules.form().room().iter().map(|it| it.name.as_str());
     let groups = rules.groups().iter().map(|group| group.name.as_str());
     let lines = precinct_lines.chain(groups).collect::<Vec<_>>().join("; ");
     output.say(&format!("the sheet of `{}` has: {lines}", rules.title()));
 }
 
-fn show_contests(output: Output, rules: &Rules) {
+fn show_contests(output: Output, rules: &ElectionRules) {
     let form = rules.form();
     let precinct_lines: Vec<&str> = form.room().iter().map(|it| it.name.as_str()).collect();
     let mut lines = vec![format!("the sheets of `{}` have:", rules.title())];

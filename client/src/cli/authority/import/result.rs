@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 use std::path::Path;
 
-use caucus::{Roster, Rules};
+use caucus::{ElectionRules, Roster};
 use cluster_client::shell;
 use import::election::{Night, Reading, staff};
 use results::page::{Map, NoMap};
@@ -16,7 +16,7 @@ pub(crate) struct ImportResult {
     pub(crate) night: Night,
     pub(crate) reading: Reading,
     pub(crate) roster: Roster,
-    pub(crate) rules: Rules,
+    pub(crate) rules: ElectionRules,
 }
 
 pub(super) const ROSTER_FILE: &str = "roster.txt";

@@ -1,6 +1,6 @@
 //! The part of a manifest that key holders can check without technical knowledge.
 
-use caucus::{Roster, Rules, Telephone};
+use caucus::{ContestRules, ElectionRules, Roster, Telephone};
 use jiff::tz::TimeZone;
 use receipt::{ElectionKind, Manifest};
 
@@ -22,7 +22,7 @@ pub(super) fn screen_text(summary: &[String], details: &[String]) -> String {
 /// The first version, with names and without ids.
 pub(super) fn screen_lines(
     manifest: &Manifest,
-    rules: &Rules,
+    rules: &ElectionRules,
     roster: &Roster,
     zone: &TimeZone,
 ) -> Vec<String> {
@@ -47,7 +47,7 @@ pub(super) fn screen_lines(
     });
     let other_lines = rules.form().room().iter().chain(rules.form().each());
     let other_lines: Vec<&str> = other_lines.map(|it| it.name.as_str()).collect();
-    let awards = |it: &Rules| it.award().is_some() || it.delegate_rule().is_some();
+    let awards = |it: &ContestRules| it.award().is_some() || it.delegate_rule().is_some();
     let delegates = (!rules.parts().any(awards)).then_some("NONE, and they cannot be added later");
     let facts = Facts::default()
         .with("title", rules.title())
@@ -67,7 +67,7 @@ pub(super) fn screen_lines(
 }
 
 /// The first version, for the field `says` of the JSON output.
-pub(super) fn json_lines(rules: &Rules, roster: &Roster) -> Vec<String> {
+pub(super) fn json_lines(rules: &ElectionRules, roster: &Roster) -> Vec<String> {
     let facts = Facts::default()
         .with("title", rules.title())
         .with("telephone", telephone(rules))
@@ -81,12 +81,12 @@ pub(super) fn changes(manifest: &Manifest, differences: &[String]) -> Vec<String
     section(&heading, differences)
 }
 
-fn telephone(rules: &Rules) -> &str {
+fn telephone(rules: &ElectionRules) -> &str {
     rules.telephone().map_or("none", Telephone::as_str)
 }
 
 /// Adds how contests are won, the embargo and the safeguards.
-fn with_terms(facts: Facts, rules: &Rules, roster: &Roster) -> Facts {
+fn with_terms(facts: Facts, rules: &ElectionRules, roster: &Roster) -> Facts {
     const NO_EMBARGO: &str =
         "none, and it cannot be added later: anybody can read each report at once";
     let embargo = embargo::in_words(rules);

@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
 
-use caucus::{Roster, Rules};
+use caucus::{ElectionRules, Roster};
 use cluster_client::bundle;
 use cluster_client::disk::folder_of;
 use receipt::{Bundle, BundledManifest, Election, Leaf, Manifest};
@@ -64,8 +64,8 @@ impl VersionFiles {
     }
 
     /// The rules and the roster that a manifest names. They exist if [`Self::check_files`] has passed.
-    pub(super) fn rules_and_roster(&self, manifest: &Manifest) -> Option<(Rules, Roster)> {
-        let rules = Rules::parse(self.text(&manifest.rules)?).ok()?;
+    pub(super) fn rules_and_roster(&self, manifest: &Manifest) -> Option<(ElectionRules, Roster)> {
+        let rules = ElectionRules::parse(self.text(&manifest.rules)?).ok()?;
         let roster = Roster::parse(self.text(&manifest.roster.hash)?).ok()?;
         Some((rules, roster))
     }

@@ -145,7 +145,7 @@ fn add_signers(
 
 #[cfg(test)]
 mod tests {
-    use caucus::{ElectionId, Rules};
+    use caucus::{ElectionId, ElectionRules};
     use receipt::{ElectionKind, NodeId, WitnessLine};
     use tlog::{Checkpoint, CosignerKey, Hash, KeyName, Origin, TreeSize, UnixSeconds};
 
@@ -165,7 +165,7 @@ mod tests {
     }
 
     fn make_election(nodes: u16, witnesses: &[&str]) -> (KeyedElection, Election) {
-        let rules = Rules::iowa_2020();
+        let rules = ElectionRules::iowa_2020();
         let plan = Plan {
             election: ElectionId::parse("desk").unwrap(),
             origin: Origin::parse_election("tally.example/desk").unwrap(),

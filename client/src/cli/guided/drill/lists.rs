@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
 
-use caucus::{Roster, Rules, UnitId, Worksheet};
+use caucus::{ElectionRules, Roster, UnitId, Worksheet};
 use drill::Player;
 use import::comparison::{Headings, PLACE_KINDS};
 use import::election::{ColumnKind, Columns};
@@ -41,7 +41,7 @@ pub(super) fn read_precincts(file: &Path, roster: &Roster) -> CliResult<BTreeSet
 /// The sheets in a table of figures, which is read as by `tally compare`.
 pub(super) fn read_sheets(
     file: &Path,
-    rules: &Rules,
+    rules: &ElectionRules,
     roster: &Roster,
 ) -> CliResult<BTreeMap<UnitId, Worksheet>> {
     let unusable = |why: String| {

@@ -2,7 +2,7 @@
 
 use std::path::{Path, PathBuf};
 
-use caucus::{Roster, Rules, Unit, Worksheet};
+use caucus::{ElectionRules, Roster, Unit, Worksheet};
 use clap::Args;
 use drill::Random;
 use drill::sheets::{first_error, generate};
@@ -39,7 +39,7 @@ impl UnitOptions {
     pub(super) fn sheets(
         &self,
         seed: u64,
-        rules: &Rules,
+        rules: &ElectionRules,
         roster: &Roster,
         playable: &TelephoneCodes,
     ) -> CliResult<Vec<(Unit, Worksheet)>> {
@@ -92,7 +92,7 @@ impl UnitOptions {
     }
 }
 
-fn warn_of_errors(rules: &Rules, sheets: &[(Unit, Worksheet)]) {
+fn warn_of_errors(rules: &ElectionRules, sheets: &[(Unit, Worksheet)]) {
     let errors = sheets.iter().filter_map(|(unit, sheet)| {
         let error = first_error(unit, rules, sheet)?;
         Some(format!("{} ({})", unit.id, error.code))

@@ -2,7 +2,7 @@
 
 use std::path::Path;
 
-use caucus::Rules;
+use caucus::ElectionRules;
 use cluster_client::clock::{Clock as _, SystemClock};
 use cluster_client::shell;
 use jiff::tz::TimeZone;
@@ -125,7 +125,7 @@ impl Rehearse {
         &self,
         output: Output,
         opens: UnixSeconds,
-        old_rules: Option<&Rules>,
+        old_rules: Option<&ElectionRules>,
     ) -> CliResult<ImportResult> {
         let mut imported = match self.list_file() {
             Some(list) => self.import.read(list, output)?,

@@ -1,6 +1,6 @@
 //! Writes roster, rules and answers into the election's folder, or replaces them while nothing is signed.
 
-use caucus::{Roster, Rules};
+use caucus::{ElectionRules, Roster};
 
 use super::answers::{ANSWERS_FILE, Answers};
 use super::questions::{opening_time, summary};
@@ -53,7 +53,7 @@ impl Setup {
         let imported = imported.transpose()?;
         if is_signed {
             let signed_files = roster_and_rules(&Folder::at(folder.path("ceremony")))?;
-            let is_same = |(roster, rules): (Roster, Rules)| {
+            let is_same = |(roster, rules): (Roster, ElectionRules)| {
                 roster == signed_files.0 && rules == at_newest_level(&signed_files.1)
             };
             if !previous
@@ -92,7 +92,11 @@ impl Setup {
     }
 
     /// An earlier release or a person may have written the folder's rules. They too get the options and the newest level.
-    fn protect_written_rules(&self, folder: &Folder, opening: &OpeningTime) -> CliResult<Rules> {
+    fn protect_written_rules(
+        &self,
+        folder: &Folder,
+        opening: &OpeningTime,
+    ) -> CliResult<ElectionRules> {
         let written = input_files::read_rules(&folder.path("rules.txt"))?;
         let rules = self
             .import
@@ -104,7 +108,11 @@ impl Setup {
     }
 
     /// The roster and rules that the command line names; nothing if they are those in the folder.
-    fn read_source(&self, output: Output, folder: &Folder) -> CliResult<Option<(Roster, Rules)>> {
+    fn read_source(
+        &self,
+        output: Output,
+        folder: &Folder,
+    ) -> CliResult<Option<(Roster, ElectionRules)>> {
         if !self.source.is_dir() {
             let hash = file_io::hash(&self.source)?;
             if self.import.is_empty() && folder.read(LIST_HASH_FILE) == Ok(hash) {
@@ -148,7 +156,12 @@ impl Setup {
     }
 
     /// A source that says the same as last time does not undo corrections that were made in the folder since.
-    fn write_source(&self, folder: &Folder, roster: &Roster, rules: &Rules) -> CliResult<()> {
+    fn write_source(
+        &self,
+        folder: &Folder,
+        roster: &Roster,
+        rules: &ElectionRules,
+    ) -> CliResult<()> {
         let old_rules = folder.read("rules.txt").unwrap_or_default();
         let old_roster = input_files::read_roster(&folder.path("roster.txt")).ok();
         import::precinct_file::warn_of_id_changes(
@@ -188,7 +201,7 @@ fn warn_of_lost_lines(old_rules: &str, rules: &str) {
     }
 }
 
-fn roster_and_rules(folder: &Folder) -> CliResult<(Roster, Rules)> {
+fn roster_and_rules(folder: &Folder) -> CliResult<(Roster, ElectionRules)> {
     Ok((
         input_files::read_roster(&folder.path("roster.txt"))?,
         input_files::read_rules(&folder.path("rules.txt"))?,

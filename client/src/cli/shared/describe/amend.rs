@@ -1,6 +1,6 @@
 //! Describes an amendment of the authority before it is signed.
 
-use caucus::{AppliedEdit, Edit, EditSubject, GroupId, Rules};
+use caucus::{AppliedEdit, ContestRules, Edit, EditSubject, GroupId};
 use receipt::Election;
 use receipt::leaf::Amend;
 
@@ -41,14 +41,14 @@ pub(super) fn amendment_lines(amend: &Amend, election: &Election) -> Vec<String>
     lines
 }
 
-fn kind_of(rules: &Rules) -> (bool, Option<&GroupId>) {
+fn kind_of(rules: &ContestRules) -> (bool, Option<&GroupId>) {
     (
         rules.is_question(),
         rules.answer_in_favour().map(|it| &it.id),
     )
 }
 
-fn kind_in_words(rules: &Rules) -> String {
+fn kind_in_words(rules: &ContestRules) -> String {
     match rules.answer_in_favour() {
         Some(answer) => format!("a question that “{}” carries", answer.name),
         None if rules.is_question() => "a question that no answer carries".to_owned(),

@@ -5,6 +5,7 @@ use std::collections::VecDeque;
 use caucus::TieKind;
 
 use super::*;
+use caucus::ElectionRules;
 
 /// Answers by the beginning of the question. The answer to a question without a script is 0.
 #[derive(Default)]
@@ -66,7 +67,7 @@ fn tied() -> Script {
 
 fn ask(script: &mut Script, typed: RawWorksheet) -> (CliResult<RawWorksheet>, Vec<RawWorksheet>) {
     let mut kept = Vec::new();
-    let rules = Rules::iowa_2020();
+    let rules = ElectionRules::iowa_2020();
     let sheet = ask_sheet(script, &unit(5), &rules, typed, |raw| {
         kept.push(raw.clone());
         Ok(())
@@ -88,8 +89,8 @@ fn a_game_of_chance_is_asked_for_when_the_rules_say_that_one_is_due() {
         (game.by, game.settled_for.as_str()),
         (Chance::Coin, "warren")
     );
-    let worksheet = sheet.check(&unit(5), &Rules::iowa_2020()).unwrap();
-    let award = caucus::award(&Rules::iowa_2020(), &unit(5), &worksheet);
+    let worksheet = sheet.check(&unit(5), &ElectionRules::iowa_2020()).unwrap();
+    let award = caucus::award(&ElectionRules::iowa_2020(), &unit(5), &worksheet);
     assert!(matches!(award, Award::Settled { .. }), "{award:?}");
     let heard = script.said.join("\n");
     assert!(heard.contains("a game of chance is due"), "{heard}");
@@ -132,7 +133,7 @@ fn every_answer_is_kept_before_the_next_question() {
     let last = kept.last().unwrap();
     assert_eq!(last.room["attendees"], 50);
     assert_eq!(last.groups["warren"]["final"], 25);
-    let groups = Rules::iowa_2020().groups().len();
+    let groups = ElectionRules::iowa_2020().groups().len();
     assert_eq!(kept.len(), 1 + 2 * groups);
 }
 
@@ -167,7 +168,7 @@ fn a_second_record_is_asked_for_without_any_comparison() {
         numbers: vec![("people present", -1), ("delegates, Joe Biden", 3)],
         ..Script::default()
     };
-    let sheet = ask_second_entry(&mut script, &unit(5), &Rules::iowa_2020()).unwrap();
+    let sheet = ask_second_entry(&mut script, &unit(5), &ElectionRules::iowa_2020()).unwrap();
     assert_eq!(sheet.room["attendees"], Cell::Unreadable(Dash::Dash));
     assert_eq!(sheet.groups["biden"]["delegates"], Cell::Number(3));
     assert_eq!(script.said.len(), 1);
@@ -175,7 +176,7 @@ fn a_second_record_is_asked_for_without_any_comparison() {
 
 #[test]
 fn sheet_and_attested_ask_for_the_contests_of_the_unit_in_the_order_of_the_paper() {
-    let rules = Rules::parse(
+    let rules = ElectionRules::parse(
         "precinct-tally/rules/v1\ntitle Polls\nroom ballots Ballots\neach blank Blank\ncolumn votes Votes\n\
          result votes\ncontest mayor Mayor\ngroup ash Ash\ncontest clerk Clerk\ngroup elm Elm\n\
          contest dues Dues\ngroup yes Yes\nsheet a mayor clerk\nsheet b mayor dues\n",

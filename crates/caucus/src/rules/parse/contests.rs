@@ -9,56 +9,60 @@ use crate::column::ColumnId;
 use crate::form::{Form, MAX_CELLS};
 use crate::id::{ContestId, SheetId, TOKEN_MAX};
 use crate::line_reader::{LineError, Lines, field, parse_name};
-use crate::rules::Base;
-use crate::rules::contests::{
-    ContestHeading, ContestOutline, ContestSettings, MAX_ALL_GROUPS, MAX_CONTESTS, MAX_SHEETS,
-};
+use crate::rules::contest::ContestSettings;
+use crate::rules::outline::{ContestOutline, SheetOutline};
+use crate::rules::{Base, ContestHeading, MAX_ALL_GROUPS, MAX_CONTESTS, MAX_SHEETS};
 
 /// Reads all `contest` lines with their groups, and the `sheet` lines.
-pub(super) fn read(lines: &mut Lines<'_>, form: &Form) -> Result<ContestOutline, LineError> {
+pub(super) fn read(
+    lines: &mut Lines<'_>,
+    form: &Form,
+) -> Result<(Vec<ContestOutline>, Vec<SheetOutline>), LineError> {
     let first_line = lines.number();
-    let mut outline = ContestOutline::default();
+    let mut contests = Vec::new();
     let mut contest_lines = Vec::new();
     while let Some(rest) = lines.peek_after("contest") {
-        contest_lines.push(lines.number());
-        let heading = parse_heading(rest, &outline);
+        let heading = parse_heading(rest, &contests);
         let heading = heading.map_err(|what| lines.error(format!("`contest`: {what}")))?;
+        contest_lines.push((lines.number(), heading.id));
         lines.advance();
         let omitted = read_omitted(lines, form)?;
-        let method = method::read(lines, &form.for_contest(omitted))?;
         let settings = ContestSettings {
             omitted,
-            method,
+            method: method::read(lines, &form.for_contest(omitted))?,
             delegate_rule: delegate_rule::read(lines)?,
             line_kinds: super::read_line_kinds(lines)?,
+            ..ContestSettings::default()
         };
-        outline.settings.insert(heading.id, settings);
-        let groups = read_groups(lines, form, heading.id, &outline)?;
-        outline.contests.push((heading, groups));
+        let groups = read_groups(lines, form, heading.id, &contests)?;
+        contests.push(ContestOutline {
+            heading: Some(heading),
+            settings,
+            groups,
+        });
     }
-    if outline.contests.len() < 2 {
+    if contests.len() < 2 {
         let what = "expected a second `contest`; for one list of groups write no `contest` line";
         return Err(lines.error(what));
     }
+    let mut sheets = Vec::new();
     while let Some(rest) = lines.peek_after("sheet") {
-        let sheet = parse_sheet(rest, form, &mut outline);
-        let sheet = sheet.map_err(|what| lines.error(format!("`sheet`: {what}")))?;
-        outline.sheets.push(sheet);
+        let sheet = parse_sheet(rest, form, &mut contests, &sheets);
+        sheets.push(sheet.map_err(|what| lines.error(format!("`sheet`: {what}")))?);
         lines.advance();
     }
-    if outline.sheets.is_empty() {
-        let sizes = outline.contests.iter().map(|(_, groups)| groups.len());
+    if sheets.is_empty() {
+        let sizes = contests.iter().map(|contest| contest.groups.len());
         check_size(form, sizes).map_err(|what| LineError::new(first_line, what))?;
-        return Ok(outline);
+        return Ok((contests, sheets));
     }
-    for (line, (contest, _)) in contest_lines.into_iter().zip(&outline.contests) {
-        let mut sheets = outline.sheets.iter();
-        if !sheets.any(|(_, contests)| contests.contains(&contest.id)) {
-            let what = format!("`contest`: `{}` is on no `sheet` line", contest.id);
+    for (line, id) in contest_lines {
+        if !sheets.iter().any(|(_, listed)| listed.contains(&id)) {
+            let what = format!("`contest`: `{id}` is on no `sheet` line");
             return Err(LineError::new(line, what));
         }
     }
-    Ok(outline)
+    Ok((contests, sheets))
 }
 
 /// Reads the `each` number that a contest does not have. The other terms of a check must then bound its right side.
@@ -77,15 +81,15 @@ fn read_omitted(lines: &mut Lines<'_>, form: &Form) -> Result<Option<ColumnId>, 
     })
 }
 
-fn parse_heading(text: &str, outline: &ContestOutline) -> Result<ContestHeading, String> {
-    if outline.contests.len() == MAX_CONTESTS {
+fn parse_heading(text: &str, earlier: &[ContestOutline]) -> Result<ContestHeading, String> {
+    if earlier.len() == MAX_CONTESTS {
         return Err(format!("an election has at most {MAX_CONTESTS}"));
     }
     let mut words = text.splitn(2, ' ');
     let what = "an id of 1 to 16 lower-case letters, digits and `-`";
     let id = field(words.next(), what, ContestId::parse)?;
     let name = field(words.next(), "a name", parse_name)?;
-    for (other, _) in &outline.contests {
+    for other in earlier.iter().filter_map(|it| it.heading.as_ref()) {
         if other.id == id {
             return Err(format!("`{id}` is listed twice"));
         }
@@ -100,12 +104,12 @@ fn read_groups(
     lines: &mut Lines<'_>,
     form: &Form,
     contest: ContestId,
-    outline: &ContestOutline,
+    earlier: &[ContestOutline],
 ) -> Result<Vec<Group>, LineError> {
     let first_line = lines.number();
     let groups = read_group_lines(lines)?;
     form::check_size(form, first_line, &groups)?;
-    let earlier = outline.contests.iter().flat_map(|(_, groups)| groups);
+    let earlier = earlier.iter().flat_map(|contest| &contest.groups);
     for ((line, group), index) in (first_line..).zip(&groups).zip(earlier.count()..) {
         let what = if index == MAX_ALL_GROUPS {
             format!("all contests together have at most {MAX_ALL_GROUPS}")
@@ -119,22 +123,23 @@ fn read_groups(
     Ok(groups)
 }
 
-/// Reads a `sheet` line, and notes its split contests in the outline.
+/// Reads a `sheet` line, and notes the sheet in the contests that it splits.
 fn parse_sheet(
     text: &str,
     form: &Form,
-    outline: &mut ContestOutline,
-) -> Result<(SheetId, Vec<ContestId>), String> {
-    if outline.sheets.len() == MAX_SHEETS {
+    contests: &mut [ContestOutline],
+    earlier: &[SheetOutline],
+) -> Result<SheetOutline, String> {
+    if earlier.len() == MAX_SHEETS {
         return Err(format!("an election has at most {MAX_SHEETS}"));
     }
     let mut words = text.split(' ');
     let id = field(words.next(), "a sheet's id", SheetId::parse)?;
-    if outline.sheets.last().is_some_and(|(last, _)| *last >= id) {
+    if earlier.last().is_some_and(|(last, _)| *last >= id) {
         return Err("the lines must ascend, each once".into());
     }
     // One pass over the contests also checks the order, and that none is listed twice.
-    let mut remaining = outline.contests.iter();
+    let mut remaining = contests.iter_mut().filter_map(|it| Some((it.id()?, it)));
     let mut listed = Vec::new();
     let mut bracket = None;
     for token in words {
@@ -144,26 +149,21 @@ fn parse_sheet(
             .strip_suffix(')')
             .filter(|_| after_open.is_some() || bracket.is_some());
         let word = before_close.unwrap_or(word);
-        let entry = remaining.find(|(contest, _)| contest.id.as_str() == word);
-        let entry = entry.ok_or_else(|| {
+        let entry = remaining.find(|(id, _)| id.as_str() == word);
+        let (contest, outline) = entry.ok_or_else(|| {
             format!("`{word}` is not a contest, or not in the order of the `contest` lines")
         })?;
-        let contest = entry.0.id;
         if let Some(first_in_bracket) = bracket.or_else(|| after_open.map(|_| contest)) {
-            let threshold = outline
-                .settings
-                .get(&contest)
-                .and_then(|it| it.method.needs());
+            let threshold = outline.settings.method.needs();
             if threshold.is_some_and(|it| it.base != Base::Votes) {
                 return Err(format!(
                     "only some voters have `{word}`, so its threshold must be a share of votes"
                 ));
             }
-            let splits = outline.splits.entry(contest).or_default();
-            splits.insert(id.clone(), first_in_bracket);
+            outline.settings.splits.insert(id.clone(), first_in_bracket);
             bracket = before_close.is_none().then_some(first_in_bracket);
         }
-        listed.push(entry);
+        listed.push((contest, outline.groups.len()));
     }
     if bracket.is_some() {
         return Err("a bracket is not closed".into());
@@ -171,8 +171,8 @@ fn parse_sheet(
     if listed.is_empty() {
         return Err("a contest is missing".into());
     }
-    check_size(form, listed.iter().map(|(_, groups)| groups.len()))?;
-    Ok((id, listed.iter().map(|(contest, _)| contest.id).collect()))
+    check_size(form, listed.iter().map(|(_, groups)| *groups))?;
+    Ok((id, listed.iter().map(|(contest, _)| *contest).collect()))
 }
 
 /// Checks that a sheet whose contests have so many groups has at most [`MAX_CELLS`] cells.

@@ -5,7 +5,7 @@ use alloc::vec::Vec;
 use super::{method, optional, parse_delegate_count, read_districts, required};
 use crate::count::{Delegates, MAX_DELEGATES};
 use crate::line_reader::{LineError, Lines};
-use crate::rules::{Base, DelegateRounding, DelegateRule, Method, Rules};
+use crate::rules::{Base, ContestRules, DelegateRounding, DelegateRule, Method};
 use crate::sde::Score;
 
 /// Reads the `delegates` lines, if they come next.
@@ -31,7 +31,7 @@ pub(super) fn read(lines: &mut Lines<'_>) -> Result<Option<DelegateRule>, LineEr
 }
 
 /// Why a count cannot have its delegates.
-pub(super) fn why_invalid(part: &Rules) -> Option<&'static str> {
+pub(super) fn why_invalid(part: &ContestRules) -> Option<&'static str> {
     let delegate_rule = part.delegate_rule()?;
     let has_state = delegate_rule.districts.iter().any(|(id, _)| id.is_state());
     Some(if part.award().is_some() {

@@ -1,6 +1,6 @@
 //! Draws the table of a sheet with contests.
 
-use caucus::{Column, ContestHeading, Rules};
+use caucus::{Column, ContestHeading, ContestRules};
 
 use super::canvas::{BLACK, Canvas};
 use super::layout::{Rect, len_u16};
@@ -64,7 +64,7 @@ impl SheetPage<'_> {
         &self,
         canvas: &mut Canvas<'_>,
         row: Rect,
-        contest_rules: &Rules,
+        contest_rules: &ContestRules,
         name: &str,
     ) {
         canvas.fill(HEADING_SHADE, [row.inset(0.0, 0.5)]);
@@ -80,7 +80,7 @@ impl SheetPage<'_> {
         canvas.text(Typeface::Bold, 12.0, area, name);
     }
 
-    fn draw_totals(&self, canvas: &mut Canvas<'_>, row: Rect, contest_rules: &Rules) {
+    fn draw_totals(&self, canvas: &mut Canvas<'_>, row: Rect, contest_rules: &ContestRules) {
         canvas.underline(BLACK, row.split_top(0.0).0);
         let name = self.grid.name_cell(row).inset(PADDING, 0.0);
         canvas.text(Typeface::Bold, 12.0, name, "Total");

@@ -4,7 +4,7 @@
 //! The pages that read photographs rely on the marks, [`QR_AREA`], [`sheet_wide_cell`] and [`Grid::cell`]. Row heights
 //! and page breaks may change, because each page's code states them.
 
-use caucus::Rules;
+use caucus::{ElectionRules, SheetRules};
 
 use super::rows::{Row, rows};
 
@@ -158,7 +158,7 @@ pub(super) fn sheet_wide_cell(index: u16) -> Rect {
 }
 
 /// Breaks the table into as few pages as possible, and then makes its rows as high as possible.
-pub(super) fn grids(rules: &Rules, footnotes_height: u16) -> Vec<Grid> {
+pub(super) fn grids(rules: &ElectionRules, footnotes_height: u16) -> Vec<Grid> {
     let foot_height = footnotes_height + rules.award().map_or(0, |_| TIEBREAK_HEIGHT);
     let rows = rows(rules);
     let choices = (MIN_ROW_HEIGHT..=MAX_ROW_HEIGHT)
@@ -167,7 +167,12 @@ pub(super) fn grids(rules: &Rules, footnotes_height: u16) -> Vec<Grid> {
     choices.min_by_key(Vec::len).unwrap_or_default()
 }
 
-fn paginate(rules: &Rules, contest_rows: &[Row<'_>], foot_height: u16, pitch: u16) -> Vec<Grid> {
+fn paginate(
+    rules: &SheetRules,
+    contest_rows: &[Row<'_>],
+    foot_height: u16,
+    pitch: u16,
+) -> Vec<Grid> {
     let columns = len_u16(rules.form().columns());
     let (row_count, closing_rows) = if rules.has_contests() {
         (len_u16(contest_rows), 1)

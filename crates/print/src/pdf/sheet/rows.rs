@@ -8,19 +8,19 @@
 //! ```
 //! One spare row follows the last contest.
 
-use caucus::{Column, ContestHeading, Group, Rules};
+use caucus::{Column, ContestHeading, ContestRules, ElectionRules, Group};
 
 /// One row of the table. The rules are those of its contest.
 #[derive(Debug, Clone, Copy)]
 pub(super) enum Row<'r> {
-    Heading(&'r Rules, &'r ContestHeading),
-    Candidate(&'r Rules, &'r Group),
-    Totals(&'r Rules),
+    Heading(&'r ContestRules, &'r ContestHeading),
+    Candidate(&'r ContestRules, &'r Group),
+    Totals(&'r ContestRules),
     ContestFigure(&'r ContestHeading, &'r Column),
 }
 
 /// The rows of all pages. Empty without contests.
-pub(super) fn rows(rules: &Rules) -> Vec<Row<'_>> {
+pub(super) fn rows(rules: &ElectionRules) -> Vec<Row<'_>> {
     let form = rules.form();
     let mut rows = Vec::new();
     for contest_rules in rules.parts() {

@@ -1,6 +1,6 @@
 //! The figures of a sheet, in the order of phones and desks: the room, then a column for each number of a candidate.
 
-use caucus::{ColumnId, GroupId, Rules, Unit};
+use caucus::{ColumnId, GroupId, SheetRules, Unit};
 
 use super::canvas::{BLACK, Canvas};
 use super::layout::{self, Rect, SHEET_WIDE_LABEL_WIDTH, len_u16};
@@ -121,7 +121,7 @@ impl SheetPage<'_> {
     }
 
     /// The sum of a column over the candidates of one count.
-    pub(super) fn total(&self, rules: &Rules, column: ColumnId) -> Option<u64> {
+    pub(super) fn total(&self, rules: &SheetRules, column: ColumnId) -> Option<u64> {
         rules.groups().iter().try_fold(0, |sum, group| {
             let row_id = rules.whole_group(&group.id);
             self.figure(column, Some(&row_id))?.checked_add(sum)

@@ -1,9 +1,12 @@
 //! What a sheet says about seats, thresholds and split contests, in English and Spanish.
 
-use caucus::{RequiredShare, Rules};
+use caucus::{ContestRules, ElectionRules, RequiredShare};
 
 /// How a count is won, in one line for each language. `None` if it has one seat, no threshold and all voters.
-pub(super) fn rule_lines(sheet_rules: &Rules, contest: &Rules) -> Option<[String; 2]> {
+pub(super) fn rule_lines(
+    sheet_rules: &ElectionRules,
+    contest: &ContestRules,
+) -> Option<[String; 2]> {
     let method = contest.method();
     let mut english = contest.method_in_words();
     let mut spanish = Vec::new();
@@ -25,17 +28,17 @@ pub(super) fn rule_lines(sheet_rules: &Rules, contest: &Rules) -> Option<[String
 }
 
 /// Whether the votes of this contest need not add up to the ballots.
-pub(super) fn skips_sum_check(sheet_rules: &Rules, contest: &Rules) -> bool {
+pub(super) fn skips_sum_check(sheet_rules: &ElectionRules, contest: &ContestRules) -> bool {
     contest.method().marks() > 1
         || sheet_rules.splits(contest)
         || contest.omitted_column().is_some()
 }
 
-pub(super) fn exception_notes(sheet_rules: &Rules) -> Vec<&'static str> {
+pub(super) fn exception_notes(sheet_rules: &ElectionRules) -> Vec<&'static str> {
     let mut footnotes = Vec::new();
     let contests = || sheet_rules.parts();
     let multi_mark = || contests().filter(|contest| contest.method().marks() > 1);
-    let has_blanks = |contest: &Rules| {
+    let has_blanks = |contest: &ContestRules| {
         let sheet_wide_columns = contest.form().room();
         sheet_wide_columns
             .iter()
@@ -67,7 +70,7 @@ pub(super) fn exception_notes(sheet_rules: &Rules) -> Vec<&'static str> {
     footnotes
 }
 
-fn spanish_threshold(contest: &Rules, threshold: RequiredShare) -> String {
+fn spanish_threshold(contest: &ContestRules, threshold: RequiredShare) -> String {
     let bound = if threshold.is_inclusive {
         "al menos"
     } else {

@@ -1,8 +1,8 @@
 //! The sentences of a sheet and the names of its columns, in English and Spanish.
 
 use caucus::{
-    Chance, Check, Column, Delegates, MAX_DELEGATES, People, Relation, Rounding, Rules, Sum, Unit,
-    ViabilityRule, Weight,
+    Chance, Check, Column, Delegates, ElectionRules, MAX_DELEGATES, People, Relation, Rounding,
+    SheetRules, Sum, Unit, ViabilityRule, Weight,
 };
 
 use super::voting_rules;
@@ -102,7 +102,7 @@ pub(super) const fn chance_label(chance: Chance) -> &'static str {
 }
 
 /// The sentences under the table: the sums that must agree, and what a group needs for a delegate.
-pub(super) fn footnotes(fonts: &Fonts, rules: &Rules, unit: Option<&Unit>) -> Vec<String> {
+pub(super) fn footnotes(fonts: &Fonts, rules: &ElectionRules, unit: Option<&Unit>) -> Vec<String> {
     let form = rules.form();
     let required = form
         .checks()
@@ -122,7 +122,10 @@ pub(super) fn footnotes(fonts: &Fonts, rules: &Rules, unit: Option<&Unit>) -> Ve
             .into_iter()
             .filter(|_| !form.checks().is_empty());
         footnotes.splice(..0, exceptions.map(str::to_owned));
-        let lines = voting_rules::rule_lines(rules, rules).into_iter().flatten();
+        let lines = rules
+            .only_contest()
+            .and_then(|it| voting_rules::rule_lines(rules, it));
+        let lines = lines.into_iter().flatten();
         footnotes.splice(..0, lines.map(|line| printable_name(fonts, &line, "")));
         return footnotes;
     }
@@ -135,7 +138,7 @@ pub(super) fn footnotes(fonts: &Fonts, rules: &Rules, unit: Option<&Unit>) -> Ve
     footnotes
 }
 
-fn check_sentences(fonts: &Fonts, rules: &Rules, check: &Check) -> [String; 2] {
+fn check_sentences(fonts: &Fonts, rules: &ElectionRules, check: &Check) -> [String; 2] {
     let form = rules.form();
     let is_group_column = |id| form.columns().iter().any(|column| column.id == id);
     let mut columns = check.left.columns().chain(check.right.columns());
@@ -183,7 +186,7 @@ fn check_sentences(fonts: &Fonts, rules: &Rules, check: &Check) -> [String; 2] {
     ]
 }
 
-fn viability_note(rules: &Rules, delegates: Delegates) -> [String; 2] {
+fn viability_note(rules: &SheetRules, delegates: Delegates) -> [String; 2] {
     let (english, spanish) = rounding_words(rules);
     match share_text(rules.viability(delegates)) {
         Some(share) => [
@@ -200,7 +203,7 @@ fn viability_note(rules: &Rules, delegates: Delegates) -> [String; 2] {
 }
 
 /// The thresholds for a sheet whose delegates are not known when it is printed.
-fn viability_ranges(rules: &Rules) -> [String; 2] {
+fn viability_ranges(rules: &SheetRules) -> [String; 2] {
     let (english, spanish) = rounding_words(rules);
     let value_ranges = value_ranges(|delegates| Some(rules.viability(Delegates::new(delegates)?)));
     let list = |whole_room: &str| {
@@ -222,7 +225,7 @@ fn viability_ranges(rules: &Rules) -> [String; 2] {
     ]
 }
 
-fn satellite_delegates(rules: &Rules) -> String {
+fn satellite_delegates(rules: &SheetRules) -> String {
     let value_ranges = value_ranges(|people| Some(rules.satellite_delegates(People::new(people)?)));
     let entries: Vec<String> = value_ranges
         .iter()
@@ -261,7 +264,7 @@ fn share_text(rule: ViabilityRule) -> Option<String> {
     }
 }
 
-fn rounding_words(rules: &Rules) -> (&'static str, &'static str) {
+fn rounding_words(rules: &SheetRules) -> (&'static str, &'static str) {
     match rules.rounding() {
         Rounding::Up => ("rounded up", "redondeado hacia arriba"),
         Rounding::Down => ("rounded down", "redondeado hacia abajo"),

@@ -3,8 +3,8 @@
 use std::collections::BTreeMap;
 
 use caucus::{
-    Finding, FindingCode, People, Roster, Rules, SheetFingerprints, Unit, UnitId, Worksheet,
-    findings, published_empty, published_pool,
+    ElectionRules, Finding, FindingCode, People, Roster, SheetFingerprints, Unit, UnitId,
+    Worksheet, findings, published_empty, published_pool,
 };
 
 use super::{FindingSubject, LocatedFinding};
@@ -57,7 +57,7 @@ const EQUIVALENT_CHECKS: [FindingCode; 15] = [
 /// A snapshot, with everything that its checks need.
 #[derive(Clone, Copy)]
 pub(super) struct SnapshotChecks<'a> {
-    pub(super) rules: &'a Rules,
+    pub(super) rules: &'a ElectionRules,
     pub(super) roster: &'a Roster,
     pub(super) series: &'a Series,
     pub(super) snapshot: &'a Snapshot,

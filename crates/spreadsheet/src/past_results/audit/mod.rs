@@ -12,8 +12,8 @@ mod findings;
 use std::collections::{BTreeMap, BTreeSet};
 
 use caucus::{
-    Basis, Finding, FindingCode, Kind, Results, Roster, Rules, Scale, Severity, Standing, Totals,
-    TotalsError, UnitId,
+    Basis, ElectionRules, Finding, FindingCode, Kind, Results, Roster, Scale, Severity, Standing,
+    Totals, TotalsError, UnitId,
 };
 
 pub use counts::{ExactSdes, Fraction, ReproducedAwards};
@@ -82,7 +82,7 @@ impl Audit {
     /// Audits the last snapshot of a series, if there is one. The earlier snapshots show which figures
     /// were changed.
     pub fn of(
-        rules: &Rules,
+        rules: &ElectionRules,
         roster: &Roster,
         series: &Series,
     ) -> Result<Option<Self>, TotalsError> {
