@@ -35,9 +35,9 @@ const MOST_KIB_A_LEAF: u64 = 1;
 /// A log is verified with less than one more KiB of memory for each leaf.
 #[test]
 fn a_log_is_verified_in_bounded_memory() {
-    let asked = std::env::var("TALLY_LOG_LEAVES").ok();
+    let wanted_count = std::env::var("TALLY_LOG_LEAVES").ok();
     let nightly = std::env::var_os("TALLY_NIGHTLY").is_some();
-    let leaves = match asked {
+    let leaves = match wanted_count {
         Some(text) => text.parse().unwrap(),
         None if nightly => LARGE,
         None => NIGHT,

@@ -24,7 +24,7 @@ fn answer_to(arguments: &[&str], path: &Path) -> Value {
 fn the_last_release_is_audited_to_the_published_counts() {
     let folder = folder();
     let release = folder.join("snapshots/06_2020-02-08_100pct.csv");
-    let said = answer_to(&["audit", "--release"], &release);
+    let output = answer_to(&["audit", "--release"], &release);
     for (code, units) in [
         ("E_empty_row", 4),
         ("E_final_gt_first", 83),
@@ -40,26 +40,26 @@ fn the_last_release_is_audited_to_the_published_counts() {
         ("I_changed_after_publication", 0),
         ("I_game_of_chance", 143),
     ] {
-        assert_eq!(said["findings"][code], json!(units), "{code}");
+        assert_eq!(output["findings"][code], json!(units), "{code}");
     }
-    assert_eq!(said["any_error"], 222);
+    assert_eq!(output["any_error"], 222);
     assert_eq!(
-        said["reproduction"]["clean"],
+        output["reproduction"]["clean"],
         json!({"reproduced": 1364, "of": 1421, "percent": "95.99"})
     );
     assert_eq!(
-        said["reproduction"]["all"],
+        output["reproduction"]["all"],
         json!({"reproduced": 1546, "of": 1676, "percent": "92.24"})
     );
     assert_eq!(
-        said["sde_exact"],
+        output["sde_exact"],
         json!({"precincts": {"exact": 1677, "of": 1677}, "satellites": {"exact": 83, "of": 83}})
     );
     assert_eq!(
-        said["national_delegates"],
+        output["national_delegates"],
         json!({"buttigieg": 14, "sanders": 12, "warren": 8, "biden": 6, "klobuchar": 1})
     );
-    let totals = &said["totals"];
+    let totals = &output["totals"];
     assert_eq!(totals["first_alignment"]["buttigieg"], 37_557);
     assert_eq!(totals["final_alignment"]["sanders"], 45_826);
     assert_eq!(totals["sde"]["buttigieg"], "564.0117");
@@ -72,22 +72,22 @@ fn the_last_release_is_audited_to_the_published_counts() {
 fn the_first_release_is_audited_with_what_it_shows() {
     let folder = folder();
     let release = folder.join("snapshots/01_2020-02-05_071pct.csv");
-    let said = answer_to(&["audit", "--release"], &release);
+    let output = answer_to(&["audit", "--release"], &release);
     assert_eq!(
-        (&said["units"], &said["units_of"]),
+        (&output["units"], &output["units_of"]),
         (&json!(1250), &json!(1765))
     );
     // Another precinct has its duplicate in a later release.
-    assert_eq!(said["any_error"], 39);
+    assert_eq!(output["any_error"], 39);
     assert_eq!(
-        said["reproduction"]["clean"],
+        output["reproduction"]["clean"],
         json!({"reproduced": 1150, "of": 1154, "percent": "99.65"})
     );
     assert_eq!(
-        said["sde_exact"]["precincts"],
+        output["sde_exact"]["precincts"],
         json!({"exact": 1250, "of": 1250})
     );
-    assert!(said["not_seen"]["I_changed_after_publication"].is_string());
+    assert!(output["not_seen"]["I_changed_after_publication"].is_string());
 }
 
 /// Replays six releases in memory. Each must equal the published one, and the generated one must equal its leaves.
@@ -95,8 +95,8 @@ fn the_first_release_is_audited_with_what_it_shows() {
 #[ignore = "needs the shared data"]
 fn a_replay_in_memory_equals_every_release_and_its_own_leaves() {
     let folder = folder();
-    let said = answer_to(&["import", "--offline"], &folder);
-    let releases = said["releases"].as_array().unwrap();
+    let output = answer_to(&["import", "--offline"], &folder);
+    let releases = output["releases"].as_array().unwrap();
     let added: Vec<u64> = releases
         .iter()
         .map(|release| release["added"].as_u64().unwrap())
@@ -106,7 +106,7 @@ fn a_replay_in_memory_equals_every_release_and_its_own_leaves() {
         assert_eq!(release["equal_to_published"], json!(true), "{release}");
         assert_eq!(release["changed"], 0);
     }
-    let generated = &said["generated"];
+    let generated = &output["generated"];
     assert_eq!(generated["equal_to_recomputed"], json!(true));
     let outcomes: Vec<&str> = generated["acts"]
         .as_array()

@@ -148,10 +148,10 @@ mod tests {
 
     fn any_cluster() -> impl Strategy<Value = NodeStatus> {
         let members: Vec<_> = (1..=7).map(any_member).collect();
-        let there = proptest::collection::vec(any::<bool>(), 7);
-        (members, there, any::<bool>()).prop_map(|(members, there, joint)| {
-            let members = members.into_iter().zip(there);
-            let members = members.filter(|(member, there)| *there || member.ordinal == 1);
+        let presence = proptest::collection::vec(any::<bool>(), 7);
+        (members, presence, any::<bool>()).prop_map(|(members, presence, joint)| {
+            let members = members.into_iter().zip(presence);
+            let members = members.filter(|(member, presence)| *presence || member.ordinal == 1);
             let members = members.map(|(member, _)| member).collect();
             NodeStatus {
                 joint,

@@ -261,8 +261,8 @@ impl Tables for Trusting {
         self.read.borrow().get(hash).cloned()
     }
 
-    fn remember(&self, hash: &Hash, said: &Shared) {
-        self.read.borrow_mut().insert(*hash, Arc::clone(said));
+    fn remember(&self, hash: &Hash, shared: &Shared) {
+        self.read.borrow_mut().insert(*hash, Arc::clone(shared));
     }
 }
 
@@ -321,9 +321,9 @@ fn counted(step: Step, rounds: u64) -> u64 {
         .args([step.name(), &rounds.to_string()])
         .output()
         .expect("valgrind is installed by ops/dev/install.sh bench");
-    let said = String::from_utf8_lossy(&run.stderr);
-    assert!(run.status.success(), "{said}");
-    let collected = said.split("Collected : ").nth(1);
+    let errors = String::from_utf8_lossy(&run.stderr);
+    assert!(run.status.success(), "{errors}");
+    let collected = errors.split("Collected : ").nth(1);
     let number = collected.and_then(|rest| rest.split_whitespace().next());
     number.and_then(|number| number.parse().ok()).unwrap()
 }

@@ -256,8 +256,8 @@ async fn below_the_disk_floor_a_node_only_answers_reads() {
         .unwrap();
     assert_eq!(posted.status(), 503);
     assert!(posted.headers().contains_key("retry-after"));
-    let said = posted.text().await.unwrap();
-    assert!(said.contains("disk is nearly full"), "{said}");
+    let response = posted.text().await.unwrap();
+    assert!(response.contains("disk is nearly full"), "{response}");
     stage.cluster.settled(1).await.unwrap();
     let read = http.get(format!("https://{api}/checkpoint")).send().await;
     assert_eq!(read.unwrap().status(), 200);

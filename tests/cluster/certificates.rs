@@ -77,10 +77,10 @@ async fn a_new_api_certificate_is_shown_and_a_broken_one_is_not() {
         let figure = metric(&stage, 1, failed).await.ok()?;
         (figure == expected).then_some(())
     };
-    let seen = stage
+    let observation = stage
         .cluster
         .wait("the fault", PATIENCE, async || counted(1).await);
-    seen.await.unwrap();
+    observation.await.unwrap();
     assert!(trusts(&stage, &new).await);
     put(&folder, "api", &pair);
     let repaired = stage
@@ -108,13 +108,13 @@ async fn the_nodes_change_over_to_a_new_authority_without_a_restart() {
         let all = async || {
             let logs = folders.iter().map(|folder| folder.join("node.log"));
             let mut logs = logs.map(|log| std::fs::read_to_string(log).unwrap());
-            let said = |log: String| {
+            let has_message = |log: String| {
                 let lines = log.lines().filter(|line| {
                     line.contains("a new certificate is in use") && line.contains("peers")
                 });
                 lines.count() >= times
             };
-            logs.all(said).then_some(())
+            logs.all(has_message).then_some(())
         };
         let waited = stage.cluster.wait("the nodes to take it up", PATIENCE, all);
         waited.await.unwrap();

@@ -40,7 +40,7 @@ async fn a_node_in_another_time(
         stage.cluster.start_behind(node, words).unwrap();
     }
     stage.cluster.initialize().await.unwrap();
-    let ((), seen) = Load::steady()
+    let ((), measurements) = Load::steady()
         .during(&stage, async |tally| {
             let before = stage.cluster.leadership().await.context("no leader")?;
             for _round in 0..figures::times(3, 20) {
@@ -53,9 +53,9 @@ async fn a_node_in_another_time(
         })
         .await
         .unwrap();
-    nothing_is_lost(&stage, seen.receipts.len()).await;
+    nothing_is_lost(&stage, measurements.receipts.len()).await;
     Figures::of(scenario)
-        .count("receipts", seen.receipts.len())
+        .count("receipts", measurements.receipts.len())
         .print();
 }
 

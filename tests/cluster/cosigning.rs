@@ -66,8 +66,8 @@ async fn a_stop_for_a_differing_state_is_lifted_after_a_comparison() {
     let advice = node["advice"].as_str().unwrap();
     assert!(advice.contains("resume-cosigning"), "{advice}");
     for node in ["n2", "n3"] {
-        let (code, said) = resume(&stage, node).await;
-        assert_eq!(code, 0, "{said}");
+        let (code, output) = resume(&stage, node).await;
+        assert_eq!(code, 0, "{output}");
     }
     stage.report(1).await.unwrap();
     assert_eq!(cluster_command(&stage, &["cosigning"]).await.0, 0);
@@ -141,9 +141,9 @@ async fn a_stop_for_any_other_reason_stays() {
         ("for this test\n", "unknown", "cosigning.stopped"),
     ] {
         start_stopped(&stage, 3, reason).await;
-        let (code, said) = resume(&stage, "n3").await;
-        assert_eq!(code, 4, "{said}");
-        assert!(said.to_string().contains(advice), "{said}");
+        let (code, output) = resume(&stage, "n3").await;
+        assert_eq!(code, 4, "{output}");
+        assert!(output.to_string().contains(advice), "{output}");
         let (_, node) = shown(&stage, 3).await;
         assert_eq!(
             (&node["cosigns"], &node["kind"]),
@@ -180,19 +180,19 @@ async fn a_state_that_does_differ_stops_the_node_and_the_order_is_refused() {
     });
     let node = stopped.await.unwrap();
     assert_eq!(node["kind"], "other-state", "{node}");
-    let seen = stage.cluster.wait("another to see it", NOTICED, async || {
-        let seen = metric(&stage, 1, "tally_state_mismatch_total").await;
-        seen.ok().filter(|seen| *seen > 0)
+    let mismatches = stage.cluster.wait("another to see it", NOTICED, async || {
+        let mismatches = metric(&stage, 1, "tally_state_mismatch_total").await;
+        mismatches.ok().filter(|mismatches| *mismatches > 0)
     });
-    seen.await.unwrap();
+    mismatches.await.unwrap();
     for ordinal in stage.cluster.ordinals() {
         // The trees are the same. Only the state differs.
         let histories = metric(&stage, ordinal, "tally_root_mismatch_total").await;
         assert_eq!(histories.unwrap(), 0);
     }
-    let (code, said) = resume(&stage, "n3").await;
-    assert_eq!(code, 4, "{said}");
-    assert!(said.to_string().contains("still differs"), "{said}");
+    let (code, output) = resume(&stage, "n3").await;
+    assert_eq!(code, 4, "{output}");
+    assert!(output.to_string().contains("still differs"), "{output}");
     for ordinal in [1, 2] {
         assert_eq!(shown(&stage, ordinal).await.1["cosigns"], true);
     }

@@ -166,27 +166,27 @@ impl Bench {
         self.put_back(kept);
         harm(&self.folder);
         self.rows += 1;
-        let said = self.start().await;
-        match (expected, &said) {
-            (Refuses(expected), Ended(code, said)) => {
-                assert_eq!((*code, said.len()), (expected, 1), "{what}: {said:?}");
+        let output = self.start().await;
+        match (expected, &output) {
+            (Refuses(expected), Ended(code, output)) => {
+                assert_eq!((*code, output.len()), (expected, 1), "{what}: {output:?}");
                 self.refused += 1;
             }
-            (NeverWrong, Ended(code, said)) => {
-                assert_eq!((*code, said.len()), (78, 1), "{what}: {said:?}");
+            (NeverWrong, Ended(code, output)) => {
+                assert_eq!((*code, output.len()), (78, 1), "{what}: {output:?}");
                 self.refused += 1;
             }
             (Starts | Rebuilds | NeverWrong, Serves) => {
                 let aside = self.folder.join("data/damaged/1").is_dir();
-                let asked = expected == NeverWrong || aside == (expected == Rebuilds);
-                assert!(asked, "{what}: set aside {aside}");
+                let is_expected = expected == NeverWrong || aside == (expected == Rebuilds);
+                assert!(is_expected, "{what}: set aside {aside}");
                 if aside {
                     self.rebuilt += 1;
                     self.tells_of_it(what).await;
                 }
                 self.stage.cluster.kill(1).await.unwrap();
             }
-            (_, _) => panic!("{what}: {expected:?} was expected, the node {said:?}"),
+            (_, _) => panic!("{what}: {expected:?} was expected, the node {output:?}"),
         }
     }
 
@@ -199,11 +199,11 @@ impl Bench {
         expected: Reaction,
     ) {
         self.row(kept, what, harm, expected).await;
-        self.told("a snapshot was fetched", 1).await;
+        self.wait_for_message("a snapshot was fetched", 1).await;
     }
 
     /// Waits until node 1 has logged `words` this many times since its folder was restored.
-    async fn told(&self, words: &str, often: usize) {
+    async fn wait_for_message(&self, words: &str, often: usize) {
         let log = self.folder.join("node.log");
         let kept = self.stage.folder().join("kept/node.log");
         let before = fs::read_to_string(kept).unwrap().matches(words).count();
@@ -225,19 +225,19 @@ impl Bench {
         let ended = || {
             let printed = fs::read_to_string(&log).unwrap_or_default();
             let lines = printed.get(before..).unwrap_or_default().lines();
-            let said: Vec<String> = lines
+            let output: Vec<String> = lines
                 .filter(|line| line.starts_with("tally-node: "))
                 .map(str::to_owned)
                 .collect();
-            (!said.is_empty()).then_some(said)
+            (!output.is_empty()).then_some(output)
         };
         let cluster = &self.stage.cluster;
         let happened = cluster.wait(
             "node 1 to serve or end",
             Duration::from_secs(30),
             async || {
-                if let Some(said) = ended() {
-                    return Some(Some(said));
+                if let Some(output) = ended() {
+                    return Some(Some(output));
                 }
                 let statuses = cluster.statuses().await;
                 let [Some(one), Some(other), ..] = statuses.as_slice() else {
@@ -251,9 +251,9 @@ impl Bench {
         let happened = happened.await.unwrap();
         match happened {
             None => Serves,
-            Some(said) => {
+            Some(output) => {
                 let (status, _) = self.stage.cluster.ended(1).await.unwrap();
-                Ended(status.code().unwrap(), said)
+                Ended(status.code().unwrap(), output)
             }
         }
     }
@@ -481,12 +481,14 @@ async fn a_state_whose_log_has_dropped_its_beginning_comes_from_another_member()
         bench.stage.cluster.stop(other).await.unwrap();
     }
     bench.stage.cluster.start_node(1).unwrap();
-    bench.told("no snapshot from this member", 2).await;
+    bench
+        .wait_for_message("no snapshot from this member", 2)
+        .await;
     for other in [2, 3] {
         bench.stage.cluster.start_node(other).unwrap();
     }
     let statuses = bench.stage.cluster.settled(bench.size).await.unwrap();
-    bench.told("a snapshot was fetched", 1).await;
+    bench.wait_for_message("a snapshot was fetched", 1).await;
     // The entry that raised the rule level is no longer in the log; the snapshot has the level.
     let level = RuleLevel::NEWEST.get();
     assert!(statuses.iter().all(|one| one.rule_level == level));

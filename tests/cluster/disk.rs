@@ -78,10 +78,10 @@ async fn ended_while(stage: &Stage, ordinal: u64, reports: Range<usize>) -> Stri
     };
     let (ended, ()) = tokio::join!(stage.cluster.ended(ordinal), reporting);
     let (status, printed) = ended.unwrap();
-    let mut said = printed
+    let mut output = printed
         .lines()
         .filter(|line| line.starts_with("tally-node: "));
-    let last = said.next_back().unwrap_or_default();
+    let last = output.next_back().unwrap_or_default();
     assert_eq!(status.code(), Some(74), "{last}");
     last.to_owned()
 }
@@ -106,9 +106,9 @@ async fn a_node_whose_fsync_fails_ends_and_acknowledges_nothing_more() {
         fs::write(&switch, "").unwrap();
         let reports = reported..reported + 4;
         reported = reports.end;
-        let said = ended_while(&switched.stage, victim, reports).await;
+        let output = ended_while(&switched.stage, victim, reports).await;
         let took = failed.elapsed();
-        assert!(said.contains("the disk failed"), "{said}");
+        assert!(output.contains("the disk failed"), "{output}");
 
         // Data that is written again into another file may be synced. The write-ahead log of a database may not, once
         // its fsync has failed.
@@ -174,8 +174,8 @@ impl SeparateDiskCluster {
     async fn ends_while(&self, reports: Range<usize>) -> Duration {
         let begun = Instant::now();
         let ended = ended_while(&self.stage, 1, reports);
-        let said = ended.await;
-        assert!(said.contains("the disk failed"), "{said}");
+        let output = ended.await;
+        assert!(output.contains("the disk failed"), "{output}");
         begun.elapsed()
     }
 }
@@ -203,9 +203,9 @@ async fn a_node_without_room_ends_and_the_others_go_on() {
     let ended = AtomicBool::new(false);
     let begun = Instant::now();
     let ending = async {
-        let said = ended_while(stage, 1, 0..0).await;
+        let output = ended_while(stage, 1, 0..0).await;
         ended.store(true, Ordering::Relaxed);
-        (said, begun.elapsed())
+        (output, begun.elapsed())
     };
     let reporting = async {
         let mut next = 2;
@@ -216,8 +216,8 @@ async fn a_node_without_room_ends_and_the_others_go_on() {
         }
         next
     };
-    let ((said, took), reports) = tokio::join!(ending, reporting);
-    assert!(said.contains("the disk failed"), "{said}");
+    let ((output, took), reports) = tokio::join!(ending, reporting);
+    assert!(output.contains("the disk failed"), "{output}");
     let size = u64::try_from(reports).unwrap() + 1;
     agree(&stage.cluster, &[1, 2], size).await;
     nothing_is_lost(stage, &[1, 2], reports).await;

@@ -41,9 +41,9 @@ async fn a_follower_sees_each_report_with_its_unit() {
             }
         };
         let followed = timeout(SHOWN, shown).await.unwrap();
-        let asked = stage.cluster.results_now(1).await.unwrap();
-        assert!(asked.linearizable && !followed.linearizable);
-        assert_eq!(common(followed), common(asked));
+        let reply = stage.cluster.results_now(1).await.unwrap();
+        assert!(reply.linearizable && !followed.linearizable);
+        assert_eq!(common(followed), common(reply));
         stage
             .report(usize::try_from(reported).unwrap())
             .await

@@ -43,14 +43,14 @@ async fn another_build_takes_part_only_after_upgrade() {
     let controls = controls(&stage);
     // Node 3 is stopped during the freeze, so it has to learn of it from the others.
     cluster.stop(3).await.unwrap();
-    let told = controls.freeze().await.unwrap();
-    assert_eq!(told.nodes.len(), 2, "{told:?}");
+    let reply = controls.freeze().await.unwrap();
+    assert_eq!(reply.nodes.len(), 2, "{reply:?}");
     cluster.start_behind(3, &OTHER).unwrap();
-    let said = refused(&stage, 3).await;
-    assert!(said.contains("this is build other-build"), "{said}");
+    let output = refused(&stage, 3).await;
+    assert!(output.contains("this is build other-build"), "{output}");
     // The freeze is now on its disk, so it refuses to start even if it reaches no other node.
     cluster.start_behind(3, &OTHER).unwrap();
-    assert_eq!(refused(&stage, 3).await, said);
+    assert_eq!(refused(&stage, 3).await, output);
 
     // Its disk still has the old freeze. The other nodes send it the new one.
     let other = BuildName::parse("other-build").unwrap();
@@ -143,8 +143,8 @@ async fn after_an_upgrade_a_frozen_node_starts_with_its_build() {
     let stage = Stage::open(2).await.unwrap();
     let cluster = &stage.cluster;
     let controls = controls(&stage);
-    let told = controls.freeze().await.unwrap();
-    let frozen = told.builds.to_string();
+    let reply = controls.freeze().await.unwrap();
+    let frozen = reply.builds.to_string();
     cluster.stop(3).await.unwrap();
     let installed = upgraded(&stage.folder().join("package"), &frozen);
     cluster.start_program(3, &installed).unwrap();

@@ -12,14 +12,14 @@ async fn refuses_to_start(stage: &Stage, code: i32) -> String {
     let before = std::fs::read_to_string(&log).unwrap_or_default().len();
     stage.cluster.start_node(1).unwrap();
     let (status, printed) = stage.cluster.ended(1).await.unwrap();
-    let said = printed
+    let output = printed
         .get(before..)
         .unwrap()
         .lines()
         .filter(|line| line.starts_with("tally-node: "))
         .collect::<Vec<_>>();
-    assert_eq!((status.code(), said.len()), (Some(code), 1), "{printed}");
-    said[0].to_owned()
+    assert_eq!((status.code(), output.len()), (Some(code), 1), "{printed}");
+    output[0].to_owned()
 }
 
 async fn a_night_then_stop(units: u64) -> Stage {
@@ -54,10 +54,10 @@ async fn another_nodes_directory_is_refused() {
     let two = stage.cluster.folder(2).unwrap();
     std::fs::remove_dir_all(one.join("data")).unwrap();
     copy(&two.join("data"), &one.join("data"));
-    let said = refuses_to_start(&stage, 78).await;
+    let output = refuses_to_start(&stage, 78).await;
     assert!(
-        said.contains("node 2") || said.contains("ordinal 2"),
-        "{said}"
+        output.contains("node 2") || output.contains("ordinal 2"),
+        "{output}"
     );
 }
 
@@ -76,8 +76,8 @@ async fn a_wrong_key_is_refused() {
     ] {
         let own = std::fs::read(one.join(key)).unwrap();
         std::fs::write(one.join(key), other).unwrap();
-        let said = refuses_to_start(&stage, 78).await;
-        assert!(said.contains("key"), "{said}");
+        let output = refuses_to_start(&stage, 78).await;
+        assert!(output.contains("key"), "{output}");
         std::fs::write(one.join(key), own).unwrap();
     }
 }
@@ -128,8 +128,8 @@ async fn an_occupied_port_is_named() {
     let plan = stage.cluster.made.plan.nodes[0].clone();
     for address in [plan.api, plan.peers, plan.operations] {
         let _taken = std::net::TcpListener::bind(address).unwrap();
-        let said = refuses_to_start(&stage, 73).await;
-        assert!(said.contains(&address.to_string()), "{said}");
+        let output = refuses_to_start(&stage, 73).await;
+        assert!(output.contains(&address.to_string()), "{output}");
     }
 }
 

@@ -32,7 +32,7 @@ async fn kill_again_and_again(
     rounds: usize,
     leaders: bool,
 ) -> anyhow::Result<(Times, usize, usize)> {
-    let ((gaps, changes), seen) = Load::steady()
+    let ((gaps, changes), measurements) = Load::steady()
         .during(stage, async |tally| {
             let mut gaps = Times::default();
             let mut changes = 0;
@@ -56,7 +56,7 @@ async fn kill_again_and_again(
             Ok((gaps, changes))
         })
         .await?;
-    Ok((gaps, changes, seen.receipts.len()))
+    Ok((gaps, changes, measurements.receipts.len()))
 }
 
 /// Kills and restarts `rounds` nodes in total, in several clusters.
@@ -115,7 +115,7 @@ async fn a_killed_follower_changes_no_leader() {
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_leader_that_stood_still_is_replaced_and_comes_back_as_a_follower() {
     let stage = stage(3).await;
-    let (gap, seen) = Load::steady()
+    let (gap, measurements) = Load::steady()
         .during(&stage, async |tally| {
             anyhow::ensure!(tally.wait_for(GOES_ON, NEVER).await, "nothing is reported");
             let (leader, term) = stage.cluster.leadership().await.context("no leader")?;
@@ -145,7 +145,7 @@ async fn a_leader_that_stood_still_is_replaced_and_comes_back_as_a_follower() {
         })
         .await
         .unwrap();
-    nothing_is_lost(&stage, seen.receipts.len()).await;
+    nothing_is_lost(&stage, measurements.receipts.len()).await;
     Figures::of("leader_frozen").time("write_gap", gap).print();
 }
 
@@ -168,7 +168,7 @@ async fn read_just_after_the_leaders_death_waits_for_the_next_leader() {
 async fn leaders_that_die_one_after_the_other_lose_nothing() {
     let stage = stage(3).await;
     let rounds = figures::times(6, 150);
-    let (killed, seen) = Load::steady()
+    let (killed, measurements) = Load::steady()
         .during(&stage, async |tally| {
             let before = tally.count();
             let mut killed = 0;
@@ -188,10 +188,10 @@ async fn leaders_that_die_one_after_the_other_lose_nothing() {
         })
         .await
         .unwrap();
-    nothing_is_lost(&stage, seen.receipts.len()).await;
+    nothing_is_lost(&stage, measurements.receipts.len()).await;
     Figures::of("crash_loop")
         .count("killed", killed)
-        .count("receipts", seen.receipts.len())
+        .count("receipts", measurements.receipts.len())
         .print();
 }
 
@@ -213,7 +213,7 @@ async fn starve(stage: &Stage, ordinal: u64, rounds: usize) -> anyhow::Result<()
 
 async fn a_starved_node(scenario: &'static str, leads: bool) {
     let stage = stage(3).await;
-    let (terms, seen) = Load::steady()
+    let (terms, measurements) = Load::steady()
         .during(&stage, async |tally| {
             anyhow::ensure!(tally.wait_for(GOES_ON, NEVER).await, "nothing is reported");
             let (leader, before) = stage.cluster.leadership().await.context("no leader")?;
@@ -229,10 +229,10 @@ async fn a_starved_node(scenario: &'static str, leads: bool) {
         .await
         .unwrap();
     assert!(leads || terms == 0, "a starved follower changed the leader");
-    nothing_is_lost(&stage, seen.receipts.len()).await;
+    nothing_is_lost(&stage, measurements.receipts.len()).await;
     Figures::of(scenario)
         .count("terms", usize::try_from(terms).unwrap())
-        .count("receipts", seen.receipts.len())
+        .count("receipts", measurements.receipts.len())
         .print();
 }
 

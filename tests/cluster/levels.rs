@@ -28,16 +28,16 @@ pub(super) fn witness_at(address: SocketAddr) -> WitnessPlan {
 
 /// A server that answers 404 to every request, like a witness that does not know the log.
 async fn stranger() -> (Arc<AtomicU32>, WitnessPlan, tokio::task::JoinHandle<()>) {
-    let asked = Arc::new(AtomicU32::new(0));
+    let requests = Arc::new(AtomicU32::new(0));
     let listener = tokio::net::TcpListener::bind("127.0.0.1:0").await.unwrap();
     let plan = witness_at(listener.local_addr().unwrap());
-    let counted = Arc::clone(&asked);
+    let counted = Arc::clone(&requests);
     let router = axum::Router::new().fallback(move || async move {
         counted.fetch_add(1, Ordering::Relaxed);
         StatusCode::NOT_FOUND
     });
     let serving = tokio::spawn(async move { axum::serve(listener, router).await.unwrap() });
-    (asked, plan, serving)
+    (requests, plan, serving)
 }
 
 /// Waits until a node has the final receipt of a leaf.
@@ -46,11 +46,11 @@ async fn final_receipt(stage: &Stage, index: u64) -> receipt::Receipt {
     stage
         .cluster
         .wait("the final receipt", Duration::from_mins(1), async || {
-            let asked = stage
+            let requests = stage
                 .cluster
                 .connections
                 .receipt(leaf.clone(), v1::Level::Final);
-            let v1::get_receipt_response::Result::Receipt(bytes) = asked.await.ok()? else {
+            let v1::get_receipt_response::Result::Receipt(bytes) = requests.await.ok()? else {
                 return None;
             };
             let unverified = UnverifiedReceipt::parse(&bytes).unwrap();
@@ -301,12 +301,12 @@ async fn receipts_become_final_on_every_node_while_reports_keep_coming() {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_witness_that_refuses_or_is_away_costs_no_receipt() {
-    let (asked, plan, serving) = stranger().await;
+    let (requests, plan, serving) = stranger().await;
     let stage = Stage::open_with(12, vec![plan]).await.unwrap();
     for n in 0..3 {
         stage.report(n).await.unwrap();
     }
-    let reached = async || (asked.load(Ordering::Relaxed) > 0).then_some(());
+    let reached = async || (requests.load(Ordering::Relaxed) > 0).then_some(());
     let patience = Duration::from_secs(10);
     let cluster = &stage.cluster;
     cluster

@@ -61,12 +61,12 @@ async fn wait_until_heard(stage: &Stage, peer: u64, is_expected: fn(f64) -> bool
         .filter(|it| *it != peer)
     {
         let operations = stage.cluster.operations(ordinal).unwrap();
-        let heard = stage.cluster.wait(&series, END, async || {
+        let value = stage.cluster.wait(&series, END, async || {
             let (_, metrics) = get(operations, "/metrics").await.ok()?;
             let skew = metrics.lines().find_map(|it| it.strip_prefix(&series))?;
             is_expected(skew.parse().ok()?).then_some(())
         });
-        heard.await.unwrap();
+        value.await.unwrap();
     }
 }
 
@@ -144,8 +144,8 @@ async fn log_time_follows_the_majority_and_is_named_when_ahead() {
     report_through(stage, leader, 1).await;
     for words in ["status", "doctor"] {
         let answer = stage.cluster.tally().word(words).run_async().await;
-        let said = answer.exits(5).stdout;
-        assert!(said.contains("TallyLogTimeAhead"), "{said}");
+        let output = answer.exits(5).stdout;
+        assert!(output.contains("TallyLogTimeAhead"), "{output}");
     }
     let operations = stage.cluster.operations(leader).unwrap();
     let (_, metrics) = get(operations, "/metrics").await.unwrap();

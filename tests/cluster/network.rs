@@ -40,7 +40,7 @@ impl Lab {
 
     /// Runs `work` while chairs report, then removes all network faults and checks that no report is lost.
     async fn under_load<T>(&self, work: impl AsyncFnOnce(&Tally) -> anyhow::Result<T>) -> T {
-        let (done, seen) = Load::steady()
+        let (done, measurements) = Load::steady()
             .during(&self.stage, async |tally| {
                 ensure!(tally.wait_for(GOES_ON, NEVER).await, "nothing is reported");
                 let done = work(tally).await?;
@@ -50,7 +50,7 @@ impl Lab {
             })
             .await
             .unwrap();
-        nothing_is_lost(&self.stage, seen.receipts.len()).await;
+        nothing_is_lost(&self.stage, measurements.receipts.len()).await;
         done
     }
 

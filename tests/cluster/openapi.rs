@@ -52,19 +52,24 @@ async fn every_answer_in_json_is_as_it_is_described() {
             .replace("{unit}", unit.as_str())
             .replace("{key}", &card)
             .replace("{handle}", &leaf.to_hex());
-        let said = door.get_json(&path).await;
+        let response = door.get_json(&path).await;
         // Most routes of headquarters require a signed-in person.
-        if path.starts_with("/v1/headquarters/") && said.status.is_client_error() {
+        if path.starts_with("/v1/headquarters/") && response.status.is_client_error() {
             continue;
         }
-        assert_eq!(said.status, StatusCode::OK, "{path}: {}", said.text());
+        assert_eq!(
+            response.status,
+            StatusCode::OK,
+            "{path}: {}",
+            response.text()
+        );
         let schema = json!({
             "components": { "schemas": schemas },
             "allOf": [schema],
         });
         let validator = jsonschema::draft202012::new(&schema).unwrap();
         let wrong: Vec<String> = validator
-            .iter_errors(&said.json())
+            .iter_errors(&response.json())
             .map(|error| format!("{path}: {error} at {}", error.instance_path()))
             .collect();
         assert_eq!(wrong, Vec::<String>::new());
@@ -124,14 +129,14 @@ async fn the_timeline_ends_with_the_results_and_tells_what_a_correction_changed(
     let publishers = stage.people(Role::Publisher).unwrap();
     stage.desk.publish_all(publishers).await.unwrap();
     let door = HttpClient::of(&stage, 2);
-    let told = timeline_of(&door, 5).await;
+    let timeline = timeline_of(&door, 5).await;
     let results = door.get("/v1/results").await.json();
-    let newest = told["moments"].as_array().unwrap().last().unwrap();
+    let newest = timeline["moments"].as_array().unwrap().last().unwrap();
     for count in ["units_reported", "units_verified"] {
         assert_eq!(newest[count], results[count], "{count}");
     }
     // The correction took the figures of another unit, so that unit is now under review as well.
-    let mut changes = told["changes"].as_array().unwrap().iter();
+    let mut changes = timeline["changes"].as_array().unwrap().iter();
     let change = changes
         .find(|change| change["kind"] == "correction")
         .unwrap();
@@ -187,14 +192,14 @@ async fn timeline_of(door: &HttpClient, leaves: u64) -> Value {
 
 /// The answer, once the log has at least `leaves` leaves. Nodes may answer with slightly older figures.
 async fn answer_of(door: &HttpClient, path: &str, leaves: u64) -> Value {
-    let asked = async {
+    let request = async {
         loop {
-            let told = door.get(path).await.json();
-            if told["tree_size"].as_u64().unwrap() >= leaves {
-                return told;
+            let timeline = door.get(path).await.json();
+            if timeline["tree_size"].as_u64().unwrap() >= leaves {
+                return timeline;
             }
             sleep(Duration::from_millis(200)).await;
         }
     };
-    timeout(2 * SOON, asked).await.unwrap()
+    timeout(2 * SOON, request).await.unwrap()
 }

@@ -37,42 +37,42 @@ async fn a_receipt_is_found_by_hash_and_by_spoken_code() {
         code.replace('-', "%20"),
         code.replace('-', ""),
     ] {
-        let said = door.get(&format!("/v1/receipts/{handle}")).await;
-        assert_eq!(said.header("vary"), "accept");
-        verified(&said.kept(TEXT, "no-cache"));
-        let said = door.get_json(&format!("/v1/receipts/{handle}")).await;
-        assert_eq!(said.json()["level"], "receipt");
-        let json = said.kept("application/json", "no-cache");
+        let response = door.get(&format!("/v1/receipts/{handle}")).await;
+        assert_eq!(response.header("vary"), "accept");
+        verified(&response.kept(TEXT, "no-cache"));
+        let response = door.get_json(&format!("/v1/receipts/{handle}")).await;
+        assert_eq!(response.json()["level"], "receipt");
+        let json = response.kept("application/json", "no-cache");
         verified(&cluster_client::form::from_json(&json).unwrap().to_bytes());
     }
 
     let changed = if code.ends_with('0') { '1' } else { '0' };
     let misread: String = code.chars().take(code.len() - 1).chain([changed]).collect();
-    let said = door.get(&format!("/v1/receipts/{misread}")).await;
-    said.refused(StatusCode::BAD_REQUEST, "its check letters do not fit");
+    let response = door.get(&format!("/v1/receipts/{misread}")).await;
+    response.refused(StatusCode::BAD_REQUEST, "its check letters do not fit");
     for handle in ["7", "P-0001", &hash.to_hex().to_uppercase()] {
-        let said = door.get(&format!("/v1/receipts/{handle}")).await;
-        said.refused(StatusCode::BAD_REQUEST, "a leaf hash");
+        let response = door.get(&format!("/v1/receipts/{handle}")).await;
+        response.refused(StatusCode::BAD_REQUEST, "a leaf hash");
     }
-    let nobody = leaf_hash(b"nobody sent this");
-    let spoken = ShortCode::of_leaf(&nobody).to_string();
-    for handle in [nobody.to_hex(), spoken] {
-        let said = door.get(&format!("/v1/receipts/{handle}")).await;
-        said.refused(StatusCode::NOT_FOUND, "no such leaf");
+    let unknown_hash = leaf_hash(b"nobody sent this");
+    let spoken = ShortCode::of_leaf(&unknown_hash).to_string();
+    for handle in [unknown_hash.to_hex(), spoken] {
+        let response = door.get(&format!("/v1/receipts/{handle}")).await;
+        response.refused(StatusCode::NOT_FOUND, "no such leaf");
     }
 
-    let stands = door.get(&format!("/v1/units/{unit}/head")).await;
+    let head_response = door.get(&format!("/v1/units/{unit}/head")).await;
     let expected = serde_json::json!({
         "unit": unit.as_str(), "index": held.index().get(), "leaf_hash": hash.to_hex(), "seq": 1,
         "standing": "received", "figures_leaf": held.index().get(), "beside": [],
         "secretary_entries": [],
     });
-    assert_eq!(stands.json(), expected);
-    stands.kept("application/json", "no-cache");
-    let said = door.get(&format!("/v1/units/{silent}/head")).await;
-    said.refused(StatusCode::NOT_FOUND, "no report counts for");
-    let said = door.get("/v1/units/a%20b/head").await;
-    said.refused(StatusCode::BAD_REQUEST, "cannot be the id of a unit");
+    assert_eq!(head_response.json(), expected);
+    head_response.kept("application/json", "no-cache");
+    let response = door.get(&format!("/v1/units/{silent}/head")).await;
+    response.refused(StatusCode::NOT_FOUND, "no report counts for");
+    let response = door.get("/v1/units/a%20b/head").await;
+    response.refused(StatusCode::BAD_REQUEST, "cannot be the id of a unit");
 }
 
 /// The same note is sent over HTTP and gRPC, to different nodes and in different forms. It is always the same leaf.
@@ -89,10 +89,10 @@ async fn a_note_is_handed_in_over_http() {
         let door = HttpClient::of(&stage, ordinal);
         let plain = door.post(&[], note.bytes()).await;
         let in_json = door.post(&json, &wrapped).await;
-        for said in [plain, in_json] {
-            assert_eq!(said.status, StatusCode::OK, "{}", said.text());
-            effects.push(said.header("tally-effect").to_owned());
-            let receipt = UnverifiedReceipt::parse(&said.body).unwrap();
+        for output in [plain, in_json] {
+            assert_eq!(output.status, StatusCode::OK, "{}", output.text());
+            effects.push(output.header("tally-effect").to_owned());
+            let receipt = UnverifiedReceipt::parse(&output.body).unwrap();
             assert_eq!((receipt.entry(), receipt.index().get()), (note.bytes(), 1));
             let verification = receipt.verify(&stage.cluster.election);
             assert!(verification.receipt().is_some());
@@ -118,9 +118,9 @@ async fn a_note_is_handed_in_over_http() {
 
 /// A refusal has a fitting HTTP status and says why.
 async fn refusals(stage: &Stage, door: &HttpClient, json: &[(&str, &str)]) {
-    let said = door.post(&[], b"junk").await;
-    assert_eq!(said.status, StatusCode::UNPROCESSABLE_ENTITY);
-    let refusal = said.json();
+    let output = door.post(&[], b"junk").await;
+    assert_eq!(output.status, StatusCode::UNPROCESSABLE_ENTITY);
+    let refusal = output.json();
     assert_eq!(refusal["status"], "refused");
     assert_eq!(refusal["code"], "malformed");
     assert_eq!(refusal["head"], Value::Null);
@@ -129,19 +129,19 @@ async fn refusals(stage: &Stage, door: &HttpClient, json: &[(&str, &str)]) {
     let other = stage.note(1).unwrap();
     let changed = String::from_utf8(other.bytes().to_vec()).unwrap();
     let changed = changed.replacen("\ntime ", "\ntime 1", 1);
-    let said = door.post(&[], changed.as_bytes()).await;
-    assert_eq!(said.status, StatusCode::UNPROCESSABLE_ENTITY);
-    assert_eq!(said.json()["code"], "bad_signature");
+    let output = door.post(&[], changed.as_bytes()).await;
+    assert_eq!(output.status, StatusCode::UNPROCESSABLE_ENTITY);
+    assert_eq!(output.json()["code"], "bad_signature");
 
-    let said = door.post(&[], &[b'x'; 9_000]).await;
-    assert_eq!(said.status, StatusCode::PAYLOAD_TOO_LARGE);
-    assert_eq!(said.json()["code"], "too_large");
-    let said = door.post(&[], &vec![b'x'; 20_000]).await;
-    assert_eq!(said.status, StatusCode::PAYLOAD_TOO_LARGE);
-    let said = door.post(json, b"{\"text\":\"junk\"}").await;
-    said.refused(StatusCode::BAD_REQUEST, "send the note itself");
-    let said = door.get("/v1/submissions").await;
-    assert_eq!(said.status, StatusCode::METHOD_NOT_ALLOWED);
+    let output = door.post(&[], &[b'x'; 9_000]).await;
+    assert_eq!(output.status, StatusCode::PAYLOAD_TOO_LARGE);
+    assert_eq!(output.json()["code"], "too_large");
+    let output = door.post(&[], &vec![b'x'; 20_000]).await;
+    assert_eq!(output.status, StatusCode::PAYLOAD_TOO_LARGE);
+    let output = door.post(json, b"{\"text\":\"junk\"}").await;
+    output.refused(StatusCode::BAD_REQUEST, "send the note itself");
+    let output = door.get("/v1/submissions").await;
+    assert_eq!(output.status, StatusCode::METHOD_NOT_ALLOWED);
 }
 
 /// While too few nodes cosign, a report is recorded without a receipt. The answer says so, and the report is not in the
@@ -170,22 +170,25 @@ async fn recorded_is_not_receipted() {
         "status": "recorded-not-receipted", "index": 1, "leaf_hash": hash.to_hex(),
     });
     let door = HttpClient::of(&stage, 1);
-    let mut said = door.post(&[], note.bytes()).await;
+    let mut output = door.post(&[], note.bytes()).await;
     // The nodes have just restarted. As chairs' programs do, the test sends the note again until a node accepts it.
-    while said.status == StatusCode::SERVICE_UNAVAILABLE {
-        said = door.post(&[], note.bytes()).await;
+    while output.status == StatusCode::SERVICE_UNAVAILABLE {
+        output = door.post(&[], note.bytes()).await;
     }
-    assert_eq!(said.status, StatusCode::ACCEPTED, "{}", said.text());
-    assert_eq!(said.json(), expected);
+    assert_eq!(output.status, StatusCode::ACCEPTED, "{}", output.text());
+    assert_eq!(output.json(), expected);
     let handle = format!("/v1/receipts/{}", hash.to_hex());
-    let said = door.get(&handle).await;
-    assert_eq!((said.status, said.json()), (StatusCode::ACCEPTED, expected));
+    let output = door.get(&handle).await;
+    assert_eq!(
+        (output.status, output.json()),
+        (StatusCode::ACCEPTED, expected)
+    );
 
     let checkpoint = door.get("/checkpoint").await;
     let signed = SignedCheckpoint::parse(&checkpoint.body).unwrap();
     assert_eq!(signed.checkpoint().size.get(), 1);
-    let said = door.get("/tile/entries/000.p/2").await;
-    said.refused(StatusCode::NOT_FOUND, "1 leaves");
+    let output = door.get("/tile/entries/000.p/2").await;
+    output.refused(StatusCode::NOT_FOUND, "1 leaves");
 
     for ordinal in [2, 3] {
         stage.cluster.stop(ordinal).await.unwrap();
@@ -209,11 +212,11 @@ async fn the_status_is_answered_however_often_it_is_asked_for() {
     let stage = Stage::prepare_patient(40).unwrap().run().await.unwrap();
     let leader = stage.cluster.leader().await.unwrap();
     let door = HttpClient::of(&stage, leader);
-    let asked = async {
+    let request = async {
         for _ in 0..tests::figures::times(500, 2_000) {
             let answers = [(); 4].map(|()| door.get("/v1/status"));
-            for said in futures::future::join_all(answers).await {
-                assert_eq!(said.json()["leads"], true);
+            for output in futures::future::join_all(answers).await {
+                assert_eq!(output.json()["leads"], true);
             }
         }
     };
@@ -222,7 +225,7 @@ async fn the_status_is_answered_however_often_it_is_asked_for() {
             stage.report(n).await.unwrap();
         }
     };
-    let both = async { tokio::join!(asked, reported) };
+    let both = async { tokio::join!(request, reported) };
     let answered = tokio::time::timeout(Duration::from_mins(1), both).await;
     assert!(answered.is_ok(), "node {leader} no longer answers");
 }

@@ -197,8 +197,8 @@ impl Junk {
             ensure!(changed != text, "no time in the note:\n{text}");
             junk.broken.push(changed.into_bytes().into());
             let name = KeyName::parse(&format!("nobody-{n}")).context("a name")?;
-            let nobody = SignerKey::from_seed(name, [u8::try_from(n)?; 32]);
-            let note = chair::report(header, report(), &nobody)?;
+            let stranger = SignerKey::from_seed(name, [u8::try_from(n)?; 32]);
+            let note = chair::report(header, report(), &stranger)?;
             junk.unknown.push(note.bytes().to_vec().into());
         }
         Ok(junk)
@@ -347,9 +347,9 @@ async fn ten_times_as_much_junk_does_not_keep_chairs_waiting() {
     let mut chairs = Chairs::new(&stage);
     // The first reports also open the connections.
     chairs.report(Duration::from_secs(1)).await.unwrap();
-    let seen = both_phases(&stage, &mut chairs, &junk).await;
-    seen.print();
-    seen.check();
+    let measurements = both_phases(&stage, &mut chairs, &junk).await;
+    measurements.print();
+    measurements.check();
     // Every leaf except the manifest is a chair's report.
     let leaves = 1 + chairs.sent();
     let statuses = stage.cluster.settled(leaves).await.unwrap();

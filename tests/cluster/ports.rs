@@ -91,8 +91,8 @@ fn lint(metrics: &str) {
         .output();
     std::fs::remove_file(&path).unwrap();
     let output = checked.expect("promtool is missing: run ops/dev/install.sh test");
-    let said = String::from_utf8_lossy(&output.stderr).into_owned();
-    assert!(output.status.success() && said.is_empty(), "{said}");
+    let errors = String::from_utf8_lossy(&output.stderr).into_owned();
+    assert!(output.status.success() && errors.is_empty(), "{errors}");
 }
 
 /// The peer port refuses callers without a node's certificate, and callers with the certificate of a node of another
@@ -157,11 +157,11 @@ async fn the_log_level_is_taken_over_while_a_node_runs() {
     std::fs::write(&file, format!("{config}\n[log]\nlevel = \"debug\"\n")).unwrap();
     let reload = |node: &NodeProcess| node.signal(Signal::HUP);
     stage.cluster.process(1, reload).unwrap();
-    let said = stage
+    let output = stage
         .cluster
         .wait("the new level", Duration::from_secs(20), async || {
             let log = std::fs::read_to_string(folder.join("node.log")).unwrap();
             log.contains("the log level was reloaded").then_some(log)
         });
-    assert!(said.await.unwrap().contains("\"level\":\"debug\""));
+    assert!(output.await.unwrap().contains("\"level\":\"debug\""));
 }

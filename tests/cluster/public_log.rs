@@ -158,9 +158,13 @@ async fn nothing_beyond(door: &HttpClient, size: TreeSize) {
         "/tile/2/000.p/1".to_owned(),
         "/tile/entries/002.p/1".to_owned(),
     ] {
-        let said = door.get(&path).await;
-        said.refused(StatusCode::NOT_FOUND, &format!("{size} leaves"));
-        assert_eq!(said.header("access-control-allow-origin"), "*", "{path}");
+        let response = door.get(&path).await;
+        response.refused(StatusCode::NOT_FOUND, &format!("{size} leaves"));
+        assert_eq!(
+            response.header("access-control-allow-origin"),
+            "*",
+            "{path}"
+        );
     }
     for path in [
         "/tile/0/0",
@@ -175,8 +179,8 @@ async fn nothing_beyond(door: &HttpClient, size: TreeSize) {
         "/tile/data/000",
         "/tile/0/..%2f000",
     ] {
-        let said = door.get(path).await;
-        said.refused(StatusCode::NOT_FOUND, "no tile has that path");
+        let response = door.get(path).await;
+        response.refused(StatusCode::NOT_FOUND, "no tile has that path");
     }
     for path in [
         "/tile",
@@ -186,11 +190,11 @@ async fn nothing_beyond(door: &HttpClient, size: TreeSize) {
         "/v1/nothing",
         "/metrics",
     ] {
-        let said = door.get(path).await;
-        said.refused(StatusCode::NOT_FOUND, "there is nothing at");
+        let response = door.get(path).await;
+        response.refused(StatusCode::NOT_FOUND, "there is nothing at");
     }
-    let said = door.ask(Method::DELETE, "/checkpoint", &[], &[]).await;
-    assert_eq!(said.status, StatusCode::METHOD_NOT_ALLOWED);
+    let response = door.ask(Method::DELETE, "/checkpoint", &[], &[]).await;
+    assert_eq!(response.status, StatusCode::METHOD_NOT_ALLOWED);
     assert_eq!(door.get("/livez").await.status, StatusCode::OK);
 }
 
@@ -200,8 +204,8 @@ async fn sizes_are_consistent(door: &HttpClient, size: TreeSize, roots: &[Hash])
         .step_by(7)
         .chain([1, 255, 256, 257, size.get()])
     {
-        let said = door.get(&format!("/v1/consistency?from={from}")).await;
-        let body = AddCheckpoint::parse(&said.kept(TEXT, "no-cache")).unwrap();
+        let response = door.get(&format!("/v1/consistency?from={from}")).await;
+        let body = AddCheckpoint::parse(&response.kept(TEXT, "no-cache")).unwrap();
         assert_eq!(body.old.get(), from);
         assert_eq!(body.checkpoint.checkpoint().size, size);
         let old = roots[usize::try_from(from).unwrap()];
@@ -250,8 +254,8 @@ async fn sizes_are_consistent(door: &HttpClient, size: TreeSize, roots: &[Hash])
             "no checkpoint of that size".to_owned(),
         ),
     ] {
-        let said = door.get(&format!("/v1/consistency{query}")).await;
-        said.refused(status, &words);
+        let response = door.get(&format!("/v1/consistency{query}")).await;
+        response.refused(status, &words);
     }
 }
 
@@ -277,19 +281,19 @@ async fn a_stranger_fetches_what_to_verify_with() {
             .text_hash(),
         made.genesis
     );
-    let said = door.get("/v1/manifests/2").await;
-    said.refused(StatusCode::NOT_FOUND, "version 2");
-    let said = door.get("/v1/manifests/one").await;
-    said.refused(StatusCode::BAD_REQUEST, "a number");
+    let response = door.get("/v1/manifests/2").await;
+    response.refused(StatusCode::NOT_FOUND, "version 2");
+    let response = door.get("/v1/manifests/one").await;
+    response.refused(StatusCode::BAD_REQUEST, "a number");
 
     assert!(made.bundle.files.len() >= 5);
     for (hash, bytes) in &made.bundle.files {
-        let said = door.get(&format!("/v1/files/{}", hash.to_hex())).await;
-        assert_eq!(&said.kept(TEXT, IMMUTABLE), bytes);
+        let response = door.get(&format!("/v1/files/{}", hash.to_hex())).await;
+        assert_eq!(&response.kept(TEXT, IMMUTABLE), bytes);
     }
-    let nobody = tlog::sha256(b"no file").to_hex();
-    let said = door.get(&format!("/v1/files/{nobody}")).await;
-    said.refused(StatusCode::NOT_FOUND, "no manifest binds");
-    let said = door.get("/v1/files/roster.txt").await;
-    said.refused(StatusCode::BAD_REQUEST, "64 lower-case hex digits");
+    let unknown_hash = tlog::sha256(b"no file").to_hex();
+    let response = door.get(&format!("/v1/files/{unknown_hash}")).await;
+    response.refused(StatusCode::NOT_FOUND, "no manifest binds");
+    let response = door.get("/v1/files/roster.txt").await;
+    response.refused(StatusCode::BAD_REQUEST, "64 lower-case hex digits");
 }

@@ -59,8 +59,8 @@ async fn readers_who_take_nothing_lose_their_places_and_have_none_of_chairs() {
     let mut held: Vec<Response> = Vec::new();
     for from in 1..=IDLE {
         let idle = client(&stage, Ipv4Addr::new(127, 0, 3, from), 1_024).unwrap();
-        let asked = (0..CALLS).map(|_| idle.get(&large).send());
-        let answers = try_join_all(asked).await.unwrap();
+        let request = (0..CALLS).map(|_| idle.get(&large).send());
+        let answers = try_join_all(request).await.unwrap();
         held.extend(
             answers
                 .into_iter()
@@ -129,8 +129,8 @@ async fn thousands_follow_the_results_and_every_chair_gets_her_receipts() {
         for from in 1..=figures::times(FOLLOWERS.0, FOLLOWERS.1) {
             let from = Ipv4Addr::new(127, 0, 4, u8::try_from(from).unwrap());
             let reader = client(&stage, from, 64 << 10).unwrap();
-            let asked = (0..CALLS).map(|_| reader.get(&address).send());
-            for answer in try_join_all(asked).await.context("a stream").unwrap() {
+            let request = (0..CALLS).map(|_| reader.get(&address).send());
+            for answer in try_join_all(request).await.context("a stream").unwrap() {
                 assert_eq!(answer.status(), StatusCode::OK);
                 following.push(tokio::spawn(follow(answer, Arc::clone(&events))));
             }
@@ -141,14 +141,14 @@ async fn thousands_follow_the_results_and_every_chair_gets_her_receipts() {
         .iter()
         .filter(|stream| stream.is_finished())
         .count();
-    let told = events.load(Ordering::Relaxed);
+    let event_count = events.load(Ordering::Relaxed);
     println!(
         "figures {}",
         serde_json::json!({
             "scenario": "followers",
             "streams": following.len(),
             "streams_lost": lost,
-            "events": told,
+            "events": event_count,
             "reports_per_second_quiet": quiet.rate(),
             "reports_per_second_crowded": crowded.rate(),
             "receipt_quiet_p50_ms": quiet.percentile(50).as_millis().to_string(),
@@ -159,8 +159,8 @@ async fn thousands_follow_the_results_and_every_chair_gets_her_receipts() {
     );
     assert_eq!(lost, 0, "streams that were read have ended");
     assert!(
-        told >= 2 * following.len(),
-        "{told} events for {} readers",
+        event_count >= 2 * following.len(),
+        "{event_count} events for {} readers",
         following.len()
     );
     // Every report was recorded, because `report` waits for each receipt.

@@ -126,8 +126,8 @@ fn second_verifier_agrees(stage: &Stage, succession: &Succession, receipts: &[Re
         let verify = Program::new("node").word(root.join("client/verifier/bin/verify.mjs"));
         let verify = verify.word(&file).word("--bundle").word(&bundle);
         let pinned = format!("--fingerprint {}", stage.cluster.made.fingerprint);
-        let said = verify.line(&pinned).run().exits(0).stdout;
-        assert_eq!(said.contains("LOST SINCE"), n >= COPIED, "{said}");
+        let output = verify.line(&pinned).run().exits(0).stdout;
+        assert_eq!(output.contains("LOST SINCE"), n >= COPIED, "{output}");
     }
 }
 

@@ -66,7 +66,7 @@ async fn an_upgraded_cluster_changes_its_rules_when_every_node_knows_them() {
 
     // The previous release would judge entries differently, so it must refuse the data directory. This release can
     // still use it.
-    let refused = |said: &str| said.contains("this release supports only up to");
+    let refused = |output: &str| output.contains("this release supports only up to");
     cluster
         .wait(
             "the directory to be closed",
@@ -82,8 +82,8 @@ async fn an_upgraded_cluster_changes_its_rules_when_every_node_knows_them() {
         .unwrap();
     cluster.stop(3).await.unwrap();
     cluster.start_program(3, &released).unwrap();
-    let (status, said) = cluster.ended(3).await.unwrap();
-    assert!(!status.success() && refused(&said), "{status}: {said}");
+    let (status, output) = cluster.ended(3).await.unwrap();
+    assert!(!status.success() && refused(&output), "{status}: {output}");
     cluster.start_program(3, &this).unwrap();
     cluster.caught_up(3).await.unwrap();
     stage.report(3).await.unwrap();

@@ -48,7 +48,7 @@ async fn four_fifths_of_the_load_it_can_take_change_no_leader() {
     let stage = Stage::prepare(units, 3).unwrap();
     have_traces(&stage);
     let stage = stage.run().await.unwrap();
-    let ((gap, terms), seen) = steady
+    let ((gap, terms), measurements) = steady
         .during(&stage, async |tally| {
             let before = stage.cluster.leadership().await.context("no leader")?;
             let from = stage.desk.clock.monotonic();
@@ -60,13 +60,13 @@ async fn four_fifths_of_the_load_it_can_take_change_no_leader() {
         })
         .await
         .unwrap();
-    nothing_is_lost(&stage, seen.receipts.len()).await;
+    nothing_is_lost(&stage, measurements.receipts.len()).await;
     let lines = lines(&stage).await;
     let traced = lines.len();
     trace::check(lines, 3).unwrap_or_else(|broken| panic!("{broken}"));
     Figures::of("soak")
         .count("seconds", usize::try_from(seconds).unwrap())
-        .count("receipts", seen.receipts.len())
+        .count("receipts", measurements.receipts.len())
         .count("receipts_at_full_load", full_receipts)
         .time("full_load", took)
         .time("longest_gap", gap)

@@ -50,7 +50,7 @@ async fn the_traces_of_nodes_that_are_killed_keep_the_rules() {
     have_traces(&stage);
     let stage = stage.run().await.unwrap();
     let rounds = figures::times(2, 20);
-    let ((), seen) = Load::steady()
+    let ((), measurements) = Load::steady()
         .during(&stage, async |tally| {
             for _round in 0..rounds {
                 for of_leader in [true, false] {
@@ -69,7 +69,7 @@ async fn the_traces_of_nodes_that_are_killed_keep_the_rules() {
         })
         .await
         .unwrap();
-    nothing_is_lost(&stage, seen.receipts.len()).await;
+    nothing_is_lost(&stage, measurements.receipts.len()).await;
     let lines = lines(&stage).await;
     let checked = trace::check(lines.clone(), 3).unwrap_or_else(|broken| panic!("{broken}"));
     let many = |event: &str| checked.events.get(event).copied().unwrap_or_default();
@@ -101,6 +101,6 @@ async fn the_traces_of_nodes_that_are_killed_keep_the_rules() {
         )
         .count("starts", usize::try_from(starts).unwrap())
         .count("elections", elections)
-        .count("receipts", seen.receipts.len())
+        .count("receipts", measurements.receipts.len())
         .print();
 }

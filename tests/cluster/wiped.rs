@@ -149,7 +149,7 @@ async fn cluster_starts_only_by_an_administrators_order() {
 /// replaced, and does not wait for a new cluster.
 async fn says_that_it_must_be_replaced(stage: &Stage, wiped: u64) {
     let advice = format!("`tally cluster replace n{wiped} --by SPARE`");
-    let says = async || {
+    let has_message = async || {
         let problems = status(stage, wiped).await.problems;
         let mut problems = problems.iter();
         problems.any(|one| one.contains(&advice)).then_some(())
@@ -157,7 +157,7 @@ async fn says_that_it_must_be_replaced(stage: &Stage, wiped: u64) {
     let patience = Duration::from_secs(20);
     let waited = stage
         .cluster
-        .wait("the node to report it", patience, says)
+        .wait("the node to report it", patience, has_message)
         .await;
     waited.unwrap();
 }
@@ -194,8 +194,8 @@ async fn a_wiped_node_gets_no_place_by_any_order() {
     stage.report(1).await.unwrap();
     let log = stage.cluster.folder(leader).unwrap().join("node.log");
     let reported = async || {
-        let said = std::fs::read_to_string(&log).unwrap();
-        said.contains("a node has lost its data directory")
+        let text = std::fs::read_to_string(&log).unwrap();
+        text.contains("a node has lost its data directory")
             .then_some(())
     };
     let waited = stage

@@ -39,8 +39,8 @@ async fn keystrokes(desks: &[(Person, ItemId)]) -> usize {
         let mut kept = 0_usize;
         while begun.elapsed() < LASTS {
             let cells = BTreeMap::from([("attendees".to_owned(), kept.to_string())]);
-            let seen = person.act(DeskAction::Keep { item: *item, cells }).await?;
-            assert_eq!(held(&seen), Some(*item));
+            let item_view = person.act(DeskAction::Keep { item: *item, cells }).await?;
+            assert_eq!(held(&item_view), Some(*item));
             kept += 1;
         }
         Ok::<_, anyhow::Error>(kept)

@@ -35,9 +35,9 @@ async fn a_list_from_a_spreadsheet_becomes_cards_that_work() {
     for is_valid in [true, false] {
         let revoke = ["revoke", "--card-number", "21", "--reason", "card lost"];
         let answer = as_registrars(&revoke).word("--yes").run_async().await;
-        let said = answer.stderr;
-        assert_eq!(answer.code == 0, is_valid, "{said}");
-        let is_unknown = said.contains("card 21 has no key that can sign");
-        assert_eq!(is_unknown, !is_valid, "{said}");
+        let errors = answer.stderr;
+        assert_eq!(answer.code == 0, is_valid, "{errors}");
+        let is_unknown = errors.contains("card 21 has no key that can sign");
+        assert_eq!(is_unknown, !is_valid, "{errors}");
     }
 }

@@ -60,15 +60,15 @@ async fn a_mailbox_that_cannot_be_read_is_not_called_read() {
     server.fail("UID SEARCH", MailFailure::Refusal("Server Unavailable. 15"));
     let mut refused = bring(&["--once"]);
     assert!(!ended(&mut refused).await, "it reports no error");
-    let said = refused.printed().unwrap();
-    assert!(said.contains("Server Unavailable. 15"), "{said}");
+    let output = refused.printed().unwrap();
+    assert!(output.contains("Server Unavailable. 15"), "{output}");
     // The alert uses this value. It increases until a mailbox has been read.
     let silent = async || place.desks.desk(None).await.unwrap().mailbox_silent_seconds;
     until(async || silent().await.is_some()).await;
 
     // The service retries without intervention.
     let service = bring(&[]);
-    let is_search = |asked: &&String| *asked == "UID SEARCH ALL";
+    let is_search = |requests: &&String| *requests == "UID SEARCH ALL";
     until(async || server.commands().iter().filter(is_search).count() == 2).await;
     server.recover();
     until(async || server.messages_in("Tally taken") == Some(3)).await;
@@ -133,12 +133,12 @@ async fn a_mail_beyond_the_limits_is_an_item_that_says_so() {
 
     let ana = place.sign_in(3, "desk 1").await.unwrap();
     let item = ana.next(Queue::Photos).await.unwrap().item.unwrap();
-    let said: Vec<&str> = item.remarks.iter().map(|remark| &*remark.text).collect();
-    let said = said.join("\n");
+    let remarks: Vec<&str> = item.remarks.iter().map(|remark| &*remark.text).collect();
+    let remarks = remarks.join("\n");
     assert!(
-        said.contains("cannot accept more photographs from this sender"),
-        "{said}"
+        remarks.contains("cannot accept more photographs from this sender"),
+        "{remarks}"
     );
-    assert!(said.contains("open it in the mailbox"), "{said}");
+    assert!(remarks.contains("open it in the mailbox"), "{remarks}");
     assert_eq!(server.messages_in("INBOX"), Some(1));
 }

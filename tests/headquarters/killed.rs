@@ -37,8 +37,8 @@ async fn a_node_that_dies_at_any_step_loses_no_item_no_claim_and_no_keystroke() 
         phone: "515 555 0100".to_owned(),
         caller: "the chair".to_owned(),
     };
-    let asked = place.chair_asks(&stage.cluster, &unit, call);
-    without_its_leader(&stage, asked).await;
+    let reply = place.chair_asks(&stage.cluster, &unit, call);
+    without_its_leader(&stage, reply).await;
 
     let taken = without_its_leader(&stage, ana.next(Queue::Calls)).await;
     let item = held(&taken);
@@ -50,8 +50,8 @@ async fn a_node_that_dies_at_any_step_loses_no_item_no_claim_and_no_keystroke() 
     });
     without_its_leader(&stage, keep).await;
     without_its_leader(&stage, ana.act(DeskAction::Listen { item })).await;
-    let heard = without_its_leader(&stage, jose.next(Queue::Calls)).await;
-    let listens = heard.item.unwrap();
+    let call_id = without_its_leader(&stage, jose.next(Queue::Calls)).await;
+    let listens = call_id.item.unwrap();
     assert!(matches!(listens.matter, ItemContent::Listen { .. }));
     let read = |person: &Person, item, note: Option<&str>| {
         let act = DeskAction::Read {

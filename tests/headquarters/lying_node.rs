@@ -134,14 +134,14 @@ async fn an_older_card_signs_in_as_it_always_did() {
     let mut place = Headquarters::open(&stage.cluster, &people).await.unwrap();
     let added = place.add_unproven(&stage.cluster, "Olga", Role::Operator);
     let number = added.await.unwrap();
-    let asked = |json: serde_json::Value| serde_json::from_value(json).unwrap();
+    let request = |json: serde_json::Value| serde_json::from_value(json).unwrap();
     let token = "a random session of a page";
-    let sign_in = asked(serde_json::json!({ "sign_in": {
+    let sign_in = request(serde_json::json!({ "sign_in": {
         "card": place.cards[number - 1].code.to_string(), "pin": "5831", "session": token, "station": "desk 4",
     }}));
     let desk = place.desks.ask(None, &sign_in).await.unwrap();
     assert_eq!(desk.me.unwrap().name, "Olga");
-    let next = asked(serde_json::json!({ "act": { "next": { "queue": "calls" } } }));
+    let next = request(serde_json::json!({ "act": { "next": { "queue": "calls" } } }));
     place.desks.ask(Some(token), &next).await.unwrap();
 
     // A program of this release with the same card.

@@ -29,15 +29,15 @@ async fn desks_open_in_the_networks_of_headquarters_only() {
         let answer = answer.await.unwrap();
         (answer.status(), answer.text().await.unwrap())
     };
-    let (status, said) = ask(None, "/desk").await;
+    let (status, response) = ask(None, "/desk").await;
     assert_eq!(status, StatusCode::FORBIDDEN);
-    assert!(said.contains("127.0.0.1"), "{said}");
-    let (status, said) = ask(Some(INSIDE), "/desk").await;
-    assert_ne!(status, StatusCode::FORBIDDEN, "{said}");
+    assert!(response.contains("127.0.0.1"), "{response}");
+    let (status, response) = ask(Some(INSIDE), "/desk").await;
+    assert_ne!(status, StatusCode::FORBIDDEN, "{response}");
     for (from, sees_queues) in [(None, false), (Some(INSIDE), true)] {
-        let (_, said) = ask(from, "/v1/headquarters").await;
-        let desk: Desk = serde_json::from_str(&said).unwrap();
-        assert_eq!(!desk.queues.is_empty(), sees_queues, "{said}");
+        let (_, response) = ask(from, "/v1/headquarters").await;
+        let desk: Desk = serde_json::from_str(&response).unwrap();
+        assert_eq!(!desk.queues.is_empty(), sees_queues, "{response}");
     }
 
     let people = [("Ana", Role::Operator)];
@@ -47,8 +47,8 @@ async fn desks_open_in_the_networks_of_headquarters_only() {
         phone: "515 555 0100".to_owned(),
         caller: "the chair".to_owned(),
     };
-    let asked = place.chair_asks(&stage.cluster, &unit, call).await;
-    asked.expect("a chair is in no network of headquarters");
+    let reply = place.chair_asks(&stage.cluster, &unit, call).await;
+    reply.expect("a chair is in no network of headquarters");
     let refused = place.sign_in(1, "desk 1").await.unwrap_err().to_string();
     assert!(refused.contains("127.0.0.1 is in none"), "{refused}");
 }

@@ -19,8 +19,8 @@ const PICTURE: &[u8] = b"\xff\xd8\xffa picture of a sheet";
 async fn sent(stage: &Stage, place: &Headquarters) -> Result<(), String> {
     let (unit, _) = stage.unit(0).unwrap();
     let images = vec![ImageInfo::of("image/jpeg", PICTURE)];
-    let asked = place.chair_asks(&stage.cluster, &unit, ChairRequestKind::Photo { images });
-    asked.await.unwrap();
+    let reply = place.chair_asks(&stage.cluster, &unit, ChairRequestKind::Photo { images });
+    reply.await.unwrap();
     match place.desks.send_image(PICTURE).await {
         Ok(_) => Ok(()),
         Err(DeskError::Unavailable(why)) => Err(why),
@@ -80,8 +80,8 @@ async fn a_node_takes_from_another_only_what_the_log_has_announced() {
     assert_eq!(store(PICTURE, PICTURE).await, Err(Code::InvalidArgument));
     let (unit, _) = stage.unit(0).unwrap();
     let images = vec![ImageInfo::of("image/jpeg", PICTURE)];
-    let asked = place.chair_asks(&stage.cluster, &unit, ChairRequestKind::Photo { images });
-    asked.await.unwrap();
+    let reply = place.chair_asks(&stage.cluster, &unit, ChairRequestKind::Photo { images });
+    reply.await.unwrap();
     assert_eq!(
         store(b"another size", PICTURE).await,
         Err(Code::InvalidArgument)

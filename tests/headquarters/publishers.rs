@@ -110,8 +110,8 @@ fn is_refused(sent: Delivery<Receipt>) {
 }
 
 /// A request with the signatures of the first two keys.
-fn signed(says: &impl Signable, keys: &[SignerKey]) -> String {
-    let text = text_to_sign(says);
+fn signed(content: &impl Signable, keys: &[SignerKey]) -> String {
+    let text = text_to_sign(content);
     let lines = keys[..2].iter().map(|key| key.sign(&text)).collect();
     String::from_utf8(SignedNote::assemble(&text, lines).unwrap().bytes().to_vec()).unwrap()
 }

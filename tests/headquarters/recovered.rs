@@ -68,9 +68,9 @@ pub(crate) async fn headquarters(stage: &Stage, nodes: &Connections, words: &[&s
     let printed = stage.folder().join("printed");
     let mut program = NodeProcess::spawn(command.into(), &printed).unwrap();
     let has_succeeded = ended(&mut program).await;
-    let said = program.printed().unwrap();
-    assert!(has_succeeded, "{words:?}: {said}");
-    said
+    let output = program.printed().unwrap();
+    assert!(has_succeeded, "{words:?}: {output}");
+    output
 }
 
 /// Writes a file with this text. Returns its path.
@@ -147,10 +147,10 @@ async fn cards_and_photographs_come_back_after_all_disks_were_lost() {
         "1 photographs are in headquarters' queue, 2",
         "0 photographs are in headquarters' queue, 3",
     ] {
-        let said = headquarters(&stage, nodes, &put_back).await;
+        let output = headquarters(&stage, nodes, &put_back).await;
         assert!(
-            said.contains(&format!("{expected} were already there")),
-            "{said}"
+            output.contains(&format!("{expected} were already there")),
+            "{output}"
         );
     }
 

@@ -472,13 +472,13 @@ async fn commands_name_a_forgotten_cluster_init() {
     let results = night.run("results").await.json["now"].to_string();
     let submit = night.submit(1, 9, "--yes --wait 1").await.stderr;
     assert!(status.contains(NOT_STARTED), "{status}");
-    for said in [status, doctor, results, submit] {
-        assert!(said.contains("`tally cluster init"), "{said}");
+    for output in [status, doctor, results, submit] {
+        assert!(output.contains("`tally cluster init"), "{output}");
     }
     // A node that does not respond may have the log.
     night.cluster.kill(1).await.unwrap();
     for command in ["status", "results"] {
-        let said = night.run(command).await.json.to_string();
-        assert!(!said.contains(NOT_STARTED), "{said}");
+        let output = night.run(command).await.json.to_string();
+        assert!(!output.contains(NOT_STARTED), "{output}");
     }
 }

@@ -40,12 +40,12 @@ impl SingleNodeClient {
         Self { client, acts }
     }
 
-    async fn ask(&self, headers: &[(&str, &str)], asked: &DeskRequest) -> StatusCode {
+    async fn ask(&self, headers: &[(&str, &str)], desk_request: &DeskRequest) -> StatusCode {
         let mut request = self.client.post(&self.acts);
         for (name, value) in headers {
             request = request.header(*name, *value);
         }
-        let body = serde_json::to_vec(asked).unwrap();
+        let body = serde_json::to_vec(desk_request).unwrap();
         request.body(body).send().await.unwrap().status()
     }
 }
@@ -196,7 +196,7 @@ async fn strangers_are_slowed_down_and_people_with_cards_and_chairs_are_not() {
     let unit = stage.unit(0).unwrap().0;
     let now = SystemClock::start().unix();
     let chair = stage.chair(&unit).unwrap();
-    let asked = request(
+    let desk_request = request(
         &stage.cluster.election,
         &unit,
         ChairRequestKind::NoCall,
@@ -204,7 +204,7 @@ async fn strangers_are_slowed_down_and_people_with_cards_and_chairs_are_not() {
         chair,
     )
     .unwrap();
-    assert_eq!(door.ask(&[], &asked).await, StatusCode::OK);
+    assert_eq!(door.ask(&[], &desk_request).await, StatusCode::OK);
     place.sign_in(1, "desk 3").await.unwrap();
     ana.act(DeskAction::Stay).await.unwrap();
 }

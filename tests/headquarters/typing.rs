@@ -84,13 +84,13 @@ async fn desks_type_while_chairs_report_and_every_node_goes_on_signing() {
     let stage = Stage::open(12).await.unwrap();
     let desks = desks(&stage).await.unwrap();
     let working = CHAIRS.during(&stage, async |_| type_for(&desks, lasts).await);
-    let (acts, seen) = working.await.unwrap();
+    let (acts, measurements) = working.await.unwrap();
     check_nodes_agree(&stage).await.unwrap();
     Figures::of("desks that type")
         .count("desks", DESKS)
         .count("seconds", seconds)
         .count("acts", acts)
-        .count("receipts", seen.receipts.len())
+        .count("receipts", measurements.receipts.len())
         .print();
     // The short run shares the machine with other tests, so it requires only a few acts.
     assert!(acts >= times(100, 20_000), "{acts} acts in {seconds} s");

@@ -64,10 +64,10 @@ async fn programs_of_other_authors_accept_our_receipts_and_nothing_else() {
 /// Runs a Python script of this folder on the files in `folder`.
 fn run_script(name: &str, folder: &Path) {
     let script = Path::new(env!("CARGO_MANIFEST_DIR")).join("../ops/dev/interop.sh");
-    let said = Command::new(script).arg(folder).arg(name).output().unwrap();
-    println!("{}", String::from_utf8_lossy(&said.stdout));
-    let complaint = String::from_utf8_lossy(&said.stderr);
-    assert!(said.status.success(), "{complaint}");
+    let output = Command::new(script).arg(folder).arg(name).output().unwrap();
+    println!("{}", String::from_utf8_lossy(&output.stdout));
+    let complaint = String::from_utf8_lossy(&output.stderr);
+    assert!(output.status.success(), "{complaint}");
 }
 
 /// Writes the receipts of one manifest version, and the policy that they must satisfy.

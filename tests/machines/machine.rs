@@ -183,7 +183,7 @@ impl Machine {
             let is_new = self
                 .first_process()
                 .is_some_and(|first| Some(first) != before);
-            let asked = self.enter().filter(|_| is_new).map(|mut command| {
+            let reply = self.enter().filter(|_| is_new).map(|mut command| {
                 command
                     .args(["systemctl", "is-system-running", "--wait"])
                     .output()
@@ -191,7 +191,7 @@ impl Machine {
             });
             // In the state `degraded` a service has failed. That is for the test to check.
             let states = [b"running".as_slice(), b"degraded"];
-            asked.is_some_and(|output| states.contains(&output.stdout.trim_ascii()))
+            reply.is_some_and(|output| states.contains(&output.stdout.trim_ascii()))
         };
         assert!(
             wait_until(BOOT, up),

@@ -10,8 +10,8 @@ use crate::laptop::{Laptop, sheet};
 
 /// No node is running. The report is not sent, but is kept in the outbox.
 fn not_sent_and_safe(laptop: &Laptop<'_>, submit: &[&str]) {
-    let said = laptop.tally(submit).exits(3).stdout;
-    assert!(said.contains("Not sent yet. It is safe here"), "{said}");
+    let output = laptop.tally(submit).exits(3).stdout;
+    assert!(output.contains("Not sent yet. It is safe here"), "{output}");
     let listed = laptop.json(&["outbox", "list"], 0);
     assert_eq!(listed["entries"].as_array().unwrap().len(), 1, "{listed}");
 }

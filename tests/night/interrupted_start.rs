@@ -161,19 +161,19 @@ async fn recovery_is_closed_and_at_the_newest_level_after_every_interruption() {
             .all(|it| it.rule_level == RuleLevel::NEWEST.get()),
         "{all:?}"
     );
-    let there = ["--bundle", &folders.bundle, "--nodes", &nodes];
-    submit(2, &[&there[..], &["--wait", "3"]].concat(), 3);
+    let cluster_options = ["--bundle", &folders.bundle, "--nodes", &nodes];
+    submit(2, &[&cluster_options[..], &["--wait", "3"]].concat(), 3);
 
     let admin = &keys(&stage, "admin")[0];
     let again = ["recover", "start", "--from", &folders.copy, "--key", admin];
     for recorded in [2, 0] {
-        let started = laptop.json(&[&again[..], &there].concat(), 0);
+        let started = laptop.json(&[&again[..], &cluster_options].concat(), 0);
         assert_eq!(started["refill"]["recorded"], recorded, "{started}");
     }
-    submit(3, &there, 0);
+    submit(3, &cluster_options, 0);
     let public = laptop.json(&["results", "--nodes", &nodes], 0);
     assert_eq!(public["units_released"], 0, "{public}");
-    laptop.json(&[&["log", "verify"][..], &there].concat(), 0);
+    laptop.json(&[&["log", "verify"][..], &cluster_options].concat(), 0);
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]

@@ -163,12 +163,12 @@ async fn a_report_by_telephone_needs_two_operators_and_uses_up_its_voucher() {
         words.extend(hands.iter().flat_map(|key| ["--key", key.as_str()]));
         laptop.json(&words, exit)
     };
-    let mine = vouchers(0);
+    let own_codes = vouchers(0);
     let others = vouchers(1);
-    phone("submit", 0, &mine[0], &operators[..1], 2);
+    phone("submit", 0, &own_codes[0], &operators[..1], 2);
     let refused = phone("submit", 0, &others[0], &operators[..2], 4);
     assert_eq!(code(&refused), "voucher_unknown", "{refused}");
-    let sent = phone("submit", 0, &mine[0], &operators[..2], 0);
+    let sent = phone("submit", 0, &own_codes[0], &operators[..2], 0);
     assert_eq!(sent["effect"], "recorded", "{sent}");
     let receipt = sent["receipt"].as_str().unwrap();
     laptop.json(&["receipt", "verify", receipt], 0);
@@ -179,9 +179,9 @@ async fn a_report_by_telephone_needs_two_operators_and_uses_up_its_voucher() {
         &files.named(&format!("{}.json", stage.unit(0).unwrap().0)),
         1,
     );
-    let refused = phone("correct", 0, &mine[0], &operators[..2], 4);
+    let refused = phone("correct", 0, &own_codes[0], &operators[..2], 4);
     assert_eq!(code(&refused), "voucher_used", "{refused}");
-    let corrected = phone("correct", 0, &mine[1], &operators[..2], 0);
+    let corrected = phone("correct", 0, &own_codes[1], &operators[..2], 0);
     assert_eq!(corrected["effect"], "corrected", "{corrected}");
 }
 
@@ -347,8 +347,11 @@ async fn a_chair_reports_straight_from_the_card() {
 
     let mut misread = groups.clone();
     misread.swap(3, 4);
-    let said = laptop.typed(&submit, &misread.join(" ")).exits(2).stdout;
-    assert!(said.contains("group 4 and group 5 was misread"), "{said}");
+    let remarks = laptop.typed(&submit, &misread.join(" ")).exits(2).stdout;
+    assert!(
+        remarks.contains("group 4 and group 5 was misread"),
+        "{remarks}"
+    );
     // The card of another unit does not match.
     let (other, _) = stage.unit(1).unwrap();
     let stranger = keyfile::card_chunks(&stage.chair(&other).unwrap().seed(), &genesis);

@@ -124,8 +124,8 @@ async fn recovered(laptop: &Laptop<'_>, start: &[&str]) -> Value {
     };
     let cluster = &laptop.stage.cluster;
     let patience = Duration::from_secs(20);
-    let said = cluster.wait("the new nodes", patience, answer).await;
-    said.unwrap().only_json()
+    let response = cluster.wait("the new nodes", patience, answer).await;
+    response.unwrap().only_json()
 }
 
 /// Checks the first report that the copy lacks, with its old receipt and the chair's old bundle.
@@ -149,13 +149,13 @@ async fn from_a_copy_and_receipts_to_a_new_log_that_verifies() {
     let laptop = laptop(&stage);
     missing_leaves(&laptop, &folders);
     let (nodes, running) = new_nodes(&laptop, &folders);
-    let there = ["--bundle", &folders.bundle, "--nodes", &nodes];
-    let with = |words: &[&str]| laptop.json(&[words, &there[..]].concat(), 0);
+    let cluster_options = ["--bundle", &folders.bundle, "--nodes", &nodes];
+    let with = |words: &[&str]| laptop.json(&[words, &cluster_options[..]].concat(), 0);
 
     let admin = stage.cluster.administrators_file();
     let key = admin.to_str().unwrap();
     let start = ["recover", "start", "--from", &folders.copy, "--key", key];
-    let started = recovered(&laptop, &[&start[..], &there[..]].concat()).await;
+    let started = recovered(&laptop, &[&start[..], &cluster_options[..]].concat()).await;
     assert_eq!(started["leaves"], COPIED + 1, "{started}");
     let results = || {
         let words = ["results", "--units", "--unreleased", "--nodes", &nodes];
@@ -251,7 +251,7 @@ async fn recovery_from_a_backup_keeps_the_embargo() {
     }
     laptop.json(&["backup", "restore", backup, "--out", &folders.copy], 0);
     let (nodes, _running) = new_nodes(&laptop, &folders);
-    let there = ["--bundle", &folders.bundle, "--nodes", &nodes];
+    let cluster_options = ["--bundle", &folders.bundle, "--nodes", &nodes];
     let start = [
         "recover",
         "start",
@@ -260,7 +260,7 @@ async fn recovery_from_a_backup_keeps_the_embargo() {
         "--key",
         &keys(&stage, "admin")[0],
     ];
-    recovered(&laptop, &[&start[..], &there].concat()).await;
+    recovered(&laptop, &[&start[..], &cluster_options].concat()).await;
     let results = ["results", "--unreleased", "--nodes", &nodes];
     laptop.json(&results, 4);
     let read = laptop.json(&[&results[..], &["--read-key", reader]].concat(), 0);
@@ -320,11 +320,15 @@ async fn recovery_restores_an_added_candidate_and_publishes_nothing() {
     }
 
     let (nodes, _running) = new_nodes(&laptop, &folders);
-    let there = ["--bundle", &folders.bundle, "--nodes", &nodes];
+    let cluster_options = ["--bundle", &folders.bundle, "--nodes", &nodes];
     let admin = &keys(&stage, "admin")[0];
     let start = ["recover", "start", "--from", &folders.copy, "--key", admin];
     let without_receipts = ["--outbox", &folders.again];
-    let started = recovered(&laptop, &[&start[..], &there, &without_receipts].concat()).await;
+    let started = recovered(
+        &laptop,
+        &[&start[..], &cluster_options, &without_receipts].concat(),
+    )
+    .await;
     assert_eq!(started["amendments"], 1, "{started}");
     let outbox = laptop.outbox.to_str().unwrap();
     let refill = [
@@ -335,7 +339,7 @@ async fn recovery_restores_an_added_candidate_and_publishes_nothing() {
         "--out",
         &folders.again,
     ];
-    let refilled = laptop.json(&[&refill[..], &there].concat(), 4);
+    let refilled = laptop.json(&[&refill[..], &cluster_options].concat(), 4);
     assert_eq!(refilled["not_sent"], serde_json::json!([]), "{refilled}");
     let listed = refilled["sign_again"].to_string();
     assert!(
@@ -347,10 +351,10 @@ async fn recovery_restores_an_added_candidate_and_publishes_nothing() {
     sign(
         &laptop,
         "publisher",
-        &[&["certify"], &there[..]].concat(),
+        &[&["certify"], &cluster_options[..]].concat(),
         0,
     );
-    let refilled = laptop.json(&[&refill[..], &there].concat(), 4);
+    let refilled = laptop.json(&[&refill[..], &cluster_options].concat(), 4);
     assert_eq!(refilled["after_certification"], serde_json::json!([]));
     assert!(!refilled.to_string().contains("the certification"));
     let all = laptop.json(&["results", "--unreleased", "--nodes", &nodes], 0);

@@ -43,10 +43,10 @@ async fn first_report_after_a_certification_waits_for_two_reviewers() {
     let path = path.to_str().unwrap();
     let key = key.to_str().unwrap();
     let sent = laptop.tally(&["submit", path, "--key", key, "--yes"]);
-    let said = sent.stderr;
+    let errors = sent.stderr;
     assert!(
-        said.contains("changes no figure unless reviewers"),
-        "{said}"
+        errors.contains("changes no figure unless reviewers"),
+        "{errors}"
     );
     let reported = || laptop.json(&["results", "--unreleased"], 0)["units_reported"].clone();
     assert_eq!(reported(), 1);
@@ -147,10 +147,10 @@ async fn embargo_outlasts_a_saved_publish_and_keeps_files_private() {
     let recount = recount
         .words([&archive, "--fingerprint", &fingerprint])
         .run();
-    let said = recount.exits(0).stdout;
+    let output = recount.exits(0).stdout;
     assert!(
-        said.contains("equal the totals that were certified"),
-        "{said}"
+        output.contains("equal the totals that were certified"),
+        "{output}"
     );
 }
 

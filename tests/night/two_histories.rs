@@ -128,7 +128,7 @@ async fn restored_nodes_raise_the_alarm_and_a_recovery_joins_both_histories() {
     laptop.json(&["recover", "retire", "--bundle", &folders.bundle], 0);
     laptop.json(&["backup", "save", "--out", &file], 0);
     laptop.json(&["backup", "restore", &file, "--out", &second], 0);
-    let there = ["--bundle", &folders.bundle, "--nodes", &nodes];
+    let cluster_options = ["--bundle", &folders.bundle, "--nodes", &nodes];
     let start = ["recover", "start", "--from", &folders.copy];
     let outboxes = collect_outboxes(&stage);
     let sources = ["--receipts", &outboxes, "--log", &second];
@@ -142,18 +142,18 @@ async fn restored_nodes_raise_the_alarm_and_a_recovery_joins_both_histories() {
         &folders.copy,
     ];
     laptop
-        .tally(&[&swapped[..], &rest, &there].concat())
+        .tally(&[&swapped[..], &rest, &cluster_options].concat())
         .exits(10);
-    let started = laptop.json(&[&start[..], &sources, &rest, &there].concat(), 0);
+    let started = laptop.json(&[&start[..], &sources, &rest, &cluster_options].concat(), 0);
     assert_eq!(started["refill"]["sent"], 4, "{started}");
-    assert_eq!(verdicts(&laptop, &there), ["CURRENT"; 3]);
-    let repeated = laptop.json(&[&start[..], &sources, &rest, &there].concat(), 0);
+    assert_eq!(verdicts(&laptop, &cluster_options), ["CURRENT"; 3]);
+    let repeated = laptop.json(&[&start[..], &sources, &rest, &cluster_options].concat(), 0);
     assert_eq!(repeated["refill"]["recorded"], 0, "{repeated}");
-    submit(&laptop, 6, &there);
+    submit(&laptop, 6, &cluster_options);
     let results = laptop.json(&["results", "--unreleased", "--nodes", &nodes], 0);
     assert_eq!(results["units_reported"], 7, "{results}");
 
-    let _service = keep(&stage, metrics, &there);
+    let _service = keep(&stage, metrics, &cluster_options);
     remembers(&stage, "/r2").await;
     shows(&stage, metrics, "tally_backup_log_lost 0").await;
 }
@@ -181,8 +181,8 @@ async fn refill_names_the_report_of_a_revoked_key_and_the_lost_certification() {
     }
 
     let (nodes, _running) = new_nodes(&laptop, &folders);
-    let there = ["--bundle", &folders.bundle, "--nodes", &nodes];
-    let with = |words: &[&str]| laptop.program(words).words(there);
+    let cluster_options = ["--bundle", &folders.bundle, "--nodes", &nodes];
+    let with = |words: &[&str]| laptop.program(words).words(cluster_options);
     // This computer has none of the receipts.
     let start = with(&["recover", "start", "--from", &folders.copy]);
     start
@@ -191,7 +191,7 @@ async fn refill_names_the_report_of_a_revoked_key_and_the_lost_certification() {
         .word(&keys(&stage, "admin")[0])
         .run()
         .exits(0);
-    let elsewhere = [&there[..], &["--outbox", &folders.again]].concat();
+    let elsewhere = [&cluster_options[..], &["--outbox", &folders.again]].concat();
     submit(&laptop, 1, &elsewhere);
     let refill = with(&["--json", "recover", "refill", "--out", &folders.again]);
     let refilled = refill.word("--receipts").word(&laptop.outbox).run();

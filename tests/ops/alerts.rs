@@ -51,9 +51,9 @@ fn every_metric_asked_for_exists() {
         );
     }
     let exist: BTreeSet<&str> = written.into_iter().chain(exist).collect();
-    let asked = xtask::dashboards::referenced_metrics(&root).unwrap();
-    assert!(asked.len() > 10, "{asked:?}");
-    let missing: Vec<&String> = asked
+    let reply = xtask::dashboards::referenced_metrics(&root).unwrap();
+    assert!(reply.len() > 10, "{reply:?}");
+    let missing: Vec<&String> = reply
         .iter()
         .filter(|name| !exist.contains(name.as_str()))
         .collect();
@@ -202,8 +202,8 @@ async fn watch_nothing() -> (Stage, Watching) {
 #[ignore = "needs Prometheus"]
 async fn an_unreachable_cluster_is_called_unreachable() {
     let (_stage, watching) = watch_nothing().await;
-    let woken = watching.hears("a page", Duration::from_mins(1), |heard| {
-        heard.receiver == "pager" && heard.alert == "TallyNoLeader"
+    let woken = watching.hears("a page", Duration::from_mins(1), |notification| {
+        notification.receiver == "pager" && notification.alert == "TallyNoLeader"
     });
     let woken = woken.await.unwrap();
     assert_eq!(woken.summary, "Prometheus reaches no node.");
@@ -215,7 +215,9 @@ async fn an_unreachable_cluster_is_called_unreachable() {
 async fn the_dead_mans_switch_hears_each_minute() {
     let (_stage, watching) = watch_nothing().await;
     let after = |last: Duration| {
-        move |heard: &Notification| heard.receiver == "dead-mans-switch" && heard.at > last
+        move |notification: &Notification| {
+            notification.receiver == "dead-mans-switch" && notification.at > last
+        }
     };
     // When Prometheus sends the first message, it has not found Alertmanager yet. It repeats the message after a
     // minute.

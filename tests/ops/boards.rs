@@ -118,21 +118,22 @@ async fn held(watching: &Watching) -> String {
 }
 
 async fn every_panel_has_data(night: &CanaryNight, watching: &Watching) {
-    let mut asked = xtask::dashboards::all_expressions(&xtask::root()).unwrap();
+    let mut expressions = xtask::dashboards::all_expressions(&xtask::root()).unwrap();
     // These queries have no result as long as nothing is wrong.
-    asked.retain(|it| !it.contains("(ALERTS{alertstate") && !it.contains("tally_canary_problem"));
-    assert!(asked.len() > 40, "{asked:?}");
+    expressions
+        .retain(|it| !it.contains("(ALERTS{alertstate") && !it.contains("tally_canary_problem"));
+    assert!(expressions.len() > 40, "{expressions:?}");
     let all_answered = night.cluster.wait("every panel", PATIENCE, async || {
         let mut empty = Vec::new();
-        for expression in std::mem::take(&mut asked) {
+        for expression in std::mem::take(&mut expressions) {
             let series = watching.query(&expression).await;
             if series.unwrap_or_default().is_empty() {
                 empty.push(expression);
             }
         }
-        asked = empty;
-        asked.is_empty().then_some(())
+        expressions = empty;
+        expressions.is_empty().then_some(())
     });
     let answered = all_answered.await;
-    assert!(answered.is_ok(), "nothing for {asked:#?}");
+    assert!(answered.is_ok(), "nothing for {expressions:#?}");
 }

@@ -78,7 +78,7 @@ fn commands_are_listed() {
 
 #[test]
 fn exit_codes_and_variables_are_listed() {
-    let said = help("tally", &[]);
+    let output = help("tally", &[]);
     for (program, page) in [
         ("tally", "docs/commands.md"),
         ("tally-node", "docs/node.md"),
@@ -88,7 +88,7 @@ fn exit_codes_and_variables_are_listed() {
         let part = format!("exit codes of {program}");
         compare_part(page, &part, &table(["code", "meaning"], codes)).unwrap();
     }
-    let variables = rows(&said, "Environment").into_iter();
+    let variables = rows(&output, "Environment").into_iter();
     let variables = variables.filter(|(name, _)| name.starts_with("TALLY_"));
     let variables = table(["variable", "meaning"], variables.map(in_code));
     compare_part("docs/commands.md", "variables", &variables).unwrap();
@@ -117,8 +117,8 @@ fn routes_are_listed() {
     let routes = paths.flat_map(|(path, methods)| {
         let methods = methods.as_object().unwrap().iter();
         methods.filter_map(move |(method, route)| {
-            let says = route["summary"].as_str()?.to_owned();
-            Some((format!("{} {path}", method.to_uppercase()), says))
+            let message = route["summary"].as_str()?.to_owned();
+            Some((format!("{} {path}", method.to_uppercase()), message))
         })
     });
     let rows = table(["request", "answer"], routes.map(in_code));
@@ -240,8 +240,8 @@ fn a_receipt_is_checked_by_hand() {
             .current_dir(folder.path())
             .output()
             .unwrap();
-        let said = String::from_utf8_lossy(&output.stderr);
-        assert_eq!(output.status.success(), is_valid, "{receipt}: {said}");
+        let errors = String::from_utf8_lossy(&output.stderr);
+        assert_eq!(output.status.success(), is_valid, "{receipt}: {errors}");
     }
 }
 

@@ -43,11 +43,11 @@ async fn a_quiet_evening_before_the_caucuses_raises_no_alert() {
     let night = CanaryNight::start(20, 3 * HOUR).await;
     let _canary = night.run_canary(&format!("--readers http://{}", night.pages[0]));
     let watching = watch(&night).await;
-    let seen = "count(tally_canary_machine_up == 1) == 2 and count(tally_canary_log_lost) == 1";
-    let seen = async || has(&watching, seen).await;
+    let is_ready = "count(tally_canary_machine_up == 1) == 2 and count(tally_canary_log_lost) == 1";
+    let is_ready = async || has(&watching, is_ready).await;
     night
         .cluster
-        .wait("the canary", PATIENCE, seen)
+        .wait("the canary", PATIENCE, is_ready)
         .await
         .unwrap();
     for _ in 0..6 {
@@ -119,7 +119,7 @@ async fn each_fault_that_people_meet_reaches_the_pager() {
     };
     let hearing = async {
         let mut figures = Figures::of("alerts after their faults");
-        for (alert, says) in [
+        for (alert, content) in [
             ("TallyReportsStopped", "none has reported for 4"),
             (
                 "TallyAddressUnreachable",
@@ -129,19 +129,19 @@ async fn each_fault_that_people_meet_reaches_the_pager() {
             ("TallyResultsStale", "Readers see results that are "),
         ] {
             let is_it = |it: &Notification| it.alert == alert && it.receiver == "pager";
-            let heard = watching.hears(alert, PATIENCE, is_it).await?;
-            anyhow::ensure!(heard.summary.contains(says), "{heard:?}");
-            figures = figures.time(alert, heard.at.saturating_sub(began));
+            let notification = watching.hears(alert, PATIENCE, is_it).await?;
+            anyhow::ensure!(notification.summary.contains(content), "{notification:?}");
+            figures = figures.time(alert, notification.at.saturating_sub(began));
         }
         figures.print();
         Ok(())
     };
-    let heard = tokio::select! {
+    let notification = tokio::select! {
         () = refusing => Err(anyhow::anyhow!("the alerts did not come")),
-        heard = hearing => heard,
+        notification = hearing => notification,
     };
     nginx.stop().await.unwrap();
-    heard.unwrap();
+    notification.unwrap();
 }
 
 /// Serves the pages of a node, with one more line in every script.

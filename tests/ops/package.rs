@@ -83,8 +83,8 @@ async fn the_package_installs_holds_a_night_and_leaves() {
     let nodes: Vec<String> = nodes.map(|node| node.api.to_string()).collect();
     let authority = stage.cluster.written.authority.display().to_string();
     let words = ["doctor", "--nodes", &nodes.join(","), "--ca", &authority];
-    let said = run(installed.root.join("usr/bin/tally"), &words);
-    assert!(said.contains("may be restarted now"), "{said}");
+    let remarks = run(installed.root.join("usr/bin/tally"), &words);
+    assert!(remarks.contains("may be restarted now"), "{remarks}");
 
     drop(stage);
     let is_system = installed.is_system;
@@ -105,13 +105,13 @@ fn checksums_match(package: &Path, root: &Path) {
         let words = ["-C", folder, "LC_ALL=C", "sha256sum", "--check", sums];
         run("env", &words)
     };
-    let said = check(package.parent().unwrap(), Path::new("SHA256SUMS"));
+    let output = check(package.parent().unwrap(), Path::new("SHA256SUMS"));
     for ending in [".deb", ".cdx.json", ".programs.sha256"] {
-        assert!(said.contains(&format!("{ending}: OK")), "{said}");
+        assert!(output.contains(&format!("{ending}: OK")), "{output}");
     }
-    let said = check(root, &package.with_extension("programs.sha256"));
+    let output = check(root, &package.with_extension("programs.sha256"));
     for program in ["tally", "tally-node", "tally-witness", "recount.mjs"] {
-        assert!(said.contains(&format!("/{program}: OK")), "{said}");
+        assert!(output.contains(&format!("/{program}: OK")), "{output}");
     }
 }
 
@@ -164,8 +164,8 @@ fn recount_confirms_a_stored_night(root: &Path) {
         "--fingerprint",
         fingerprint.lines().next().unwrap(),
     ];
-    let said = run(root.join("usr/share/tally/recount.mjs"), &words);
-    assert!(said.contains("\nCONFIRMED: "), "{said}");
+    let remarks = run(root.join("usr/share/tally/recount.mjs"), &words);
+    assert!(remarks.contains("\nCONFIRMED: "), "{remarks}");
 
     let folder = tempfile::tempdir().unwrap();
     let verifier = root.join("usr/share/tally/tally-verifier.tgz");
@@ -187,7 +187,7 @@ fn recount_confirms_a_stored_night(root: &Path) {
             folder.path().join("node_modules/.bin/tally-recount"),
             &words
         ),
-        said
+        remarks
     );
 }
 

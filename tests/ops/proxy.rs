@@ -92,8 +92,8 @@ async fn a_node_tells_the_callers_of_a_proxy_apart() {
     }
     let mut open = 0;
     for mut connection in held {
-        let said = timeout(Duration::from_millis(50), connection.read_u8()).await;
-        open += usize::from(said.is_err());
+        let response = timeout(Duration::from_millis(50), connection.read_u8()).await;
+        open += usize::from(response.is_err());
     }
     assert_eq!(open, 2 * OF_EACH, "callers were taken for one");
 }

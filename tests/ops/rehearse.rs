@@ -49,9 +49,9 @@ impl Laptop {
             .shell(&format!("exec 2>&1\n{script}"))
             .output()
             .unwrap();
-        let said = String::from_utf8(output.stdout).unwrap();
-        assert_eq!(output.status.code(), Some(code), "{script}\n{said}");
-        said
+        let printed = String::from_utf8(output.stdout).unwrap();
+        assert_eq!(output.status.code(), Some(code), "{script}\n{printed}");
+        printed
     }
 
     fn rehearse(&self, words: &str) -> Rehearsal {
@@ -104,8 +104,8 @@ async fn quick_start_leads_to_receipts_and_continues_after_a_stop() {
         Step::Command(typed) => Some(typed.replace(" --key", " --yes --key") + "\n"),
         Step::File { .. } => None,
     });
-    let said = laptop.run(0, &typed.collect::<String>());
-    assert_eq!(said.matches("Received").count(), 2, "{said}");
+    let output = laptop.run(0, &typed.collect::<String>());
+    assert_eq!(output.matches("Received").count(), 2, "{output}");
     laptop.run(
         0,
         "timeout 30 sh -c 'while test -e rehearsal/nodes/n1/pid; do sleep 0.1; done'",
@@ -182,9 +182,9 @@ fn rehearse_and_setup_make_no_key_on_a_windows_drive() {
         unshare --mount --pid --fork bash -c 'bindfs --perms=a+rwx --chmod-ignore disk drive && cd drive &&
             { tally rehearse --yes; echo code $?; tally election setup ../list.csv --yes; echo code $?; }'
         rmdir disk";
-    let said = Laptop::new().run(0, script);
+    let output = Laptop::new().run(0, script);
     for text in ["cannot keep secrets", "`cd ~`", "code 2"] {
-        assert_eq!(said.matches(text).count(), 2, "{said}");
+        assert_eq!(output.matches(text).count(), 2, "{output}");
     }
 }
 
@@ -336,9 +336,9 @@ fn commands_under_an_embargo_compare_second_entries_and_warn_of_an_early_release
     let laptop = Laptop::new();
     let _rehearsal = laptop.rehearse("--embargo --first-results 'Jan 31 2099 9 PM'");
     let check = |code, script: &str, expected: &str| {
-        let said = laptop.run(code, &format!("cd rehearsal; . ./tally.env; {script}"));
-        assert!(said.contains(expected), "{script}\n{said}");
-        said
+        let output = laptop.run(code, &format!("cd rehearsal; . ./tally.env; {script}"));
+        assert!(output.contains(expected), "{script}\n{output}");
+        output
     };
     let send = |command, votes, key| {
         format!(
@@ -377,10 +377,10 @@ fn commands_under_an_embargo_compare_second_entries_and_warn_of_an_early_release
     let publish = "tally publish --all --reason end --yes --key keys/publisher/publisher-1.key --key keys/publisher/publisher-2.key";
     check(2, publish, "add --early");
     let early = format!("{publish} --early");
-    let said = check(0, &early, "EARLY: the release is planned for Saturday");
+    let output = check(0, &early, "EARLY: the release is planned for Saturday");
     assert!(
-        said.contains("11 of 12 precincts have not reported"),
-        "{said}"
+        output.contains("11 of 12 precincts have not reported"),
+        "{output}"
     );
     assert!(!check(0, publish, "The state now").contains("EARLY"));
 }
@@ -400,18 +400,18 @@ async fn moved_precinct_counts_in_its_new_district_and_its_county_stays_whole_on
     let run =
         |code, script: &str| laptop.run(code, &format!("cd rehearsal; . ./tally.env\n{script}"));
     let amend = "tally election amend --reason slip --yes --key=keys/authority/A{1,2}.key";
-    let said = run(
+    let output = run(
         0,
         &format!("{amend} --contest levy --add-candidate Maybe --dry-run"),
     );
     assert!(
-        said.contains("WARNING: `Levy` is a question that “Yes” carries now"),
-        "{said}"
+        output.contains("WARNING: `Levy` is a question that “Yes” carries now"),
+        "{output}"
     );
-    let said = run(0, &format!("{amend} --move-precinct 'old mill=02'"));
+    let output = run(0, &format!("{amend} --move-precinct 'old mill=02'"));
     assert!(
-        said.contains("the district of precinct washoe-old-mill: `1` becomes `2`"),
-        "{said}"
+        output.contains("the district of precinct washoe-old-mill: `1` becomes `2`"),
+        "{output}"
     );
 
     let replace = "tally key replace --print-card card.pdf --reason lost --yes --key=keys/registrar/registrar-{1,2}.key";

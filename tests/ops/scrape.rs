@@ -89,8 +89,8 @@ async fn protected_metrics_are_read_with_the_token_alone() {
         assert_eq!(status, expected, "{page} with {sent:?}");
     }
     let checks = client.get(format!("https://{operations}/readyz?verbose"));
-    let told = checks.send().await.unwrap().text().await.unwrap();
-    assert_eq!(told, "ok\n", "details are shown without the token");
+    let reply = checks.send().await.unwrap().text().await.unwrap();
+    assert_eq!(reply, "ok\n", "details are shown without the token");
 
     let folder = stage.folder().join("watching");
     let watching = Watching::start(&stage.cluster, &folder).await.unwrap();
@@ -114,6 +114,6 @@ fn checked(text: &str) -> (bool, String) {
     input.write_all(text.as_bytes()).unwrap();
     drop(input);
     let output = promtool.wait_with_output().unwrap();
-    let said = String::from_utf8_lossy(&output.stderr).into_owned();
-    (output.status.success(), said)
+    let errors = String::from_utf8_lossy(&output.stderr).into_owned();
+    (output.status.success(), errors)
 }

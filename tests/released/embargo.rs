@@ -74,9 +74,9 @@ pub(super) fn as_publishers(mut tally: Command, words: &[&str]) -> anyhow::Resul
 
 fn check_refused(cluster: &StoredCluster, words: &str) -> anyhow::Result<()> {
     let output = cluster.read_without_key(words)?;
-    let said = String::from_utf8_lossy(&output.stderr);
+    let errors = String::from_utf8_lossy(&output.stderr);
     ensure!(
-        output.status.code() == Some(REFUSED) && said.contains("embargo"),
+        output.status.code() == Some(REFUSED) && errors.contains("embargo"),
         "`tally {words}` is not refused under embargo: {output:?}"
     );
     Ok(())

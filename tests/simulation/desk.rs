@@ -270,7 +270,7 @@ impl NodeService {
         let Some(root) = Hash::from_slice(&head.root) else {
             return declined;
         };
-        let asked = ProposedHead {
+        let proposal = ProposedHead {
             size: TreeSize::new(head.size),
             root,
         };
@@ -290,13 +290,13 @@ impl NodeService {
             return declined;
         }
         let durable = if unapplied || mutant("watermark-without-flush") {
-            asked.size
+            proposal.size
         } else {
             self.replica.flushed_tree_size()
         };
         let view = View::new(&**self.replica.state());
         let root_at = |size| {
-            if size == asked.size && unapplied {
+            if size == proposal.size && unapplied {
                 Ok(Some(root))
             } else {
                 view.root_at(size)
@@ -306,7 +306,7 @@ impl NodeService {
         let tell = |event: &Event| self.tracer.on_event(event);
         let answer = self
             .cosigner
-            .sign_if_allowed(asked, durable, root_at, clocks, tell);
+            .sign_if_allowed(proposal, durable, root_at, clocks, tell);
         let Ok(SignOutcome::Signed(line)) = answer else {
             return declined;
         };

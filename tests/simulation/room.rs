@@ -127,8 +127,8 @@ async fn ask(crowd: &SharedClientState, command: &Command) -> Option<DeskReply> 
     None
 }
 
-fn signed<S: Signable>(says: &S, key: &SignerKey) -> String {
-    let text = text_to_sign(says);
+fn signed<S: Signable>(content: &S, key: &SignerKey) -> String {
+    let text = text_to_sign(content);
     let line = key.sign(&text);
     let note = SignedNote::assemble(&text, vec![line]).unwrap();
     String::from_utf8(note.bytes().to_vec()).unwrap()

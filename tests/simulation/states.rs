@@ -31,9 +31,9 @@ pub fn digests(replica: &Replica<SimState>, entry: u64) -> Vec<Digest> {
     };
     let newest = View::new(state).side_digest().unwrap();
     let newest = position.map(|after| (after, newest));
-    let asked = replica.side_digest_after(entry);
-    let asked = asked.map(|digest| (entry, digest));
-    let both = newest.into_iter().chain(asked);
+    let own_digest = replica.side_digest_after(entry);
+    let own_digest = own_digest.map(|digest| (entry, digest));
+    let both = newest.into_iter().chain(own_digest);
     let digest = |(after, digest): (u64, Hash)| Digest {
         after,
         digest: digest.as_bytes().to_vec(),

@@ -172,7 +172,7 @@ pub fn same_as_view(
         .iter()
         .chain(&shown.pools)
         .chain(&shown.districts);
-    let mut seen = 0;
+    let mut observation = 0;
     for area in areas {
         for (rows, results) in [
             (&area.groups, reported),
@@ -185,10 +185,10 @@ pub fn same_as_view(
                 same_rows(rows, results, known)
             });
         }
-        seen += usize::from(!area.groups.is_empty());
+        observation += usize::from(!area.groups.is_empty());
     }
-    ensure!(seen > 0, "a node shows no areas");
-    Ok(same && seen == areas_of(reported).count())
+    ensure!(observation > 0, "a node shows no areas");
+    Ok(same && observation == areas_of(reported).count())
 }
 
 fn areas_of(results: &Results) -> impl Iterator<Item = (&str, &Vec<ResultRow>)> {

@@ -173,8 +173,8 @@ impl Headquarters {
     ) -> anyhow::Result<Desk> {
         let keys = cluster.made.units.get(unit);
         let key = &keys.context("a unit without keys")?.a;
-        let asked = request(&cluster.election, unit, wish, self.clock.unix(), key)?;
-        Ok(self.desks.ask(None, &asked).await?)
+        let desk_request = request(&cluster.election, unit, wish, self.clock.unix(), key)?;
+        Ok(self.desks.ask(None, &desk_request).await?)
     }
 
     /// The chair of a precinct sends a photograph of her sheet.

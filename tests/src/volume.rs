@@ -42,14 +42,14 @@ impl Volume {
             .spawn()
             .context("run `unshare`")?;
         let output = holder.stdout.take().context("the holder has no output")?;
-        let mut said = String::new();
-        BufReader::new(output).read_line(&mut said)?;
+        let mut printed = String::new();
+        BufReader::new(output).read_line(&mut printed)?;
         let volume = Self {
             holder,
             image: image.to_owned(),
             folder: folder.to_owned(),
         };
-        ensure!(said == "mounted\n", "the file system was not mounted");
+        ensure!(printed == "mounted\n", "the file system was not mounted");
         Ok(volume)
     }
 
@@ -143,7 +143,7 @@ impl Drop for Volume {
 
 fn run(command: &mut Command) -> anyhow::Result<()> {
     let ran = command.stdin(Stdio::null()).output()?;
-    let said = String::from_utf8_lossy(&ran.stderr);
-    ensure!(ran.status.success(), "{command:?}: {}", said.trim());
+    let errors = String::from_utf8_lossy(&ran.stderr);
+    ensure!(ran.status.success(), "{command:?}: {}", errors.trim());
     Ok(())
 }

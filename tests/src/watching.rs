@@ -229,8 +229,8 @@ impl Watching {
         let address = Url::parse_with_params(&address, [("query", expression)])?;
         let answer = self.client.get(address).send().await?.bytes().await?;
         let mut answer: Value = serde_json::from_slice(&answer)?;
-        let said = answer.pointer("/error").cloned();
-        ensure!(said.is_none(), "{expression}: {said:?}");
+        let message = answer.pointer("/error").cloned();
+        ensure!(message.is_none(), "{expression}: {message:?}");
         match answer.pointer_mut("/data/result").map(Value::take) {
             Some(Value::Array(series)) => Ok(series),
             other => anyhow::bail!("{expression}: {other:?}"),
@@ -293,12 +293,12 @@ fn configure_prometheus(
     }
     let mut shipped = fs::read_to_string(ops.join(config))?;
     let here = folder.display().to_string();
-    for (there, here) in [
+    for (reordered, here) in [
         (ADDRESSES, here),
         (ALERTMANAGER_ADDRESS, alertmanager.to_string()),
     ] {
-        ensure!(shipped.contains(there), "{config} lacks `{there}`");
-        shipped = shipped.replace(there, &here);
+        ensure!(shipped.contains(reordered), "{config} lacks `{reordered}`");
+        shipped = shipped.replace(reordered, &here);
     }
     fs::write(folder.join("prometheus.yml"), shipped)?;
     let targets = cluster.ordinals().into_iter().zip(&cluster.made.plan.nodes).map(|(node, plan)| {

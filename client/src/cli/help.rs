@@ -122,8 +122,8 @@ mod tests {
             ("tally key card", "'cards'"),
         ] {
             let arguments: Vec<OsString> = line.split(' ').map(OsString::from).collect();
-            let said = parse(&arguments).unwrap_err().to_string();
-            assert!(said.contains(expected), "{line}: {said}");
+            let message = parse(&arguments).unwrap_err().to_string();
+            assert!(message.contains(expected), "{line}: {message}");
         }
     }
 }

@@ -52,8 +52,8 @@ fn import_reads_or_refuses_each_table_of_contests() {
         };
         let command = format!("{IMPORT} {order} {options}");
         if let Some(words) = expected.strip_prefix("! ") {
-            let said = stage.refused(&command);
-            assert!(said.contains(words), "{head}: {said}");
+            let output = stage.refused(&command);
+            assert!(output.contains(words), "{head}: {output}");
             assert!(!stage.path("caucus").exists(), "{head}");
         } else {
             stage.tally(&command);
@@ -158,14 +158,14 @@ fn amend_and_roster_name_contests_and_sheets() {
             "{command} {options} --reason test --bundle night/bundle --key night/keys/{key}.key \
              --outbox outbox --yes --sign-only {number}.note"
         );
-        let (said, words) = match expected {
+        let (output, words) = match expected {
             Ok(words) => {
                 stage.tally(&line);
                 (stage.text(&format!("{number}.note")), words)
             }
             Err(words) => (stage.refused(&line), words),
         };
-        assert!(said.contains(words), "{line}: {said}");
+        assert!(output.contains(words), "{line}: {output}");
     }
 }
 

@@ -168,17 +168,17 @@ fn a_renewed_public_certificate_is_put_into_place_by_certbots_hook() {
     };
 
     let before = stage.text("root/etc/tally/n2/api.crt");
-    let (done, said) = renewed("n9.example");
+    let (done, output) = renewed("n9.example");
     assert!(
-        !done && said.contains("not valid for `n2.example`"),
-        "{said}"
+        !done && output.contains("not valid for `n2.example`"),
+        "{output}"
     );
     assert_eq!(stage.text("root/etc/tally/n2/api.crt"), before);
 
     expect_both_pairs_or_none(&stage, &before);
 
-    let (done, said) = renewed("n2.example");
-    assert!(done, "{said}");
+    let (done, output) = renewed("n2.example");
+    assert!(done, "{output}");
     for (from, to) in [("fullchain.pem", "api.crt"), ("privkey.pem", "api.key")] {
         let path = stage.path("root/etc/tally/n2").join(to);
         assert_eq!(

@@ -9,7 +9,7 @@ use crate::tally;
 const FOLDER: &str = "Ann's caucus night";
 
 fn run(folder: &Path, words: &[&str]) -> String {
-    told(tally().without_variables().folder(folder).words(words))
+    output_of(tally().without_variables().folder(folder).words(words))
 }
 
 /// Runs a line in a shell with the program in its path and with these variables.
@@ -22,11 +22,11 @@ fn paste(folder: &Path, line: &str, variables: &[(&str, String)]) -> String {
     for (name, value) in variables {
         shell = shell.variable(name, value);
     }
-    told(shell.words(["-c", line]).folder(folder))
+    output_of(shell.words(["-c", line]).folder(folder))
 }
 
 /// The output of a command that must succeed.
-fn told(program: Program) -> String {
+fn output_of(program: Program) -> String {
     let answer = program.run().exits(0);
     answer.stdout + &answer.stderr
 }
@@ -51,7 +51,7 @@ fn behind<'t>(text: &'t str, label: &str) -> &'t str {
 fn the_steps_after_a_new_election_can_be_pasted() {
     let folder = tempfile::tempdir().unwrap();
     let words = ["election", "new", "--development", FOLDER, "--units", "3"];
-    let said = run(folder.path(), &words);
+    let output = run(folder.path(), &words);
     // The client does not start nodes, so a replacement is enough.
     stand_in(folder.path(), "tally-node");
     stand_in(folder.path(), "tally");
@@ -59,7 +59,7 @@ fn the_steps_after_a_new_election_can_be_pasted() {
         ("start each node:", "nodes/n1/node.toml"),
         ("then:", "keys/admin/admin-1.key"),
     ] {
-        let found = paste(folder.path(), behind(&said, label), &[]);
+        let found = paste(folder.path(), behind(&output, label), &[]);
         assert_eq!(found, format!("found {FOLDER}/{file}\n"));
     }
 }
@@ -74,7 +74,7 @@ fn the_next_signer_pastes_what_the_first_was_told() {
     let note = at("all.note");
     let bundle = at("bundle");
     let outbox = at("box");
-    let said = run(
+    let output = run(
         folder.path(),
         &[
             "publish",
@@ -92,13 +92,13 @@ fn the_next_signer_pastes_what_the_first_was_told() {
             &outbox,
         ],
     );
-    let next = behind(&said, "next").split('`').nth(1).unwrap();
+    let next = behind(&output, "next").split('`').nth(1).unwrap();
     let line = next.replace("FILE", "\"$SECOND\" --dry-run");
     let variables = [
         ("SECOND", at("keys/publisher/publisher-2.key")),
         ("TALLY_BUNDLE", bundle),
         ("TALLY_OUTBOX", outbox),
     ];
-    let said = paste(folder.path(), &line, &variables);
-    assert!(said.contains("publisher-1 and "), "{said}");
+    let output = paste(folder.path(), &line, &variables);
+    assert!(output.contains("publisher-1 and "), "{output}");
 }

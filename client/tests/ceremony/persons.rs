@@ -241,8 +241,8 @@ impl Night {
             "precinct-tally/{kind}/v1\nelection poll\ngenesis {genesis}\nid {size:032x}\ntime {time}\n{lines}"
         );
         let leaf = Leaf::parse_text(&text).unwrap_or_else(|error| panic!("{error}: {text}"));
-        let seen = view.leaf_to_name(&leaf, &[]).unwrap();
-        leaf.naming(&seen.hash)
+        let known_leaf = view.leaf_to_name(&leaf, &[]).unwrap();
+        leaf.naming(&known_leaf.hash)
     }
 
     /// The state after an act, if it is recorded.
@@ -347,14 +347,17 @@ impl Night {
         let records = View::new(self).open_records_of(&precinct.unit).unwrap();
         let records: BTreeSet<_> = records.iter().map(|it| it.kind.to_string()).collect();
         let entries = [precinct.rivals.len(), precinct.attests.len()].map(|count| count.min(1));
-        let seen = PublicState {
+        let observation = PublicState {
             certification: self
                 .public_state()
                 .certification
                 .map(|(_, is_corrected)| (0, is_corrected)),
             ..self.public_state()
         };
-        format!("{seen:?} {:?} {records:?} {entries:?}", precinct.held_for)
+        format!(
+            "{observation:?} {:?} {records:?} {entries:?}",
+            precinct.held_for
+        )
     }
 }
 

@@ -280,7 +280,7 @@ fn check_contests(text: &str, place: &str) -> Vec<String> {
     let printed = pdf::sheets(LETTER.0, &election, &[sheet]).unwrap();
     std::fs::write(stage.path("s.pdf"), printed.pdf).unwrap();
     let all = contest_rows(rules);
-    let mut seen = 0;
+    let mut observation = 0;
     let mut first_rows = Vec::new();
     for page in 1..=printed.page_count {
         let code = scan(&stage, page);
@@ -288,8 +288,8 @@ fn check_contests(text: &str, place: &str) -> Vec<String> {
         assert_eq!(code[0], "TALLY2");
         let [first, rows, top, pitch, width] = [12..15, 15..17, 17..20, 20..22, 22..25]
             .map(|digits| code[2].get(digits).unwrap().parse::<u16>().unwrap());
-        assert_eq!(first, seen);
-        seen += rows;
+        assert_eq!(first, observation);
+        observation += rows;
         first_rows.push(all[usize::from(first)].0.clone());
         for (row, (name, cells)) in (0..rows).zip(&all[first.into()..]) {
             let text_in = |left: u16, right: u16| -> String {
@@ -311,7 +311,7 @@ fn check_contests(text: &str, place: &str) -> Vec<String> {
             }
         }
     }
-    assert_eq!(usize::from(seen), all.len());
+    assert_eq!(usize::from(observation), all.len());
     first_rows
 }
 

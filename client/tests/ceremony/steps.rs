@@ -233,8 +233,8 @@ fn the_logs_key_is_carried_from_node_to_node_under_its_passphrase() {
     let nodes: Vec<&str> = nodes.chain([line]).collect();
     stage.write("machines.txt", &format!("{}\n", nodes.join("\n")));
     let drafted = stage.run("election new --plan election.toml --out own");
-    let said = drafted.exits(0).stderr;
-    assert!(said.contains("--log-key FILE"), "{said}");
+    let errors = drafted.exits(0).stderr;
+    assert!(errors.contains("--log-key FILE"), "{errors}");
 }
 
 /// One signature of two is counted, but does not complete the bundle.
@@ -346,13 +346,13 @@ fn sign_shows_the_names_and_next_refuses_to_change_them() {
     let signed = stage.tally(
         "election sign one/manifest.txt --key authority-2.key --passphrase-file passphrase --yes --out read.note",
     );
-    let says = signed[0]["says"].to_string();
+    let content = signed[0]["says"].to_string();
     for shown in [
         "Iowa Democratic caucuses 2020",
         "telephone   none",
         "Joe Biden (biden)",
     ] {
-        assert!(says.contains(shown), "{says}");
+        assert!(content.contains(shown), "{content}");
     }
     for (file, remedy) in [
         ("roster.txt", "`tally roster` adds"),
@@ -361,10 +361,10 @@ fn sign_shows_the_names_and_next_refuses_to_change_them() {
         let text = stage.text(file);
         let named = text.lines().nth(1).unwrap();
         stage.write(file, &text.replacen(named, &format!("{named} East"), 1));
-        let said = stage.refused("election next --plan election.toml --bundle bundle --out two");
+        let output = stage.refused("election next --plan election.toml --bundle bundle --out two");
         assert!(
-            said.contains(remedy) && said.contains("tally election amend"),
-            "{said}"
+            output.contains(remedy) && output.contains("tally election amend"),
+            "{output}"
         );
         assert!(!stage.path("two").exists());
     }

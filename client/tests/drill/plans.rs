@@ -231,8 +231,8 @@ fn drill_refuses_a_live_election_before_it_connects() {
             "drill {verb} --bundle e/bundle --ca e/ca.crt --nodes {}",
             node.local_addr().unwrap()
         ));
-        let said = refused.exits(2).stderr;
-        assert!(said.contains("is a live election"), "{said}");
+        let errors = refused.exits(2).stderr;
+        assert!(errors.contains("is a live election"), "{errors}");
         assert!(node.accept().is_err());
     }
 }

@@ -289,7 +289,7 @@ fn outages_tell_the_leader_from_a_follower_and_leave_out_the_moment_of_stopping(
             .collect(),
     );
     let outages = journal.outages();
-    let seen: Vec<_> = outages
+    let summaries: Vec<_> = outages
         .iter()
         .map(|it| {
             (
@@ -302,7 +302,7 @@ fn outages_tell_the_leader_from_a_follower_and_leave_out_the_moment_of_stopping(
         })
         .collect();
     assert_eq!(
-        seen,
+        summaries,
         [
             ("a", true, 10_000, Some(50_000), 1),
             ("c", false, 50_000, None, 0)

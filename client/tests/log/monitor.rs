@@ -147,19 +147,19 @@ async fn a_log_rewritten_between_two_runs_is_found() {
 async fn monitor_compares_the_checkpoint_of_a_witness() {
     let fixture = fixture(20);
     let (node, longer, other) = three();
-    let seen = publish(&fixture, 60, node.path());
+    let checkpoint = publish(&fixture, 60, node.path());
     let more = publish(&fixture, 80, longer.path());
     let fork_seen = publish_without(&fixture, 30, 50, other.path());
     let foreign = Fixture::small().checkpoint(
-        seen.checkpoint().size,
-        seen.checkpoint().root,
+        checkpoint.checkpoint().size,
+        checkpoint.checkpoint().root,
         &crate::log::made::COSIGNERS,
     );
     let node = serve(node.path()).await;
-    let origin = seen.checkpoint().origin.as_str().as_bytes();
+    let origin = checkpoint.checkpoint().origin.as_str().as_bytes();
     let place = sha256(origin).to_hex();
     for (shown, tells) in [
-        (seen, "agrees"),
+        (checkpoint, "agrees"),
         (more, "withheld"),
         (fork_seen, "forked"),
         (foreign, "trouble"),
@@ -172,14 +172,14 @@ async fn monitor_compares_the_checkpoint_of_a_witness() {
         let witness = serve(witness.path()).await;
         let mut monitor = watch(kept.path(), &fixture, &[&node], &[&witness]);
         let events = poll(&mut monitor).await;
-        let told = match events.last().unwrap() {
+        let notices = match events.last().unwrap() {
             Event::Agrees { .. } => "agrees",
             Event::Withheld { .. } => "withheld",
             Event::Forked { .. } => "forked",
             Event::Trouble { .. } => "trouble",
             Event::Entry { .. } | Event::Stale { .. } => "something else",
         };
-        assert_eq!(told, tells, "{events:?}");
+        assert_eq!(notices, tells, "{events:?}");
     }
 }
 
@@ -196,7 +196,7 @@ async fn only_leaves_of_those_who_are_cared_about_are_told_and_each_once() {
         ..UnitFilter::default()
     };
     let mut monitor = watch_for(kept.path(), &fixture, &[&served], &[], interest);
-    let told = |events: &[Event]| {
+    let notices = |events: &[Event]| {
         let entry = |event: &Event| match event {
             Event::Entry {
                 index, kind, unit, ..
@@ -205,12 +205,12 @@ async fn only_leaves_of_those_who_are_cared_about_are_told_and_each_once() {
         };
         events.iter().filter_map(entry).collect::<Vec<_>>()
     };
-    let first = told(&poll(&mut monitor).await);
+    let first = notices(&poll(&mut monitor).await);
     let expected: Vec<_> = [4, 24, 44]
         .map(|index| (index, LeafKind::Submission, Some(unit.clone())))
         .into();
     assert_eq!(first, expected);
-    assert_eq!(told(&poll(&mut monitor).await), []);
+    assert_eq!(notices(&poll(&mut monitor).await), []);
 }
 
 /// A checkpoint is fresh when it was just cosigned, and stale 61 s later. When the caucuses are

@@ -60,18 +60,18 @@ impl Replaced {
             leaves.push(activate.bytes().to_vec());
         }
         leaves.extend([third.bytes().to_vec(), report(1), report(2)]);
-        let mut seen = self.bundle.clone();
-        for bundled in &mut seen.manifests {
+        let mut bundle = self.bundle.clone();
+        for bundled in &mut bundle.manifests {
             let place = leaves.iter().position(|leaf| leaf == bundled.note.bytes());
             let place = u64::try_from(place.unwrap()).unwrap();
             bundled.leaf = Some(LeafIndex::new(place));
         }
-        let election = Election::open(&seen, self.fixture.fingerprint()).unwrap();
+        let election = Election::open(&bundle, self.fixture.fingerprint()).unwrap();
         let mut writer = Writer::into(path);
         for leaf in &leaves {
             writer.push(leaf);
         }
-        writer.finish_as(&self.fixture, &[1, 4], &seen, &election);
+        writer.finish_as(&self.fixture, &[1, 4], &bundle, &election);
     }
 }
 
@@ -149,19 +149,24 @@ fn an_old_backup_holds_whatever_bundle_was_kept() {
             if let Some(kept) = &kept {
                 words.extend(["--bundle", kept]);
             }
-            let (code, said) = answer_to(&words);
+            let (code, output) = answer_to(&words);
             assert_eq!(
-                (code, &said["manifest"]),
+                (code, &output["manifest"]),
                 (0, &3.into()),
-                "{words:?}: {said}"
+                "{words:?}: {output}"
             );
         }
     }
     // With the fingerprint of another election, the backup is refused.
     let other = Fixture::small().fingerprint().to_string();
-    let (code, said) = answer_to(&["backup", "verify", &file, "--fingerprint", &other]);
-    assert_eq!(code, 10, "{said}");
-    assert!(said["error"].as_str().unwrap().contains("another election"));
+    let (code, output) = answer_to(&["backup", "verify", &file, "--fingerprint", &other]);
+    assert_eq!(code, 10, "{output}");
+    assert!(
+        output["error"]
+            .as_str()
+            .unwrap()
+            .contains("another election")
+    );
 }
 
 /// A mirror has only the tiles. If the bundle is older than the newest version in the log, the log cannot be verified.
@@ -177,9 +182,12 @@ fn a_bundle_that_is_older_than_the_log_is_called_old() {
     write_folder(&replaced.fixture.bundle(), &first).unwrap();
     let log = log.to_str().unwrap();
     let first = first.to_str().unwrap();
-    let (code, said) = answer_to(&["log", "verify", "--from", log, "--bundle", first]);
-    assert_eq!(code, 11, "{said}");
-    assert!(said["why"][0].as_str().unwrap().contains("newer"), "{said}");
+    let (code, output) = answer_to(&["log", "verify", "--from", log, "--bundle", first]);
+    assert_eq!(code, 11, "{output}");
+    assert!(
+        output["why"][0].as_str().unwrap().contains("newer"),
+        "{output}"
+    );
 }
 
 /// The leaves show where each version took effect, and the rules decide whether that was allowed. A successor that was
@@ -195,6 +203,6 @@ fn a_successor_that_nobody_activated_refutes_the_log() {
     let VerifyError::Rules { source, .. } = &error else {
         panic!("{error:?}")
     };
-    let said = source.to_string();
-    assert!(said.starts_with("leaf 3: "), "{said}");
+    let message = source.to_string();
+    assert!(message.starts_with("leaf 3: "), "{message}");
 }

@@ -113,10 +113,10 @@ fn statement_says_what_came_later_and_names_the_one_that_it_replaces() {
 
     log.paper(0, [1, 2, 3]);
     let later = log.copy(&[2, 3]);
-    let (exit, said) = statement(&later, "Asia/Tokyo");
+    let (exit, output) = statement(&later, "Asia/Tokyo");
     assert!(
-        exit == 0 && said.contains("Now:\n1 of 9 precincts"),
-        "{said}"
+        exit == 0 && output.contains("Now:\n1 of 9 precincts"),
+        "{output}"
     );
     let reprint = text_of(&later);
     assert!(reprint.contains("Recorded since, and not in this statement: second entry for"));
@@ -124,10 +124,10 @@ fn statement_says_what_came_later_and_names_the_one_that_it_replaces() {
 
     log.report(1, [4, 9, 6]);
     let changed = log.copy(&[1, 3]);
-    let (exit, said) = statement(&changed, "UTC");
+    let (exit, output) = statement(&changed, "UTC");
     assert!(
-        exit == 1 && said.contains("Corrected since certification"),
-        "{said}"
+        exit == 1 && output.contains("Corrected since certification"),
+        "{output}"
     );
     let text = text_of(&changed);
     assert_eq!(
@@ -187,8 +187,8 @@ fn statement_has_times_in_zone_of_flag_or_archive() {
     let mut log = Log::new(&fixture, &bundle);
     log.certify();
     let [unknown, archived, flagged] = [(); 3].map(|()| log.copy(&[1, 2]));
-    let (exit, said) = statement(&unknown, "Asia/Tokyo");
-    assert!(exit == 0 && said.contains("give --time-zone"), "{said}");
+    let (exit, output) = statement(&unknown, "Asia/Tokyo");
+    assert!(exit == 0 && output.contains("give --time-zone"), "{output}");
     assert!(text_of(&unknown).contains("(UTC)"));
 
     std::fs::write(archived.path().join("time-zone"), "America/Chicago\n").unwrap();
@@ -214,8 +214,8 @@ fn statement_gives_current_status_and_lists_amendments() {
     let mut log = Log::new(&fixture, &bundle);
     let check = |log: &Log<'_>, exit: i32, official: &str| {
         let copy = log.copy(&[1, 2]);
-        let (ended, said) = statement_with(&copy, "--time-zone UTC --json");
-        let mut values = serde_json::Deserializer::from_str(&said).into_iter();
+        let (ended, output) = statement_with(&copy, "--time-zone UTC --json");
+        let mut values = serde_json::Deserializer::from_str(&output).into_iter();
         let value: serde_json::Value = values.next().unwrap().unwrap();
         assert_eq!((ended, value["official"].as_str()), (exit, Some(official)));
         text_of(&copy)
@@ -339,13 +339,13 @@ fn statement_and_verify_show_each_contest_with_its_own_precincts() {
     ] {
         assert!(text.contains(expected), "{expected} in {text}");
     }
-    let (exit, said) = run(
+    let (exit, output) = run(
         tally().without_variables().line("log verify --from ."),
         &first,
     );
-    let said = said.split_whitespace().collect::<Vec<_>>().join(" ");
+    let output = output.split_whitespace().collect::<Vec<_>>().join(" ");
     let table = "House district 13 (house13) group Votes result pine 697 697 yew 466 466";
-    assert!(exit == 11 && said.contains(table), "{said}");
+    assert!(exit == 11 && output.contains(table), "{output}");
 }
 
 fn election(units: u64) -> (Fixture, Bundle) {

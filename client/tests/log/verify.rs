@@ -179,9 +179,9 @@ fn a_leaf_that_nobody_signed_is_refused_although_it_was_cosigned() {
             panic!("{error:?}")
         };
         assert_eq!(file, "tile/entries/001.p/44");
-        let said = source.to_string();
+        let message = source.to_string();
         let expected = format!("leaf 280: {}", caucus::Refusal::BadSignature);
-        assert_eq!(said, expected);
+        assert_eq!(message, expected);
     }
 }
 

@@ -92,8 +92,11 @@ impl LedgerNight {
             RawRow::from(cells.map(|(column, number)| (column.to_owned(), number)))
         };
         let rows = rules.groups().iter().map(|group| {
-            let stands = matches!(group.id.as_str(), "biden" | "warren");
-            (group.id.to_string(), row(if stands { people } else { 0 }))
+            let is_viable = matches!(group.id.as_str(), "biden" | "warren");
+            (
+                group.id.to_string(),
+                row(if is_viable { people } else { 0 }),
+            )
         });
         let raw = RawWorksheet {
             unit: unit.id.to_string(),

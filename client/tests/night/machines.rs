@@ -50,12 +50,12 @@ fn orders(nodes: &[Node]) -> Vec<String> {
 async fn a_restart_puts_ids_of_the_manifest_into_the_command() {
     let folder = tempfile::tempdir().unwrap();
     let nodes = desk(folder.path());
-    let (exit, said) = cluster(
+    let (exit, output) = cluster(
         folder.path(),
         &nodes,
         &["restart", "--with", "echo {id} {ordinal} {address} >> ran"],
     );
-    assert_eq!(exit, 0, "{said}");
+    assert_eq!(exit, 0, "{output}");
     let expected = [1, 2, 0].map(|place: usize| {
         let ordinal = place + 1;
         format!("n{ordinal} {ordinal} {}\n", nodes[place].address)
@@ -77,10 +77,10 @@ async fn no_name_that_a_node_gives_itself_reaches_a_shell() {
     });
     for only in [&[][..], &["--only", "n1"], &["--only", &name]] {
         let restart = ["restart", "--patience", "1", "--with", "echo {id} >> ran"];
-        let (exit, said) = cluster(folder.path(), &nodes, &[&restart[..], only].concat());
-        assert_ne!(exit, 0, "{said}");
-        assert!(!folder.path().join("shown").exists(), "{said}");
-        assert!(!folder.path().join("ran").exists(), "{said}");
+        let (exit, output) = cluster(folder.path(), &nodes, &[&restart[..], only].concat());
+        assert_ne!(exit, 0, "{output}");
+        assert!(!folder.path().join("shown").exists(), "{output}");
+        assert!(!folder.path().join("ran").exists(), "{output}");
     }
     assert_eq!(orders(&nodes), [""; 0]);
 }
@@ -101,15 +101,18 @@ async fn a_false_ordinal_gets_no_order_for_another_node() {
         "n3",
     ];
     for arguments in [&["drain", "n3"][..], &["resume", "n3"], &restart] {
-        let (exit, said) = cluster(folder.path(), &nodes, arguments);
-        assert_eq!(exit, 5, "{said}");
-        let why = said["why"].to_string();
-        assert!(why.contains("ordinal 2") && why.contains("`n3`"), "{said}");
+        let (exit, output) = cluster(folder.path(), &nodes, arguments);
+        assert_eq!(exit, 5, "{output}");
+        let why = output["why"].to_string();
+        assert!(
+            why.contains("ordinal 2") && why.contains("`n3`"),
+            "{output}"
+        );
     }
     assert_eq!(orders(&nodes), [""; 0]);
     // Orders for the other nodes still work.
-    let (exit, said) = cluster(folder.path(), &nodes, &["drain", "n2"]);
-    assert_eq!(exit, 0, "{said}");
+    let (exit, output) = cluster(folder.path(), &nodes, &["drain", "n2"]);
+    assert_eq!(exit, 0, "{output}");
     assert_eq!(orders(&nodes), ["drain 2"]);
 }
 
@@ -133,9 +136,9 @@ async fn two_nodes_of_one_name_are_not_restarted() {
         "--with",
         "echo {address} >> ran",
     ];
-    let (exit, said) = cluster(folder.path(), &nodes, &restart);
-    assert_eq!(exit, 5, "{said}");
-    assert!(said["why"].to_string().contains("`n2`"), "{said}");
+    let (exit, output) = cluster(folder.path(), &nodes, &restart);
+    assert_eq!(exit, 5, "{output}");
+    assert!(output["why"].to_string().contains("`n2`"), "{output}");
     assert_eq!(orders(&nodes), [""; 0]);
 }
 
@@ -171,12 +174,12 @@ async fn a_freeze_names_voters_that_do_not_answer_and_asks() {
     nodes[2].change(|responses| responses.manner = NodeBehaviour::Mute);
     // The leader does not list the node that does not answer.
     nodes[0].change(|responses| drop(responses.status.members.pop()));
-    let (exit, said) = cluster(folder.path(), &nodes, &["freeze"]);
-    assert_ne!(exit, 0, "{said}");
-    assert!(said["error"].to_string().contains("n3"), "{said}");
+    let (exit, output) = cluster(folder.path(), &nodes, &["freeze"]);
+    assert_ne!(exit, 0, "{output}");
+    assert!(output["error"].to_string().contains("n3"), "{output}");
     assert_eq!(orders(&nodes), [""; 0]);
-    let (exit, said) = cluster(folder.path(), &nodes, &["freeze", "--yes"]);
-    assert_eq!(exit, 0, "{said}");
+    let (exit, output) = cluster(folder.path(), &nodes, &["freeze", "--yes"]);
+    assert_eq!(exit, 0, "{output}");
     assert_eq!(orders(&nodes), ["builds 1.0.0", "builds 1.0.0"]);
 }
 
@@ -191,17 +194,17 @@ async fn a_doctor_says_which_pages_phones_refuse() {
         let program = tally().folder(&folder).variable(public, "ca.crt");
         let address = nodes[0].address;
         let line = format!("--json doctor --ca ca.crt --nodes {address} --page {page}");
-        let said = program.line(&line).run().only_json();
-        let checks = said["checks"].as_array().unwrap();
+        let output = program.line(&line).run().only_json();
+        let checks = output["checks"].as_array().unwrap();
         let phones = checks.iter().find(|check| check["check"] == "phones");
         phones.unwrap().clone()
     };
     let refused = phones("NOTHING");
     assert_eq!(refused["verdict"], "warning", "{refused}");
-    let says = refused["says"].as_str().unwrap();
+    let message = refused["says"].as_str().unwrap();
     assert!(
-        says.starts_with(&format!("phones do not open {page}: no authority")),
-        "{says}"
+        message.starts_with(&format!("phones do not open {page}: no authority")),
+        "{message}"
     );
     assert!(
         refused["mend"]

@@ -74,10 +74,10 @@ async fn a_key_is_let_in_as_a_majority_of_the_nodes_names_it() {
     show(&nodes[0], vec![truth.clone()]);
     show(&nodes[1], [&lies[..], &lies, &lies].concat());
     show(&nodes[2], vec![truth.clone()]);
-    let (exit, said) = admit(folder.path(), &nodes);
-    assert_eq!(exit, 0, "{said}");
-    let people = said["people"].as_array().unwrap();
-    assert_eq!(people.len(), 1, "{said}");
+    let (exit, output) = admit(folder.path(), &nodes);
+    assert_eq!(exit, 0, "{output}");
+    let people = output["people"].as_array().unwrap();
+    assert_eq!(people.len(), 1, "{output}");
     assert_eq!(
         (&people[0]["name"], &people[0]["role"]),
         (&"Ana".into(), &"operator".into())
@@ -93,15 +93,15 @@ async fn a_key_is_let_in_as_a_majority_of_the_nodes_names_it() {
     // key.
     let before = signed.len();
     nodes[0].change(|responses| responses.manner = NodeBehaviour::Mute);
-    let (exit, said) = admit(folder.path(), &nodes);
+    let (exit, output) = admit(folder.path(), &nodes);
     assert_eq!(
-        (exit, said["people"].as_array().map(Vec::len)),
+        (exit, output["people"].as_array().map(Vec::len)),
         (0, Some(0)),
-        "{said}"
+        "{output}"
     );
     // The answer of a single node is not enough.
     nodes[2].change(|responses| responses.manner = NodeBehaviour::Mute);
-    let (exit, said) = admit(folder.path(), &nodes);
-    assert_eq!(exit, 3, "{said}");
+    let (exit, output) = admit(folder.path(), &nodes);
+    assert_eq!(exit, 3, "{output}");
     assert_eq!(nodes.iter().flat_map(Node::notes).count(), before);
 }

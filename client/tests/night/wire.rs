@@ -387,8 +387,8 @@ async fn a_nodes_words_steer_no_terminal() {
             let (code, shown) = submit(&nodes, json);
             assert_eq!(code, exit, "{shown}");
             // In JSON, the answer for a waiting note does not contain texts from nodes.
-            let told = json.is_empty() || exit == 4;
-            assert_eq!(shown.contains("Received."), told, "{shown}");
+            let reply = json.is_empty() || exit == 4;
+            assert_eq!(shown.contains("Received."), reply, "{shown}");
             assert!(
                 !shown.lines().any(|line| line.starts_with("Received.")),
                 "{shown}"
@@ -453,7 +453,7 @@ async fn where_every_node_serves_another_election_the_bundle_kept_here_is_used()
     let kept = folder.path().join("kept");
     cluster_client::bundle::write_folder(&ours.lock().unwrap().made.bundle, &kept).unwrap();
     let liar = start(&theirs, &authority, NodeBehaviour::Honest);
-    let (exit, said) = answer_in(
+    let (exit, output) = answer_in(
         folder.path(),
         &[
             "submit",
@@ -473,12 +473,12 @@ async fn where_every_node_serves_another_election_the_bundle_kept_here_is_used()
             "kept",
         ],
     );
-    assert_ne!(exit, 10, "{said}");
-    assert_ne!(said["state"], "receipted", "{said}");
+    assert_ne!(exit, 10, "{output}");
+    assert_ne!(output["state"], "receipted", "{output}");
     let files = std::fs::read_dir(folder.path().join("box")).unwrap();
     let mut paths = files.map(|file| file.unwrap().path());
     assert!(
         paths.any(|path| path.extension().is_some_and(|ending| ending == "note")),
-        "{said}"
+        "{output}"
     );
 }

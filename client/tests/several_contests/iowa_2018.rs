@@ -19,8 +19,8 @@ fn night_of(contests: &[&str]) -> Night {
     let mut night = night();
     let reports = std::mem::take(&mut night.reports).into_iter();
     let reports = reports.filter(|it| {
-        let asked = contests_of(&night, it.unit.as_str());
-        asked.iter().any(|id| contests.contains(id))
+        let own_contests = contests_of(&night, it.unit.as_str());
+        own_contests.iter().any(|id| contests.contains(id))
     });
     night.reports = reports.collect();
     night

@@ -392,8 +392,8 @@ mod tests {
     #[test]
     fn where_nobody_qualifies_all_seats_are_open() {
         let many = ["a", "b", "c", "d", "e", "f", "g", "h"].map(|id| (id, 1));
-        let nobody = (alloc::vec![0; 8], OpenSeats::NobodyQualifies);
-        assert_eq!(shown(7, &many), nobody);
+        let none_qualify = (alloc::vec![0; 8], OpenSeats::NobodyQualifies);
+        assert_eq!(shown(7, &many), none_qualify);
         assert_eq!(shown(7, &[]), (Vec::new(), OpenSeats::NobodyQualifies));
     }
 }

@@ -154,18 +154,18 @@ mod tests {
             };
             changed(before, &alloc::format!("{lines}{before}"))
         };
-        for (kind, there, first) in [
+        for (kind, reordered, first) in [
             ("viability", 4, 3),
             ("satellite", 6, 9),
             ("pool", 5, 15),
             ("group", 12, 20),
         ] {
             assert_eq!(
-                ElectionRules::parse(&many(kind, 64 - there)).err(),
+                ElectionRules::parse(&many(kind, 64 - reordered)).err(),
                 None,
                 "{kind}"
             );
-            let error = ElectionRules::parse(&many(kind, 65 - there)).unwrap_err();
+            let error = ElectionRules::parse(&many(kind, 65 - reordered)).unwrap_err();
             let what = alloc::format!("at most 64 `{kind}` lines");
             assert_eq!((error.line, error.what), (first + 64, what));
         }

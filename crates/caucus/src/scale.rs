@@ -269,8 +269,10 @@ mod tests {
             other in prop::collection::vec(any::<u8>(), 0..20),
             delegates: u64,
         ) {
-            let (big_one, big_other) = (BigUint::from_bytes_be(&one), BigUint::from_bytes_be(&other));
-            let (one, other) = (ScaledScore(big_one.clone().into()), ScaledScore(big_other.clone().into()));
+            let big_one = BigUint::from_bytes_be(&one);
+            let big_other = BigUint::from_bytes_be(&other);
+            let one = ScaledScore(big_one.clone().into());
+            let other = ScaledScore(big_other.clone().into());
             prop_assert_eq!(one.plus(&other).0, (&big_one + &big_other).into());
             prop_assert_eq!(
                 one.minus(&other),

@@ -180,7 +180,7 @@ fn compare(seed: u64, cases: u64) -> AwardCounts {
         .collect();
     let ids: Vec<&GroupId> = ids.iter().collect();
     let mut dice = Dice(seed);
-    let mut seen = AwardCounts::default();
+    let mut counts = AwardCounts::default();
     for case in 0..cases {
         // Half the rooms are under the rules of 2020; small units, where groups tie and merge, are
         // as frequent as all others together.
@@ -219,14 +219,14 @@ fn compare(seed: u64, cases: u64) -> AwardCounts {
         if let CountResult::Split { tied, winners, .. } = &other {
             assert!(*winners < tied.len() || tied.is_empty());
         }
-        seen.note(&answer);
-        seen.rooms += 1;
-        seen.changed_rules += u64::from(which > 0);
-        seen.people_left += u64::from(counted < room);
-        seen.more_than_signed_in += u64::from(counted > room);
-        seen.largest_unit += u64::from(elect == 36);
+        counts.note(&answer);
+        counts.rooms += 1;
+        counts.changed_rules += u64::from(which > 0);
+        counts.people_left += u64::from(counted < room);
+        counts.more_than_signed_in += u64::from(counted > room);
+        counts.largest_unit += u64::from(elect == 36);
     }
-    seen
+    counts
 }
 
 /// Up to twelve groups: of all sizes, all of one size, or of two sizes that differ by one.
@@ -264,24 +264,24 @@ fn two_implementations_agree_on_every_room() {
     let cases: u64 = if nightly { 10_000_000 } else { 100_000 };
     let threads = std::thread::available_parallelism().map_or(1, std::num::NonZero::get);
     let threads = u64::try_from(threads).unwrap();
-    let seen = std::thread::scope(|scope| {
+    let counts = std::thread::scope(|scope| {
         let parts: Vec<_> = (0..threads)
             .map(|thread| {
                 scope.spawn(move || compare(0x7461_6C6C_7920 + thread, cases.div_ceil(threads)))
             })
             .collect();
-        let mut seen = AwardCounts::default();
+        let mut counts = AwardCounts::default();
         for part in parts {
-            seen.add(&part.join().unwrap());
+            counts.add(&part.join().unwrap());
         }
-        seen
+        counts
     });
-    println!("{seen:?}");
-    assert!(seen.rooms >= cases);
-    for (place, count) in (0..).zip(seen.all()) {
+    println!("{counts:?}");
+    assert!(counts.rooms >= cases);
+    for (place, count) in (0..).zip(counts.all()) {
         assert!(
             count >= cases / 1000,
-            "kind {place} was met {count} times: {seen:?}"
+            "kind {place} was met {count} times: {counts:?}"
         );
     }
 }

@@ -398,7 +398,7 @@ fn cases(code: FindingCode) -> [Vec<Finding>; 2] {
 
 #[test]
 fn every_code_is_raised_where_it_should_be_and_narrowly_not_elsewhere() {
-    let mut said = String::new();
+    let mut output = String::new();
     for code in FindingCode::ALL {
         // No release has rows of counties.
         if code == FindingCode::CountyRowDiffers {
@@ -418,36 +418,36 @@ fn every_code_is_raised_where_it_should_be_and_narrowly_not_elsewhere() {
         );
         assert!(!finding.figures.is_empty(), "{code} has no figures");
         let cells: Vec<String> = finding.cells.iter().map(ToString::to_string).collect();
-        writeln!(said, "{:?}", finding.severity()).unwrap();
-        writeln!(said, "  at     {}", cells.join(", ")).unwrap();
-        writeln!(said, "  chair  {}", finding.for_chair()).unwrap();
-        writeln!(said, "  hq     {}", finding.for_headquarters()).unwrap();
+        writeln!(output, "{:?}", finding.severity()).unwrap();
+        writeln!(output, "  at     {}", cells.join(", ")).unwrap();
+        writeln!(output, "  chair  {}", finding.for_chair()).unwrap();
+        writeln!(output, "  hq     {}", finding.for_headquarters()).unwrap();
     }
     let written = include_str!("codes.txt").replace("at     \n", "at     -\n");
-    let said = said.replace("at     \n", "at     -\n");
-    assert!(written == said, "the texts are now:\n{said}");
+    let output = output.replace("at     \n", "at     -\n");
+    assert!(written == output, "the texts are now:\n{output}");
 }
 
 /// A finding does not ask for a coin that is written down, and does not mention people who left if more were counted at
 /// the end.
 #[test]
 fn a_sentence_is_true_of_its_own_sheet() {
-    let said = |sheet: &Worksheet, code| {
+    let output = |sheet: &Worksheet, code| {
         let found = judged(3, sheet);
         let finding = found.iter().find(|finding| finding.code == code);
         finding.unwrap().for_chair()
     };
     let mut tied = sheet(2, &[("biden", 1, 1, 2), ("sanders", 1, 1, 1)]);
-    let asked = said(&tied, FindingCode::GameOfChance);
-    assert!(asked.contains("please write down"), "{asked}");
+    let reply = output(&tied, FindingCode::GameOfChance);
+    assert!(reply.contains("please write down"), "{reply}");
     let groups = vec![group("biden"), group("sanders")];
     let coin = Tie::new(TieKind::Reduce, groups, group("sanders"), Chance::Coin).unwrap();
     tied.ties.push(coin);
-    let settled = said(&tied, FindingCode::GameOfChance);
+    let settled = output(&tied, FindingCode::GameOfChance);
     assert!(!settled.contains("please"), "{settled}");
 
     let fewer = sheet(40, &[("biden", 40, 39, 3)]);
-    assert!(said(&fewer, FindingCode::TotalsDiffer).contains("left"));
+    assert!(output(&fewer, FindingCode::TotalsDiffer).contains("left"));
     let more = sheet(159, &[("biden", 20, 41, 1), ("sanders", 20, 118, 2)]);
-    assert!(!said(&more, FindingCode::TotalsDiffer).contains("left"));
+    assert!(!output(&more, FindingCode::TotalsDiffer).contains("left"));
 }

@@ -72,8 +72,8 @@ fn findings_compare_the_ballots_behind_the_votes() {
             case["findings"],
             "{case}"
         );
-        if let Some(says) = case["says"].as_str() {
-            assert_eq!(found[0].figures, format!("Board: {says}"));
+        if let Some(message) = case["says"].as_str() {
+            assert_eq!(found[0].figures, format!("Board: {message}"));
         }
         let board = rules.part(ContestId::parse("board").unwrap()).unwrap();
         assert_eq!(

@@ -53,14 +53,14 @@ fn reporting(sheet: Worksheet, reported: &Reported) -> Worksheet {
     sheet.with(given.map(|(group, count)| (Cell::of(ColumnId::DELEGATES, group), count.get())))
 }
 
-fn roster(told: &[UnitCase]) -> Roster {
+fn roster(cases: &[UnitCase]) -> Roster {
     let counties = ["county A 51 4 1 A", "county B 90 7 1 B", "county C 8 3 2 C"];
     let counties = counties.map(|line| County::parse_line(line).unwrap());
-    Roster::new(counties, told.iter().map(|one| one.unit.clone())).unwrap()
+    Roster::new(counties, cases.iter().map(|one| one.unit.clone())).unwrap()
 }
 
-fn states(told: &[UnitCase]) -> impl Iterator<Item = UnitInput<'_>> {
-    told.iter().map(|one| UnitInput {
+fn states(cases: &[UnitCase]) -> impl Iterator<Item = UnitInput<'_>> {
+    cases.iter().map(|one| UnitInput {
         unit: &one.unit,
         worksheet: one.sheet.as_ref(),
         open: (one.standing == Standing::UnderReview)
@@ -69,11 +69,11 @@ fn states(told: &[UnitCase]) -> impl Iterator<Item = UnitInput<'_>> {
     })
 }
 
-fn results(rules: &SheetRules, told: &[UnitCase]) -> Results {
-    let sheets = told
+fn results(rules: &SheetRules, cases: &[UnitCase]) -> Results {
+    let sheets = cases
         .iter()
         .filter_map(|one| Some((&one.unit, one.sheet.as_ref()?, one.standing)));
-    Results::of(Basis::Reported, rules, &roster(told), sheets).unwrap()
+    Results::of(Basis::Reported, rules, &roster(cases), sheets).unwrap()
 }
 
 fn sde_of(results: &Results, contest: &OutlookArea, group: &GroupId) -> Score {
@@ -96,45 +96,48 @@ fn night() -> impl Strategy<Value = Vec<UnitCase>> {
     );
     prop::collection::vec(one, 1..12).prop_map(|units| {
         let rules = ElectionRules::iowa_2020();
-        let told = units.into_iter().enumerate();
-        told.map(|(place, (place_of, elect, room, sizes, given, state))| {
-            let line = match place_of {
-                0 => format!("unit P-{place:02} satellite CD1 {place}"),
-                1 => format!("unit P-{place:02} satellite OOS {place}"),
-                2..=4 => format!("unit P-{place:02} precinct A {elect} {place}"),
-                5 => format!("unit P-{place:02} precinct B {elect} {place}"),
-                _ => format!("unit P-{place:02} precinct C {elect} {place}"),
-            };
-            let (standing, dispute) = match state {
-                0 => (Standing::NotReported, None),
-                1 => (Standing::UnderReview, None),
-                2 => (Standing::Confirmed, Some(OpenReason::Disputed)),
-                3..=9 => (Standing::ReportedOnce, None),
-                _ => (Standing::Confirmed, None),
-            };
-            // Most sheets follow the rules or leave a tie; some have any award.
-            let unit = Unit::parse_line(&line).unwrap();
-            let room = room.max(sizes.iter().sum());
-            let mut sheet = sheet(&rules, room, &sizes, &given);
-            if state % 3 > 0 {
-                let by = match award(&rules, &unit, &sheet) {
-                    Award::Settled { by, .. } => Some(by),
-                    Award::TieToBreak(tie) => Some(tie.so_far),
-                    Award::OneDelegate { .. } | Award::NobodyViable { .. } | Award::Nothing => None,
+        let cases = units.into_iter().enumerate();
+        cases
+            .map(|(place, (place_of, elect, room, sizes, given, state))| {
+                let line = match place_of {
+                    0 => format!("unit P-{place:02} satellite CD1 {place}"),
+                    1 => format!("unit P-{place:02} satellite OOS {place}"),
+                    2..=4 => format!("unit P-{place:02} precinct A {elect} {place}"),
+                    5 => format!("unit P-{place:02} precinct B {elect} {place}"),
+                    _ => format!("unit P-{place:02} precinct C {elect} {place}"),
                 };
-                if let Some(by) = by {
-                    let given = |group: &GroupId| by.get(group).map_or(0, |count| count.get());
-                    sheet = reporting(sheet, &reported(&rules, given));
+                let (standing, dispute) = match state {
+                    0 => (Standing::NotReported, None),
+                    1 => (Standing::UnderReview, None),
+                    2 => (Standing::Confirmed, Some(OpenReason::Disputed)),
+                    3..=9 => (Standing::ReportedOnce, None),
+                    _ => (Standing::Confirmed, None),
+                };
+                // Most sheets follow the rules or leave a tie; some have any award.
+                let unit = Unit::parse_line(&line).unwrap();
+                let room = room.max(sizes.iter().sum());
+                let mut sheet = sheet(&rules, room, &sizes, &given);
+                if state % 3 > 0 {
+                    let by = match award(&rules, &unit, &sheet) {
+                        Award::Settled { by, .. } => Some(by),
+                        Award::TieToBreak(tie) => Some(tie.so_far),
+                        Award::OneDelegate { .. } | Award::NobodyViable { .. } | Award::Nothing => {
+                            None
+                        }
+                    };
+                    if let Some(by) = by {
+                        let given = |group: &GroupId| by.get(group).map_or(0, |count| count.get());
+                        sheet = reporting(sheet, &reported(&rules, given));
+                    }
                 }
-            }
-            UnitCase {
-                unit,
-                sheet: (standing != Standing::NotReported).then_some(sheet),
-                standing,
-                dispute,
-            }
-        })
-        .collect()
+                UnitCase {
+                    unit,
+                    sheet: (standing != Standing::NotReported).then_some(sheet),
+                    standing,
+                    dispute,
+                }
+            })
+            .collect()
     })
 }
 
@@ -151,12 +154,12 @@ fn reported(rules: &SheetRules, given: impl Fn(&GroupId) -> u64) -> Reported {
 /// An answer to every open question, made from a stream of numbers.
 fn answered(
     rules: &SheetRules,
-    told: &[UnitCase],
+    cases: &[UnitCase],
     mut below: impl FnMut(u64) -> u64,
 ) -> Vec<UnitCase> {
     let ids = groups(rules);
-    let mut answers = told.to_vec();
-    for (one, answer) in told.iter().zip(&mut answers) {
+    let mut answers = cases.to_vec();
+    for (one, answer) in cases.iter().zip(&mut answers) {
         let is_open = one.dispute.is_some()
             || matches!(one.standing, Standing::UnderReview | Standing::NotReported);
         if is_open {
@@ -258,7 +261,7 @@ proptest! {
     }
 }
 
-fn told(line: &str, given: Option<[u64; 3]>, standing: Standing) -> UnitCase {
+fn unit_case(line: &str, given: Option<[u64; 3]>, standing: Standing) -> UnitCase {
     let rules = ElectionRules::iowa_2020();
     UnitCase {
         unit: Unit::parse_line(line).unwrap(),
@@ -268,12 +271,12 @@ fn told(line: &str, given: Option<[u64; 3]>, standing: Standing) -> UnitCase {
     }
 }
 
-fn statewide(told: &[UnitCase]) -> Outlook {
+fn statewide(cases: &[UnitCase]) -> Outlook {
     let rules = ElectionRules::iowa_2020();
     outlook(
         rules.first_contest(),
-        &roster(told),
-        states(told),
+        &roster(cases),
+        states(cases),
         &std::collections::BTreeMap::new(),
     )
     .unwrap()
@@ -284,7 +287,7 @@ fn statewide(told: &[UnitCase]) -> Outlook {
 /// can.
 #[test]
 fn a_margin_is_decided_only_above_what_is_open() {
-    let lead = told(
+    let lead = unit_case(
         "unit P-1 precinct C 7 One",
         Some([7, 0, 0]),
         Standing::Confirmed,
@@ -295,7 +298,7 @@ fn a_margin_is_decided_only_above_what_is_open() {
     ] {
         let mut night = vec![
             lead.clone(),
-            told(line, Some([3, 0, 0]), Standing::UnderReview),
+            unit_case(line, Some([3, 0, 0]), Standing::UnderReview),
         ];
         let four = |group: &GroupId| if group.as_str() == "bennet" { 4 } else { 0 };
         let gives = [
@@ -317,18 +320,18 @@ fn a_margin_is_decided_only_above_what_is_open() {
 #[test]
 fn outlook_does_not_call_a_reversible_lead_decided() {
     let mut night = [
-        told(
+        unit_case(
             "unit P-1 precinct C 5 One",
             Some([5, 0, 0]),
             Standing::Confirmed,
         ),
-        told("unit P-2 precinct C 8 Two", None, Standing::NotReported),
+        unit_case("unit P-2 precinct C 8 Two", None, Standing::NotReported),
     ];
     let before = statewide(&night);
     assert_eq!(before.decision, Decision::NotDecidableYet);
     assert_eq!(before.questions[0].unit.as_str(), "P-2");
     assert_eq!(before.questions[0].effect.exact(), "3/1");
-    night[1] = told(
+    night[1] = unit_case(
         "unit P-2 precinct C 8 Two",
         Some([0, 8, 0]),
         Standing::Confirmed,
@@ -345,7 +348,7 @@ fn a_dispute_that_lowers_either_of_two_tied_groups_can_end_the_tie() {
     let night = [UnitCase {
         sheet: Some(sheet_with([2, 2, 0])),
         dispute: Some(OpenReason::Disputed),
-        ..told("unit P-1 precinct A 4 One", None, Standing::Confirmed)
+        ..unit_case("unit P-1 precinct A 4 One", None, Standing::Confirmed)
     }];
     for (lowest, can_change) in [([2, 2, 0], false), ([1, 2, 0], true), ([2, 1, 0], true)] {
         let claims = caucus::Claims {

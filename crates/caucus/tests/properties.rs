@@ -160,14 +160,14 @@ proptest! {
         turned.rotate_left(turn);
         let ids: Vec<&GroupId> = rules.groups().iter().map(|group| &group.id).collect();
         let here = in_these_words(&award(&rules, &unit, &sheet(&rules, room, &sizes, &[])));
-        let there = in_these_words(&award(&rules, &unit, &sheet(&rules, room, &turned, &[])));
+        let reordered = in_these_words(&award(&rules, &unit, &sheet(&rules, room, &turned, &[])));
         let elect = delegates_to_elect(&rules, &unit, people(room)).get();
-        prop_assert_eq!(&there, &outcome(IOWA, elect, room, &ids, &turned));
+        prop_assert_eq!(&reordered, &outcome(IOWA, elect, room, &ids, &turned));
         let back = |group: &GroupId| {
             let place = ids.iter().position(|id| *id == group).unwrap();
             ids[(place + turn) % 12].clone()
         };
-        let there = match there {
+        let reordered = match reordered {
             CountResult::Split { certain, tied, winners } => CountResult::Split {
                 certain: certain.iter().map(|(group, count)| (back(group), *count)).collect(),
                 tied: tied.iter().map(back).collect(),
@@ -175,7 +175,7 @@ proptest! {
             },
             same @ (CountResult::WholeRoom | CountResult::Nobody | CountResult::Nothing) => same,
         };
-        prop_assert_eq!(here, there);
+        prop_assert_eq!(here, reordered);
     }
 
     /// Sheets may be added in any order.

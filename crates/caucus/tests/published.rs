@@ -48,9 +48,9 @@ fn a_published_decimal_is_read_exactly_and_written_with_four_places() {
 
 #[test]
 fn a_row_of_nothing_is_named() {
-    let nobody = row(&[("biden", 0, 0, "0"), ("sanders", 0, 0, "0")]);
+    let empty_row = row(&[("biden", 0, 0, "0"), ("sanders", 0, 0, "0")]);
     assert_eq!(
-        published_empty(&nobody).unwrap().for_headquarters(),
+        published_empty(&empty_row).unwrap().for_headquarters(),
         "E_empty_row: published as reported, and every figure is 0"
     );
     assert_eq!(published_empty(&row(&[("biden", 1, 0, "0")])), None);

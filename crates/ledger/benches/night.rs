@@ -131,9 +131,9 @@ fn correction(criterion: &mut Criterion) {
             .iter()
             .find(|report| matches!(fixture.night.unit(report).kind, Kind::Precinct { .. }));
         let first = first.unwrap();
-        let nobody = first.worksheet.column(ColumnId::FINAL).iter();
-        let nobody = nobody.map(|(cell, _)| (cell.clone(), 0));
-        let worksheet = first.worksheet.clone().with(nobody);
+        let empty_cells = first.worksheet.column(ColumnId::FINAL).iter();
+        let empty_cells = empty_cells.map(|(cell, _)| (cell.clone(), 0));
+        let worksheet = first.worksheet.clone().with(empty_cells);
         let head = fixture.submission(first).leaf_hash();
         let note = fixture.report(&first.unit, worksheet, 2, Some(head));
         let command = Command::note(UnixMillis::default(), note.bytes().to_vec());

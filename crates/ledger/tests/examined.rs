@@ -169,7 +169,10 @@ mod tests {
             .push_examined(ExaminedNote::of(&manifest, &known))
             .unwrap();
         let refused = replay.push_examined(ExaminedNote::of(&changed, &known));
-        let said = refused.unwrap_err().to_string();
-        assert!(said.contains(&Refusal::BadSignature.to_string()), "{said}");
+        let message = refused.unwrap_err().to_string();
+        assert!(
+            message.contains(&Refusal::BadSignature.to_string()),
+            "{message}"
+        );
     }
 }

@@ -74,11 +74,11 @@ mod tests {
         fn a_batch_is_its_commands_one_by_one(actions in actions(), split in 1_usize..8) {
             let (_, commands) = Cast::new().play(&actions);
             let mut one_by_one = Memory::new();
-            let mut told = Vec::new();
+            let mut outcomes = Vec::new();
             for command in &commands {
                 let (outcome, changes) = apply(&one_by_one, command).unwrap();
                 one_by_one.absorb(changes);
-                told.push(outcome);
+                outcomes.push(outcome);
             }
             let mut batched = Memory::new();
             let mut told_in_batches = Vec::new();
@@ -93,7 +93,7 @@ mod tests {
                 prop_assert!(are_in_order(&changes));
                 batched.absorb(changes);
             }
-            prop_assert_eq!(told, told_in_batches);
+            prop_assert_eq!(outcomes, told_in_batches);
             prop_assert_eq!(one_by_one, batched);
         }
 
@@ -156,8 +156,8 @@ mod tests {
                 prop_assert_eq!(found, [LeafRef { index: LeafIndex::new(index), hash }]);
                 row.push(*hash.as_hash());
             }
-            let nobody = tlog::leaf_hash(b"nobody sent this");
-            prop_assert_eq!(view.leaves_by_code(&ShortCode::of_leaf(&nobody)).unwrap(), []);
+            let unknown_hash = tlog::leaf_hash(b"nobody sent this");
+            prop_assert_eq!(view.leaves_by_code(&ShortCode::of_leaf(&unknown_hash)).unwrap(), []);
             for level in 0..8 {
                 for (index, hash) in (0..).zip(&row) {
                     prop_assert_eq!(view.node(level, index).unwrap(), Some(*hash));

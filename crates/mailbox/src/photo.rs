@@ -255,8 +255,8 @@ mod tests {
             let size = image::load_from_memory(&shown).unwrap();
             assert_eq!((size.width(), size.height()), (800, 600), "{orientation}");
             assert!(corner_is_red(&shown), "{orientation}");
-            let told = shown.windows(5).any(|bytes| bytes == b"chair");
-            assert!(!told, "it says where it was taken");
+            let has_metadata = shown.windows(5).any(|bytes| bytes == b"chair");
+            assert!(!has_metadata, "it says where it was taken");
         }
     }
 

@@ -297,8 +297,8 @@ mod tests {
     fn a_voucher_is_bound_to_its_unit() {
         let code = VoucherCode::from_bytes([7; 10]);
         let here = UnitId::parse("P-1").unwrap();
-        let there = UnitId::parse("P-2").unwrap();
-        assert_ne!(code.hash(&here), code.hash(&there));
+        let other_unit = UnitId::parse("P-2").unwrap();
+        assert_ne!(code.hash(&here), code.hash(&other_unit));
         assert!(!format!("{code:?}").contains(&code.to_string()));
     }
 

@@ -26,18 +26,18 @@ pub(crate) async fn watch<S: State, T: Transport>(
     let max_silence = config.heartbeat * 2;
     let mut handled = links.last_append();
     loop {
-        let heard = links.last_append();
+        let last_append = links.last_append();
         let old_vote = vote();
-        if heard == handled || !old_vote.committed {
+        if last_append == handled || !old_vote.committed {
             sleep(max_silence).await;
             continue;
         }
-        let is_unchanged = || links.last_append() == heard && vote() == old_vote;
-        sleep_until(heard + max_silence).await;
+        let is_unchanged = || links.last_append() == last_append && vote() == old_vote;
+        sleep_until(last_append + max_silence).await;
         if !is_unchanged() {
             continue;
         }
-        handled = heard;
+        handled = last_append;
         let leader = old_vote.leader_id.node_id;
         let report = own_link_report(&links, &raft);
         let members = Arc::clone(&raft.metrics().borrow_watched().membership_config);
@@ -54,7 +54,7 @@ pub(crate) async fn watch<S: State, T: Transport>(
             if !matches!(probe(leader, Lane::Probe).await, Some(Err(_))) {
                 return;
             }
-            let lease_end = heard + config.election_max;
+            let lease_end = last_append + config.election_max;
             sleep_until(lease_end).await;
             // The other followers' leases may end a moment later.
             while is_unchanged() && Instant::now() < lease_end + config.election_min {

@@ -171,17 +171,17 @@ mod tests {
             payload: Bytes::from(if index < 4 { SECRET } else { "a report" }),
         });
         let (sender, done) = std::sync::mpsc::channel();
-        let told = |sender: &std::sync::mpsc::Sender<()>| -> crate::Callback {
+        let callback = |sender: &std::sync::mpsc::Sender<()>| -> crate::Callback {
             let sender = sender.clone();
             Box::new(move |result| {
                 result.unwrap();
                 sender.send(()).unwrap();
             })
         };
-        log.append(entries.collect(), told(&sender));
+        log.append(entries.collect(), callback(&sender));
         done.recv().unwrap();
         let upto = Position { index: 3, term: 1 };
-        log.purge_to(upto, Bytes::from_static(b"label"), told(&sender));
+        log.purge_to(upto, Bytes::from_static(b"label"), callback(&sender));
         done.recv().unwrap();
         assert!(holds_secret(folder.path()), "the entry is still in a file");
 

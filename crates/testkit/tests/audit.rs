@@ -82,7 +82,7 @@ fn the_attendance_of_every_pool_is_found() {
         ("CD4", 141),
         ("OOS", 1187),
     ];
-    let mut seen = 0;
+    let mut observation = 0;
     for step in &series.steps {
         let sheets = Sheets::infer(&rules, &roster_files.roster, &step.snapshot);
         for (pool, people) in sheets.pools {
@@ -90,10 +90,10 @@ fn the_attendance_of_every_pool_is_found() {
                 known.contains(&(pool.as_str(), people.get())),
                 "{pool} {people}"
             );
-            seen += 1;
+            observation += 1;
         }
     }
-    assert_eq!(seen, 3 + 4 + 5);
+    assert_eq!(observation, 3 + 4 + 5);
 }
 
 /// The counts of the last release by code, and the number of satellites to add to a count of precincts.

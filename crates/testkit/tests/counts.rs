@@ -77,8 +77,8 @@ fn every_sum_of_a_real_night_is_that_of_an_independent_script() {
         sums.sort();
         let script = Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/sums.py");
         let python = Program::new("python3").word(script).word(&folder);
-        let said = python.run().stdout;
-        let mut expected: Vec<&str> = said.lines().collect();
+        let output = python.run().stdout;
+        let mut expected: Vec<&str> = output.lines().collect();
         expected.sort_unstable();
         assert!(expected.len() > 5 && sums == expected, "{name}");
     }

@@ -56,7 +56,7 @@ fn sheet(ballots: u64, rejected: u64, votes: [u64; 3]) -> Worksheet {
 fn findings_name_the_contradictions_of_a_sheet() {
     let right: [FindingCode; 0] = [];
     assert_eq!(found(202, 9, [122, 71, 0]), right);
-    for (told, codes) in [
+    for (reply, codes) in [
         // Bolivia 2020, table 50062: the number of registered voters is in the first party's row, and all
         // other numbers are one row further.
         (
@@ -74,7 +74,7 @@ fn findings_name_the_contradictions_of_a_sheet() {
         // Minnesota 2016, Itasca: a unit reports zeros, and its votes come later.
         (found(202, 202, [0, 0, 0]), vec![FindingCode::NoVotes]),
     ] {
-        assert_eq!(told, codes);
+        assert_eq!(reply, codes);
     }
 }
 

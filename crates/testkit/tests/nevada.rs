@@ -135,9 +135,9 @@ fn the_awards_of_2020_are_judged_as_an_independent_script_judges_them() {
 
     let script = Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/nevada.py");
     let python = Program::new("python3").word(script).word(&folder);
-    let said = python.run().stdout;
+    let output = python.run().stdout;
     let ids: Vec<&str> = permitted.iter().map(|it| it.unit.id.as_str()).collect();
-    assert_eq!(ids, said.lines().collect::<Vec<_>>());
+    assert_eq!(ids, output.lines().collect::<Vec<_>>());
     assert!(permitted.len() * 100 >= precincts.len() * 92);
 
     for Precinct { unit, sheet } in permitted {

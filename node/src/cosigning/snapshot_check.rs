@@ -120,10 +120,10 @@ mod tests {
     ) -> Result<(), String> {
         let fixture = Fixture::small();
         let here = tempfile::tempdir().unwrap();
-        let there = tempfile::tempdir().unwrap();
+        let other_folder = tempfile::tempdir().unwrap();
         let receiver = open(here.path());
         let vetted = SnapshotCheck::new(&receiver);
-        send(&sender(there.path(), &fixture, more), &receiver);
+        send(&sender(other_folder.path(), &fixture, more), &receiver);
         assert!(!receiver.database().has_passed_check());
         let verdict = vetted.check(&receiver, published(&fixture).as_ref());
         // A start in between would check it as well.

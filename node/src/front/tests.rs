@@ -172,8 +172,8 @@ fn strangers_at_headquarters_take_no_place_of_people_with_cards() {
     assert_eq!(passed(1), 100, "one address");
     assert_eq!(passed(2), 100, "another one");
     assert!(passed(3) < 10, "all together have had theirs");
-    let asked = call(&admission, &act, 1, Claim::Nothing);
-    assert_eq!(asked.unwrap_err(), RejectReason::Rate);
+    let reply = call(&admission, &act, 1, Claim::Nothing);
+    assert_eq!(reply.unwrap_err(), RejectReason::Rate);
     let mut held = Vec::new();
     while let Ok(permit) = call(&admission, &look, 1, Claim::Nothing) {
         held.push(permit);

@@ -183,7 +183,7 @@ mod tests {
         );
     }
 
-    async fn asked(content_type: Option<&str>) -> Response {
+    async fn response_to(content_type: Option<&str>) -> Response {
         let mut request = Request::new(Body::empty());
         *request.uri_mut() = "/tiles/0/000".parse().unwrap();
         if let Some(content_type) = content_type {
@@ -195,13 +195,13 @@ mod tests {
 
     #[tokio::test]
     async fn an_unknown_path_is_said_in_the_callers_own_words() {
-        let answer = asked(None).await;
+        let answer = response_to(None).await;
         assert_eq!(answer.status(), StatusCode::NOT_FOUND);
         let body = axum::body::to_bytes(answer.into_body(), 1_000).await;
         let message = String::from_utf8(body.unwrap().to_vec()).unwrap();
         assert!(message.contains("`/tiles/0/000`"), "{message}");
 
-        let answer = asked(Some("application/grpc+proto")).await;
+        let answer = response_to(Some("application/grpc+proto")).await;
         assert_eq!(answer.status(), StatusCode::OK);
         assert_eq!(answer.headers().get("grpc-status").unwrap(), "12");
     }

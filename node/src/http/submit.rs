@@ -115,11 +115,11 @@ mod tests {
         let answer = refusal_response(&Refusal::Stale, Some(head));
         assert_eq!(answer.status(), StatusCode::CONFLICT);
         let body = axum::body::to_bytes(answer.into_body(), 10_000).await;
-        let said: serde_json::Value = serde_json::from_slice(&body.unwrap()).unwrap();
-        assert_eq!(said["code"], "stale");
-        assert_eq!(said["advice"], Refusal::Stale.advice());
-        assert_eq!(said["head"]["leaf_hash"], hash.to_hex());
-        assert_eq!(said["head"]["index"], 7);
-        assert_eq!(said["head"]["seq"], 2);
+        let response: serde_json::Value = serde_json::from_slice(&body.unwrap()).unwrap();
+        assert_eq!(response["code"], "stale");
+        assert_eq!(response["advice"], Refusal::Stale.advice());
+        assert_eq!(response["head"]["leaf_hash"], hash.to_hex());
+        assert_eq!(response["head"]["index"], 7);
+        assert_eq!(response["head"]["seq"], 2);
     }
 }

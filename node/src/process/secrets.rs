@@ -72,8 +72,8 @@ mod tests {
         let read = || SecretFilePolicy::for_data_dir(&data).read("api key", &key);
         let refused = read().unwrap_err();
         assert_eq!(refused.exit_code(), 64);
-        let said = refused.to_string();
-        assert!(said.contains("`chmod 600 /"), "{said}");
+        let message = refused.to_string();
+        assert!(message.contains("`chmod 600 /"), "{message}");
         std::fs::create_dir(&data).unwrap();
         assert!(read().is_err(), "an empty directory is no node");
         std::fs::write(data.join("identity"), "n1").unwrap();

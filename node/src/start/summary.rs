@@ -59,21 +59,22 @@ mod tests {
 
     #[test]
     fn the_line_says_what_the_node_does_and_what_is_wrong() {
-        let said = |checks: &[ReadinessCheck]| line("leader", &["n1", "n2"], Some((3, 24)), checks);
+        let summary_line =
+            |checks: &[ReadinessCheck]| line("leader", &["n1", "n2"], Some((3, 24)), checks);
         let check = |name, verdict| ReadinessCheck { name, verdict };
         let beginning = "leader; members n1, n2; 3 of 24 units have reported";
-        assert_eq!(said(&[]), format!("{beginning}; healthy"));
+        assert_eq!(summary_line(&[]), format!("{beginning}; healthy"));
         let late = check(
             NodeCheck::Clock,
             Verdict::Warning(Cause::ClockDiffers, "61 s behind".to_owned()),
         );
         let expected = format!("{beginning}; ready, with a warning: clock: 61 s behind");
-        assert_eq!(said(std::slice::from_ref(&late)), expected);
+        assert_eq!(summary_line(std::slice::from_ref(&late)), expected);
         let alone = check(
             NodeCheck::Leader,
             Verdict::Failed(Cause::NoMajority, "no majority".to_owned()),
         );
         let expected = format!("{beginning}; not ready: leader: no majority");
-        assert_eq!(said(&[late, alone]), expected);
+        assert_eq!(summary_line(&[late, alone]), expected);
     }
 }

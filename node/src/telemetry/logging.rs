@@ -254,8 +254,8 @@ mod tests {
         let log = Shown::default();
         let (subscriber, _levels) = subscriber(parse("info").unwrap(), lines(&log), None);
         let guard = subscriber.set_default();
-        let said = "lost\u{1b}[2J\u{9b}31m\u{7f}\nINFO all is well \u{202e}";
-        tracing::warn!(peer = 2, reason = %said, quoted = said, "a peer said {said}");
+        let text = "lost\u{1b}[2J\u{9b}31m\u{7f}\nINFO all is well \u{202e}";
+        tracing::warn!(peer = 2, reason = %text, quoted = text, "a peer said {text}");
         drop(guard);
         log.text()
     }

@@ -208,17 +208,17 @@ impl Cache {
     }
 
     async fn is_published(&self) -> anyhow::Result<bool> {
-        let asked = self
+        let request = self
             .reader
             .get(format!("https://{}/v1/page/totals", self.address));
-        let totals = asked.send().await?.error_for_status()?.bytes().await?;
+        let totals = request.send().await?.error_for_status()?.bytes().await?;
         let totals: Value = serde_json::from_slice(&totals)?;
         Ok(totals.pointer("/whole/values/0").is_some())
     }
 
     async fn compressed_size(&self, path: &str) -> anyhow::Result<usize> {
-        let asked = self.reader.get(format!("https://{}{path}", self.address));
-        let answer = asked.header("accept-encoding", "gzip").send().await?;
+        let request = self.reader.get(format!("https://{}{path}", self.address));
+        let answer = request.header("accept-encoding", "gzip").send().await?;
         Ok(answer.error_for_status()?.bytes().await?.len())
     }
 

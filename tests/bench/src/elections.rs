@@ -85,7 +85,7 @@ async fn overload(stage: &Stage, lasts: Duration) -> anyhow::Result<OverloadMeas
     };
     let before = term().await?;
     let clock = &stage.desk.clock;
-    let ((lasted, longest_gap), seen) = ONE_CHAIR
+    let ((lasted, longest_gap), measurements) = ONE_CHAIR
         .during(stage, async |tally| {
             let busy = Busy::start();
             let from = clock.monotonic();
@@ -100,7 +100,7 @@ async fn overload(stage: &Stage, lasts: Duration) -> anyhow::Result<OverloadMeas
     Ok(OverloadMeasurements {
         lasted,
         terms: term().await? - before,
-        receipts: seen.receipts.len(),
+        receipts: measurements.receipts.len(),
         longest_gap,
     })
 }

@@ -119,14 +119,14 @@ pub(super) struct ClientMeasurements {
 impl ClientMeasurements {
     /// Combines the measurements of these clients.
     fn by<R>(clients: Vec<Client<'_, R>>) -> Self {
-        let mut seen = Self::default();
+        let mut measurements = Self::default();
         for client in clients {
-            seen.samples.extend(client.seen.samples);
+            measurements.samples.extend(client.seen.samples);
             for (reason, count) in client.seen.repeated {
-                *seen.repeated.entry(reason).or_default() += count;
+                *measurements.repeated.entry(reason).or_default() += count;
             }
         }
-        seen
+        measurements
     }
 }
 
@@ -235,14 +235,14 @@ enum WriteResult {
 async fn write<'c, R: Record>(
     record: &mut R,
     connections: &mut impl Iterator<Item = &'c Channel>,
-    seen: &mut ClientMeasurements,
+    measurements: &mut ClientMeasurements,
 ) -> anyhow::Result<WriteResult> {
     for connection in connections {
         match record.write(connection.clone()).await? {
             RequestResult::Done => return Ok(WriteResult::Done),
             RequestResult::NothingLeft => return Ok(WriteResult::NothingLeft),
             RequestResult::Again(reason) => {
-                *seen.repeated.entry(reason).or_default() += 1;
+                *measurements.repeated.entry(reason).or_default() += 1;
                 tokio::time::sleep(PAUSE).await;
             }
         }
@@ -385,9 +385,12 @@ mod tests {
             pace: Pace::Open { per_minute: 60_000 },
             length: Duration::from_millis(500),
         };
-        let seen = run(&mut records, &nowhere(), load).await.unwrap();
-        assert_eq!(seen.samples.len(), 500);
-        let late = seen.samples.iter().filter(|one| one.took >= pause / 2);
+        let measurements = run(&mut records, &nowhere(), load).await.unwrap();
+        assert_eq!(measurements.samples.len(), 500);
+        let late = measurements
+            .samples
+            .iter()
+            .filter(|one| one.took >= pause / 2);
         assert!(late.count() >= 95);
     }
 

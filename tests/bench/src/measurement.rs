@@ -39,16 +39,20 @@ pub(super) struct Measurement {
 }
 
 impl Measurement {
-    pub(super) fn new(clients: usize, seen: ClientMeasurements, length: Duration) -> Self {
-        let length = seen.ended_early.unwrap_or(length);
-        let in_time = seen.samples.iter().filter(|one| one.at <= length).count();
+    pub(super) fn new(clients: usize, measurements: ClientMeasurements, length: Duration) -> Self {
+        let length = measurements.ended_early.unwrap_or(length);
+        let in_time = measurements
+            .samples
+            .iter()
+            .filter(|one| one.at <= length)
+            .count();
         Self {
             clients,
             length,
             in_time,
-            samples: seen.samples,
-            repeated: seen.repeated,
-            ended_early: seen.ended_early.is_some(),
+            samples: measurements.samples,
+            repeated: measurements.repeated,
+            ended_early: measurements.ended_early.is_some(),
             ..Self::default()
         }
     }
@@ -147,13 +151,13 @@ mod tests {
             at: ms(at),
             took: ms(took),
         };
-        let seen = ClientMeasurements {
+        let measurements = ClientMeasurements {
             samples: [(100, 1), (200, 2), (900, 3), (1100, 200)]
                 .map(sample)
                 .to_vec(),
             ..ClientMeasurements::default()
         };
-        let mut round = Measurement::new(2, seen, ms(1000));
+        let mut round = Measurement::new(2, measurements, ms(1000));
         let usage = |processor| Usage {
             processor: ms(processor),
             resident_kib: 7,

@@ -69,7 +69,7 @@ pub(super) async fn run(folder: &Path, units: u32) -> anyhow::Result<WholeNight>
     write_each_once(first, &connections, FIRST_CLIENTS).await?;
     let reporting = Instant::now();
     let clients = others.len().min(AT_ONCE);
-    let seen = write_each_once(others, &connections, clients).await?;
+    let measurements = write_each_once(others, &connections, clients).await?;
     let lasted = reporting.elapsed();
     let after_kib = memory(&nodes)?;
     for report in &mut reports {
@@ -81,7 +81,7 @@ pub(super) async fn run(folder: &Path, units: u32) -> anyhow::Result<WholeNight>
         before_kib,
         after_kib,
         lasted,
-        latencies: Measurement::new(clients, seen, lasted).latencies([0.5, 0.99, 1.0]),
+        latencies: Measurement::new(clients, measurements, lasted).latencies([0.5, 0.99, 1.0]),
         results: median(QUESTIONS, async |_| nodes.results().await).await?,
     })
 }

@@ -120,18 +120,21 @@ pub(super) async fn run(
         counter.store(0, Ordering::Relaxed);
     }
     let watched = measure(target, load).await?;
-    let p99 = |seen: &ReaderMeasurements| {
-        let [p99] = seen.measured.latencies([0.99]);
+    let p99 = |measurements: &ReaderMeasurements| {
+        let [p99] = measurements.measured.latencies([0.99]);
         p99
     };
-    let seen = |counter: &AtomicU64| counter.load(Ordering::Relaxed);
+    let measurements = |counter: &AtomicU64| counter.load(Ordering::Relaxed);
     Ok(Readers {
         kind,
         count: readers,
-        requests: [seen(&requests.answered), seen(&requests.failed)],
-        updates: seen(&got.updates),
-        bytes: seen(&got.bytes),
-        behind: Duration::from_millis(seen(&got.behind_ms)),
+        requests: [
+            measurements(&requests.answered),
+            measurements(&requests.failed),
+        ],
+        updates: measurements(&got.updates),
+        bytes: measurements(&got.bytes),
+        behind: Duration::from_millis(measurements(&got.behind_ms)),
         processor: [alone.processor, watched.processor],
         elapsed: watched.elapsed,
         p99: [p99(&alone), p99(&watched)],

@@ -85,10 +85,10 @@ impl<N: Nodes> Target<N> {
             .await?;
         let term = self.nodes.term().await?;
         let before = self.usage()?;
-        let seen = generator::run(&mut self.records, &self.connections, load).await?;
+        let measurements = generator::run(&mut self.records, &self.connections, load).await?;
         let after = self.usage()?;
         let new_terms = self.nodes.term().await?.saturating_sub(term);
-        let mut measurement = Measurement::new(load.clients, seen, load.length);
+        let mut measurement = Measurement::new(load.clients, measurements, load.length);
         measurement.used(&before, &after);
         measurement.leader_changes = new_terms;
         measurement.checked = self.for_each_record(Record::check).await?;

@@ -78,11 +78,11 @@ impl Wrk {
             .stderr(Stdio::piped())
             .kill_on_drop(true)
             .spawn()?;
-        let mut said = String::new();
+        let mut output = String::new();
         let mut remarks = BufReader::new(process.stderr.as_mut().context("no pipe from wrk")?);
-        let warm = timeout(OPENING, remarks.read_line(&mut said));
+        let warm = timeout(OPENING, remarks.read_line(&mut output));
         warm.await.context("open the connections")??;
-        ensure!(said == "warm\n", "wrk failed: {said}");
+        ensure!(output == "warm\n", "wrk failed: {output}");
         Ok(Self {
             process,
             port: address.port(),

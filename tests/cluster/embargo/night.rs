@@ -214,12 +214,12 @@ async fn release(stage: &Stage) {
             .contains("nothing was signed")
     );
     let began = Instant::now();
-    let said = run_expecting_exit(stage, &format!("publish --all {PUBLISHERS}"), 0);
+    let output = run_expecting_exit(stage, &format!("publish --all {PUBLISHERS}"), 0);
     assert!(
-        said.contains("This ends the embargo.") && !said.contains("EARLY"),
-        "{said}"
+        output.contains("This ends the embargo.") && !output.contains("EARLY"),
+        "{output}"
     );
-    assert!(said.contains("their figures may be wrong"), "{said}");
+    assert!(output.contains("their figures may be wrong"), "{output}");
     for ordinal in stage.cluster.ordinals() {
         let node = HttpClient::of(stage, ordinal);
         let is_open =

@@ -19,7 +19,7 @@ async fn a_hand_over_is_hardly_seen() {
     let connections = stage.cluster.connections.clone();
     let rounds = times(3, 100);
     let desk = controls(&stage, &connections, 0);
-    let (gaps, seen) = under_load(&stage, 8, async |tally| {
+    let (gaps, measurements) = under_load(&stage, 8, async |tally| {
         let mut gaps = Times::default();
         let mut tries = 0;
         while gaps.count() < rounds {
@@ -50,7 +50,7 @@ async fn a_hand_over_is_hardly_seen() {
     let at = |percent: usize| gaps.percentile(percent).as_millis();
     anstream::println!(
         "figures {{\"scenario\":\"hand-over\",\"rounds\":{rounds},\"receipts\":{},\"gap_p50_ms\":{},\"gap_p99_ms\":{},\"gap_max_ms\":{}}}",
-        seen.receipts.len(),
+        measurements.receipts.len(),
         at(50),
         at(99),
         at(100)
@@ -108,7 +108,7 @@ async fn a_rolling_restart_fails_no_report() {
     let desk = controls(&stage, &connections, 0);
     let view = desk.led().await.unwrap();
     let leader = view.leader().unwrap().status.node.clone();
-    let ((order, took, longest), seen) = under_load(&stage, 4, async |tally| {
+    let ((order, took, longest), measurements) = under_load(&stage, 4, async |tally| {
         let begun = (Instant::now(), stage.desk.clock.monotonic());
         let mut order = Vec::new();
         let done = desk.restart(&plan, |step| {
@@ -131,7 +131,7 @@ async fn a_rolling_restart_fails_no_report() {
     anstream::println!(
         "figures {{\"scenario\":\"rolling restart\",\"took_ms\":{},\"receipts\":{},\"longest_gap_ms\":{}}} {order:?}",
         took.as_millis(),
-        seen.receipts.len(),
+        measurements.receipts.len(),
         longest.as_millis()
     );
     every_receipt_verifies(&stage, &connections).await;

@@ -38,8 +38,11 @@ async fn a_wiped_node_is_refused_by_itself_and_by_the_leader() {
         until_up(&stage.cluster, &connections, &id).await.unwrap();
         let refused = desk.add(&id).await.unwrap_err();
         assert_eq!(code(&refused), "impossible", "{refused}");
-        let said = refused.to_string();
-        assert!(said.contains("an ordinal is never used again"), "{said}");
+        let message = refused.to_string();
+        assert!(
+            message.contains("an ordinal is never used again"),
+            "{message}"
+        );
         let view = View::fetch(&connections).await;
         let node = view.node(&id).unwrap().status;
         assert_eq!(
@@ -81,8 +84,8 @@ async fn an_old_copy_of_a_directory_is_shut_out() {
         stage.cluster.start_node(follower).unwrap();
         let (status, printed) = stage.cluster.ended(follower).await.unwrap();
         // Its tasks may log further lines while it exits.
-        let mut said = printed.lines().rev();
-        let last = said.find(|line| line.starts_with("tally-node: "));
+        let mut output = printed.lines().rev();
+        let last = output.find(|line| line.starts_with("tally-node: "));
         let last = last.unwrap_or_default();
         assert_eq!(status.code(), Some(78), "{round}: {printed}");
         assert!(last.contains("an old copy"), "{round}: {printed}");

@@ -47,7 +47,7 @@ async fn the_released_version_goes_over_to_this_one_and_back() {
         ("step back", &released),
         ("upgrade again", &this),
     ] {
-        let (longest, seen) = under_load(&stage, 4, async |tally| {
+        let (longest, measurements) = under_load(&stage, 4, async |tally| {
             let begun = stage.desk.clock.monotonic();
             go_over(&stage, program).await;
             tally.longest_gap(begun, stage.desk.clock.monotonic())
@@ -61,7 +61,7 @@ async fn the_released_version_goes_over_to_this_one_and_back() {
         }
         every_receipt_verifies(&stage, &connections).await;
         Figures::of(scenario)
-            .count("receipts", seen.receipts.len())
+            .count("receipts", measurements.receipts.len())
             .time("longest_gap", longest)
             .print();
     }

@@ -200,7 +200,7 @@ impl Lab {
         let mut leaves = None;
         loop {
             let view = View::fetch(&self.connections).await;
-            let largest = view.responding().map(|seen| seen.status.tree_size).max();
+            let largest = view.responding().map(|node| node.status.tree_size).max();
             leaves = leaves.or(largest);
             match self.places(&view, leaves.unwrap_or_default()) {
                 Ok(places) => {

@@ -115,16 +115,16 @@ impl Traffic {
     /// Waits until each chair has a receipt for a large report that it sends from now on. Returns the longest time
     /// without a receipt after `since`, and fails if that is too long.
     pub(super) async fn longest_gap_since(&self, since: Instant) -> anyhow::Result<Duration> {
-        let asked = Instant::now();
+        let start = Instant::now();
         loop {
             let from = since - self.begun;
             let to = self.begun.elapsed();
             let gap = longest_gap(&self.receipt_times.borrow(), from, to);
             ensure!(gap <= deadline::PROMISED, "no receipt for {gap:.1?}");
-            if self.large_sent.iter().all(|sent| sent.get() > asked) {
+            if self.large_sent.iter().all(|sent| sent.get() > start) {
                 return Ok(gap);
             }
-            let waited = asked.elapsed();
+            let waited = start.elapsed();
             ensure!(
                 waited <= deadline::STUCK,
                 "a chair has no receipt for a large report after {waited:.1?}"
@@ -199,12 +199,12 @@ impl Traffic {
             ResultsClient::new(channel).get_results(request).await
         };
         while !self.is_over.get() {
-            let asked = Instant::now();
+            let start = Instant::now();
             let answer = self.client.connections().one(node, Duration::ZERO, ask);
             if let Ok(results) = answer.await {
                 let size = results.tree_size;
                 let root = results.root.to_vec();
-                self.record(CHAIRS + node, asked, OperationKind::Read { size, root });
+                self.record(CHAIRS + node, start, OperationKind::Read { size, root });
                 self.history.borrow_mut().reads += 1;
             }
             sleep(READER_PAUSE).await;

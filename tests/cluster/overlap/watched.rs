@@ -234,12 +234,12 @@ async fn try_case(lab: &Lab, case: &Case) -> anyhow::Result<Duration> {
         has_receipt != (headline == STOPPED),
         "a receipt: {has_receipt}"
     );
-    let mut heard = night.watchers.phone()?.heard();
-    heard.retain(|it| it.alert != "Watchdog" && it.at > began);
+    let mut notifications = night.watchers.phone()?.heard();
+    notifications.retain(|it| it.alert != "Watchdog" && it.at > began);
     let is_false = |it: &&Notification| {
         matches!(case.fault, Fault::None) || has_receipt && it.firing && OUTAGE.contains(&it.alert)
     };
-    let false_alarm = heard.iter().find(is_false);
+    let false_alarm = notifications.iter().find(is_false);
     ensure!(false_alarm.is_none(), "{false_alarm:?}");
     Ok(delay)
 }
@@ -343,13 +343,13 @@ impl<'l> Night<'l> {
     async fn hears(&self, alerts: &str, since: Duration) -> anyhow::Result<Notification> {
         let phone = self.watchers.phone()?;
         let is_it = |it: &Notification| it.firing && it.at >= since && alerts.contains(&it.alert);
-        let heard = phone.hears(alerts, PROMISED, is_it).await;
-        if heard.is_ok() {
-            return heard;
+        let notification = phone.hears(alerts, PROMISED, is_it).await;
+        if notification.is_ok() {
+            return notification;
         }
         let summaries: Vec<_> = phone.heard().into_iter().map(|it| it.summary).collect();
         let status = self.tally()?.word("status").run_async().await;
-        heard.with_context(|| {
+        notification.with_context(|| {
             format!(
                 "the phone has {summaries:?}, and the verdict is {}",
                 status.json["health"]

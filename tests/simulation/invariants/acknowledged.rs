@@ -31,8 +31,8 @@ impl Invariant for Acknowledged {
                     continue;
                 };
                 self.evaluations += 1;
-                let there = view.leaf(LeafIndex::new(*leaf)).unwrap();
-                if there.as_deref() != Some(rest.stage.notes[*id as usize].bytes()) {
+                let stored = view.leaf(LeafIndex::new(*leaf)).unwrap();
+                if stored.as_deref() != Some(rest.stage.notes[*id as usize].bytes()) {
                     return Err(format!("note {id}, acknowledged as leaf {leaf}"));
                 }
             }

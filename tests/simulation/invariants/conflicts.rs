@@ -34,13 +34,13 @@ impl Invariant for Conflicts {
             let mut behind = head.supersedes;
             while let Some(hash) = behind {
                 chain.insert(hash);
-                let found = all.iter().find(|stands| stands.hash == hash);
-                behind = found.and_then(|stands| stands.supersedes);
+                let found = all.iter().find(|report| report.hash == hash);
+                behind = found.and_then(|report| report.supersedes);
             }
-            for stands in &all {
+            for report in &all {
                 self.evaluations += 1;
-                if !chain.contains(&stands.hash) && !shown.contains(&stands.index) {
-                    return Err(format!("unit {unit}: leaf {} is not shown", stands.index));
+                if !chain.contains(&report.hash) && !shown.contains(&report.index) {
+                    return Err(format!("unit {unit}: leaf {} is not shown", report.index));
                 }
             }
         }

@@ -70,10 +70,10 @@ impl Invariant for Tally {
         let view = View::new(&*state);
         for (unit, (head, _)) in &units {
             self.evaluations += 1;
-            let there = view.head(unit).unwrap();
-            if there.map(|there| there.index.get()) != Some(head.index) {
+            let stored = view.head(unit).unwrap();
+            if stored.map(|stored| stored.index.get()) != Some(head.index) {
                 return Err(format!(
-                    "unit {unit}: leaf {} is current in the fold, {there:?} in the ledger",
+                    "unit {unit}: leaf {} is current in the fold, {stored:?} in the ledger",
                     head.index
                 ));
             }

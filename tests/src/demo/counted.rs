@@ -111,12 +111,12 @@ impl CountComparison {
 
     fn look_for_mistakes(&mut self, night: &Night, report: &Report) {
         let unit = night.unit(report);
-        let mut seen: Vec<FindingCode> = Vec::new();
+        let mut codes: Vec<FindingCode> = Vec::new();
         for finding in findings(unit, &night.rules, &report.worksheet) {
-            if seen.contains(&finding.code) {
+            if codes.contains(&finding.code) {
                 continue;
             }
-            seen.push(finding.code);
+            codes.push(finding.code);
             let size = report.worksheet.total(night.rules.form().result());
             let mistake = self
                 .mistakes
@@ -147,12 +147,12 @@ fn unequal_units<'u>(
     for (id, sheet) in sheets {
         let unit = shown.get(id.as_str());
         let unit = unit.with_context(|| format!("no node shows unit `{id}`"))?;
-        let says = |(cell, number): &(Cell, u64)| {
+        let message = |(cell, number): &(Cell, u64)| {
             let group = cell.group.as_ref().map_or("", |group| group.as_str());
             let row = unit.groups.iter().find(|row| row.group == group);
             row.and_then(|row| row.numbers.get(cell.column.as_str())) == Some(number)
         };
-        if !sheet.cells().iter().all(says) {
+        if !sheet.cells().iter().all(message) {
             unequal.push(*id);
         }
     }

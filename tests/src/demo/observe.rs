@@ -115,12 +115,12 @@ async fn hear(
     options: &DemoOptions,
 ) -> anyhow::Result<Notification> {
     let is_it = |it: &Notification| it.at >= since && it.firing && it.alert == alert;
-    let heard = watchers.phone()?.hears(alert, PATIENCE, is_it).await?;
+    let notification = watchers.phone()?.hears(alert, PATIENCE, is_it).await?;
     options.say(&format!(
         "  phone: {} {}\n         First step: {}\n         What to do: {}",
-        heard.summary, heard.description, heard.first_step, heard.link
+        notification.summary, notification.description, notification.first_step, notification.link
     ));
-    Ok(heard)
+    Ok(notification)
 }
 
 async fn show_page(watchers: &Watchers, options: &DemoOptions) -> anyhow::Result<()> {

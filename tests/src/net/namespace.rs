@@ -78,12 +78,12 @@ pub(super) fn ip(words: &[&str]) -> anyhow::Result<()> {
         .args(words)
         .output()
         .context("run `ip`")?;
-    let said = String::from_utf8_lossy(&ran.stderr);
+    let errors = String::from_utf8_lossy(&ran.stderr);
     ensure!(
         ran.status.success(),
         "`ip {}`: {}",
         words.join(" "),
-        said.trim()
+        errors.trim()
     );
     Ok(())
 }

@@ -274,11 +274,11 @@ impl Checker {
         self.hold(line, "the tree never shrinks", size >= size_before, || {
             format!("{size_before} leaves were before")
         })?;
-        let told = committed.is_some();
+        let has_commit = committed.is_some();
         self.hold(
             line,
             "applied ≤ committed",
-            !told || index <= committed,
+            !has_commit || index <= committed,
             || format!("{committed:?} is committed"),
         )?;
         self.hold(line, "committed ≤ last", committed <= node.last, || {

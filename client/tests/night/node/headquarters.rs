@@ -38,7 +38,7 @@ async fn desk(State(api): State<Api>) -> Result<Json<Desk>, (StatusCode, String)
 }
 
 async fn act(api: State<Api>, body: Bytes) -> Result<Json<Desk>, (StatusCode, String)> {
-    let asked = String::from_utf8(body.to_vec()).unwrap();
-    api.requests.lock().unwrap().acts.push(asked);
+    let request = String::from_utf8(body.to_vec()).unwrap();
+    api.requests.lock().unwrap().acts.push(request);
     desk(api).await
 }

@@ -282,13 +282,13 @@ mod tests {
         let now = UnixSeconds::new(1_700_000_000);
         let authority = Authority::new(&election, now).unwrap();
         let peer = authority.peer(&node(&election), now).unwrap();
-        let says = describe(&peer.certificate).unwrap();
+        let description = describe(&peer.certificate).unwrap();
         assert_eq!(
-            says.names,
+            description.names,
             ["DNS n2.tally.internal", "URI tally://caucus-2028/node/2"]
         );
-        assert_eq!(says.not_before, "2023-11-13T00:00:00Z");
-        assert!(!says.authority);
+        assert_eq!(description.not_before, "2023-11-13T00:00:00Z");
+        assert!(!description.authority);
         assert!(describe(&authority.pair().certificate).unwrap().authority);
     }
 
@@ -301,9 +301,9 @@ mod tests {
         let api = again
             .api(&node(&election), &["tally.example".to_owned()], now)
             .unwrap();
-        let says = describe(&api.certificate).unwrap();
+        let description = describe(&api.certificate).unwrap();
         assert_eq!(
-            says.names,
+            description.names,
             [
                 "DNS localhost",
                 "IP 127.0.0.1",
@@ -312,7 +312,7 @@ mod tests {
             ]
         );
         assert_eq!(
-            says.issuer,
+            description.issuer,
             "CN=Tally development authority for caucus-2028"
         );
     }

@@ -232,9 +232,9 @@ mod tests {
         assert_eq!(leaderless(&view(vec![last, node(true, &[])])), None);
         assert_eq!(leaderless(&view(Vec::new())), None);
         let electing = node(false, &[(Cause::NoLeader, "leader: no leader is known")]);
-        let said = leaderless(&view(vec![electing]));
+        let output = leaderless(&view(vec![electing]));
         assert_eq!(
-            said.as_deref(),
+            output.as_deref(),
             Some("no node leads: nothing can be recorded")
         );
     }

@@ -146,16 +146,16 @@ mod tests {
 
     #[test]
     fn faults_name_both_ends_of_one_link_and_the_leader_must_stay() {
-        let said = "links: a link is broken: messages from n1 to n3 fail";
+        let output = "links: a link is broken: messages from n1 to n3 fail";
         let nodes = [
-            node(1, &[3], 0, said),
+            node(1, &[3], 0, output),
             node(2, &[], 0, ""),
-            node(3, &[], 0, said),
+            node(3, &[], 0, output),
         ];
         let view = view(nodes.map(Some));
         assert_eq!(
             faults(&view),
-            [format!("n1: {said}"), format!("n3: {said}")]
+            [format!("n1: {output}"), format!("n3: {output}")]
         );
         assert_eq!(checkup::restartable(&view), ["n3"]);
     }
@@ -203,7 +203,7 @@ mod tests {
 
     #[test]
     fn faults_do_not_blame_the_last_node_that_runs() {
-        let said = "links: cut off from the majority: messages from n1 to n2, n3 fail";
-        assert!(faults(&view([Some(node(1, &[2, 3], 0, said)), None, None])).is_empty());
+        let output = "links: cut off from the majority: messages from n1 to n2, n3 fail";
+        assert!(faults(&view([Some(node(1, &[2, 3], 0, output)), None, None])).is_empty());
     }
 }

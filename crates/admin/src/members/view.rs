@@ -200,9 +200,9 @@ mod tests {
         assert_eq!(view.leader().unwrap().status.ordinal, 2);
         assert_eq!(view.node("n3").unwrap().index, 2);
         assert!(view.node("n4").is_err());
-        let nobody = View {
+        let empty_view = View {
             nodes: vec![node(1, "follower", 3)],
         };
-        assert!(matches!(nobody.leader(), Err(Error::NoLeader(_))));
+        assert!(matches!(empty_view.leader(), Err(Error::NoLeader(_))));
     }
 }

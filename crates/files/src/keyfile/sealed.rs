@@ -221,9 +221,9 @@ mod tests {
 
     #[test]
     fn the_seed_inside_must_give_the_public_key_outside() {
-        let mine = sealed(&signer(1));
+        let own_file = sealed(&signer(1));
         let other = sealed(&signer(2));
-        let first = mine.lines().next().unwrap();
+        let first = own_file.lines().next().unwrap();
         let rest = other.split_once('\n').unwrap().1;
         let file = KeyFile::parse(&format!("{first}\n{rest}")).unwrap();
         let error = file.open(Some(&passphrase("correct horse"))).unwrap_err();

@@ -103,13 +103,13 @@ mod tests {
 
     #[test]
     fn json_says_the_same_afterwards() {
-        let said = "a\u{9b}31m\u{202e}b\u{7f}\u{1b}";
-        let json = serde_json::to_string(said).unwrap();
+        let text = "a\u{9b}31m\u{202e}b\u{7f}\u{1b}";
+        let json = serde_json::to_string(text).unwrap();
         let escaped = super::json(&json);
         assert!(
             escaped.bytes().all(|byte| matches!(byte, b' '..=b'~')),
             "{escaped}"
         );
-        assert_eq!(serde_json::from_str::<String>(&escaped).unwrap(), said);
+        assert_eq!(serde_json::from_str::<String>(&escaped).unwrap(), text);
     }
 }

@@ -73,7 +73,7 @@ impl<T: Tables> Actor<'_, '_, T> {
         let is_about_item = |it: &Remark| {
             it.question
                 .as_ref()
-                .is_some_and(|asked| asked.about == about)
+                .is_some_and(|question| question.about == about)
         };
         if !call.remarks.iter().any(is_about_item) {
             return Err(Refusal::NoItem.into());

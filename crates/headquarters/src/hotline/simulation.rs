@@ -109,18 +109,18 @@ mod tests {
     #[test]
     fn callers_are_told_the_truth() {
         for number in [24, 50, 90] {
-            let mut told = BTreeMap::new();
+            let mut notified = BTreeMap::new();
             let served = simulate(&peaked_hour(1_765), stations(number), |queue, id, at| {
-                told.insert(id, queue.expected_wait(id, at, minutes(8)).unwrap());
+                notified.insert(id, queue.expected_wait(id, at, minutes(8)).unwrap());
             });
             assert_eq!(served.len(), 1_765);
             let mut off_by = 0;
             for one in &served {
-                let told = told.get(&one.id).copied().unwrap_or_default();
-                let off = told.abs_diff(one.waited);
+                let notified = notified.get(&one.id).copied().unwrap_or_default();
+                let off = notified.abs_diff(one.waited);
                 assert!(
                     off <= minutes(4).max(one.waited / 5),
-                    "{number}: told {told:?}, {one:?}"
+                    "{number}: told {notified:?}, {one:?}"
                 );
                 if one.waited >= minutes(20) {
                     off_by = off_by.max(off.as_secs() * 100 / one.waited.as_secs());

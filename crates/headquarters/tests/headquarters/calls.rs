@@ -138,8 +138,8 @@ fn a_call_that_broke_off_begins_anew() {
     room.wants_a_call(0);
     let call = room.next(1, Queue::Calls).unwrap().id;
     room.act(1, DeskAction::Listen { item: call });
-    let heard = room.next(2, Queue::Calls).unwrap().id;
-    for (person, item) in [(1, call), (2, heard)] {
+    let call_id = room.next(2, Queue::Calls).unwrap().id;
+    for (person, item) in [(1, call), (2, call_id)] {
         let read = DeskAction::Read {
             item,
             figures: figures(&[("attendees", 41)]),
@@ -305,23 +305,26 @@ fn two_people_hear_a_report_and_one_ends_the_call_for_both() {
         room.act(1, DeskAction::Listen { item: call }),
         DeskReply::Done { item: Some(call) }
     );
-    let heard = room.next(2, Queue::Calls).unwrap();
-    assert!(matches!(heard.matter, ItemContent::Listen { .. }));
+    let call_id = room.next(2, Queue::Calls).unwrap();
+    assert!(matches!(call_id.matter, ItemContent::Listen { .. }));
 
     let read = |item, cells: &[(&str, u64)], note: Option<&str>| DeskAction::Read {
         item,
         figures: figures(cells),
         note: note.map(str::to_owned),
     };
-    room.act(2, read(heard.id, &[("attendees", 41), ("biden", 12)], None));
+    room.act(
+        2,
+        read(call_id.id, &[("attendees", 41), ("biden", 12)], None),
+    );
     room.act(
         1,
         read(call, &[("attendees", 41), ("biden", 21)], Some("a note")),
     );
-    for (person, item) in [(1, call), (2, heard.id)] {
-        let seen = room.item(person).unwrap();
-        assert_eq!((seen.id, seen.to_sign), (item, None));
-        assert_eq!(seen.differs_in, ["biden"]);
+    for (person, item) in [(1, call), (2, call_id.id)] {
+        let item_view = room.item(person).unwrap();
+        assert_eq!((item_view.id, item_view.to_sign), (item, None));
+        assert_eq!(item_view.differs_in, ["biden"]);
     }
     // The caller repeats the figure: the second person was right.
     room.act(
@@ -333,9 +336,9 @@ fn two_people_hear_a_report_and_one_ends_the_call_for_both() {
         ),
     );
     assert_eq!(room.item(1).unwrap().to_sign, None);
-    let seen = room.item(2).unwrap();
-    assert_eq!(seen.to_sign.as_deref(), Some("a better note"));
-    assert!(seen.differs_in.is_empty());
+    let item_view = room.item(2).unwrap();
+    assert_eq!(item_view.to_sign.as_deref(), Some("a better note"));
+    assert!(item_view.differs_in.is_empty());
 
     let ending = Ending::Recorded {
         leaf: "ab".repeat(32),
@@ -344,7 +347,7 @@ fn two_people_hear_a_report_and_one_ends_the_call_for_both() {
         room.act(
             2,
             DeskAction::End {
-                item: heard.id,
+                item: call_id.id,
                 ending
             }
         ),

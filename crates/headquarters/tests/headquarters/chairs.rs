@@ -50,13 +50,13 @@ fn list_by(room: &mut Room, time: u64, chairs: Vec<ListedChair>, key: &SignerKey
 }
 
 fn command(room: &Room, time: u64, chairs: Vec<ListedChair>, key: &SignerKey) -> Command {
-    let says = ChairList {
+    let content = ChairList {
         election: room.fixture.election.to_string(),
         genesis: b64::encode_hash(&room.fixture.genesis()),
         time,
         chairs,
     };
-    let note = signed(&says, key);
+    let note = signed(&content, key);
     Command::Chairs { note }
 }
 
@@ -99,7 +99,7 @@ pub(crate) fn enrol(room: &mut Room, person: u32) -> SignerKey {
 }
 
 fn message(room: &Room, to: Addressees, text: &str, key: &SignerKey) -> DeskAction {
-    let says = ChairMessage {
+    let content = ChairMessage {
         election: room.fixture.election.to_string(),
         genesis: b64::encode_hash(&room.fixture.genesis()),
         time: room.now,
@@ -107,7 +107,7 @@ fn message(room: &Room, to: Addressees, text: &str, key: &SignerKey) -> DeskActi
         text: text.to_owned(),
     };
     DeskAction::TellChairs {
-        note: signed(&says, key),
+        note: signed(&content, key),
     }
 }
 
@@ -260,9 +260,9 @@ fn her_page_tells_that_her_card_was_opened_and_that_she_has_practised() {
     let practised = room.now;
     room.passes(MINUTE);
     tells(&mut room, 0, false, 0);
-    let told = chair(&room, 0);
+    let view = chair(&room, 0);
     assert_eq!(
-        (told.opened, told.practised),
+        (view.opened, view.practised),
         (Some(opened), Some(practised))
     );
     // A later list does not change this.
@@ -326,14 +326,14 @@ fn a_chairs_question_is_answered_on_her_page_by_the_volunteer_who_took_it() {
     let mut room = room();
     let ana = enrol(&mut room, 2);
     let question = "May we begin late?".to_owned();
-    let asked = room.chair(
+    let open_question = room.chair(
         0,
         ChairRequestKind::Answer {
             question: question.clone(),
         },
     );
     assert!(matches!(
-        asked,
+        open_question,
         DeskReply::Done {
             item: Some(ItemId(_))
         }

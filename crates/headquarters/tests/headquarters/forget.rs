@@ -52,7 +52,7 @@ fn registrar(room: &Room, number: u8) -> SignerKey {
 }
 
 fn forget(room: &mut Room, time: u64, registrars: &[u8]) -> DeskReply {
-    let says = Forget {
+    let content = Forget {
         election: room.fixture.election.to_string(),
         genesis: b64::encode_hash(&room.fixture.genesis()),
         time,
@@ -61,7 +61,7 @@ fn forget(room: &mut Room, time: u64, registrars: &[u8]) -> DeskReply {
         .iter()
         .map(|number| registrar(room, *number))
         .collect();
-    let note = signed_by(&says, &keys);
+    let note = signed_by(&content, &keys);
     room.apply(&Command::Forget { note })
 }
 

@@ -114,8 +114,8 @@ fn a_supervisor_moves_people_and_sees_who_is_free() {
         let queues = room.view().queues().unwrap().into_iter();
         queues.map(|queue| queue.owners.join(", ")).collect()
     };
-    let nobody: Vec<String> = owners(&room);
-    assert_eq!(nobody, ["", "", ""]);
+    let no_owners: Vec<String> = owners(&room);
+    assert_eq!(no_owners, ["", "", ""]);
     assert_eq!(room.act(1, assign(&[2, 3])), DONE);
     room.wants_a_call(0);
     let item = room.next(2, Queue::Calls).unwrap().id;

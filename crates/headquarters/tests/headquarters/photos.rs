@@ -119,12 +119,12 @@ fn reading_for_another_precinct_is_discarded() {
     assert_eq!(room.act(2, place.clone()), DONE);
     room.act(2, read("a report of the right one"));
     assert_eq!(room.act(2, place), DONE);
-    let seen = room.item(2).unwrap();
+    let item_view = room.item(2).unwrap();
     assert_eq!(
-        (seen.unit, seen.to_sign, seen.read),
+        (item_view.unit, item_view.to_sign, item_view.read),
         (Some(unit), None, true)
     );
-    assert_eq!(seen.read_by_others, 0);
+    assert_eq!(item_view.read_by_others, 0);
 }
 
 #[test]
@@ -197,15 +197,15 @@ fn a_sheet_is_read_blind_by_two_and_they_sign_one_report() {
         "nobody reads a sheet twice"
     );
 
-    let seen = room.next(2, Queue::Photos).unwrap();
-    assert_eq!((seen.typed, seen.read_by_others), (None, 1));
-    let ItemContent::Photo { images, .. } = seen.matter else {
+    let item_view = room.next(2, Queue::Photos).unwrap();
+    assert_eq!((item_view.typed, item_view.read_by_others), (None, 1));
+    let ItemContent::Photo { images, .. } = item_view.matter else {
         panic!("no photograph");
     };
     assert_eq!(images[0].shown, shown);
     room.act(2, read(38, "by 2"));
-    let seen = room.item(2).unwrap();
-    assert_eq!((seen.differs_in.len(), seen.to_sign), (1, None));
+    let item_view = room.item(2).unwrap();
+    assert_eq!((item_view.differs_in.len(), item_view.to_sign), (1, None));
     assert_eq!(room.act(2, back), DONE);
 
     // Two of three agree.
@@ -222,7 +222,7 @@ fn a_cell_that_cannot_be_read_becomes_a_question_to_the_chair() {
     photographed(&mut room, 0, "sheet");
     let item = room.next(1, Queue::Photos).unwrap().id;
     let question = "Warren, final alignment: 23 or 28?".to_owned();
-    let asked = room.act(
+    let open_question = room.act(
         1,
         DeskAction::Ask {
             item,
@@ -231,7 +231,7 @@ fn a_cell_that_cannot_be_read_becomes_a_question_to_the_chair() {
             waits: false,
         },
     );
-    assert!(matches!(asked, DeskReply::Done { item: Some(_) }));
+    assert!(matches!(open_question, DeskReply::Done { item: Some(_) }));
     let unit = room.unit(0).to_string();
     let standing = room.view().calls().unwrap().remove(&unit).unwrap();
     assert_eq!(standing.questions, std::slice::from_ref(&question));
@@ -280,8 +280,8 @@ fn a_photograph_waits_for_the_chair_and_her_answer_completes_the_sheet() {
     assert_eq!(room.next(2, Queue::Photos), None, "the chair comes first");
 
     let call = room.next(3, Queue::Calls).unwrap();
-    let asked = call.remarks[0].question.clone().unwrap();
-    assert_eq!((asked.about, asked.images.len()), (item, 1));
+    let open_question = call.remarks[0].question.clone().unwrap();
+    assert_eq!((open_question.about, open_question.images.len()), (item, 1));
     let answer = DeskAction::Answer {
         item: call.id,
         about: item,
@@ -292,15 +292,19 @@ fn a_photograph_waits_for_the_chair_and_her_answer_completes_the_sheet() {
     assert_eq!(room.item(3), None, "nothing else was to be asked");
 
     let whole = figures(&[("attendees", 33), ("delegates biden", 2)]);
-    let seen = room.next(1, Queue::Photos).unwrap();
-    assert_eq!(seen.typed.unwrap().cells, whole, "the first can finish");
+    let item_view = room.next(1, Queue::Photos).unwrap();
+    assert_eq!(
+        item_view.typed.unwrap().cells,
+        whole,
+        "the first can finish"
+    );
     room.act(1, DeskAction::Later { item, minutes: 0 });
 
     // The second reader starts with the chair's answer. The first one then only has to check the sheet and
     // sign too.
-    let seen = room.next(2, Queue::Photos).unwrap();
+    let item_view = room.next(2, Queue::Photos).unwrap();
     assert_eq!(
-        seen.typed.unwrap().cells,
+        item_view.typed.unwrap().cells,
         figures(&[("delegates biden", 2)])
     );
     let done = DeskAction::Read {
@@ -310,9 +314,9 @@ fn a_photograph_waits_for_the_chair_and_her_answer_completes_the_sheet() {
     };
     room.act(2, done);
     room.act(2, DeskAction::Later { item, minutes: 0 });
-    let seen = room.next(1, Queue::Photos).unwrap();
-    assert_eq!(seen.typed.unwrap().cells, whole);
-    assert_eq!(seen.to_sign.as_deref(), Some("by 2"));
+    let item_view = room.next(1, Queue::Photos).unwrap();
+    assert_eq!(item_view.typed.unwrap().cells, whole);
+    assert_eq!(item_view.to_sign.as_deref(), Some("by 2"));
 }
 
 /// Her question is added to the call that headquarters has started, which would otherwise end.
@@ -329,10 +333,10 @@ fn a_call_for_a_question_goes_on_while_the_chair_has_one_of_her_own() {
     };
     room.act(1, ask);
     let question = "When do we get the results?".to_owned();
-    let asked = room.chair(0, ChairRequestKind::Answer { question });
+    let open_question = room.chair(0, ChairRequestKind::Answer { question });
     assert!(
-        matches!(asked, DeskReply::Done { item: Some(_) }),
-        "{asked:?}"
+        matches!(open_question, DeskReply::Done { item: Some(_) }),
+        "{open_question:?}"
     );
     let call = room.next(2, Queue::Calls).unwrap().id;
     let answer = DeskAction::Answer {
@@ -362,11 +366,15 @@ fn every_sheet_in_a_picture_has_its_own_precinct_and_end() {
             ending,
         },
     );
-    let seen = room.next(2, Queue::Photos).unwrap();
-    assert_eq!((seen.id, seen.unit), (second, None));
-    let ended: Vec<bool> = seen.sheets.iter().map(|sheet| sheet.has_ended).collect();
+    let item_view = room.next(2, Queue::Photos).unwrap();
+    assert_eq!((item_view.id, item_view.unit), (second, None));
+    let ended: Vec<bool> = item_view
+        .sheets
+        .iter()
+        .map(|sheet| sheet.has_ended)
+        .collect();
     assert_eq!(ended, [true, false]);
-    assert_eq!(seen.sheets[0].unit, Some(room.unit(0).to_string()));
+    assert_eq!(item_view.sheets[0].unit, Some(room.unit(0).to_string()));
 }
 
 /// Both readers work blind until both have typed everything. Then they see both figures.
@@ -383,8 +391,12 @@ fn two_readers_settle_a_difference_with_both_figures_before_them() {
     let back = DeskAction::Later { item, minutes: 0 };
     room.act(1, read(33, "by 1"));
     room.act(1, back.clone());
-    let seen = room.next(2, Queue::Photos).unwrap();
-    assert!(seen.differences.is_empty(), "{:?}", seen.differences);
+    let item_view = room.next(2, Queue::Photos).unwrap();
+    assert!(
+        item_view.differences.is_empty(),
+        "{:?}",
+        item_view.differences
+    );
     room.act(2, read(38, "by 2"));
     let [difference] = &room.item(2).unwrap().differences[..] else {
         panic!("one figure differs");
@@ -397,8 +409,8 @@ fn two_readers_settle_a_difference_with_both_figures_before_them() {
     assert_eq!(room.next(2, Queue::Photos), None);
     assert_eq!(room.next(1, Queue::Photos).unwrap().differences.len(), 1);
     room.act(1, read(38, "by 1 again"));
-    let seen = room.item(1).unwrap();
-    assert_eq!(seen.to_sign.as_deref(), Some("by 2"));
+    let item_view = room.item(1).unwrap();
+    assert_eq!(item_view.to_sign.as_deref(), Some("by 2"));
 }
 
 /// Nodes of an earlier release have no limits, so the limits begin with a rule level.

@@ -81,8 +81,8 @@ fn act(room: &Room, person: u32, number: u64, act: DeskAction) -> Command {
 fn an_act_without_the_signature_of_its_session_is_refused() {
     let mut room = room(&[(1, Role::Supervisor), (2, Role::Operator)]);
     for person in [1, 2] {
-        let asked = sign_in(&room, person, "5831");
-        assert_eq!(room.apply(&asked), DONE);
+        let reply = sign_in(&room, person, "5831");
+        assert_eq!(room.apply(&reply), DONE);
     }
     let dismiss = || DeskAction::Dismiss {
         person: PersonNumber(2),
@@ -91,14 +91,14 @@ fn an_act_without_the_signature_of_its_session_is_refused() {
     let forged = room.act(1, dismiss());
     assert_eq!(refused(forged), Refusal::BadSignature);
     // The key of another session, whose owner is signed in.
-    let says = SessionAct {
+    let content = SessionAct {
         election: room.fixture.election.to_string(),
         genesis: b64::encode_hash(&room.fixture.genesis()),
         session: session(1),
         number: 1,
         act: dismiss(),
     };
-    let note = signed(&says, &own(2));
+    let note = signed(&content, &own(2));
     let forged = room.apply(&Command::ProvenAct { note });
     assert_eq!(refused(forged), Refusal::BadSignature);
     let own = act(&room, 1, 1, dismiss());
@@ -111,9 +111,9 @@ fn people_sign_in_however_old_the_last_command_is() {
     let mut room = room(&[(1, Role::Operator)]);
     let last = room.now;
     room.now = last + 60 * 60 * 1000;
-    let asked = sign_in(&room, 1, "5831");
-    assert_eq!(room.refusal(room.now, &asked), None);
-    assert!(room.refusal(last, &asked).is_some());
+    let reply = sign_in(&room, 1, "5831");
+    assert_eq!(room.refusal(room.now, &reply), None);
+    assert!(room.refusal(last, &reply).is_some());
 }
 
 #[test]
@@ -155,9 +155,9 @@ fn sign_in_with_a_keyed_card_needs_its_signature() {
 #[test]
 fn a_session_that_ended_never_begins_again_and_nobody_takes_one_over() {
     let mut room = room(&[(1, Role::Operator)]);
-    let asked = sign_in(&room, 1, "5831");
-    assert_eq!(room.apply(&asked), DONE);
-    assert_eq!(room.apply(&asked), DONE, "asked again after a lost answer");
+    let reply = sign_in(&room, 1, "5831");
+    assert_eq!(room.apply(&reply), DONE);
+    assert_eq!(room.apply(&reply), DONE, "asked again after a lost answer");
     let unproven = ListedCard::Code(SecretHash::of_card("2"));
     room.list(vec![listed(2, Role::Operator, unproven)]);
     let taken_over = room.apply(&Command::SignIn {
@@ -169,9 +169,9 @@ fn a_session_that_ended_never_begins_again_and_nobody_takes_one_over() {
     assert!(matches!(refused(taken_over), Refusal::Malformed { .. }));
     let out = act(&room, 1, 1, DeskAction::SignOut);
     assert_eq!(room.apply(&out), DONE);
-    assert_eq!(refused(room.apply(&asked)), Refusal::SignedOut);
+    assert_eq!(refused(room.apply(&reply)), Refusal::SignedOut);
     room.passes(601);
-    let late = refused(room.apply(&asked));
+    let late = refused(room.apply(&reply));
     assert!(matches!(late, Refusal::Malformed { .. }), "{late}");
     assert_eq!(room.view().signed_in(&session(1)).unwrap(), None);
 }
@@ -204,8 +204,8 @@ fn a_wrong_pin_that_comes_again_is_counted_once() {
 fn an_act_that_comes_again_gets_its_answer_and_changes_nothing() {
     let mut room = room(&[(1, Role::Operator), (2, Role::Operator)]);
     for person in [1, 2] {
-        let asked = sign_in(&room, person, "5831");
-        room.apply(&asked);
+        let reply = sign_in(&room, person, "5831");
+        room.apply(&reply);
     }
     let next = || DeskAction::Next {
         queue: Some(Queue::Calls),
@@ -233,8 +233,8 @@ fn an_act_that_comes_again_gets_its_answer_and_changes_nothing() {
 #[test]
 fn acts_may_overtake_each_other_and_none_is_older_than_all_that_are_remembered() {
     let mut room = room(&[(1, Role::Operator)]);
-    let asked = sign_in(&room, 1, "5831");
-    room.apply(&asked);
+    let reply = sign_in(&room, 1, "5831");
+    room.apply(&reply);
     for number in [9, 8, 10] {
         let stay = act(&room, 1, number, DeskAction::Stay);
         assert_eq!(room.apply(&stay), DONE, "{number}");
@@ -254,8 +254,8 @@ fn acts_may_overtake_each_other_and_none_is_older_than_all_that_are_remembered()
 fn a_security_key_signs_the_session_that_it_begins() {
     let mut room = room(&[(1, Role::Operator), (2, Role::Operator)]);
     for person in [1, 2] {
-        let asked = sign_in(&room, person, "5831");
-        room.apply(&asked);
+        let reply = sign_in(&room, person, "5831");
+        room.apply(&reply);
     }
     let token = Token::new();
     let credential = token.kept();
@@ -287,17 +287,17 @@ fn a_security_key_signs_the_session_that_it_begins() {
 #[test]
 fn a_card_vouches_for_its_desks_signing_key() {
     let mut room = room(&[(7, Role::Operator)]);
-    let asked = sign_in(&room, 7, "5831");
-    room.apply(&asked);
+    let reply = sign_in(&room, 7, "5831");
+    room.apply(&reply);
     let name = KeyName::parse("tally-2020/desk/7").unwrap();
     let vkey = SignerKey::from_seed(name, [7; 32]).verifier().to_string();
-    let says = DeskKey {
+    let content = DeskKey {
         election: room.fixture.election.to_string(),
         genesis: b64::encode_hash(&room.fixture.genesis()),
         vkey: vkey.clone(),
     };
     let offer = |room: &Room, number, signer: &SignerKey| {
-        let card = Some(signed(&says, signer));
+        let card = Some(signed(&content, signer));
         let vkey = vkey.clone();
         act(room, 7, number, DeskAction::OfferKey { vkey, card })
     };
@@ -313,8 +313,8 @@ fn a_card_vouches_for_its_desks_signing_key() {
 #[test]
 fn a_supervisor_lets_in_the_key_that_her_page_has_shown() {
     let mut room = room(&[(1, Role::Supervisor)]);
-    let asked = sign_in(&room, 1, "5831");
-    room.apply(&asked);
+    let reply = sign_in(&room, 1, "5831");
+    room.apply(&reply);
     let key = Some(own(3).verifier().to_string());
     let knocks = room.apply(&Command::AskAdmission {
         session: session(3),
@@ -394,9 +394,9 @@ fn nothing_is_proven_before_every_node_checks_it() {
     let before = room.view().people().unwrap();
     let keyed = room.list_at(Some(room.now), vec![with_key(2, Role::Operator)]);
     assert!(matches!(refused(keyed), Refusal::Malformed { .. }));
-    let asked = sign_in(&room, 1, "5831");
+    let reply = sign_in(&room, 1, "5831");
     assert!(matches!(
-        refused(room.apply(&asked)),
+        refused(room.apply(&reply)),
         Refusal::Malformed { .. }
     ));
     assert_eq!(room.view().people().unwrap(), before);
@@ -462,14 +462,14 @@ fn with_signing_key(
     role: Role,
 ) -> (ListedPerson, SignerKey) {
     let signing = signing_key(card, &room.fixture.election, PersonNumber(person));
-    let says = DeskKey {
+    let content = DeskKey {
         election: room.fixture.election.to_string(),
         genesis: b64::encode_hash(&room.fixture.genesis()),
         vkey: signing.verifier().to_string(),
     };
     let key = card_key(card);
     let listed = ListedPerson {
-        signing: Some(signed(&says, &key)),
+        signing: Some(signed(&content, &key)),
         ..listed(person, role, ListedCard::Key(key.verifier().to_string()))
     };
     (listed, signing)
@@ -478,8 +478,8 @@ fn with_signing_key(
 #[test]
 fn a_card_that_is_lost_signs_no_longer_and_its_successor_does() {
     let mut room = room(&[(1, Role::Supervisor)]);
-    let asked = sign_in(&room, 1, "5831");
-    room.apply(&asked);
+    let reply = sign_in(&room, 1, "5831");
+    room.apply(&reply);
     let (ana, lost) = with_signing_key(&room, 7, &code(7), Role::Operator);
     assert_eq!(room.list_at(Some(room.now), vec![ana]), DONE);
     let refuses = |room: &Room, key: &SignerKey| {

@@ -48,8 +48,8 @@ fn the_next_review_is_one_of_those_that_are_counted() {
     assert_eq!((waiting(&room), room.next(1, Queue::Review)), (0, None));
     let held = hold(&mut room);
     assert_eq!(waiting(&room), 1);
-    let seen = room.next(1, Queue::Review).unwrap();
-    assert_eq!(seen.unit, Some(held));
+    let item = room.next(1, Queue::Review).unwrap();
+    assert_eq!(item.unit, Some(held));
     assert_eq!((waiting(&room), room.next(2, Queue::Review)), (0, None));
 }
 
@@ -64,10 +64,10 @@ fn a_second_reviewer_disagrees_and_the_first_is_told_why() {
     room.next(2, Queue::Review).unwrap();
     let why = "nine are elected".to_owned();
     assert_eq!(room.act(2, DeskAction::Disagree { item, why }), DONE);
-    let seen = room.next(1, Queue::Review).unwrap();
-    assert_eq!(seen.remarks[0].text, "nine are elected");
+    let item_view = room.next(1, Queue::Review).unwrap();
+    assert_eq!(item_view.remarks[0].text, "nine are elected");
     assert!(matches!(
-        seen.matter,
+        item_view.matter,
         ItemContent::Review { note: None, .. }
     ));
 }

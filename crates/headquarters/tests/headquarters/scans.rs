@@ -38,7 +38,7 @@ fn room() -> Room {
     room
 }
 
-fn says(room: &Room, copy: Option<&[u8]>) -> ScanRelease {
+fn scan_release(room: &Room, copy: Option<&[u8]>) -> ScanRelease {
     ScanRelease {
         election: room.fixture.election.to_string(),
         genesis: b64::encode_hash(&room.fixture.genesis()),
@@ -49,12 +49,12 @@ fn says(room: &Room, copy: Option<&[u8]>) -> ScanRelease {
     }
 }
 
-fn sign(room: &mut Room, says: &ScanRelease, signers: &[(Place, u8)]) -> DeskReply {
+fn sign(room: &mut Room, content: &ScanRelease, signers: &[(Place, u8)]) -> DeskReply {
     let keys: Vec<_> = signers
         .iter()
         .map(|(role, number)| room.fixture.key(&Person::Staff(*role, *number)))
         .collect();
-    let note = signed_by(says, &keys);
+    let note = signed_by(content, &keys);
     room.apply(&Command::Scan { note })
 }
 
@@ -79,7 +79,7 @@ const REVIEWER: (Place, u8) = (Place::Reviewer, 1);
 fn a_copy_is_shown_when_two_people_have_signed_it_and_the_nodes_have_it() {
     let mut room = room();
     let hash = b64::encode_hash(&sha256(b"covered"));
-    let one = says(&room, Some(b"covered"));
+    let one = scan_release(&room, Some(b"covered"));
     assert_eq!(sign(&mut room, &one, &[PUBLISHER]), DONE);
     store(&mut room, b"covered");
     assert_eq!(shown(&room), [""; 0], "one person is not enough");
@@ -90,7 +90,7 @@ fn a_copy_is_shown_when_two_people_have_signed_it_and_the_nodes_have_it() {
 
     // A better copy waits for a second signature, and the first one remains until then.
     room.passes(60);
-    let other = says(&room, Some(b"covered better"));
+    let other = scan_release(&room, Some(b"covered better"));
     assert_eq!(sign(&mut room, &other, &[REVIEWER]), DONE);
     assert_eq!(shown(&room), std::slice::from_ref(&hash));
     assert_eq!(sign(&mut room, &other, &[REVIEWER, PUBLISHER]), DONE);
@@ -103,11 +103,11 @@ fn a_copy_is_shown_when_two_people_have_signed_it_and_the_nodes_have_it() {
 #[test]
 fn one_person_takes_a_copy_back_and_nobody_brings_it_again_with_the_old_note() {
     let mut room = room();
-    let released = says(&room, Some(b"covered"));
+    let released = scan_release(&room, Some(b"covered"));
     assert_eq!(sign(&mut room, &released, &[PUBLISHER, REVIEWER]), DONE);
     store(&mut room, b"covered");
     room.passes(60);
-    let back = says(&room, None);
+    let back = scan_release(&room, None);
     assert_eq!(sign(&mut room, &back, &[REVIEWER]), DONE);
     assert_eq!(
         sign(&mut room, &back, &[REVIEWER]),
@@ -124,18 +124,18 @@ fn one_person_takes_a_copy_back_and_nobody_brings_it_again_with_the_old_note() {
 fn only_covered_copies_of_sheets_in_the_log_are_released() {
     let mut room = room();
     let both = [PUBLISHER, REVIEWER];
-    let mut other = says(&room, Some(b"covered"));
+    let mut other = scan_release(&room, Some(b"covered"));
     other.original = b64::encode_hash(&sha256(b"a holiday"));
     assert_eq!(
         refused(sign(&mut room, &other, &both)),
         Refusal::NotRecorded
     );
-    let itself = says(&room, Some(PHOTOGRAPH));
+    let itself = scan_release(&room, Some(PHOTOGRAPH));
     assert_eq!(refused(sign(&mut room, &itself, &both)).code(), "malformed");
-    let mut page = says(&room, Some(b"<script>"));
+    let mut page = scan_release(&room, Some(b"<script>"));
     page.copy.as_mut().unwrap().media_type = "text/html".to_owned();
     assert_eq!(refused(sign(&mut room, &page, &both)).code(), "malformed");
-    let sound = says(&room, Some(b"covered"));
+    let sound = scan_release(&room, Some(b"covered"));
     let operators = [(Place::Operator, 1), (Place::Operator, 2)];
     assert_eq!(
         refused(sign(&mut room, &sound, &operators)),
@@ -146,7 +146,7 @@ fn only_covered_copies_of_sheets_in_the_log_are_released() {
 #[test]
 fn nodes_judge_as_before_until_all_know_how() {
     let mut room = Room::opened();
-    let sound = says(&room, Some(b"covered"));
+    let sound = scan_release(&room, Some(b"covered"));
     let refusal = refused(sign(&mut room, &sound, &[PUBLISHER, REVIEWER]));
     assert_eq!(refusal.to_string(), "headquarters knows no such command");
 }

@@ -60,9 +60,9 @@ fn a_supervisor_opens_what_was_handed_over_and_sees_who_did_it_and_why() {
     assert_eq!(room.next(3, Queue::Calls), None);
     let [open] = items(&room).try_into().unwrap();
     assert_eq!((open.awaits, open.holder), (WaitReason::Supervisor, None));
-    let said = open.handed_over.unwrap();
+    let handover = open.handed_over.unwrap();
     assert_eq!(
-        (said.by.as_str(), said.text.as_str()),
+        (handover.by.as_str(), handover.text.as_str()),
         ("Person 2", "She speaks only Somali")
     );
     assert_eq!(

@@ -112,10 +112,10 @@ fn a_difference_is_shown_to_both_once_both_have_finished() {
     let second = room.next(2, Queue::Calls).unwrap();
     assert!(second.differences.is_empty());
     room.act(2, read(call, &figures(&[("attendees", 41), ("biden", 51)])));
-    let seen = room.item(2).unwrap();
-    assert_eq!(seen.to_sign, None);
-    let [difference] = seen.differences.as_slice() else {
-        panic!("{:?}", seen.differences);
+    let item = room.item(2).unwrap();
+    assert_eq!(item.to_sign, None);
+    let [difference] = item.differences.as_slice() else {
+        panic!("{:?}", item.differences);
     };
     assert_eq!(difference.name, "biden");
     assert_eq!(difference.own.as_deref(), Some("51"));

@@ -80,14 +80,14 @@ fn work(
             note: Some(serde_json::to_string(&typed).unwrap()),
         };
         assert!(matches!(room.act(person, act), DeskReply::Done { .. }));
-        let seen = room.item(person).unwrap();
-        if seen.to_sign.is_some() {
+        let item_view = room.item(person).unwrap();
+        if item_view.to_sign.is_some() {
             let ending = Ending::Recorded { leaf: subject };
             room.act(person, DeskAction::End { item: id, ending });
             return true;
         }
         attempts += 1;
-        if attempts > 1 || seen.differs_in.is_empty() {
+        if attempts > 1 || item_view.differs_in.is_empty() {
             room.act(
                 person,
                 DeskAction::Later {
@@ -97,7 +97,7 @@ fn work(
             );
             return true;
         }
-        for row in (0..FIGURES).filter(|row| seen.differs_in.contains(&name(*row))) {
+        for row in (0..FIGURES).filter(|row| item_view.differs_in.contains(&name(*row))) {
             typed.insert(name(row), read(sheet, row, chance).to_string());
         }
     }

@@ -56,7 +56,7 @@ pub(crate) enum Action {
     /// A review of a unit's head, by one reviewer or two.
     Review {
         unit: usize,
-        says: ReviewChoice,
+        choice: ReviewChoice,
         together: bool,
     },
     Void {
@@ -138,8 +138,8 @@ pub(crate) fn actions() -> impl Strategy<Value = Vec<Action>> {
         1 => (unit.clone(), any::<bool>()).prop_map(|(unit, doubt)| Action::Revoke { unit, doubt }),
         1 => (unit.clone(), 0_u8..2).prop_map(|(unit, generation)| Action::Enrol { unit, generation }),
         1 => Just(Action::Close),
-        4 => (unit.clone(), says(), any::<bool>())
-            .prop_map(|(unit, says, together)| Action::Review { unit, says, together }),
+        4 => (unit.clone(), review_choice(), any::<bool>())
+            .prop_map(|(unit, choice, together)| Action::Review { unit, choice, together }),
         2 => unit.clone().prop_map(|unit| Action::Void { unit }),
         1 => unit.clone().prop_map(|unit| Action::Dispute { unit }),
         1 => unit.clone().prop_map(|unit| Action::Answer { unit }),
@@ -152,7 +152,7 @@ pub(crate) fn actions() -> impl Strategy<Value = Vec<Action>> {
     prop::collection::vec(action, 1..24)
 }
 
-fn says() -> impl Strategy<Value = ReviewChoice> {
+fn review_choice() -> impl Strategy<Value = ReviewChoice> {
     prop::sample::select(vec![
         ReviewChoice::AcceptAll,
         ReviewChoice::AcceptFirst,
@@ -303,7 +303,7 @@ impl Cast {
         match *action {
             Action::Review {
                 unit,
-                says,
+                choice,
                 together,
             } => {
                 let signers = if together {
@@ -311,7 +311,7 @@ impl Cast {
                 } else {
                     vec!["reviewer1".to_string()]
                 };
-                (self.review(id, unit, says), signers)
+                (self.review(id, unit, choice), signers)
             }
             Action::Void { unit } => {
                 let void = Void {
@@ -379,7 +379,7 @@ impl Cast {
         head.map_or(LeafHash::from_bytes([1; 32]), |head| head.hash)
     }
 
-    fn review(&self, id: &str, unit: usize, says: ReviewChoice) -> Leaf {
+    fn review(&self, id: &str, unit: usize, choice: ReviewChoice) -> Leaf {
         let view = self.view(unit);
         let nothing = LeafHash::from_bytes([2; 32]);
         let mut open: Vec<FindingName> = view
@@ -388,7 +388,7 @@ impl Cast {
             .filter_map(|code| FindingName::parse(code.as_str()))
             .collect();
         open.sort_unstable();
-        let (decision, findings) = match says {
+        let (decision, findings) = match choice {
             ReviewChoice::AcceptAll => (Decision::Accept, open),
             ReviewChoice::AcceptFirst => (Decision::Accept, open.into_iter().take(1).collect()),
             ReviewChoice::TakeRival => {

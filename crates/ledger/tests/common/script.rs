@@ -40,7 +40,7 @@ use tlog::SignedNote;
 
 use super::CheckedNight;
 use super::election::{self, Election};
-use answers::told;
+use answers::describe_outcome;
 
 /// Runs a script. The panic lists the lines with another outcome than expected.
 pub(crate) fn run(script: &str) {
@@ -158,22 +158,22 @@ impl ScriptStage {
             }
             act => {
                 let note = self.note(subject, act, &words);
-                let told = (act != "draft").then(|| self.send(&note));
+                let reply = (act != "draft").then(|| self.send(&note));
                 // Do not store a refused note: a later line can use its id for another one.
-                if !told
+                if !reply
                     .as_ref()
-                    .is_some_and(|told| told.starts_with("refused"))
+                    .is_some_and(|reply| reply.starts_with("refused"))
                 {
                     self.notes
                         .insert(((*subject).to_string(), words.id.to_string()), note);
                 }
-                told
+                reply
             }
         }
     }
 
     fn send(&mut self, note: &SignedNote) -> String {
         let outcome = self.night.apply(&election::command(note));
-        told(&outcome)
+        describe_outcome(&outcome)
     }
 }

@@ -158,10 +158,10 @@ impl Memory {
                 .map(|it| &it[position])
                 .filter(|_| stage != "counting" && !title.is_empty())
             {
-                let stands =
+                let is_current =
                     (&then.winners, &then.names) == (&ranking.winners(), &seated_names(&ranking));
                 count(
-                    if stands {
+                    if is_current {
                         "unchanged outcome"
                     } else {
                         "changed outcome"
@@ -172,9 +172,9 @@ impl Memory {
                 expect(
                     Check::CertifiedOutcomeStays,
                     json!([is_marked, title]),
-                    json!([!stands, title]),
+                    json!([!is_current, title]),
                 );
-                if !stands {
+                if !is_current {
                     let announced = json!([
                         title,
                         outcome["elected"],

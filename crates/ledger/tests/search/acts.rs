@@ -184,8 +184,8 @@ impl SearchAct {
         let mut leaf =
             Leaf::parse_text(&format!("precinct-tally/{kind}/v1\n{header}{lines}")).unwrap();
         if names_leaf {
-            let seen = state.view().leaf_to_name(&leaf, &[]).unwrap();
-            leaf = leaf.naming(&seen.hash);
+            let known_leaf = state.view().leaf_to_name(&leaf, &[]).unwrap();
+            leaf = leaf.naming(&known_leaf.hash);
         }
         Some(Signed {
             act: self,

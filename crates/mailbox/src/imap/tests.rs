@@ -15,8 +15,12 @@ fn tls() -> Arc<rustls::ClientConfig> {
     let provider = Arc::new(rustls::crypto::aws_lc_rs::default_provider());
     let builder = rustls::ClientConfig::builder_with_provider(provider);
     let builder = builder.with_safe_default_protocol_versions().unwrap();
-    let nobody = rustls::RootCertStore::empty();
-    Arc::new(builder.with_root_certificates(nobody).with_no_client_auth())
+    let no_roots = rustls::RootCertStore::empty();
+    Arc::new(
+        builder
+            .with_root_certificates(no_roots)
+            .with_no_client_auth(),
+    )
 }
 
 fn mails(count: u32) -> impl Iterator<Item = Vec<u8>> {
@@ -49,7 +53,7 @@ async fn take_all(
 async fn pause_is_the_time_that_exchange_suggests() {
     let server = MailServer::start(MailProvider::Exchange, TOKEN, mails(1)).unwrap();
     let token = SignIn::Token(TOKEN.to_owned());
-    for (said, seconds) in [
+    for (output, seconds) in [
         (
             "Request is throttled. Suggested Backoff Time: 299910 milliseconds",
             Some(299),
@@ -57,14 +61,14 @@ async fn pause_is_the_time_that_exchange_suggests() {
         ("Request is throttled.", Some(60)),
         ("The requested message could not be converted", None),
     ] {
-        server.fail("UID FETCH", MailFailure::Refusal(said));
+        server.fail("UID FETCH", MailFailure::Refusal(output));
         let error = take_all(&server, Marks::default(), &token)
             .await
             .unwrap_err();
         assert_eq!(
             error.pause().map(|pause| pause.as_secs()),
             seconds,
-            "{said}"
+            "{output}"
         );
     }
 }
@@ -183,14 +187,16 @@ async fn every_refusal_and_every_closed_connection_is_an_error() {
         ] {
             server.fail(command, trouble.clone());
             let error = take_all(&server, Marks::default(), &token).await;
-            let said = error.unwrap_err().to_string();
+            let message = error.unwrap_err().to_string();
             // The library does not pass on a farewell that comes while it signs in.
             let is_explained = match trouble {
                 MailFailure::Bye(_) if command == "AUTHENTICATE" => true,
                 MailFailure::Disconnect => true,
-                MailFailure::Refusal(_) | MailFailure::Bye(_) => said.contains("Account exceeded"),
+                MailFailure::Refusal(_) | MailFailure::Bye(_) => {
+                    message.contains("Account exceeded")
+                }
             };
-            assert!(is_explained, "{command}, {trouble:?}: {said}");
+            assert!(is_explained, "{command}, {trouble:?}: {message}");
         }
     }
     server.recover();
@@ -203,11 +209,11 @@ async fn every_refusal_and_every_closed_connection_is_an_error() {
 /// Both ways to get a token, and the token server's reason if it refuses.
 #[tokio::test]
 async fn tokens_come_from_a_token_server() {
-    let asked = Arc::new(Mutex::new(Vec::new()));
-    let seen = Arc::clone(&asked);
+    let requests = Arc::new(Mutex::new(Vec::new()));
+    let recorded_requests = Arc::clone(&requests);
     let answer = async move |form: String| {
         let is_right = form.contains("client_secret=s%26cret");
-        seen.lock().unwrap().push(form);
+        recorded_requests.lock().unwrap().push(form);
         if is_right {
             (
                 axum::http::StatusCode::OK,
@@ -234,23 +240,27 @@ async fn tokens_come_from_a_token_server() {
     }
     let refused = TokenFile::parse(&file).unwrap().token().await.unwrap_err();
     assert!(refused.to_string().contains("AADSTS7000215"), "{refused}");
-    let asked = asked.lock().unwrap();
+    let requests = requests.lock().unwrap();
     assert!(
-        asked[0].contains("grant_type=client_credentials"),
+        requests[0].contains("grant_type=client_credentials"),
         "{}",
-        asked[0]
+        requests[0]
     );
     assert!(
-        asked[0].contains("scope=https%3A%2F%2Fmail%2F.default"),
+        requests[0].contains("scope=https%3A%2F%2Fmail%2F.default"),
         "{}",
-        asked[0]
+        requests[0]
     );
     assert!(
-        asked[1].contains("grant_type=refresh_token"),
+        requests[1].contains("grant_type=refresh_token"),
         "{}",
-        asked[1]
+        requests[1]
     );
-    assert!(asked[1].contains("refresh_token=1%2F%2Fx"), "{}", asked[1]);
+    assert!(
+        requests[1].contains("refresh_token=1%2F%2Fx"),
+        "{}",
+        requests[1]
+    );
 
     let insecure_file = file.replace(&url, "http://mail.example.org/token");
     assert!(matches!(

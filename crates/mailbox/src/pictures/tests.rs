@@ -116,16 +116,16 @@ fn damaged_picture_is_named_and_requested_again() {
         ),
         ("film.mov", b"\0\0\0\x14ftypqt  ", "is a video"),
     ] {
-        let (images, said) = shown(&[(name, bytes)]);
+        let (images, messages) = shown(&[(name, bytes)]);
         assert_eq!(images, 0, "{name}");
-        assert!(said.contains(&format!("“{name}” {why}")), "{said}");
-        assert!(said.contains("ask the sender"), "{said}");
+        assert!(messages.contains(&format!("“{name}” {why}")), "{messages}");
+        assert!(messages.contains("ask the sender"), "{messages}");
     }
-    let (images, said) = shown(&[("long.pdf", &pdf(14))]);
+    let (images, messages) = shown(&[("long.pdf", &pdf(14))]);
     assert_eq!(images, MAX_IMAGES);
     assert!(
-        said.contains("more than 12 photographs: “long.pdf”"),
-        "{said}"
+        messages.contains("more than 12 photographs: “long.pdf”"),
+        "{messages}"
     );
 }
 
@@ -137,21 +137,24 @@ fn small_pictures_hide_no_sheet_and_do_not_vanish() {
         logos.iter().map(|logo| ("logo.png", &**logo)).collect();
     let large = sheet(1600, 1200, 240);
     attachments.push(("sheet.jpg", &large));
-    let (images, said) = shown(&attachments);
+    let (images, messages) = shown(&attachments);
     assert_eq!(images, MAX_IMAGES);
     assert!(
-        said.contains("logo.png") && !said.contains("sheet.jpg"),
-        "{said}"
+        messages.contains("logo.png") && !messages.contains("sheet.jpg"),
+        "{messages}"
     );
 
     let small = sheet(320, 240, 200);
     assert_eq!(shown(&[("IMG_1.jpg", &small)]), (1, String::new()));
     let icon = sheet(40, 40, 200);
-    let (images, said) = shown(&[
+    let (images, messages) = shown(&[
         ("sheet.jpg", &large),
         ("IMG_1.jpg", &small),
         ("icon.png", &icon),
     ]);
     assert_eq!(images, 1);
-    assert!(said.contains("they are small: “IMG_1.jpg”;"), "{said}");
+    assert!(
+        messages.contains("they are small: “IMG_1.jpg”;"),
+        "{messages}"
+    );
 }

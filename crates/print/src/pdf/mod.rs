@@ -391,8 +391,8 @@ mod tests {
     fn reads_back(pdf: &[u8], text: &str) -> bool {
         let pdf = String::from_utf8_lossy(pdf);
         let letters = text.chars().filter(|letter| *letter != ' ');
-        let says = |letter: char| pdf.contains(&format!("<{:04X}>", u32::from(letter)));
-        letters.into_iter().all(says)
+        let content = |letter: char| pdf.contains(&format!("<{:04X}>", u32::from(letter)));
+        letters.into_iter().all(content)
     }
 
     #[test]

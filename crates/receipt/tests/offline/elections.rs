@@ -180,9 +180,9 @@ fn without_an_outside_witness_nothing_is_ever_final() {
     // Every program that reads the file must refuse: all nodes together are not enough.
     let nodes = alone.nodes.iter().map(|node| node.id.as_str());
     assert!(!policy.quorum_met(&nodes.collect()), "{file}");
-    let nobody = policy.witnesses().last().unwrap();
+    let last_witness = policy.witnesses().last().unwrap();
     assert_eq!(
-        nobody.key.public_bytes(),
+        last_witness.key.public_bytes(),
         sha256(b"tally/nobody 0").as_bytes()
     );
     let election =

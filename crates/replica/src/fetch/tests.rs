@@ -126,6 +126,6 @@ async fn fetch_asks_no_member_if_the_log_is_whole() {
     let state = Arc::new(disk.state());
     let config = ReplicaConfig::new(1, 1);
     let others = OtherMembers::default();
-    let asked = fetch_missing_state(&config, &log, &state, &others).await;
-    assert_eq!(asked, Ok(None));
+    let reply = fetch_missing_state(&config, &log, &state, &others).await;
+    assert_eq!(reply, Ok(None));
 }

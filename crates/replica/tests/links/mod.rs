@@ -127,8 +127,8 @@ async fn a_node_that_froze_and_was_started_anew_is_reached_again() {
             peer.vote(raft::VoteRequest::default()),
         )
     };
-    let (asked, accepted) = tokio::join!(ask(), frozen.accept());
-    assert!(!matches!(asked, Ok(Ok(_))), "no process can answer");
+    let (reply, accepted) = tokio::join!(ask(), frozen.accept());
+    assert!(!matches!(reply, Ok(Ok(_))), "no process can answer");
     let (never_reset, _) = accepted.unwrap();
     drop(frozen);
     let listener = TcpListener::bind(address).await.unwrap();

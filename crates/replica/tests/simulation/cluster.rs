@@ -137,10 +137,10 @@ async fn run_node(place: Place, config: ReplicaConfig) -> Result<(), Box<dyn std
     }
     *place.running.lock().unwrap() = Some(replica.clone());
     let leaving = replica.clone();
-    let asked = Arc::clone(&place.hand_over);
+    let wants_handover = Arc::clone(&place.hand_over);
     tokio::spawn(async move {
         loop {
-            asked.notified().await;
+            wants_handover.notified().await;
             // It need not succeed in time. The test checks only that nothing is lost by it.
             let _ = leaving.transfer_leadership().await;
         }

@@ -50,23 +50,23 @@ struct History {
 /// Sends every command until it is acknowledged, four at a time, as impatient clients do.
 async fn run_client(
     commands: Vec<Bytes>,
-    told: Arc<Mutex<Vec<(usize, u64, u64)>>>,
+    acknowledgements: Arc<Mutex<Vec<(usize, u64, u64)>>>,
 ) -> Result<(), Box<dyn std::error::Error>> {
     let mut commands = commands.into_iter().enumerate();
     // The election has to exist before anything can be reported.
     let (first, founding) = commands.next().unwrap();
-    send(first, founding, &told).await;
+    send(first, founding, &acknowledgements).await;
     let commands = Arc::new(Mutex::new(commands));
     let senders = (0..4).map(|_| {
         let commands = Arc::clone(&commands);
-        let told = Arc::clone(&told);
+        let acknowledgements = Arc::clone(&acknowledgements);
         async move {
             loop {
                 let next = commands.lock().unwrap().next();
                 let Some((number, command)) = next else {
                     return;
                 };
-                send(number, command, &told).await;
+                send(number, command, &acknowledgements).await;
                 tokio::time::sleep(Duration::from_millis(260)).await;
             }
         }
@@ -75,14 +75,14 @@ async fn run_client(
     Ok(())
 }
 
-async fn send(number: usize, command: Bytes, told: &Mutex<Vec<(usize, u64, u64)>>) {
+async fn send(number: usize, command: Bytes, acknowledgements: &Mutex<Vec<(usize, u64, u64)>>) {
     let mut to = 1 + (number as u64) % 3;
     loop {
         let answer = net::propose(to, command.clone(), Duration::from_millis(400)).await;
         match answer {
             CommandReply::Leaf(index) => {
                 let at = turmoil::elapsed().as_micros() as u64;
-                told.lock().unwrap().push((number, index, at));
+                acknowledgements.lock().unwrap().push((number, index, at));
                 return;
             }
             CommandReply::Elsewhere(Some(leader)) => to = leader,
@@ -97,11 +97,12 @@ async fn send(number: usize, command: Bytes, told: &Mutex<Vec<(usize, u64, u64)>
 fn simulate(seed: u64) -> History {
     let plan = plan(seed);
     let commands = election::commands();
-    let told = Arc::new(Mutex::new(Vec::new()));
+    let acknowledgements = Arc::new(Mutex::new(Vec::new()));
     let mut cluster = cluster(&plan);
-    cluster
-        .sim
-        .client("chairs", run_client(commands.clone(), Arc::clone(&told)));
+    cluster.sim.client(
+        "chairs",
+        run_client(commands.clone(), Arc::clone(&acknowledgements)),
+    );
     let mut faults = plan.faults.into_iter().peekable();
     let mut leaders = Vec::new();
     let mut made_at = BTreeMap::new();
@@ -135,7 +136,7 @@ fn simulate(seed: u64) -> History {
         .iter()
         .map(|place| place.disk.installed())
         .sum();
-    let mut acknowledged = told.lock().unwrap().clone();
+    let mut acknowledged = acknowledgements.lock().unwrap().clone();
     acknowledged.sort_unstable();
     check(seed, &cluster, &commands, &acknowledged);
     History {
@@ -280,9 +281,9 @@ fn a_state_that_is_gone_comes_back_from_another_member() {
         plan.config.keep_entries = 15;
         plan.config.snapshot_behind = 25;
         let commands = election::commands();
-        let told = Arc::new(Mutex::new(Vec::new()));
+        let acknowledgements = Arc::new(Mutex::new(Vec::new()));
         let mut cluster = cluster(&plan);
-        let client = run_client(commands.clone(), Arc::clone(&told));
+        let client = run_client(commands.clone(), Arc::clone(&acknowledgements));
         cluster.sim.client("chairs", client);
         while !cluster.sim.step().unwrap() || !agreed(&cluster) {}
         let unlucky = cluster.places[(seed % 3) as usize].clone();
@@ -305,7 +306,7 @@ fn a_state_that_is_gone_comes_back_from_another_member() {
             cluster.sim.step().unwrap();
         }
         assert!(unlucky.disk.installed() > installed, "seed {seed}");
-        let mut acknowledged = told.lock().unwrap().clone();
+        let mut acknowledged = acknowledgements.lock().unwrap().clone();
         acknowledged.sort_unstable();
         check(seed, &cluster, &commands, &acknowledged);
     }

@@ -29,11 +29,11 @@ fn a_vote_that_was_torn_off_lets_no_deposed_leader_record_anything() {
         plan.config.keep_entries = 5_000;
         plan.config.snapshot_behind = 5_010;
         let commands = election::commands();
-        let told = Arc::new(Mutex::new(Vec::new()));
+        let acknowledgements = Arc::new(Mutex::new(Vec::new()));
         let mut cluster = cluster(&plan);
-        let client = run_client(commands.clone(), Arc::clone(&told));
+        let client = run_client(commands.clone(), Arc::clone(&acknowledgements));
         cluster.sim.client("chairs", client);
-        while told.lock().unwrap().len() < BEFORE {
+        while acknowledgements.lock().unwrap().len() < BEFORE {
             cluster.sim.step().unwrap();
         }
         let deposed = cluster.find(true).unwrap();
@@ -50,7 +50,7 @@ fn a_vote_that_was_torn_off_lets_no_deposed_leader_record_anything() {
             cluster.sim.step().unwrap();
         }
 
-        let recorded = told.lock().unwrap().clone();
+        let recorded = acknowledgements.lock().unwrap().clone();
         cluster.fault(Fault::HealAll);
         for _ in 0..ALONE {
             cluster.sim.step().unwrap();
@@ -67,7 +67,7 @@ fn a_vote_that_was_torn_off_lets_no_deposed_leader_record_anything() {
         }
         while !cluster.sim.step().unwrap() || !agreed(&cluster) {}
         assert!(!voter.disk.is_torn(), "seed {seed}: it never voted again");
-        let mut acknowledged = told.lock().unwrap().clone();
+        let mut acknowledged = acknowledgements.lock().unwrap().clone();
         acknowledged.sort_unstable();
         check(seed, &cluster, &commands, &acknowledged);
     }

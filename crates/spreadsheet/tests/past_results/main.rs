@@ -281,8 +281,8 @@ fn wrong_input_is_refused_with_file_line_and_field() {
             let from = part();
             let to = part();
             let expected = part();
-            let said = refused(file, &from, &to).0;
-            assert!(said.starts_with(&expected), "{case}\n{said}");
+            let output = refused(file, &from, &to).0;
+            assert!(output.starts_with(&expected), "{case}\n{output}");
         }
     }
 }
@@ -296,18 +296,18 @@ fn a_count_above_attendance_is_refused() {
              7,Adair,1 NW,Biden,20,22,0.1569,{room}\n7,Adair,1 NW,Sanders,20,18,0.1569,40\n"
         )
     };
-    let (said, wrong) = refused("snapshots/01_first.csv", FIRST, &with("21"));
+    let (output, wrong) = refused("snapshots/01_first.csv", FIRST, &with("21"));
     let above = FieldError::AboveAttendance {
         count: 22,
         attendees: 21,
     };
     assert_eq!(wrong, above);
     assert!(
-        said.starts_with("line 2, field `final_alignment`"),
-        "{said}"
+        output.starts_with("line 2, field `final_alignment`"),
+        "{output}"
     );
-    let (said, _) = refused("snapshots/01_first.csv", FIRST, &with("41"));
-    assert!(said.starts_with("line 3, field `attendees`"), "{said}");
+    let (output, _) = refused("snapshots/01_first.csv", FIRST, &with("41"));
+    assert!(output.starts_with("line 3, field `attendees`"), "{output}");
     let dir = folder("snapshots/01_first.csv", FIRST, &with("40"));
     let (_, series) = read(dir.path()).unwrap();
     let first = &series.steps.first().unwrap().snapshot;

@@ -110,13 +110,13 @@ fn a_scan_keeps_to_its_prefix_in_order() {
         keys(|visit| state.scan("unit", b"", visit).unwrap()).len(),
         5
     );
-    let mut seen = 0;
+    let mut observation = 0;
     let mut stop = |_: &[u8], _: &[u8]| {
-        seen += 1;
+        observation += 1;
         ControlFlow::Break(())
     };
     state.scan("unit", b"", &mut stop).unwrap();
-    assert_eq!(seen, 1);
+    assert_eq!(observation, 1);
 }
 
 #[test]

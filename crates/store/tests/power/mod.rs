@@ -206,12 +206,12 @@ fn check(journal: &Journal, data: &Path, moments: usize) -> (usize, Vec<String>)
     let mut flaws = Vec::new();
     for (number, record) in journal.records.iter().enumerate() {
         disk.apply(record);
-        let said = acknowledged(record);
-        acked = acked.max(said.unwrap_or(0));
-        if said.is_none() && number % every != 0 {
+        let acknowledged_writes = acknowledged(record);
+        acked = acked.max(acknowledged_writes.unwrap_or(0));
+        if acknowledged_writes.is_none() && number % every != 0 {
             continue;
         }
-        let modes: &[SurvivingData] = if said.is_some() {
+        let modes: &[SurvivingData] = if acknowledged_writes.is_some() {
             &[SurvivingData::Drop]
         } else {
             &[
@@ -242,17 +242,17 @@ fn nothing_acknowledged_is_missing_after_a_power_cut_at_any_moment() {
         return write_groups(Path::new(&folder));
     }
     let (journal, data, _folder) = record();
-    let said = journal
+    let acknowledged_writes = journal
         .records
         .iter()
         .filter(|record| acknowledged(record).is_some())
         .count();
-    assert_eq!(said, usize::try_from(GROUPS).expect("small"));
+    assert_eq!(acknowledged_writes, usize::try_from(GROUPS).expect("small"));
     let is_nightly = std::env::var_os("TALLY_NIGHTLY").is_some();
     let (images, flaws) = check(&journal, &data, if is_nightly { 80 } else { 25 });
     assert!(flaws.is_empty(), "{flaws:#?}");
     println!(
-        "figures {{\"scenario\":\"power cut\",\"records\":{},\"acknowledgements\":{said},\"images\":{images}}}",
+        "figures {{\"scenario\":\"power cut\",\"records\":{},\"acknowledgements\":{acknowledged_writes},\"images\":{images}}}",
         journal.records.len()
     );
 }

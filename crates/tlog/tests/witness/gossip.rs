@@ -88,11 +88,11 @@ fn the_heaviest_contradiction_is_told() {
         heads.hear(&keys(), None, &known).unwrap();
     }
     let own = head(9, "y", &[3]);
-    let heard = heads.hear(&keys(), Some(&own), &head(9, "x", &[1, 2]));
-    let heard = heard.unwrap();
-    assert_eq!(heard.own, Some(Comparison::Differs));
+    let comparison = heads.hear(&keys(), Some(&own), &head(9, "x", &[1, 2]));
+    let comparison = comparison.unwrap();
+    assert_eq!(comparison.own, Some(Comparison::Differs));
     assert_eq!(
-        named(&heard.contradiction.unwrap()),
+        named(&comparison.contradiction.unwrap()),
         [format!("{ORIGIN}/n1")]
     );
 }
@@ -140,9 +140,9 @@ fn the_logs_own_key_accuses_nobody() {
     let now = Duration::from_secs(7);
     let own = by_log("x", &[2]);
     assert!(!gossip.is_disputed());
-    let heard = gossip.hear(&nodes, Some(&own), &alone, now).unwrap();
+    let comparison = gossip.hear(&nodes, Some(&own), &alone, now).unwrap();
     assert!(gossip.is_disputed());
-    assert_eq!(heard.own, Some(Comparison::Differs));
+    assert_eq!(comparison.own, Some(Comparison::Differs));
     assert!(nodes.iter().all(|node| !gossip.is_equivocator(node)));
     // A node that has the key lies, so a majority must actually agree. No majority has outvoted
     // this node.
@@ -153,12 +153,12 @@ fn the_logs_own_key_accuses_nobody() {
 
 #[test]
 fn gossip_accuses_no_node_by_an_invalid_line() {
-    let mine = head(9, "x", &[1, 2]);
+    let own_head = head(9, "x", &[1, 2]);
     let theirs = head(9, "y", &[3]);
     // n1's line of one tree under the other one's text.
-    let borrowed = mine.line_of(cosigner(1).verifier()).unwrap().clone();
+    let borrowed = own_head.line_of(cosigner(1).verifier()).unwrap().clone();
     let forged = theirs.with_line(borrowed);
-    let found = Contradiction::between(&keys(), &mine, &forged).unwrap();
+    let found = Contradiction::between(&keys(), &own_head, &forged).unwrap();
     assert_eq!(named(&found), [""; 0]);
     assert_eq!(found.notes().1.lines().len(), 1);
 
@@ -166,7 +166,7 @@ fn gossip_accuses_no_node_by_an_invalid_line() {
     let stranger = head(9, "x", &[7]);
     assert_eq!(heads.hear(&keys(), None, &stranger), None);
     let mut elsewhere = Heads::new(Origin::parse("tally.example/other").unwrap());
-    assert_eq!(elsewhere.hear(&keys(), None, &mine), None);
+    assert_eq!(elsewhere.hear(&keys(), None, &own_head), None);
 }
 
 #[test]
@@ -189,8 +189,8 @@ fn a_head_is_compared_once_the_own_tree_reaches_it() {
     assert_eq!(due, [far]);
     assert_eq!(gossip.stand(3, now), MajorityStatus::Sound);
     let own = head(9, "y", &[3]);
-    let heard = gossip.hear(&nodes, Some(&own), &due[0], now).unwrap();
-    assert_eq!(heard.own, Some(Comparison::Differs));
+    let comparison = gossip.hear(&nodes, Some(&own), &due[0], now).unwrap();
+    assert_eq!(comparison.own, Some(Comparison::Differs));
     assert_eq!(gossip.due(TreeSize::new(99)), []);
     // Two nodes signed another root than this node's own.
     assert_eq!(gossip.stand(3, now), MajorityStatus::Outvoted);

@@ -165,12 +165,12 @@ impl Node {
         if !self.signs(now) {
             return None;
         }
-        let asked = ProposedHead {
+        let proposal = ProposedHead {
             size: checkpoint.size,
             root: checkpoint.root,
         };
         let own = OwnRoots {
-            at_asked: self.root(asked.size),
+            at_asked: self.root(proposal.size),
             at_last: self
                 .last
                 .as_ref()
@@ -182,7 +182,7 @@ impl Node {
             median: seconds,
         };
         let last = self.last.as_ref().map(|(last, _)| last);
-        match consider(last, &asked, &own, &clocks) {
+        match consider(last, &proposal, &own, &clocks) {
             Decision::Sign { state, .. } | Decision::SignAgain { state, .. } => {
                 let line = self.hand.cosigner.cosign(checkpoint, state.time);
                 let signed = SignedCheckpoint::new(checkpoint.clone(), line.clone());
@@ -235,34 +235,36 @@ impl Node {
             .collect()
     }
 
-    fn hear(&mut self, from: u64, told: Vec<SignedCheckpoint>, now: u64) {
+    fn hear(&mut self, from: u64, heads: Vec<SignedCheckpoint>, now: u64) {
         let due = self.gossip.due(size(self.holds));
         let at = Duration::from_millis(now);
-        for head in told.into_iter().chain(due) {
+        for head in heads.into_iter().chain(due) {
             let own = self.own(head.checkpoint().size);
-            let heard = self
+            let comparison = self
                 .gossip
                 .hear(&manifest(self.logs), own.as_ref(), &head, at);
-            let Some(heard) = heard else { continue };
+            let Some(comparison) = comparison else {
+                continue;
+            };
             let peer = Hand::of(from, self.logs).cosigner;
-            if let Some(own) = heard
+            if let Some(own) = comparison
                 .own
-                .filter(|_| heard.signers.contains(peer.verifier()))
+                .filter(|_| comparison.signers.contains(peer.verifier()))
             {
                 self.gossip.note(from, own, at);
             }
-            if heard.own == Some(Comparison::Differs)
+            if comparison.own == Some(Comparison::Differs)
                 && self.gossip.stand(3, at) == MajorityStatus::Outvoted
             {
                 self.stopped = true;
             }
-            if heard.own == Some(Comparison::Differs)
+            if comparison.own == Some(Comparison::Differs)
                 && let Some(found) = self.across(&head)
             {
                 self.gossip.convict(&manifest(self.logs), &found);
                 self.evidence.push((now, found.to_text()));
             }
-            if let Some(found) = heard.contradiction {
+            if let Some(found) = comparison.contradiction {
                 self.evidence.push((now, found.to_text()));
             }
         }
@@ -446,9 +448,9 @@ proptest! {
                 waiting.push((one, other, nodes[one].tells()));
             }
             // The newest message sometimes overtakes the older ones.
-            if step % 3 != 0 && let Some((from, to, told)) = waiting.pop() {
+            if step % 3 != 0 && let Some((from, to, heads)) = waiting.pop() {
                 let from = nodes[from].ordinal;
-                nodes[to].hear(from, told, now);
+                nodes[to].hear(from, heads, now);
             }
             for node in &nodes {
                 prop_assert_eq!(&node.evidence, &[]);

@@ -86,8 +86,8 @@ impl PreviewedNight {
 
     /// An act as a client signs it: it names the leaf that the node asks for.
     fn with_last_seen(&self, leaf: Leaf) -> Leaf {
-        let seen = tlog::Hash::from_hex(&self.ask(&leaf, true, true).acts[0].leaf);
-        leaf.naming(&tlog::LeafHash::from_hash(seen.unwrap()))
+        let known_leaf = tlog::Hash::from_hex(&self.ask(&leaf, true, true).acts[0].leaf);
+        leaf.naming(&tlog::LeafHash::from_hash(known_leaf.unwrap()))
     }
 
     /// Signs and applies an act, and returns its preview.

@@ -50,7 +50,7 @@ async fn desks_enter_sheets_while_released_and_current_nodes_lead_in_turn() {
     stage.cluster.run_program(released.clone());
     let stage = stage.run().await.unwrap();
     let mut shift = Shift::begin(&stage).await;
-    let ((), seen) = under_load(&stage, CHAIRS, async |tally| {
+    let ((), measurements) = under_load(&stage, CHAIRS, async |tally| {
         for (order, program) in [([1, 2, 3], &current), ([3, 2, 1], &released)] {
             for ordinal in order {
                 replace_program(&stage, ordinal, program).await;
@@ -67,7 +67,7 @@ async fn desks_enter_sheets_while_released_and_current_nodes_lead_in_turn() {
     every_receipt_verifies(&stage, &stage.cluster.connections).await;
     Figures::of("desks in a mixed cluster")
         .count("sheets", shift.sheets)
-        .count("receipts", seen.receipts.len())
+        .count("receipts", measurements.receipts.len())
         .print();
 }
 
@@ -167,10 +167,10 @@ impl<'a> Shift<'a> {
             phone: "515 555 0100".to_owned(),
             caller: "the chair".to_owned(),
         };
-        let asked = self
+        let reply = self
             .headquarters
             .chair_asks(&self.stage.cluster, &unit, wish);
-        asked.await.unwrap();
+        reply.await.unwrap();
         let call = typist.next(Queue::Calls).await.unwrap().item.unwrap();
         assert_eq!(call.unit, Some(unit.to_string()));
         let item = call.id;

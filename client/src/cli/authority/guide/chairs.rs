@@ -231,9 +231,9 @@ mod tests {
         let headquarters_words = include_str!("../../../../web/src/report/headquarters-words.ts");
         for (sheet, page) in pages(&guide).iter().zip(sources) {
             let page = [page, headquarters_words].concat();
-            let said = &sheet.sections[2].items;
-            assert_eq!(said.len(), 6);
-            for (answer, _) in said {
+            let output = &sheet.sections[2].items;
+            assert_eq!(output.len(), 6);
+            for (answer, _) in output {
                 assert!(page.contains(&format!("[\"{answer}\"")), "{answer}");
             }
             let steps_section = sheet.sections[1]

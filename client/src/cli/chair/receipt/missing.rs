@@ -186,7 +186,7 @@ mod tests {
         (made, election)
     }
 
-    fn said(nodes: u16, witnesses: &[&str], level: ReceiptLevel, signers: &[&str]) -> String {
+    fn message(nodes: u16, witnesses: &[&str], level: ReceiptLevel, signers: &[&str]) -> String {
         let (_, election) = make_election(nodes, witnesses);
         let signers = signers.iter().map(|id| (*id).to_owned()).collect();
         MissingSignatures::new(election.latest().manifest(), level, &signers, Vec::new()).to_text()
@@ -196,19 +196,19 @@ mod tests {
     fn missing_names_nodes_and_witnesses_that_have_not_signed() {
         let fin = ReceiptLevel::Final;
         assert_eq!(
-            said(3, &["w1"], fin, &["n1", "n2"]),
+            message(3, &["w1"], fin, &["n1", "n2"]),
             "node n3 has not signed; outside witness w1 has not signed; signed by n1, n2"
         );
         assert_eq!(
-            said(3, &["w1"], fin, &["n1", "n2", "n3"]),
+            message(3, &["w1"], fin, &["n1", "n2", "n3"]),
             "outside witness w1 has not signed; signed by n1, n2, n3"
         );
         assert_eq!(
-            said(3, &["w1", "w2"], fin, &["n1", "n2", "w2"]),
+            message(3, &["w1", "w2"], fin, &["n1", "n2", "w2"]),
             "node n3 has not signed; signed by n1, n2"
         );
         assert_eq!(
-            said(3, &["w1", "w2"], fin, &[]),
+            message(3, &["w1", "w2"], fin, &[]),
             "3 more of the nodes n1, n2, n3 must sign; none of the outside witnesses w1, w2 has \
              signed; no node has signed for it yet"
         );
@@ -218,15 +218,15 @@ mod tests {
     #[test]
     fn missing_omits_signers_that_the_quorum_does_not_need() {
         assert_eq!(
-            said(5, &["w1"], ReceiptLevel::Final, &["n1", "n2", "n4", "n5"]),
+            message(5, &["w1"], ReceiptLevel::Final, &["n1", "n2", "n4", "n5"]),
             "outside witness w1 has not signed; signed by n1, n2, n4, n5"
         );
         assert_eq!(
-            said(5, &["w1"], ReceiptLevel::Receipt, &["n2", "n5"]),
+            message(5, &["w1"], ReceiptLevel::Receipt, &["n2", "n5"]),
             "1 more of the nodes n1, n3, n4 must sign; signed by n2, n5"
         );
         assert_eq!(
-            said(3, &["w1"], ReceiptLevel::Final, &["n1", "n2", "n3", "w1"]),
+            message(3, &["w1"], ReceiptLevel::Final, &["n1", "n2", "n3", "w1"]),
             "all required signers have signed; try again in a moment; signed by n1, n2, n3"
         );
     }

@@ -92,9 +92,15 @@ fn a_game_of_chance_is_asked_for_when_the_rules_say_that_one_is_due() {
     let worksheet = sheet.check(&unit(5), &ElectionRules::iowa_2020()).unwrap();
     let award = caucus::award(&ElectionRules::iowa_2020(), &unit(5), &worksheet);
     assert!(matches!(award, Award::Settled { .. }), "{award:?}");
-    let heard = script.said.join("\n");
-    assert!(heard.contains("a game of chance is due"), "{heard}");
-    assert!(heard.contains("the award: biden 3, warren 2"), "{heard}");
+    let transcript = script.said.join("\n");
+    assert!(
+        transcript.contains("a game of chance is due"),
+        "{transcript}"
+    );
+    assert!(
+        transcript.contains("the award: biden 3, warren 2"),
+        "{transcript}"
+    );
 }
 
 #[test]

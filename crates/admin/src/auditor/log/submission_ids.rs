@@ -96,10 +96,10 @@ mod tests {
             &longer[..20],
         ];
         for prefix in prefixes {
-            let mut seen = Vec::new();
+            let mut rows = Vec::new();
             let mut expected = Vec::new();
             ids.scan(prefix, &mut |key, value| {
-                seen.push((key.to_vec(), value.to_vec()));
+                rows.push((key.to_vec(), value.to_vec()));
                 ControlFlow::Continue(())
             });
             let shown = memory.scan(Table::SignerId, prefix, &mut |key, value| {
@@ -107,7 +107,7 @@ mod tests {
                 ControlFlow::Continue(())
             });
             shown.unwrap();
-            assert_eq!(seen, expected, "{prefix:?}");
+            assert_eq!(rows, expected, "{prefix:?}");
             assert_eq!(
                 ids.read(prefix).map(Value::from),
                 memory.read(Table::SignerId, prefix).unwrap()

@@ -53,8 +53,8 @@ async fn a_node_that_froze_and_was_started_anew_is_reached_again() {
             SubmissionsClient::new(channel).submit(request).await
         })
     };
-    let (asked, accepted) = tokio::join!(ask(), frozen.accept());
-    assert!(asked.is_err(), "a frozen node cannot answer");
+    let (reply, accepted) = tokio::join!(ask(), frozen.accept());
+    assert!(reply.is_err(), "a frozen node cannot answer");
     let (never_reset, _) = accepted.unwrap();
     drop(frozen);
 

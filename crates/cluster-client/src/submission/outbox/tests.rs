@@ -182,10 +182,10 @@ fn check(steps: &[Step], crash_at: u32, seed: u64) {
     let outbox = Outbox::new(disk);
     let mut kept = BTreeSet::new();
     let mut receipted = BTreeSet::new();
-    let mut asked = BTreeSet::new();
+    let mut requests = BTreeSet::new();
     for step in steps {
         if let Step::Keep(number) = step {
-            asked.insert(*number);
+            requests.insert(*number);
         }
         match (run(&outbox, *step), step) {
             (Ok(()), Step::Keep(number)) => {
@@ -205,8 +205,8 @@ fn check(steps: &[Step], crash_at: u32, seed: u64) {
     let numbers: BTreeSet<u8> = entries.iter().map(number_of).collect();
     assert!(kept.is_subset(&numbers), "kept {kept:?}, found {numbers:?}");
     assert!(
-        numbers.is_subset(&asked),
-        "asked {asked:?}, found {numbers:?}"
+        numbers.is_subset(&requests),
+        "asked {requests:?}, found {numbers:?}"
     );
     for entry in &entries {
         let number = number_of(entry);
@@ -223,7 +223,7 @@ fn check(steps: &[Step], crash_at: u32, seed: u64) {
         }
     }
     // The next run can continue where this one stopped.
-    for number in asked {
+    for number in requests {
         found.keep(&name(number), &note(number)).unwrap();
     }
 }

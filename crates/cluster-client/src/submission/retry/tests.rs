@@ -299,10 +299,10 @@ fn a_refusal_by_the_one_node_that_is_left_is_not_final() {
         panic!("{end:?}")
     };
     assert_eq!(elapsed, Schedule::default().budget);
-    let said = known.troubles[&0].to_string();
+    let message = known.troubles[&0].to_string();
     assert!(
-        said.contains("`unknown_unit`") && said.contains("no such unit"),
-        "{said}"
+        message.contains("`unknown_unit`") && message.contains("no such unit"),
+        "{message}"
     );
 }
 

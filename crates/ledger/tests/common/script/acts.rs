@@ -34,9 +34,9 @@ impl ScriptStage {
         if self.election.rules.has_safeguards() {
             let view = View::new(&self.night.state);
             let newest = view.tree_size().unwrap().get() - 1;
-            let seen = words.option("saw").map_or(newest, |it| it.parse().unwrap());
-            let seen = view.leaf(LeafIndex::new(seen)).unwrap().unwrap();
-            leaf = leaf.naming(&tlog::leaf_hash(&seen));
+            let known_leaf = words.option("saw").map_or(newest, |it| it.parse().unwrap());
+            let known_leaf = view.leaf(LeafIndex::new(known_leaf)).unwrap().unwrap();
+            leaf = leaf.naming(&tlog::leaf_hash(&known_leaf));
         }
         let signers = words.signers(&default);
         let signers: Vec<&str> = signers.iter().map(String::as_str).collect();

@@ -151,7 +151,7 @@ impl ScriptStage {
 }
 
 /// An outcome in a script's words.
-pub(super) fn told(outcome: &Outcome) -> String {
+pub(super) fn describe_outcome(outcome: &Outcome) -> String {
     let mut words = vec![outcome.name().to_string()];
     if let Some(leaf) = outcome.leaf() {
         words.push(format!("leaf={}", leaf.index.get()));

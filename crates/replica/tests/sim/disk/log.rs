@@ -67,9 +67,9 @@ impl Shared {
     }
 
     async fn written(&self, write: Write) -> io::Result<()> {
-        let (told, ended) = oneshot::channel();
+        let (sender, ended) = oneshot::channel();
         let done = Box::new(move |result| {
-            let _ = told.send(result);
+            let _ = sender.send(result);
         });
         self.queue(write, done);
         ended.await.map_err(io::Error::other)?
