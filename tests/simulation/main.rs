@@ -54,7 +54,7 @@ mod replacement;
 mod room;
 mod run;
 mod seeds;
-#[path = "../../crates/replica/tests/sim/mod.rs"]
+#[path = "../../crates/replica/tests/sim/lib.rs"]
 mod sim;
 mod stage;
 mod states;

@@ -28,7 +28,7 @@ use crate::watermark::{AppliedPosition, DurableWatermark};
 
 pub(crate) mod in_process;
 pub(crate) mod other_members;
-#[path = "../tests/sim/mod.rs"]
+#[path = "../tests/sim/lib.rs"]
 pub(crate) mod sim;
 
 use sim::disk::{SimDisk, SimLog, SimState};

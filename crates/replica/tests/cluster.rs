@@ -9,7 +9,7 @@
     reason = "a test"
 )]
 
-#[path = "links/mod.rs"]
+#[path = "links.rs"]
 mod links;
 
 use std::collections::BTreeMap;

@@ -12,8 +12,8 @@
 //! ```
 //!
 //! The formats are a tidy and a wide table (`tidy_csv.rs`, `wide_csv.rs`, read back by `read_csv.rs`), the project's own
-//! JSON (`json/mod.rs`), and the common data format of election results, NIST SP 1500-100 version 2
-//! (`nist/mod.rs`). [`check_nist`] checks files in that format from any publisher. [`feed`] has the rows of
+//! JSON (`json.rs`), and the common data format of election results, NIST SP 1500-100 version 2
+//! (`nist.rs`). [`check_nist`] checks files in that format from any publisher. [`feed`] has the rows of
 //! the incremental feed, `press_csv.rs` a table for people, and [`page`] the documents of the results page. Each
 //! format is described at the top of its file. The same publication always gives the same bytes.
 //! [`canvass`] has the state of every unit's paper. [`Summary`] says who leads, and how official and complete that is.

@@ -9,7 +9,7 @@
     reason = "a test fails by panicking, in its helpers too"
 )]
 
-#[path = "../../caucus/tests/second/mod.rs"]
+#[path = "../../caucus/tests/second.rs"]
 mod second;
 
 use std::collections::{BTreeMap, BTreeSet};

@@ -48,7 +48,7 @@ use crate::headquarters::security_keys::Challenges;
 use crate::identity::tls::TlsIdentity;
 
 /// The description of the routes. Tests keep the file equal to the code.
-const OPENAPI: &str = include_str!("../../../client/web/openapi.json");
+const OPENAPI: &str = include_str!("../../client/web/openapi.json");
 
 /// The parts that handlers share. Each handler names the ones that it needs, as `State<Arc<Part>>`.
 #[derive(Debug, Clone)]
@@ -171,7 +171,7 @@ mod tests {
         let served: BTreeSet<String> = calls
             .map(|(policy, method, call)| format!("{:?} {method} {call}", policy.disclosure))
             .collect();
-        let lines = include_str!("../../../tests/cluster/embargo/decisions.txt").lines();
+        let lines = include_str!("../../tests/cluster/embargo/decisions.txt").lines();
         let decided = lines
             .filter(|line| !line.starts_with('#'))
             .map(str::to_owned)

@@ -10,7 +10,7 @@ use pulldown_cmark::{Event, Options, Parser, Tag, TagEnd};
 
 macro_rules! embedded {
     ($($name:ident)+) => {
-        &[$((stringify!($name), include_str!(concat!("../../../../ops/runbooks/", stringify!($name), ".md")))),+]
+        &[$((stringify!($name), include_str!(concat!("../../../ops/runbooks/", stringify!($name), ".md")))),+]
     };
 }
 
@@ -24,8 +24,8 @@ const RUNBOOKS: &[(&str, &str)] = embedded! {
 };
 
 const STYLE: &str = concat!(
-    include_str!("../../../../client/web/src/shared/tokens.css"),
-    include_str!("runbook.css")
+    include_str!("../../../client/web/src/shared/tokens.css"),
+    include_str!("runbooks/runbook.css")
 );
 
 /// The address of a runbook about this node, relative to a server's root.

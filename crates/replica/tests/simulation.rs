@@ -15,7 +15,7 @@
 )]
 
 mod cluster;
-#[path = "../sim/mod.rs"]
+#[path = "sim/lib.rs"]
 mod sim;
 mod torn;
 

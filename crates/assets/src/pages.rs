@@ -11,7 +11,7 @@ use rust_embed::RustEmbed;
 use tlog::{Hash, b64};
 
 /// The script that is part of every page. It removes a card's secret from the address before anything else is loaded.
-pub const REMOVE_SECRET_SCRIPT: &str = include_str!("../../../../client/web/pages/secret.js");
+pub const REMOVE_SECRET_SCRIPT: &str = include_str!("../../../client/web/pages/secret.js");
 
 /// The hash by which the policy allows this script.
 static FIRST_SCRIPT_HASH: LazyLock<String> =
@@ -20,7 +20,7 @@ static FIRST_SCRIPT_HASH: LazyLock<String> =
 /// The content security policy of a page, wherever it is served: it may run its own scripts and connect to `origins`.
 pub fn policy(origins: &[String]) -> String {
     let origins: String = origins.iter().flat_map(|it| [" ", it.as_str()]).collect();
-    let policy = include_str!("../../../../client/web/pages/policy.txt").trim();
+    let policy = include_str!("../../../client/web/pages/policy.txt").trim();
     let policy = policy.replace("{{secret}}", &FIRST_SCRIPT_HASH);
     policy.replace("{{nodes}}", &origins)
 }

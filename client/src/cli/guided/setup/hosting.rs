@@ -189,7 +189,7 @@ impl<'r> Installer<'r> {
         let user = &hosting.ssh_user;
         let hosts = Vec::from_iter(hosts).join(" ");
         let watchers = hosting.watchers.join(" ");
-        let script = include_str!("health-page.sh");
+        let script = include_str!("hosting/health-page.sh");
         let variables = format!("ssh_user={user} watchers={}", shell::word(&watchers));
         setup
             .folder

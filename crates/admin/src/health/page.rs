@@ -18,10 +18,10 @@ use crate::health::verdict::{Problem, State, UNKNOWN_HEADLINE};
 pub(crate) const MAX_AGE: Duration = Duration::from_secs(15);
 
 pub(crate) const STYLE: &str = concat!(
-    include_str!("../../../../../client/web/src/shared/tokens.css"),
-    include_str!("health.css")
+    include_str!("../../../../client/web/src/shared/tokens.css"),
+    include_str!("page/health.css")
 );
-pub(crate) const SCRIPT: &str = include_str!("health.js");
+pub(crate) const SCRIPT: &str = include_str!("page/health.js");
 
 /// The page for a poll of this age, or the page that says that there is no current one.
 pub(crate) fn health(current: Option<(&Health, Duration)>) -> Html {
