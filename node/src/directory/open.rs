@@ -357,3 +357,24 @@ impl LogObserver for LogMonitor {
         self.fatal.set(NodeError::Disk(reason.to_owned()));
     }
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn check_release_refuses_a_member_before_1_3_0_with_the_step_to_take() {
+        // Releases without rule levels send no such field, which reads as 0.
+        for level in 0..4 {
+            let error = check_release(2, RuleLevel::new(level)).unwrap_err();
+            let NodeError::Identity { what, advice } = error else {
+                panic!("{error}");
+            };
+            assert_eq!(what, "node 2 runs a release before 1.3.0");
+            assert!(advice.starts_with("upgrade every node to 1.3.0 first"));
+        }
+        for level in 4..=RuleLevel::NEWEST.get() + 1 {
+            assert!(check_release(2, RuleLevel::new(level)).is_ok());
+        }
+    }
+}
