@@ -28,7 +28,6 @@ pub fn duration_gauge(name: &str, help: &str, time: Duration) -> String {
     encode(Gauge::new(name, help), |it| it.set(time.as_secs_f64()))
 }
 
-/// One counter for each value of this label.
 pub fn counters(name: &str, help: &str, label: &str, series: &[(&str, u64)]) -> String {
     let family = IntCounterVec::new(Opts::new(name, help), &[label]);
     encode(family, |family| {

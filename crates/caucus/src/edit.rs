@@ -13,7 +13,6 @@ use crate::roster::Roster;
 use crate::rules::{ContestRules, ElectionRules, SheetRules};
 use crate::telephone::Telephone;
 
-/// A new text for one subject.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Edit {
     subject: EditSubject,
@@ -41,7 +40,6 @@ pub enum EditSubject {
     Unit(UnitId),
 }
 
-/// An edit with the text that it has replaced.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct AppliedEdit {
     pub edit: Edit,

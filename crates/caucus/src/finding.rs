@@ -27,7 +27,6 @@ crate::words! {
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Finding {
     pub code: FindingCode,
-    /// The cells that it is about.
     pub cells: Vec<Cell>,
     /// The figures that explain it, as text for headquarters.
     pub figures: String,

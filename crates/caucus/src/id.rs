@@ -147,11 +147,9 @@ tokens! {
     CountyId;
     /// A satellite pool: all satellites of one district, or all outside the state (R9).
     PoolId;
-    /// A congressional district.
     DistrictId;
     /// A preference group: a candidate, Uncommitted or Other.
     GroupId;
-    /// One election.
     ElectionId;
     /// A kind of sheet: the contests that some precincts have.
     SheetId;

@@ -50,7 +50,6 @@ pub struct Allocation {
 /// Seats that the arithmetic does not give.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum OpenSeats {
-    /// There are none.
     None,
     /// Groups with equal claims, for which too few seats are left.
     Tied {

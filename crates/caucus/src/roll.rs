@@ -105,7 +105,6 @@ impl Roll {
             .map(|(unit, hash)| (unit, hash.as_str()))
     }
 
-    /// How many lines the file has.
     pub fn line_count(&self) -> usize {
         self.keys.len().saturating_add(self.vouchers.len())
     }

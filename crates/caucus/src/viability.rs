@@ -9,7 +9,6 @@ pub enum Threshold {
     /// No groups are formed: the whole room elects (R8).
     #[display("the whole room elects")]
     WholeRoom,
-    /// At least this many people.
     #[display("{people} people ({share} of the room)")]
     AtLeast {
         /// The number of people: at least 1.

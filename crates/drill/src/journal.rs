@@ -89,7 +89,6 @@ impl Journal {
         steps.collect()
     }
 
-    /// How many steps have a receipt.
     pub fn receipts(&self) -> usize {
         let steps = self.steps().into_values();
         steps.filter(|(_, step)| step.leaf.is_some()).count()

@@ -145,7 +145,6 @@ pub struct CallProgress {
 pub enum KeyStatus {
     /// Two registrars have not admitted a key yet.
     NotAdmitted,
-    /// At least one key is in force.
     InForce,
     /// Registrars have revoked a key, and no other is in force.
     Revoked,

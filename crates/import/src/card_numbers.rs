@@ -8,7 +8,6 @@ use crate::people::{ListedPerson, MAX_CARD, line_error, role_name};
 #[derive(Debug)]
 pub struct NumberedPerson {
     pub person: ListedPerson,
-    /// The number of the new card.
     pub number: u32,
     pub replaced_holder: Option<CardHolder>,
 }

@@ -142,7 +142,6 @@ impl KnownKeys {
         known_keys
     }
 
-    /// Adds the other keys.
     pub fn join(&mut self, other_keys: &Self) {
         for key in other_keys.0.by_text.values() {
             self.put(key.clone());

@@ -35,7 +35,6 @@ pub enum Table {
                 match self { $(Table::$table => $id,)* }
             }
 
-            /// Its place in [`Table::ALL`].
             #[expect(clippy::as_conversions, reason = "the variants are numbered in the order of `ALL`")]
             pub(crate) const fn position(self) -> usize {
                 self as usize

@@ -71,7 +71,6 @@ caucus::words! {
         Publish "publish",
         /// Withholds results.
         Hold "hold",
-        /// A new key.
         Enrol "enrol",
         Revoke "revoke",
         Roster "roster",

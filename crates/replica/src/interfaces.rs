@@ -90,7 +90,6 @@ pub trait Log: Send + Sync + 'static {
     /// Stores a value with the next write; a crash may lose it.
     fn save_lazily(&self, key: MetaKey, value: Bytes);
 
-    /// The latest value of `key`.
     fn meta(&self, key: MetaKey) -> io::Result<Option<Bytes>>;
 
     /// Whether a power cut tore off the end of the log, so that entries or a vote that this node

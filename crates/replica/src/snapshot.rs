@@ -87,7 +87,6 @@ struct SnapshotSender<I> {
     blocking: BlockingExecutor,
     /// The files that have not begun.
     files: std::vec::IntoIter<ImageFile>,
-    /// How many files have ended.
     files_sent: u32,
     stage: Stage,
 }

@@ -6,7 +6,6 @@ use crate::{Format, Publication};
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Download {
-    /// A format for programs.
     Data(Format),
     /// The table for the press, with names instead of ids.
     Press,

@@ -31,18 +31,13 @@ words! {
         Issuer "issuer",
         /// Live or rehearsal.
         Mode "mode",
-        /// The day of the caucuses.
         Day "day",
         /// When the file was made.
         Generated "generated",
-        /// Leaves of the log.
         LogSize "log_size",
-        /// Root of the log.
         LogRoot "log_root",
-        /// The program.
         Build "build",
         RulesHash "rules_hash",
-        /// How official the results are.
         ResultStatus "result_status",
         /// When two publishers certified them.
         CertifiedAt "certified_at",
@@ -57,7 +52,6 @@ words! {
         WithinDistrict "within_district",
         /// What is shown of the unit.
         Published "published",
-        /// The unit's standing.
         Standing "standing",
         /// Marks in addition to the standing.
         Marks "marks",
@@ -69,19 +63,14 @@ words! {
         LeafHash "leaf_hash",
         /// Delegates that no group is certain to get.
         Undecided "undecided",
-        /// Units of an area.
         Units "units",
-        /// Units released.
         UnitsReleased "reported",
-        /// Units verified.
         UnitsVerified "verified",
         /// Units under review.
         Held "held",
-        /// Units withheld.
         Withheld "withheld",
         /// Percent of units released.
         PercentReporting "percent_reporting",
-        /// Percent of units verified.
         PercentVerified "percent_verified",
         /// Units of an area without the test line. No column can have this word or the next ones, because of the `_`.
         Precincts "precincts_total",
@@ -89,7 +78,6 @@ words! {
         PrecinctsReported "precincts_reported",
         /// Of these, verified.
         PrecinctsConfirmed "precincts_confirmed",
-        /// Percent of the precincts that are released.
         PercentOfPrecincts "precincts_percent_reported",
         /// `true` for the test line.
         TestLine "test_line",
@@ -158,7 +146,6 @@ pub(crate) enum Column<'a> {
     Fraction(Basis, &'a str),
 }
 
-/// Identifies a value.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) struct Key<'a> {
     pub(crate) place: PlaceId<'a>,

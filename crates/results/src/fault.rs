@@ -21,20 +21,13 @@ pub struct ExportFault {
 pub enum Difference {
     /// The fact is missing in the file.
     #[error("`{meant}` is missing")]
-    Missing {
-        /// The expected text.
-        meant: String,
-    },
+    Missing { meant: String },
     /// The file contains something that was not published.
     #[error("`{written}` was never published")]
     Stranger { written: String },
     /// The text in the file is different.
     #[error("the file has `{written}` instead of `{meant}`")]
-    Differs {
-        written: String,
-        /// The expected text.
-        meant: String,
-    },
+    Differs { written: String, meant: String },
     /// The file contains it more than once.
     #[error("is written twice")]
     Twice,

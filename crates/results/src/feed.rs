@@ -30,7 +30,6 @@ pub const SCHEMA: &str = "precinct-tally/feed/v1";
 words! {
     /// How a leaf changed a unit.
     pub ChangeKind {
-        /// Its first report.
         Report "report",
         /// A later sheet of the unit.
         Correction "correction",
@@ -48,13 +47,10 @@ words! {
         Held "held",
         /// It is no longer verified or under review.
         Received "received",
-        /// An observer disputes it.
         Disputed "disputed",
         /// A dispute was answered.
         Answered "answered",
-        /// It was recanvassed.
         Recanvassed "recanvassed",
-        /// It was recounted.
         Recounted "recounted",
         /// Its figures were released.
         Released "released",

@@ -27,7 +27,6 @@ pub struct Night {
     pub shown: Visibility,
     /// Counties and units in force.
     pub roster: Arc<Roster>,
-    /// The rules in force.
     pub rules: Arc<ElectionRules>,
     /// How many units have reported, are verified, under review and disputed, released or not.
     pub counts: Counts,
@@ -133,7 +132,6 @@ impl Night {
         self.results.iter().find(|results| results.basis == basis)
     }
 
-    /// How many units are released.
     pub fn released(&self) -> u64 {
         let areas = self.sections.values().chain(self.pools.values());
         areas.map(|area| area.released).sum()

@@ -17,7 +17,6 @@ words! {
         Unit "unit",
         /// A part of the national delegation.
         NationalDelegates "national",
-        /// A preference group.
         Group "group",
         /// One of several contests, and the units that have it.
         Contest "contest",

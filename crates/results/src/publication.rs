@@ -40,7 +40,6 @@ pub struct Publication {
     pub log: LogHead,
     /// Counties and units in force.
     pub roster: Roster,
-    /// The rules in force.
     pub rules: ElectionRules,
     /// The groups that have withdrawn, ascending.
     pub withdrawn: Vec<GroupId>,
@@ -76,7 +75,6 @@ pub struct Issuer {
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct LogHead {
-    /// How many leaves it has.
     pub size: TreeSize,
     pub root: Hash,
 }
@@ -140,7 +138,6 @@ words! {
         Corrected "corrected",
         /// An observer's dispute is open.
         Disputed "disputed",
-        /// It was recanvassed.
         Recanvassed "recanvassed",
         /// Its preference cards were counted again.
         Recounted "recounted",

@@ -129,7 +129,6 @@ impl Summary {
         self.results.as_ref()
     }
 
-    /// How official the results are.
     pub const fn official(&self) -> Official {
         self.official
     }

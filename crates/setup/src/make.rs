@@ -52,11 +52,9 @@ pub struct KeyedElection {
 
 #[derive(Debug)]
 pub struct UnitKeys {
-    /// The chair's.
     pub a: SignerKey,
     /// The sealed spare.
     pub b: SignerKey,
-    /// The secretary's.
     pub s: SignerKey,
     /// Vouchers for reports by telephone. Each is valid for one report.
     pub vouchers: Vec<VoucherCode>,

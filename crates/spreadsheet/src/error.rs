@@ -99,12 +99,10 @@ pub enum TableError {
 /// Why a workbook gives no table.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum WorkbookError {
-    /// It cannot be opened.
     #[error(
         "the file is damaged, has a password, or is no .xlsx, .xls or .ods workbook; open it and save the sheet as `CSV UTF-8`"
     )]
     Damaged,
-    /// It is above a limit.
     #[error(transparent)]
     TooLarge(#[from] Limit),
     /// No visible sheet has a value.
@@ -128,12 +126,10 @@ pub enum WorkbookError {
 /// The limit that a table is above, with the most that is allowed.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, thiserror::Error)]
 pub enum Limit {
-    /// The rows of a file, in all its sheets.
     #[error(
         "the file has more than {0} rows; delete empty rows and those of other elections, or split the file"
     )]
     Rows(usize),
-    /// The cells of one row.
     #[error(
         "a row has more than {0} columns; check that it is the right file, and keep only the columns that you need"
     )]
@@ -143,7 +139,6 @@ pub enum Limit {
         "the file has more than {0} cells, counting empty ones; copy only the rows and columns that you need into a new file"
     )]
     Cells(usize),
-    /// The size of a file, or of what it unpacks to.
     #[error(
         "the file is or unpacks to more than {0} MiB; copy only the rows and columns that you need, and save them as `CSV UTF-8`"
     )]

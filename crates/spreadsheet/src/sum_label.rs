@@ -1,6 +1,5 @@
 //! Recognises the labels of rows that add up other rows, in English and Spanish.
 
-/// Words that only a sum has.
 const SUM_WORDS: [&str; 9] = [
     "total",
     "totals",
@@ -67,7 +66,6 @@ pub fn is_sum_of_area(words: &[String]) -> bool {
         || words.iter().any(is_sum_word) && words.iter().any(is_area)
 }
 
-/// Whether only a sum has this word.
 pub fn is_sum_word(word: impl AsRef<str>) -> bool {
     SUM_WORDS.contains(&word.as_ref())
 }

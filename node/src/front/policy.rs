@@ -66,7 +66,6 @@ pub(crate) enum Class {
     Photograph,
     /// Sends manifests, which are large and need a check for every key.
     Manifest,
-    /// An administrator's order.
     Order,
     /// Starts a cluster. This happens once and may take any time.
     Founding,
@@ -79,7 +78,6 @@ pub(crate) enum Class {
 /// The format of a note in a request.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) enum NoteTransport {
-    /// In a gRPC message.
     Grpc,
     /// As the body of an HTTP request, or in JSON.
     Http,

@@ -49,7 +49,6 @@ label! {
         AlreadyRecorded = "already_recorded",
         /// An act other than a report took effect.
         Applied = "applied",
-        /// Refused, with a code.
         Refused = "refused",
         /// No leader, or no answer in time: the caller does not know the result.
         Unavailable = "unavailable",
@@ -111,7 +110,6 @@ label! {
         Rewrite = "rewrite",
         /// Its clock is too far ahead of the others'.
         Clock = "clock",
-        /// It has stopped cosigning.
         Stopped = "stopped",
         /// No answer within the round's deadline.
         Timeout = "timeout",
@@ -155,7 +153,6 @@ label! {
         Rate = "rate",
         /// The log is further ahead of the applied state than the limit allows.
         Backlog = "backlog",
-        /// The disk is below its floor.
         DiskFloor = "disk_floor",
         /// The node is shutting down.
         Draining = "draining",
@@ -165,7 +162,6 @@ label! {
 label! {
     /// Which listener a certificate belongs to.
     CertificateUse {
-        /// The public API.
         Api = "api",
         /// Between nodes.
         Peers = "peers",

@@ -40,7 +40,6 @@ impl ProtectionOptions {
     }
 }
 
-/// Which protections an election has.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) struct Protections {
     pub(crate) has_embargo: bool,

@@ -49,7 +49,6 @@ pub(crate) struct ReportSession {
     channel: Option<Channel>,
     voucher: Option<VoucherCode>,
     evidence: Vec<Evidence>,
-    /// The sheet from its file.
     raw_sheet: Option<RawWorksheet>,
     /// The draft with the answers to the questions.
     draft: Option<Draft>,

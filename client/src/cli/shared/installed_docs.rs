@@ -2,7 +2,6 @@
 
 use std::path::{Path, PathBuf};
 
-/// The folder `share`, if the program is from the package.
 pub(crate) fn share_folder(program: &Path) -> Option<PathBuf> {
     let share = program.parent()?.parent()?.join("share");
     share.join("tally/runbooks").is_dir().then_some(share)

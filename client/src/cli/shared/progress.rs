@@ -52,7 +52,6 @@ impl Progress {
         Self::start(output, "making the keys of", roster.unit_count(), "units")
     }
 
-    /// Sets how many items are done.
     pub(crate) fn set(&self, done: usize) {
         self.done.store(done, Ordering::Relaxed);
     }

@@ -14,11 +14,10 @@ use super::{Exit, current_report, describe};
 /// How a recorded report relates to the unit's current report.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) enum RivalStatus {
-    /// It is the current report.
     Current,
-    /// The current report has the same figures.
-    SameFigures { current_leaf: u64 },
-    /// A correction has replaced it.
+    SameFigures {
+        current_leaf: u64,
+    },
     Replaced,
     /// The current report has other figures, and this report does not correct it.
     Rival,

@@ -22,7 +22,6 @@ pub(crate) struct NoteSigners {
 }
 
 impl NoteSigners {
-    /// The signers, and how many are missing.
     pub(crate) fn describe(&self) -> String {
         let names = self.names.join(" and ");
         match self.needed.saturating_sub(self.names.len()) {

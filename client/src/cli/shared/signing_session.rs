@@ -189,7 +189,6 @@ impl SigningSession {
         self.keys.iter().map(sign).collect()
     }
 
-    /// The rules in force.
     pub(crate) fn rules(&self) -> &ElectionRules {
         self.election.latest().rules()
     }

@@ -6,7 +6,6 @@ use super::View;
 use super::majority::Voters;
 use super::receipt_wait::ReceiptWait;
 
-/// The runbook of an outage.
 pub const RUNBOOK: &str = "TallyReceiptsPending";
 
 /// A time without receipts.

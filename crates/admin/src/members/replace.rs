@@ -57,7 +57,6 @@ pub struct Replacement {
 pub struct Successor {
     pub manifest: Manifest,
     pub note: SignedNote,
-    /// Its policies.
     pub files: Vec<Vec<u8>>,
 }
 

@@ -59,7 +59,6 @@ codes! {
     /// The two alignments have different totals.
     TotalsDiffer "W_totals_differ" Warning
         "some people left between the two counts; that is allowed";
-    /// More than a tenth left between the two counts.
     DropOverTenth "W_drop_over_10pct" Warning
         "more than a tenth of the room left between the two counts; is a group missing at the end?";
     /// A viable group shrank although no merge was due (R3).
@@ -77,13 +76,10 @@ codes! {
     /// There are more viable groups than delegates at the end (R4).
     MoreGroupsThanDelegates "W_more_groups_than_dels" Warning
         "more groups are viable than there are delegates; the smallest has to realign";
-    /// No group is viable.
     NoViableGroup "E_no_viable_group" Error
         "no group reached the threshold; groups have to join until one does";
-    /// More delegates than the unit elects.
     OverAwarded "E_over_awarded" Error
         "more delegates were given than the unit elects; please do the award again";
-    /// Fewer delegates than the unit elects.
     UnderAwarded "E_under_awarded" Error
         "fewer delegates were given than the unit elects; please do the award again";
     /// A group below the threshold was given a delegate (R2).
@@ -92,13 +88,11 @@ codes! {
     /// As [`FindingCode::NonviableAwarded`], one person short because the threshold was rounded down (R2).
     ThresholdRoundedDown "E_threshold_rounded_down" Error
         "a group one person short of the threshold was given a delegate; the threshold is always rounded up";
-    /// A group without people was given a delegate.
     AwardWithoutVotes "E_award_without_votes" Error
         "a group with nobody at the end was given a delegate; is it written in the wrong row?";
     /// A viable group was given none although there are enough delegates (R5).
     ViableUnrewarded "E_viable_unrewarded" Error
         "a viable group was given no delegate; each is entitled to at least one";
-    /// A larger group was given fewer delegates than a smaller one.
     OrderInversion "E_order_inversion" Error
         "a larger group was given fewer delegates than a smaller one; please do the award again";
     /// The right groups and the right sum, but the wrong split (R5 to R7).
@@ -117,10 +111,8 @@ codes! {
     GameOfChance "I_game_of_chance" Evidence
         "groups are exactly tied for a delegate; please write down who tied, how it was settled and who won";
 
-    /// Two sums of the sheet that must agree do not.
     Must "E_must" Error
         "two figures that have to agree do not; please check them against the sheet";
-    /// Two sums of the sheet that should agree do not.
     Should "W_should" Warning
         "two figures that ought to agree do not; please check them against the sheet";
     /// There are more votes than people who may vote there.
@@ -139,7 +131,6 @@ codes! {
     /// Nearly every other unit of the county has reported.
     SilentWhileNeighboursReport "I_silent_while_neighbours_report" Evidence
         "nearly all other sites of the county have reported and this one has not; does the chair need help?";
-    /// The sheet counts people or delegates for a group that has withdrawn.
     WithdrawnGroup "W_withdrawn_group" Warning
         "a group that has withdrawn has people or delegates on the sheet; they stay as they were counted";
 
@@ -158,7 +149,6 @@ codes! {
     /// A reviewer keeps the unit under review.
     HeldByReview "E_held_by_review" Error
         "headquarters is looking at this report";
-    /// The report arrived after the close.
     LateReport "W_late_report" Warning
         "the report arrived after the close; it counts, and is marked as late";
     /// A second report came with the same figures.

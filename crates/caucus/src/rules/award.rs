@@ -29,7 +29,6 @@ pub struct AwardRules {
 pub struct Reads {
     /// People counted when the doors closed.
     pub attendees: Sum,
-    /// The first alignment.
     pub first: Sum,
     pub last: Sum,
 }

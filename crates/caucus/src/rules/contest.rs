@@ -46,7 +46,6 @@ impl Deref for ContestRules {
 }
 
 impl ContestRules {
-    /// How this contest is won.
     pub const fn method(&self) -> Method {
         self.settings.method
     }

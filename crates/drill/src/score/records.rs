@@ -7,9 +7,7 @@ use caucus::{ElectionRules, Roster, Standing, UnitId, Worksheet};
 /// The state of an election, without any sum.
 #[derive(Debug, Clone)]
 pub struct Records {
-    /// The rules in force.
     pub rules: ElectionRules,
-    /// The roster in force.
     pub roster: Roster,
     pub units: BTreeMap<UnitId, UnitRecord>,
 }

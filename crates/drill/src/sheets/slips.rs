@@ -17,17 +17,13 @@ pub enum Slip {
     GroupShrank,
     /// A delegate goes to a group that is not viable.
     NonviableAwarded,
-    /// One delegate too many.
     OneTooMany,
-    /// One delegate too few.
     OneTooFew,
     /// A delegate goes from one viable group to another.
     WrongSplit,
     /// A group's final count is in another group's row.
     WrongRow,
-    /// The first column is empty.
     FirstColumnMissing,
-    /// The delegates are empty.
     DelegatesMissing,
     /// In a count: a number of the room has two digits too many.
     WrongTotal,

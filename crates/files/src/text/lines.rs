@@ -9,7 +9,6 @@ pub struct Lines {
     pub text: String,
     /// The number of each line in the file, from 1.
     numbers: Vec<u32>,
-    /// How many lines the file has.
     line_count: u32,
 }
 

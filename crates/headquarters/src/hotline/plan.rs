@@ -13,7 +13,6 @@ const MAX_STATIONS: u32 = 10_000;
 /// The expected calls, and the stations that answer them.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Plan {
-    /// How many calls there are.
     pub calls: u32,
     /// The period in which they come. Most come in its middle.
     pub within: Duration,

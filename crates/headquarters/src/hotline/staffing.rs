@@ -17,7 +17,6 @@ const MAX_WAIT: Duration = Duration::from_mins(15);
 const PRECINCTS_PER_REVIEWER: u32 = 100;
 /// Two people sign what the results page shows.
 const PUBLISHERS: u32 = 2;
-/// One supervisor for this many operators.
 const OPERATORS_PER_SUPERVISOR: u32 = 15;
 
 /// The number of people for each role.

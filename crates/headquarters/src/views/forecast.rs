@@ -19,7 +19,6 @@ const MIN_PAUSE: Duration = Duration::from_mins(2);
 /// How fast reports have come in, according to the log.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Pace {
-    /// Precincts that have reported.
     pub reported: u64,
     /// Precincts that meet.
     pub expected: u64,

@@ -11,7 +11,6 @@ use proto::v1::{GroupResult, UnitResult};
 /// What a campaign's figures are compared with.
 #[derive(Debug)]
 pub struct PublishedSheets {
-    /// The rules in force.
     pub rules: ElectionRules,
     /// The units, with those that were added or enlarged on the night.
     pub roster: Roster,

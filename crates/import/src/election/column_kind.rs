@@ -29,7 +29,6 @@ pub enum ColumnKind {
     Convention,
     /// How many delegates its county sends to the state convention.
     StateDelegates,
-    /// Its congressional district.
     District,
     /// The person who leads its caucus: the whole name, or the first one.
     Chair,
@@ -38,7 +37,6 @@ pub enum ColumnKind {
     Phone,
     /// When its caucus should have ended.
     Ends,
-    /// The contests on its sheet.
     Contests,
 }
 

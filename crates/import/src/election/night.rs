@@ -14,7 +14,6 @@ use setup::size::check_size;
 /// What the precincts report.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Night {
-    /// Ballots and votes.
     Vote,
     /// The same, and early votes.
     EarlyVote,

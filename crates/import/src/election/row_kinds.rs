@@ -31,11 +31,9 @@ pub(super) enum RowKind {
 pub(super) struct ClassifiedRow<'a> {
     pub(super) row: Row<'a>,
     pub(super) kind: RowKind,
-    /// Its first value.
     pub(super) text: &'a str,
     /// The county in the heading above it; empty if the headings do not give the counties.
     pub(super) county: &'a str,
-    /// The column of its first value.
     column: usize,
     value_count: usize,
 }

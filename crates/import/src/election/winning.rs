@@ -29,7 +29,6 @@ pub struct WinningRule {
 pub enum Threshold {
     /// The most votes are enough.
     Plurality,
-    /// A share is needed.
     Share(RequiredShare),
 }
 
@@ -122,7 +121,6 @@ impl WinningRule {
         winning
     }
 
-    /// Whether it says how many are elected.
     pub const fn has_seats(self) -> bool {
         self.seats.is_some() || self.marks.is_some()
     }

@@ -39,7 +39,6 @@ pub(crate) struct DisputeRow {
     pub(crate) answer: Option<(LeafIndex, Answered)>,
 }
 
-/// A recanvass or recount.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) struct RecountRow {
     pub(crate) hash: LeafHash,

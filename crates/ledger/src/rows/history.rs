@@ -81,7 +81,6 @@ unit_events! {
     Doubted = 22, "doubted";
     /// It was added to the roster on the night.
     Added = 23, "added";
-    /// It was closed.
     Closed = 24, "closed";
     /// It was merged into another unit.
     Merged = 25, "merged";

@@ -12,7 +12,6 @@ use crate::tables::{Fault, Tables};
 #[derive(Debug, Clone)]
 pub struct Worth {
     pub roster: Arc<Roster>,
-    /// The rules in force.
     pub rules: Arc<ElectionRules>,
     /// The sums as reported.
     pub totals: Totals,

@@ -19,7 +19,6 @@ use crate::{publish_gates, totals};
 /// The act that decides about a scope.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct GateView {
-    /// What it decides.
     pub release: Release,
     /// Its leaf. `None` before the first publish or hold.
     pub by: Option<LeafIndex>,

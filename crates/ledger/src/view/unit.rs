@@ -55,12 +55,9 @@ pub struct UnitView {
     pub release: Release,
 }
 
-/// Whether a mark is set.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Mark {
-    /// It is not.
     Unset,
-    /// It is.
     Set,
 }
 
@@ -151,7 +148,6 @@ pub struct DisputeView {
 #[derive(Debug, Clone, PartialEq)]
 pub struct CountAgainView {
     pub leaf: LeafRef,
-    /// Which of the two.
     pub kind: CountKind,
     /// Whether its figures became the head.
     pub adopted: Answered,

@@ -91,7 +91,6 @@ impl Block {
 }
 
 impl Statement {
-    /// How many pages it fills.
     pub fn page_count(&self, paper: Paper) -> usize {
         Layout::pages(paper, &self.blocks).len()
     }

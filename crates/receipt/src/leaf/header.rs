@@ -104,9 +104,7 @@ impl Role {
 caucus::words! {
     /// `yes` or `no` in a note.
     pub Answered {
-        /// `yes`
         Yes "yes",
-        /// `no`
         No "no",
     }
 }

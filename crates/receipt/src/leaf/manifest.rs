@@ -130,7 +130,6 @@ pub struct WitnessLine {
 /// A file's hash, and its number of entries, which people can compare.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct CountedFile {
-    /// How many entries.
     pub count: u64,
     /// SHA-256 of its bytes.
     pub hash: Hash,

@@ -199,7 +199,6 @@ fields!(Dispute: unit, of, cells, reason);
 pub struct Answer {
     /// The election, the note's id and its time.
     pub header: Header,
-    /// The dispute.
     pub to: LeafHash,
     pub upheld: Answered,
     pub reason: StatedReason,

@@ -74,13 +74,10 @@ words! {
         SubUnits "sub_units",
         /// The report's status contradicts its units.
         Status "status",
-        /// A cell is repeated.
         DoubleCell "double_cell",
-        /// A cell is missing.
         MissingCell "missing_cell",
         /// A cell that should not exist.
         StrayCell "stray_cell",
-        /// A negative count.
         Negative "negative",
         /// A fraction where people or delegates are counted.
         Fraction "fraction",

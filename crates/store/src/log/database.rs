@@ -29,9 +29,7 @@ pub(super) struct LogDatabase {
 /// Where a read of consecutive entries ended.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) enum ReadEnd {
-    /// At the end of the range.
     EndOfRange,
-    /// At the limit of bytes.
     ByteLimit,
     /// At an index that does not exist.
     Missing(u64),

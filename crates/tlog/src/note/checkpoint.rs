@@ -12,7 +12,6 @@ use crate::note::{NoteError, Origin, UnixSeconds, b64, parse_decimal};
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Checkpoint {
     pub origin: Origin,
-    /// How many leaves.
     pub size: TreeSize,
     pub root: Hash,
 }

@@ -15,7 +15,6 @@ pub const MAX_LEAD_SECONDS: u64 = 60;
 /// The tree head that a round wants cosigned.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct ProposedHead {
-    /// How many leaves.
     pub size: TreeSize,
     /// The root that the requesting node computed over them.
     pub root: Hash,
@@ -77,10 +76,7 @@ pub enum Decision {
         own: Hash,
     },
     /// This node's clock is too far ahead of the others' to state a time. Nothing is signed.
-    Clock {
-        /// By how many seconds.
-        ahead_seconds: u64,
-    },
+    Clock { ahead_seconds: u64 },
 }
 
 impl Decision {
@@ -103,10 +99,7 @@ pub enum ClockMark {
     /// Not before that time.
     Steady,
     /// Before that time. The last time is stated again, and an operator should check the clock.
-    WentBack {
-        /// By how many seconds.
-        seconds: u64,
-    },
+    WentBack { seconds: u64 },
 }
 
 /// Decides whether a node cosigns the requested tree head, given what it signed last.

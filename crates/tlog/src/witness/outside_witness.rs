@@ -28,7 +28,6 @@ pub struct Witness {
 /// The largest tree head of the log that this witness has cosigned.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct LastSeen {
-    /// How many leaves.
     pub size: TreeSize,
     pub root: Hash,
 }

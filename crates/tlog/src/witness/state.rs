@@ -15,7 +15,6 @@ const VERSION: &str = "tally-cosigner/v1";
 /// an older state restored, it could sign two histories.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct LastSigned {
-    /// How many leaves.
     pub size: TreeSize,
     pub root: Hash,
     /// The time stated, which never decreases.

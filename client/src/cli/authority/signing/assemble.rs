@@ -40,7 +40,6 @@ pub(crate) struct Assemble {
     out_bundle: Option<PathBuf>,
 }
 
-/// All signatures of one text.
 struct SignedText {
     folder: PathBuf,
     manifest: Manifest,

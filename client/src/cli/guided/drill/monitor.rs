@@ -28,7 +28,6 @@ pub(super) struct DrillMonitor<'a> {
     pub(super) chairs: &'a Chairs<'a>,
     pub(super) writer: &'a JournalWriter,
     pub(super) steps: &'a [Step<'a>],
-    /// How many steps have their answer.
     pub(super) steps_done: &'a Cell<usize>,
 }
 

@@ -33,7 +33,6 @@ impl SubmissionIds {
         None
     }
 
-    /// A row's value.
     pub(super) fn read(&self, key: &[u8]) -> Option<Vec<u8>> {
         let (signer, id) = key.split_last_chunk()?;
         let leaf = self.by_signer.get(signer)?.get(id)?;

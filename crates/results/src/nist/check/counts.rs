@@ -73,7 +73,6 @@ fn number_kind(count_type: CountType<'_>) -> NumberKind {
     }
 }
 
-/// Checks attendance.
 pub(super) fn check_ballots(tree: &Tree<'_>, election: &Election<'_>, problems: &mut Vec<Problem>) {
     let mut cells = Cells::default();
     let mut rejected = Cells::default();

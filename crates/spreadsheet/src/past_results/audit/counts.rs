@@ -14,7 +14,6 @@ use super::findings::{FindingsByCode, SnapshotChecks};
 pub struct Fraction {
     /// How many meet the condition.
     pub matching: u64,
-    /// How many there are.
     pub total: u64,
 }
 

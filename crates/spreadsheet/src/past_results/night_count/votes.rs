@@ -8,7 +8,6 @@ use files::text::words;
 
 use crate::past_results::paths::stem_of;
 
-/// The required columns.
 pub(super) const VOTE_COLUMNS: [&str; 4] = ["county", "precinct", "candidate", "votes"];
 
 /// How many lines a warning names.
