@@ -4,7 +4,7 @@
 use alloc::string::String;
 use core::fmt::Write as _;
 
-use caucus::{Basis, ElectionId, Refusal, ResultRow, Results};
+use caucus::{Basis, ContestRules, ElectionId, Refusal, ResultRow, Results};
 use receipt::Leaf;
 use receipt::leaf::{Close, DerivedTotals, Scope, TotalsRow};
 use tlog::{Hash, LeafIndex, b64};
@@ -50,16 +50,9 @@ pub(crate) fn derive_totals<T: Tables>(
     let contest_results = totals::results(txn, &rules, Basis::Reported)?;
     let genesis = rows::GENESIS.get(txn)?.ok_or(Refusal::NoManifest)?;
     let election = rows::ELECTION.get(txn)?.ok_or(Refusal::NoManifest)?;
-    let mut file = heading(&election, &genesis, act_index);
-    if rules.has_safeguards() && rules.has_embargo() {
-        write_salt(&mut file, act.note.bytes());
-    }
-    for (contest_rules, results) in &contest_results {
-        if let Some(contest) = contest_rules.contest() {
-            file.extend(["contest ", contest.id.as_str(), "\n"]);
-        }
-        write_rows(&mut file, results);
-    }
+    let is_salted = rules.has_safeguards() && rules.has_embargo();
+    let salt = is_salted.then(|| act.note.bytes());
+    let file = results_file((&election, &genesis), act_index, salt, &contest_results);
     let results = totals::join_contests(&rules, Basis::Reported, contest_results);
     let derived_totals = DerivedTotals {
         election,
@@ -86,30 +79,25 @@ fn totals_row(row: &ResultRow) -> TotalsRow {
     }
 }
 
-/// The results file whose hash a totals leaf carries. `docs/formats.md` has its format.
+/// The results file whose hash a totals leaf carries. `docs/formats.md` has its format. With an embargo and safeguards,
+/// the leaf `act_index` is its `salt`.
 pub fn results_file(
-    election: &ElectionId,
-    genesis: &Hash,
+    (election, genesis): (&ElectionId, &Hash),
     act_index: LeafIndex,
-    results: &Results,
+    salt: Option<&[u8]>,
+    contests: &[(&ContestRules, Results)],
 ) -> String {
-    let mut text = heading(election, genesis, act_index);
-    write_rows(&mut text, results);
-    text
-}
-
-/// The [`results_file`] of an election with an embargo and safeguards. `act` is the leaf `act_index`.
-pub fn salted_results_file(
-    election: &ElectionId,
-    genesis: &Hash,
-    act_index: LeafIndex,
-    act: &[u8],
-    results: &Results,
-) -> String {
-    let mut text = heading(election, genesis, act_index);
-    write_salt(&mut text, act);
-    write_rows(&mut text, results);
-    text
+    let mut file = heading(election, genesis, act_index);
+    if let Some(act) = salt {
+        write_salt(&mut file, act);
+    }
+    for (contest_rules, results) in contests {
+        if let Some(contest) = contest_rules.contest() {
+            file.extend(["contest ", contest.id.as_str(), "\n"]);
+        }
+        write_rows(&mut file, results);
+    }
+    file
 }
 
 fn heading(election: &ElectionId, genesis: &Hash, act_index: LeafIndex) -> String {

@@ -97,7 +97,7 @@ mod view;
 
 pub use apply::{apply, apply_examined, screen};
 pub use changes::{Changes, EMPTY_DIGEST, Row};
-pub use close::{results_file, salted_results_file};
+pub use close::results_file;
 pub use command::{Command, CommandBody, UnixMillis};
 pub use contact_details::has_contact_details;
 pub use dispute::MAX_DISPUTES;

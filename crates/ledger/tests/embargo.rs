@@ -255,8 +255,10 @@ fn totals_under_an_embargo_cannot_be_guessed_with_safeguards() {
         let totals = String::from_utf8(totals).unwrap();
         let names =
             |file: String| totals.contains(&tlog::b64::encode_hash(&sha256(file.as_bytes())));
-        let guessed = ledger::results_file(id, &genesis, of, &results);
-        let salted = ledger::salted_results_file(id, &genesis, of, &act, &results);
+        let rules = view.rules().unwrap().unwrap();
+        let contests = [(rules.first_contest(), results)];
+        let guessed = ledger::results_file((id, &genesis), of, None, &contests);
+        let salted = ledger::results_file((id, &genesis), of, Some(&act), &contests);
         assert_eq!((names(guessed), names(salted)), (!is_salted, is_salted));
     }
 }

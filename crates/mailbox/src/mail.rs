@@ -49,13 +49,6 @@ pub fn unreadable(raw: &[u8]) -> ParsedMail {
     }
 }
 
-/// Takes a message apart. Every message becomes an item, and its remarks name what cannot be shown.
-pub fn parse_mail(raw: &[u8], roster: &Roster) -> ParsedMail {
-    let (mut parsed, search_text) = parse_message(raw);
-    parsed.mail.unit = guess_unit(&search_text, roster);
-    parsed
-}
-
 /// A message without its precinct, and the words from which the precinct is guessed.
 pub(super) fn parse_message(raw: &[u8]) -> (ParsedMail, String) {
     let mut parsed = unreadable(raw);
@@ -172,6 +165,12 @@ mod tests {
     use testkit::Night;
 
     use super::*;
+
+    fn parse_mail(raw: &[u8], roster: &Roster) -> ParsedMail {
+        let (mut parsed, search_text) = parse_message(raw);
+        parsed.mail.unit = guess_unit(&search_text, roster);
+        parsed
+    }
 
     fn photograph(shade: u8) -> Vec<u8> {
         let image = image::RgbImage::from_pixel(640, 480, image::Rgb([shade; 3]));

@@ -35,7 +35,6 @@ mod log;
 mod options;
 mod rewrite;
 mod state;
-mod stats;
 
 pub use directory::{DataDir, DiskSpace};
 pub use error::Error;
@@ -47,4 +46,3 @@ pub use log::{
     PurgePoint, Recovery,
 };
 pub use state::{Change, CopiedFile, RowVisitor, StateDb, StateSnapshot, StateStore};
-pub use stats::DatabaseStats;

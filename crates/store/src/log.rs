@@ -40,7 +40,6 @@ use parking_lot::Mutex;
 use crate::directory::DataDir;
 use crate::error::Error;
 use crate::identity::Identity;
-use crate::stats::DatabaseStats;
 use database::{LogDatabase, ReadEnd};
 pub use mark::BootId;
 use queue::{Operation, SharedQueue};
@@ -353,11 +352,6 @@ impl LogDb {
     /// A file of the log that was deleted, by its path in the data directory. Believe only an answer that repeats.
     pub fn missing_file(&self) -> Option<String> {
         self.disk.missing_file()
-    }
-
-    /// Sizes for metrics.
-    pub fn stats(&self) -> DatabaseStats {
-        self.disk.stats()
     }
 
     /// Writes the mark and everything that is queued, then stops the writer. Later calls are

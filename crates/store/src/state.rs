@@ -182,7 +182,6 @@ impl DataDir {
         files::remove_tree(&self.damaged_path())
     }
 
-    /// How many damaged states were set aside.
     pub fn states_set_aside(&self) -> Result<usize, Error> {
         Ok(files::list(&self.damaged_path())?.len())
     }

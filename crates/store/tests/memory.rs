@@ -47,12 +47,7 @@ fn a_night_takes_less_than_72_mib_for_both_databases() {
     }
     log.close().unwrap();
     let taken = resident_kib().saturating_sub(before);
-    assert!(
-        taken < MOST_KIB,
-        "{taken} KiB resident; log {:?}, state {:?}",
-        log.stats(),
-        state.stats()
-    );
+    assert!(taken < MOST_KIB, "{taken} KiB resident");
 }
 
 /// The process's resident memory in KiB, from `/proc/self/status`.

@@ -13,7 +13,6 @@ use crate::error::{Error, REPLACE_NODE};
 use crate::files;
 use crate::options::{self, BlockCache, TornTailPolicy};
 use crate::rewrite::rewrite;
-use crate::stats::DatabaseStats;
 
 const ENTRIES: &str = "entries";
 const META: &str = "meta";
@@ -252,12 +251,6 @@ impl LogDatabase {
     pub(super) fn rewrite(&self) -> Result<bool, Error> {
         let tables = [self.family(ENTRIES)?, self.family(META)?];
         rewrite(&self.database, &self.path, &tables, REPLACE_NODE)
-    }
-
-    pub(super) fn stats(&self) -> DatabaseStats {
-        let names = [ENTRIES, META].into_iter();
-        let families = names.filter_map(|name| self.database.cf_handle(name));
-        DatabaseStats::read(&self.database, families)
     }
 
     pub(super) fn missing_entry_error(&self, index: u64) -> Error {

@@ -13,7 +13,6 @@ use crate::error::Error;
 use crate::files::{self, DurableFile};
 use crate::options::{self, BlockCache};
 use crate::rewrite::rewrite;
-use crate::stats::DatabaseStats;
 
 /// RocksDB always creates this table.
 const DEFAULT_TABLE: &str = "default";
@@ -162,13 +161,6 @@ impl StateDb {
             state: self,
             snapshot: self.database.snapshot(),
         }
-    }
-
-    /// Sizes for metrics.
-    pub fn stats(&self) -> DatabaseStats {
-        let tables = self.tables.iter();
-        let families = tables.filter_map(|table| self.database.cf_handle(table));
-        DatabaseStats::read(&self.database, families)
     }
 
     /// The folder it is in, for messages.

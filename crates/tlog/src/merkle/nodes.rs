@@ -75,7 +75,6 @@ pub enum ProveError<E> {
     /// The new tree is smaller than the old, or the old one is empty.
     #[error("cannot prove that a tree of {to} extends one of {from}")]
     NotAnExtension { from: TreeSize, to: TreeSize },
-    /// The nodes could not be read.
     #[error("read the tree's nodes")]
     Nodes(E),
 }

@@ -140,7 +140,6 @@ pub enum ProofError {
     /// The leaf's index is not below the tree's size.
     #[error("the leaf lies beyond the tree")]
     NotInTree,
-    /// The new tree has fewer leaves than the old.
     #[error("the new tree is smaller than the old")]
     Shrinks,
     /// Too few or too many hashes for these sizes.

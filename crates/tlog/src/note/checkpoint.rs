@@ -45,7 +45,6 @@ impl Checkpoint {
     }
 }
 
-/// Why a text is not a checkpoint.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum CheckpointError {
     /// The signed note around it is malformed.
@@ -59,7 +58,6 @@ pub enum CheckpointError {
     /// The second line is not a number, or is above 2^53.
     #[error("a checkpoint's second line is its size, at most 2^53")]
     Size,
-    /// The third line is not a hash.
     #[error("a checkpoint's third line is its root, 32 bytes in base64")]
     Root,
 }

@@ -69,7 +69,6 @@ impl SignedNote {
     }
 }
 
-/// Why bytes are not a note.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum NoteError {
     /// More bytes than this kind of note may have. The content was not read.

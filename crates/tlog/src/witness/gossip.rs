@@ -24,7 +24,7 @@ use crate::merkle::TreeSize;
 use crate::note::{Origin, SignedCheckpoint, VerifierKey};
 
 pub use agreement::{Agreement, Comparison, FRESH, MajorityStatus};
-pub use contradiction::{Contradiction, EvidenceError, TreePrefix};
+pub use contradiction::{Contradiction, TreePrefix};
 pub use heads::{HEADS_A_SIGNER, HeadComparison, Heads};
 pub use states::{CONFIRMED_AFTER, OPEN_PLACES, Place, StateComparison, States};
 

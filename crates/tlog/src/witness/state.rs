@@ -57,7 +57,6 @@ pub enum StateError {
     /// Cut short, longer than one line, or changed.
     #[error("a cosigner's state is one line: `tally-cosigner/v1 <size> <root> <time>`")]
     Malformed,
-    /// Written by a later version.
     #[error("a cosigner's state of another version than `tally-cosigner/v1`")]
     Version,
 }

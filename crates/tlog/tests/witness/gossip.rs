@@ -1,8 +1,7 @@
 //! What a node remembers of signed heads, and the evidence that it makes from them.
 
 use tlog::witness::gossip::{
-    Comparison, Contradiction, EvidenceError, Gossip, HEADS_A_SIGNER, Heads, MajorityStatus,
-    NodeKeys,
+    Comparison, Contradiction, Gossip, HEADS_A_SIGNER, Heads, MajorityStatus, NodeKeys,
 };
 use tlog::{
     Checkpoint, CosignerKey, Hash, KeyName, Origin, SignedCheckpoint, SignerKey, TreeSize,
@@ -10,6 +9,8 @@ use tlog::{
 };
 
 use std::time::Duration;
+
+use crate::evidence::{EvidenceError, parse_evidence};
 
 const ORIGIN: &str = "tally.example/split";
 
@@ -216,24 +217,24 @@ fn evidence_reads_back_with_the_public_keys_and_no_changed_byte_does() {
     let found = Contradiction::between(&keys(), &one, &other).unwrap();
     let text = found.to_text();
     assert!(text.contains(&format!("both {}\n", cosigner(1).verifier())));
-    assert_eq!(Contradiction::parse(&text, &keys()), Ok(found));
+    assert_eq!(parse_evidence(&text, &keys()), Ok(found));
     for at in 0..text.len() {
         let mut bytes = text.clone().into_bytes();
         bytes[at] ^= 1;
         if let Ok(changed) = String::from_utf8(bytes) {
-            assert!(Contradiction::parse(&changed, &keys()).is_err(), "{at}");
+            assert!(parse_evidence(&changed, &keys()).is_err(), "{at}");
         }
         if let Some((torn, _)) = text.split_at_checked(at) {
-            assert!(Contradiction::parse(torn, &keys()).is_err());
+            assert!(parse_evidence(torn, &keys()).is_err());
         }
     }
     let others: Vec<_> = keys().into_iter().skip(2).collect();
     assert_eq!(
-        Contradiction::parse(&text, &others),
+        parse_evidence(&text, &others),
         Err(EvidenceError::NotProven)
     );
     assert_eq!(
-        Contradiction::parse("tally-split-view/v2\n", &keys()),
+        parse_evidence("tally-split-view/v2\n", &keys()),
         Err(EvidenceError::Version)
     );
 }

@@ -3,6 +3,8 @@
 //! a leader that shows two histories.
 
 #[cfg(test)]
+mod evidence;
+#[cfg(test)]
 mod gossip;
 #[cfg(test)]
 mod history;

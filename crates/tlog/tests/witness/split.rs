@@ -21,6 +21,8 @@ use tlog::{
     prove_consistency, root_at,
 };
 
+use crate::evidence::parse_evidence;
+
 const ORIGIN: &str = "tally.example/split";
 
 /// The time between two rounds of gossip, and how soon a split view must be detected.
@@ -398,7 +400,7 @@ proptest! {
         };
         let mut named_at = None;
         for (found, text) in split.nodes.iter().flat_map(|node| &node.evidence) {
-            let proof = Contradiction::parse(text, &keys(logs)).unwrap();
+            let proof = parse_evidence(text, &keys(logs)).unwrap();
             for key in proof.double_signers() {
                 prop_assert!(accused(key), "{key} is honest");
             }

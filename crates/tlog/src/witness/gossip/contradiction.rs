@@ -17,8 +17,8 @@ use alloc::format;
 use alloc::string::{String, ToString};
 use alloc::vec::Vec;
 
-use crate::merkle::{ConsistencyProof, Hash, MAX_PROOF_HASHES, TreeSize};
-use crate::note::{SignedCheckpoint, VerifierKey, b64, parse_decimal};
+use crate::merkle::{ConsistencyProof, Hash, TreeSize};
+use crate::note::{SignedCheckpoint, VerifierKey, b64};
 
 /// The first line of the text, which names the version.
 const VERSION: &str = "tally-split-view/v1";
@@ -144,55 +144,6 @@ impl Contradiction {
         }
         text
     }
-
-    /// Parses exactly what [`Contradiction::to_text`] writes, and verifies it with these keys
-    /// alone.
-    pub fn parse(text: &str, keys: &[VerifierKey]) -> Result<Self, EvidenceError> {
-        let mut rest = text
-            .strip_prefix(VERSION)
-            .and_then(|rest| rest.strip_prefix('\n'))
-            .ok_or(EvidenceError::Version)?;
-        while rest.starts_with("both ") {
-            (_, rest) = rest.split_once('\n').ok_or(EvidenceError::Malformed)?;
-        }
-        let mut beginning = None;
-        if let Some(begins) = rest.strip_prefix("begins ") {
-            let (hashes, after) = begins.split_once('\n').ok_or(EvidenceError::Malformed)?;
-            beginning = Some(parse_beginning(hashes).ok_or(EvidenceError::Malformed)?);
-            rest = after;
-        }
-        let (one, rest) = take_note(rest, "one ").ok_or(EvidenceError::Malformed)?;
-        let (other, rest) = take_note(rest, "other ").ok_or(EvidenceError::Malformed)?;
-        if !rest.is_empty() {
-            return Err(EvidenceError::Malformed);
-        }
-        let contradiction = match beginning {
-            None => Self::between(keys, &one, &other),
-            Some(beginning) => Self::across(keys, &one, beginning, &other),
-        };
-        let contradiction = contradiction.ok_or(EvidenceError::NotProven)?;
-        if contradiction.to_text() == text {
-            Ok(contradiction)
-        } else {
-            Err(EvidenceError::NotProven)
-        }
-    }
-}
-
-/// Why a text is not evidence of a split view.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
-pub enum EvidenceError {
-    /// Of another version, or something else.
-    #[error("evidence of a split view begins with `tally-split-view/v1`")]
-    Version,
-    /// Cut short, longer than two notes, or changed.
-    #[error("evidence of a split view is two signed notes, each with its length before it")]
-    Malformed,
-    /// The notes do not contradict each other, or these keys did not sign what it says they did.
-    #[error(
-        "these keys do not show a contradiction; check with the manifest in force at that size"
-    )]
-    NotProven,
 }
 
 /// Whether several nodes have this key, so that it does not identify the signer.
@@ -223,22 +174,4 @@ pub(super) fn verify_lines<'k>(
         }
     }
     filtered.map(|filtered| (filtered, signers))
-}
-
-fn parse_beginning(text: &str) -> Option<TreePrefix> {
-    let mut words = text.split(' ');
-    let root = b64::decode_hash(words.next()?)?;
-    let hashes = words.map(b64::decode_hash).collect::<Option<Vec<_>>>()?;
-    (hashes.len() <= MAX_PROOF_HASHES).then_some(TreePrefix {
-        root,
-        proof: ConsistencyProof { hashes },
-    })
-}
-
-fn take_note<'t>(text: &'t str, side: &str) -> Option<(SignedCheckpoint, &'t str)> {
-    let (length, rest) = text.strip_prefix(side)?.split_once('\n')?;
-    let length = usize::try_from(parse_decimal(length)?).ok()?;
-    let (note, rest) = rest.split_at_checked(length)?;
-    let signed = SignedCheckpoint::parse(note.as_bytes()).ok()?;
-    Some((signed, rest))
 }
