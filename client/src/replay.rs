@@ -40,7 +40,6 @@ pub enum Error {
     /// No unit is left for an act of the generated release.
     #[error("the releases have too few units for the generated one; it needs forty precincts")]
     TooSmall,
-    /// A note cannot be written.
     #[error("write a note")]
     Note(#[from] NoteError),
     /// The state machine refused what was generated.

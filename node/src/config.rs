@@ -327,7 +327,6 @@ impl Config {
         nodes.map(|node| format!("http://{}", node.get())).collect()
     }
 
-    /// Reads and checks the file.
     pub fn load(file: &Path) -> Result<Self, ConfigError> {
         let text = std::fs::read(file).and_then(|bytes| {
             text::decode(&bytes).map_err(|error| io::Error::new(io::ErrorKind::InvalidData, error))

@@ -367,7 +367,6 @@ impl Core {
         self.has_log_begun().is_ok_and(|has_begun| has_begun) && !self.disk.log_replaced.is_set()
     }
 
-    /// The number of leaves that this node has applied.
     pub(crate) fn applied_size(&self) -> TreeSize {
         TreeSize::new(self.replica.applied_watch().borrow().tree_size)
     }
@@ -426,7 +425,6 @@ impl Core {
         self.gossip.lock()
     }
 
-    /// Records the highest rule level that a peer knows.
     pub(crate) fn record_rule_level(&self, peer: u64, level: u32) {
         let level = RuleLevel::new(level);
         let now = self.uptime();
@@ -478,7 +476,6 @@ impl Core {
         is_known && self.observations().has_leader(self.uptime())
     }
 
-    /// Whether this node believes that it is the leader.
     pub(crate) fn is_leader(&self) -> bool {
         self.replica
             .read_status(|status| status.role == Role::Leader)

@@ -100,12 +100,10 @@ pub enum Error {
     /// A node refused the order and gave this reason.
     #[error("refused ({}): {}", .0.code, .0.message)]
     Refused(NodeRefusal),
-    /// An answer without a result.
     #[error("a node's answer is empty; it runs another version")]
     Empty,
     #[error("node `{0}` answers at none of the addresses")]
     NoSuchNode(String),
-    /// No manifest of the election has a node of this id or ordinal.
     #[error("the election's manifests name no node `{0}`")]
     NotInManifest(String),
     /// The nodes that answered are not those of the manifest.
@@ -131,7 +129,6 @@ pub enum Error {
     },
     #[error("the nodes run several builds: {0}")]
     SeveralBuilds(String),
-    /// A node runs a build whose name cannot be written into a freeze.
     #[error("a node runs build `{0}`, whose name cannot be used in a freeze")]
     UnnamedBuild(String),
     #[error("the activation of version {version} has no receipt yet: {why}")]
@@ -139,7 +136,6 @@ pub enum Error {
     /// The order does not fit into a note.
     #[error("sign the order")]
     Sign(#[from] NoteError),
-    /// The command that restarts a node has failed.
     #[error("the command for node `{node}` {how}: {command}")]
     Command {
         node: String,

@@ -162,7 +162,6 @@ fn fold_name(name: &str) -> String {
 }
 
 impl EditSubject {
-    /// Its word in leaves and in JSON.
     pub const fn word(&self) -> &'static str {
         match self {
             Self::NewGroup(_) => "add",

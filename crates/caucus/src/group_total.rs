@@ -104,7 +104,6 @@ pub enum TotalsError {
     /// A sum is beyond 64 bits. This takes at least two thousand sheets that each state the largest number.
     #[error("a total is beyond 64 bits")]
     TooLarge,
-    /// The sheet to subtract was never added.
     #[error("a sheet that was not counted cannot be subtracted")]
     NotCounted,
     /// The unit's county is not on the roster, or the scale does not fit it.

@@ -44,10 +44,8 @@ pub struct Tie {
 /// Why groups and a winner are not a tie.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, thiserror::Error)]
 pub enum BadTie {
-    /// Fewer than two groups.
     #[error("a tie is between at least two groups")]
     TooFew,
-    /// Groups that do not ascend strictly.
     #[error("the groups of a tie ascend, each once")]
     NotAscending,
     /// The group it was settled for is not one of them.

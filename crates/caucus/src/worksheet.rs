@@ -207,7 +207,6 @@ impl Worksheet {
         cells.fold(0, |total: u64, (_, number)| total.saturating_add(*number))
     }
 
-    /// Whether every number is 0.
     pub fn is_zero(&self) -> bool {
         self.cells.iter().all(|(_, number)| *number == 0)
     }

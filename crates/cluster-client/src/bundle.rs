@@ -121,10 +121,8 @@ pub fn places(manifest: &Manifest) -> [(&'static str, Hash); 5] {
 pub enum FetchError {
     #[error("fetch the bundle")]
     NoAnswer(#[from] connection::Error),
-    /// A node sent something that is not a bundle.
     #[error("a node sent a manifest that is not a signed note")]
     Malformed,
-    /// A node's bundle is not valid for the pinned fingerprint.
     #[error("the bundle that a node sent is not valid")]
     Untrusted(#[from] BundleError),
 }

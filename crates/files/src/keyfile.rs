@@ -64,7 +64,6 @@ pub enum Error {
         #[source]
         source: std::io::Error,
     },
-    /// The file cannot be written.
     #[error("write the key file `{}`", path.display())]
     Write {
         path: PathBuf,

@@ -60,7 +60,6 @@ pub fn rules_of_contests(
     })
 }
 
-/// The rules of an election with one list of candidates.
 pub fn rules_of_one_contest(
     night: Night,
     names: &[String],

@@ -319,7 +319,6 @@ fn unique_keys(manifest: &Manifest, roll: &ParsedRoll) -> Result<Vec<ListedKey>,
     Ok(listed_keys)
 }
 
-/// The keys that the version in force and its roll list.
 fn keys_in_version<T: Tables>(
     txn: &Transaction<'_, T>,
     manifest: &Manifest,

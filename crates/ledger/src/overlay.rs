@@ -34,7 +34,6 @@ struct PendingRow {
 }
 
 impl<'a, T: Tables> Overlay<'a, T> {
-    /// An overlay without changes.
     pub fn new(base: &'a T) -> Self {
         Self {
             base,

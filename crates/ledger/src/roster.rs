@@ -216,7 +216,6 @@ fn remove<T: Tables>(
     adjust_unit_count(txn, unit, |count| count.checked_sub(1))
 }
 
-/// Updates the number of units in the unit's county or pool.
 pub(crate) fn adjust_unit_count<T: Tables>(
     txn: &mut Transaction<'_, T>,
     unit: &Unit,

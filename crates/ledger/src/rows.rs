@@ -160,7 +160,6 @@ pub(crate) fn has_safeguards<T: Tables>(tables: &T) -> Result<bool, Fault> {
     Ok(rules(tables)?.is_some_and(|rules| rules.has_safeguards()))
 }
 
-/// Whether a unit is in a county that is there for tests.
 pub(crate) fn is_test_line<T: Tables>(tables: &T, unit: &Unit) -> Result<bool, Fault> {
     let county = unit.section().map(|id| COUNTIES.get_shared(tables, id));
     let Some(county) = county.transpose()?.flatten() else {

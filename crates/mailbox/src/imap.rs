@@ -72,7 +72,6 @@ pub enum MailboxError {
     Closed(String),
     #[error("the mail server refuses to sign in: {0}")]
     SignIn(String),
-    /// There is no access token to sign in with.
     #[error("no access token for the mail server")]
     Token(#[from] TokenError),
     #[error("the mail server refuses `{command}`: {said}")]

@@ -137,7 +137,6 @@ impl PageContent for Card {
 /// Why cards cannot be drawn.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum Error {
-    /// The text of a code is too long for the largest code.
     #[error("the code on page {page} would be too large to scan")]
     QrTooLarge {
         /// From 1.

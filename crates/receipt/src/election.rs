@@ -81,7 +81,6 @@ impl Election {
         &self.first().manifest.header.election
     }
 
-    /// Whether this is the real election or a rehearsal.
     pub fn kind(&self) -> ElectionKind {
         self.first().manifest.kind
     }

@@ -9,7 +9,6 @@ use alloc::vec::Vec;
 use caucus::{LineError, parse_number};
 use tlog::{Hash, LeafHash, SignedNote, b64};
 
-/// A cursor over the lines of a text.
 #[derive(Debug)]
 pub(crate) struct Lines<'t> {
     /// The line that is read next, without its line feed.

@@ -63,7 +63,6 @@ pub struct PlayedStep<'p> {
     pub answered: Duration,
 }
 
-/// How the nodes have answered a step.
 #[derive(Debug)]
 pub enum StepReply {
     /// They recorded a note, and its receipt is valid.

@@ -37,10 +37,8 @@ pub enum FolderError {
     /// A photograph that the plan names is missing.
     #[error("cannot read `{}`", .0.display())]
     NoPhotograph(PathBuf, #[source] io::Error),
-    /// A file cannot be written.
     #[error("cannot write `{}`", .0.display())]
     Unwritable(PathBuf, #[source] Cause),
-    /// The document with this name cannot be drawn.
     #[error("cannot draw `{0}`")]
     Document(&'static str, #[source] pdf::Error),
     #[error("cannot draw a photograph")]

@@ -120,7 +120,6 @@ impl ReplicaConfig {
         }
     }
 
-    /// openraft's configuration for these settings.
     pub(crate) fn openraft(&self) -> Result<Config, Error> {
         if self.keep_entries < self.snapshot_every {
             let what = "keep_entries must be at least snapshot_every";

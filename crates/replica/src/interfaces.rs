@@ -257,7 +257,6 @@ pub trait Peer: Send + Sync + 'static {
         request: raft::TransferLeaderRequest,
     ) -> impl Future<Output = Result<raft::TransferLeaderResponse, PeerFailure>> + Send;
 
-    /// Exchanges reports about the links.
     fn probe(
         &self,
         report: raft::LinkReport,

@@ -288,7 +288,6 @@ impl<S: State> Replica<S> {
         self.inner.raft.metrics().borrow_watched().last_log_index
     }
 
-    /// The runtime that consensus runs on.
     pub fn runtime(&self) -> &Handle {
         &self.inner.runtime
     }

@@ -3,7 +3,6 @@
 /// Longest address or name, in bytes: a DNS name has at most 253, and a port five digits more.
 const MAX_ADDRESS_BYTES: usize = 260;
 
-/// The name and addresses of a node.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct PeerNode {
     /// The node's id in the manifest, for example `n1`.

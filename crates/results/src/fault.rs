@@ -19,7 +19,6 @@ pub struct ExportFault {
 
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum Difference {
-    /// The fact is missing in the file.
     #[error("`{meant}` is missing")]
     Missing { meant: String },
     /// The file contains something that was not published.

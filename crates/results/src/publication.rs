@@ -112,7 +112,6 @@ pub struct Head {
     pub seq: u64,
 }
 
-/// A released unit's figures.
 #[derive(Debug, Clone, PartialEq)]
 pub struct Figures {
     pub worksheet: Worksheet,

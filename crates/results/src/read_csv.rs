@@ -9,7 +9,6 @@ use crate::fault::{Difference, ExportFault};
 use crate::names::as_text;
 use crate::place::{Level, PlaceId, place_of};
 
-/// The content of a column.
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Heading<'a> {
     /// A value about the whole, in every row.

@@ -44,7 +44,6 @@ pub enum Error {
     /// A key's name would be too long, or have a character that names may not have.
     #[error("`{0}` cannot be the name of a key")]
     BadKeyName(String),
-    /// The roll cannot be written.
     #[error("write the roll: {0}")]
     Roll(String),
     /// A file that the manifest names is missing, or is not valid for its purpose.

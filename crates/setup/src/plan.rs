@@ -53,7 +53,6 @@ impl WitnessPlan {
     }
 }
 
-/// One node: its name and its addresses.
 #[derive(Debug, Clone)]
 pub struct NodePlan {
     /// Its number in consensus.

@@ -116,7 +116,6 @@ pub enum WorkbookError {
     /// The chosen sheet is not among these.
     #[error("no sheet with values has that name; choose one of {0}")]
     NoSuchSheet(String),
-    /// The sheets should be joined, and none has a header.
     #[error(
         "the sheets cannot be joined, because none has a row of known column names; write names such as `Precinct` above the columns of each"
     )]
@@ -190,7 +189,6 @@ pub enum FieldError {
         /// The attendance in the unit's first row.
         before: String,
     },
-    /// A row with figures and without a unit.
     #[error("the row names no unit")]
     NoUnit,
     /// A unit that `precincts.csv` does not list.
@@ -207,13 +205,10 @@ pub enum FieldError {
     },
     #[error("`{0}` is not a group of the rules")]
     UnknownGroup(String),
-    /// The unit has the group in an earlier row.
     #[error("the unit has `{0}` twice")]
     GroupTwice(String),
-    /// The unit's rows lack a group of the rules.
     #[error("the unit's rows end without `{0}`")]
     GroupMissing(GroupId),
-    /// A kind of unit that does not exist.
     #[error("`{0}` is not a kind of unit")]
     UnknownKind(String),
     #[error("`{0}` is not known")]

@@ -169,7 +169,6 @@ fn shutdown_signal() -> std::io::Result<impl Future<Output = ()>> {
     })
 }
 
-/// Where the bundle comes from.
 enum BundleSource {
     Folder(PathBuf),
     Nodes(Connections),

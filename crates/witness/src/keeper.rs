@@ -48,7 +48,6 @@ impl<D: Disk> WitnessService<D> {
         self.stopped
     }
 
-    /// Answers the body of one request for a checkpoint.
     pub fn add_checkpoint(
         &mut self,
         followed_log: &(impl Pin + ?Sized),

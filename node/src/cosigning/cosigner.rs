@@ -86,7 +86,6 @@ struct CosignerMemory {
     stopped: Option<CosigningStop>,
 }
 
-/// The answer to a request to sign.
 #[derive(Debug)]
 pub enum SignOutcome {
     /// A cosignature. Its content is on disk.
@@ -253,7 +252,6 @@ impl<F: ChecksummedFile> Cosigner<F> {
         Ok(removed.is_some())
     }
 
-    /// Why this node has stopped cosigning, if it has.
     pub fn stopped(&self) -> Option<CosigningStop> {
         self.memory.lock().stopped.clone()
     }

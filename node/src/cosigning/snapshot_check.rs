@@ -20,7 +20,6 @@ use crate::cosigning::tree_heads::own_root;
 pub(crate) struct SnapshotCheck(Mutex<Weak<StateDb>>);
 
 impl SnapshotCheck {
-    /// Marks the current state as checked.
     pub(crate) fn new(state: &RocksState) -> Self {
         Self(Mutex::new(Arc::downgrade(&state.database())))
     }

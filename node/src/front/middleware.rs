@@ -39,7 +39,6 @@ use crate::identity::tls::TlsIdentity;
 /// The length of the prefix of each gRPC message, in bytes.
 const GRPC_PREFIX_BYTES: usize = 5;
 
-/// The port that a call came to.
 #[derive(Debug, Clone)]
 pub(super) enum PortKind {
     /// The public port, with its certificate if it uses TLS.
@@ -316,7 +315,6 @@ async fn read_body(headers: &HeaderMap, body: Body, max_bytes: usize) -> Result<
     }
 }
 
-/// Whether a request is a gRPC call.
 pub(crate) fn is_grpc(headers: &HeaderMap) -> bool {
     let content_type = headers.get(header::CONTENT_TYPE);
     content_type.is_some_and(|kind| kind.as_bytes().starts_with(b"application/grpc"))

@@ -30,7 +30,6 @@ const MAX_HEADER_BYTES: usize = 4 * 1024;
 
 const TLS_HANDSHAKE: u8 = 0x16;
 
-/// The machine that opened a connection.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) enum ConnectionOrigin {
     /// The address of the connection, or the one in the proxy's header.

@@ -11,7 +11,6 @@ pub(crate) fn parse_hash(bytes: &[u8]) -> Result<tlog::Hash, Status> {
     tlog::Hash::from_slice(bytes).ok_or_else(|| invalid("a hash has 32 bytes"))
 }
 
-/// A field of a request has an invalid value.
 pub(crate) fn invalid(message: &str) -> Status {
     Status::invalid_argument(message)
 }

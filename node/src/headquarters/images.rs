@@ -37,10 +37,8 @@ pub(crate) enum ImageError {
     Unknown,
     #[error("the image has another size than was announced")]
     SizeMismatch,
-    /// Its first bytes are not those of a picture.
     #[error("the file is not a picture; send a JPEG or PNG file")]
     NotAPicture,
-    /// The remaining disk space is reserved for reports.
     #[error(
         "this node's disk has no space for photographs, but reports are still accepted. Send it to another node"
     )]

@@ -89,7 +89,6 @@ pub(super) async fn wait_for_check(
     }
 }
 
-/// The waiting work, the same for everyone.
 #[derive(Debug)]
 pub(crate) struct WaitingWork {
     pub(crate) queues: Vec<QueueView>,

@@ -113,7 +113,6 @@ pub(super) fn pending_response(leaf: LeafRef) -> Response {
     response::json_with(StatusCode::ACCEPTED, &pending)
 }
 
-/// The ways to name a leaf.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 enum LeafId {
     Hash(LeafHash),

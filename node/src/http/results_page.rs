@@ -49,7 +49,6 @@ pub(super) enum Document {
 }
 
 impl PageCache {
-    /// The totals of the state that `view` shows.
     pub(super) fn totals<T: Tables>(
         &self,
         core: &Core,

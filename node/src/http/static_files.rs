@@ -46,7 +46,6 @@ pub(super) async fn desk(
     }
 }
 
-/// Serves a page or a part of one.
 pub(super) async fn page(
     State(core): State<Arc<Core>>,
     uri: Uri,

@@ -21,7 +21,6 @@ pub(crate) struct NodeIdentity {
     pub(crate) peer_address: HostPort,
 }
 
-/// The public halves of a node's keys.
 #[derive(Debug, Clone)]
 pub(crate) struct PublicKeys {
     /// Signs a checkpoint in the name of the log.

@@ -5,7 +5,6 @@ use tokio_util::sync::CancellationToken;
 
 use crate::process::node_error::NodeError;
 
-/// The first fatal error of the node.
 #[derive(Debug, Default)]
 pub(crate) struct FatalError {
     reason: Mutex<Option<NodeError>>,

@@ -108,7 +108,6 @@ impl NodeError {
         Self::Credential { what, file, reason }
     }
 
-    /// The error for another action that failed.
     pub fn system(action: &'static str, error: impl Into<Box<dyn Error + Send + Sync>>) -> Self {
         let source = io::Error::other(error);
         Self::System { action, source }

@@ -110,7 +110,6 @@ impl<'a> LeaderSearch<'a> {
     }
 }
 
-/// The API address of the leader, if it is known.
 pub(crate) fn leader_address(core: &Core) -> Option<String> {
     core.replica.read_status(|status| {
         let leader = status.members.nodes.get(&status.leader?);

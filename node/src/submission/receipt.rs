@@ -41,7 +41,6 @@ impl AwaitedReceipts {
         Arc::strong_count(&self.callers) > 1
     }
 
-    /// Adds a caller that waits for the receipt of a leaf.
     fn add(&self, leaf: LeafIndex) -> oneshot::Receiver<Bytes> {
         let (sender, receiver) = oneshot::channel();
         self.waiting.lock().entry(leaf).or_default().push(sender);

@@ -16,7 +16,6 @@ pub(crate) struct ContestFlag {
 }
 
 impl ContestFlag {
-    /// The field of a request.
     pub(crate) fn id(&self) -> String {
         self.contest.clone().unwrap_or_default()
     }

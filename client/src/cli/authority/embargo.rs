@@ -51,7 +51,6 @@ impl OpeningTime {
         Self { time, zone }
     }
 
-    /// Prints the planned release in this zone, if the rules have one.
     pub(crate) fn say_planned_release(&self, output: Output, rules: &ElectionRules) {
         if let Some(release) = rules.planned_release().and_then(Moment::of_local) {
             let time = time::in_words(UnixSeconds::new(release.unix()), &self.zone);

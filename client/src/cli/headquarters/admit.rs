@@ -184,7 +184,6 @@ pub(super) fn is_named_after(key: &KeyName, election: &Election, number: PersonN
     names.iter().any(|name| key.as_str() == name)
 }
 
-/// Whether the person's card has signed the key.
 fn is_signed_by_card(offer: &Offer, election: &Election) -> bool {
     let genesis = b64::encode_hash(election.genesis());
     match (&offer.vouched, &offer.card) {

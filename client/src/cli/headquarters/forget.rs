@@ -221,7 +221,6 @@ async fn print_status(session: &SigningSession, desks: &Desks, deletion_number: 
         .facts("tally.headquarters-forgotten/v1", headline, &facts)
 }
 
-/// How many deletions the nodes know.
 async fn count_deletions(desks: &Desks) -> CliResult<u64> {
     let desk_states = desks.each().await;
     if desk_states.is_empty() {

@@ -64,7 +64,6 @@ pub(crate) struct PollMailbox {
     reader: ReadKeyFlag,
 }
 
-/// The credentials for the mail server.
 enum Credentials {
     Password(String),
     Tokens(TokenFile),

@@ -48,7 +48,6 @@ impl Acts {
 }
 
 impl SigningSession {
-    /// Asks the nodes for the effect of one act.
     pub(crate) async fn effect_of(&self, leaf: &Leaf) -> Option<ActEffect> {
         effect::fetch_for_text(self.reachable_connections()?, &leaf.text()).await
     }

@@ -191,7 +191,6 @@ pub(crate) async fn require(connections: &Connections, unit: &UnitId) -> CliResu
     })
 }
 
-/// Fetches at most `limit` leaves.
 pub(crate) async fn fetch_entries(
     connections: &Connections,
     from: u64,

@@ -11,7 +11,6 @@ use tlog::{KeyId, KeyName, SignerKey};
 
 use super::{Advise, CliError, CliResult, Exit, OrFail, Output, file_io, secrets, signers};
 
-/// The result of reading a card.
 pub(crate) enum CardContent {
     /// The code was scanned; it includes the key's name.
     Scanned(Box<SignerKey>),

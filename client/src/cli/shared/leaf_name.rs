@@ -12,7 +12,6 @@ use tlog::{Hash, LeafHash, leaf_hash};
 use super::current_report::fetch_entry;
 use super::{Advise, CliError, CliResult, Exit, OrFail, SigningSession, file_io, trust};
 
-/// A leaf as named on the command line.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(crate) enum LeafName {
     Index(u64),

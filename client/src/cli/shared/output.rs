@@ -126,7 +126,6 @@ pub(crate) fn hex(hash: &[u8]) -> String {
     tlog::Hash::from_slice(hash).map_or_else(String::new, |hash| hash.to_hex())
 }
 
-/// Removes the fields of an object that are null.
 pub(crate) fn without_nulls(mut object: Value) -> Value {
     if let Some(fields) = object.as_object_mut() {
         fields.retain(|_, value| !value.is_null());

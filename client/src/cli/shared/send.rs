@@ -70,7 +70,6 @@ impl SendResult {
         self
     }
 
-    /// Appends a line to the text for people.
     pub(crate) fn add_line(&mut self, line: &str) {
         self.message = format!("{}\n{line}", self.message);
     }

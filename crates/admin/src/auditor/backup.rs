@@ -47,7 +47,6 @@ pub struct DiskError {
     pub source: io::Error,
 }
 
-/// Adds the operation and the path to an error.
 fn with_path<T>(action: &'static str, path: &Path, result: io::Result<T>) -> Result<T, DiskError> {
     result.map_err(|source| DiskError {
         action,

@@ -52,7 +52,6 @@ pub struct ViabilityStep {
     pub rule: ViabilityRule,
 }
 
-/// What makes a group viable.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum ViabilityRule {
     /// There are no groups: the whole room elects (R8).
@@ -144,7 +143,6 @@ impl AwardRules {
         self.variant == Variant::Nevada2020
     }
 
-    /// How its ties are settled.
     pub const fn chances(&self) -> &'static [Chance] {
         match self.variant {
             Variant::Iowa2020 => &[Chance::Coin, Chance::Straws],

@@ -75,7 +75,6 @@ impl Method {
         })
     }
 
-    /// How many candidates are elected.
     pub const fn seats(self) -> u8 {
         self.seats
     }

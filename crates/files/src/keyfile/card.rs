@@ -60,7 +60,6 @@ pub enum BadCard {
         found: usize,
         chunks: usize,
     },
-    /// A character that no card contains.
     #[error("`{character}` in group {chunk} does not occur on a card")]
     Symbol {
         /// The chunk, from 1.

@@ -5,7 +5,6 @@ use encoding_rs::{UTF_8, WINDOWS_1252};
 /// The first bytes of a workbook: a ZIP archive, or the format of Excel before 2007.
 const WORKBOOK_MAGICS: [&[u8]; 2] = [b"PK\x03\x04", b"\xd0\xcf\x11\xe0"];
 
-/// Why bytes are not text.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum NotText {
     /// The file of a spreadsheet program or a word processor.

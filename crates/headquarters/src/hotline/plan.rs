@@ -22,7 +22,6 @@ pub struct Plan {
     pub stations: NonZeroU32,
 }
 
-/// The result of a plan.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Forecast {
     /// When the last call ends.

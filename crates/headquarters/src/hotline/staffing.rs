@@ -19,7 +19,6 @@ const PRECINCTS_PER_REVIEWER: u32 = 100;
 const PUBLISHERS: u32 = 2;
 const OPERATORS_PER_SUPERVISOR: u32 = 15;
 
-/// The number of people for each role.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Staffing {
     /// They admit people and distribute the work.

@@ -78,7 +78,6 @@ impl<T: Tables> Actor<'_, '_, T> {
 }
 
 impl<T: Tables> Rows<'_, T> {
-    /// Carries out a chair's request.
     pub(crate) fn handle_request(
         &mut self,
         request: ChairRequest,

@@ -77,7 +77,6 @@ impl<T: Tables> Headquarters<'_, T> {
         views.collect()
     }
 
-    /// The number of comments on each precinct that has any.
     pub fn comment_counts(&self) -> Result<BTreeMap<String, usize>, Fault> {
         let mut counts = BTreeMap::new();
         self.rows.visit(COMMENTS, "", |unit, comments| {

@@ -131,7 +131,6 @@ impl<T: Tables> Rows<'_, T> {
         })
     }
 
-    /// Adds a desk to those that wait for admission.
     pub(crate) fn request_admission(
         &mut self,
         mut request: AdmissionRequest,

@@ -173,7 +173,6 @@ impl Person {
         keys.flat_map(|key| serde_json::from_str(key)).collect()
     }
 
-    /// Whether the person can sign in with a card.
     pub const fn has_card(&self) -> bool {
         self.card.is_some() || self.card_key.is_some()
     }

@@ -101,7 +101,6 @@ impl<'a, T: Tables> Rows<'a, T> {
         }
     }
 
-    /// Read access to the ledger.
     pub(crate) fn ledger(&self) -> View<'_, Overlay<'a, T>> {
         View::new(&self.overlay)
     }
@@ -126,7 +125,6 @@ impl<'a, T: Tables> Rows<'a, T> {
         self.get(PEOPLE, &person_key(number))
     }
 
-    /// The name of a person, if there is such a person.
     pub(crate) fn name_of(&self, number: Option<PersonNumber>) -> Result<Option<String>, Fault> {
         let person = number.map_or(Ok(None), |number| self.person(number))?;
         Ok(person.map(|person| person.name))

@@ -80,7 +80,6 @@ impl SplitColumns {
         splits
     }
 
-    /// The columns that split a candidate's count.
     pub(super) fn columns(&self) -> Vec<usize> {
         self.parties.iter().chain(&self.modes).copied().collect()
     }

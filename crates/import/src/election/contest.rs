@@ -41,7 +41,6 @@ pub(super) struct SheetContest {
 pub type Sheets = BTreeMap<SheetId, Vec<ContestId>>;
 
 impl Contest {
-    /// Whether its candidates are the answers to a question.
     pub fn is_question(&self) -> bool {
         is_question(&self.candidates)
     }

@@ -4,7 +4,6 @@ use caucus::Standing;
 
 use crate::codec::impl_codec;
 
-/// How many units have each standing.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
 pub struct Counts {
     /// Units with a head.

@@ -93,7 +93,6 @@ impl<T: Tables> View<'_, T> {
         Ok(reach.has_unit(unit) || self.released(unit)? == Some(Release::Released))
     }
 
-    /// Whether a caller may read a leaf of the log.
     pub fn may_read(&self, reach: &ReadAccess, index: LeafIndex) -> Result<bool, Fault> {
         Ok(*reach == ReadAccess::Everything
             || reach.has_leaf(&*rows::parsed_leaf(self.tables, index)?)

@@ -155,7 +155,6 @@ pub struct CountAgainView {
 }
 
 impl UnitView {
-    /// The leaves of the disputes that this leaf has closed.
     pub fn disputes_answered_by(&self, act: LeafIndex) -> impl Iterator<Item = LeafIndex> {
         let answered = self
             .disputes

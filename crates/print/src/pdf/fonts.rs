@@ -56,7 +56,6 @@ impl Fonts {
         }
     }
 
-    /// The characters of a text that no font has.
     pub(crate) fn missing_letters(&self, text: &str) -> Vec<char> {
         if fits_standard_fonts(text) {
             return Vec::new();

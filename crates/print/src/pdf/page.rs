@@ -36,7 +36,6 @@ const CHUNK_TYPE_SIZE: f32 = 20.0;
 /// The width of a character relative to its height. All characters of Courier have the same width.
 const COURIER_WIDTH: f32 = 0.6;
 
-/// Draws a card and returns the content of its page.
 pub(crate) fn draw(card: &Card, paper: Paper, fonts: &mut Fonts) -> QrResult<Vec<u8>> {
     let mut page = Page::new(paper, fonts);
     if !card.banner.is_empty() {

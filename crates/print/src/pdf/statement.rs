@@ -67,7 +67,6 @@ pub struct LabelledRow {
     pub handwriting_prompt: String,
 }
 
-/// A column of a table, with its heading.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum Column {
     /// Text, and its width as a multiple of the width of a column of numbers.

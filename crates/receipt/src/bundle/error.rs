@@ -21,7 +21,6 @@ pub enum BundleError {
         found: ShortCode,
         pinned: ShortCode,
     },
-    /// A note is not a manifest.
     #[error("a manifest is malformed")]
     Malformed(#[source] LineError),
     #[error("manifest version {version} is not signed by the authority")]
@@ -34,7 +33,6 @@ pub enum BundleError {
     /// A version does not follow from the one before it.
     #[error("manifest version {version} does not follow: {what}")]
     DoesNotFollow { version: u64, what: String },
-    /// A file that a version names is not in the bundle.
     #[error("the {what} file of manifest version {version} is missing")]
     MissingFile { version: u64, what: &'static str },
     /// A file is malformed or does not match the manifest.

@@ -167,7 +167,6 @@ pub enum NotEndorsed {
         /// How many did.
         got: u64,
     },
-    /// A signature line is not of an authority key.
     #[error("`{name}` is not a key of the authority")]
     Stranger { name: KeyName },
     #[error("the signature of `{name}` does not verify")]

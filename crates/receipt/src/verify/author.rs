@@ -27,7 +27,6 @@ pub enum Author {
     NotKnown { name: Option<KeyName> },
 }
 
-/// A signer of a report.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Signatory {
     pub name: KeyName,

@@ -68,12 +68,10 @@ pub enum Reason {
     /// The entry is outside the grammar of leaves.
     #[error("the report is malformed: {0}")]
     MalformedEntry(LineError),
-    /// The entry is of another election or another instance of this one.
     #[error("the report is of another election")]
     WrongElection,
     #[error("the report's signature by `{name}` does not verify")]
     BadSignature { name: KeyName },
-    /// A known key signed a leaf that it may not sign.
     #[error("`{name}` may not sign this report")]
     WrongSigner { name: KeyName },
     /// Fewer or more signatures than the report's type has.

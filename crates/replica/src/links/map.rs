@@ -114,7 +114,6 @@ impl LinkMap {
             .map_or_else(|| !is_reported_unable(), LinkReport::can_vote)
     }
 
-    /// Whether `node` reports that it is recovering a torn log.
     pub(crate) fn has_torn_log(&self, node: u64) -> bool {
         self.report(node).is_some_and(|it| it.has_torn_log)
     }

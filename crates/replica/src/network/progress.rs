@@ -54,7 +54,6 @@ pub(super) fn watch_progress(
     })
 }
 
-/// Tracks whether an append stream makes progress.
 #[derive(Debug)]
 pub(super) struct AppendProgress {
     max_wait: Duration,

@@ -129,7 +129,6 @@ pub(crate) struct InProcessTransport {
     cluster: InProcessCluster,
 }
 
-/// One node's client for another.
 #[derive(Clone)]
 pub(crate) struct InProcessClient {
     from: u64,

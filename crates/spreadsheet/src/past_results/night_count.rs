@@ -54,7 +54,6 @@ struct PrecinctCount {
     turnout: Turnout,
 }
 
-/// One snapshot, as read from the files.
 struct ParsedSnapshot {
     name: String,
     precincts: BTreeMap<UnitId, PrecinctCount>,

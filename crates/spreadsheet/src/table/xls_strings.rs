@@ -76,7 +76,6 @@ pub(super) fn read_u16(bytes: &[u8], offset: usize) -> usize {
     }
 }
 
-/// The number in the four bytes at this place.
 pub(super) fn read_u32(bytes: &[u8], offset: usize) -> usize {
     read_u16(bytes, offset) | (read_u16(bytes, offset + 2) << 16)
 }

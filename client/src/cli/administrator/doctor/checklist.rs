@@ -89,7 +89,6 @@ fn headline(check: &Check, now: u64) -> String {
     format!("{mark} {title}: {state}{}", age.unwrap_or_default())
 }
 
-/// A table of the counties that are furthest behind.
 fn county_table(counties: &[CountyChairs]) -> Vec<String> {
     let lagging: Vec<_> = counties.iter().filter(|it| it.lacking > 0).collect();
     if lagging.is_empty() {

@@ -28,7 +28,6 @@ const FILES: [(&str, &str); 7] = [
     ("ca.crt", "`tally cert init` writes it, once for all nodes"),
 ];
 
-/// The files that only this node has.
 pub(crate) fn own_file_names() -> impl Iterator<Item = &'static str> {
     let names = FILES.into_iter().map(|(name, _)| name);
     names.filter(|name| *name != "ca.crt")

@@ -172,7 +172,6 @@ fn write_log(
     folder.write(CHECKPOINT, &signed.to_bytes())
 }
 
-/// The leaves without a receipt.
 fn gaps(entries: &BTreeMap<u64, &[u8]>, receipts: &BTreeMap<u64, Receipt>) -> Vec<u64> {
     let tree_size = |receipt: &Receipt| receipt.checkpoint().checkpoint().size.get();
     let end = receipts.values().map(tree_size).max().unwrap_or(0);

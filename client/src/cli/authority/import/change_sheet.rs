@@ -138,7 +138,6 @@ fn write_ins_name(rules: &SheetRules, ballot: &Ballot) -> Option<String> {
     (ballot.write_ins && import::election::is_write_ins(&line.name)).then(|| line.name.clone())
 }
 
-/// Leaves these contests on the sheets, in their order.
 fn retain_contests(sheets: &mut Sheets, contests: &[Contest]) {
     for contest_ids in sheets.values_mut() {
         let ids = contests.iter().map(|it| it.id);

@@ -36,7 +36,6 @@ impl ImportResult {
         Ok(())
     }
 
-    /// Says whether the results page will have a map.
     pub(super) fn say_county_map_status(&self, output: Output) {
         let status = match Map::of(&self.roster) {
             Ok(map) => format!("the results page will show the counties of {}", map.state()),

@@ -48,7 +48,6 @@ pub(super) struct Poller {
 const GMAIL_WARNING_BYTES: usize = 2_000_000_000;
 
 impl Poller {
-    /// A poller for a mailbox on this server.
     pub(super) fn new(host: &str) -> Self {
         let is_gmail =
             ["imap.gmail.com", "imap.googlemail.com"].contains(&host.to_lowercase().as_str());

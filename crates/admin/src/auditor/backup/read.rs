@@ -45,7 +45,6 @@ pub enum Damage {
     /// The backup ends within this part.
     #[error("the backup is cut off here")]
     Cut,
-    /// The header before its contents is not the expected one.
     #[error("the bytes before its contents are damaged")]
     Header,
     /// Its contents do not have the hash that is in the inventory.
@@ -54,7 +53,6 @@ pub enum Damage {
     /// The rest of its last block is not empty.
     #[error("the bytes after its contents are damaged")]
     Padding,
-    /// It is not an inventory, or not the one that was written.
     #[error("it is damaged, or this is not a backup of this version")]
     Inventory,
     #[error("there are more bytes after the end of the backup")]

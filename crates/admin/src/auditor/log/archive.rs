@@ -73,7 +73,6 @@ pub enum ArchiveError {
     /// The folder cannot be written.
     #[error("write the archive")]
     Disk(#[from] io::Error),
-    /// The bundle cannot be packed with its receipts.
     #[error("pack the bundle: {0}")]
     Bundle(String),
 }

@@ -28,7 +28,6 @@ impl Hashes {
         Self::default()
     }
 
-    /// How many leaves there are.
     pub const fn size(&self) -> TreeSize {
         self.frontier.size()
     }

@@ -101,7 +101,6 @@ pub enum MonitorError {
     /// A file of the archive is damaged.
     #[error(transparent)]
     File(#[from] FileError),
-    /// The archive cannot be written.
     #[error("write the archive")]
     Disk(#[from] io::Error),
 }

@@ -68,7 +68,6 @@ pub enum VerifyError {
         #[source]
         source: ReplayError,
     },
-    /// The bundle is not valid for the pinned fingerprint.
     #[error("the bundle is not valid")]
     Bundle(#[from] receipt::BundleError),
     #[error("the recomputed state cannot be read")]

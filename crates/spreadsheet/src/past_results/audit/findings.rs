@@ -76,7 +76,6 @@ impl<'a> SnapshotChecks<'a> {
         })
     }
 
-    /// The findings by code, with an entry for every code.
     pub(super) fn all_findings(self) -> FindingsByCode {
         let mut by_code = FindingsByCode::from(FindingCode::ALL.map(|code| (code, Vec::new())));
         for (unit, published, sheet) in self.units() {
