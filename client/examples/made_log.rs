@@ -12,6 +12,7 @@
     reason = "an example fails by panicking, and says what to run next"
 )]
 
+/// Generates the log; the tests share this module.
 #[path = "../tests/log/made.rs"]
 mod made;
 
@@ -21,13 +22,13 @@ use std::path::PathBuf;
 const UNITS: u64 = 1_765;
 
 fn main() {
-    let mut words = std::env::args().skip(1);
-    let (Some(leaves), Some(folder)) = (words.next(), words.next()) else {
+    let mut arguments = std::env::args().skip(1);
+    let (Some(leaves), Some(folder)) = (arguments.next(), arguments.next()) else {
         panic!("give the number of leaves and a folder");
     };
     let folder = PathBuf::from(folder);
     let fixture = made::fixture(UNITS);
-    let signed = made::publish(&fixture, leaves.parse().unwrap(), &folder);
+    let signed = made::write_log(&fixture, leaves.parse().unwrap(), &folder);
     println!(
         "{} leaves\ntally log verify --from {} --fingerprint {}",
         signed.checkpoint().size,

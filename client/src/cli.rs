@@ -176,7 +176,7 @@ pub fn run(arguments: impl IntoIterator<Item = OsString>) -> ExitCode {
 }
 
 fn command() -> clap::Command {
-    shared::expected_election::add_flag(Cli::command())
+    shared::expected_election::add_fingerprint_flag(Cli::command())
 }
 
 /// Parses the command line. The grouped help is laid out only if clap has something to print.
@@ -185,7 +185,7 @@ fn parse(arguments: &[OsString]) -> Result<Cli, clap::Error> {
     matches
         .and_then(|it| Cli::from_arg_matches(&it))
         .map_err(|plain_error| {
-            let grouped = help::grouped(command()).try_get_matches_from(arguments);
+            let grouped = help::with_grouped_help(command()).try_get_matches_from(arguments);
             let mut error = grouped.err().unwrap_or(plain_error);
             help::suggest(&command(), arguments, &mut error);
             error

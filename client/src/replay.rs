@@ -19,11 +19,11 @@ mod keys;
 mod releases;
 mod sheets;
 
-pub use desk::{AppliedNote, Desk, Standings};
-pub use generated_release::seventh;
+pub use desk::{AppliedNote, ReplayDesk, Standings};
+pub use generated_release::record_seventh_release;
 pub use keys::Keys;
 pub(crate) use keys::unit_keys;
-pub use releases::{Mismatch, release};
+pub use releases::{Mismatch, replay_release};
 
 use caucus::{Refusal, UnitId};
 use receipt::leaf::Role;
@@ -34,12 +34,12 @@ use tlog::NoteError;
 pub enum Error {
     /// A key is missing, because the election has another roster or was made by another tool.
     #[error("the election has no key of unit `{0}`; make one with --releases")]
-    NoUnit(UnitId),
+    NoUnitKey(UnitId),
     #[error("the election has too few keys of role `{0}`")]
-    TooFew(Role),
+    TooFewKeys(Role),
     /// No unit is left for an act of the generated release.
     #[error("the releases have too few units for the generated one; it needs forty precincts")]
-    TooSmall,
+    TooFewUnits,
     #[error("write a note")]
     Note(#[from] NoteError),
     /// The state machine refused what was generated.

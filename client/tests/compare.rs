@@ -25,7 +25,7 @@ fn read(
     let headings = Headings::of(rules);
     let table = headings.open(file.path(), None, &[]).unwrap();
     let choices = Choices {
-        figures: figures.map(str::to_owned),
+        sheet_column: figures.map(str::to_owned),
         ..Choices::default()
     };
     let layout = Layout::of(&table, &headings, rules, &choices)?;
@@ -39,7 +39,7 @@ fn counts(published: &PublishedSheets, text: &str) -> Counts {
 }
 
 /// A published unit in a node's results.
-fn result(rules: &SheetRules, unit: &UnitId, sheet: &Worksheet) -> UnitResult {
+fn unit_result(rules: &SheetRules, unit: &UnitId, sheet: &Worksheet) -> UnitResult {
     let groups = rules.groups().iter().map(|group| Some(&group.id));
     let rows = groups.chain([None]).map(|group| {
         let cells = sheet
@@ -81,7 +81,7 @@ unit s2 satellite {pool} Tucson
     .unwrap()
 }
 
-fn vote(groups: &str) -> ElectionRules {
+fn vote_rules(groups: &str) -> ElectionRules {
     let form = "room ballots Ballots cast\ncolumn votes Votes\nresult votes";
     ElectionRules::parse(&format!(
         "precinct-tally/rules/v1\ntitle Vote\n{form}\n{groups}\n"

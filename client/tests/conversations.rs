@@ -6,13 +6,22 @@
 fn the_program_says_what_the_conversations_say() {
     // The environment may have variables for another cluster, which would change the output. The
     // program does not read the variables that only control tests.
-    let of_tests = "BIN CACHE_DIR COMPILE_ROCKSDB INCREMENTAL NIGHTLY PART RUSTDOC_JSON SEED SHARED STRICT TIMES";
-    let is_of_tests = |name: &str| of_tests.split(' ').any(|it| name == format!("TALLY_{it}"));
-    let own: Vec<String> = std::env::vars()
+    let test_variables =
+        "BIN CACHE_DIR COMPILE_ROCKSDB INCREMENTAL NIGHTLY PART REPORTS SEED SHARED STRICT";
+    let is_test_variable = |name: &str| {
+        test_variables
+            .split(' ')
+            .any(|it| name == format!("TALLY_{it}"))
+    };
+    let unexpected: Vec<String> = std::env::vars()
         .map(|(name, _)| name)
-        .filter(|name| name.starts_with("TALLY_") && !is_of_tests(name))
+        .filter(|name| name.starts_with("TALLY_") && !is_test_variable(name))
         .collect();
-    assert!(own.is_empty(), "unset {} for this test", own.join(", "));
+    assert!(
+        unexpected.is_empty(),
+        "unset {} for this test",
+        unexpected.join(", ")
+    );
     trycmd::TestCases::new()
         .env("NO_COLOR", "1")
         .case("tests/cmd/*.trycmd");

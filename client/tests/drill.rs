@@ -10,7 +10,7 @@ use caucus::{ElectionRules, Roster, Unit, Worksheet};
 use drill::sheets::generate;
 use drill::{Plan, Planner, Player, Workload};
 
-fn generated(seed: u64, rules: &ElectionRules, roster: &Roster) -> Vec<(Unit, Worksheet)> {
+fn generated_sheets(seed: u64, rules: &ElectionRules, roster: &Roster) -> Vec<(Unit, Worksheet)> {
     generate(seed, rules, roster.units().cloned().collect()).unwrap()
 }
 
@@ -31,7 +31,7 @@ fn plan_of(
         rules,
         seed,
         minutes: 60,
-        amounts,
+        workload: amounts,
         players,
         can_photograph,
     }

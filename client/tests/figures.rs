@@ -4,6 +4,7 @@
 //! `cargo test -p client --test figures -- --nocapture` prints the figures. Add `--release` to measure the program as
 //! people run it. This test has its own process, because the memory of the whole process is measured.
 
+/// Generates logs from a seed.
 #[cfg(test)]
 #[path = "log/made.rs"]
 mod made;
@@ -22,15 +23,15 @@ static ALLOCATOR: MiMalloc = MiMalloc;
 /// Number of units, as on a real night.
 const UNITS: u64 = 1_765;
 /// A report of each unit, and a correction of most: twice as many leaves as a real night had.
-const NIGHT: u64 = 4_000;
+const NIGHT_LEAVES: u64 = 4_000;
 /// The largest log that must be verifiable.
-const LARGE: u64 = 1_000_000;
+const LARGE_LOG_LEAVES: u64 = 1_000_000;
 
 /// The memory that a verification may use for a log of any length: for the roster, the roll with its keys, the files in
 /// transfer and the newest leaves.
-const MOST_KIB: u64 = 160 * 1_024;
+const MAX_BASE_KIB: u64 = 160 * 1_024;
 /// Additional memory for each leaf: its hashes, its position, and the id that its signer used.
-const MOST_KIB_A_LEAF: u64 = 1;
+const MAX_KIB_PER_LEAF: u64 = 1;
 
 /// A log is verified with less than one more KiB of memory for each leaf.
 #[test]
@@ -39,20 +40,20 @@ fn a_log_is_verified_in_bounded_memory() {
     let nightly = std::env::var_os("TALLY_NIGHTLY").is_some();
     let leaves = match wanted_count {
         Some(text) => text.parse().unwrap(),
-        None if nightly => LARGE,
-        None => NIGHT,
+        None if nightly => LARGE_LOG_LEAVES,
+        None => NIGHT_LEAVES,
     };
-    let place = tempfile::tempdir().unwrap();
+    let log_dir = tempfile::tempdir().unwrap();
     let fixture = made::fixture(UNITS);
     let begun = Instant::now();
-    made::publish(&fixture, leaves, place.path());
-    let made = begun.elapsed();
+    made::write_log(&fixture, leaves, log_dir.path());
+    let build_time = begun.elapsed();
     let fingerprint = fixture.fingerprint();
     drop(fixture);
 
     forget_peak();
     let begun = Instant::now();
-    let folder = Folder::at(place.path());
+    let folder = Folder::at(log_dir.path());
     let (bundle, election) = packed::open(&folder, Some(fingerprint)).unwrap();
     let verified = verify(&folder, &bundle, &election).unwrap();
     let took = begun.elapsed();
@@ -67,10 +68,10 @@ fn a_log_is_verified_in_bounded_memory() {
         took.as_secs_f64(),
         took.as_micros() / u128::from(leaves),
         peak.map_or_else(|| "?".to_owned(), |kib| (kib / 1_024).to_string()),
-        made.as_secs_f64(),
+        build_time.as_secs_f64(),
     );
     if let Some(peak) = peak {
-        let most = MOST_KIB + leaves * MOST_KIB_A_LEAF;
+        let most = MAX_BASE_KIB + leaves * MAX_KIB_PER_LEAF;
         assert!(peak <= most, "{peak} KiB of {most}");
     }
 }

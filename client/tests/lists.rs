@@ -33,7 +33,7 @@ impl Folder {
             command = if at % 2 == 0 {
                 command.line(piece)
             } else {
-                command.word(piece)
+                command.arg(piece)
             };
         }
         let answer = command.run();
@@ -196,7 +196,7 @@ fn import_protects_an_election_unless_an_option_or_the_earlier_import_waives_it(
     let folder = Folder::new();
     let list = "Precinct\nNorth\nSouth\n";
     let time = "first-results 2099-01-31T21:00-06:00";
-    let open = "safeguards,level 5";
+    let no_embargo = "safeguards,level 5";
     let all = "embargo,safeguards,level 5";
     for (out, options, expected) in [
         ("plain", "", all),
@@ -206,8 +206,8 @@ fn import_protects_an_election_unless_an_option_or_the_earlier_import_waives_it(
             "--keep-ids timed/roster.txt",
             &format!("{time},{all}"),
         ),
-        ("open", "--keep-ids plain --no-embargo", open),
-        ("kept", "--keep-ids open", open),
+        ("open", "--keep-ids plain --no-embargo", no_embargo),
+        ("kept", "--keep-ids open", no_embargo),
         ("closed", "--keep-ids open --embargo", all),
         ("older", "--no-embargo --no-safeguards", ""),
         ("raised", "--keep-ids older", all),
@@ -356,11 +356,11 @@ fn check_dialogue(confirmation: &str, delegates: &str) -> String {
         .stdout(Stdio::piped())
         .spawn()
         .unwrap();
-    let mut keys = terminal.stdin.take().unwrap();
+    let mut keyboard = terminal.stdin.take().unwrap();
     let mut screen = BufReader::new(terminal.stdout.take().unwrap());
     screen.skip_until(b'?').unwrap();
     write!(
-        keys,
+        keyboard,
         "{confirmation}\rYoung\rAsh\r\rOur poll\r\r{delegates}"
     )
     .unwrap();
@@ -397,14 +397,14 @@ fn import_reads_each_ballot_or_raises_its_doubt() {
     for case in include_str!("ballots.txt").split("\n\n").skip(1) {
         let folder = Folder::new();
         let (title, options) = case.lines().next().unwrap().split_once(": ").unwrap();
-        let after =
+        let lines_with =
             |sign: &'static str| case.lines().filter_map(move |line| line.strip_prefix(sign));
         fs::write(
             folder.0.path().join("table"),
-            after("  ").collect::<Vec<_>>().join("\n"),
+            lines_with("  ").collect::<Vec<_>>().join("\n"),
         )
         .unwrap();
-        let list = after("precincts ")
+        let list = lines_with("precincts ")
             .next()
             .unwrap_or("Precinct,District|Hill,1|Dale,2")
             .replace('|', "\n");
@@ -418,10 +418,10 @@ fn import_reads_each_ballot_or_raises_its_doubt() {
             .lines()
             .filter(|line| line.starts_with("warning"))
             .collect();
-        let is_right = after("= ").all(|it| rules.contains(it))
-            && after("? ").all(|it| warnings.iter().any(|line| line.contains(it)))
-            && (after("? ").next().is_some() || warnings.is_empty())
-            && answer.is_err() == after("! ").any(|it| messages.contains(it));
+        let is_right = lines_with("= ").all(|it| rules.contains(it))
+            && lines_with("? ").all(|it| warnings.iter().any(|line| line.contains(it)))
+            && (lines_with("? ").next().is_some() || warnings.is_empty())
+            && answer.is_err() == lines_with("! ").any(|it| messages.contains(it));
         if !is_right {
             wrong.push(format!("{title}\n{messages}{rules}"));
         }

@@ -12,6 +12,7 @@
 mod archive;
 #[cfg(test)]
 mod backup;
+/// Generates logs from a seed.
 #[cfg(test)]
 mod made;
 #[cfg(test)]

@@ -14,6 +14,7 @@ mod golden;
 mod machines;
 mod node;
 mod registrars;
+// Compares the second verifier with the first.
 mod second;
 mod successors;
 mod wire;

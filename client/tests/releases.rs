@@ -12,8 +12,8 @@ fn folder() -> PathBuf {
 }
 
 /// Runs a command that must succeed. Returns its line of JSON.
-fn answer_to(arguments: &[&str], path: &Path) -> Value {
-    let tally = tally().word("--json").words(arguments).word(path);
+fn run_json(arguments: &[&str], path: &Path) -> Value {
+    let tally = tally().arg("--json").args(arguments).arg(path);
     let answer = tally.run().exits(0);
     assert_eq!(answer.stdout.matches('\n').count(), 1, "one line");
     answer.only_json()
@@ -24,7 +24,7 @@ fn answer_to(arguments: &[&str], path: &Path) -> Value {
 fn the_last_release_is_audited_to_the_published_counts() {
     let folder = folder();
     let release = folder.join("snapshots/06_2020-02-08_100pct.csv");
-    let output = answer_to(&["audit", "--release"], &release);
+    let output = run_json(&["audit", "--release"], &release);
     for (code, units) in [
         ("E_empty_row", 4),
         ("E_final_gt_first", 83),
@@ -72,7 +72,7 @@ fn the_last_release_is_audited_to_the_published_counts() {
 fn the_first_release_is_audited_with_what_it_shows() {
     let folder = folder();
     let release = folder.join("snapshots/01_2020-02-05_071pct.csv");
-    let output = answer_to(&["audit", "--release"], &release);
+    let output = run_json(&["audit", "--release"], &release);
     assert_eq!(
         (&output["units"], &output["units_of"]),
         (&json!(1250), &json!(1765))
@@ -95,7 +95,7 @@ fn the_first_release_is_audited_with_what_it_shows() {
 #[ignore = "needs the shared data"]
 fn a_replay_in_memory_equals_every_release_and_its_own_leaves() {
     let folder = folder();
-    let output = answer_to(&["import", "--offline"], &folder);
+    let output = run_json(&["import", "--offline"], &folder);
     let releases = output["releases"].as_array().unwrap();
     let added: Vec<u64> = releases
         .iter()

@@ -13,7 +13,7 @@ use caucus::{ContestId, UnitId, Worksheet};
 use ledger::{Command, CommandBody, Memory, Outcome, UnitView, UnixMillis, View};
 use receipt::Leaf;
 use receipt::leaf::{Gate, Role, Scope, StatedReason};
-use results::{Download, Edition, Issuer, Moment, Publication};
+use results::{Download, Issuer, Moment, Publication, PublicationInfo};
 use testkit::{Fixture, Night, Person};
 use tlog::{LeafHash, SignedNote};
 
@@ -88,10 +88,10 @@ impl Ledger {
 }
 
 /// The file that a node offers for this view.
-fn file(view: &View<'_, Memory>, download: Download) -> Vec<u8> {
+fn export_file(view: &View<'_, Memory>, download: Download) -> Vec<u8> {
     let generated = Moment::parse("2028-01-31T21:00:00Z").unwrap();
     let [name, abbreviation, state, build] = ["x"; 4].map(str::to_owned);
-    let edition = Edition {
+    let edition = PublicationInfo {
         issuer: Issuer {
             name,
             abbreviation,
@@ -102,5 +102,5 @@ fn file(view: &View<'_, Memory>, download: Download) -> Vec<u8> {
         build,
     };
     let publication = Publication::of(view, edition).unwrap().unwrap();
-    download.checked(&publication).unwrap()
+    download.write_checked(&publication).unwrap()
 }

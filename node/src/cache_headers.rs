@@ -22,7 +22,7 @@ const AS_OF: HeaderName = HeaderName::from_static("tally-as-of");
 
 /// For files and for the answers to programs, which nobody warns of their age. A cache serves them for a second, and
 /// for two more while it fetches the next.
-const CURRENT_ONLY: &str = "public, max-age=1, stale-while-revalidate=2";
+const BRIEF_CACHE: &str = "public, max-age=1, stale-while-revalidate=2";
 
 /// The headers of a response with published results.
 #[derive(Debug, Clone, Copy)]
@@ -68,7 +68,7 @@ where
         Ok(Self {
             age_ms,
             as_of_seconds: core.clock.millis().get().saturating_sub(age_ms) / 1000,
-            cache_control: is_current(&core).then_some(CURRENT_ONLY),
+            cache_control: is_current(&core).then_some(BRIEF_CACHE),
         })
     }
 }

@@ -23,7 +23,9 @@ pub(crate) mod freshness;
 mod guarded_stream;
 pub(crate) mod listeners;
 mod middleware;
+// The networks from which people may work at headquarters.
 pub(crate) mod networks;
+// Detects requests from pages of other web sites. It is unrelated to a log's origin.
 mod origin;
 pub(crate) mod path;
 pub(crate) mod peers;

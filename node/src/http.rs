@@ -136,7 +136,7 @@ pub(crate) fn router(state: &AppState) -> (Router, RoutePolicies) {
 }
 
 /// The response for an unknown path. Callers of gRPC get a gRPC error.
-pub(crate) async fn unknown(request: Request) -> Response {
+pub(crate) async fn unknown_path(request: Request) -> Response {
     if is_grpc(request.headers()) {
         return Status::unimplemented("this node has no such service").into_http();
     }
@@ -190,7 +190,7 @@ mod tests {
             let value = content_type.parse().unwrap();
             request.headers_mut().insert(header::CONTENT_TYPE, value);
         }
-        unknown(request).await
+        unknown_path(request).await
     }
 
     #[tokio::test]

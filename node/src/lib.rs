@@ -132,7 +132,7 @@ pub(crate) struct Core {
     pub(crate) recent_answers: RecentAnswers,
     pub(crate) self_tester: SelfTester,
     /// Limits how often bundles are examined.
-    pub(crate) bundle_checks: Throttle,
+    pub(crate) bundle_throttle: Throttle,
     /// Cancelled when the node begins to stop: streams end, and submissions are refused.
     pub(crate) shutdown: CancellationToken,
     /// The error that ends the node, set once.
@@ -225,7 +225,7 @@ impl Core {
             awaited_receipts: AwaitedReceipts::default(),
             recent_answers: RecentAnswers::default(),
             self_tester: SelfTester::default(),
-            bundle_checks: Throttle::new(),
+            bundle_throttle: Throttle::new(),
             shutdown: CancellationToken::new(),
             fatal: Arc::clone(&disk.fatal),
             lost_directory: Arc::default(),
@@ -417,7 +417,7 @@ impl Core {
     /// Whether this node's state agrees with the majority of `nodes` nodes, as the gossip shows it.
     pub(crate) fn state_agreement(&self, nodes: usize) -> MajorityStatus {
         let now = self.started.elapsed();
-        self.gossip().stand(nodes, now)
+        self.gossip().majority_status(nodes, now)
     }
 
     /// What the nodes have told each other. Do not keep the lock during slow work.

@@ -162,8 +162,13 @@ fn run(options: &Options) -> Result<(), NodeError> {
     let stdout = QueuedOutput::start(std::io::stdout());
     let stdout = stdout.map_err(|error| NodeError::system("start logging", error))?;
     let format = config.log.format;
-    let log_filter = logging::init(format, &filter(&config), traces.as_ref(), stdout.clone())
-        .map_err(|error| NodeError::system("start logging", error))?;
+    let log_filter = logging::init(
+        format,
+        &filter_directives(&config),
+        traces.as_ref(),
+        stdout.clone(),
+    )
+    .map_err(|error| NodeError::system("start logging", error))?;
     let reload = || set_level(&log_filter, &options.config);
     let result = runtime.block_on(run_node(config, reload));
     if let Some(traces) = traces {
@@ -183,7 +188,7 @@ async fn run_node(config: Config, reload_level: impl Fn()) -> Result<(), NodeErr
     service_manager::notify_status("opening the data directory");
     let node = RunningNode::start(config).await?;
     service_manager::notify_ready();
-    let mut reporting = Box::pin(service_manager::report(&node));
+    let mut reporting = Box::pin(service_manager::keep_notifying(&node));
     let failure = loop {
         tokio::select! {
             _ = terminate.recv() => break None,
@@ -194,7 +199,7 @@ async fn run_node(config: Config, reload_level: impl Fn()) -> Result<(), NodeErr
             }
             () = &mut reporting => {}
             // No orderly stop: a failed node must not pass on its state.
-            error = node.failed() => break Some(error),
+            error = node.wait_for_failure() => break Some(error),
         }
     };
     drop(reporting);
@@ -215,7 +220,7 @@ fn start_traces(config: &Config) -> Result<Option<Traces>, NodeError> {
     traces.map_err(|error| NodeError::system("set up tracing", error))
 }
 
-fn filter(config: &Config) -> String {
+fn filter_directives(config: &Config) -> String {
     format!("{BASE_LOG_FILTER},{}", config.log.level)
 }
 
@@ -225,7 +230,7 @@ fn set_level(log_filter: &FilterHandle, file: &Path) {
         Ok(config) => config,
         Err(error) => return tracing::error!(%error, "the log level is unchanged"),
     };
-    match log_filter.set(&filter(&config)) {
+    match log_filter.set(&filter_directives(&config)) {
         Ok(()) => tracing::info!(level = config.log.level, "the log level was reloaded"),
         Err(error) => tracing::error!(%error, "the log level is unchanged"),
     }

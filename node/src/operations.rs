@@ -123,7 +123,7 @@ async fn readyz(
     };
     let wants_details = options.contains_key("verbose") || !ready;
     let text = match (wants_details && state.trusts(&headers), ready) {
-        (true, _) => readiness::report(&checks),
+        (true, _) => readiness::format_checks(&checks),
         (false, true) => "ok\n".to_owned(),
         (false, false) => "not ready\n".to_owned(),
     };

@@ -204,7 +204,7 @@ impl RunningNode {
 
     /// Waits until the node can no longer run, and returns the reason. The caller must then end the process. This loses
     /// nothing, because only data on disk is acknowledged.
-    pub fn failed(&self) -> BoxFuture<'_, NodeError> {
+    pub fn wait_for_failure(&self) -> BoxFuture<'_, NodeError> {
         Box::pin(async {
             tokio::select! {
                 error = self.core.replica.wait_for_failure() => self.core.stop_reason(&error),
@@ -300,7 +300,7 @@ impl Ports {
         let mut secondary_ports = vec![("operations", operations, routes.operations)];
         if let Some(listener) = listeners.pages {
             let port = Port::pages(listener, core, config, &routes.policies);
-            secondary_ports.push(("pages", port, routes.pages.fallback(http::unknown)));
+            secondary_ports.push(("pages", port, routes.pages.fallback(http::unknown_path)));
         }
         let connections = secondary_ports
             .iter()
@@ -312,7 +312,7 @@ impl Ports {
         let api_handle = Handle::new();
         let secondary_handle = Handle::new();
         let stopping = CancellationToken::new();
-        let api_routes = routes.api.fallback(http::unknown);
+        let api_routes = routes.api.fallback(http::unknown_path);
         let api = log_failure("api", api.serve(api_routes, api_handle.clone()));
         let peers = peer_service::serve(
             listeners.peers,

@@ -131,8 +131,9 @@ pub(crate) fn record<'a>(
             let what = "the log is being recovered".to_owned();
             return Err(RecordError::Unavailable { what, leader: None });
         }
-        let refusal =
-            core.read_on_this_thread(|_, tables| ledger::premature(tables, command.note_bytes()));
+        let refusal = core.read_on_this_thread(|_, tables| {
+            ledger::rule_level_refusal(tables, command.note_bytes())
+        });
         if let Some(refusal) = refusal.map_err(RecordError::stopped)? {
             let head = None;
             return Ok(Outcome::Refused { refusal, head });

@@ -72,7 +72,7 @@ impl ReceiptJson {
 mod tests {
     #[test]
     fn openapi_file_describes_receipts() {
-        let schemas = xtask::openapi::responses(|generator| {
+        let schemas = xtask::openapi::response_schemas(|generator| {
             generator.subschema_for::<super::ReceiptJson>();
         });
         xtask::openapi::compare_schemas(schemas).unwrap();

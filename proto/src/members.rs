@@ -8,7 +8,7 @@ use crate::v1::NodeStatus;
 use crate::v1::node_status::Member;
 
 /// A member has caught up if it is at most this many log entries behind the leader.
-pub const NEAR: u64 = 250;
+pub const MAX_LAG_ENTRIES: u64 = 250;
 
 /// A member is unreachable if it has not answered the leader for longer than this.
 const UNREACHABLE_MS: u64 = 1_000;
@@ -29,7 +29,7 @@ pub fn member_named<'s>(leader: &'s NodeStatus, id: &str) -> Option<&'s Member> 
 }
 
 /// How many log entries a member is behind the leader, if the leader knows.
-pub fn behind(leader: &NodeStatus, member: &Member) -> Option<u64> {
+pub fn entries_behind(leader: &NodeStatus, member: &Member) -> Option<u64> {
     if member.ordinal == leader.ordinal {
         return Some(0);
     }
@@ -37,19 +37,20 @@ pub fn behind(leader: &NodeStatus, member: &Member) -> Option<u64> {
     Some(leader.last_log_index.saturating_sub(matched))
 }
 
-pub fn answers(leader: &NodeStatus, member: &Member) -> bool {
+pub fn is_responding(leader: &NodeStatus, member: &Member) -> bool {
     let age = member.answered_ms_ago;
     member.ordinal == leader.ordinal || age.is_some_and(|age| age <= UNREACHABLE_MS)
 }
 
 /// Whether a member answers the leader and has caught up with it.
-pub fn is_near(leader: &NodeStatus, member: &Member) -> bool {
-    answers(leader, member) && behind(leader, member).is_some_and(|entries| entries <= NEAR)
+pub fn is_caught_up(leader: &NodeStatus, member: &Member) -> bool {
+    is_responding(leader, member)
+        && entries_behind(leader, member).is_some_and(|entries| entries <= MAX_LAG_ENTRIES)
 }
 
 pub fn majority_answers(leader: &NodeStatus, voters: &BTreeSet<u64>) -> bool {
     let members = leader.members.iter();
-    let answering = members.filter(|it| voters.contains(&it.ordinal) && answers(leader, it));
+    let answering = members.filter(|it| voters.contains(&it.ordinal) && is_responding(leader, it));
     answering.count().saturating_mul(2) > voters.len()
 }
 
@@ -62,7 +63,7 @@ pub fn majority_answers(leader: &NodeStatus, voters: &BTreeSet<u64>) -> bool {
 pub fn next_voters(leader: &NodeStatus, nodes: &BTreeSet<u64>) -> Option<BTreeSet<u64>> {
     let current = voters(leader);
     let may_vote = |member: &&Member| {
-        let can_join = || is_near(leader, member) && !member.excluded;
+        let can_join = || is_caught_up(leader, member) && !member.excluded;
         nodes.contains(&member.ordinal) && (member.voter || can_join())
     };
     let next = leader.members.iter().filter(may_vote);
@@ -89,7 +90,7 @@ mod tests {
     }
 
     /// Node 1 leads, at log position 1,000.
-    fn led(members: Vec<Member>) -> NodeStatus {
+    fn leader_status(members: Vec<Member>) -> NodeStatus {
         NodeStatus {
             ordinal: 1,
             last_log_index: 1_000,
@@ -102,7 +103,7 @@ mod tests {
     fn near_is_who_answers_and_holds_nearly_all() {
         let is_near = |matched, age| {
             let member = member(2, true, matched, age);
-            is_near(&led(Vec::new()), &member)
+            is_caught_up(&leader_status(Vec::new()), &member)
         };
         assert!(is_near(750, 1_000));
         assert!(!is_near(749, 0));
@@ -112,7 +113,7 @@ mod tests {
     #[test]
     fn a_spare_gets_the_vote_of_a_dead_node_when_it_has_caught_up() {
         let with_spare = |matched| {
-            led(vec![
+            leader_status(vec![
                 member(1, true, 1_000, 0),
                 member(2, true, 1_000, 0),
                 member(3, true, 10, 60_000),
@@ -131,7 +132,7 @@ mod tests {
 
     #[test]
     fn a_change_that_broke_off_is_finished() {
-        let mut joint = led((1..=4).map(|node| member(node, true, 1_000, 0)).collect());
+        let mut joint = leader_status((1..=4).map(|node| member(node, true, 1_000, 0)).collect());
         joint.joint = true;
         for nodes in [[1, 2, 4].into(), [1, 2, 3, 4].into()] {
             assert_eq!(next_voters(&joint, &nodes), Some(nodes));
@@ -155,7 +156,7 @@ mod tests {
             let members = members.map(|(member, _)| member).collect();
             NodeStatus {
                 joint,
-                ..led(members)
+                ..leader_status(members)
             }
         })
     }
@@ -169,13 +170,13 @@ mod tests {
         ) {
             let current = voters(&leader);
             let Some(next) = next_voters(&leader, &nodes) else { return Ok(()) };
-            let reachable = next.iter().filter(|node| answers(&leader, member_of(&leader, **node)));
+            let reachable = next.iter().filter(|node| is_responding(&leader, member_of(&leader, **node)));
             prop_assert!(reachable.count() > next.len() / 2);
             prop_assert!(next.is_subset(&nodes));
             prop_assert!(next.len() >= current.len().min(nodes.len()), "{current:?} shrank to {next:?}");
             for joined in next.difference(&current) {
                 let joined = member_of(&leader, *joined);
-                prop_assert!(is_near(&leader, joined) && !joined.excluded);
+                prop_assert!(is_caught_up(&leader, joined) && !joined.excluded);
             }
             // One step does everything that is possible now.
             for member in &mut leader.members {

@@ -17,18 +17,18 @@ use std::path::Path;
 use std::process::{Command as Process, ExitCode};
 use std::sync::Arc;
 
-use admin::auditor::log::hashes::Hashes;
+use admin::auditor::log::hashes::HashTree;
 use caucus::{ColumnId, ElectionRules, Roster, SheetRules, Worksheet, award, findings};
 use ledger::{
-    Command, Effect, Fault, Memory, Outcome, Shared, Table, Tables, UnixMillis, Value, View, Visit,
-    apply,
+    CachedValue, Command, Effect, Fault, Memory, Outcome, Table, Tables, UnixMillis, Value, View,
+    Visit, apply,
 };
 use receipt::{Election, Leaf, UnverifiedReceipt};
 use testkit::{Fixture, Night, Report};
 use tlog::{Hash, LeafIndex, SignatureLine, VerifierKey, leaf_hash, prove_inclusion};
 
 /// The recorded counts, one step on each line.
-const RECORD: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/load/instructions.csv");
+const COUNTS_FILE: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/load/instructions.csv");
 /// How often a step is taken for one count.
 const ROUNDS: u64 = 50;
 /// Number of units, so that the sums are not empty.
@@ -39,15 +39,15 @@ const TOLERANCE: u64 = 10;
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 enum Step {
     /// Compute a sheet's delegates and find violations of the rules.
-    Judge,
+    CheckSheet,
     /// Parse the text of a report.
-    Read,
+    ParseReport,
     /// Verify one signature of a report.
-    Verify,
+    VerifySignature,
     /// Apply a precinct's first report: sums, standing, tree and digest. The signature counts as already verified.
-    First,
+    FirstReport,
     /// The same for a correction.
-    Apply,
+    Correction,
     /// The same in an election with 2 contests, which are both on the sheet.
     TwoOfTwo,
     /// The same sheet in an election with 100 contests.
@@ -55,37 +55,37 @@ enum Step {
     /// A sheet with 10 of these contests.
     TenOfHundred,
     /// Read a leaf and its path from the state, and write its whole receipt.
-    Issue,
+    WriteReceipt,
     /// Parse and verify a receipt with all its signatures.
-    Receipt,
+    VerifyReceipt,
 }
 
 impl Step {
     const ALL: [Self; 10] = [
-        Self::Judge,
-        Self::Read,
-        Self::Verify,
-        Self::First,
-        Self::Apply,
+        Self::CheckSheet,
+        Self::ParseReport,
+        Self::VerifySignature,
+        Self::FirstReport,
+        Self::Correction,
         Self::TwoOfTwo,
         Self::TwoOfHundred,
         Self::TenOfHundred,
-        Self::Issue,
-        Self::Receipt,
+        Self::WriteReceipt,
+        Self::VerifyReceipt,
     ];
 
     const fn name(self) -> &'static str {
         match self {
-            Self::Judge => "judge a sheet",
-            Self::Read => "read a report",
-            Self::Verify => "verify a signature",
-            Self::First => "apply a first report",
-            Self::Apply => "apply a correction",
+            Self::CheckSheet => "judge a sheet",
+            Self::ParseReport => "read a report",
+            Self::VerifySignature => "verify a signature",
+            Self::FirstReport => "apply a first report",
+            Self::Correction => "apply a correction",
             Self::TwoOfTwo => "correct 2 of 2 contests",
             Self::TwoOfHundred => "correct 2 of 100 contests",
             Self::TenOfHundred => "correct 10 of 100 contests",
-            Self::Issue => "write a receipt",
-            Self::Receipt => "verify a receipt",
+            Self::WriteReceipt => "write a receipt",
+            Self::VerifyReceipt => "verify a receipt",
         }
     }
 
@@ -94,13 +94,13 @@ impl Step {
             Self::TwoOfTwo => night_with_contests(2, 2),
             Self::TwoOfHundred => night_with_contests(100, 2),
             Self::TenOfHundred => night_with_contests(100, 10),
-            Self::Judge
-            | Self::Read
-            | Self::Verify
-            | Self::First
-            | Self::Apply
-            | Self::Issue
-            | Self::Receipt => Night::small(UNITS),
+            Self::CheckSheet
+            | Self::ParseReport
+            | Self::VerifySignature
+            | Self::FirstReport
+            | Self::Correction
+            | Self::WriteReceipt
+            | Self::VerifyReceipt => Night::small(UNITS),
         }
     }
 
@@ -111,7 +111,7 @@ impl Step {
         let report = night.reports.first().unwrap();
         let note = fixture.submission(report);
         match self {
-            Self::Judge => repeat(rounds, || {
+            Self::CheckSheet => repeat(rounds, || {
                 let unit = night.unit(report);
                 let sheet = &report.worksheet;
                 (
@@ -119,16 +119,16 @@ impl Step {
                     findings(unit, &night.rules, sheet),
                 )
             }),
-            Self::Read => repeat(rounds, || Leaf::parse_entry(note.bytes()).unwrap()),
-            Self::Verify => {
+            Self::ParseReport => repeat(rounds, || Leaf::parse_entry(note.bytes()).unwrap()),
+            Self::VerifySignature => {
                 let key = fixture.key(&testkit::Person::Unit(report.unit.clone(), caucus::Slot::A));
                 let line = note.signatures().first().unwrap();
                 repeat(rounds, || {
                     assert!(key.verifier().verifies(note.text(), line));
                 });
             }
-            Self::First => {
-                let state = reported(&fixture, night.reports.iter().skip(1));
+            Self::FirstReport => {
+                let state = state_after(&fixture, night.reports.iter().skip(1));
                 let command = Command::note(UnixMillis::default(), note.bytes().to_vec());
                 repeat(rounds, || {
                     let (outcome, changes) = apply(&state, &command).unwrap();
@@ -136,8 +136,8 @@ impl Step {
                     changes
                 });
             }
-            Self::Apply | Self::TwoOfTwo | Self::TwoOfHundred | Self::TenOfHundred => {
-                let state = reported(&fixture, &night.reports);
+            Self::Correction | Self::TwoOfTwo | Self::TwoOfHundred | Self::TenOfHundred => {
+                let state = state_after(&fixture, &night.reports);
                 let sheet = corrected(&night.rules, &report.worksheet);
                 let head = note.leaf_hash();
                 let correction = fixture.report(&report.unit, sheet, 2, Some(head));
@@ -148,8 +148,8 @@ impl Step {
                     changes
                 });
             }
-            Self::Issue => issue(&fixture, rounds),
-            Self::Receipt => {
+            Self::WriteReceipt => write_receipts(&fixture, rounds),
+            Self::VerifyReceipt => {
                 let election = Election::open(&fixture.bundle(), fixture.fingerprint()).unwrap();
                 let receipt = receipt(&fixture, note.bytes().to_vec());
                 repeat(rounds, || {
@@ -162,8 +162,8 @@ impl Step {
 }
 
 /// Writes the receipt of the first report `rounds` times.
-fn issue(fixture: &Fixture, rounds: u64) {
-    let state = reported(fixture, &fixture.night.reports);
+fn write_receipts(fixture: &Fixture, rounds: u64) {
+    let state = state_after(fixture, &fixture.night.reports);
     let view = View::new(&state);
     let index = LeafIndex::new(1);
     let size = view.tree_size().unwrap();
@@ -172,7 +172,7 @@ fn issue(fixture: &Fixture, rounds: u64) {
     repeat(rounds, || {
         let entry = view.leaf(index).unwrap().unwrap();
         let proof = view.inclusion(index, size).unwrap();
-        UnverifiedReceipt::file(&entry, index, &proof, &checkpoint)
+        UnverifiedReceipt::encode_file(&entry, index, &proof, &checkpoint)
     });
 }
 
@@ -186,8 +186,8 @@ fn night_with_contests(contests: u64, on_sheet: u64) -> Night {
     let sheets = (contests - 1) / (on_sheet - 1);
     for sheet in 0..sheets {
         write!(rules, "sheet s{sheet:02} c00").unwrap();
-        for place in 1..on_sheet {
-            write!(rules, " c{:02}", sheet * (on_sheet - 1) + place).unwrap();
+        for position in 1..on_sheet {
+            write!(rules, " c{:02}", sheet * (on_sheet - 1) + position).unwrap();
         }
         rules.push('\n');
     }
@@ -239,12 +239,12 @@ fn repeat<T>(rounds: u64, mut work: impl FnMut() -> T) {
 }
 
 /// Tables in memory that accept all signatures and cache parsed notes, as a node does.
-struct Trusting {
+struct TrustingTables {
     memory: Memory,
-    read: RefCell<BTreeMap<Hash, Shared>>,
+    parsed_notes: RefCell<BTreeMap<Hash, CachedValue>>,
 }
 
-impl Tables for Trusting {
+impl Tables for TrustingTables {
     fn read(&self, table: Table, key: &[u8]) -> Result<Option<Value>, Fault> {
         self.memory.read(table, key)
     }
@@ -257,23 +257,27 @@ impl Tables for Trusting {
         true
     }
 
-    fn recall(&self, hash: &Hash) -> Option<Shared> {
-        self.read.borrow().get(hash).cloned()
+    fn recall(&self, hash: &Hash) -> Option<CachedValue> {
+        self.parsed_notes.borrow().get(hash).cloned()
     }
 
-    fn remember(&self, hash: &Hash, shared: &Shared) {
-        self.read.borrow_mut().insert(*hash, Arc::clone(shared));
+    fn remember(&self, hash: &Hash, shared: &CachedValue) {
+        self.parsed_notes
+            .borrow_mut()
+            .insert(*hash, Arc::clone(shared));
     }
 }
 
-/// The state after these reports.
-fn reported<'r>(fixture: &Fixture, reports: impl IntoIterator<Item = &'r Report>) -> Trusting {
+fn state_after<'r>(
+    fixture: &Fixture,
+    reports: impl IntoIterator<Item = &'r Report>,
+) -> TrustingTables {
     let at = UnixMillis::default();
     let manifest = fixture.manifest.bytes().to_vec();
     let begin = Command::manifest(at, manifest, fixture.files.clone());
-    let mut state = Trusting {
+    let mut state = TrustingTables {
         memory: Memory::new(),
-        read: RefCell::default(),
+        parsed_notes: RefCell::default(),
     };
     state.apply(&begin);
     for report in reports {
@@ -283,7 +287,7 @@ fn reported<'r>(fixture: &Fixture, reports: impl IntoIterator<Item = &'r Report>
     state
 }
 
-impl Trusting {
+impl TrustingTables {
     fn apply(&mut self, command: &Command) {
         let (outcome, changes) = apply(self, command).unwrap();
         assert!(!matches!(outcome, Outcome::Refused { .. }), "{outcome:?}");
@@ -293,7 +297,7 @@ impl Trusting {
 
 /// The receipt of a report in a tree of a thousand leaves, cosigned by two of three nodes.
 fn receipt(fixture: &Fixture, entry: Vec<u8>) -> Vec<u8> {
-    let mut hashes = Hashes::new();
+    let mut hashes = HashTree::new();
     hashes.push(leaf_hash(&entry));
     for number in 1..1_000_u64 {
         hashes.push(leaf_hash(&number.to_be_bytes()));
@@ -309,7 +313,7 @@ fn receipt(fixture: &Fixture, entry: Vec<u8>) -> Vec<u8> {
 }
 
 /// Number of instructions of this program when it takes a step `rounds` times.
-fn counted(step: Step, rounds: u64) -> u64 {
+fn count_instructions(step: Step, rounds: u64) -> u64 {
     let program = std::env::current_exe().unwrap();
     let run = Process::new("valgrind")
         .args([
@@ -328,8 +332,8 @@ fn counted(step: Step, rounds: u64) -> u64 {
     number.and_then(|number| number.parse().ok()).unwrap()
 }
 
-fn on_record() -> BTreeMap<String, u64> {
-    let text = fs::read_to_string(RECORD).unwrap_or_default();
+fn recorded_counts() -> BTreeMap<String, u64> {
+    let text = fs::read_to_string(COUNTS_FILE).unwrap_or_default();
     let lines = text.lines().skip(1).filter_map(|line| line.split_once(','));
     lines
         .map(|(step, count)| (step.to_owned(), count.parse().unwrap()))
@@ -346,18 +350,18 @@ fn main() -> ExitCode {
         return ExitCode::SUCCESS;
     }
     let counts = Step::ALL.map(|step| {
-        let taken = counted(step, ROUNDS).saturating_sub(counted(step, 0));
+        let taken = count_instructions(step, ROUNDS).saturating_sub(count_instructions(step, 0));
         (step, taken / ROUNDS)
     });
     if words.iter().any(|word| word == "--write") {
         let lines = counts.map(|(step, count)| format!("{},{count}\n", step.name()));
         fs::write(
-            Path::new(RECORD),
+            Path::new(COUNTS_FILE),
             format!("step,instructions\n{}", lines.concat()),
         )
         .unwrap();
     }
-    let record = on_record();
+    let record = recorded_counts();
     let mut code = ExitCode::SUCCESS;
     for (step, count) in counts {
         let expected = record.get(step.name()).copied().unwrap_or(0);

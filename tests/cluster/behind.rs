@@ -8,7 +8,7 @@ use tests::stage::Stage;
 const PATIENCE: Duration = Duration::from_secs(30);
 
 /// The only calls with figures that a node answers whatever its age.
-const RECEIPTS: [&str; 2] = ["/v1/receipts/{handle}", "/tally.v1.Receipts/GetReceipt"];
+const RECEIPT_ROUTES: [&str; 2] = ["/v1/receipts/{handle}", "/tally.v1.Receipts/GetReceipt"];
 
 const STREAMS: [&str; 3] = [
     "/v1/results/events",
@@ -34,11 +34,11 @@ struct Reader<'s> {
 
 impl<'s> Reader<'s> {
     fn of(stage: &'s Stage, ordinal: u64) -> Self {
-        let pem = std::fs::read(&stage.cluster.written.authority).unwrap();
+        let pem = std::fs::read(&stage.cluster.paths.authority).unwrap();
         let client = Client::builder()
             .tls_certs_only([reqwest::Certificate::from_pem(&pem).unwrap()])
             .redirect(reqwest::redirect::Policy::none());
-        let mut nodes = stage.cluster.made.plan.nodes.iter();
+        let mut nodes = stage.cluster.keyed.plan.nodes.iter();
         let node = nodes.find(|it| it.ordinal == ordinal).unwrap();
         Self {
             stage,
@@ -97,7 +97,7 @@ impl<'s> Reader<'s> {
         let routes = lines.map(|line| line.split(' ').nth(2).unwrap());
         let calls = routes.map(async |route| {
             let is_refused = self.is_refused(route, false).await;
-            assert_eq!(is_refused, !RECEIPTS.contains(&route), "{route}");
+            assert_eq!(is_refused, !RECEIPT_ROUTES.contains(&route), "{route}");
             // The effect of an act is of use only if a majority can record it.
             let is_refused = self.is_refused(route, true).await;
             assert_eq!(is_refused, route.ends_with("/GetEffect"), "{route}, local");
@@ -122,8 +122,8 @@ impl<'s> Reader<'s> {
 async fn node_without_a_majority_gives_figures_only_to_callers_who_say_local() {
     let stage = Stage::open(2).await.unwrap();
     let cluster = &stage.cluster;
-    let receipt = stage.report(0).await.unwrap().receipt;
-    cluster.settled(2).await.unwrap();
+    let receipt = stage.send_report(0).await.unwrap().receipt;
+    cluster.wait_for_same_tree(2).await.unwrap();
     let leader = cluster.leader().await.unwrap();
     let reader = Reader::of(&stage, leader);
     let streams = STREAMS.map(|route| reader.call(route, false).send());
@@ -163,8 +163,8 @@ async fn node_without_a_majority_gives_figures_only_to_callers_who_say_local() {
 async fn change_of_leader_refuses_no_reader() {
     let stage = Stage::open(2).await.unwrap();
     let cluster = &stage.cluster;
-    stage.report(0).await.unwrap();
-    cluster.settled(2).await.unwrap();
+    stage.send_report(0).await.unwrap();
+    cluster.wait_for_same_tree(2).await.unwrap();
     let leader = cluster.leader().await.unwrap();
     let others = cluster.ordinals().into_iter().filter(|it| *it != leader);
     let readers: Vec<_> = others.map(|it| Reader::of(&stage, it)).collect();
@@ -186,7 +186,7 @@ async fn empty_node_redirects_visitors_to_a_ready_node_of_its_election() {
     let stage = Stage::open(2).await.unwrap();
     let other_election = Stage::prepare(3, 1).unwrap().run().await.unwrap();
     let cluster = &stage.cluster;
-    stage.report(0).await.unwrap();
+    stage.send_report(0).await.unwrap();
     cluster.kill(1).await.unwrap();
     let folder = cluster.folder(1).unwrap();
     std::fs::remove_dir_all(folder.join("data")).unwrap();
@@ -196,21 +196,21 @@ async fn empty_node_redirects_visitors_to_a_ready_node_of_its_election() {
         ("nodes.txt", stranger.site),
         (
             "ca.crt",
-            std::fs::read_to_string(&other_election.cluster.written.authority).unwrap(),
+            std::fs::read_to_string(&other_election.cluster.paths.authority).unwrap(),
         ),
     ] {
         let text = std::fs::read_to_string(folder.join(file)).unwrap();
         std::fs::write(folder.join(file), format!("{first}\n{text}")).unwrap();
     }
     cluster.start_node(1).unwrap();
-    let [empty, sound] = [1, 2].map(|it| Reader::of(&stage, it));
-    sound.wait_for("/readyz", StatusCode::OK).await;
+    let [empty, healthy] = [1, 2].map(|it| Reader::of(&stage, it));
+    healthy.wait_for("/readyz", StatusCode::OK).await;
     empty.wait_for("/", StatusCode::TEMPORARY_REDIRECT).await;
     let pages = ["/", "/report", "/check", "/desk", "/feeds"];
     for path in pages.into_iter().chain(["/v1/exports/press?local=false"]) {
         let answer = empty.get(path).send().await.unwrap();
         assert_eq!(answer.status(), StatusCode::TEMPORARY_REDIRECT, "{path}");
-        assert_eq!(answer.headers()["location"], sound.site.clone() + path);
+        assert_eq!(answer.headers()["location"], healthy.site.clone() + path);
         assert_eq!(answer.headers()["cache-control"], "no-store");
         for (name, value) in [("via", "1.1 cache"), ("sec-fetch-mode", "cors")] {
             let answer = empty.get(path).header(name, value).send().await.unwrap();
@@ -220,7 +220,7 @@ async fn empty_node_redirects_visitors_to_a_ready_node_of_its_election() {
 
     // Without a majority no node is ready, so no visitor is sent in a circle.
     cluster.kill(3).await.unwrap();
-    for reader in [&sound, &empty] {
+    for reader in [&healthy, &empty] {
         let path = "/v1/exports/press";
         reader.wait_for(path, StatusCode::SERVICE_UNAVAILABLE).await;
     }

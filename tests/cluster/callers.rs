@@ -74,7 +74,7 @@ fn the_manual_lists_every_method_with_who_may_call_it() {
 }
 
 fn http(stage: &Stage) -> reqwest::Client {
-    let authority = std::fs::read(&stage.cluster.written.authority).unwrap();
+    let authority = std::fs::read(&stage.cluster.paths.authority).unwrap();
     reqwest::Client::builder()
         .tls_certs_only([reqwest::Certificate::from_pem(&authority).unwrap()])
         .timeout(Duration::from_secs(3))
@@ -93,9 +93,9 @@ struct ProtectedState {
     members: Vec<(u64, String, bool)>,
 }
 
-async fn standing(stage: &Stage, size: u64) -> Vec<ProtectedState> {
-    let statuses = stage.cluster.settled(size).await.unwrap();
-    let what = |status: v1::NodeStatus| ProtectedState {
+async fn protected_states(stage: &Stage, size: u64) -> Vec<ProtectedState> {
+    let statuses = stage.cluster.wait_for_same_tree(size).await.unwrap();
+    let state_of = |status: v1::NodeStatus| ProtectedState {
         tree_size: status.tree_size,
         root: status.root.to_vec(),
         side_digest: status.side_digest.to_vec(),
@@ -106,7 +106,7 @@ async fn standing(stage: &Stage, size: u64) -> Vec<ProtectedState> {
             .map(|member| (member.ordinal, member.peer_address, member.voter))
             .collect(),
     };
-    statuses.into_iter().map(what).collect()
+    statuses.into_iter().map(state_of).collect()
 }
 
 /// Calls every method of every service with an empty message, with garbage and with a note that has
@@ -114,8 +114,8 @@ async fn standing(stage: &Stage, size: u64) -> Vec<ProtectedState> {
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn no_method_writes_without_credentials() {
     let stage = Stage::open(2).await.unwrap();
-    stage.report(0).await.unwrap();
-    let before = standing(&stage, 2).await;
+    stage.send_report(0).await.unwrap();
+    let before = protected_states(&stage, 2).await;
     let http = http(&stage);
     let mut unsigned = Vec::new();
     let note = stage.note(1).unwrap();
@@ -129,7 +129,7 @@ async fn no_method_writes_without_credentials() {
     .unwrap();
     let messages = [Vec::new(), vec![0xff; 100], unsigned];
     let mut called = 0;
-    for node in &stage.cluster.made.plan.nodes {
+    for node in &stage.cluster.keyed.plan.nodes {
         for method in methods() {
             for message in &messages {
                 let length = u32::try_from(message.len()).unwrap().to_be_bytes();
@@ -158,7 +158,7 @@ async fn no_method_writes_without_credentials() {
         }
     }
     assert!(called > 0);
-    assert_eq!(standing(&stage, 2).await, before);
+    assert_eq!(protected_states(&stage, 2).await, before);
     for ordinal in stage.cluster.ordinals() {
         let operations = stage.cluster.operations(ordinal).unwrap();
         for path in ["/metrics", "/livez", "/readyz", "/version"] {
@@ -169,14 +169,14 @@ async fn no_method_writes_without_credentials() {
         }
         assert_eq!(get(operations, "/readyz").await.unwrap().0, 200);
     }
-    stage.report(1).await.unwrap();
+    stage.send_report(1).await.unwrap();
 }
 
 /// A client for a node's `Election` service.
-pub(crate) fn election(stage: &Stage, ordinal: u64) -> ElectionClient<Channel> {
-    let authority = std::fs::read(&stage.cluster.written.authority).unwrap();
+pub(crate) fn election_client(stage: &Stage, ordinal: u64) -> ElectionClient<Channel> {
+    let authority = std::fs::read(&stage.cluster.paths.authority).unwrap();
     let tls = ClientTlsConfig::new().ca_certificate(Certificate::from_pem(&authority));
-    let mut plans = stage.cluster.made.plan.nodes.iter();
+    let mut plans = stage.cluster.keyed.plan.nodes.iter();
     let plan = plans.find(|plan| plan.ordinal == ordinal).unwrap();
     let endpoint = Endpoint::from_shared(format!("https://{}", plan.api)).unwrap();
     let channel = endpoint.tls_config(tls).unwrap().connect_lazy();
@@ -188,10 +188,10 @@ pub(crate) fn election(stage: &Stage, ordinal: u64) -> ElectionClient<Channel> {
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn the_public_bundle_is_no_credential() {
     let stage = Stage::open(2).await.unwrap();
-    stage.report(0).await.unwrap();
-    let before = standing(&stage, 2).await;
+    stage.send_report(0).await.unwrap();
+    let before = protected_states(&stage, 2).await;
     for ordinal in stage.cluster.ordinals() {
-        let mut election = election(&stage, ordinal);
+        let mut election = election_client(&stage, ordinal);
         let bundle = election.get_bundle(v1::GetBundleRequest {}).await.unwrap();
         let bundle = Some(bundle.into_inner());
         let members = (1..=3).map(|ordinal| v1::Member {
@@ -222,8 +222,8 @@ async fn the_public_bundle_is_no_credential() {
         let retiring = election.retire(v1::RetireRequest { bundle });
         retiring.await.unwrap_err();
     }
-    assert_eq!(standing(&stage, 2).await, before);
-    stage.report(1).await.unwrap();
+    assert_eq!(protected_states(&stage, 2).await, before);
+    stage.send_report(1).await.unwrap();
 }
 
 /// If the disk has less free space than the configured floor, the node refuses notes with the
@@ -247,7 +247,7 @@ async fn below_the_disk_floor_a_node_only_answers_reads() {
         .wait("the floor", Duration::from_secs(5), busy);
     assert!(pause.await.unwrap() >= Duration::from_secs(1));
     let http = http(&stage);
-    let api = stage.cluster.made.plan.nodes[0].api;
+    let api = stage.cluster.keyed.plan.nodes[0].api;
     let posted = http
         .post(format!("https://{api}/v1/submissions"))
         .body(note.bytes().to_vec())
@@ -258,7 +258,7 @@ async fn below_the_disk_floor_a_node_only_answers_reads() {
     assert!(posted.headers().contains_key("retry-after"));
     let response = posted.text().await.unwrap();
     assert!(response.contains("disk is nearly full"), "{response}");
-    stage.cluster.settled(1).await.unwrap();
+    stage.cluster.wait_for_same_tree(1).await.unwrap();
     let read = http.get(format!("https://{api}/checkpoint")).send().await;
     assert_eq!(read.unwrap().status(), 200);
     let results = stage.cluster.results(1).await.unwrap();

@@ -15,7 +15,7 @@ use tests::process::NodeProcess;
 use tests::programs;
 
 /// Prompts and editors of the manual, replaced by options that need no terminal.
-const TYPED: [(&str, &str); 7] = [
+const SCRIPTED_COMMANDS: [(&str, &str); 7] = [
     (
         "tally cert init",
         "tally cert init --passphrase-file tally-passphrase",
@@ -48,7 +48,7 @@ const PAGES: [&str; 3] = [
 ];
 
 /// The folder in which the commands of the manual run.
-struct Desk {
+struct Workstation {
     folder: tempfile::TempDir,
     /// The client, peer and operations ports of `n1.example` and the other machines of the manual.
     machines: Vec<[SocketAddr; 3]>,
@@ -57,11 +57,11 @@ struct Desk {
     running: Vec<NodeProcess>,
 }
 
-impl Desk {
+impl Workstation {
     fn new() -> Self {
         let free = ports::reserve(12).unwrap();
         let machines = free.chunks(3).map(|ports| ports.try_into().unwrap());
-        let desk = Self {
+        let station = Self {
             folder: tempfile::Builder::new()
                 .prefix("tally-test-")
                 .tempdir()
@@ -70,9 +70,9 @@ impl Desk {
             exported: String::new(),
             running: Vec::new(),
         };
-        keyfile::write_new(&desk.path("tally-passphrase"), "correct horse battery\n").unwrap();
-        std::fs::create_dir_all(desk.path("root/etc/tally")).unwrap();
-        desk
+        keyfile::write_new(&station.path("tally-passphrase"), "correct horse battery\n").unwrap();
+        std::fs::create_dir_all(station.path("root/etc/tally")).unwrap();
+        station
     }
 
     fn path(&self, name: &str) -> PathBuf {
@@ -80,7 +80,7 @@ impl Desk {
     }
 
     /// Replaces the manual's addresses with those of this machine.
-    fn here(&self, text: &str) -> String {
+    fn with_local_addresses(&self, text: &str) -> String {
         let mut text = text.to_owned();
         for (number, ports) in (1..).zip(&self.machines) {
             for (port, address) in (7100..).zip(ports) {
@@ -91,24 +91,24 @@ impl Desk {
     }
 
     /// Runs a command that must succeed, and returns its output.
-    async fn run(&mut self, typed: &str) -> String {
-        let mut typed = self.here(typed);
-        for (manual, here) in TYPED {
-            typed = typed.replace(manual, here);
+    async fn run(&mut self, command: &str) -> String {
+        let mut command = self.with_local_addresses(command);
+        for (manual, here) in SCRIPTED_COMMANDS {
+            command = command.replace(manual, here);
         }
         let programs = programs::path("tally").unwrap();
         let programs = programs.parent().unwrap().display();
         let path = std::env::var("PATH").unwrap();
         let bash = Program::new("bash")
-            .words(["-euc", &format!("{}{typed}", self.exported)])
+            .args(["-euc", &format!("{}{command}", self.exported)])
             .folder(&self.folder)
             .without_variables()
             .variable("PATH", format!("{programs}:{path}"))
             .variable("CREDENTIALS_DIRECTORY", self.folder.path())
             .variable("TALLY_OUTBOX", self.path("outbox"));
         let printed = bash.run_async().await.exits(0).stdout;
-        if typed.starts_with("export ") {
-            self.exported.extend([typed.as_str(), "\n"]);
+        if command.starts_with("export ") {
+            self.exported.extend([command.as_str(), "\n"]);
         }
         printed
     }
@@ -117,7 +117,7 @@ impl Desk {
     async fn start(&mut self, number: usize) {
         let folder = self.path(&format!("root/etc/tally/n{number}"));
         let config = folder.join("node.toml");
-        let mut text = self.here(&std::fs::read_to_string(&config).unwrap());
+        let mut text = self.with_local_addresses(&std::fs::read_to_string(&config).unwrap());
         let ports = self.machines[number - 1];
         for (port, address) in (7100..).zip(ports) {
             text = text.replace(&format!("0.0.0.0:{port}"), &address.to_string());
@@ -139,7 +139,7 @@ impl Desk {
 
     /// The backup must verify with the first version of the bundle alone, with every signed successor, and with the
     /// newest version.
-    async fn expect_proven_backup(&mut self) {
+    async fn expect_valid_backup(&mut self) {
         self.run("tally backup restore night.tar --out copy --receipts outbox")
             .await;
         for kept in ["first", "bundle", "newest"] {
@@ -180,36 +180,36 @@ fn copy_folder(from: &Path, to: &Path) {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn an_election_goes_as_its_manual_says_and_its_backup_outlives_it() {
-    let mut desk = Desk::new();
+    let mut station = Workstation::new();
     let steps = PAGES.iter().flat_map(|page| manual::steps(page));
     for step in steps {
-        let typed = match step {
+        let command = match step {
             Step::File { path, text } => {
                 // Reports from before the opening would be trials.
                 let text = text.replace("2028-01-31T19:00", "2026-01-31T19:00");
-                std::fs::write(desk.path(&path), text).unwrap();
+                std::fs::write(station.path(&path), text).unwrap();
                 continue;
             }
-            Step::Command(typed) => typed,
+            Step::Command(command) => command,
         };
-        if typed.starts_with("tally election successors") {
-            copy_folder(&desk.path("bundle"), &desk.path("first"));
-        } else if typed.starts_with("tally cluster init") {
+        if command.starts_with("tally election successors") {
+            copy_folder(&station.path("bundle"), &station.path("first"));
+        } else if command.starts_with("tally cluster init") {
             for number in 1..=3 {
-                desk.start(number).await;
+                station.start(number).await;
             }
-        } else if typed.starts_with("tally cluster replace") {
-            desk.report("P-0001", [4, 3]).await;
-            desk.running.remove(2).kill().await.unwrap();
-            desk.start(4).await;
-        } else if typed.starts_with("tally backup save") {
-            desk.report("P-0002", [3, 2]).await;
-        } else if typed.starts_with("tally backup verify") {
-            for node in desk.running.drain(..) {
+        } else if command.starts_with("tally cluster replace") {
+            station.report("P-0001", [4, 3]).await;
+            station.running.remove(2).kill().await.unwrap();
+            station.start(4).await;
+        } else if command.starts_with("tally backup save") {
+            station.report("P-0002", [3, 2]).await;
+        } else if command.starts_with("tally backup verify") {
+            for node in station.running.drain(..) {
                 node.kill().await.unwrap();
             }
         }
-        desk.run(&typed).await;
+        station.run(&command).await;
     }
-    desk.expect_proven_backup().await;
+    station.expect_valid_backup().await;
 }

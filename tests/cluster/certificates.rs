@@ -4,7 +4,7 @@
 use std::path::Path;
 use std::time::Duration;
 
-use admin::certificate::{Authority, NodeName, Pair};
+use admin::certificate::{CertificateAndKey, CertificateAuthority, NodeName};
 use caucus::ElectionId;
 use cluster_client::clock::{Clock, SystemClock};
 use tests::metrics::metric;
@@ -18,12 +18,12 @@ fn now() -> UnixSeconds {
     SystemClock::start().unix()
 }
 
-fn put(folder: &Path, kind: &str, pair: &Pair) {
+fn write_pair(folder: &Path, kind: &str, pair: &CertificateAndKey) {
     std::fs::write(folder.join(format!("{kind}.crt")), &pair.certificate).unwrap();
     std::fs::write(folder.join(format!("{kind}.key")), &pair.key).unwrap();
 }
 
-fn name<'a>(election: &'a ElectionId, ordinal: u64, id: &'a str) -> NodeName<'a> {
+fn node_name<'a>(election: &'a ElectionId, ordinal: u64, id: &'a str) -> NodeName<'a> {
     NodeName {
         election,
         id,
@@ -31,13 +31,13 @@ fn name<'a>(election: &'a ElectionId, ordinal: u64, id: &'a str) -> NodeName<'a>
     }
 }
 
-async fn trusts(stage: &Stage, authority: &str) -> bool {
+async fn is_signed_by(stage: &Stage, authority: &str) -> bool {
     let authority = reqwest::Certificate::from_pem(authority.as_bytes()).unwrap();
     let http = reqwest::Client::builder()
         .tls_certs_only([authority])
         .build()
         .unwrap();
-    let api = stage.cluster.made.plan.nodes[0].api;
+    let api = stage.cluster.keyed.plan.nodes[0].api;
     http.get(format!("https://{api}/livez"))
         .send()
         .await
@@ -50,44 +50,44 @@ async fn trusts(stage: &Stage, authority: &str) -> bool {
 async fn a_new_api_certificate_is_shown_and_a_broken_one_is_not() {
     let stage = Stage::open(4).await.unwrap();
     let folder = stage.cluster.folder(1).unwrap();
-    let election = stage.cluster.made.plan.election.clone();
-    let old = std::fs::read_to_string(&stage.cluster.written.authority).unwrap();
-    let authority = Authority::new(&election, now()).unwrap();
+    let election = stage.cluster.keyed.plan.election.clone();
+    let old = std::fs::read_to_string(&stage.cluster.paths.authority).unwrap();
+    let authority = CertificateAuthority::new(&election, now()).unwrap();
     let new = authority.pair().certificate.clone();
     let hosts = ["127.0.0.1".to_owned()];
     let pair = authority
-        .api(&name(&election, 1, "n1"), &hosts, now())
+        .issue_api(&node_name(&election, 1, "n1"), &hosts, now())
         .unwrap();
-    assert!(trusts(&stage, &old).await && !trusts(&stage, &new).await);
+    assert!(is_signed_by(&stage, &old).await && !is_signed_by(&stage, &new).await);
 
-    put(&folder, "api", &pair);
-    let shown = async || trusts(&stage, &new).await.then_some(());
+    write_pair(&folder, "api", &pair);
+    let shown = async || is_signed_by(&stage, &new).await.then_some(());
     stage
         .cluster
         .wait("the new one", PATIENCE, shown)
         .await
         .unwrap();
-    assert!(!trusts(&stage, &old).await);
+    assert!(!is_signed_by(&stage, &old).await);
     // Open connections continue. Other calls go to another node.
-    stage.report(0).await.unwrap();
+    stage.send_report(0).await.unwrap();
 
     std::fs::write(folder.join("api.crt"), "no certificate").unwrap();
     let failed = "tally_certificate_reload_failed{use=\"api\"}";
-    let counted = async |expected| {
+    let metric_equals = async |expected| {
         let figure = metric(&stage, 1, failed).await.ok()?;
         (figure == expected).then_some(())
     };
     let observation = stage
         .cluster
-        .wait("the fault", PATIENCE, async || counted(1).await);
+        .wait("the fault", PATIENCE, async || metric_equals(1).await);
     observation.await.unwrap();
-    assert!(trusts(&stage, &new).await);
-    put(&folder, "api", &pair);
+    assert!(is_signed_by(&stage, &new).await);
+    write_pair(&folder, "api", &pair);
     let repaired = stage
         .cluster
-        .wait("the reload", PATIENCE, async || counted(0).await);
+        .wait("the reload", PATIENCE, async || metric_equals(0).await);
     repaired.await.unwrap();
-    stage.report(1).await.unwrap();
+    stage.send_report(1).await.unwrap();
 }
 
 /// The nodes move to certificates of a new authority in the steps that an operator would use: first
@@ -97,14 +97,14 @@ async fn a_new_api_certificate_is_shown_and_a_broken_one_is_not() {
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn the_nodes_change_over_to_a_new_authority_without_a_restart() {
     let mut stage = Stage::open(4).await.unwrap();
-    let election = stage.cluster.made.plan.election.clone();
+    let election = stage.cluster.keyed.plan.election.clone();
     let old = std::fs::read_to_string(stage.cluster.folder(1).unwrap().join("ca.crt")).unwrap();
-    let authority = Authority::new(&election, now()).unwrap();
+    let authority = CertificateAuthority::new(&election, now()).unwrap();
     let new = authority.pair().certificate.clone();
     let folders: Vec<_> = (1..=3)
         .map(|ordinal| stage.cluster.folder(ordinal).unwrap())
         .collect();
-    let taken_up = async |stage: &Stage, times: usize| {
+    let wait_for_reloads = async |stage: &Stage, times: usize| {
         let all = async || {
             let logs = folders.iter().map(|folder| folder.join("node.log"));
             let mut logs = logs.map(|log| std::fs::read_to_string(log).unwrap());
@@ -123,26 +123,28 @@ async fn the_nodes_change_over_to_a_new_authority_without_a_restart() {
     for folder in &folders {
         std::fs::write(folder.join("ca.crt"), format!("{old}{new}")).unwrap();
     }
-    taken_up(&stage, 1).await;
+    wait_for_reloads(&stage, 1).await;
     for (folder, ordinal) in folders.iter().zip(1..) {
         let id = format!("n{ordinal}");
         let pair = authority
-            .peer(&name(&election, ordinal, &id), now())
+            .issue_peer(&node_name(&election, ordinal, &id), now())
             .unwrap();
-        put(folder, "peer", &pair);
+        write_pair(folder, "peer", &pair);
     }
-    taken_up(&stage, 2).await;
+    wait_for_reloads(&stage, 2).await;
     for folder in &folders {
         std::fs::write(folder.join("ca.crt"), &new).unwrap();
     }
-    taken_up(&stage, 3).await;
-    stage.report(0).await.unwrap();
+    wait_for_reloads(&stage, 3).await;
+    stage.send_report(0).await.unwrap();
     restart(&mut stage, 3).await;
-    stage.report(1).await.unwrap();
-    stage.cluster.settled(3).await.unwrap();
+    stage.send_report(1).await.unwrap();
+    stage.cluster.wait_for_same_tree(3).await.unwrap();
 
-    let other = authority.peer(&name(&election, 1, "n1"), now()).unwrap();
-    put(&folders[1], "peer", &other);
+    let other = authority
+        .issue_peer(&node_name(&election, 1, "n1"), now())
+        .unwrap();
+    write_pair(&folders[1], "peer", &other);
     let failed = "tally_certificate_reload_failed{use=\"peers\"}";
     let refused = async || {
         let figure = metric(&stage, 2, failed).await.ok()?;
@@ -153,15 +155,15 @@ async fn the_nodes_change_over_to_a_new_authority_without_a_restart() {
         .wait("the refusal", PATIENCE, refused)
         .await
         .unwrap();
-    stage.report(2).await.unwrap();
+    stage.send_report(2).await.unwrap();
 }
 
 /// The node's own certificate is valid. The one of its issuer, which follows it in the file, has expired.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn expired_certificate_in_a_chain_is_named() {
     let mut stage = Stage::open(2).await.unwrap();
-    let election = &stage.cluster.made.plan.election;
-    let expired = Authority::new(election, UnixSeconds::new(1_000_000_000)).unwrap();
+    let election = &stage.cluster.keyed.plan.election;
+    let expired = CertificateAuthority::new(election, UnixSeconds::new(1_000_000_000)).unwrap();
     let file = stage.cluster.folder(2).unwrap().join("api.crt");
     let own = std::fs::read_to_string(&file).unwrap();
     std::fs::write(file, format!("{own}{}", expired.pair().certificate)).unwrap();

@@ -12,13 +12,13 @@ use super::failover::nothing_is_lost;
 use super::ports::get;
 
 /// After this many receipts, reporting counts as resumed.
-const GOES_ON: usize = 20;
+const RECEIPTS_PER_ROUND: usize = 20;
 /// After this time without receipts, the cluster counts as failed.
-const NEVER: Duration = Duration::from_secs(20);
+const STALL_TIMEOUT: Duration = Duration::from_secs(20);
 
 /// The `LD_PRELOAD` setting for faketime's library. The `faketime` program is not used, because it stays the parent of
 /// its command: killing it would leave the node running.
-pub(super) fn faketime() -> String {
+pub(super) fn faketime_preload() -> String {
     let folders = std::fs::read_dir("/usr/lib").unwrap();
     let libraries =
         folders.map(|folder| folder.unwrap().path().join("faketime/libfaketimeMT.so.1"));
@@ -28,23 +28,26 @@ pub(super) fn faketime() -> String {
 }
 
 /// Runs three nodes under load, one of them with another clock. No report may be lost.
-async fn a_node_in_another_time(
+async fn run_with_wrong_clock(
     scenario: &'static str,
     ordinal: u64,
-    words: &[&str],
+    prefix: &[&str],
     work: impl AsyncFnOnce(&Stage) -> anyhow::Result<()>,
 ) {
     let stage = Stage::prepare_patient(16).unwrap();
     for node in stage.cluster.ordinals() {
-        let words = if node == ordinal { words } else { &[] };
-        stage.cluster.start_behind(node, words).unwrap();
+        let prefix = if node == ordinal { prefix } else { &[] };
+        stage.cluster.start_with_prefix(node, prefix).unwrap();
     }
     stage.cluster.initialize().await.unwrap();
     let ((), measurements) = Load::steady()
-        .during(&stage, async |tally| {
+        .during(&stage, async |progress| {
             let before = stage.cluster.leadership().await.context("no leader")?;
-            for _round in 0..figures::times(3, 20) {
-                ensure!(tally.wait_for(GOES_ON, NEVER).await, "nothing is reported");
+            for _round in 0..figures::repetitions(3, 20) {
+                ensure!(
+                    progress.wait_for(RECEIPTS_PER_ROUND, STALL_TIMEOUT).await,
+                    "nothing is reported"
+                );
             }
             work(&stage).await?;
             let after = stage.cluster.leadership().await.context("no leader")?;
@@ -59,12 +62,12 @@ async fn a_node_in_another_time(
         .print();
 }
 
-async fn clock_of_day(scenario: &'static str, shift: &str) {
-    let library = faketime();
+async fn run_with_clock_shift(scenario: &'static str, shift: &str) {
+    let library = faketime_preload();
     let shift = format!("FAKETIME={shift}");
     // Only the time of day is shifted. Timers are unchanged.
     let words = ["env", &library, &shift, "FAKETIME_DONT_FAKE_MONOTONIC=1"];
-    a_node_in_another_time(scenario, 2, &words, async |stage| {
+    run_with_wrong_clock(scenario, 2, &words, async |stage| {
         let (_, metrics) = get(stage.cluster.operations(1)?, "/metrics").await?;
         let skew = metrics
             .lines()
@@ -80,26 +83,26 @@ async fn clock_of_day(scenario: &'static str, shift: &str) {
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 #[ignore = "needs faketime"]
 async fn an_hour_ahead_costs_nothing_but_its_own_cosignatures() {
-    clock_of_day("clock_hour_ahead", "+1h").await;
+    run_with_clock_shift("clock_hour_ahead", "+1h").await;
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 #[ignore = "needs faketime"]
 async fn an_hour_behind_costs_nothing() {
-    clock_of_day("clock_hour_behind", "-1h").await;
+    run_with_clock_shift("clock_hour_behind", "-1h").await;
 }
 
 /// A clock that runs 5 % fast or slow, including its timers, does not affect elections and confirmed reads.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 #[ignore = "needs faketime"]
 async fn timers_that_drift_change_no_leader() {
-    let library = faketime();
+    let library = faketime_preload();
     let rates = [
         ("timers_fast", "FAKETIME=+0 x1.05"),
         ("timers_slow", "FAKETIME=+0 x0.95"),
     ];
     for (scenario, rate) in rates {
         let words = ["env", &library, rate];
-        a_node_in_another_time(scenario, 3, &words, async |_stage| Ok(())).await;
+        run_with_wrong_clock(scenario, 3, &words, async |_stage| Ok(())).await;
     }
 }

@@ -15,9 +15,9 @@ async fn routes_and_commands_answer_for_the_named_contest() {
     let stage = Stage::prepare_night_of(Night::straw_polls(), 1).unwrap();
     let stage = stage.run().await.unwrap();
     for n in 0..stage.night.reports.len() {
-        stage.report(n).await.unwrap();
+        stage.send_report(n).await.unwrap();
     }
-    let publishers = stage.people(Role::Publisher).unwrap();
+    let publishers = stage.keys_of(Role::Publisher).unwrap();
     stage.desk.publish_all(publishers).await.unwrap();
     let node = HttpClient::of(&stage, 1);
     check_results(&node).await;
@@ -28,8 +28,7 @@ async fn routes_and_commands_answer_for_the_named_contest() {
     check_export_of_all(&stage);
 }
 
-/// One field of each object in a list.
-fn column(list: &Value, field: &str) -> Value {
+fn field_of_each(list: &Value, field: &str) -> Value {
     let all = list.as_array().unwrap().iter();
     all.map(|one| one[field].clone()).collect()
 }
@@ -48,10 +47,13 @@ async fn check_results(node: &HttpClient) {
     assert_eq!(house["units_total"], 5);
     assert_eq!(house["units_reported"], 5);
     assert_eq!(
-        column(&house["statewide"], "result"),
+        field_of_each(&house["statewide"], "result"),
         json!([784, 524, null])
     );
-    assert_eq!(column(&house["counties"], "id"), json!(["alder", "birch"]));
+    assert_eq!(
+        field_of_each(&house["counties"], "id"),
+        json!(["alder", "birch"])
+    );
 
     for (query, leader) in [("", "ash"), ("?contest=levy", "yes")] {
         let outlook = node.get(&format!("/v1/outlook{query}")).await.json();
@@ -66,7 +68,7 @@ async fn check_results(node: &HttpClient) {
         "exports/csv",
     ] {
         let unknown = node.get(&format!("/v1/{route}?contest=mayor")).await;
-        unknown.refused(StatusCode::NOT_FOUND, "governor, house12, house13, levy");
+        unknown.assert_refused(StatusCode::NOT_FOUND, "governor, house12, house13, levy");
     }
 }
 
@@ -76,14 +78,17 @@ async fn check_units(node: &HttpClient) {
     let whole = node.get("/v1/units/alder-001").await.json();
     let rows = &whole["result"]["groups"];
     let ids = "governor.ash,governor.elm,governor,house13.pine,house13.yew,house13,levy.no,levy.yes,levy,";
-    assert_eq!(column(rows, "group"), ids.split(',').collect::<Value>());
+    assert_eq!(
+        field_of_each(rows, "group"),
+        ids.split(',').collect::<Value>()
+    );
     assert_eq!(rows[2]["numbers"], json!({ "rejected": 9 }));
     let levy = node.get("/v1/units/alder-001?contest=levy").await.json();
     let rows = &levy["result"]["groups"];
-    assert_eq!(column(rows, "result"), json!([158, 405, null]));
+    assert_eq!(field_of_each(rows, "result"), json!([158, 405, null]));
     assert_eq!(rows[2]["numbers"], json!({ "ballots": 570, "rejected": 7 }));
     let lacking = node.get("/v1/units/alder-001?contest=house12").await;
-    lacking.refused(StatusCode::NOT_FOUND, "`house12` has no unit");
+    lacking.assert_refused(StatusCode::NOT_FOUND, "`house12` has no unit");
 }
 
 async fn check_files(node: &HttpClient) {
@@ -120,7 +125,7 @@ async fn check_timeline(stage: &Stage, node: &HttpClient) {
 
 /// Runs a command that must end with this code, and returns all that it prints.
 #[track_caller]
-fn printed(stage: &Stage, line: &str, code: i32) -> String {
+fn output_of(stage: &Stage, line: &str, code: i32) -> String {
     let tally = stage.cluster.tally().folder(stage.folder());
     tally.line(line).run().exits(code).printed()
 }
@@ -132,47 +137,47 @@ fn check_commands(stage: &Stage) {
         ("watch --changes 1", "Governor: 12 of 12 precincts"),
         ("export --format press", ",Governor,100.00,"),
     ] {
-        let first = printed(stage, line, 0);
+        let first = output_of(stage, line, 0);
         assert!(first.contains(shown) && first.contains(others), "{first}");
-        let named = printed(stage, &format!("{line} --contest house12"), 0);
+        let named = output_of(stage, &format!("{line} --contest house12"), 0);
         assert!(named.contains("House district 12"), "{named}");
         assert!(!named.contains(others), "{named}");
-        let unknown = printed(stage, &format!("{line} --contest mayor"), 2);
+        let unknown = output_of(stage, &format!("{line} --contest mayor"), 2);
         assert!(unknown.contains("governor, house12"), "{unknown}");
     }
-    let all = printed(stage, "outlook", 0);
+    let all = output_of(stage, "outlook", 0);
     assert!(
         all.contains("(governor): Ash leads ") && all.contains("(levy): "),
         "{all}"
     );
-    let named = printed(stage, "outlook --contest house12", 0);
+    let named = output_of(stage, "outlook --contest house12", 0);
     assert!(
         named.contains("Oak leads ") && !named.contains("Ash"),
         "{named}"
     );
-    assert!(printed(stage, "outlook --contest mayor", 2).contains("governor, house12"));
-    let whole = printed(stage, "trace alder-001", 0).to_lowercase();
+    assert!(output_of(stage, "outlook --contest mayor", 2).contains("governor, house12"));
+    let whole = output_of(stage, "trace alder-001", 0).to_lowercase();
     assert!(whole.contains("governor: blank or rejected 9"), "{whole}");
     assert!(whole.contains(" yes: votes 405"), "{whole}");
     assert!(!whole.contains("levy.yes"), "{whole}");
-    let levy = printed(stage, "trace alder-001 --contest levy", 0).to_lowercase();
+    let levy = output_of(stage, "trace alder-001 --contest levy", 0).to_lowercase();
     assert!(
         levy.contains("  yes: votes 405") && !levy.contains("291,"),
         "{levy}"
     );
-    printed(stage, "trace alder-001 --contest house12", 2);
+    output_of(stage, "trace alder-001 --contest house12", 2);
 }
 
 fn check_export_of_all(stage: &Stage) {
     let line = "export --format json --all-contests --out all --json";
-    let written: Value = serde_json::from_str(&printed(stage, line, 0)).unwrap();
+    let written: Value = serde_json::from_str(&output_of(stage, line, 0)).unwrap();
     let contests = json!(["governor", "house12", "house13", "levy"]);
-    assert_eq!(column(&written["files"], "contest"), contests);
+    assert_eq!(field_of_each(&written["files"], "contest"), contests);
     for listed in written["files"].as_array().unwrap() {
         let path = stage.folder().join(listed["file"].as_str().unwrap());
         let file: Value = serde_json::from_slice(&std::fs::read(path).unwrap()).unwrap();
         assert_eq!(file["contest"], listed["contest"]);
         assert_eq!(file["log"]["size"], written["files"][0]["tree_size"]);
     }
-    assert!(printed(stage, line, 2).contains("exists"));
+    assert!(output_of(stage, line, 2).contains("exists"));
 }

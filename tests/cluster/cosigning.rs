@@ -15,7 +15,7 @@ use tests::metrics::metric;
 use tests::stage::Stage;
 
 /// Enough time for two rounds of comparison on a busy machine.
-const NOTICED: Duration = Duration::from_secs(30);
+const TIMEOUT: Duration = Duration::from_secs(30);
 
 /// The texts that release 0dfe35f writes into `cosigning.stopped`.
 const OTHER_STATE: &str = "a majority of the nodes holds another state than this one\n";
@@ -24,42 +24,42 @@ const REWRITTEN: &str = "its own tree no longer begins with the tree it signed\n
 /// Runs `tally cluster` with these arguments. Returns its exit code and its line of JSON.
 async fn cluster_command(stage: &Stage, words: &[&str]) -> (i32, Value) {
     let tally = stage.cluster.tally().line("--json cluster");
-    let answer = tally.words(words).run_async().await;
+    let answer = tally.args(words).run_async().await;
     (answer.code, answer.only_json())
 }
 
 async fn resume(stage: &Stage, node: &str) -> (i32, Value) {
-    let key = stage.cluster.administrators_file();
+    let key = stage.cluster.admin_key_file();
     let key = key.to_str().unwrap();
     cluster_command(stage, &["resume-cosigning", node, "--key", key]).await
 }
 
 /// What the command shows about one node.
-async fn shown(stage: &Stage, ordinal: u64) -> (i32, Value) {
+async fn cosigning_status(stage: &Stage, ordinal: u64) -> (i32, Value) {
     let (code, shown) = cluster_command(stage, &["cosigning"]).await;
-    let place = usize::try_from(ordinal).unwrap() - 1;
-    (code, shown["nodes"][place].clone())
+    let index = usize::try_from(ordinal).unwrap() - 1;
+    (code, shown["nodes"][index].clone())
 }
 
 /// Restarts a node that has stopped cosigning for this reason.
-async fn start_stopped(stage: &Stage, ordinal: u64, reason: &str) {
+async fn restart_without_cosigning(stage: &Stage, ordinal: u64, reason: &str) {
     stage.cluster.stop(ordinal).await.unwrap();
     let folder = stage.cluster.folder(ordinal).unwrap();
     let file = store::DurableFile::new(folder.join("data/cosigning.stopped"));
     file.replace_checksummed(reason).unwrap();
     stage.cluster.start_node(ordinal).unwrap();
-    stage.cluster.caught_up(ordinal).await.unwrap();
+    stage.cluster.wait_caught_up(ordinal).await.unwrap();
 }
 
 /// Two nodes have stopped cosigning in error, so no report gets a receipt until they sign again.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_stop_for_a_differing_state_is_lifted_after_a_comparison() {
     let stage = Stage::open(4).await.unwrap();
-    stage.report(0).await.unwrap();
+    stage.send_report(0).await.unwrap();
     for ordinal in [2, 3] {
-        start_stopped(&stage, ordinal, OTHER_STATE).await;
+        restart_without_cosigning(&stage, ordinal, OTHER_STATE).await;
     }
-    let (code, node) = shown(&stage, 2).await;
+    let (code, node) = cosigning_status(&stage, 2).await;
     assert_eq!((code, &node["cosigns"]), (5, &Value::Bool(false)));
     assert_eq!(node["kind"], "other-state");
     assert_eq!(node["reason"], OTHER_STATE.trim_end());
@@ -69,14 +69,14 @@ async fn a_stop_for_a_differing_state_is_lifted_after_a_comparison() {
         let (code, output) = resume(&stage, node).await;
         assert_eq!(code, 0, "{output}");
     }
-    stage.report(1).await.unwrap();
+    stage.send_report(1).await.unwrap();
     assert_eq!(cluster_command(&stage, &["cosigning"]).await.0, 0);
     // The order is permanent, and it cannot be repeated.
     stage.cluster.stop(2).await.unwrap();
     stage.cluster.start_node(2).unwrap();
-    stage.cluster.caught_up(2).await.unwrap();
-    let signs = stage.cluster.wait("node 2 to sign", NOTICED, async || {
-        (shown(&stage, 2).await.1["cosigns"] == true).then_some(())
+    stage.cluster.wait_caught_up(2).await.unwrap();
+    let signs = stage.cluster.wait("node 2 to sign", TIMEOUT, async || {
+        (cosigning_status(&stage, 2).await.1["cosigns"] == true).then_some(())
     });
     signs.await.unwrap();
     assert_eq!(resume(&stage, "n2").await.0, 4);
@@ -90,8 +90,8 @@ async fn submit(stage: &Stage, ordinal: u64, n: usize, wait_ms: u32) -> SubmitRe
         let request = request.clone();
         async move { SubmissionsClient::new(channel).submit(request).await }
     };
-    let place = usize::try_from(ordinal).unwrap() - 1;
-    let answer = stage.cluster.connections.one(place, NOTICED, ask).await;
+    let index = usize::try_from(ordinal).unwrap() - 1;
+    let answer = stage.cluster.connections.one(index, TIMEOUT, ask).await;
     answer.unwrap().result.unwrap()
 }
 
@@ -101,7 +101,7 @@ async fn submit(stage: &Stage, ordinal: u64, n: usize, wait_ms: u32) -> SubmitRe
 async fn reports_are_recorded_while_too_few_nodes_cosign() {
     let stage = Stage::open(12).await.unwrap();
     for ordinal in [2, 3] {
-        start_stopped(&stage, ordinal, OTHER_STATE).await;
+        restart_without_cosigning(&stage, ordinal, OTHER_STATE).await;
     }
     for n in 0..12 {
         let answer = submit(&stage, 1, n, 1).await;
@@ -111,7 +111,7 @@ async fn reports_are_recorded_while_too_few_nodes_cosign() {
         );
     }
     assert_eq!(resume(&stage, "n2").await.0, 0);
-    stage.cluster.settled(13).await.unwrap();
+    stage.cluster.wait_for_same_tree(13).await.unwrap();
 }
 
 /// A node without callers does not keep every checkpoint. It must still give the receipt of a report that is sent again.
@@ -128,29 +128,29 @@ async fn a_node_that_took_no_report_gives_all_receipts() {
             );
         }
     }
-    let statuses = stage.cluster.settled(13).await.unwrap();
+    let statuses = stage.cluster.wait_for_same_tree(13).await.unwrap();
     assert!(statuses.iter().all(|status| status.tree_size == 13));
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_stop_for_any_other_reason_stays() {
     let stage = Stage::open(4).await.unwrap();
-    stage.report(0).await.unwrap();
+    stage.send_report(0).await.unwrap();
     for (reason, kind, advice) in [
         (REWRITTEN, "tree-rewritten", "tally cluster replace"),
         ("for this test\n", "unknown", "cosigning.stopped"),
     ] {
-        start_stopped(&stage, 3, reason).await;
+        restart_without_cosigning(&stage, 3, reason).await;
         let (code, output) = resume(&stage, "n3").await;
         assert_eq!(code, 4, "{output}");
         assert!(output.to_string().contains(advice), "{output}");
-        let (_, node) = shown(&stage, 3).await;
+        let (_, node) = cosigning_status(&stage, 3).await;
         assert_eq!(
             (&node["cosigns"], &node["kind"]),
             (&false.into(), &kind.into())
         );
     }
-    stage.report(1).await.unwrap();
+    stage.send_report(1).await.unwrap();
 }
 
 /// Changes a node's state so that its last entry has a time one hour later.
@@ -158,8 +158,8 @@ fn apply_an_hour_later(data: &Path) {
     let directory = store::DataDir::lock(data).unwrap();
     let state = RocksState::open(&directory).unwrap();
     let last = View::new(&state).last_time().unwrap().get();
-    let nothing = LedgerCommand::note(UnixMillis::new(last + 3_600_000), Vec::new());
-    let (_, changes) = ledger::apply(&state, &nothing).unwrap();
+    let empty_note = LedgerCommand::note(UnixMillis::new(last + 3_600_000), Vec::new());
+    let (_, changes) = ledger::apply(&state, &empty_note).unwrap();
     let applied = state.applied().unwrap().unwrap();
     state.commit(changes, applied).unwrap();
     state.sync().unwrap();
@@ -170,17 +170,17 @@ fn apply_an_hour_later(data: &Path) {
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_state_that_does_differ_stops_the_node_and_the_order_is_refused() {
     let stage = Stage::open(4).await.unwrap();
-    stage.report(0).await.unwrap();
+    stage.send_report(0).await.unwrap();
     stage.cluster.stop(3).await.unwrap();
     apply_an_hour_later(&stage.cluster.folder(3).unwrap().join("data"));
     stage.cluster.start_node(3).unwrap();
-    let stopped = stage.cluster.wait("the node to stop", NOTICED, async || {
-        let (_, node) = shown(&stage, 3).await;
+    let stopped = stage.cluster.wait("the node to stop", TIMEOUT, async || {
+        let (_, node) = cosigning_status(&stage, 3).await;
         (node["cosigns"] == false).then_some(node)
     });
     let node = stopped.await.unwrap();
     assert_eq!(node["kind"], "other-state", "{node}");
-    let mismatches = stage.cluster.wait("another to see it", NOTICED, async || {
+    let mismatches = stage.cluster.wait("another to see it", TIMEOUT, async || {
         let mismatches = metric(&stage, 1, "tally_state_mismatch_total").await;
         mismatches.ok().filter(|mismatches| *mismatches > 0)
     });
@@ -194,7 +194,7 @@ async fn a_state_that_does_differ_stops_the_node_and_the_order_is_refused() {
     assert_eq!(code, 4, "{output}");
     assert!(output.to_string().contains("still differs"), "{output}");
     for ordinal in [1, 2] {
-        assert_eq!(shown(&stage, ordinal).await.1["cosigns"], true);
+        assert_eq!(cosigning_status(&stage, ordinal).await.1["cosigns"], true);
     }
-    stage.report(1).await.unwrap();
+    stage.send_report(1).await.unwrap();
 }

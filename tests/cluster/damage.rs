@@ -81,38 +81,38 @@ enum Reaction {
 use Reaction::{NeverWrong, Rebuilds, Refuses, Starts};
 
 /// A cluster whose first node is damaged repeatedly.
-struct Bench {
+struct DamageRig {
     stage: Stage,
     folder: PathBuf,
     size: u64,
-    rows: usize,
+    cases: usize,
     refused: usize,
     rebuilt: usize,
 }
 
-impl Bench {
-    async fn set_up() -> Bench {
+impl DamageRig {
+    async fn set_up() -> DamageRig {
         Self::set_up_with("").await
     }
 
     /// Starts the cluster with these lines at the end of every node's configuration.
-    async fn set_up_with(lines: &str) -> Bench {
+    async fn set_up_with(lines: &str) -> DamageRig {
         const REPORTS: u64 = 12;
         let stage = Stage::prepare(2 * REPORTS, 3).unwrap();
         stage.configure(lines).unwrap();
         let stage = stage.run().await.unwrap();
         for n in 0..12 {
-            stage.report(n).await.unwrap();
+            stage.send_report(n).await.unwrap();
         }
         let size = REPORTS + 1;
-        stage.cluster.settled(size).await.unwrap();
+        stage.cluster.wait_for_same_tree(size).await.unwrap();
         stage.cluster.stop(1).await.unwrap();
         let folder = stage.cluster.folder(1).unwrap();
-        Bench {
+        DamageRig {
             stage,
             folder,
             size,
-            rows: 0,
+            cases: 0,
             refused: 0,
             rebuilt: 0,
         }
@@ -126,7 +126,12 @@ impl Bench {
 
     /// Starts node 1 and records reports. Stops it when its log has dropped an entry that its state lacked before.
     async fn record_until_purged(&mut self) {
-        let before = self.stage.cluster.settled(self.size).await.unwrap();
+        let before = self
+            .stage
+            .cluster
+            .wait_for_same_tree(self.size)
+            .await
+            .unwrap();
         let applied = before.iter().map(|one| one.applied_index).max().unwrap();
         self.record(12..24).await;
         // The node drops entries only after a snapshot, which it writes in the background.
@@ -144,13 +149,17 @@ impl Bench {
     async fn record(&mut self, units: Range<usize>) {
         assert!(matches!(self.start().await, Serves));
         for n in units {
-            self.stage.report(n).await.unwrap();
+            self.stage.send_report(n).await.unwrap();
             self.size += 1;
         }
-        self.stage.cluster.settled(self.size).await.unwrap();
+        self.stage
+            .cluster
+            .wait_for_same_tree(self.size)
+            .await
+            .unwrap();
     }
 
-    fn keep(&self, name: &str) -> PathBuf {
+    fn save_copy(&self, name: &str) -> PathBuf {
         let kept = self.stage.folder().join(name);
         copy(&self.folder, &kept);
         kept
@@ -162,10 +171,16 @@ impl Bench {
     }
 
     /// Restores the directory from `kept`, damages it, starts the node and checks its reaction.
-    async fn row(&mut self, kept: &Path, what: &str, harm: impl FnOnce(&Path), expected: Reaction) {
+    async fn run_case(
+        &mut self,
+        kept: &Path,
+        what: &str,
+        harm: impl FnOnce(&Path),
+        expected: Reaction,
+    ) {
         self.put_back(kept);
         harm(&self.folder);
-        self.rows += 1;
+        self.cases += 1;
         let output = self.start().await;
         match (expected, &output) {
             (Refuses(expected), Ended(code, output)) => {
@@ -182,7 +197,7 @@ impl Bench {
                 assert!(is_expected, "{what}: set aside {aside}");
                 if aside {
                     self.rebuilt += 1;
-                    self.tells_of_it(what).await;
+                    self.expect_set_aside_metric(what).await;
                 }
                 self.stage.cluster.kill(1).await.unwrap();
             }
@@ -191,33 +206,33 @@ impl Bench {
     }
 
     /// Like [`Self::row`]; the node must also log that it fetched a snapshot.
-    async fn fetched_row(
+    async fn run_fetch_case(
         &mut self,
         kept: &Path,
         what: &str,
         harm: impl FnOnce(&Path),
         expected: Reaction,
     ) {
-        self.row(kept, what, harm, expected).await;
+        self.run_case(kept, what, harm, expected).await;
         self.wait_for_message("a snapshot was fetched", 1).await;
     }
 
     /// Waits until node 1 has logged `words` this many times since its folder was restored.
-    async fn wait_for_message(&self, words: &str, often: usize) {
+    async fn wait_for_message(&self, words: &str, times: usize) {
         let log = self.folder.join("node.log");
         let kept = self.stage.folder().join("kept/node.log");
         let before = fs::read_to_string(kept).unwrap().matches(words).count();
-        let told = async || {
+        let logged = async || {
             let printed = fs::read_to_string(&log).unwrap_or_default();
-            (printed.matches(words).count() >= before + often).then_some(())
+            (printed.matches(words).count() >= before + times).then_some(())
         };
         let cluster = &self.stage.cluster;
-        let told = cluster.wait(words, Duration::from_secs(30), told).await;
-        told.unwrap();
+        let logged = cluster.wait(words, Duration::from_secs(30), logged).await;
+        logged.unwrap();
     }
 
     /// Starts node 1, and waits until it has the same tree as the others or has exited.
-    async fn start(&mut self) -> End {
+    async fn start(&mut self) -> StartOutcome {
         let log = self.folder.join("node.log");
         let before = fs::read_to_string(&log).unwrap_or_default().len();
         self.stage.cluster.start_node(1).unwrap();
@@ -252,35 +267,34 @@ impl Bench {
         match happened {
             None => Serves,
             Some(output) => {
-                let (status, _) = self.stage.cluster.ended(1).await.unwrap();
+                let (status, _) = self.stage.cluster.wait_for_exit(1).await.unwrap();
                 Ended(status.code().unwrap(), output)
             }
         }
     }
 
-    fn figures(&self, scenario: &'static str) {
+    fn print_figures(&self, scenario: &'static str) {
         Figures::of(scenario)
-            .count("rows", self.rows)
+            .count("rows", self.cases)
             .count("refused", self.refused)
             .count("rebuilt", self.rebuilt)
             .print();
     }
 
     /// Checks the metric that an alert uses.
-    async fn tells_of_it(&self, what: &str) {
+    async fn expect_set_aside_metric(&self, what: &str) {
         let operations = self.stage.cluster.operations(1).unwrap();
         let (_, metrics) = super::ports::get(operations, "/metrics").await.unwrap();
         assert!(metrics.contains("\ntally_states_set_aside 1"), "{what}");
     }
 }
 
-/// The result of a start.
 #[derive(Debug)]
-enum End {
+enum StartOutcome {
     Serves,
     Ended(i32, Vec<String>),
 }
-use End::{Ended, Serves};
+use StartOutcome::{Ended, Serves};
 
 /// The largest file in a folder of the data directory whose name starts or ends with `part`.
 fn file_in(node: &Path, folder: &str, part: &str) -> PathBuf {
@@ -305,13 +319,13 @@ fn state_folder(node: &Path) -> String {
 /// With any damage to the log, the node refuses to start, whether the entries are in the write-ahead log or in tables.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_damaged_log_or_mark_is_refused() {
-    let mut bench = Bench::set_up().await;
-    let fresh = bench.keep("fresh");
+    let mut rig = DamageRig::set_up().await;
+    let old_copy = rig.save_copy("fresh");
     // One more entry makes the log in the first copy an older one.
-    bench.record_one_more().await;
+    rig.record_one_more().await;
     // When the log was opened, the entries of the first run were moved into a table. The later entry is in the
     // write-ahead log.
-    let kept = bench.keep("kept");
+    let kept = rig.save_copy("kept");
 
     for harm in [
         Harm::Flip,
@@ -322,12 +336,12 @@ async fn a_damaged_log_or_mark_is_refused() {
     ] {
         let what = format!("write-ahead log, {harm:?}");
         let inflict = |node: &Path| harm.inflict(&file_in(node, "log", ".log"));
-        bench.row(&kept, &what, inflict, Refuses(78)).await;
+        rig.run_case(&kept, &what, inflict, Refuses(78)).await;
     }
     for harm in [Harm::Flip, Harm::Zero, Harm::Cut, Harm::Swap, Harm::Delete] {
         let what = format!("table of the log, {harm:?}");
         let inflict = |node: &Path| harm.inflict(&file_in(node, "log", ".sst"));
-        bench.row(&kept, &what, inflict, Refuses(78)).await;
+        rig.run_case(&kept, &what, inflict, Refuses(78)).await;
     }
     for (file, harms) in [
         ("MANIFEST-", [Harm::Flip, Harm::Cut, Harm::Delete]),
@@ -336,54 +350,58 @@ async fn a_damaged_log_or_mark_is_refused() {
         for harm in harms {
             let what = format!("{file} of the log, {harm:?}");
             let inflict = |node: &Path| harm.inflict(&file_in(node, "log", file));
-            bench.row(&kept, &what, inflict, Refuses(78)).await;
+            rig.run_case(&kept, &what, inflict, Refuses(78)).await;
         }
     }
     let older = |node: &Path| {
         fs::remove_dir_all(node.join("data/log")).unwrap();
-        copy(&fresh.join("data/log"), &node.join("data/log"));
+        copy(&old_copy.join("data/log"), &node.join("data/log"));
     };
-    bench.row(&kept, "an older log", older, Refuses(78)).await;
-    let inflict = |node: &Path| fs::remove_file(file_in(node, "log", "IDENTITY")).unwrap();
-    bench
-        .row(&kept, "IDENTITY of the log", inflict, Starts)
+    rig.run_case(&kept, "an older log", older, Refuses(78))
         .await;
-    small_files(&mut bench, &kept, &fresh).await;
+    let inflict = |node: &Path| fs::remove_file(file_in(node, "log", "IDENTITY")).unwrap();
+    rig.run_case(&kept, "IDENTITY of the log", inflict, Starts)
+        .await;
+    damage_small_files(&mut rig, &kept, &old_copy).await;
 
     // The others continued in the meantime. The undamaged directory is still accepted.
-    bench.stage.report(13).await.unwrap();
-    bench.put_back(&kept);
-    bench.stage.cluster.start_node(1).unwrap();
-    bench.stage.cluster.settled(bench.size + 1).await.unwrap();
-    bench.figures("damage to the log and small files");
+    rig.stage.send_report(13).await.unwrap();
+    rig.put_back(&kept);
+    rig.stage.cluster.start_node(1).unwrap();
+    rig.stage
+        .cluster
+        .wait_for_same_tree(rig.size + 1)
+        .await
+        .unwrap();
+    rig.print_figures("damage to the log and small files");
 }
 
 /// Damages the files next to the databases.
-async fn small_files(bench: &mut Bench, kept: &Path, fresh: &Path) {
+async fn damage_small_files(rig: &mut DamageRig, kept: &Path, old_copy: &Path) {
     for file in ["log.mark", "identity", "cosigner.state"] {
         for harm in [Harm::Flip, Harm::Zero, Harm::Cut, Harm::Delete] {
             let what = format!("{file}, {harm:?}");
             let inflict = |node: &Path| harm.inflict(&node.join("data").join(file));
-            bench.row(kept, &what, inflict, Refuses(78)).await;
+            rig.run_case(kept, &what, inflict, Refuses(78)).await;
         }
     }
     // The mark is a lower bound, so an older mark is still correct.
     let inflict = |node: &Path| {
         let mark = "data/log.mark";
-        fs::copy(fresh.join(mark), node.join(mark)).unwrap();
+        fs::copy(old_copy.join(mark), node.join(mark)).unwrap();
     };
-    bench.row(kept, "an older mark", inflict, Starts).await;
+    rig.run_case(kept, "an older mark", inflict, Starts).await;
     // Published checkpoints are checked when they are read, and the other nodes have them too.
     for harm in [Harm::Flip, Harm::Cut, Harm::Delete] {
         let what = format!("checkpoints.log, {harm:?}");
         let inflict = |node: &Path| harm.inflict(&node.join("data/checkpoints.log"));
-        bench.row(kept, &what, inflict, Starts).await;
+        rig.run_case(kept, &what, inflict, Starts).await;
     }
     for file in ["log.key", "cosigner.key", "node.toml"] {
         for harm in [Harm::Zero, Harm::Cut, Harm::Delete] {
             let what = format!("{file}, {harm:?}");
             let inflict = |node: &Path| harm.inflict(&node.join(file));
-            bench.row(kept, &what, inflict, Refuses(64)).await;
+            rig.run_case(kept, &what, inflict, Refuses(64)).await;
         }
     }
 }
@@ -392,20 +410,20 @@ async fn small_files(bench: &mut Bench, kept: &Path, fresh: &Path) {
 /// alert. If RocksDB can tell where the damage starts, only the entries after that point are applied again.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_damaged_state_is_made_again_from_the_log() {
-    let mut bench = Bench::set_up().await;
-    let fresh = bench.keep("fresh");
-    bench.record_one_more().await;
-    let kept = bench.keep("kept");
+    let mut rig = DamageRig::set_up().await;
+    let old_copy = rig.save_copy("fresh");
+    rig.record_one_more().await;
+    let kept = rig.save_copy("kept");
 
     for harm in [Harm::Flip, Harm::Zero, Harm::Cut, Harm::Delete] {
         let what = format!("table of the state, {harm:?}");
         let inflict = |node: &Path| harm.inflict(&file_in(node, &state_folder(node), ".sst"));
-        bench.row(&kept, &what, inflict, Rebuilds).await;
+        rig.run_case(&kept, &what, inflict, Rebuilds).await;
     }
     for harm in [Harm::Flip, Harm::Zero, Harm::Cut, Harm::Delete] {
         let what = format!("write-ahead log of the state, {harm:?}");
         let inflict = |node: &Path| harm.inflict(&file_in(node, &state_folder(node), ".log"));
-        bench.row(&kept, &what, inflict, NeverWrong).await;
+        rig.run_case(&kept, &what, inflict, NeverWrong).await;
     }
     // A truncated manifest may still open, as a state with missing parts.
     for (file, harm, reaction) in [
@@ -416,91 +434,96 @@ async fn a_damaged_state_is_made_again_from_the_log() {
     ] {
         let what = format!("{file} of the state, {harm:?}");
         let inflict = |node: &Path| harm.inflict(&file_in(node, &state_folder(node), file));
-        bench.row(&kept, &what, inflict, reaction).await;
+        rig.run_case(&kept, &what, inflict, reaction).await;
     }
     for harm in [Harm::Flip, Harm::Cut, Harm::Delete] {
         let what = format!("CURRENT_STATE, {harm:?}");
         let inflict = |node: &Path| harm.inflict(&node.join("data/CURRENT_STATE"));
-        bench.row(&kept, &what, inflict, Rebuilds).await;
+        rig.run_case(&kept, &what, inflict, Rebuilds).await;
     }
     let inflict =
         |node: &Path| fs::remove_dir_all(node.join("data").join(state_folder(node))).unwrap();
-    bench.row(&kept, "the whole state", inflict, Rebuilds).await;
+    rig.run_case(&kept, "the whole state", inflict, Rebuilds)
+        .await;
     let inflict = |node: &Path| {
         let _ = fs::remove_dir_all(node.join("data/snapshots"));
     };
-    bench.row(&kept, "the snapshots", inflict, Starts).await;
+    rig.run_case(&kept, "the snapshots", inflict, Starts).await;
     // The state follows from the log, so an older state is brought up to date.
     let older = |node: &Path| {
         fs::remove_dir_all(node.join("data/state")).unwrap();
-        copy(&fresh.join("data/state"), &node.join("data/state"));
+        copy(&old_copy.join("data/state"), &node.join("data/state"));
         let pointer = "data/CURRENT_STATE";
-        fs::copy(fresh.join(pointer), node.join(pointer)).unwrap();
+        fs::copy(old_copy.join(pointer), node.join(pointer)).unwrap();
     };
-    bench.row(&kept, "an older state", older, Starts).await;
-    bench.figures("damage to the state");
+    rig.run_case(&kept, "an older state", older, Starts).await;
+    rig.print_figures("damage to the state");
 }
 
 /// If the log no longer has its first entries, the state cannot be rebuilt from it. The node then fetches a snapshot
 /// from another member, and waits until one is available.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_state_whose_log_has_dropped_its_beginning_comes_from_another_member() {
-    let mut bench = Bench::set_up_with("\n[raft]\nkeep_entries = 4\n").await;
-    let fresh = bench.keep("fresh");
-    bench.record_until_purged().await;
-    let kept = bench.keep("kept");
+    let mut rig = DamageRig::set_up_with("\n[raft]\nkeep_entries = 4\n").await;
+    let old_copy = rig.save_copy("fresh");
+    rig.record_until_purged().await;
+    let kept = rig.save_copy("kept");
 
     for harm in [Harm::Flip, Harm::Delete] {
         let what = format!("table of the state, {harm:?}");
         let inflict = |node: &Path| harm.inflict(&file_in(node, &state_folder(node), ".sst"));
-        bench.fetched_row(&kept, &what, inflict, Rebuilds).await;
+        rig.run_fetch_case(&kept, &what, inflict, Rebuilds).await;
     }
     let inflict = |node: &Path| fs::remove_file(node.join("data/CURRENT_STATE")).unwrap();
     let what = "CURRENT_STATE, Delete";
-    bench.fetched_row(&kept, what, inflict, Rebuilds).await;
+    rig.run_fetch_case(&kept, what, inflict, Rebuilds).await;
     // A crash can leave this condition after the state was set aside and before the snapshot was fetched.
     let inflict = |node: &Path| {
         fs::remove_dir_all(node.join("data/state")).unwrap();
         fs::remove_file(node.join("data/CURRENT_STATE")).unwrap();
     };
     let what = "no state at all";
-    bench.fetched_row(&kept, what, inflict, Starts).await;
+    rig.run_fetch_case(&kept, what, inflict, Starts).await;
     let older = |node: &Path| {
         fs::remove_dir_all(node.join("data/state")).unwrap();
-        copy(&fresh.join("data/state"), &node.join("data/state"));
+        copy(&old_copy.join("data/state"), &node.join("data/state"));
         let pointer = "data/CURRENT_STATE";
-        fs::copy(fresh.join(pointer), node.join(pointer)).unwrap();
+        fs::copy(old_copy.join(pointer), node.join(pointer)).unwrap();
     };
     let what = "a state from before the log begins";
-    bench.fetched_row(&kept, what, older, Starts).await;
+    rig.run_fetch_case(&kept, what, older, Starts).await;
 
     // At first no other member is running.
-    bench.put_back(&kept);
-    fs::remove_file(bench.folder.join("data/CURRENT_STATE")).unwrap();
+    rig.put_back(&kept);
+    fs::remove_file(rig.folder.join("data/CURRENT_STATE")).unwrap();
     for other in [2, 3] {
-        bench.stage.cluster.stop(other).await.unwrap();
+        rig.stage.cluster.stop(other).await.unwrap();
     }
-    bench.stage.cluster.start_node(1).unwrap();
-    bench
-        .wait_for_message("no snapshot from this member", 2)
+    rig.stage.cluster.start_node(1).unwrap();
+    rig.wait_for_message("no snapshot from this member", 2)
         .await;
     for other in [2, 3] {
-        bench.stage.cluster.start_node(other).unwrap();
+        rig.stage.cluster.start_node(other).unwrap();
     }
-    let statuses = bench.stage.cluster.settled(bench.size).await.unwrap();
-    bench.wait_for_message("a snapshot was fetched", 1).await;
+    let statuses = rig
+        .stage
+        .cluster
+        .wait_for_same_tree(rig.size)
+        .await
+        .unwrap();
+    rig.wait_for_message("a snapshot was fetched", 1).await;
     // The entry that raised the rule level is no longer in the log; the snapshot has the level.
     let level = RuleLevel::NEWEST.get();
     assert!(statuses.iter().all(|one| one.rule_level == level));
-    bench.figures("damage to a state whose log has dropped its beginning");
+    rig.print_figures("damage to a state whose log has dropped its beginning");
 }
 
 /// A change that no checksum detects: a valid row with another content. The node finds that its tables do not match its
 /// leaves, and stops. The others continue.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_wrong_row_below_the_checksums_stops_its_node() {
-    let mut bench = Bench::set_up().await;
-    let kept = bench.keep("kept");
+    let mut rig = DamageRig::set_up().await;
+    let kept = rig.save_copy("kept");
     let rewrite = |node: &Path| {
         let directory = store::DataDir::lock(&node.join("data")).unwrap();
         let mut tables: Vec<&'static str> = ledger::Table::ALL
@@ -531,7 +554,8 @@ async fn a_wrong_row_below_the_checksums_stops_its_node() {
         state.write([(leaf, &key[..], Some(&value[..]))]).unwrap();
         state.sync_wal().unwrap();
     };
-    bench.row(&kept, "another leaf", rewrite, Refuses(78)).await;
-    bench.stage.report(12).await.unwrap();
-    bench.figures("a wrong row below the checksums");
+    rig.run_case(&kept, "another leaf", rewrite, Refuses(78))
+        .await;
+    rig.stage.send_report(12).await.unwrap();
+    rig.print_figures("a wrong row below the checksums");
 }

@@ -22,32 +22,32 @@ use tests::programs;
 use tests::stage::Stage;
 
 /// A call of `tally --json`, built flag by flag.
-struct Words(Program);
+struct TallyCall(Program);
 
-impl Words {
-    fn of(verb: &str) -> Words {
-        Words(tally().word("--json").line(verb))
+impl TallyCall {
+    fn of(verb: &str) -> TallyCall {
+        TallyCall(tally().arg("--json").line(verb))
     }
 
-    fn with(self, flag: &str, value: impl AsRef<OsStr>) -> Words {
-        Words(self.0.word(flag).word(value))
+    fn with(self, flag: &str, value: impl AsRef<OsStr>) -> TallyCall {
+        TallyCall(self.0.arg(flag).arg(value))
     }
 
-    fn file(self, path: &Path) -> Words {
-        Words(self.0.word(path))
+    fn file(self, path: &Path) -> TallyCall {
+        TallyCall(self.0.arg(path))
     }
 
     /// Adds the addresses of these nodes and the certificate authority.
-    fn at(self, cluster: &Cluster, nodes: &str) -> Words {
+    fn with_nodes(self, cluster: &Cluster, nodes: &str) -> TallyCall {
         self.with("--nodes", nodes)
-            .with("--ca", &cluster.written.authority)
+            .with("--ca", &cluster.paths.authority)
     }
 
-    fn pinned(self, cluster: &Cluster) -> Words {
-        self.with("--fingerprint", cluster.made.fingerprint.to_string())
+    fn with_fingerprint(self, cluster: &Cluster) -> TallyCall {
+        self.with("--fingerprint", cluster.keyed.fingerprint.to_string())
     }
 
-    async fn done(self) -> ProgramOutput {
+    async fn run_ok(self) -> ProgramOutput {
         let answer = self.0.run_async().await.exits(0);
         assert_eq!(
             answer.json.is_null(),
@@ -60,7 +60,7 @@ impl Words {
 
 /// The addresses of all nodes of the stage, or of one of them.
 fn addresses(stage: &Stage, only: Option<u64>) -> String {
-    let nodes = &stage.cluster.made.plan.nodes;
+    let nodes = &stage.cluster.keyed.plan.nodes;
     let wanted = nodes
         .iter()
         .filter(|node| only.is_none_or(|only| only == node.ordinal));
@@ -71,7 +71,7 @@ fn addresses(stage: &Stage, only: Option<u64>) -> String {
 }
 
 /// Kills a node and deletes its data.
-async fn lose(stage: &Stage, ordinal: u64) {
+async fn lose_disk(stage: &Stage, ordinal: u64) {
     stage.cluster.kill(ordinal).await.unwrap();
     let data = stage.cluster.folder(ordinal).unwrap().join("data");
     std::fs::remove_dir_all(data).unwrap();
@@ -87,16 +87,16 @@ struct RecoveredNodes {
 
 /// Creates the manifest version that continues the log from a copy, starts new nodes for it, and restores the copy's
 /// leaves.
-async fn go_on(stage: &Stage, copy: &Path) -> RecoveredNodes {
+async fn recover_from(stage: &Stage, copy: &Path) -> RecoveredNodes {
     let cluster = &stage.cluster;
     let folder = stage.folder().join("recovery");
-    let mut manifest = Words::of("recover manifest")
+    let mut manifest = TallyCall::of("recover manifest")
         .with("--origin", "tally.example/rehearsal-2028/r2")
         .with("--from", copy)
         .with("--out", &folder)
-        .with("--development", &cluster.written.folder)
-        .with("--bundle", &cluster.written.bundle)
-        .pinned(cluster);
+        .with("--development", &cluster.paths.folder)
+        .with("--bundle", &cluster.paths.bundle)
+        .with_fingerprint(cluster);
     let ports: Vec<String> = ports::reserve(9)
         .unwrap()
         .iter()
@@ -105,7 +105,7 @@ async fn go_on(stage: &Stage, copy: &Path) -> RecoveredNodes {
     for node in ports.chunks(3) {
         manifest = manifest.with("--node", node.join(","));
     }
-    let written = manifest.done().await;
+    let written = manifest.run_ok().await;
     let binary = programs::path("tally-node").unwrap();
     let nodes = written
         .list("node_configs")
@@ -121,49 +121,51 @@ async fn go_on(stage: &Stage, copy: &Path) -> RecoveredNodes {
         .iter()
         .map(|address| NodeAddress::parse(address).unwrap())
         .collect();
-    let authority = std::fs::read(&cluster.written.authority).unwrap();
+    let authority = std::fs::read(&cluster.paths.authority).unwrap();
     let connections = Connections::open(&known, &authority).unwrap();
-    let again = RecoveredNodes {
+    let recovered = RecoveredNodes {
         nodes,
         addresses: api.join(","),
         bundle: folder.join("bundle"),
         connections,
     };
     let all_answer = cluster.wait("the new nodes", Duration::from_secs(20), async || {
-        let statuses = admin::members::View::fetch(&again.connections).await.nodes;
+        let statuses = admin::members::View::fetch(&recovered.connections)
+            .await
+            .nodes;
         statuses
             .iter()
             .all(|(_, status)| status.is_ok())
             .then_some(())
     });
     all_answer.await.unwrap();
-    Words::of("recover start")
+    TallyCall::of("recover start")
         .with("--from", copy)
-        .at(cluster, &again.addresses)
-        .with("--bundle", &again.bundle)
-        .with("--key", cluster.administrators_file())
-        .pinned(cluster)
-        .done()
+        .with_nodes(cluster, &recovered.addresses)
+        .with("--bundle", &recovered.bundle)
+        .with("--key", cluster.admin_key_file())
+        .with_fingerprint(cluster)
+        .run_ok()
         .await;
-    again
+    recovered
 }
 
 impl RecoveredNodes {
     /// Sends all notes in the stage's outbox again.
     async fn refill(&self, stage: &Stage) -> ProgramOutput {
-        Words::of("recover refill")
+        TallyCall::of("recover refill")
             .with("--receipts", stage.desk.outbox.disk().path())
             .with("--out", stage.folder().join("again"))
             .with("--bundle", &self.bundle)
             .with("--wait", "60")
-            .at(&stage.cluster, &self.addresses)
-            .pinned(&stage.cluster)
-            .done()
+            .with_nodes(&stage.cluster, &self.addresses)
+            .with_fingerprint(&stage.cluster)
+            .run_ok()
             .await
     }
 
     /// Every node must have the same leaves: each note once, byte for byte, and the new manifest version.
-    async fn holds_each_once(&self, notes: &[Vec<u8>]) -> usize {
+    async fn expect_each_once(&self, notes: &[Vec<u8>]) -> usize {
         let mut logs = Vec::new();
         for node in 0..3 {
             let log = auditor::log::fetch::fetch_log(&self.connections, node).await;
@@ -191,34 +193,34 @@ impl RecoveredNodes {
 }
 
 /// Every old receipt must still verify with the new bundle.
-fn receipts_hold(stage: &Stage, bundle: &Path, count: usize) {
+fn expect_valid_receipts(stage: &Stage, bundle: &Path, count: usize) {
     let outbox = stage.desk.outbox.disk().path();
-    let receipts = verify_receipts(outbox, bundle, stage.cluster.made.fingerprint).unwrap();
+    let receipts = verify_receipts(outbox, bundle, stage.cluster.keyed.fingerprint).unwrap();
     assert_eq!(
         (receipts.failed.as_slice(), receipts.verified.len()),
         (&[][..], count)
     );
 }
 
-fn milliseconds(since: Instant) -> u64 {
+fn elapsed_ms(since: Instant) -> u64 {
     u64::try_from(since.elapsed().as_millis()).unwrap()
 }
 
 /// Saves a backup while these units report. Returns the backup's number of leaves and the time that it took.
 async fn save_while(stage: &Stage, file: &Path, reports: Range<usize>) -> (u64, u64) {
     let saving = Instant::now();
-    let save = Words::of("backup save")
+    let save = TallyCall::of("backup save")
         .with("--out", file)
-        .at(&stage.cluster, &addresses(stage, None))
-        .pinned(&stage.cluster)
-        .done();
+        .with_nodes(&stage.cluster, &addresses(stage, None))
+        .with_fingerprint(&stage.cluster)
+        .run_ok();
     let reporting = async {
         for n in reports {
-            stage.report(n).await.unwrap();
+            stage.send_report(n).await.unwrap();
         }
     };
     let (saved, ()) = tokio::join!(save, reporting);
-    (saved.number("leaves"), milliseconds(saving))
+    (saved.number("leaves"), elapsed_ms(saving))
 }
 
 /// Keeps a signed report in the outbox without sending it.
@@ -246,12 +248,12 @@ fn lose_receipt(outbox: &Path, unit: &str) {
 
 /// Number of leaves in a copy, as verified by `log verify`.
 async fn verified_leaves(stage: &Stage, copy: &Path) -> u64 {
-    let judged = Words::of("log verify")
+    let output = TallyCall::of("log verify")
         .with("--from", copy)
-        .pinned(&stage.cluster)
-        .done()
+        .with_fingerprint(&stage.cluster)
+        .run_ok()
         .await;
-    judged.number("leaves")
+    output.number("leaves")
 }
 
 /// The notes of the first `count` units, byte for byte.
@@ -270,32 +272,32 @@ async fn a_backup_under_load_and_then_every_disk_is_lost() {
     const REPORTS: usize = BEFORE + DURING + AFTER;
     let stage = Stage::open(24).await.unwrap();
     for n in 0..BEFORE {
-        stage.report(n).await.unwrap();
+        stage.send_report(n).await.unwrap();
     }
     let file = stage.folder().join("night.tar");
-    let (held, save_ms) = save_while(&stage, &file, BEFORE..BEFORE + DURING).await;
-    assert!(held > u64::try_from(BEFORE).unwrap());
+    let (backup_leaves, save_ms) = save_while(&stage, &file, BEFORE..BEFORE + DURING).await;
+    assert!(backup_leaves > u64::try_from(BEFORE).unwrap());
     for n in BEFORE + DURING..REPORTS {
-        stage.report(n).await.unwrap();
+        stage.send_report(n).await.unwrap();
     }
     keep_unsent(&stage, REPORTS);
     for ordinal in stage.cluster.ordinals() {
-        lose(&stage, ordinal).await;
+        lose_disk(&stage, ordinal).await;
     }
 
     // The cluster no longer exists, and the backup can still be verified.
-    let verify = Words::of("backup verify").file(&file);
-    let verified = verify.pinned(&stage.cluster).done().await;
-    assert_eq!(verified.number("leaves"), held);
+    let verify = TallyCall::of("backup verify").file(&file);
+    let verified = verify.with_fingerprint(&stage.cluster).run_ok().await;
+    assert_eq!(verified.number("leaves"), backup_leaves);
     let restoring = Instant::now();
     let copy = stage.folder().join("copy");
     let outbox = stage.desk.outbox.disk().path().to_owned();
-    let restored = Words::of("backup restore")
+    let restored = TallyCall::of("backup restore")
         .file(&file)
         .with("--out", &copy)
         .with("--receipts", &outbox)
-        .pinned(&stage.cluster)
-        .done()
+        .with_fingerprint(&stage.cluster)
+        .run_ok()
         .await;
     // The command names every leaf that came after the backup.
     let all = u64::try_from(REPORTS).unwrap() + 1;
@@ -304,26 +306,26 @@ async fn a_backup_under_load_and_then_every_disk_is_lost() {
         .iter()
         .map(|leaf| leaf["leaf_index"].as_u64().unwrap())
         .collect();
-    assert_eq!(missing, (held..all).collect::<Vec<_>>());
+    assert_eq!(missing, (backup_leaves..all).collect::<Vec<_>>());
     assert_eq!(restored.number("unaccounted"), 0);
     assert_eq!(restored.list("waiting").len(), 1);
 
-    let again = go_on(&stage, &copy).await;
-    let refilled = again.refill(&stage).await;
-    let restore_ms = milliseconds(restoring);
+    let recovered = recover_from(&stage, &copy).await;
+    let refilled = recovered.refill(&stage).await;
+    let restore_ms = elapsed_ms(restoring);
     let sent = refilled.number("sent");
-    assert_eq!(sent, all - held + 1);
+    assert_eq!(sent, all - backup_leaves + 1);
     let notes = notes(&stage, REPORTS + 1);
-    let leaves = again.holds_each_once(&notes).await;
+    let leaves = recovered.expect_each_once(&notes).await;
     assert_eq!(leaves, REPORTS + 3, "two manifests and every report");
-    receipts_hold(&stage, &again.bundle, REPORTS);
-    again.end().await;
+    expect_valid_receipts(&stage, &recovered.bundle, REPORTS);
+    recovered.end().await;
     println!(
         "figures {}",
         json!({
             "scenario": "all disks lost, with a backup", "reports": REPORTS,
-            "backup_leaves": held, "backup_bytes": std::fs::metadata(&file).unwrap().len(),
-            "save_ms": save_ms, "lost_and_named": all - held, "sent_again": sent,
+            "backup_leaves": backup_leaves, "backup_bytes": std::fs::metadata(&file).unwrap().len(),
+            "save_ms": save_ms, "lost_and_named": all - backup_leaves, "sent_again": sent,
             "restore_and_refill_ms": restore_ms,
         })
     );
@@ -336,43 +338,43 @@ async fn every_disk_is_lost_and_there_is_no_backup() {
     const REPORTS: usize = 8;
     const GAP: u64 = 5;
     let stage = Stage::open(10).await.unwrap();
-    let mut gap_of = None;
+    let mut gap_unit = None;
     for n in 0..REPORTS {
-        let receipted = stage.report(n).await.unwrap();
+        let receipted = stage.send_report(n).await.unwrap();
         if receipted.receipt.index().get() == GAP {
-            gap_of = Some(receipted.receipt.leaf().unit().unwrap().to_string());
+            gap_unit = Some(receipted.receipt.leaf().unit().unwrap().to_string());
         }
     }
     for ordinal in stage.cluster.ordinals() {
-        lose(&stage, ordinal).await;
+        lose_disk(&stage, ordinal).await;
     }
     let outbox = stage.desk.outbox.disk().path().to_owned();
-    let unit = gap_of.unwrap();
+    let unit = gap_unit.unwrap();
     lose_receipt(&outbox, &unit);
 
     let begun = Instant::now();
     let copy = stage.folder().join("copy");
-    let rebuilt = Words::of("recover rebuild")
+    let rebuilt = TallyCall::of("recover rebuild")
         .with("--receipts", &outbox)
         .with("--out", &copy)
-        .with("--bundle", &stage.cluster.written.bundle)
-        .pinned(&stage.cluster)
-        .done()
+        .with("--bundle", &stage.cluster.paths.bundle)
+        .with_fingerprint(&stage.cluster)
+        .run_ok()
         .await;
     assert_eq!(rebuilt.number("leaves"), GAP);
     assert_eq!(rebuilt.list("gaps"), [json!(GAP)]);
     assert_eq!(verified_leaves(&stage, &copy).await, GAP);
-    let listed = Words::of("recover list")
+    let listed = TallyCall::of("recover list")
         .with("--from", &copy)
         .with("--receipts", &outbox)
-        .with("--bundle", &stage.cluster.written.bundle)
-        .pinned(&stage.cluster)
-        .done()
+        .with("--bundle", &stage.cluster.paths.bundle)
+        .with_fingerprint(&stage.cluster)
+        .run_ok()
         .await;
-    let behind = u64::try_from(REPORTS).unwrap() - GAP;
+    let after_gap = u64::try_from(REPORTS).unwrap() - GAP;
     assert_eq!(
         listed.list("missing").len(),
-        usize::try_from(behind).unwrap()
+        usize::try_from(after_gap).unwrap()
     );
     assert_eq!(listed.number("unaccounted"), 1);
     assert_eq!(
@@ -381,18 +383,18 @@ async fn every_disk_is_lost_and_there_is_no_backup() {
         "the chair still has the note"
     );
 
-    let again = go_on(&stage, &copy).await;
-    let refilled = again.refill(&stage).await;
-    assert_eq!(refilled.number("sent"), behind + 1);
+    let recovered = recover_from(&stage, &copy).await;
+    let refilled = recovered.refill(&stage).await;
+    assert_eq!(refilled.number("sent"), after_gap + 1);
     let notes = notes(&stage, REPORTS);
-    again.holds_each_once(&notes).await;
-    receipts_hold(&stage, &again.bundle, REPORTS - 1);
-    again.end().await;
+    recovered.expect_each_once(&notes).await;
+    expect_valid_receipts(&stage, &recovered.bundle, REPORTS - 1);
+    recovered.end().await;
     println!(
         "figures {}",
         json!({
             "scenario": "all disks lost, no backup", "reports": REPORTS, "put_together": GAP,
-            "lost_and_named": behind, "sent_again": behind + 1, "all_ms": milliseconds(begun),
+            "lost_and_named": after_gap, "sent_again": after_gap + 1, "all_ms": elapsed_ms(begun),
         })
     );
 }
@@ -404,12 +406,12 @@ async fn two_of_three_disks_are_lost() {
     const REPORTS: usize = 7;
     let stage = Stage::open(8).await.unwrap();
     for n in 0..REPORTS {
-        stage.report(n).await.unwrap();
+        stage.send_report(n).await.unwrap();
     }
     let all = u64::try_from(REPORTS).unwrap() + 1;
-    stage.cluster.settled(all).await.unwrap();
-    lose(&stage, 1).await;
-    lose(&stage, 3).await;
+    stage.cluster.wait_for_same_tree(all).await.unwrap();
+    lose_disk(&stage, 1).await;
+    lose_disk(&stage, 3).await;
     stage.cluster.kill(2).await.unwrap();
     stage.cluster.start_node(2).unwrap();
     let survivor = addresses(&stage, Some(2));
@@ -422,40 +424,40 @@ async fn two_of_three_disks_are_lost() {
         .unwrap();
     let begun = Instant::now();
     let file = stage.folder().join("survivor.tar");
-    let saved = Words::of("backup save")
+    let saved = TallyCall::of("backup save")
         .with("--out", &file)
-        .at(&stage.cluster, &survivor)
-        .pinned(&stage.cluster)
-        .done()
+        .with_nodes(&stage.cluster, &survivor)
+        .with_fingerprint(&stage.cluster)
+        .run_ok()
         .await;
     assert_eq!(saved.number("leaves"), all);
     let copy = stage.folder().join("copy");
-    Words::of("backup restore")
+    TallyCall::of("backup restore")
         .file(&file)
         .with("--out", &copy)
         .with("--receipts", stage.desk.outbox.disk().path())
-        .pinned(&stage.cluster)
-        .done()
+        .with_fingerprint(&stage.cluster)
+        .run_ok()
         .await;
-    let again = go_on(&stage, &copy).await;
-    let refilled = again.refill(&stage).await;
+    let recovered = recover_from(&stage, &copy).await;
+    let refilled = recovered.refill(&stage).await;
     assert_eq!(refilled.number("sent"), 0, "nothing was lost");
-    let retired = Words::of("recover retire")
-        .at(&stage.cluster, &survivor)
-        .with("--bundle", &again.bundle)
-        .pinned(&stage.cluster)
-        .done()
+    let retired = TallyCall::of("recover retire")
+        .with_nodes(&stage.cluster, &survivor)
+        .with("--bundle", &recovered.bundle)
+        .with_fingerprint(&stage.cluster)
+        .run_ok()
         .await;
     assert_eq!(retired.list("retired").len(), 1);
     let notes = notes(&stage, REPORTS);
-    again.holds_each_once(&notes).await;
-    receipts_hold(&stage, &again.bundle, REPORTS);
-    again.end().await;
+    recovered.expect_each_once(&notes).await;
+    expect_valid_receipts(&stage, &recovered.bundle, REPORTS);
+    recovered.end().await;
     println!(
         "figures {}",
         json!({
             "scenario": "two of three disks lost", "reports": REPORTS,
-            "recovered_leaves": all, "lost": 0, "all_ms": milliseconds(begun),
+            "recovered_leaves": all, "lost": 0, "all_ms": elapsed_ms(begun),
         })
     );
 }

@@ -23,22 +23,22 @@ use tests::stage::Stage;
 use tests::volume::Volume;
 
 use super::membership::controls;
-use super::switched::Switched;
+use super::switched::FaultyNodes;
 
 /// With less free space than this, a node accepts no notes. This is the default of its configuration.
-const FLOOR: u64 = 64 << 20;
+const MIN_FREE_BYTES: u64 = 64 << 20;
 
 /// After this time, the cluster counts as failed.
-const END: Duration = Duration::from_secs(20);
+const TIMEOUT: Duration = Duration::from_secs(20);
 
 /// Waits until the nodes with these indexes have the same tree, with at least `size` leaves.
-async fn agree(cluster: &Cluster, nodes: &[usize], size: u64) {
+async fn wait_for_same_tree(cluster: &Cluster, nodes: &[usize], size: u64) {
     cluster
-        .wait("the nodes to have the same tree", END, async || {
+        .wait("the nodes to have the same tree", TIMEOUT, async || {
             let statuses = cluster.statuses().await;
             let mut trees = Vec::new();
-            for place in nodes {
-                let status = statuses[*place].clone()?;
+            for index in nodes {
+                let status = statuses[*index].clone()?;
                 trees.push((status.tree_size, status.root, status.leaf_digest));
             }
             (trees[0].0 >= size && trees.iter().all(|tree| *tree == trees[0])).then_some(())
@@ -51,8 +51,8 @@ async fn agree(cluster: &Cluster, nodes: &[usize], size: u64) {
 async fn nothing_is_lost(stage: &Stage, nodes: &[usize], reports: usize) {
     let receipts = verify_receipts(
         stage.desk.outbox.disk().path(),
-        &stage.cluster.written.bundle,
-        stage.cluster.made.fingerprint,
+        &stage.cluster.paths.bundle,
+        stage.cluster.keyed.fingerprint,
     )
     .unwrap();
     assert_eq!(
@@ -63,20 +63,20 @@ async fn nothing_is_lost(stage: &Stage, nodes: &[usize], reports: usize) {
         let entries = auditor::log::fetch::fetch_log(&stage.cluster.connections, *node).await;
         let log = Log::new(entries.unwrap());
         assert_eq!(log.duplicates().unwrap(), 0);
-        for (hash, place) in &receipts.verified {
-            assert_eq!(log.index_of(hash), Some(*place), "leaf {place}");
+        for (hash, leaf_index) in &receipts.verified {
+            assert_eq!(log.index_of(hash), Some(*leaf_index), "leaf {leaf_index}");
         }
     }
 }
 
 /// Sends the reports of these units while a node exits with code 74. Returns the node's error message.
-async fn ended_while(stage: &Stage, ordinal: u64, reports: Range<usize>) -> String {
+async fn expect_exit_during(stage: &Stage, ordinal: u64, reports: Range<usize>) -> String {
     let reporting = async {
         for n in reports {
-            stage.report(n).await.unwrap();
+            stage.send_report(n).await.unwrap();
         }
     };
-    let (ended, ()) = tokio::join!(stage.cluster.ended(ordinal), reporting);
+    let (ended, ()) = tokio::join!(stage.cluster.wait_for_exit(ordinal), reporting);
     let (status, printed) = ended.unwrap();
     let mut output = printed
         .lines()
@@ -90,23 +90,23 @@ async fn ended_while(stage: &Stage, ordinal: u64, reports: Range<usize>) -> Stri
 /// fails for each file.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_node_whose_fsync_fails_ends_and_acknowledges_nothing_more() {
-    let switched = Switched::set_up(Stage::prepare(24, 3).unwrap(), "fsync.c").await;
+    let switched = FaultyNodes::set_up(Stage::prepare(24, 3).unwrap(), "fsync.c").await;
     let mut reported = 0;
     for leads in [true, false] {
         for _ in 0..3 {
-            switched.stage.report(reported).await.unwrap();
+            switched.stage.send_report(reported).await.unwrap();
             reported += 1;
         }
         let cluster = &switched.stage.cluster;
         let leader = cluster.leader().await.unwrap();
         let mut ordinals = cluster.ordinals().into_iter();
         let victim = ordinals.find(|one| (*one == leader) == leads).unwrap();
-        let switch = switched.switch(victim);
+        let switch = switched.switch_file(victim);
         let failed = Instant::now();
         fs::write(&switch, "").unwrap();
         let reports = reported..reported + 4;
         reported = reports.end;
-        let output = ended_while(&switched.stage, victim, reports).await;
+        let output = expect_exit_during(&switched.stage, victim, reports).await;
         let took = failed.elapsed();
         assert!(output.contains("the disk failed"), "{output}");
 
@@ -118,18 +118,18 @@ async fn a_node_whose_fsync_fails_ends_and_acknowledges_nothing_more() {
         for path in paths.filter(|path| Path::new(path).extension().is_some_and(|it| it == "log")) {
             *calls.entry(path).or_default() += 1;
         }
-        let again: Vec<_> = calls.iter().filter(|(_, count)| **count > 1).collect();
-        assert!(again.is_empty(), "fsync was tried again: {again:?}");
+        let retried: Vec<_> = calls.iter().filter(|(_, count)| **count > 1).collect();
+        assert!(retried.is_empty(), "fsync was tried again: {retried:?}");
 
         let others: Vec<usize> = (0..3)
-            .filter(|place| u64::try_from(place + 1) != Ok(victim))
+            .filter(|index| u64::try_from(index + 1) != Ok(victim))
             .collect();
         let size = u64::try_from(reported).unwrap() + 1;
-        agree(&switched.stage.cluster, &others, size).await;
+        wait_for_same_tree(&switched.stage.cluster, &others, size).await;
         nothing_is_lost(&switched.stage, &others, reported).await;
         fs::remove_file(&switch).unwrap();
         switched.start(victim);
-        agree(&switched.stage.cluster, &[0, 1, 2], size).await;
+        wait_for_same_tree(&switched.stage.cluster, &[0, 1, 2], size).await;
         let scenario = if leads {
             "disk: fsync of the leader fails"
         } else {
@@ -155,25 +155,25 @@ impl SeparateDiskCluster {
         let stage = Stage::prepare(units, 3).unwrap();
         let data = stage.cluster.folder(1).unwrap().join("data");
         let volume = Volume::open(&stage.folder().join("disk"), &data, 192).unwrap();
-        let own = SeparateDiskCluster { stage, volume };
-        own.start();
+        let rig = SeparateDiskCluster { stage, volume };
+        rig.start();
         for ordinal in [2, 3] {
-            own.stage.cluster.start_node(ordinal).unwrap();
+            rig.stage.cluster.start_node(ordinal).unwrap();
         }
-        own.stage.cluster.initialize().await.unwrap();
-        own
+        rig.stage.cluster.initialize().await.unwrap();
+        rig
     }
 
     fn start(&self) {
         let prefix = self.volume.prefix();
         let words: Vec<&str> = prefix.iter().map(String::as_str).collect();
-        self.stage.cluster.start_behind(1, &words).unwrap();
+        self.stage.cluster.start_with_prefix(1, &words).unwrap();
     }
 
     /// Sends the reports of these units while node 1 exits with code 74. Returns the time that it took.
-    async fn ends_while(&self, reports: Range<usize>) -> Duration {
+    async fn time_exit_during(&self, reports: Range<usize>) -> Duration {
         let begun = Instant::now();
-        let ended = ended_while(&self.stage, 1, reports);
+        let ended = expect_exit_during(&self.stage, 1, reports);
         let output = ended.await;
         assert!(output.contains("the disk failed"), "{output}");
         begun.elapsed()
@@ -186,32 +186,34 @@ impl SeparateDiskCluster {
 #[ignore = "needs root and a loop device"]
 async fn a_node_without_room_ends_and_the_others_go_on() {
     const UNITS: usize = 60;
-    let own = SeparateDiskCluster::set_up(64).await;
-    let stage = &own.stage;
-    stage.report(0).await.unwrap();
+    let rig = SeparateDiskCluster::set_up(64).await;
+    let stage = &rig.stage;
+    stage.send_report(0).await.unwrap();
 
-    own.volume.fill(FLOOR - (4 << 20)).unwrap();
+    rig.volume.fill(MIN_FREE_BYTES - (4 << 20)).unwrap();
     let note = stage.note(1).unwrap();
-    let refused = stage.cluster.wait("the floor to be seen", END, async || {
-        let answer = super::ports::carry(stage, 0, note.bytes()).await;
-        matches!(answer, Err(NodeFailure::Busy(_))).then_some(())
-    });
+    let refused = stage
+        .cluster
+        .wait("the floor to be seen", TIMEOUT, async || {
+            let answer = super::ports::carry(stage, 0, note.bytes()).await;
+            matches!(answer, Err(NodeFailure::Busy(_))).then_some(())
+        });
     refused.await.unwrap();
-    stage.report(1).await.unwrap();
+    stage.send_report(1).await.unwrap();
 
     // If the node frees space in the meantime, that is filled again, until the node has exited.
     let ended = AtomicBool::new(false);
     let begun = Instant::now();
     let ending = async {
-        let output = ended_while(stage, 1, 0..0).await;
+        let output = expect_exit_during(stage, 1, 0..0).await;
         ended.store(true, Ordering::Relaxed);
         (output, begun.elapsed())
     };
     let reporting = async {
         let mut next = 2;
         while next < 8 || (!ended.load(Ordering::Relaxed) && next < UNITS) {
-            own.volume.fill(0).unwrap();
-            stage.report(next).await.unwrap();
+            rig.volume.fill(0).unwrap();
+            stage.send_report(next).await.unwrap();
             next += 1;
         }
         next
@@ -219,11 +221,11 @@ async fn a_node_without_room_ends_and_the_others_go_on() {
     let ((output, took), reports) = tokio::join!(ending, reporting);
     assert!(output.contains("the disk failed"), "{output}");
     let size = u64::try_from(reports).unwrap() + 1;
-    agree(&stage.cluster, &[1, 2], size).await;
+    wait_for_same_tree(&stage.cluster, &[1, 2], size).await;
     nothing_is_lost(stage, &[1, 2], reports).await;
-    own.volume.empty().unwrap();
-    own.start();
-    agree(&stage.cluster, &[0, 1, 2], size).await;
+    rig.volume.remove_ballast().unwrap();
+    rig.start();
+    wait_for_same_tree(&stage.cluster, &[0, 1, 2], size).await;
     nothing_is_lost(stage, &[0, 1, 2], reports).await;
     Figures::of("disk: no room")
         .count("reports_meanwhile", reports - 2)
@@ -236,30 +238,30 @@ async fn a_node_without_room_ends_and_the_others_go_on() {
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 #[ignore = "needs root and a loop device"]
 async fn a_leader_without_room_hands_over() {
-    let own = SeparateDiskCluster::set_up(24).await;
-    let stage = &own.stage;
+    let rig = SeparateDiskCluster::set_up(24).await;
+    let stage = &rig.stage;
     let cluster = &stage.cluster;
     let controls = controls(stage, &cluster.connections, 0);
-    let led = cluster.wait("node 1 to lead", END, async || {
+    let led = cluster.wait("node 1 to lead", TIMEOUT, async || {
         if cluster.leader().await != Some(1) {
             // The order is refused if another node has just been elected.
-            let _ = controls.transfer("n1").await;
+            let _ = controls.transfer_lead("n1").await;
         }
         (cluster.leader().await == Some(1)).then_some(())
     });
     led.await.unwrap();
 
-    own.volume.fill(FLOOR - (4 << 20)).unwrap();
+    rig.volume.fill(MIN_FREE_BYTES - (4 << 20)).unwrap();
     let begun = Instant::now();
-    let led = cluster.wait("another node to lead", END, async || {
+    let led = cluster.wait("another node to lead", TIMEOUT, async || {
         cluster.leader().await.filter(|leader| *leader != 1)
     });
     led.await.unwrap();
     let took = begun.elapsed();
     for n in 0..4 {
-        stage.report(n).await.unwrap();
+        stage.send_report(n).await.unwrap();
     }
-    agree(cluster, &[0, 1, 2], 5).await;
+    wait_for_same_tree(cluster, &[0, 1, 2], 5).await;
     Figures::of("disk: a leader without room")
         .time("handed_over", took)
         .print();
@@ -270,18 +272,18 @@ async fn a_leader_without_room_hands_over() {
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 #[ignore = "needs root and a loop device"]
 async fn a_node_whose_file_system_turns_read_only_ends_and_the_others_go_on() {
-    let own = SeparateDiskCluster::set_up(24).await;
-    let stage = &own.stage;
+    let rig = SeparateDiskCluster::set_up(24).await;
+    let stage = &rig.stage;
     for n in 0..3 {
-        stage.report(n).await.unwrap();
+        stage.send_report(n).await.unwrap();
     }
-    own.volume.fail().unwrap();
-    let took = own.ends_while(3..8).await;
-    agree(&stage.cluster, &[1, 2], 9).await;
+    rig.volume.fail().unwrap();
+    let took = rig.time_exit_during(3..8).await;
+    wait_for_same_tree(&stage.cluster, &[1, 2], 9).await;
     nothing_is_lost(stage, &[1, 2], 8).await;
-    own.volume.repair().unwrap();
-    own.start();
-    agree(&stage.cluster, &[0, 1, 2], 9).await;
+    rig.volume.repair().unwrap();
+    rig.start();
+    wait_for_same_tree(&stage.cluster, &[0, 1, 2], 9).await;
     nothing_is_lost(stage, &[0, 1, 2], 8).await;
     Figures::of("disk: read only")
         .count("reports_meanwhile", 5)

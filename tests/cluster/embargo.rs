@@ -37,14 +37,14 @@ fn leaf(stage: &Stage, kind: &str, lines: &str) -> Leaf {
 
 /// Records an act that all people of a role sign.
 async fn record(stage: &Stage, role: Role, kind: &str, lines: &str) -> Receipt {
-    let keys: Vec<_> = stage.people(role).unwrap().iter().collect();
+    let keys: Vec<_> = stage.keys_of(role).unwrap().iter().collect();
     let sent = stage.act(&leaf(stage, kind, lines), &keys).await;
     sent.unwrap().receipted().unwrap().receipt
 }
 
 /// A client that unpacks compressed answers.
 fn web_client(stage: &Stage) -> reqwest::Client {
-    let pem = std::fs::read(&stage.cluster.written.authority).unwrap();
+    let pem = std::fs::read(&stage.cluster.paths.authority).unwrap();
     let authority = reqwest::Certificate::from_pem(&pem).unwrap();
     reqwest::Client::builder()
         .tls_certs_only([authority])
@@ -55,7 +55,7 @@ fn web_client(stage: &Stage) -> reqwest::Client {
 /// Runs a command of `tally` in the election's folder.
 fn run(stage: &Stage, line: &str) -> testkit::ProgramOutput {
     let tally = stage.cluster.tally().variable("TALLY_OUTBOX", "laptop");
-    tally.folder(&stage.cluster.written.folder).line(line).run()
+    tally.folder(&stage.cluster.paths.folder).line(line).run()
 }
 
 /// Runs a command that must end with this code, and returns all that it prints.

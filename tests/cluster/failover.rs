@@ -11,13 +11,13 @@ use tests::stage::Stage;
 pub(crate) async fn nothing_is_lost(stage: &Stage, reports: usize) {
     let statuses = stage
         .cluster
-        .settled(u64::try_from(reports + 1).unwrap())
+        .wait_for_same_tree(u64::try_from(reports + 1).unwrap())
         .await
         .unwrap();
-    let made = &stage.cluster.made;
+    let made = &stage.cluster.keyed;
     let receipts = verify_receipts(
         stage.desk.outbox.disk().path(),
-        &stage.cluster.written.bundle,
+        &stage.cluster.paths.bundle,
         made.fingerprint,
     )
     .unwrap();
@@ -32,11 +32,11 @@ pub(crate) async fn nothing_is_lost(stage: &Stage, reports: usize) {
         let log = Log::new(entries);
         assert_eq!(log.root.as_bytes().as_slice(), status.root.as_ref());
         assert_eq!(log.duplicates().unwrap(), 0);
-        for (hash, place) in &receipts.verified {
+        for (hash, leaf_index) in &receipts.verified {
             assert_eq!(
                 log.index_of(hash),
-                Some(*place),
-                "leaf {place} on node {}",
+                Some(*leaf_index),
+                "leaf {leaf_index} on node {}",
                 status.ordinal
             );
         }
@@ -74,7 +74,7 @@ async fn a_killed_leader_loses_nothing() {
         stage.cluster.start_node(leader).unwrap();
         stage
             .cluster
-            .settled(u64::try_from(numbers[5] + 2).unwrap())
+            .wait_for_same_tree(u64::try_from(numbers[5] + 2).unwrap())
             .await
             .unwrap();
     }
@@ -86,7 +86,7 @@ async fn a_killed_leader_loses_nothing() {
 async fn all_nodes_killed_at_once_lose_nothing() {
     let stage = Stage::open(12).await.unwrap();
     for n in 0..8 {
-        stage.report(n).await.unwrap();
+        stage.send_report(n).await.unwrap();
     }
     for ordinal in stage.cluster.ordinals() {
         stage.cluster.kill(ordinal).await.unwrap();
@@ -95,7 +95,7 @@ async fn all_nodes_killed_at_once_lose_nothing() {
         stage.cluster.start_node(ordinal).unwrap();
     }
     for n in 8..12 {
-        stage.report(n).await.unwrap();
+        stage.send_report(n).await.unwrap();
     }
     nothing_is_lost(&stage, 12).await;
 }
@@ -104,7 +104,7 @@ async fn all_nodes_killed_at_once_lose_nothing() {
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_minority_acknowledges_nothing() {
     let stage = Stage::open(4).await.unwrap();
-    stage.report(0).await.unwrap();
+    stage.send_report(0).await.unwrap();
     stage.cluster.kill(1).await.unwrap();
     stage.cluster.kill(2).await.unwrap();
 
@@ -130,7 +130,7 @@ async fn a_minority_acknowledges_nothing() {
     assert!(!results.linearizable && results.leader_heard_ms_ago > 0);
 
     stage.cluster.start_node(1).unwrap();
-    stage.report(1).await.unwrap();
+    stage.send_report(1).await.unwrap();
     stage.cluster.start_node(2).unwrap();
     nothing_is_lost(&stage, 2).await;
 }
@@ -139,7 +139,7 @@ async fn a_minority_acknowledges_nothing() {
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_stopped_leader_hands_over() {
     let stage = Stage::open(8).await.unwrap();
-    stage.report(0).await.unwrap();
+    stage.send_report(0).await.unwrap();
     let leader = stage.cluster.leader().await.unwrap();
     let notes = [1, 2, 3, 4].map(|n| stage.note(n).unwrap());
     let desk = &stage.desk;
@@ -169,7 +169,7 @@ async fn a_node_that_was_away_catches_up() {
         .unwrap();
     stage.cluster.kill(follower).await.unwrap();
     for n in 0..16 {
-        stage.report(n).await.unwrap();
+        stage.send_report(n).await.unwrap();
     }
     assert_eq!(
         stage.cluster.leader().await,

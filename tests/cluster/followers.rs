@@ -8,10 +8,10 @@ use tests::stage::Stage;
 use tokio::time::timeout;
 
 /// A stream must deliver a recorded report within this time.
-const SHOWN: Duration = Duration::from_secs(10);
+const DELIVERY_TIMEOUT: Duration = Duration::from_secs(10);
 
 /// The fields that do not depend on the node and the call.
-fn common(snapshot: ResultsSnapshot) -> ResultsSnapshot {
+fn comparable_fields(snapshot: ResultsSnapshot) -> ResultsSnapshot {
     ResultsSnapshot {
         linearizable: false,
         leader_heard_ms_ago: 0,
@@ -40,12 +40,12 @@ async fn a_follower_sees_each_report_with_its_unit() {
                 }
             }
         };
-        let followed = timeout(SHOWN, shown).await.unwrap();
+        let followed = timeout(DELIVERY_TIMEOUT, shown).await.unwrap();
         let reply = stage.cluster.results_now(1).await.unwrap();
         assert!(reply.linearizable && !followed.linearizable);
-        assert_eq!(common(followed), common(reply));
+        assert_eq!(comparable_fields(followed), comparable_fields(reply));
         stage
-            .report(usize::try_from(reported).unwrap())
+            .send_report(usize::try_from(reported).unwrap())
             .await
             .unwrap();
     }

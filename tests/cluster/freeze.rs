@@ -13,14 +13,17 @@ use tests::programs;
 use tests::stage::Stage;
 
 /// Starts a node that reports another build name.
-const OTHER: [&str; 2] = ["env", "TALLY_MUTANT=other-build"];
+const OTHER_BUILD: [&str; 2] = ["env", "TALLY_MUTANT=other-build"];
 
 /// A node must start or react within this time.
 const PATIENCE: Duration = Duration::from_secs(30);
 
 /// The error message of a node that exits because of its build.
-async fn refused(stage: &Stage, ordinal: u64) -> String {
-    let ended = tokio::time::timeout(Duration::from_secs(30), stage.cluster.ended(ordinal));
+async fn expect_refused_start(stage: &Stage, ordinal: u64) -> String {
+    let ended = tokio::time::timeout(
+        Duration::from_secs(30),
+        stage.cluster.wait_for_exit(ordinal),
+    );
     let (status, printed) = ended.await.expect("the node ends").unwrap();
     assert_eq!(status.code(), Some(78), "{printed}");
     printed.lines().last().unwrap_or_default().to_owned()
@@ -45,32 +48,32 @@ async fn another_build_takes_part_only_after_upgrade() {
     cluster.stop(3).await.unwrap();
     let reply = controls.freeze().await.unwrap();
     assert_eq!(reply.nodes.len(), 2, "{reply:?}");
-    cluster.start_behind(3, &OTHER).unwrap();
-    let output = refused(&stage, 3).await;
+    cluster.start_with_prefix(3, &OTHER_BUILD).unwrap();
+    let output = expect_refused_start(&stage, 3).await;
     assert!(output.contains("this is build other-build"), "{output}");
     // The freeze is now on its disk, so it refuses to start even if it reaches no other node.
-    cluster.start_behind(3, &OTHER).unwrap();
-    assert_eq!(refused(&stage, 3).await, output);
+    cluster.start_with_prefix(3, &OTHER_BUILD).unwrap();
+    assert_eq!(expect_refused_start(&stage, 3).await, output);
 
     // Its disk still has the old freeze. The other nodes send it the new one.
     let other = BuildName::parse("other-build").unwrap();
-    controls.upgrade(other).await.unwrap();
-    cluster.start_behind(3, &OTHER).unwrap();
-    cluster.caught_up(3).await.unwrap();
-    stage.report(0).await.unwrap();
+    controls.allow_build(other).await.unwrap();
+    cluster.start_with_prefix(3, &OTHER_BUILD).unwrap();
+    cluster.wait_caught_up(3).await.unwrap();
+    stage.send_report(0).await.unwrap();
 
     // While two builds are running, there is no single build to freeze. When all nodes run the same build again, the
     // other build is excluded.
     controls.freeze().await.unwrap_err();
     cluster.stop(3).await.unwrap();
     cluster.start_node(3).unwrap();
-    cluster.caught_up(3).await.unwrap();
+    cluster.wait_caught_up(3).await.unwrap();
     controls.freeze().await.unwrap();
     cluster.stop(3).await.unwrap();
-    cluster.start_behind(3, &OTHER).unwrap();
-    refused(&stage, 3).await;
+    cluster.start_with_prefix(3, &OTHER_BUILD).unwrap();
+    expect_refused_start(&stage, 3).await;
     controls.unfreeze().await.unwrap();
-    stage.report(1).await.unwrap();
+    stage.send_report(1).await.unwrap();
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
@@ -80,7 +83,7 @@ async fn a_ready_node_that_a_freeze_excludes_keeps_running() {
     let controls = controls(&stage);
     let third = async || cluster.statuses().await.pop().flatten();
     cluster.stop(3).await.unwrap();
-    cluster.start_behind(3, &OTHER).unwrap();
+    cluster.start_with_prefix(3, &OTHER_BUILD).unwrap();
     let ready = cluster.wait("node 3 to be ready", PATIENCE, async || {
         third().await.filter(|status| status.ready)
     });
@@ -103,21 +106,21 @@ async fn a_ready_node_that_a_freeze_excludes_keeps_running() {
         (about_build && status.ready).then_some(())
     });
     warned.await.unwrap();
-    stage.report(0).await.unwrap();
+    stage.send_report(0).await.unwrap();
 
     // It keeps serving as long as it runs. At its next start it is refused.
     assert!(cluster.stop(3).await.unwrap().success());
-    cluster.start_behind(3, &OTHER).unwrap();
-    refused(&stage, 3).await;
+    cluster.start_with_prefix(3, &OTHER_BUILD).unwrap();
+    expect_refused_start(&stage, 3).await;
 }
 
 /// A Debian package after an upgrade: `other-build` is installed below `root`, and the `frozen` build was kept.
-fn upgraded(root: &Path, frozen: &str) -> PathBuf {
+fn install_upgraded_package(root: &Path, frozen: &str) -> PathBuf {
     let program = programs::path("tally-node").unwrap();
-    let place = |program_of: &Path| {
-        fs::create_dir_all(program_of.parent().unwrap()).unwrap();
-        fs::hard_link(&program, program_of)
-            .or_else(|_| fs::copy(&program, program_of).map(drop))
+    let copy_program = |destination: &Path| {
+        fs::create_dir_all(destination.parent().unwrap()).unwrap();
+        fs::hard_link(&program, destination)
+            .or_else(|_| fs::copy(&program, destination).map(drop))
             .unwrap();
     };
     let script = |file: PathBuf, text: String| {
@@ -128,14 +131,14 @@ fn upgraded(root: &Path, frozen: &str) -> PathBuf {
     let installed = root.join("bin/tally-node");
     let builds = root.join("lib/tally/builds");
     let kept = builds.join(frozen);
-    place(&installed);
-    place(&kept.join("program"));
+    copy_program(&installed);
+    copy_program(&kept.join("program"));
     symlink("other-build", builds.join("installed")).unwrap();
     // The same program is used for both builds.
-    let of_frozen = format!("exec env -u TALLY_MUTANT {}/program", kept.display());
-    script(kept.join("tally-node"), of_frozen);
-    let of_installed = format!("TALLY_MUTANT=other-build exec {}", installed.display());
-    script(root.join("start"), of_installed)
+    let frozen_command = format!("exec env -u TALLY_MUTANT {}/program", kept.display());
+    script(kept.join("tally-node"), frozen_command);
+    let installed_command = format!("TALLY_MUTANT=other-build exec {}", installed.display());
+    script(root.join("start"), installed_command)
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
@@ -146,22 +149,22 @@ async fn after_an_upgrade_a_frozen_node_starts_with_its_build() {
     let reply = controls.freeze().await.unwrap();
     let frozen = reply.builds.to_string();
     cluster.stop(3).await.unwrap();
-    let installed = upgraded(&stage.folder().join("package"), &frozen);
+    let installed = install_upgraded_package(&stage.folder().join("package"), &frozen);
     cluster.start_program(3, &installed).unwrap();
-    cluster.caught_up(3).await.unwrap();
+    cluster.wait_caught_up(3).await.unwrap();
     let third = cluster.statuses().await.pop().flatten().unwrap();
     assert_eq!(
         (third.version, third.installed_build.as_str()),
         (frozen, "other-build")
     );
-    stage.report(0).await.unwrap();
+    stage.send_report(0).await.unwrap();
 
     // When the new build is allowed, the next start uses it.
     let other = BuildName::parse("other-build").unwrap();
-    controls.upgrade(other).await.unwrap();
+    controls.allow_build(other).await.unwrap();
     cluster.stop(3).await.unwrap();
     cluster.start_program(3, &installed).unwrap();
-    cluster.caught_up(3).await.unwrap();
+    cluster.wait_caught_up(3).await.unwrap();
     let third = cluster.statuses().await.pop().flatten().unwrap();
     assert_eq!(third.version, "other-build");
 }

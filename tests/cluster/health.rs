@@ -9,32 +9,34 @@ use tests::metrics::metric;
 use tests::program::tally;
 use tests::stage::Stage;
 
-use super::clocks::faketime;
+use super::clocks::faketime_preload;
 use super::ports::get;
 
 /// Every fault must be reported within this time.
-const NOTICED: Duration = Duration::from_secs(20);
+const TIMEOUT: Duration = Duration::from_secs(20);
 
 /// Runs `tally WORDS` for these nodes.
-async fn ask(stage: &Stage, words: &[&str], nodes: &[String]) -> ProgramOutput {
-    let tally = tally().word("--json").words(words);
-    let tally = tally.words(["--nodes", &nodes.join(","), "--ca"]);
-    tally
-        .word(&stage.cluster.written.authority)
-        .run_async()
-        .await
+async fn run_tally(stage: &Stage, words: &[&str], nodes: &[String]) -> ProgramOutput {
+    let tally = tally().arg("--json").args(words);
+    let tally = tally.args(["--nodes", &nodes.join(","), "--ca"]);
+    tally.arg(&stage.cluster.paths.authority).run_async().await
 }
 
 fn addresses(stage: &Stage) -> Vec<String> {
-    let nodes = stage.cluster.made.plan.nodes.iter();
+    let nodes = stage.cluster.keyed.plan.nodes.iter();
     nodes.map(|node| node.api.to_string()).collect()
 }
 
 /// Repeats the command until it exits with code 5 and one of its problems contains all these words.
-async fn names(stage: &Stage, command: &[&str], nodes: &[String], words: &[&str]) -> ProgramOutput {
+async fn expect_problem(
+    stage: &Stage,
+    command: &[&str],
+    nodes: &[String],
+    words: &[&str],
+) -> ProgramOutput {
     let mut last = None;
-    let named = stage.cluster.wait("the problem", NOTICED, async || {
-        let answer = ask(stage, command, nodes).await;
+    let named = stage.cluster.wait("the problem", TIMEOUT, async || {
+        let answer = run_tally(stage, command, nodes).await;
         let has_all = |problem: &Value| {
             let problem = problem.as_str().unwrap_or_default();
             words.iter().all(|word| problem.contains(word))
@@ -49,7 +51,7 @@ async fn names(stage: &Stage, command: &[&str], nodes: &[String], words: &[&str]
 }
 
 /// Waits until `path` of a node's operations port contains this line.
-async fn shows(stage: &Stage, ordinal: u64, path: &str, line: &str) {
+async fn expect_line(stage: &Stage, ordinal: u64, path: &str, line: &str) {
     let shown = wait_for_page(stage, ordinal, path, |page| page.contains(line)).await;
     assert_eq!(shown, Ok(()), "no `{line}`");
 }
@@ -63,16 +65,16 @@ async fn wait_for_page(
 ) -> Result<(), String> {
     let operations = stage.cluster.operations(ordinal).unwrap();
     let mut last = String::new();
-    let shown = stage.cluster.wait("the page", NOTICED, async || {
+    let shown = stage.cluster.wait("the page", TIMEOUT, async || {
         last = get(operations, path).await.ok()?.1;
         is_expected(&last).then_some(())
     });
     shown.await.map_err(|_| last)
 }
 
-async fn is_well(stage: &Stage) {
-    let well = stage.cluster.wait("a well cluster", NOTICED, async || {
-        let answer = ask(stage, &["status"], &addresses(stage)).await;
+async fn wait_until_healthy(stage: &Stage) {
+    let well = stage.cluster.wait("a well cluster", TIMEOUT, async || {
+        let answer = run_tally(stage, &["status"], &addresses(stage)).await;
         (answer.code == 0).then_some(())
     });
     well.await.unwrap();
@@ -83,50 +85,50 @@ async fn is_well(stage: &Stage) {
 async fn without_a_majority_no_leader_is_named() {
     let stage = Stage::open(4).await.unwrap();
     let nodes = addresses(&stage);
-    let nothing = "no majority: nothing can be recorded";
+    let no_majority = "no majority: nothing can be recorded";
     for leader_stays in [true, false] {
-        stage.report(usize::from(leader_stays)).await.unwrap();
-        is_well(&stage).await;
+        stage.send_report(usize::from(leader_stays)).await.unwrap();
+        wait_until_healthy(&stage).await;
         let sentence = "No majority: nothing can be recorded";
         let leader = stage.cluster.leader().await.unwrap();
-        let left = if leader_stays { leader } else { leader % 3 + 1 };
+        let survivor = if leader_stays { leader } else { leader % 3 + 1 };
         let mut killed = stage.cluster.ordinals();
-        killed.retain(|ordinal| *ordinal != left);
+        killed.retain(|ordinal| *ordinal != survivor);
         for ordinal in &killed {
             stage.cluster.kill(*ordinal).await.unwrap();
         }
-        names(&stage, &["status"], &nodes, &[sentence]).await;
-        let answer = names(&stage, &["cluster", "status"], &nodes, &[sentence]).await;
+        expect_problem(&stage, &["status"], &nodes, &[sentence]).await;
+        let answer = expect_problem(&stage, &["cluster", "status"], &nodes, &[sentence]).await;
         assert_eq!(answer.json["leader"], Value::Null, "{}", answer.json);
-        let failed = format!("[-]leader failed: {nothing}");
-        shows(&stage, left, "/readyz?verbose", &failed).await;
-        shows(
+        let failed = format!("[-]leader failed: {no_majority}");
+        expect_line(&stage, survivor, "/readyz?verbose", &failed).await;
+        expect_line(
             &stage,
-            left,
+            survivor,
             "/metrics",
             "tally_check_failed{check=\"leader\"} 1",
         )
         .await;
-        shows(&stage, left, "/metrics", "tally_quorum_margin -1").await;
+        expect_line(&stage, survivor, "/metrics", "tally_quorum_margin -1").await;
         for ordinal in killed {
             stage.cluster.start_node(ordinal).unwrap();
         }
     }
-    is_well(&stage).await;
+    wait_until_healthy(&stage).await;
 }
 
 /// Three nodes with one report. The clock of node 2 is shifted, for example by `+1h`.
 async fn open_with_wrong_clock(shift: &str) -> Stage {
     let stage = Stage::prepare(2, 3).unwrap();
-    let library = faketime();
+    let library = faketime_preload();
     let shift = format!("FAKETIME={shift}");
     let words = ["env", &library, &shift, "FAKETIME_DONT_FAKE_MONOTONIC=1"];
     for node in stage.cluster.ordinals() {
         let words: &[&str] = if node == 2 { &words } else { &[] };
-        stage.cluster.start_behind(node, words).unwrap();
+        stage.cluster.start_with_prefix(node, words).unwrap();
     }
     stage.cluster.initialize().await.unwrap();
-    stage.report(0).await.unwrap();
+    stage.send_report(0).await.unwrap();
     stage
 }
 
@@ -139,16 +141,16 @@ async fn a_wrong_clock_is_named() {
         ("-1h", "behind", "[+]cosigning ok"),
     ] {
         let stage = open_with_wrong_clock(shift).await;
-        names(
+        expect_problem(
             &stage,
             &["status"],
             &addresses(&stage),
             &["n2 fails its check \"clock\": ", side],
         )
         .await;
-        shows(&stage, 2, "/readyz?verbose", "[!]clock warning: ").await;
-        shows(&stage, 2, "/readyz?verbose", line).await;
-        let signers = ask(&stage, &["cluster", "cosigning"], &addresses(&stage)).await;
+        expect_line(&stage, 2, "/readyz?verbose", "[!]clock warning: ").await;
+        expect_line(&stage, 2, "/readyz?verbose", line).await;
+        let signers = run_tally(&stage, &["cluster", "cosigning"], &addresses(&stage)).await;
         let reason = signers.list("nodes")[1]["reason"].to_string();
         assert_eq!(reason.contains("clock"), shift == "+1h", "{signers:?}");
         // The other nodes report no problems once they have heard each other.
@@ -170,24 +172,24 @@ async fn node_that_hears_only_a_wrong_clock_does_not_blame_its_own() {
     // The restart makes node 1 forget the clock of node 3.
     stage.cluster.stop(1).await.unwrap();
     stage.cluster.start_node(1).unwrap();
-    shows(&stage, 1, "/readyz?verbose", "either side may be wrong").await;
+    expect_line(&stage, 1, "/readyz?verbose", "either side may be wrong").await;
     stage.cluster.start_node(3).unwrap();
-    shows(&stage, 1, "/readyz?verbose", "[+]clock ok").await;
+    expect_line(&stage, 1, "/readyz?verbose", "[+]clock ok").await;
 }
 
 /// A node is restarted with other ports. Nothing was reported since, so it is not behind yet.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_node_under_another_address_is_named_before_it_lacks_anything() {
     let stage = Stage::open(2).await.unwrap();
-    stage.report(0).await.unwrap();
-    is_well(&stage).await;
+    stage.send_report(0).await.unwrap();
+    wait_until_healthy(&stage).await;
     let leader = stage.cluster.leader().await.unwrap();
     let moved = leader % 3 + 1;
     stage.cluster.stop(moved).await.unwrap();
 
     let index = usize::try_from(moved).unwrap() - 1;
-    let plan = &stage.cluster.made.plan.nodes[index];
-    let config = &stage.cluster.written.node_configs[index];
+    let plan = &stage.cluster.keyed.plan.nodes[index];
+    let config = &stage.cluster.paths.node_configs[index];
     let free = tests::ports::reserve(2).unwrap();
     let text = std::fs::read_to_string(config).unwrap();
     let text = text
@@ -201,15 +203,15 @@ async fn a_node_under_another_address_is_named_before_it_lacks_anything() {
     let name = format!("n{moved} fails its check \"address\": ");
     let old = plan.peers.to_string();
     let new = free[1].to_string();
-    let named = [name.as_str(), &old, &new];
-    names(&stage, &["status"], &nodes, &named).await;
-    names(&stage, &["cluster", "status"], &nodes, &named).await;
-    shows(&stage, moved, "/readyz?verbose", "[-]address failed: ").await;
+    let words = [name.as_str(), &old, &new];
+    expect_problem(&stage, &["status"], &nodes, &words).await;
+    expect_problem(&stage, &["cluster", "status"], &nodes, &words).await;
+    expect_line(&stage, moved, "/readyz?verbose", "[-]address failed: ").await;
 
     // After the next report it is behind, and reports that.
-    stage.report(1).await.unwrap();
+    stage.send_report(1).await.unwrap();
     let behind = format!("n{moved} fails its check \"caught_up\": ");
-    names(&stage, &["status"], &nodes, &[&behind, "behind the leader"]).await;
+    expect_problem(&stage, &["status"], &nodes, &[&behind, "behind the leader"]).await;
 }
 
 /// Two of three nodes do not cosign, and no node has published a checkpoint since its start. The metrics must still
@@ -217,7 +219,7 @@ async fn a_node_under_another_address_is_named_before_it_lacks_anything() {
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn receipts_that_wait_are_named_also_before_the_first() {
     let stage = Stage::open(2).await.unwrap();
-    stage.report(0).await.unwrap();
+    stage.send_report(0).await.unwrap();
     for ordinal in stage.cluster.ordinals() {
         stage.cluster.stop(ordinal).await.unwrap();
     }
@@ -230,7 +232,7 @@ async fn receipts_that_wait_are_named_also_before_the_first() {
         stage.cluster.start_node(ordinal).unwrap();
     }
     let note = stage.note(1).unwrap();
-    let recorded = stage.cluster.wait("the report", NOTICED, async || {
+    let recorded = stage.cluster.wait("the report", TIMEOUT, async || {
         super::ports::carry(&stage, 0, note.bytes()).await.ok()
     });
     recorded.await.unwrap();
@@ -238,14 +240,14 @@ async fn receipts_that_wait_are_named_also_before_the_first() {
     assert!(metric(&stage, 3, "tally_receipts_pending").await.unwrap() > 0);
     assert!(metric(&stage, 3, since).await.unwrap() > 0);
     let nodes = addresses(&stage);
-    names(
+    expect_problem(
         &stage,
         &["status"],
         &nodes,
         &["n3 fails its check \"receipts\": ", "have waited"],
     )
     .await;
-    names(
+    expect_problem(
         &stage,
         &["status"],
         &nodes,

@@ -25,21 +25,21 @@ use tokio_rustls::rustls::{ClientConfig, RootCertStore};
 /// Idle connections: more than a node allows, in the normal test run and with `TALLY_NIGHTLY`.
 const IDLE: (usize, usize) = (6_000, 10_000);
 /// Every twentieth connection completes a TLS handshake first.
-const SHAKEN: usize = 20;
+const HANDSHAKE_EVERY: usize = 20;
 /// The most that a node's memory may grow with the largest allowed number of connections, in MiB.
 const GROWTH_MIB: u64 = 256;
 
 /// Connects from a loopback address that no chair uses.
-async fn from(last: u8, to: SocketAddr) -> std::io::Result<TcpStream> {
+async fn connect_from(last_octet: u8, to: SocketAddr) -> std::io::Result<TcpStream> {
     let socket = TcpSocket::new_v4()?;
-    let here = IpAddr::V4(Ipv4Addr::new(127, 0, 2, last));
+    let here = IpAddr::V4(Ipv4Addr::new(127, 0, 2, last_octet));
     socket.bind(SocketAddr::new(here, 0))?;
     socket.connect(to).await
 }
 
 fn connector(stage: &Stage, protocol: &[u8]) -> TlsConnector {
     let mut roots = RootCertStore::empty();
-    let authority = CertificateDer::from_pem_file(&stage.cluster.written.authority).unwrap();
+    let authority = CertificateDer::from_pem_file(&stage.cluster.paths.authority).unwrap();
     roots.add(authority).unwrap();
     let mut config = ClientConfig::builder_with_provider(Arc::new(default_provider()))
         .with_safe_default_protocol_versions()
@@ -50,18 +50,20 @@ fn connector(stage: &Stage, protocol: &[u8]) -> TlsConnector {
     TlsConnector::from(Arc::new(config))
 }
 
-async fn shaken(
+async fn connect_tls(
     connector: &TlsConnector,
-    last: u8,
+    last_octet: u8,
     to: SocketAddr,
 ) -> std::io::Result<TlsStream<TcpStream>> {
     let name = ServerName::try_from("localhost").unwrap();
-    connector.connect(name, from(last, to).await?).await
+    connector
+        .connect(name, connect_from(last_octet, to).await?)
+        .await
 }
 
 /// Raises this program's limit of open files as far as the system allows. Returns how many connections fit, besides the
 /// files of the test itself.
-fn room_for(connections: usize) -> usize {
+fn raise_file_limit(connections: usize) -> usize {
     let wanted = u64::try_from(connections + 512).unwrap();
     let mut limit = getrlimit(Resource::Nofile);
     let allowed = limit.maximum.map_or(wanted, |maximum| maximum.min(wanted));
@@ -87,12 +89,12 @@ impl Chair {
         let mut report = Report::first(unit.clone(), sheet);
         report.seq = self.seq;
         report.supersedes = self.supersedes;
-        let note = stage.desk.sign(report, stage.chair(&unit).unwrap(), 31);
+        let note = stage.desk.sign(report, stage.chair_key(&unit).unwrap(), 31);
         let sent = stage.desk.send(&note.unwrap()).await.unwrap();
         let receipted = sent.receipted().unwrap();
         let hash = *receipted.receipt.leaf_hash().as_hash();
         self.supersedes = Some(LeafHash::from_hash(hash));
-        receipted.receipted.saturating_sub(receipted.sent)
+        receipted.receipted_at.saturating_sub(receipted.sent_at)
     }
 }
 
@@ -102,36 +104,36 @@ impl Chair {
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn thousands_of_idle_connections_do_not_keep_a_chair_waiting() {
     let stage = Stage::open(2).await.unwrap();
-    let api = stage.cluster.made.plan.nodes[0].api;
+    let api = stage.cluster.keyed.plan.nodes[0].api;
     let mut chair = Chair {
         seq: 0,
         supersedes: None,
     };
-    let mut quiet = Vec::new();
+    let mut quiet_times = Vec::new();
     for _ in 0..20 {
-        quiet.push(chair.report(&stage).await);
+        quiet_times.push(chair.report(&stage).await);
     }
     let resident = "process_resident_memory_bytes";
     let before = metric(&stage, 1, resident).await.unwrap() >> 20;
     let secure = connector(&stage, b"h2");
-    let mut silent = Vec::new();
-    let mut greeted = Vec::new();
-    let mut crowded = Vec::new();
-    let idle = room_for(figures::times(IDLE.0, IDLE.1));
+    let mut tcp_streams = Vec::new();
+    let mut tls_streams = Vec::new();
+    let mut crowded_times = Vec::new();
+    let idle = raise_file_limit(figures::repetitions(IDLE.0, IDLE.1));
     for n in 0..idle {
-        let last = u8::try_from(1 + n % 200).unwrap();
-        if n % SHAKEN == 0 {
+        let last_octet = u8::try_from(1 + n % 200).unwrap();
+        if n % HANDSHAKE_EVERY == 0 {
             // A connection that is closed immediately does not matter.
-            greeted.extend(shaken(&secure, last, api).await.ok());
+            tls_streams.extend(connect_tls(&secure, last_octet, api).await.ok());
         } else {
-            silent.extend(from(last, api).await.ok());
+            tcp_streams.extend(connect_from(last_octet, api).await.ok());
         }
         if n % 500 == 0 {
-            crowded.push(chair.report(&stage).await);
+            crowded_times.push(chair.report(&stage).await);
         }
     }
     for _ in 0..20 {
-        crowded.push(chair.report(&stage).await);
+        crowded_times.push(chair.report(&stage).await);
     }
     let during = metric(&stage, 1, resident).await.unwrap() >> 20;
     let open = metric(&stage, 1, "tally_api_connections").await.unwrap();
@@ -140,17 +142,17 @@ async fn thousands_of_idle_connections_do_not_keep_a_chair_waiting() {
         "figures {}",
         serde_json::json!({
             "scenario": "idle_connections",
-            "opened": silent.len() + greeted.len(),
-            "shaken": greeted.len(),
+            "opened": tcp_streams.len() + tls_streams.len(),
+            "shaken": tls_streams.len(),
             "open_at_the_end": open,
             "memory_before_mib": before,
             "memory_during_mib": during,
-            "receipt_before_max_ms": u64::try_from(most(&quiet)).unwrap(),
-            "receipt_during_max_ms": u64::try_from(most(&crowded)).unwrap(),
+            "receipt_before_max_ms": u64::try_from(most(&quiet_times)).unwrap(),
+            "receipt_during_max_ms": u64::try_from(most(&crowded_times)).unwrap(),
         })
     );
     assert!(
-        silent.len() + greeted.len() > idle * 9 / 10,
+        tcp_streams.len() + tls_streams.len() > idle * 9 / 10,
         "the node takes new ones in"
     );
     assert!(open <= 4_096, "{open} connections are open");
@@ -158,7 +160,7 @@ async fn thousands_of_idle_connections_do_not_keep_a_chair_waiting() {
         during <= before + GROWTH_MIB,
         "{before} became {during} MiB"
     );
-    drop((silent, greeted));
+    drop((tcp_streams, tls_streams));
     chair.report(&stage).await;
 }
 
@@ -166,7 +168,7 @@ async fn thousands_of_idle_connections_do_not_keep_a_chair_waiting() {
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn garbage_at_every_port_changes_nothing() {
     let stage = Stage::open(2).await.unwrap();
-    let node = &stage.cluster.made.plan.nodes[0];
+    let node = &stage.cluster.keyed.plan.nodes[0];
     let secure = connector(&stage, b"h2");
     let garbage: Vec<u8> = (0..64_u32 * 1024)
         .map(|n| n.wrapping_mul(2_654_435_761).to_be_bytes()[0])
@@ -181,7 +183,7 @@ async fn garbage_at_every_port_changes_nothing() {
         &vec![0x16, 3, 1, 255, 255],
     ] {
         for port in [node.api, node.peers, node.operations] {
-            let mut stream = from(1, port).await.unwrap();
+            let mut stream = connect_from(1, port).await.unwrap();
             // The node may close the connection at any byte.
             let _sent = stream.write_all(bytes).await;
             let _ended = stream.shutdown().await;
@@ -189,25 +191,25 @@ async fn garbage_at_every_port_changes_nothing() {
             let read = stream.read_to_end(&mut answer);
             let _ended = tokio::time::timeout(Duration::from_secs(2), read).await;
         }
-        let mut stream = shaken(&secure, 1, node.api).await.unwrap();
+        let mut stream = connect_tls(&secure, 1, node.api).await.unwrap();
         let _sent = stream.write_all(bytes).await;
         let _ended = stream.shutdown().await;
     }
-    stage.report(0).await.unwrap();
-    let statuses = stage.cluster.settled(2).await.unwrap();
+    stage.send_report(0).await.unwrap();
+    let statuses = stage.cluster.wait_for_same_tree(2).await.unwrap();
     assert_eq!(statuses.len(), 3);
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_stalled_handshake_is_closed() {
     let stage = Stage::open(2).await.unwrap();
-    let node = &stage.cluster.made.plan.nodes[0];
+    let node = &stage.cluster.keyed.plan.nodes[0];
     let mut stalled: Vec<(&str, Box<dyn Stalled>)> = Vec::new();
     for (port, what) in [
         (node.api, "a handshake"),
         (node.peers, "a peer's handshake"),
     ] {
-        let mut stream = from(3, port).await.unwrap();
+        let mut stream = connect_from(3, port).await.unwrap();
         stream.write_all(&[0x16, 3, 1]).await.unwrap();
         stalled.push((what, Box::new(stream)));
     }
@@ -219,7 +221,7 @@ async fn a_stalled_handshake_is_closed() {
 #[ignore = "runs with ./ops/test --nightly"]
 async fn a_stalled_header_or_body_is_closed() {
     let stage = Stage::open(2).await.unwrap();
-    let node = &stage.cluster.made.plan.nodes[0];
+    let node = &stage.cluster.keyed.plan.nodes[0];
     let plain = connector(&stage, b"http/1.1");
     let mut stalled: Vec<(&str, Box<dyn Stalled>)> = Vec::new();
     for (head, what) in [
@@ -229,11 +231,11 @@ async fn a_stalled_header_or_body_is_closed() {
             "a body",
         ),
     ] {
-        let mut stream = shaken(&plain, 4, node.api).await.unwrap();
+        let mut stream = connect_tls(&plain, 4, node.api).await.unwrap();
         stream.write_all(head.as_bytes()).await.unwrap();
         stalled.push((what, Box::new(stream)));
     }
-    let mut stream = from(5, node.operations).await.unwrap();
+    let mut stream = connect_from(5, node.operations).await.unwrap();
     let head = b"GET /metrics HTTP/1.1\r\nHost: ";
     stream.write_all(head).await.unwrap();
     stalled.push(("an operator's headers", Box::new(stream)));
@@ -243,7 +245,7 @@ async fn a_stalled_header_or_body_is_closed() {
 /// Asserts that the node closes each stalled connection, and that chairs get receipts before and after that.
 async fn assert_closed(stage: &Stage, stalled: Vec<(&str, Box<dyn Stalled>)>) {
     let began = Instant::now();
-    stage.report(0).await.unwrap();
+    stage.send_report(0).await.unwrap();
     for (what, mut stream) in stalled {
         // The longest of these deadlines is twenty seconds, but the machine may be busy.
         let ended = tokio::time::timeout(Duration::from_mins(1), stream.ended()).await;
@@ -253,7 +255,7 @@ async fn assert_closed(stage: &Stage, stalled: Vec<(&str, Box<dyn Stalled>)>) {
             began.elapsed()
         );
     }
-    stage.report(1).await.unwrap();
+    stage.send_report(1).await.unwrap();
 }
 
 /// A body larger than a note with its frame is refused, over HTTP and gRPC.
@@ -264,8 +266,8 @@ async fn oversized_messages_are_refused() {
     use tonic::transport::{Certificate, ClientTlsConfig, Endpoint};
 
     let stage = Stage::open(2).await.unwrap();
-    let api = stage.cluster.made.plan.nodes[0].api;
-    let authority = std::fs::read(&stage.cluster.written.authority).unwrap();
+    let api = stage.cluster.keyed.plan.nodes[0].api;
+    let authority = std::fs::read(&stage.cluster.paths.authority).unwrap();
     let tls = ClientTlsConfig::new().ca_certificate(Certificate::from_pem(authority));
     let endpoint = Endpoint::from_shared(format!("https://{api}")).unwrap();
     let channel = endpoint.tls_config(tls).unwrap().connect_lazy();
@@ -275,7 +277,7 @@ async fn oversized_messages_are_refused() {
     };
     let refused = SubmissionsClient::new(channel).submit(request).await;
     refused.unwrap_err();
-    let mut stream = shaken(&connector(&stage, b"http/1.1"), 1, api)
+    let mut stream = connect_tls(&connector(&stage, b"http/1.1"), 1, api)
         .await
         .unwrap();
     let head = "POST /v1/submissions HTTP/1.1\r\nHost: a\r\nContent-Length: 4194304\r\n\r\n";
@@ -284,7 +286,7 @@ async fn oversized_messages_are_refused() {
     let mut status = [0; 12];
     stream.read_exact(&mut status).await.unwrap();
     assert_eq!(&status, b"HTTP/1.1 413");
-    stage.report(0).await.unwrap();
+    stage.send_report(0).await.unwrap();
 }
 
 /// A connection that the node must close.

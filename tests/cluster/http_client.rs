@@ -26,7 +26,7 @@ pub(crate) struct HttpResponse {
 
 impl HttpClient {
     pub(crate) fn of(stage: &Stage, ordinal: u64) -> HttpClient {
-        let pem = std::fs::read(&stage.cluster.written.authority).unwrap();
+        let pem = std::fs::read(&stage.cluster.paths.authority).unwrap();
         let authority = reqwest::Certificate::from_pem(&pem).unwrap();
         let client = reqwest::Client::builder()
             .tls_certs_only([authority])
@@ -35,7 +35,7 @@ impl HttpClient {
             .timeout(Duration::from_secs(20))
             .build()
             .unwrap();
-        let plan = &stage.cluster.made.plan.nodes;
+        let plan = &stage.cluster.keyed.plan.nodes;
         let node = plan.iter().find(|node| node.ordinal == ordinal).unwrap();
         HttpClient {
             client,
@@ -96,10 +96,10 @@ impl HttpClient {
 impl HttpResponse {
     /// Checks for success with these two headers, and that pages of any origin may read the answer. Returns the body.
     #[track_caller]
-    pub(crate) fn kept(self, kind: &str, keep: &str) -> Vec<u8> {
+    pub(crate) fn expect_ok(self, content_type: &str, cache_control: &str) -> Vec<u8> {
         assert_eq!(self.status, StatusCode::OK, "{}", self.text());
-        assert_eq!(self.header("content-type"), kind);
-        assert_eq!(self.header("cache-control"), keep);
+        assert_eq!(self.header("content-type"), content_type);
+        assert_eq!(self.header("cache-control"), cache_control);
         assert_eq!(self.header("access-control-allow-origin"), "*");
         let readable = self.header("access-control-expose-headers");
         assert!(readable.contains("tally-effect"), "{readable}");
@@ -108,7 +108,7 @@ impl HttpResponse {
 
     /// Checks for this status and an error text that contains these words.
     #[track_caller]
-    pub(crate) fn refused(&self, status: StatusCode, words: &str) {
+    pub(crate) fn assert_refused(&self, status: StatusCode, words: &str) {
         assert_eq!(self.status, status, "{}", self.text());
         assert_eq!(self.header("cache-control"), "no-cache");
         assert!(self.text().contains(words), "{}", self.text());

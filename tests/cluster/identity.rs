@@ -11,7 +11,7 @@ async fn refuses_to_start(stage: &Stage, code: i32) -> String {
     let log = stage.cluster.folder(1).unwrap().join("node.log");
     let before = std::fs::read_to_string(&log).unwrap_or_default().len();
     stage.cluster.start_node(1).unwrap();
-    let (status, printed) = stage.cluster.ended(1).await.unwrap();
+    let (status, printed) = stage.cluster.wait_for_exit(1).await.unwrap();
     let output = printed
         .get(before..)
         .unwrap()
@@ -25,7 +25,7 @@ async fn refuses_to_start(stage: &Stage, code: i32) -> String {
 async fn a_night_then_stop(units: u64) -> Stage {
     let stage = Stage::open(units).await.unwrap();
     for n in 0..usize::try_from(units).unwrap() {
-        stage.report(n).await.unwrap();
+        stage.send_report(n).await.unwrap();
     }
     for ordinal in stage.cluster.ordinals() {
         stage.cluster.stop(ordinal).await.unwrap();
@@ -67,8 +67,8 @@ async fn a_wrong_key_is_refused() {
     let stage = a_night_then_stop(2).await;
     let one = stage.cluster.folder(1).unwrap();
     let two = stage.cluster.folder(2).unwrap();
-    let of_log = stage.cluster.made.nodes[0].log.verifier().name().clone();
-    let other_log = SecretKey::Signer(SignerKey::from_seed(of_log, [9; 32]));
+    let log_key_name = stage.cluster.keyed.nodes[0].log.verifier().name().clone();
+    let other_log = SecretKey::Signer(SignerKey::from_seed(log_key_name, [9; 32]));
     let other_node = std::fs::read_to_string(two.join("cosigner.key")).unwrap();
     for (key, other) in [
         ("log.key", other_log.to_plain()),
@@ -87,8 +87,8 @@ async fn a_wrong_key_is_refused() {
 async fn a_damaged_log_is_refused() {
     let stage = a_night_then_stop(6).await;
     let data = stage.cluster.folder(1).unwrap().join("data");
-    let keep = stage.folder().join("keep");
-    copy(&data, &keep);
+    let backup = stage.folder().join("keep");
+    copy(&data, &backup);
     let log = log_file(&data);
     let mut bytes = std::fs::read(&log).unwrap();
     let middle = bytes.len() / 2;
@@ -97,17 +97,17 @@ async fn a_damaged_log_is_refused() {
     refuses_to_start(&stage, 78).await;
 
     std::fs::remove_dir_all(&data).unwrap();
-    copy(&keep, &data);
+    copy(&backup, &data);
     std::fs::remove_file(log_file(&data)).unwrap();
     refuses_to_start(&stage, 78).await;
 
     // The unchanged directory is accepted.
     std::fs::remove_dir_all(&data).unwrap();
-    copy(&keep, &data);
+    copy(&backup, &data);
     for ordinal in stage.cluster.ordinals() {
         stage.cluster.start_node(ordinal).unwrap();
     }
-    stage.cluster.settled(7).await.unwrap();
+    stage.cluster.wait_for_same_tree(7).await.unwrap();
 }
 
 /// The largest file of the log database with entries: its write-ahead log or a table.
@@ -125,7 +125,7 @@ fn log_file(data: &Path) -> std::path::PathBuf {
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn an_occupied_port_is_named() {
     let stage = Stage::prepare(2, 3).unwrap();
-    let plan = stage.cluster.made.plan.nodes[0].clone();
+    let plan = stage.cluster.keyed.plan.nodes[0].clone();
     for address in [plan.api, plan.peers, plan.operations] {
         let _taken = std::net::TcpListener::bind(address).unwrap();
         let output = refuses_to_start(&stage, 73).await;
@@ -143,7 +143,7 @@ async fn an_empty_directory_does_not_start_by_itself() {
     for ordinal in stage.cluster.ordinals() {
         stage.cluster.start_node(ordinal).unwrap();
     }
-    stage.report(0).await.unwrap();
+    stage.send_report(0).await.unwrap();
     let status = stage
         .cluster
         .wait(

@@ -9,7 +9,7 @@ use proto::v1;
 use proto::v1::results_client::ResultsClient;
 use rustix::process::Signal;
 use tests::figures::{self, Figures};
-use tests::load::{GOES_ON, Load, NEVER, Times};
+use tests::load::{Load, RESUMED_AFTER, STALL_LIMIT, Times};
 use tests::stage::Stage;
 
 use super::failover::nothing_is_lost;
@@ -30,16 +30,19 @@ pub(crate) async fn stage(nodes: u64) -> Stage {
 async fn kill_again_and_again(
     stage: &Stage,
     rounds: usize,
-    leaders: bool,
+    kill_leader: bool,
 ) -> anyhow::Result<(Times, usize, usize)> {
     let ((gaps, changes), measurements) = Load::steady()
-        .during(stage, async |tally| {
+        .during(stage, async |progress| {
             let mut gaps = Times::default();
             let mut changes = 0;
             for _round in 0..rounds {
-                anyhow::ensure!(tally.wait_for(GOES_ON, NEVER).await, "nothing is reported");
+                anyhow::ensure!(
+                    progress.wait_for(RESUMED_AFTER, STALL_LIMIT).await,
+                    "nothing is reported"
+                );
                 let (leader, term) = stage.cluster.leadership().await.context("no leader")?;
-                let victim = if leaders {
+                let victim = if kill_leader {
                     leader
                 } else {
                     let mut others = stage.cluster.ordinals().into_iter();
@@ -47,11 +50,11 @@ async fn kill_again_and_again(
                 };
                 let from = stage.desk.clock.monotonic();
                 stage.cluster.kill(victim).await?;
-                gaps.push(tally.gap_after(&stage.desk.clock, from).await?);
+                gaps.push(progress.gap_after(&stage.desk.clock, from).await?);
                 stage.cluster.start_node(victim)?;
-                stage.cluster.caught_up(victim).await?;
-                let (_, now) = stage.cluster.leadership().await.context("no leader")?;
-                changes += usize::from(now != term);
+                stage.cluster.wait_caught_up(victim).await?;
+                let (_, new_term) = stage.cluster.leadership().await.context("no leader")?;
+                changes += usize::from(new_term != term);
             }
             Ok((gaps, changes))
         })
@@ -60,14 +63,20 @@ async fn kill_again_and_again(
 }
 
 /// Kills and restarts `rounds` nodes in total, in several clusters.
-async fn kill_in_many_clusters(nodes: u64, rounds: usize, leaders: bool) -> (Times, usize, usize) {
+async fn kill_in_many_clusters(
+    nodes: u64,
+    rounds: usize,
+    kill_leader: bool,
+) -> (Times, usize, usize) {
     let mut gaps = Times::default();
     let mut changes = 0;
     let mut receipts = 0;
     while gaps.count() < rounds {
         let stage = stage(nodes).await;
-        let few = ROUNDS.min(rounds - gaps.count());
-        let done = kill_again_and_again(&stage, few, leaders).await.unwrap();
+        let batch_size = ROUNDS.min(rounds - gaps.count());
+        let done = kill_again_and_again(&stage, batch_size, kill_leader)
+            .await
+            .unwrap();
         nothing_is_lost(&stage, done.2).await;
         gaps.append(&done.0);
         changes += done.1;
@@ -77,7 +86,7 @@ async fn kill_in_many_clusters(nodes: u64, rounds: usize, leaders: bool) -> (Tim
 }
 
 async fn leaders_die(scenario: &'static str, nodes: u64) {
-    let rounds = figures::times(2, 200);
+    let rounds = figures::repetitions(2, 200);
     let (gaps, changes, receipts) = kill_in_many_clusters(nodes, rounds, true).await;
     assert!(
         changes >= rounds,
@@ -101,7 +110,7 @@ async fn the_gap_after_a_killed_leader_of_five() {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_killed_follower_changes_no_leader() {
-    let rounds = figures::times(2, 50);
+    let rounds = figures::repetitions(2, 50);
     let (gaps, changes, receipts) = kill_in_many_clusters(3, rounds, false).await;
     assert_eq!(changes, 0, "a follower's death changed the leader");
     Figures::of("follower_killed")
@@ -116,8 +125,11 @@ async fn a_killed_follower_changes_no_leader() {
 async fn a_leader_that_stood_still_is_replaced_and_comes_back_as_a_follower() {
     let stage = stage(3).await;
     let (gap, measurements) = Load::steady()
-        .during(&stage, async |tally| {
-            anyhow::ensure!(tally.wait_for(GOES_ON, NEVER).await, "nothing is reported");
+        .during(&stage, async |progress| {
+            anyhow::ensure!(
+                progress.wait_for(RESUMED_AFTER, STALL_LIMIT).await,
+                "nothing is reported"
+            );
             let (leader, term) = stage.cluster.leadership().await.context("no leader")?;
             let signal = |signal| {
                 stage
@@ -126,9 +138,9 @@ async fn a_leader_that_stood_still_is_replaced_and_comes_back_as_a_follower() {
             };
             let from = stage.desk.clock.monotonic();
             signal(Signal::STOP)?;
-            let gap = tally.gap_after(&stage.desk.clock, from).await?;
+            let gap = progress.gap_after(&stage.desk.clock, from).await?;
             tokio::time::sleep(Duration::from_secs(2)).await;
-            let acknowledged = tally.count();
+            let acknowledged = progress.count();
             signal(Signal::CONT)?;
             // The first answer after the pause must either have every report with a receipt, or be an error.
             if let Ok(shown) = stage.cluster.results_now(leader).await {
@@ -138,9 +150,12 @@ async fn a_leader_that_stood_still_is_replaced_and_comes_back_as_a_follower() {
                     shown.tree_size
                 );
             }
-            stage.cluster.caught_up(leader).await?;
-            let (now, new_term) = stage.cluster.leadership().await.context("no leader")?;
-            anyhow::ensure!(now != leader && new_term > term, "it was not replaced");
+            stage.cluster.wait_caught_up(leader).await?;
+            let (new_leader, new_term) = stage.cluster.leadership().await.context("no leader")?;
+            anyhow::ensure!(
+                new_leader != leader && new_term > term,
+                "it was not replaced"
+            );
             Ok(gap)
         })
         .await
@@ -167,23 +182,26 @@ async fn read_just_after_the_leaders_death_waits_for_the_next_leader() {
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn leaders_that_die_one_after_the_other_lose_nothing() {
     let stage = stage(3).await;
-    let rounds = figures::times(6, 150);
+    let rounds = figures::repetitions(6, 150);
     let (killed, measurements) = Load::steady()
-        .during(&stage, async |tally| {
-            let before = tally.count();
+        .during(&stage, async |progress| {
+            let before = progress.count();
             let mut killed = 0;
-            while killed < rounds || tally.count() == before {
+            while killed < rounds || progress.count() == before {
                 anyhow::ensure!(killed < 5 * rounds, "nothing got through");
                 killed += 1;
-                let led = stage
-                    .cluster
-                    .wait("a leader", NEVER, async || stage.cluster.leadership().await);
+                let led = stage.cluster.wait("a leader", STALL_LIMIT, async || {
+                    stage.cluster.leadership().await
+                });
                 let (leader, _) = led.await?;
                 stage.cluster.kill(leader).await?;
                 stage.cluster.start_node(leader)?;
                 tokio::time::sleep(Duration::from_millis(400)).await;
             }
-            anyhow::ensure!(tally.wait_for(GOES_ON, NEVER).await, "it did not recover");
+            anyhow::ensure!(
+                progress.wait_for(RESUMED_AFTER, STALL_LIMIT).await,
+                "it did not recover"
+            );
             Ok(killed)
         })
         .await
@@ -214,15 +232,26 @@ async fn starve(stage: &Stage, ordinal: u64, rounds: usize) -> anyhow::Result<()
 async fn a_starved_node(scenario: &'static str, leads: bool) {
     let stage = stage(3).await;
     let (terms, measurements) = Load::steady()
-        .during(&stage, async |tally| {
-            anyhow::ensure!(tally.wait_for(GOES_ON, NEVER).await, "nothing is reported");
+        .during(&stage, async |progress| {
+            anyhow::ensure!(
+                progress.wait_for(RESUMED_AFTER, STALL_LIMIT).await,
+                "nothing is reported"
+            );
             let (leader, before) = stage.cluster.leadership().await.context("no leader")?;
             let mut nodes = stage.cluster.ordinals().into_iter();
             let starved = nodes.find(|one| (*one == leader) == leads);
-            let reported = tally.count();
-            starve(&stage, starved.context("a node")?, figures::times(30, 50)).await?;
-            anyhow::ensure!(tally.count() > reported, "nothing got through");
-            anyhow::ensure!(tally.wait_for(GOES_ON, NEVER).await, "it did not recover");
+            let reported = progress.count();
+            starve(
+                &stage,
+                starved.context("a node")?,
+                figures::repetitions(30, 50),
+            )
+            .await?;
+            anyhow::ensure!(progress.count() > reported, "nothing got through");
+            anyhow::ensure!(
+                progress.wait_for(RESUMED_AFTER, STALL_LIMIT).await,
+                "it did not recover"
+            );
             let (_, after) = stage.cluster.leadership().await.context("no leader")?;
             Ok(after - before)
         })

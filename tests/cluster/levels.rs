@@ -27,7 +27,7 @@ pub(super) fn witness_at(address: SocketAddr) -> WitnessPlan {
 }
 
 /// A server that answers 404 to every request, like a witness that does not know the log.
-async fn stranger() -> (Arc<AtomicU32>, WitnessPlan, tokio::task::JoinHandle<()>) {
+async fn start_404_witness() -> (Arc<AtomicU32>, WitnessPlan, tokio::task::JoinHandle<()>) {
     let requests = Arc::new(AtomicU32::new(0));
     let listener = tokio::net::TcpListener::bind("127.0.0.1:0").await.unwrap();
     let plan = witness_at(listener.local_addr().unwrap());
@@ -62,24 +62,24 @@ async fn final_receipt(stage: &Stage, index: u64) -> receipt::Receipt {
 }
 
 /// A `tally-witness` process, as a campaign would run it.
-pub(super) struct Campaign {
+pub(super) struct WitnessProcess {
     folder: tempfile::TempDir,
     pub(super) plan: WitnessPlan,
     address: SocketAddr,
 }
 
-impl Campaign {
+impl WitnessProcess {
     /// Creates the witness's key. Its public half goes into the manifest.
     pub(super) async fn prepare() -> Self {
         let folder = tempfile::tempdir().unwrap();
-        let made = program(&folder)
+        let output = program(&folder)
             .args(["--make-key", "tally.example/rehearsal-2028"])
             .args(["--name", "campaign-a.example/witness"])
             .output()
             .await
             .unwrap();
-        assert!(made.status.success(), "{made:?}");
-        let key = String::from_utf8(made.stdout).unwrap();
+        assert!(output.status.success(), "{output:?}");
+        let key = String::from_utf8(output.stdout).unwrap();
         let address = tests::ports::reserve(1).unwrap().remove(0);
         let plan = WitnessPlan::parse(&format!("w1 http://{address} {}", key.trim())).unwrap();
         Self {
@@ -92,8 +92,11 @@ impl Campaign {
     pub(super) fn start(&self, stage: &Stage) -> tokio::process::Child {
         program(&self.folder)
             .arg("--bundle")
-            .arg(&stage.cluster.written.bundle)
-            .args(["--fingerprint", &stage.cluster.made.fingerprint.to_string()])
+            .arg(&stage.cluster.paths.bundle)
+            .args([
+                "--fingerprint",
+                &stage.cluster.keyed.fingerprint.to_string(),
+            ])
             .args(["--listen", &self.address.to_string()])
             .spawn()
             .unwrap()
@@ -111,7 +114,7 @@ fn program(folder: &tempfile::TempDir) -> tokio::process::Command {
 /// A leader may die after the witness has signed a tree that lacks one node's line.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn witness_that_is_beyond_the_last_checkpoint_of_all_nodes_gets_newer_ones() {
-    let mut campaign = Campaign::prepare().await;
+    let mut campaign = WitnessProcess::prepare().await;
     let stage = Stage::open_with(3, vec![campaign.plan.clone()])
         .await
         .unwrap();
@@ -134,10 +137,11 @@ async fn witness_that_is_beyond_the_last_checkpoint_of_all_nodes_gets_newer_ones
         .await
         .unwrap();
     cluster.kill(leader % 3 + 1).await.unwrap();
-    stage.report(0).await.unwrap();
+    stage.send_report(0).await.unwrap();
 
     // At another address, only this test reaches the witness.
-    let known = std::mem::replace(&mut campaign.address, tests::ports::reserve(1).unwrap()[0]);
+    let listed_address =
+        std::mem::replace(&mut campaign.address, tests::ports::reserve(1).unwrap()[0]);
     let mut elsewhere = campaign.start(&stage);
     let is_signed = async || {
         let request =
@@ -154,9 +158,9 @@ async fn witness_that_is_beyond_the_last_checkpoint_of_all_nodes_gets_newer_ones
         .unwrap();
     elsewhere.kill().await.unwrap();
 
-    campaign.address = known;
+    campaign.address = listed_address;
     let _running = campaign.start(&stage);
-    stage.report(1).await.unwrap();
+    stage.send_report(1).await.unwrap();
     let has_line = async || {
         node.get("/checkpoint")
             .await
@@ -172,12 +176,12 @@ async fn witness_that_is_beyond_the_last_checkpoint_of_all_nodes_gets_newer_ones
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_campaigns_witness_makes_receipts_final_also_after_a_change_of_leader() {
-    let campaign = Campaign::prepare().await;
+    let campaign = WitnessProcess::prepare().await;
     let stage = Stage::open_with(12, vec![campaign.plan.clone()])
         .await
         .unwrap();
     let mut running = campaign.start(&stage);
-    let first = stage.report(0).await.unwrap().receipt;
+    let first = stage.send_report(0).await.unwrap().receipt;
     assert_eq!(first.level(), ReceiptLevel::Receipt);
     let found = final_receipt(&stage, first.index().get()).await;
     assert_eq!(found.level(), ReceiptLevel::Final);
@@ -191,11 +195,11 @@ async fn a_campaigns_witness_makes_receipts_final_also_after_a_change_of_leader(
     let leader = stage.cluster.leader().await.unwrap();
     stage.cluster.kill(leader).await.unwrap();
     running.kill().await.unwrap();
-    let second = stage.report(1).await.unwrap().receipt;
+    let second = stage.send_report(1).await.unwrap().receipt;
     let mut running = campaign.start(&stage);
     // The strong quorum is all three nodes, so the final level has to wait for the node that is down.
     stage.cluster.start_node(leader).unwrap();
-    let third = stage.report(2).await.unwrap().receipt;
+    let third = stage.send_report(2).await.unwrap().receipt;
     let found = final_receipt(&stage, third.index().get()).await;
     assert_eq!(found.level(), ReceiptLevel::Final);
     let found = final_receipt(&stage, second.index().get()).await;
@@ -211,14 +215,14 @@ async fn a_campaigns_witness_makes_receipts_final_also_after_a_change_of_leader(
         .map(|file| (file.clone(), std::fs::read(file).unwrap()))
         .collect();
     let mut running = campaign.start(&stage);
-    let fourth = stage.report(3).await.unwrap().receipt;
+    let fourth = stage.send_report(3).await.unwrap().receipt;
     final_receipt(&stage, fourth.index().get()).await;
     running.kill().await.unwrap();
     for (file, bytes) in copied {
         std::fs::write(file, bytes).unwrap();
     }
     let mut running = campaign.start(&stage);
-    stage.report(4).await.unwrap();
+    stage.send_report(4).await.unwrap();
     let stopped = async || {
         let (code, _) = super::ports::get(campaign.address, "/livez").await.ok()?;
         (code == 503).then_some(())
@@ -242,12 +246,12 @@ async fn a_campaigns_witness_makes_receipts_final_also_after_a_change_of_leader(
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn receipts_become_final_on_every_node_while_reports_keep_coming() {
     const UNITS: usize = 400;
-    let campaign = Campaign::prepare().await;
+    let campaign = WitnessProcess::prepare().await;
     let stage = Stage::open_with(u64::try_from(UNITS).unwrap(), vec![campaign.plan.clone()])
         .await
         .unwrap();
     let _running = campaign.start(&stage);
-    let first = stage.report(0).await.unwrap().receipt;
+    let first = stage.send_report(0).await.unwrap().receipt;
     let request = v1::GetReceiptRequest {
         leaf: Some(v1::get_receipt_request::Leaf::LeafIndex(
             first.index().get(),
@@ -257,7 +261,7 @@ async fn receipts_become_final_on_every_node_while_reports_keep_coming() {
     let reported = AtomicU32::new(1);
     let reports = async {
         for number in 1..UNITS {
-            stage.report(number).await.unwrap();
+            stage.send_report(number).await.unwrap();
             reported.fetch_add(1, Ordering::Relaxed);
         }
     };
@@ -301,10 +305,10 @@ async fn receipts_become_final_on_every_node_while_reports_keep_coming() {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_witness_that_refuses_or_is_away_costs_no_receipt() {
-    let (requests, plan, serving) = stranger().await;
+    let (requests, plan, serving) = start_404_witness().await;
     let stage = Stage::open_with(12, vec![plan]).await.unwrap();
     for n in 0..3 {
-        stage.report(n).await.unwrap();
+        stage.send_report(n).await.unwrap();
     }
     let reached = async || (requests.load(Ordering::Relaxed) > 0).then_some(());
     let patience = Duration::from_secs(10);
@@ -315,23 +319,23 @@ async fn a_witness_that_refuses_or_is_away_costs_no_receipt() {
         .unwrap();
     serving.abort();
     for n in 3..6 {
-        let receipt = stage.report(n).await.unwrap().receipt;
+        let receipt = stage.send_report(n).await.unwrap().receipt;
         assert_eq!(receipt.level(), ReceiptLevel::Receipt);
     }
 }
 
 /// Runs `tally --json` on a campaign's machine. Returns its exit code and its answer.
-async fn answer_to(stage: &Stage, words: &[&str]) -> (i32, serde_json::Value) {
-    let tally = stage.cluster.tally().words(words);
-    let answer = tally.word("--json").run_async().await;
+async fn run_json(stage: &Stage, words: &[&str]) -> (i32, serde_json::Value) {
+    let tally = stage.cluster.tally().args(words);
+    let answer = tally.arg("--json").run_async().await;
     (answer.code, answer.only_json())
 }
 
 /// Upgrades a receipt file until exactly these names are reported as missing.
 async fn upgrade_waits_for(stage: &Stage, file: &str, nodes: &[&str], witnesses: &[&str]) {
     let patience = Duration::from_secs(20);
-    let named = async || {
-        let (code, answer) = answer_to(stage, &["receipt", "upgrade", file]).await;
+    let has_names = async || {
+        let (code, answer) = run_json(stage, &["receipt", "upgrade", file]).await;
         assert_eq!(code, 11, "{answer}");
         let missing = &answer["waiting"][0]["missing"];
         let expected = missing["nodes"] == serde_json::json!(nodes)
@@ -340,7 +344,7 @@ async fn upgrade_waits_for(stage: &Stage, file: &str, nodes: &[&str], witnesses:
     };
     stage
         .cluster
-        .wait("those names", patience, named)
+        .wait("those names", patience, has_names)
         .await
         .unwrap();
 }
@@ -349,11 +353,11 @@ async fn upgrade_waits_for(stage: &Stage, file: &str, nodes: &[&str], witnesses:
 /// replaced by the final receipt.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn the_commands_name_who_has_not_signed() {
-    let campaign = Campaign::prepare().await;
+    let campaign = WitnessProcess::prepare().await;
     let stage = Stage::open_with(12, vec![campaign.plan.clone()])
         .await
         .unwrap();
-    let receipt = stage.report(0).await.unwrap().receipt;
+    let receipt = stage.send_report(0).await.unwrap().receipt;
     let file = stage.folder().join("first.receipt").display().to_string();
     std::fs::write(&file, receipt.to_bytes()).unwrap();
     upgrade_waits_for(&stage, &file, &[], &["w1"]).await;
@@ -363,7 +367,7 @@ async fn the_commands_name_who_has_not_signed() {
     let fetch = [
         "receipt", "fetch", &index, "--level", "final", "--out", &out,
     ];
-    let (code, answer) = answer_to(&stage, &fetch).await;
+    let (code, answer) = run_json(&stage, &fetch).await;
     assert_eq!(code, 11, "{answer}");
     let why = answer.to_string();
     assert!(why.contains("outside witness w1 has not signed"), "{why}");
@@ -373,7 +377,7 @@ async fn the_commands_name_who_has_not_signed() {
     let ordinals = stage.cluster.ordinals();
     let down = *ordinals.iter().find(|ordinal| **ordinal != leader).unwrap();
     stage.cluster.kill(down).await.unwrap();
-    let second = stage.report(1).await.unwrap().receipt;
+    let second = stage.send_report(1).await.unwrap().receipt;
     let later = stage.folder().join("second.receipt").display().to_string();
     std::fs::write(&later, second.to_bytes()).unwrap();
     let node = format!("n{down}");
@@ -383,7 +387,7 @@ async fn the_commands_name_who_has_not_signed() {
     let running = campaign.start(&stage);
     let all = ["receipt", "upgrade", &file, &later];
     let reached = async || {
-        let (code, answer) = answer_to(&stage, &all).await;
+        let (code, answer) = run_json(&stage, &all).await;
         (code == 0).then_some(answer)
     };
     let patience = Duration::from_secs(20);
@@ -398,7 +402,7 @@ async fn the_commands_name_who_has_not_signed() {
         assert_eq!(found.level(), ReceiptLevel::Final);
         assert_eq!(found.entry(), before.entry());
     }
-    let (code, answer) = answer_to(&stage, &fetch).await;
+    let (code, answer) = run_json(&stage, &fetch).await;
     assert_eq!(code, 0, "{answer}");
     assert_eq!(answer["level"], "final", "{answer}");
     drop(running);

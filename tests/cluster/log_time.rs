@@ -12,20 +12,19 @@ use tests::desks::Headquarters;
 use tests::stage::Stage;
 
 use super::ports::{carry, get};
-use super::switched::Switched;
+use super::switched::FaultyNodes;
 
 const HOUR: i64 = 3_600;
 
-/// After this time, the cluster counts as failed.
-const END: Duration = Duration::from_secs(30);
+const PATIENCE: Duration = Duration::from_secs(30);
 
-async fn open() -> Switched {
-    Switched::set_up(Stage::prepare_patient(8).unwrap(), "clock.c").await
+async fn open() -> FaultyNodes {
+    FaultyNodes::set_up(Stage::prepare_patient(8).unwrap(), "clock.c").await
 }
 
 /// Puts a node's clock ahead by `seconds`, at once.
-fn set_clock(switched: &Switched, ordinal: u64, seconds: i64) {
-    let switch = switched.switch(ordinal);
+fn set_clock(switched: &FaultyNodes, ordinal: u64, seconds: i64) {
+    let switch = switched.switch_file(ordinal);
     let next = switch.with_extension("next");
     fs::write(&next, seconds.to_string()).unwrap();
     fs::rename(next, switch).unwrap();
@@ -35,16 +34,16 @@ fn set_clock(switched: &Switched, ordinal: u64, seconds: i64) {
 async fn report_through(stage: &Stage, ordinal: u64, n: usize) {
     let note = stage.note(n).unwrap();
     let index = usize::try_from(ordinal).unwrap() - 1;
-    let receipted = stage.cluster.wait("a receipt", END, async || {
+    let receipted = stage.cluster.wait("a receipt", PATIENCE, async || {
         carry(stage, index, note.bytes()).await.ok()?.receipt
     });
     receipted.await.unwrap();
 }
 
 /// Waits until a node's checks contain these words.
-async fn shows(stage: &Stage, ordinal: u64, words: &str) {
+async fn wait_for_check(stage: &Stage, ordinal: u64, words: &str) {
     let operations = stage.cluster.operations(ordinal).unwrap();
-    let shown = stage.cluster.wait(words, END, async || {
+    let shown = stage.cluster.wait(words, PATIENCE, async || {
         let (_, checks) = get(operations, "/readyz?verbose").await.ok()?;
         checks.contains(words).then_some(())
     });
@@ -61,7 +60,7 @@ async fn wait_until_heard(stage: &Stage, peer: u64, is_expected: fn(f64) -> bool
         .filter(|it| *it != peer)
     {
         let operations = stage.cluster.operations(ordinal).unwrap();
-        let value = stage.cluster.wait(&series, END, async || {
+        let value = stage.cluster.wait(&series, PATIENCE, async || {
             let (_, metrics) = get(operations, "/metrics").await.ok()?;
             let skew = metrics.lines().find_map(|it| it.strip_prefix(&series))?;
             is_expected(skew.parse().ok()?).then_some(())
@@ -72,7 +71,7 @@ async fn wait_until_heard(stage: &Stage, peer: u64, is_expected: fn(f64) -> bool
 
 /// Stops a node, and returns by how many whole hours the time of its log is ahead, to the nearest one.
 async fn hours_ahead(stage: &Stage, ordinal: u64) -> u64 {
-    stage.cluster.caught_up(ordinal).await.unwrap();
+    stage.cluster.wait_caught_up(ordinal).await.unwrap();
     stage.cluster.stop(ordinal).await.unwrap();
     let data = stage.cluster.folder(ordinal).unwrap().join("data");
     let state = RocksState::open(&store::DataDir::lock(&data).unwrap()).unwrap();
@@ -108,7 +107,7 @@ async fn log_time_ignores_a_clock_that_jumps_ahead() {
 async fn log_time_ignores_a_fast_clock_at_the_start_of_two_nodes() {
     let switched = open().await;
     let stage = &switched.stage;
-    stage.report(0).await.unwrap();
+    stage.send_report(0).await.unwrap();
     for ordinal in stage.cluster.ordinals() {
         stage.cluster.kill(ordinal).await.unwrap();
     }
@@ -131,19 +130,19 @@ async fn log_time_follows_the_majority_and_is_named_when_ahead() {
     for follower in &followers {
         set_clock(&switched, *follower, HOUR);
     }
-    shows(stage, leader, "behind the other nodes' clocks").await;
+    wait_for_check(stage, leader, "behind the other nodes' clocks").await;
     report_through(stage, leader, 0).await;
     // The clocks agree on the log's time so far.
-    shows(stage, leader, "[+]log_time ok").await;
+    wait_for_check(stage, leader, "[+]log_time ok").await;
     for follower in &followers {
         set_clock(&switched, *follower, 0);
     }
 
     let warning = "[!]log_time warning: headquarters' time is ";
-    shows(stage, leader, warning).await;
+    wait_for_check(stage, leader, warning).await;
     report_through(stage, leader, 1).await;
     for words in ["status", "doctor"] {
-        let answer = stage.cluster.tally().word(words).run_async().await;
+        let answer = stage.cluster.tally().arg(words).run_async().await;
         let output = answer.exits(5).stdout;
         assert!(output.contains("TallyLogTimeAhead"), "{output}");
     }

@@ -15,8 +15,8 @@ use admin::members::{Controls, Error, View, view};
 use cluster_client::connection::Connections;
 use receipt::leaf::Role;
 use tests::audit::verify_receipts;
-use tests::load::{Load, LoadReceipts, Tally};
-use tests::spares::{Spares, named};
+use tests::load::{Load, LoadProgress, LoadReceipts};
+use tests::spares::{Spares, prepare_and_register};
 use tests::stage::Stage;
 
 pub(super) fn controls<'d>(
@@ -27,7 +27,7 @@ pub(super) fn controls<'d>(
     Controls {
         connections,
         election: &stage.cluster.election,
-        key: &stage.people(Role::Admin).unwrap()[admin],
+        key: &stage.keys_of(Role::Admin).unwrap()[admin],
         clock: stage.desk.clock,
     }
 }
@@ -36,7 +36,7 @@ pub(super) fn controls<'d>(
 async fn under_load<T>(
     stage: &Stage,
     chairs: usize,
-    work: impl AsyncFnOnce(&Tally) -> T,
+    work: impl AsyncFnOnce(&LoadProgress) -> T,
 ) -> (T, LoadReceipts) {
     let load = Load {
         chairs,
@@ -49,7 +49,7 @@ async fn under_load<T>(
 /// Every receipt in the outbox must verify with the newest bundle. The test retries, because a node that has just
 /// joined may not have the newest version yet.
 async fn every_receipt_verifies(stage: &Stage, connections: &Connections) {
-    let fingerprint = stage.cluster.made.fingerprint;
+    let fingerprint = stage.cluster.keyed.fingerprint;
     let folder = stage.folder().join("newest-bundle");
     let outbox = stage.desk.outbox.disk().path();
     let mut failed = Vec::new();
@@ -59,8 +59,8 @@ async fn every_receipt_verifies(stage: &Stage, connections: &Connections) {
         cluster_client::bundle::write_folder(&bundle, &folder).unwrap();
         let kept = cluster_client::bundle::read_folder(&folder).unwrap();
         let election = receipt::Election::open(&kept, fingerprint).unwrap();
-        let placed = election.versions().iter().all(|one| one.leaf().is_some());
-        if !placed {
+        let all_in_log = election.versions().iter().all(|one| one.leaf().is_some());
+        if !all_in_log {
             return None;
         }
         let receipts = verify_receipts(outbox, &folder, fingerprint).unwrap();
@@ -81,12 +81,12 @@ async fn voters(connections: &Connections) -> BTreeSet<u64> {
 /// Prepares spares 4 and 5 for a cluster of three, and puts a second manifest version into force that names them.
 async fn with_spares(stage: &Stage) -> (Spares, Connections, receipt::Manifest) {
     let folder = stage.folder().join("spares");
-    named(&stage.cluster, &stage.desk.clock, &[4, 5], &folder)
+    prepare_and_register(&stage.cluster, &stage.desk.clock, &[4, 5], &folder)
         .await
         .unwrap()
 }
 
-fn code(error: &Error) -> &str {
+fn refusal_code(error: &Error) -> &str {
     let Error::Refused(refused) = error else {
         panic!("{error}");
     };

@@ -9,7 +9,7 @@ use anyhow::{Context, ensure};
 use cluster_client::clock::Clock;
 use futures::future::join_all;
 use tests::figures::{self, Figures};
-use tests::load::{Load, Tally, Times};
+use tests::load::{Load, LoadProgress, Times};
 use tests::net::Network;
 use tests::net::link::Link;
 use tests::programs;
@@ -19,9 +19,9 @@ use super::failover::nothing_is_lost;
 use super::ports::get;
 
 /// After this many receipts, reporting counts as resumed.
-const GOES_ON: usize = 20;
+const RESUMED_RECEIPTS: usize = 20;
 /// After this time without receipts, the cluster counts as failed.
-const NEVER: Duration = Duration::from_secs(20);
+const PATIENCE: Duration = Duration::from_secs(20);
 
 /// A cluster with its network. The fields are dropped in this order, so the nodes end before the network does.
 struct Lab {
@@ -39,13 +39,19 @@ impl Lab {
     }
 
     /// Runs `work` while chairs report, then removes all network faults and checks that no report is lost.
-    async fn under_load<T>(&self, work: impl AsyncFnOnce(&Tally) -> anyhow::Result<T>) -> T {
+    async fn under_load<T>(&self, work: impl AsyncFnOnce(&LoadProgress) -> anyhow::Result<T>) -> T {
         let (done, measurements) = Load::steady()
-            .during(&self.stage, async |tally| {
-                ensure!(tally.wait_for(GOES_ON, NEVER).await, "nothing is reported");
-                let done = work(tally).await?;
+            .during(&self.stage, async |progress| {
+                ensure!(
+                    progress.wait_for(RESUMED_RECEIPTS, PATIENCE).await,
+                    "nothing is reported"
+                );
+                let done = work(progress).await?;
                 self.network.heal();
-                ensure!(tally.wait_for(GOES_ON, NEVER).await, "it did not recover");
+                ensure!(
+                    progress.wait_for(RESUMED_RECEIPTS, PATIENCE).await,
+                    "it did not recover"
+                );
                 Ok(done)
             })
             .await
@@ -58,15 +64,15 @@ impl Lab {
     async fn leadership(&self) -> anyhow::Result<(u64, u64)> {
         let cluster = &self.stage.cluster;
         let leadership = async || cluster.leadership().await;
-        cluster.wait("a leader", NEVER, leadership).await
+        cluster.wait("a leader", PATIENCE, leadership).await
     }
 
     fn now(&self) -> Duration {
         self.stage.desk.clock.monotonic()
     }
 
-    async fn gap(&self, tally: &Tally, from: Duration) -> anyhow::Result<Duration> {
-        tally.gap_after(&self.stage.desk.clock, from).await
+    async fn gap(&self, progress: &LoadProgress, from: Duration) -> anyhow::Result<Duration> {
+        progress.gap_after(&self.stage.desk.clock, from).await
     }
 
     /// Every ordered pair of different nodes.
@@ -78,8 +84,7 @@ impl Lab {
         pairs.filter(|(from, to)| from != to).collect()
     }
 
-    /// Sets every link between nodes.
-    fn between_all(&self, link: Link) {
+    fn set_all_links(&self, link: Link) {
         for (from, to) in self.directions() {
             self.network.set(from, to, link);
         }
@@ -91,19 +96,22 @@ impl Lab {
 async fn an_isolated_leader_is_replaced_and_confirms_nothing() {
     let lab = Lab::open(3).await;
     let gaps = lab
-        .under_load(async |tally| {
+        .under_load(async |progress| {
             let mut gaps = Times::default();
-            for _round in 0..figures::times(2, 50) {
+            for _round in 0..figures::repetitions(2, 50) {
                 let (leader, term) = lab.leadership().await?;
                 let from = lab.now();
                 lab.network.isolate(leader);
-                gaps.push(lab.gap(tally, from).await?);
+                gaps.push(lab.gap(progress, from).await?);
                 let shown = lab.stage.cluster.results_now(leader).await;
                 ensure!(shown.is_err(), "it confirms results without a majority");
-                let (now, new_term) = lab.leadership().await?;
-                ensure!(now != leader && new_term > term, "it was not replaced");
+                let (new_leader, new_term) = lab.leadership().await?;
+                ensure!(
+                    new_leader != leader && new_term > term,
+                    "it was not replaced"
+                );
                 lab.network.heal();
-                lab.stage.cluster.caught_up(leader).await?;
+                lab.stage.cluster.wait_caught_up(leader).await?;
             }
             Ok(gaps)
         })
@@ -121,21 +129,21 @@ async fn an_isolated_leader_is_replaced_and_confirms_nothing() {
 async fn a_follower_isolated_and_healed_changes_no_leader() {
     let lab = Lab::open(3).await;
     let gaps = lab
-        .under_load(async |tally| {
+        .under_load(async |progress| {
             let before = lab.leadership().await?;
             let mut nodes = lab.stage.cluster.ordinals().into_iter();
             let follower = nodes.find(|one| *one != before.0).context("one node")?;
             let mut cut = Times::default();
             let mut healed = Times::default();
-            for _round in 0..figures::times(2, 50) {
+            for _round in 0..figures::repetitions(2, 50) {
                 let from = lab.now();
                 lab.network.isolate(follower);
                 tokio::time::sleep(Duration::from_millis(1_500)).await;
-                cut.push(tally.longest_gap(from, lab.now()));
+                cut.push(progress.longest_gap(from, lab.now()));
                 let from = lab.now();
                 lab.network.heal();
-                lab.stage.cluster.caught_up(follower).await?;
-                healed.push(lab.gap(tally, from).await?);
+                lab.stage.cluster.wait_caught_up(follower).await?;
+                healed.push(lab.gap(progress, from).await?);
             }
             let after = lab.leadership().await?;
             ensure!(before == after, "from {before:?} to {after:?}");
@@ -155,15 +163,15 @@ async fn a_follower_isolated_and_healed_changes_no_leader() {
 async fn a_link_that_is_dead_one_way_stops_nobody() {
     let lab = Lab::open(3).await;
     let gaps = lab
-        .under_load(async |tally| {
+        .under_load(async |progress| {
             let mut gaps = Times::default();
             for (from, to) in lab.directions() {
                 let began = lab.now();
                 lab.network.set(from, to, Link::CUT);
                 tokio::time::sleep(Duration::from_secs(2)).await;
-                gaps.push(lab.gap(tally, began).await?);
+                gaps.push(lab.gap(progress, began).await?);
                 lab.network.heal();
-                lab.stage.cluster.caught_up(to).await?;
+                lab.stage.cluster.wait_caught_up(to).await?;
             }
             Ok(gaps)
         })
@@ -181,13 +189,13 @@ async fn a_link_that_is_dead_one_way_stops_nobody() {
 async fn without_a_quorum_nothing_is_acknowledged_and_healing_is_enough() {
     let lab = Lab::open(3).await;
     let recovered = lab
-        .under_load(async |tally| {
-            lab.between_all(Link::CUT);
+        .under_load(async |progress| {
+            lab.set_all_links(Link::CUT);
             // Reports that were in progress when the links were cut may still be answered.
             tokio::time::sleep(Duration::from_secs(2)).await;
-            let before = tally.count();
+            let before = progress.count();
             tokio::time::sleep(Duration::from_secs(3)).await;
-            ensure!(tally.count() == before, "a minority gave a receipt");
+            ensure!(progress.count() == before, "a minority gave a receipt");
             for ordinal in lab.stage.cluster.ordinals() {
                 let operations = lab.stage.cluster.operations(ordinal)?;
                 ensure!(get(operations, "/livez").await?.0 == 200, "alive");
@@ -200,7 +208,7 @@ async fn without_a_quorum_nothing_is_acknowledged_and_healing_is_enough() {
             }
             let healed = lab.now();
             lab.network.heal();
-            ensure!(tally.wait_for(1, NEVER).await, "it did not recover");
+            ensure!(progress.wait_for(1, PATIENCE).await, "it did not recover");
             Ok(lab.now().saturating_sub(healed))
         })
         .await;
@@ -215,12 +223,12 @@ async fn without_a_quorum_nothing_is_acknowledged_and_healing_is_enough() {
 async fn five_nodes_joined_by_one_stay_a_cluster() {
     let lab = Lab::open(5).await;
     let gaps = lab
-        .under_load(async |tally| {
+        .under_load(async |progress| {
             let mut gaps = Times::default();
             // The bridge is first the leader, then the nodes after it.
             let mut bridges = lab.stage.cluster.ordinals();
             bridges.rotate_left(usize::try_from(lab.leadership().await?.0 - 1)?);
-            for bridge in bridges.into_iter().take(figures::times(2, 5)) {
+            for bridge in bridges.into_iter().take(figures::repetitions(2, 5)) {
                 let from = lab.now();
                 let rest: Vec<u64> = lab
                     .stage
@@ -236,7 +244,7 @@ async fn five_nodes_joined_by_one_stay_a_cluster() {
                     }
                 }
                 tokio::time::sleep(Duration::from_secs(2)).await;
-                gaps.push(lab.gap(tally, from).await?);
+                gaps.push(lab.gap(progress, from).await?);
                 lab.network.heal();
             }
             Ok(gaps)
@@ -253,8 +261,8 @@ async fn five_nodes_joined_by_one_stay_a_cluster() {
 #[ignore = "needs network namespaces"]
 async fn nodes_that_drop_out_in_turn_and_come_back_in_another_lose_nothing() {
     let lab = Lab::open(3).await;
-    lab.under_load(async |tally| {
-        for round in 0..figures::times(2, 30) {
+    lab.under_load(async |progress| {
+        for round in 0..figures::repetitions(2, 30) {
             let mut nodes = lab.stage.cluster.ordinals();
             nodes.rotate_left(round % 3);
             for out in &nodes {
@@ -268,7 +276,10 @@ async fn nodes_that_drop_out_in_turn_and_come_back_in_another_lose_nothing() {
                 }
                 tokio::time::sleep(Duration::from_millis(300)).await;
             }
-            ensure!(tally.wait_for(GOES_ON, NEVER).await, "it did not recover");
+            ensure!(
+                progress.wait_for(RESUMED_RECEIPTS, PATIENCE).await,
+                "it did not recover"
+            );
         }
         Ok(())
     })
@@ -282,10 +293,10 @@ async fn nodes_that_drop_out_in_turn_and_come_back_in_another_lose_nothing() {
 async fn links_that_come_and_go_do_not_stop_reporting() {
     let lab = Lab::open(3).await;
     let (changes, receipts) = lab
-        .under_load(async |tally| {
+        .under_load(async |progress| {
             let (leader, before) = lab.leadership().await?;
-            let began = tally.count();
-            for round in 0..figures::times(15, 300) {
+            let first_count = progress.count();
+            for round in 0..figures::repetitions(15, 300) {
                 let other = 1 + (leader + u64::try_from(round)?) % 3;
                 if other != leader {
                     lab.network.set_both(leader, other, Link::CUT);
@@ -295,7 +306,7 @@ async fn links_that_come_and_go_do_not_stop_reporting() {
                 lab.network.heal();
                 tokio::time::sleep(Duration::from_millis(100)).await;
             }
-            let receipts = tally.count() - began;
+            let receipts = progress.count() - first_count;
             ensure!(receipts > 0, "nothing got through");
             let (_, after) = lab.leadership().await?;
             Ok((after - before, receipts))
@@ -314,12 +325,12 @@ async fn links_that_come_and_go_do_not_stop_reporting() {
 async fn slow_links_change_no_leader() {
     let lab = Lab::open(3).await;
     let gap = lab
-        .under_load(async |tally| {
+        .under_load(async |progress| {
             let before = lab.leadership().await?;
-            lab.between_all(Link::slow(Duration::from_millis(10)));
+            lab.set_all_links(Link::slow(Duration::from_millis(10)));
             let from = lab.now();
             tokio::time::sleep(Duration::from_secs(5)).await;
-            let gap = lab.gap(tally, from).await?;
+            let gap = lab.gap(progress, from).await?;
             let after = lab.leadership().await?;
             ensure!(before == after, "from {before:?} to {after:?}");
             Ok(gap)
@@ -346,15 +357,15 @@ async fn jitter_between_distant_nodes_changes_no_leader() {
     let stage = stage.run().await.unwrap();
     let lab = Lab { stage, network };
     let gap = lab
-        .under_load(async |tally| {
+        .under_load(async |progress| {
             let before = lab.leadership().await?;
-            lab.between_all(Link {
+            lab.set_all_links(Link {
                 jitter: Duration::from_millis(10),
                 ..Link::slow(Duration::from_millis(20))
             });
             let from = lab.now();
             tokio::time::sleep(Duration::from_secs(seconds)).await;
-            let gap = lab.gap(tally, from).await?;
+            let gap = lab.gap(progress, from).await?;
             let after = lab.leadership().await?;
             ensure!(before == after, "from {before:?} to {after:?}");
             Ok(gap)
@@ -373,12 +384,12 @@ async fn cosigning_rounds_overlap_between_distant_nodes() {
     stage.configure(PATIENT_RAFT).unwrap();
     let stage = stage.run().await.unwrap();
     let lab = Lab { stage, network };
-    lab.stage.report(10).await.unwrap();
-    lab.between_all(Link::slow(Duration::from_millis(100)));
+    lab.stage.send_report(10).await.unwrap();
+    lab.set_all_links(Link::slow(Duration::from_millis(100)));
     let stage = &lab.stage;
     let reports = (0..10_u8).map(|number| async move {
         tokio::time::sleep(Duration::from_millis(30) * number.into()).await;
-        let answer = stage.report(number.into()).await.unwrap();
+        let answer = stage.send_report(number.into()).await.unwrap();
         answer.receipt.checkpoint().checkpoint().size
     });
     let sizes: BTreeSet<_> = join_all(reports).await.into_iter().collect();
@@ -410,17 +421,17 @@ fn bench_of_the_real_night_measures_every_report() {
 async fn lossy_links_lose_no_report() {
     let lab = Lab::open(3).await;
     let gaps = lab
-        .under_load(async |tally| {
+        .under_load(async |progress| {
             let mut gaps = Times::default();
             for lost in [10, 50, 200] {
-                lab.between_all(Link {
+                lab.set_all_links(Link {
                     jitter: Duration::from_millis(4),
-                    doubled: 20,
+                    duplicates_per_mille: 20,
                     ..Link::lossy(lost)
                 });
                 let from = lab.now();
                 tokio::time::sleep(Duration::from_secs(3)).await;
-                gaps.push(lab.gap(tally, from).await?);
+                gaps.push(lab.gap(progress, from).await?);
             }
             Ok(gaps)
         })

@@ -53,7 +53,7 @@ const READS: [&str; 23] = [
 const NOISE: Duration = Duration::from_millis(5);
 
 /// Adds the canary's reports until there are so many. It waits for no receipt, which would take twice as long.
-async fn age(stage: &Stage, pages: SocketAddr, reports: u64) -> anyhow::Result<()> {
+async fn add_canary_reports(stage: &Stage, pages: SocketAddr, reports: u64) -> anyhow::Result<()> {
     let cluster = &stage.cluster;
     let id = UnitId::parse("canary").unwrap();
     let cells = stage.night.rules.cells().map(|cell| (cell, 0));
@@ -71,7 +71,7 @@ async fn age(stage: &Stage, pages: SocketAddr, reports: u64) -> anyhow::Result<(
             &mut SystemRandom,
             stage.desk.clock.unix(),
         );
-        let note = chair::report(header, report.clone(), stage.chair(&id)?)?;
+        let note = chair::sign_report(header, report.clone(), stage.chair_key(&id)?)?;
         let carry = async || {
             let carrying =
                 cluster
@@ -118,7 +118,7 @@ async fn costs(stage: &Stage, pages: SocketAddr) -> Vec<Duration> {
     let mut costs = vec![Vec::new(); READS.len() + 1];
     for _ in 0..RUNS {
         let canary = stage.cluster.tally().line("canary --reports 1 --key");
-        let canary = canary.word(stage.canary_key());
+        let canary = canary.arg(stage.canary_key());
         let report = async { drop(canary.run_async().await.exits(0)) };
         costs[0].push(cost_of(stage, report).await);
         for (path, costs) in READS.iter().zip(&mut costs[1..]) {
@@ -139,15 +139,15 @@ async fn routine_reads_cost_the_same_after_weeks_of_the_canary() {
     };
     let stage = Stage::prepare_with_canary(None, 3, 3).unwrap();
     stage.configure(PATIENT_RAFT).unwrap();
-    let pages = stage.cluster.show_pages().unwrap()[0];
+    let pages = stage.cluster.enable_pages().unwrap()[0];
     let stage = stage.run().await.unwrap();
-    stage.report(0).await.unwrap();
-    let publishers = stage.people(receipt::leaf::Role::Publisher).unwrap();
+    stage.send_report(0).await.unwrap();
+    let publishers = stage.keys_of(receipt::leaf::Role::Publisher).unwrap();
     stage.desk.publish_all(publishers).await.unwrap();
 
-    age(&stage, pages, young).await.unwrap();
+    add_canary_reports(&stage, pages, young).await.unwrap();
     let before = costs(&stage, pages).await;
-    age(&stage, pages, old).await.unwrap();
+    add_canary_reports(&stage, pages, old).await.unwrap();
     let after = costs(&stage, pages).await;
 
     Figures::of("canary_processor_time")

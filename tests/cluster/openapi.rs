@@ -15,29 +15,28 @@ use crate::http_client::HttpClient;
 /// A results page should be at most two seconds behind, but the test machine may be busy.
 const SOON: Duration = Duration::from_secs(10);
 
-/// Forbids properties that the schema does not describe.
-fn closed(schema: &mut Value) {
+fn forbid_unknown_fields(schema: &mut Value) {
     if let Some(object) = schema.as_object_mut() {
         if object.contains_key("properties") {
             object.insert("additionalProperties".into(), json!(false));
         }
-        object.values_mut().for_each(closed);
+        object.values_mut().for_each(forbid_unknown_fields);
     } else if let Some(list) = schema.as_array_mut() {
-        list.iter_mut().for_each(closed);
+        list.iter_mut().for_each(forbid_unknown_fields);
     }
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn every_answer_in_json_is_as_it_is_described() {
     let stage = Stage::open(3).await.unwrap();
-    let leaf = stage.report(0).await.unwrap().receipt.leaf_hash();
+    let leaf = stage.send_report(0).await.unwrap().receipt.leaf_hash();
     let (unit, _) = stage.unit(0).unwrap();
-    let door = HttpClient::of(&stage, stage.cluster.leader().await.unwrap());
-    let described = door.get("/v1/openapi.json").await.json();
+    let client = HttpClient::of(&stage, stage.cluster.leader().await.unwrap());
+    let described = client.get("/v1/openapi.json").await.json();
     let mut schemas = described["components"]["schemas"].clone();
-    closed(&mut schemas);
+    forbid_unknown_fields(&mut schemas);
 
-    let card = stage.chair(&unit).unwrap().verifier().public_bytes();
+    let card = stage.chair_key(&unit).unwrap().verifier().public_bytes();
     let card = Hash::from_bytes(*card).to_hex();
     let mut checked = 0;
     for (path, operations) in described["paths"].as_object().unwrap() {
@@ -52,7 +51,7 @@ async fn every_answer_in_json_is_as_it_is_described() {
             .replace("{unit}", unit.as_str())
             .replace("{key}", &card)
             .replace("{handle}", &leaf.to_hex());
-        let response = door.get_json(&path).await;
+        let response = client.get_json(&path).await;
         // Most routes of headquarters require a signed-in person.
         if path.starts_with("/v1/headquarters/") && response.status.is_client_error() {
             continue;
@@ -79,7 +78,7 @@ async fn every_answer_in_json_is_as_it_is_described() {
 }
 
 /// Waits for the next event of this kind. Returns its id and its data.
-async fn next(stream: &mut reqwest::Response, kind: &str) -> (u64, Value) {
+async fn next_event(stream: &mut reqwest::Response, kind: &str) -> (u64, Value) {
     loop {
         let chunk = timeout(SOON, stream.chunk()).await.unwrap().unwrap();
         let event = String::from_utf8(chunk.unwrap().to_vec()).unwrap();
@@ -97,40 +96,40 @@ async fn next(stream: &mut reqwest::Response, kind: &str) -> (u64, Value) {
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn events_announce_each_change_and_that_the_node_lives() {
     let stage = Stage::open(3).await.unwrap();
-    let door = HttpClient::of(&stage, 1);
+    let client = HttpClient::of(&stage, 1);
     let events = "/v1/results/events?unreleased=true";
-    let mut board = door.follow(events, &[]).await;
-    let (size, before) = next(&mut board, "results").await;
+    let mut stream = client.follow(events, &[]).await;
+    let (size, before) = next_event(&mut stream, "results").await;
     assert_eq!((size, &before["units_reported"]), (1, &json!(0)));
 
-    stage.report(0).await.unwrap();
-    let (size, after) = next(&mut board, "results").await;
+    stage.send_report(0).await.unwrap();
+    let (size, after) = next_event(&mut stream, "results").await;
     assert_eq!((size, &after["units_reported"]), (2, &json!(1)));
-    let (_, alive) = next(&mut board, "alive").await;
+    let (_, alive) = next_event(&mut stream, "alive").await;
     assert!(alive["leader_heard_ms_ago"].is_u64(), "{alive}");
 
     // A client that reconnects with its last event id receives only newer events.
-    let mut again = door.follow(events, &[("last-event-id", "2")]).await;
-    stage.report(1).await.unwrap();
-    let (size, newest) = next(&mut again, "results").await;
+    let mut again = client.follow(events, &[("last-event-id", "2")]).await;
+    stage.send_report(1).await.unwrap();
+    let (size, newest) = next_event(&mut again, "results").await;
     assert_eq!((size, &newest["units_reported"]), (3, &json!(2)));
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn the_timeline_ends_with_the_results_and_tells_what_a_correction_changed() {
     let stage = Stage::open(3).await.unwrap();
-    let first = stage.report(0).await.unwrap();
-    stage.report(1).await.unwrap();
+    let first = stage.send_report(0).await.unwrap();
+    stage.send_report(1).await.unwrap();
     stage.correct(&first).await.unwrap();
-    let door = HttpClient::of(&stage, stage.cluster.leader().await.unwrap());
-    let withheld = door.get("/v1/timeline").await.json();
+    let client = HttpClient::of(&stage, stage.cluster.leader().await.unwrap());
+    let withheld = client.get("/v1/timeline").await.json();
     assert_eq!(withheld["changes"][0]["cells"], json!([]), "{withheld}");
 
-    let publishers = stage.people(Role::Publisher).unwrap();
+    let publishers = stage.keys_of(Role::Publisher).unwrap();
     stage.desk.publish_all(publishers).await.unwrap();
-    let door = HttpClient::of(&stage, 2);
-    let timeline = timeline_of(&door, 5).await;
-    let results = door.get("/v1/results").await.json();
+    let client = HttpClient::of(&stage, 2);
+    let timeline = timeline_of(&client, 5).await;
+    let results = client.get("/v1/results").await.json();
     let newest = timeline["moments"].as_array().unwrap().last().unwrap();
     for count in ["units_reported", "units_verified"] {
         assert_eq!(newest[count], results[count], "{count}");
@@ -154,9 +153,9 @@ async fn the_timeline_ends_with_the_results_and_tells_what_a_correction_changed(
 async fn outlook_uses_only_released_figures() {
     let stage = Stage::open(3).await.unwrap();
     for unit in 0..2 {
-        stage.report(unit).await.unwrap();
+        stage.send_report(unit).await.unwrap();
     }
-    let door = HttpClient::of(&stage, stage.cluster.leader().await.unwrap());
+    let client = HttpClient::of(&stage, stage.cluster.leader().await.unwrap());
     let margin = |outlook: &Value| outlook["contests"][0]["rivals"][0]["margin"].clone();
     let kinds = |outlook: &Value| {
         let units = outlook["contests"][0]["units"].as_array().unwrap().iter();
@@ -166,37 +165,37 @@ async fn outlook_uses_only_released_figures() {
         kinds.sort();
         kinds
     };
-    let withheld = door.get("/v1/outlook").await.json();
+    let withheld = client.get("/v1/outlook").await.json();
     assert_eq!(margin(&withheld), "0.0000", "{withheld}");
     assert_eq!(withheld["contests"][0]["decided"], false);
     assert_eq!(kinds(&withheld), ["silent", "unreleased", "unreleased"]);
-    let everything = door.get("/v1/outlook?unreleased=true").await.json();
+    let everything = client.get("/v1/outlook?unreleased=true").await.json();
     assert_ne!(margin(&everything), "0.0000", "{everything}");
     assert!(!kinds(&everything).contains(&"unreleased".to_owned()));
 
-    let publishers = stage.people(Role::Publisher).unwrap();
+    let publishers = stage.keys_of(Role::Publisher).unwrap();
     stage.desk.publish_all(publishers).await.unwrap();
-    let door = HttpClient::of(&stage, stage.cluster.leader().await.unwrap());
-    let results = door.get("/v1/results").await.json();
+    let client = HttpClient::of(&stage, stage.cluster.leader().await.unwrap());
+    let results = client.get("/v1/results").await.json();
     assert_eq!(results["units_released"], 2, "{results}");
     let leaves = results["tree_size"].as_u64().unwrap();
-    let released = answer_of(&door, "/v1/outlook", leaves).await;
+    let released = answer_of(&client, "/v1/outlook", leaves).await;
     assert_eq!(margin(&released), margin(&everything));
     assert_eq!(released["unreleased"], false);
 }
 
 /// The timeline, once the log has at least `leaves` leaves.
-async fn timeline_of(door: &HttpClient, leaves: u64) -> Value {
-    answer_of(door, "/v1/timeline", leaves).await
+async fn timeline_of(client: &HttpClient, leaves: u64) -> Value {
+    answer_of(client, "/v1/timeline", leaves).await
 }
 
 /// The answer, once the log has at least `leaves` leaves. Nodes may answer with slightly older figures.
-async fn answer_of(door: &HttpClient, path: &str, leaves: u64) -> Value {
+async fn answer_of(client: &HttpClient, path: &str, leaves: u64) -> Value {
     let request = async {
         loop {
-            let timeline = door.get(path).await.json();
-            if timeline["tree_size"].as_u64().unwrap() >= leaves {
-                return timeline;
+            let answer = client.get(path).await.json();
+            if answer["tree_size"].as_u64().unwrap() >= leaves {
+                return answer;
             }
             sleep(Duration::from_millis(200)).await;
         }

@@ -16,20 +16,20 @@ use crate::http_client::{HttpClient, TEXT};
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_receipt_is_found_by_hash_and_by_spoken_code() {
     let stage = Stage::open(3).await.unwrap();
-    let held = stage.report(0).await.unwrap().receipt;
+    let original = stage.send_report(0).await.unwrap().receipt;
     let (unit, _) = stage.unit(0).unwrap();
     let (silent, _) = stage.unit(1).unwrap();
-    let statuses = stage.cluster.settled(2).await.unwrap();
-    let door = HttpClient::of(&stage, statuses.last().unwrap().ordinal);
+    let statuses = stage.cluster.wait_for_same_tree(2).await.unwrap();
+    let client = HttpClient::of(&stage, statuses.last().unwrap().ordinal);
     let verified = |bytes: &[u8]| {
         let receipt = UnverifiedReceipt::parse(bytes).unwrap();
         let verification = receipt.verify(&stage.cluster.election);
         let receipt = verification.receipt().expect("a valid receipt");
-        assert_eq!(receipt.leaf_hash(), held.leaf_hash());
+        assert_eq!(receipt.leaf_hash(), original.leaf_hash());
     };
 
-    let hash = held.leaf_hash();
-    let code = held.code().to_string();
+    let hash = original.leaf_hash();
+    let code = original.code().to_string();
     for handle in [
         hash.to_hex(),
         code.clone(),
@@ -37,42 +37,42 @@ async fn a_receipt_is_found_by_hash_and_by_spoken_code() {
         code.replace('-', "%20"),
         code.replace('-', ""),
     ] {
-        let response = door.get(&format!("/v1/receipts/{handle}")).await;
+        let response = client.get(&format!("/v1/receipts/{handle}")).await;
         assert_eq!(response.header("vary"), "accept");
-        verified(&response.kept(TEXT, "no-cache"));
-        let response = door.get_json(&format!("/v1/receipts/{handle}")).await;
+        verified(&response.expect_ok(TEXT, "no-cache"));
+        let response = client.get_json(&format!("/v1/receipts/{handle}")).await;
         assert_eq!(response.json()["level"], "receipt");
-        let json = response.kept("application/json", "no-cache");
+        let json = response.expect_ok("application/json", "no-cache");
         verified(&cluster_client::form::from_json(&json).unwrap().to_bytes());
     }
 
     let changed = if code.ends_with('0') { '1' } else { '0' };
     let misread: String = code.chars().take(code.len() - 1).chain([changed]).collect();
-    let response = door.get(&format!("/v1/receipts/{misread}")).await;
-    response.refused(StatusCode::BAD_REQUEST, "its check letters do not fit");
+    let response = client.get(&format!("/v1/receipts/{misread}")).await;
+    response.assert_refused(StatusCode::BAD_REQUEST, "its check letters do not fit");
     for handle in ["7", "P-0001", &hash.to_hex().to_uppercase()] {
-        let response = door.get(&format!("/v1/receipts/{handle}")).await;
-        response.refused(StatusCode::BAD_REQUEST, "a leaf hash");
+        let response = client.get(&format!("/v1/receipts/{handle}")).await;
+        response.assert_refused(StatusCode::BAD_REQUEST, "a leaf hash");
     }
     let unknown_hash = leaf_hash(b"nobody sent this");
     let spoken = ShortCode::of_leaf(&unknown_hash).to_string();
     for handle in [unknown_hash.to_hex(), spoken] {
-        let response = door.get(&format!("/v1/receipts/{handle}")).await;
-        response.refused(StatusCode::NOT_FOUND, "no such leaf");
+        let response = client.get(&format!("/v1/receipts/{handle}")).await;
+        response.assert_refused(StatusCode::NOT_FOUND, "no such leaf");
     }
 
-    let head_response = door.get(&format!("/v1/units/{unit}/head")).await;
+    let head_response = client.get(&format!("/v1/units/{unit}/head")).await;
     let expected = serde_json::json!({
-        "unit": unit.as_str(), "index": held.index().get(), "leaf_hash": hash.to_hex(), "seq": 1,
-        "standing": "received", "figures_leaf": held.index().get(), "beside": [],
+        "unit": unit.as_str(), "index": original.index().get(), "leaf_hash": hash.to_hex(), "seq": 1,
+        "standing": "received", "figures_leaf": original.index().get(), "beside": [],
         "secretary_entries": [],
     });
     assert_eq!(head_response.json(), expected);
-    head_response.kept("application/json", "no-cache");
-    let response = door.get(&format!("/v1/units/{silent}/head")).await;
-    response.refused(StatusCode::NOT_FOUND, "no report counts for");
-    let response = door.get("/v1/units/a%20b/head").await;
-    response.refused(StatusCode::BAD_REQUEST, "cannot be the id of a unit");
+    head_response.expect_ok("application/json", "no-cache");
+    let response = client.get(&format!("/v1/units/{silent}/head")).await;
+    response.assert_refused(StatusCode::NOT_FOUND, "no report counts for");
+    let response = client.get("/v1/units/a%20b/head").await;
+    response.assert_refused(StatusCode::BAD_REQUEST, "cannot be the id of a unit");
 }
 
 /// The same note is sent over HTTP and gRPC, to different nodes and in different forms. It is always the same leaf.
@@ -86,9 +86,9 @@ async fn a_note_is_handed_in_over_http() {
 
     let mut effects = Vec::new();
     for ordinal in stage.cluster.ordinals() {
-        let door = HttpClient::of(&stage, ordinal);
-        let plain = door.post(&[], note.bytes()).await;
-        let in_json = door.post(&json, &wrapped).await;
+        let client = HttpClient::of(&stage, ordinal);
+        let plain = client.post(&[], note.bytes()).await;
+        let in_json = client.post(&json, &wrapped).await;
         for output in [plain, in_json] {
             assert_eq!(output.status, StatusCode::OK, "{}", output.text());
             effects.push(output.header("tally-effect").to_owned());
@@ -97,7 +97,7 @@ async fn a_note_is_handed_in_over_http() {
             let verification = receipt.verify(&stage.cluster.election);
             assert!(verification.receipt().is_some());
         }
-        let accept = door
+        let accept = client
             .post(&[("accept", "application/json")], note.bytes())
             .await;
         let receipt = cluster_client::form::from_json(&accept.body).unwrap();
@@ -110,15 +110,15 @@ async fn a_note_is_handed_in_over_http() {
         "{again:?}"
     );
 
-    let door = HttpClient::of(&stage, 1);
-    refusals(&stage, &door, &json).await;
-    let statuses = stage.cluster.settled(2).await.unwrap();
+    let client = HttpClient::of(&stage, 1);
+    check_refusals(&stage, &client, &json).await;
+    let statuses = stage.cluster.wait_for_same_tree(2).await.unwrap();
     assert_eq!(statuses[0].tree_size, 2);
 }
 
 /// A refusal has a fitting HTTP status and says why.
-async fn refusals(stage: &Stage, door: &HttpClient, json: &[(&str, &str)]) {
-    let output = door.post(&[], b"junk").await;
+async fn check_refusals(stage: &Stage, client: &HttpClient, json: &[(&str, &str)]) {
+    let output = client.post(&[], b"junk").await;
     assert_eq!(output.status, StatusCode::UNPROCESSABLE_ENTITY);
     let refusal = output.json();
     assert_eq!(refusal["status"], "refused");
@@ -129,18 +129,18 @@ async fn refusals(stage: &Stage, door: &HttpClient, json: &[(&str, &str)]) {
     let other = stage.note(1).unwrap();
     let changed = String::from_utf8(other.bytes().to_vec()).unwrap();
     let changed = changed.replacen("\ntime ", "\ntime 1", 1);
-    let output = door.post(&[], changed.as_bytes()).await;
+    let output = client.post(&[], changed.as_bytes()).await;
     assert_eq!(output.status, StatusCode::UNPROCESSABLE_ENTITY);
     assert_eq!(output.json()["code"], "bad_signature");
 
-    let output = door.post(&[], &[b'x'; 9_000]).await;
+    let output = client.post(&[], &[b'x'; 9_000]).await;
     assert_eq!(output.status, StatusCode::PAYLOAD_TOO_LARGE);
     assert_eq!(output.json()["code"], "too_large");
-    let output = door.post(&[], &vec![b'x'; 20_000]).await;
+    let output = client.post(&[], &vec![b'x'; 20_000]).await;
     assert_eq!(output.status, StatusCode::PAYLOAD_TOO_LARGE);
-    let output = door.post(json, b"{\"text\":\"junk\"}").await;
-    output.refused(StatusCode::BAD_REQUEST, "send the note itself");
-    let output = door.get("/v1/submissions").await;
+    let output = client.post(json, b"{\"text\":\"junk\"}").await;
+    output.assert_refused(StatusCode::BAD_REQUEST, "send the note itself");
+    let output = client.get("/v1/submissions").await;
     assert_eq!(output.status, StatusCode::METHOD_NOT_ALLOWED);
 }
 
@@ -149,7 +149,7 @@ async fn refusals(stage: &Stage, door: &HttpClient, json: &[(&str, &str)]) {
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn recorded_is_not_receipted() {
     let stage = Stage::open(3).await.unwrap();
-    stage.cluster.settled(1).await.unwrap();
+    stage.cluster.wait_for_same_tree(1).await.unwrap();
     for ordinal in [2, 3] {
         stage.cluster.stop(ordinal).await.unwrap();
         let folder = stage.cluster.folder(ordinal).unwrap().join("data");
@@ -169,26 +169,26 @@ async fn recorded_is_not_receipted() {
     let expected = serde_json::json!({
         "status": "recorded-not-receipted", "index": 1, "leaf_hash": hash.to_hex(),
     });
-    let door = HttpClient::of(&stage, 1);
-    let mut output = door.post(&[], note.bytes()).await;
+    let client = HttpClient::of(&stage, 1);
+    let mut output = client.post(&[], note.bytes()).await;
     // The nodes have just restarted. As chairs' programs do, the test sends the note again until a node accepts it.
     while output.status == StatusCode::SERVICE_UNAVAILABLE {
-        output = door.post(&[], note.bytes()).await;
+        output = client.post(&[], note.bytes()).await;
     }
     assert_eq!(output.status, StatusCode::ACCEPTED, "{}", output.text());
     assert_eq!(output.json(), expected);
     let handle = format!("/v1/receipts/{}", hash.to_hex());
-    let output = door.get(&handle).await;
+    let output = client.get(&handle).await;
     assert_eq!(
         (output.status, output.json()),
         (StatusCode::ACCEPTED, expected)
     );
 
-    let checkpoint = door.get("/checkpoint").await;
+    let checkpoint = client.get("/checkpoint").await;
     let signed = SignedCheckpoint::parse(&checkpoint.body).unwrap();
     assert_eq!(signed.checkpoint().size.get(), 1);
-    let output = door.get("/tile/entries/000.p/2").await;
-    output.refused(StatusCode::NOT_FOUND, "1 leaves");
+    let output = client.get("/tile/entries/000.p/2").await;
+    output.assert_refused(StatusCode::NOT_FOUND, "1 leaves");
 
     for ordinal in [2, 3] {
         stage.cluster.stop(ordinal).await.unwrap();
@@ -196,8 +196,8 @@ async fn recorded_is_not_receipted() {
         std::fs::remove_file(folder.join("cosigning.stopped")).unwrap();
         stage.cluster.start_node(ordinal).unwrap();
     }
-    stage.cluster.settled(2).await.unwrap();
-    let receipt = UnverifiedReceipt::parse(&door.get(&handle).await.body).unwrap();
+    stage.cluster.wait_for_same_tree(2).await.unwrap();
+    let receipt = UnverifiedReceipt::parse(&client.get(&handle).await.body).unwrap();
     let verification = receipt.verify(&stage.cluster.election);
     assert!(verification.receipt().is_some());
 }
@@ -211,10 +211,10 @@ const STOPPED: &str = "stopped for a test of receipts that are not there yet\nch
 async fn the_status_is_answered_however_often_it_is_asked_for() {
     let stage = Stage::prepare_patient(40).unwrap().run().await.unwrap();
     let leader = stage.cluster.leader().await.unwrap();
-    let door = HttpClient::of(&stage, leader);
+    let client = HttpClient::of(&stage, leader);
     let request = async {
-        for _ in 0..tests::figures::times(500, 2_000) {
-            let answers = [(); 4].map(|()| door.get("/v1/status"));
+        for _ in 0..tests::figures::repetitions(500, 2_000) {
+            let answers = [(); 4].map(|()| client.get("/v1/status"));
             for output in futures::future::join_all(answers).await {
                 assert_eq!(output.json()["leads"], true);
             }
@@ -222,7 +222,7 @@ async fn the_status_is_answered_however_often_it_is_asked_for() {
     };
     let reported = async {
         for n in 0..40 {
-            stage.report(n).await.unwrap();
+            stage.send_report(n).await.unwrap();
         }
     };
     let both = async { tokio::join!(request, reported) };

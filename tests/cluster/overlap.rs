@@ -30,7 +30,7 @@ use lab::Lab;
 
 /// The shortest time that the faults of a draw last. Nodes react to a broken link after three seconds, and that
 /// reaction must not stop the receipts.
-const HOLD: Duration = Duration::from_secs(5);
+const FAULT_DURATION: Duration = Duration::from_secs(5);
 
 /// The most draws in one cluster. A node checks every leaf when it starts, so restarts become slow in a long log.
 const DRAWS_PER_CLUSTER: usize = 20;
@@ -55,21 +55,21 @@ async fn drawn_faults_lose_nothing_and_stop_no_majority() {
     let nodes = variable("TALLY_FAULTS_NODES", 3);
     let first = variable("TALLY_FAULTS_FIRST", 1);
     let few = if tries_all_faults() { 20 } else { 4 };
-    let count = variable("TALLY_FAULTS_DRAWS", figures::times(few, 100));
+    let count = variable("TALLY_FAULTS_DRAWS", figures::repetitions(few, 100));
     assert!([3, 5].contains(&nodes), "TALLY_FAULTS_NODES is 3 or 5");
     let draws = (first..).take(count);
     let draws: Vec<Draw> = draws.map(|number| Draw::new(seed, number, nodes)).collect();
     let mut totals = Totals::default();
     let mut rest = draws.as_slice();
     while !rest.is_empty() {
-        let (now, later) = rest.split_at(fit_in_one_cluster(rest));
-        let checked = Box::pin(run_cluster(now, &mut totals)).await;
+        let (batch, later) = rest.split_at(fit_in_one_cluster(rest));
+        let checked = Box::pin(run_cluster(batch, &mut totals)).await;
         checked.unwrap_or_else(|error| {
             panic!(
                 "{error:?}\nrepeat this cluster's draws with TALLY_SEED={seed} TALLY_FAULTS_NODES={nodes} \
                  TALLY_FAULTS_FIRST={} TALLY_FAULTS_DRAWS={}",
-                now[0].number,
-                now.len()
+                batch[0].number,
+                batch.len()
             )
         });
         rest = later;
@@ -131,16 +131,16 @@ async fn run_cluster(draws: &[Draw], totals: &mut Totals) -> anyhow::Result<()> 
 }
 
 async fn run_draw(lab: &Lab, draw: &Draw, totals: &mut Totals) -> anyhow::Result<()> {
-    let places = lab.healthy().await?;
-    println!("{draw}; the places have the nodes {places:?}");
-    lab.begin(draw.first, &places).await?;
+    let ordinals = lab.healthy().await?;
+    println!("{draw}; the places have the nodes {ordinals:?}");
+    lab.begin(draw.first, &ordinals).await?;
     if let Some((pause, second)) = draw.second {
         sleep(pause).await;
-        lab.begin(second, &places).await?;
+        lab.begin(second, &ordinals).await?;
     }
     let begun = Instant::now();
     let hold = async {
-        sleep(HOLD).await;
+        sleep(FAULT_DURATION).await;
         if draw.leaves_majority() {
             let gap = lab.traffic.longest_gap_since(begun).await;
             let gap = gap.context("under the faults")?;

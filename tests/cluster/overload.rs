@@ -29,7 +29,7 @@ use tonic_prost::ProstCodec;
 /// Number of chairs. Each corrects the figures of its own unit repeatedly.
 const CHAIRS: usize = 8;
 /// Pause of a chair between a receipt and its next report.
-const REST: Duration = Duration::from_millis(60);
+const CHAIR_PAUSE: Duration = Duration::from_millis(60);
 /// Length of each of the two phases in seconds, in the normal test run and with `TALLY_NIGHTLY`.
 const PHASE: (usize, usize) = (4, 20);
 /// Interval between two batches of junk.
@@ -37,7 +37,7 @@ const TICK: Duration = Duration::from_millis(20);
 /// Number of notes of unknown keys sent at once from one address. This exceeds the node's limits for one source.
 const BURST: usize = 300;
 /// The most junk requests that wait for an answer.
-const UNANSWERED: usize = 1_000;
+const MAX_UNANSWERED: usize = 1_000;
 /// Number of addresses that send junk.
 const SOURCES: u8 = 8;
 /// The allowed factor between the 99th percentiles of the latency with and without junk: in the normal test run, and
@@ -70,13 +70,13 @@ impl Phase {
 /// The chairs, with the current report of each unit.
 pub(crate) struct Chairs<'s> {
     stage: &'s Stage,
-    standing: Vec<(u64, Option<LeafHash>)>,
+    heads: Vec<(u64, Option<LeafHash>)>,
 }
 
 impl<'s> Chairs<'s> {
     pub(crate) fn new(stage: &'s Stage) -> Self {
-        let standing = vec![(0, None); CHAIRS];
-        Self { stage, standing }
+        let heads = vec![(0, None); CHAIRS];
+        Self { stage, heads }
     }
 
     /// Lets all chairs report for this time.
@@ -84,10 +84,10 @@ impl<'s> Chairs<'s> {
         let began = Instant::now();
         let stage = self.stage;
         let mut working: FuturesUnordered<_> = self
-            .standing
+            .heads
             .iter_mut()
             .enumerate()
-            .map(|(number, standing)| chair(stage, number, standing, began + seconds))
+            .map(|(number, head)| chair(stage, number, head, began + seconds))
             .collect();
         let mut phase = Phase::default();
         while let Some(times) = working.next().await {
@@ -100,7 +100,7 @@ impl<'s> Chairs<'s> {
 
     /// Number of reports sent since the beginning.
     pub(crate) fn sent(&self) -> u64 {
-        self.standing.iter().map(|(seq, _)| seq).sum()
+        self.heads.iter().map(|(seq, _)| seq).sum()
     }
 }
 
@@ -112,7 +112,7 @@ async fn chair(
 ) -> anyhow::Result<Vec<Duration>> {
     let (unit, sheet) = stage.unit(number)?;
     let (_, other_sheet) = stage.unit(number + CHAIRS)?;
-    let key = stage.chair(&unit)?;
+    let key = stage.chair_key(&unit)?;
     let mut times = Vec::new();
     while Instant::now() < until {
         *seq += 1;
@@ -122,11 +122,11 @@ async fn chair(
         report.supersedes = *supersedes;
         let note = stage.desk.sign(report, key, 23)?;
         let receipted = stage.desk.send(&note).await?.receipted()?;
-        times.push(receipted.receipted.saturating_sub(receipted.sent));
+        times.push(receipted.receipted_at.saturating_sub(receipted.sent_at));
         *supersedes = Some(LeafHash::from_hash(
             *receipted.receipt.leaf_hash().as_hash(),
         ));
-        tokio::time::sleep(REST).await;
+        tokio::time::sleep(CHAIR_PAUSE).await;
     }
     Ok(times)
 }
@@ -191,14 +191,14 @@ impl Junk {
             );
             let report = || Report::first(unit.clone(), sheet.clone());
             // Signed by the unit's chair, then changed by one character.
-            let note = chair::report(header.clone(), report(), stage.chair(&unit)?)?;
+            let note = chair::sign_report(header.clone(), report(), stage.chair_key(&unit)?)?;
             let text = String::from_utf8(note.bytes().to_vec())?;
             let changed = text.replacen("time 1\n", "time 2\n", 1);
             ensure!(changed != text, "no time in the note:\n{text}");
             junk.broken.push(changed.into_bytes().into());
             let name = KeyName::parse(&format!("nobody-{n}")).context("a name")?;
             let stranger = SignerKey::from_seed(name, [u8::try_from(n)?; 32]);
-            let note = chair::report(header, report(), &stranger)?;
+            let note = chair::sign_report(header, report(), &stranger)?;
             junk.unknown.push(note.bytes().to_vec().into());
         }
         Ok(junk)
@@ -207,8 +207,8 @@ impl Junk {
 
 /// Connects to a node from a separate loopback address.
 fn channel(stage: &Stage, node: usize, from: u8) -> anyhow::Result<Channel> {
-    let authority = std::fs::read(&stage.cluster.written.authority)?;
-    let api = stage.cluster.made.plan.nodes[node].api;
+    let authority = std::fs::read(&stage.cluster.paths.authority)?;
+    let api = stage.cluster.keyed.plan.nodes[node].api;
     let tls = ClientTlsConfig::new().ca_certificate(Certificate::from_pem(authority));
     let here = IpAddr::V4(Ipv4Addr::new(127, 0, 1, from));
     Ok(Endpoint::from_shared(format!("https://{api}"))?
@@ -227,13 +227,13 @@ async fn flood(
 ) {
     let mut tick = tokio::time::interval(TICK);
     let portion = usize::try_from(rate * u64::try_from(TICK.as_millis()).unwrap() / 1_000).unwrap();
-    let places = Arc::new(tokio::sync::Semaphore::new(UNANSWERED));
+    let permits = Arc::new(tokio::sync::Semaphore::new(MAX_UNANSWERED));
     let mut n = 0;
     while !stop.load(Ordering::Relaxed) {
         tick.tick().await;
         for _ in 0..portion.max(1) {
             n += 1;
-            let Ok(place) = Arc::clone(&places).try_acquire_owned() else {
+            let Ok(permit) = Arc::clone(&permits).try_acquire_owned() else {
                 answers.unsent.fetch_add(1, Ordering::Relaxed);
                 continue;
             };
@@ -242,25 +242,25 @@ async fn flood(
             let junk = Arc::clone(&junk);
             let answers = Arc::clone(answers);
             tokio::spawn(async move {
-                answers.count(piece(channel, &junk, n).await);
-                drop(place);
+                answers.count(send_junk(channel, &junk, n).await);
+                drop(permit);
             });
         }
     }
-    let _all = places
-        .acquire_many(u32::try_from(UNANSWERED).unwrap())
+    let _all = permits
+        .acquire_many(u32::try_from(MAX_UNANSWERED).unwrap())
         .await;
 }
 
 /// Sends one junk request. Of five requests, two have a broken signature, one has an unknown key, and two are reads.
-async fn piece(channel: Channel, junk: &Junk, n: usize) -> Result<SubmitResult, tonic::Status> {
+async fn send_junk(channel: Channel, junk: &Junk, n: usize) -> Result<SubmitResult, tonic::Status> {
     let submit = |notes: &[bytes::Bytes]| v1::SubmitRequest {
         note: notes[n % notes.len()].clone(),
         wait_ms: 1_000,
     };
     match n % 5 {
-        0 | 1 => submitted(channel, submit(&junk.broken)).await,
-        2 => submitted(channel, submit(&junk.unknown)).await,
+        0 | 1 => send_note(channel, submit(&junk.broken)).await,
+        2 => send_note(channel, submit(&junk.unknown)).await,
         3 => {
             let request = v1::GetResultsRequest {
                 units: true,
@@ -268,17 +268,17 @@ async fn piece(channel: Channel, junk: &Junk, n: usize) -> Result<SubmitResult, 
                 unreleased: true,
                 ..v1::GetResultsRequest::default()
             };
-            unread(channel, "/tally.v1.Results/GetResults", request).await
+            call_undecoded(channel, "/tally.v1.Results/GetResults", request).await
         }
         _ => {
             let request = v1::GetEntriesRequest { from: 0, limit: 16 };
-            unread(channel, "/tally.v1.Transparency/GetEntries", request).await
+            call_undecoded(channel, "/tally.v1.Transparency/GetEntries", request).await
         }
     }
 }
 
 /// Sends a request and ignores the fields of the answer, so that decoding them takes no processor time.
-async fn unread<Question>(
+async fn call_undecoded<Question>(
     channel: Channel,
     path: &'static str,
     question: Question,
@@ -295,7 +295,7 @@ where
     answer.await.map(|_| SubmitResult::Read)
 }
 
-async fn submitted(
+async fn send_note(
     channel: Channel,
     request: v1::SubmitRequest,
 ) -> Result<SubmitResult, tonic::Status> {
@@ -352,12 +352,12 @@ async fn ten_times_as_much_junk_does_not_keep_chairs_waiting() {
     measurements.check();
     // Every leaf except the manifest is a chair's report.
     let leaves = 1 + chairs.sent();
-    let statuses = stage.cluster.settled(leaves).await.unwrap();
+    let statuses = stage.cluster.wait_for_same_tree(leaves).await.unwrap();
     assert_eq!(statuses[0].tree_size, leaves);
 }
 
 async fn both_phases(stage: &Stage, chairs: &mut Chairs<'_>, junk: &Arc<Junk>) -> Measurements {
-    let phase = u64::try_from(figures::times(PHASE.0, PHASE.1)).unwrap();
+    let phase = u64::try_from(figures::repetitions(PHASE.0, PHASE.1)).unwrap();
     let phase = Duration::from_secs(phase);
     let quiet = chairs.report(phase).await.unwrap();
     let before = memory_mib(stage).await.unwrap();
@@ -395,7 +395,7 @@ async fn burst(stage: &Stage, junk: &Junk) -> Answers {
     let all_at_once = (0..BURST).map(|n| {
         let note = junk.unknown[n % junk.unknown.len()].clone();
         let wait_ms = 1_000;
-        submitted(stranger.clone(), v1::SubmitRequest { note, wait_ms })
+        send_note(stranger.clone(), v1::SubmitRequest { note, wait_ms })
     });
     for answer in futures::future::join_all(all_at_once).await {
         answers.count(answer);
@@ -403,7 +403,7 @@ async fn burst(stage: &Stage, junk: &Junk) -> Answers {
     answers
 }
 
-fn of(counter: &AtomicUsize) -> usize {
+fn count_of(counter: &AtomicUsize) -> usize {
     counter.load(Ordering::Relaxed)
 }
 
@@ -417,7 +417,7 @@ impl Measurements {
         let flooded = &self.flooded;
         let flood = &self.flood;
         let slower = ms(flooded.percentile(99)) * 100 / ms(quiet.percentile(99)).max(1);
-        let sent = u64::try_from(of(&flood.sent)).unwrap();
+        let sent = u64::try_from(count_of(&flood.sent)).unwrap();
         let figures = serde_json::json!({
             "scenario": "overload",
             "chairs": CHAIRS,
@@ -430,12 +430,12 @@ impl Measurements {
             "p99_in_percent_of_quiet": slower,
             "junk_sent": sent,
             "junk_per_second": sent * 1_000 / ms(flooded.elapsed).max(1),
-            "junk_not_sent": of(&flood.unsent),
-            "junk_turned_away": of(&flood.turned_away),
-            "junk_refused": of(&flood.refused),
-            "junk_read": of(&flood.read),
-            "junk_other": of(&flood.other),
-            "burst_turned_away": of(&self.burst.turned_away),
+            "junk_not_sent": count_of(&flood.unsent),
+            "junk_turned_away": count_of(&flood.turned_away),
+            "junk_refused": count_of(&flood.refused),
+            "junk_read": count_of(&flood.read),
+            "junk_other": count_of(&flood.other),
+            "burst_turned_away": count_of(&self.burst.turned_away),
             "memory_quiet_mib": self.memory_mib.0,
             "memory_flooded_mib": self.memory_mib.1,
             "terms": format!("{:?} {:?}", self.terms.0, self.terms.1),
@@ -447,19 +447,22 @@ impl Measurements {
         let quiet = self.quiet.percentile(99);
         let flooded = self.flooded.percentile(99);
         assert!(
-            of(&self.flood.sent) > 5 * self.flooded.times.len(),
+            count_of(&self.flood.sent) > 5 * self.flooded.times.len(),
             "too little junk"
         );
         // How much of the flood is refused depends on its rate, and so on the machine.
         assert!(
-            of(&self.burst.turned_away) > BURST / 2,
+            count_of(&self.burst.turned_away) > BURST / 2,
             "no limit was reached: {:?}",
             self.burst
         );
-        assert_eq!(of(&self.burst.recorded) + of(&self.flood.recorded), 0);
+        assert_eq!(
+            count_of(&self.burst.recorded) + count_of(&self.flood.recorded),
+            0
+        );
         assert_eq!(self.terms.0, self.terms.1);
-        let factor = u32::try_from(figures::times(FACTOR.0, FACTOR.1)).unwrap();
-        let hiccup = u64::try_from(figures::times(HICCUP.0, HICCUP.1)).unwrap();
+        let factor = u32::try_from(figures::repetitions(FACTOR.0, FACTOR.1)).unwrap();
+        let hiccup = u64::try_from(figures::repetitions(HICCUP.0, HICCUP.1)).unwrap();
         let (before, during) = self.memory_mib;
         assert!(
             during <= before + GROWTH_MIB,

@@ -48,9 +48,9 @@ pub(crate) async fn get(address: SocketAddr, path: &str) -> anyhow::Result<(u16,
 async fn operations_see_the_truth() {
     let stage = Stage::open(6).await.unwrap();
     for n in 0..3 {
-        stage.report(n).await.unwrap();
+        stage.send_report(n).await.unwrap();
     }
-    stage.cluster.settled(4).await.unwrap();
+    stage.cluster.wait_for_same_tree(4).await.unwrap();
     for ordinal in stage.cluster.ordinals() {
         let operations = stage.cluster.operations(ordinal).unwrap();
         assert_eq!(get(operations, "/livez").await.unwrap().0, 200);
@@ -103,7 +103,7 @@ async fn the_peers_door_opens_to_nodes_only() {
     use tonic::transport::{Certificate, ClientTlsConfig, Endpoint, Identity};
 
     let stage = Stage::open(2).await.unwrap();
-    let plan = &stage.cluster.made.plan.nodes[0];
+    let plan = &stage.cluster.keyed.plan.nodes[0];
     let folder = stage.cluster.folder(2).unwrap();
     let read = |name: &str| std::fs::read(folder.join(name)).unwrap();
     let tls = ClientTlsConfig::new()
@@ -124,8 +124,8 @@ async fn the_peers_door_opens_to_nodes_only() {
     assert!(refused.is_err(), "{refused:?}");
 
     // A call with n2's certificate, but without the metadata that names the election, the sender and the receiver.
-    let with = tls.identity(Identity::from_pem(read("peer.crt"), read("peer.key")));
-    let channel = endpoint.tls_config(with).unwrap().connect_lazy();
+    let with_identity = tls.identity(Identity::from_pem(read("peer.crt"), read("peer.key")));
+    let channel = endpoint.tls_config(with_identity).unwrap().connect_lazy();
     let mut peer = raft::peer_client::PeerClient::new(channel);
     let refused = peer.gossip(gossip.clone()).await.unwrap_err();
     assert_ne!(refused.code(), tonic::Code::Ok);
@@ -143,7 +143,7 @@ async fn the_peers_door_opens_to_nodes_only() {
         request.metadata_mut().insert(key, value.parse().unwrap());
     }
     peer.gossip(request).await.unwrap_err();
-    stage.report(0).await.unwrap();
+    stage.send_report(0).await.unwrap();
 }
 
 /// The log level can be changed without a restart.

@@ -48,14 +48,14 @@ async fn a_stranger_reads_the_whole_log_in_tiles() {
     const REPORTS: u64 = 259;
     let stage = Stage::open(REPORTS).await.unwrap();
     stream::iter(0..usize::try_from(REPORTS).unwrap())
-        .map(|n| stage.report(n))
+        .map(|n| stage.send_report(n))
         .buffer_unordered(32)
         .try_collect::<Vec<_>>()
         .await
         .unwrap();
     let size = TreeSize::new(REPORTS + 1);
-    stage.cluster.settled(size.get()).await.unwrap();
-    let doors: Vec<HttpClient> = stage
+    stage.cluster.wait_for_same_tree(size.get()).await.unwrap();
+    let clients: Vec<HttpClient> = stage
         .cluster
         .ordinals()
         .into_iter()
@@ -64,26 +64,26 @@ async fn a_stranger_reads_the_whole_log_in_tiles() {
 
     let mut leaves: Vec<LeafHash> = Vec::new();
     for bundle in EntryBundle::all_of(size) {
-        let bytes = doors[0].get(&format!("/{}", bundle.path())).await;
-        let bytes = bytes.kept("application/octet-stream", IMMUTABLE);
+        let bytes = clients[0].get(&format!("/{}", bundle.path())).await;
+        let bytes = bytes.expect_ok("application/octet-stream", IMMUTABLE);
         leaves.extend(bundle.decode(&bytes).unwrap().into_iter().map(leaf_hash));
     }
     assert_eq!(u64::try_from(leaves.len()).unwrap(), size.get());
     let roots = roots_of(&leaves);
 
-    for door in &doors {
-        let checkpoint = door.get("/checkpoint").await.kept(TEXT, "no-cache");
+    for client in &clients {
+        let checkpoint = client.get("/checkpoint").await.expect_ok(TEXT, "no-cache");
         let signed = SignedCheckpoint::parse(&checkpoint).unwrap();
         assert_eq!(signed.checkpoint().size, size);
         assert_eq!(Some(&signed.checkpoint().root), roots.last());
         for tile in Tile::all_of(size) {
-            let bytes = door.get(&format!("/{}", tile.path())).await;
-            let bytes = bytes.kept("application/octet-stream", IMMUTABLE);
+            let bytes = client.get(&format!("/{}", tile.path())).await;
+            let bytes = bytes.expect_ok("application/octet-stream", IMMUTABLE);
             assert_eq!(bytes, Tile::encode(&hashes_of(&tile, &leaves)), "{tile:?}");
         }
         for bundle in EntryBundle::all_of(size) {
-            let bytes = door.get(&format!("/{}", bundle.path())).await;
-            let bytes = bytes.kept("application/octet-stream", IMMUTABLE);
+            let bytes = client.get(&format!("/{}", bundle.path())).await;
+            let bytes = bytes.expect_ok("application/octet-stream", IMMUTABLE);
             let entries = bundle.decode(&bytes).unwrap().into_iter();
             let first = usize::try_from(bundle.leaves().start).unwrap();
             assert!(
@@ -96,36 +96,36 @@ async fn a_stranger_reads_the_whole_log_in_tiles() {
             );
         }
     }
-    shorter_for_who_unpacks_it(&doors[0]).await;
-    every_width(&doors[1], &leaves).await;
-    nothing_beyond(&doors[2], size).await;
-    sizes_are_consistent(&doors[0], size, &roots).await;
+    check_compression(&clients[0]).await;
+    check_every_width(&clients[1], &leaves).await;
+    check_missing_tiles(&clients[2], size).await;
+    sizes_are_consistent(&clients[0], size, &roots).await;
 }
 
 /// Entries are compressed for a client that accepts it. Hashes are never compressed.
-async fn shorter_for_who_unpacks_it(door: &HttpClient) {
+async fn check_compression(client: &HttpClient) {
     let packed = [("accept-encoding", "gzip, br")];
-    let whole = door.get("/tile/entries/000").await;
-    let entries = door.ask(Method::GET, "/tile/entries/000", &packed, &[]);
+    let whole = client.get("/tile/entries/000").await;
+    let entries = client.ask(Method::GET, "/tile/entries/000", &packed, &[]);
     let entries = entries.await;
     assert_eq!(whole.header("content-encoding"), "");
     assert_eq!(entries.header("content-encoding"), "gzip");
     assert_eq!(entries.header("vary"), "accept-encoding");
     assert!(entries.body.len() * 2 < whole.body.len());
-    let hashes = door.ask(Method::GET, "/tile/0/000", &packed, &[]).await;
+    let hashes = client.ask(Method::GET, "/tile/0/000", &packed, &[]).await;
     assert_eq!(hashes.header("content-encoding"), "");
 }
 
 /// Checks the first tile and the first bundle at each of their widths.
-async fn every_width(door: &HttpClient, leaves: &[LeafHash]) {
+async fn check_every_width(client: &HttpClient, leaves: &[LeafHash]) {
     for width in 1..=TILE_WIDTH {
         let tile = Tile {
             level: 0,
             index: 0,
             width,
         };
-        let bytes = door.get(&format!("/{}", tile.path())).await;
-        let bytes = bytes.kept("application/octet-stream", IMMUTABLE);
+        let bytes = client.get(&format!("/{}", tile.path())).await;
+        let bytes = bytes.expect_ok("application/octet-stream", IMMUTABLE);
         let hashes = tile.decode(&bytes).unwrap();
         assert!(
             hashes.iter().eq(leaves
@@ -135,8 +135,8 @@ async fn every_width(door: &HttpClient, leaves: &[LeafHash]) {
         );
 
         let bundle = EntryBundle { index: 0, width };
-        let bytes = door.get(&format!("/{}", bundle.path())).await;
-        let bytes = bytes.kept("application/octet-stream", IMMUTABLE);
+        let bytes = client.get(&format!("/{}", bundle.path())).await;
+        let bytes = bytes.expect_ok("application/octet-stream", IMMUTABLE);
         let entries = bundle.decode(&bytes).unwrap();
         assert!(
             entries
@@ -148,7 +148,7 @@ async fn every_width(door: &HttpClient, leaves: &[LeafHash]) {
 }
 
 /// Tiles that the published tree does not have, and paths that name no tile, return 404.
-async fn nothing_beyond(door: &HttpClient, size: TreeSize) {
+async fn check_missing_tiles(client: &HttpClient, size: TreeSize) {
     let wider = size.get() % u64::from(TILE_WIDTH) + 1;
     for path in [
         format!("/tile/0/001.p/{wider}"),
@@ -158,8 +158,8 @@ async fn nothing_beyond(door: &HttpClient, size: TreeSize) {
         "/tile/2/000.p/1".to_owned(),
         "/tile/entries/002.p/1".to_owned(),
     ] {
-        let response = door.get(&path).await;
-        response.refused(StatusCode::NOT_FOUND, &format!("{size} leaves"));
+        let response = client.get(&path).await;
+        response.assert_refused(StatusCode::NOT_FOUND, &format!("{size} leaves"));
         assert_eq!(
             response.header("access-control-allow-origin"),
             "*",
@@ -179,8 +179,8 @@ async fn nothing_beyond(door: &HttpClient, size: TreeSize) {
         "/tile/data/000",
         "/tile/0/..%2f000",
     ] {
-        let response = door.get(path).await;
-        response.refused(StatusCode::NOT_FOUND, "no tile has that path");
+        let response = client.get(path).await;
+        response.assert_refused(StatusCode::NOT_FOUND, "no tile has that path");
     }
     for path in [
         "/tile",
@@ -190,22 +190,22 @@ async fn nothing_beyond(door: &HttpClient, size: TreeSize) {
         "/v1/nothing",
         "/metrics",
     ] {
-        let response = door.get(path).await;
-        response.refused(StatusCode::NOT_FOUND, "there is nothing at");
+        let response = client.get(path).await;
+        response.assert_refused(StatusCode::NOT_FOUND, "there is nothing at");
     }
-    let response = door.ask(Method::DELETE, "/checkpoint", &[], &[]).await;
+    let response = client.ask(Method::DELETE, "/checkpoint", &[], &[]).await;
     assert_eq!(response.status, StatusCode::METHOD_NOT_ALLOWED);
-    assert_eq!(door.get("/livez").await.status, StatusCode::OK);
+    assert_eq!(client.get("/livez").await.status, StatusCode::OK);
 }
 
 /// The newest tree is proven to start with the tree of every earlier size.
-async fn sizes_are_consistent(door: &HttpClient, size: TreeSize, roots: &[Hash]) {
+async fn sizes_are_consistent(client: &HttpClient, size: TreeSize, roots: &[Hash]) {
     for from in (0..=size.get())
         .step_by(7)
         .chain([1, 255, 256, 257, size.get()])
     {
-        let response = door.get(&format!("/v1/consistency?from={from}")).await;
-        let body = AddCheckpoint::parse(&response.kept(TEXT, "no-cache")).unwrap();
+        let response = client.get(&format!("/v1/consistency?from={from}")).await;
+        let body = AddCheckpoint::parse(&response.expect_ok(TEXT, "no-cache")).unwrap();
         assert_eq!(body.old.get(), from);
         assert_eq!(body.checkpoint.checkpoint().size, size);
         let old = roots[usize::try_from(from).unwrap()];
@@ -222,8 +222,10 @@ async fn sizes_are_consistent(door: &HttpClient, size: TreeSize, roots: &[Hash])
                 .unwrap_err();
         }
     }
-    let exact = door.get(&format!("/v1/consistency?from=1&to={size}")).await;
-    let exact = AddCheckpoint::parse(&exact.kept(TEXT, "no-cache")).unwrap();
+    let exact = client
+        .get(&format!("/v1/consistency?from=1&to={size}"))
+        .await;
+    let exact = AddCheckpoint::parse(&exact.expect_ok(TEXT, "no-cache")).unwrap();
     assert_eq!(exact.checkpoint.checkpoint().size, size);
     let beyond = size.get() + 1;
     for (query, status, words) in [
@@ -254,8 +256,8 @@ async fn sizes_are_consistent(door: &HttpClient, size: TreeSize, roots: &[Hash])
             "no checkpoint of that size".to_owned(),
         ),
     ] {
-        let response = door.get(&format!("/v1/consistency{query}")).await;
-        response.refused(status, &words);
+        let response = client.get(&format!("/v1/consistency{query}")).await;
+        response.assert_refused(status, &words);
     }
 }
 
@@ -263,17 +265,20 @@ async fn sizes_are_consistent(door: &HttpClient, size: TreeSize, roots: &[Hash])
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_stranger_fetches_what_to_verify_with() {
     let stage = Stage::open(3).await.unwrap();
-    stage.report(0).await.unwrap();
-    stage.cluster.settled(2).await.unwrap();
-    let door = HttpClient::of(&stage, 2);
-    let made = &stage.cluster.made;
+    stage.send_report(0).await.unwrap();
+    stage.cluster.wait_for_same_tree(2).await.unwrap();
+    let client = HttpClient::of(&stage, 2);
+    let made = &stage.cluster.keyed;
 
-    let list = door.get("/v1/manifests").await;
+    let list = client.get("/v1/manifests").await;
     let genesis = made.genesis.to_hex();
     let expected = serde_json::json!([{ "version": 1, "leaf": 0, "hash": genesis }]);
     assert_eq!(list.json(), expected);
-    list.kept("application/json", "no-cache");
-    let note = door.get("/v1/manifests/1").await.kept(TEXT, "no-cache");
+    list.expect_ok("application/json", "no-cache");
+    let note = client
+        .get("/v1/manifests/1")
+        .await
+        .expect_ok(TEXT, "no-cache");
     assert_eq!(note, made.manifest.bytes());
     assert_eq!(
         SignedNote::parse_within(&note, tlog::Limits::MANIFEST)
@@ -281,19 +286,19 @@ async fn a_stranger_fetches_what_to_verify_with() {
             .text_hash(),
         made.genesis
     );
-    let response = door.get("/v1/manifests/2").await;
-    response.refused(StatusCode::NOT_FOUND, "version 2");
-    let response = door.get("/v1/manifests/one").await;
-    response.refused(StatusCode::BAD_REQUEST, "a number");
+    let response = client.get("/v1/manifests/2").await;
+    response.assert_refused(StatusCode::NOT_FOUND, "version 2");
+    let response = client.get("/v1/manifests/one").await;
+    response.assert_refused(StatusCode::BAD_REQUEST, "a number");
 
     assert!(made.bundle.files.len() >= 5);
     for (hash, bytes) in &made.bundle.files {
-        let response = door.get(&format!("/v1/files/{}", hash.to_hex())).await;
-        assert_eq!(&response.kept(TEXT, IMMUTABLE), bytes);
+        let response = client.get(&format!("/v1/files/{}", hash.to_hex())).await;
+        assert_eq!(&response.expect_ok(TEXT, IMMUTABLE), bytes);
     }
     let unknown_hash = tlog::sha256(b"no file").to_hex();
-    let response = door.get(&format!("/v1/files/{unknown_hash}")).await;
-    response.refused(StatusCode::NOT_FOUND, "no manifest binds");
-    let response = door.get("/v1/files/roster.txt").await;
-    response.refused(StatusCode::BAD_REQUEST, "64 lower-case hex digits");
+    let response = client.get(&format!("/v1/files/{unknown_hash}")).await;
+    response.assert_refused(StatusCode::NOT_FOUND, "no manifest binds");
+    let response = client.get("/v1/files/roster.txt").await;
+    response.assert_refused(StatusCode::BAD_REQUEST, "64 lower-case hex digits");
 }

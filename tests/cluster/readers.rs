@@ -19,17 +19,17 @@ use super::overload::Chairs;
 const CALLS: usize = 60;
 
 /// Number of clients that do not read their answers. Together they need more places than the public has.
-const IDLE: u8 = 4;
+const IDLE_CLIENTS: u8 = 4;
 
 /// Number of answers to the public that one node has in progress at most.
-const PLACES: usize = 128;
+const MAX_PUBLIC_ANSWERS: usize = 128;
 
 /// Clients that do not read are disconnected within this time. In an earlier version they kept their places for a
 /// minute.
-const DISCONNECTED: Duration = Duration::from_secs(40);
+const DISCONNECT_WITHIN: Duration = Duration::from_secs(40);
 
 /// Number of clients for each node in the normal test run and with `TALLY_NIGHTLY`. Each opens [`CALLS`] streams.
-const FOLLOWERS: (usize, usize) = (12, 33);
+const STREAM_CLIENTS: (usize, usize) = (12, 33);
 
 /// How long chairs report, in seconds, in the normal test run and with `TALLY_NIGHTLY`.
 const PHASE: (usize, usize) = (4, 20);
@@ -37,7 +37,7 @@ const PHASE: (usize, usize) = (4, 20);
 /// A client with a separate loopback address. `window` is the number of bytes that it accepts before the answer is
 /// read.
 fn client(stage: &Stage, from: Ipv4Addr, window: u32) -> anyhow::Result<Client> {
-    let authority = std::fs::read(&stage.cluster.written.authority)?;
+    let authority = std::fs::read(&stage.cluster.paths.authority)?;
     let client = Client::builder()
         .tls_certs_only([reqwest::Certificate::from_pem(&authority)?])
         .local_address(IpAddr::V4(from))
@@ -53,11 +53,11 @@ async fn status(client: &Client, address: &str) -> StatusCode {
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn readers_who_take_nothing_lose_their_places_and_have_none_of_chairs() {
     let stage = Stage::open(4).await.unwrap();
-    let node = format!("https://{}", stage.cluster.made.plan.nodes[0].api);
+    let node = format!("https://{}", stage.cluster.keyed.plan.nodes[0].api);
     let large = format!("{node}/v1/openapi.json");
     let began = Instant::now();
     let mut held: Vec<Response> = Vec::new();
-    for from in 1..=IDLE {
+    for from in 1..=IDLE_CLIENTS {
         let idle = client(&stage, Ipv4Addr::new(127, 0, 3, from), 1_024).unwrap();
         let request = (0..CALLS).map(|_| idle.get(&large).send());
         let answers = try_join_all(request).await.unwrap();
@@ -67,7 +67,11 @@ async fn readers_who_take_nothing_lose_their_places_and_have_none_of_chairs() {
                 .filter(|answer| answer.status() == StatusCode::OK),
         );
     }
-    assert_eq!(held.len(), PLACES, "all places of the public are taken");
+    assert_eq!(
+        held.len(),
+        MAX_PUBLIC_ANSWERS,
+        "all places of the public are taken"
+    );
     let reader = client(&stage, Ipv4Addr::LOCALHOST, 1 << 20).unwrap();
     let results = format!("{node}/v1/results");
     assert_eq!(
@@ -87,11 +91,11 @@ async fn readers_who_take_nothing_lose_their_places_and_have_none_of_chairs() {
             "{path}"
         );
     }
-    stage.report(0).await.unwrap();
+    stage.send_report(0).await.unwrap();
     let free = async || (status(&reader, &results).await == StatusCode::OK).then_some(());
     let waited = stage
         .cluster
-        .wait("a place for readers", DISCONNECTED, free);
+        .wait("a place for readers", DISCONNECT_WITHIN, free);
     waited.await.unwrap();
     let free_after = began.elapsed().as_secs();
     let mut lost = 0;
@@ -100,7 +104,7 @@ async fn readers_who_take_nothing_lose_their_places_and_have_none_of_chairs() {
     }
     println!(
         "figures {}",
-        serde_json::json!({ "scenario": "idle_readers", "held": PLACES, "lost": lost, "free_after_seconds": free_after })
+        serde_json::json!({ "scenario": "idle_readers", "held": MAX_PUBLIC_ANSWERS, "lost": lost, "free_after_seconds": free_after })
     );
     // Answers that started later may complete, because they are read now.
     assert!(lost >= CALLS, "{lost} answers were broken off");
@@ -117,16 +121,16 @@ async fn follow(mut answer: Response, events: Arc<AtomicUsize>) {
 async fn thousands_follow_the_results_and_every_chair_gets_her_receipts() {
     let stage = Stage::open(64).await.unwrap();
     let mut chairs = Chairs::new(&stage);
-    let phase = u64::try_from(figures::times(PHASE.0, PHASE.1)).unwrap();
+    let phase = u64::try_from(figures::repetitions(PHASE.0, PHASE.1)).unwrap();
     let phase = Duration::from_secs(phase);
     // The first reports also open the connections.
     chairs.report(Duration::from_secs(1)).await.unwrap();
     let quiet = chairs.report(phase).await.unwrap();
     let events = Arc::new(AtomicUsize::new(0));
     let mut following = Vec::new();
-    for node in &stage.cluster.made.plan.nodes {
+    for node in &stage.cluster.keyed.plan.nodes {
         let address = format!("https://{}/v1/results/events", node.api);
-        for from in 1..=figures::times(FOLLOWERS.0, FOLLOWERS.1) {
+        for from in 1..=figures::repetitions(STREAM_CLIENTS.0, STREAM_CLIENTS.1) {
             let from = Ipv4Addr::new(127, 0, 4, u8::try_from(from).unwrap());
             let reader = client(&stage, from, 64 << 10).unwrap();
             let request = (0..CALLS).map(|_| reader.get(&address).send());
@@ -164,7 +168,11 @@ async fn thousands_follow_the_results_and_every_chair_gets_her_receipts() {
         following.len()
     );
     // Every report was recorded, because `report` waits for each receipt.
-    stage.cluster.settled(1 + chairs.sent()).await.unwrap();
+    stage
+        .cluster
+        .wait_for_same_tree(1 + chairs.sent())
+        .await
+        .unwrap();
     for stream in following {
         stream.abort();
     }

@@ -35,14 +35,14 @@ async fn everything_is_lost() -> Loss {
     let stage = Stage::open(12).await.unwrap();
     let mut receipts = Vec::new();
     for n in 0..COPIED {
-        receipts.push(stage.report(n).await.unwrap().receipt);
+        receipts.push(stage.send_report(n).await.unwrap().receipt);
     }
-    stage.cluster.settled(7).await.unwrap();
+    stage.cluster.wait_for_same_tree(7).await.unwrap();
     let copy = auditor::log::fetch::fetch_log(&stage.cluster.connections, 0)
         .await
         .unwrap();
     for n in COPIED..COPIED + LATER {
-        receipts.push(stage.report(n).await.unwrap().receipt);
+        receipts.push(stage.send_report(n).await.unwrap().receipt);
     }
     for ordinal in stage.cluster.ordinals() {
         stage.cluster.kill(ordinal).await.unwrap();
@@ -70,14 +70,14 @@ fn start(succession: &Succession) -> Vec<NodeProcess> {
         .collect()
 }
 
-async fn start_anew(
+async fn try_recover(
     stage: &Stage,
     succession: &Succession,
     connections: &Connections,
     copy: &[Vec<u8>],
 ) -> Result<(), cluster::Error> {
-    let election = Election::open(&succession.bundle, stage.cluster.made.fingerprint).unwrap();
-    let start = cluster::Start {
+    let election = Election::open(&succession.bundle, stage.cluster.keyed.fingerprint).unwrap();
+    let start = cluster::ClusterStart {
         connections,
         bundle: &succession.bundle,
         election: &election,
@@ -93,12 +93,12 @@ async fn recover(
     connections: &Connections,
     copy: &[Vec<u8>],
 ) {
-    let started = start_anew(stage, succession, connections, copy).await;
+    let started = try_recover(stage, succession, connections, copy).await;
     started.unwrap();
 }
 
 /// Long enough for an election, but short if no answer comes.
-fn impatient() -> cluster_client::retry::Schedule {
+fn short_schedule() -> cluster_client::retry::Schedule {
     cluster_client::retry::Schedule {
         budget: Duration::from_secs(2),
         ..cluster_client::retry::Schedule::default()
@@ -114,7 +114,7 @@ fn verified(receipt: &Receipt, election: &Election) -> Receipt {
 /// The second verifier, written in TypeScript, marks the same receipts as lost.
 fn second_verifier_agrees(stage: &Stage, succession: &Succession, receipts: &[Receipt]) {
     let root = std::path::Path::new(env!("CARGO_MANIFEST_DIR")).join("..");
-    let build = Program::new(root.join("ops/dev/verifier.sh")).word("build");
+    let build = Program::new(root.join("ops/dev/verifier.sh")).arg("build");
     build.run().exits(0);
     let folder = stage.folder().join("second");
     let bundle = folder.join("bundle");
@@ -123,9 +123,9 @@ fn second_verifier_agrees(stage: &Stage, succession: &Succession, receipts: &[Re
     for (n, receipt) in receipts.iter().enumerate() {
         let file = folder.join(format!("{n}.receipt"));
         std::fs::write(&file, receipt.to_bytes()).unwrap();
-        let verify = Program::new("node").word(root.join("client/verifier/bin/verify.mjs"));
-        let verify = verify.word(&file).word("--bundle").word(&bundle);
-        let pinned = format!("--fingerprint {}", stage.cluster.made.fingerprint);
+        let verify = Program::new("node").arg(root.join("client/verifier/bin/verify.mjs"));
+        let verify = verify.arg(&file).arg("--bundle").arg(&bundle);
+        let pinned = format!("--fingerprint {}", stage.cluster.keyed.fingerprint);
         let output = verify.line(&pinned).run().exits(0).stdout;
         assert_eq!(output.contains("LOST SINCE"), n >= COPIED, "{output}");
     }
@@ -160,7 +160,7 @@ async fn after_total_loss_the_log_goes_on_and_the_receipts_prove_what_is_missing
     }
 
     // Old receipts are valid with the new bundle. Receipts of leaves that the copy lacks prove the loss.
-    let election = Election::open(&succession.bundle, stage.cluster.made.fingerprint).unwrap();
+    let election = Election::open(&succession.bundle, stage.cluster.keyed.fingerprint).unwrap();
     for (n, receipt) in receipts.iter().enumerate() {
         let lost = verified(receipt, &election).lost().cloned();
         assert_eq!(lost.is_some(), n >= COPIED, "report {n}");
@@ -204,13 +204,13 @@ async fn nothing_comes_between_the_recovered_leaves() {
     let connections = succession.connect().unwrap();
     // The copy is incomplete. The manifest version names more leaves, so the recovery is refused at the end.
     let short = &copy[..4];
-    let broken = start_anew(&stage, &succession, &connections, short).await;
+    let broken = try_recover(&stage, &succession, &connections, short).await;
     broken.unwrap_err();
 
     let election =
-        Arc::new(Election::open(&succession.bundle, stage.cluster.made.fingerprint).unwrap());
+        Arc::new(Election::open(&succession.bundle, stage.cluster.keyed.fingerprint).unwrap());
     let note = tlog::SignedNote::parse(receipts[COPIED].entry()).unwrap();
-    let client = Client::new(connections.clone(), election).with_schedule(impatient());
+    let client = Client::new(connections.clone(), election).with_schedule(short_schedule());
     let delivery = client.submit_signed(&note).await;
     assert!(
         matches!(&delivery, cluster_client::retry::Delivery::NotYet(known) if known.recorded.is_none()),
@@ -243,15 +243,15 @@ async fn an_old_node_that_comes_back_is_retired() {
     for ordinal in stage.cluster.ordinals() {
         stage.cluster.start_node(ordinal).unwrap();
     }
-    stage.cluster.answering().await.unwrap();
-    stage.report(COPIED + LATER).await.unwrap();
+    stage.cluster.wait_for_answers().await.unwrap();
+    stage.send_report(COPIED + LATER).await.unwrap();
     for (address, answer) in cluster::retire(&stage.cluster.connections, &succession.bundle).await {
         answer.unwrap_or_else(|trouble| panic!("{address}: {trouble}"));
     }
     let note = stage.note(COPIED + LATER + 1).unwrap();
     let connections = stage.cluster.connections.clone();
     let client = Client::new(connections, Arc::clone(&stage.cluster.election));
-    let client = client.with_schedule(impatient());
+    let client = client.with_schedule(short_schedule());
     for round in ["at once", "after a restart"] {
         let sent = client.submit_signed(&note).await;
         assert!(
@@ -268,6 +268,6 @@ async fn an_old_node_that_comes_back_is_retired() {
             stage.cluster.stop(ordinal).await.unwrap();
             stage.cluster.start_node(ordinal).unwrap();
         }
-        stage.cluster.answering().await.unwrap();
+        stage.cluster.wait_for_answers().await.unwrap();
     }
 }

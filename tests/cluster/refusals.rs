@@ -11,7 +11,7 @@ use receipt::leaf::{
 };
 use receipt::{Header, Leaf};
 use serde_json::json;
-use tests::stage::{Stage, with_more};
+use tests::stage::{Stage, with_more_attendees};
 use tlog::{Hash, KeyName, LeafHash, SignedNote, SignerKey, UnixSeconds};
 
 use super::http_client::HttpClient;
@@ -23,7 +23,7 @@ async fn recorded_state(stage: &Stage) -> (u64, Vec<u8>, Vec<u8>, proto::v1::Res
         .as_ref()
         .unwrap()
         .tree_size;
-    let statuses = stage.cluster.settled(size).await.unwrap();
+    let statuses = stage.cluster.wait_for_same_tree(size).await.unwrap();
     let mut results = stage.cluster.results(statuses[0].ordinal).await.unwrap();
     results.leader_heard_ms_ago = 0;
     (
@@ -35,7 +35,7 @@ async fn recorded_state(stage: &Stage) -> (u64, Vec<u8>, Vec<u8>, proto::v1::Res
 }
 
 /// Every node must refuse these bytes with this code.
-async fn refused(stage: &Stage, note: &[u8], code: &str) {
+async fn assert_refused(stage: &Stage, note: &[u8], code: &str) {
     for index in 0..3 {
         let answer = carry(stage, index, note).await.unwrap();
         let Outcome::Refused { refusal, .. } = answer.outcome else {
@@ -82,7 +82,7 @@ fn signed(submission: Submission, keys: &[&SignerKey]) -> Vec<u8> {
 
 fn registrars(stage: &Stage) -> Vec<&SignerKey> {
     stage
-        .people(Role::Registrar)
+        .keys_of(Role::Registrar)
         .unwrap()
         .iter()
         .take(2)
@@ -91,7 +91,7 @@ fn registrars(stage: &Stage) -> Vec<&SignerKey> {
 
 fn operators(stage: &Stage) -> Vec<&SignerKey> {
     stage
-        .people(Role::Operator)
+        .keys_of(Role::Operator)
         .unwrap()
         .iter()
         .take(2)
@@ -102,47 +102,47 @@ fn operators(stage: &Stage) -> Vec<&SignerKey> {
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn inauthentic_notes_are_refused_by_name() {
     let stage = Stage::open(8).await.unwrap();
-    stage.report(0).await.unwrap();
+    stage.send_report(0).await.unwrap();
     let before = recorded_state(&stage).await;
     let good = stage.note(1).unwrap();
-    let key = stage.chair(&submission(&stage, 1, 0).unit).unwrap();
+    let key = stage.chair_key(&submission(&stage, 1, 0).unit).unwrap();
 
     let text = good.text();
-    let spaced = good.bytes().to_vec();
-    let with = |from: &str, to: &str| {
-        String::from_utf8(spaced.clone())
+    let original = good.bytes().to_vec();
+    let edited = |from: &str, to: &str| {
+        String::from_utf8(original.clone())
             .unwrap()
             .replacen(from, to, 1)
             .into_bytes()
     };
-    refused(&stage, &with("\nattendees", "\n\nattendees"), "malformed").await;
-    refused(&stage, &[good.bytes(), b"\n"].concat(), "malformed").await;
-    refused(&stage, &[good.bytes(), b"more"].concat(), "malformed").await;
-    refused(&stage, text.as_bytes(), "malformed").await;
-    refused(&stage, &vec![b'x'; 9000], "too_large").await;
+    assert_refused(&stage, &edited("\nattendees", "\n\nattendees"), "malformed").await;
+    assert_refused(&stage, &[good.bytes(), b"\n"].concat(), "malformed").await;
+    assert_refused(&stage, &[good.bytes(), b"more"].concat(), "malformed").await;
+    assert_refused(&stage, text.as_bytes(), "malformed").await;
+    assert_refused(&stage, &vec![b'x'; 9000], "too_large").await;
 
     let mut foreign = submission(&stage, 1, 1);
     foreign.header.election = ElectionId::parse("another-night").unwrap();
-    refused(&stage, &signed(foreign, &[key]), "wrong_election").await;
+    assert_refused(&stage, &signed(foreign, &[key]), "wrong_election").await;
     let mut rehearsal = submission(&stage, 1, 2);
     rehearsal.header.genesis = Some(Hash::from_bytes([7; 32]));
-    refused(&stage, &signed(rehearsal, &[key]), "wrong_election").await;
+    assert_refused(&stage, &signed(rehearsal, &[key]), "wrong_election").await;
     let mut unknown = submission(&stage, 1, 3);
     unknown.unit = UnitId::parse("no-such-precinct").unwrap();
-    refused(&stage, &signed(unknown, &[key]), "unknown_unit").await;
+    assert_refused(&stage, &signed(unknown, &[key]), "unknown_unit").await;
 
     let stranger = SignerKey::from_seed(
         KeyName::parse(key.verifier().name().as_str()).unwrap(),
         [9; 32],
     );
-    refused(
+    assert_refused(
         &stage,
         &signed(submission(&stage, 1, 4), &[&stranger]),
         "unknown_key",
     )
     .await;
-    let neighbour = stage.chair(&submission(&stage, 2, 0).unit).unwrap();
-    refused(
+    let neighbour = stage.chair_key(&submission(&stage, 2, 0).unit).unwrap();
+    assert_refused(
         &stage,
         &signed(submission(&stage, 1, 5), &[neighbour]),
         "wrong_role",
@@ -151,7 +151,7 @@ async fn inauthentic_notes_are_refused_by_name() {
     let mut alone = submission(&stage, 1, 6);
     alone.channel = Some(Channel::Phone);
     let one = &operators(&stage)[..1];
-    refused(&stage, &signed(alone, one), "too_few_signers").await;
+    assert_refused(&stage, &signed(alone, one), "too_few_signers").await;
 
     assert_eq!(recorded_state(&stage).await, before);
 }
@@ -161,22 +161,22 @@ async fn inauthentic_notes_are_refused_by_name() {
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_flipped_bit_is_refused_wherever_it_is() {
     let stage = Stage::open(8).await.unwrap();
-    stage.report(0).await.unwrap();
+    stage.send_report(0).await.unwrap();
     let before = recorded_state(&stage).await;
     let good = stage.note(1).unwrap();
     let mut reasons = std::collections::BTreeSet::new();
-    for place in 0..good.bytes().len() {
+    for offset in 0..good.bytes().len() {
         let mut bytes = good.bytes().to_vec();
-        bytes[place] ^= 1 << (place % 8);
+        bytes[offset] ^= 1 << (offset % 8);
         // A source of invalid signatures is slowed down, and told when to retry.
         let answer = loop {
-            match carry(&stage, place % 3, &bytes).await {
+            match carry(&stage, offset % 3, &bytes).await {
                 Err(NodeFailure::Busy(pause)) => tokio::time::sleep(pause).await,
                 answer => break answer.unwrap(),
             }
         };
         let Outcome::Refused { refusal, .. } = answer.outcome else {
-            panic!("byte {place}: {answer:?}")
+            panic!("byte {offset}: {answer:?}")
         };
         reasons.insert(refusal.code);
     }
@@ -191,11 +191,11 @@ async fn a_flipped_bit_is_refused_wherever_it_is() {
         "{reasons:?}"
     );
     assert_eq!(recorded_state(&stage).await, before);
-    assert_eq!(stage.report(1).await.unwrap().effect, Effect::Recorded);
+    assert_eq!(stage.send_report(1).await.unwrap().effect, Effect::Recorded);
 }
 
 /// Sends a signed submission until it has its receipt.
-async fn recorded(stage: &Stage, bytes: &[u8]) {
+async fn record(stage: &Stage, bytes: &[u8]) {
     let note = SignedNote::parse(bytes).unwrap();
     stage.desk.send(&note).await.unwrap().receipted().unwrap();
 }
@@ -206,34 +206,34 @@ async fn used_ids_and_vouchers_are_refused_by_name() {
     let stage = Stage::open(8).await.unwrap();
     let operators = operators(&stage);
     let first = submission(&stage, 0, 10);
-    let key = stage.chair(&first.unit).unwrap();
-    recorded(&stage, &signed(first.clone(), &[key])).await;
+    let key = stage.chair_key(&first.unit).unwrap();
+    record(&stage, &signed(first.clone(), &[key])).await;
     let mut by_phone = submission(&stage, 1, 11);
     by_phone.channel = Some(Channel::Phone);
-    by_phone.voucher = Some(stage.cluster.made.units[&by_phone.unit].vouchers[0].clone());
-    recorded(&stage, &signed(by_phone.clone(), &operators)).await;
+    by_phone.voucher = Some(stage.cluster.keyed.units[&by_phone.unit].vouchers[0].clone());
+    record(&stage, &signed(by_phone.clone(), &operators)).await;
     let before = recorded_state(&stage).await;
 
     let mut reused = first.clone();
-    reused.figures.worksheet = with_more(reused.figures.worksheet, 1);
-    refused(&stage, &signed(reused, &[key]), "id_reuse").await;
+    reused.figures.worksheet = with_more_attendees(reused.figures.worksheet, 1);
+    assert_refused(&stage, &signed(reused, &[key]), "id_reuse").await;
     let mut again = submission(&stage, 1, 14);
     again.channel = Some(Channel::Phone);
     again.voucher = by_phone.voucher.clone();
-    refused(&stage, &signed(again.clone(), &operators), "voucher_used").await;
+    assert_refused(&stage, &signed(again.clone(), &operators), "voucher_used").await;
     again.voucher = None;
-    refused(
+    assert_refused(
         &stage,
         &signed(again.clone(), &operators),
         "voucher_missing",
     )
     .await;
     let other = stage.unit(3).unwrap().0;
-    again.voucher = Some(stage.cluster.made.units[&other].vouchers[0].clone());
-    refused(&stage, &signed(again, &operators), "voucher_unknown").await;
+    again.voucher = Some(stage.cluster.keyed.units[&other].vouchers[0].clone());
+    assert_refused(&stage, &signed(again, &operators), "voucher_unknown").await;
     let mut bare = submission(&stage, 4, 15);
     bare.channel = Some(Channel::Photo);
-    refused(
+    assert_refused(
         &stage,
         &signed(bare.clone(), &operators),
         "evidence_missing",
@@ -246,7 +246,7 @@ async fn used_ids_and_vouchers_are_refused_by_name() {
         media_type: MediaType::parse("image/jpeg").unwrap(),
         bytes: 1234,
     }];
-    recorded(&stage, &signed(bare, &operators)).await;
+    record(&stage, &signed(bare, &operators)).await;
 }
 
 /// A key that two registrars have revoked can no longer sign.
@@ -254,7 +254,7 @@ async fn used_ids_and_vouchers_are_refused_by_name() {
 async fn a_revoked_key_is_refused_by_name() {
     let stage = Stage::open(8).await.unwrap();
     let lost = submission(&stage, 2, 12);
-    let key = stage.chair(&lost.unit).unwrap();
+    let key = stage.chair_key(&lost.unit).unwrap();
     let mut random = SeededRandom::new(13);
     let header = chair::header(
         stage.desk.client.election(),
@@ -274,7 +274,7 @@ async fn a_revoked_key_is_refused_by_name() {
     let sent = stage.act(&revoke, &registrars(&stage)).await.unwrap();
     sent.receipted().unwrap();
     let before = recorded_state(&stage).await;
-    refused(&stage, &signed(lost, &[key]), "revoked_key").await;
+    assert_refused(&stage, &signed(lost, &[key]), "revoked_key").await;
     assert_eq!(recorded_state(&stage).await, before);
 }
 
@@ -283,16 +283,16 @@ async fn a_revoked_key_is_refused_by_name() {
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn rivals_and_corrections_are_recorded() {
     let stage = Stage::open(4).await.unwrap();
-    let first = stage.report(0).await.unwrap();
-    let again = stage.report(0).await.unwrap();
+    let first = stage.send_report(0).await.unwrap();
+    let again = stage.send_report(0).await.unwrap();
     assert_eq!(again.effect, Effect::AlreadyRecorded);
     assert_eq!(again.receipt.index(), first.receipt.index());
 
     let before = recorded_state(&stage).await;
     let rival = submission(&stage, 0, 20);
-    let key = stage.chair(&rival.unit).unwrap();
+    let key = stage.chair_key(&rival.unit).unwrap();
     let mut rival_sheet = rival.clone();
-    rival_sheet.figures.worksheet = with_more(rival_sheet.figures.worksheet, 2);
+    rival_sheet.figures.worksheet = with_more_attendees(rival_sheet.figures.worksheet, 2);
     let note = SignedNote::parse(&signed(rival_sheet, &[key])).unwrap();
     let recorded = stage.desk.send(&note).await.unwrap().receipted().unwrap();
     assert_eq!(recorded.effect, Effect::Rival);
@@ -311,8 +311,8 @@ async fn rivals_and_corrections_are_recorded() {
     };
     assert_eq!((unit(&after.3).rivals, unit(&after.3).seq), (1, 1));
     // A chair's page uses this to show that another report counts.
-    let door = HttpClient::of(&stage, 1);
-    let head = door
+    let client = HttpClient::of(&stage, 1);
+    let head = client
         .get(&format!("/v1/units/{}/head", rival.unit))
         .await
         .json();

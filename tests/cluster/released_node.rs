@@ -11,7 +11,7 @@ pub(crate) fn newest() -> PathBuf {
         .next_back()
         .unwrap();
     let script = Program::new(xtask::root().join("ops/dev/released.sh"));
-    let answer = script.words(["--path", commit]).run().exits(0);
+    let answer = script.args(["--path", commit]).run().exits(0);
     let program = PathBuf::from(answer.stdout.trim_end());
     assert!(
         program.is_file(),

@@ -14,9 +14,8 @@ use crate::membership::controls;
 
 const PATIENCE: Duration = Duration::from_mins(1);
 
-/// The leader, and then the two followers.
-async fn places(stage: &Stage) -> [u64; 3] {
-    stage.cluster.settled(1).await.unwrap();
+async fn leader_and_followers(stage: &Stage) -> [u64; 3] {
+    stage.cluster.wait_for_same_tree(1).await.unwrap();
     let leader = stage.cluster.leader().await.unwrap();
     [leader, leader % 3 + 1, (leader + 1) % 3 + 1]
 }
@@ -25,7 +24,7 @@ async fn assert_is_refused(stage: &Stage, node: u64, reason: &str) {
     let cluster = &stage.cluster;
     snapshots::put_back(&cluster.folder(node).unwrap()).unwrap();
     cluster.start_node(node).unwrap();
-    let (status, printed) = cluster.ended(node).await.unwrap();
+    let (status, printed) = cluster.wait_for_exit(node).await.unwrap();
     assert_eq!(status.code(), Some(78), "{printed}");
     assert!(printed.contains(reason), "{printed}");
 }
@@ -34,17 +33,17 @@ async fn assert_is_refused(stage: &Stage, node: u64, reason: &str) {
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn old_copy_is_refused_after_the_others_have_restarted() {
     let stage = Stage::open(3).await.unwrap();
-    let [leader, old, third] = places(&stage).await;
+    let [leader, old, third] = leader_and_followers(&stage).await;
     let cluster = &stage.cluster;
     cluster.snapshot(&[old]).unwrap();
     cluster.stop(third).await.unwrap();
-    stage.report(0).await.unwrap();
+    stage.send_report(0).await.unwrap();
     cluster.kill(old).await.unwrap();
     cluster.start_node(third).unwrap();
-    stage.report(1).await.unwrap();
+    stage.send_report(1).await.unwrap();
     cluster.stop(leader).await.unwrap();
     cluster.start_node(leader).unwrap();
-    stage.report(2).await.unwrap();
+    stage.send_report(2).await.unwrap();
     assert_is_refused(&stage, old, "it has signed a tree of 2 leaves").await;
 }
 
@@ -52,7 +51,7 @@ async fn old_copy_is_refused_after_the_others_have_restarted() {
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn old_copy_is_refused_after_a_change_of_leader() {
     let stage = Stage::open(1).await.unwrap();
-    let [_, old, third] = places(&stage).await;
+    let [_, old, third] = leader_and_followers(&stage).await;
     let cluster = &stage.cluster;
     cluster.snapshot(&[old]).unwrap();
     let is_tested = async || {
@@ -70,25 +69,25 @@ async fn old_copy_is_refused_after_a_change_of_leader() {
     tokio::time::sleep(Duration::from_millis(1_500)).await;
     cluster.kill(old).await.unwrap();
     let controls = controls(&stage, &cluster.connections, 0);
-    controls.transfer(&format!("n{third}")).await.unwrap();
+    controls.transfer_lead(&format!("n{third}")).await.unwrap();
     assert_is_refused(&stage, old, "this data directory is an old copy").await;
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn node_with_the_lost_history_keeps_running_and_serves_it() {
     let stage = Stage::open(6).await.unwrap();
-    let [leader, old, third] = places(&stage).await;
+    let [leader, old, third] = leader_and_followers(&stage).await;
     let cluster = &stage.cluster;
     cluster.snapshot(&[old]).unwrap();
     cluster.kill(third).await.unwrap();
     for n in 0..3 {
-        stage.report(n).await.unwrap();
+        stage.send_report(n).await.unwrap();
     }
     let lost = cluster.results(leader).await.unwrap();
     cluster.stop(leader).await.unwrap();
     cluster.restore(&[old]).await.unwrap();
     cluster.start_node(third).unwrap();
-    stage.report(3).await.unwrap();
+    stage.send_report(3).await.unwrap();
     cluster.start_node(leader).unwrap();
     // If the old copy ends before it has passed on the second history's checkpoint, one node stands against one.
     let has_noticed = async || {
@@ -113,7 +112,7 @@ async fn node_with_the_lost_history_keeps_running_and_serves_it() {
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn node_without_its_files_signs_nothing_and_is_not_safe_to_restart() {
     let stage = Stage::open(1).await.unwrap();
-    let [leader, ..] = places(&stage).await;
+    let [leader, ..] = leader_and_followers(&stage).await;
     let cluster = &stage.cluster;
     let id = format!("n{leader}");
     for file in std::fs::read_dir(cluster.folder(leader).unwrap().join("data/log")).unwrap() {
@@ -136,13 +135,13 @@ async fn node_without_its_files_signs_nothing_and_is_not_safe_to_restart() {
         view.node(&id).unwrap().status.cosigning_stop_kind,
         "files-deleted"
     );
-    stage.report(0).await.unwrap();
+    stage.send_report(0).await.unwrap();
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn missing_leaf_is_confirmed_only_with_a_majority() {
     let stage = Stage::open(1).await.unwrap();
-    let [leader, one, other] = places(&stage).await;
+    let [leader, one, other] = leader_and_followers(&stage).await;
     let client = HttpClient::of(&stage, one);
     let path = format!("/v1/receipts/{}", "0".repeat(64));
     let answer = client.follow(&path, &[]).await;

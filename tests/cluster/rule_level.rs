@@ -15,7 +15,7 @@ use crate::released_node;
 const AT_ONCE: &str = "\n[upgrade]\nway_back_seconds = 0\n";
 
 /// Waits until every running node applies this rule level.
-async fn all_judge_by(stage: &Stage, level: RuleLevel) -> Vec<NodeStatus> {
+async fn wait_for_level(stage: &Stage, level: RuleLevel) -> Vec<NodeStatus> {
     let waited = stage
         .cluster
         .wait("a rule level", Duration::from_secs(30), async || {
@@ -31,10 +31,10 @@ async fn all_judge_by(stage: &Stage, level: RuleLevel) -> Vec<NodeStatus> {
 async fn a_new_cluster_begins_with_the_newest_rules() {
     let stage = Stage::open(2).await.unwrap();
     // The level was raised together with the manifest, so no report was judged by older rules.
-    let statuses = stage.cluster.settled(1).await.unwrap();
+    let statuses = stage.cluster.wait_for_same_tree(1).await.unwrap();
     let levels: Vec<u32> = statuses.iter().map(|one| one.rule_level).collect();
     assert_eq!(levels, [RuleLevel::NEWEST.get(); 3]);
-    stage.report(0).await.unwrap();
+    stage.send_report(0).await.unwrap();
 }
 
 /// The cluster starts with the newest release, whose rule level is one lower.
@@ -42,27 +42,27 @@ async fn a_new_cluster_begins_with_the_newest_rules() {
 #[ignore = "runs with ./ops/test --only ops"]
 async fn an_upgraded_cluster_changes_its_rules_when_every_node_knows_them() {
     let released = released_node::newest();
-    let this = programs::path("tally-node").unwrap();
+    let current = programs::path("tally-node").unwrap();
     let absent_witness = witness_at(ports::reserve(1).unwrap()[0]);
     let stage = Stage::prepare_released(4, absent_witness, released.clone()).unwrap();
     let stage = stage.run().await.unwrap();
-    stage.report(0).await.unwrap();
+    stage.send_report(0).await.unwrap();
     let cluster = &stage.cluster;
     stage.configure(AT_ONCE).unwrap();
     for ordinal in [1, 2] {
         cluster.stop(ordinal).await.unwrap();
-        cluster.start_program(ordinal, &this).unwrap();
-        cluster.caught_up(ordinal).await.unwrap();
+        cluster.start_program(ordinal, &current).unwrap();
+        cluster.wait_caught_up(ordinal).await.unwrap();
     }
     // One node does not support the new rules, so all nodes keep the old ones.
-    stage.report(1).await.unwrap();
-    for one in all_judge_by(&stage, RuleLevel::new(RuleLevel::NEWEST.get() - 1)).await {
+    stage.send_report(1).await.unwrap();
+    for one in wait_for_level(&stage, RuleLevel::new(RuleLevel::NEWEST.get() - 1)).await {
         assert_eq!(one.way_back_seconds, None, "{}", one.node);
     }
     cluster.stop(3).await.unwrap();
-    cluster.start_program(3, &this).unwrap();
-    all_judge_by(&stage, RuleLevel::NEWEST).await;
-    stage.report(2).await.unwrap();
+    cluster.start_program(3, &current).unwrap();
+    wait_for_level(&stage, RuleLevel::NEWEST).await;
+    stage.send_report(2).await.unwrap();
 
     // The previous release would judge entries differently, so it must refuse the data directory. This release can
     // still use it.
@@ -82,12 +82,12 @@ async fn an_upgraded_cluster_changes_its_rules_when_every_node_knows_them() {
         .unwrap();
     cluster.stop(3).await.unwrap();
     cluster.start_program(3, &released).unwrap();
-    let (status, output) = cluster.ended(3).await.unwrap();
+    let (status, output) = cluster.wait_for_exit(3).await.unwrap();
     assert!(!status.success() && refused(&output), "{status}: {output}");
-    cluster.start_program(3, &this).unwrap();
-    cluster.caught_up(3).await.unwrap();
-    stage.report(3).await.unwrap();
-    let statuses = cluster.settled(5).await.unwrap();
+    cluster.start_program(3, &current).unwrap();
+    cluster.wait_caught_up(3).await.unwrap();
+    stage.send_report(3).await.unwrap();
+    let statuses = cluster.wait_for_same_tree(5).await.unwrap();
     assert!(
         statuses
             .iter()

@@ -11,11 +11,10 @@ use tests::stage::Stage;
 
 use super::switched::compile;
 
-/// After this time, a start counts as failed.
-const END: Duration = Duration::from_secs(30);
+const PATIENCE: Duration = Duration::from_secs(30);
 
 #[derive(Debug, PartialEq, Eq)]
-enum Start {
+enum RestartOutcome {
     /// The call failed, and the node exited.
     Ended,
     /// The call failed, and the node runs.
@@ -25,7 +24,7 @@ enum Start {
 }
 
 /// Starts node 1 so that its call `number` of this kind fails. The node does not run afterwards.
-async fn start(stage: &Stage, library: &Path, call: &str, number: usize) -> Start {
+async fn start(stage: &Stage, library: &Path, call: &str, number: usize) -> RestartOutcome {
     let cluster = &stage.cluster;
     let folder = cluster.folder(1).unwrap();
     let log = folder.join("node.log");
@@ -38,23 +37,23 @@ async fn start(stage: &Stage, library: &Path, call: &str, number: usize) -> Star
     ];
     let settings = settings.iter().map(String::as_str);
     let words: Vec<&str> = ["env"].into_iter().chain(settings).collect();
-    cluster.start_behind(1, &words).unwrap();
-    let printed = cluster.wait("the end of the start", END, async || {
+    cluster.start_with_prefix(1, &words).unwrap();
+    let printed = cluster.wait("the end of the start", PATIENCE, async || {
         let printed = fs::read_to_string(&log).unwrap();
         (printed.contains("started") || printed.contains("tally-node: ")).then_some(printed)
     });
     let printed = printed.await.unwrap();
     assert!(!folder.join("data/damaged").exists(), "{printed}");
     if printed.contains("tally-node: ") {
-        let (status, printed) = cluster.ended(1).await.unwrap();
+        let (status, printed) = cluster.wait_for_exit(1).await.unwrap();
         assert_eq!(status.code(), Some(74), "{printed}");
-        return Start::Ended;
+        return RestartOutcome::Ended;
     }
     cluster.kill(1).await.unwrap();
     if printed.contains("injected fault") {
-        Start::Ran
+        RestartOutcome::Ran
     } else {
-        Start::Undisturbed
+        RestartOutcome::Undisturbed
     }
 }
 
@@ -64,22 +63,22 @@ async fn start_exits_with_74_whichever_call_fails() {
     let stage = Stage::open(2).await.unwrap();
     let library = stage.folder().join("fault.so");
     compile("nth_call.c", &library);
-    stage.report(0).await.unwrap();
-    stage.cluster.settled(2).await.unwrap();
+    stage.send_report(0).await.unwrap();
+    stage.cluster.wait_for_same_tree(2).await.unwrap();
     stage.cluster.kill(1).await.unwrap();
     for call in ["flush", "read", "write", "open", "stat", "rename"] {
         let mut ended = 0;
-        let next = |number: &usize| Some(number + (number / figures::times(1, 32)).max(1));
+        let next = |number: &usize| Some(number + (number / figures::repetitions(1, 32)).max(1));
         for number in successors(Some(1), next).take_while(|number| *number < 2_000) {
             match start(&stage, &library, call, number).await {
-                Start::Ended => ended += 1,
-                Start::Ran => {}
-                Start::Undisturbed => break,
+                RestartOutcome::Ended => ended += 1,
+                RestartOutcome::Ran => {}
+                RestartOutcome::Undisturbed => break,
             }
         }
         assert!(ended > 0, "no failed {call} ended the node");
     }
     stage.cluster.start_node(1).unwrap();
-    stage.report(1).await.unwrap();
-    stage.cluster.settled(3).await.unwrap();
+    stage.send_report(1).await.unwrap();
+    stage.cluster.wait_for_same_tree(3).await.unwrap();
 }

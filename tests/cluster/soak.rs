@@ -6,12 +6,12 @@ use std::time::Duration;
 use anyhow::Context;
 use cluster_client::clock::Clock;
 use tests::figures::{self, Figures};
-use tests::load::{Load, NEVER};
+use tests::load::{Load, STALL_LIMIT};
 use tests::stage::Stage;
 use tests::trace;
 
 use super::failover::nothing_is_lost;
-use super::traces::{have_traces, lines};
+use super::traces::{enable_traces, stop_and_read_traces};
 
 /// Number of chairs: enough to keep the nodes and the disk busy.
 const CHAIRS: usize = 48;
@@ -22,13 +22,13 @@ async fn four_fifths_of_the_load_it_can_take_change_no_leader() {
     let stage = Stage::prepare(units, 3).unwrap().run().await.unwrap();
     let full = Load {
         chairs: CHAIRS,
-        rest: Duration::ZERO,
+        pause: Duration::ZERO,
     };
     let ((), at_full) = full
-        .during(&stage, async |tally| {
-            let measured = figures::times(4, 16) * CHAIRS;
+        .during(&stage, async |progress| {
+            let measured = figures::repetitions(4, 16) * CHAIRS;
             anyhow::ensure!(
-                tally.wait_for(measured, 3 * NEVER).await,
+                progress.wait_for(measured, 3 * STALL_LIMIT).await,
                 "nothing is reported"
             );
             Ok(())
@@ -42,18 +42,18 @@ async fn four_fifths_of_the_load_it_can_take_change_no_leader() {
     let turn = took * chairs / u32::try_from(full_receipts).unwrap();
     let steady = Load {
         chairs: CHAIRS,
-        rest: turn / 4,
+        pause: turn / 4,
     };
-    let seconds = u64::try_from(figures::times(5, 600)).unwrap();
+    let seconds = u64::try_from(figures::repetitions(5, 600)).unwrap();
     let stage = Stage::prepare(units, 3).unwrap();
-    have_traces(&stage);
+    enable_traces(&stage);
     let stage = stage.run().await.unwrap();
     let ((gap, terms), measurements) = steady
-        .during(&stage, async |tally| {
+        .during(&stage, async |progress| {
             let before = stage.cluster.leadership().await.context("no leader")?;
             let from = stage.desk.clock.monotonic();
             tokio::time::sleep(Duration::from_secs(seconds)).await;
-            let gap = tally.longest_gap(from, stage.desk.clock.monotonic());
+            let gap = progress.longest_gap(from, stage.desk.clock.monotonic());
             let after = stage.cluster.leadership().await.context("no leader")?;
             anyhow::ensure!(before == after, "from {before:?} to {after:?}");
             Ok((gap, after.1 - before.1))
@@ -61,7 +61,7 @@ async fn four_fifths_of_the_load_it_can_take_change_no_leader() {
         .await
         .unwrap();
     nothing_is_lost(&stage, measurements.receipts.len()).await;
-    let lines = lines(&stage).await;
+    let lines = stop_and_read_traces(&stage).await;
     let traced = lines.len();
     trace::check(lines, 3).unwrap_or_else(|broken| panic!("{broken}"));
     Figures::of("soak")

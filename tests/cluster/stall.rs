@@ -8,14 +8,14 @@ use std::sync::atomic::{AtomicUsize, Ordering};
 use std::time::Duration;
 
 use futures::future::join_all;
-use tests::figures::{Figures, times};
+use tests::figures::{Figures, repetitions};
 use tests::load::Times;
 use tests::metrics::metric;
 use tests::nightly::is_nightly;
 use tests::stage::Stage;
 use tokio::time::{Instant, sleep, sleep_until};
 
-use super::switched::Switched;
+use super::switched::FaultyNodes;
 
 /// Parts of the paths of the files that a node flushes while reports come in. The state is flushed for a snapshot.
 const FILES: [&str; 6] = [
@@ -29,19 +29,19 @@ const FILES: [&str; 6] = [
 
 const REPORTS: usize = 32;
 const QUICK: Duration = Duration::from_secs(2);
-const END: Duration = Duration::from_secs(30);
+const PATIENCE: Duration = Duration::from_secs(30);
 
 /// The limit of `TallyDiskStalled`, in seconds.
-const ALERT: u64 = 3;
+const ALERT_SECONDS: u64 = 3;
 
 struct StalledNight {
-    switched: Switched,
+    switched: FaultyNodes,
     reported: AtomicUsize,
 }
 
 impl StalledNight {
     async fn open(stage: Stage) -> StalledNight {
-        let switched = Switched::set_up(stage, "stall.c").await;
+        let switched = FaultyNodes::set_up(stage, "stall.c").await;
         let reported = AtomicUsize::new(0);
         StalledNight { switched, reported }
     }
@@ -49,20 +49,20 @@ impl StalledNight {
     /// Sends the next report, and returns the time until its receipt.
     async fn report(&self) -> Duration {
         let next = self.reported.fetch_add(1, Ordering::Relaxed);
-        let receipted = self.switched.stage.report(next).await.unwrap();
-        receipted.receipted.saturating_sub(receipted.sent)
+        let receipted = self.switched.stage.send_report(next).await.unwrap();
+        receipted.receipted_at.saturating_sub(receipted.sent_at)
     }
 
     /// Reports until the leader or a follower flushes `file` and stalls. Returns that node.
     async fn stall(&self, leads: bool, file: &str) -> u64 {
         let cluster = &self.switched.stage.cluster;
-        let leader = cluster.wait("a leader", END, async || cluster.leadership().await);
+        let leader = cluster.wait("a leader", PATIENCE, async || cluster.leadership().await);
         let (leader, _) = leader.await.unwrap();
         let mut ordinals = cluster.ordinals().into_iter();
         let victim = ordinals.find(|one| (*one == leader) == leads).unwrap();
-        let switch = self.switched.switch(victim);
+        let switch = self.switched.switch_file(victim);
         fs::write(&switch, file).unwrap();
-        let begun = cluster.wait(file, END, async || {
+        let begun = cluster.wait(file, PATIENCE, async || {
             self.report().await;
             fs::remove_file(switch.with_extension("begun")).ok()
         });
@@ -77,27 +77,27 @@ impl StalledNight {
         let cluster = &stage.cluster;
         let operations = stage.cluster.operations(victim).unwrap();
         let livez = reqwest::get(format!("http://{operations}/livez"));
-        let livez = tokio::time::timeout(END, livez).await;
+        let livez = tokio::time::timeout(PATIENCE, livez).await;
         let status = livez.expect("`/livez` hangs").unwrap().status();
         assert!(
             status == 200 || (reaches_state && status == 503),
             "{status}"
         );
-        let shown = cluster.wait("the stall's metric", END, async || {
+        let shown = cluster.wait("the stall's metric", PATIENCE, async || {
             let seconds = metric(stage, victim, "tally_disk_stall_seconds").await;
-            (seconds.unwrap() >= ALERT).then_some(())
+            (seconds.unwrap() >= ALERT_SECONDS).then_some(())
         });
         shown.await.unwrap();
-        fs::remove_file(self.switched.switch(victim)).unwrap();
+        fs::remove_file(self.switched.switch_file(victim)).unwrap();
         let leaves = u64::try_from(self.reported.load(Ordering::Relaxed)).unwrap() + 1;
-        cluster.settled(leaves).await.unwrap();
-        let _ = fs::remove_file(self.switched.switch(victim).with_extension("begun"));
+        cluster.wait_for_same_tree(leaves).await.unwrap();
+        let _ = fs::remove_file(self.switched.switch_file(victim).with_extension("begun"));
     }
 
     async fn check(&self, leads: bool, file: &str) {
         let victim = self.stall(leads, file).await;
         let begun = Instant::now();
-        let pause = Duration::from_millis(u64::try_from(times(80, 250)).unwrap());
+        let pause = Duration::from_millis(u64::try_from(repetitions(80, 250)).unwrap());
         let reports = (0..REPORTS).map(async |turn| {
             sleep(pause * u32::try_from(turn).unwrap()).await;
             self.report().await
@@ -119,7 +119,7 @@ impl StalledNight {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn stalled_disk_of_leader_or_follower_costs_no_receipt() {
-    let stage = Stage::prepare(u64::try_from(times(150, 1_500)).unwrap(), 3).unwrap();
+    let stage = Stage::prepare(u64::try_from(repetitions(150, 1_500)).unwrap(), 3).unwrap();
     if is_nightly() {
         stage.configure("\n[raft]\nkeep_entries = 40\n").unwrap();
     }
@@ -161,14 +161,14 @@ async fn backup_of_a_lone_survivor_has_every_cosigned_report_or_counts_the_rest(
     let leader = stage.cluster.leader().await.unwrap();
     let follower = cluster.ordinals().into_iter().find(|one| *one != leader);
     cluster.kill(follower.unwrap()).await.unwrap();
-    for report in join_all((0..24).map(|unit| stage.report(unit))).await {
+    for report in join_all((0..24).map(|unit| stage.send_report(unit))).await {
         report.unwrap();
     }
     cluster.kill(leader).await.unwrap();
 
     let save = cluster.tally().line("--json backup save --out");
     let saved = save
-        .word(stage.folder().join("survivor.tar"))
+        .arg(stage.folder().join("survivor.tar"))
         .run()
         .only_json();
     let number = |name: &str| saved[name].as_u64().unwrap_or_else(|| panic!("{saved}"));

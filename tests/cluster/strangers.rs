@@ -4,7 +4,7 @@
 use std::time::Duration;
 
 use admin::auditor;
-use admin::cluster::{Error, Start};
+use admin::cluster::{ClusterStart, Error};
 use admin::members::Controls;
 use cluster_client::clock::{Clock, SystemClock};
 use proto::v1;
@@ -16,17 +16,17 @@ use tests::succession::Succession;
 use tlog::{KeyName, SignedNote, SignerKey};
 use tokio::time::Instant;
 
-use super::callers::election;
+use super::callers::election_client;
 
 /// Number of versions, and of people in each, in a bundle that is just small enough for a request.
 const VERSIONS: u64 = 300;
 const PEOPLE: u32 = 380;
 
 /// The longest time that a chair may wait for a receipt in the meantime. The machine may be busy with other tests.
-const MOST: Duration = Duration::from_millis(2_500);
+const MAX_WAIT: Duration = Duration::from_millis(2_500);
 
 /// The election's manifest, with many successors that are full of keys and signed by an unknown key.
-fn heavy(stage: &Stage) -> v1::Bundle {
+fn heavy_bundle(stage: &Stage) -> v1::Bundle {
     let first = stage.cluster.election.first();
     let stranger = SignerKey::from_seed(KeyName::parse("a/b").unwrap(), [1; 32]);
     let person = |number: u32| {
@@ -58,7 +58,7 @@ fn heavy(stage: &Stage) -> v1::Bundle {
         }
     });
     let unsigned: Vec<_> = unsigned.collect();
-    let mut bundle = cluster_client::bundle::to_wire(&stage.cluster.made.bundle);
+    let mut bundle = cluster_client::bundle::to_wire(&stage.cluster.keyed.bundle);
     bundle.manifests.extend(unsigned);
     bundle
 }
@@ -67,21 +67,21 @@ fn heavy(stage: &Stage) -> v1::Bundle {
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_passer_by_with_a_heavy_bundle_keeps_no_chair_waiting() {
     let stage = Stage::open(12).await.unwrap();
-    stage.report(0).await.unwrap();
+    stage.send_report(0).await.unwrap();
     let leader = stage.cluster.leader().await.unwrap();
     let request = v1::RetireRequest {
-        bundle: Some(heavy(&stage)),
+        bundle: Some(heavy_bundle(&stage)),
     };
     let ended = tokio_util::sync::CancellationToken::new();
     let passers_by: Vec<_> = (0..2)
         .map(|_| {
-            let mut door = election(&stage, leader).max_encoding_message_size(16 << 20);
+            let mut client = election_client(&stage, leader).max_encoding_message_size(16 << 20);
             let request = request.clone();
             let ended = ended.clone();
             tokio::spawn(async move {
                 let mut answers = Vec::new();
                 while !ended.is_cancelled() {
-                    let answer = door.retire(request.clone()).await.unwrap_err();
+                    let answer = client.retire(request.clone()).await.unwrap_err();
                     answers.push(answer.message().to_owned());
                 }
                 answers
@@ -91,7 +91,7 @@ async fn a_passer_by_with_a_heavy_bundle_keeps_no_chair_waiting() {
     let mut slowest = Duration::ZERO;
     for n in 1..12 {
         let began = Instant::now();
-        stage.report(n).await.unwrap();
+        stage.send_report(n).await.unwrap();
         slowest = slowest.max(began.elapsed());
         tokio::time::sleep(Duration::from_millis(150)).await;
     }
@@ -101,7 +101,7 @@ async fn a_passer_by_with_a_heavy_bundle_keeps_no_chair_waiting() {
             assert!(answer.contains("has not signed a version"), "{answer}");
         }
     }
-    assert!(slowest <= MOST, "a chair waited {slowest:?}");
+    assert!(slowest <= MAX_WAIT, "a chair waited {slowest:?}");
 }
 
 /// Any caller that reaches a new node can open a call. A call without a message must not delay the start of the
@@ -112,20 +112,20 @@ async fn a_call_that_says_nothing_does_not_hold_the_start() {
     for ordinal in stage.cluster.ordinals() {
         stage.cluster.start_node(ordinal).unwrap();
     }
-    stage.cluster.answering().await.unwrap();
+    stage.cluster.wait_for_answers().await.unwrap();
     let mut silent = Vec::new();
     for ordinal in stage.cluster.ordinals() {
-        let mut door = election(&stage, ordinal);
-        let mut same = door.clone();
+        let mut client = election_client(&stage, ordinal);
+        let mut same = client.clone();
         silent.push(tokio::spawn(async move {
-            door.recover(futures::stream::pending()).await.map(drop)
+            client.recover(futures::stream::pending()).await.map(drop)
         }));
         // When the node answers the second call of a connection, it has received the first one.
         tokio::task::yield_now().await;
         same.get_bundle(v1::GetBundleRequest {}).await.unwrap_err();
     }
     stage.cluster.initialize().await.unwrap();
-    stage.report(0).await.unwrap();
+    stage.send_report(0).await.unwrap();
     for call in silent {
         assert!(
             !call.is_finished(),
@@ -151,7 +151,7 @@ async fn revoke(stage: &Stage, key: &SignerKey) {
         earlier: Earlier::Stand,
         reason: StatedReason::parse("left the party").unwrap(),
     });
-    let registrars: Vec<_> = stage.people(Role::Registrar).unwrap().iter().collect();
+    let registrars: Vec<_> = stage.keys_of(Role::Registrar).unwrap().iter().collect();
     let sent = stage.act(&leaf, &registrars[..2]).await.unwrap();
     sent.receipted().unwrap();
 }
@@ -161,7 +161,7 @@ async fn revoke(stage: &Stage, key: &SignerKey) {
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_revoked_administrator_is_obeyed_only_where_nobody_can_know() {
     let stage = Stage::open(2).await.unwrap();
-    let [revoked, other] = stage.people(Role::Admin).unwrap() else {
+    let [revoked, other] = stage.keys_of(Role::Admin).unwrap() else {
         panic!("two administrators")
     };
     let away = stage.cluster.leader().await.unwrap() % 3 + 1;
@@ -178,7 +178,7 @@ async fn a_revoked_administrator_is_obeyed_only_where_nobody_can_know() {
     for ordinal in others {
         stage.cluster.start_node(ordinal).unwrap();
     }
-    stage.report(0).await.unwrap();
+    stage.send_report(0).await.unwrap();
     match resume(&stage, away, revoked).await {
         Err(Error::Refused(refused)) => assert_eq!(refused.code, "no_authority"),
         answer => panic!("it can know now: {answer:?}"),
@@ -189,7 +189,7 @@ async fn a_revoked_administrator_is_obeyed_only_where_nobody_can_know() {
 
 /// Orders a node to resume normal work, which it is already doing.
 async fn resume(stage: &Stage, ordinal: u64, key: &SignerKey) -> Result<v1::Obeyed, Error> {
-    stage.cluster.answering().await.unwrap();
+    stage.cluster.wait_for_answers().await.unwrap();
     let controls = Controls {
         connections: &stage.cluster.connections,
         election: &stage.cluster.election,
@@ -204,12 +204,12 @@ async fn resume(stage: &Stage, ordinal: u64, key: &SignerKey) -> Result<v1::Obey
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_revoked_administrator_founds_no_successor() {
     let stage = Stage::open(3).await.unwrap();
-    let [revoked, other] = stage.people(Role::Admin).unwrap() else {
+    let [revoked, other] = stage.keys_of(Role::Admin).unwrap() else {
         panic!("two administrators")
     };
-    stage.report(0).await.unwrap();
+    stage.send_report(0).await.unwrap();
     revoke(&stage, revoked).await;
-    stage.cluster.settled(3).await.unwrap();
+    stage.cluster.wait_for_same_tree(3).await.unwrap();
     let connections = &stage.cluster.connections;
     let copy = auditor::log::fetch::fetch_log(connections, 0)
         .await
@@ -231,11 +231,11 @@ async fn a_revoked_administrator_founds_no_successor() {
     };
     let nodes: Vec<_> = succession.configs.iter().map(start).collect();
     let connections = succession.connect().unwrap();
-    let fingerprint = stage.cluster.made.fingerprint;
+    let fingerprint = stage.cluster.keyed.fingerprint;
     let election = Election::open(&succession.bundle, fingerprint).unwrap();
     let clock = SystemClock::start();
     let begin = async |key| {
-        let start = Start {
+        let start = ClusterStart {
             connections: &connections,
             bundle: &succession.bundle,
             election: &election,

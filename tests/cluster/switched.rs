@@ -6,17 +6,17 @@ use std::process::Command;
 use tests::stage::Stage;
 
 /// Running nodes, each with its own switch.
-pub(super) struct Switched {
+pub(super) struct FaultyNodes {
     pub(super) stage: Stage,
     shim: PathBuf,
 }
 
-impl Switched {
+impl FaultyNodes {
     /// Compiles the library from `source`, and starts the nodes of a prepared stage with it.
-    pub(super) async fn set_up(stage: Stage, source: &str) -> Switched {
+    pub(super) async fn set_up(stage: Stage, source: &str) -> FaultyNodes {
         let shim = stage.folder().join("fault.so");
         compile(source, &shim);
-        let switched = Switched { stage, shim };
+        let switched = FaultyNodes { stage, shim };
         for ordinal in switched.stage.cluster.ordinals() {
             switched.start(ordinal);
         }
@@ -26,12 +26,15 @@ impl Switched {
 
     pub(super) fn start(&self, ordinal: u64) {
         let preload = format!("LD_PRELOAD={}", self.shim.display());
-        let switch = format!("TALLY_FAULT_SWITCH={}", self.switch(ordinal).display());
+        let switch = format!("TALLY_FAULT_SWITCH={}", self.switch_file(ordinal).display());
         let words = ["env", &preload, &switch];
-        self.stage.cluster.start_behind(ordinal, &words).unwrap();
+        self.stage
+            .cluster
+            .start_with_prefix(ordinal, &words)
+            .unwrap();
     }
 
-    pub(super) fn switch(&self, ordinal: u64) -> PathBuf {
+    pub(super) fn switch_file(&self, ordinal: u64) -> PathBuf {
         self.stage.folder().join(format!("fail-{ordinal}"))
     }
 }

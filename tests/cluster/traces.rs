@@ -21,16 +21,15 @@ fn file(stage: &Stage, ordinal: u64) -> std::path::PathBuf {
 }
 
 /// Configures every node to write a trace from its start.
-pub(super) fn have_traces(stage: &Stage) {
-    let configs = &stage.cluster.written.node_configs;
+pub(super) fn enable_traces(stage: &Stage) {
+    let configs = &stage.cluster.paths.node_configs;
     for (config, ordinal) in configs.iter().zip(1..) {
         let mut config = std::fs::File::options().append(true).open(config).unwrap();
         writeln!(config, "\n[log]\ntrace = {:?}", file(stage, ordinal)).unwrap();
     }
 }
 
-/// Stops all nodes and reads their traces.
-pub(super) async fn lines(stage: &Stage) -> Vec<Line> {
+pub(super) async fn stop_and_read_traces(stage: &Stage) -> Vec<Line> {
     for ordinal in stage.cluster.ordinals() {
         stage.cluster.stop(ordinal).await.unwrap();
     }
@@ -47,11 +46,11 @@ pub(super) async fn lines(stage: &Stage) -> Vec<Line> {
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn the_traces_of_nodes_that_are_killed_keep_the_rules() {
     let stage = Stage::prepare(UNITS, NODES).unwrap();
-    have_traces(&stage);
+    enable_traces(&stage);
     let stage = stage.run().await.unwrap();
-    let rounds = figures::times(2, 20);
+    let rounds = figures::repetitions(2, 20);
     let ((), measurements) = Load::steady()
-        .during(&stage, async |tally| {
+        .during(&stage, async |progress| {
             for _round in 0..rounds {
                 for of_leader in [true, false] {
                     let (leader, _) = stage.cluster.leadership().await.context("no leader")?;
@@ -60,9 +59,9 @@ async fn the_traces_of_nodes_that_are_killed_keep_the_rules() {
                     let victim = if of_leader { leader } else { other };
                     let from = cluster_client::clock::Clock::monotonic(&stage.desk.clock);
                     stage.cluster.kill(victim).await?;
-                    tally.gap_after(&stage.desk.clock, from).await?;
+                    progress.gap_after(&stage.desk.clock, from).await?;
                     stage.cluster.start_node(victim)?;
-                    stage.cluster.caught_up(victim).await?;
+                    stage.cluster.wait_caught_up(victim).await?;
                 }
             }
             Ok(())
@@ -70,11 +69,11 @@ async fn the_traces_of_nodes_that_are_killed_keep_the_rules() {
         .await
         .unwrap();
     nothing_is_lost(&stage, measurements.receipts.len()).await;
-    let lines = lines(&stage).await;
+    let lines = stop_and_read_traces(&stage).await;
     let checked = trace::check(lines.clone(), 3).unwrap_or_else(|broken| panic!("{broken}"));
-    let many = |event: &str| checked.events.get(event).copied().unwrap_or_default();
+    let count_of = |event: &str| checked.events.get(event).copied().unwrap_or_default();
     let starts = NODES + 2 * u64::try_from(rounds).unwrap();
-    assert_eq!(many("started"), starts, "starts: {:?}", checked.events);
+    assert_eq!(count_of("started"), starts, "starts: {:?}", checked.events);
     for event in [
         "voted",
         "flushed",
@@ -83,9 +82,9 @@ async fn the_traces_of_nodes_that_are_killed_keep_the_rules() {
         "answered",
         "cosigned",
     ] {
-        assert!(many(event) > 0, "no `{event}` in {:?}", checked.events);
+        assert!(count_of(event) > 0, "no `{event}` in {:?}", checked.events);
     }
-    let elections = usize::try_from(many("leads")).unwrap();
+    let elections = usize::try_from(count_of("leads")).unwrap();
     assert!(
         elections > rounds,
         "{elections} elections, {rounds} leaders killed"

@@ -13,21 +13,21 @@ use tests::metrics::metric;
 use tests::stage::Stage;
 use tlog::SignedNote;
 
-use super::callers::election;
+use super::callers::election_client;
 use super::ports::get;
 
 /// Long enough for several elections, and for the backoff of a leader that is refused.
-const WHILE: Duration = Duration::from_secs(3);
+const ELECTION_WAIT: Duration = Duration::from_secs(3);
 
 /// The members as public data describes them: their addresses, and the incarnation that each node reports.
-fn members(stage: &Stage, lives: &BTreeMap<u64, String>) -> Vec<v1::Member> {
-    let plans = &stage.cluster.made.plan.nodes;
+fn members(stage: &Stage, incarnations: &BTreeMap<u64, String>) -> Vec<v1::Member> {
+    let plans = &stage.cluster.keyed.plan.nodes;
     let member = |plan: &setup::NodePlan| v1::Member {
         ordinal: plan.ordinal,
         name: plan.id.to_string(),
         peer_address: plan.peers.to_string(),
         api_address: plan.api.to_string(),
-        incarnation: lives[&plan.ordinal].clone(),
+        incarnation: incarnations[&plan.ordinal].clone(),
     };
     plans.iter().map(member).collect()
 }
@@ -44,12 +44,12 @@ async fn status(stage: &Stage, ordinal: u64) -> v1::NodeStatus {
     waited.await.unwrap()
 }
 
-async fn lives(stage: &Stage) -> BTreeMap<u64, String> {
-    let mut lives = BTreeMap::new();
+async fn fetch_incarnations(stage: &Stage) -> BTreeMap<u64, String> {
+    let mut incarnations = BTreeMap::new();
     for ordinal in stage.cluster.ordinals() {
-        lives.insert(ordinal, status(stage, ordinal).await.incarnation);
+        incarnations.insert(ordinal, status(stage, ordinal).await.incarnation);
     }
-    lives
+    incarnations
 }
 
 /// Kills a node, deletes its data and starts it again. Returns its new incarnation.
@@ -61,17 +61,19 @@ async fn wipe(stage: &Stage, ordinal: u64) -> String {
     status(stage, ordinal).await.incarnation
 }
 
-fn request(stage: &Stage, lives: &BTreeMap<u64, String>) -> v1::InitRequest {
-    let founding = stage.cluster.founding().unwrap();
+fn request(stage: &Stage, incarnations: &BTreeMap<u64, String>) -> v1::InitRequest {
+    let founding = stage.cluster.founding_call().unwrap();
     let clock = cluster_client::clock::SystemClock::start();
-    founding.request(members(stage, lives), &clock).unwrap()
+    founding
+        .request(members(stage, incarnations), &clock)
+        .unwrap()
 }
 
 /// The order of a request, signed by a chair instead of an administrator.
 fn by_a_chair(stage: &Stage, request: &v1::InitRequest) -> Vec<u8> {
     let order = SignedNote::parse(&request.order).unwrap();
     let (unit, _) = stage.unit(0).unwrap();
-    let line = stage.chair(&unit).unwrap().sign(order.text());
+    let line = stage.chair_key(&unit).unwrap().sign(order.text());
     let note = SignedNote::assemble(order.text(), vec![line]).unwrap();
     note.bytes().to_vec()
 }
@@ -85,7 +87,7 @@ pub(super) fn refusal(answer: Result<tonic::Response<v1::InitResponse>, tonic::S
 }
 
 /// Checks that the node has received no vote, no entry and no leaf.
-async fn is_outside(stage: &Stage, ordinal: u64) {
+async fn assert_outside(stage: &Stage, ordinal: u64) {
     let status = status(stage, ordinal).await;
     assert_eq!(
         (
@@ -101,11 +103,11 @@ async fn is_outside(stage: &Stage, ordinal: u64) {
     assert_eq!(get(operations, "/readyz").await.unwrap().0, 503);
 }
 
-fn impatient(stage: &Stage) -> Client {
+fn impatient_client(stage: &Stage) -> Client {
     let connections = stage.cluster.connections.clone();
     let client = Client::new(connections, Arc::clone(&stage.cluster.election));
     client.with_schedule(Schedule {
-        budget: WHILE,
+        budget: ELECTION_WAIT,
         ..Schedule::default()
     })
 }
@@ -118,8 +120,8 @@ async fn cluster_starts_only_by_an_administrators_order() {
     for ordinal in stage.cluster.ordinals() {
         stage.cluster.start_node(ordinal).unwrap();
     }
-    let lives = lives(&stage).await;
-    let ordered = request(&stage, &lives);
+    let incarnations = fetch_incarnations(&stage).await;
+    let ordered = request(&stage, &incarnations);
     let with = |order: &[u8]| v1::InitRequest {
         order: order.to_vec().into(),
         ..ordered.clone()
@@ -133,16 +135,16 @@ async fn cluster_starts_only_by_an_administrators_order() {
         (elsewhere, "other_members"),
     ] {
         for ordinal in stage.cluster.ordinals() {
-            let mut door = election(&stage, ordinal);
-            assert_eq!(refusal(door.admit(start.clone()).await), code);
-            assert_eq!(refusal(door.init(start.clone()).await), code);
+            let mut client = election_client(&stage, ordinal);
+            assert_eq!(refusal(client.admit(start.clone()).await), code);
+            assert_eq!(refusal(client.init(start.clone()).await), code);
         }
     }
     for ordinal in stage.cluster.ordinals() {
         assert!(!status(&stage, ordinal).await.admitted, "node {ordinal}");
     }
     stage.cluster.initialize().await.unwrap();
-    stage.report(0).await.unwrap();
+    stage.send_report(0).await.unwrap();
 }
 
 /// The other nodes still call the incarnation that the wiped node had. The node therefore reports that it must be
@@ -165,9 +167,9 @@ async fn says_that_it_must_be_replaced(stage: &Stage, wiped: u64) {
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_wiped_node_gets_no_place_by_any_order() {
     let stage = Stage::open(4).await.unwrap();
-    stage.report(0).await.unwrap();
-    stage.cluster.settled(2).await.unwrap();
-    let before = lives(&stage).await;
+    stage.send_report(0).await.unwrap();
+    stage.cluster.wait_for_same_tree(2).await.unwrap();
+    let before = fetch_incarnations(&stage).await;
     let leader = stage.cluster.leader().await.unwrap();
     let mut others = stage.cluster.ordinals().into_iter();
     let wiped = others.find(|ordinal| *ordinal != leader).unwrap();
@@ -177,21 +179,21 @@ async fn a_wiped_node_gets_no_place_by_any_order() {
     now.insert(wiped, wipe(&stage, wiped).await);
     assert_ne!(now[&wiped], before[&wiped]);
     says_that_it_must_be_replaced(&stage, wiped).await;
-    let mut door = election(&stage, wiped);
+    let mut client = election_client(&stage, wiped);
     // The request names the old incarnation, so the node refuses it.
     let old = request(&stage, &before);
-    door.admit(old.clone()).await.unwrap_err();
-    door.init(old).await.unwrap_err();
+    client.admit(old.clone()).await.unwrap_err();
+    client.init(old).await.unwrap_err();
     let new = request(&stage, &now);
     // With its new incarnation the node is admitted and waits for a cluster to start, but none starts.
-    door.admit(new.clone()).await.unwrap();
+    client.admit(new.clone()).await.unwrap();
     assert!(status(&stage, wiped).await.admitted);
-    let refused = door.init(new).await.unwrap_err();
+    let refused = client.init(new).await.unwrap_err();
     assert_eq!(refused.code(), tonic::Code::FailedPrecondition);
     assert!(refused.message().contains("does not agree"), "{refused}");
 
     // The others continue, and the leader reports the node that it leaves out.
-    stage.report(1).await.unwrap();
+    stage.send_report(1).await.unwrap();
     let log = stage.cluster.folder(leader).unwrap().join("node.log");
     let reported = async || {
         let text = std::fs::read_to_string(&log).unwrap();
@@ -210,28 +212,28 @@ async fn a_wiped_node_gets_no_place_by_any_order() {
         .cluster
         .wait("the margin", Duration::from_secs(20), margin);
     waited.await.unwrap();
-    is_outside(&stage, wiped).await;
+    assert_outside(&stage, wiped).await;
 
     // It does not form a majority with the leader, and it does not vote.
     stage.cluster.kill(other).await.unwrap();
-    let sent = impatient(&stage)
+    let sent = impatient_client(&stage)
         .submit_signed(&stage.note(2).unwrap())
         .await;
     assert!(
         matches!(&sent, Delivery::NotYet(known) if known.recorded.is_none()),
         "{sent:?}"
     );
-    is_outside(&stage, wiped).await;
+    assert_outside(&stage, wiped).await;
     stage.cluster.kill(leader).await.unwrap();
     stage.cluster.start_node(other).unwrap();
     status(&stage, other).await;
-    tokio::time::sleep(WHILE).await;
+    tokio::time::sleep(ELECTION_WAIT).await;
     assert_eq!(stage.cluster.leader().await, None);
-    is_outside(&stage, wiped).await;
+    assert_outside(&stage, wiped).await;
 
     stage.cluster.start_node(leader).unwrap();
-    stage.report(3).await.unwrap();
-    is_outside(&stage, wiped).await;
+    stage.send_report(3).await.unwrap();
+    assert_outside(&stage, wiped).await;
 }
 
 /// Two of three nodes have lost their data directories. Although they are a majority, they cannot found a new cluster,
@@ -239,30 +241,30 @@ async fn a_wiped_node_gets_no_place_by_any_order() {
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn wiped_nodes_found_no_second_cluster() {
     let stage = Stage::open(2).await.unwrap();
-    stage.report(0).await.unwrap();
-    stage.cluster.settled(2).await.unwrap();
-    let mut lives = lives(&stage).await;
+    stage.send_report(0).await.unwrap();
+    stage.cluster.wait_for_same_tree(2).await.unwrap();
+    let mut incarnations = fetch_incarnations(&stage).await;
     stage.cluster.kill(3).await.unwrap();
     for ordinal in [1, 2] {
-        lives.insert(ordinal, wipe(&stage, ordinal).await);
+        incarnations.insert(ordinal, wipe(&stage, ordinal).await);
     }
-    let request = request(&stage, &lives);
+    let request = request(&stage, &incarnations);
     for third in ["away", "there"] {
         for ordinal in [1, 2] {
-            let mut door = election(&stage, ordinal);
-            door.admit(request.clone()).await.unwrap();
+            let mut client = election_client(&stage, ordinal);
+            client.admit(request.clone()).await.unwrap();
         }
         for ordinal in [1, 2] {
-            let refused = election(&stage, ordinal).init(request.clone()).await;
+            let refused = election_client(&stage, ordinal).init(request.clone()).await;
             let refused = refused.unwrap_err();
             assert!(
                 refused.message().contains("node 3 does not agree"),
                 "{third}: {refused}"
             );
         }
-        tokio::time::sleep(WHILE / 3).await;
-        is_outside(&stage, 1).await;
-        is_outside(&stage, 2).await;
+        tokio::time::sleep(ELECTION_WAIT / 3).await;
+        assert_outside(&stage, 1).await;
+        assert_outside(&stage, 2).await;
         if third == "away" {
             stage.cluster.start_node(3).unwrap();
         }

@@ -76,7 +76,7 @@ fn compact(bytes: &[u8]) {
     let Some(text) = text(bytes) else { return };
     if let Ok(receipt) = CompactReceipt::parse(text) {
         assert_eq!(receipt.to_text(), text.trim_matches(['\n', '\r', '\t']));
-        assert!(receipt.code().names(receipt.leaf_hash().as_hash()));
+        assert!(receipt.code().matches(receipt.leaf_hash().as_hash()));
     }
 }
 

@@ -20,12 +20,12 @@ const PEOPLE: [(&str, Role); 2] = [("Wqzx", Role::Operator), ("Jkvp", Role::Supe
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn nodes_log_and_count_sign_ins_by_card_and_without_names() {
     let stage = Stage::open(2).await.unwrap();
-    let place = Headquarters::open(&stage.cluster, &PEOPLE).await.unwrap();
-    place.sign_in(1, "desk 1").await.unwrap();
-    let supervisor = place.sign_in(2, "desk 2").await.unwrap();
+    let headquarters = Headquarters::open(&stage.cluster, &PEOPLE).await.unwrap();
+    headquarters.sign_in(1, "desk 1").await.unwrap();
+    let supervisor = headquarters.sign_in(2, "desk 2").await.unwrap();
     let election = &stage.cluster.election;
-    let card = &place.cards[0].code;
-    let guess = Session::begin(&place.desks, election, card, "9999", "desk 3");
+    let card = &headquarters.cards[0].code;
+    let guess = Session::begin(&headquarters.desks, election, card, "9999", "desk 3");
     guess.await.unwrap_err();
     let person = PersonNumber(1);
     supervisor.act(DeskAction::Unlock { person }).await.unwrap();
@@ -63,17 +63,20 @@ async fn session_reads_under_an_embargo_only_while_its_key_is_in_force() {
     let stage = Stage::prepare_embargoed(night, Vec::new()).unwrap();
     stage.configure(PATIENT_RAFT).unwrap();
     let stage = stage.run().await.unwrap();
-    stage.report(0).await.unwrap();
-    let place = Headquarters::open(&stage.cluster, &PEOPLE).await.unwrap();
-    let operator = place.sign_in(1, "desk 1").await.unwrap();
+    stage.send_report(0).await.unwrap();
+    let headquarters = Headquarters::open(&stage.cluster, &PEOPLE).await.unwrap();
+    let operator = headquarters.sign_in(1, "desk 1").await.unwrap();
     assert_eq!(read(&stage, &operator).await, StatusCode::FORBIDDEN);
-    place.let_sign(&stage.cluster).await.unwrap();
+    headquarters
+        .admit_signing_keys(&stage.cluster)
+        .await
+        .unwrap();
     assert_eq!(read(&stage, &operator).await, StatusCode::OK);
 
     let election = &stage.cluster.election;
     let revoke = Leaf::Revoke(Revoke {
         header: chair::header(election, &mut SystemRandom, stage.desk.clock.unix()),
-        key: place.cards[0]
+        key: headquarters.cards[0]
             .signing_key(election)
             .unwrap()
             .verifier()
@@ -81,7 +84,7 @@ async fn session_reads_under_an_embargo_only_while_its_key_is_in_force() {
         earlier: Earlier::Stand,
         reason: StatedReason::parse("has left").unwrap(),
     });
-    let registrars = stage.people(Place::Registrar).unwrap();
+    let registrars = stage.keys_of(Place::Registrar).unwrap();
     let signers = [&registrars[0], &registrars[1]];
     let revoked = stage.act(&revoke, &signers).await.unwrap();
     revoked.receipted().unwrap();
@@ -91,13 +94,13 @@ async fn session_reads_under_an_embargo_only_while_its_key_is_in_force() {
 
 /// Asks the leader for the figures of the first unit.
 async fn read(stage: &Stage, person: &Person) -> StatusCode {
-    let authority = std::fs::read(&stage.cluster.written.authority).unwrap();
+    let authority = std::fs::read(&stage.cluster.paths.authority).unwrap();
     let client = reqwest::Client::builder()
         .tls_certs_only([Certificate::from_pem(&authority).unwrap()])
         .build()
         .unwrap();
     let leader = usize::try_from(stage.cluster.leader().await.unwrap()).unwrap();
-    let node = &stage.cluster.made.plan.nodes[leader - 1].api;
+    let node = &stage.cluster.keyed.plan.nodes[leader - 1].api;
     let url = format!("https://{node}/v1/units/{}", stage.unit(0).unwrap().0);
     let asking = client.get(url).bearer_auth(person.token());
     asking.send().await.unwrap().status()

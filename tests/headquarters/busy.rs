@@ -7,7 +7,7 @@ use futures::future::try_join_all;
 use futures::{StreamExt as _, TryStreamExt as _, stream};
 use headquarters::{Desk, DeskAction, ItemId, Mail, Queue, Role};
 use tests::desks::{Headquarters, Person};
-use tests::figures::times;
+use tests::figures::repetitions;
 use tests::stage::Stage;
 use tlog::{b64, sha256};
 
@@ -18,7 +18,7 @@ const DESKS: usize = 24;
 const WAITING: (usize, usize) = (700, 700 + 1_765);
 
 /// Length of a measurement. The nodes and the desks share two cores here.
-const LASTS: Duration = Duration::from_secs(4);
+const TYPING_TIME: Duration = Duration::from_secs(4);
 
 fn mail(number: usize) -> DeskAction {
     DeskAction::Mail(Mail {
@@ -37,10 +37,10 @@ async fn keystrokes(desks: &[(Person, ItemId)]) -> usize {
     let begun = Instant::now();
     let typing = desks.iter().map(|(person, item)| async move {
         let mut kept = 0_usize;
-        while begun.elapsed() < LASTS {
+        while begun.elapsed() < TYPING_TIME {
             let cells = BTreeMap::from([("attendees".to_owned(), kept.to_string())]);
-            let item_view = person.act(DeskAction::Keep { item: *item, cells }).await?;
-            assert_eq!(held(&item_view), Some(*item));
+            let desk = person.act(DeskAction::Keep { item: *item, cells }).await?;
+            assert_eq!(assigned_item(&desk), Some(*item));
             kept += 1;
         }
         Ok::<_, anyhow::Error>(kept)
@@ -48,7 +48,7 @@ async fn keystrokes(desks: &[(Person, ItemId)]) -> usize {
     try_join_all(typing).await.unwrap().into_iter().sum()
 }
 
-fn held(desk: &Desk) -> Option<ItemId> {
+fn assigned_item(desk: &Desk) -> Option<ItemId> {
     desk.item.as_ref().map(|item| item.id)
 }
 
@@ -57,24 +57,24 @@ async fn long_queue_slows_no_desk() {
     let stage = Stage::open(4).await.unwrap();
     let mut people = vec![("the mailbox", Role::Mailbox)];
     people.extend([("Ana", Role::Operator); DESKS]);
-    let place = Headquarters::open(&stage.cluster, &people).await.unwrap();
-    let mailbox = place.sign_in(1, "mailbox").await.unwrap();
+    let headquarters = Headquarters::open(&stage.cluster, &people).await.unwrap();
+    let mailbox = headquarters.sign_in(1, "mailbox").await.unwrap();
     let mut desks = Vec::new();
     for number in 0..DESKS {
         mailbox.act(mail(number)).await.unwrap();
-        let person = place.sign_in(number + 2, "desk").await.unwrap();
-        let item = held(&person.next(Queue::Photos).await.unwrap()).unwrap();
+        let person = headquarters.sign_in(number + 2, "desk").await.unwrap();
+        let item = assigned_item(&person.next(Queue::Photos).await.unwrap()).unwrap();
         desks.push((person, item));
     }
-    let waiting = times(WAITING.0, WAITING.1);
+    let waiting = repetitions(WAITING.0, WAITING.1);
     let before = keystrokes(&desks).await;
     // Eight requests at a time are faster than one after the other.
     let mails = stream::iter(DESKS..DESKS + waiting).map(|number| mailbox.act(mail(number)));
     let brought: Vec<_> = mails.buffer_unordered(8).try_collect().await.unwrap();
     assert_eq!(brought.len(), waiting);
-    let beside = keystrokes(&desks).await;
+    let after = keystrokes(&desks).await;
     println!(
-        "figures {{\"desks\":{DESKS},\"waiting\":{waiting},\"kept\":{before},\"kept_while_all_waits\":{beside}}}"
+        "figures {{\"desks\":{DESKS},\"waiting\":{waiting},\"kept\":{before},\"kept_while_all_waits\":{after}}}"
     );
-    assert!(beside * 2 > before, "{before}, then {beside}");
+    assert!(after * 2 > before, "{before}, then {after}");
 }

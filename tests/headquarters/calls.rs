@@ -9,13 +9,13 @@ use tlog::SignerKey;
 
 /// Asks a node about the call of the first unit, with a question signed by this key or without a signature.
 async fn ask_about_call(stage: &Stage, key: Option<&SignerKey>) -> (u16, Option<Value>) {
-    let authority = std::fs::read(&stage.cluster.written.authority).unwrap();
+    let authority = std::fs::read(&stage.cluster.paths.authority).unwrap();
     let client = reqwest::Client::builder()
         .tls_certs_only([reqwest::Certificate::from_pem(&authority).unwrap()])
         .build()
         .unwrap();
     let unit = stage.unit(0).unwrap().0;
-    let node = stage.cluster.made.plan.nodes[0].api;
+    let node = stage.cluster.keyed.plan.nodes[0].api;
     let mut request = client.get(format!("https://{node}/v1/units/{unit}/call"));
     if let Some(key) = key {
         let election = &stage.cluster.election;
@@ -38,29 +38,32 @@ async fn ask_about_call(stage: &Stage, key: Option<&SignerKey>) -> (u16, Option<
 async fn only_the_chair_is_told_of_her_call_and_the_operator_has_her_word() {
     let stage = Stage::open(2).await.unwrap();
     let people = [("Ana", Role::Operator)];
-    let place = Headquarters::open(&stage.cluster, &people).await.unwrap();
+    let headquarters = Headquarters::open(&stage.cluster, &people).await.unwrap();
     let [unit, other] = [0, 1].map(|n| stage.unit(n).unwrap().0);
-    let [chair, neighbour] = [&unit, &other].map(|unit| stage.chair(unit).unwrap());
+    let [chair, neighbour] = [&unit, &other].map(|unit| stage.chair_key(unit).unwrap());
     let nothing = ask_about_call(&stage, None).await;
     let call = ChairRequestKind::Call {
         phone: "515 555 0100".to_owned(),
         caller: "the chair".to_owned(),
     };
-    place.chair_asks(&stage.cluster, &unit, call).await.unwrap();
+    headquarters
+        .send_chair_request(&stage.cluster, &unit, call)
+        .await
+        .unwrap();
 
     let (status, hers) = ask_about_call(&stage, Some(chair)).await;
     assert_eq!(status, 200);
     let hers = hers.unwrap();
     assert_eq!(hers["waits"], true);
-    let standing: CallProgress = serde_json::from_value(hers).unwrap();
-    let word = standing.word.expect("no word");
+    let progress: CallProgress = serde_json::from_value(hers).unwrap();
+    let word = progress.word.expect("no word");
 
     // Pages of earlier releases sign no question. They get the same answer as if no call were waiting.
     assert_eq!(ask_about_call(&stage, None).await, nothing);
     assert_eq!(nothing.1.unwrap()["waits"], false);
     assert_eq!(ask_about_call(&stage, Some(neighbour)).await.0, 403);
 
-    let ana = place.sign_in(1, "desk 1").await.unwrap();
+    let ana = headquarters.sign_in(1, "desk 1").await.unwrap();
     let desk = ana.next(Queue::Calls).await.unwrap();
     assert_eq!(desk.item.unwrap().word, Some(word));
 }

@@ -8,7 +8,7 @@ use crate::slips::{LiveNight, OPERATOR_1, PUBLISHERS, REGISTRARS, REVIEWERS};
 pub(crate) async fn paper_without_a_report_is_adopted(night: &LiveNight) {
     warns_that_no_paper_is_typed(night).await;
     night
-        .done(&format!("void 4 --reason lost {REGISTRARS} --yes"))
+        .run_ok(&format!("void 4 --reason lost {REGISTRARS} --yes"))
         .await;
     let adopt = |entry| format!("recanvass --from {entry} --adopt --reason mail {REVIEWERS} --yes");
     let unreadable = type_paper(night, json!("-")).await;
@@ -19,8 +19,10 @@ pub(crate) async fn paper_without_a_report_is_adopted(night: &LiveNight) {
             "{refused:?}"
         );
     }
-    night.done(&adopt(type_paper(night, json!(31)).await)).await;
-    assert_eq!(night.done("trace 4").await.json["paper"], "agrees");
+    night
+        .run_ok(&adopt(type_paper(night, json!(31)).await))
+        .await;
+    assert_eq!(night.run_ok("trace 4").await.json["paper"], "agrees");
 
     let lines = "1 of 3 precincts agrees with paper. 2 are missing.\n\
         Certified: Nobody is elected. A correction in Hilltop gives another outcome, which is not certified. \
@@ -34,7 +36,7 @@ pub(crate) async fn paper_without_a_report_is_adopted(night: &LiveNight) {
     let table = printed(night, "canvass --state agrees --csv").await;
     assert!(table.contains("\r\nBirch,4,Hilltop,agrees,"), "{table}");
     night
-        .done(&format!("close --reason canvass {PUBLISHERS} --yes"))
+        .run_ok(&format!("close --reason canvass {PUBLISHERS} --yes"))
         .await;
     let shown = before_certifying(night).await;
     assert!(shown.contains(lines), "{shown}");
@@ -48,11 +50,11 @@ async fn type_paper(night: &LiveNight, hall: Value) -> Value {
     });
     night.write("paper.json", &sheet.to_string());
     night
-        .done(&format!(
+        .run_ok(&format!(
             "attest paper.json --channel paper {OPERATOR_1} --yes"
         ))
         .await;
-    night.done("canvass --state only-paper").await.json["units"][0]["entry"].clone()
+    night.run_ok("canvass --state only-paper").await.json["units"][0]["entry"].clone()
 }
 
 async fn warns_that_no_paper_is_typed(night: &LiveNight) {

@@ -18,15 +18,15 @@ async fn a_list_from_a_spreadsheet_becomes_cards_that_work() {
         "\u{feff}Name;Role\r\nZoë Núñez;Operator\r\nJo;revisor\r\n",
     )
     .unwrap();
-    let keys = stage.cluster.written.folder.join("keys/registrar");
+    let keys = stage.cluster.paths.folder.join("keys/registrar");
     let as_registrars = |words: &[&str]| {
-        let tally = stage.cluster.tally().words(words);
-        let tally = tally.word("--outbox").word(folder.join("outbox"));
-        let tally = tally.word("--key").word(keys.join("registrar-1.key"));
-        tally.word("--key").word(keys.join("registrar-2.key"))
+        let tally = stage.cluster.tally().args(words);
+        let tally = tally.arg("--outbox").arg(folder.join("outbox"));
+        let tally = tally.arg("--key").arg(keys.join("registrar-1.key"));
+        tally.arg("--key").arg(keys.join("registrar-2.key"))
     };
     let cards = as_registrars(&["headquarters", "cards", "--json", "--first", "20"]);
-    let cards = cards.word(&list).word("--out").word(&pdf);
+    let cards = cards.arg(&list).arg("--out").arg(&pdf);
     let facts = cards.run_async().await.exits(0).stdout;
     assert!(std::fs::read(&pdf).unwrap().starts_with(b"%PDF"));
     assert!(facts.contains(r#""signing":true"#), "{facts}");
@@ -34,7 +34,7 @@ async fn a_list_from_a_spreadsheet_becomes_cards_that_work() {
     // Jo loses the card: two registrars revoke its key by the number on it.
     for is_valid in [true, false] {
         let revoke = ["revoke", "--card-number", "21", "--reason", "card lost"];
-        let answer = as_registrars(&revoke).word("--yes").run_async().await;
+        let answer = as_registrars(&revoke).arg("--yes").run_async().await;
         let errors = answer.stderr;
         assert_eq!(answer.code == 0, is_valid, "{errors}");
         let is_unknown = errors.contains("card 21 has no key that can sign");

@@ -35,7 +35,7 @@ impl Dovecot {
             .await
             .is_err()
         {
-            let has_ended = process.has_ended().unwrap().is_some();
+            let has_ended = process.exit_status().unwrap().is_some();
             assert!(!has_ended, "{}", process.printed().unwrap());
             tokio::time::sleep(Duration::from_millis(50)).await;
         }
@@ -49,9 +49,9 @@ impl Dovecot {
 
 /// The settings for the installed version. Dovecot 2.4 refuses many settings of 2.3.
 fn configuration(folder: &Path, port: u16, root: bool) -> String {
-    let place = folder.display();
+    let base = folder.display();
     let first_line = |program, option| {
-        let printed = Program::new(program).word(option).run().exits(0).stdout;
+        let printed = Program::new(program).arg(option).run().exits(0).stdout;
         printed.trim_end().to_owned()
     };
     let (uid, gid, accounts) = if root {
@@ -67,20 +67,20 @@ fn configuration(folder: &Path, port: u16, root: bool) -> String {
     };
     let of_version = if first_line("dovecot", "--version").starts_with("2.3") {
         format!(
-            "disable_plaintext_auth = no\nmail_location = maildir:{place}/mail\n\
+            "disable_plaintext_auth = no\nmail_location = maildir:{base}/mail\n\
              passdb {{\n  driver = static\n  args = password=secret\n}}\n"
         )
     } else {
         format!(
             "dovecot_config_version = 2.4.0\ndovecot_storage_version = 2.4.0\n\
-             auth_allow_cleartext = yes\nmail_driver = maildir\nmail_path = {place}/mail\n\
+             auth_allow_cleartext = yes\nmail_driver = maildir\nmail_path = {base}/mail\n\
              passdb static {{\n  password = secret\n}}\n"
         )
     };
     format!(
         "{of_version}{accounts}protocols = imap\nlisten = 127.0.0.1\nssl = no\n\
-         base_dir = {place}/run\nstate_dir = {place}/state\nlog_path = {place}/log\n\
-         mail_uid = {uid}\nmail_gid = {gid}\nmail_home = {place}\n\
+         base_dir = {base}/run\nstate_dir = {base}/state\nlog_path = {base}/log\n\
+         mail_uid = {uid}\nmail_gid = {gid}\nmail_home = {base}\n\
          first_valid_uid = 1\nmail_max_userip_connections = 50\n\
          service imap-login {{\n  chroot =\n  inet_listener imap {{\n    port = {port}\n  }}\n}}\n"
     )

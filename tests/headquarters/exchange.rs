@@ -8,8 +8,8 @@ use tests::desks::Headquarters;
 use tests::process::NodeProcess;
 use tests::stage::Stage;
 
-use super::mailbox::{ended, mail, until};
-use super::recovered::{headquarters, written};
+use super::mailbox::{mail, until, wait_for_success};
+use super::recovered::{run_headquarters, write_file};
 
 /// A token server on this machine that gives every caller the same token.
 async fn token_server() -> std::net::SocketAddr {
@@ -31,8 +31,8 @@ async fn token_server() -> std::net::SocketAddr {
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_mailbox_that_cannot_be_read_is_not_called_read() {
     let stage = Stage::open(4).await.unwrap();
-    let place = Headquarters::open(&stage.cluster, &[("Mailbox", Role::Mailbox)]);
-    let place = place.await.unwrap();
+    let headquarters = Headquarters::open(&stage.cluster, &[("Mailbox", Role::Mailbox)]);
+    let headquarters = headquarters.await.unwrap();
     let unit = stage.unit(0).unwrap().0.to_string();
     let mails = (0..3).map(|number| mail(&unit, number).into_bytes());
     let server = MailServer::start(MailProvider::Exchange, "a-token", mails).unwrap();
@@ -42,50 +42,61 @@ async fn a_mailbox_that_cannot_be_read_is_not_called_read() {
         token_server().await
     );
     std::fs::write(secrets.join("tokens"), tokens).unwrap();
-    std::fs::write(secrets.join("card"), place.cards[0].code.to_string()).unwrap();
-    let bring = |words: &[&str]| {
+    std::fs::write(secrets.join("card"), headquarters.cards[0].code.to_string()).unwrap();
+    let fetch_mail = |words: &[&str]| {
         let tally = stage
             .cluster
             .tally()
-            .words(["headquarters", "mailbox"])
-            .words(words)
-            .word(format!("imap://sheets@127.0.0.1:{}", server.port))
-            .word("--password-file")
-            .word(secrets.join("tokens"))
-            .word("--card-file")
-            .word(secrets.join("card"));
+            .args(["headquarters", "mailbox"])
+            .args(words)
+            .arg(format!("imap://sheets@127.0.0.1:{}", server.port))
+            .arg("--password-file")
+            .arg(secrets.join("tokens"))
+            .arg("--card-file")
+            .arg(secrets.join("card"));
         NodeProcess::spawn(tally.into_command().into(), &secrets.join("brought")).unwrap()
     };
 
     server.fail("UID SEARCH", MailFailure::Refusal("Server Unavailable. 15"));
-    let mut refused = bring(&["--once"]);
-    assert!(!ended(&mut refused).await, "it reports no error");
+    let mut refused = fetch_mail(&["--once"]);
+    assert!(!wait_for_success(&mut refused).await, "it reports no error");
     let output = refused.printed().unwrap();
     assert!(output.contains("Server Unavailable. 15"), "{output}");
     // The alert uses this value. It increases until a mailbox has been read.
-    let silent = async || place.desks.desk(None).await.unwrap().mailbox_silent_seconds;
+    let silent = async || {
+        headquarters
+            .desks
+            .desk(None)
+            .await
+            .unwrap()
+            .mailbox_silent_seconds
+    };
     until(async || silent().await.is_some()).await;
 
     // The service retries without intervention.
-    let service = bring(&[]);
-    let is_search = |requests: &&String| *requests == "UID SEARCH ALL";
+    let service = fetch_mail(&[]);
+    let is_search = |command: &&String| *command == "UID SEARCH ALL";
     until(async || server.commands().iter().filter(is_search).count() == 2).await;
     server.recover();
     until(async || server.messages_in("Tally taken") == Some(3)).await;
     service.signal(Signal::INT).unwrap();
-    assert_eq!(place.queues().await.unwrap()[1].waiting, 3);
+    assert_eq!(headquarters.queues().await.unwrap()[1].waiting, 3);
 
-    let mut again = bring(&["--once"]);
-    assert!(ended(&mut again).await, "{}", again.printed().unwrap());
-    assert_eq!(place.queues().await.unwrap()[1].waiting, 3);
+    let mut again = fetch_mail(&["--once"]);
+    assert!(
+        wait_for_success(&mut again).await,
+        "{}",
+        again.printed().unwrap()
+    );
+    assert_eq!(headquarters.queues().await.unwrap()[1].waiting, 3);
 }
 
 /// An item with announced photographs of these sizes that are never uploaded. Announced photographs count towards the
 /// limits.
 fn announced(number: u8, sizes: &[u64]) -> DeskAction {
-    let images = (0_u8..).zip(sizes).map(|(place, bytes)| ImageInfo {
+    let images = (0_u8..).zip(sizes).map(|(index, bytes)| ImageInfo {
         bytes: *bytes,
-        ..ImageInfo::of("image/jpeg", &[number, place])
+        ..ImageInfo::of("image/jpeg", &[number, index])
     });
     DeskAction::Mail(Mail {
         hash: ImageInfo::of("", &[number]).hash,
@@ -125,11 +136,11 @@ async fn a_mail_beyond_the_limits_is_an_item_that_says_so() {
     let mails = [mail(unit.as_str(), 0).into_bytes()];
     let server = MailServer::start(MailProvider::Gmail, "secret", mails).unwrap();
     let mailbox = format!("imap://sheets@127.0.0.1:{}", server.port);
-    let card = written(stage.folder(), "card", &place.cards[0].code.to_string());
-    let password = written(stage.folder(), "password", "secret");
+    let card = write_file(stage.folder(), "card", &place.cards[0].code.to_string());
+    let password = write_file(stage.folder(), "password", "secret");
     let secrets = ["--password-file", &password, "--card-file", &card];
-    let bring = [&["mailbox", "--once", &mailbox][..], &secrets].concat();
-    headquarters(&stage, &stage.cluster.connections, &bring).await;
+    let fetch_mail = [&["mailbox", "--once", &mailbox][..], &secrets].concat();
+    run_headquarters(&stage, &stage.cluster.connections, &fetch_mail).await;
 
     let ana = place.sign_in(3, "desk 1").await.unwrap();
     let item = ana.next(Queue::Photos).await.unwrap().item.unwrap();

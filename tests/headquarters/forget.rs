@@ -15,7 +15,7 @@ use tlog::{b64, sha256};
 /// Texts that occur nowhere else in a node's folder.
 const PERSON: &str = "Wqzx-Operator-Jkvp";
 const NUMBER: &str = "Xq7-515-Vb3-0142-Zk";
-const LISTED: &str = "Ydf4-515-Nw8-0143-Hj";
+const LISTED_NUMBER: &str = "Ydf4-515-Nw8-0143-Hj";
 const SENDER: &str = "Gmwq-sender-Pzhx@example.org";
 
 /// The nodes must delete the data from their disks within this time.
@@ -27,11 +27,11 @@ fn picture(number: u8) -> Vec<u8> {
 }
 
 /// The data that must be deleted, with descriptions.
-fn known() -> [(&'static str, Vec<u8>); 6] {
+fn personal_data() -> [(&'static str, Vec<u8>); 6] {
     [
         ("a person", PERSON.into()),
         ("a number", NUMBER.into()),
-        ("a listed number", LISTED.into()),
+        ("a listed number", LISTED_NUMBER.into()),
         ("a sender", SENDER.into()),
         ("a chair's picture", picture(1)[3_200..3_232].to_vec()),
         ("a mailed picture", picture(2)[3_200..3_232].to_vec()),
@@ -51,13 +51,13 @@ fn files_below(folder: &Path, found: &mut Vec<PathBuf>) {
 }
 
 /// Descriptions of the data that is still in files below a node's folder.
-fn still_there(stage: &Stage, ordinal: u64) -> Vec<String> {
+fn data_on_disk(stage: &Stage, ordinal: u64) -> Vec<String> {
     let mut files = Vec::new();
     files_below(&stage.cluster.folder(ordinal).unwrap(), &mut files);
     let mut found = Vec::new();
     for file in files {
         let bytes = fs::read(&file).unwrap_or_default();
-        for (what, needle) in known() {
+        for (what, needle) in personal_data() {
             if bytes.windows(needle.len()).any(|part| part == needle) {
                 found.push(format!("{what} in {}", file.display()));
             }
@@ -68,7 +68,7 @@ fn still_there(stage: &Stage, ordinal: u64) -> Vec<String> {
 
 /// Runs `tally` with two keys of a role.
 async fn signed_by(stage: &Stage, role: &str, words: &[&str]) -> ProgramOutput {
-    let folder = stage.cluster.written.folder.join("keys").join(role);
+    let folder = stage.cluster.paths.folder.join("keys").join(role);
     let keys = fs::read_dir(folder).unwrap().map(|key| key.unwrap().path());
     let mut keys: Vec<PathBuf> = keys
         .filter(|key| key.extension().is_some_and(|ending| ending == "key"))
@@ -77,32 +77,35 @@ async fn signed_by(stage: &Stage, role: &str, words: &[&str]) -> ProgramOutput {
     let laptop = stage.folder().join("laptop");
     let tally = stage.cluster.tally().variable("TALLY_OUTBOX", laptop);
     let tally = tally.folder(stage.folder());
-    let mut tally = tally.word("--json").words(words).word("--yes");
+    let mut tally = tally.arg("--json").args(words).arg("--yes");
     for key in keys.iter().take(2) {
-        tally = tally.word("--key").word(key);
+        tally = tally.arg("--key").arg(key);
     }
     tally.run_async().await
 }
 
-async fn has_known_people(stage: &Stage) {
+async fn add_personal_data(stage: &Stage) {
     let people = [("Mailbox", Role::Mailbox), (PERSON, Role::Operator)];
-    let place = Headquarters::open(&stage.cluster, &people).await.unwrap();
+    let headquarters = Headquarters::open(&stage.cluster, &people).await.unwrap();
     let (unit, _) = stage.unit(0).unwrap();
     let call = ChairRequestKind::Call {
         phone: NUMBER.to_owned(),
         caller: "the chair".to_owned(),
     };
-    place.chair_asks(&stage.cluster, &unit, call).await.unwrap();
+    headquarters
+        .send_chair_request(&stage.cluster, &unit, call)
+        .await
+        .unwrap();
     let contact = ChairContact {
         name: PERSON.to_owned(),
-        phone: LISTED.to_owned(),
+        phone: LISTED_NUMBER.to_owned(),
     };
-    let listed = place.list_chairs(&stage.cluster, std::iter::once((&unit, contact)));
+    let listed = headquarters.list_chairs(&stage.cluster, std::iter::once((&unit, contact)));
     listed.await.unwrap();
     let own = picture(1);
-    let sent = place.photograph(&stage.cluster, &unit, "image/jpeg", &own);
+    let sent = headquarters.send_photograph(&stage.cluster, &unit, "image/jpeg", &own);
     sent.await.unwrap();
-    let mailbox = place.sign_in(1, "mailbox").await.unwrap();
+    let mailbox = headquarters.sign_in(1, "mailbox").await.unwrap();
     let mail = Mail {
         hash: b64::encode_hash(&sha256(b"a mail")),
         sender: SENDER.to_owned(),
@@ -113,16 +116,16 @@ async fn has_known_people(stage: &Stage) {
         remarks: Vec::new(),
     };
     mailbox.act(DeskAction::Mail(mail)).await.unwrap();
-    place.desks.send_image(&picture(2)).await.unwrap();
+    headquarters.desks.send_image(&picture(2)).await.unwrap();
 }
 
 /// Whether every node has all the personal data on its disk.
 fn is_everywhere(stage: &Stage) -> bool {
     let nodes = stage.cluster.ordinals().into_iter();
-    let mut found = nodes.map(|ordinal| still_there(stage, ordinal));
+    let mut found = nodes.map(|ordinal| data_on_disk(stage, ordinal));
     found.all(|found| {
         let is_found = |what: &str| found.iter().any(|found| found.starts_with(what));
-        known().iter().all(|(what, _)| is_found(what))
+        personal_data().iter().all(|(what, _)| is_found(what))
     })
 }
 
@@ -138,12 +141,12 @@ async fn nothing_is_deleted_while_the_election_is_open(stage: &Stage) {
     assert!(is_everywhere(stage));
 }
 
-fn has_photographs_by_precinct(stage: &Stage, records: &Path) {
+fn check_saved_photographs(stage: &Stage, records: &Path) {
     let unit = stage.unit(0).unwrap().0.to_string();
     let list = fs::read_to_string(records.join("photographs.csv")).unwrap();
-    for (place, number) in [(unit.as_str(), 1), ("no precinct", 2)] {
+    for (subfolder, number) in [(unit.as_str(), 1), ("no precinct", 2)] {
         let mut files = Vec::new();
-        files_below(&records.join(place), &mut files);
+        files_below(&records.join(subfolder), &mut files);
         assert_eq!(files.len(), 1, "{list}");
         assert_eq!(fs::read(&files[0]).unwrap(), picture(number));
         assert!(list.contains(&sha256(&picture(number)).to_hex()), "{list}");
@@ -153,8 +156,8 @@ fn has_photographs_by_precinct(stage: &Stage, records: &Path) {
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn personal_data_leaves_every_disk_also_of_a_node_that_was_down() {
     let stage = Stage::open(4).await.unwrap();
-    stage.report(0).await.unwrap();
-    has_known_people(&stage).await;
+    stage.send_report(0).await.unwrap();
+    add_personal_data(&stage).await;
     nothing_is_deleted_while_the_election_is_open(&stage).await;
 
     // The leader keeps its log for a stopped follower.
@@ -179,7 +182,7 @@ async fn personal_data_leaves_every_disk_also_of_a_node_that_was_down() {
     let words = ["headquarters", "forget", "--wait", "30"];
     let forgotten = signed_by(&stage, "registrar", &words).await.exits(0);
     let took = begun.elapsed();
-    has_photographs_by_precinct(&stage, &records);
+    check_saved_photographs(&stage, &records);
     assert!(forgotten.stdout.contains("private/images"));
     assert_eq!(
         forgotten.list("missing"),
@@ -188,7 +191,7 @@ async fn personal_data_leaves_every_disk_also_of_a_node_that_was_down() {
         forgotten.json
     );
     for ordinal in stage.cluster.ordinals() {
-        let found = still_there(&stage, ordinal);
+        let found = data_on_disk(&stage, ordinal);
         assert_eq!(
             found.is_empty(),
             ordinal != down,
@@ -200,10 +203,10 @@ async fn personal_data_leaves_every_disk_also_of_a_node_that_was_down() {
     let begun = Instant::now();
     stage.cluster.start_node(down).unwrap();
     let gone = stage.cluster.wait("a clean disk", PATIENCE, async || {
-        still_there(&stage, down).is_empty().then_some(())
+        data_on_disk(&stage, down).is_empty().then_some(())
     });
     gone.await.unwrap();
-    stage.report(1).await.unwrap();
+    stage.send_report(1).await.unwrap();
     Figures::of("forget")
         .time("nodes_that_run", took)
         .time("node_that_was_down", begun.elapsed())
@@ -213,9 +216,9 @@ async fn personal_data_leaves_every_disk_also_of_a_node_that_was_down() {
     for ordinal in stage.cluster.ordinals() {
         stage.cluster.stop(ordinal).await.unwrap();
         stage.cluster.start_node(ordinal).unwrap();
-        stage.cluster.caught_up(ordinal).await.unwrap();
+        stage.cluster.wait_caught_up(ordinal).await.unwrap();
     }
-    stage.report(2).await.unwrap();
+    stage.send_report(2).await.unwrap();
     let again = signed_by(&stage, "registrar", &words).await.exits(0);
     assert!(again.list("missing").is_empty(), "{:?}", again.json);
 }

@@ -13,11 +13,11 @@ async fn without_its_leader<T>(stage: &Stage, step: impl Future<Output = anyhow:
     stage.cluster.kill(leader).await.unwrap();
     let done = step.await.unwrap();
     stage.cluster.start_node(leader).unwrap();
-    stage.cluster.caught_up(leader).await.unwrap();
+    stage.cluster.wait_caught_up(leader).await.unwrap();
     done
 }
 
-fn held(desk: &Desk) -> ItemId {
+fn assigned_item(desk: &Desk) -> ItemId {
     desk.item.as_ref().expect("nothing is held").id
 }
 
@@ -29,19 +29,19 @@ fn figures(count: u64) -> BTreeMap<String, String> {
 async fn a_node_that_dies_at_any_step_loses_no_item_no_claim_and_no_keystroke() {
     let stage = Stage::open(4).await.unwrap();
     let people = [("Ana", Role::Operator), ("José", Role::Operator)];
-    let place = Headquarters::open(&stage.cluster, &people).await.unwrap();
+    let headquarters = Headquarters::open(&stage.cluster, &people).await.unwrap();
     let (unit, _) = stage.unit(0).unwrap();
-    let ana = without_its_leader(&stage, place.sign_in(1, "desk 1")).await;
-    let jose = without_its_leader(&stage, place.sign_in(2, "desk 2")).await;
+    let ana = without_its_leader(&stage, headquarters.sign_in(1, "desk 1")).await;
+    let jose = without_its_leader(&stage, headquarters.sign_in(2, "desk 2")).await;
     let call = ChairRequestKind::Call {
         phone: "515 555 0100".to_owned(),
         caller: "the chair".to_owned(),
     };
-    let reply = place.chair_asks(&stage.cluster, &unit, call);
+    let reply = headquarters.send_chair_request(&stage.cluster, &unit, call);
     without_its_leader(&stage, reply).await;
 
     let taken = without_its_leader(&stage, ana.next(Queue::Calls)).await;
-    let item = held(&taken);
+    let item = assigned_item(&taken);
     let none = jose.next(Queue::Calls).await.unwrap();
     assert_eq!(none.item, None, "one item is in two hands");
     let keep = ana.act(DeskAction::Keep {
@@ -50,9 +50,9 @@ async fn a_node_that_dies_at_any_step_loses_no_item_no_claim_and_no_keystroke() 
     });
     without_its_leader(&stage, keep).await;
     without_its_leader(&stage, ana.act(DeskAction::Listen { item })).await;
-    let call_id = without_its_leader(&stage, jose.next(Queue::Calls)).await;
-    let listens = call_id.item.unwrap();
-    assert!(matches!(listens.matter, ItemContent::Listen { .. }));
+    let listener_desk = without_its_leader(&stage, jose.next(Queue::Calls)).await;
+    let listen_item = listener_desk.item.unwrap();
+    assert!(matches!(listen_item.matter, ItemContent::Listen { .. }));
     let read = |person: &Person, item, note: Option<&str>| {
         let act = DeskAction::Read {
             item,
@@ -63,13 +63,13 @@ async fn a_node_that_dies_at_any_step_loses_no_item_no_claim_and_no_keystroke() 
         async move { person.act(act).await }
     };
     without_its_leader(&stage, read(&ana, item, Some("a report"))).await;
-    let agreed = without_its_leader(&stage, read(&jose, listens.id, None)).await;
+    let agreed = without_its_leader(&stage, read(&jose, listen_item.id, None)).await;
     assert_eq!(agreed.item.unwrap().to_sign.as_deref(), Some("a report"));
 
     for ordinal in stage.cluster.ordinals() {
-        stage.cluster.caught_up(ordinal).await.unwrap();
+        stage.cluster.wait_caught_up(ordinal).await.unwrap();
     }
-    let still = ana.look().await.unwrap();
+    let still = ana.screen().await.unwrap();
     assert_eq!(still.item.unwrap().typed.unwrap().cells, figures(41));
     let end = ana.act(DeskAction::End {
         item,
@@ -77,27 +77,27 @@ async fn a_node_that_dies_at_any_step_loses_no_item_no_claim_and_no_keystroke() 
     });
     let done = without_its_leader(&stage, end).await;
     assert_eq!(done.item, None);
-    assert_eq!(place.queues().await.unwrap()[0].ended, 1);
-    assert_eq!(jose.look().await.unwrap().item, None);
+    assert_eq!(headquarters.queues().await.unwrap()[0].ended, 1);
+    assert_eq!(jose.screen().await.unwrap().item, None);
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_photograph_outlives_the_node_that_took_it_in() {
     let stage = Stage::open(3).await.unwrap();
     let people = [("Ana", Role::Operator)];
-    let place = Headquarters::open(&stage.cluster, &people).await.unwrap();
+    let headquarters = Headquarters::open(&stage.cluster, &people).await.unwrap();
     let (unit, _) = stage.unit(0).unwrap();
     let image: Vec<u8> = (0xffd8_ff00_u32..)
         .take(200_000)
         .flat_map(u32::to_be_bytes)
         .collect();
-    place
-        .photograph(&stage.cluster, &unit, "image/jpeg", &image)
+    headquarters
+        .send_photograph(&stage.cluster, &unit, "image/jpeg", &image)
         .await
         .unwrap();
     // The nodes are called in this order, so the first one received the photograph.
     stage.cluster.kill(1).await.unwrap();
-    let ana = place.sign_in(1, "desk 1").await.unwrap();
+    let ana = headquarters.sign_in(1, "desk 1").await.unwrap();
     let desk = ana.next(Queue::Photos).await.unwrap();
     assert_eq!(desk.item.unwrap().unit, Some(unit.to_string()));
     assert!(ana.image(&image).await.unwrap() == image, "other bytes");

@@ -15,8 +15,8 @@ async fn later_cards_are_complete_and_work() {
     refused_addition_enrols_no_key(&night).await;
     telephone_code_works_once(&night).await;
     printed_sheets_follow_the_roster(&night).await;
-    night.done("backup save --out log.tar").await;
-    night.done("backup verify log.tar").await;
+    night.run_ok("backup save --out log.tar").await;
+    night.run_ok("backup verify log.tar").await;
     let unknown = night
         .run("key cards election/chairs --unit 1 --unit 99 --out none.pdf")
         .await;
@@ -25,27 +25,27 @@ async fn later_cards_are_complete_and_work() {
 
 async fn added_unit_reports_with_its_cards(night: &LiveNight) {
     night
-        .done(&format!("{ADD} 5 --print-cards 5.pdf {REGISTRARS}"))
+        .run_ok(&format!("{ADD} 5 --print-cards 5.pdf {REGISTRARS}"))
         .await;
-    assert_eq!(night.done("sheet 5").await.json["name"], "Annex");
+    assert_eq!(night.run_ok("sheet 5").await.json["name"], "Annex");
     let sheets = sheets(night, "5.pdf");
     for (sheet, slot) in sheets.iter().step_by(2).zip(["a", "b", "s"]) {
         type_card(night, sheet, &format!("5/{slot}"), &format!("{slot}.key"));
     }
     write_sheet(night, "5", 3);
-    night.done("submit sheet.json --key a.key --yes").await;
+    night.run_ok("submit sheet.json --key a.key --yes").await;
     night
-        .done("attest sheet.json --channel room --key s.key --yes")
+        .run_ok("attest sheet.json --channel room --key s.key --yes")
         .await;
     assert_eq!(
-        night.done("trace 5").await.json["unit"]["standing"],
+        night.run_ok("trace 5").await.json["unit"]["standing"],
         "verified"
     );
 }
 
 async fn replacement_has_name_and_address(night: &LiveNight) {
     night
-        .done(&format!(
+        .run_ok(&format!(
             "key replace --unit 5 --print-card new.pdf --reason lost {REGISTRARS} --yes"
         ))
         .await;
@@ -62,7 +62,7 @@ async fn replacement_has_name_and_address(night: &LiveNight) {
 }
 
 async fn cards_follow_a_plain_addition_once(night: &LiveNight) {
-    night.done(&format!("{ADD} 6 {REGISTRARS}")).await;
+    night.run_ok(&format!("{ADD} 6 {REGISTRARS}")).await;
     let other = night
         .run(&format!(
             "{ADD} 6 --voters 7 --print-cards 6.pdf {REGISTRARS}"
@@ -70,10 +70,10 @@ async fn cards_follow_a_plain_addition_once(night: &LiveNight) {
         .await;
     assert_eq!(other.json["error"], "`6` is already on the roster");
     night
-        .done(&format!("{ADD} 6 --print-cards 6.pdf {REGISTRAR_1}"))
+        .run_ok(&format!("{ADD} 6 --print-cards 6.pdf {REGISTRAR_1}"))
         .await;
     night
-        .done(&format!(
+        .run_ok(&format!(
             "sign 6.1.note 6.2.note 6.3.note 6.4.note {REGISTRAR_2} --yes"
         ))
         .await;
@@ -88,20 +88,20 @@ async fn refused_addition_enrols_no_key(night: &LiveNight) {
         .run_offline(&format!("{ADD} 5 --print-cards twin.pdf {REGISTRAR_1}"))
         .await
         .exits(0);
-    let before = night.done("trace 5").await.json["trail"].take();
+    let before = night.run_ok("trace 5").await.json["trail"].take();
     let refused = night
         .run(&format!("sign twin.1.note twin.2.note {REGISTRAR_2} --yes"))
         .await;
     assert_eq!(refused.code, 4, "{refused:?}");
     assert!(before.is_array());
-    assert_eq!(night.done("trace 5").await.json["trail"], before);
+    assert_eq!(night.run_ok("trace 5").await.json["trail"], before);
 }
 
 async fn telephone_code_works_once(night: &LiveNight) {
     let code = groups(&sheets(night, "6.pdf")[1])[0].replace(' ', "");
     let call = format!("submit sheet.json --channel phone --voucher {code} {OPERATORS} --yes");
     write_sheet(night, "6", 8);
-    night.done(&call).await;
+    night.run_ok(&call).await;
     write_sheet(night, "6", 9);
     let again = night
         .run(&call.replace("submit", "correct"))
@@ -119,20 +119,24 @@ async fn telephone_code_works_once(night: &LiveNight) {
 
 async fn printed_sheets_follow_the_roster(night: &LiveNight) {
     for unit in 7..=9 {
-        night.done(&format!("{ADD} {unit} {REGISTRARS}")).await;
+        night.run_ok(&format!("{ADD} {unit} {REGISTRARS}")).await;
     }
-    night.done("election sheets --unit 7 --out small.pdf").await;
+    night
+        .run_ok("election sheets --unit 7 --out small.pdf")
+        .await;
     for change in ["merge 8 7 --voters 100000", "close 9"] {
         night
-            .done(&format!("roster {change} --reason snow {REGISTRARS} --yes"))
+            .run_ok(&format!("roster {change} --reason snow {REGISTRARS} --yes"))
             .await;
     }
-    night.done("election sheets --out all.pdf").await;
+    night.run_ok("election sheets --out all.pdf").await;
     let all = sheets(night, "all.pdf").concat();
     let printed = [1, 7, 8, 9].map(|unit| all.contains(&format!("ID: {unit}\n")));
     assert_eq!(printed, [true, true, false, false]);
     // More voters need a further box for each figure.
-    night.done("election sheets --unit 7 --out large.pdf").await;
+    night
+        .run_ok("election sheets --unit 7 --out large.pdf")
+        .await;
     let boxes = |pdf| {
         let pdf = std::fs::read(night.folder.path().join(pdf)).unwrap();
         String::from_utf8_lossy(&pdf).matches(" re\n").count()
@@ -193,14 +197,16 @@ fn groups(sheet: &str) -> Vec<&str> {
 }
 
 /// Checks a card's name and address, and turns its groups into a key file.
-fn type_card(night: &LiveNight, sheet: &str, place: &str, file: &str) {
+fn type_card(night: &LiveNight, sheet: &str, name_suffix: &str, file: &str) {
     assert!(
         sheet.contains("Annex, Birch") && sheet.contains(&format!("{PAGES}/report")),
         "{sheet}"
     );
-    let name = sheet.split_whitespace().find(|word| word.ends_with(place));
+    let name = sheet
+        .split_whitespace()
+        .find(|word| word.ends_with(name_suffix));
     let tally = night.cluster.tally().folder(&night.folder);
-    let tally = tally.words([
+    let tally = tally.args([
         "key",
         "from-card",
         "--plain",
@@ -210,7 +216,7 @@ fn type_card(night: &LiveNight, sheet: &str, place: &str, file: &str) {
         file,
     ]);
     let (_, after_label) = sheet.split_once("key id:").expect(sheet);
-    let tally = tally.words(["--key-id", after_label.split_whitespace().next().unwrap()]);
+    let tally = tally.args(["--key-id", after_label.split_whitespace().next().unwrap()]);
     let typed = groups(sheet).join(" ") + "\n";
-    tally.word("--quiet").input(&typed).run().exits(0);
+    tally.arg("--quiet").input(&typed).run().exits(0);
 }

@@ -23,17 +23,17 @@ impl LyingNode {
         let leader = stage.cluster.leader().await.unwrap();
         let folder = stage.cluster.folder(from).unwrap();
         let read = |name: &str| std::fs::read(folder.join(name)).unwrap();
-        let place = |ordinal: u64| usize::try_from(ordinal - 1).unwrap();
+        let index_of = |ordinal: u64| usize::try_from(ordinal - 1).unwrap();
         let tls = ClientTlsConfig::new()
             .ca_certificate(Certificate::from_pem(read("ca.crt")))
             .domain_name(format!("n{leader}.tally.internal"))
             .identity(Identity::from_pem(read("peer.crt"), read("peer.key")));
-        let address = stage.cluster.made.plan.nodes[place(leader)].peers;
+        let address = stage.cluster.keyed.plan.nodes[index_of(leader)].peers;
         let endpoint = Endpoint::from_shared(format!("https://{address}")).unwrap();
         let channel = endpoint.tls_config(tls).unwrap().connect_lazy();
         let statuses = stage.cluster.statuses().await;
-        let life = |ordinal| {
-            statuses[place(ordinal)]
+        let incarnation_of = |ordinal| {
+            statuses[index_of(ordinal)]
                 .as_ref()
                 .unwrap()
                 .incarnation
@@ -48,8 +48,8 @@ impl LyingNode {
                 ),
                 ("tally-from", from.to_string()),
                 ("tally-to", leader.to_string()),
-                ("tally-from-life", life(from)),
-                ("tally-to-life", life(leader)),
+                ("tally-from-life", incarnation_of(from)),
+                ("tally-to-life", incarnation_of(leader)),
             ],
         }
     }
@@ -72,9 +72,9 @@ impl LyingNode {
 async fn a_node_cannot_act_or_sign_in_for_anybody() {
     let stage = Stage::open(2).await.unwrap();
     let people = [("Sam", Role::Supervisor), ("Ana", Role::Operator)];
-    let place = Headquarters::open(&stage.cluster, &people).await.unwrap();
-    let sam = place.sign_in(1, "desk 1").await.unwrap();
-    let ana = place.sign_in(2, "desk 2").await.unwrap();
+    let headquarters = Headquarters::open(&stage.cluster, &people).await.unwrap();
+    let sam = headquarters.sign_in(1, "desk 1").await.unwrap();
+    let ana = headquarters.sign_in(2, "desk 2").await.unwrap();
     let leader = stage.cluster.leader().await.unwrap();
     let mut ordinals = stage.cluster.ordinals().into_iter();
     let from = ordinals.find(|ordinal| *ordinal != leader).unwrap();
@@ -82,7 +82,7 @@ async fn a_node_cannot_act_or_sign_in_for_anybody() {
 
     // A node knows only the hash of a person's session, and the hashes of the card and its PIN.
     let session = SecretHash::of_session(sam.token());
-    let code = place.cards[0].code.to_string();
+    let code = headquarters.cards[0].code.to_string();
     let station = "desk 9".to_owned();
     let dismiss = DeskAction::Dismiss {
         person: PersonNumber(2),
@@ -123,7 +123,7 @@ async fn a_node_cannot_act_or_sign_in_for_anybody() {
     };
     assert_eq!(node.proposes(&knock).await, DeskReply::Done { item: None });
     ana.act(DeskAction::Stay).await.unwrap();
-    assert_eq!(sam.look().await.unwrap().doors.len(), 1);
+    assert_eq!(sam.screen().await.unwrap().doors.len(), 1);
 }
 
 /// A card in the format of the previous release, with the JSON of that release's pages and programs.
@@ -131,28 +131,28 @@ async fn a_node_cannot_act_or_sign_in_for_anybody() {
 async fn an_older_card_signs_in_as_it_always_did() {
     let stage = Stage::open(2).await.unwrap();
     let people = [("Sam", Role::Supervisor)];
-    let mut place = Headquarters::open(&stage.cluster, &people).await.unwrap();
-    let added = place.add_unproven(&stage.cluster, "Olga", Role::Operator);
+    let mut headquarters = Headquarters::open(&stage.cluster, &people).await.unwrap();
+    let added = headquarters.add_unproven(&stage.cluster, "Olga", Role::Operator);
     let number = added.await.unwrap();
     let request = |json: serde_json::Value| serde_json::from_value(json).unwrap();
     let token = "a random session of a page";
     let sign_in = request(serde_json::json!({ "sign_in": {
-        "card": place.cards[number - 1].code.to_string(), "pin": "5831", "session": token, "station": "desk 4",
+        "card": headquarters.cards[number - 1].code.to_string(), "pin": "5831", "session": token, "station": "desk 4",
     }}));
-    let desk = place.desks.ask(None, &sign_in).await.unwrap();
+    let desk = headquarters.desks.ask(None, &sign_in).await.unwrap();
     assert_eq!(desk.me.unwrap().name, "Olga");
     let next = request(serde_json::json!({ "act": { "next": { "queue": "calls" } } }));
-    place.desks.ask(Some(token), &next).await.unwrap();
+    headquarters.desks.ask(Some(token), &next).await.unwrap();
 
     // A program of this release with the same card.
     let election = &stage.cluster.election;
-    let card = &place.cards[number - 1].code;
-    let program = Session::begin(&place.desks, election, card, "5831", "desk 5");
+    let card = &headquarters.cards[number - 1].code;
+    let program = Session::begin(&headquarters.desks, election, card, "5831", "desk 5");
     let program = program.await.unwrap();
     assert!(!program.is_proven());
     program.act(DeskAction::Stay).await.unwrap();
-    let sam = place.sign_in(1, "desk 1").await.unwrap();
-    let stations = sam.look().await.unwrap().stations;
+    let sam = headquarters.sign_in(1, "desk 1").await.unwrap();
+    let stations = sam.screen().await.unwrap().stations;
     let proven: Vec<bool> = stations.iter().map(|person| person.proven).collect();
     assert_eq!(proven, [true, false]);
 }

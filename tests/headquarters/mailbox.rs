@@ -17,7 +17,7 @@ use tlog::b64;
 use super::dovecot::Dovecot;
 
 /// Number of mails: all 700 with `TALLY_NIGHTLY`, otherwise enough for every special one.
-fn mails() -> u32 {
+fn mail_count() -> u32 {
     if is_nightly() { 700 } else { 50 }
 }
 
@@ -53,15 +53,15 @@ pub(crate) fn mail(unit: &str, number: u32) -> String {
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 #[ignore = "needs Dovecot"]
 async fn every_mail_becomes_one_item_none_is_lost_and_none_comes_twice() {
-    let mails = mails();
+    let mails = mail_count();
     let stage = Stage::open(20).await.unwrap();
     let people = [("Mailbox", Role::Mailbox), ("Ana", Role::Operator)];
-    let place = Headquarters::open(&stage.cluster, &people).await.unwrap();
+    let index = Headquarters::open(&stage.cluster, &people).await.unwrap();
     let folder = tempfile::Builder::new()
         .prefix("tally-mail-")
         .tempdir()
         .unwrap();
-    let units = (0..20).map(|place| stage.unit(place).unwrap().0.to_string());
+    let units = (0..20).map(|index| stage.unit(index).unwrap().0.to_string());
     let units: Vec<String> = units.collect();
     let mailed = (0..mails).zip(units.iter().cycle());
     let server = Dovecot::serve(
@@ -71,56 +71,56 @@ async fn every_mail_becomes_one_item_none_is_lost_and_none_comes_twice() {
     .await;
     let secrets = stage.folder();
     std::fs::write(secrets.join("password"), "secret\n").unwrap();
-    std::fs::write(secrets.join("card"), place.cards[0].code.to_string()).unwrap();
-    let bring = || {
+    std::fs::write(secrets.join("card"), index.cards[0].code.to_string()).unwrap();
+    let fetch_mail = || {
         let tally = stage
             .cluster
             .tally()
-            .words(["--json", "headquarters", "mailbox", "--once"])
-            .word(format!("imap://sheets@127.0.0.1:{}", server.port))
-            .word("--password-file")
-            .word(secrets.join("password"))
-            .word("--card-file")
-            .word(secrets.join("card"));
+            .args(["--json", "headquarters", "mailbox", "--once"])
+            .arg(format!("imap://sheets@127.0.0.1:{}", server.port))
+            .arg("--password-file")
+            .arg(secrets.join("password"))
+            .arg("--card-file")
+            .arg(secrets.join("card"));
         NodeProcess::spawn(tally.into_command().into(), &secrets.join("brought")).unwrap()
     };
 
     let begun = std::time::Instant::now();
     // The program is killed at a random point.
-    let first = bring();
+    let first = fetch_mail();
     loop {
-        let waiting = place.desks.desk(None).await.unwrap().queues[1].waiting;
+        let waiting = index.desks.desk(None).await.unwrap().queues[1].waiting;
         if waiting > u64::from(mails / 3) {
             break;
         }
         tokio::time::sleep(Duration::from_millis(50)).await;
     }
     first.signal(Signal::KILL).unwrap();
-    let left = place.desks.desk(None).await.unwrap();
+    let left = index.desks.desk(None).await.unwrap();
     assert!(left.mailbox_silent_seconds.is_some());
-    let mut second = bring();
-    let has_succeeded = ended(&mut second).await;
+    let mut second = fetch_mail();
+    let has_succeeded = wait_for_success(&mut second).await;
     assert!(has_succeeded, "{}", second.printed().unwrap());
-    let waiting = place.queues().await.unwrap()[1].waiting;
+    let waiting = index.queues().await.unwrap()[1].waiting;
     Figures::of("mailbox")
         .count("mails", usize::try_from(mails).unwrap())
         .count("items", usize::try_from(waiting).unwrap())
         .time("took", begun.elapsed())
         .print();
     assert_eq!(waiting, u64::from(mails));
-    let closed = place.desks.desk(None).await.unwrap();
+    let closed = index.desks.desk(None).await.unwrap();
     assert_eq!(closed.mailbox_silent_seconds, None);
 
-    let ana = place.sign_in(2, "desk 1").await.unwrap();
+    let ana = index.sign_in(2, "desk 1").await.unwrap();
     let item = ana.next(Queue::Photos).await.unwrap().item.unwrap();
     assert_eq!(item.unit, units.first().cloned());
     server.stop();
 }
 
 /// Whether a program has exited successfully. Waits for its end.
-pub(crate) async fn ended(program: &mut NodeProcess) -> bool {
+pub(crate) async fn wait_for_success(program: &mut NodeProcess) -> bool {
     loop {
-        if let Some(ended) = program.has_ended().unwrap() {
+        if let Some(ended) = program.exit_status().unwrap() {
             return ended.success();
         }
         tokio::time::sleep(Duration::from_millis(100)).await;

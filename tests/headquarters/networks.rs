@@ -17,8 +17,8 @@ async fn desks_open_in_the_networks_of_headquarters_only() {
     let networks = format!("\n[desks]\nnetworks = [\"{INSIDE}/32\"]\n");
     stage.configure(&networks).unwrap();
     let stage = stage.run().await.unwrap();
-    let authority = std::fs::read(&stage.cluster.written.authority).unwrap();
-    let node = stage.cluster.made.plan.nodes[0].api.to_string();
+    let authority = std::fs::read(&stage.cluster.paths.authority).unwrap();
+    let node = stage.cluster.keyed.plan.nodes[0].api.to_string();
     let ask = async |from: Option<IpAddr>, path: &str| {
         let client = reqwest::Client::builder()
             .tls_certs_only([Certificate::from_pem(&authority).unwrap()])
@@ -41,14 +41,20 @@ async fn desks_open_in_the_networks_of_headquarters_only() {
     }
 
     let people = [("Ana", Role::Operator)];
-    let place = Headquarters::open(&stage.cluster, &people).await.unwrap();
+    let headquarters = Headquarters::open(&stage.cluster, &people).await.unwrap();
     let (unit, _) = stage.unit(0).unwrap();
     let call = ChairRequestKind::Call {
         phone: "515 555 0100".to_owned(),
         caller: "the chair".to_owned(),
     };
-    let reply = place.chair_asks(&stage.cluster, &unit, call).await;
+    let reply = headquarters
+        .send_chair_request(&stage.cluster, &unit, call)
+        .await;
     reply.expect("a chair is in no network of headquarters");
-    let refused = place.sign_in(1, "desk 1").await.unwrap_err().to_string();
+    let refused = headquarters
+        .sign_in(1, "desk 1")
+        .await
+        .unwrap_err()
+        .to_string();
     assert!(refused.contains("127.0.0.1 is in none"), "{refused}");
 }

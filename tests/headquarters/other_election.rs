@@ -18,7 +18,7 @@ async fn nodes_of_another_election_are_refused_by_every_connection() {
             .get_status(GetStatusRequest {})
             .await
     };
-    for (fingerprint, answering) in [(stage.cluster.made.fingerprint, 3), (other, 0)] {
+    for (fingerprint, answering) in [(stage.cluster.keyed.fingerprint, 3), (other, 0)] {
         let connections = stage
             .cluster
             .connections
@@ -32,7 +32,7 @@ async fn nodes_of_another_election_are_refused_by_every_connection() {
             answering > 0
         );
         let desks = desks.clone().of_election(Some(fingerprint));
-        assert_eq!(desks.each().await.len(), answering);
+        assert_eq!(desks.desk_of_each_node().await.len(), answering);
     }
     let commands = [
         "results",
@@ -43,7 +43,7 @@ async fn nodes_of_another_election_are_refused_by_every_connection() {
         "feed",
     ];
     let runs = commands.map(|words| {
-        let tally = stage.cluster.tally().words(words.split(' '));
+        let tally = stage.cluster.tally().args(words.split(' '));
         tally
             .variable("TALLY_FINGERPRINT", other.to_string())
             .run_async()

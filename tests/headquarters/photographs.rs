@@ -16,12 +16,13 @@ use tonic::transport::{Certificate, Channel, ClientTlsConfig, Endpoint, Identity
 const PICTURE: &[u8] = b"\xff\xd8\xffa picture of a sheet";
 
 /// Sends a picture as the chair of the first precinct. Returns the answer.
-async fn sent(stage: &Stage, place: &Headquarters) -> Result<(), String> {
+async fn send_picture(stage: &Stage, headquarters: &Headquarters) -> Result<(), String> {
     let (unit, _) = stage.unit(0).unwrap();
     let images = vec![ImageInfo::of("image/jpeg", PICTURE)];
-    let reply = place.chair_asks(&stage.cluster, &unit, ChairRequestKind::Photo { images });
+    let reply =
+        headquarters.send_chair_request(&stage.cluster, &unit, ChairRequestKind::Photo { images });
     reply.await.unwrap();
-    match place.desks.send_image(PICTURE).await {
+    match headquarters.desks.send_image(PICTURE).await {
         Ok(_) => Ok(()),
         Err(DeskError::Unavailable(why)) => Err(why),
         Err(refused) => panic!("{refused}"),
@@ -36,39 +37,39 @@ fn first_node(stage: &Stage) -> PeerClient<Channel> {
         .ca_certificate(Certificate::from_pem(read("ca.crt")))
         .domain_name("n1.tally.internal")
         .identity(Identity::from_pem(read("peer.crt"), read("peer.key")));
-    let peers = stage.cluster.made.plan.nodes[0].peers.to_string();
+    let peers = stage.cluster.keyed.plan.nodes[0].peers.to_string();
     let endpoint = Endpoint::from_shared(format!("https://{peers}")).unwrap();
     PeerClient::new(endpoint.tls_config(tls).unwrap().connect_lazy())
 }
 
 /// The incarnation of a node's data directory, as it is in the metadata of its calls.
-fn life_of(stage: &Stage, ordinal: u64) -> String {
+fn incarnation_of(stage: &Stage, ordinal: u64) -> String {
     let file = stage.cluster.folder(ordinal).unwrap().join("data/identity");
     let identity = fs::read_to_string(file).unwrap();
-    let life = identity
+    let incarnation = identity
         .lines()
         .find_map(|line| line.strip_prefix("incarnation "));
-    life.unwrap().to_owned()
+    incarnation.unwrap().to_owned()
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_node_takes_from_another_only_what_the_log_has_announced() {
     let stage = Stage::open(2).await.unwrap();
-    let place = Headquarters::open(&stage.cluster, &[]).await.unwrap();
+    let headquarters = Headquarters::open(&stage.cluster, &[]).await.unwrap();
     let mut node = first_node(&stage);
     let genesis = b64::encode_hash(stage.cluster.election.genesis());
-    let lives = [1, 2].map(|ordinal| life_of(&stage, ordinal));
-    let mut store = async |bytes: &[u8], of: &[u8]| {
+    let incarnations = [1, 2].map(|ordinal| incarnation_of(&stage, ordinal));
+    let mut store = async |bytes: &[u8], hashed: &[u8]| {
         let mut request = tonic::Request::new(StoreImageRequest {
-            hash: sha256(of).as_bytes().to_vec().into(),
+            hash: sha256(hashed).as_bytes().to_vec().into(),
             bytes: bytes.to_vec().into(),
         });
         for (key, value) in [
             ("tally-genesis", &*genesis),
             ("tally-from", "2"),
             ("tally-to", "1"),
-            ("tally-from-life", &*lives[1]),
-            ("tally-to-life", &*lives[0]),
+            ("tally-from-life", &*incarnations[1]),
+            ("tally-to-life", &*incarnations[0]),
         ] {
             request.metadata_mut().insert(key, value.parse().unwrap());
         }
@@ -80,7 +81,8 @@ async fn a_node_takes_from_another_only_what_the_log_has_announced() {
     assert_eq!(store(PICTURE, PICTURE).await, Err(Code::InvalidArgument));
     let (unit, _) = stage.unit(0).unwrap();
     let images = vec![ImageInfo::of("image/jpeg", PICTURE)];
-    let reply = place.chair_asks(&stage.cluster, &unit, ChairRequestKind::Photo { images });
+    let reply =
+        headquarters.send_chair_request(&stage.cluster, &unit, ChairRequestKind::Photo { images });
     reply.await.unwrap();
     assert_eq!(
         store(b"another size", PICTURE).await,
@@ -92,9 +94,10 @@ async fn a_node_takes_from_another_only_what_the_log_has_announced() {
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_file_that_is_no_picture_is_refused_whatever_type_it_claims() {
     let stage = Stage::open(2).await.unwrap();
-    let place = Headquarters::open(&stage.cluster, &[]).await.unwrap();
+    let headquarters = Headquarters::open(&stage.cluster, &[]).await.unwrap();
     let (unit, _) = stage.unit(0).unwrap();
-    let sent = place.photograph(&stage.cluster, &unit, "image/jpeg", b"<html>a page</html>");
+    let sent =
+        headquarters.send_photograph(&stage.cluster, &unit, "image/jpeg", b"<html>a page</html>");
     let why = sent.await.unwrap_err().to_string();
     assert!(why.contains("not a picture"), "{why}");
 }
@@ -106,28 +109,28 @@ async fn reports_go_on_where_photographs_have_no_room() {
         .configure("[limits]\nfree_bytes_for_reports = 9000000000000000000\n")
         .unwrap();
     let stage = stage.run().await.unwrap();
-    let place = Headquarters::open(&stage.cluster, &[]).await.unwrap();
-    let why = sent(&stage, &place).await.unwrap_err();
+    let headquarters = Headquarters::open(&stage.cluster, &[]).await.unwrap();
+    let why = send_picture(&stage, &headquarters).await.unwrap_err();
     assert!(
         why.contains("no space for photographs, but reports are still accepted"),
         "{why}"
     );
-    stage.report(0).await.unwrap();
+    stage.send_report(0).await.unwrap();
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_photograph_that_cannot_be_written_ends_no_node() {
     let stage = Stage::open(2).await.unwrap();
-    let place = Headquarters::open(&stage.cluster, &[]).await.unwrap();
+    let headquarters = Headquarters::open(&stage.cluster, &[]).await.unwrap();
     for ordinal in stage.cluster.ordinals() {
         // A file replaces the folder for images, so that every write fails, even for root.
         let images = stage.cluster.folder(ordinal).unwrap().join("data/images");
         fs::remove_dir_all(&images).unwrap();
         fs::write(&images, "").unwrap();
     }
-    let why = sent(&stage, &place).await.unwrap_err();
+    let why = send_picture(&stage, &headquarters).await.unwrap_err();
     assert!(why.contains("could not store the image"), "{why}");
-    stage.report(0).await.unwrap();
+    stage.send_report(0).await.unwrap();
     let running = stage.cluster.statuses().await.into_iter().flatten().count();
     assert_eq!(running, 3);
 }

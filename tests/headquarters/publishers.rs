@@ -37,21 +37,24 @@ async fn two_cards_publish_and_a_lost_one_does_not() {
         ("Paula", Role::Publisher),
         ("Pedro", Role::Publisher),
     ];
-    let place = Headquarters::open(&stage.cluster, &people).await.unwrap();
-    unadmitted_card_removes_no_proposal(&place).await;
-    place.let_sign(&stage.cluster).await.unwrap();
+    let headquarters = Headquarters::open(&stage.cluster, &people).await.unwrap();
+    unadmitted_card_removes_no_proposal(&headquarters).await;
+    headquarters
+        .admit_signing_keys(&stage.cluster)
+        .await
+        .unwrap();
     let election = &stage.cluster.election;
-    let keys = [1, 2].map(|at: usize| place.cards[at].signing_key(election).unwrap());
+    let keys = [1, 2].map(|at: usize| headquarters.cards[at].signing_key(election).unwrap());
     let published = send(&stage, Leaf::Publish, &keys).await;
     let Delivery::Receipted(published) = published else {
         panic!("{published:?}");
     };
     assert_eq!(published.effect, Effect::Recorded);
 
-    let sam = place.sign_in(1, "desk 1").await.unwrap();
+    let sam = headquarters.sign_in(1, "desk 1").await.unwrap();
     let person = PersonNumber(2);
     sam.act(DeskAction::Dismiss { person }).await.unwrap();
-    is_refused(send(&stage, Leaf::Hold, &keys).await);
+    assert_revoked(send(&stage, Leaf::Hold, &keys).await);
 
     let id = election.id().to_string();
     let genesis = b64::encode_hash(election.genesis());
@@ -64,36 +67,39 @@ async fn two_cards_publish_and_a_lost_one_does_not() {
         time: 1,
     };
     let note = signed(&scan, &keys);
-    let refused = place.desks.ask(None, &DeskRequest::Scan { note }).await;
+    let refused = headquarters
+        .desks
+        .ask(None, &DeskRequest::Scan { note })
+        .await;
     assert!(refused.unwrap_err().to_string().contains("out of use"));
 
     // The deletion also removes the record that the card was lost.
     let close = |Gate { header, reason, .. }| Leaf::Close(Close { header, reason });
-    let closed = send(&stage, close, stage.people(Place::Publisher).unwrap()).await;
+    let closed = send(&stage, close, stage.keys_of(Place::Publisher).unwrap()).await;
     assert!(matches!(closed, Delivery::Receipted(_)), "{closed:?}");
     let forget = Forget {
         election: id,
         genesis,
         time: 1,
     };
-    let note = signed(&forget, stage.people(Place::Registrar).unwrap());
-    place
+    let note = signed(&forget, stage.keys_of(Place::Registrar).unwrap());
+    headquarters
         .desks
         .ask(None, &DeskRequest::Forget { note })
         .await
         .unwrap();
     let deleted = async || {
-        let mut desks = place.desks.each().await.into_iter();
+        let mut desks = headquarters.desks.desk_of_each_node().await.into_iter();
         desks.all(|desk| desk.forgotten.is_some()).then_some(())
     };
     let patience = Duration::from_secs(20);
     let everywhere = stage.cluster.wait("the deletion", patience, deleted);
     everywhere.await.unwrap();
-    is_refused(send(&stage, Leaf::Hold, &keys).await);
+    assert_revoked(send(&stage, Leaf::Hold, &keys).await);
 }
 
-async fn unadmitted_card_removes_no_proposal(place: &Headquarters) {
-    let paula = place.sign_in(2, "desk 2").await.unwrap();
+async fn unadmitted_card_removes_no_proposal(headquarters: &Headquarters) {
+    let paula = headquarters.sign_in(2, "desk 2").await.unwrap();
     let id = "any".to_owned();
     let refused = paula
         .act(DeskAction::DropProposal { id })
@@ -102,7 +108,7 @@ async fn unadmitted_card_removes_no_proposal(place: &Headquarters) {
     assert!(refused.to_string().contains("does not allow"), "{refused}");
 }
 
-fn is_refused(sent: Delivery<Receipt>) {
+fn assert_revoked(sent: Delivery<Receipt>) {
     let Delivery::Refused { refusal, .. } = sent else {
         panic!("a lost card has signed: {sent:?}");
     };

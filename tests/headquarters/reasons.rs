@@ -7,21 +7,20 @@ use testkit::ProgramOutput;
 use tests::desks::Headquarters;
 use tests::stage::Stage;
 
-/// Runs a command as two publishers.
-async fn publishers(stage: &Stage, words: &[&str]) -> ProgramOutput {
-    let keys = stage.cluster.written.folder.join("keys/publisher");
-    let mut tally = stage.cluster.tally().folder(stage.folder()).words(words);
+async fn run_as_publishers(stage: &Stage, words: &[&str]) -> ProgramOutput {
+    let keys = stage.cluster.paths.folder.join("keys/publisher");
+    let mut tally = stage.cluster.tally().folder(stage.folder()).args(words);
     for file in ["publisher-1.key", "publisher-2.key"] {
-        tally = tally.word("--key").word(keys.join(file));
+        tally = tally.arg("--key").arg(keys.join(file));
     }
     tally
-        .words(["--outbox", "laptop", "--yes"])
+        .args(["--outbox", "laptop", "--yes"])
         .run_async()
         .await
 }
 
 async fn hold(stage: &Stage, reason: &str, options: &[&str]) -> ProgramOutput {
-    publishers(
+    run_as_publishers(
         stage,
         &[&["hold", "--all", "--reason", reason], options].concat(),
     )
@@ -37,9 +36,9 @@ async fn listed_people_are_refused_before_a_signature_and_hidden_from_strangers(
         ("Reviewer 1", Role::Reviewer),
         ("County Chair of Polk", Role::Reviewer),
     ];
-    let place = Headquarters::open(&stage.cluster, &people).await.unwrap();
+    let headquarters = Headquarters::open(&stage.cluster, &people).await.unwrap();
     let (unit, _) = stage.unit(0).unwrap();
-    let rules = std::fs::read_to_string(stage.cluster.written.folder.join("bundle/rules.txt"));
+    let rules = std::fs::read_to_string(stage.cluster.paths.folder.join("bundle/rules.txt"));
     let rules = caucus::ElectionRules::parse(&rules.unwrap()).unwrap();
     let mut names = rules.groups().iter().map(|group| group.name.as_str());
     let candidate = names
@@ -55,7 +54,7 @@ async fn listed_people_are_refused_before_a_signature_and_hidden_from_strangers(
         let phone = "(515) 555-2142".to_owned();
         (unit, ChairContact { name, phone })
     });
-    place
+    headquarters
         .list_chairs(&stage.cluster, chairs.into_iter())
         .await
         .unwrap();
@@ -85,7 +84,7 @@ async fn listed_people_are_refused_before_a_signature_and_hidden_from_strangers(
         ("Cruz checks", 0),
     ] {
         let words = ["hold", "--unit", unit.as_str(), "--reason", reason];
-        publishers(&stage, &words).await.exits(code);
+        run_as_publishers(&stage, &words).await.exits(code);
     }
     for reason in [
         "Dana called",
@@ -99,7 +98,7 @@ async fn listed_people_are_refused_before_a_signature_and_hidden_from_strangers(
     }
 
     // This act is signed without the nodes, so only they can refuse it.
-    let bundle = stage.cluster.written.folder.join("bundle");
+    let bundle = stage.cluster.paths.folder.join("bundle");
     let offline = [
         "--nodes",
         "127.0.0.1:1",
@@ -115,7 +114,7 @@ async fn listed_people_are_refused_before_a_signature_and_hidden_from_strangers(
         .cluster
         .tally()
         .folder(stage.folder())
-        .words(send)
+        .args(send)
         .run_async()
         .await
         .exits(4);

@@ -3,8 +3,8 @@
 
 use std::path::{Path, PathBuf};
 
-use admin::cluster::Start;
-use admin::desks::{Desks, Session};
+use admin::cluster::ClusterStart;
+use admin::desks::{DeskClient, Session};
 use admin::{auditor, desks};
 use cluster_client::connection::Connections;
 use headquarters::{Queue, Role};
@@ -16,7 +16,7 @@ use tests::programs;
 use tests::stage::Stage;
 use tests::succession::Succession;
 
-use super::mailbox::{ended, mail, photograph, until};
+use super::mailbox::{mail, photograph, until, wait_for_success};
 
 /// New nodes that continue the log of a lost cluster.
 struct Recovered {
@@ -40,8 +40,8 @@ async fn lose_and_recover(stage: &Stage) -> Recovered {
     };
     let running = succession.configs.iter().map(start).collect();
     let connections = succession.connect().unwrap();
-    let election = Election::open(&succession.bundle, stage.cluster.made.fingerprint).unwrap();
-    let recovery = Start {
+    let election = Election::open(&succession.bundle, stage.cluster.keyed.fingerprint).unwrap();
+    let recovery = ClusterStart {
         connections: &connections,
         bundle: &succession.bundle,
         election: &election,
@@ -58,30 +58,30 @@ async fn lose_and_recover(stage: &Stage) -> Recovered {
 }
 
 /// Runs `tally headquarters` with these arguments for these nodes.
-pub(crate) async fn headquarters(stage: &Stage, nodes: &Connections, words: &[&str]) -> String {
+pub(crate) async fn run_headquarters(stage: &Stage, nodes: &Connections, words: &[&str]) -> String {
     let nodes: Vec<String> = nodes.addresses().map(ToString::to_string).collect();
     let tally = stage
         .cluster
         .tally()
         .variable("TALLY_NODES", nodes.join(","));
-    let command = tally.word("headquarters").words(words).into_command();
+    let command = tally.arg("headquarters").args(words).into_command();
     let printed = stage.folder().join("printed");
     let mut program = NodeProcess::spawn(command.into(), &printed).unwrap();
-    let has_succeeded = ended(&mut program).await;
+    let has_succeeded = wait_for_success(&mut program).await;
     let output = program.printed().unwrap();
     assert!(has_succeeded, "{words:?}: {output}");
     output
 }
 
 /// Writes a file with this text. Returns its path.
-pub(crate) fn written(folder: &Path, name: &str, text: &str) -> String {
+pub(crate) fn write_file(folder: &Path, name: &str, text: &str) -> String {
     let file = folder.join(name);
     std::fs::write(&file, text).unwrap();
     file.display().to_string()
 }
 
 /// Whether the nodes report the mailbox as unread. The alert uses the same value.
-async fn is_mailbox_unread(desks: &Desks) -> bool {
+async fn is_mailbox_unread(desks: &DeskClient) -> bool {
     let desk = desks.desk(None).await.unwrap();
     desk.mailbox_silent_seconds.is_some()
 }
@@ -97,9 +97,9 @@ async fn cards_and_photographs_come_back_after_all_disks_were_lost() {
     ];
     let place = Headquarters::open(&stage.cluster, &people).await.unwrap();
     let folder = stage.folder();
-    let lists = written(folder, "cards.lists", &place.lists.join("\n"));
-    let card = written(folder, "card", &place.cards[0].code.to_string());
-    let password = written(folder, "password", "secret");
+    let lists = write_file(folder, "cards.lists", &place.lists.join("\n"));
+    let card = write_file(folder, "card", &place.cards[0].code.to_string());
+    let password = write_file(folder, "password", "secret");
 
     // Two photographs arrive by mail, and one from a chair's page.
     let unit = stage.unit(0).unwrap().0;
@@ -107,29 +107,29 @@ async fn cards_and_photographs_come_back_after_all_disks_were_lost() {
     let server = MailServer::start(MailProvider::Gmail, "secret", mails).unwrap();
     let mailbox = format!("imap://sheets@127.0.0.1:{}", server.port);
     let secrets = ["--password-file", &password, "--card-file", &card];
-    let bring = [&["mailbox", "--once", &mailbox][..], &secrets].concat();
-    headquarters(&stage, &stage.cluster.connections, &bring).await;
-    let chairs = photograph(7);
-    let sent = place.photograph(&stage.cluster, &unit, "image/jpeg", &chairs);
+    let fetch_mail = [&["mailbox", "--once", &mailbox][..], &secrets].concat();
+    run_headquarters(&stage, &stage.cluster.connections, &fetch_mail).await;
+    let chair_photo = photograph(7);
+    let sent = place.send_photograph(&stage.cluster, &unit, "image/jpeg", &chair_photo);
     sent.await.unwrap();
     let images = stage.cluster.folder(1).unwrap().join("data/images");
     until(async || std::fs::read_dir(&images).unwrap().count() == 3).await;
 
     let recovered = lose_and_recover(&stage).await;
     let nodes = &recovered.connections;
-    let desks = Headquarters::elsewhere(nodes, &stage.cluster).unwrap();
+    let desks = Headquarters::desks_at(nodes, &stage.cluster).unwrap();
     assert!(!is_mailbox_unread(&desks).await, "without a card for it");
 
     let unasked = stage
         .cluster
         .tally()
-        .words(["headquarters", "restore", "--lists", &lists]);
+        .args(["headquarters", "restore", "--lists", &lists]);
     let unasked = unasked.run_async().await.exits(2);
     assert!(unasked.stderr.contains("Ben"), "{unasked:?}");
     let ben = &place.cards[2].code;
     let lost = place.cards[2].number.0.to_string();
     for _ in 0..2 {
-        headquarters(
+        run_headquarters(
             &stage,
             nodes,
             &["restore", "--lists", &lists, "--lost", &lost],
@@ -139,7 +139,7 @@ async fn cards_and_photographs_come_back_after_all_disks_were_lost() {
     let ben = Session::begin(&desks, &recovered.election, ben, "1234", "desk 2").await;
     assert!(matches!(ben, Err(desks::DeskError::Refused { .. })));
     until(async || is_mailbox_unread(&desks).await).await;
-    headquarters(&stage, nodes, &bring).await;
+    run_headquarters(&stage, nodes, &fetch_mail).await;
     until(async || !is_mailbox_unread(&desks).await).await;
     let images = images.display().to_string();
     let put_back = ["restore", "--images", &images, "--card-file", &card];
@@ -147,7 +147,7 @@ async fn cards_and_photographs_come_back_after_all_disks_were_lost() {
         "1 photographs are in headquarters' queue, 2",
         "0 photographs are in headquarters' queue, 3",
     ] {
-        let output = headquarters(&stage, nodes, &put_back).await;
+        let output = run_headquarters(&stage, nodes, &put_back).await;
         assert!(
             output.contains(&format!("{expected} were already there")),
             "{output}"
@@ -158,7 +158,7 @@ async fn cards_and_photographs_come_back_after_all_disks_were_lost() {
     let ana = Session::begin(&desks, &recovered.election, ana, "1234", "desk 1");
     let ana = ana.await.unwrap();
     let waiting = async || {
-        let queues = ana.look().await.unwrap().queues;
+        let queues = ana.fetch_desk().await.unwrap().queues;
         let photographs = queues.iter().find(|queue| queue.queue == Queue::Photos);
         photographs.unwrap().waiting
     };

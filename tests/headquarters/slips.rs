@@ -95,7 +95,7 @@ impl LiveNight {
     /// A call of `tally --json` in the night's folder.
     fn tally(&self, line: &str) -> Program {
         let tally = self.cluster.tally().folder(&self.folder).line(line);
-        let tally = tally.word("--json").variable("TALLY_OUTBOX", "outbox");
+        let tally = tally.arg("--json").variable("TALLY_OUTBOX", "outbox");
         tally.variable("TALLY_PAGES", PAGES)
     }
 
@@ -109,7 +109,7 @@ impl LiveNight {
         tally.run_async().await
     }
 
-    pub(crate) async fn done(&self, line: &str) -> ProgramOutput {
+    pub(crate) async fn run_ok(&self, line: &str) -> ProgramOutput {
         self.run(line).await.exits(0)
     }
 
@@ -125,8 +125,8 @@ impl LiveNight {
         self.run(&words).await
     }
 
-    async fn published(&self) -> Value {
-        self.done("results").await.json["units_released"].clone()
+    async fn published_count(&self) -> Value {
+        self.run_ok("results").await.json["units_released"].clone()
     }
 }
 
@@ -139,16 +139,16 @@ async fn reports_and_publishers_acts_show_their_real_effect() {
         "{early:?}"
     );
     night
-        .done(&format!(
+        .run_ok(&format!(
             "roster merge 1 2 --voters 200 --reason hall {REGISTRARS} --yes"
         ))
         .await;
     assert_eq!(night.submit(4, 9, "--yes").await.code, 0);
     night
-        .done(&format!("void 4 --reason trial {REGISTRARS} --yes"))
+        .run_ok(&format!("void 4 --reason trial {REGISTRARS} --yes"))
         .await;
     let close = night
-        .done(&format!("close --reason early {PUBLISHERS} --dry-run"))
+        .run_ok(&format!("close --reason early {PUBLISHERS} --dry-run"))
         .await;
     assert!(
         close.stderr.contains("3 of 3 precincts have not"),
@@ -163,12 +163,12 @@ async fn reports_and_publishers_acts_show_their_real_effect() {
         );
     }
     night
-        .done(&format!(
+        .run_ok(&format!(
             "roster add 5 --name Annex --county Birch --voters 9 --reason hall {REGISTRARS} --yes"
         ))
         .await;
     let merge = night
-        .done(&format!(
+        .run_ok(&format!(
             "roster merge 5 4 --voters 109 --reason hall {REGISTRARS} --yes"
         ))
         .await;
@@ -187,33 +187,33 @@ async fn reports_and_publishers_acts_show_their_real_effect() {
 
 async fn holds_cover_published_names(night: &LiveNight) {
     let shown = night
-        .done(&format!(
+        .run_ok(&format!(
             "publish --county alder --reason checked {PUBLISHERS} --yes"
         ))
         .await;
     assert!(shown.stderr.contains("Southfield (2)"), "{shown:?}");
     night
-        .done(&format!(
+        .run_ok(&format!(
             "publish --unit 3 --reason checked {PUBLISHERS} --yes"
         ))
         .await;
     night
-        .done(&format!(
+        .run_ok(&format!(
             "hold --all --reason stop {PUBLISHER_1} --sign-only all.note --yes"
         ))
         .await;
-    assert_eq!(night.published().await, 2);
+    assert_eq!(night.published_count().await, 2);
     let held = night
-        .done(&format!("sign all.note {PUBLISHER_2} --yes"))
+        .run_ok(&format!("sign all.note {PUBLISHER_2} --yes"))
         .await;
     assert_eq!(
         (&held.json["by_name"], &held.json["night"]["published"]),
         (&json!(2), &json!(0))
     );
-    assert_eq!(night.published().await, 0);
+    assert_eq!(night.published_count().await, 0);
 
     let again = night
-        .done(&format!("publish --all --reason go {PUBLISHERS} --yes"))
+        .run_ok(&format!("publish --all --reason go {PUBLISHERS} --yes"))
         .await;
     for words in [
         "still left out, by name: ",
@@ -222,35 +222,35 @@ async fn holds_cover_published_names(night: &LiveNight) {
     ] {
         assert!(again.stderr.contains(words), "{again:?}");
     }
-    assert_eq!(night.published().await, 1);
+    assert_eq!(night.published_count().await, 1);
     night
-        .done(&format!(
+        .run_ok(&format!(
             "publish --all --lift-holds --reason go {PUBLISHERS} --yes"
         ))
         .await;
-    assert_eq!(night.published().await, 3);
+    assert_eq!(night.published_count().await, 3);
 }
 
 /// A stop that was signed without a node names no county.
 async fn outbox_says_what_stays_public(night: &LiveNight) {
     let unreached = format!("hold --all --reason stop {PUBLISHERS} --yes");
     assert_ne!(night.run_offline(&unreached).await.code, 0);
-    let sent = night.done("outbox send").await;
+    let sent = night.run_ok("outbox send").await;
     assert!(sent.stderr.contains("still public, by name"), "{sent:?}");
     night
-        .done(&format!("publish --all --reason go {PUBLISHERS} --yes"))
+        .run_ok(&format!("publish --all --reason go {PUBLISHERS} --yes"))
         .await;
 }
 
 async fn old_publication_undoes_no_hold(night: &LiveNight) {
     let hold = "hold --county birch --reason wrong --yes";
     night
-        .done(&format!("{hold} {PUBLISHER_1} --sign-only stop.note"))
+        .run_ok(&format!("{hold} {PUBLISHER_1} --sign-only stop.note"))
         .await;
     let publish = "publish --county birch --reason early --yes";
     night.run_offline(&format!("{publish} {PUBLISHERS}")).await;
     night
-        .done(&format!("{publish} {PUBLISHER_1} --sign-only old.note"))
+        .run_ok(&format!("{publish} {PUBLISHER_1} --sign-only old.note"))
         .await;
     night
         .run_offline(&format!("sign stop.note {PUBLISHER_2} --yes"))
@@ -260,7 +260,7 @@ async fn old_publication_undoes_no_hold(night: &LiveNight) {
         sent.code != 0 && sent.stderr.contains("would undo"),
         "{sent:?}"
     );
-    assert_eq!(night.published().await, 1);
+    assert_eq!(night.published_count().await, 1);
     // This note was made while the nodes answered, so it names what its signer saw.
     let second = night
         .run(&format!("sign old.note {PUBLISHER_2} --yes"))
@@ -270,17 +270,17 @@ async fn old_publication_undoes_no_hold(night: &LiveNight) {
         second.code == 4 && why.contains("withheld after"),
         "{second:?}"
     );
-    night.done("outbox send --yes").await;
-    assert_eq!(night.published().await, 2);
+    night.run_ok("outbox send --yes").await;
+    assert_eq!(night.published_count().await, 2);
     night
-        .done(&format!(
+        .run_ok(&format!(
             "publish --unit 3 --reason checked {PUBLISHERS} --yes"
         ))
         .await;
 }
 
 async fn tie_is_exported_and_certified(night: &LiveNight) {
-    let outlook = night.done("outlook").await.json;
+    let outlook = night.run_ok("outlook").await.json;
     let contest = &outlook["contests"][0];
     assert_eq!(
         (&contest["leader"], &contest["tied"]),
@@ -293,7 +293,7 @@ async fn tie_is_exported_and_certified(night: &LiveNight) {
         certify.code != 0 && certify.stderr.contains("closes it for good"),
         "{certify:?}"
     );
-    let certified = night.done(&format!("certify {PUBLISHERS} --yes")).await;
+    let certified = night.run_ok(&format!("certify {PUBLISHERS} --yes")).await;
     assert_eq!(certified.json["night"]["certification"], "certified");
     let trace = night.cluster.tally().line("trace 3");
     let trace = trace.run_async().await.stdout;
@@ -301,7 +301,7 @@ async fn tie_is_exported_and_certified(night: &LiveNight) {
 }
 
 async fn nist_has_the_standards_fields(night: &LiveNight) {
-    night.done("export --format nist --out nist.json").await;
+    night.run_ok("export --format nist --out nist.json").await;
     let file = std::fs::read(night.folder.path().join("nist.json")).unwrap();
     let file: Value = serde_json::from_slice(&file).unwrap();
     let of_state = |list: &Value, id: &str| -> Vec<Value> {
@@ -331,7 +331,7 @@ async fn cards_scans_and_orders_refuse_slips() {
     night.write("first.csv", "name,role\nSam,supervisor\nPaula,publisher\n");
     night.write("second.csv", "name,role\nAna,operator\n");
     night
-        .done(&format!(
+        .run_ok(&format!(
             "headquarters cards first.csv --out 1.pdf {REGISTRARS}"
         ))
         .await;
@@ -345,7 +345,7 @@ async fn cards_scans_and_orders_refuse_slips() {
         "{taken:?}"
     );
     let second = night
-        .done(&format!(
+        .run_ok(&format!(
             "headquarters cards second.csv --out 2.pdf {REGISTRARS}"
         ))
         .await;
@@ -382,7 +382,7 @@ async fn cards_scans_and_orders_refuse_slips() {
         );
     }
     night
-        .done(&format!(
+        .run_ok(&format!(
             "scan 3 --of photo.png --copy covered.png {PUBLISHERS} --yes"
         ))
         .await;
@@ -394,14 +394,14 @@ async fn cards_scans_and_orders_refuse_slips() {
 async fn keys_replaced_twice_are_named(night: &LiveNight) {
     let replace = "key replace --unit 3 --reason lost --yes --plain";
     night
-        .done(&format!("{replace} --out a.key {REGISTRAR_1}"))
+        .run_ok(&format!("{replace} --out a.key {REGISTRAR_1}"))
         .await;
     let second = night
-        .done(&format!("{replace} --out b.key {REGISTRARS}"))
+        .run_ok(&format!("{replace} --out b.key {REGISTRARS}"))
         .await;
     let id = |field: &str| second.json[field].as_str().unwrap();
     let late = night
-        .done(&format!("sign a.note {REGISTRAR_2} --dry-run"))
+        .run_ok(&format!("sign a.note {REGISTRAR_2} --dry-run"))
         .await;
     assert!(
         late.stderr.contains(&format!("has the key {}", id("id"))),
@@ -410,31 +410,31 @@ async fn keys_replaced_twice_are_named(night: &LiveNight) {
 
     let revoke = format!("revoke --key-id {} --doubt", id("replaces"));
     let stolen = night
-        .done(&format!(
+        .run_ok(&format!(
             "{replace} --out c.key --stolen {REGISTRARS} --dry-run"
         ))
         .await;
     assert!(stolen.stderr.contains(&revoke), "{stolen:?}");
     let revoked = night
-        .done(&format!("{revoke} --reason stolen {REGISTRARS} --yes"))
+        .run_ok(&format!("{revoke} --reason stolen {REGISTRARS} --yes"))
         .await;
     assert_eq!(revoked.json["night"]["under_review"], 1);
 
     night.write("third.csv", "name,role,number\nPaula,operator,2\n");
     night
-        .done(&format!(
+        .run_ok(&format!(
             "headquarters cards third.csv --out 4.pdf {REGISTRARS}"
         ))
         .await;
     let revoke = format!("revoke --card-number 2 --reason lost {REGISTRARS}");
-    let keys = night.done(&format!("{revoke} --yes")).await.json["night"]["keys"].clone();
+    let keys = night.run_ok(&format!("{revoke} --yes")).await.json["night"]["keys"].clone();
     assert_eq!(keys["publisher"], 2, "{keys}");
-    let twice = night.done(&format!("{revoke} --dry-run")).await;
+    let twice = night.run_ok(&format!("{revoke} --dry-run")).await;
     assert!(twice.stderr.contains("revoked already"), "{twice:?}");
 }
 
 async fn orders_keep_the_majority(night: &LiveNight) {
-    night.done(&format!("cluster drain n3 {ADMIN_1}")).await;
+    night.run_ok(&format!("cluster drain n3 {ADMIN_1}")).await;
     let drained = night.run(&format!("cluster drain n2 {ADMIN_1}")).await;
     assert!(
         drained.json.to_string().contains("n3 is drained"),
@@ -449,7 +449,7 @@ async fn orders_keep_the_majority(night: &LiveNight) {
         "{restart:?}"
     );
     let forced = night
-        .done(&format!("cluster drain n2 --force {ADMIN_1}"))
+        .run_ok(&format!("cluster drain n2 --force {ADMIN_1}"))
         .await;
     assert!(
         forced.json["voters"].to_string().contains("no majority"),
@@ -466,7 +466,7 @@ async fn commands_name_a_forgotten_cluster_init() {
     for ordinal in night.cluster.ordinals() {
         night.cluster.start_node(ordinal).unwrap();
     }
-    night.cluster.answering().await.unwrap();
+    night.cluster.wait_for_answers().await.unwrap();
     let status = night.run("status").await.json["problems"][0].to_string();
     let doctor = night.run("doctor").await.json["checks"][1]["mend"].to_string();
     let results = night.run("results").await.json["now"].to_string();

@@ -4,7 +4,7 @@
 use std::collections::BTreeMap;
 use std::time::Duration;
 
-use admin::desks::{DeskError, Session, request};
+use admin::desks::{DeskError, Session, chair_request};
 use cluster_client::clock::{Clock as _, SystemClock};
 use futures::future::join_all;
 use headquarters::{ChairRequestKind, DeskAction, DeskRequest, Role};
@@ -23,25 +23,28 @@ const MOST_KNOCKS: usize = 200;
 /// A client for one node's headquarters that does not retry.
 struct SingleNodeClient {
     client: reqwest::Client,
-    acts: String,
+    acts_url: String,
 }
 
 impl SingleNodeClient {
     fn of(stage: &Stage, ordinal: u64) -> Self {
-        let authority = std::fs::read(&stage.cluster.written.authority).unwrap();
+        let authority = std::fs::read(&stage.cluster.paths.authority).unwrap();
         let client = reqwest::Client::builder()
             .tls_certs_only([reqwest::Certificate::from_pem(&authority).unwrap()])
             .timeout(Duration::from_secs(20))
             .build()
             .unwrap();
-        let mut nodes = stage.cluster.made.plan.nodes.iter();
+        let mut nodes = stage.cluster.keyed.plan.nodes.iter();
         let node = nodes.find(|node| node.ordinal == ordinal).unwrap();
         let acts = format!("https://{}/v1/headquarters/acts", node.api);
-        Self { client, acts }
+        Self {
+            client,
+            acts_url: acts,
+        }
     }
 
     async fn ask(&self, headers: &[(&str, &str)], desk_request: &DeskRequest) -> StatusCode {
-        let mut request = self.client.post(&self.acts);
+        let mut request = self.client.post(&self.acts_url);
         for (name, value) in headers {
             request = request.header(*name, *value);
         }
@@ -85,11 +88,11 @@ async fn entries(stage: &Stage) -> u64 {
     waited.await.unwrap()
 }
 
-async fn opened(stage: &Stage) -> (Headquarters, Person) {
+async fn open_and_sign_in(stage: &Stage) -> (Headquarters, Person) {
     let people = [("Ana", Role::Operator)];
-    let place = Headquarters::open(&stage.cluster, &people).await.unwrap();
-    let ana = place.sign_in(1, "desk 1").await.unwrap();
-    (place, ana)
+    let headquarters = Headquarters::open(&stage.cluster, &people).await.unwrap();
+    let ana = headquarters.sign_in(1, "desk 1").await.unwrap();
+    (headquarters, ana)
 }
 
 /// A chair's request, signed with the key of another unit's chair.
@@ -97,8 +100,8 @@ fn forged(stage: &Stage) -> DeskRequest {
     let unit = stage.unit(0).unwrap().0;
     let other = stage.unit(1).unwrap().0;
     let now = SystemClock::start().unix();
-    let key = stage.chair(&other).unwrap();
-    request(
+    let key = stage.chair_key(&other).unwrap();
+    chair_request(
         &stage.cluster.election,
         &unit,
         ChairRequestKind::NoCall,
@@ -111,11 +114,11 @@ fn forged(stage: &Stage) -> DeskRequest {
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn invented_cards_sessions_and_signatures_never_reach_the_log() {
     let stage = Stage::open(4).await.unwrap();
-    let (place, _ana) = opened(&stage).await;
+    let (headquarters, _ana) = open_and_sign_in(&stage).await;
     let before = entries(&stage).await;
     let card = VoucherCode::from_bytes([77; 10]);
     let proven = Session::begin(
-        &place.desks,
+        &headquarters.desks,
         &stage.cluster.election,
         &card,
         "1234",
@@ -125,7 +128,7 @@ async fn invented_cards_sessions_and_signatures_never_reach_the_log() {
     let forged = forged(&stage);
     let mut answers = BTreeMap::new();
     for ordinal in stage.cluster.ordinals() {
-        let door = SingleNodeClient::of(&stage, ordinal);
+        let client = SingleNodeClient::of(&stage, ordinal);
         for number in 0..20 {
             let card = VoucherCode::from_bytes([u8::try_from(number).unwrap(); 10]);
             let sign_in = DeskRequest::SignIn {
@@ -137,12 +140,12 @@ async fn invented_cards_sessions_and_signatures_never_reach_the_log() {
             let bearer = format!("Bearer {}", session(number));
             let act = [("authorization", bearer.as_str())];
             for (kind, status) in [
-                ("card", door.ask(&[], &sign_in).await),
+                ("card", client.ask(&[], &sign_in).await),
                 (
                     "session",
-                    door.ask(&act, &DeskRequest::Act(DeskAction::Stay)).await,
+                    client.ask(&act, &DeskRequest::Act(DeskAction::Stay)).await,
                 ),
-                ("signature", door.ask(&[], &forged).await),
+                ("signature", client.ask(&[], &forged).await),
             ] {
                 *answers.entry((kind, status.as_u16())).or_insert(0) += 1;
             }
@@ -160,13 +163,13 @@ async fn invented_cards_sessions_and_signatures_never_reach_the_log() {
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn strangers_are_slowed_down_and_people_with_cards_and_chairs_are_not() {
     let stage = Stage::open(4).await.unwrap();
-    let (mut place, ana) = opened(&stage).await;
-    let jo = place.add_unproven(&stage.cluster, "Jo", Role::Operator);
+    let (mut headquarters, ana) = open_and_sign_in(&stage).await;
+    let jo = headquarters.add_unproven(&stage.cluster, "Jo", Role::Operator);
     let jo = jo.await.unwrap();
     let before = entries(&stage).await;
-    let door = SingleNodeClient::of(&stage, 1);
+    let client = SingleNodeClient::of(&stage, 1);
     let knocks: Vec<DeskRequest> = (0..KNOCKS).map(knock).collect();
-    let answers = join_all(knocks.iter().map(|knock| door.ask(&[], knock))).await;
+    let answers = join_all(knocks.iter().map(|knock| client.ask(&[], knock))).await;
     let turned_away = answers
         .iter()
         .filter(|status| **status == StatusCode::TOO_MANY_REQUESTS);
@@ -185,18 +188,18 @@ async fn strangers_are_slowed_down_and_people_with_cards_and_chairs_are_not() {
         "{written} became entries"
     );
     // From the same address, at the same time.
-    let card = place.cards[jo - 1].code.to_string();
+    let card = headquarters.cards[jo - 1].code.to_string();
     let sign_in = DeskRequest::SignIn {
         card,
         pin: "5831".to_owned(),
         session: session(0),
         station: "desk 2".to_owned(),
     };
-    assert_eq!(door.ask(&[], &sign_in).await, StatusCode::OK);
+    assert_eq!(client.ask(&[], &sign_in).await, StatusCode::OK);
     let unit = stage.unit(0).unwrap().0;
     let now = SystemClock::start().unix();
-    let chair = stage.chair(&unit).unwrap();
-    let desk_request = request(
+    let chair = stage.chair_key(&unit).unwrap();
+    let desk_request = chair_request(
         &stage.cluster.election,
         &unit,
         ChairRequestKind::NoCall,
@@ -204,8 +207,8 @@ async fn strangers_are_slowed_down_and_people_with_cards_and_chairs_are_not() {
         chair,
     )
     .unwrap();
-    assert_eq!(door.ask(&[], &desk_request).await, StatusCode::OK);
-    place.sign_in(1, "desk 3").await.unwrap();
+    assert_eq!(client.ask(&[], &desk_request).await, StatusCode::OK);
+    headquarters.sign_in(1, "desk 3").await.unwrap();
     ana.act(DeskAction::Stay).await.unwrap();
 }
 
@@ -213,9 +216,9 @@ async fn strangers_are_slowed_down_and_people_with_cards_and_chairs_are_not() {
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn pages_of_other_web_sites_ask_for_nothing() {
     let stage = Stage::open(1).await.unwrap();
-    let _opened = opened(&stage).await;
-    let door = SingleNodeClient::of(&stage, 1);
-    let plan = &stage.cluster.made.plan.nodes;
+    let _opened = open_and_sign_in(&stage).await;
+    let client = SingleNodeClient::of(&stage, 1);
+    let plan = &stage.cluster.keyed.plan.nodes;
     let [own, other] = [0, 1].map(|node| format!("https://{}", plan[node].api));
     for (number, (headers, expected)) in [
         (vec![], StatusCode::OK),
@@ -252,7 +255,7 @@ async fn pages_of_other_web_sites_ask_for_nothing() {
     .into_iter()
     .enumerate()
     {
-        let status = door.ask(&headers, &knock(number)).await;
+        let status = client.ask(&headers, &knock(number)).await;
         assert_eq!(status, expected, "{headers:?}");
     }
 }

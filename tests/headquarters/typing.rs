@@ -8,7 +8,7 @@ use anyhow::ensure;
 use futures::future::try_join_all;
 use headquarters::{ChairRequestKind, DeskAction, Queue, Role};
 use tests::desks::{Headquarters, Person};
-use tests::figures::{Figures, times};
+use tests::figures::{Figures, repetitions};
 use tests::load::Load;
 use tests::metrics::metric;
 use tests::stage::Stage;
@@ -18,7 +18,7 @@ const DESKS: usize = 3;
 /// Chairs who report at the same time, each a few times a second.
 const CHAIRS: Load = Load {
     chairs: 4,
-    rest: Duration::from_millis(200),
+    pause: Duration::from_millis(200),
 };
 
 /// Metrics that count differences between nodes.
@@ -31,7 +31,8 @@ const DIFFERENCES: [&str; 4] = [
 
 /// Signs in three people, each with an assigned call.
 async fn desks(stage: &Stage) -> anyhow::Result<Vec<Person>> {
-    let place = Headquarters::open(&stage.cluster, &[("Ana", Role::Operator); DESKS]).await?;
+    let headquarters =
+        Headquarters::open(&stage.cluster, &[("Ana", Role::Operator); DESKS]).await?;
     let mut desks = Vec::new();
     for number in 0..DESKS {
         let (unit, _) = stage.unit(2 * CHAIRS.chairs + number)?;
@@ -39,8 +40,10 @@ async fn desks(stage: &Stage) -> anyhow::Result<Vec<Person>> {
             phone: "515 555 0100".to_owned(),
             caller: "the chair".to_owned(),
         };
-        place.chair_asks(&stage.cluster, &unit, call).await?;
-        let person = place.sign_in(number + 1, "desk").await?;
+        headquarters
+            .send_chair_request(&stage.cluster, &unit, call)
+            .await?;
+        let person = headquarters.sign_in(number + 1, "desk").await?;
         person.next(Queue::Calls).await?;
         desks.push(person);
     }
@@ -48,15 +51,15 @@ async fn desks(stage: &Stage) -> anyhow::Result<Vec<Person>> {
 }
 
 /// Everyone types as fast as the nodes answer. Returns the number of saved keystrokes.
-async fn type_for(desks: &[Person], lasts: Duration) -> anyhow::Result<usize> {
+async fn type_for(desks: &[Person], duration: Duration) -> anyhow::Result<usize> {
     let begun = Instant::now();
     let typing = desks.iter().map(|person| async move {
-        let item = person.look().await?.item.map(|item| item.id);
+        let item = person.screen().await?.item.map(|item| item.id);
         let Some(item) = item else {
             anyhow::bail!("no item is assigned");
         };
         let mut kept = 0_usize;
-        while begun.elapsed() < lasts {
+        while begun.elapsed() < duration {
             let cells = BTreeMap::from([("attendees".to_owned(), kept.to_string())]);
             person.act(DeskAction::Keep { item, cells }).await?;
             kept += 1;
@@ -79,11 +82,11 @@ async fn check_nodes_agree(stage: &Stage) -> anyhow::Result<()> {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn desks_type_while_chairs_report_and_every_node_goes_on_signing() {
-    let seconds = times(15, 600);
-    let lasts = Duration::from_secs(seconds.try_into().unwrap());
+    let seconds = repetitions(15, 600);
+    let duration = Duration::from_secs(seconds.try_into().unwrap());
     let stage = Stage::open(12).await.unwrap();
     let desks = desks(&stage).await.unwrap();
-    let working = CHAIRS.during(&stage, async |_| type_for(&desks, lasts).await);
+    let working = CHAIRS.during(&stage, async |_| type_for(&desks, duration).await);
     let (acts, measurements) = working.await.unwrap();
     check_nodes_agree(&stage).await.unwrap();
     Figures::of("desks that type")
@@ -93,7 +96,10 @@ async fn desks_type_while_chairs_report_and_every_node_goes_on_signing() {
         .count("receipts", measurements.receipts.len())
         .print();
     // The short run shares the machine with other tests, so it requires only a few acts.
-    assert!(acts >= times(100, 20_000), "{acts} acts in {seconds} s");
+    assert!(
+        acts >= repetitions(100, 20_000),
+        "{acts} acts in {seconds} s"
+    );
 }
 
 /// Each node reports an applied entry 20 ms after it was written.
@@ -102,12 +108,12 @@ async fn a_position_that_is_told_late_is_taken_for_no_difference() {
     let stage = Stage::prepare(12, 3).unwrap();
     for ordinal in stage.cluster.ordinals() {
         let late = ["env", "TALLY_MUTANT=told-late"];
-        stage.cluster.start_behind(ordinal, &late).unwrap();
+        stage.cluster.start_with_prefix(ordinal, &late).unwrap();
     }
     stage.cluster.initialize().await.unwrap();
     let desks = desks(&stage).await.unwrap();
     // Nodes compare their states every second.
     type_for(&desks, Duration::from_secs(8)).await.unwrap();
     check_nodes_agree(&stage).await.unwrap();
-    stage.report(0).await.unwrap();
+    stage.send_report(0).await.unwrap();
 }

@@ -15,7 +15,7 @@ use admin::members::{Controls, View};
 use cluster_client::connection::Connections;
 use receipt::leaf::{Role, StatedReason};
 use tests::chairs::ReceiptedNote;
-use tests::spares::{Spares, named, prepared, until_up};
+use tests::spares::{Spares, prepare_and_register, signed_successors, until_up};
 use tests::stage::Stage;
 
 /// The cluster records six reports. In between its leader is killed, and its successor records a correction. Then a
@@ -28,25 +28,25 @@ async fn programs_of_other_authors_accept_our_receipts_and_nothing_else() {
     let stage = Stage::open(8).await.unwrap();
     let mut receipts = Vec::new();
     for number in 0..3 {
-        receipts.push(stage.report(number).await.unwrap());
+        receipts.push(stage.send_report(number).await.unwrap());
     }
     let leader = stage.cluster.leader().await.unwrap();
     stage.cluster.kill(leader).await.unwrap();
     for number in 3..6 {
-        receipts.push(stage.report(number).await.unwrap());
+        receipts.push(stage.send_report(number).await.unwrap());
     }
     receipts.push(stage.correct(receipts.first().unwrap()).await.unwrap());
     let folder = stage.folder().join("interop");
     std::fs::create_dir_all(&folder).unwrap();
-    let first_policy = stage.cluster.made.files.receipt_policy.as_bytes();
-    keep(&folder, "v1", first_policy, &receipts);
+    let first_policy = stage.cluster.keyed.files.receipt_policy.as_bytes();
+    write_receipts(&folder, "v1", first_policy, &receipts);
 
-    let (spares, connections, third) = replaced(&stage, leader).await;
+    let (spares, connections, third) = replace_node(&stage, leader).await;
     let mut later = Vec::new();
     for number in 6..8 {
-        later.push(stage.report(number).await.unwrap());
+        later.push(stage.send_report(number).await.unwrap());
     }
-    keep(&folder, "v3", third.files.first().unwrap(), &later);
+    write_receipts(&folder, "v3", third.files.first().unwrap(), &later);
     let addresses: Vec<_> = connections.addresses().collect();
     let view = View::fetch(&connections).await;
     let urls: Vec<String> = view
@@ -55,7 +55,7 @@ async fn programs_of_other_authors_accept_our_receipts_and_nothing_else() {
         .collect();
     assert_eq!(urls.len(), 3, "two that were left and the spare");
     std::fs::write(folder.join("nodes.txt"), urls.join("\n")).unwrap();
-    let authority = &stage.cluster.written.authority;
+    let authority = &stage.cluster.paths.authority;
     std::fs::copy(authority, folder.join("authority.pem")).unwrap();
     run_script("check", &folder);
     drop(spares);
@@ -71,7 +71,7 @@ fn run_script(name: &str, folder: &Path) {
 }
 
 /// Writes the receipts of one manifest version, and the policy that they must satisfy.
-fn keep(folder: &Path, version: &str, policy: &[u8], receipts: &[ReceiptedNote]) {
+fn write_receipts(folder: &Path, version: &str, policy: &[u8], receipts: &[ReceiptedNote]) {
     for (number, receipted) in receipts.iter().enumerate() {
         let file = folder.join(format!("{number}.{version}.receipt"));
         std::fs::write(file, receipted.receipt.to_bytes()).unwrap();
@@ -80,28 +80,32 @@ fn keep(folder: &Path, version: &str, policy: &[u8], receipts: &[ReceiptedNote])
 }
 
 /// Replaces a dead node with a spare, with administrators' orders and a manifest version that was signed in advance.
-async fn replaced(stage: &Stage, dead: u64) -> (Spares, Connections, Successor) {
+async fn replace_node(stage: &Stage, dead: u64) -> (Spares, Connections, Successor) {
     let cluster = &stage.cluster;
     let folder = stage.folder().join("spares");
-    let (mut spares, connections, second) = named(cluster, &stage.desk.clock, &[4], &folder)
-        .await
-        .unwrap();
+    let (mut spares, connections, second) =
+        prepare_and_register(cluster, &stage.desk.clock, &[4], &folder)
+            .await
+            .unwrap();
     spares.start(4).unwrap();
     until_up(cluster, &connections, "n4").await.unwrap();
     let replacement = Replacement {
-        out: format!("n{dead}"),
-        by: "n4".to_owned(),
-        successors: prepared(cluster, &second).unwrap(),
+        old_node: format!("n{dead}"),
+        spare: "n4".to_owned(),
+        successors: signed_successors(cluster, &second).unwrap(),
         reason: StatedReason::parse("it does not start again").unwrap(),
     };
-    let admins = stage.people(Role::Admin).unwrap();
-    let desk = Controls {
+    let admins = stage.keys_of(Role::Admin).unwrap();
+    let controls = Controls {
         connections: &connections,
         election: &cluster.election,
         key: admins.first().unwrap(),
         clock: stage.desk.clock,
     };
-    desk.replace(&replacement, admins, |_| ()).await.unwrap();
+    controls
+        .replace(&replacement, admins, |_| ())
+        .await
+        .unwrap();
     let mut successors = replacement.successors.into_iter();
     let has_left = |one: &Successor| one.manifest.nodes.iter().all(|node| node.ordinal != dead);
     let third = successors.find(has_left).unwrap();

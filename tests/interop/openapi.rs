@@ -13,16 +13,16 @@ use tlog::{Hash, sha256};
 async fn openapi_gives_a_working_client_and_no_response_contradicts_it() {
     let stage = Stage::open(8).await.unwrap();
     let cluster = &stage.cluster;
-    let first = stage.report(0).await.unwrap();
-    stage.report(1).await.unwrap();
+    let first = stage.send_report(0).await.unwrap();
+    stage.send_report(1).await.unwrap();
     stage.correct(&first).await.unwrap();
-    let publishers = stage.people(receipt::leaf::Role::Publisher).unwrap();
+    let publishers = stage.keys_of(receipt::leaf::Role::Publisher).unwrap();
     stage.desk.publish_all(publishers).await.unwrap();
 
     let (unit, sheet) = stage.unit(0).unwrap();
-    let mut place = Headquarters::open(cluster, &[]).await.unwrap();
+    let mut headquarters = Headquarters::open(cluster, &[]).await.unwrap();
     // A generated client cannot sign, so its person has a card without a key.
-    place
+    headquarters
         .add_unproven(cluster, "Sam", Role::Supervisor)
         .await
         .unwrap();
@@ -30,7 +30,10 @@ async fn openapi_gives_a_working_client_and_no_response_contradicts_it() {
         phone: "515 555 0100".into(),
         caller: "Ana".into(),
     };
-    place.chair_asks(cluster, &unit, call).await.unwrap();
+    headquarters
+        .send_chair_request(cluster, &unit, call)
+        .await
+        .unwrap();
     let image = photograph(
         &cluster.election,
         stage.night.roster.unit(&unit),
@@ -40,16 +43,16 @@ async fn openapi_gives_a_working_client_and_no_response_contradicts_it() {
     )
     .unwrap()
     .remove(0);
-    place
-        .photograph(cluster, &unit, "image/jpeg", &image)
+    headquarters
+        .send_photograph(cluster, &unit, "image/jpeg", &image)
         .await
         .unwrap();
-    let supervisor = place.sign_in(1, "desk 1").await.unwrap();
+    let supervisor = headquarters.sign_in(1, "desk 1").await.unwrap();
 
-    let card = stage.chair(&unit).unwrap().verifier().public_bytes();
+    let card = stage.chair_key(&unit).unwrap().verifier().public_bytes();
     let described = json!({
-        "url": format!("https://{}", cluster.made.plan.nodes.first().unwrap().api),
-        "authority": cluster.written.authority,
+        "url": format!("https://{}", cluster.keyed.plan.nodes.first().unwrap().api),
+        "authority": cluster.paths.authority,
         "session": supervisor.token(),
         "note": String::from_utf8_lossy(stage.note(2).unwrap().bytes()),
         "unit_of_note": stage.unit(2).unwrap().0.as_str(),
@@ -57,7 +60,7 @@ async fn openapi_gives_a_working_client_and_no_response_contradicts_it() {
             "path.unit": unit.as_str(),
             "path.key": Hash::from_bytes(*card).to_hex(),
             "path.handle": first.receipt.leaf_hash().to_hex(),
-            "path.hash": cluster.made.bundle.files.keys().next().unwrap().to_hex(),
+            "path.hash": cluster.keyed.bundle.files.keys().next().unwrap().to_hex(),
             "path.image": sha256(&image).to_hex(),
             "path.path": "0/000.p/2",
             "path.version": 1,

@@ -6,18 +6,19 @@ use serde_json::Value;
 use testkit::{Night, Scale};
 use tests::figures::Figures;
 
-use crate::guide::{OPERATIONS, follow, run};
+use crate::guide::{OPERATIONS, run, run_blocks};
 use crate::machine::{Machine, wait_until};
 use crate::party::{ANSWERS, Party, without_prompts};
 
 const PAGE: &str = include_str!("../../docs/drill.md");
 
 /// Writes the files of a rehearsal with a full roster.
-fn rehearse(party: &Party) {
+fn write_rehearsal(party: &Party) {
     let desk = &party.desk;
     let night = Night::generate(1, &Scale::iowa_2020()).with_invented_names();
     let roster =
-        import::election::with_canary(&night.roster, import::election::Night::Iowa2020).unwrap();
+        import::election::with_canary(&night.roster, import::election::NightTemplate::Iowa2020)
+            .unwrap();
     // These machines leave out the packages that `tally` recommends.
     desk.run("apt-get install --yes -qq poppler-utils; mkdir rehearsal");
     desk.write("rehearsal/roster.txt", &roster.to_string());
@@ -47,7 +48,7 @@ fn line_with(desk: &Machine, words: &str) -> String {
 #[ignore = "runs with ./ops/test --only ops; needs root to run containers"]
 fn drill_of_a_whole_night_passes_the_system_with_the_leader_switched_off() {
     let mut party = Party::rent_from_providers();
-    rehearse(&party);
+    write_rehearsal(&party);
     let desk = &party.desk;
     let page = without_prompts(PAGE)
         .replace("players.csv", "~/players.csv")
@@ -56,7 +57,7 @@ fn drill_of_a_whole_night_passes_the_system_with_the_leader_switched_off() {
             "drill run plan",
             "drill run plan > ~/output 2>&1 < /dev/null &",
         );
-    follow(desk, "desk", &page, |section| {
+    run_blocks(desk, "desk", &page, |section| {
         section.starts_with(['1', '2', '3'])
     });
     run(
@@ -131,7 +132,7 @@ fn the_election_replaces_the_drill(party: &Party) {
         output.contains("n1: it serves another election"),
         "{output}"
     );
-    follow(
+    run_blocks(
         &party.desk,
         "desk",
         &OPERATIONS.replace("\ndone", " || true\ndone").replace(

@@ -12,11 +12,12 @@ pub(crate) const BY_HAND: &str = include_str!("../../docs/by-hand.md");
 pub(crate) const OPERATIONS: &str = include_str!("../../docs/operations.md");
 
 /// The longest time until the health page shows a change.
-const ALERT: Duration = Duration::from_mins(2);
+const ALERT_WITHIN: Duration = Duration::from_mins(2);
 
 /// Variables, functions and the current folder are kept between blocks, as in a shell that stays open.
-pub(crate) const RESUME: &str = "set +o pipefail -a; if [ -e ~/.shell ]; then . ~/.shell; fi\n";
-const SUSPEND: &str =
+pub(crate) const RESTORE_SHELL: &str =
+    "set +o pipefail -a; if [ -e ~/.shell ]; then . ~/.shell; fi\n";
+const SAVE_SHELL: &str =
     "\n{ export -p; declare -f; umask -p; printf 'cd %q\\n' \"$PWD\"; } > ~/.shell\n";
 
 /// Creates a package with a later version on the desk, like the next release.
@@ -27,22 +28,22 @@ dpkg-deb -Zgzip -z1 --build next .
 
 /// Runs commands in the persistent shell of a machine.
 pub(crate) fn run(machine: &Machine, script: &str) -> String {
-    machine.run(&format!("{RESUME}{script}{SUSPEND}"))
+    machine.run(&format!("{RESTORE_SHELL}{script}{SAVE_SHELL}"))
 }
 
 /// Runs the blocks of a page for this machine below the headings that `is_wanted` accepts. Returns their number.
-pub(crate) fn follow(
+pub(crate) fn run_blocks(
     machine: &Machine,
-    place: &str,
+    machine_label: &str,
     page: &str,
     is_wanted: fn(&str) -> bool,
 ) -> usize {
     let blocks = manual::blocks(page).into_iter();
-    let blocks = blocks.filter(|block| block.info == format!("sh {place}"));
+    let blocks = blocks.filter(|block| block.info == format!("sh {machine_label}"));
     let wanted: Vec<_> = blocks.filter(|block| is_wanted(block.section)).collect();
     assert!(
         !wanted.is_empty(),
-        "the page has no such blocks for `{place}`"
+        "the page has no such blocks for `{machine_label}`"
     );
     for block in &wanted {
         let started = Instant::now();
@@ -85,14 +86,14 @@ END
 fn health_page_shows(monitor: &Machine, parts: &[&str]) {
     let page = || monitor.run("curl --silent http://127.0.0.1:7310/");
     let is_shown = || parts.iter().all(|part| page().contains(part));
-    assert!(wait_until(ALERT, is_shown), "{}", page());
+    assert!(wait_until(ALERT_WITHIN, is_shown), "{}", page());
 }
 
 /// Follows the numbered steps of `by-hand.md`. A small election stands in for the key holders' work. It opens
 /// so soon that reports are no trials.
 fn install_by_hand(party: &Party) -> usize {
     let election = format!("```sh desk\n{}```\n\n## 5.", include_str!("election.sh"));
-    follow(
+    run_blocks(
         &party.desk,
         "desk",
         &BY_HAND
@@ -133,7 +134,7 @@ fn bare_machines_become_a_cluster_by_hand_and_bare_again() {
 }
 
 pub(crate) fn remove_everything(party: &Party) {
-    follow(&party.desk, "desk", OPERATIONS, |section| {
+    run_blocks(&party.desk, "desk", OPERATIONS, |section| {
         section == "Remove everything"
     });
     for machine in party.machines.values() {

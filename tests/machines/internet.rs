@@ -6,7 +6,7 @@ use crate::machine::{Host, Machine, wait_until};
 use crate::package;
 
 /// The longest time until an alert arrives. The manual promises 30 seconds for a dead node.
-const ALERT: Duration = Duration::from_mins(2);
+const ALERT_WITHIN: Duration = Duration::from_mins(2);
 
 const START: &str = r#"
 apt-get install --yes -qq pebble python3
@@ -66,7 +66,7 @@ impl Internet {
                 .map(str::to_owned)
         };
         assert!(
-            wait_until(ALERT, || find().is_some()),
+            wait_until(ALERT_WITHIN, || find().is_some()),
             "{texts:?}: {}",
             heard()
         );

@@ -27,12 +27,12 @@ pub(crate) struct Host {
 impl Host {
     /// Prepares the network.
     pub(crate) fn open() -> Self {
-        let made = Command::new(crate::root().join("ops/dev/machine.sh"))
+        let output = Command::new(crate::root().join("ops/dev/machine.sh"))
             .stderr(Stdio::inherit())
             .output()
             .unwrap();
-        assert!(made.status.success(), "the root file system is not made");
-        let root = String::from_utf8(made.stdout).unwrap();
+        assert!(output.status.success(), "the root file system is not made");
+        let root = String::from_utf8(output.stdout).unwrap();
         let folder = tempfile::Builder::new().prefix("tally-machines-").tempdir();
         let folder = folder.unwrap().keep();
         let log = File::create(folder.join("host.log")).unwrap();

@@ -8,7 +8,7 @@ use headquarters::{ChairRequest, ChairRequestKind, text_to_sign};
 use serde_json::{Value, json};
 use tlog::SignedNote;
 
-use crate::guide::{RESUME, follow, run};
+use crate::guide::{RESTORE_SHELL, run, run_blocks};
 use crate::internet::Internet;
 use crate::machine::{Host, Machine};
 use crate::package;
@@ -105,7 +105,7 @@ impl Party {
     /// Runs setup with these words. Returns its exit code and all that it has printed.
     pub(crate) fn try_setup(&self, words: &str) -> (Option<i32>, String) {
         let command = without_prompts(&format!("tally election setup {words} 2>&1"));
-        let output = self.desk.try_run(&format!("{RESUME}{command}"));
+        let output = self.desk.try_run(&format!("{RESTORE_SHELL}{command}"));
         let text = String::from_utf8_lossy(&output.stdout).into_owned();
         println!("$ tally election setup {words}\n{text}");
         (output.status.code(), text)
@@ -125,8 +125,8 @@ impl Party {
     }
 
     /// Pastes the blocks below these headings of a page.
-    pub(crate) fn follow(&self, page: &str, is_wanted: fn(&str) -> bool) {
-        follow(&self.desk, "desk", &without_prompts(page), is_wanted);
+    pub(crate) fn run_blocks(&self, page: &str, is_wanted: fn(&str) -> bool) {
+        run_blocks(&self.desk, "desk", &without_prompts(page), is_wanted);
         run(&self.desk, ". ./tally.env");
     }
 

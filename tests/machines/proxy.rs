@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use crate::guide::{BY_HAND, follow};
+use crate::guide::{BY_HAND, run_blocks};
 use crate::machine::{Host, wait_until};
 use crate::package;
 
@@ -27,7 +27,7 @@ fn haproxy_passes_callers_on_with_the_shipped_file() {
     node.run(SET_UP);
     package::install(&desk);
     desk.write("ca.crt", &node.run("cat election/ca.crt"));
-    follow(&desk, "proxy", BY_HAND, |_| true);
+    run_blocks(&desk, "proxy", BY_HAND, |_| true);
     for port in [443, 8443] {
         let ask = format!(
             "curl --silent --cacert ca.crt --connect-to ::127.0.0.1:{port} https://10.32.0.11/v1/status | grep '\"node\":\"n1\"'"

@@ -130,10 +130,10 @@ fn machines_of_release_1_2_renew_after_the_upgrade_and_the_public_name_blocks_no
     renew(&party, "n3", "results.example");
 
     outside.run("sed --in-place /results.example/d /etc/hosts");
-    let own = || n1.run("cat /etc/letsencrypt/live/tally/fullchain.pem");
-    let before = own();
+    let own_certificate = || n1.run("cat /etc/letsencrypt/live/tally/fullchain.pem");
+    let before = own_certificate();
     assert!(!n1.try_run(RENEW).status.success());
-    assert_ne!(own(), before);
+    assert_ne!(own_certificate(), before);
     certificate_at(&party, "n1", "results.example");
     n1.run("cd /etc/letsencrypt/live/tally-public; openssl x509 -in cert.pem -key privkey.pem -days 6 -out ~/short; cat ~/short > cert.pem");
     assert!(
@@ -141,7 +141,7 @@ fn machines_of_release_1_2_renew_after_the_upgrade_and_the_public_name_blocks_no
             .status
             .success()
     );
-    assert_eq!(n1.run("cat /etc/tally/n1/api.crt"), own());
+    assert_eq!(n1.run("cat /etc/tally/n1/api.crt"), own_certificate());
 }
 
 /// Whether a reader's connection to the node is refused.

@@ -12,7 +12,7 @@ fn the_manual_adds_a_node_and_recovers_on_bare_machines() {
     party.install();
     party.destroy("n1");
     party.add_machine("n5");
-    party.follow(RECOVERY, |section| section == "Without a spare");
+    party.run_blocks(RECOVERY, |section| section == "Without a spare");
     assert!(run(&party.desk, "tally status").contains("n5.example:443"));
 
     for name in ["n2", "n3", "n5"] {
@@ -23,7 +23,7 @@ fn the_manual_adds_a_node_and_recovers_on_bare_machines() {
     let output = party.setup(".");
     assert!(output.contains("n2: its node's files are gone"), "{output}");
     party.machines["n2"].run("! test -e /etc/tally");
-    party.follow(RECOVERY, |section| {
+    party.run_blocks(RECOVERY, |section| {
         section.starts_with(|first: char| first.is_ascii_digit())
     });
     party.get_receipt();
@@ -72,7 +72,7 @@ fn the_manual_recovers_all_that_the_one_survivor_has() {
         "{output}"
     );
 
-    party.follow(RECOVERY, |section| {
+    party.run_blocks(RECOVERY, |section| {
         section.starts_with(|first: char| first.is_ascii_digit())
     });
     assert!(party.get_receipt() > last_leaf);

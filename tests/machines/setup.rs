@@ -4,7 +4,7 @@ use std::time::{Duration, Instant};
 
 use tests::figures::Figures;
 
-use crate::guide::{NEXT_RELEASE, OPERATIONS, RESUME, follow, remove_everything, run};
+use crate::guide::{NEXT_RELEASE, OPERATIONS, RESTORE_SHELL, remove_everything, run, run_blocks};
 use crate::machine::wait_until;
 use crate::package;
 use crate::party::{ANSWERS, FROM_LIST, NODES, Party, WATCHERS, without_prompts};
@@ -189,7 +189,7 @@ fn a_power_cut_brings_a_receipt_and_an_alert(party: &mut Party, name: &'static s
     let is_healthy = || {
         party
             .desk
-            .try_run(&format!("{RESUME}tally status"))
+            .try_run(&format!("{RESTORE_SHELL}tally status"))
             .status
             .success()
     };
@@ -235,7 +235,7 @@ fn the_manual_brings_in_the_spare_and_upgrades() {
     let cache = party.internet.rent(&party.host, "cache");
     cache.run("sed --in-place 's/^.* results.example/10.32.0.17 results.example/' /etc/hosts");
     package::install(&cache);
-    follow(&cache, "cache", READERS, |_| true);
+    run_blocks(&cache, "cache", READERS, |_| true);
     cache.run("certbot renew --force-renewal --no-random-sleep-on-renew");
 
     party.destroy("n1");
@@ -249,7 +249,7 @@ fn the_manual_brings_in_the_spare_and_upgrades() {
     }
     party.add_machine("n4");
     party.desk.run("echo 10.32.0.14 n4.example >> /etc/hosts");
-    party.follow(RECOVERY, |section| section == "With a spare");
+    party.run_blocks(RECOVERY, |section| section == "With a spare");
     party.edit_names("s/^.* results.example/10.32.0.17 results.example/; s/n1 report.example/n1/; s/10.32.0.14 n4.example.*/& report.example/");
     party.expect_ready(".");
     party.machines["n2"].run("test ! -e /etc/letsencrypt/live/tally-public");
@@ -270,7 +270,7 @@ fn the_manual_brings_in_the_spare_and_upgrades() {
         &party.desk,
         &format!("(cd ..; {NEXT_RELEASE} mv tally_1.deb old.deb)"),
     );
-    party.follow(OPERATIONS, |section| {
+    party.run_blocks(OPERATIONS, |section| {
         section == "Restart or upgrade every node"
     });
     for machine in party.machines.values() {

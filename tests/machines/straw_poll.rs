@@ -2,7 +2,7 @@
 
 use serde_json::Value;
 
-use crate::guide::{BY_HAND, NEXT_RELEASE, follow, run};
+use crate::guide::{BY_HAND, NEXT_RELEASE, run, run_blocks};
 use crate::machine::Machine;
 use crate::party::{ANSWERS, FROM_LIST, PASSPHRASES, PRECINCTS, Party, without_prompts};
 use crate::released_node;
@@ -48,11 +48,11 @@ fn setup_leads_from_a_rehearsal_to_the_statement() {
     let party = Party::rent();
     rehearse(&party.desk, &party.machines["n1"]);
     let page = without_prompts(PAGE).replace("--date tomorrow ", "");
-    follow(&party.desk, "desk", &page, |section| {
+    run_blocks(&party.desk, "desk", &page, |section| {
         section.starts_with(['2', '3', '4', '5'])
     });
-    follow(&party.desk, "desk", &page, |section| section == "Mishaps");
-    follow(&party.desk, "desk", &page, |section| {
+    run_blocks(&party.desk, "desk", &page, |section| section == "Mishaps");
+    run_blocks(&party.desk, "desk", &page, |section| {
         section.starts_with(['6', '7', '8', '9'])
     });
     party.desk.run("apt-get install --yes -qq poppler-utils");
@@ -107,19 +107,20 @@ fn a_cluster_of_released_nodes_is_upgraded_and_setup_changes_nothing() {
     party.desk.copy(&released_node::newest(), "tally-node");
     party.desk.run(EARLIER_PACKAGE);
     install_by_printed_lines(&party);
-    let builds = |machine: &Machine| machine.run("/proc/$(pgrep --exact tally-node)/exe --version");
+    let version_of =
+        |machine: &Machine| machine.run("/proc/$(pgrep --exact tally-node)/exe --version");
     let earlier = party.desk.run("./tally-node --version");
-    assert!(party.machines.values().all(|it| builds(it) == earlier));
+    assert!(party.machines.values().all(|it| version_of(it) == earlier));
     run(
         &party.desk,
         &format!(
             "mv today.deb tally_1.deb; {NEXT_RELEASE} cp tally_*+9*.deb live; cd live; . ./tally.env; cp holders/ana/admin.key admin-1.key"
         ),
     );
-    follow(&party.desk, "desk", BY_HAND, |section| {
+    run_blocks(&party.desk, "desk", BY_HAND, |section| {
         ["1. Fill in", "Upgrade"].contains(&section)
     });
-    assert!(party.machines.values().all(|it| builds(it) != earlier));
+    assert!(party.machines.values().all(|it| version_of(it) != earlier));
     let state = || {
         let script = "find /etc/tally /etc/systemd/system -type f -exec sha256sum {} +; pgrep tally; dpkg-query --show";
         party.run_on_all(script)
@@ -133,7 +134,7 @@ fn a_cluster_of_released_nodes_is_upgraded_and_setup_changes_nothing() {
     );
     assert_eq!(state(), before);
 
-    follow(&party.desk, "desk", BY_HAND, |section| {
+    run_blocks(&party.desk, "desk", BY_HAND, |section| {
         section == "Nodes that run already" || section.starts_with(['6', '8'])
     });
     party.get_receipt();

@@ -70,9 +70,11 @@ fn get_receipt(machine: &Machine) {
 /// Checks that browsers accept the node's name, and that the canary can report through it, as a chair would.
 fn expect_public_certificate(machine: &Machine) {
     machine.run(PUBLIC_CERTIFICATE);
-    let public = ". election/tally.env; export TALLY_CA=/etc/ssl/certs/ca-certificates.crt TALLY_NODES=n1.example:7100";
+    let public_env = ". election/tally.env; export TALLY_CA=/etc/ssl/certs/ca-certificates.crt TALLY_NODES=n1.example:7100";
     let accepted = || {
-        let output = machine.try_run(&format!("{public}; tally doctor --page n1.example:7100"));
+        let output = machine.try_run(&format!(
+            "{public_env}; tally doctor --page n1.example:7100"
+        ));
         String::from_utf8_lossy(&output.stdout).contains("phones accept")
     };
     assert!(
@@ -81,6 +83,6 @@ fn expect_public_certificate(machine: &Machine) {
         machine.journal()
     );
     machine.run(&format!(
-        "{public}; tally canary --reports 1 --key election/chairs/canary.key"
+        "{public_env}; tally canary --reports 1 --key election/chairs/canary.key"
     ));
 }

@@ -6,8 +6,8 @@ use serde_json::{Value, json};
 use testkit::Program;
 
 fn summary(arguments: &[&str]) -> Value {
-    let demo = Program::new(tests::programs::path("demo").unwrap()).word("--json");
-    demo.words(arguments).run().exits(0).only_json()
+    let demo = Program::new(tests::programs::path("demo").unwrap()).arg("--json");
+    demo.args(arguments).run().exits(0).only_json()
 }
 
 #[test]
@@ -54,7 +54,7 @@ fn recount_confirms_the_21_contests_of_2018() {
 fn demo_without_node_says_that_it_skipped_the_recount() {
     let demo =
         Program::new(tests::programs::path("demo").unwrap()).variable("PATH", "/nonexistent");
-    let demo = demo.words(["--recount", "--feed", testkit::Night::STRAW_POLLS]);
+    let demo = demo.args(["--recount", "--feed", testkit::Night::STRAW_POLLS]);
     let printed = demo.run().exits(0).stdout;
     let skipped = "recount was skipped: Node.js is not installed";
     assert!(printed.contains(skipped), "{printed}");
@@ -71,7 +71,7 @@ fn demo_prints_the_result_without_waiting_for_the_recount() {
         PATH=$PWD:$PATH "$0" --recount --feed "$1" >printed"#;
     let demo = tests::programs::path("demo").unwrap();
     let shell = Program::new("sh").folder(folder.path());
-    let shell = shell.words([
+    let shell = shell.args([
         "-c",
         script,
         demo.to_str().unwrap(),

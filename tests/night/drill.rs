@@ -26,14 +26,14 @@ fn tally(laptop: &Laptop<'_>, line: &str, code: i32) -> Value {
 }
 
 fn text_of(pdf: &Path) -> String {
-    Program::new("pdftotext").word(pdf).word("-").run().stdout
+    Program::new("pdftotext").arg(pdf).arg("-").run().stdout
 }
 
 /// Plans all units but the first, which has reported, and the second, which is left to its chair.
 async fn plan(laptop: &Laptop<'_>) -> Plan {
     let stage = laptop.stage;
     let folder = laptop.stage.folder();
-    stage.report(0).await.unwrap();
+    stage.send_report(0).await.unwrap();
     std::fs::write(folder.join("except.txt"), stage.unit(1).unwrap().0.as_str()).unwrap();
     std::fs::write(
         folder.join("players.csv"),
@@ -84,7 +84,7 @@ async fn drill_survives_a_kill_and_its_score_follows_headquarters_and_the_nodes(
     };
     stage
         .desk
-        .publish_all(stage.people(Role::Publisher).unwrap())
+        .publish_all(stage.keys_of(Role::Publisher).unwrap())
         .await
         .unwrap();
     let plan = &plan(laptop).await;
@@ -99,7 +99,7 @@ async fn drill_survives_a_kill_and_its_score_follows_headquarters_and_the_nodes(
         .iter()
         .position(|report| report.unit == plain.unwrap().unit.id);
     let before = stage
-        .report(early.unwrap())
+        .send_report(early.unwrap())
         .await
         .unwrap()
         .receipt
@@ -168,13 +168,13 @@ async fn report_of_a_real_chair_is_no_miss(laptop: &Laptop<'_>, plan: &Plan) {
         .unwrap()
         .unit
         .id;
-    let place = laptop
+    let index = laptop
         .stage
         .night
         .reports
         .iter()
         .position(|report| report.unit == *unit);
-    laptop.stage.report(place.unwrap()).await.unwrap();
+    laptop.stage.send_report(index.unwrap()).await.unwrap();
     assert_eq!(tally(laptop, "drill score @drill", 0)["left_out"], 2);
 }
 
@@ -188,7 +188,7 @@ fn system_fails_with_a_short_log_or_a_wrong_export(laptop: &Laptop<'_>) {
         "{score}"
     );
     let liar = lying_node::start(laptop);
-    let honest = laptop.stage.cluster.made.plan.nodes[0].api;
+    let honest = laptop.stage.cluster.keyed.plan.nodes[0].api;
     let score = tally(
         laptop,
         &format!("drill score @drill --nodes {liar},{honest}"),

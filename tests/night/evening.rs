@@ -4,7 +4,7 @@
 use std::path::Path;
 
 use cluster_client::sheet::Sheet;
-use tests::stage::{Stage, with_more};
+use tests::stage::{Stage, with_more_attendees};
 
 use crate::laptop::{Laptop, sheet};
 
@@ -17,7 +17,7 @@ fn not_sent_and_safe(laptop: &Laptop<'_>, submit: &[&str]) {
 }
 
 /// The receipt in the outbox verifies offline. If one letter is changed, it does not.
-fn the_receipt_holds(laptop: &Laptop<'_>, folder: &Path) {
+fn check_receipt(laptop: &Laptop<'_>, folder: &Path) {
     let receipt = std::fs::read_dir(&laptop.outbox)
         .unwrap()
         .map(|file| file.unwrap().path())
@@ -39,7 +39,8 @@ fn a_correction(laptop: &Laptop<'_>, path: &str, key: &str) {
     let same = laptop.json(&correct, 0);
     assert_eq!(same["effect"], "unchanged", "{same}");
     let (unit, worksheet) = laptop.stage.unit(0).unwrap();
-    let sheet = serde_json::to_string(&Sheet::of(&unit, &with_more(worksheet, 1))).unwrap();
+    let sheet =
+        serde_json::to_string(&Sheet::of(&unit, &with_more_attendees(worksheet, 1))).unwrap();
     std::fs::write(path, sheet).unwrap();
     let corrected = laptop.json(&correct, 0);
     assert_eq!(corrected["effect"], "corrected", "{corrected}");
@@ -74,11 +75,11 @@ async fn an_evening() {
         stage: &stage,
         outbox: outbox.clone(),
     };
-    let admin = stage.cluster.administrators_file();
+    let admin = stage.cluster.admin_key_file();
     laptop.json(&["cluster", "init", "--key", admin.to_str().unwrap()], 0);
     let sent = laptop.json(&["outbox", "send"], 0);
     assert_eq!(sent["sent"][0]["state"], "receipted", "{sent}");
-    the_receipt_holds(&laptop, &folder);
+    check_receipt(&laptop, &folder);
     let results = laptop.json(&["results", "--units"], 0);
     assert_eq!(results["units_reported"], 1, "{results}");
     let status = laptop.json(&["status"], 0);

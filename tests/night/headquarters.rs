@@ -34,7 +34,7 @@ fn strings<'v>(value: &'v Value, list: &str) -> Vec<&'v str> {
 }
 
 /// A reviewer settles the sheet under review. A dispute about it stays open until it is answered.
-fn the_desk(laptop: &Laptop<'_>, held: &str) {
+fn review_and_dispute(laptop: &Laptop<'_>, held: &str) {
     let reviewers = keys(laptop.stage, "reviewer");
     let observer = &keys(laptop.stage, "observer")[0];
     let traced = laptop.json(&["trace", held], 0);
@@ -85,7 +85,7 @@ fn the_desk(laptop: &Laptop<'_>, held: &str) {
 }
 
 /// No results are shown before two publishers release them. The files match the results page.
-fn the_press(laptop: &Laptop<'_>, folder: &Path) {
+fn publish_and_export(laptop: &Laptop<'_>, folder: &Path) {
     let publishers = keys(laptop.stage, "publisher");
     let before = laptop.json(&["results", "--units"], 0);
     assert_eq!(before["units_released"], 0, "{before}");
@@ -144,7 +144,7 @@ async fn nist_export_after_a_review_fits_the_official_schema() {
 }
 
 /// The outlook shows the open questions next to the margin. Here these are the units that have not reported.
-fn the_outlook(laptop: &Laptop<'_>) {
+fn check_outlook(laptop: &Laptop<'_>) {
     let outlook = laptop.json(&["outlook"], 0);
     let state = &outlook["contests"][0];
     assert_eq!(state["id"], "state", "{outlook}");
@@ -155,7 +155,7 @@ fn the_outlook(laptop: &Laptop<'_>) {
 }
 
 /// An adopted recount is shown in its own column, and its figures count for the unit.
-fn the_recount(laptop: &Laptop<'_>, folder: &Path, unit: &str) {
+fn check_recount(laptop: &Laptop<'_>, folder: &Path, unit: &str) {
     let reviewers = keys(laptop.stage, "reviewer");
     let path = folder.join(format!("{unit}.json"));
     let path = path.to_str().unwrap();
@@ -186,8 +186,8 @@ fn publish_a_reviewed_night(stage: &Stage) -> Laptop<'_> {
     for n in 1..4 {
         report(&laptop, n, folder, false);
     }
-    the_desk(&laptop, &held);
-    the_press(&laptop, folder);
+    review_and_dispute(&laptop, &held);
+    publish_and_export(&laptop, folder);
     laptop
 }
 
@@ -195,10 +195,10 @@ fn publish_a_reviewed_night(stage: &Stage) -> Laptop<'_> {
 async fn a_night_at_headquarters() {
     let stage = Stage::open(6).await.unwrap();
     let laptop = publish_a_reviewed_night(&stage);
-    the_outlook(&laptop);
+    check_outlook(&laptop);
     crate::campaign::compare_and_dispute(&laptop);
     let (unit, _) = stage.unit(1).unwrap();
-    the_recount(&laptop, stage.folder(), unit.as_str());
+    check_recount(&laptop, stage.folder(), unit.as_str());
     let verified = laptop.json(&["log", "verify"], 0);
     assert_eq!(verified["holds"], true, "{verified}");
 }

@@ -3,7 +3,7 @@
 use std::time::Duration;
 
 use admin::auditor;
-use admin::cluster::Start;
+use admin::cluster::ClusterStart;
 use admin::members::View;
 use cluster_client::clock::SystemClock;
 use cluster_client::connection::{self, Connections, NodeAddress};
@@ -43,7 +43,7 @@ async fn wait_for(
         .unwrap()
 }
 
-async fn request(stage: &Stage, start: Start<'_>) -> v1::InitRequest {
+async fn request(stage: &Stage, start: ClusterStart<'_>) -> v1::InitRequest {
     let all = wait_for(stage, start.connections, |_| true)
         .await
         .into_iter();
@@ -84,7 +84,7 @@ async fn recovery_is_closed_and_at_the_newest_level_after_every_interruption() {
         &["publish", "--all", "--reason", "time"],
         0,
     );
-    stage.cluster.settled(4).await.unwrap();
+    stage.cluster.wait_for_same_tree(4).await.unwrap();
     laptop.json(&["log", "archive", &folders.copy], 0);
     let leaves = auditor::log::fetch::fetch_log(&stage.cluster.connections, 0)
         .await
@@ -99,12 +99,12 @@ async fn recovery_is_closed_and_at_the_newest_level_after_every_interruption() {
         .split(',')
         .map(|it| NodeAddress::parse(it).unwrap())
         .collect();
-    let authority = std::fs::read(&stage.cluster.written.authority).unwrap();
+    let authority = std::fs::read(&stage.cluster.paths.authority).unwrap();
     let connections = &Connections::open(&addresses, &authority).unwrap();
     let bundle = &cluster_client::bundle::read_folder(folders.bundle.as_ref()).unwrap();
-    let election = &Election::open(bundle, stage.cluster.made.fingerprint).unwrap();
+    let election = &Election::open(bundle, stage.cluster.keyed.fingerprint).unwrap();
     let key = stage.cluster.administrator().unwrap();
-    let start = Start {
+    let start = ClusterStart {
         connections,
         bundle,
         election,
@@ -185,9 +185,9 @@ async fn init_starts_at_the_newest_level_if_the_cluster_was_founded_before() {
     }
     let connections = &cluster.connections;
     let key = cluster.administrator().unwrap();
-    let start = Start {
+    let start = ClusterStart {
         connections,
-        bundle: &cluster.made.bundle,
+        bundle: &cluster.keyed.bundle,
         election: &cluster.election,
         key,
     };

@@ -8,7 +8,7 @@ use files::keyfile;
 use receipt::leaf::{Activate, StatedReason};
 use receipt::{Header, Leaf};
 use serde_json::Value;
-use tests::stage::{Stage, with_more};
+use tests::stage::{Stage, with_more_attendees};
 use tlog::SignerKey;
 
 use crate::laptop::{Laptop, keys, row, sheet};
@@ -21,14 +21,14 @@ impl Files {
         Self(stage.folder().to_path_buf())
     }
 
-    fn named(&self, name: &str) -> String {
+    fn path_of(&self, name: &str) -> String {
         self.0.join(name).display().to_string()
     }
 
     /// Writes the public half of a key into a file.
     fn public_half(&self, laptop: &Laptop<'_>, key: &str, name: &str) -> String {
         let shown = laptop.json(&["key", "show", key], 0);
-        let file = self.named(name);
+        let file = self.path_of(name);
         std::fs::write(&file, shown["verifier"].as_str().unwrap()).unwrap();
         file
     }
@@ -39,13 +39,14 @@ fn text(path: &Path) -> String {
 }
 
 /// Writes the unit's sheet with `people` more attendees, so that it differs from the original.
-fn more(stage: &Stage, n: usize, path: &str, people: u64) {
+fn write_larger_sheet(stage: &Stage, n: usize, path: &str, people: u64) {
     let (unit, worksheet) = stage.unit(n).unwrap();
-    let sheet = serde_json::to_string(&Sheet::of(&unit, &with_more(worksheet, people))).unwrap();
+    let sheet =
+        serde_json::to_string(&Sheet::of(&unit, &with_more_attendees(worksheet, people))).unwrap();
     std::fs::write(path, sheet).unwrap();
 }
 
-fn code(answer: &Value) -> &str {
+fn refusal_code(answer: &Value) -> &str {
     answer["refusal"]["code"].as_str().unwrap_or_default()
 }
 
@@ -63,21 +64,21 @@ fn replace(laptop: &Laptop<'_>, which: &[&str], out: &str, registrars: &[String]
 async fn a_lost_chairs_key_is_replaced_and_the_new_one_reports() {
     let stage = Stage::open(4).await.unwrap();
     let files = Files::of(&stage);
-    let desk = |outbox: &str| Laptop {
+    let new_laptop = |outbox: &str| Laptop {
         stage: &stage,
         outbox: stage.folder().join(outbox),
     };
-    let first = desk("registrar-1");
-    let second = desk("registrar-2");
-    let chair = desk("chair");
+    let first = new_laptop("registrar-1");
+    let second = new_laptop("registrar-2");
+    let chair = new_laptop("chair");
     let registrars = keys(&stage, "registrar");
     let (unit, _) = stage.unit(0).unwrap();
     let (path, old) = sheet(&stage, 0, &files.0);
     let path = text(&path);
     let old = text(&old);
 
-    let new = files.named("new.key");
-    let pdf = files.named("card.pdf");
+    let new = files.path_of("new.key");
+    let pdf = files.path_of("card.pdf");
     let which = ["--unit", unit.as_str(), "--print-card", &pdf];
     let half = replace(&first, &which, &new, &registrars[..1]);
     let note = half["notes"][0].as_str().unwrap();
@@ -86,13 +87,13 @@ async fn a_lost_chairs_key_is_replaced_and_the_new_one_reports() {
     // With one signature nothing has changed, and the new key is still unknown.
     let submit = ["submit", &path, "--yes", "--key"];
     let refused = second.json(&[&submit[..], &[&new]].concat(), 4);
-    assert_eq!(code(&refused), "unknown_key", "{refused}");
+    assert_eq!(refusal_code(&refused), "unknown_key", "{refused}");
 
     let signed = second.json(&["sign", note, "--key", &registrars[1], "--yes"], 0);
     assert_eq!(signed["act"], "enrol", "{signed}");
     assert_eq!(signed["state"], "receipted", "{signed}");
     let refused = chair.json(&[&submit[..], &[&old]].concat(), 4);
-    assert_eq!(code(&refused), "revoked_key", "{refused}");
+    assert_eq!(refusal_code(&refused), "revoked_key", "{refused}");
     // The laptop and the figures are the same, but the new report is signed with the new key.
     let sent = chair.json(&[&submit[..], &[&new]].concat(), 0);
     assert_eq!(sent["effect"], "recorded", "{sent}");
@@ -121,24 +122,24 @@ async fn a_stolen_key_is_revoked_and_what_it_signed_is_held() {
     laptop.json(&["submit", &path, "--key", &old, "--yes"], 0);
     assert_eq!(row(&laptop, unit.as_str())["standing"], "received");
 
-    let new = files.named("new.key");
+    let new = files.path_of("new.key");
     let which = ["--unit", unit.as_str(), "--stolen"];
     let replaced = replace(&laptop, &which, &new, two);
     assert_eq!(replaced["sent"][0]["act"], "enrol", "{replaced}");
     assert_eq!(replaced["sent"][1]["act"], "revoke", "{replaced}");
     assert_eq!(row(&laptop, unit.as_str())["standing"], "held");
-    more(&stage, 0, &path, 1);
+    write_larger_sheet(&stage, 0, &path, 1);
     let refused = laptop.json(&["correct", &path, "--key", &old, "--yes"], 4);
-    assert_eq!(code(&refused), "revoked_key", "{refused}");
+    assert_eq!(refusal_code(&refused), "revoked_key", "{refused}");
     let corrected = laptop.json(&["correct", &path, "--key", &new, "--yes"], 0);
     assert_eq!(corrected["effect"], "corrected", "{corrected}");
 
-    let newest = files.named("newest.key");
+    let newest = files.path_of("newest.key");
     let again = replace(&laptop, &["--unit", unit.as_str()], &newest, two);
     assert_eq!(again["replaces"], replaced["id"], "{again}");
-    more(&stage, 0, &path, 2);
+    write_larger_sheet(&stage, 0, &path, 2);
     let refused = laptop.json(&["correct", &path, "--key", &new, "--yes"], 4);
-    assert_eq!(code(&refused), "revoked_key", "{refused}");
+    assert_eq!(refusal_code(&refused), "revoked_key", "{refused}");
 }
 
 /// Two operators enter the report. The chair's voucher can be used for one report of its own unit.
@@ -156,31 +157,31 @@ async fn a_report_by_telephone_needs_two_operators_and_uses_up_its_voucher() {
         let file = std::fs::read_to_string(key.with_extension("vouchers")).unwrap();
         file.lines().map(str::to_owned).collect()
     };
-    let phone = |verb: &'static str, n: usize, voucher: &str, hands: &[String], exit: i32| {
-        let path = files.named(&format!("{}.json", stage.unit(n).unwrap().0));
+    let phone = |verb: &'static str, n: usize, voucher: &str, signers: &[String], exit: i32| {
+        let path = files.path_of(&format!("{}.json", stage.unit(n).unwrap().0));
         let mut words = vec![verb, &path, "--channel", "phone", "--yes"];
         words.extend(["--voucher", voucher]);
-        words.extend(hands.iter().flat_map(|key| ["--key", key.as_str()]));
+        words.extend(signers.iter().flat_map(|key| ["--key", key.as_str()]));
         laptop.json(&words, exit)
     };
     let own_codes = vouchers(0);
     let others = vouchers(1);
     phone("submit", 0, &own_codes[0], &operators[..1], 2);
     let refused = phone("submit", 0, &others[0], &operators[..2], 4);
-    assert_eq!(code(&refused), "voucher_unknown", "{refused}");
+    assert_eq!(refusal_code(&refused), "voucher_unknown", "{refused}");
     let sent = phone("submit", 0, &own_codes[0], &operators[..2], 0);
     assert_eq!(sent["effect"], "recorded", "{sent}");
     let receipt = sent["receipt"].as_str().unwrap();
     laptop.json(&["receipt", "verify", receipt], 0);
 
-    more(
+    write_larger_sheet(
         &stage,
         0,
-        &files.named(&format!("{}.json", stage.unit(0).unwrap().0)),
+        &files.path_of(&format!("{}.json", stage.unit(0).unwrap().0)),
         1,
     );
     let refused = phone("correct", 0, &own_codes[0], &operators[..2], 4);
-    assert_eq!(code(&refused), "voucher_used", "{refused}");
+    assert_eq!(refusal_code(&refused), "voucher_used", "{refused}");
     let corrected = phone("correct", 0, &own_codes[1], &operators[..2], 0);
     assert_eq!(corrected["effect"], "corrected", "{corrected}");
 }
@@ -195,10 +196,10 @@ async fn the_last_two_registrars_stay_and_a_stolen_registrars_key_is_replaced() 
         outbox: stage.folder().join("desk"),
     };
     let mut registrars = keys(&stage, "registrar");
-    let revoke = |key: &str, hands: &[&str], exit: i32| {
+    let revoke = |key: &str, signers: &[&str], exit: i32| {
         let file = files.public_half(&laptop, key, "revoked.pub");
         let mut words = vec!["revoke", "--verifier", &file, "--reason", "gone", "--yes"];
-        words.extend(hands.iter().flat_map(|key| ["--key", *key]));
+        words.extend(signers.iter().flat_map(|key| ["--key", *key]));
         laptop.json(&words, exit)
     };
     while let [first, second, .., last] = registrars.as_slice() {
@@ -209,12 +210,12 @@ async fn the_last_two_registrars_stay_and_a_stolen_registrars_key_is_replaced() 
         panic!("an election has two registrars");
     };
     let refused = revoke(second, &[first, second], 4);
-    assert_eq!(code(&refused), "few_registrars", "{refused}");
+    assert_eq!(refusal_code(&refused), "few_registrars", "{refused}");
 
-    let new = files.named("registrar.new.key");
+    let new = files.path_of("registrar.new.key");
     let which = ["--role", "registrar", "--person", "registrar-2", "--stolen"];
     replace(&laptop, &which, &new, &registrars);
-    let close = |hands: [&str; 2], exit: i32| {
+    let close = |signers: [&str; 2], exit: i32| {
         let (unit, _) = stage.unit(3).unwrap();
         let close = [
             "roster",
@@ -224,10 +225,10 @@ async fn the_last_two_registrars_stay_and_a_stolen_registrars_key_is_replaced() 
             "flooded",
             "--yes",
         ];
-        let keys = ["--key", hands[0], "--key", hands[1]];
+        let keys = ["--key", signers[0], "--key", signers[1]];
         laptop.json(&[&close[..], &keys[..]].concat(), exit)
     };
-    assert_eq!(code(&close([first, second], 4)), "revoked_key");
+    assert_eq!(refusal_code(&close([first, second], 4)), "revoked_key");
     assert_eq!(close([first, &new], 0)["state"], "receipted");
 }
 
@@ -255,7 +256,7 @@ async fn a_lost_operators_key_is_replaced() {
     };
     let registrars = keys(&stage, "registrar");
     let operators = keys(&stage, "operator");
-    let new = files.named("operator.new.key");
+    let new = files.path_of("operator.new.key");
     let which = ["--role", "operator", "--person", "operator-2"];
     replace(&laptop, &which, &new, &registrars[..2]);
     let (path, chair) = sheet(&stage, 0, &files.0);
@@ -271,12 +272,12 @@ async fn a_lost_operators_key_is_replaced() {
         "--voucher",
         voucher,
     ];
-    let with = |second: &str, exit: i32| {
+    let submit_with = |second: &str, exit: i32| {
         let keys = ["--key", &operators[0], "--key", second];
         laptop.json(&[&submit[..], &keys[..]].concat(), exit)
     };
-    assert_eq!(code(&with(&operators[1], 4)), "revoked_key");
-    assert_eq!(with(&new, 0)["effect"], "recorded");
+    assert_eq!(refusal_code(&submit_with(&operators[1], 4)), "revoked_key");
+    assert_eq!(submit_with(&new, 0)["effect"], "recorded");
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
@@ -288,7 +289,7 @@ async fn a_lost_administrators_key_is_replaced() {
         outbox: stage.folder().join("desk"),
     };
     let registrars = keys(&stage, "registrar");
-    let new = files.named("admin.new.key");
+    let new = files.path_of("admin.new.key");
     let which = ["--role", "admin", "--person", "admin-2"];
     replace(&laptop, &which, &new, &registrars[..2]);
     let read = |file: &str| {
@@ -314,7 +315,7 @@ async fn a_lost_administrators_key_is_replaced() {
     let words = [
         "key", "replace", "--role", "admin", "--person", "admin-9", "--out",
     ];
-    let other = files.named("other.key");
+    let other = files.path_of("other.key");
     let rest = [
         other.as_str(),
         "--reason",
@@ -340,24 +341,27 @@ async fn a_chair_reports_straight_from_the_card() {
     let (unit, _) = stage.unit(0).unwrap();
     let (path, _) = sheet(&stage, 0, &files.0);
     let path = text(&path);
-    let seed = stage.chair(&unit).unwrap().seed();
+    let seed = stage.chair_key(&unit).unwrap().seed();
     let genesis = *stage.cluster.election.genesis().as_bytes();
     let groups = keyfile::card_chunks(&seed, &genesis);
     let submit = ["submit", &path, "--card", unit.as_str(), "--yes"];
 
     let mut misread = groups.clone();
     misread.swap(3, 4);
-    let remarks = laptop.typed(&submit, &misread.join(" ")).exits(2).stdout;
+    let remarks = laptop
+        .run_with_input(&submit, &misread.join(" "))
+        .exits(2)
+        .stdout;
     assert!(
         remarks.contains("group 4 and group 5 was misread"),
         "{remarks}"
     );
     // The card of another unit does not match.
     let (other, _) = stage.unit(1).unwrap();
-    let stranger = keyfile::card_chunks(&stage.chair(&other).unwrap().seed(), &genesis);
-    laptop.typed(&submit, &stranger.join(" ")).exits(2);
+    let stranger = keyfile::card_chunks(&stage.chair_key(&other).unwrap().seed(), &genesis);
+    laptop.run_with_input(&submit, &stranger.join(" ")).exits(2);
 
-    let answer = laptop.typed(&submit, &groups.join("\n").to_lowercase());
+    let answer = laptop.run_with_input(&submit, &groups.join("\n").to_lowercase());
     let sent = answer.exits(0).only_json();
     assert_eq!(sent["effect"], "recorded", "{sent}");
     let kept = std::fs::read_dir(&laptop.outbox).unwrap();

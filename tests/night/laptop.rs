@@ -20,18 +20,18 @@ impl Laptop<'_> {
     }
 
     /// Runs `tally --json`, with `typed` on its standard input.
-    pub(crate) fn typed(&self, words: &[&str], typed: &str) -> ProgramOutput {
-        self.program(words).word("--json").input(typed).run()
+    pub(crate) fn run_with_input(&self, words: &[&str], typed: &str) -> ProgramOutput {
+        self.program(words).arg("--json").input(typed).run()
     }
 
     pub(crate) fn program(&self, words: &[&str]) -> Program {
-        let tally = self.stage.cluster.tally().words(words);
+        let tally = self.stage.cluster.tally().args(words);
         tally.variable("TALLY_OUTBOX", &self.outbox)
     }
 
     /// Runs `tally --json`, expects this exit code, and parses the answer.
     pub(crate) fn json(&self, words: &[&str], code: i32) -> Value {
-        let answer = self.program(words).word("--json").run();
+        let answer = self.program(words).arg("--json").run();
         answer.exits(code).only_json()
     }
 }
@@ -44,7 +44,7 @@ pub(crate) fn sheet(stage: &Stage, n: usize, folder: &Path) -> (PathBuf, PathBuf
     std::fs::write(&path, sheet).unwrap();
     let key = stage
         .cluster
-        .written
+        .paths
         .folder
         .join("chairs")
         .join(format!("{unit}.key"));
@@ -53,7 +53,7 @@ pub(crate) fn sheet(stage: &Stage, n: usize, folder: &Path) -> (PathBuf, PathBuf
 
 /// The key files of the people with a role, in the order of their names.
 pub(crate) fn keys(stage: &Stage, role: &str) -> Vec<String> {
-    let folder = stage.cluster.written.folder.join("keys").join(role);
+    let folder = stage.cluster.paths.folder.join("keys").join(role);
     let mut keys: Vec<String> = std::fs::read_dir(folder)
         .unwrap()
         .map(|file| file.unwrap().path())

@@ -26,7 +26,7 @@ pub(crate) struct Folders {
     pub(crate) receipts: String,
     recovery: String,
     pub(crate) bundle: String,
-    pub(crate) again: String,
+    pub(crate) new_receipts: String,
 }
 
 impl Folders {
@@ -37,7 +37,7 @@ impl Folders {
             receipts: named("outbox"),
             recovery: named("recovery"),
             bundle: named("recovery/bundle"),
-            again: named("again"),
+            new_receipts: named("again"),
         }
     }
 }
@@ -45,14 +45,14 @@ impl Folders {
 /// Copies the log, records further reports and then kills every node.
 async fn everything_is_lost(stage: &Stage, folders: &Folders) {
     for n in 0..COPIED {
-        stage.report(n).await.unwrap();
+        stage.send_report(n).await.unwrap();
     }
     let size = u64::try_from(COPIED + 1).unwrap();
-    stage.cluster.settled(size).await.unwrap();
+    stage.cluster.wait_for_same_tree(size).await.unwrap();
     let laptop = laptop(stage);
     laptop.json(&["log", "archive", &folders.copy], 0);
     for n in COPIED..COPIED + LATER {
-        stage.report(n).await.unwrap();
+        stage.send_report(n).await.unwrap();
     }
     for ordinal in stage.cluster.ordinals() {
         stage.cluster.kill(ordinal).await.unwrap();
@@ -67,7 +67,7 @@ pub(crate) fn laptop(stage: &Stage) -> Laptop<'_> {
 }
 
 /// Lists the missing leaves, using only the receipts.
-fn missing_leaves(laptop: &Laptop<'_>, folders: &Folders) {
+fn check_missing_leaves(laptop: &Laptop<'_>, folders: &Folders) {
     let list = ["recover", "list", "--from", &folders.copy];
     let alone = laptop.json(&list, 0);
     assert_eq!(alone["leaves"], COPIED + 1, "{alone}");
@@ -97,29 +97,29 @@ pub(crate) fn new_nodes(laptop: &Laptop<'_>, folders: &Folders) -> (String, Vec<
                 .join(",")
         })
         .collect();
-    let origin = format!("{}/r2", stage.cluster.made.plan.origin);
-    let development = stage.cluster.written.folder.display().to_string();
+    let origin = format!("{}/r2", stage.cluster.keyed.plan.origin);
+    let development = stage.cluster.paths.folder.display().to_string();
     let mut words = vec!["recover", "manifest", "--from", &folders.copy];
     words.extend(["--origin", &origin, "--out", &folders.recovery]);
     words.extend(["--development", &development]);
     words.extend(triples.iter().flat_map(|three| ["--node", three.as_str()]));
-    let made = laptop.json(&words, 0);
-    assert_eq!(made["signed"], true, "{made}");
+    let answer = laptop.json(&words, 0);
+    assert_eq!(answer["signed"], true, "{answer}");
     let binary = programs::path("tally-node").unwrap();
     let start = |config: &Value| {
         let config = Path::new(config.as_str().unwrap());
         let log = config.with_file_name("node.log");
         NodeProcess::start(&[], &binary, config, &log).unwrap()
     };
-    let running = made["node_configs"].as_array().unwrap().iter().map(start);
-    let doors: Vec<String> = free.chunks(3).map(|three| three[0].to_string()).collect();
-    (doors.join(","), running.collect())
+    let running = answer["node_configs"].as_array().unwrap().iter().map(start);
+    let api_addresses: Vec<String> = free.chunks(3).map(|three| three[0].to_string()).collect();
+    (api_addresses.join(","), running.collect())
 }
 
 /// Retries the command, because the new nodes do not listen immediately.
-async fn recovered(laptop: &Laptop<'_>, start: &[&str]) -> Value {
+async fn retry_start(laptop: &Laptop<'_>, start: &[&str]) -> Value {
     let answer = async || {
-        let answer = laptop.program(start).word("--json").run();
+        let answer = laptop.program(start).arg("--json").run();
         (answer.code == 0).then_some(answer)
     };
     let cluster = &laptop.stage.cluster;
@@ -147,15 +147,15 @@ async fn from_a_copy_and_receipts_to_a_new_log_that_verifies() {
     let folders = Folders::of(&stage);
     everything_is_lost(&stage, &folders).await;
     let laptop = laptop(&stage);
-    missing_leaves(&laptop, &folders);
+    check_missing_leaves(&laptop, &folders);
     let (nodes, running) = new_nodes(&laptop, &folders);
     let cluster_options = ["--bundle", &folders.bundle, "--nodes", &nodes];
-    let with = |words: &[&str]| laptop.json(&[words, &cluster_options[..]].concat(), 0);
+    let run = |words: &[&str]| laptop.json(&[words, &cluster_options[..]].concat(), 0);
 
-    let admin = stage.cluster.administrators_file();
+    let admin = stage.cluster.admin_key_file();
     let key = admin.to_str().unwrap();
     let start = ["recover", "start", "--from", &folders.copy, "--key", key];
-    let started = recovered(&laptop, &[&start[..], &cluster_options[..]].concat()).await;
+    let started = retry_start(&laptop, &[&start[..], &cluster_options[..]].concat()).await;
     assert_eq!(started["leaves"], COPIED + 1, "{started}");
     let results = || {
         let words = ["results", "--units", "--unreleased", "--nodes", &nodes];
@@ -170,7 +170,7 @@ async fn from_a_copy_and_receipts_to_a_new_log_that_verifies() {
     );
     assert_eq!(gone["current_leaf_index"], Value::Null, "{gone}");
     let refill = ["recover", "refill", "--receipts", &folders.receipts];
-    let refilled = with(&[&refill[..], &["--out", &folders.again]].concat());
+    let refilled = run(&[&refill[..], &["--out", &folders.new_receipts]].concat());
     assert_eq!(refilled["sent"], LATER, "{refilled}");
     let after = results();
     assert_eq!(after["units_reported"], COPIED + LATER, "{after}");
@@ -179,10 +179,10 @@ async fn from_a_copy_and_receipts_to_a_new_log_that_verifies() {
     let back = first_lost(&laptop, &folders, &nodes, 0);
     assert_eq!(back["leaf_index"], COPIED + 1, "{back}");
     assert_eq!(back["current_leaf_index"], COPIED + 2, "{back}");
-    let verified = with(&["log", "verify"]);
+    let verified = run(&["log", "verify"]);
     assert_eq!(verified["holds"], true, "{verified}");
     // Each new receipt is valid. Each old receipt of a lost leaf reports the loss.
-    let receipts = std::fs::read_dir(&folders.again).unwrap();
+    let receipts = std::fs::read_dir(&folders.new_receipts).unwrap();
     let receipts: Vec<String> = receipts
         .map(|file| file.unwrap().path())
         .filter(|path| path.extension().is_some_and(|ending| ending == "receipt"))
@@ -195,7 +195,7 @@ async fn from_a_copy_and_receipts_to_a_new_log_that_verifies() {
         assert_eq!(checked["receipts"][0]["verdict"], "recorded", "{checked}");
     }
     // A second run adds no leaf.
-    with(&[&refill[..], &["--out", &folders.again]].concat());
+    run(&[&refill[..], &["--out", &folders.new_receipts]].concat());
     let twice = results();
     assert_eq!(twice["tree_size"], after["tree_size"], "{twice}");
     drop(running);
@@ -213,7 +213,7 @@ async fn old_nodes_that_come_back_are_retired_by_command() {
         stage.cluster.start_node(ordinal).unwrap();
     }
     let next = COPIED + LATER;
-    stage.report(next).await.unwrap();
+    stage.send_report(next).await.unwrap();
     let laptop = laptop(&stage);
     let retired = laptop.json(&["recover", "retire", "--bundle", &folders.bundle], 0);
     assert_eq!(retired["retired"].as_array().unwrap().len(), 3, "{retired}");
@@ -236,7 +236,7 @@ async fn recovery_from_a_backup_keeps_the_embargo() {
     let folders = Folders::of(&stage);
     let laptop = laptop(&stage);
     for n in 0..COPIED {
-        stage.report(n).await.unwrap();
+        stage.send_report(n).await.unwrap();
     }
     let reader = &keys(&stage, "reader")[0];
     let backup = &format!("{}.tar", folders.copy);
@@ -260,7 +260,7 @@ async fn recovery_from_a_backup_keeps_the_embargo() {
         "--key",
         &keys(&stage, "admin")[0],
     ];
-    recovered(&laptop, &[&start[..], &cluster_options].concat()).await;
+    retry_start(&laptop, &[&start[..], &cluster_options].concat()).await;
     let results = ["results", "--unreleased", "--nodes", &nodes];
     laptop.json(&results, 4);
     let read = laptop.json(&[&results[..], &["--read-key", reader]].concat(), 0);
@@ -271,7 +271,7 @@ async fn recovery_from_a_backup_keeps_the_embargo() {
 }
 
 /// A candidate is added and gets votes, the results are certified, and then another precinct reports.
-fn amended_and_certified(laptop: &Laptop<'_>) {
+fn amend_and_certify(laptop: &Laptop<'_>) {
     let stage = laptop.stage;
     let amend = ["election", "amend", "--add-candidate", "late=Lou Late"];
     sign(
@@ -312,9 +312,9 @@ async fn recovery_restores_an_added_candidate_and_publishes_nothing() {
     let stage = stage.run().await.unwrap();
     let folders = Folders::of(&stage);
     let laptop = laptop(&stage);
-    stage.cluster.settled(1).await.unwrap();
+    stage.cluster.wait_for_same_tree(1).await.unwrap();
     laptop.json(&["log", "archive", &folders.copy], 0);
-    amended_and_certified(&laptop);
+    amend_and_certify(&laptop);
     for ordinal in stage.cluster.ordinals() {
         stage.cluster.kill(ordinal).await.unwrap();
     }
@@ -323,8 +323,8 @@ async fn recovery_restores_an_added_candidate_and_publishes_nothing() {
     let cluster_options = ["--bundle", &folders.bundle, "--nodes", &nodes];
     let admin = &keys(&stage, "admin")[0];
     let start = ["recover", "start", "--from", &folders.copy, "--key", admin];
-    let without_receipts = ["--outbox", &folders.again];
-    let started = recovered(
+    let without_receipts = ["--outbox", &folders.new_receipts];
+    let started = retry_start(
         &laptop,
         &[&start[..], &cluster_options, &without_receipts].concat(),
     )
@@ -337,7 +337,7 @@ async fn recovery_restores_an_added_candidate_and_publishes_nothing() {
         "--receipts",
         outbox,
         "--out",
-        &folders.again,
+        &folders.new_receipts,
     ];
     let refilled = laptop.json(&[&refill[..], &cluster_options].concat(), 4);
     assert_eq!(refilled["not_sent"], serde_json::json!([]), "{refilled}");

@@ -35,7 +35,7 @@ async fn first_report_after_a_certification_waits_for_two_reviewers() {
     let stage = Stage::prepare_night_of(night(), 3).unwrap();
     let stage = stage.run().await.unwrap();
     let laptop = laptop(&stage);
-    stage.report(0).await.unwrap();
+    stage.send_report(0).await.unwrap();
     sign(&laptop, "publisher", &["close", "--reason", "done"], 0);
     sign(&laptop, "publisher", &["certify"], 0);
 
@@ -76,7 +76,7 @@ async fn second_entry_does_not_take_the_lead_from_accepted_figures() {
     let stage = Stage::prepare_night_of(night, 3).unwrap();
     let stage = stage.run().await.unwrap();
     let laptop = laptop(&stage);
-    stage.report(0).await.unwrap();
+    stage.send_report(0).await.unwrap();
     let has_leader = || {
         let results = laptop.json(&["results", "--unreleased"], 0);
         !results.to_string().contains("No leader yet")
@@ -111,7 +111,7 @@ async fn embargo_outlasts_a_saved_publish_and_keeps_files_private() {
     let stage = stage.run().await.unwrap();
     let laptop = laptop(&stage);
     let named = |name: &str| stage.folder().join(name).display().to_string();
-    stage.report(0).await.unwrap();
+    stage.send_report(0).await.unwrap();
     let publishers = keys(&stage, "publisher");
     let saved = named("saved.note");
     let publish = ["publish", "--all", "--reason", "time"];
@@ -141,11 +141,11 @@ async fn embargo_outlasts_a_saved_publish_and_keeps_files_private() {
     assert!(others_read(&archive));
 
     let verifier = Program::new(xtask::root().join("ops/dev/verifier.sh"));
-    verifier.word("build").run().exits(0);
+    verifier.arg("build").run().exits(0);
     let recount = Program::new(xtask::root().join("client/verifier/bin/recount.mjs"));
-    let fingerprint = stage.cluster.made.fingerprint.to_string();
+    let fingerprint = stage.cluster.keyed.fingerprint.to_string();
     let recount = recount
-        .words([&archive, "--fingerprint", &fingerprint])
+        .args([&archive, "--fingerprint", &fingerprint])
         .run();
     let output = recount.exits(0).stdout;
     assert!(

@@ -4,7 +4,7 @@ use std::net::SocketAddr;
 use std::path::PathBuf;
 use std::time::Duration;
 
-use cluster_client::disk::files_ending;
+use cluster_client::disk::files_with_extension;
 use serde_json::json;
 use testkit::{Night, NightKind, Scale};
 use tests::ports;
@@ -18,18 +18,18 @@ use crate::safeguards::sign;
 const PATIENCE: Duration = Duration::from_mins(1);
 
 /// Runs the backup service. It keeps one backup, and saves one every second.
-fn keep(stage: &Stage, metrics: SocketAddr, nodes: &[&str]) -> NodeProcess {
+fn start_backups(stage: &Stage, metrics: SocketAddr, nodes: &[&str]) -> NodeProcess {
     let words = format!("backup keep --every 1 --copies 1 --metrics {metrics} --to backups");
     let keep = stage
         .cluster
         .tally()
         .line(&words)
-        .words(nodes)
+        .args(nodes)
         .folder(stage.folder());
     NodeProcess::spawn(keep.into_command().into(), &stage.folder().join("keep.log")).unwrap()
 }
 
-async fn shows(stage: &Stage, metrics: SocketAddr, line: &str) {
+async fn wait_for_metric(stage: &Stage, metrics: SocketAddr, line: &str) {
     let has_line = async || {
         let text = reqwest::get(format!("http://{metrics}/metrics")).await;
         let text = text.ok()?.text().await.ok()?;
@@ -39,9 +39,9 @@ async fn shows(stage: &Stage, metrics: SocketAddr, line: &str) {
 }
 
 /// Waits until the service has a checkpoint of this size on its disk.
-async fn remembers(stage: &Stage, part: &str) {
+async fn wait_for_checkpoint(stage: &Stage, part: &str) {
     let has_part = async || {
-        let file = files_ending(&stage.folder().join("backups"), "json")
+        let file = files_with_extension(&stage.folder().join("backups"), "json")
             .ok()?
             .pop()?;
         std::fs::read_to_string(file)
@@ -55,16 +55,16 @@ async fn remembers(stage: &Stage, part: &str) {
 /// The chair of the unit with this index reports with `tally submit`.
 fn submit(laptop: &Laptop<'_>, n: usize, options: &[&str]) {
     let (sheet, key) = sheet(laptop.stage, n, laptop.stage.folder());
-    let submit = laptop.program(&["submit", "--yes"]).word(sheet);
-    submit.word("--key").word(key).words(options).run().exits(0);
+    let submit = laptop.program(&["submit", "--yes"]).arg(sheet);
+    submit.arg("--key").arg(key).args(options).run().exits(0);
 }
 
 /// The first word of `tally receipt current` for each receipt in the stage's outbox, sorted.
 fn verdicts(laptop: &Laptop<'_>, options: &[&str]) -> Vec<String> {
-    let receipts = files_ending(&laptop.stage.folder().join("outbox"), "receipt").unwrap();
+    let receipts = files_with_extension(&laptop.stage.folder().join("outbox"), "receipt").unwrap();
     let verdict = |file| {
-        let current = laptop.program(&["receipt", "current"]).word(file);
-        let printed = current.words(options).run().stdout;
+        let current = laptop.program(&["receipt", "current"]).arg(file);
+        let printed = current.args(options).run().stdout;
         printed.split(':').next().unwrap().to_owned()
     };
     let mut verdicts: Vec<String> = receipts.iter().map(verdict).collect();
@@ -76,33 +76,33 @@ fn verdicts(laptop: &Laptop<'_>, options: &[&str]) -> Vec<String> {
 async fn lose_two_reports(laptop: &Laptop<'_>, metrics: SocketAddr) -> PathBuf {
     let stage = laptop.stage;
     let cluster = &laptop.stage.cluster;
-    stage.report(0).await.unwrap();
+    stage.send_report(0).await.unwrap();
     cluster.snapshot(&[1, 2, 3]).unwrap();
-    let service = keep(stage, metrics, &[]);
-    stage.report(1).await.unwrap();
-    shows(stage, metrics, "tally_backup_leaves 3").await;
-    remembers(stage, "\\n3\\n").await;
-    shows(stage, metrics, "tally_backup_log_lost 0").await;
+    let service = start_backups(stage, metrics, &[]);
+    stage.send_report(1).await.unwrap();
+    wait_for_metric(stage, metrics, "tally_backup_leaves 3").await;
+    wait_for_checkpoint(stage, "\\n3\\n").await;
+    wait_for_metric(stage, metrics, "tally_backup_log_lost 0").await;
     drop(service);
-    let backups = files_ending(&stage.folder().join("backups"), "tar").unwrap();
-    stage.report(2).await.unwrap();
+    let backups = files_with_extension(&stage.folder().join("backups"), "tar").unwrap();
+    stage.send_report(2).await.unwrap();
 
     cluster.restore(&[1, 2, 3]).await.unwrap();
-    let _service = keep(stage, metrics, &[]);
-    shows(stage, metrics, "tally_backup_log_lost 1").await;
+    let _service = start_backups(stage, metrics, &[]);
+    wait_for_metric(stage, metrics, "tally_backup_log_lost 1").await;
     // These chairs hand in no outbox.
     (3..6).for_each(|n| submit(laptop, n, &[]));
-    shows(stage, metrics, "tally_backup_leaves 5").await;
+    wait_for_metric(stage, metrics, "tally_backup_leaves 5").await;
     // A further round has removed the backups that the newest one covers.
     tokio::time::sleep(Duration::from_secs(2)).await;
-    shows(stage, metrics, "tally_backup_log_lost 1").await;
+    wait_for_metric(stage, metrics, "tally_backup_log_lost 1").await;
     backups.into_iter().max().unwrap()
 }
 
 /// Copies each receipt of the stage into its own subfolder, under the name that a chair's page gives it.
 fn collect_outboxes(stage: &Stage) -> String {
     let outboxes = stage.folder().join("outboxes");
-    let receipts = files_ending(&stage.folder().join("outbox"), "receipt").unwrap();
+    let receipts = files_with_extension(&stage.folder().join("outbox"), "receipt").unwrap();
     for (n, receipt) in receipts.iter().enumerate() {
         let folder = outboxes.join(n.to_string());
         std::fs::create_dir_all(&folder).unwrap();
@@ -132,7 +132,12 @@ async fn restored_nodes_raise_the_alarm_and_a_recovery_joins_both_histories() {
     let start = ["recover", "start", "--from", &folders.copy];
     let outboxes = collect_outboxes(&stage);
     let sources = ["--receipts", &outboxes, "--log", &second];
-    let rest = ["--key", &keys(&stage, "admin")[0], "--out", &folders.again];
+    let rest = [
+        "--key",
+        &keys(&stage, "admin")[0],
+        "--out",
+        &folders.new_receipts,
+    ];
     let swapped = [
         "recover",
         "start",
@@ -153,9 +158,9 @@ async fn restored_nodes_raise_the_alarm_and_a_recovery_joins_both_histories() {
     let results = laptop.json(&["results", "--unreleased", "--nodes", &nodes], 0);
     assert_eq!(results["units_reported"], 7, "{results}");
 
-    let _service = keep(&stage, metrics, &cluster_options);
-    remembers(&stage, "/r2").await;
-    shows(&stage, metrics, "tally_backup_log_lost 0").await;
+    let _service = start_backups(&stage, metrics, &cluster_options);
+    wait_for_checkpoint(&stage, "/r2").await;
+    wait_for_metric(&stage, metrics, "tally_backup_log_lost 0").await;
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
@@ -166,12 +171,12 @@ async fn refill_names_the_report_of_a_revoked_key_and_the_lost_certification() {
     let stage = stage.run().await.unwrap();
     let folders = Folders::of(&stage);
     let laptop = laptop(&stage);
-    stage.report(0).await.unwrap();
-    stage.cluster.settled(2).await.unwrap();
+    stage.send_report(0).await.unwrap();
+    stage.cluster.wait_for_same_tree(2).await.unwrap();
     laptop.json(&["log", "archive", &folders.copy], 0);
     let (unit, _) = stage.unit(1).unwrap();
     let stolen = stage.folder().join("stolen.pub").display().to_string();
-    let verifier = stage.chair(&unit).unwrap().verifier();
+    let verifier = stage.chair_key(&unit).unwrap().verifier();
     std::fs::write(&stolen, format!("{verifier}\n")).unwrap();
     let revoke = ["revoke", "--verifier", &stolen, "--reason", "missing"];
     sign(&laptop, "registrar", &revoke, 0);
@@ -182,24 +187,30 @@ async fn refill_names_the_report_of_a_revoked_key_and_the_lost_certification() {
 
     let (nodes, _running) = new_nodes(&laptop, &folders);
     let cluster_options = ["--bundle", &folders.bundle, "--nodes", &nodes];
-    let with = |words: &[&str]| laptop.program(words).words(cluster_options);
+    let program = |words: &[&str]| laptop.program(words).args(cluster_options);
     // This computer has none of the receipts.
-    let start = with(&["recover", "start", "--from", &folders.copy]);
+    let start = program(&["recover", "start", "--from", &folders.copy]);
     start
-        .variable("TALLY_OUTBOX", &folders.again)
-        .word("--key")
-        .word(&keys(&stage, "admin")[0])
+        .variable("TALLY_OUTBOX", &folders.new_receipts)
+        .arg("--key")
+        .arg(&keys(&stage, "admin")[0])
         .run()
         .exits(0);
-    let elsewhere = [&cluster_options[..], &["--outbox", &folders.again]].concat();
+    let elsewhere = [&cluster_options[..], &["--outbox", &folders.new_receipts]].concat();
     submit(&laptop, 1, &elsewhere);
-    let refill = with(&["--json", "recover", "refill", "--out", &folders.again]);
-    let refilled = refill.word("--receipts").word(&laptop.outbox).run();
+    let refill = program(&[
+        "--json",
+        "recover",
+        "refill",
+        "--out",
+        &folders.new_receipts,
+    ]);
+    let refilled = refill.arg("--receipts").arg(&laptop.outbox).run();
     let refilled = refilled.exits(4).only_json();
     let named = format!("leaf 3: submission of {unit}; stopped by leaf 2 of the old log: revoke");
     assert_eq!(refilled["unguarded"], json!([named]), "{refilled}");
     let to_sign = refilled["sign_again"].to_string();
     assert!(to_sign.contains("the certification"), "{refilled}");
-    let statement = with(&["statement"]).folder(stage.folder()).run().stdout;
+    let statement = program(&["statement"]).folder(stage.folder()).run().stdout;
     assert!(statement.contains("The log was recovered"), "{statement}");
 }

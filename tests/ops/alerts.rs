@@ -10,7 +10,7 @@ use assets::runbooks::limits;
 use testkit::Program;
 use tests::figures::Figures;
 use tests::stage::Stage;
-use tests::watching::{Notification, Watching};
+use tests::watching::{Monitoring, Notification};
 
 #[test]
 #[ignore = "needs Prometheus"]
@@ -51,9 +51,9 @@ fn every_metric_asked_for_exists() {
         );
     }
     let exist: BTreeSet<&str> = written.into_iter().chain(exist).collect();
-    let reply = xtask::dashboards::referenced_metrics(&root).unwrap();
-    assert!(reply.len() > 10, "{reply:?}");
-    let missing: Vec<&String> = reply
+    let referenced = xtask::dashboards::referenced_metrics(&root).unwrap();
+    assert!(referenced.len() > 10, "{referenced:?}");
+    let missing: Vec<&String> = referenced
         .iter()
         .filter(|name| !exist.contains(name.as_str()))
         .collect();
@@ -190,10 +190,10 @@ fn prometheus_serves_runbooks_alone() {
 }
 
 /// Starts Prometheus and Alertmanager for a cluster without running nodes.
-async fn watch_nothing() -> (Stage, Watching) {
+async fn watch_nothing() -> (Stage, Monitoring) {
     let stage = Stage::prepare(3, 3).unwrap();
     let folder = stage.folder().join("watching");
-    let watching = Watching::start(&stage.cluster, &folder).await.unwrap();
+    let watching = Monitoring::start(&stage.cluster, &folder).await.unwrap();
     (stage, watching)
 }
 
@@ -202,7 +202,7 @@ async fn watch_nothing() -> (Stage, Watching) {
 #[ignore = "needs Prometheus"]
 async fn an_unreachable_cluster_is_called_unreachable() {
     let (_stage, watching) = watch_nothing().await;
-    let woken = watching.hears("a page", Duration::from_mins(1), |notification| {
+    let woken = watching.wait_for_alert("a page", Duration::from_mins(1), |notification| {
         notification.receiver == "pager" && notification.alert == "TallyNoLeader"
     });
     let woken = woken.await.unwrap();
@@ -222,9 +222,9 @@ async fn the_dead_mans_switch_hears_each_minute() {
     // When Prometheus sends the first message, it has not found Alertmanager yet. It repeats the message after a
     // minute.
     let patience = Duration::from_secs(90);
-    let first = watching.hears("a first sign", patience, after(Duration::ZERO));
+    let first = watching.wait_for_alert("a first sign", patience, after(Duration::ZERO));
     let first = first.await.unwrap().at;
-    let second = watching.hears("a second sign", patience, after(first));
+    let second = watching.wait_for_alert("a second sign", patience, after(first));
     let second = second.await.unwrap().at;
     Figures::of("dead man's switch")
         .time("between", second.saturating_sub(first))

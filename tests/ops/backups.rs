@@ -13,11 +13,11 @@ use tests::stage::Stage;
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn the_newest_backups_are_kept() {
     let stage = Stage::open(2).await.unwrap();
-    stage.report(0).await.unwrap();
+    stage.send_report(0).await.unwrap();
     let folder = stage.folder().join("backups");
-    let place = ports::reserve(1).unwrap()[0];
-    let keep = format!("backup keep --every 1 --copies 2 --metrics {place} --to");
-    let keep = stage.cluster.tally().line(&keep).word(&folder);
+    let address = ports::reserve(1).unwrap()[0];
+    let keep = format!("backup keep --every 1 --copies 2 --metrics {address} --to");
+    let keep = stage.cluster.tally().line(&keep).arg(&folder);
     let log = stage.folder().join("backups.log");
     let running = NodeProcess::spawn(keep.into_command().into(), &log).unwrap();
     let kept = || -> Vec<PathBuf> {
@@ -40,13 +40,13 @@ async fn the_newest_backups_are_kept() {
     let gone = stage.cluster.wait("the oldest to go", patience, gone);
     gone.await.unwrap();
 
-    let text = reqwest::get(format!("http://{place}/metrics")).await;
+    let text = reqwest::get(format!("http://{address}/metrics")).await;
     let text = text.unwrap().text().await.unwrap();
     assert!(text.contains("\ntally_backup_leaves 2\n"), "{text}");
     drop(running);
     let newest = kept().pop().unwrap();
-    let fingerprint = stage.cluster.made.fingerprint.to_string();
-    let verify = tally().line("--json backup verify").word(newest);
-    let proof = verify.words(["--fingerprint", &fingerprint]).run_async();
+    let fingerprint = stage.cluster.keyed.fingerprint.to_string();
+    let verify = tally().line("--json backup verify").arg(newest);
+    let proof = verify.args(["--fingerprint", &fingerprint]).run_async();
     assert_eq!(proof.await.exits(0).number("leaves"), 2);
 }

@@ -6,7 +6,7 @@ use std::time::Duration;
 
 use tests::ports;
 use tests::process::NodeProcess;
-use tests::watching::Watching;
+use tests::watching::Monitoring;
 
 use crate::canary::CanaryNight;
 use crate::outside::watch;
@@ -34,12 +34,13 @@ fn the_files_are_what_the_code_says() {
 #[ignore = "needs Prometheus"]
 async fn every_panel_has_data_and_every_figure_is_true() {
     let night = CanaryNight::start(PRECINCTS, 0).await;
-    let second = night.cluster.made.plan.nodes[2].api;
+    let second_api = night.cluster.keyed.plan.nodes[2].api;
     let readers = night.pages[0];
-    let pages = format!("--pages http://{readers} --second-pages https://{second}");
-    let canary = night.run_canary_for(&format!("--every 5 {pages} --readers http://{readers}"));
+    let pages = format!("--pages http://{readers} --second-pages https://{second_api}");
+    let canary =
+        night.run_canary_only_with(&format!("--every 5 {pages} --readers http://{readers}"));
     let watching = watch(&night).await;
-    let _keep = keep_backups(&night, &watching);
+    let _backup_process = start_backups(&night, &watching);
     for index in 0..night.generated.reports.len() {
         night.send(index, |_| {}).await;
     }
@@ -61,7 +62,10 @@ async fn every_panel_has_data_and_every_figure_is_true() {
         ("Reported, of all precincts", "100.0% blue"),
         ("Precincts reported", &format!("{PRECINCTS} blue")),
         ("Precincts a minute", " blue"),
-        ("Precincts under review", &held(&watching).await),
+        (
+            "Precincts under review",
+            &expected_review_figure(&watching).await,
+        ),
         ("Longest wait for a receipt", "0 s green"),
         ("Reports a second", " blue"),
         ("Without an answer", "0% green"),
@@ -95,21 +99,21 @@ async fn every_panel_has_data_and_every_figure_is_true() {
     expect("no node", &healthy.map(|(title, _)| (title, "No data red"))).await;
 }
 
-fn keep_backups(night: &CanaryNight, watching: &Watching) -> NodeProcess {
+fn start_backups(night: &CanaryNight, watching: &Monitoring) -> NodeProcess {
     let backups = ports::reserve(1).unwrap()[0];
     let keep = night
         .cluster
         .tally()
         .line(&format!("backup keep --metrics {backups} --to"));
-    let keep = keep.word(night.path("backups")).into_command();
+    let keep = keep.arg(night.path("backups")).into_command();
     watching
-        .list("backups.yml", &[("backups".to_owned(), backups)])
+        .write_targets("backups.yml", &[("backups".to_owned(), backups)])
         .unwrap();
     NodeProcess::spawn(keep.into(), &night.path("backups.log")).unwrap()
 }
 
 /// The generated night has some wrong sums.
-async fn held(watching: &Watching) -> String {
+async fn expected_review_figure(watching: &Monitoring) -> String {
     let series = watching.query("max(tally_units{standing=\"held\"})").await;
     match series.unwrap()[0]["value"][1].as_str().unwrap() {
         "0" => "0 green".to_owned(),
@@ -117,7 +121,7 @@ async fn held(watching: &Watching) -> String {
     }
 }
 
-async fn every_panel_has_data(night: &CanaryNight, watching: &Watching) {
+async fn every_panel_has_data(night: &CanaryNight, watching: &Monitoring) {
     let mut expressions = xtask::dashboards::all_expressions(&xtask::root()).unwrap();
     // These queries have no result as long as nothing is wrong.
     expressions

@@ -52,7 +52,7 @@ impl CanaryNight {
         });
         let cluster = cluster.unwrap();
         Self {
-            pages: cluster.show_pages().unwrap(),
+            pages: cluster.enable_pages().unwrap(),
             cluster: cluster.begin().await.unwrap(),
             canary: ports::reserve(1).unwrap()[0],
             generated,
@@ -68,17 +68,17 @@ impl CanaryNight {
     pub(crate) fn run_canary(&self, options: &str) -> NodeProcess {
         let first = self.pages[0];
         let second = self.pages[2];
-        self.run_canary_for(&format!(
+        self.run_canary_only_with(&format!(
             "--pages http://{first} --second-pages http://{second} {options}"
         ))
     }
 
     /// Starts the canary with only these options.
-    pub(crate) fn run_canary_for(&self, options: &str) -> NodeProcess {
+    pub(crate) fn run_canary_only_with(&self, options: &str) -> NodeProcess {
         let words = format!("canary --metrics {} {options}", self.canary);
         let key = self.path("election/chairs/canary.key");
-        let canary = self.cluster.tally().line(&words).word("--key").word(key);
-        let canary = canary.word("--state").word(self.path("canary-state"));
+        let canary = self.cluster.tally().line(&words).arg("--key").arg(key);
+        let canary = canary.arg("--state").arg(self.path("canary-state"));
         NodeProcess::spawn(canary.into_command().into(), &self.path("canary.log")).unwrap()
     }
 
@@ -89,7 +89,8 @@ impl CanaryNight {
         let mut header = chair::header(&self.cluster.election, &mut SystemRandom, now);
         change(&mut header);
         let first = chair::Report::first(report.unit.clone(), report.worksheet.clone());
-        let note = chair::report(header, first, &self.cluster.made.units[&report.unit].a).unwrap();
+        let note =
+            chair::sign_report(header, first, &self.cluster.keyed.units[&report.unit].a).unwrap();
         let request =
             reqwest::Client::new().post(format!("http://{}/v1/submissions", self.pages[0]));
         let answer = request.body(note.bytes().to_vec()).send().await.unwrap();
@@ -108,11 +109,11 @@ impl CanaryNight {
 async fn a_canary_tells_prometheus_whether_chairs_get_receipts() {
     let night = CanaryNight::start(3, 0).await;
     let cluster = &night.cluster;
-    let place = night.canary;
+    let address = night.canary;
     let running = night.run_canary("--every 1 --wait 2");
     let shows = async |parts: &[&str]| {
         let shown = async || {
-            let response = reqwest::get(format!("http://{place}/")).await;
+            let response = reqwest::get(format!("http://{address}/")).await;
             let page = response.ok()?.text().await.ok()?;
             parts.iter().all(|part| page.contains(part)).then_some(())
         };
@@ -122,21 +123,23 @@ async fn a_canary_tells_prometheus_whether_chairs_get_receipts() {
             .unwrap();
     };
     let value = async |name: &str| {
-        let text = reqwest::get(format!("http://{place}/metrics")).await;
+        let text = reqwest::get(format!("http://{address}/metrics")).await;
         let text = text.ok()?.text().await.ok()?;
         let line = text.lines().find_map(|line| line.strip_prefix(name))?;
         line.trim().parse::<u64>().ok()
     };
     let patience = Duration::from_secs(30);
     let receipted = "tally_canary_reports_total{result=\"receipted\"}";
-    let sings = async || {
+    let has_three_receipts = async || {
         value(receipted)
             .await
             .filter(|reports| *reports >= 3)
             .map(drop)
     };
-    let sung = cluster.wait("three reports", patience, sings).await;
-    assert!(sung.is_ok(), "{}", running.printed().unwrap());
+    let waited = cluster
+        .wait("three reports", patience, has_three_receipts)
+        .await;
+    assert!(waited.is_ok(), "{}", running.printed().unwrap());
 
     shows(&[
         ">Chairs get receipts<",
@@ -153,8 +156,13 @@ async fn a_canary_tells_prometheus_whether_chairs_get_receipts() {
     for node in [1, 2] {
         cluster.kill(node).await.unwrap();
     }
-    let since = "tally_canary_failed_since_success";
-    let fails = async || value(since).await.filter(|reports| *reports >= 2).map(drop);
+    let failures_metric = "tally_canary_failed_since_success";
+    let fails = async || {
+        value(failures_metric)
+            .await
+            .filter(|reports| *reports >= 2)
+            .map(drop)
+    };
     let failed = cluster.wait("the canary to notice", patience, fails).await;
     assert!(failed.is_ok(), "{}", running.printed().unwrap());
     shows(&[">Chairs get no receipts<", "test reports failed"]).await;
@@ -179,7 +187,7 @@ async fn two_canaries_get_every_receipt_and_leave_no_rival() {
             .tally()
             .line("canary --every 1 --reports 4 --key");
         canary
-            .word(night.path("election/chairs/canary.key"))
+            .arg(night.path("election/chairs/canary.key"))
             .run_async()
     };
     for answer in futures::future::join_all([run(), run()]).await {

@@ -7,7 +7,7 @@ use std::process::{Command, Stdio};
 use std::time::Duration;
 
 use caucus::ElectionRules;
-use import::election::Night;
+use import::election::NightTemplate;
 use tests::ports;
 use tests::programs;
 
@@ -32,7 +32,7 @@ enum CommandUnderTest {
 
 /// The options of each case: every kind of night, and the ballots that bring further questions.
 fn cases() -> Vec<String> {
-    let nights = Night::ALL.map(|night| format!("--night {} {CANDIDATES}", night.as_str()));
+    let nights = NightTemplate::ALL.map(|night| format!("--night {} {CANDIDATES}", night.as_str()));
     let ballots = [
         "--night vote --candidate Yes/No".to_owned(),
         "--contests contests.csv".to_owned(),
@@ -42,7 +42,12 @@ fn cases() -> Vec<String> {
 }
 
 /// Runs a command at a terminal. Returns the files that describe its election, and the screen.
-fn make(way: CommandUnderTest, list: &str, options: &str, keys: &str) -> (Vec<String>, String) {
+fn run_at_terminal(
+    way: CommandUnderTest,
+    list: &str,
+    options: &str,
+    keys: &str,
+) -> (Vec<String>, String) {
     let folder = tempfile::tempdir().unwrap();
     let path = |name: &str| folder.path().join(name);
     fs::write(path("list.csv"), list).unwrap();
@@ -96,9 +101,9 @@ fn check_same_election(way: CommandUnderTest) {
         ),
     };
     for options in cases() {
-        let (by_enter, screen) = make(way, LIST, &options, &keys);
+        let (by_enter, screen) = run_at_terminal(way, LIST, &options, &keys);
         assert!(screen.contains("Title on pages"), "{options}\n{screen}");
-        let (by_yes, _) = make(way, LIST, &format!("{options} {machines} --yes"), &keys);
+        let (by_yes, _) = run_at_terminal(way, LIST, &format!("{options} {machines} --yes"), &keys);
         assert_eq!(by_enter, by_yes, "{options}\n{screen}");
 
         let rules = ElectionRules::parse(by_yes.first().expect(&screen)).unwrap();
@@ -140,12 +145,13 @@ fn guess_that_can_change_the_outcome_has_no_default() {
             (parties, &vote, "--column voters='Republican voters'  1100"),
         ] {
             for yes in ["", "--yes </dev/null"] {
-                let (files, screen) = make(way, list, &format!("{options} {yes}"), &enters);
+                let (files, screen) =
+                    run_at_terminal(way, list, &format!("{options} {yes}"), &enters);
                 assert!(files.is_empty() && screen.contains(choice), "{screen}");
             }
         }
     }
-    let (files, screen) = make(
+    let (files, screen) = run_at_terminal(
         CommandUnderTest::Import,
         parties,
         &vote,

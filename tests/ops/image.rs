@@ -11,7 +11,7 @@ use crate::package::run;
 
 /// Runs a node from the image in `$IMAGE`, as a container engine would: in its own namespace, with the image as
 /// read-only root, and with the cluster's folder as the volume.
-const INSIDE: &str = r#"#!/bin/sh
+const CONTAINER_SCRIPT: &str = r#"#!/bin/sh
 exec unshare --mount sh -ec '
     mount --bind "$IMAGE" "$IMAGE"
     mount -o remount,ro,bind "$IMAGE"
@@ -25,8 +25,8 @@ exec unshare --mount sh -ec '
 fn unpack(archive: &Path, folder: &Path) -> PathBuf {
     let layout = folder.join("layout");
     let root = folder.join("image");
-    for made in [&layout, &root] {
-        std::fs::create_dir(made).unwrap();
+    for path in [&layout, &root] {
+        std::fs::create_dir(path).unwrap();
     }
     let untar = |archive: &Path, into: &Path| {
         let words = ["--extract", "--auto-compress", "--file"].map(OsStr::new);
@@ -76,15 +76,15 @@ async fn three_nodes_run_from_the_image() {
         ],
     );
     let script = folder.path().join("node");
-    let text = INSIDE
+    let text = CONTAINER_SCRIPT
         .replace("$IMAGE", &image.display().to_string())
         .replace("$FOLDER", &home.display().to_string());
     std::fs::write(&script, text).unwrap();
     run("chmod", &[OsStr::new("755"), script.as_os_str()]);
-    stage.cluster.run_program(script);
+    stage.cluster.set_node_binary(script);
     let stage = stage.run().await.unwrap();
     for n in 0..3 {
-        stage.report(n).await.unwrap();
+        stage.send_report(n).await.unwrap();
     }
     let process = stage.cluster.process(1, |node| Ok(node.id())).unwrap();
     let process = process.expect("a node that runs");

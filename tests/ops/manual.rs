@@ -43,8 +43,8 @@ fn rows(help: &str, heading: &str) -> Vec<(String, String)> {
     rows
 }
 
-fn table(heads: [&str; 2], rows: impl IntoIterator<Item = (String, String)>) -> String {
-    let [name, meaning] = heads;
+fn table(headings: [&str; 2], rows: impl IntoIterator<Item = (String, String)>) -> String {
+    let [name, meaning] = headings;
     let rows = rows.into_iter().map(|(name, meaning)| {
         let meaning = meaning.replace('|', "\\|");
         format!("| {name} | {meaning} |\n")
@@ -52,7 +52,7 @@ fn table(heads: [&str; 2], rows: impl IntoIterator<Item = (String, String)>) -> 
     format!("| {name} | {meaning} |\n| --- | --- |\n") + &rows.collect::<String>()
 }
 
-fn in_code((name, meaning): (String, String)) -> (String, String) {
+fn with_backticks((name, meaning): (String, String)) -> (String, String) {
     (format!("`{name}`"), meaning)
 }
 
@@ -72,7 +72,10 @@ fn commands_are_listed() {
         }
     }
     assert!(listed.len() > 60, "{listed:?}");
-    let rows = table(["command", "what it does"], listed.into_iter().map(in_code));
+    let rows = table(
+        ["command", "what it does"],
+        listed.into_iter().map(with_backticks),
+    );
     compare_part("docs/commands.md", "commands", &rows).unwrap();
 }
 
@@ -90,7 +93,7 @@ fn exit_codes_and_variables_are_listed() {
     }
     let variables = rows(&output, "Environment").into_iter();
     let variables = variables.filter(|(name, _)| name.starts_with("TALLY_"));
-    let variables = table(["variable", "meaning"], variables.map(in_code));
+    let variables = table(["variable", "meaning"], variables.map(with_backticks));
     compare_part("docs/commands.md", "variables", &variables).unwrap();
 }
 
@@ -105,23 +108,23 @@ fn warnings_are_listed() {
 }
 
 /// Routes that only the election's own pages use. `/v1/openapi.json` describes them.
-const OF_PAGES: [&str; 3] = ["/v1/cards", "/v1/headquarters", "/v1/images"];
+const PAGE_ROUTES: [&str; 3] = ["/v1/cards", "/v1/headquarters", "/v1/images"];
 
 #[test]
 fn routes_are_listed() {
     let described = fs::read_to_string(xtask::root().join("client/web/openapi.json")).unwrap();
     let described: Value = serde_json::from_str(&described).unwrap();
     let paths = described["paths"].as_object().unwrap();
-    let for_programs = |path: &str| !OF_PAGES.iter().any(|own| path.starts_with(own));
+    let for_programs = |path: &str| !PAGE_ROUTES.iter().any(|own| path.starts_with(own));
     let paths = paths.iter().filter(|(path, _)| for_programs(path));
     let routes = paths.flat_map(|(path, methods)| {
         let methods = methods.as_object().unwrap().iter();
         methods.filter_map(move |(method, route)| {
-            let message = route["summary"].as_str()?.to_owned();
-            Some((format!("{} {path}", method.to_uppercase()), message))
+            let summary = route["summary"].as_str()?.to_owned();
+            Some((format!("{} {path}", method.to_uppercase()), summary))
         })
     });
-    let rows = table(["request", "answer"], routes.map(in_code));
+    let rows = table(["request", "answer"], routes.map(with_backticks));
     compare_part("docs/api.md", "routes", &rows).unwrap();
 }
 
@@ -137,7 +140,7 @@ struct Setting {
 /// The settings of each struct in the source.
 fn settings(source: &str) -> BTreeMap<String, Vec<Setting>> {
     let mut structures: BTreeMap<String, Vec<Setting>> = BTreeMap::new();
-    let mut open = None;
+    let mut current_struct = None;
     let mut comment = Vec::new();
     let mut is_hidden = false;
     for line in source.lines().map(str::trim) {
@@ -146,9 +149,10 @@ fn settings(source: &str) -> BTreeMap<String, Vec<Setting>> {
         } else if line == "#[serde(skip)]" {
             is_hidden = true;
         } else if let Some(rest) = line.strip_prefix("pub struct ") {
-            open = rest.strip_suffix(" {").map(str::to_owned);
+            current_struct = rest.strip_suffix(" {").map(str::to_owned);
             comment.clear();
-        } else if let (Some(structure), Some(field)) = (&open, line.strip_prefix("pub ")) {
+        } else if let (Some(structure), Some(field)) = (&current_struct, line.strip_prefix("pub "))
+        {
             let Some((name, kind)) = field.split_once(": ") else {
                 continue;
             };
@@ -166,7 +170,7 @@ fn settings(source: &str) -> BTreeMap<String, Vec<Setting>> {
                 });
             }
         } else if line == "}" {
-            open = None;
+            current_struct = None;
             comment.clear();
         }
     }

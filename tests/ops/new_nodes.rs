@@ -23,15 +23,15 @@ async fn replace_node(night: &CanaryNight) -> (spares::Spares, String) {
     let cluster = &night.cluster;
     let clock = SystemClock::start();
     let folder = night.path("spares");
-    let named = spares::named(cluster, &clock, &[4], &folder);
+    let named = spares::prepare_and_register(cluster, &clock, &[4], &folder);
     let (mut spares, connections, manifest) = named.await.unwrap();
     cluster.kill(3).await.unwrap();
     spares.start(4).unwrap();
     spares::until_up(cluster, &connections, "n4").await.unwrap();
     let replacement = Replacement {
-        out: "n3".to_owned(),
-        by: "n4".to_owned(),
-        successors: spares::prepared(cluster, &manifest).unwrap(),
+        old_node: "n3".to_owned(),
+        spare: "n4".to_owned(),
+        successors: spares::signed_successors(cluster, &manifest).unwrap(),
         reason: StatedReason::parse("burnt out").unwrap(),
     };
     let controls = Controls {
@@ -40,7 +40,7 @@ async fn replace_node(night: &CanaryNight) -> (spares::Spares, String) {
         key: cluster.administrator().unwrap(),
         clock,
     };
-    let admins = &cluster.made.people[&Role::Admin];
+    let admins = &cluster.keyed.people[&Role::Admin];
     let replace = async || {
         let replacing = controls.replace(&replacement, admins, drop);
         Box::pin(replacing).await.ok()
@@ -53,7 +53,7 @@ async fn replace_node(night: &CanaryNight) -> (spares::Spares, String) {
 
 /// Runs a command in the night's folder, and returns its answer.
 fn tally(night: &CanaryNight, line: &str) -> Value {
-    let program = night.cluster.tally().word("--json").line(line);
+    let program = night.cluster.tally().arg("--json").line(line);
     let answer = program.folder(night.path("")).run();
     answer.exits(0).only_json()
 }
@@ -68,8 +68,8 @@ fn recover(night: &CanaryNight) -> (Vec<NodeProcess>, String) {
         .collect();
     let machines = free.chunks(3).map(|it| format!("--node {}", it.join(",")));
     let machines = machines.collect::<Vec<_>>().join(" ");
-    let origin = &night.cluster.made.plan.origin;
-    let made = tally(
+    let origin = &night.cluster.keyed.plan.origin;
+    let answer = tally(
         night,
         &format!(
             "recover manifest --from copy --origin {origin}/r2 --out new --development election {machines} --bundle copy/bundle"
@@ -80,14 +80,14 @@ fn recover(night: &CanaryNight) -> (Vec<NodeProcess>, String) {
         let binary = programs::path("tally-node").unwrap();
         NodeProcess::start(&[], &binary, &config, &config.with_file_name("log")).unwrap()
     };
-    let running = made["node_configs"].as_array().unwrap().iter().map(start);
+    let running = answer["node_configs"].as_array().unwrap().iter().map(start);
     let nodes: Vec<String> = free.iter().step_by(3).cloned().collect();
     (running.collect(), nodes.join(","))
 }
 
 /// Starts the canary for these nodes, and waits until it has sent a report and compared the log.
 async fn run_canary(night: &CanaryNight, nodes: &str) -> NodeProcess {
-    let canary = night.run_canary_for(&format!("--every 1 --nodes {nodes}"));
+    let canary = night.run_canary_only_with(&format!("--every 1 --nodes {nodes}"));
     let has_compared = async || {
         let page = reqwest::get(format!("http://{}/", night.canary)).await;
         let page = page.ok()?.text().await.ok()?;
@@ -130,10 +130,7 @@ async fn replaced_node_and_recovery_raise_no_alarm_about_the_log() {
     drop(canary);
     let start = format!("recover start --from copy --bundle new/bundle --nodes {nodes} --key");
     let is_started = async || {
-        let start = cluster
-            .tally()
-            .line(&start)
-            .word(cluster.administrators_file());
+        let start = cluster.tally().line(&start).arg(cluster.admin_key_file());
         (start.folder(night.path("")).run().code == 0).then_some(())
     };
     let (_canary, started) = tokio::join!(

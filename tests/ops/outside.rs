@@ -6,7 +6,7 @@ use std::path::Path;
 use std::time::Duration;
 
 use admin::certificate;
-use admin::certificate::{Authority, NodeName, Pair};
+use admin::certificate::{CertificateAndKey, CertificateAuthority, NodeName};
 use axum::Router;
 use axum::http::Uri;
 use cluster_client::clock::{Clock as _, SystemClock};
@@ -14,7 +14,7 @@ use rustix::process::Signal;
 use tests::figures::Figures;
 use tests::ports;
 use tests::process::NodeProcess;
-use tests::watching::{Notification, Watching};
+use tests::watching::{Monitoring, Notification};
 use tlog::UnixSeconds;
 use tokio::net::TcpListener;
 use tokio::process::Command;
@@ -25,15 +25,15 @@ const PATIENCE: Duration = Duration::from_mins(3);
 const HOUR: i64 = 3_600;
 
 /// Starts Prometheus for the nodes and the canary.
-pub(crate) async fn watch(night: &CanaryNight) -> Watching {
+pub(crate) async fn watch(night: &CanaryNight) -> Monitoring {
     let folder = night.path("watching");
-    let watching = Watching::start(&night.cluster, &folder).await.unwrap();
+    let watching = Monitoring::start(&night.cluster, &folder).await.unwrap();
     let targets = format!("- targets: [\"{}\"]", night.canary);
     fs::write(folder.join("canaries.yml"), targets).unwrap();
     watching
 }
 
-async fn has(watching: &Watching, query: &str) -> Option<()> {
+async fn has_series(watching: &Monitoring, query: &str) -> Option<()> {
     watching.query(query).await.ok()?.first().map(drop)
 }
 
@@ -44,7 +44,7 @@ async fn a_quiet_evening_before_the_caucuses_raises_no_alert() {
     let _canary = night.run_canary(&format!("--readers http://{}", night.pages[0]));
     let watching = watch(&night).await;
     let is_ready = "count(tally_canary_machine_up == 1) == 2 and count(tally_canary_log_lost) == 1";
-    let is_ready = async || has(&watching, is_ready).await;
+    let is_ready = async || has_series(&watching, is_ready).await;
     night
         .cluster
         .wait("the canary", PATIENCE, is_ready)
@@ -54,7 +54,7 @@ async fn a_quiet_evening_before_the_caucuses_raises_no_alert() {
         night.send_for_another_election().await;
     }
     let scraped = "min(count_over_time(tally_canary_results_age_seconds[5m])) >= 12";
-    let minute = async || has(&watching, scraped).await;
+    let minute = async || has_series(&watching, scraped).await;
     night
         .cluster
         .wait("a minute", PATIENCE, minute)
@@ -70,20 +70,23 @@ async fn a_quiet_evening_before_the_caucuses_raises_no_alert() {
 /// Runs `ops/nginx/nginx.conf` with its own copy of the nodes' authority, and returns its address.
 fn start_cache(night: &CanaryNight) -> (NodeProcess, String) {
     let election = night.path("election");
-    let own = night.path("cache");
-    fs::create_dir(&own).unwrap();
-    fs::copy(election.join("ca.crt"), own.join("ca.crt")).unwrap();
-    std::os::unix::fs::symlink(election.join("nodes"), own.join("nodes")).unwrap();
+    let cache_folder = night.path("cache");
+    fs::create_dir(&cache_folder).unwrap();
+    fs::copy(election.join("ca.crt"), cache_folder.join("ca.crt")).unwrap();
+    std::os::unix::fs::symlink(election.join("nodes"), cache_folder.join("nodes")).unwrap();
     let settings = format!(
         ". {}/tally.env; TALLY_CA={}/ca.crt",
         election.display(),
-        own.display()
+        cache_folder.display()
     );
-    fs::write(own.join("tally.env"), settings).unwrap();
+    fs::write(cache_folder.join("tally.env"), settings).unwrap();
     let address = ports::reserve(1).unwrap()[0];
     let mut nginx = Command::new(xtask::root().join("ops/dev/cache.sh"));
-    nginx.arg(&own).arg(address.port().to_string()).arg(&own);
-    let nginx = NodeProcess::spawn(nginx, &own.join("log")).unwrap();
+    nginx
+        .arg(&cache_folder)
+        .arg(address.port().to_string())
+        .arg(&cache_folder);
+    let nginx = NodeProcess::spawn(nginx, &cache_folder.join("log")).unwrap();
     (nginx, format!("https://{address}"))
 }
 
@@ -96,7 +99,7 @@ async fn each_fault_that_people_meet_reaches_the_pager() {
     let (nginx, readers) = start_cache(&night);
     let _canary = night.run_canary(&format!("--readers {readers}"));
     let watching = watch(&night).await;
-    let is_fresh = async || has(&watching, "tally_canary_results_age_seconds < 10").await;
+    let is_fresh = async || has_series(&watching, "tally_canary_results_age_seconds < 10").await;
     night
         .cluster
         .wait("fresh results", PATIENCE, is_fresh)
@@ -128,8 +131,10 @@ async fn each_fault_that_people_meet_reaches_the_pager() {
             ("TallyReportsRefused", "usually as wrong_election"),
             ("TallyResultsStale", "Readers see results that are "),
         ] {
-            let is_it = |it: &Notification| it.alert == alert && it.receiver == "pager";
-            let notification = watching.hears(alert, PATIENCE, is_it).await?;
+            let is_expected = |it: &Notification| it.alert == alert && it.receiver == "pager";
+            let notification = watching
+                .wait_for_alert(alert, PATIENCE, is_expected)
+                .await?;
             anyhow::ensure!(notification.summary.contains(content), "{notification:?}");
             figures = figures.time(alert, notification.at.saturating_sub(began));
         }
@@ -145,7 +150,7 @@ async fn each_fault_that_people_meet_reaches_the_pager() {
 }
 
 /// Serves the pages of a node, with one more line in every script.
-async fn start_changing_proxy(node: SocketAddr) -> SocketAddr {
+async fn start_tampering_proxy(node: SocketAddr) -> SocketAddr {
     let change = async move |path: Uri| {
         let answer = reqwest::get(format!("http://{node}{path}")).await.unwrap();
         let status = answer.status();
@@ -169,9 +174,9 @@ fn shorten_certificate(night: &CanaryNight) {
     let read = |name: &str| fs::read_to_string(night.path("election").join(name)).unwrap();
     let certificate = read("ca.crt");
     let key = read("ca.key");
-    let authority = Authority::open(Pair { certificate, key }).unwrap();
+    let authority = CertificateAuthority::open(CertificateAndKey { certificate, key }).unwrap();
     let now = SystemClock::start().unix();
-    let ends = certificate::ends(&read("nodes/n3/api.crt"));
+    let ends = certificate::pem_expiry(&read("nodes/n3/api.crt"));
     let age = ends.unwrap().get() - now.get() - 3 * 86_400;
     let name = NodeName {
         election: night.cluster.election.id(),
@@ -179,7 +184,7 @@ fn shorten_certificate(night: &CanaryNight) {
         ordinal: 3,
     };
     let old = authority
-        .api(&name, &[], UnixSeconds::new(now.get() - age))
+        .issue_api(&name, &[], UnixSeconds::new(now.get() - age))
         .unwrap();
     fs::write(night.path("election/nodes/n3/api.key"), old.key).unwrap();
     fs::write(night.path("election/nodes/n3/api.crt"), old.certificate).unwrap();
@@ -191,18 +196,25 @@ fn shorten_certificate(night: &CanaryNight) {
 async fn restored_nodes_changed_scripts_and_an_old_certificate_raise_alerts() {
     let night = CanaryNight::start(3, 0).await;
     let cluster = &night.cluster;
-    let proxy = start_changing_proxy(night.pages[0]).await;
-    let second = cluster.made.plan.nodes[2].api;
-    let _canary = night.run_canary_for(&format!(
+    let proxy = start_tampering_proxy(night.pages[0]).await;
+    let second = cluster.keyed.plan.nodes[2].api;
+    let _canary = night.run_canary_only_with(&format!(
         "--pages http://{proxy} --second-pages https://{second}"
     ));
     let watching = watch(&night).await;
-    let hears = async |alert: &str, receiver: &str| {
-        let is_it = |it: &Notification| it.alert == alert && it.receiver == receiver;
-        watching.hears(alert, PATIENCE, is_it).await.unwrap().at
+    let wait_for_alert = async |alert: &str, receiver: &str| {
+        let is_expected = |it: &Notification| it.alert == alert && it.receiver == receiver;
+        watching
+            .wait_for_alert(alert, PATIENCE, is_expected)
+            .await
+            .unwrap()
+            .at
     };
-    hears("TallyScriptsChanged", "pager").await;
-    assert_eq!(has(&watching, "tally_canary_log_lost == 1").await, None);
+    wait_for_alert("TallyScriptsChanged", "pager").await;
+    assert_eq!(
+        has_series(&watching, "tally_canary_log_lost == 1").await,
+        None
+    );
 
     cluster.snapshot(&[1, 2, 3]).unwrap();
     night.send(0, |_| {}).await;
@@ -226,7 +238,10 @@ async fn restored_nodes_changed_scripts_and_an_old_certificate_raise_alerts() {
         ("TallyLogLost", "pager"),
         ("TallyAddressCertificateExpiring", "desk"),
     ] {
-        figures = figures.time(alert, hears(alert, receiver).await.saturating_sub(began));
+        figures = figures.time(
+            alert,
+            wait_for_alert(alert, receiver).await.saturating_sub(began),
+        );
     }
     figures.print();
 }

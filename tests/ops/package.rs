@@ -11,24 +11,24 @@ pub(crate) fn run<W: AsRef<OsStr>>(program: impl AsRef<OsStr>, words: &[W]) -> S
     let program = program.as_ref();
     let output = Command::new(program).args(words).output().unwrap();
     let printed = String::from_utf8_lossy(&output.stdout);
-    let complained = String::from_utf8_lossy(&output.stderr);
+    let errors = String::from_utf8_lossy(&output.stderr);
     assert!(
         output.status.success(),
-        "{}: {printed}{complained}",
+        "{}: {printed}{errors}",
         program.display()
     );
     printed.into_owned()
 }
 
 /// The installed package. Dropping it removes the package.
-struct Installed {
+struct InstalledPackage {
     root: PathBuf,
     is_system: bool,
 }
 
-impl Installed {
+impl InstalledPackage {
     /// Installs the package on this machine if the test runs as root. Otherwise it is unpacked into `folder`.
-    fn of(package: &Path, folder: &Path) -> Self {
+    fn install(package: &Path, folder: &Path) -> Self {
         let is_system = rustix::process::geteuid().is_root();
         if is_system {
             run("dpkg", &[OsStr::new("--install"), package.as_os_str()]);
@@ -46,7 +46,7 @@ impl Installed {
     }
 }
 
-impl Drop for Installed {
+impl Drop for InstalledPackage {
     fn drop(&mut self) {
         if self.is_system {
             run("dpkg", &["--purge", "tally"]);
@@ -59,8 +59,8 @@ impl Drop for Installed {
 async fn the_package_installs_holds_a_night_and_leaves() {
     let folder = tempfile::tempdir().unwrap();
     let package = tests::package::build().unwrap();
-    is_newer_than_earlier_commits(&package);
-    let installed = Installed::of(&package, folder.path());
+    check_version_order(&package);
+    let installed = InstalledPackage::install(&package, folder.path());
     let node = installed.root.join("usr/bin/tally-node");
     let manual = installed.root.join("usr/share/man/man1/tally.1.gz");
     assert!(manual.exists());
@@ -74,17 +74,17 @@ async fn the_package_installs_holds_a_night_and_leaves() {
     recount_confirms_a_stored_night(&installed.root);
 
     let mut stage = Stage::prepare(4, 3).unwrap();
-    stage.cluster.run_program(node.clone());
+    stage.cluster.set_node_binary(node.clone());
     let stage = stage.run().await.unwrap();
     for n in 0..3 {
-        stage.report(n).await.unwrap();
+        stage.send_report(n).await.unwrap();
     }
-    let nodes = stage.cluster.made.plan.nodes.iter();
+    let nodes = stage.cluster.keyed.plan.nodes.iter();
     let nodes: Vec<String> = nodes.map(|node| node.api.to_string()).collect();
-    let authority = stage.cluster.written.authority.display().to_string();
+    let authority = stage.cluster.paths.authority.display().to_string();
     let words = ["doctor", "--nodes", &nodes.join(","), "--ca", &authority];
-    let remarks = run(installed.root.join("usr/bin/tally"), &words);
-    assert!(remarks.contains("may be restarted now"), "{remarks}");
+    let output = run(installed.root.join("usr/bin/tally"), &words);
+    assert!(output.contains("may be restarted now"), "{output}");
 
     drop(stage);
     let is_system = installed.is_system;
@@ -164,8 +164,8 @@ fn recount_confirms_a_stored_night(root: &Path) {
         "--fingerprint",
         fingerprint.lines().next().unwrap(),
     ];
-    let remarks = run(root.join("usr/share/tally/recount.mjs"), &words);
-    assert!(remarks.contains("\nCONFIRMED: "), "{remarks}");
+    let output = run(root.join("usr/share/tally/recount.mjs"), &words);
+    assert!(output.contains("\nCONFIRMED: "), "{output}");
 
     let folder = tempfile::tempdir().unwrap();
     let verifier = root.join("usr/share/tally/tally-verifier.tgz");
@@ -187,12 +187,12 @@ fn recount_confirms_a_stored_night(root: &Path) {
             folder.path().join("node_modules/.bin/tally-recount"),
             &words
         ),
-        remarks
+        output
     );
 }
 
 /// Of two packages from one day, the one of the later commit must have the higher version.
-fn is_newer_than_earlier_commits(package: &Path) {
+fn check_version_order(package: &Path) {
     let version = run(
         "dpkg-deb",
         &[
@@ -205,9 +205,9 @@ fn is_newer_than_earlier_commits(package: &Path) {
     let (time, commit) = build.split_once('.').unwrap();
     let time: u64 = time.parse().unwrap();
     // Earlier packages had only the date in their version.
-    let of_the_day = format!("{upstream}+{}.ffffffffff", time / 1_000_000);
+    let date_only = format!("{upstream}+{}.ffffffffff", time / 1_000_000);
     let a_second_before = format!("{upstream}+{}.{commit}", time - 1);
-    for earlier in [of_the_day, a_second_before] {
+    for earlier in [date_only, a_second_before] {
         run(
             "dpkg",
             &["--compare-versions", version.trim(), "gt", &earlier],

@@ -25,7 +25,7 @@ const PATIENCE: Duration = Duration::from_secs(30);
 const CONNECTIONS: usize = 40;
 
 /// Connections of each of two callers. One caller stays below its limit, but both together exceed it.
-const OF_EACH: usize = 15;
+const PER_CALLER: usize = 15;
 
 /// A machine that loses power does not close its connections. Without the proxy's timeout, a browser would wait for
 /// half an hour.
@@ -35,30 +35,30 @@ async fn event_streams_end_when_their_node_freezes() {
     let stage = Stage::prepare(3, 3).unwrap();
     trust_the_proxy(&stage);
     let stage = stage.run().await.unwrap();
-    let places = ports::reserve(3).unwrap();
-    let nodes = &stage.cluster.made.plan.nodes;
-    let haproxy = start(&stage, &places, &[0, 1, 2].map(|node| nodes[node].api));
-    for place in &places[..2] {
+    let addresses = ports::reserve(3).unwrap();
+    let nodes = &stage.cluster.keyed.plan.nodes;
+    let haproxy = start_haproxy(&stage, &addresses, &[0, 1, 2].map(|node| nodes[node].api));
+    for address in &addresses[..2] {
         let client = browser(&stage, Ipv4Addr::LOCALHOST);
-        let answer = answer_of(&stage, &client, *place).await;
+        let answer = fetch_status(&stage, &client, *address).await;
         assert!(answer.is_some(), "{}", haproxy.printed().unwrap());
-        let events = format!("https://{place}/v1/results/events");
+        let events = format!("https://{address}/v1/results/events");
         let mut events = client.get(events).send().await.unwrap();
         assert!(events.chunk().await.unwrap().is_some());
 
         let id = events.headers()["x-request-id"].to_str().unwrap();
-        let (serves, _run) = id.split_once('-').unwrap();
-        let serves = serves.to_owned();
-        let frozen = nodes.iter().find(|node| serves == node.id.as_str());
+        let (node_id, _run) = id.split_once('-').unwrap();
+        let node_id = node_id.to_owned();
+        let frozen = nodes.iter().find(|node| node_id == node.id.as_str());
         let frozen = frozen.unwrap().ordinal;
         let signal = |signal| stage.cluster.process(frozen, |node| node.signal(signal));
         signal(Signal::STOP).unwrap();
         let ended = timeout(PATIENCE, async {
             while let Ok(Some(_event)) = events.chunk().await {}
         });
-        assert!(ended.await.is_ok(), "the stream of {serves} stays open");
-        let other = answer_of(&stage, &client, *place).await.unwrap();
-        assert_ne!(other["node"], serves);
+        assert!(ended.await.is_ok(), "the stream of {node_id} stays open");
+        let other = fetch_status(&stage, &client, *address).await.unwrap();
+        assert_ne!(other["node"], node_id);
         signal(Signal::CONT).unwrap();
     }
 }
@@ -71,31 +71,31 @@ async fn a_node_tells_the_callers_of_a_proxy_apart() {
     let limits = format!("\n[limits]\nconnections = {CONNECTIONS}\n");
     stage.configure(&limits).unwrap();
     let stage = stage.run().await.unwrap();
-    let places = ports::reserve(3).unwrap();
-    let first = stage.cluster.made.plan.nodes[0].api;
-    let haproxy = start(&stage, &places, &[first; 3]);
+    let addresses = ports::reserve(3).unwrap();
+    let first = stage.cluster.keyed.plan.nodes[0].api;
+    let haproxy = start_haproxy(&stage, &addresses, &[first; 3]);
     let client = browser(&stage, Ipv4Addr::LOCALHOST);
-    let answer = answer_of(&stage, &client, places[1]).await;
+    let answer = fetch_status(&stage, &client, addresses[1]).await;
     let answer = answer.unwrap_or_else(|| panic!("{}", haproxy.printed().unwrap()));
     assert_eq!(answer["ready"], true, "{answer}");
     // On the proxy's own machine, `tally` calls a node directly.
     let client = browser(&stage, PROXY.parse().unwrap());
-    let answer = answer_of(&stage, &client, first).await;
+    let answer = fetch_status(&stage, &client, first).await;
     assert_eq!(answer.unwrap()["ready"], true);
 
     // All connections go to the same node.
-    let mut held = Vec::new();
+    let mut connections = Vec::new();
     for caller in [3, 4] {
-        for _ in 0..OF_EACH {
-            held.push(connect(caller, places[0]).await);
+        for _ in 0..PER_CALLER {
+            connections.push(connect(caller, addresses[0]).await);
         }
     }
     let mut open = 0;
-    for mut connection in held {
+    for mut connection in connections {
         let response = timeout(Duration::from_millis(50), connection.read_u8()).await;
         open += usize::from(response.is_err());
     }
-    assert_eq!(open, 2 * OF_EACH, "callers were taken for one");
+    assert_eq!(open, 2 * PER_CALLER, "callers were taken for one");
 }
 
 /// The third node's name does not resolve, so HAProxy must start without it.
@@ -106,8 +106,8 @@ async fn survivor_without_a_majority_serves_both_pages() {
     trust_the_proxy(&stage);
     let stage = stage.run().await.unwrap();
     let cluster = &stage.cluster;
-    let places = ports::reserve(3).unwrap();
-    let [first, second] = [0, 1].map(|node| cluster.made.plan.nodes[node].api.to_string());
+    let addresses = ports::reserve(3).unwrap();
+    let [first, second] = [0, 1].map(|node| cluster.keyed.plan.nodes[node].api.to_string());
     for ordinal in [2, 3] {
         cluster.kill(ordinal).await.unwrap();
     }
@@ -130,16 +130,16 @@ async fn survivor_without_a_majority_serves_both_pages() {
 
     // A label of this length is refused without a question to any name server.
     let unknown = format!("{}.invalid:7100", "n".repeat(70));
-    let haproxy = start(&stage, &places, &[first, second, unknown]);
+    let haproxy = start_haproxy(&stage, &addresses, &[first, second, unknown]);
     let client = browser(&stage, Ipv4Addr::LOCALHOST);
-    for (place, path) in [
-        (places[0], "/report"),
-        (places[1], "/"),
-        (places[1], "/v1/results"),
+    for (address, path) in [
+        (addresses[0], "/report"),
+        (addresses[1], "/"),
+        (addresses[1], "/v1/results"),
     ] {
         let served = cluster.wait(path, PATIENCE, async || {
             let answer = client
-                .get(format!("https://{place}{path}"))
+                .get(format!("https://{address}{path}"))
                 .send()
                 .await
                 .ok()?;
@@ -155,15 +155,19 @@ async fn survivor_without_a_majority_serves_both_pages() {
 
 /// Configures the nodes to trust the callers' addresses that HAProxy sends.
 fn trust_the_proxy(stage: &Stage) {
-    for config in &stage.cluster.written.node_configs {
+    for config in &stage.cluster.paths.node_configs {
         let text = std::fs::read_to_string(config).unwrap();
-        let believing = format!("proxies = [\"{PROXY}\"]\n\n[peers]");
-        std::fs::write(config, text.replace("[peers]", &believing)).unwrap();
+        let setting = format!("proxies = [\"{PROXY}\"]\n\n[peers]");
+        std::fs::write(config, text.replace("[peers]", &setting)).unwrap();
     }
 }
 
 /// Starts HAProxy for reports, results and metrics at these addresses.
-fn start(stage: &Stage, places: &[SocketAddr], nodes: &[impl std::fmt::Display; 3]) -> NodeProcess {
+fn start_haproxy(
+    stage: &Stage,
+    addresses: &[SocketAddr],
+    nodes: &[impl std::fmt::Display; 3],
+) -> NodeProcess {
     let example = xtask::root().join("ops/haproxy/haproxy.cfg");
     let text = std::fs::read_to_string(example).unwrap();
     // This machine may not allow as many open files as a real night needs.
@@ -175,7 +179,7 @@ fn start(stage: &Stage, places: &[SocketAddr], nodes: &[impl std::fmt::Display; 
             "default-server ",
             &format!("default-server source {PROXY} "),
         )
-        .replace("127.0.0.1:8404", &places[2].to_string());
+        .replace("127.0.0.1:8404", &addresses[2].to_string());
     let config = stage.folder().join("haproxy.cfg");
     std::fs::write(&config, text).unwrap();
     let mut command = Command::new("haproxy");
@@ -184,25 +188,25 @@ fn start(stage: &Stage, places: &[SocketAddr], nodes: &[impl std::fmt::Display; 
         .env("TALLY_NODE_1", nodes[0].to_string())
         .env("TALLY_NODE_2", nodes[1].to_string())
         .env("TALLY_NODE_3", nodes[2].to_string())
-        .env("TALLY_CA", &stage.cluster.written.authority)
-        .env("TALLY_REPORTS", places[0].to_string())
-        .env("TALLY_RESULTS", places[1].to_string());
+        .env("TALLY_CA", &stage.cluster.paths.authority)
+        .env("TALLY_REPORTS", addresses[0].to_string())
+        .env("TALLY_RESULTS", addresses[1].to_string());
     NodeProcess::spawn(command, &stage.folder().join("haproxy.log"))
         .expect("this test needs haproxy: ops/dev/install.sh test")
 }
 
 /// A client at this address that trusts the nodes' certificates.
 fn browser(stage: &Stage, from: Ipv4Addr) -> Client {
-    let authority = std::fs::read(&stage.cluster.written.authority).unwrap();
+    let authority = std::fs::read(&stage.cluster.paths.authority).unwrap();
     let authority = Certificate::from_pem(&authority).unwrap();
     let client = Client::builder().tls_certs_only([authority]);
     client.local_address(IpAddr::from(from)).build().unwrap()
 }
 
 /// A node's status through this address. Retries, because the proxy first has to find out that the node is ready.
-async fn answer_of(stage: &Stage, client: &Client, place: SocketAddr) -> Option<Value> {
+async fn fetch_status(stage: &Stage, client: &Client, address: SocketAddr) -> Option<Value> {
     let ask = async || {
-        let answer = client.get(format!("https://{place}/v1/status")).send();
+        let answer = client.get(format!("https://{address}/v1/status")).send();
         let text = answer.await.ok()?.text().await.ok()?;
         serde_json::from_str(&text).ok()
     };

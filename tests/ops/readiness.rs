@@ -4,7 +4,7 @@ use std::fs;
 use std::time::Duration;
 
 use admin::desks;
-use admin::desks::Desks;
+use admin::desks::DeskClient;
 use cluster_client::connection::NodeAddress;
 use headquarters::ChairRequestKind;
 use headquarters::readiness::State::{Missing, NotChecked, Proven};
@@ -12,7 +12,7 @@ use headquarters::readiness::{Readiness, State, Topic};
 use testkit::ProgramOutput;
 use tests::cluster::Cluster;
 use tests::nightly::is_nightly;
-use tests::watching::Watching;
+use tests::watching::Monitoring;
 use tlog::UnixSeconds;
 
 const ADMIN: &str = "--key keys/admin/admin-1.key";
@@ -31,16 +31,16 @@ pub(crate) async fn remedies_prove_each_item(cluster: &Cluster) {
     assert_eq!(topics(&list, Proven), [Topic::Nodes, Topic::Canary]);
     assert_eq!(exit, 5);
 
-    prepare(cluster).await;
+    follow_remedies(cluster).await;
     let flags = format!(
         "--backups . --page {} {ADMIN}",
-        cluster.made.plan.nodes[0].api
+        cluster.keyed.plan.nodes[0].api
     );
     let list = until_exit(cluster, &flags, 11).await;
     assert_eq!(topics(&list, NotChecked), [Topic::Alerts]);
 
     // Only an administrator adds findings, and callers without a key or a card do not see them.
-    let refused = answer_to(cluster, &format!("doctor --readiness {REGISTRAR}")).await;
+    let refused = run_tally(cluster, &format!("doctor --readiness {REGISTRAR}")).await;
     refused.exits(4);
     let (_, list) = doctor(cluster, "").await;
     assert_eq!(
@@ -51,7 +51,7 @@ pub(crate) async fn remedies_prove_each_item(cluster: &Cluster) {
         a_test_alert_completes_the_list(cluster).await;
     }
 
-    let backup = cluster.written.folder.join("backup.tar");
+    let backup = cluster.paths.folder.join("backup.tar");
     let bytes = fs::read(&backup).unwrap();
     fs::write(backup, &bytes[..bytes.len() / 2]).unwrap();
     let (_, list) = doctor(cluster, &flags).await;
@@ -59,12 +59,11 @@ pub(crate) async fn remedies_prove_each_item(cluster: &Cluster) {
     assert!(list.checks[3].says.contains("is damaged"), "{list:?}");
 }
 
-/// Follows the remedies.
-async fn prepare(cluster: &Cluster) {
-    let nodes = [NodeAddress::parse(&cluster.made.plan.nodes[0].api.to_string()).unwrap()];
-    let desks = Desks::open(&nodes, &fs::read(&cluster.written.authority).unwrap()).unwrap();
+async fn follow_remedies(cluster: &Cluster) {
+    let nodes = [NodeAddress::parse(&cluster.keyed.plan.nodes[0].api.to_string()).unwrap()];
+    let desks = DeskClient::open(&nodes, &fs::read(&cluster.paths.authority).unwrap()).unwrap();
     for (unit, keys) in cluster
-        .made
+        .keyed
         .units
         .iter()
         .filter(|(unit, _)| !unit.is_canary())
@@ -73,11 +72,12 @@ async fn prepare(cluster: &Cluster) {
             practised: true,
             read: 0,
         };
-        let request = desks::request(&cluster.election, unit, wish, UnixSeconds::new(1), &keys.a);
+        let request =
+            desks::chair_request(&cluster.election, unit, wish, UnixSeconds::new(1), &keys.a);
         desks.ask(None, &request.unwrap()).await.unwrap();
     }
     let people = "name,role\nAl,operator\nBo,operator\nCy,reviewer\nDi,reviewer\nEd,supervisor\n";
-    fs::write(cluster.written.folder.join("people.csv"), people).unwrap();
+    fs::write(cluster.paths.folder.join("people.csv"), people).unwrap();
     for remedy in [
         "backup save --out backup.tar".to_owned(),
         format!(
@@ -85,21 +85,21 @@ async fn prepare(cluster: &Cluster) {
         ),
         format!("cluster freeze {ADMIN}"),
     ] {
-        answer_to(cluster, &remedy).await.exits(0);
+        run_tally(cluster, &remedy).await.exits(0);
     }
 }
 
 async fn a_test_alert_completes_the_list(cluster: &Cluster) {
-    let folder = cluster.written.folder.join("watching");
-    let watching = Watching::start(cluster, &folder).await.unwrap();
+    let folder = cluster.paths.folder.join("watching");
+    let watching = Monitoring::start(cluster, &folder).await.unwrap();
     let prometheus = format!(
         "--prometheus {}",
-        watching.page().trim_end_matches("alerts")
+        watching.alerts_url().trim_end_matches("alerts")
     );
-    let watchdog = watching.hears("the watchdog", PATIENCE, |it| it.alert == "Watchdog");
+    let watchdog = watching.wait_for_alert("the watchdog", PATIENCE, |it| it.alert == "Watchdog");
     watchdog.await.unwrap();
     until_exit(cluster, &format!("{prometheus} --test-alert"), 11).await;
-    let page = watching.hears("the test", PATIENCE, |it| it.alert == "TallyTestAlert");
+    let page = watching.wait_for_alert("the test", PATIENCE, |it| it.alert == "TallyTestAlert");
     let page = page.await.unwrap();
     assert_eq!(page.receiver, "pager");
     let code = page
@@ -132,15 +132,15 @@ async fn until_exit(cluster: &Cluster, flags: &str, expected: i32) -> Readiness 
 }
 
 async fn doctor(cluster: &Cluster, flags: &str) -> (i32, Readiness) {
-    let answer = answer_to(cluster, &format!("--json doctor --readiness {flags}")).await;
+    let answer = run_tally(cluster, &format!("--json doctor --readiness {flags}")).await;
     let list = serde_json::from_str(&answer.stdout).unwrap_or_else(|_| panic!("{answer:?}"));
     (answer.code, list)
 }
 
 /// Runs `tally` in the election's folder. The nodes' authority stands in for a public one.
-async fn answer_to(cluster: &Cluster, line: &str) -> ProgramOutput {
-    let tally = cluster.tally().folder(&cluster.written.folder).line(line);
-    let tally = tally.variable("SSL_CERT_FILE", &cluster.written.authority);
+async fn run_tally(cluster: &Cluster, line: &str) -> ProgramOutput {
+    let tally = cluster.tally().folder(&cluster.paths.folder).line(line);
+    let tally = tally.variable("SSL_CERT_FILE", &cluster.paths.authority);
     tally.variable("TALLY_OUTBOX", "outbox").run_async().await
 }
 

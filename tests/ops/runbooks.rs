@@ -8,8 +8,7 @@ use testkit::ProgramOutput;
 use tests::manual;
 use tests::stage::Stage;
 
-/// The read-only commands.
-const LOOKS: [&str; 11] = [
+const READ_ONLY_COMMANDS: [&str; 11] = [
     "status",
     "doctor",
     "results",
@@ -31,7 +30,7 @@ struct RunbookCommand {
 }
 
 /// Every `tally` command in these pages, without duplicates.
-fn given() -> Vec<RunbookCommand> {
+fn runbook_commands() -> Vec<RunbookCommand> {
     let ops = xtask::root().join("ops");
     let runbooks = fs::read_dir(ops.join("runbooks")).unwrap();
     let pages = runbooks.map(|entry| entry.unwrap().path());
@@ -54,7 +53,7 @@ fn given() -> Vec<RunbookCommand> {
     }
     let is_verb = |word: &&str| {
         word.chars()
-            .all(|sign| sign.is_ascii_lowercase() || sign == '-')
+            .all(|letter| letter.is_ascii_lowercase() || letter == '-')
     };
     found
         .into_iter()
@@ -68,7 +67,7 @@ fn given() -> Vec<RunbookCommand> {
         .collect()
 }
 
-async fn answer_to(stage: &Stage, typed: &str) -> ProgramOutput {
+async fn run_tally(stage: &Stage, typed: &str) -> ProgramOutput {
     let tally = stage.cluster.tally().folder(stage.folder());
     tally.line(typed).run_async().await
 }
@@ -76,42 +75,42 @@ async fn answer_to(stage: &Stage, typed: &str) -> ProgramOutput {
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn every_command_of_a_runbook_does_what_it_is_given_for() {
     let stage = Stage::open(3).await.unwrap();
-    stage.report(0).await.unwrap();
+    stage.send_report(0).await.unwrap();
     let (unit, _) = stage.unit(0).unwrap();
     let operations = stage.cluster.operations(1).unwrap().to_string();
     let log = stage.cluster.folder(1).unwrap().join("node.log");
-    let here = [
+    let placeholders = [
         ("UNIT", unit.as_str()),
         ("FORMAT", "csv"),
         ("HOST:PORT", &operations),
         ("LOG", log.to_str().unwrap()),
     ];
-    let mut looked = BTreeSet::new();
-    for RunbookCommand { verb, typed } in given() {
-        if LOOKS.contains(&verb.as_str()) && !typed.contains('<') {
+    let mut verbs_run = BTreeSet::new();
+    for RunbookCommand { verb, typed } in runbook_commands() {
+        if READ_ONLY_COMMANDS.contains(&verb.as_str()) && !typed.contains('<') {
             let file = if verb.starts_with("backup") {
                 "night.tar"
             } else {
                 "help.tar"
             };
-            let typed = here
+            let typed = placeholders
                 .iter()
                 .fold(typed.replace("FILE", file), |typed, (name, value)| {
                     typed.replace(name, value)
                 });
             // This cluster is healthy, but not ready for a night.
             let exit = if typed.contains("--readiness") { 5 } else { 0 };
-            answer_to(&stage, &typed).await.exits(exit);
-            looked.insert(verb);
+            run_tally(&stage, &typed).await.exits(exit);
+            verbs_run.insert(verb);
         } else {
-            let help = answer_to(&stage, &format!("{verb} --help")).await;
+            let help = run_tally(&stage, &format!("{verb} --help")).await;
             let help = help.exits(0).stdout;
             for option in typed.split(' ').filter(|word| word.starts_with("--")) {
                 assert!(help.contains(option), "`tally {verb}` has no {option}");
             }
         }
     }
-    assert_eq!(looked.len(), LOOKS.len(), "{looked:?}");
+    assert_eq!(verbs_run.len(), READ_ONLY_COMMANDS.len(), "{verbs_run:?}");
     nothing_secret_is_passed_on(&stage).await;
 }
 
@@ -120,7 +119,7 @@ async fn nothing_secret_is_passed_on(stage: &Stage) {
     let key = stage.cluster.folder(1).unwrap().join("log.key");
     let secret = fs::read_to_string(&key).unwrap();
     let typed = format!("debug bundle --out secret.tar --add {}", key.display());
-    answer_to(stage, &typed).await.exits(0);
+    run_tally(stage, &typed).await.exits(0);
     let packed = fs::read(stage.folder().join("secret.tar")).unwrap();
     let packed = String::from_utf8_lossy(&packed);
     assert!(packed.contains("\"healthy\": true"), "{packed}");

@@ -9,19 +9,19 @@ use std::time::{Duration, Instant};
 use tests::figures::Figures;
 use tests::load::Times;
 use tests::stage::Stage;
-use tests::watching::Watching;
+use tests::watching::Monitoring;
 
 /// The most time series of one node, without those about its process.
-const MOST: usize = 300;
+const MAX_SERIES: usize = 300;
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 #[ignore = "needs Prometheus"]
 async fn a_scrape_is_small_and_promtool_finds_nothing_wrong_with_it() {
-    let mut counted = Vec::new();
+    let mut series_counts = Vec::new();
     for units in [3, 300] {
         let stage = Stage::open(units).await.unwrap();
         for n in 0..3 {
-            stage.report(n).await.unwrap();
+            stage.send_report(n).await.unwrap();
         }
         let operations = stage.cluster.operations(1).unwrap();
         let prometheus = reqwest::Client::new();
@@ -32,8 +32,8 @@ async fn a_scrape_is_small_and_promtool_finds_nothing_wrong_with_it() {
         };
         let text = scrape().await;
         let is_ours = |line: &&str| !line.starts_with('#') && !line.starts_with("process_");
-        counted.push(text.lines().filter(is_ours).count());
-        assert_eq!(checked(&text), (true, String::new()));
+        series_counts.push(text.lines().filter(is_ours).count());
+        assert_eq!(run_promtool(&text), (true, String::new()));
         let mut scrapes = Times::default();
         for _ in 0..50 {
             let begun = Instant::now();
@@ -42,12 +42,15 @@ async fn a_scrape_is_small_and_promtool_finds_nothing_wrong_with_it() {
         }
         Figures::of("scrape")
             .count("units", usize::try_from(units).unwrap())
-            .count("series", *counted.last().unwrap())
+            .count("series", *series_counts.last().unwrap())
             .times("scrape", &scrapes)
             .print();
     }
-    assert_eq!(counted[0], counted[1], "it grows with the units");
-    assert!(counted[0] < MOST, "{} series", counted[0]);
+    assert_eq!(
+        series_counts[0], series_counts[1],
+        "it grows with the units"
+    );
+    assert!(series_counts[0] < MAX_SERIES, "{} series", series_counts[0]);
 }
 
 /// Metrics may cross a shared network. With a token file they cannot be read without the token, and Prometheus can read
@@ -57,7 +60,7 @@ async fn a_scrape_is_small_and_promtool_finds_nothing_wrong_with_it() {
 async fn protected_metrics_are_read_with_the_token_alone() {
     let stage = Stage::prepare(3, 3).unwrap();
     let token = "correct horse battery staple";
-    for config in &stage.cluster.written.node_configs {
+    for config in &stage.cluster.paths.node_configs {
         let text = fs::read_to_string(config).unwrap();
         let protected = "[operations]\ntls = true\ntoken_file = \"metrics.token\"";
         fs::write(config, text.replace("[operations]", protected)).unwrap();
@@ -67,7 +70,7 @@ async fn protected_metrics_are_read_with_the_token_alone() {
     }
     let stage = stage.run().await.unwrap();
 
-    let authority = fs::read(&stage.cluster.written.authority).unwrap();
+    let authority = fs::read(&stage.cluster.paths.authority).unwrap();
     let client = reqwest::Client::builder()
         .tls_certs_only([reqwest::Certificate::from_pem(&authority).unwrap()])
         .build()
@@ -93,16 +96,16 @@ async fn protected_metrics_are_read_with_the_token_alone() {
     assert_eq!(reply, "ok\n", "details are shown without the token");
 
     let folder = stage.folder().join("watching");
-    let watching = Watching::start(&stage.cluster, &folder).await.unwrap();
+    let watching = Monitoring::start(&stage.cluster, &folder).await.unwrap();
     fs::write(folder.join("token"), token).unwrap();
     fs::write(folder.join("ca.crt"), authority).unwrap();
     fs::rename(folder.join("nodes.yml"), folder.join("protected-nodes.yml")).unwrap();
-    let quiet = watching.is_quiet(3, Duration::from_mins(2)).await;
+    let quiet = watching.wait_until_quiet(3, Duration::from_mins(2)).await;
     quiet.unwrap();
 }
 
 /// Runs `promtool check metrics`. Returns whether it succeeded, and its output.
-fn checked(text: &str) -> (bool, String) {
+fn run_promtool(text: &str) -> (bool, String) {
     let mut promtool = Command::new("promtool")
         .args(["check", "metrics"])
         .stdin(Stdio::piped())

@@ -15,9 +15,9 @@ async fn a_report_is_one_trace_from_the_door_through_the_leader_to_the_receipt()
     let stage = stage.run().await.unwrap();
     // Each report goes to another node first, so some are forwarded.
     for n in 0..6 {
-        stage.report(n).await.unwrap();
+        stage.send_report(n).await.unwrap();
     }
-    let whole = ["call", "examine", "forward", "forwarded", "receipt"];
+    let expected_spans = ["call", "examine", "forward", "forwarded", "receipt"];
     let found = async || {
         let mut seen = BTreeMap::<_, BTreeSet<_>>::new();
         for span in collector.spans() {
@@ -25,7 +25,7 @@ async fn a_report_is_one_trace_from_the_door_through_the_leader_to_the_receipt()
         }
         let mut traces = seen.values();
         traces
-            .any(|names| whole.iter().all(|name| names.contains(*name)))
+            .any(|names| expected_spans.iter().all(|name| names.contains(*name)))
             .then_some(())
     };
     let patience = Duration::from_secs(20);

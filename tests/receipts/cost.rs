@@ -28,7 +28,7 @@ fn a_receipt_costs_little_more_than_its_signatures() {
     let files: Vec<_> = (1..=u64::from(ROUNDS))
         .map(|index| log.receipt(index, &[1, 2]).to_bytes())
         .collect();
-    let whole = timed(|round| {
+    let receipt_time = timed(|round| {
         let bytes = &files[usize::try_from(round).unwrap()];
         let receipt = receipt::UnverifiedReceipt::parse(bytes).unwrap();
         assert!(black_box(receipt.verify(&log.election)).receipt().is_some());
@@ -40,16 +40,16 @@ fn a_receipt_costs_little_more_than_its_signatures() {
         .content
         .keys_of(receipt::leaf::Role::Authority)
         .collect();
-    let key = keys.iter().find(|key| key.claims(line)).unwrap();
-    let one = timed(|_| assert!(black_box(key.verifies(note.text(), line))));
+    let key = keys.iter().find(|key| key.is_claimed_by(line)).unwrap();
+    let signature_time = timed(|_| assert!(black_box(key.verifies(note.text(), line))));
     println!(
         "one receipt of a night of 1,765 units: {} us to read and verify; one signature of a manifest: {} us",
-        whole.as_micros(),
-        one.as_micros()
+        receipt_time.as_micros(),
+        signature_time.as_micros()
     );
     // Parsing, hashing and messages must cost less than twice the time of the signatures.
     assert!(
-        whole < one * SIGNATURES * 3,
-        "{whole:?} for four signatures of {one:?}"
+        receipt_time < signature_time * SIGNATURES * 3,
+        "{receipt_time:?} for four signatures of {signature_time:?}"
     );
 }

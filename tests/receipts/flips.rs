@@ -3,7 +3,7 @@
 //! of each byte.
 
 use receipt::{Bundle, BundledManifest, CompactReceipt, Election, UnverifiedReceipt};
-use tests::figures::times;
+use tests::figures::repetitions;
 use tlog::{EntryBundle, Frontier, SignedNote, Tile, leaf_hash};
 
 use crate::log::Log;
@@ -47,12 +47,12 @@ fn every_bit_of_one_receipt() {
 fn every_bit_of_one_entry() {
     let log = Log::of_night(12, 3);
     let entry = log.entry(3);
-    let whole = log.receipt(3, &[1, 2]);
+    let original = log.receipt(3, &[1, 2]);
     for position in 0..entry.len() * 8 {
-        let proof = whole.proof().clone();
-        let signed = whole.checkpoint().clone();
+        let proof = original.proof().clone();
+        let signed = original.checkpoint().clone();
         let changed = flipped(entry, position);
-        let receipt = UnverifiedReceipt::build(changed, whole.index(), proof, signed);
+        let receipt = UnverifiedReceipt::build(changed, original.index(), proof, signed);
         let verification = receipt.verify(&log.election);
         assert!(verification.receipt().is_none(), "bit {position}");
     }
@@ -66,12 +66,12 @@ fn every_bit_of_one_qr_code() {
         .unwrap()
         .to_text();
     for position in 0..text.len() * 8 {
-        let held = String::from_utf8(flipped(text.as_bytes(), position))
+        let is_accepted = String::from_utf8(flipped(text.as_bytes(), position))
             .ok()
             .and_then(|text| CompactReceipt::parse(&text).ok())
             .and_then(|receipt| receipt.verify(&log.election, Some(log.entry(3))).ok())
             .is_some_and(|verification| verification.receipt().is_some());
-        assert!(!held, "bit {position}");
+        assert!(!is_accepted, "bit {position}");
     }
     println!("QR text: {} bits flipped, 0 accepted", text.len() * 8);
 }
@@ -83,7 +83,7 @@ fn every_bit_of_one_manifest() {
     let pin = log.fixture.fingerprint();
     let bytes = log.fixture.manifest.bytes();
     let flips = (0..bytes.len()).flat_map(|at| {
-        let bits = if times(1, 8) == 1 {
+        let bits = if repetitions(1, 8) == 1 {
             at % 8..at % 8 + 1
         } else {
             0..8
@@ -158,7 +158,7 @@ fn every_bit_of_one_tile_and_one_entry_bundle() {
 /// valid, but reports one signer less.
 #[test]
 fn sampled_bits_of_a_nights_receipts() {
-    let receipts = u64::try_from(times(30, 300)).unwrap();
+    let receipts = u64::try_from(repetitions(30, 300)).unwrap();
     let log = Log::of_night(receipts, 3);
     let mut refused = 0;
     let mut weakened = 0;
@@ -175,21 +175,24 @@ fn sampled_bits_of_a_nights_receipts() {
                 continue;
             };
             let verification = read.verify(&log.election);
-            let Some(held) = verification.receipt() else {
+            let Some(accepted) = verification.receipt() else {
                 refused += 1;
                 continue;
             };
             assert_eq!(
-                held.entry(),
+                accepted.entry(),
                 receipt.entry(),
                 "leaf {index}, bit {position}"
             );
-            assert_eq!(held.index(), receipt.index());
+            assert_eq!(accepted.index(), receipt.index());
             assert_eq!(
-                held.checkpoint().checkpoint(),
+                accepted.checkpoint().checkpoint(),
                 receipt.checkpoint().checkpoint()
             );
-            assert_eq!((held.signers().len(), verification.ignored.len()), (2, 1));
+            assert_eq!(
+                (accepted.signers().len(), verification.ignored.len()),
+                (2, 1)
+            );
             weakened += 1;
         }
     }

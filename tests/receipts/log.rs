@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use admin::auditor::log::hashes::Hashes;
+use admin::auditor::log::hashes::HashTree;
 use receipt::{Election, UnverifiedReceipt};
 use testkit::{Fixture, Night};
 use tlog::{Hash, LeafIndex, SignedCheckpoint, TreeSize, leaf_hash, prove_inclusion};
@@ -12,7 +12,7 @@ pub(crate) struct Log {
     pub(crate) fixture: Fixture,
     pub(crate) election: Election,
     entries: BTreeMap<u64, Vec<u8>>,
-    hashes: Hashes,
+    hashes: HashTree,
 }
 
 impl Log {
@@ -23,7 +23,7 @@ impl Log {
         let mut log = Self {
             election,
             entries: BTreeMap::new(),
-            hashes: Hashes::new(),
+            hashes: HashTree::new(),
             fixture,
         };
         log.push(log.fixture.manifest.bytes().to_vec());

@@ -8,7 +8,7 @@ use receipt::CompactReceipt;
 use crate::log::Log;
 
 const MOST_BYTES: usize = 1_843;
-const LARGEST_CODE: i16 = 25;
+const MAX_QR_VERSION: i16 = 25;
 
 #[test]
 fn receipts_stay_small_up_to_a_million_leaves() {
@@ -24,7 +24,7 @@ fn receipts_stay_small_up_to_a_million_leaves() {
             let receipt = log.receipt(3, signers);
             assert!(receipt.verify(&log.election).receipt().is_some());
             let entry = tlog::b64::encode(receipt.entry()).len();
-            let beside = receipt.to_bytes().len() - entry;
+            let overhead = receipt.to_bytes().len() - entry;
             let text = CompactReceipt::of(&receipt, &log.election)
                 .unwrap()
                 .to_text();
@@ -37,11 +37,11 @@ fn receipts_stay_small_up_to_a_million_leaves() {
                 panic!("a receipt is no micro code")
             };
             println!(
-                "{size} leaves, {} of {nodes} nodes: {beside} bytes beside the entry, QR version {version}",
+                "{size} leaves, {} of {nodes} nodes: {overhead} bytes beside the entry, QR version {version}",
                 signers.len()
             );
-            assert!(beside <= MOST_BYTES, "{beside} bytes");
-            assert!(version <= LARGEST_CODE, "version {version}");
+            assert!(overhead <= MOST_BYTES, "{overhead} bytes");
+            assert!(version <= MAX_QR_VERSION, "version {version}");
         }
     }
 }

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use admin::desks::{Card, DeskError, Desks, Session};
+use admin::desks::{Card, DeskClient, DeskError, Session};
 use anyhow::{Context, ensure};
 use headquarters::{Desk, DeskAction, ItemContent, Queue, Role};
 use receipt::{Election, VoucherCode};
@@ -33,6 +33,7 @@ pub(super) struct Cards {
 #[serde(deny_unknown_fields)]
 pub(super) struct ChairCard {
     pub(super) unit: String,
+    /// The chunks of letters and digits that are printed on the card.
     pub(super) groups: String,
 }
 
@@ -82,7 +83,7 @@ impl StaffCard {
     async fn check_sign_in(
         &self,
         cluster: &StoredCluster,
-        desks: &Desks,
+        desks: &DeskClient,
         election: &Election,
     ) -> anyhow::Result<Session> {
         let code = VoucherCode::parse(&self.code)?;
@@ -100,7 +101,11 @@ impl StaffCard {
             self.check_sign_in_without_keys(cluster, pin).await?;
         }
         let session = Session::begin(desks, election, &code, pin, STATION).await?;
-        let me = session.look().await?.me.context("the desk has no person")?;
+        let me = session
+            .fetch_desk()
+            .await?
+            .me
+            .context("the desk has no person")?;
         ensure!(
             (&me.name, me.role, me.proven) == (&self.name, self.role, self.has_keys),
             "the card signs in as {me:?}"
@@ -156,7 +161,7 @@ async fn check_signing_key(
 }
 
 /// An operator takes the next photograph, and gets the stored bytes.
-async fn check_photograph(desks: &Desks, operator: &Session) -> anyhow::Result<()> {
+async fn check_photograph(desks: &DeskClient, operator: &Session) -> anyhow::Result<()> {
     let queue = Some(Queue::Photos);
     let item = operator.act(DeskAction::Next { queue }).await?.item;
     let Some(ItemContent::Photo { images, .. }) = item.map(|item| item.matter) else {

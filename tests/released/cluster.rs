@@ -11,8 +11,8 @@ use std::path::{Path, PathBuf};
 use std::process::{Command, Output};
 use std::time::{Duration, Instant};
 
-use admin::certificate::{Authority, NodeName, Pair, describe};
-use admin::desks::Desks;
+use admin::certificate::{CertificateAndKey, CertificateAuthority, NodeName, describe};
+use admin::desks::DeskClient;
 use anyhow::{Context, ensure};
 use cluster_client::clock::{Clock as _, SystemClock};
 use cluster_client::connection::NodeAddress;
@@ -21,7 +21,7 @@ use tests::ports;
 use tests::process::NodeProcess;
 use tests::programs;
 
-use super::night::{StoredNight, output_of, printed_by};
+use super::night::{StoredNight, checked_stdout, output_of};
 use super::release::{entries, source_folder};
 
 /// The nodes must be healthy within this time, also on a busy machine.
@@ -80,7 +80,7 @@ impl StoredCluster {
     /// The output of a `tally` command that only reads.
     pub(super) fn read(&self, words: &str) -> anyhow::Result<String> {
         let output = repeat_until_answered(self.tally()?.args(words.split(' ')))?;
-        printed_by(&format!("tally {words}"), output)
+        checked_stdout(&format!("tally {words}"), output)
     }
 
     /// Runs such a command as the public does, who has no reader's key.
@@ -118,13 +118,13 @@ impl StoredCluster {
         body_of(self.http_client()?.get(self.url(listener, path))).await
     }
 
-    pub(super) fn desks(&self) -> anyhow::Result<Desks> {
+    pub(super) fn desks(&self) -> anyhow::Result<DeskClient> {
         let addresses = self.listeners.iter().map(|node| {
             let address = self.replacements[&node["api"]];
             NodeAddress::parse(&address.to_string())
         });
         let addresses = addresses.collect::<Result<Vec<_>, _>>()?;
-        Ok(Desks::open(&addresses, &self.authority()?)?)
+        Ok(DeskClient::open(&addresses, &self.authority()?)?)
     }
 
     /// Waits until `tally status` finds no fault. Fails at once if a node has ended.
@@ -132,7 +132,7 @@ impl StoredCluster {
         let deadline = Instant::now() + PATIENCE;
         loop {
             for process in &mut self.processes {
-                let has_ended = process.has_ended()?.is_some();
+                let has_ended = process.exit_status()?.is_some();
                 ensure!(!has_ended, "a node has ended: {}", process.printed()?);
             }
             match output_of(self.tally()?.arg("status")) {
@@ -196,7 +196,7 @@ pub(super) async fn body_of(request: RequestBuilder) -> anyhow::Result<Vec<u8>> 
 fn renew_certificates(night: &StoredNight, folders: &[PathBuf]) -> anyhow::Result<()> {
     let election = night.election()?;
     let now = SystemClock::start().unix();
-    let authority = Authority::new(election.id(), now)?;
+    let authority = CertificateAuthority::new(election.id(), now)?;
     let certificate = &authority.pair().certificate;
     fs::write(night.path("election/ca.crt"), certificate)?;
     for (ordinal, folder) in (1..).zip(folders) {
@@ -206,14 +206,14 @@ fn renew_certificates(night: &StoredNight, folders: &[PathBuf]) -> anyhow::Resul
             ordinal,
         };
         fs::write(folder.join("ca.crt"), certificate)?;
-        replace_pair(&folder.join("api"), &authority.api(&name, &[], now)?)?;
-        replace_pair(&folder.join("peer"), &authority.peer(&name, now)?)?;
+        replace_pair(&folder.join("api"), &authority.issue_api(&name, &[], now)?)?;
+        replace_pair(&folder.join("peer"), &authority.issue_peer(&name, now)?)?;
     }
     Ok(())
 }
 
 /// Fails if the names differ, because the new certificate would then not stand in for the stored one.
-fn replace_pair(stem: &Path, pair: &Pair) -> anyhow::Result<()> {
+fn replace_pair(stem: &Path, pair: &CertificateAndKey) -> anyhow::Result<()> {
     let path = stem.with_extension("crt");
     let stored = describe(&fs::read_to_string(&path)?)?.names;
     let new = describe(&pair.certificate)?.names;

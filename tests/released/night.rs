@@ -113,11 +113,11 @@ pub(super) fn output_of(command: &mut Command) -> anyhow::Result<String> {
     let words: Vec<_> = words.map(|word| word.to_string_lossy()).collect();
     let name = words.join(" ");
     let output = command.output().with_context(|| format!("run `{name}`"))?;
-    printed_by(&name, output)
+    checked_stdout(&name, output)
 }
 
 /// The standard output of the command `name`. Fails unless the exit code is 0.
-pub(super) fn printed_by(name: &str, output: Output) -> anyhow::Result<String> {
+pub(super) fn checked_stdout(name: &str, output: Output) -> anyhow::Result<String> {
     let printed = String::from_utf8(output.stdout)?;
     ensure!(
         output.status.success(),

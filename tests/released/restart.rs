@@ -44,7 +44,7 @@ async fn check_night(release: &Release, source: &Path) -> anyhow::Result<()> {
     check_answers(&cluster)?;
     check_export(&cluster)?;
     embargo::check_and_end(&cluster, &cards.chair.unit).await?;
-    check_first_routes(&cluster, &cards.chair.unit).await?;
+    check_original_routes(&cluster, &cards.chair.unit).await?;
     check_routes(release, &cluster).await?;
     cards.check_headquarters(&cluster).await?;
     check_metrics(release, &cluster).await?;
@@ -125,7 +125,7 @@ fn check_export(cluster: &StoredCluster) -> anyhow::Result<()> {
 }
 
 /// The routes of the first release, which had no `openapi.json`.
-async fn check_first_routes(cluster: &StoredCluster, unit: &str) -> anyhow::Result<()> {
+async fn check_original_routes(cluster: &StoredCluster, unit: &str) -> anyhow::Result<()> {
     let size = cluster.night.answers()?["results"]["tree_size"].as_u64();
     let size = size.context("read the tree size")?.min(DEMO_LEAVES);
     for route in [

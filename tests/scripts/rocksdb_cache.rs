@@ -37,7 +37,7 @@ fn build_after_an_interrupted_one_has_each_source_once() {
     // Without `release`, the script would point this checkout's builds at the test's library.
     let cache = |action: &str| {
         Program::new(root.join("ops/dev/rocksdb-cache.sh"))
-            .words([action, "release"])
+            .args([action, "release"])
             .variable("PATH", &path)
             .variable("CARGO_HOME", folder)
             .variable("TALLY_CACHE_DIR", folder)

@@ -23,7 +23,7 @@ use tokio::time::{sleep, timeout};
 use crate::place::{HostState, now_micros};
 use crate::promises::Promises;
 use crate::stage::SimulationStage;
-use crate::wire::{self, Request, Silence, Submit};
+use crate::wire::{self, NoAnswer, Request, Submit};
 
 /// A chair's laptop: a folder that keeps track of what is synced.
 #[derive(Clone, Debug, Default)]
@@ -32,33 +32,33 @@ pub struct Laptop(Arc<Mutex<Files>>);
 #[derive(Debug, Default)]
 struct Files {
     /// The files as programs see them.
-    seen: BTreeMap<String, Vec<u8>>,
+    visible: BTreeMap<String, Vec<u8>>,
     /// The files that remain after a power cut.
-    kept: BTreeMap<String, Vec<u8>>,
+    durable: BTreeMap<String, Vec<u8>>,
 }
 
 impl Laptop {
     /// Cuts the power: unsynced changes are lost.
     fn lose_power(&self) {
         let mut files = self.0.lock().unwrap();
-        files.seen = files.kept.clone();
+        files.visible = files.durable.clone();
     }
 }
 
 impl Disk for Laptop {
     fn list(&self) -> io::Result<Vec<String>> {
-        Ok(self.0.lock().unwrap().seen.keys().cloned().collect())
+        Ok(self.0.lock().unwrap().visible.keys().cloned().collect())
     }
 
     fn read(&self, name: &str) -> io::Result<Vec<u8>> {
         let files = self.0.lock().unwrap();
-        let found = files.seen.get(name).cloned();
+        let found = files.visible.get(name).cloned();
         found.ok_or_else(|| io::ErrorKind::NotFound.into())
     }
 
     fn create(&self, name: &str, bytes: &[u8]) -> io::Result<()> {
         let mut files = self.0.lock().unwrap();
-        files.seen.insert(name.to_owned(), bytes.to_vec());
+        files.visible.insert(name.to_owned(), bytes.to_vec());
         Ok(())
     }
 
@@ -68,20 +68,20 @@ impl Disk for Laptop {
 
     fn rename(&self, from: &str, to: &str) -> io::Result<()> {
         let mut files = self.0.lock().unwrap();
-        let bytes = files.seen.remove(from).ok_or(io::ErrorKind::NotFound)?;
-        files.seen.insert(to.to_owned(), bytes);
+        let bytes = files.visible.remove(from).ok_or(io::ErrorKind::NotFound)?;
+        files.visible.insert(to.to_owned(), bytes);
         Ok(())
     }
 
     fn remove(&self, name: &str) -> io::Result<()> {
         let mut files = self.0.lock().unwrap();
-        let removed = files.seen.remove(name).map(drop);
+        let removed = files.visible.remove(name).map(drop);
         removed.ok_or_else(|| io::ErrorKind::NotFound.into())
     }
 
     fn sync_directory(&self) -> io::Result<()> {
         let mut files = self.0.lock().unwrap();
-        files.kept = files.seen.clone();
+        files.durable = files.visible.clone();
         Ok(())
     }
 }
@@ -130,11 +130,11 @@ impl Courier for NodeConnections {
         let to = 1 + node as u64;
         let answer = wire::ask(to, &request, patience + Duration::from_millis(300)).await;
         let answer = answer.map_err(|silence| match silence {
-            Silence::Broken => NodeFailure::Unreachable("no connection".to_owned()),
-            Silence::Late => NodeFailure::TimedOut,
+            NoAnswer::Broken => NodeFailure::Unreachable("no connection".to_owned()),
+            NoAnswer::TimedOut => NodeFailure::TimedOut,
         })?;
         let Ok(outcome) = Outcome::decode(&answer.outcome) else {
-            return Err(NodeFailure::Unavailable(answer.trouble));
+            return Err(NodeFailure::Unavailable(answer.error));
         };
         let receipt = (!answer.receipt.is_empty()).then(|| answer.receipt.into());
         let response = proto::convert::answer::SubmitAnswer { outcome, receipt };
@@ -147,7 +147,7 @@ impl Courier for NodeConnections {
 pub struct Observations {
     pub ops: Vec<Op>,
     /// Number of laptops that lost power during a delivery.
-    pub laptops: u64,
+    pub laptop_cuts: u64,
     /// Number of notes that were sent again, although another client had already sent them.
     pub repeats: u64,
     /// Number of keystrokes at headquarters that were recorded.
@@ -164,11 +164,11 @@ pub struct Observations {
 #[derive(Clone)]
 pub struct SharedClientState {
     pub stage: Arc<SimulationStage>,
-    pub seen: Arc<Mutex<Observations>>,
+    pub observed: Arc<Mutex<Observations>>,
     /// The receipts that they got.
     pub promises: Arc<Mutex<Promises>>,
     /// The nodes' hosts, to check their disks at the moment of a receipt.
-    pub places: Vec<HostState>,
+    pub hosts: Vec<HostState>,
     pub seed: u64,
     /// How many of a thousand deliveries are interrupted by a power cut of the laptop.
     pub laptop_cuts: u64,
@@ -176,32 +176,36 @@ pub struct SharedClientState {
     pub pause_ms: u64,
 }
 
-/// One chair. It puts every `of`-th note, starting with `number`, into its outbox and sends it to
+/// One chair. It puts every `chair_count`-th note, starting with `number`, into its outbox and sends it to
 /// the nodes.
 pub async fn chair(
-    crowd: SharedClientState,
+    clients: SharedClientState,
     number: u64,
-    of: u64,
+    chair_count: u64,
 ) -> Result<(), Box<dyn std::error::Error>> {
-    let mut generator = Random::new(crowd.seed * 31 + number);
+    let mut generator = Random::new(clients.seed * 31 + number);
     let outbox = Outbox::new(Laptop::default());
-    let notes = crowd.stage.notes.iter().enumerate();
-    let own =
-        notes.filter(|(index, _)| crowd.stage.is_report(*index) && *index as u64 % of == number);
+    let notes = clients.stage.notes.iter().enumerate();
+    let own = notes.filter(|(index, _)| {
+        clients.stage.is_report(*index) && *index as u64 % chair_count == number
+    });
     if number == 0 {
-        let name = name(0);
-        outbox.keep(&name, crowd.stage.notes[0].bytes())?;
-        while crowd.carry(number, &outbox, &name, &mut generator).await {}
+        let name = entry_name_of(0);
+        outbox.keep(&name, clients.stage.notes[0].bytes())?;
+        while clients
+            .send_entry(number, &outbox, &name, &mut generator)
+            .await
+        {}
     }
-    while !crowd.seen.lock().unwrap().receipted.contains(&0) {
+    while !clients.observed.lock().unwrap().receipted.contains(&0) {
         sleep(Duration::from_millis(10)).await;
     }
     for (index, note) in own {
         sleep(Duration::from_millis(
-            crowd.pause_ms / 2 + generator.below(crowd.pause_ms),
+            clients.pause_ms / 2 + generator.below(clients.pause_ms),
         ))
         .await;
-        let name = name(index);
+        let name = entry_name_of(index);
         outbox.keep(&name, note.bytes())?;
         // From here on the note must be sent, whatever happens to the laptop.
         loop {
@@ -218,8 +222,8 @@ pub async fn chair(
                 break;
             }
             for entry in open {
-                crowd
-                    .carry(number, &outbox, &entry.name, &mut generator)
+                clients
+                    .send_entry(number, &outbox, &entry.name, &mut generator)
                     .await;
             }
         }
@@ -229,21 +233,21 @@ pub async fn chair(
 
 /// The administrator who records the manifest's successor, once the replacement of a node has begun.
 pub async fn administrator(
-    crowd: SharedClientState,
+    clients: SharedClientState,
     number: usize,
 ) -> Result<(), Box<dyn std::error::Error>> {
-    while !crowd.promises.lock().unwrap().replacing {
+    while !clients.promises.lock().unwrap().replacing {
         sleep(Duration::from_millis(10)).await;
     }
-    let mut generator = Random::new(crowd.seed * 47);
+    let mut generator = Random::new(clients.seed * 47);
     let outbox = Outbox::new(Laptop::default());
-    let name = name(number);
-    outbox.keep(&name, crowd.stage.notes[number].bytes())?;
-    while crowd.carry(98, &outbox, &name, &mut generator).await {}
+    let name = entry_name_of(number);
+    outbox.keep(&name, clients.stage.notes[number].bytes())?;
+    while clients.send_entry(98, &outbox, &name, &mut generator).await {}
     Ok(())
 }
 
-fn name(index: usize) -> EntryName {
+fn entry_name_of(index: usize) -> EntryName {
     let mut id = [0; 16];
     id[8..].copy_from_slice(&(index as u64).to_be_bytes());
     EntryName::new("note", &SubmissionId::from_bytes(id))
@@ -251,7 +255,7 @@ fn name(index: usize) -> EntryName {
 
 impl SharedClientState {
     /// Sends an entry of the outbox. Returns whether the entry is still open afterwards.
-    async fn carry(
+    async fn send_entry(
         &self,
         client: u64,
         outbox: &Outbox<Laptop>,
@@ -259,51 +263,51 @@ impl SharedClientState {
         generator: &mut Random,
     ) -> bool {
         let bytes = outbox.disk().read(&format!("{name}.note")).unwrap();
-        let number = self.number(&bytes);
+        let number = self.note_number(&bytes);
         let schedule = Schedule {
             budget: Duration::from_secs(6),
-            patience: Duration::from_millis(900),
-            hedge: Duration::from_millis(300),
+            cosignature_wait: Duration::from_millis(900),
+            hedge_delay: Duration::from_millis(300),
             ..Schedule::default()
         };
-        let doors = NodeConnections {
+        let connections = NodeConnections {
             nodes: self.stage.hosts as usize,
         };
         let invoked = now_micros();
         let slow_nodes = SlowNodes::default();
         let delivering = deliver(
-            &doors,
+            &connections,
             &VirtualClock,
             &schedule,
             &slow_nodes,
             &bytes,
-            |receipt| self.believe(number, receipt),
+            |receipt| self.verify_receipt(number, receipt),
         );
         let cut = generator.below(1_000) < self.laptop_cuts;
-        let life = Duration::from_millis(if cut { 1 + generator.below(40) } else { 60_000 });
-        let Ok(delivery) = timeout(life, delivering).await else {
+        let time_limit = Duration::from_millis(if cut { 1 + generator.below(40) } else { 60_000 });
+        let Ok(delivery) = timeout(time_limit, delivering).await else {
             outbox.disk().lose_power();
-            self.seen.lock().unwrap().laptops += 1;
-            self.wrote(client, invoked, number, WriteOutcome::Unknown);
+            self.observed.lock().unwrap().laptop_cuts += 1;
+            self.record_write(client, invoked, number, WriteOutcome::Unknown);
             return true;
         };
         match delivery {
             Delivery::Receipted(receipted) => {
                 let index = receipted.receipt.index().get();
-                self.wrote(client, invoked, number, WriteOutcome::At(index));
-                self.seen.lock().unwrap().receipted.insert(number);
+                self.record_write(client, invoked, number, WriteOutcome::At(index));
+                self.observed.lock().unwrap().receipted.insert(number);
                 outbox.keep_receipt(name, &receipted.bytes).unwrap();
                 false
             }
             Delivery::Refused { refusal, .. } => {
-                self.wrote(client, invoked, number, WriteOutcome::Refused);
-                let mut seen = self.seen.lock().unwrap();
+                self.record_write(client, invoked, number, WriteOutcome::Refused);
+                let mut seen = self.observed.lock().unwrap();
                 seen.refused.push((number, refusal.message.clone()));
                 outbox.mark_refused(name, &refusal).unwrap();
                 false
             }
             Delivery::NotYet(known) => {
-                self.wrote(client, invoked, number, WriteOutcome::Unknown);
+                self.record_write(client, invoked, number, WriteOutcome::Unknown);
                 if let Some((effect, leaf)) = known.recorded {
                     let leaf_index = leaf.index.get();
                     let recorded = UnprovenRecord { leaf_index, effect };
@@ -315,19 +319,19 @@ impl SharedClientState {
     }
 
     /// Verifies a receipt, and checks on the disks that its promise is kept.
-    fn believe(&self, number: usize, bytes: &[u8]) -> Result<Receipt, String> {
+    fn verify_receipt(&self, number: usize, bytes: &[u8]) -> Result<Receipt, String> {
         let note = &self.stage.notes[number];
         let receipt = check_receipt(self.stage.election(), note, bytes)?;
         let mut promises = self.promises.lock().unwrap();
-        promises.take(number, note.bytes(), &receipt, &self.places);
+        promises.record(number, note.bytes(), &receipt, &self.hosts);
         Ok(receipt)
     }
 
-    fn number(&self, bytes: &[u8]) -> usize {
+    fn note_number(&self, bytes: &[u8]) -> usize {
         self.stage.numbers[bytes]
     }
 
-    fn wrote(&self, client: u64, invoked: u64, number: usize, written: WriteOutcome) {
+    fn record_write(&self, client: u64, invoked: u64, number: usize, written: WriteOutcome) {
         let op = Op {
             client,
             invoked,
@@ -337,12 +341,12 @@ impl SharedClientState {
                 written,
             },
         };
-        self.seen.lock().unwrap().ops.push(op);
+        self.observed.lock().unwrap().ops.push(op);
     }
 
     /// Whether the readers and the headquarters should stop.
     pub fn is_over(&self) -> bool {
-        self.seen.lock().unwrap().over
+        self.observed.lock().unwrap().over
     }
 }
 
@@ -350,15 +354,15 @@ impl SharedClientState {
 pub const REPEATER: u64 = 99;
 
 /// A client that sends notes again that others have sent, immediately or much later.
-pub async fn repeater(crowd: SharedClientState) -> Result<(), Box<dyn std::error::Error>> {
-    let mut generator = Random::new(crowd.seed * 37);
-    let doors = NodeConnections {
-        nodes: crowd.stage.hosts as usize,
+pub async fn repeater(clients: SharedClientState) -> Result<(), Box<dyn std::error::Error>> {
+    let mut generator = Random::new(clients.seed * 37);
+    let connections = NodeConnections {
+        nodes: clients.stage.hosts as usize,
     };
-    while !crowd.is_over() {
+    while !clients.is_over() {
         sleep(Duration::from_millis(20 + generator.below(160))).await;
         let known: Vec<usize> = {
-            let seen = crowd.seen.lock().unwrap();
+            let seen = clients.observed.lock().unwrap();
             let writes = seen.ops.iter().filter_map(|op| match &op.what {
                 OperationKind::Write { id, .. } => Some(*id as usize),
                 OperationKind::Read { .. } => None,
@@ -369,18 +373,20 @@ pub async fn repeater(crowd: SharedClientState) -> Result<(), Box<dyn std::error
             continue;
         }
         let number = known[generator.below(known.len() as u64) as usize];
-        let note = crowd.stage.notes[number].bytes().to_vec();
-        let node = generator.below(crowd.stage.hosts) as usize;
+        let note = clients.stage.notes[number].bytes().to_vec();
+        let node = generator.below(clients.stage.hosts) as usize;
         let invoked = now_micros();
-        let carried = doors.carry(node, &note, Duration::from_millis(400)).await;
-        crowd.seen.lock().unwrap().repeats += 1;
+        let carried = connections
+            .carry(node, &note, Duration::from_millis(400))
+            .await;
+        clients.observed.lock().unwrap().repeats += 1;
         match carried.map(|answer| (answer.outcome, answer.receipt)) {
             Ok((Outcome::Recorded { leaf, .. }, receipt)) => {
-                let believed = receipt.map(|receipt| crowd.believe(number, &receipt));
-                if let Some(Err(why)) = believed {
-                    crowd.promises.lock().unwrap().broken(number, why);
+                let verified = receipt.map(|receipt| clients.verify_receipt(number, &receipt));
+                if let Some(Err(why)) = verified {
+                    clients.promises.lock().unwrap().record_invalid(number, why);
                 }
-                crowd.wrote(
+                clients.record_write(
                     REPEATER,
                     invoked,
                     number,
@@ -388,11 +394,11 @@ pub async fn repeater(crowd: SharedClientState) -> Result<(), Box<dyn std::error
                 );
             }
             Ok((Outcome::Refused { refusal, .. }, _)) => {
-                crowd.wrote(REPEATER, invoked, number, WriteOutcome::Refused);
-                let mut seen = crowd.seen.lock().unwrap();
+                clients.record_write(REPEATER, invoked, number, WriteOutcome::Refused);
+                let mut seen = clients.observed.lock().unwrap();
                 seen.refused.push((number, refusal.message));
             }
-            Err(_) => crowd.wrote(REPEATER, invoked, number, WriteOutcome::Unknown),
+            Err(_) => clients.record_write(REPEATER, invoked, number, WriteOutcome::Unknown),
         }
     }
     Ok(())
@@ -400,17 +406,17 @@ pub async fn repeater(crowd: SharedClientState) -> Result<(), Box<dyn std::error
 
 /// A client that repeatedly reads the size of the tree.
 pub async fn reader(
-    crowd: SharedClientState,
+    clients: SharedClientState,
     number: u64,
 ) -> Result<(), Box<dyn std::error::Error>> {
-    let mut generator = Random::new(crowd.seed * 41 + number);
+    let mut generator = Random::new(clients.seed * 41 + number);
     let request = Request {
         read: true,
         ..Request::default()
     };
-    while !crowd.is_over() {
+    while !clients.is_over() {
         sleep(Duration::from_millis(10 + generator.below(40))).await;
-        let to = 1 + generator.below(crowd.stage.hosts);
+        let to = 1 + generator.below(clients.stage.hosts);
         let invoked = now_micros();
         let answer = wire::ask(to, &request, Duration::from_millis(900)).await;
         let Some(head) = answer.ok().and_then(|answer| answer.head) else {
@@ -425,7 +431,7 @@ pub async fn reader(
                 root: head.root,
             },
         };
-        crowd.seen.lock().unwrap().ops.push(op);
+        clients.observed.lock().unwrap().ops.push(op);
     }
     Ok(())
 }

@@ -10,7 +10,7 @@ use testkit::Random;
 
 use crate::host;
 use crate::nemesis::leads;
-use crate::place::{HostState, Lines};
+use crate::place::{HostState, Trace};
 use crate::replacement::Replacement;
 use crate::sim::disk::SimDisk;
 use crate::sim::net::host as host_name;
@@ -23,7 +23,7 @@ pub struct Cluster {
     pub sim: turmoil::Sim<'static>,
     pub stage: Arc<SimulationStage>,
     /// The hosts of the nodes and the spare.
-    pub places: Vec<HostState>,
+    pub hosts: Vec<HostState>,
     pub plan: Plan,
     /// Nodes without power.
     pub down: BTreeSet<u64>,
@@ -37,7 +37,7 @@ pub struct Cluster {
 
 impl Cluster {
     /// Creates all nodes. They start with the first step of the simulation.
-    pub fn new(plan: &Plan, stage: &Arc<SimulationStage>, lines: &Lines) -> Self {
+    pub fn new(plan: &Plan, stage: &Arc<SimulationStage>, lines: &Trace) -> Self {
         let mut builder = turmoil::Builder::new();
         builder
             .rng_seed(plan.seed)
@@ -50,7 +50,7 @@ impl Cluster {
         builder.fail_rate(loss).repair_rate(0.02);
         let mut cluster = Self {
             sim: builder.build(),
-            places: Vec::new(),
+            hosts: Vec::new(),
             plan: plan.clone(),
             down: BTreeSet::new(),
             wiped: BTreeSet::new(),
@@ -60,25 +60,25 @@ impl Cluster {
         };
         for ordinal in stage.ordinals() {
             let disk = SimDisk::new(plan.seed * 10 + ordinal, plan.fsync_micros.clone());
-            let place = HostState::new(ordinal, disk, Arc::clone(lines));
-            cluster.places.push(place.clone());
+            let host_state = HostState::new(ordinal, disk, Arc::clone(lines));
+            cluster.hosts.push(host_state.clone());
             let config = plan.config.clone();
             let stage = Arc::clone(stage);
             cluster.sim.host(host_name(ordinal), move || {
-                host::run(place.clone(), Arc::clone(&stage), config.clone())
+                host::run(host_state.clone(), Arc::clone(&stage), config.clone())
             });
         }
-        stage.set(cluster.places.clone());
+        stage.set_hosts(cluster.hosts.clone());
         cluster
     }
 
-    pub fn place(&self, node: u64) -> &HostState {
-        let found = self.places.iter().find(|place| place.ordinal == node);
+    pub fn host(&self, node: u64) -> &HostState {
+        let found = self.hosts.iter().find(|place| place.ordinal == node);
         found.expect("a node of the plan")
     }
 
     pub fn disk(&self, node: u64) -> &SimDisk {
-        &self.place(node).disk
+        &self.host(node).disk
     }
 
     /// The nodes of the cluster. During a replacement these include the old node and the spare.
@@ -102,7 +102,9 @@ impl Cluster {
     /// Members that have lost their disk, their state or the end of their log, and have not recovered.
     pub fn damaged(&self) -> Vec<u64> {
         let nodes = self.members().into_iter();
-        nodes.filter(|node| !self.disk(*node).is_whole()).collect()
+        nodes
+            .filter(|node| !self.disk(*node).is_healthy())
+            .collect()
     }
 
     /// Whether the cluster recovers by itself if one more node loses data.
@@ -112,14 +114,18 @@ impl Cluster {
 
     /// A random running node for which `suits` is true, if one more node may lose data. The spare is
     /// left out until it votes, because it may not know any member to recover from.
-    pub fn to_damage(&self, generator: &mut Random, suits: impl Fn(u64) -> bool) -> Option<u64> {
+    pub fn pick_to_damage(
+        &self,
+        generator: &mut Random,
+        suits: impl Fn(u64) -> bool,
+    ) -> Option<u64> {
         if !self.survives_more_damage() {
             return None;
         }
         let may_lose = |node: &u64| {
             let joins = *node > self.plan.nodes && self.replacement != Replacement::Complete;
-            let place = self.place(*node);
-            !joins && place.disk.is_whole() && place.replica().is_some() && suits(*node)
+            let host = self.host(*node);
+            !joins && host.disk.is_healthy() && host.replica().is_some() && suits(*node)
         };
         pick(self.up().into_iter().filter(may_lose), generator)
     }
@@ -128,7 +134,7 @@ impl Cluster {
     pub fn leader(&self) -> Option<u64> {
         let up = self.up().into_iter().filter(|node| leads(self, *node));
         let term = |node: &u64| {
-            let replica = self.place(*node).replica();
+            let replica = self.host(*node).replica();
             replica.map_or(0, |replica| replica.status().term)
         };
         up.max_by_key(term)
@@ -142,13 +148,13 @@ impl Cluster {
     }
 
     /// A random node that is up.
-    pub fn anyone(&self, generator: &mut Random) -> Option<u64> {
+    pub fn random_node(&self, generator: &mut Random) -> Option<u64> {
         pick(self.up().into_iter(), generator)
     }
 
     /// Two random nodes that are up, one of them the leader if there is one.
     pub fn pair(&self, generator: &mut Random) -> Option<(u64, u64)> {
-        let one = self.leader().or_else(|| self.anyone(generator))?;
+        let one = self.leader().or_else(|| self.random_node(generator))?;
         let other = pick(self.up().into_iter().filter(|node| *node != one), generator)?;
         Some(if generator.below(2) == 0 {
             (one, other)
@@ -170,10 +176,10 @@ impl Cluster {
     /// Cuts a node's power.
     pub fn crash(&mut self, node: u64) {
         self.sim.crash(host_name(node));
-        let place = self.place(node);
-        place.running.lock().unwrap().take();
-        place.ended.lock().unwrap().take();
-        place.disk.lose_power();
+        let host = self.host(node);
+        host.running.lock().unwrap().take();
+        host.exit_reason.lock().unwrap().take();
+        host.disk.lose_power();
         self.down.insert(node);
     }
 
@@ -194,24 +200,25 @@ impl Cluster {
     pub fn wipe(&mut self, node: u64) {
         self.crash(node);
         self.disk(node).wipe();
-        let memory = &self.place(node).memory;
-        memory.0.remove();
-        memory.1.remove();
+        let files = &self.host(node).cosigner_files;
+        files.0.remove();
+        files.1.remove();
         self.wiped.insert(node);
         self.restart(node);
     }
 
     /// Turns the damage to sent snapshots on or off.
     pub fn damage_snapshots(&self, damaged: bool) {
-        for place in &self.places {
-            place.damaging.store(u64::from(damaged), Ordering::Relaxed);
+        for host in &self.hosts {
+            host.damages_snapshots
+                .store(u64::from(damaged), Ordering::Relaxed);
         }
     }
 
     /// Cuts the power of nodes that have exited by themselves, so that they can be started again.
-    pub fn bury(&mut self) {
+    pub fn crash_exited_nodes(&mut self) {
         for node in self.up() {
-            if self.place(node).ended.lock().unwrap().is_some() {
+            if self.host(node).exit_reason.lock().unwrap().is_some() {
                 self.crash(node);
             }
         }
@@ -220,7 +227,7 @@ impl Cluster {
     /// The status of every node that is up.
     pub fn statuses(&self) -> Vec<ReplicaStatus> {
         let up = self.up().into_iter();
-        up.filter_map(|node| self.place(node).replica())
+        up.filter_map(|node| self.host(node).replica())
             .map(|replica| replica.status())
             .collect()
     }
@@ -235,14 +242,14 @@ impl Cluster {
     /// Whether no replacement is under way, and all members that have their disk run and are whole.
     fn is_complete(&self) -> bool {
         let is_ready = |node: &u64| {
-            let place = self.place(*node);
-            self.wiped.contains(node) || (place.replica().is_some() && place.disk.is_whole())
+            let host = self.host(*node);
+            self.wiped.contains(node) || (host.replica().is_some() && host.disk.is_healthy())
         };
         self.replacement != Replacement::UnderWay && self.members().iter().all(is_ready)
     }
 
     /// Whether the cluster is complete, has one leader, and has applied the entries up to `mark`.
-    pub fn reached(&self, mark: Option<u64>) -> bool {
+    pub fn has_applied(&self, mark: Option<u64>) -> bool {
         let statuses = self.statuses();
         let leader = statuses.first().and_then(|first| first.leader);
         self.is_complete()

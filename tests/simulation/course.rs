@@ -8,8 +8,8 @@ use tests::history::{Op, OperationKind};
 
 use crate::chairs::{REPEATER, SharedClientState};
 use crate::cluster::Cluster;
-use crate::harm::{self, Harm};
-use crate::nemesis::{self, Counts, Fault, Kind};
+use crate::harm::{self, Condition};
+use crate::nemesis::{self, Counts, Fault, FaultKind};
 use crate::replacement::{self, Replacement};
 use crate::swarm::Plan;
 
@@ -22,18 +22,18 @@ pub struct FaultSchedule {
     faults: VecDeque<Fault>,
     under_way: Vec<ActiveFault>,
     /// Delay of the plan in milliseconds, because a fault had to wait for a suitable node.
-    pub shift: u64,
+    pub delay_ms: u64,
     /// Number of faults that were caused, by kind.
     pub counts: Counts,
     /// Number of faults that had a measurable effect, by kind.
-    pub felt: Counts,
+    pub with_effect: Counts,
     /// Number of faults that started during another one.
     pub overlaps: u64,
     /// The faults of the last group, each with the value of its effect counter before it.
-    last: Vec<(Kind, u64)>,
+    last_group: Vec<(FaultKind, u64)>,
     /// The leader and its term when a follower was cut off, and the time until which both must stay
     /// the same.
-    steady: Option<(u64, u64, u64)>,
+    stable_leader: Option<(u64, u64, u64)>,
     /// When the operator looks next, in milliseconds.
     operator_at: u64,
     pub violations: Vec<String>,
@@ -43,7 +43,7 @@ pub struct FaultSchedule {
 struct ActiveFault {
     /// Its kind and its real times.
     fault: Fault,
-    harms: Vec<Harm>,
+    conditions: Vec<Condition>,
     /// Whether the cluster has had no other problem since its start.
     is_alone: bool,
 }
@@ -54,12 +54,12 @@ impl FaultSchedule {
             generator: Random::new(plan.seed * 7 + 3),
             faults: plan.faults.iter().copied().collect(),
             under_way: Vec::new(),
-            shift: 0,
+            delay_ms: 0,
             counts: Counts::new(),
-            felt: Counts::new(),
+            with_effect: Counts::new(),
             overlaps: 0,
-            last: Vec::new(),
-            steady: None,
+            last_group: Vec::new(),
+            stable_leader: None,
             operator_at: 0,
             violations: Vec::new(),
         }
@@ -70,23 +70,23 @@ impl FaultSchedule {
     }
 
     /// Starts or removes a fault if its time has come.
-    pub fn proceed(&mut self, cluster: &mut Cluster, crowd: &SharedClientState, now: u64) {
+    pub fn proceed(&mut self, cluster: &mut Cluster, clients: &SharedClientState, now: u64) {
         if let Some(ended) = self.under_way.iter().position(|it| now >= it.fault.until) {
             let ended = self.under_way.remove(ended);
             if ended.is_alone {
-                self.check_service(crowd, ended.fault);
+                self.check_service(clients, ended.fault);
             }
-            harm::impose(cluster, &self.harms());
+            harm::impose(cluster, &self.conditions());
         } else if let Some(fault) = self.faults.front().copied()
-            && now >= fault.at + self.shift
+            && now >= fault.at + self.delay_ms
         {
-            if !crowd.seen.lock().unwrap().receipted.contains(&0) {
+            if !clients.observed.lock().unwrap().receipted.contains(&0) {
                 // No fault is started before the election is founded.
-                self.shift = now + 1 - fault.at;
-            } else if self.strike(cluster, fault, now) {
+                self.delay_ms = now + 1 - fault.at;
+            } else if self.inject(cluster, fault, now) {
                 self.faults.pop_front();
-                self.shift = now - fault.at;
-            } else if now > fault.at + self.shift + 8_000 {
+                self.delay_ms = now - fault.at;
+            } else if now > fault.at + self.delay_ms + 8_000 {
                 self.violations.push(format!(
                     "no suitable node for `{}`: {:?}",
                     fault.kind.name(),
@@ -94,27 +94,27 @@ impl FaultSchedule {
                 ));
             }
         }
-        self.check_steady(cluster, now);
+        self.check_stable_leader(cluster, now);
     }
 
     /// Follows a replacement, and tells the clients whether it is under way.
     pub fn follow_replacement(
         &mut self,
         cluster: &mut Cluster,
-        crowd: &SharedClientState,
+        clients: &SharedClientState,
         now: u64,
     ) {
         if now >= self.operator_at {
             self.operator_at = now + OPERATOR_MS;
             replacement::complete_if_agreed(cluster);
         }
-        crowd.promises.lock().unwrap().replacing = cluster.replacement == Replacement::UnderWay;
+        clients.promises.lock().unwrap().replacing = cluster.replacement == Replacement::UnderWay;
     }
 
     /// Causes a fault, if there is a suitable node.
-    fn strike(&mut self, cluster: &mut Cluster, planned: Fault, now: u64) -> bool {
+    fn inject(&mut self, cluster: &mut Cluster, planned: Fault, now: u64) -> bool {
         let kind = planned.kind;
-        let before = nemesis::trace(cluster, kind);
+        let before = nemesis::effect_count(cluster, kind);
         let overlaps = !self.under_way.is_empty();
         if !overlaps {
             // A node that came back during the damage to snapshots had until now to fetch one.
@@ -123,18 +123,18 @@ impl FaultSchedule {
         let is_alone = !overlaps
             && cluster.damaged().is_empty()
             && cluster.replacement != Replacement::UnderWay;
-        let Some(harms) = nemesis::strike(cluster, kind, &mut self.generator) else {
+        let Some(conditions) = nemesis::inject(cluster, kind, &mut self.generator) else {
             return false;
         };
         if !overlaps {
             self.count_last_faults(cluster);
         }
-        self.last.push((kind, before));
+        self.last_group.push((kind, before));
         *self.counts.entry(kind.name()).or_default() += 1;
         self.overlaps += u64::from(overlaps);
         let until = now + planned.until - planned.at;
-        let is_steady = is_alone && kind == Kind::IsolateFollower;
-        self.steady = leader_and_term(cluster)
+        let is_steady = is_alone && kind == FaultKind::IsolateFollower;
+        self.stable_leader = leader_and_term(cluster)
             .filter(|_| is_steady && cluster.plan.loss_millionths == 0)
             .map(|(leader, term)| (leader, term, until + 150));
         for other in &mut self.under_way {
@@ -146,15 +146,15 @@ impl FaultSchedule {
                 at: now,
                 until,
             },
-            harms,
+            conditions,
             is_alone,
         });
-        harm::impose(cluster, &self.harms());
+        harm::impose(cluster, &self.conditions());
         true
     }
 
-    fn harms(&self) -> Vec<Harm> {
-        let harms = self.under_way.iter().flat_map(|fault| &fault.harms);
+    fn conditions(&self) -> Vec<Condition> {
+        let harms = self.under_way.iter().flat_map(|fault| &fault.conditions);
         harms.copied().collect()
     }
 
@@ -162,26 +162,26 @@ impl FaultSchedule {
     /// way is counted with a later group.
     pub fn count_last_faults(&mut self, cluster: &Cluster) {
         let goes_on = cluster.replacement == Replacement::UnderWay;
-        let is_over = |(kind, _): &mut (Kind, u64)| !(goes_on && kind.replaces());
-        for (kind, before) in self.last.extract_if(.., is_over) {
-            let felt = nemesis::trace(cluster, kind) > before;
-            *self.felt.entry(kind.name()).or_default() += u64::from(felt);
+        let is_over = |(kind, _): &mut (FaultKind, u64)| !(goes_on && kind.replaces());
+        for (kind, before) in self.last_group.extract_if(.., is_over) {
+            let had_effect = nemesis::effect_count(cluster, kind) > before;
+            *self.with_effect.entry(kind.name()).or_default() += u64::from(had_effect);
         }
     }
 
     /// Checks that a majority served clients during a fault that was the only one.
-    fn check_service(&mut self, crowd: &SharedClientState, fault: Fault) {
-        let seen = crowd.seen.lock().unwrap();
+    fn check_service(&mut self, clients: &SharedClientState, fault: Fault) {
+        let seen = clients.observed.lock().unwrap();
         let is_served = |op: &&Op| op.invoked > fault.at * 1_000 && op.returned.is_some();
         let mut served = seen.ops.iter().filter(is_served);
         let lasted = fault.until - fault.at;
-        if fault.kind == Kind::Bridge && served.next().is_none() {
+        if fault.kind == FaultKind::Bridge && served.next().is_none() {
             self.violations.push(format!(
                 "two halves that share a node answered no client for {lasted} ms"
             ));
         }
         let is_write = |op: &Op| matches!(op.what, OperationKind::Write { .. });
-        if fault.kind == Kind::LargeLoss && !served.any(is_write) {
+        if fault.kind == FaultKind::LargeLoss && !served.any(is_write) {
             self.violations.push(format!(
                 "one node lost large messages, and no note was acknowledged for {lasted} ms"
             ));
@@ -189,8 +189,8 @@ impl FaultSchedule {
         // A receipt may be on its way when the fault begins.
         let is_late = |op: &Op| op.returned > Some((fault.at + 500) * 1_000);
         let is_receipt = |op: &Op| is_write(op) && op.client != REPEATER && is_late(op);
-        let has_open_notes = seen.receipted.len() + seen.refused.len() < crowd.stage.notes.len();
-        if fault.kind.idles() && has_open_notes && !seen.ops.iter().any(is_receipt) {
+        let has_open_notes = seen.receipted.len() + seen.refused.len() < clients.stage.notes.len();
+        if fault.kind.stalls_leader() && has_open_notes && !seen.ops.iter().any(is_receipt) {
             self.violations.push(format!(
                 "the leader did no work, and no chair got a receipt for {lasted} ms"
             ));
@@ -198,8 +198,8 @@ impl FaultSchedule {
     }
 
     /// Checks that a follower that is cut off or comes back does not change the leader.
-    fn check_steady(&mut self, cluster: &Cluster, now: u64) {
-        let Some((leader, term, until)) = self.steady else {
+    fn check_stable_leader(&mut self, cluster: &Cluster, now: u64) {
+        let Some((leader, term, until)) = self.stable_leader else {
             return;
         };
         if leader_and_term(cluster) != Some((leader, term)) {
@@ -209,20 +209,20 @@ impl FaultSchedule {
             ));
         }
         if now >= until {
-            self.steady = None;
+            self.stable_leader = None;
         }
     }
 
     /// Checks nodes that have exited by themselves. The only valid reason is a failed disk.
-    pub fn watch_ended(&mut self, cluster: &mut Cluster) {
+    pub fn check_exited_nodes(&mut self, cluster: &mut Cluster) {
         for node in cluster.up() {
-            let ended = cluster.place(node).ended.lock().unwrap().clone();
+            let ended = cluster.host(node).exit_reason.lock().unwrap().clone();
             let Some(reason) = ended else { continue };
             if !reason.contains("the disk failed") {
                 self.violations
                     .push(format!("node {node} has exited by itself: {reason}"));
             }
-            if !self.harms().contains(&Harm::StaysDown(node)) {
+            if !self.conditions().contains(&Condition::StaysDown(node)) {
                 cluster.crash(node);
                 cluster.restart(node);
             }
@@ -232,6 +232,6 @@ impl FaultSchedule {
 
 fn leader_and_term(cluster: &Cluster) -> Option<(u64, u64)> {
     let leader = cluster.leader()?;
-    let term = cluster.place(leader).replica()?.status().term;
+    let term = cluster.host(leader).replica()?.status().term;
     Some((leader, term))
 }

@@ -11,26 +11,26 @@ use replica::interfaces::{AppendResponses, Peer, PeerFailure, SnapshotFrames};
 
 use crate::large_loss::LargeLoss;
 use crate::place::HostState;
-use crate::sim::mutant;
+use crate::sim::has_mutant;
 use crate::sim::net::SimPeer;
 
-pub struct Damaging {
+pub struct FaultyPeer {
     /// The simulated connection below.
     pub inner: SimPeer,
     /// The host of the sending node, with the switch for the damage and the counters.
-    pub place: HostState,
+    pub host: HostState,
     /// The loss of large messages on this connection.
-    pub large: LargeLoss,
+    pub large_loss: LargeLoss,
 }
 
-impl Damaging {
+impl FaultyPeer {
     /// Makes a call, and counts it if no answer arrives, even if the caller gives up first.
     async fn counted<T>(
         &self,
         calling: impl Future<Output = Result<T, PeerFailure>>,
     ) -> Result<T, PeerFailure> {
         let mut call = Call {
-            place: &self.place,
+            host: &self.host,
             answered: false,
         };
         let called = calling.await;
@@ -40,28 +40,27 @@ impl Damaging {
 }
 
 struct Call<'a> {
-    place: &'a HostState,
+    host: &'a HostState,
     answered: bool,
 }
 
 impl Drop for Call<'_> {
     fn drop(&mut self) {
         let lost = (!self.answered).into();
-        self.place.broken.fetch_add(lost, Ordering::Relaxed);
+        self.host.failed_calls.fetch_add(lost, Ordering::Relaxed);
     }
 }
 
-impl Peer for Damaging {
+impl Peer for FaultyPeer {
     async fn append(
         &self,
         requests: BoxStream<'static, raft::AppendRequest>,
     ) -> Result<AppendResponses, PeerFailure> {
-        let place = self.place.clone();
-        let requests = self.large.stream(requests);
+        let host = self.host.clone();
+        let requests = self.large_loss.stream(requests);
         let answers = self.counted(self.inner.append(requests)).await?;
         let answers = answers.inspect(move |answer| {
-            place
-                .broken
+            host.failed_calls
                 .fetch_add(answer.is_err().into(), Ordering::Relaxed);
         });
         Ok(answers.boxed())
@@ -75,7 +74,7 @@ impl Peer for Damaging {
         &self,
         request: raft::VoteRequest,
     ) -> Result<raft::VoteResponse, PeerFailure> {
-        if mutant("no-pre-vote") {
+        if has_mutant("no-pre-vote") {
             return Ok(raft::VoteResponse {
                 vote: request.vote,
                 granted: true,
@@ -89,19 +88,19 @@ impl Peer for Damaging {
         &self,
         frames: BoxStream<'static, raft::SnapshotFrame>,
     ) -> Result<raft::SnapshotResponse, PeerFailure> {
-        let place = self.place.clone();
-        let mut leaves = false;
+        let host = self.host.clone();
+        let mut is_leaf_table = false;
         let mut sent = Vec::new();
         let frames = frames.map(move |mut frame| {
             // Only leaves are damaged. Other tables have short values, and their damage could be
             // detected without the hash.
             if let Some(Frame::File(file)) = &frame.frame {
-                leaves = file.name == ledger::Table::Leaf.name();
+                is_leaf_table = file.name == ledger::Table::Leaf.name();
                 sent.clear();
             }
             if let Some(Frame::Chunk(chunk)) = &mut frame.frame
-                && place.damaging.load(Ordering::Relaxed) > 0
-                && leaves
+                && host.damages_snapshots.load(Ordering::Relaxed) > 0
+                && is_leaf_table
                 && chunk.len() > 200
             {
                 // The changed byte is near the end of the chunk, inside a row's value, so that the
@@ -110,19 +109,19 @@ impl Peer for Damaging {
                 let at = bytes.len() - 3;
                 bytes[at] ^= 1;
                 *chunk = Bytes::from(bytes);
-                place.damaged.fetch_add(1, Ordering::Relaxed);
+                host.damaged_chunks.fetch_add(1, Ordering::Relaxed);
             }
             // With this mutant, the damage is not detected by the file's hash.
             match &mut frame.frame {
                 Some(Frame::Chunk(chunk)) => sent.extend_from_slice(chunk),
-                Some(Frame::FileEnd(end)) if mutant("snapshot-without-hash") => {
+                Some(Frame::FileEnd(end)) if has_mutant("snapshot-without-hash") => {
                     end.sha256 = Bytes::copy_from_slice(tlog::sha256(&sent).as_bytes());
                 }
                 _ => {}
             }
             frame
         });
-        let frames = self.large.stream(frames.boxed());
+        let frames = self.large_loss.stream(frames.boxed());
         self.counted(self.inner.snapshot(frames)).await
     }
 
@@ -134,14 +133,14 @@ impl Peer for Damaging {
     }
 
     async fn probe(&self, report: raft::LinkReport) -> Result<raft::LinkReport, PeerFailure> {
-        let mut report = if mutant("small-probes") {
+        let mut report = if has_mutant("small-probes") {
             report
         } else {
-            self.large.pass(report).await
+            self.large_loss.pass(report).await
         };
-        report.torn_log &= !mutant("tear-not-reported");
+        report.torn_log &= !has_mutant("tear-not-reported");
         let mut answer = self.inner.probe(report).await?;
-        answer.torn_log &= !mutant("tear-not-reported");
+        answer.torn_log &= !has_mutant("tear-not-reported");
         Ok(answer)
     }
 

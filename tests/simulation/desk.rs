@@ -21,7 +21,7 @@ use turmoil::net::{TcpListener, TcpStream};
 
 use crate::place::{HostState, SimFile, Tracer};
 use crate::sim::disk::SimState;
-use crate::sim::mutant;
+use crate::sim::has_mutant;
 use crate::stage::SimulationStage;
 use crate::states;
 use crate::wire::{self, Head, PORT, Request, Response};
@@ -30,7 +30,7 @@ use crate::wire::{self, Head, PORT, Request, Response};
 const DISK_PATIENCE: Duration = Duration::from_millis(250);
 
 pub struct NodeService {
-    place: HostState,
+    host: HostState,
     stage: Arc<SimulationStage>,
     replica: Replica<SimState>,
     cosigner: Cosigner<SimFile>,
@@ -42,17 +42,17 @@ pub struct NodeService {
 impl NodeService {
     /// Opens the cosigner's files and connects the parts.
     pub fn open(
-        place: &HostState,
+        host: &HostState,
         stage: &Arc<SimulationStage>,
         replica: Replica<SimState>,
         tracer: Arc<Tracer>,
         fresh: bool,
     ) -> Result<Arc<Self>, node::NodeError> {
-        let key = stage.cosigner(place.ordinal);
+        let key = stage.cosigner(host.ordinal);
         let origin = stage.fixture.content.origin.clone();
-        let cosigner = Cosigner::open(key, origin, place.memory.clone(), fresh)?;
+        let cosigner = Cosigner::open(key, origin, host.cosigner_files.clone(), fresh)?;
         Ok(Arc::new(Self {
-            place: place.clone(),
+            host: host.clone(),
             stage: Arc::clone(stage),
             replica,
             cosigner,
@@ -67,10 +67,10 @@ impl NodeService {
         let listener = TcpListener::bind(("0.0.0.0", PORT)).await?;
         loop {
             let (mut stream, _) = listener.accept().await?;
-            let desk = Arc::clone(&self);
+            let service = Arc::clone(&self);
             tokio::spawn(async move {
                 // If a connection breaks, the caller notices it.
-                let _ = desk.call(&mut stream).await;
+                let _ = service.call(&mut stream).await;
             });
         }
     }
@@ -94,7 +94,7 @@ impl NodeService {
                     outcome: outcome.encode(),
                     ..Response::default()
                 },
-                Err(error) => trouble(error),
+                Err(error) => error_response(error),
             };
         }
         if request.read_index {
@@ -103,21 +103,21 @@ impl NodeService {
                     index: self.replica.applied_watch().borrow().log_index,
                     ..Response::default()
                 },
-                Err(error) => trouble(error),
+                Err(error) => error_response(error),
             };
         }
-        if !request.work.is_empty() {
-            let at = UnixMillis::new(self.place.clock_ms());
+        if !request.desk_command.is_empty() {
+            let at = UnixMillis::new(self.host.clock_ms());
             return match self
                 .replica
-                .propose_headquarters(at, request.work.into())
+                .propose_headquarters(at, request.desk_command.into())
                 .await
             {
                 Ok(answer) => Response {
-                    worked: serde_json::to_vec(&answer).unwrap(),
+                    desk_reply: serde_json::to_vec(&answer).unwrap(),
                     ..Response::default()
                 },
-                Err(error) => trouble(error),
+                Err(error) => error_response(error),
             };
         }
         if let Some(entry) = request.compare_after {
@@ -130,7 +130,7 @@ impl NodeService {
             return self.cosign(head).await;
         }
         if let Ok(signed) = SignedCheckpoint::parse(&request.publish) {
-            self.keep(signed);
+            self.store_checkpoint(signed);
         }
         Response::default()
     }
@@ -139,7 +139,7 @@ impl NodeService {
         let command = codec::decode(command).map_err(|error| Error::Invalid {
             what: error.to_string(),
         })?;
-        if self.place.no_proposals.load(Relaxed) && self.replica.status().role == Role::Leader {
+        if self.host.no_proposals.load(Relaxed) && self.replica.status().role == Role::Leader {
             let what = "this leader proposes nothing";
             return Err(Error::Unavailable { what });
         }
@@ -148,12 +148,12 @@ impl NodeService {
 
     /// Records a note, here or with one forwarding to the leader, and waits for its receipt.
     async fn submit(&self, note: Vec<u8>, patience_ms: u64) -> Response {
-        let at = UnixMillis::new(self.place.clock_ms());
+        let at = UnixMillis::new(self.host.clock_ms());
         let command = self.stage.command(at, note);
         let outcome = match self.record(command).await {
             Ok(outcome) => outcome,
             Err(response) => {
-                if !mutant("wait-not-told") {
+                if !has_mutant("wait-not-told") {
                     self.replica.record_unanswered_report();
                 }
                 return response;
@@ -173,19 +173,19 @@ impl NodeService {
 
     #[expect(clippy::result_large_err, reason = "the error is the response")]
     async fn record(&self, command: Command) -> Result<Outcome, Response> {
-        let bytes = codec::encode(command).map_err(trouble)?;
+        let bytes = codec::encode(command).map_err(error_response)?;
         let leader = match self.propose(bytes.clone()).await {
             Ok(outcome) => return Ok(outcome),
             Err(Error::NotLeader { hint: Some(leader) }) => leader,
-            Err(error) => return Err(trouble(error)),
+            Err(error) => return Err(error_response(error)),
         };
         let request = Request {
             forward: bytes.to_vec(),
             ..Request::default()
         };
         let answer = wire::ask(leader, &request, Duration::from_millis(1_200)).await;
-        let answer = answer.map_err(|_| trouble("the leader did not answer"))?;
-        Outcome::decode(&answer.outcome).map_err(|_| trouble(answer.trouble))
+        let answer = answer.map_err(|_| error_response("the leader did not answer"))?;
+        Outcome::decode(&answer.outcome).map_err(|_| error_response(answer.error))
     }
 
     /// The receipt of a leaf. Waits until a published checkpoint covers it and this node has
@@ -193,7 +193,7 @@ impl NodeService {
     async fn receipt(&self, leaf: LeafIndex, patience: Duration) -> Option<Vec<u8>> {
         let finding = async {
             loop {
-                if let Some(receipt) = self.find(leaf) {
+                if let Some(receipt) = self.find_receipt(leaf) {
                     return receipt;
                 }
                 sleep(Duration::from_millis(3)).await;
@@ -202,9 +202,9 @@ impl NodeService {
         timeout(patience, finding).await.ok()
     }
 
-    fn find(&self, leaf: LeafIndex) -> Option<Vec<u8>> {
+    fn find_receipt(&self, leaf: LeafIndex) -> Option<Vec<u8>> {
         let published = self.published.lock().unwrap();
-        let (size, signed) = published.range(leaf.size_with()..).next()?;
+        let (size, signed) = published.range(leaf.min_tree_size()..).next()?;
         let view = View::new(&**self.replica.state());
         if view.tree_size().unwrap() < *size {
             return None;
@@ -216,12 +216,12 @@ impl NodeService {
 
     /// The size and the root of the tree, confirmed by a majority.
     async fn read(&self) -> Response {
-        let crossed = match self.barrier().await {
-            Err(Error::NotLeader { hint: Some(leader) }) => self.wait_for_leaders(leader).await,
-            crossed => crossed.is_ok(),
+        let is_confirmed = match self.barrier().await {
+            Err(Error::NotLeader { hint: Some(leader) }) => self.catch_up_with(leader).await,
+            is_confirmed => is_confirmed.is_ok(),
         };
-        if !crossed {
-            return trouble("no leader confirmed the state");
+        if !is_confirmed {
+            return error_response("no leader confirmed the state");
         }
         let view = View::new(&**self.replica.state());
         let head = Head {
@@ -235,13 +235,13 @@ impl NodeService {
     }
 
     async fn barrier(&self) -> Result<(), Error> {
-        if mutant("read-without-barrier") {
+        if has_mutant("read-without-barrier") {
             return Ok(());
         }
         self.replica.read_barrier().await
     }
 
-    async fn wait_for_leaders(&self, leader: u64) -> bool {
+    async fn catch_up_with(&self, leader: u64) -> bool {
         let request = Request {
             read_index: true,
             ..Request::default()
@@ -260,9 +260,9 @@ impl NodeService {
 
     /// Cosigns a tree if this node's own disk has it and the gate allows it.
     async fn cosign(&self, head: Head) -> Response {
-        let clock = self.place.clock_ms() / 1_000;
-        let skewed = self.place.skew.load(Relaxed) != 0;
-        self.place.skewed.fetch_add(skewed.into(), Relaxed);
+        let clock = self.host.clock_ms() / 1_000;
+        let skewed = self.host.skew.load(Relaxed) != 0;
+        self.host.skewed_requests.fetch_add(skewed.into(), Relaxed);
         let declined = Response {
             clock,
             ..Response::default()
@@ -274,11 +274,11 @@ impl NodeService {
             size: TreeSize::new(head.size),
             root,
         };
-        let unapplied = mutant("head-unapplied");
+        let unapplied = has_mutant("head-unapplied");
         let mut flushed = self.replica.flushed_watch();
         let mut applied = self.replica.applied_watch();
         let reached = async {
-            if mutant("watermark-without-flush") {
+            if has_mutant("watermark-without-flush") {
                 let reached = applied.wait_for(|progress| progress.tree_size >= head.size);
                 reached.await.is_ok()
             } else {
@@ -289,7 +289,7 @@ impl NodeService {
         if timeout(DISK_PATIENCE, reached).await != Ok(true) && !unapplied {
             return declined;
         }
-        let durable = if unapplied || mutant("watermark-without-flush") {
+        let durable = if unapplied || has_mutant("watermark-without-flush") {
             proposal.size
         } else {
             self.replica.flushed_tree_size()
@@ -310,14 +310,14 @@ impl NodeService {
         let Ok(SignOutcome::Signed(line)) = answer else {
             return declined;
         };
-        self.look(TreeSize::new(head.size));
-        self.place
+        self.check_last_leaf_on_disk(TreeSize::new(head.size));
+        self.host
             .signed
             .lock()
             .unwrap()
             .push((head.size, head.root.clone()));
         Response {
-            line: line.to_string(),
+            cosignature: line.to_string(),
             clock,
             ..Response::default()
         }
@@ -326,24 +326,24 @@ impl NodeService {
     /// Checks at the moment of a signature that the tree's last leaf is on this node's own disk.
     /// The leaves before it were checked when they were the last, or came in the same entry or
     /// snapshot.
-    fn look(&self, size: TreeSize) {
+    fn check_last_leaf_on_disk(&self, size: TreeSize) {
         let Some(last) = size.last_leaf() else { return };
         let entry = View::new(&**self.replica.state()).leaf(last).unwrap();
-        let kept = entry.is_some_and(|entry| self.place.disk.would_keep(last.get(), &entry));
-        self.place
-            .look(kept, || format!("cosigns {size} leaves with the last"));
+        let kept = entry.is_some_and(|entry| self.host.disk.would_keep_leaf(last.get(), &entry));
+        self.host
+            .record_disk_check(kept, || format!("cosigns {size} leaves with the last"));
     }
 
     /// Stores a published checkpoint. Two checkpoints of one size with different roots are a
     /// violation.
-    fn keep(&self, signed: SignedCheckpoint) {
+    fn store_checkpoint(&self, signed: SignedCheckpoint) {
         let size = signed.checkpoint().size;
         let mut published = self.published.lock().unwrap();
         let kept = match published.remove(&size) {
             None => signed,
             Some(known) if known.checkpoint() != signed.checkpoint() => {
-                self.place
-                    .look(false, || format!("knows two trees of {size} leaves"));
+                self.host
+                    .record_disk_check(false, || format!("knows two trees of {size} leaves"));
                 known
             }
             Some(known) => signed
@@ -356,7 +356,7 @@ impl NodeService {
         self.news.send_modify(|news| *news += 1);
     }
 
-    fn newest(&self) -> TreeSize {
+    fn published_size(&self) -> TreeSize {
         let published = self.published.lock().unwrap();
         published
             .last_key_value()
@@ -364,14 +364,14 @@ impl NodeService {
     }
 
     /// Runs the leader's cosigning rounds, one at a time, for the current tree.
-    pub async fn rounds(self: Arc<Self>) {
+    pub async fn run_rounds(self: Arc<Self>) {
         loop {
             sleep(Duration::from_millis(2)).await;
             let size = TreeSize::new(self.replica.applied_watch().borrow().tree_size);
             // The size is compared first, because a status is assembled from all metrics and costs
             // more.
-            if size > self.newest()
-                && !self.place.no_rounds.load(Relaxed)
+            if size > self.published_size()
+                && !self.host.no_rounds.load(Relaxed)
                 && self.replica.status().role == Role::Leader
                 && !self.round(size).await
             {
@@ -422,9 +422,9 @@ impl NodeService {
         if lines <= self.stage.nodes / 2 {
             return false;
         }
-        self.keep(signed.clone());
+        self.store_checkpoint(signed.clone());
         for ordinal in self.stage.ordinals() {
-            if ordinal != self.place.ordinal {
+            if ordinal != self.host.ordinal {
                 let request = Request {
                     publish: signed.to_bytes(),
                     ..Request::default()
@@ -439,7 +439,7 @@ impl NodeService {
     }
 
     async fn ask_to_cosign(&self, ordinal: u64, head: Head) -> (u64, Option<SignatureLine>) {
-        let response = if ordinal == self.place.ordinal {
+        let response = if ordinal == self.host.ordinal {
             self.cosign(head).await
         } else {
             let request = Request {
@@ -451,13 +451,13 @@ impl NodeService {
                 Err(_) => return (ordinal, None),
             }
         };
-        (ordinal, SignatureLine::parse(&response.line).ok())
+        (ordinal, SignatureLine::parse(&response.cosignature).ok())
     }
 }
 
 impl LeaderHealthSource for NodeService {
     fn checkpoint_size(&self) -> Option<u64> {
-        Some(self.newest().get())
+        Some(self.published_size().get())
     }
 
     fn can_lead(&self) -> bool {
@@ -469,9 +469,9 @@ impl LeaderHealthSource for NodeService {
     }
 }
 
-fn trouble(what: impl std::fmt::Display) -> Response {
+fn error_response(what: impl std::fmt::Display) -> Response {
     Response {
-        trouble: format!("no outcome: {what}"),
+        error: format!("no outcome: {what}"),
         ..Response::default()
     }
 }

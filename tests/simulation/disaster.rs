@@ -20,16 +20,16 @@ use crate::swarm::Plan;
 const PATIENCE: Duration = Duration::from_secs(10);
 
 /// Tries every majority among the signers. Returns their number.
-pub fn survive(
+pub fn check_survival(
     plan: &Plan,
     stage: &Arc<SimulationStage>,
-    remains: &SignerDisks,
+    signer_disks: &SignerDisks,
 ) -> Result<u64, String> {
     let majority = (plan.nodes / 2 + 1) as usize;
     let mut choices = 0;
-    for chosen in subsets(&remains.disks, majority) {
+    for chosen in subsets(&signer_disks.disks, majority) {
         choices += 1;
-        start_from(plan, stage, &remains.promise, &chosen, choices)?;
+        start_from(plan, stage, &signer_disks.promise, &chosen, choices)?;
     }
     if choices == 0 {
         return Err("a receipt with fewer signers than a majority".to_owned());
@@ -37,19 +37,19 @@ pub fn survive(
     Ok(choices)
 }
 
-fn subsets(disks: &[(u64, SimDisk)], many: usize) -> Vec<Vec<(u64, SimDisk)>> {
+fn subsets(disks: &[(u64, SimDisk)], size: usize) -> Vec<Vec<(u64, SimDisk)>> {
     let all = 0_u32..1 << disks.len();
-    let of_size = all.filter(|bits| bits.count_ones() as usize == many);
+    let of_size = all.filter(|bits| bits.count_ones() as usize == size);
     of_size
         .map(|bits| {
             let chosen = disks.iter().enumerate();
-            let chosen = chosen.filter(|(place, _)| bits & (1 << place) != 0);
+            let chosen = chosen.filter(|(index, _)| bits & (1 << index) != 0);
             chosen.map(|(_, disk)| disk.clone()).collect()
         })
         .collect()
 }
 
-type Running = Arc<Mutex<Vec<Replica<SimState>>>>;
+type Replicas = Arc<Mutex<Vec<Replica<SimState>>>>;
 
 fn start_from(
     plan: &Plan,
@@ -65,7 +65,7 @@ fn start_from(
         .tick_duration(Duration::from_millis(1))
         .tcp_capacity(4_096);
     let mut sim = builder.build();
-    let running = Running::default();
+    let running = Replicas::default();
     for (ordinal, disk) in chosen {
         let ordinal = *ordinal;
         let disk = disk.copy_after_power_cut();
@@ -95,7 +95,7 @@ fn start_from(
             status.role == Role::Leader && status.applied == status.last_log
         });
         if let Some(leader) = leader {
-            return has(leader.state(), stage, promise)
+            return check_promise_kept(leader.state(), stage, promise)
                 .map_err(|why| format!("nodes {who:?}: {why}"));
         }
     }
@@ -106,7 +106,7 @@ async fn node(
     ordinal: u64,
     disk: SimDisk,
     config: replica::ReplicaConfig,
-    running: Running,
+    running: Replicas,
 ) -> Result<(), Box<dyn std::error::Error>> {
     let mut config = config;
     config.ordinal = ordinal;
@@ -121,7 +121,11 @@ async fn node(
     Ok(())
 }
 
-fn has(state: &SimState, stage: &SimulationStage, promise: &Promise) -> Result<(), String> {
+fn check_promise_kept(
+    state: &SimState,
+    stage: &SimulationStage,
+    promise: &Promise,
+) -> Result<(), String> {
     let _ = state.applied();
     let view = View::new(state);
     let leaf = view.leaf(LeafIndex::new(promise.leaf)).unwrap();

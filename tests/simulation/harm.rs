@@ -8,7 +8,7 @@ use crate::sim::net::host;
 
 /// A lasting condition.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Harm {
+pub enum Condition {
     /// The node is not started again if it is down.
     StaysDown(u64),
     /// Messages from the first node to the second are lost.
@@ -28,37 +28,40 @@ pub enum Harm {
 }
 
 /// Imposes exactly these conditions, and removes all others.
-pub fn impose(cluster: &mut Cluster, harms: &[Harm]) {
-    cluster.bury();
+pub fn impose(cluster: &mut Cluster, conditions: &[Condition]) {
+    cluster.crash_exited_nodes();
     cluster.stage.losing_large.lock().unwrap().clear();
     for node in cluster.stage.ordinals() {
         for other in 1..node {
             // This also repairs a cut.
             cluster.sim.release(host(node), host(other));
         }
-        cluster.disk(node).slow(1);
-        cluster.place(node).skew.store(0, Relaxed);
-        let place = cluster.place(node);
-        let has = |harm| harms.contains(&harm);
-        place.no_rounds.store(has(Harm::NoRounds(node)), Relaxed);
-        place
+        cluster.disk(node).set_slowness(1);
+        cluster.host(node).skew.store(0, Relaxed);
+        let host_state = cluster.host(node);
+        let has = |condition| conditions.contains(&condition);
+        host_state
+            .no_rounds
+            .store(has(Condition::NoRounds(node)), Relaxed);
+        host_state
             .no_proposals
-            .store(has(Harm::NoProposals(node)), Relaxed);
-        if !harms.contains(&Harm::StaysDown(node)) {
+            .store(has(Condition::NoProposals(node)), Relaxed);
+        if !conditions.contains(&Condition::StaysDown(node)) {
             cluster.restart(node);
         }
     }
     // A delay would replace a cut of the same link, so cuts come last.
-    let (cuts, others): (Vec<Harm>, Vec<Harm>) =
-        harms.iter().partition(|harm| matches!(harm, Harm::Cut(..)));
-    for harm in others.into_iter().chain(cuts) {
-        match harm {
-            Harm::StaysDown(_) | Harm::NoRounds(_) | Harm::NoProposals(_) => {}
-            Harm::Cut(from, to) => cluster.sim.partition_oneway(host(from), host(to)),
-            Harm::Delay(one, other) => cluster.sim.hold(host(one), host(other)),
-            Harm::SlowDisk(node) => cluster.disk(node).slow(30),
-            Harm::WrongClock(node, seconds) => cluster.place(node).skew.store(seconds, Relaxed),
-            Harm::LargeLoss(node) => {
+    let (cuts, others): (Vec<Condition>, Vec<Condition>) = conditions
+        .iter()
+        .partition(|condition| matches!(condition, Condition::Cut(..)));
+    for condition in others.into_iter().chain(cuts) {
+        match condition {
+            Condition::StaysDown(_) | Condition::NoRounds(_) | Condition::NoProposals(_) => {}
+            Condition::Cut(from, to) => cluster.sim.partition_oneway(host(from), host(to)),
+            Condition::Delay(one, other) => cluster.sim.hold(host(one), host(other)),
+            Condition::SlowDisk(node) => cluster.disk(node).set_slowness(30),
+            Condition::WrongClock(node, seconds) => cluster.host(node).skew.store(seconds, Relaxed),
+            Condition::LargeLoss(node) => {
                 cluster.stage.losing_large.lock().unwrap().insert(node);
             }
         }

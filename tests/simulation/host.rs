@@ -8,11 +8,11 @@ use std::time::Duration;
 use replica::interfaces::{Lane, Transport};
 use replica::{Error, PeerNode, Replica, ReplicaConfig, fetch_missing_state};
 
-use crate::damage::Damaging;
+use crate::damage::FaultyPeer;
 use crate::desk::NodeService;
 use crate::large_loss::LargeLoss;
 use crate::place::{HostState, Order, Tracer};
-use crate::sim::mutant;
+use crate::sim::has_mutant;
 use crate::sim::net::{self, SimTransport, host};
 use crate::stage::SimulationStage;
 use crate::{states, voters};
@@ -31,56 +31,53 @@ pub fn member(ordinal: u64) -> PeerNode {
 
 /// Runs a node, and records why it has exited. Does not return while the host is up.
 pub async fn run(
-    place: HostState,
+    host: HostState,
     stage: Arc<SimulationStage>,
     config: ReplicaConfig,
 ) -> Result<(), Box<dyn std::error::Error>> {
-    let Err(end) = Box::pin(run_node(place.clone(), stage, config)).await;
-    *place.ended.lock().unwrap() = Some(end.to_string());
+    let Err(end) = Box::pin(run_node(host.clone(), stage, config)).await;
+    *host.exit_reason.lock().unwrap() = Some(end.to_string());
     std::future::pending().await
 }
 
 async fn run_node(
-    place: HostState,
+    host: HostState,
     stage: Arc<SimulationStage>,
     config: ReplicaConfig,
 ) -> Result<Infallible, Box<dyn std::error::Error>> {
-    let start = place.starts.fetch_add(1, Ordering::Relaxed) + 1;
+    let start = host.starts.fetch_add(1, Ordering::Relaxed) + 1;
     // A short form of `node::directory::membership`: a data directory is admitted before the cluster starts. A node that
     // comes later with an empty one sends and receives nothing.
     if start == 1 {
-        place.disk.admit();
+        host.disk.admit();
     }
-    if !place.disk.is_admitted() && !mutant("node-id-reuse") {
-        place.turned_away.fetch_add(1, Ordering::Relaxed);
+    if !host.disk.is_admitted() && !has_mutant("node-id-reuse") {
+        host.refused_starts.fetch_add(1, Ordering::Relaxed);
         return std::future::pending().await;
     }
     let tracer = Arc::new(Tracer {
-        place: place.clone(),
+        host: host.clone(),
         incarnation: start,
     });
-    let fresh = start == 1 || mutant("node-id-reuse");
+    let fresh = start == 1 || has_mutant("node-id-reuse");
     let mut config = config;
-    config.ordinal = place.ordinal;
+    config.ordinal = host.ordinal;
     config.observer = Arc::clone(&tracer) as _;
     config.seed = config
         .seed
         .wrapping_mul(1_000)
-        .wrapping_add(place.ordinal * 100 + start);
-    let log = Arc::new(place.disk.log());
-    let state = Arc::new(place.disk.state());
-    let transport = Arc::new(Faulty {
-        inner: SimTransport {
-            from: place.ordinal,
-        },
-        place: place.clone(),
+        .wrapping_add(host.ordinal * 100 + start);
+    let log = Arc::new(host.disk.log());
+    let state = Arc::new(host.disk.state());
+    let transport = Arc::new(FaultyTransport {
+        inner: SimTransport { from: host.ordinal },
+        host: host.clone(),
         stage: Arc::clone(&stage),
     });
     loop {
         match fetch_missing_state(&config, &*log, &state, &*transport).await {
             Ok(from) => {
-                place
-                    .fetched
+                host.fetched_snapshots
                     .fetch_add(from.is_some().into(), Ordering::Relaxed);
                 break;
             }
@@ -96,21 +93,21 @@ async fn run_node(
             started => break started?,
         }
     };
-    if start == 1 && place.ordinal == 1 {
+    if start == 1 && host.ordinal == 1 {
         let members = (1..=stage.nodes).map(|ordinal| (ordinal, member(ordinal)));
         replica.initialize(members.collect()).await?;
     }
-    let desk = NodeService::open(&place, &stage, replica.clone(), tracer, fresh)?;
-    *place.running.lock().unwrap() = Some(replica.clone());
-    tokio::spawn(obey(place.clone(), replica.clone()));
-    tokio::spawn(Arc::clone(&desk).rounds());
-    if !mutant("leader-not-judged") {
+    let service = NodeService::open(&host, &stage, replica.clone(), tracer, fresh)?;
+    *host.running.lock().unwrap() = Some(replica.clone());
+    tokio::spawn(execute_orders(host.clone(), replica.clone()));
+    tokio::spawn(Arc::clone(&service).run_rounds());
+    if !has_mutant("leader-not-judged") {
         let replica = replica.clone();
-        let desk = Arc::clone(&desk);
-        tokio::spawn(async move { replica.judge_leader(&*desk).await });
+        let service = Arc::clone(&service);
+        tokio::spawn(async move { replica.judge_leader(&*service).await });
     }
-    tokio::spawn(desk.serve());
-    tokio::spawn(states::compare(place.clone(), replica.clone(), stage.hosts));
+    tokio::spawn(service.serve());
+    tokio::spawn(states::compare(host.clone(), replica.clone(), stage.hosts));
     tokio::spawn(net::serve(replica.clone()));
     if stage.successor.is_some() {
         tokio::spawn(voters::follow_manifest(replica.clone(), stage));
@@ -118,10 +115,10 @@ async fn run_node(
     Err(replica.wait_for_failure().await.into())
 }
 
-async fn obey(place: HostState, replica: Replica<crate::sim::disk::SimState>) {
+async fn execute_orders(host: HostState, replica: Replica<crate::sim::disk::SimState>) {
     loop {
-        place.orders.1.notified().await;
-        let orders = std::mem::take(&mut *place.orders.0.lock().unwrap());
+        host.orders.1.notified().await;
+        let orders = std::mem::take(&mut *host.orders.0.lock().unwrap());
         for order in orders {
             // The order may fail. It must only not cause a loss.
             let _ = match order {
@@ -133,21 +130,21 @@ async fn obey(place: HostState, replica: Replica<crate::sim::disk::SimState>) {
 }
 
 /// The simulated network, which can damage snapshots and lose large messages.
-struct Faulty {
+struct FaultyTransport {
     inner: SimTransport,
-    place: HostState,
+    host: HostState,
     stage: Arc<SimulationStage>,
 }
 
-impl Transport for Faulty {
-    type Peer = Damaging;
+impl Transport for FaultyTransport {
+    type Peer = FaultyPeer;
 
-    fn peer(&self, ordinal: u64, node: &PeerNode, lane: Lane) -> Damaging {
-        Damaging {
+    fn peer(&self, ordinal: u64, node: &PeerNode, lane: Lane) -> FaultyPeer {
+        FaultyPeer {
             inner: self.inner.peer(ordinal, node, lane),
-            place: self.place.clone(),
-            large: LargeLoss {
-                place: self.place.clone(),
+            host: self.host.clone(),
+            large_loss: LargeLoss {
+                host: self.host.clone(),
                 stage: Arc::clone(&self.stage),
                 peer: ordinal,
             },

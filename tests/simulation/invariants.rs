@@ -31,7 +31,7 @@ pub trait Invariant {
     }
 
     /// Checks everything at the end of the run.
-    fn rest(&mut self, rest: &RunResults<'_>) -> Result<(), String>;
+    fn check_end(&mut self, run: &RunResults<'_>) -> Result<(), String>;
 
     /// Number of checks so far.
     fn evaluations(&self) -> u64;
@@ -41,20 +41,20 @@ pub trait Invariant {
 pub struct RunResults<'a> {
     pub stage: &'a SimulationStage,
     pub cluster: &'a Cluster,
-    pub seen: &'a Observations,
+    pub observed: &'a Observations,
     /// The verified receipts.
     pub promises: &'a Promises,
     /// The trace of all nodes.
     pub lines: &'a [Line],
     /// Whether all nodes agreed at the end. If not, their states may differ.
-    pub at_rest: bool,
+    pub has_converged: bool,
 }
 
 impl RunResults<'_> {
     /// The states of all nodes that are up.
     pub fn states(&self) -> Vec<std::sync::Arc<SimState>> {
         let up = self.cluster.up().into_iter();
-        up.filter_map(|node| self.cluster.place(node).replica())
+        up.filter_map(|node| self.cluster.host(node).replica())
             .map(|replica| std::sync::Arc::clone(replica.state()))
             .collect()
     }

@@ -17,7 +17,7 @@ const LARGEST: usize = 400;
 #[derive(Clone)]
 pub struct LargeLoss {
     /// The host of the calling node.
-    pub place: HostState,
+    pub host: HostState,
     /// Knows which nodes lose large messages.
     pub stage: Arc<SimulationStage>,
     /// The called node.
@@ -29,10 +29,10 @@ impl LargeLoss {
     pub async fn pass<M: Message>(&self, message: M) -> M {
         let is_lossy = {
             let nodes = self.stage.losing_large.lock().unwrap();
-            nodes.contains(&self.place.ordinal) || nodes.contains(&self.peer)
+            nodes.contains(&self.host.ordinal) || nodes.contains(&self.peer)
         };
         if is_lossy && message.encoded_len() > LARGEST {
-            self.place.large_lost.fetch_add(1, Relaxed);
+            self.host.large_lost.fetch_add(1, Relaxed);
             std::future::pending::<()>().await;
         }
         message

@@ -37,20 +37,27 @@
 
 mod chairs;
 mod cluster;
+// The schedule of a run's faults.
 mod course;
+// A connection that damages snapshots.
 mod damage;
+// The service of a simulated node.
 mod desk;
 mod disaster;
+// The conditions that last during a fault.
 mod harm;
 mod host;
 mod invariants;
 mod large_loss;
 mod mutants;
+// The kinds of faults, and how each is caused.
 mod nemesis;
 mod panics;
+// The state of a simulated host.
 mod place;
 mod promises;
 mod replacement;
+// The simulated headquarters.
 mod room;
 mod run;
 mod seeds;
@@ -58,6 +65,7 @@ mod seeds;
 mod sim;
 mod stage;
 mod states;
+// Derives the settings of a run from its seed.
 mod swarm;
 mod torn;
 mod voters;
@@ -67,16 +75,20 @@ mod wire;
 #[test]
 fn one_seed() {
     let seed = std::env::var("TALLY_SIMULATION_SEED").map_or(1, |seed| seed.parse().unwrap());
-    if std::env::var_os(seeds::CHILD).is_none() {
+    if std::env::var_os(seeds::CHILD_VARIABLE).is_none() {
         seeds::run(std::iter::once(seed), None, |ended| {
             println!("{:#?}", ended.report);
-            assert_eq!(ended.wrong, None, "seed {seed}");
+            assert_eq!(ended.violation, None, "seed {seed}");
             false
         });
         return;
     }
     let report = run::run(seed);
-    println!("{}{}", seeds::MARK, serde_json::to_string(&report).unwrap());
+    println!(
+        "{}{}",
+        seeds::REPORT_PREFIX,
+        serde_json::to_string(&report).unwrap()
+    );
     assert!(
         report.violations.is_empty(),
         "seed {seed}: {:#?}",
@@ -111,11 +123,11 @@ fn a_seed_repeats_its_run_bit_for_bit() {
 /// invariant must be satisfied.
 #[test]
 fn fresh_seeds() {
-    let total = seeds::gate();
+    let total = seeds::run_all();
     total.print();
     println!("figures {}", serde_json::to_string(&total).unwrap());
     assert!(total.failed.is_empty(), "failed: {:?}", total.failed);
-    let never = total.never();
+    let untested = total.untested();
     let few = total.seeds < 50;
-    assert!(few || never.is_empty(), "never happened: {never:?}");
+    assert!(few || untested.is_empty(), "never happened: {untested:?}");
 }

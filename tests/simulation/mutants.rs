@@ -10,7 +10,7 @@
 use serde::Serialize;
 use tests::nightly::is_nightly;
 
-use crate::nemesis::Kind;
+use crate::nemesis::FaultKind;
 use crate::seeds;
 use crate::swarm::first_kind;
 
@@ -94,21 +94,21 @@ struct MutantResult {
 }
 
 /// The fault without which a defect has no effect. Only seeds with that fault are tried.
-fn needed_fault(mutant: &str) -> Option<Kind> {
+fn needed_fault(mutant: &str) -> Option<FaultKind> {
     match mutant {
-        "snapshot-without-hash" => Some(Kind::DamagedSnapshot),
-        "node-id-reuse" => Some(Kind::Wipe),
-        "no-pre-vote" => Some(Kind::IsolateFollower),
-        "no-probe" => Some(Kind::Bridge),
-        "tear-not-reported" => Some(Kind::TornLog),
-        "small-probes" => Some(Kind::LargeLoss),
-        "leader-not-judged" => Some(Kind::NoRounds),
-        "wait-not-told" => Some(Kind::NoProposals),
+        "snapshot-without-hash" => Some(FaultKind::DamagedSnapshot),
+        "node-id-reuse" => Some(FaultKind::Wipe),
+        "no-pre-vote" => Some(FaultKind::IsolateFollower),
+        "no-probe" => Some(FaultKind::Bridge),
+        "tear-not-reported" => Some(FaultKind::TornLog),
+        "small-probes" => Some(FaultKind::LargeLoss),
+        "leader-not-judged" => Some(FaultKind::NoRounds),
+        "wait-not-told" => Some(FaultKind::NoProposals),
         _ => None,
     }
 }
 
-fn hunt(mutant: &'static str) -> MutantResult {
+fn find_failing_seed(mutant: &'static str) -> MutantResult {
     let mut caught = MutantResult {
         name: "mutant",
         mutant,
@@ -120,7 +120,7 @@ fn hunt(mutant: &'static str) -> MutantResult {
     let suitable = (1..).filter(|seed| needed.is_none_or(|kind| kind == first_kind(*seed)));
     seeds::run(suitable.take(MOST_SEEDS), Some(mutant), |ended| {
         caught.seeds += 1;
-        if let Some(wrong) = &ended.wrong {
+        if let Some(wrong) = &ended.violation {
             caught.seed = Some(ended.seed);
             caught.by = wrong.chars().take(160).collect();
         }
@@ -129,8 +129,7 @@ fn hunt(mutant: &'static str) -> MutantResult {
     caught
 }
 
-/// The mutants of this run.
-fn chosen() -> Vec<&'static str> {
+fn mutants_of_this_run() -> Vec<&'static str> {
     let all = MUTANTS.iter().map(|(name, _)| *name);
     if let Ok(names) = std::env::var("TALLY_MUTANTS") {
         return all
@@ -158,8 +157,8 @@ fn no_release_build_has_a_defect() {
 #[test]
 fn each_mutant_is_caught() {
     let mut survivors = Vec::new();
-    for mutant in chosen() {
-        let caught = hunt(mutant);
+    for mutant in mutants_of_this_run() {
+        let caught = find_failing_seed(mutant);
         match caught.seed {
             Some(seed) => println!("{mutant}: caught by `{}` at seed {seed}", caught.by),
             None => println!("{mutant}: survived {} seeds", caught.seeds),

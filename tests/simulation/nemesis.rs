@@ -7,13 +7,13 @@ use replica::Role;
 use testkit::Random;
 
 use crate::cluster::Cluster;
-use crate::harm::Harm;
+use crate::harm::Condition;
 use crate::place::{HostState, Order};
 use crate::replacement::Replacement;
 use crate::torn;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub enum Kind {
+pub enum FaultKind {
     /// The leader loses power.
     CrashLeader,
     /// A follower loses power.
@@ -67,7 +67,7 @@ pub enum Kind {
     NoProposals,
 }
 
-impl Kind {
+impl FaultKind {
     pub const ALL: [Self; 25] = [
         Self::CrashLeader,
         Self::CrashFollower,
@@ -108,11 +108,12 @@ impl Kind {
 
     /// Whether the cluster's service is checked during it, if it is the only fault (`course.rs`).
     pub const fn is_judged_alone(self) -> bool {
-        self.idles() || matches!(self, Self::IsolateFollower | Self::Bridge | Self::LargeLoss)
+        self.stalls_leader()
+            || matches!(self, Self::IsolateFollower | Self::Bridge | Self::LargeLoss)
     }
 
     /// Whether only the missing checkpoints show it.
-    pub const fn idles(self) -> bool {
+    pub const fn stalls_leader(self) -> bool {
         matches!(self, Self::NoRounds | Self::NoProposals)
     }
 
@@ -147,7 +148,7 @@ impl Kind {
     }
 
     /// The shortest and the longest duration, in milliseconds.
-    pub const fn lasts(self) -> (u64, u64) {
+    pub const fn duration_range_ms(self) -> (u64, u64) {
         match self {
             Self::Bounce => (5, 20),
             Self::Bridge | Self::LargeLoss => (2_500, 3_000),
@@ -178,7 +179,7 @@ impl Kind {
 
 #[derive(Clone, Copy, Debug)]
 pub struct Fault {
-    pub kind: Kind,
+    pub kind: FaultKind,
     /// When it starts, in milliseconds.
     pub at: u64,
     /// When it is removed, in milliseconds.
@@ -190,172 +191,177 @@ pub type Counts = BTreeMap<&'static str, u64>;
 
 /// Causes a fault. Returns the conditions that last until its end, or `None` if there is no suitable
 /// node yet.
-pub fn strike(cluster: &mut Cluster, kind: Kind, generator: &mut Random) -> Option<Vec<Harm>> {
-    let harms = match kind {
-        Kind::CrashLeader => crash(cluster.leader()?, cluster),
-        Kind::CrashFollower => crash(cluster.follower(generator)?, cluster),
-        Kind::CrashAll => {
+pub fn inject(
+    cluster: &mut Cluster,
+    kind: FaultKind,
+    generator: &mut Random,
+) -> Option<Vec<Condition>> {
+    let conditions = match kind {
+        FaultKind::CrashLeader => crash(cluster.leader()?, cluster),
+        FaultKind::CrashFollower => crash(cluster.follower(generator)?, cluster),
+        FaultKind::CrashAll => {
             let up = cluster.up().into_iter();
             up.flat_map(|node| crash(node, cluster)).collect()
         }
-        Kind::Bounce => {
-            let node = cluster.anyone(generator)?;
+        FaultKind::Bounce => {
+            let node = cluster.random_node(generator)?;
             cluster.crash(node);
             cluster.restart(node);
             Vec::new()
         }
-        Kind::IsolateLeader => isolate(cluster, cluster.leader()?),
-        Kind::IsolateFollower => isolate(cluster, cluster.follower(generator)?),
-        Kind::DamagedSnapshot => {
+        FaultKind::IsolateLeader => isolate(cluster, cluster.leader()?),
+        FaultKind::IsolateFollower => isolate(cluster, cluster.follower(generator)?),
+        FaultKind::DamagedSnapshot => {
             let node = cluster.follower(generator)?;
             cluster.damage_snapshots(true);
             isolate(cluster, node)
         }
-        Kind::Partition => {
+        FaultKind::Partition => {
             let (one, other) = cluster.pair(generator)?;
             separate(one, &[other])
         }
-        Kind::OneWay => {
+        FaultKind::OneWay => {
             let (from, to) = cluster.pair(generator)?;
-            vec![Harm::Cut(from, to)]
+            vec![Condition::Cut(from, to)]
         }
-        Kind::Bridge => bridge(cluster, cluster.leader()?, generator),
-        Kind::Swizzle => {
+        FaultKind::Bridge => bridge(cluster, cluster.leader()?, generator),
+        FaultKind::Swizzle => {
             let order = cluster.shuffled(generator).into_iter();
             let few = order.take(1 + generator.below(cluster.plan.nodes) as usize);
             few.flat_map(|node| isolate(cluster, node)).collect()
         }
-        Kind::Hold => {
+        FaultKind::Hold => {
             let (one, other) = cluster.pair(generator)?;
-            vec![Harm::Delay(one, other)]
+            vec![Condition::Delay(one, other)]
         }
-        Kind::LargeLoss => vec![Harm::LargeLoss(cluster.pair(generator)?.0)],
-        Kind::NoRounds => vec![Harm::NoRounds(cluster.leader()?)],
-        Kind::NoProposals => vec![Harm::NoProposals(cluster.leader()?)],
-        Kind::SlowDisk => vec![Harm::SlowDisk(cluster.anyone(generator)?)],
-        Kind::DiskError => {
-            let node = cluster.anyone(generator)?;
-            cluster.disk(node).fail();
-            vec![Harm::StaysDown(node)]
+        FaultKind::LargeLoss => vec![Condition::LargeLoss(cluster.pair(generator)?.0)],
+        FaultKind::NoRounds => vec![Condition::NoRounds(cluster.leader()?)],
+        FaultKind::NoProposals => vec![Condition::NoProposals(cluster.leader()?)],
+        FaultKind::SlowDisk => vec![Condition::SlowDisk(cluster.random_node(generator)?)],
+        FaultKind::DiskError => {
+            let node = cluster.random_node(generator)?;
+            cluster.disk(node).fail_next_fsync();
+            vec![Condition::StaysDown(node)]
         }
-        Kind::Wipe => {
+        FaultKind::Wipe => {
             let is_settled = cluster.replacement != Replacement::UnderWay;
             let follows = |node| is_settled && !leads(cluster, node);
-            cluster.wipe(cluster.to_damage(generator, follows)?);
+            cluster.wipe(cluster.pick_to_damage(generator, follows)?);
             Vec::new()
         }
-        Kind::HandOver => {
-            cluster.place(cluster.leader()?).order(Order::HandOver);
+        FaultKind::HandOver => {
+            cluster.host(cluster.leader()?).order(Order::HandOver);
             Vec::new()
         }
-        Kind::Snapshot => {
+        FaultKind::Snapshot => {
             for node in cluster.up() {
-                cluster.place(node).order(Order::Snapshot);
+                cluster.host(node).order(Order::Snapshot);
             }
             Vec::new()
         }
-        Kind::ClockStep => {
-            let node = cluster.anyone(generator)?;
+        FaultKind::ClockStep => {
+            let node = cluster.random_node(generator)?;
             let step = [-3_600, -5, 45, 7_200, 31_536_000][(node % 5) as usize];
-            vec![Harm::WrongClock(node, step)]
+            vec![Condition::WrongClock(node, step)]
         }
-        Kind::StateLost => {
-            let node = cluster.to_damage(generator, |node| cluster.disk(node).has_purged())?;
+        FaultKind::StateLost => {
+            let node = cluster.pick_to_damage(generator, |node| cluster.disk(node).has_purged())?;
             cluster.lose_state(node);
-            vec![Harm::StaysDown(node)]
+            vec![Condition::StaysDown(node)]
         }
-        Kind::TornLog => {
-            let node = cluster.to_damage(generator, |_| true)?;
+        FaultKind::TornLog => {
+            let node = cluster.pick_to_damage(generator, |_| true)?;
             torn::tear(cluster, node);
-            vec![Harm::StaysDown(node)]
+            vec![Condition::StaysDown(node)]
         }
-        Kind::ReplaceDead => {
+        FaultKind::ReplaceDead => {
             let old = cluster.plan.replaced;
             cluster.wipe(old.filter(|_| cluster.survives_more_damage())?);
             cluster.replacement = Replacement::UnderWay;
             Vec::new()
         }
-        Kind::ReplaceLive => {
+        FaultKind::ReplaceLive => {
             cluster.replacement = Replacement::UnderWay;
             Vec::new()
         }
     };
-    Some(harms)
+    Some(conditions)
 }
 
-fn crash(node: u64, cluster: &mut Cluster) -> Vec<Harm> {
+fn crash(node: u64, cluster: &mut Cluster) -> Vec<Condition> {
     cluster.crash(node);
-    vec![Harm::StaysDown(node)]
+    vec![Condition::StaysDown(node)]
 }
 
 /// Cuts a node off from all other hosts of nodes.
-fn isolate(cluster: &Cluster, node: u64) -> Vec<Harm> {
+fn isolate(cluster: &Cluster, node: u64) -> Vec<Condition> {
     let others = cluster.stage.ordinals().filter(|other| *other != node);
     separate(node, &others.collect::<Vec<_>>())
 }
 
 /// Cuts the links between a node and others, in both directions.
-fn separate(node: u64, others: &[u64]) -> Vec<Harm> {
-    let both_ways = |other: &u64| [Harm::Cut(node, *other), Harm::Cut(*other, node)];
+fn separate(node: u64, others: &[u64]) -> Vec<Condition> {
+    let both_ways = |other: &u64| [Condition::Cut(node, *other), Condition::Cut(*other, node)];
     others.iter().flat_map(both_ways).collect()
 }
 
 /// Connects the leader's side and the other side only through one node.
-fn bridge(cluster: &Cluster, leader: u64, generator: &mut Random) -> Vec<Harm> {
+fn bridge(cluster: &Cluster, leader: u64, generator: &mut Random) -> Vec<Condition> {
     let mut others = cluster.shuffled(generator);
     others.retain(|node| *node != leader);
-    let beside = others[1];
+    let leaders_neighbour = others[1];
     let far_side = &others[2..];
-    let mut harms = separate(leader, far_side);
+    let mut conditions = separate(leader, far_side);
     if generator.below(2) == 0 {
         // Without the middle node neither side has a majority, and the leader has none even with
         // it.
-        harms.extend(isolate(cluster, beside));
+        conditions.extend(isolate(cluster, leaders_neighbour));
     } else {
-        harms.extend(separate(beside, far_side));
+        conditions.extend(separate(leaders_neighbour, far_side));
     }
-    harms
+    conditions
 }
 
 /// The counter that shows the effect of this kind of fault, for the run so far.
-pub fn trace(cluster: &Cluster, kind: Kind) -> u64 {
-    let sum = |of: fn(&HostState) -> u64| cluster.places.iter().map(of).sum::<u64>();
+pub fn effect_count(cluster: &Cluster, kind: FaultKind) -> u64 {
+    let sum = |of: fn(&HostState) -> u64| cluster.hosts.iter().map(of).sum::<u64>();
     let events = |name: &str| {
-        let lines = cluster.places[0].lines.lock().unwrap();
+        let lines = cluster.hosts[0].trace.lock().unwrap();
         lines.iter().filter(|line| line.3.name() == name).count() as u64
     };
     match kind {
-        Kind::CrashLeader | Kind::CrashFollower | Kind::CrashAll | Kind::Bounce => {
-            sum(|place| place.starts.load(Relaxed))
-        }
-        Kind::IsolateLeader
-        | Kind::IsolateFollower
-        | Kind::Partition
-        | Kind::OneWay
-        | Kind::Bridge
-        | Kind::Swizzle
-        | Kind::Hold => sum(|place| place.broken.load(Relaxed)),
-        Kind::SlowDisk => sum(|place| place.disk.slow_fsyncs()),
-        Kind::DiskError => sum(|place| place.disk.failures()),
-        Kind::Wipe => sum(|place| place.turned_away.load(Relaxed)),
-        Kind::HandOver | Kind::NoRounds | Kind::NoProposals => events("leads"),
-        Kind::Snapshot => events("snapshot"),
-        Kind::ClockStep => sum(|place| place.skewed.load(Relaxed)),
-        Kind::DamagedSnapshot => sum(|place| place.damaged.load(Relaxed)),
-        Kind::StateLost => sum(|place| place.fetched.load(Relaxed)),
-        Kind::TornLog => cluster
+        FaultKind::CrashLeader
+        | FaultKind::CrashFollower
+        | FaultKind::CrashAll
+        | FaultKind::Bounce => sum(|host| host.starts.load(Relaxed)),
+        FaultKind::IsolateLeader
+        | FaultKind::IsolateFollower
+        | FaultKind::Partition
+        | FaultKind::OneWay
+        | FaultKind::Bridge
+        | FaultKind::Swizzle
+        | FaultKind::Hold => sum(|host| host.failed_calls.load(Relaxed)),
+        FaultKind::SlowDisk => sum(|host| host.disk.slow_fsyncs()),
+        FaultKind::DiskError => sum(|host| host.disk.failures()),
+        FaultKind::Wipe => sum(|host| host.refused_starts.load(Relaxed)),
+        FaultKind::HandOver | FaultKind::NoRounds | FaultKind::NoProposals => events("leads"),
+        FaultKind::Snapshot => events("snapshot"),
+        FaultKind::ClockStep => sum(|host| host.skewed_requests.load(Relaxed)),
+        FaultKind::DamagedSnapshot => sum(|host| host.damaged_chunks.load(Relaxed)),
+        FaultKind::StateLost => sum(|host| host.fetched_snapshots.load(Relaxed)),
+        FaultKind::TornLog => cluster
             .tears
             .iter()
             .filter(|tear| tear.lost_flushed)
             .count() as u64,
-        Kind::ReplaceDead | Kind::ReplaceLive => {
+        FaultKind::ReplaceDead | FaultKind::ReplaceLive => {
             u64::from(cluster.replacement == Replacement::Complete)
         }
-        Kind::LargeLoss => sum(|place| place.large_lost.load(Relaxed)),
+        FaultKind::LargeLoss => sum(|host| host.large_lost.load(Relaxed)),
     }
 }
 
 pub fn leads(cluster: &Cluster, node: u64) -> bool {
-    let replica = cluster.place(node).replica();
+    let replica = cluster.host(node).replica();
     replica.is_some_and(|replica| replica.status().role == Role::Leader)
 }

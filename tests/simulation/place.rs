@@ -54,7 +54,7 @@ pub enum Order {
 pub type Line = (u64, u64, u64, Event);
 
 /// The events of all nodes, in order.
-pub type Lines = Arc<Mutex<Vec<Line>>>;
+pub type Trace = Arc<Mutex<Vec<Line>>>;
 
 /// The host of one node. The disk and the files survive the host's crashes.
 #[derive(Clone)]
@@ -62,11 +62,11 @@ pub struct HostState {
     pub ordinal: u64,
     pub disk: SimDisk,
     /// The cosigner's files: the last signed tree, and the reason if it has stopped.
-    pub memory: (SimFile, SimFile),
+    pub cosigner_files: (SimFile, SimFile),
     pub running: Arc<Mutex<Option<Replica<SimState>>>>,
     pub starts: Arc<AtomicU64>,
     /// The reason why the node has exited by itself.
-    pub ended: Arc<Mutex<Option<String>>>,
+    pub exit_reason: Arc<Mutex<Option<String>>>,
     /// Waiting orders, and the signal for new ones.
     pub orders: Arc<(Mutex<Vec<Order>>, tokio::sync::Notify)>,
     /// Error of its clock in seconds.
@@ -78,56 +78,56 @@ pub struct HostState {
     /// Size and root of every tree that it has cosigned.
     pub signed: Arc<Mutex<Vec<(u64, Vec<u8>)>>>,
     /// Number of starts that were refused because its disk is not the admitted one.
-    pub turned_away: Arc<AtomicU64>,
+    pub refused_starts: Arc<AtomicU64>,
     /// Number of snapshots that it fetched because its state was lost.
-    pub fetched: Arc<AtomicU64>,
+    pub fetched_snapshots: Arc<AtomicU64>,
     /// Number of damaged chunks in snapshots that it sent.
-    pub damaged: Arc<AtomicU64>,
+    pub damaged_chunks: Arc<AtomicU64>,
     /// Whether the snapshots that it sends are damaged now.
-    pub damaging: Arc<AtomicU64>,
+    pub damages_snapshots: Arc<AtomicU64>,
     /// Number of large messages of its calls that were lost.
     pub large_lost: Arc<AtomicU64>,
     /// Number of requests to cosign that arrived while its clock was wrong.
-    pub skewed: Arc<AtomicU64>,
+    pub skewed_requests: Arc<AtomicU64>,
     /// Number of failed calls to other nodes.
-    pub broken: Arc<AtomicU64>,
+    pub failed_calls: Arc<AtomicU64>,
     /// Number of checks whether its disk has what the node reported as stored.
-    pub looked: Arc<AtomicU64>,
+    pub disk_checks: Arc<AtomicU64>,
     /// Descriptions of data that it reported as stored and that was not on its disk.
-    pub unkept: Arc<Mutex<Vec<String>>>,
+    pub disk_violations: Arc<Mutex<Vec<String>>>,
     /// Number of comparisons of its state with another node's.
-    pub compared: Arc<AtomicU64>,
+    pub comparisons: Arc<AtomicU64>,
     /// Descriptions of differing states that it found.
-    pub differed: Arc<Mutex<Vec<String>>>,
-    pub lines: Lines,
+    pub state_differences: Arc<Mutex<Vec<String>>>,
+    pub trace: Trace,
 }
 
 impl HostState {
-    pub fn new(ordinal: u64, disk: SimDisk, lines: Lines) -> Self {
+    pub fn new(ordinal: u64, disk: SimDisk, lines: Trace) -> Self {
         Self {
             ordinal,
             disk,
-            memory: Default::default(),
+            cosigner_files: Default::default(),
             running: Arc::default(),
             starts: Arc::default(),
-            ended: Arc::default(),
+            exit_reason: Arc::default(),
             orders: Arc::default(),
             skew: Arc::default(),
             no_rounds: Arc::default(),
             no_proposals: Arc::default(),
             signed: Arc::default(),
-            turned_away: Arc::default(),
-            fetched: Arc::default(),
-            damaged: Arc::default(),
-            damaging: Arc::default(),
+            refused_starts: Arc::default(),
+            fetched_snapshots: Arc::default(),
+            damaged_chunks: Arc::default(),
+            damages_snapshots: Arc::default(),
             large_lost: Arc::default(),
-            skewed: Arc::default(),
-            broken: Arc::default(),
-            looked: Arc::default(),
-            unkept: Arc::default(),
-            compared: Arc::default(),
-            differed: Arc::default(),
-            lines,
+            skewed_requests: Arc::default(),
+            failed_calls: Arc::default(),
+            disk_checks: Arc::default(),
+            disk_violations: Arc::default(),
+            comparisons: Arc::default(),
+            state_differences: Arc::default(),
+            trace: lines,
         }
     }
 
@@ -143,8 +143,8 @@ impl HostState {
 
     /// Records a check of the node's disk. `kept` tells whether a power cut would leave the data
     /// that the node has just reported as stored.
-    pub fn look(&self, kept: bool, what: impl FnOnce() -> String) {
-        self.looked.fetch_add(1, Ordering::Relaxed);
+    pub fn record_disk_check(&self, kept: bool, what: impl FnOnce() -> String) {
+        self.disk_checks.fetch_add(1, Ordering::Relaxed);
         if !kept {
             let what = format!(
                 "at {} µs node {} {}, but a power cut would lose it",
@@ -152,13 +152,13 @@ impl HostState {
                 self.ordinal,
                 what()
             );
-            self.unkept.lock().unwrap().push(what);
+            self.disk_violations.lock().unwrap().push(what);
         }
     }
 
     /// The term and the candidate of the vote on the disk.
-    pub fn kept_vote(&self) -> Option<(u64, u64)> {
-        let vote = self.disk.kept_meta(MetaKey::Vote)?;
+    pub fn durable_vote(&self) -> Option<(u64, u64)> {
+        let vote = self.disk.durable_meta(MetaKey::Vote)?;
         let leader = raft::Vote::decode(vote).unwrap().leader?;
         Some((leader.term, leader.node))
     }
@@ -181,7 +181,7 @@ pub fn now_micros() -> u64 {
 /// Writes the trace of one incarnation. For events that report something as stored, it checks the
 /// disk.
 pub struct Tracer {
-    pub place: HostState,
+    pub host: HostState,
     pub incarnation: u64,
 }
 
@@ -189,18 +189,18 @@ impl replica::Observer for Tracer {
     fn on_applied(&self, _entries: usize, _took: std::time::Duration) {}
 
     fn on_event(&self, event: &Event) {
-        let place = &self.place;
+        let host = &self.host;
         if let Event::Flushed { index, .. } = *event {
-            place.look(place.disk.wrote() >= Some(index), || {
+            host.record_disk_check(host.disk.highest_written() >= Some(index), || {
                 format!("reports its log as flushed up to {index}")
             });
         }
         if let Event::Voted { term, node, .. } = *event {
-            place.look(place.kept_vote() >= Some((term, node)), || {
+            host.record_disk_check(host.durable_vote() >= Some((term, node)), || {
                 format!("reports its vote for {node} in term {term} as flushed")
             });
         }
-        let line = (now_micros(), place.ordinal, self.incarnation, *event);
-        place.lines.lock().unwrap().push(line);
+        let line = (now_micros(), host.ordinal, self.incarnation, *event);
+        host.trace.lock().unwrap().push(line);
     }
 }

@@ -5,7 +5,7 @@
 //! power cut would leave it, without unflushed data. For one receipt of each run the disks are
 //! kept, and a cluster is started from them afterwards (`disaster.rs`).
 
-use receipt::{CosignerPlace, Receipt};
+use receipt::{CosignerKind, Receipt};
 use tlog::Hash;
 
 use crate::place::{HostState, now_micros};
@@ -35,27 +35,26 @@ pub struct SignerDisks {
 pub struct Promises {
     pub all: Vec<Promise>,
     /// Number of signers' disks that were checked.
-    pub looked: u64,
+    pub disk_checks: u64,
     /// Descriptions of promises that were not kept.
-    pub unkept: Vec<String>,
+    pub violations: Vec<String>,
     /// Virtual time after which the disks of the next receipt are kept.
-    pub keep_after: u64,
+    pub save_disks_after: u64,
     /// Whether a node is being replaced. The signers of a receipt may then be fewer than a majority
     /// of the voters, and could elect no leader by themselves.
     pub replacing: bool,
-    /// The kept disks.
-    pub remains: Option<SignerDisks>,
+    pub saved_disks: Option<SignerDisks>,
 }
 
 impl Promises {
     /// Records a verified receipt, and checks its signers' disks.
-    pub fn take(&mut self, number: usize, note: &[u8], receipt: &Receipt, places: &[HostState]) {
+    pub fn record(&mut self, number: usize, note: &[u8], receipt: &Receipt, hosts: &[HostState]) {
         let nodes = receipt
             .signers()
             .iter()
-            .filter_map(|signer| match signer.place {
-                CosignerPlace::Node(ordinal) => Some(ordinal),
-                CosignerPlace::Witness => None,
+            .filter_map(|signer| match signer.kind {
+                CosignerKind::Node(ordinal) => Some(ordinal),
+                CosignerKind::Witness => None,
             });
         let checkpoint = receipt.checkpoint().checkpoint();
         let promise = Promise {
@@ -66,33 +65,37 @@ impl Promises {
             signers: nodes.collect(),
             bytes: receipt.to_bytes(),
         };
-        let signers: Vec<&HostState> = places
+        let signers: Vec<&HostState> = hosts
             .iter()
-            .filter(|place| promise.signers.contains(&place.ordinal))
+            .filter(|host| promise.signers.contains(&host.ordinal))
             .collect();
-        for place in &signers {
+        for host in &signers {
             // The promise allows for destroyed disks. A disk that was emptied, was torn or lost its
             // state after the signature counts as destroyed.
-            if !place.disk.is_whole() {
+            if !host.disk.is_healthy() {
                 continue;
             }
-            self.looked += 1;
-            if !place.disk.would_keep(promise.leaf, note) {
-                self.unkept.push(format!(
+            self.disk_checks += 1;
+            if !host.disk.would_keep_leaf(promise.leaf, note) {
+                self.violations.push(format!(
                     "at {} µs node {} has cosigned size {}, and its disk would not keep leaf {}",
                     now_micros(),
-                    place.ordinal,
+                    host.ordinal,
                     promise.size,
                     promise.leaf
                 ));
             }
         }
-        let whole = signers.iter().all(|place| place.disk.is_whole());
-        if self.remains.is_none() && whole && !self.replacing && now_micros() >= self.keep_after {
+        let whole = signers.iter().all(|host| host.disk.is_healthy());
+        if self.saved_disks.is_none()
+            && whole
+            && !self.replacing
+            && now_micros() >= self.save_disks_after
+        {
             let disks = signers
                 .iter()
-                .map(|place| (place.ordinal, place.disk.copy_after_power_cut()));
-            self.remains = Some(SignerDisks {
+                .map(|host| (host.ordinal, host.disk.copy_after_power_cut()));
+            self.saved_disks = Some(SignerDisks {
                 promise: promise.clone(),
                 disks: disks.collect(),
             });
@@ -101,8 +104,8 @@ impl Promises {
     }
 
     /// Records a receipt that did not verify.
-    pub fn broken(&mut self, number: usize, why: String) {
-        self.unkept
+    pub fn record_invalid(&mut self, number: usize, why: String) {
+        self.violations
             .push(format!("a receipt of note {number} does not verify: {why}"));
     }
 }

@@ -24,7 +24,7 @@ pub fn complete_if_agreed(cluster: &mut Cluster) {
     let mut remaining = cluster.members();
     remaining.retain(|node| *node != old);
     let has_new_membership = |node: &u64| {
-        let replica = cluster.place(*node).replica();
+        let replica = cluster.host(*node).replica();
         replica
             .map(|replica| replica.status())
             .is_some_and(|status| {
@@ -40,7 +40,7 @@ pub fn complete_if_agreed(cluster: &mut Cluster) {
     // A node that lost the new membership in a tear would wait for the old node's vote, and need an
     // operator.
     for node in remaining {
-        cluster.disk(node).mark();
+        cluster.disk(node).advance_log_mark();
     }
     if !cluster.wiped.contains(&old) {
         cluster.wipe(old);

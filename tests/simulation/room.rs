@@ -23,29 +23,29 @@ const PAUSE_MS: u64 = 60;
 const SECRET: &str = "desk";
 
 /// Works until the run is over.
-pub async fn desk(crowd: SharedClientState) -> Result<(), Box<dyn std::error::Error>> {
-    let mut generator = Random::new(crowd.seed * 43);
-    while !crowd.is_over() && !crowd.seen.lock().unwrap().receipted.contains(&0) {
+pub async fn run_operator(clients: SharedClientState) -> Result<(), Box<dyn std::error::Error>> {
+    let mut generator = Random::new(clients.seed * 43);
+    while !clients.is_over() && !clients.observed.lock().unwrap().receipted.contains(&0) {
         sleep(Duration::from_millis(10)).await;
     }
     let mut item = None;
     let mut begun = false;
-    while !crowd.is_over() {
+    while !clients.is_over() {
         sleep(Duration::from_millis(generator.below(PAUSE_MS))).await;
         let Some(held) = item else {
             // Answers may be lost, so each of these commands is repeated until it is answered. It may take effect
             // twice.
             if !begun {
-                begun = begin(&crowd).await;
-            } else if ask(&crowd, &call(&crowd)).await.is_some() {
-                item = next(&crowd).await;
+                begun = enrol_and_sign_in(&clients).await;
+            } else if ask(&clients, &call_request(&clients)).await.is_some() {
+                item = take_next_call(&clients).await;
             }
             continue;
         };
         let count = generator.below(400).to_string();
         let cells = BTreeMap::from([("attendees".to_owned(), count)]);
-        match ask(&crowd, &act(DeskAction::Keep { item: held, cells })).await {
-            Some(DeskReply::Done { .. }) => crowd.seen.lock().unwrap().keystrokes += 1,
+        match ask(&clients, &act(DeskAction::Keep { item: held, cells })).await {
+            Some(DeskReply::Done { .. }) => clients.observed.lock().unwrap().keystrokes += 1,
             Some(DeskReply::Refused(_)) => item = None,
             None => {}
         }
@@ -54,8 +54,8 @@ pub async fn desk(crowd: SharedClientState) -> Result<(), Box<dyn std::error::Er
 }
 
 /// Lists the only person at headquarters and signs her in. Returns whether both commands were answered.
-async fn begin(crowd: &SharedClientState) -> bool {
-    let fixture = &crowd.stage.fixture;
+async fn enrol_and_sign_in(clients: &SharedClientState) -> bool {
+    let fixture = &clients.stage.fixture;
     let staff = Staff {
         election: fixture.election.to_string(),
         genesis: b64::encode_hash(&fixture.genesis()),
@@ -76,18 +76,18 @@ async fn begin(crowd: &SharedClientState) -> bool {
         session: SecretHash::of_session(SECRET),
         station: "desk".to_owned(),
     };
-    ask(crowd, &Command::Staff { note }).await.is_some() && ask(crowd, &sign_in).await.is_some()
+    ask(clients, &Command::Staff { note }).await.is_some() && ask(clients, &sign_in).await.is_some()
 }
 
 /// A request for a call from the chair of the first precinct.
-fn call(crowd: &SharedClientState) -> Command {
-    let fixture = &crowd.stage.fixture;
+fn call_request(clients: &SharedClientState) -> Command {
+    let fixture = &clients.stage.fixture;
     let unit = &fixture.night.reports[0].unit;
     let request = ChairRequest {
         election: fixture.election.to_string(),
         genesis: b64::encode_hash(&fixture.genesis()),
         unit: unit.to_string(),
-        time: crowd.places[0].clock_ms() / 1_000,
+        time: clients.hosts[0].clock_ms() / 1_000,
         wish: ChairRequestKind::Call {
             phone: "515 555 0100".to_owned(),
             caller: "the chair".to_owned(),
@@ -98,9 +98,9 @@ fn call(crowd: &SharedClientState) -> Command {
     Command::Chair { note }
 }
 
-async fn next(crowd: &SharedClientState) -> Option<ItemId> {
+async fn take_next_call(clients: &SharedClientState) -> Option<ItemId> {
     let queue = Some(Queue::Calls);
-    match ask(crowd, &act(DeskAction::Next { queue })).await? {
+    match ask(clients, &act(DeskAction::Next { queue })).await? {
         DeskReply::Done { item } => item,
         DeskReply::Refused(_) => None,
     }
@@ -112,16 +112,16 @@ fn act(act: DeskAction) -> Command {
 }
 
 /// Sends a command to one node after the other. Only the leader has an answer.
-async fn ask(crowd: &SharedClientState, command: &Command) -> Option<DeskReply> {
+async fn ask(clients: &SharedClientState, command: &Command) -> Option<DeskReply> {
     let request = Request {
-        work: serde_json::to_vec(command).unwrap(),
+        desk_command: serde_json::to_vec(command).unwrap(),
         ..Request::default()
     };
-    for node in crowd.stage.ordinals() {
+    for node in clients.stage.ordinals() {
         let answer = wire::ask(node, &request, Duration::from_millis(400)).await;
-        let answer = answer.ok().map(|answer| answer.worked);
-        if let Some(worked) = answer.filter(|worked| !worked.is_empty()) {
-            return Some(serde_json::from_slice(&worked).unwrap());
+        let answer = answer.ok().map(|answer| answer.desk_reply);
+        if let Some(reply) = answer.filter(|reply| !reply.is_empty()) {
+            return Some(serde_json::from_slice(&reply).unwrap());
         }
     }
     None

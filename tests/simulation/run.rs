@@ -14,7 +14,7 @@ use crate::course::FaultSchedule;
 use crate::invariants::{self, Invariant, RunResults};
 use crate::nemesis::Counts;
 use crate::panics::Panics;
-use crate::place::Lines;
+use crate::place::Trace;
 use crate::promises::Promises;
 use crate::stage::SimulationStage;
 use crate::swarm::{Plan, SNAPSHOT_DEADLINE_MS, plan};
@@ -63,88 +63,88 @@ pub fn run(seed: u64) -> Report {
     let panics = Panics::watch();
     let plan = plan(seed);
     let stage = Arc::new(SimulationStage::new(plan.nodes, plan.units, plan.replaced));
-    let lines = Lines::default();
+    let lines = Trace::default();
     let mut cluster = Cluster::new(&plan, &stage, &lines);
-    let crowd = crowd(&plan, &stage, &cluster);
-    let senders = open_doors(&mut cluster, &crowd);
+    let clients = client_state(&plan, &stage, &cluster);
+    let senders = start_clients(&mut cluster, &clients);
     let mut invariants = invariants::all();
-    let mut course = FaultSchedule::new(&plan);
-    let mut healed: Option<HealingPhase> = None;
+    let mut schedule = FaultSchedule::new(&plan);
+    let mut healing: Option<HealingPhase> = None;
     let mut step = 0_u64;
     loop {
         let now = cluster.sim.elapsed().as_millis() as u64;
-        if healed.is_none() {
-            course.proceed(&mut cluster, &crowd, now);
-            if course.is_over() && now >= plan.heal_at + course.shift {
+        if healing.is_none() {
+            schedule.proceed(&mut cluster, &clients, now);
+            if schedule.is_over() && now >= plan.heal_at + schedule.delay_ms {
                 cluster.damage_snapshots(false);
                 cluster.sim.set_fail_rate(0.0);
                 harm::impose(&mut cluster, &[]);
-                healed = Some(HealingPhase::new(now));
+                healing = Some(HealingPhase::new(now));
             }
         }
-        course.follow_replacement(&mut cluster, &crowd, now);
+        schedule.follow_replacement(&mut cluster, &clients, now);
         if let Err(error) = cluster.sim.step() {
-            course.violations.push(format!("a host failed: {error}"));
+            schedule.violations.push(format!("a host failed: {error}"));
             break;
         }
         step += 1;
-        course.watch_ended(&mut cluster);
-        course.violations.extend(panics.take());
+        schedule.check_exited_nodes(&mut cluster);
+        schedule.violations.extend(panics.take());
         if step.is_multiple_of(20) {
-            watch(&mut invariants, &cluster, &mut course.violations);
+            watch(&mut invariants, &cluster, &mut schedule.violations);
         }
-        if let Some(healed) = &mut healed
+        if let Some(healing) = &mut healing
             && step.is_multiple_of(2)
         {
-            healed.look(&cluster, &crowd);
-            if healed.converged.is_none() && now > healed.deadline {
-                course.violations.push(format!(
+            healing.check_convergence(&cluster, &clients);
+            if healing.converged_ms.is_none() && now > healing.deadline {
+                schedule.violations.push(format!(
                     "I10 {} ms after everything was healed: {:?}",
-                    now - healed.at,
+                    now - healing.at,
                     cluster.statuses()
                 ));
                 break;
             }
             let done = *senders.lock().unwrap() == 0;
-            if done && healed.converged.is_some() && cluster.agrees() {
+            if done && healing.converged_ms.is_some() && cluster.agrees() {
                 break;
             }
         }
         if now > LONGEST_MS {
-            course
+            schedule
                 .violations
                 .push("the run does not come to rest".to_owned());
             break;
         }
-        if !course.violations.is_empty() {
+        if !schedule.violations.is_empty() {
             break;
         }
     }
-    crowd.seen.lock().unwrap().over = true;
-    course.count_last_faults(&cluster);
-    let converged = healed.and_then(|healed| healed.converged);
-    conclude(Ending {
+    clients.observed.lock().unwrap().over = true;
+    schedule.count_last_faults(&cluster);
+    let converged = healing.and_then(|healing| healing.converged_ms);
+    conclude(FinishedRun {
         plan: &plan,
         stage: &stage,
         cluster: &cluster,
-        crowd: &crowd,
+        clients: &clients,
         lines: &lines,
         converged: converged.unwrap_or_default(),
         invariants,
-        course,
+        schedule,
     })
 }
 
-fn crowd(plan: &Plan, stage: &Arc<SimulationStage>, cluster: &Cluster) -> SharedClientState {
+fn client_state(plan: &Plan, stage: &Arc<SimulationStage>, cluster: &Cluster) -> SharedClientState {
     let promises = Promises {
-        keep_after: 1_000_000 + Random::new(plan.seed + 5).below(plan.heal_at) * 1_000,
+        save_disks_after: 1_000_000 + Random::new(plan.seed + 5).below(plan.heal_at) * 1_000,
         ..Promises::default()
     };
     SharedClientState {
         stage: Arc::clone(stage),
-        seen: Arc::default(),
+        observed: Arc::default(),
         promises: Arc::new(Mutex::new(promises)),
-        places: cluster.places.clone(),
+        hosts: cluster.hosts.clone(),
         seed: plan.seed,
         laptop_cuts: plan.laptop_cuts,
         pause_ms: plan.pause_ms,
@@ -153,37 +153,37 @@ fn crowd(plan: &Plan, stage: &Arc<SimulationStage>, cluster: &Cluster) -> Shared
 
 /// Starts the clients. Returns the number of those that have notes left to send. All clients share a host,
 /// because every host costs simulation time and no fault affects the clients' hosts.
-fn open_doors(cluster: &mut Cluster, crowd: &SharedClientState) -> Arc<Mutex<u64>> {
-    let successor = crowd.stage.successor.as_ref().map(|it| it.number);
+fn start_clients(cluster: &mut Cluster, clients: &SharedClientState) -> Arc<Mutex<u64>> {
+    let successor = clients.stage.successor.as_ref().map(|it| it.number);
     let senders = Arc::new(Mutex::new(
         cluster.plan.chairs + u64::from(successor.is_some()),
     ));
-    let of = cluster.plan.chairs;
-    let crowd = crowd.clone();
+    let chair_count = cluster.plan.chairs;
+    let clients = clients.clone();
     let counted = Arc::clone(&senders);
     cluster.sim.client("town", async move {
         let mut all = Vec::new();
-        for number in 0..of {
-            let crowd = crowd.clone();
+        for number in 0..chair_count {
+            let clients = clients.clone();
             let senders = Arc::clone(&counted);
             all.push(spawn_local(async move {
-                chairs::chair(crowd, number, of).await?;
+                chairs::chair(clients, number, chair_count).await?;
                 *senders.lock().unwrap() -= 1;
                 Ok::<_, Box<dyn std::error::Error>>(())
             }));
         }
         if let Some(number) = successor {
-            let crowd = crowd.clone();
+            let clients = clients.clone();
             all.push(spawn_local(async move {
-                chairs::administrator(crowd, number).await?;
+                chairs::administrator(clients, number).await?;
                 *counted.lock().unwrap() -= 1;
                 Ok(())
             }));
         }
-        all.push(spawn_local(chairs::repeater(crowd.clone())));
-        all.push(spawn_local(room::desk(crowd.clone())));
+        all.push(spawn_local(chairs::repeater(clients.clone())));
+        all.push(spawn_local(room::run_operator(clients.clone())));
         for number in 0..2 {
-            all.push(spawn_local(chairs::reader(crowd.clone(), number)));
+            all.push(spawn_local(chairs::reader(clients.clone(), number)));
         }
         for client in all {
             client.await??;
@@ -200,9 +200,9 @@ struct HealingPhase {
     /// When the cluster must have recovered, in milliseconds.
     deadline: u64,
     /// The last entry applied on any node when the first operation of this phase was answered.
-    mark: Option<u64>,
+    target_index: Option<u64>,
     /// The time until all nodes had applied that entry under one leader, in milliseconds.
-    converged: Option<u64>,
+    converged_ms: Option<u64>,
 }
 
 impl HealingPhase {
@@ -210,31 +210,31 @@ impl HealingPhase {
         Self {
             at,
             deadline: at + CONVERGENCE_MS,
-            mark: None,
-            converged: None,
+            target_index: None,
+            converged_ms: None,
         }
     }
 
-    fn look(&mut self, cluster: &Cluster, crowd: &SharedClientState) {
-        if self.converged.is_some() {
+    fn check_convergence(&mut self, cluster: &Cluster, clients: &SharedClientState) {
+        if self.converged_ms.is_some() {
             return;
         }
         let now = cluster.sim.elapsed().as_millis() as u64;
         if cluster.owes_snapshot() {
             self.deadline = now.min(self.at + SNAPSHOT_PAUSE_MS) + CONVERGENCE_MS;
         }
-        if self.mark.is_none() && served_since(crowd, self.at) {
+        if self.target_index.is_none() && served_since(clients, self.at) {
             let applied = cluster.statuses().into_iter();
-            self.mark = applied.filter_map(|status| status.applied).max();
+            self.target_index = applied.filter_map(|status| status.applied).max();
         }
-        if self.mark.is_some() && cluster.reached(self.mark) {
-            self.converged = Some(now - self.at);
+        if self.target_index.is_some() && cluster.has_applied(self.target_index) {
+            self.converged_ms = Some(now - self.at);
         }
     }
 }
 
-fn served_since(crowd: &SharedClientState, since_ms: u64) -> bool {
-    let seen = crowd.seen.lock().unwrap();
+fn served_since(clients: &SharedClientState, since_ms: u64) -> bool {
+    let seen = clients.observed.lock().unwrap();
     let mut ops = seen.ops.iter().rev();
     ops.any(|op| op.invoked >= since_ms * 1_000 && op.returned.is_some())
 }
@@ -248,53 +248,53 @@ fn watch(invariants: &mut [Box<dyn Invariant>], cluster: &Cluster, violations: &
 }
 
 /// The parts of a run after its end.
-struct Ending<'a> {
+struct FinishedRun<'a> {
     plan: &'a Plan,
     stage: &'a Arc<SimulationStage>,
     cluster: &'a Cluster,
-    crowd: &'a SharedClientState,
-    lines: &'a Lines,
+    clients: &'a SharedClientState,
+    lines: &'a Trace,
     converged: u64,
     invariants: Vec<Box<dyn Invariant>>,
-    course: FaultSchedule,
+    schedule: FaultSchedule,
 }
 
-fn conclude(ending: Ending<'_>) -> Report {
-    let Ending {
+fn conclude(ending: FinishedRun<'_>) -> Report {
+    let FinishedRun {
         plan,
         stage,
         cluster,
-        crowd,
+        clients,
         lines,
         converged,
         mut invariants,
-        course,
+        schedule,
     } = ending;
-    let seen = crowd.seen.lock().unwrap();
-    let mut promises = crowd.promises.lock().unwrap();
+    let seen = clients.observed.lock().unwrap();
+    let mut promises = clients.promises.lock().unwrap();
     let lines = lines.lock().unwrap();
-    let mut violations = course.violations;
-    let at_rest = violations.is_empty();
-    let rest = RunResults {
+    let mut violations = schedule.violations;
+    let has_converged = violations.is_empty();
+    let results = RunResults {
         stage,
         cluster,
-        seen: &seen,
+        observed: &seen,
         promises: &promises,
         lines: &lines,
-        at_rest,
+        has_converged,
     };
     let mut evaluations = 0;
     for invariant in &mut invariants {
-        if let Err(why) = invariant.rest(&rest) {
+        if let Err(why) = invariant.check_end(&results) {
             violations.push(format!("{}: {why}", invariant.name()));
         }
         evaluations += invariant.evaluations();
     }
     let mut effects = effects(cluster, &seen, &promises, &lines);
-    effects.insert("faults_during_another".to_owned(), course.overlaps);
-    if at_rest {
+    effects.insert("faults_during_another".to_owned(), schedule.overlaps);
+    if has_converged {
         for kind in &plan.kinds {
-            if !course.counts.contains_key(kind.name()) {
+            if !schedule.counts.contains_key(kind.name()) {
                 violations.push(format!("`{}` was planned and never done", kind.name()));
             }
         }
@@ -304,9 +304,9 @@ fn conclude(ending: Ending<'_>) -> Report {
         text.push_str(&event.line(*at, *node, *incarnation));
     }
     if violations.is_empty()
-        && let Some(remains) = promises.remains.take()
+        && let Some(disks) = promises.saved_disks.take()
     {
-        match disaster::survive(plan, stage, &remains) {
+        match disaster::check_survival(plan, stage, &disks) {
             Ok(choices) => {
                 effects.insert("disasters_survived".to_owned(), choices);
             }
@@ -321,18 +321,18 @@ fn conclude(ending: Ending<'_>) -> Report {
         receipts: promises.all.len() as u64,
         operations: seen.ops.len() as u64,
         evaluations,
-        faults: named(&course.counts),
-        felt: named(&course.felt),
+        faults: with_owned_keys(&schedule.counts),
+        felt: with_owned_keys(&schedule.with_effect),
         effects,
         converged_ms: converged,
         violations,
     }
 }
 
-fn named(counts: &Counts) -> BTreeMap<String, u64> {
+fn with_owned_keys(counts: &Counts) -> BTreeMap<String, u64> {
     let counts = counts.iter();
     counts
-        .map(|(name, many)| ((*name).to_owned(), *many))
+        .map(|(name, count)| ((*name).to_owned(), *count))
         .collect()
 }
 
@@ -343,7 +343,7 @@ fn effects(
     lines: &[crate::place::Line],
 ) -> BTreeMap<String, u64> {
     use std::sync::atomic::Ordering::Relaxed;
-    let sum = |of: fn(&crate::place::HostState) -> u64| cluster.places.iter().map(of).sum::<u64>();
+    let sum = |of: fn(&crate::place::HostState) -> u64| cluster.hosts.iter().map(of).sum::<u64>();
     let events = |name: &str| lines.iter().filter(|line| line.3.name() == name).count() as u64;
     [
         ("leaders", events("leads")),
@@ -351,27 +351,33 @@ fn effects(
         ("snapshots_installed", events("installed")),
         ("truncations", events("truncated")),
         ("cosignatures", events("cosigned")),
-        ("starts", sum(|place| place.starts.load(Relaxed))),
-        ("writes_lost_in_power_cuts", sum(|place| place.disk.lost())),
-        ("fsyncs_failed", sum(|place| place.disk.failures())),
-        ("turned_away", sum(|place| place.turned_away.load(Relaxed))),
+        ("starts", sum(|host| host.starts.load(Relaxed))),
+        (
+            "writes_lost_in_power_cuts",
+            sum(|host| host.disk.lost_writes()),
+        ),
+        ("fsyncs_failed", sum(|host| host.disk.failures())),
+        ("turned_away", sum(|host| host.refused_starts.load(Relaxed))),
         (
             "snapshots_fetched",
-            sum(|place| place.fetched.load(Relaxed)),
+            sum(|host| host.fetched_snapshots.load(Relaxed)),
         ),
-        ("frames_damaged", sum(|place| place.damaged.load(Relaxed))),
-        ("calls_broken", sum(|place| place.broken.load(Relaxed))),
-        ("slow_fsyncs", sum(|place| place.disk.slow_fsyncs())),
+        (
+            "frames_damaged",
+            sum(|host| host.damaged_chunks.load(Relaxed)),
+        ),
+        ("calls_broken", sum(|host| host.failed_calls.load(Relaxed))),
+        ("slow_fsyncs", sum(|host| host.disk.slow_fsyncs())),
         (
             "asked_with_wrong_clock",
-            sum(|place| place.skewed.load(Relaxed)),
+            sum(|host| host.skewed_requests.load(Relaxed)),
         ),
-        ("laptops_cut", seen.laptops),
+        ("laptops_cut", seen.laptop_cuts),
         ("repeats", seen.repeats),
         ("keystrokes", seen.keystrokes),
-        ("disks_looked_at", promises.looked),
+        ("disks_looked_at", promises.disk_checks),
     ]
     .into_iter()
-    .map(|(name, many)| (name.to_owned(), many))
+    .map(|(name, count)| (name.to_owned(), count))
     .collect()
 }

@@ -10,11 +10,11 @@ use std::time::{Duration, Instant};
 use serde::Serialize;
 use tests::nightly::is_nightly;
 
-use crate::nemesis::Kind;
+use crate::nemesis::FaultKind;
 use crate::run::Report;
 
 /// Marks the line with the report on standard output.
-pub const MARK: &str = "REPORT ";
+pub const REPORT_PREFIX: &str = "REPORT ";
 
 /// A seed that takes longer than this real time counts as hanging.
 const PATIENCE: Duration = Duration::from_mins(3);
@@ -61,20 +61,20 @@ pub struct SeedResult {
     /// Its report, unless the run was aborted.
     pub report: Option<Report>,
     /// A description of the violation, if there was one.
-    pub wrong: Option<String>,
+    pub violation: Option<String>,
 }
 
-struct Running {
+struct SeedProcess {
     seed: u64,
     child: Child,
     since: Instant,
 }
 
 /// The environment variable that marks a process for one seed.
-pub const CHILD: &str = "TALLY_SIMULATION_CHILD";
+pub const CHILD_VARIABLE: &str = "TALLY_SIMULATION_CHILD";
 
 /// Compiles the library that removes randomness from a process.
-fn entropy(folder: &Path) -> PathBuf {
+fn compile_entropy_library(folder: &Path) -> PathBuf {
     let library = folder.join("entropy.so");
     let compiled = Command::new("cc")
         .args(["-shared", "-fPIC", "-Wall", "-Werror", "-o"])
@@ -87,7 +87,7 @@ fn entropy(folder: &Path) -> PathBuf {
 }
 
 /// Starts this program again for one seed.
-fn start(seed: u64, mutant: Option<&str>, entropy: &Path) -> Running {
+fn start(seed: u64, mutant: Option<&str>, entropy: &Path) -> SeedProcess {
     let program = std::env::current_exe().unwrap();
     let mut command = Command::new(program);
     if let Some(mutant) = mutant {
@@ -96,24 +96,24 @@ fn start(seed: u64, mutant: Option<&str>, entropy: &Path) -> Running {
     let child = command
         .args(["--exact", "one_seed", "--nocapture"])
         .env("TALLY_SIMULATION_SEED", seed.to_string())
-        .env(CHILD, "1")
+        .env(CHILD_VARIABLE, "1")
         .env("LD_PRELOAD", entropy)
         .stdout(Stdio::piped())
         .stderr(Stdio::piped())
         .spawn()
         .unwrap();
-    Running {
+    SeedProcess {
         seed,
         child,
         since: Instant::now(),
     }
 }
 
-impl Running {
+impl SeedProcess {
     /// The result, once the process has ended.
-    fn ended(&mut self) -> Option<SeedResult> {
+    fn try_result(&mut self) -> Option<SeedResult> {
         let seed = self.seed;
-        let over = match self.child.try_wait().unwrap() {
+        let exit = match self.child.try_wait().unwrap() {
             Some(status) => status,
             None if self.since.elapsed() > PATIENCE => {
                 self.child.kill().unwrap();
@@ -121,7 +121,7 @@ impl Running {
                 return Some(SeedResult {
                     seed,
                     report: None,
-                    wrong: Some("it hangs".to_owned()),
+                    violation: Some("it hangs".to_owned()),
                 });
             }
             None => return None,
@@ -141,19 +141,19 @@ impl Running {
             .read_to_string(&mut err)
             .unwrap();
         let report = out.lines().find_map(|line| {
-            let (_, report) = line.split_once(MARK)?;
+            let (_, report) = line.split_once(REPORT_PREFIX)?;
             serde_json::from_str::<Report>(report).ok()
         });
         let violations = report.as_ref().map(|report| report.violations.clone());
-        let wrong = match violations {
-            Some(none) if none.is_empty() && over.success() => None,
+        let violation = match violations {
+            Some(none) if none.is_empty() && exit.success() => None,
             Some(some) if !some.is_empty() => Some(some.join("; ")),
             _ => Some(panic_in(&err)),
         };
         Some(SeedResult {
             seed,
             report,
-            wrong,
+            violation,
         })
     }
 }
@@ -173,9 +173,9 @@ pub fn run(
     mut enough: impl FnMut(&SeedResult) -> bool,
 ) {
     let folder = tempfile::tempdir().unwrap();
-    let entropy = entropy(folder.path());
+    let entropy = compile_entropy_library(folder.path());
     let mut seeds = seeds.fuse();
-    let mut running: Vec<Running> = Vec::new();
+    let mut running: Vec<SeedProcess> = Vec::new();
     loop {
         while running.len() < AT_ONCE
             && let Some(seed) = seeds.next()
@@ -187,7 +187,7 @@ pub fn run(
         }
         let mut at = 0;
         while at < running.len() {
-            if let Some(ended) = running[at].ended() {
+            if let Some(ended) = running[at].try_result() {
                 running.remove(at);
                 if enough(&ended) {
                     for mut other in running {
@@ -208,7 +208,7 @@ pub fn run(
 impl Total {
     pub fn add(&mut self, ended: &SeedResult) {
         self.seeds += 1;
-        if ended.wrong.is_some() {
+        if ended.violation.is_some() {
             self.failed.push(ended.seed);
         }
         let Some(report) = &ended.report else { return };
@@ -217,7 +217,7 @@ impl Total {
         self.receipts += report.receipts;
         self.operations += report.operations;
         self.evaluations += report.evaluations;
-        if ended.wrong.is_none() {
+        if ended.violation.is_none() {
             self.converged.push(report.converged_ms);
         }
         for (from, to) in [
@@ -225,15 +225,15 @@ impl Total {
             (&report.felt, &mut self.felt),
             (&report.effects, &mut self.effects),
         ] {
-            for (name, many) in from {
-                *to.entry(name.clone()).or_default() += many;
+            for (name, count) in from {
+                *to.entry(name.clone()).or_default() += count;
             }
         }
     }
 }
 
 /// The seeds that once failed.
-fn known() -> Vec<u64> {
+fn regression_seeds() -> Vec<u64> {
     let lines = include_str!("seeds.txt").lines();
     let lines = lines.filter(|line| !line.starts_with('#') && !line.is_empty());
     lines
@@ -262,24 +262,26 @@ fn part() -> (u64, u64) {
 }
 
 /// Runs the known and the fresh seeds.
-pub fn gate() -> Total {
+pub fn run_all() -> Total {
     let (part, parts) = if is_nightly() { part() } else { (0, 1) };
-    let many: u64 = match std::env::var("TALLY_SIMULATION_SEEDS") {
-        Ok(many) => many.parse().unwrap(),
+    let seed_count: u64 = match std::env::var("TALLY_SIMULATION_SEEDS") {
+        Ok(seed_count) => seed_count.parse().unwrap(),
         Err(_) if is_nightly() => 3_000_u64.div_ceil(parts),
         Err(_) => 5,
     };
-    let first = first_fresh() + part * many;
+    let first = first_fresh() + part * seed_count;
     let mut total = Total {
         name: "simulation",
         first_seed: first,
         ..Total::default()
     };
-    println!("{many} fresh seeds from {first}");
+    println!("{seed_count} fresh seeds from {first}");
     let since = Instant::now();
-    let seeds = known().into_iter().chain(first..first + many);
+    let seeds = regression_seeds()
+        .into_iter()
+        .chain(first..first + seed_count);
     run(seeds, None, |ended| {
-        if let Some(wrong) = &ended.wrong {
+        if let Some(wrong) = &ended.violation {
             println!("seed {}: {wrong}", ended.seed);
         }
         total.add(ended);
@@ -297,10 +299,10 @@ pub fn gate() -> Total {
 
 impl Total {
     /// Faults and effects that occurred in none of these runs. These runs prove nothing about them.
-    pub fn never(&self) -> Vec<String> {
-        let kinds = Kind::ALL.iter().map(|kind| kind.name().to_owned());
+    pub fn untested(&self) -> Vec<String> {
+        let kinds = FaultKind::ALL.iter().map(|kind| kind.name().to_owned());
         let felt = kinds.filter(|name| self.felt.get(name).copied().unwrap_or_default() == 0);
-        let effects = self.effects.iter().filter(|(_, many)| **many == 0);
+        let effects = self.effects.iter().filter(|(_, count)| **count == 0);
         felt.chain(effects.map(|(name, _)| name.clone())).collect()
     }
 
@@ -315,12 +317,12 @@ impl Total {
             self.operations,
             self.evaluations
         );
-        for (name, many) in &self.faults {
+        for (name, count) in &self.faults {
             let felt = self.felt.get(name).copied().unwrap_or_default();
-            println!("  {name}: done {many}, felt {felt}");
+            println!("  {name}: done {count}, felt {felt}");
         }
-        for (name, many) in &self.effects {
-            println!("  {name}: {many}");
+        for (name, count) in &self.effects {
+            println!("  {name}: {count}");
         }
         let [half, most, all] = self.converged_ms;
         println!("  healed to converged: half within {half} ms, 99 of 100 {most} ms, all {all} ms");

@@ -13,7 +13,7 @@ use crate::place::HostState;
 use crate::sim::disk::SimState;
 use crate::sim::net::host;
 
-const KEYS: u64 = 1;
+const KEY_SEED: u64 = 1;
 
 /// The data that all hosts of a run share.
 pub struct SimulationStage {
@@ -33,8 +33,8 @@ pub struct SimulationStage {
     pub numbers: BTreeMap<Vec<u8>, usize>,
     election: Election,
     /// The election with the successor in force.
-    succeeded: OnceLock<Election>,
-    places: Mutex<Vec<HostState>>,
+    successor_election: OnceLock<Election>,
+    host_states: Mutex<Vec<HostState>>,
 }
 
 /// The manifest version in which the spare has the place of a node.
@@ -48,7 +48,7 @@ impl SimulationStage {
     /// Creates an election with `nodes` nodes. Every unit has a report, every second one a
     /// correction, and every fifth a rival of the correction.
     pub fn new(nodes: u64, units: u64, replaced: Option<u64>) -> Self {
-        let fixture = Fixture::new(Night::small(units), nodes, KEYS);
+        let fixture = Fixture::new(Night::small(units), nodes, KEY_SEED);
         let election = Election::open(&fixture.bundle(), fixture.fingerprint()).unwrap();
         let mut notes = vec![fixture.manifest.clone()];
         let reports = &fixture.night.reports;
@@ -73,19 +73,19 @@ impl SimulationStage {
         Self {
             numbers: numbers.collect(),
             election,
-            succeeded: OnceLock::new(),
+            successor_election: OnceLock::new(),
             nodes,
             hosts: nodes + u64::from(successor.is_some()),
             successor,
             losing_large: Mutex::default(),
             notes,
-            places: Mutex::default(),
+            host_states: Mutex::default(),
             fixture,
         }
     }
 
-    pub fn set(&self, places: Vec<HostState>) {
-        *self.places.lock().unwrap() = places;
+    pub fn set_hosts(&self, hosts: Vec<HostState>) {
+        *self.host_states.lock().unwrap() = hosts;
     }
 
     /// The ordinals of the nodes and the spare.
@@ -104,7 +104,7 @@ impl SimulationStage {
 
     /// What receipts are verified with.
     pub fn election(&self) -> &Election {
-        self.succeeded.get().unwrap_or(&self.election)
+        self.successor_election.get().unwrap_or(&self.election)
     }
 
     /// The nodes of the manifest that is in force for the first `size` leaves of a state. If that
@@ -112,11 +112,12 @@ impl SimulationStage {
     pub fn nodes_at(&self, state: &SimState, size: TreeSize) -> &[NodeLine] {
         let versions = View::new(state).manifests().unwrap();
         let leaf = versions.get(1).map(|version| version.index);
-        let leaf = leaf.filter(|leaf| leaf.size_with() <= size);
+        let leaf = leaf.filter(|leaf| leaf.min_tree_size() <= size);
         let Some((successor, leaf)) = self.successor.as_ref().zip(leaf) else {
             return &self.fixture.content.nodes;
         };
-        self.succeeded.get_or_init(|| self.open(successor, leaf));
+        self.successor_election
+            .get_or_init(|| self.open(successor, leaf));
         &successor.content.nodes
     }
 
@@ -135,9 +136,9 @@ impl SimulationStage {
 
     /// The current time of every node's clock.
     pub fn clocks(&self) -> Vec<UnixSeconds> {
-        let places = self.places.lock().unwrap();
-        let clock = |place: &HostState| UnixSeconds::new(place.clock_ms() / 1_000);
-        places.iter().map(clock).collect()
+        let hosts = self.host_states.lock().unwrap();
+        let clock = |host: &HostState| UnixSeconds::new(host.clock_ms() / 1_000);
+        hosts.iter().map(clock).collect()
     }
 
     pub fn command(&self, at: UnixMillis, note: Vec<u8>) -> Command {
@@ -187,6 +188,6 @@ impl Successor {
 
 fn cosigner(origin: &Origin, ordinal: u64) -> CosignerKey {
     // The seed is derived as in the fixture, which does not expose its keys.
-    let seed = Random::fork(KEYS, &format!("cosigner {ordinal}")).bytes();
-    CosignerKey::from_seed(origin.cosigner(&host(ordinal)).unwrap(), seed)
+    let seed = Random::fork(KEY_SEED, &format!("cosigner {ordinal}")).bytes();
+    CosignerKey::from_seed(origin.cosigner_name(&host(ordinal)).unwrap(), seed)
 }

@@ -9,12 +9,12 @@ use std::time::Duration;
 use ledger::View;
 use replica::{Replica, applied_index};
 use tlog::Hash;
-use tlog::witness::gossip::{Place as Position, StateComparison, States};
+use tlog::witness::gossip::{DigestPosition as Position, StateComparison, StateMismatches};
 use tokio::time::sleep;
 
 use crate::place::{HostState, now_micros};
 use crate::sim::disk::SimState;
-use crate::sim::mutant;
+use crate::sim::has_mutant;
 use crate::wire::{self, Digest, Request};
 
 /// Pause between two rounds. A real node compares every second, but a run lasts only a few seconds.
@@ -24,7 +24,7 @@ const PERIOD: Duration = Duration::from_millis(40);
 pub fn digests(replica: &Replica<SimState>, entry: u64) -> Vec<Digest> {
     let state = &**replica.state();
     // No entry can be applied between these two reads, because there is only one thread and it does not wait here.
-    let position = if mutant("position-from-watch") {
+    let position = if has_mutant("position-from-watch") {
         replica.applied_watch().borrow().log_index
     } else {
         applied_index(state).unwrap()
@@ -42,11 +42,11 @@ pub fn digests(replica: &Replica<SimState>, entry: u64) -> Vec<Digest> {
 }
 
 /// Compares this node's state with the others' as long as the node runs.
-pub async fn compare(place: HostState, replica: Replica<SimState>, nodes: u64) {
-    let mut states = States::default();
+pub async fn compare(host: HostState, replica: Replica<SimState>, nodes: u64) {
+    let mut states = StateMismatches::default();
     loop {
         sleep(PERIOD).await;
-        for other in (1..=nodes).filter(|other| *other != place.ordinal) {
+        for other in (1..=nodes).filter(|other| *other != host.ordinal) {
             let Some(own) = digests(&replica, 0).into_iter().next() else {
                 continue;
             };
@@ -68,13 +68,16 @@ pub async fn compare(place: HostState, replica: Replica<SimState>, nodes: u64) {
                 let position = Position::Entry(theirs.after);
                 equal.extend(digests.map(|(own, theirs)| (position, own == theirs)));
             }
-            place.compared.fetch_add(equal.len() as u64, Relaxed);
+            host.comparisons.fetch_add(equal.len() as u64, Relaxed);
             let now = Duration::from_micros(now_micros());
             let found = states.compare(other, &equal, now);
-            if !matches!(found, StateComparison::Nothing | StateComparison::Agrees) {
-                let ordinal = place.ordinal;
+            if !matches!(
+                found,
+                StateComparison::NotCompared | StateComparison::Agrees
+            ) {
+                let ordinal = host.ordinal;
                 let what = format!("node {ordinal} sees another state at node {other}: {found:?}");
-                place.differed.lock().unwrap().push(what);
+                host.state_differences.lock().unwrap().push(what);
             }
         }
     }

@@ -7,8 +7,8 @@ use std::time::Duration;
 use replica::{BlockingExecutor, ReplicaConfig};
 use testkit::Random;
 
-use crate::nemesis::{Fault, Kind};
-use crate::sim::mutant;
+use crate::nemesis::{Fault, FaultKind};
+use crate::sim::has_mutant;
 
 /// The settings of a run.
 #[derive(Clone, Debug)]
@@ -30,7 +30,7 @@ pub struct Plan {
     /// How many of a thousand deliveries are interrupted by a power cut of the laptop.
     pub laptop_cuts: u64,
     /// The kinds of faults in this run.
-    pub kinds: Vec<Kind>,
+    pub kinds: Vec<FaultKind>,
     /// The node that the spare replaces, if one of the kinds is a replacement.
     pub replaced: Option<u64>,
     /// The faults, in the order of their starts.
@@ -63,7 +63,7 @@ pub fn plan(seed: u64) -> Plan {
     let mut generator = Random::new(seed ^ 0x0074_616c_6c79);
     let first = first_kind(seed);
     let mut nodes = [3, 3, 5][generator.below(3) as usize];
-    if first == Kind::Bridge {
+    if first == FaultKind::Bridge {
         nodes = 5;
     }
     let mut config = ReplicaConfig::new(0, seed);
@@ -88,10 +88,10 @@ pub fn plan(seed: u64) -> Plan {
     config.vote_deadline = Duration::from_secs(1);
     // With the shorter periods, most faults last long enough to break a link.
     config.probe_period = Duration::from_millis([200, 400, 1_000][generator.below(3) as usize]);
-    if mutant("no-probe") {
+    if has_mutant("no-probe") {
         config.quorum_loss_probe_interval = None;
     }
-    if mutant("append-without-deadline") {
+    if has_mutant("append-without-deadline") {
         config.append_stall_timeout = NEVER;
     }
     // In the simulation, data lost on a cut connection is not sent again, unlike in a real network.
@@ -101,22 +101,25 @@ pub fn plan(seed: u64) -> Plan {
     let latency = Duration::from_micros([300, 1_000, 4_000][generator.below(3) as usize]);
     let mut kinds = vec![first];
     while kinds.len() < KINDS {
-        let kind = Kind::ALL[generator.below(Kind::ALL.len() as u64) as usize];
+        let kind = FaultKind::ALL[generator.below(FaultKind::ALL.len() as u64) as usize];
         let needs_second_spare = kind.replaces() && kinds.iter().any(|kind| kind.replaces());
-        if !kinds.contains(&kind) && !needs_second_spare && (kind != Kind::Bridge || nodes == 5) {
+        if !kinds.contains(&kind)
+            && !needs_second_spare
+            && (kind != FaultKind::Bridge || nodes == 5)
+        {
             kinds.push(kind);
         }
     }
-    if kinds.contains(&Kind::DamagedSnapshot) || kinds.contains(&Kind::StateLost) {
+    if kinds.contains(&FaultKind::DamagedSnapshot) || kinds.contains(&FaultKind::StateLost) {
         // A small value, so that nodes that were cut off for a second or have lost their state need
         // a snapshot.
         config.snapshot_every = 5;
     }
-    let needs_probes = kinds.contains(&Kind::LargeLoss) || kinds.contains(&Kind::TornLog);
-    if kinds.iter().any(|kind| kind.idles()) {
+    let needs_probes = kinds.contains(&FaultKind::LargeLoss) || kinds.contains(&FaultKind::TornLog);
+    if kinds.iter().any(|kind| kind.stalls_leader()) {
         // A leader gets four periods for a checkpoint.
         config.probe_period = Duration::from_millis(200);
-    } else if first == Kind::Bridge && !needs_probes {
+    } else if first == FaultKind::Bridge && !needs_probes {
         // No link breaks in time, so the leader's silence alone must end the blockade.
         config.probe_period = Duration::from_secs(5);
     }
@@ -146,20 +149,21 @@ pub fn plan(seed: u64) -> Plan {
 }
 
 /// The first kind of fault of a run. It rotates with the seeds, so that each occurs regularly.
-pub const fn first_kind(seed: u64) -> Kind {
-    Kind::ALL[(seed % Kind::ALL.len() as u64) as usize]
+pub const fn first_kind(seed: u64) -> FaultKind {
+    FaultKind::ALL[(seed % FaultKind::ALL.len() as u64) as usize]
 }
 
 /// Draws groups of faults, with a pause after each group. A group has a main fault, and up to two more
 /// that start during it. Returns the faults and the end of the last pause.
-fn faults(kinds: &[Kind], generator: &mut Random) -> (Vec<Fault>, u64) {
-    let repeating: Vec<Kind> = kinds.iter().copied().filter(|it| it.repeats()).collect();
+fn faults(kinds: &[FaultKind], generator: &mut Random) -> (Vec<Fault>, u64) {
+    let repeating: Vec<FaultKind> = kinds.iter().copied().filter(|it| it.repeats()).collect();
     let any = |generator: &mut Random| repeating[generator.below(repeating.len() as u64) as usize];
     // Each kind is a main fault once, then any of them.
-    let mut mains: Vec<(Kind, bool)> = kinds.iter().map(|it| (*it, it.is_judged_alone())).collect();
+    let mut mains: Vec<(FaultKind, bool)> =
+        kinds.iter().map(|it| (*it, it.is_judged_alone())).collect();
     mains.resize_with(GROUPS, || (any(generator), false));
     // The disk is emptied last, so that the missing node does not affect the other groups.
-    mains.sort_by_key(|(kind, _)| *kind == Kind::Wipe);
+    mains.sort_by_key(|(kind, _)| *kind == FaultKind::Wipe);
     let mut faults = Vec::new();
     let mut at = FIRST_FAULT_MS;
     for (kind, is_alone) in mains {
@@ -174,7 +178,9 @@ fn faults(kinds: &[Kind], generator: &mut Random) -> (Vec<Fault>, u64) {
             let kind = any(generator);
             let at = at + generator.below(main.until - at);
             // Beside an emptied disk, three nodes cannot recover from another loss of data.
-            if main.kind != Kind::Wipe || !matches!(kind, Kind::TornLog | Kind::StateLost) {
+            if main.kind != FaultKind::Wipe
+                || !matches!(kind, FaultKind::TornLog | FaultKind::StateLost)
+            {
                 group.push(fault(kind, at, generator));
             }
         }
@@ -185,8 +191,8 @@ fn faults(kinds: &[Kind], generator: &mut Random) -> (Vec<Fault>, u64) {
     (faults, at)
 }
 
-fn fault(kind: Kind, at: u64, generator: &mut Random) -> Fault {
-    let (short, long) = kind.lasts();
+fn fault(kind: FaultKind, at: u64, generator: &mut Random) -> Fault {
+    let (short, long) = kind.duration_range_ms();
     let until = at + short + generator.below(long - short);
     Fault { kind, at, until }
 }

@@ -19,12 +19,12 @@ pub struct Tear {
 pub fn tear(cluster: &mut Cluster, node: u64) {
     let lost_flushed = cluster.disk(node).tear_last_write();
     cluster.crash(node);
-    let place = cluster.place(node);
+    let host = cluster.host(node);
     let tear = Tear {
         node,
-        lines_before: place.lines.lock().unwrap().len(),
-        last: place.disk.durable_index(),
-        vote: place.kept_vote(),
+        lines_before: host.trace.lock().unwrap().len(),
+        last: host.disk.durable_index(),
+        vote: host.durable_vote(),
         lost_flushed,
     };
     cluster.tears.push(tear);

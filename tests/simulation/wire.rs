@@ -34,7 +34,7 @@ pub struct Request {
     pub publish: Vec<u8>,
     /// A command for headquarters, for the leader.
     #[prost(bytes = "vec", tag = "7")]
-    pub work: Vec<u8>,
+    pub desk_command: Vec<u8>,
     /// Requests a comparison of the state after this log entry.
     #[prost(uint64, optional, tag = "8")]
     pub compare_after: Option<u64>,
@@ -85,19 +85,19 @@ pub struct Response {
     #[prost(uint64, optional, tag = "4")]
     pub index: Option<u64>,
     #[prost(string, tag = "5")]
-    pub line: String,
+    pub cosignature: String,
     /// The answering node's clock.
     #[prost(uint64, tag = "6")]
     pub clock: u64,
     /// Why there is no answer.
     #[prost(string, tag = "7")]
-    pub trouble: String,
+    pub error: String,
     /// Digests of the answering node's state.
     #[prost(message, repeated, tag = "8")]
     pub digests: Vec<Digest>,
     /// The answer to a command for headquarters.
     #[prost(bytes = "vec", tag = "9")]
-    pub worked: Vec<u8>,
+    pub desk_reply: Vec<u8>,
 }
 
 /// Writes a message, with its length in front.
@@ -115,7 +115,7 @@ pub async fn read<M: Message + Default>(stream: &mut TcpStream) -> io::Result<M>
 }
 
 /// Sends a request to node `to`, and waits at most `patience` for the answer.
-pub async fn ask(to: u64, request: &Request, patience: Duration) -> Result<Response, Silence> {
+pub async fn ask(to: u64, request: &Request, patience: Duration) -> Result<Response, NoAnswer> {
     let asking = async {
         let mut stream = TcpStream::connect((host(to), PORT)).await?;
         write(&mut stream, request).await?;
@@ -123,16 +123,15 @@ pub async fn ask(to: u64, request: &Request, patience: Duration) -> Result<Respo
     };
     match tokio::time::timeout(patience, asking).await {
         Ok(Ok(answer)) => Ok(answer),
-        Ok(Err(_)) => Err(Silence::Broken),
-        Err(_) => Err(Silence::Late),
+        Ok(Err(_)) => Err(NoAnswer::Broken),
+        Err(_) => Err(NoAnswer::TimedOut),
     }
 }
 
 /// The reason why no answer arrived.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Silence {
+pub enum NoAnswer {
     /// There was no connection, or it broke.
     Broken,
-    /// It took too long.
-    Late,
+    TimedOut,
 }

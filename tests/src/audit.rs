@@ -69,29 +69,29 @@ pub struct Log {
     pub entries: Vec<Vec<u8>>,
     /// The root over them, computed here.
     pub root: Hash,
-    places: BTreeMap<LeafHash, u64>,
+    index_by_hash: BTreeMap<LeafHash, u64>,
 }
 
 impl Log {
     /// Computes the hashes and the root of the leaves.
     pub fn new(entries: Vec<Vec<u8>>) -> Self {
         let mut frontier = Frontier::new();
-        let mut places = BTreeMap::new();
+        let mut index_by_hash = BTreeMap::new();
         for (entry, index) in entries.iter().zip(0..) {
             let hash = leaf_hash(entry);
             frontier.push(hash);
-            places.entry(hash).or_insert(index);
+            index_by_hash.entry(hash).or_insert(index);
         }
         Self {
             root: frontier.root(),
-            places,
+            index_by_hash,
             entries,
         }
     }
 
     /// The index of the leaf with this hash.
     pub fn index_of(&self, hash: &LeafHash) -> Option<u64> {
-        self.places.get(hash).copied()
+        self.index_by_hash.get(hash).copied()
     }
 
     /// Number of leaves that repeat an earlier one: the same text, or the same unit and sequence number.
@@ -119,11 +119,11 @@ impl Log {
         let tables = auditor::log::fetch::recompute(bundle, &self.entries)?;
         ledger::check(&tables).map_err(|broken| anyhow::anyhow!("{broken}"))?;
         let view = ledger::View::new(&tables);
-        let on = |basis| view.results(basis)?.context("the log has no manifest");
+        let results_on = |basis| view.results(basis)?.context("the log has no manifest");
         Ok(Recomputed {
-            reported: on(Basis::Reported)?,
-            recomputed: on(Basis::Recomputed)?,
-            verified: on(Basis::Verified)?,
+            reported: results_on(Basis::Reported)?,
+            recomputed: results_on(Basis::Recomputed)?,
+            verified: results_on(Basis::Verified)?,
             tables,
         })
     }
@@ -151,10 +151,10 @@ pub fn same_as_view(
     shown: &v1::ResultsSnapshot,
     view: &ledger::View<'_, ledger::Memory>,
 ) -> anyhow::Result<bool> {
-    let on = |basis| view.results(basis)?.context("the log has no manifest");
-    let reported = &on(Basis::Reported)?;
-    let recomputed = &on(Basis::Recomputed)?;
-    let verified = &on(Basis::Verified)?;
+    let results_on = |basis| view.results(basis)?.context("the log has no manifest");
+    let reported = &results_on(Basis::Reported)?;
+    let recomputed = &results_on(Basis::Recomputed)?;
+    let verified = &results_on(Basis::Verified)?;
     let rules = view.rules()?.context("the log has no manifest")?;
     let same_rows = |shown: &[v1::GroupResult], of: &Results, computed: &[ResultRow]| {
         if of.basis == Basis::Recomputed && rules.award().is_none() {
@@ -172,7 +172,7 @@ pub fn same_as_view(
         .iter()
         .chain(&shown.pools)
         .chain(&shown.districts);
-    let mut observation = 0;
+    let mut shown_areas = 0;
     for area in areas {
         for (rows, results) in [
             (&area.groups, reported),
@@ -185,10 +185,10 @@ pub fn same_as_view(
                 same_rows(rows, results, known)
             });
         }
-        observation += usize::from(!area.groups.is_empty());
+        shown_areas += usize::from(!area.groups.is_empty());
     }
-    ensure!(observation > 0, "a node shows no areas");
-    Ok(same && observation == areas_of(reported).count())
+    ensure!(shown_areas > 0, "a node shows no areas");
+    Ok(same && shown_areas == areas_of(reported).count())
 }
 
 fn areas_of(results: &Results) -> impl Iterator<Item = (&str, &Vec<ResultRow>)> {
@@ -220,11 +220,11 @@ fn is_same(rules: &SheetRules, shown: &v1::GroupResult, computed: &ResultRow) ->
         let names = columns.iter().map(|column| column.id.to_string());
         row.numbers = names.zip(computed.numbers.iter().copied()).collect();
     }
-    let result = computed.of(rules, form.result());
+    let result = computed.sum_of(rules, form.result());
     if rules.award().is_some() {
         [row.first_alignment, row.final_alignment] = alignments(rules, computed);
         row.delegates = result;
-        row.sde_exact = computed.sde.exact();
+        row.sde_exact = computed.sde.fraction_text();
     } else if group.is_some() {
         row.result = result;
     }
@@ -233,8 +233,8 @@ fn is_same(rules: &SheetRules, shown: &v1::GroupResult, computed: &ResultRow) ->
 
 /// The number of people in a row at the first and at the final alignment.
 pub(crate) fn alignments(rules: &SheetRules, row: &ResultRow) -> [u64; 2] {
-    let reads = rules.award().map(AwardRules::reads);
+    let reads = rules.award().map(AwardRules::inputs);
     reads.map_or([0, 0], |reads| {
-        [&reads.first, &reads.last].map(|sum| row.of(rules, sum))
+        [&reads.first, &reads.last].map(|sum| row.sum_of(rules, sum))
     })
 }

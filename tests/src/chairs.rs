@@ -19,17 +19,17 @@ use rehearsal::deliver;
 use tlog::{SignedNote, SignerKey, UnixSeconds, sha256};
 
 /// A schedule with retries that outlast a change of leader.
-pub const PATIENT: Schedule = Schedule {
+pub const PATIENT_RETRIES: Schedule = Schedule {
     budget: Duration::from_secs(30),
-    patience: Duration::from_secs(2),
-    hedge: Duration::from_millis(700),
+    cosignature_wait: Duration::from_secs(2),
+    hedge_delay: Duration::from_millis(700),
     first_pause: Duration::from_millis(10),
     longest_pause: Duration::from_millis(40),
 };
 
 /// The connections, clock and outbox that all chairs share.
 #[derive(Debug)]
-pub struct Desk {
+pub struct ChairDesk {
     /// Connections and the election.
     pub client: Client,
     /// The clock for the times of sending and receiving.
@@ -48,9 +48,9 @@ pub struct ReceiptedNote {
     /// The unit's current report, as the node reported it.
     pub head: Option<Head>,
     /// When it was first sent, by the shared clock.
-    pub sent: Duration,
+    pub sent_at: Duration,
     /// When the receipt was verified.
-    pub receipted: Duration,
+    pub receipted_at: Duration,
 }
 
 #[derive(Debug)]
@@ -87,14 +87,14 @@ impl SendResult {
     }
 }
 
-impl Desk {
+impl ChairDesk {
     /// Opens a desk with its outbox in `folder`.
     pub fn open(client: Client, folder: &Path) -> anyhow::Result<Self> {
         std::fs::create_dir_all(folder)?;
         let outbox = Outbox::new(Directory::open(folder)?);
         let clock = SystemClock::start();
         Ok(Self {
-            client: client.with_schedule(PATIENT),
+            client: client.with_schedule(PATIENT_RETRIES),
             time: clock.unix(),
             clock,
             outbox,
@@ -115,7 +115,7 @@ impl Desk {
             seq: report.seq,
         };
         let header = chair::header(self.client.election(), &mut ids, self.time);
-        Ok(chair::report(header, report, key)?)
+        Ok(chair::sign_report(header, report, key)?)
     }
 
     /// Releases all results, starting with the first report. Two publishers sign.
@@ -144,13 +144,13 @@ impl Desk {
                 effect: delivered.effect,
                 receipt: delivered.receipt,
                 head: delivered.head,
-                sent,
-                receipted: self.clock.monotonic(),
+                sent_at: sent,
+                receipted_at: self.clock.monotonic(),
             }))),
             Delivery::Refused { refusal, head, .. } => Ok(SendResult::Refused { refusal, head }),
             Delivery::NotYet(known) => {
                 let troubles: Vec<String> =
-                    known.troubles.values().map(ToString::to_string).collect();
+                    known.failures.values().map(ToString::to_string).collect();
                 bail!(
                     "`{name}` has no receipt yet; it is safe in the outbox ({})",
                     troubles.join("; ")

@@ -6,7 +6,7 @@ use std::process::ExitStatus;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
 
-use admin::cluster::Start;
+use admin::cluster::ClusterStart;
 use admin::members::View;
 use anyhow::{Context, bail, ensure};
 use caucus::{ContestId, ElectionId, ElectionRules, Roster};
@@ -26,7 +26,7 @@ use crate::ports;
 use crate::process::NodeProcess;
 
 /// A cluster must answer within this time after its start.
-const START: Duration = Duration::from_secs(20);
+const START_TIMEOUT: Duration = Duration::from_secs(20);
 /// The pause between two checks of a condition is a tenth of the wait so far, within these limits. Checks every 10 ms
 /// would keep half a core busy.
 const SHORTEST_PAUSE: Duration = Duration::from_millis(10);
@@ -68,9 +68,9 @@ pub struct Spec {
 #[derive(Debug)]
 pub struct Cluster {
     /// The election, with every key.
-    pub made: Arc<KeyedElection>,
+    pub keyed: Arc<KeyedElection>,
     /// The paths of its files.
-    pub written: WrittenPaths,
+    pub paths: WrittenPaths,
     /// The election as a verifier opens it from the bundle and the pinned fingerprint.
     pub election: Arc<Election>,
     /// Channels to every node, in the order of their ordinals.
@@ -89,7 +89,7 @@ struct Node {
 
 /// The same election with a log key for each node.
 fn with_own_log_keys(
-    made: KeyedElection,
+    election: KeyedElection,
     random: &mut SeededRandom,
     now: UnixSeconds,
 ) -> anyhow::Result<KeyedElection> {
@@ -98,11 +98,11 @@ fn with_own_log_keys(
         people,
         units,
         ..
-    } = made;
+    } = election;
     let nodes = plan.nodes.iter();
     let nodes = nodes.map(|node| {
         let own_log_key = setup::make_log_key(&plan.origin, random);
-        setup::make_node_of(&own_log_key, node, random)
+        setup::make_node_keys(&own_log_key, node, random)
     });
     let keys = Keys {
         people,
@@ -120,7 +120,7 @@ impl Cluster {
 
     /// Adds these lines to the configuration of every node.
     pub fn configure(&self, lines: &str) -> anyhow::Result<()> {
-        for config in &self.written.node_configs {
+        for config in &self.paths.node_configs {
             let text = std::fs::read_to_string(config)?;
             std::fs::write(config, format!("{text}{lines}"))?;
         }
@@ -128,21 +128,21 @@ impl Cluster {
     }
 
     /// Uses this `tally-node` program for all later starts.
-    pub fn run_program(&mut self, binary: PathBuf) {
+    pub fn set_node_binary(&mut self, binary: PathBuf) {
         self.binary = binary;
     }
 
     /// Makes every node serve its pages to this machine, and returns their addresses. A page may send its requests to
     /// any of the nodes.
-    pub fn show_pages(&self) -> anyhow::Result<Vec<SocketAddr>> {
-        let places = ports::reserve(self.written.node_configs.len())?;
-        let all: Vec<String> = places.iter().map(ToString::to_string).collect();
-        for (config, place) in self.written.node_configs.iter().zip(&places) {
+    pub fn enable_pages(&self) -> anyhow::Result<Vec<SocketAddr>> {
+        let addresses = ports::reserve(self.paths.node_configs.len())?;
+        let all: Vec<String> = addresses.iter().map(ToString::to_string).collect();
+        for (config, address) in self.paths.node_configs.iter().zip(&addresses) {
             let text = std::fs::read_to_string(config)?;
-            let pages = format!("[pages]\nlisten = \"{place}\"\nnodes = {all:?}\n");
+            let pages = format!("[pages]\nlisten = \"{address}\"\nnodes = {all:?}\n");
             std::fs::write(config, format!("{text}\n{pages}"))?;
         }
-        Ok(places)
+        Ok(addresses)
     }
 
     /// Starts every node of a prepared cluster, and opens the log with the manifest.
@@ -165,22 +165,22 @@ impl Cluster {
         let mut random = SeededRandom::new(spec.seed);
         let mut plan = plan(&spec, now)?;
         change(&mut plan);
-        let made = setup::make(plan, &mut random, now)?;
-        let made = Arc::new(match spec.log_keys {
-            LogKeys::Shared => made,
-            LogKeys::OfEachNode => with_own_log_keys(made, &mut random, now)?,
+        let keyed = setup::make(plan, &mut random, now)?;
+        let keyed = Arc::new(match spec.log_keys {
+            LogKeys::Shared => keyed,
+            LogKeys::OfEachNode => with_own_log_keys(keyed, &mut random, now)?,
         });
-        let written = setup::write(&made, &spec.folder, now)?;
-        let election = Arc::new(Election::open(&made.bundle, made.fingerprint)?);
-        let addresses: Vec<NodeAddress> = made
+        let paths = setup::write(&keyed, &spec.folder, now)?;
+        let election = Arc::new(Election::open(&keyed.bundle, keyed.fingerprint)?);
+        let addresses: Vec<NodeAddress> = keyed
             .plan
             .nodes
             .iter()
             .map(|node| NodeAddress::parse(&node.api.to_string()))
             .collect::<Result<_, _>>()?;
-        let authority = std::fs::read(&written.authority)?;
+        let authority = std::fs::read(&paths.authority)?;
         let connections = Connections::open(&addresses, &authority)?;
-        let nodes = written
+        let nodes = paths
             .node_configs
             .iter()
             .map(|config| Node {
@@ -189,8 +189,8 @@ impl Cluster {
             })
             .collect();
         Ok(Self {
-            made,
-            written,
+            keyed,
+            paths,
             election,
             connections,
             nodes,
@@ -201,30 +201,30 @@ impl Cluster {
 
     /// Opens the log with the manifest and waits until every node has it.
     pub async fn initialize(&self) -> anyhow::Result<()> {
-        self.answering().await?;
-        let start = self.founding()?;
+        self.wait_for_answers().await?;
+        let start = self.founding_call()?;
         let clock = SystemClock::start();
         let starting = start.initialize(&clock);
         starting.await.context("initialize the cluster")?;
-        self.wait("a leader", START, async || self.leader().await)
+        self.wait("a leader", START_TIMEOUT, async || self.leader().await)
             .await?;
         Ok(())
     }
 
     /// Waits until every running node answers. On a busy machine a node listens some seconds before that.
-    pub async fn answering(&self) -> anyhow::Result<()> {
-        self.wait("the nodes to answer", START, async || {
+    pub async fn wait_for_answers(&self) -> anyhow::Result<()> {
+        self.wait("the nodes to answer", START_TIMEOUT, async || {
             let answers = self.statuses().await.into_iter().flatten().count();
-            (answers >= self.running()).then_some(())
+            (answers >= self.running_count()).then_some(())
         })
         .await
     }
 
     /// The call that opens the log, signed by one of the administrators.
-    pub fn founding(&self) -> anyhow::Result<Start<'_>> {
-        Ok(Start {
+    pub fn founding_call(&self) -> anyhow::Result<ClusterStart<'_>> {
+        Ok(ClusterStart {
             connections: &self.connections,
-            bundle: &self.made.bundle,
+            bundle: &self.keyed.bundle,
             election: &self.election,
             key: self.administrator()?,
         })
@@ -232,19 +232,19 @@ impl Cluster {
 
     /// The key of an administrator, who may open the log and change the members.
     pub fn administrator(&self) -> anyhow::Result<&SignerKey> {
-        let admins = self.made.people.get(&Role::Admin);
+        let admins = self.keyed.people.get(&Role::Admin);
         admins
             .and_then(|admins| admins.first())
             .context("the election has no administrator")
     }
 
-    pub fn administrators_file(&self) -> PathBuf {
-        self.written.folder.join("keys/admin/admin-1.key")
+    pub fn admin_key_file(&self) -> PathBuf {
+        self.paths.folder.join("keys/admin/admin-1.key")
     }
 
     /// The ordinals, starting at 1.
     pub fn ordinals(&self) -> Vec<u64> {
-        self.made
+        self.keyed
             .plan
             .nodes
             .iter()
@@ -276,11 +276,11 @@ impl Cluster {
 
     /// Starts a node. If it ran before, it has the same data directory again.
     pub fn start_node(&self, ordinal: u64) -> anyhow::Result<()> {
-        self.start_behind(ordinal, &[])
+        self.start_with_prefix(ordinal, &[])
     }
 
     /// Starts a node through another command that executes it, such as `faketime`.
-    pub fn start_behind(&self, ordinal: u64, words: &[&str]) -> anyhow::Result<()> {
+    pub fn start_with_prefix(&self, ordinal: u64, words: &[&str]) -> anyhow::Result<()> {
         self.launch(ordinal, words, &self.binary)
     }
 
@@ -314,9 +314,9 @@ impl Cluster {
     }
 
     /// Waits for a node that is expected to exit by itself. Also returns its output.
-    pub async fn ended(&self, ordinal: u64) -> anyhow::Result<(ExitStatus, String)> {
+    pub async fn wait_for_exit(&self, ordinal: u64) -> anyhow::Result<(ExitStatus, String)> {
         let log = self.folder(ordinal)?.join("node.log");
-        let ended = tokio::time::timeout(START, self.take(ordinal)?.ended());
+        let ended = tokio::time::timeout(START_TIMEOUT, self.take(ordinal)?.ended());
         let status = ended.await.context("the node still runs")??;
         Ok((status, std::fs::read_to_string(log)?))
     }
@@ -361,17 +361,17 @@ impl Cluster {
     }
 
     /// Waits until a node has as many leaves as the leader has now.
-    pub async fn caught_up(&self, ordinal: u64) -> anyhow::Result<()> {
+    pub async fn wait_caught_up(&self, ordinal: u64) -> anyhow::Result<()> {
         let tree_of = |statuses: &[Option<v1::NodeStatus>], ordinal| {
             let mut statuses = statuses.iter().flatten();
             let status = statuses.find(|status| status.ordinal == ordinal);
             status.map(|status| status.tree_size)
         };
         let (leader, _) = self
-            .wait("a leader", START, async || self.leadership().await)
+            .wait("a leader", START_TIMEOUT, async || self.leadership().await)
             .await?;
         let wanted = tree_of(&self.statuses().await, leader).unwrap_or_default();
-        self.wait("a node to catch up", START, async || {
+        self.wait("a node to catch up", START_TIMEOUT, async || {
             let size = tree_of(&self.statuses().await, ordinal)?;
             (size >= wanted).then_some(())
         })
@@ -379,18 +379,22 @@ impl Cluster {
     }
 
     /// Waits until every running node has applied the same tree, of at least `size` leaves.
-    pub async fn settled(&self, size: u64) -> anyhow::Result<Vec<v1::NodeStatus>> {
-        let running = self.running();
-        self.wait("every node to have the same tree", START, async || {
-            let statuses: Vec<_> = self.statuses().await.into_iter().flatten().collect();
-            let first = statuses.first()?;
-            let same = statuses.iter().all(|one| {
-                one.tree_size == first.tree_size
-                    && one.tree_size >= size
-                    && one.checkpoint_size == first.tree_size
-            });
-            (statuses.len() == running && same).then_some(statuses)
-        })
+    pub async fn wait_for_same_tree(&self, size: u64) -> anyhow::Result<Vec<v1::NodeStatus>> {
+        let running = self.running_count();
+        self.wait(
+            "every node to have the same tree",
+            START_TIMEOUT,
+            async || {
+                let statuses: Vec<_> = self.statuses().await.into_iter().flatten().collect();
+                let first = statuses.first()?;
+                let same = statuses.iter().all(|one| {
+                    one.tree_size == first.tree_size
+                        && one.tree_size >= size
+                        && one.checkpoint_size == first.tree_size
+                });
+                (statuses.len() == running && same).then_some(statuses)
+            },
+        )
         .await
     }
 
@@ -496,7 +500,7 @@ impl Cluster {
             .collect()
     }
 
-    fn running(&self) -> usize {
+    fn running_count(&self) -> usize {
         let nodes = self.nodes.iter();
         nodes.filter(|node| node.process().is_some()).count()
     }
@@ -509,7 +513,7 @@ impl Cluster {
     }
 
     fn plan_of(&self, ordinal: u64) -> anyhow::Result<&NodePlan> {
-        let mut plans = self.made.plan.nodes.iter();
+        let mut plans = self.keyed.plan.nodes.iter();
         plans
             .find(|plan| plan.ordinal == ordinal)
             .with_context(|| format!("there is no node {ordinal}"))

@@ -43,30 +43,30 @@ pub async fn run(options: &DemoOptions) -> anyhow::Result<Summary> {
     } else {
         night.rules.with_newest_safeguards()
     };
-    let place = Place::make(options.keep)?;
+    let folder = NightFolder::make(options.keep)?;
     options.say(&format!(
         "a night of {} units: making keys, starting {} nodes",
         night.reports.len(),
         options.nodes
     ));
-    let cluster = prepare_cluster(options, &night, &place)?;
-    let pages = cluster.show_pages()?;
+    let cluster = prepare_cluster(options, &night, &folder)?;
+    let pages = cluster.enable_pages()?;
     let mut cluster = cluster.begin().await?;
-    let outbox = place.path.join("outbox");
-    let course = night::hold(&mut cluster, &night, &outbox, options).await?;
+    let outbox = folder.path.join("outbox");
+    let timeline = night::play(&mut cluster, &night, &outbox, options).await?;
     let idle = check::IdleNodes::wait_for(&cluster, &night).await?;
     // The recount and the checks each need one processor for about the same time.
     let recount = options
         .recount
-        .then(|| recount::start(&cluster, place.path.join("recount")));
-    let checked = check::after_the_night(&cluster, &night, &outbox, &course, idle).await?;
-    let fed = options
+        .then(|| recount::start(&cluster, folder.path.join("recount")));
+    let checked = check::after_the_night(&cluster, &night, &outbox, &timeline, idle).await?;
+    let feed_check = options
         .feed
         .as_ref()
         .map(|_| feed::FeedCheck::of(&night, &checked));
-    let mut summary = Summary::new(options, &night, &course, checked, fed.transpose()?);
+    let mut summary = Summary::new(options, &night, &timeline, checked, feed_check.transpose()?);
     if !options.json {
-        anstream::print!("{}", summary.night());
+        anstream::print!("{}", summary.night_text());
     }
     if let Some(recount) = recount {
         options.say("\nrecounting with the second verifier");
@@ -74,7 +74,7 @@ pub async fn run(options: &DemoOptions) -> anyhow::Result<Summary> {
     }
     let mut watching = None;
     if options.observe {
-        let watchers = observe::start_watchers(&cluster, &place.path, &pages, options).await?;
+        let watchers = observe::start_watchers(&cluster, &folder.path, &pages, options).await?;
         let watchers = watching.insert(watchers);
         summary.observed = Some(observe::lose_machines(&cluster, watchers, options).await?);
     }
@@ -82,12 +82,12 @@ pub async fn run(options: &DemoOptions) -> anyhow::Result<Summary> {
     if options.keep {
         let node = pages.first().context("no node shows pages")?;
         let node = format!("http://{node}");
-        let desks = headquarters::furnish(&cluster, &night, &node).await?;
+        let desks = headquarters::populate(&cluster, &night, &node).await?;
         // No correction has replaced the last report.
-        let last = course.receipted.last().context("no receipt was kept")?;
-        let receipt = place.path.join("last.receipt");
+        let last = timeline.receipted.last().context("no receipt was kept")?;
+        let receipt = folder.path.join("last.receipt");
         std::fs::write(&receipt, last.receipt.to_bytes())?;
-        keep(cluster, watching, place, &pages, &receipt, &mut summary)?;
+        keep_running(cluster, watching, folder, &pages, &receipt, &mut summary)?;
         if let Some(kept) = &mut summary.kept {
             kept.headquarters = Some(desks);
         }
@@ -95,7 +95,11 @@ pub async fn run(options: &DemoOptions) -> anyhow::Result<Summary> {
     Ok(summary)
 }
 
-fn prepare_cluster(options: &DemoOptions, night: &Night, place: &Place) -> anyhow::Result<Cluster> {
+fn prepare_cluster(
+    options: &DemoOptions,
+    night: &Night,
+    folder: &NightFolder,
+) -> anyhow::Result<Cluster> {
     let roster = if options.observe {
         with_canary(&night.roster).map_err(anyhow::Error::msg)?
     } else {
@@ -109,7 +113,7 @@ fn prepare_cluster(options: &DemoOptions, night: &Night, place: &Place) -> anyho
         roster,
         rules: night.rules.clone(),
         seed: options.seed,
-        folder: place.path.join("election"),
+        folder: folder.path.join("election"),
         binary: programs::path("tally-node")?,
     };
     let cluster = Cluster::prepare(spec)?;
@@ -138,12 +142,12 @@ fn make_night(options: &DemoOptions) -> anyhow::Result<Night> {
 }
 
 /// The folder of the night. It is removed afterwards, except with `--keep`.
-struct Place {
+struct NightFolder {
     path: PathBuf,
     temporary: Option<tempfile::TempDir>,
 }
 
-impl Place {
+impl NightFolder {
     fn make(keep: bool) -> anyhow::Result<Self> {
         let folder = tempfile::Builder::new().prefix("tally-demo-").tempdir()?;
         Ok(if keep {
@@ -180,24 +184,24 @@ fn serve_health(
 }
 
 /// Leaves the cluster running, and adds to the summary how to use and stop it.
-fn keep(
+fn keep_running(
     cluster: Cluster,
     watching: Option<Watchers>,
-    place: Place,
+    folder: NightFolder,
     pages: &[SocketAddr],
     receipt: &Path,
     summary: &mut Summary,
 ) -> anyhow::Result<()> {
-    let environment = cluster.written.folder.join("tally.env");
+    let environment = cluster.paths.folder.join("tally.env");
     let apis: Vec<String> = cluster
-        .made
+        .keyed
         .plan
         .nodes
         .iter()
         .map(|node| node.api.to_string())
         .collect();
     let operations: Vec<String> = cluster
-        .made
+        .keyed
         .plan
         .nodes
         .iter()
@@ -206,15 +210,15 @@ fn keep(
     let tally = programs::path("tally")?;
     let node = pages.first().context("no node shows pages")?;
     let node = format!("http://{node}");
-    let chair = cluster.made.units.values().next();
+    let chair = cluster.keyed.units.values().next();
     let chair = chair.context("there are no units")?;
-    let chair = chair::page_of(&node, &chair.a, cluster.made.fingerprint);
+    let chair = chair::page_url_with_key(&node, &chair.a, cluster.keyed.fingerprint);
     let (health, top) = serve_health(&cluster, pages)?;
     let mut processes = cluster.leave_running()?;
     processes.push(top.leave_running()?);
-    let mut watched = None;
+    let mut alerts_page = None;
     if let Some(watching) = watching {
-        watched = watching.running().next().map(|(it, _)| it.page());
+        alerts_page = watching.running().next().map(|(it, _)| it.alerts_url());
         processes.extend(watching.leave_running()?);
     }
     let ids: Vec<String> = processes.iter().map(u32::to_string).collect();
@@ -225,7 +229,7 @@ fn keep(
         verifier: format!("{node}/check"),
         health: format!("http://{health}/"),
         headquarters: None,
-        alerts: watched,
+        alerts: alerts_page,
         pages: pages.iter().map(|page| format!("http://{page}")).collect(),
         apis,
         operations,
@@ -242,9 +246,9 @@ fn keep(
         stop: format!(
             "kill {} && sleep 2 && rm -r {}",
             ids.join(" "),
-            shell::path(&place.path)
+            shell::path(&folder.path)
         ),
     });
-    drop(place.temporary);
+    drop(folder.temporary);
     Ok(())
 }

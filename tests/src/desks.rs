@@ -4,7 +4,8 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use admin::desks::{
-    Card, Desks, Session, chair_lists, enrolment_leaf, notes_of, notes_with_keys, request,
+    Card, DeskClient, Session, chair_lists, chair_request, enrolment_leaf, lists_with_codes,
+    lists_with_keys,
 };
 use anyhow::{Context, bail};
 use caucus::UnitId;
@@ -26,7 +27,7 @@ use crate::cluster::Cluster;
 /// The headquarters of a cluster, with people who have cards.
 #[derive(Debug)]
 pub struct Headquarters {
-    pub desks: Desks,
+    pub desks: DeskClient,
     /// The cards, in the order of their numbers, which start at 1.
     pub cards: Vec<Card>,
     /// The signed lists that make the cards valid, as `tally headquarters cards` keeps them.
@@ -38,7 +39,7 @@ pub struct Headquarters {
 /// A person who is signed in.
 #[derive(Debug, Clone)]
 pub struct Person {
-    desks: Desks,
+    desks: DeskClient,
     session: Session,
 }
 
@@ -46,9 +47,9 @@ impl Headquarters {
     /// Issues cards for these people, and has a registrar list them. The lists have the cards' keys, with which every
     /// node checks proofs.
     pub async fn open(cluster: &Cluster, people: &[(&str, Role)]) -> anyhow::Result<Self> {
-        let authority = std::fs::read(&cluster.written.authority)?;
+        let authority = std::fs::read(&cluster.paths.authority)?;
         let addresses: Vec<_> = cluster.connections.addresses().cloned().collect();
-        let desks = Desks::open(&addresses, &authority)?;
+        let desks = DeskClient::open(&addresses, &authority)?;
         let cards = (1..).zip(people).map(|(number, (name, role))| {
             Card::new(number, (*name).to_owned(), *role, &mut SystemRandom)
         });
@@ -57,8 +58,8 @@ impl Headquarters {
         let desk = desks.desk(None).await?;
         let time = desk.time.filter(|_| desk.proofs);
         let lists = match time {
-            Some(time) => notes_with_keys(&cluster.election, &cards, time, registrar)?,
-            None => notes_of(&cluster.election, &cards, registrar)?,
+            Some(time) => lists_with_keys(&cluster.election, &cards, time, registrar)?,
+            None => lists_with_codes(&cluster.election, &cards, registrar)?,
         };
         for list in &lists {
             desks.ask(None, list).await?;
@@ -76,10 +77,10 @@ impl Headquarters {
     }
 
     /// Connects to the desks of other nodes of this election.
-    pub fn elsewhere(nodes: &Connections, cluster: &Cluster) -> anyhow::Result<Desks> {
-        let authority = std::fs::read(&cluster.written.authority)?;
+    pub fn desks_at(nodes: &Connections, cluster: &Cluster) -> anyhow::Result<DeskClient> {
+        let authority = std::fs::read(&cluster.paths.authority)?;
         let addresses: Vec<_> = nodes.addresses().cloned().collect();
-        Ok(Desks::open(&addresses, &authority)?)
+        Ok(DeskClient::open(&addresses, &authority)?)
     }
 
     /// Adds a person whose card is listed in the format of the previous release. Returns the card's number.
@@ -96,7 +97,7 @@ impl Headquarters {
             role,
             &mut SystemRandom,
         );
-        for list in notes_of(
+        for list in lists_with_codes(
             &cluster.election,
             std::slice::from_ref(&card),
             registrar(cluster)?,
@@ -108,8 +109,8 @@ impl Headquarters {
     }
 
     /// Two registrars admit the signing keys of the cards, as `tally headquarters cards` does with two keys.
-    pub async fn let_sign(&self, cluster: &Cluster) -> anyhow::Result<()> {
-        let registrars = cluster.made.people.get(&Place::Registrar);
+    pub async fn admit_signing_keys(&self, cluster: &Cluster) -> anyhow::Result<()> {
+        let registrars = cluster.keyed.people.get(&Place::Registrar);
         let registrars: Vec<&SignerKey> = registrars.into_iter().flatten().take(2).collect();
         let client = Client::new(cluster.connections.clone(), Arc::clone(&self.election));
         for card in &self.cards {
@@ -130,7 +131,7 @@ impl Headquarters {
     pub async fn sign_in(&self, number: usize, station: &str) -> anyhow::Result<Person> {
         let card = number
             .checked_sub(1)
-            .and_then(|place| self.cards.get(place));
+            .and_then(|index| self.cards.get(index));
         let card = card.context("there is no such card")?;
         let begun = Session::begin(&self.desks, &self.election, &card.code, "1234", station);
         Ok(Person {
@@ -165,20 +166,20 @@ impl Headquarters {
     }
 
     /// The chair of a precinct sends a request.
-    pub async fn chair_asks(
+    pub async fn send_chair_request(
         &self,
         cluster: &Cluster,
         unit: &UnitId,
         wish: ChairRequestKind,
     ) -> anyhow::Result<Desk> {
-        let keys = cluster.made.units.get(unit);
+        let keys = cluster.keyed.units.get(unit);
         let key = &keys.context("a unit without keys")?.a;
-        let desk_request = request(&cluster.election, unit, wish, self.clock.unix(), key)?;
+        let desk_request = chair_request(&cluster.election, unit, wish, self.clock.unix(), key)?;
         Ok(self.desks.ask(None, &desk_request).await?)
     }
 
     /// The chair of a precinct sends a photograph of her sheet.
-    pub async fn photograph(
+    pub async fn send_photograph(
         &self,
         cluster: &Cluster,
         unit: &UnitId,
@@ -186,7 +187,7 @@ impl Headquarters {
         image: &[u8],
     ) -> anyhow::Result<()> {
         let images = vec![ImageInfo::of(media_type, image)];
-        self.chair_asks(cluster, unit, ChairRequestKind::Photo { images })
+        self.send_chair_request(cluster, unit, ChairRequestKind::Photo { images })
             .await?;
         self.desks.send_image(image).await?;
         Ok(())
@@ -194,7 +195,7 @@ impl Headquarters {
 }
 
 fn registrar(cluster: &Cluster) -> anyhow::Result<&SignerKey> {
-    let registrars = cluster.made.people.get(&Place::Registrar);
+    let registrars = cluster.keyed.people.get(&Place::Registrar);
     let registrar = registrars.and_then(|keys| keys.first());
     registrar.context("there is no registrar")
 }
@@ -216,8 +217,8 @@ impl Person {
     }
 
     /// Reads the current screen.
-    pub async fn look(&self) -> anyhow::Result<Desk> {
-        Ok(self.session.look().await?)
+    pub async fn screen(&self) -> anyhow::Result<Desk> {
+        Ok(self.session.fetch_desk().await?)
     }
 
     /// Fetches an image. `bytes` is the image that is expected; its hash names it.

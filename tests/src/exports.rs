@@ -6,7 +6,7 @@ use caucus::ContestId;
 use ledger::{Tables, View};
 use proto::v1;
 use proto::v1::exports_client::ExportsClient;
-use results::{Day, Download, Edition, Format, Issuer, Moment, Publication};
+use results::{Day, Download, Format, Issuer, Moment, Publication, PublicationInfo};
 use serde_json::Value;
 
 use crate::cluster::Cluster;
@@ -61,7 +61,7 @@ pub async fn check<T: Tables>(cluster: &Cluster, tables: &T) -> anyhow::Result<V
             let file = fetch_contest(cluster, format, view.contest()).await?;
             let edition = match format {
                 Format::Json => edition_of(&file)?,
-                Format::Nist => Edition {
+                Format::Nist => PublicationInfo {
                     generated: generated_in_nist(&file)?,
                     ..edition.clone()
                 },
@@ -86,22 +86,22 @@ fn generated_in_nist(file: &[u8]) -> anyhow::Result<Moment> {
 }
 
 /// The issuer and the time of publication are in no leaf, so they are taken from the JSON file.
-fn edition_of(file: &[u8]) -> anyhow::Result<Edition> {
+fn edition_of(file: &[u8]) -> anyhow::Result<PublicationInfo> {
     let json: Value = serde_json::from_slice(file)?;
-    let word = |name: &str| {
+    let field = |name: &str| {
         json.get(name)
             .and_then(Value::as_str)
             .with_context(|| format!("the file has no `{name}`"))
     };
-    Ok(Edition {
+    Ok(PublicationInfo {
         issuer: Issuer {
-            name: word("issuer")?.to_owned(),
+            name: field("issuer")?.to_owned(),
             // No publisher is configured here, so the file has the election's own name and title.
-            abbreviation: word("election")?.to_owned(),
-            state: word("title")?.to_owned(),
+            abbreviation: field("election")?.to_owned(),
+            state: field("title")?.to_owned(),
         },
-        day: Day::parse(word("day")?).context("a day")?,
-        generated: Moment::parse(word("generated")?).context("a moment")?,
-        build: word("build")?.to_owned(),
+        day: Day::parse(field("day")?).context("a day")?,
+        generated: Moment::parse(field("generated")?).context("a moment")?,
+        build: field("build")?.to_owned(),
     })
 }

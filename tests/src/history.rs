@@ -73,12 +73,12 @@ pub fn check(ops: &[Op], log: &FinalLog) -> Verdict {
     let leaves: BTreeMap<u64, u64> = leaves
         .filter_map(|(id, leaf)| id.map(|id| (id, leaf)))
         .collect();
-    if let Some(why) = undecided(ops) {
+    if let Some(why) = why_uncheckable(ops) {
         return Verdict::Unknown(why);
     }
     let mut points = Vec::new();
     for op in ops {
-        match place(op, log, &leaves) {
+        match locate(op, log, &leaves) {
             Ok(point) => points.extend(point),
             Err(verdict) => return verdict,
         }
@@ -95,11 +95,11 @@ pub fn check(ops: &[Op], log: &FinalLog) -> Verdict {
     if let Some(id) = unwritten {
         return Verdict::Violated(format!("note {id} is a leaf, but no client sent it"));
     }
-    ordered(points, &firsts)
+    check_order(points, &firsts)
 }
 
 /// Why the history cannot be checked, or `None` if it can.
-fn undecided(ops: &[Op]) -> Option<String> {
+fn why_uncheckable(ops: &[Op]) -> Option<String> {
     let shown = ops.iter().any(|op| match &op.what {
         OperationKind::Read { size, .. } => *size > 0,
         OperationKind::Write { written, .. } => matches!(written, WriteOutcome::At(_)),
@@ -123,7 +123,7 @@ struct Point {
 }
 
 /// Finds the position of an operation in the log's order. `None` if it left no trace.
-fn place(op: &Op, log: &FinalLog, leaves: &BTreeMap<u64, u64>) -> Result<Option<Point>, Verdict> {
+fn locate(op: &Op, log: &FinalLog, leaves: &BTreeMap<u64, u64>) -> Result<Option<Point>, Verdict> {
     let size = u64::try_from(log.leaves.len()).unwrap_or(u64::MAX);
     let point = |rank, writes, returned| Point {
         rank,
@@ -205,17 +205,17 @@ fn first_writes(points: &[Point]) -> BTreeMap<u64, u64> {
 }
 
 /// Checks that no operation returned before an earlier one in this order was invoked.
-fn ordered(mut points: Vec<Point>, firsts: &BTreeMap<u64, u64>) -> Verdict {
+fn check_order(mut points: Vec<Point>, firsts: &BTreeMap<u64, u64>) -> Verdict {
     let count = points.len();
     points.sort_by_key(|point| point.rank);
     let mut latest = 0;
     let mut next = points.as_slice();
     while let Some(first) = next.first() {
-        let many = next
+        let class_size = next
             .iter()
             .take_while(|point| point.rank == first.rank)
             .count();
-        let (class, rest) = next.split_at(many);
+        let (class, rest) = next.split_at(class_size);
         next = rest;
         for point in class {
             // A note that was sent several times counts at the index where it was first recorded.

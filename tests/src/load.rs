@@ -18,9 +18,9 @@ use crate::stage::Stage;
 const SEED: u64 = 11;
 
 /// After this many receipts, reporting counts as resumed.
-pub const GOES_ON: usize = 20;
+pub const RESUMED_AFTER: usize = 20;
 /// After this time without receipts, a test fails because the cluster did not recover.
-pub const NEVER: Duration = Duration::from_secs(20);
+pub const STALL_LIMIT: Duration = Duration::from_secs(20);
 
 /// The number of chairs and their pace.
 #[derive(Debug, Clone, Copy)]
@@ -28,7 +28,7 @@ pub struct Load {
     /// Number of chairs who report at the same time. Each has its own unit, and corrects its figures repeatedly.
     pub chairs: usize,
     /// Pause of each chair between a receipt and the next report.
-    pub rest: Duration,
+    pub pause: Duration,
 }
 
 impl Load {
@@ -38,7 +38,7 @@ impl Load {
         let (chairs, rest_ms) = if is_nightly() { (8, 25) } else { (4, 200) };
         Self {
             chairs,
-            rest: Duration::from_millis(rest_ms),
+            pause: Duration::from_millis(rest_ms),
         }
     }
 }
@@ -61,12 +61,12 @@ impl LoadReceipts {
 
 /// The receipts so far, for a test that acts on the cluster in the meantime.
 #[derive(Debug, Default)]
-pub struct Tally {
+pub struct LoadProgress {
     receipts: Mutex<Vec<Duration>>,
     stop: AtomicBool,
 }
 
-impl Tally {
+impl LoadProgress {
     /// Receipts so far.
     pub fn count(&self) -> usize {
         self.receipts().len()
@@ -93,9 +93,9 @@ impl Tally {
     /// The longest time without a receipt, from `from` until reporting has resumed.
     pub async fn gap_after(&self, clock: &impl Clock, from: Duration) -> anyhow::Result<Duration> {
         ensure!(
-            self.wait_for(GOES_ON, NEVER).await,
+            self.wait_for(RESUMED_AFTER, STALL_LIMIT).await,
             "no receipts within {} s",
-            NEVER.as_secs()
+            STALL_LIMIT.as_secs()
         );
         Ok(self.longest_gap(from, clock.monotonic()))
     }
@@ -123,12 +123,12 @@ impl Load {
     pub async fn during<T>(
         self,
         stage: &Stage,
-        work: impl AsyncFnOnce(&Tally) -> anyhow::Result<T>,
+        work: impl AsyncFnOnce(&LoadProgress) -> anyhow::Result<T>,
     ) -> anyhow::Result<(T, LoadReceipts)> {
-        let tally = Tally::default();
+        let progress = LoadProgress::default();
         let chairs = async {
             let mut working: FuturesUnordered<_> = (0..self.chairs)
-                .map(|number| self.chair(stage, &tally, number))
+                .map(|number| self.chair(stage, &progress, number))
                 .collect();
             while let Some(ended) = working.next().await {
                 ended?;
@@ -136,25 +136,30 @@ impl Load {
             anyhow::Ok(())
         };
         let acting = async {
-            let done = work(&tally).await;
-            tally.stop.store(true, Ordering::Relaxed);
+            let done = work(&progress).await;
+            progress.stop.store(true, Ordering::Relaxed);
             done
         };
         let (done, chairs) = tokio::join!(acting, chairs);
         let done = done?;
         chairs?;
-        let receipts = std::mem::take(&mut *tally.receipts());
+        let receipts = std::mem::take(&mut *progress.receipts());
         Ok((done, LoadReceipts { receipts }))
     }
 
     /// One chair: sends the first report of a unit, then corrections.
-    async fn chair(self, stage: &Stage, tally: &Tally, number: usize) -> anyhow::Result<()> {
+    async fn chair(
+        self,
+        stage: &Stage,
+        progress: &LoadProgress,
+        number: usize,
+    ) -> anyhow::Result<()> {
         let (unit, sheet) = stage.unit(number)?;
         let (_, other_sheet) = stage.unit(number + self.chairs)?;
-        let key = stage.chair(&unit)?;
+        let key = stage.chair_key(&unit)?;
         let mut seq = 0;
         let mut supersedes = None;
-        while !tally.stop.load(Ordering::Relaxed) {
+        while !progress.stop.load(Ordering::Relaxed) {
             seq += 1;
             let sheet = if seq % 2 == 1 { &sheet } else { &other_sheet };
             let mut report = Report::first(unit.clone(), sheet.clone());
@@ -170,8 +175,8 @@ impl Load {
             supersedes = Some(LeafHash::from_hash(
                 *receipted.receipt.leaf_hash().as_hash(),
             ));
-            tally.receipts().push(stage.desk.clock.monotonic());
-            tokio::time::sleep(self.rest).await;
+            progress.receipts().push(stage.desk.clock.monotonic());
+            tokio::time::sleep(self.pause).await;
         }
         Ok(())
     }
@@ -191,8 +196,8 @@ impl FromIterator<Duration> for Times {
 
 impl Times {
     pub fn push(&mut self, time: Duration) {
-        let place = self.0.partition_point(|earlier| *earlier <= time);
-        self.0.insert(place, time);
+        let index = self.0.partition_point(|earlier| *earlier <= time);
+        self.0.insert(index, time);
     }
 
     pub fn append(&mut self, others: &Self) {

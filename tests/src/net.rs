@@ -17,7 +17,7 @@ use std::sync::atomic::{AtomicU32, Ordering};
 use anyhow::Context;
 
 use filter::Filter;
-use link::{Count, Link, Links};
+use link::{Link, Links, PacketCounts};
 use namespace::Namespace;
 use switch::Switch;
 
@@ -52,12 +52,12 @@ impl Network {
         let subnet = [10, 64 | (high & 63), low];
         let name = format!("{:02x}{low:02x}", high & 63);
         let links = Arc::new(Links::new(nodes, seed));
-        let mut devices = vec![namespace::device(&name, CLIENT)?];
+        let mut devices = vec![namespace::create_device(&name, CLIENT)?];
         let address = |party| party_address(subnet, party);
-        namespace::address_of_client(&name, address(CLIENT)?)?;
+        namespace::set_client_address(&name, address(CLIENT)?)?;
         let mut namespaces = Vec::new();
         for ordinal in 1..=nodes {
-            devices.push(namespace::device(&name, ordinal)?);
+            devices.push(namespace::create_device(&name, ordinal)?);
             namespaces.push(Namespace::make(&name, ordinal, address(ordinal)?)?);
         }
         let switch = Switch::start(devices, subnet, Arc::clone(&links))?;
@@ -110,7 +110,7 @@ impl Network {
     }
 
     /// The packet counts so far, over all links.
-    pub fn count(&self) -> Count {
+    pub fn count(&self) -> PacketCounts {
         self.links.count()
     }
 }

@@ -82,7 +82,7 @@ impl NodeProcess {
     }
 
     /// The exit status if the process has ended.
-    pub fn has_ended(&mut self) -> anyhow::Result<Option<ExitStatus>> {
+    pub fn exit_status(&mut self) -> anyhow::Result<Option<ExitStatus>> {
         Ok(self.child.try_wait()?)
     }
 

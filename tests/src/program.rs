@@ -21,16 +21,16 @@ impl Cluster {
 
     /// The variables that tell `tally` the nodes and the election.
     pub(crate) fn variables(&self) -> [(&'static str, OsString); 4] {
-        let nodes = self.made.plan.nodes.iter();
+        let nodes = self.keyed.plan.nodes.iter();
         let nodes: Vec<String> = nodes.map(|node| node.api.to_string()).collect();
         [
             ("TALLY_NODES", nodes.join(",").into()),
-            ("TALLY_BUNDLE", self.written.bundle.clone().into()),
+            ("TALLY_BUNDLE", self.paths.bundle.clone().into()),
             (
                 "TALLY_FINGERPRINT",
-                self.made.fingerprint.to_string().into(),
+                self.keyed.fingerprint.to_string().into(),
             ),
-            ("TALLY_CA", self.written.authority.clone().into()),
+            ("TALLY_CA", self.paths.authority.clone().into()),
         ]
     }
 }

@@ -4,16 +4,16 @@
 use std::path::{Path, PathBuf};
 use std::time::Duration;
 
-use admin::certificate::{Authority, Pair};
+use admin::certificate::{CertificateAndKey, CertificateAuthority};
 use admin::members::View;
-use admin::members::replace::{Successor, succeed};
+use admin::members::replace::{Successor, send_successor};
 use anyhow::{Context, ensure};
 use cluster_client::clock::{Clock, SystemClock};
 use cluster_client::connection::{Connections, NodeAddress};
 use cluster_client::random::{Random, SeededRandom, SystemRandom};
 use receipt::leaf::Role;
 use receipt::{Manifest, NodeId, NodeLine, Policy, VersionStart};
-use setup::{Desk, NodeKeys, NodePlan, make_log_key, make_node_of, successors, write_node};
+use setup::{DevCluster, NodeKeys, NodePlan, make_log_key, make_node_keys, successors, write_node};
 use tlog::SignedNote;
 
 use crate::cluster::Cluster;
@@ -42,18 +42,18 @@ impl Spares {
     pub fn prepare(cluster: &Cluster, ordinals: &[u64], folder: &Path) -> anyhow::Result<Self> {
         let now = SystemClock::start().unix();
         let mut random = SeededRandom::new(SEED);
-        let pem = |name: &str| std::fs::read_to_string(cluster.written.folder.join(name));
-        let authority = Authority::open(Pair {
+        let pem = |name: &str| std::fs::read_to_string(cluster.paths.folder.join(name));
+        let authority = CertificateAuthority::open(CertificateAndKey {
             certificate: pem("ca.crt")?,
             key: pem("ca.key")?,
         })?;
-        let desk = Desk {
-            election: &cluster.made.plan.election,
-            genesis: &cluster.made.genesis,
+        let desk = DevCluster {
+            election: &cluster.keyed.plan.election,
+            genesis: &cluster.keyed.genesis,
             authority: &authority,
-            witnesses: &cluster.made.plan.witnesses,
+            witnesses: &cluster.keyed.plan.witnesses,
         };
-        let log = &cluster.made.nodes.first().context("a node")?.log;
+        let log = &cluster.keyed.nodes.first().context("a node")?.log;
         let mut nodes = Vec::new();
         for ordinal in ordinals {
             let [api, peers, operations] = cluster.spare_addresses(*ordinal)?;
@@ -65,11 +65,11 @@ impl Spares {
                 operations,
             };
             // A manifest is valid only if all nodes share the log key, or if each has its own.
-            let keys = if cluster.made.content.log_key().is_some() {
-                make_node_of(log, &plan, &mut random)?
+            let keys = if cluster.keyed.content.log_key().is_some() {
+                make_node_keys(log, &plan, &mut random)?
             } else {
-                let own_log_key = make_log_key(&cluster.made.plan.origin, &mut random);
-                make_node_of(&own_log_key, &plan, &mut random)?
+                let own_log_key = make_log_key(&cluster.keyed.plan.origin, &mut random);
+                make_node_keys(&own_log_key, &plan, &mut random)?
             };
             let config = write_node(&folder.join(plan.id.as_str()), &desk, &plan, &keys, now)?;
             nodes.push(Spare {
@@ -83,7 +83,10 @@ impl Spares {
     }
 
     pub fn lines(&self) -> Vec<NodeLine> {
-        self.nodes.iter().map(|node| node.keys.line()).collect()
+        self.nodes
+            .iter()
+            .map(|node| node.keys.manifest_line())
+            .collect()
     }
 
     pub fn start(&mut self, ordinal: u64) -> anyhow::Result<()> {
@@ -114,7 +117,7 @@ impl Spares {
     pub fn connect(&self, cluster: &Cluster) -> anyhow::Result<Connections> {
         let mut addresses: Vec<NodeAddress> = cluster.connections.addresses().cloned().collect();
         addresses.extend(self.nodes.iter().map(|node| node.address.clone()));
-        let authority = std::fs::read(&cluster.written.authority)?;
+        let authority = std::fs::read(&cluster.paths.authority)?;
         Ok(Connections::open(&addresses, &authority)?)
     }
 
@@ -127,7 +130,7 @@ impl Spares {
 }
 
 /// Creates spares for a cluster, and puts a second manifest version into force that names them.
-pub async fn named(
+pub async fn prepare_and_register(
     cluster: &Cluster,
     clock: &SystemClock,
     ordinals: &[u64],
@@ -135,9 +138,9 @@ pub async fn named(
 ) -> anyhow::Result<(Spares, Connections, Manifest)> {
     let spares = Spares::prepare(cluster, ordinals, folder)?;
     let connections = spares.connect(cluster)?;
-    let first = &cluster.made.content;
+    let first = &cluster.keyed.content;
     let second = next_version(cluster, first, &first.nodes, &spares.lines())?;
-    succeed(&connections, &second, clock).await?;
+    send_successor(&connections, &second, clock).await?;
     Ok((spares, connections, second.manifest))
 }
 
@@ -162,11 +165,11 @@ pub fn next_version(
     spares: &[NodeLine],
 ) -> anyhow::Result<Successor> {
     let mut content = before.clone();
-    content.header.genesis = Some(cluster.made.genesis);
+    content.header.genesis = Some(cluster.keyed.genesis);
     content.header.id = caucus::SubmissionId::from_bytes(SystemRandom.id());
     content.version = before.version + 1;
     content.previous = Some(tlog::sha256(before.text().as_bytes()));
-    content.effect = VersionStart::WithItsLeaf;
+    content.takes_effect = VersionStart::WithItsLeaf;
     content.nodes = sorted(nodes);
     content.spares = sorted(spares);
     let policies = [
@@ -179,7 +182,7 @@ pub fn next_version(
 }
 
 /// Signs every version that can follow `before` by replacing one node with one spare.
-pub fn prepared(cluster: &Cluster, before: &Manifest) -> anyhow::Result<Vec<Successor>> {
+pub fn signed_successors(cluster: &Cluster, before: &Manifest) -> anyhow::Result<Vec<Successor>> {
     let now = SystemClock::start().unix();
     let all = successors(before, 1, &mut SystemRandom, now)?;
     all.into_iter()
@@ -193,7 +196,7 @@ fn signed(
     policies: [String; 2],
 ) -> anyhow::Result<Successor> {
     let text = manifest.text();
-    let people = &cluster.made.people;
+    let people = &cluster.keyed.people;
     let signers = people.get(&Role::Authority).context("no authority")?;
     let lines = signers.iter().take(2).map(|key| key.sign(&text)).collect();
     Ok(Successor {

@@ -13,7 +13,7 @@ use setup::WitnessPlan;
 use testkit::{Night, Scale};
 use tlog::{LeafHash, SignedNote, SignerKey};
 
-use crate::chairs::{Desk, ReceiptedNote, SendResult};
+use crate::chairs::{ChairDesk, ReceiptedNote, SendResult};
 use crate::cluster::{Cluster, LogKeys, Spec};
 use crate::net::Network;
 use crate::nightly::is_nightly;
@@ -33,12 +33,12 @@ pub struct Stage {
     /// The units and their reports.
     pub night: Night,
     /// The desk that chairs send from.
-    pub desk: Desk,
+    pub desk: ChairDesk,
     folder: tempfile::TempDir,
 }
 
 /// The sheet with `people` more attendees, so that it differs from the original.
-pub fn with_more(sheet: Worksheet, people: u64) -> Worksheet {
+pub fn with_more_attendees(sheet: Worksheet, people: u64) -> Worksheet {
     let attendees = sheet.number(ColumnId::ATTENDEES, None) + people;
     sheet.with([(Cell::total(ColumnId::ATTENDEES), attendees)])
 }
@@ -123,7 +123,7 @@ impl Stage {
         program: PathBuf,
     ) -> anyhow::Result<Self> {
         let mut stage = Self::prepare_with(units, 3, vec![witness], None, LogKeys::OfEachNode)?;
-        stage.cluster.run_program(program);
+        stage.cluster.set_node_binary(program);
         Ok(stage)
     }
 
@@ -174,7 +174,7 @@ impl Stage {
             binary: programs::path("tally-node")?,
         })?;
         let client = Client::new(cluster.connections.clone(), Arc::clone(&cluster.election));
-        let desk = Desk::open(client, &folder.path().join("outbox"))?;
+        let desk = ChairDesk::open(client, &folder.path().join("outbox"))?;
         Ok(Self {
             cluster,
             night,
@@ -193,10 +193,10 @@ impl Stage {
         Ok((report.unit.clone(), report.worksheet.clone()))
     }
 
-    pub fn chair(&self, unit: &UnitId) -> anyhow::Result<&SignerKey> {
+    pub fn chair_key(&self, unit: &UnitId) -> anyhow::Result<&SignerKey> {
         Ok(&self
             .cluster
-            .made
+            .keyed
             .units
             .get(unit)
             .context("a unit without keys")?
@@ -204,10 +204,10 @@ impl Stage {
     }
 
     /// The keys of the people with a role.
-    pub fn people(&self, role: Role) -> anyhow::Result<&[SignerKey]> {
+    pub fn keys_of(&self, role: Role) -> anyhow::Result<&[SignerKey]> {
         Ok(self
             .cluster
-            .made
+            .keyed
             .people
             .get(&role)
             .context("no person has this role")?)
@@ -216,13 +216,13 @@ impl Stage {
     /// Signs the first report of the unit with index `n`.
     pub fn note(&self, n: usize) -> anyhow::Result<SignedNote> {
         let (unit, worksheet) = self.unit(n)?;
-        let key = self.chair(&unit)?;
+        let key = self.chair_key(&unit)?;
         self.desk
             .sign(chair::Report::first(unit, worksheet), key, SEED)
     }
 
     /// Sends the first report of the unit with index `n`, until it has its receipt.
-    pub async fn report(&self, n: usize) -> anyhow::Result<ReceiptedNote> {
+    pub async fn send_report(&self, n: usize) -> anyhow::Result<ReceiptedNote> {
         self.desk.send(&self.note(n)?).await?.receipted()
     }
 
@@ -233,7 +233,7 @@ impl Stage {
         let mut report = chair::Report::first(unit.clone(), worksheet);
         report.seq = 2;
         report.supersedes = Some(LeafHash::from_hash(*first.receipt.leaf_hash().as_hash()));
-        let note = self.desk.sign(report, self.chair(&unit)?, SEED)?;
+        let note = self.desk.sign(report, self.chair_key(&unit)?, SEED)?;
         let receipted = self.desk.send(&note).await?.receipted()?;
         let effect = &receipted.effect;
         ensure!(matches!(effect, Effect::Corrected), "{effect:?}");

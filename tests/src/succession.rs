@@ -2,14 +2,14 @@
 
 use std::path::{Path, PathBuf};
 
-use admin::certificate::{Authority, Pair};
+use admin::certificate::{CertificateAndKey, CertificateAuthority};
 use anyhow::Context;
 use cluster_client::clock::{Clock, SystemClock};
 use cluster_client::connection::{Connections, NodeAddress};
 use cluster_client::random::SeededRandom;
 use receipt::leaf::Role;
 use receipt::{Bundle, BundledManifest, Manifest, NodeId};
-use setup::{Desk, NodePlan, make_log_key, make_node_of, recovering, write_node};
+use setup::{DevCluster, NodePlan, make_log_key, make_node_keys, recovery_version, write_node};
 use tlog::{Origin, SignedNote};
 
 use crate::cluster::Cluster;
@@ -36,7 +36,7 @@ impl Succession {
     pub fn prepare(cluster: &Cluster, copy: &[Vec<u8>], folder: &Path) -> anyhow::Result<Self> {
         let now = SystemClock::start().unix();
         let mut random = SeededRandom::new(SEED);
-        let origin = Origin::parse_election(&format!("{}/r2", cluster.made.plan.origin))
+        let origin = Origin::parse_election(&format!("{}/r2", cluster.keyed.plan.origin))
             .context("name the new log")?;
         let mut free = ports::reserve(9)?.into_iter();
         let mut port = || free.next().context("too few ports");
@@ -50,33 +50,33 @@ impl Succession {
                 peers: port()?,
                 operations: port()?,
             };
-            let keys = make_node_of(&log, &plan, &mut random)?;
+            let keys = make_node_keys(&log, &plan, &mut random)?;
             nodes.push((plan, keys));
         }
-        let lines = nodes.iter().map(|(_, keys)| keys.line()).collect();
-        let made = recovering(&cluster.election, copy, origin, lines, &mut random, now)?;
-        let text = made.manifest.text();
-        let people = &cluster.made.people;
+        let lines = nodes.iter().map(|(_, keys)| keys.manifest_line()).collect();
+        let recovery = recovery_version(&cluster.election, copy, origin, lines, &mut random, now)?;
+        let text = recovery.manifest.text();
+        let people = &cluster.keyed.people;
         let signers = people.get(&Role::Authority).context("no authority")?;
         let lines = signers.iter().take(2).map(|key| key.sign(&text)).collect();
-        let mut bundle = cluster.made.bundle.clone();
+        let mut bundle = cluster.keyed.bundle.clone();
         bundle.manifests.push(BundledManifest {
             note: SignedNote::assemble(&text, lines)?,
             leaf: None,
             receipt: None,
         });
-        for file in &made.policies {
+        for file in &recovery.policies {
             let hash = tlog::sha256(file.as_bytes());
             bundle.files.insert(hash, file.clone().into_bytes());
         }
-        let pem = |name: &str| std::fs::read_to_string(cluster.written.folder.join(name));
-        let authority = Authority::open(Pair {
+        let pem = |name: &str| std::fs::read_to_string(cluster.paths.folder.join(name));
+        let authority = CertificateAuthority::open(CertificateAndKey {
             certificate: pem("ca.crt")?,
             key: pem("ca.key")?,
         })?;
-        let desk = Desk {
-            election: &cluster.made.plan.election,
-            genesis: &cluster.made.genesis,
+        let desk = DevCluster {
+            election: &cluster.keyed.plan.election,
+            genesis: &cluster.keyed.genesis,
             authority: &authority,
             witnesses: &[],
         };
@@ -88,7 +88,7 @@ impl Succession {
             addresses.push(NodeAddress::parse(&plan.api.to_string())?);
         }
         Ok(Self {
-            manifest: made.manifest,
+            manifest: recovery.manifest,
             bundle,
             configs,
             addresses,

@@ -13,9 +13,9 @@ pub fn check(mut lines: Vec<Line>, voters: usize) -> Result<CheckCounts, Violati
     lines.sort_by_key(|line| line.at);
     let mut checker = Checker::new(voters);
     for line in &lines {
-        checker.take(line)?;
+        checker.check_line(line)?;
     }
-    Ok(checker.checked())
+    Ok(checker.counts())
 }
 
 #[cfg(test)]

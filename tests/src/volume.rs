@@ -12,7 +12,8 @@ use anyhow::{Context, ensure};
 use rustix::fs::{FallocateFlags, fallocate, statvfs};
 
 /// Mounts the image, reports it, and waits until its input ends.
-const HOLD: &str = r#"mount -o loop,errors=remount-ro "$0" "$1" && echo mounted && exec cat"#;
+const MOUNT_SCRIPT: &str =
+    r#"mount -o loop,errors=remount-ro "$0" "$1" && echo mounted && exec cat"#;
 
 /// Block size of the file system. Each small file needs a block, so no file can be written when no block is free.
 const BLOCK: u64 = 4096;
@@ -35,7 +36,7 @@ impl Volume {
             .args(["-q", "-F", "-m", "0", "-b", &BLOCK.to_string()])
             .arg(image))?;
         let mut holder = Command::new("unshare")
-            .args(["--mount", "sh", "-c", HOLD])
+            .args(["--mount", "sh", "-c", MOUNT_SCRIPT])
             .args([image, folder])
             .stdin(Stdio::piped())
             .stdout(Stdio::piped())
@@ -61,14 +62,14 @@ impl Volume {
 
     /// Fills the file system until `leave` bytes are free.
     pub fn fill(&self, leave: u64) -> anyhow::Result<()> {
-        let seen = self.seen();
+        let path = self.outside_path();
         let ballast = std::fs::File::options()
             .create(true)
             .append(true)
-            .open(seen.join("ballast"))?;
+            .open(path.join("ballast"))?;
         let mut most = u64::MAX;
         while most >= BLOCK {
-            let free = statvfs(&seen)?;
+            let free = statvfs(&path)?;
             let spare = (free.f_bavail * free.f_frsize).saturating_sub(leave);
             let wanted = spare.min(most);
             if wanted < BLOCK {
@@ -86,8 +87,8 @@ impl Volume {
     }
 
     /// Frees the space again.
-    pub fn empty(&self) -> anyhow::Result<()> {
-        Ok(std::fs::remove_file(self.seen().join("ballast"))?)
+    pub fn remove_ballast(&self) -> anyhow::Result<()> {
+        Ok(std::fs::remove_file(self.outside_path().join("ballast"))?)
     }
 
     /// Makes all further writes fail, as after a disk error.
@@ -111,7 +112,7 @@ impl Volume {
     }
 
     /// The path of the mounted folder for this program, which is outside the namespace.
-    fn seen(&self) -> PathBuf {
+    fn outside_path(&self) -> PathBuf {
         let mut path = format!("/proc/{}/root", self.holder.id());
         path.push_str(&self.folder.display().to_string());
         PathBuf::from(path)
@@ -142,8 +143,8 @@ impl Drop for Volume {
 }
 
 fn run(command: &mut Command) -> anyhow::Result<()> {
-    let ran = command.stdin(Stdio::null()).output()?;
-    let errors = String::from_utf8_lossy(&ran.stderr);
-    ensure!(ran.status.success(), "{command:?}: {}", errors.trim());
+    let output = command.stdin(Stdio::null()).output()?;
+    let errors = String::from_utf8_lossy(&output.stderr);
+    ensure!(output.status.success(), "{command:?}: {}", errors.trim());
     Ok(())
 }

@@ -14,12 +14,12 @@ use crate::cluster::Cluster;
 use crate::ports;
 use crate::process::NodeProcess;
 use crate::programs;
-use crate::watching::{Phone, Watching};
+use crate::watching::{AlertInbox, Monitoring};
 
 /// The monitoring of all machines, by the ordinals of their nodes.
 #[derive(Debug)]
 pub struct Watchers {
-    machines: BTreeMap<u64, Watching>,
+    machines: BTreeMap<u64, Monitoring>,
     /// The addresses of the health pages.
     pages: BTreeMap<u64, SocketAddr>,
     canaries: BTreeMap<u64, NodeProcess>,
@@ -34,7 +34,7 @@ impl Watchers {
         folder: &Path,
         card_sites: [String; 2],
     ) -> anyhow::Result<Self> {
-        let phone = Phone::new();
+        let inbox = AlertInbox::new();
         let ordinals = cluster.ordinals();
         let pages: BTreeMap<_, _> = ordinals
             .iter()
@@ -52,7 +52,7 @@ impl Watchers {
             let folder = folder.join(format!("n{node}"));
             machines.insert(
                 node,
-                Watching::start_for(phone.clone(), cluster, &folder, config).await?,
+                Monitoring::start_for(inbox.clone(), cluster, &folder, config).await?,
             );
         }
         let watchers = machines.iter().filter(|(node, _)| pages.contains_key(node));
@@ -60,14 +60,14 @@ impl Watchers {
             .map(|(node, it)| (format!("n{node}"), it.address()))
             .collect();
         for (node, machine) in &machines {
-            machine.list("watchers.yml", &watchers)?;
+            machine.write_targets("watchers.yml", &watchers)?;
             let canary = pages.get(node).map(|page| (format!("n{node}"), *page));
-            machine.list("canaries.yml", canary.as_slice())?;
+            machine.write_targets("canaries.yml", canary.as_slice())?;
         }
         let mut variables = Vec::from(cluster.variables());
         variables.push((
             "TALLY_KEY",
-            cluster.written.folder.join("chairs/canary.key").into(),
+            cluster.paths.folder.join("chairs/canary.key").into(),
         ));
         variables.extend(
             ["TALLY_PAGES", "TALLY_SECOND_PAGES"]
@@ -133,12 +133,12 @@ impl Watchers {
     }
 
     /// The first machine's monitoring. It hears all notifications, also while it is stopped.
-    pub fn phone(&self) -> anyhow::Result<&Watching> {
+    pub fn first_machine(&self) -> anyhow::Result<&Monitoring> {
         self.machines.values().next().context("no machine")
     }
 
     /// The watchers that run, each with the address of its health page.
-    pub fn running(&self) -> impl Iterator<Item = (&Watching, SocketAddr)> {
+    pub fn running(&self) -> impl Iterator<Item = (&Monitoring, SocketAddr)> {
         let running = self.canaries.keys();
         running.filter_map(|node| Some((self.machines.get(node)?, *self.pages.get(node)?)))
     }

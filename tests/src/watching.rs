@@ -28,28 +28,28 @@ use crate::ports;
 use crate::process::NodeProcess;
 
 /// The folder in `ops/prometheus/prometheus.yml` that has the nodes' addresses.
-const ADDRESSES: &str = "/etc/prometheus/tally";
+const TARGETS_FOLDER: &str = "/etc/prometheus/tally";
 /// The address of Alertmanager in the same file.
 const ALERTMANAGER_ADDRESS: &str = "127.0.0.1:9093";
 /// The receivers of alerts, as named in `ops/alertmanager/routes.yml`.
 const RECEIVERS: [&str; 3] = ["pager", "desk", "dead-mans-switch"];
 /// The names of Alertmanager's program: Debian's, and the original one.
-const ALERTMANAGER: [&str; 2] = ["prometheus-alertmanager", "alertmanager"];
+const ALERTMANAGER_NAMES: [&str; 2] = ["prometheus-alertmanager", "alertmanager"];
 /// Pause between two queries to Prometheus.
-const LOOK_AGAIN: Duration = Duration::from_millis(250);
+const POLL_INTERVAL: Duration = Duration::from_millis(250);
 
 /// The two programs, and the alerts received from them.
 #[derive(Debug)]
-pub struct Watching {
+pub struct Monitoring {
     prometheus: SocketAddr,
     client: Client,
     clock: Arc<SystemClock>,
-    heard: watch::Receiver<Vec<Notification>>,
+    notifications: watch::Receiver<Vec<Notification>>,
     folder: PathBuf,
     alertmanager: SocketAddr,
     /// Empty while it is stopped.
     processes: Vec<NodeProcess>,
-    _ear: AbortOnDropHandle<()>,
+    _webhook_server: AbortOnDropHandle<()>,
 }
 
 /// A notification that an alert has started or ended.
@@ -69,7 +69,7 @@ pub struct Notification {
     pub link: String,
     /// Whether the alert is active. False if it has ended.
     pub firing: bool,
-    /// When it arrived, by [`Watching::now`].
+    /// When it arrived, by [`Monitoring::now`].
     pub at: Duration,
 }
 
@@ -88,36 +88,36 @@ struct Alert {
 
 /// Receives the notifications of one or more Alertmanagers.
 #[derive(Debug, Clone)]
-pub(crate) struct Phone {
+pub(crate) struct AlertInbox {
     clock: Arc<SystemClock>,
-    heard: watch::Sender<Vec<Notification>>,
+    notifications: watch::Sender<Vec<Notification>>,
 }
 
-impl Phone {
+impl AlertInbox {
     pub(crate) fn new() -> Self {
         Self {
             clock: Arc::new(SystemClock::start()),
-            heard: watch::Sender::default(),
+            notifications: watch::Sender::default(),
         }
     }
 }
 
-impl Watching {
+impl Monitoring {
     /// Starts both programs. They keep their data in `folder`.
     pub async fn start(cluster: &Cluster, folder: &Path) -> anyhow::Result<Self> {
-        Self::start_for(Phone::new(), cluster, folder, "prometheus.yml").await
+        Self::start_for(AlertInbox::new(), cluster, folder, "prometheus.yml").await
     }
 
     /// The same with this file of `ops/prometheus`, and with a phone that others may send to as well.
     pub(crate) async fn start_for(
-        phone: Phone,
+        inbox: AlertInbox,
         cluster: &Cluster,
         folder: &Path,
         config: &str,
     ) -> anyhow::Result<Self> {
-        let clock = Arc::clone(&phone.clock);
-        let heard = phone.heard.subscribe();
-        let (address, ear) = listen(phone).await?;
+        let clock = Arc::clone(&inbox.clock);
+        let heard = inbox.notifications.subscribe();
+        let (address, server) = listen(inbox).await?;
         let [prometheus, alertmanager] = ports::reserve(2)?
             .try_into()
             .map_err(|_| anyhow::anyhow!("two ports"))?;
@@ -127,11 +127,11 @@ impl Watching {
             prometheus,
             client: Client::builder().build()?,
             clock,
-            heard,
+            notifications: heard,
             folder: folder.to_owned(),
             alertmanager,
             processes: Vec::new(),
-            _ear: ear,
+            _webhook_server: server,
         };
         watching.resume()?;
         Ok(watching)
@@ -154,7 +154,11 @@ impl Watching {
     }
 
     /// Writes one of the lists that `prometheus.yml` names, with the label `instance` for each address.
-    pub fn list(&self, file: &str, targets: &[(String, SocketAddr)]) -> anyhow::Result<()> {
+    pub fn write_targets(
+        &self,
+        file: &str,
+        targets: &[(String, SocketAddr)],
+    ) -> anyhow::Result<()> {
         let targets = targets
             .iter()
             .map(|(name, address)| json!({ "targets": [address], "labels": { "instance": name } }));
@@ -165,8 +169,8 @@ impl Watching {
     }
 
     /// All notifications so far.
-    pub fn heard(&self) -> Vec<Notification> {
-        self.heard.borrow().clone()
+    pub fn notifications(&self) -> Vec<Notification> {
+        self.notifications.borrow().clone()
     }
 
     /// The text and the colour of each single figure on the dashboards, by its title.
@@ -180,7 +184,7 @@ impl Watching {
     }
 
     /// The page where Prometheus shows its alerts.
-    pub fn page(&self) -> String {
+    pub fn alerts_url(&self) -> String {
         format!("http://{}/alerts", self.prometheus)
     }
 
@@ -189,34 +193,35 @@ impl Watching {
         self.clock.monotonic()
     }
 
-    /// Waits for an alert for which `is_it` returns true.
-    pub async fn hears(
+    /// Waits for an alert for which `is_expected` returns true.
+    pub async fn wait_for_alert(
         &self,
         what: &str,
         patience: Duration,
-        is_it: impl Fn(&Notification) -> bool,
+        is_expected: impl Fn(&Notification) -> bool,
     ) -> anyhow::Result<Notification> {
-        let mut heard = self.heard.clone();
-        let arrived = heard.wait_for(|heard| heard.iter().any(&is_it));
+        let mut heard = self.notifications.clone();
+        let arrived = heard.wait_for(|heard| heard.iter().any(&is_expected));
         let arrived = timeout(patience, arrived).await;
         let arrived = arrived.with_context(|| format!("waited {patience:?} for {what}"))??;
-        let first = arrived.iter().find(|heard| is_it(heard)).cloned();
+        let first = arrived.iter().find(|heard| is_expected(heard)).cloned();
         first.context("the alert has disappeared")
     }
 
     /// Waits until Prometheus reaches this many nodes and no alert is active.
-    pub async fn is_quiet(&self, nodes: usize, patience: Duration) -> anyhow::Result<()> {
+    pub async fn wait_until_quiet(&self, nodes: usize, patience: Duration) -> anyhow::Result<()> {
         let all_up = format!("count(up{{job=\"tally\"}} == 1) == {nodes}");
-        let wrong = "ALERTS{alertname!=\"Watchdog\"}";
+        let active_alerts = "ALERTS{alertname!=\"Watchdog\"}";
         let quiet = async {
             loop {
-                if let (Ok(up), Ok(wrong)) = (self.query(&all_up).await, self.query(wrong).await)
+                if let (Ok(up), Ok(active_alerts)) =
+                    (self.query(&all_up).await, self.query(active_alerts).await)
                     && !up.is_empty()
-                    && wrong.is_empty()
+                    && active_alerts.is_empty()
                 {
                     return;
                 }
-                sleep(LOOK_AGAIN).await;
+                sleep(POLL_INTERVAL).await;
             }
         };
         let waited = timeout(patience, quiet).await;
@@ -245,12 +250,12 @@ impl Watching {
 }
 
 /// Starts the server that receives alerts.
-async fn listen(ear: Phone) -> anyhow::Result<(SocketAddr, AbortOnDropHandle<()>)> {
+async fn listen(inbox: AlertInbox) -> anyhow::Result<(SocketAddr, AbortOnDropHandle<()>)> {
     let listener = TcpListener::bind((Ipv4Addr::LOCALHOST, 0)).await?;
     let address = listener.local_addr()?;
     let routes = axum::Router::new()
-        .route("/{receiver}", post(take))
-        .with_state(ear);
+        .route("/{receiver}", post(receive_webhook))
+        .with_state(inbox);
     let serving = tokio::spawn(async move {
         // The task ends when its handle is dropped.
         let _ = axum::serve(listener, routes).await;
@@ -258,13 +263,13 @@ async fn listen(ear: Phone) -> anyhow::Result<(SocketAddr, AbortOnDropHandle<()>
     Ok((address, AbortOnDropHandle::new(serving)))
 }
 
-async fn take(
-    State(ear): State<Phone>,
+async fn receive_webhook(
+    State(inbox): State<AlertInbox>,
     UrlPath(receiver): UrlPath<String>,
-    Json(told): Json<Webhook>,
+    Json(webhook): Json<Webhook>,
 ) {
-    let at = ear.clock.monotonic();
-    let alerts = told.alerts.into_iter().map(|mut alert| Notification {
+    let at = inbox.clock.monotonic();
+    let alerts = webhook.alerts.into_iter().map(|mut alert| Notification {
         receiver: receiver.clone(),
         alert: alert.labels.remove("alertname").unwrap_or_default(),
         instance: alert.labels.remove("instance"),
@@ -275,7 +280,9 @@ async fn take(
         firing: alert.status == "firing",
         at,
     });
-    ear.heard.send_modify(|heard| heard.extend(alerts));
+    inbox
+        .notifications
+        .send_modify(|heard| heard.extend(alerts));
 }
 
 /// Writes Prometheus's configuration: the files of `ops/`, with the addresses of this cluster.
@@ -293,15 +300,18 @@ fn configure_prometheus(
     }
     let mut shipped = fs::read_to_string(ops.join(config))?;
     let here = folder.display().to_string();
-    for (reordered, here) in [
-        (ADDRESSES, here),
+    for (placeholder, here) in [
+        (TARGETS_FOLDER, here),
         (ALERTMANAGER_ADDRESS, alertmanager.to_string()),
     ] {
-        ensure!(shipped.contains(reordered), "{config} lacks `{reordered}`");
-        shipped = shipped.replace(reordered, &here);
+        ensure!(
+            shipped.contains(placeholder),
+            "{config} lacks `{placeholder}`"
+        );
+        shipped = shipped.replace(placeholder, &here);
     }
     fs::write(folder.join("prometheus.yml"), shipped)?;
-    let targets = cluster.ordinals().into_iter().zip(&cluster.made.plan.nodes).map(|(node, plan)| {
+    let targets = cluster.ordinals().into_iter().zip(&cluster.keyed.plan.nodes).map(|(node, plan)| {
         let address = cluster.operations(node)?.to_string();
         Ok(json!({ "targets": [address], "labels": { "instance": format!("n{node}"), "site": format!("https://{}", plan.api) } }))
     });
@@ -312,11 +322,11 @@ fn configure_prometheus(
 }
 
 /// Writes Alertmanager's configuration as `docs/monitoring.md` describes: the routes, then the receivers.
-fn configure_alertmanager(folder: &Path, ear: SocketAddr) -> anyhow::Result<()> {
+fn configure_alertmanager(folder: &Path, receiver: SocketAddr) -> anyhow::Result<()> {
     let mut text = fs::read_to_string(ops().join("alertmanager/routes.yml"))?;
     text.push_str("\nreceivers:\n");
     for name in RECEIVERS {
-        let webhook = json!([{ "url": format!("http://{ear}/{name}") }]);
+        let webhook = json!([{ "url": format!("http://{receiver}/{name}") }]);
         writeln!(text, "  - {{ name: {name}, webhook_configs: {webhook} }}")?;
     }
     fs::write(folder.join("alertmanager.yml"), text)?;
@@ -356,7 +366,7 @@ fn start_prometheus(folder: &Path, listen: SocketAddr) -> anyhow::Result<NodePro
 
 fn start_alertmanager(folder: &Path, listen: SocketAddr) -> anyhow::Result<NodeProcess> {
     let mut started = Err(anyhow::anyhow!("it has no name"));
-    for name in ALERTMANAGER {
+    for name in ALERTMANAGER_NAMES {
         let mut command = Command::new(name);
         command
             .arg(format!(

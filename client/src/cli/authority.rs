@@ -232,7 +232,7 @@ impl NewElection {
             }
         };
         if self.live {
-            container::expect_lasting(development)?;
+            container::expect_persistent(development)?;
         }
         let now = SystemClock::start().unix();
         let zone = self.zone_flag.local_zone();
@@ -243,14 +243,10 @@ impl NewElection {
             output.say(&hours_in_words(opens, plan.closes, &time.zone_or(&zone)));
         }
         if let Some(file) = &self.roster {
-            file_io::report_normalisation(output, file, &plan.roster.to_string())?;
+            file_io::say_if_normalised(output, file, &plan.roster.to_string())?;
         }
         if let Some(file) = &self.rules {
-            file_io::report_normalisation(
-                output,
-                file,
-                &input_files::read_rules(file)?.to_string(),
-            )?;
+            file_io::say_if_normalised(output, file, &input_files::read_rules(file)?.to_string())?;
         }
         let progress = Progress::for_keys(output, &plan.roster);
         // With a seed the output depends on the command line alone, so --opens replaces the clock.
@@ -429,7 +425,7 @@ impl ShowElection {
         let latest = election.latest();
         let rules = latest.rules();
         let fingerprint = Fingerprint::of(*election.genesis());
-        let edits = election.edits().iter().map(|it| it.words(rules));
+        let edits = election.edits().iter().map(|it| it.in_words(rules));
         let groups = rules.groups().iter().map(|group| group.id.as_str());
         let versions = election.versions().iter().map(|version| {
             let manifest = version.manifest();
@@ -478,7 +474,7 @@ fn manifest_facts(manifest: &Manifest, previous: Option<&Manifest>) -> Facts {
     Facts::default()
         .with("version", manifest.version)
         .with("origin", manifest.origin.to_string())
-        .with("authority", setup::authority_words(manifest))
+        .with("authority", setup::authority_threshold_text(manifest))
         .with("nodes", ids(&manifest.nodes))
         .with("spares", ids(&manifest.spares))
         .with("witnesses", witnesses.collect::<Vec<_>>())

@@ -10,9 +10,9 @@ use clap::Args;
 use cluster_client::connection::Connections;
 use import::comparison::{
     AddedRows, Choices, Comparison, ContestListing, Counts, Headings, Layout, Listing, PLACE_KINDS,
-    PublishedSheets, template, template_of,
+    PublishedSheets, contest_template, template,
 };
-use import::election::Choice;
+use import::election::ColumnChoice;
 use import::table::check_table;
 use proto::v1;
 use receipt::Election;
@@ -54,8 +54,8 @@ pub(crate) struct Compare {
     #[arg(long, value_name = "NAME")]
     sheet: Option<String>,
     /// A column that names the precinct, if the guess is wrong. WHAT is id, county or name.
-    #[arg(long = "column", value_name = "WHAT=HEADER", value_parser = |text: &str| Choice::among(PLACE_KINDS, text))]
-    columns: Vec<Choice>,
+    #[arg(long = "column", value_name = "WHAT=HEADER", value_parser = |text: &str| ColumnChoice::parse_among(PLACE_KINDS, text))]
+    columns: Vec<ColumnChoice>,
     /// What was counted under headings that have only a candidate's name, such as `final`.
     #[arg(long, value_name = "COLUMN")]
     figures: Option<String>,
@@ -101,12 +101,13 @@ impl Compare {
                 .advise("check --nodes and the fingerprint; `tally status` shows each node")
         })?;
         let (published, tree_size) = fetch(connections, &session.election).await?;
-        let headings = Headings::preferring(&published.rules, contest.and_then(contest_id));
+        let headings =
+            Headings::with_default_contest(&published.rules, contest.and_then(contest_id));
         let table = headings.open(&self.file, self.sheet.as_deref(), &self.columns);
         let table = check_table(table, &self.file, "figures", warn)?;
         let choices = Choices {
-            places: self.columns.clone(),
-            figures: self.figures.clone(),
+            precinct_choices: self.columns.clone(),
+            sheet_column: self.figures.clone(),
         };
         let layout = Layout::of(&table, &headings, &published.rules, &choices)
             .map_err(|why| self.unusable_file().why(why))?;
@@ -176,7 +177,7 @@ impl Compare {
         let ids = rules.parts().filter_map(contest_id);
         let ids: Vec<String> = ids.map(|id| id.to_string()).collect();
         let contest_rules = rules.part_named(name).map(Some);
-        contest_rules.ok_or_else(|| CliError::unknown("contest", name, ids.iter()))
+        contest_rules.ok_or_else(|| CliError::unknown_name("contest", name, ids.iter()))
     }
 
     /// The campaign's and the published figures of each contest that the file has, or of the election if it has none.
@@ -219,7 +220,7 @@ impl Compare {
         let rules = session.rules();
         let roster = session.election.latest().roster();
         let bytes = match contest {
-            Some(contest_rules) => template_of(rules, roster, contest_rules),
+            Some(contest_rules) => contest_template(rules, roster, contest_rules),
             None => template(rules, roster),
         };
         let bytes = bytes.or_unwritable(&self.file)?;
@@ -242,7 +243,7 @@ impl Compare {
                 causes.filter_map(|it| Some(format!("line {}: {}", it.lines.first()?, it.why)));
             return Err(self.unusable_file().why("no row can be used").why_each(causes).advise(format!(
                 "precincts were looked up by `{}`; choose a column with `--column id=HEADER`, or none with `--column name=`",
-                layout.place_columns().join("`, `")
+                layout.precinct_column_labels().join("`, `")
             )));
         }
         let ids = unit_name::unit_ids(roster, &self.units)?;
@@ -281,7 +282,8 @@ async fn fetch(
         ..v1::GetResultsRequest::default()
     };
     // All units take a node as long as a file does.
-    let results = connections.any_file(|channel| results::ask(connections, channel, &request));
+    let results =
+        connections.any_file(|channel| results::fetch_from_node(connections, channel, &request));
     let results = results
         .await
         .map_err(|error| trust::no_answer("fetch the results", &error))?;

@@ -108,7 +108,7 @@ fn sign_or_save(
     session: &SigningSession,
     question: &str,
     text: &str,
-    earlier: Vec<SignatureLine>,
+    earlier_signatures: Vec<SignatureLine>,
     next_command: impl FnOnce(&str) -> String,
 ) -> CliResult<Option<SignedNote>> {
     let output = session.output;
@@ -117,7 +117,7 @@ fn sign_or_save(
         output.say("nothing was signed and nothing was sent");
         return Ok(None);
     }
-    let mut signatures = earlier;
+    let mut signatures = earlier_signatures;
     signatures.extend(session.signatures(text)?);
     let note =
         SignedNote::assemble(text, signatures).or_fail(Exit::Usage, "this cannot be signed")?;

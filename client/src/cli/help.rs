@@ -46,7 +46,7 @@ const SYNONYMS: [(&str, &str); 3] = [
 ];
 
 /// The same command line, with a help text that lists the commands in groups. clap has only one heading for them.
-pub(super) fn grouped(tally: Command) -> Command {
+pub(super) fn with_grouped_help(tally: Command) -> Command {
     let bold = *tally.get_styles().get_header();
     // Scripts read the commands as the lines below `Commands:` that begin with two spaces, so headings have one.
     let sections = SECTIONS

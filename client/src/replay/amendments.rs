@@ -1,7 +1,7 @@
 //! The generated release's changes to the roster: a site opens, a group withdraws, two precincts meet as
 //! one, a site closes.
 
-use caucus::{ColumnId, Delegates, Kind, Unit, UnitId};
+use caucus::{ColumnId, Delegates, Unit, UnitId, UnitKind};
 use receipt::Leaf;
 use receipt::leaf::{Role, RosterChange, RosterEdit};
 use tlog::{KeyName, SignerKey};
@@ -20,20 +20,20 @@ pub(super) fn record_all(generator: &mut Generator<'_, '_>) -> Result<(), Error>
 /// A satellite opens, its chair gets a key, and it reports.
 fn add_site(generator: &mut Generator<'_, '_>) -> Result<(), Error> {
     let pool = generator.roster.units().find_map(|unit| match &unit.kind {
-        Kind::Satellite { pool } => Some((pool.clone(), unit.id.clone())),
-        Kind::Precinct { .. } => None,
+        UnitKind::Satellite { pool } => Some((pool.clone(), unit.id.clone())),
+        UnitKind::Precinct { .. } => None,
     });
     let (Some((pool, template)), Ok(id)) = (pool, UnitId::parse("sat-added")) else {
-        return Err(Error::TooSmall);
+        return Err(Error::TooFewUnits);
     };
     let site = Unit {
         id: id.clone(),
-        kind: Kind::Satellite { pool },
+        kind: UnitKind::Satellite { pool },
         name: "A site added on the night".to_owned(),
     };
     amend(generator, "a site added", RosterEdit::Add(site))?;
     let name = KeyName::parse(&format!("{}/{id}/a", generator.desk.keys.election));
-    let name = name.map_err(|_| Error::TooSmall)?;
+    let name = name.map_err(|_| Error::TooFewUnits)?;
     let key = SignerKey::from_seed(name, *b"the key of a site added at night");
     generator.enrol(&id, &key)?;
     let sheet = generator.sheet(&template)?;
@@ -49,7 +49,7 @@ fn withdraw_group(generator: &mut Generator<'_, '_>) -> Result<(), Error> {
         .filter(|(_, size)| *size > 0)
         .min_by_key(|(_, size)| *size);
     let group = smallest.and_then(|(cell, _)| cell.group.clone());
-    let group = group.ok_or(Error::TooSmall)?;
+    let group = group.ok_or(Error::TooFewUnits)?;
     amend(generator, "a group withdrawn", RosterEdit::Withdraw(group))
 }
 
@@ -64,11 +64,11 @@ fn merge_precincts(generator: &mut Generator<'_, '_>) -> Result<(), Error> {
         }
     };
     let delegates_of = |unit: &UnitId| match generator.roster.unit(unit).map(|unit| &unit.kind) {
-        Some(Kind::Precinct { size, .. }) => Delegates::of_sum(size.unwrap_or(0)),
-        Some(Kind::Satellite { .. }) | None => Delegates::ZERO,
+        Some(UnitKind::Precinct { size, .. }) => Delegates::of_sum(size.unwrap_or(0)),
+        Some(UnitKind::Satellite { .. }) | None => Delegates::ZERO,
     };
     let delegates = delegates_of(&from).checked_add(delegates_of(&into));
-    let delegates = delegates.ok_or(Error::TooSmall)?;
+    let delegates = delegates.ok_or(Error::TooFewUnits)?;
     generator.void("met with another precinct", &from)?;
     let merge = RosterEdit::Merge {
         from,

@@ -22,7 +22,7 @@ pub struct AppliedNote {
 
 /// Signs and applies one note after the other.
 #[derive(Debug)]
-pub struct Desk<'a> {
+pub struct ReplayDesk<'a> {
     pub keys: &'a Keys,
     bundle: &'a Bundle,
     random: SeededRandom,
@@ -46,7 +46,7 @@ pub struct Standings {
     pub held_for: BTreeMap<String, u64>,
 }
 
-impl<'a> Desk<'a> {
+impl<'a> ReplayDesk<'a> {
     /// Opens a desk whose log begins with the election's manifest. The same seed and keys sign the same
     /// notes.
     pub fn open(
@@ -54,8 +54,8 @@ impl<'a> Desk<'a> {
         bundle: &'a Bundle,
         seed: u64,
         time: UnixSeconds,
-    ) -> Result<Desk<'a>, Error> {
-        let mut desk = Desk {
+    ) -> Result<ReplayDesk<'a>, Error> {
+        let mut desk = ReplayDesk {
             keys,
             bundle,
             random: SeededRandom::new(seed),
@@ -95,11 +95,11 @@ impl<'a> Desk<'a> {
         };
         let leaf = make_leaf(header);
         let note = chair::sign(&leaf, signers)?;
-        self.record_again(what, leaf.unit().cloned(), note)
+        self.record_note(what, leaf.unit().cloned(), note)
     }
 
     /// Applies a note, which may have been applied before.
-    pub fn record_again(
+    pub fn record_note(
         &mut self,
         what: &'static str,
         unit: Option<UnitId>,
@@ -161,7 +161,7 @@ impl<'a> Desk<'a> {
     }
 
     /// The results after every leaf was applied again from the first.
-    pub fn recomputed(&self) -> Result<Option<Results>, Error> {
+    pub fn recomputed_results(&self) -> Result<Option<Results>, Error> {
         let view = self.view();
         let mut leaves = Vec::new();
         for index in 0..view.tree_size()?.get() {

@@ -8,14 +8,18 @@
 
 use caucus::{FindingCode, Roster};
 use receipt::Leaf;
-use receipt::leaf::{Answered, Close, Decision, Earlier, KeyReference, Revoke, Role, Scope};
+use receipt::leaf::{Close, Decision, Earlier, KeyReference, Revoke, Role, Scope, YesNo};
 
 use super::generator::{Change, Generator, reason};
 use super::sheets::with_extra_voter;
-use super::{Desk, Error, amendments};
+use super::{Error, ReplayDesk, amendments};
 
 /// Records the generated release at a desk where the units of `roster` have reported.
-pub fn seventh(desk: &mut Desk<'_>, roster: &Roster, seed: u64) -> Result<(), Error> {
+pub fn record_seventh_release(
+    desk: &mut ReplayDesk<'_>,
+    roster: &Roster,
+    seed: u64,
+) -> Result<(), Error> {
     let mut generator = Generator::new(desk, roster, seed);
     generator.correct_reports()?;
     generator.send_second_entries()?;
@@ -79,7 +83,7 @@ impl Generator<'_, '_> {
         let last_note = self.desk.notes().last().cloned();
         if let Some(last_note) = last_note {
             self.desk
-                .record_again("the same note again", last_note.unit, last_note.note)?;
+                .record_note("the same note again", last_note.unit, last_note.note)?;
         }
         Ok(())
     }
@@ -90,16 +94,16 @@ impl Generator<'_, '_> {
         self.dispute("a dispute left open", &unit)?;
         let unit = self.next_precinct()?;
         let dispute = self.dispute("a dispute", &unit)?;
-        self.answer(dispute, Answered::No)?;
+        self.answer(dispute, YesNo::No)?;
 
         let unit = self.next_precinct()?;
         let dispute = self.dispute("a dispute", &unit)?;
-        self.answer(dispute, Answered::Yes)?;
-        self.recount("a recanvass adopted", &unit, Answered::Yes, Leaf::Recanvass)?;
+        self.answer(dispute, YesNo::Yes)?;
+        self.recount("a recanvass adopted", &unit, YesNo::Yes, Leaf::Recanvass)?;
         let unit = self.next_precinct()?;
-        self.recount("a recanvass noted", &unit, Answered::No, Leaf::Recanvass)?;
+        self.recount("a recanvass noted", &unit, YesNo::No, Leaf::Recanvass)?;
         let unit = self.next_precinct()?;
-        self.recount("a recount adopted", &unit, Answered::Yes, Leaf::Recount)
+        self.recount("a recount adopted", &unit, YesNo::Yes, Leaf::Recount)
     }
 
     /// A sealed spare is used and the chair's key is enrolled again; another key was stolen.

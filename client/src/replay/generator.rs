@@ -3,21 +3,21 @@
 
 use std::vec::IntoIter;
 
-use caucus::{Cell, ColumnId, CountyId, FindingCode, Kind, Roster, Slot, UnitId};
+use caucus::{Cell, ColumnId, CountyId, FindingCode, Roster, Slot, UnitId, UnitKind};
 use receipt::Leaf;
 use receipt::leaf::{
-    Answered, Attest, Channel, ClaimedCell, CountAgain, Decision, Dispute, Enrol, FindingName,
-    Gate, Place, Review, Role, Scope, StatedReason, Submission, Void,
+    Attest, Channel, ClaimedCell, Decision, Dispute, Enrol, FindingName, Gate, KeyPurpose,
+    NewCount, Review, Role, Scope, StatedReason, Submission, Void, YesNo,
 };
 use tlog::{LeafHash, SignerKey, sha256};
 
 use super::sheets::{figures, first_report, photo, with_extra_voter};
-use super::{Desk, Error};
+use super::{Error, ReplayDesk};
 
 /// The desk, and the units that no act has changed yet.
 #[derive(Debug)]
 pub(super) struct Generator<'d, 'k> {
-    pub(super) desk: &'d mut Desk<'k>,
+    pub(super) desk: &'d mut ReplayDesk<'k>,
     pub(super) roster: &'d Roster,
     precincts: IntoIter<UnitId>,
     satellites: IntoIter<UnitId>,
@@ -32,11 +32,11 @@ pub(super) enum Change {
 
 impl<'d, 'k> Generator<'d, 'k> {
     /// Takes all units of `roster`, which must have reported, in an order that depends on the seed.
-    pub(super) fn new(desk: &'d mut Desk<'k>, roster: &'d Roster, seed: u64) -> Self {
+    pub(super) fn new(desk: &'d mut ReplayDesk<'k>, roster: &'d Roster, seed: u64) -> Self {
         let shuffled_units = |satellite: bool| {
             let mut units: Vec<UnitId> = roster
                 .units()
-                .filter(|unit| matches!(unit.kind, Kind::Satellite { .. }) == satellite)
+                .filter(|unit| matches!(unit.kind, UnitKind::Satellite { .. }) == satellite)
                 .map(|unit| unit.id.clone())
                 .collect();
             units.sort_by_cached_key(|unit| sha256(format!("{seed} {unit}").as_bytes()));
@@ -61,7 +61,7 @@ impl<'d, 'k> Generator<'d, 'k> {
     /// The next unit with more than 20 people in the final alignment.
     fn draw_unit(&mut self, draw: impl Fn(&mut Self) -> Option<UnitId>) -> Result<UnitId, Error> {
         loop {
-            let unit = draw(self).ok_or(Error::TooSmall)?;
+            let unit = draw(self).ok_or(Error::TooFewUnits)?;
             let sheet = self.desk.sheet(&unit)?;
             if sheet.is_some_and(|sheet| {
                 let counts = sheet.column(ColumnId::FINAL).iter();
@@ -77,11 +77,11 @@ impl<'d, 'k> Generator<'d, 'k> {
     }
 
     pub(super) fn sheet(&self, unit: &UnitId) -> Result<caucus::Worksheet, Error> {
-        self.desk.sheet(unit)?.ok_or(Error::TooSmall)
+        self.desk.sheet(unit)?.ok_or(Error::TooFewUnits)
     }
 
     pub(super) fn current_report(&self, unit: &UnitId) -> Result<(LeafHash, u64), Error> {
-        self.desk.head(unit)?.ok_or(Error::TooSmall)
+        self.desk.head(unit)?.ok_or(Error::TooFewUnits)
     }
 
     fn changed_sheet(&self, unit: &UnitId, change: Change) -> Result<caucus::Worksheet, Error> {
@@ -151,7 +151,10 @@ impl<'d, 'k> Generator<'d, 'k> {
             report.figures.evidence.extend(photo(unit));
             Leaf::from(report)
         })?;
-        outcome.leaf().map(|leaf| leaf.hash).ok_or(Error::TooSmall)
+        outcome
+            .leaf()
+            .map(|leaf| leaf.hash)
+            .ok_or(Error::TooFewUnits)
     }
 
     pub(super) fn attest(
@@ -230,10 +233,13 @@ impl<'d, 'k> Generator<'d, 'k> {
                 reason: reason("our captain counted one more"),
             })
         })?;
-        outcome.leaf().map(|leaf| leaf.hash).ok_or(Error::TooSmall)
+        outcome
+            .leaf()
+            .map(|leaf| leaf.hash)
+            .ok_or(Error::TooFewUnits)
     }
 
-    pub(super) fn answer(&mut self, dispute: LeafHash, upheld: Answered) -> Result<(), Error> {
+    pub(super) fn answer(&mut self, dispute: LeafHash, upheld: YesNo) -> Result<(), Error> {
         let reviewer = self.desk.keys.one(Role::Reviewer)?;
         self.desk.record("an answer", &[reviewer], |header| {
             Leaf::Answer(receipt::leaf::Answer {
@@ -250,13 +256,13 @@ impl<'d, 'k> Generator<'d, 'k> {
         &mut self,
         what: &'static str,
         unit: &UnitId,
-        adopt: Answered,
-        make_leaf: impl Fn(Box<CountAgain>) -> Leaf,
+        adopt: YesNo,
+        make_leaf: impl Fn(Box<NewCount>) -> Leaf,
     ) -> Result<(), Error> {
         let sheet = self.changed_sheet(unit, Change::ExtraVoter)?;
         let reviewers = self.desk.keys.two(Role::Reviewer)?;
         self.desk.record(what, &reviewers, |header| {
-            make_leaf(Box::new(CountAgain {
+            make_leaf(Box::new(NewCount {
                 header,
                 unit: unit.clone(),
                 figures: figures(sheet),
@@ -272,7 +278,7 @@ impl<'d, 'k> Generator<'d, 'k> {
         self.desk.record("a key enrolled", &registrars, |header| {
             Leaf::Enrol(Enrol {
                 header,
-                place: Place::Slot {
+                purpose: KeyPurpose::Slot {
                     unit: unit.clone(),
                     slot: Slot::A,
                 },

@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 use std::path::Path;
 
 use caucus::{ElectionId, Roster, UnitId};
-use cluster_client::disk::files_ending;
+use cluster_client::disk::files_with_extension;
 use receipt::leaf::Role;
 use receipt::{Election, VoucherCode};
 use setup::{KeyedElection, UnitKeys};
@@ -22,12 +22,12 @@ pub struct Keys {
 }
 
 impl From<KeyedElection> for Keys {
-    fn from(made: KeyedElection) -> Keys {
+    fn from(keyed: KeyedElection) -> Keys {
         Keys {
-            election: made.plan.election,
-            genesis: made.genesis,
-            people: made.people,
-            units: made.units,
+            election: keyed.plan.election,
+            genesis: keyed.genesis,
+            people: keyed.people,
+            units: keyed.units,
         }
     }
 }
@@ -58,19 +58,19 @@ impl Keys {
     pub fn two(&self, role: Role) -> Result<[&SignerKey; 2], Error> {
         match self.people.get(&role).map(Vec::as_slice) {
             Some([first, second, ..]) => Ok([first, second]),
-            Some(_) | None => Err(Error::TooFew(role)),
+            Some(_) | None => Err(Error::TooFewKeys(role)),
         }
     }
 
     pub fn one(&self, role: Role) -> Result<&SignerKey, Error> {
         let keys = self.people.get(&role);
         keys.and_then(|keys| keys.first())
-            .ok_or(Error::TooFew(role))
+            .ok_or(Error::TooFewKeys(role))
     }
 
     pub fn unit(&self, unit: &UnitId) -> Result<&UnitKeys, Error> {
         let keys = self.units.get(unit);
-        keys.ok_or_else(|| Error::NoUnit(unit.clone()))
+        keys.ok_or_else(|| Error::NoUnitKey(unit.clone()))
     }
 }
 
@@ -87,7 +87,7 @@ pub(crate) fn unit_keys(chairs: &Path, unit: &UnitId) -> Result<UnitKeys, Error>
 
 /// The keys in a folder, in the order of their file names.
 fn read_keys(folder: &Path) -> Result<Vec<SignerKey>, Error> {
-    let files = files_ending(folder, "key").map_err(|error| key_error(folder, &error))?;
+    let files = files_with_extension(folder, "key").map_err(|error| key_error(folder, &error))?;
     files.iter().map(|file| read_key(file)).collect()
 }
 

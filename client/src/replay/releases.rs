@@ -5,7 +5,7 @@ use receipt::Leaf;
 use spreadsheet::past_results::{Sheets, Snapshot, Step, arrivals};
 
 use super::Error;
-use super::desk::Desk;
+use super::desk::ReplayDesk;
 use super::sheets::first_report;
 
 /// A figure that differs from the published one.
@@ -22,8 +22,8 @@ pub struct Mismatch {
 /// Reports the units that a release adds, in the order of their batches. Returns the differences from the
 /// release, for each unit and statewide. Equivalents are compared to the four decimals that were
 /// published.
-pub fn release(
-    desk: &mut Desk<'_>,
+pub fn replay_release(
+    desk: &mut ReplayDesk<'_>,
     rules: &SheetRules,
     roster: &Roster,
     step: &Step,
@@ -41,7 +41,7 @@ pub fn release(
 }
 
 fn compare(
-    desk: &Desk<'_>,
+    desk: &ReplayDesk<'_>,
     rules: &SheetRules,
     roster: &Roster,
     snapshot: &Snapshot,
@@ -88,8 +88,9 @@ fn compare(
         };
         let first = sum(|cell| cell.first.get());
         let last = sum(|cell| cell.last.get());
-        let alignments = rules.award().map(AwardRules::reads);
-        let counts = alignments.map(|it| (row.of(rules, &it.first), row.of(rules, &it.last)));
+        let alignments = rules.award().map(AwardRules::inputs);
+        let counts =
+            alignments.map(|it| (row.sum_of(rules, &it.first), row.sum_of(rules, &it.last)));
         let (own_first, own_last) = counts.unwrap_or_default();
         let ours = format!("{own_first}/{own_last}");
         check("statewide", group, format!("{first}/{last}"), ours);

@@ -18,7 +18,7 @@ fn stage() -> CeremonyStage {
 }
 
 /// The contests and sheets of an import, as `contests.txt` writes them.
-fn imported(stage: &CeremonyStage) -> String {
+fn import_summary(stage: &CeremonyStage) -> String {
     let rules = ElectionRules::parse(&stage.text("caucus/rules.txt")).unwrap();
     let roster = Roster::parse(&stage.text("caucus/roster.txt")).unwrap();
     roster.check(&rules).unwrap();
@@ -52,12 +52,12 @@ fn import_reads_or_refuses_each_table_of_contests() {
         };
         let command = format!("{IMPORT} {order} {options}");
         if let Some(words) = expected.strip_prefix("! ") {
-            let output = stage.refused(&command);
+            let output = stage.refusal_of(&command);
             assert!(output.contains(words), "{head}: {output}");
             assert!(!stage.path("caucus").exists(), "{head}");
         } else {
             stage.tally(&command);
-            assert_eq!(format!("= {}", imported(&stage)), expected, "{head}");
+            assert_eq!(format!("= {}", import_summary(&stage)), expected, "{head}");
         }
     }
 }
@@ -163,7 +163,7 @@ fn amend_and_roster_name_contests_and_sheets() {
                 stage.tally(&line);
                 (stage.text(&format!("{number}.note")), words)
             }
-            Err(words) => (stage.refused(&line), words),
+            Err(words) => (stage.refusal_of(&line), words),
         };
         assert!(output.contains(words), "{line}: {output}");
     }
@@ -187,5 +187,5 @@ fn setup_takes_contests_and_can_be_repeated() {
         "contests.csv",
         &stage.text("contests.csv").replace("Oz", "Ozzy"),
     );
-    assert!(stage.refused(setup).contains("tally election amend"));
+    assert!(stage.refusal_of(setup).contains("tally election amend"));
 }

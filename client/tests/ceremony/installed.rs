@@ -13,7 +13,7 @@ const INSTALL: &str = "node install n2 --root root --from n2 --bundle bundle --h
 /// package.
 fn stage() -> (CeremonyStage, String) {
     let stage = CeremonyStage::new();
-    let fingerprint = stage.found().to_string();
+    let fingerprint = stage.create_election().to_string();
     for key in ["log", "cosigner"] {
         stage.tally(&format!(
             "key encrypt n2/{key}.key --passphrase-file passphrase"
@@ -37,8 +37,8 @@ fn one_command_sets_up_a_nodes_folder_and_never_twice() {
     let (stage, fingerprint) = stage();
     std::fs::copy(stage.path("ca/ca.crt"), stage.path("n2/ca.crt")).unwrap();
     let install = format!("{INSTALL} --fingerprint {fingerprint} --passphrase-file passphrase");
-    let made = stage.tally(&format!("{install} --time-zone America/Chicago"));
-    assert_eq!(made[0]["folder"], "root/etc/tally/n2");
+    let printed = stage.tally(&format!("{install} --time-zone America/Chicago"));
+    assert_eq!(printed[0]["folder"], "root/etc/tally/n2");
 
     let folder = stage.path("root/etc/tally/n2");
     let owner = std::fs::metadata(stage.path("root/etc/tally")).unwrap();
@@ -64,10 +64,13 @@ fn one_command_sets_up_a_nodes_folder_and_never_twice() {
     );
     // The caucuses open at seven in the evening local time, which is the next day in UTC.
     assert_eq!(settings["publisher"]["day"].as_str(), Some("2028-01-31"));
-    let whole = &stage.tally("election fingerprint --bundle bundle")[0]["genesis"];
-    assert_eq!(settings["election"]["fingerprint"].as_str(), whole.as_str());
+    let full_fingerprint = &stage.tally("election fingerprint --bundle bundle")[0]["genesis"];
+    assert_eq!(
+        settings["election"]["fingerprint"].as_str(),
+        full_fingerprint.as_str()
+    );
 
-    let again = stage.refused(&install);
+    let again = stage.refusal_of(&install);
     assert!(
         again.contains("exists") && again.contains("nothing was changed"),
         "{again}"
@@ -79,14 +82,14 @@ fn one_command_sets_up_a_nodes_folder_and_never_twice() {
 fn install_names_each_fault_with_its_remedy_and_writes_nothing() {
     let (stage, fingerprint) = stage();
     let install = format!("{INSTALL} --fingerprint {fingerprint} --passphrase-file passphrase");
-    let missing = stage.refused(&install);
+    let missing = stage.refusal_of(&install);
     assert!(
         missing.contains("`ca.crt` is missing: `tally cert init`"),
         "{missing}"
     );
 
     std::fs::copy(stage.path("ca/ca.crt"), stage.path("n2/ca.crt")).unwrap();
-    let other_host = stage.refused(&install.replace("n2.example", "n9.example"));
+    let other_host = stage.refusal_of(&install.replace("n2.example", "n9.example"));
     assert!(
         other_host.contains("not valid for `n9.example`"),
         "{other_host}"
@@ -98,7 +101,7 @@ fn install_names_each_fault_with_its_remedy_and_writes_nothing() {
 
     std::fs::copy(stage.path("n3/cosigner.key"), stage.path("n2/cosigner.key")).unwrap();
     std::fs::copy(stage.path("n2/api.key"), stage.path("n2/peer.key")).unwrap();
-    let both = stage.refused(&install);
+    let both = stage.refusal_of(&install);
     assert!(
         both.contains("`cosigner.key` is not the key on the manifest's line of n2"),
         "{both}"
@@ -115,7 +118,7 @@ fn install_names_each_fault_with_its_remedy_and_writes_nothing() {
     let wrong = install
         .replace("n2", "n3")
         .replace("file passphrase", "file other");
-    let wrong = stage.refused(&wrong);
+    let wrong = stage.refusal_of(&wrong);
     assert!(
         wrong.contains("the passphrase does not open the node's keys"),
         "{wrong}"
@@ -124,7 +127,7 @@ fn install_names_each_fault_with_its_remedy_and_writes_nothing() {
     let stranger = install.replace("install n2", "install n7");
     assert!(
         stage
-            .refused(&stranger)
+            .refusal_of(&stranger)
             .contains("the manifest has no node `n7`")
     );
     let left = std::fs::read_dir(stage.path("root/etc/tally")).unwrap();
@@ -143,7 +146,7 @@ fn a_renewed_public_certificate_is_put_into_place_by_certbots_hook() {
 
     // The public authority. This machine is configured to trust it.
     stage.tally("cert init public --election caucus --plain");
-    let renewed = |host: &str| {
+    let run_hook = |host: &str| {
         let _ = std::fs::remove_dir_all(stage.path("live"));
         stage.tally(&format!(
             "cert issue live --plain --ca public --election caucus --id n2 --ordinal 2 --host {host}"
@@ -168,17 +171,17 @@ fn a_renewed_public_certificate_is_put_into_place_by_certbots_hook() {
     };
 
     let before = stage.text("root/etc/tally/n2/api.crt");
-    let (done, output) = renewed("n9.example");
+    let (succeeded, output) = run_hook("n9.example");
     assert!(
-        !done && output.contains("not valid for `n2.example`"),
+        !succeeded && output.contains("not valid for `n2.example`"),
         "{output}"
     );
     assert_eq!(stage.text("root/etc/tally/n2/api.crt"), before);
 
     expect_both_pairs_or_none(&stage, &before);
 
-    let (done, output) = renewed("n2.example");
-    assert!(done, "{output}");
+    let (succeeded, output) = run_hook("n2.example");
+    assert!(succeeded, "{output}");
     for (from, to) in [("fullchain.pem", "api.crt"), ("privkey.pem", "api.key")] {
         let path = stage.path("root/etc/tally/n2").join(to);
         assert_eq!(
@@ -205,7 +208,7 @@ fn expect_both_pairs_or_none(stage: &CeremonyStage, before: &str) {
         )
         .unwrap();
     }
-    let refused = stage.refused("node renew n2 --root root --from both");
+    let refused = stage.refusal_of("node renew n2 --root root --from both");
     assert!(
         refused.contains("peer.crt") && refused.contains("nothing was changed"),
         "{refused}"
@@ -242,7 +245,7 @@ fn the_services_beside_the_nodes_are_set_up_with_the_same_owners() {
     }
     assert!(
         stage
-            .refused(&format!("node service backup {common}"))
+            .refusal_of(&format!("node service backup {common}"))
             .contains("exists")
     );
 }

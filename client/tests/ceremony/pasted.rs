@@ -9,7 +9,7 @@ use crate::tally;
 const FOLDER: &str = "Ann's caucus night";
 
 fn run(folder: &Path, words: &[&str]) -> String {
-    output_of(tally().without_variables().folder(folder).words(words))
+    output_of(tally().without_variables().folder(folder).args(words))
 }
 
 /// Runs a line in a shell with the program in its path and with these variables.
@@ -22,7 +22,7 @@ fn paste(folder: &Path, line: &str, variables: &[(&str, String)]) -> String {
     for (name, value) in variables {
         shell = shell.variable(name, value);
     }
-    output_of(shell.words(["-c", line]).folder(folder))
+    output_of(shell.args(["-c", line]).folder(folder))
 }
 
 /// The output of a command that must succeed.
@@ -32,7 +32,7 @@ fn output_of(program: Program) -> String {
 }
 
 /// Puts a replacement for a program first in the path. It reports whether the file in its last argument exists.
-fn stand_in(folder: &Path, name: &str) {
+fn write_stub(folder: &Path, name: &str) {
     use std::os::unix::fs::PermissionsExt as _;
     let file = folder.join(name);
     let script = "#!/bin/sh\nfor last; do :; done\ntest -f \"$last\" && echo \"found $last\"\n";
@@ -40,7 +40,7 @@ fn stand_in(folder: &Path, name: &str) {
     std::fs::set_permissions(&file, std::fs::Permissions::from_mode(0o755)).unwrap();
 }
 
-fn behind<'t>(text: &'t str, label: &str) -> &'t str {
+fn text_after<'t>(text: &'t str, label: &str) -> &'t str {
     let mut lines = text
         .lines()
         .filter_map(|line| line.trim().strip_prefix(label));
@@ -53,13 +53,13 @@ fn the_steps_after_a_new_election_can_be_pasted() {
     let words = ["election", "new", "--development", FOLDER, "--units", "3"];
     let output = run(folder.path(), &words);
     // The client does not start nodes, so a replacement is enough.
-    stand_in(folder.path(), "tally-node");
-    stand_in(folder.path(), "tally");
+    write_stub(folder.path(), "tally-node");
+    write_stub(folder.path(), "tally");
     for (label, file) in [
         ("start each node:", "nodes/n1/node.toml"),
         ("then:", "keys/admin/admin-1.key"),
     ] {
-        let found = paste(folder.path(), behind(&output, label), &[]);
+        let found = paste(folder.path(), text_after(&output, label), &[]);
         assert_eq!(found, format!("found {FOLDER}/{file}\n"));
     }
 }
@@ -69,11 +69,11 @@ fn the_next_signer_pastes_what_the_first_was_told() {
     let folder = tempfile::tempdir().unwrap();
     let words = ["election", "new", "--development", FOLDER, "--units", "3"];
     run(folder.path(), &words);
-    let at = |name: &str| format!("{FOLDER}/{name}");
-    let first = at("keys/publisher/publisher-1.key");
-    let note = at("all.note");
-    let bundle = at("bundle");
-    let outbox = at("box");
+    let in_folder = |name: &str| format!("{FOLDER}/{name}");
+    let first = in_folder("keys/publisher/publisher-1.key");
+    let note = in_folder("all.note");
+    let bundle = in_folder("bundle");
+    let outbox = in_folder("box");
     let output = run(
         folder.path(),
         &[
@@ -92,10 +92,10 @@ fn the_next_signer_pastes_what_the_first_was_told() {
             &outbox,
         ],
     );
-    let next = behind(&output, "next").split('`').nth(1).unwrap();
+    let next = text_after(&output, "next").split('`').nth(1).unwrap();
     let line = next.replace("FILE", "\"$SECOND\" --dry-run");
     let variables = [
-        ("SECOND", at("keys/publisher/publisher-2.key")),
+        ("SECOND", in_folder("keys/publisher/publisher-2.key")),
         ("TALLY_BUNDLE", bundle),
         ("TALLY_OUTBOX", outbox),
     ];

@@ -7,10 +7,10 @@ use std::fs;
 use caucus::{Standing, UnitId};
 use files::keyfile;
 use ledger::{
-    Command, Fault, Memory, Release, RuleLevel, Shared, Table, Tables, UnixMillis, Value, View,
-    Visit,
+    CachedValue, Command, Fault, Memory, Release, RuleLevel, Table, Tables, UnixMillis, Value,
+    View, Visit,
 };
-use receipt::leaf::{Place, Role};
+use receipt::leaf::{KeyPurpose, Role};
 use receipt::{Leaf, Policy, RecoveredPrefix};
 use tlog::{
     CosignerKey, Hash, KeyName, LeafHash, Origin, SignatureLine, SignedNote, SignerKey,
@@ -26,7 +26,7 @@ const CONTESTS: &str =
     "contest,name,candidate\ngov,Governor,Ash\ngov,Governor,Elm\nlevy,Levy,Yes\nlevy,Levy,No\n";
 const UNIT: &str = "alder-north";
 
-type Keys = Vec<(Place, VerifierKey)>;
+type Keys = Vec<(KeyPurpose, VerifierKey)>;
 
 /// A state that takes every signature as valid. The search signs only with keys that a person holds.
 #[derive(Clone)]
@@ -48,7 +48,7 @@ impl Tables for Night {
         true
     }
 
-    fn recall(&self, hash: &Hash) -> Option<Shared> {
+    fn recall(&self, hash: &Hash) -> Option<CachedValue> {
         self.state.recall(hash)
     }
 }
@@ -68,12 +68,12 @@ fn unit() -> UnitId {
     UnitId::parse(UNIT).unwrap()
 }
 
-fn written(hash: LeafHash) -> String {
+fn base64_of(hash: LeafHash) -> String {
     b64::encode_hash(hash.as_hash())
 }
 
 /// `None` without a key.
-fn signed(text: &str, keys: &[&VerifierKey]) -> Option<SignedNote> {
+fn fake_signed_note(text: &str, keys: &[&VerifierKey]) -> Option<SignedNote> {
     let lines = keys.iter().map(|key| SignatureLine {
         name: key.name().clone(),
         id: key.id(),
@@ -101,12 +101,12 @@ impl Night {
         PublicState {
             votes: figures.map(|it| it.cells().iter().map(|(_, votes)| *votes).collect()),
             standing: view.standing(&unit()).unwrap(),
-            is_published: view.released(&unit()).unwrap() == Some(Release::Released),
-            is_closed: view.closed().unwrap().is_some(),
+            is_published: view.release_of(&unit()).unwrap() == Some(Release::Released),
+            is_closed: view.first_close().unwrap().is_some(),
             certification: view
                 .certification()
                 .unwrap()
-                .map(|it| (it.by.get(), it.is_corrected)),
+                .map(|it| (it.leaf.get(), it.is_corrected)),
         }
     }
 
@@ -140,12 +140,15 @@ impl Night {
         let true_cells = self.sheet(60);
         let false_cells = self.sheet(10);
         let head = view.head(&unit()).unwrap();
-        let (seq, before) =
-            head.map_or_else(|| (1, "-".to_owned()), |it| (it.seq + 1, written(it.hash)));
-        let report =
-            |how, cells| format!("unit {UNIT}\nseq {seq}\nsupersedes {before}\n{how}{cells}");
+        let (seq, head_hash) = head.map_or_else(
+            || (1, "-".to_owned()),
+            |it| (it.seq + 1, base64_of(it.hash)),
+        );
+        let report = |channel_line, cells| {
+            format!("unit {UNIT}\nseq {seq}\nsupersedes {head_hash}\n{channel_line}{cells}")
+        };
         let entry = |cells| format!("unit {UNIT}\nchannel paper\n{cells}");
-        let about = |lines: &str| format!("unit {UNIT}\nof {before}\n{lines}reason test\n");
+        let about_head = |lines: &str| format!("unit {UNIT}\nof {head_hash}\n{lines}reason test\n");
         let mut acts = vec![
             ("report", "submission", report("", &true_cells)),
             ("false report", "submission", report("", &false_cells)),
@@ -186,14 +189,14 @@ impl Night {
             ),
         ];
         if head.is_some() {
-            acts.push(("hold", "review", about("decision hold\n")));
-            acts.push(("void", "void", about("")));
-            acts.push(("dispute", "dispute", about("cell votes gov.ash 10\n")));
+            acts.push(("hold", "review", about_head("decision hold\n")));
+            acts.push(("void", "void", about_head("")));
+            acts.push(("dispute", "dispute", about_head("cell votes gov.ash 10\n")));
             let cells = format!("was votes gov.ash 60\nwas votes gov.elm 40\n{false_cells}");
-            acts.push(("correct", "correction", about(&cells)));
+            acts.push(("correct", "correction", about_head(&cells)));
         }
         for dispute in precinct.disputes.iter().filter(|it| it.answer.is_none()) {
-            let hash = written(dispute.leaf.hash);
+            let hash = base64_of(dispute.leaf.hash);
             for word in ["yes", "no"] {
                 acts.push((
                     "answer",
@@ -212,7 +215,7 @@ impl Night {
             acts.push((
                 "accept",
                 "review",
-                about(&format!("decision accept\n{findings}")),
+                about_head(&format!("decision accept\n{findings}")),
             ));
         }
         let records = precinct.rivals.iter().map(|it| it.leaf.index);
@@ -220,11 +223,11 @@ impl Night {
             .chain(precinct.attests.iter().map(|it| it.leaf))
             .filter(|_| head.is_some())
         {
-            let hash = written(tlog::leaf_hash(&view.leaf(index).unwrap().unwrap()));
+            let hash = base64_of(tlog::leaf_hash(&view.leaf(index).unwrap().unwrap()));
             acts.push((
                 "take",
                 "review",
-                about(&format!("decision take\ntakes {hash}\n")),
+                about_head(&format!("decision take\ntakes {hash}\n")),
             ));
         }
         let totals = view.newest_totals().unwrap();
@@ -246,8 +249,8 @@ impl Night {
     }
 
     /// The state after an act, if it is recorded.
-    fn after(&self, leaf: &Leaf, keys: &[&VerifierKey]) -> Option<Self> {
-        let note = signed(&leaf.text(), keys)?;
+    fn after_leaf(&self, leaf: &Leaf, keys: &[&VerifierKey]) -> Option<Self> {
+        let note = fake_signed_note(&leaf.text(), keys)?;
         let time = UnixMillis::new(1_000 * leaf.header().unwrap().time.get());
         self.apply(&Command::note(time, note.bytes()))
     }
@@ -261,7 +264,7 @@ impl Night {
     }
 
     /// The state after a recovery on new machines, if these keys can sign it.
-    fn recovered(&self, keys: &Keys) -> Option<Self> {
+    fn after_recovery(&self, keys: &Keys) -> Option<Self> {
         let view = View::new(self);
         let size = view.tree_size().unwrap();
         let mut manifest = view.manifest_at(size).unwrap().unwrap();
@@ -285,7 +288,7 @@ impl Night {
                 *sha256(format!("{} {} {use_of_key}", manifest.version, node.id).as_bytes())
                     .as_bytes()
             };
-            let cosigner = manifest.origin.cosigner(node.id.as_str()).unwrap();
+            let cosigner = manifest.origin.cosigner_name(node.id.as_str()).unwrap();
             let log = SignerKey::from_seed(manifest.origin.key_name().clone(), seed("log"));
             node.cosigner = CosignerKey::from_seed(cosigner, seed("cosigner"))
                 .verifier()
@@ -300,9 +303,9 @@ impl Night {
             policies.each_ref().map(|text| sha256(text.as_bytes()));
         let authority = keys
             .iter()
-            .filter(|it| it.0 == Place::Role(Role::Authority));
+            .filter(|it| it.0 == KeyPurpose::Role(Role::Authority));
         let authority: Vec<_> = authority.map(|(_, key)| key).collect();
-        let note = signed(&manifest.text(), &authority)?;
+        let note = fake_signed_note(&manifest.text(), &authority)?;
         let files = policies.map(String::into_bytes).into();
         self.apply(&Command::manifest(
             UnixMillis::new(1_000 * manifest.header.time.get()),
@@ -312,10 +315,10 @@ impl Night {
     }
 
     /// The states after each act with this name, signed with any one or two of these keys.
-    fn successors(&self, keys: &Keys, name: Option<&str>) -> Vec<Self> {
+    fn next_states(&self, keys: &Keys, name: Option<&str>) -> Vec<Self> {
         let mut states = Vec::new();
         if name.is_none_or(|name| name == "recover") {
-            states.extend(self.recovered(keys));
+            states.extend(self.after_recovery(keys));
         }
         for (_, kind, lines) in self
             .acts()
@@ -323,26 +326,28 @@ impl Night {
             .filter(|it| name.is_none_or(|name| name == it.0))
         {
             let leaf = self.leaf(kind, &lines);
-            let fitting = keys
+            let allowed_keys = keys
                 .iter()
                 .filter(|(place, _)| leaf.signers().allows(leaf.unit(), place));
-            let fitting: Vec<_> = fitting.map(|(_, key)| key).collect();
-            for (at, key) in fitting.iter().enumerate() {
-                let pairs = fitting[at + 1..].iter().map(|other| vec![*key, *other]);
+            let allowed_keys: Vec<_> = allowed_keys.map(|(_, key)| key).collect();
+            for (at, key) in allowed_keys.iter().enumerate() {
+                let pairs = allowed_keys[at + 1..]
+                    .iter()
+                    .map(|other| vec![*key, *other]);
                 let signers = [vec![*key]].into_iter().chain(pairs);
-                states.extend(signers.filter_map(|it| self.after(&leaf, &it)));
+                states.extend(signers.filter_map(|it| self.after_leaf(&leaf, &it)));
             }
         }
         states
     }
 
-    fn then(&self, keys: &Keys, name: &str) -> Self {
-        let next = self.successors(keys, Some(name)).into_iter().next();
+    fn after_act(&self, keys: &Keys, name: &str) -> Self {
+        let next = self.next_states(keys, Some(name)).into_iter().next();
         next.unwrap_or_else(|| panic!("`{name}` was refused"))
     }
 
     /// Tells the states apart that allow different acts.
-    fn likeness(&self) -> String {
+    fn state_key(&self) -> String {
         let precinct = View::new(self).unit(&unit()).unwrap().unwrap();
         let records = View::new(self).open_records_of(&precinct.unit).unwrap();
         let records: BTreeSet<_> = records.iter().map(|it| it.kind.to_string()).collect();
@@ -371,7 +376,7 @@ struct Election {
 }
 
 impl Election {
-    fn by_setup() -> Self {
+    fn from_setup() -> Self {
         let stage = CeremonyStage::new();
         stage.write("list.csv", "County,Precinct\nAlder,North\nAlder,South\n");
         stage.write("contests.csv", CONTESTS);
@@ -389,7 +394,7 @@ impl Election {
             let keys = paths(&format!("live/holders/{name}")).filter_map(|file| {
                 let role = Role::parse(file.file_stem()?.to_str()?)?;
                 Some((
-                    Place::Role(role),
+                    KeyPurpose::Role(role),
                     keyfile::read(&file).unwrap().verifier().clone(),
                 ))
             });
@@ -400,7 +405,10 @@ impl Election {
             let [unit, slot, key] = line.split(' ').collect::<Vec<_>>().try_into().ok()?;
             let unit = UnitId::parse(unit).ok()?;
             let slot = caucus::Slot::parse(slot)?;
-            Some((Place::Slot { unit, slot }, VerifierKey::parse(key).unwrap()))
+            Some((
+                KeyPurpose::Slot { unit, slot },
+                VerifierKey::parse(key).unwrap(),
+            ))
         });
         let (canary, mut cards): (Keys, Keys) =
             roll.partition(|(_, key)| key.name().as_str().contains("/canary/"));
@@ -410,15 +418,15 @@ impl Election {
         let registrars = holders[..2]
             .iter()
             .flatten()
-            .filter(|it| it.0 == Place::Role(Role::Registrar));
+            .filter(|it| it.0 == KeyPurpose::Role(Role::Registrar));
         let registrars: Vec<_> = registrars.map(|(_, key)| key).collect();
         let mut enrol = |role: Role, name: &str| {
             let seed = *sha256(name.as_bytes()).as_bytes();
             let key = SignerKey::from_seed(KeyName::parse(name).unwrap(), seed);
             let key = key.verifier().clone();
             let enrolment = night.leaf("enrol", &format!("role {role}\nvkey {key}\nreason card\n"));
-            night = night.after(&enrolment, &registrars).unwrap();
-            (Place::Role(role), key)
+            night = night.after_leaf(&enrolment, &registrars).unwrap();
+            (KeyPurpose::Role(role), key)
         };
         for (number, row) in stage.text("live/staff.csv").lines().enumerate().skip(1) {
             let role = row.split_once(',').unwrap().1;
@@ -445,52 +453,52 @@ impl Election {
     /// What these keys can do, in the words of the manual.
     fn powers_of(&self, keys: &Keys) -> BTreeSet<&'static str> {
         let two_holders = self.holders[1..].concat();
-        let reported = self.night.then(&self.card("a"), "report");
-        let confirmed = reported.then(&self.card("s"), "entry");
-        let published = confirmed.then(&two_holders, "publish");
+        let reported = self.night.after_act(&self.card("a"), "report");
+        let confirmed = reported.after_act(&self.card("s"), "entry");
+        let published = confirmed.after_act(&two_holders, "publish");
         let certified = published
-            .then(&two_holders, "close")
-            .then(&two_holders, "certify");
+            .after_act(&two_holders, "close")
+            .after_act(&two_holders, "certify");
         let starts = [
             (
-                reported.then(&self.card("s"), "false entry"),
+                reported.after_act(&self.card("s"), "false entry"),
                 "decide between two other people who differ",
             ),
             (self.night.clone(), "report for a precinct"),
             (reported, "replace a report"),
             (
-                confirmed.then(&two_holders, "recover"),
+                confirmed.after_act(&two_holders, "recover"),
                 "replace confirmed figures",
             ),
             (
-                confirmed.then(&two_holders, "recount"),
+                confirmed.after_act(&two_holders, "recount"),
                 "replace confirmed figures",
             ),
             (confirmed, "replace confirmed figures"),
             (published, "replace confirmed figures"),
             (
-                certified.then(&two_holders, "recover"),
+                certified.after_act(&two_holders, "recover"),
                 "change a certified result",
             ),
             (
-                certified.then(&self.observer, "dispute"),
+                certified.after_act(&self.observer, "dispute"),
                 "change a certified result",
             ),
             (
-                certified.then(&two_holders, "recount"),
+                certified.after_act(&two_holders, "recount"),
                 "change a certified result",
             ),
             (certified, "change a certified result"),
         ];
         starts
             .iter()
-            .flat_map(|(start, change)| search(start, keys, change))
+            .flat_map(|(start, change)| search_powers(start, keys, change))
             .collect()
     }
 }
 
 /// The powers that paths from `start` show. `change` names the power to change its figures.
-fn search(start: &Night, keys: &Keys, change: &'static str) -> BTreeSet<&'static str> {
+fn search_powers(start: &Night, keys: &Keys, change: &'static str) -> BTreeSet<&'static str> {
     let max_depth = if std::env::var_os("TALLY_NIGHTLY").is_some() {
         4
     } else {
@@ -498,11 +506,11 @@ fn search(start: &Night, keys: &Keys, change: &'static str) -> BTreeSet<&'static
     };
     let first = start.public_state();
     let mut powers = BTreeSet::new();
-    let mut open = VecDeque::from([(start.clone(), 0)]);
+    let mut queue = VecDeque::from([(start.clone(), 0)]);
     let mut known = BTreeSet::new();
-    while let Some((night, depth)) = open.pop_front() {
+    while let Some((night, depth)) = queue.pop_front() {
         let before = night.public_state();
-        for next in night.successors(keys, None) {
+        for next in night.next_states(keys, None) {
             let now = next.public_state();
             let has_become = |standing| now.standing == standing && before.standing != standing;
             let is_other_result =
@@ -530,8 +538,8 @@ fn search(start: &Night, keys: &Keys, change: &'static str) -> BTreeSet<&'static
                     .into_iter()
                     .filter_map(|(power, is_found)| is_found.then_some(power)),
             );
-            if depth + 1 < max_depth && known.insert(next.likeness()) {
-                open.push_back((next, depth + 1));
+            if depth + 1 < max_depth && known.insert(next.state_key()) {
+                queue.push_back((next, depth + 1));
             }
         }
     }
@@ -549,7 +557,7 @@ fn stated_powers(person: &str) -> BTreeSet<&'static str> {
 
 #[test]
 fn no_person_changes_a_certified_result_and_the_manual_names_all_else() {
-    let election = Election::by_setup();
+    let election = Election::from_setup();
     let organiser = [&election.cards[..], &election.canary].concat();
     let holder = &election.holders[0];
     let certified = BTreeSet::from(["certify", "change a certified result"]);
@@ -574,12 +582,12 @@ fn no_person_changes_a_certified_result_and_the_manual_names_all_else() {
 
 #[test]
 fn a_call_without_a_code_stays_unconfirmed_and_yields_to_every_report() {
-    let election = Election::by_setup();
+    let election = Election::from_setup();
     let cards = &election.cards;
     let chair = &election.card("a");
     let operators = cards
         .iter()
-        .filter(|it| it.0 == Place::Role(Role::Operator));
+        .filter(|it| it.0 == KeyPurpose::Role(Role::Operator));
     let operators: Vec<_> = operators.map(|(_, key)| key).take(2).collect();
     let (_, kind, lines) = election
         .night
@@ -588,22 +596,26 @@ fn a_call_without_a_code_stays_unconfirmed_and_yields_to_every_report() {
         .find(|it| it.0 == "call")
         .unwrap();
     let call = election.night.leaf(kind, &lines);
-    assert!(election.night.after(&call, &operators).is_none());
+    assert!(election.night.after_leaf(&call, &operators).is_none());
 
     // A stranger has called first, and has fooled two reviewers. The chair's phone has not seen that.
-    let fooled = election.night.then(cards, "call");
+    let fooled = election.night.after_act(cards, "call");
     let (_, kind, lines) = election.night.acts().swap_remove(0);
-    let agreed = fooled.then(&election.holders[0], "false entry");
-    let accepted = fooled.then(cards, "hold").then(cards, "accept");
+    let agreed = fooled.after_act(&election.holders[0], "false entry");
+    let accepted = fooled.after_act(cards, "hold").after_act(cards, "accept");
     for night in [&fooled, &agreed, &accepted] {
         assert_eq!(night.public_state().standing, Standing::ReportedOnce);
         let reported = night
-            .after(&night.leaf(kind, &lines), &[&chair[0].1])
+            .after_leaf(&night.leaf(kind, &lines), &[&chair[0].1])
             .unwrap();
         assert_eq!(
             reported.public_state().votes,
-            election.night.then(chair, "report").public_state().votes
+            election
+                .night
+                .after_act(chair, "report")
+                .public_state()
+                .votes
         );
-        assert!(reported.successors(cards, Some("call")).is_empty());
+        assert!(reported.next_states(cards, Some("call")).is_empty());
     }
 }

@@ -7,11 +7,11 @@ use testkit::Program;
 
 use super::steps::CeremonyStage;
 
-const FIRST: &str = "election setup list.csv --night vote --candidate Ash --candidate Elmm --election poll \
+const SETUP: &str = "election setup list.csv --night vote --candidate Ash --candidate Elmm --election poll \
     --time-zone America/Chicago --opens 2099-01-31T19:00 --pages report.example \
     --machines 127.0.9.1,127.0.9.2,127.0.9.3 --spare 127.0.9.4 --holder Ana --holder Ben --two-holders --passphrases here --yes";
-const AGAIN: &str = "election setup live --passphrases here --yes";
-const AT_HOME: &str = "election setup ben --passphrases home --yes";
+const SETUP_AGAIN: &str = "election setup live --passphrases here --yes";
+const SETUP_AT_HOME: &str = "election setup ben --passphrases home --yes";
 
 /// A list of precincts, and these files with passphrases.
 fn stage(passphrases: &[&str]) -> CeremonyStage {
@@ -26,23 +26,23 @@ fn stage(passphrases: &[&str]) -> CeremonyStage {
     stage
 }
 
-fn next(stage: &CeremonyStage, line: &str) -> Value {
+fn run_json(stage: &CeremonyStage, line: &str) -> Value {
     let [only] = stage.tally(line).try_into().unwrap();
     only
 }
 
 fn shell(stage: &CeremonyStage, script: &str) -> String {
-    let shell = Program::new("sh").words(["-ec", script]);
+    let shell = Program::new("sh").args(["-ec", script]);
     shell.folder(stage.path("")).run().exits(0).stdout
 }
 
 #[test]
 fn setup_encrypts_keys_and_changes_nothing_after_signing() {
     let stage = stage(&["here/ana", "here/ben"]);
-    assert!(stage.refused(FIRST).contains("passphrase of `machines`"));
+    assert!(stage.refusal_of(SETUP).contains("passphrase of `machines`"));
     let key = stage.text("live/holders/ana/admin.key");
     stage.write("here/machines", "the words of the machines\n");
-    assert_eq!(next(&stage, FIRST)["next"], "machines");
+    assert_eq!(run_json(&stage, SETUP)["next"], "machines");
     assert_eq!(stage.text("live/holders/ana/admin.key"), key);
     let plain = shell(
         &stage,
@@ -51,7 +51,7 @@ fn setup_encrypts_keys_and_changes_nothing_after_signing() {
     assert_eq!(plain, "live/backup-reader.key\nlive/canary.key\n");
     let sheets = shell(&stage, "pdftotext live/print/sheets.pdf -");
     assert!(sheets.contains("Reporting sheet") && !sheets.contains("REHEARSAL"));
-    let shown = next(&stage, "election show --bundle live/bundle");
+    let shown = run_json(&stage, "election show --bundle live/bundle");
     assert_eq!(shown["kind"], "live");
     assert_eq!(shown["versions"][0]["opens"], "2099-02-01T01:00:00Z");
 
@@ -60,7 +60,7 @@ fn setup_encrypts_keys_and_changes_nothing_after_signing() {
     for command in [install, issue] {
         assert!(
             stage
-                .refused(&format!("{command} --passphrase-file here/ana"))
+                .refusal_of(&format!("{command} --passphrase-file here/ana"))
                 .contains("wrong passphrase")
         );
         stage.tally(&format!("{command} --passphrase-file here/machines"));
@@ -74,14 +74,14 @@ fn setup_encrypts_keys_and_changes_nothing_after_signing() {
     let files = || shell(&stage, "find live -type f | sort | xargs sha256sum");
     let before = files();
     for changed in [
-        FIRST.replace("Elmm", "Elm"),
-        format!("{AGAIN} --pages other.example"),
+        SETUP.replace("Elmm", "Elm"),
+        format!("{SETUP_AGAIN} --pages other.example"),
     ] {
-        assert!(stage.refused(&changed).contains("tally election amend"));
+        assert!(stage.refusal_of(&changed).contains("tally election amend"));
     }
     assert!(
         stage
-            .refused("rehearse live --reset")
+            .refusal_of("rehearse live --reset")
             .contains("live election")
     );
     assert_eq!(files(), before);
@@ -90,28 +90,32 @@ fn setup_encrypts_keys_and_changes_nothing_after_signing() {
 #[test]
 fn setup_refuses_a_release_before_the_opening_and_gives_backups_a_reader() {
     let stage = stage(&["here/ana", "here/ben", "here/machines"]);
-    let early = format!("{FIRST} --first-results 2099-01-31T18:00-06:00");
-    assert!(stage.refused(&early).contains("before the election opens"));
-    let later = format!("{AGAIN} --first-results 9pm");
-    assert_eq!(next(&stage, &later)["next"], "machines");
-    assert_eq!(next(&stage, FIRST)["next"], "machines");
-    let shown = next(&stage, "election show --bundle live/bundle").to_string();
+    let early = format!("{SETUP} --first-results 2099-01-31T18:00-06:00");
+    assert!(
+        stage
+            .refusal_of(&early)
+            .contains("before the election opens")
+    );
+    let later = format!("{SETUP_AGAIN} --first-results 9pm");
+    assert_eq!(run_json(&stage, &later)["next"], "machines");
+    assert_eq!(run_json(&stage, SETUP)["next"], "machines");
+    let shown = run_json(&stage, "election show --bundle live/bundle").to_string();
     assert!(
         shown.contains("January 31, 2099, 9:00 PM") && shown.contains("1 reader"),
         "{shown}"
     );
     assert!(
         stage
-            .refused(&format!("{AGAIN} --no-embargo"))
+            .refusal_of(&format!("{SETUP_AGAIN} --no-embargo"))
             .contains("is signed")
     );
 
     let service =
         "node service backup --root root --nodes n1:7100 --ca live/ca/ca.crt --bundle live/bundle";
-    assert!(stage.refused(service).contains("backups need a key"));
+    assert!(stage.refusal_of(service).contains("backups need a key"));
     assert!(
         stage
-            .refused(&format!("{service} --read-key live/holders/ana/admin.key"))
+            .refusal_of(&format!("{service} --read-key live/holders/ana/admin.key"))
             .contains("encrypted key")
     );
     stage.tally(&format!("{service} --read-key live/backup-reader.key"));
@@ -133,9 +137,9 @@ fn setup_protects_older_rules_and_keeps_what_options_chose() {
         "election import list.csv --night vote --candidate Ash --candidate Elm --out poll --yes \
          --no-embargo --no-safeguards",
     );
-    let (_, answers) = FIRST.split_once("Elmm").unwrap();
+    let (_, answers) = SETUP.split_once("Elmm").unwrap();
     let setup = format!("election setup poll{answers}");
-    let head = |line: &str| {
+    let header_after = |line: &str| {
         stage.tally(line);
         let rules = stage.text("live/rules.txt");
         let lines = rules
@@ -144,23 +148,29 @@ fn setup_protects_older_rules_and_keeps_what_options_chose() {
             .take_while(|it| !it.starts_with("room"));
         lines.collect::<Vec<_>>().join(",")
     };
-    assert_eq!(head(&setup), "embargo,safeguards,level 5");
+    assert_eq!(header_after(&setup), "embargo,safeguards,level 5");
     let time = "first-results 2099-01-31T21:00-06:00";
     let timed = format!("{time},embargo,safeguards,level 5");
-    assert_eq!(head(&format!("{AGAIN} --first-results 9pm")), timed);
-    assert_eq!(head(&setup), timed);
+    assert_eq!(
+        header_after(&format!("{SETUP_AGAIN} --first-results 9pm")),
+        timed
+    );
+    assert_eq!(header_after(&setup), timed);
     let older = stage.text("live/rules.txt").replace("level 5\n", "");
     stage.write("live/rules.txt", &older);
-    assert_eq!(head(AGAIN), timed);
-    assert_eq!(head(&format!("{setup} --no-embargo --no-safeguards")), time);
-    assert_eq!(head(&setup), time);
+    assert_eq!(header_after(SETUP_AGAIN), timed);
+    assert_eq!(
+        header_after(&format!("{setup} --no-embargo --no-safeguards")),
+        time
+    );
+    assert_eq!(header_after(&setup), time);
 }
 
 #[test]
 fn setup_and_promote_protect_an_open_rehearsal_and_drop_its_time() {
     let stage = stage(&[]);
     stage.tally("election new --development old --units 2 --no-embargo --no-safeguards --first-results 2020-01-31T21:00-06:00");
-    let (_, answers) = FIRST.split_once("Elmm").unwrap();
+    let (_, answers) = SETUP.split_once("Elmm").unwrap();
     stage.tally(&format!("election setup old{answers}"));
     stage.tally(
         "election promote old --out promoted --election poll --origin tally.example/poll --time-zone UTC \
@@ -179,9 +189,9 @@ fn setup_and_promote_protect_an_open_rehearsal_and_drop_its_time() {
 #[test]
 fn setup_gives_chair_secretary_and_public_a_machine_each() {
     let stage = stage(&["here/ana", "here/ben"]);
-    stage.refused(&FIRST.replace("127.0.9.2", "misspelt.example"));
+    stage.refusal_of(&SETUP.replace("127.0.9.2", "misspelt.example"));
     stage.write("here/machines", "the words of the machines\n");
-    next(&stage, FIRST);
+    run_json(&stage, SETUP);
     let first_addresses = shell(
         &stage,
         "pdftotext live/print/cards-chairs.pdf - | sed -n 's,^page / página: https://,,p' | head -3",
@@ -201,7 +211,7 @@ fn live_keys_are_not_written_into_a_container() {
     let devices = shell(&stage, "stat -c %d . / | uniq | wc -l");
     let code = if devices.trim() == "1" { 2 } else { 0 };
     for line in [
-        format!("{FIRST} --out out"),
+        format!("{SETUP} --out out"),
         "election new --development out --live --units 2".to_owned(),
         "election chairs --election poll --roster old/roster.txt --out out".to_owned(),
         "election promote old --out out --election poll --origin tally.example/poll --opens 2099-01-31T19:00 \
@@ -210,7 +220,7 @@ fn live_keys_are_not_written_into_a_container() {
     ] {
         let tally = env!("CARGO_BIN_EXE_tally");
         let script = format!("rm -rf out; TALLY_REHEARSAL_LISTEN=0.0.0.0 '{tally}' {line}");
-        Program::new("sh").words(["-c", &script]).folder(stage.path("")).run().exits(code);
+        Program::new("sh").args(["-c", &script]).folder(stage.path("")).run().exits(code);
         assert_eq!(stage.path("out").exists(), code == 0, "{line}");
     }
 }
@@ -219,7 +229,7 @@ fn live_keys_are_not_written_into_a_container() {
 fn signers_read_that_there_is_no_embargo() {
     let stage = stage(&["here/ana", "here/ben", "here/machines"]);
     let tally = env!("CARGO_BIN_EXE_tally");
-    let output = shell(&stage, &format!("'{tally}' {FIRST} --no-embargo 2>&1"));
+    let output = shell(&stage, &format!("'{tally}' {SETUP} --no-embargo 2>&1"));
     let (before, proofread) = output.split_once("Proofread what").unwrap();
     let (proofread, _) = proofread.split_once("Technical details").unwrap();
     assert!(!before.contains("quorum") && !proofread.contains("quorum"));
@@ -233,18 +243,21 @@ fn signers_read_that_there_is_no_embargo() {
 #[test]
 fn setup_takes_keys_and_signatures_from_another_computer() {
     let stage = stage(&["here/ana", "here/machines", "home/ben"]);
-    let waiting = next(&stage, FIRST);
+    let waiting = run_json(&stage, SETUP);
     assert_eq!([&waiting["next"], &waiting["who"]], ["holder-keys", "Ben"]);
     shell(&stage, "mv live/holders/ben ben");
-    stage.tally(AT_HOME);
-    let waiting = next(&stage, &format!("{AGAIN} --hand-in ben/public-ben.txt"));
+    stage.tally(SETUP_AT_HOME);
+    let waiting = run_json(
+        &stage,
+        &format!("{SETUP_AGAIN} --hand-in ben/public-ben.txt"),
+    );
     assert_eq!(
         [&waiting["next"], &waiting["who"]],
         ["signatures", "1 of Ben"]
     );
     let sign_at_home = || {
         shell(&stage, "cp -r live/ceremony ben");
-        stage.tally(AT_HOME);
+        stage.tally(SETUP_AT_HOME);
     };
     sign_at_home();
 
@@ -252,10 +265,10 @@ fn setup_takes_keys_and_signatures_from_another_computer() {
         "live/rules.txt",
         &stage.text("live/rules.txt").replace("Elmm", "Elm"),
     );
-    let hand_in = format!("{AGAIN} --hand-in ben/signatures-ben.txt");
-    assert!(stage.refused(&hand_in).contains("another text"));
+    let hand_in = format!("{SETUP_AGAIN} --hand-in ben/signatures-ben.txt");
+    assert!(stage.refusal_of(&hand_in).contains("another text"));
     sign_at_home();
-    assert_eq!(next(&stage, &hand_in)["next"], "machines");
+    assert_eq!(run_json(&stage, &hand_in)["next"], "machines");
     assert!(stage.text("live/bundle/rules.txt").contains(" Elm\n"));
 }
 
@@ -271,7 +284,9 @@ fn setup_refuses_unusable_answers_before_it_writes() {
         ("--election poll", "", "--election"),
     ] {
         assert!(
-            stage.refused(&FIRST.replace(right, wrong)).contains(cause),
+            stage
+                .refusal_of(&SETUP.replace(right, wrong))
+                .contains(cause),
             "{cause}"
         );
         assert!(!stage.path("live").exists());
@@ -284,7 +299,7 @@ fn rehearse_says_how_to_install_a_missing_node() {
     let alone = folder.path().join("tally");
     fs::hard_link(env!("CARGO_BIN_EXE_tally"), &alone).unwrap();
     let tally = Program::new(alone).without_variables().folder(&folder);
-    let answer = tally.word("rehearse").run().exits(2);
+    let answer = tally.arg("rehearse").run().exits(2);
     assert!(answer.stderr.contains("cargo install"));
     assert!(!folder.path().join("rehearsal").exists());
 }
@@ -300,7 +315,7 @@ fn setup_changes_the_sheet_of_an_earlier_folder_and_keeps_its_precincts() {
     stage.write("contests.csv", table);
     stage.tally("election import list.csv --contests contests.csv --no-write-ins --telephone 515-555-0100 --yes");
     stage.write("contests.csv", &table.replace("Ash,1", "Ash,2"));
-    let (_, answers) = FIRST.split_once("Elmm").unwrap();
+    let (_, answers) = SETUP.split_once("Elmm").unwrap();
     stage.tally(&format!(
         "election setup caucus --contests contests.csv --write-ins {answers}"
     ));
@@ -324,21 +339,21 @@ fn setup_checks_host_names_before_signing_and_lets_them_change_afterwards() {
     let stage = stage(&["here/ana", "here/ben", "here/machines"]);
     assert!(
         stage
-            .refused(&format!("{FIRST} --ssh-user admin"))
+            .refusal_of(&format!("{SETUP} --ssh-user admin"))
             .contains("127.0.9.1 is an address")
     );
     assert!(!stage.path("live").exists());
 
-    next(&stage, FIRST);
-    let signed = || {
+    run_json(&stage, SETUP);
+    let file_hashes = || {
         shell(
             &stage,
             "sha256sum live/bundle/* live/machines/n4/cosigner.key",
         )
     };
-    let before = signed();
-    stage.tally(&format!("{AGAIN} --spare Spare.example."));
-    assert_eq!(signed(), before);
+    let before = file_hashes();
+    stage.tally(&format!("{SETUP_AGAIN} --spare Spare.example."));
+    assert_eq!(file_hashes(), before);
     assert!(
         stage
             .text("live/machines/n4/machine.toml")
@@ -350,10 +365,10 @@ fn setup_checks_host_names_before_signing_and_lets_them_change_afterwards() {
     );
 
     stage.write("live/.done/headquarters", "");
-    let renamed = format!("{AGAIN} --machines 127.0.9.1,127.0.9.7,127.0.9.3");
+    let renamed = format!("{SETUP_AGAIN} --machines 127.0.9.1,127.0.9.7,127.0.9.3");
     assert!(
         stage
-            .refused(&renamed)
+            .refusal_of(&renamed)
             .contains("n2 is installed as 127.0.9.2")
     );
 }
@@ -363,16 +378,20 @@ fn setup_does_not_lose_the_delegates_with_another_list() {
     let stage = stage(&["here/ana", "here/ben"]);
     assert!(
         stage
-            .refused(&format!("{FIRST} --delegates 40 --delegate-threshold 15%"))
+            .refusal_of(&format!("{SETUP} --delegates 40 --delegate-threshold 15%"))
             .contains("passphrase")
     );
     stage.write("list.csv", "County,Precinct\nAlder,North\nAlder,East\n");
-    for lossy in [FIRST.to_owned(), format!("{FIRST} --delegates 40")] {
-        assert!(stage.refused(&lossy).contains("would lose its delegates"));
+    for lossy in [SETUP.to_owned(), format!("{SETUP} --delegates 40")] {
+        assert!(
+            stage
+                .refusal_of(&lossy)
+                .contains("would lose its delegates")
+        );
     }
     assert!(
         stage
-            .refused(&format!("{FIRST} --delegates none"))
+            .refusal_of(&format!("{SETUP} --delegates none"))
             .contains("passphrase")
     );
 }
@@ -380,11 +399,11 @@ fn setup_does_not_lose_the_delegates_with_another_list() {
 #[test]
 fn setup_prints_the_number_for_reports_only_on_cards_and_its_folder_can_move() {
     let stage = stage(&["here/ana", "here/ben", "here/machines"]);
-    let same = format!("{FIRST} --telephone +15155550199 --report-telephone 515-555-0199");
-    assert!(stage.refused(&same).contains("also the public number"));
-    next(
+    let same = format!("{SETUP} --telephone +15155550199 --report-telephone 515-555-0199");
+    assert!(stage.refusal_of(&same).contains("also the public number"));
+    run_json(
         &stage,
-        &format!("{FIRST} --telephone 515-555-0100 --report-telephone 515-555-0199"),
+        &format!("{SETUP} --telephone 515-555-0100 --report-telephone 515-555-0199"),
     );
     let cards = shell(&stage, "pdftotext live/print/cards-chairs.pdf -");
     assert!(cards.contains("555-0199") && !cards.contains("555-0100"));

@@ -3,7 +3,7 @@
 use std::process::Command;
 
 use caucus::{Cell, ElectionRules, SheetRules, Worksheet};
-use import::election::{Ballot, Night, WinningRule};
+use import::election::{BallotOptions, NightTemplate, WinningRule};
 use print::pdf;
 use receipt::{Election, Fingerprint};
 
@@ -29,12 +29,12 @@ fn overlap(one: Edges, other: Edges) -> bool {
     one[0] < other[2] && other[0] < one[2] && one[1] < other[3] && other[1] < one[3]
 }
 
-fn rules(night: Night, candidates: usize) -> ElectionRules {
+fn rules(night: NightTemplate, candidates: usize) -> ElectionRules {
     let names: Vec<String> = (0..candidates)
         .map(|number| format!("Zoë Dvořák{number}"))
         .collect();
     night
-        .rules(&names, &Ballot::default(), WinningRule::default())
+        .rules(&names, &BallotOptions::default(), WinningRule::default())
         .unwrap()
 }
 
@@ -63,7 +63,7 @@ fn poppler(stage: &CeremonyStage, line: &str) -> Vec<u8> {
 }
 
 /// The words of the code in the upper right of a page, at 150 dpi.
-fn scan(stage: &CeremonyStage, page: usize) -> Vec<String> {
+fn scan_qr_code(stage: &CeremonyStage, page: usize) -> Vec<String> {
     let picture = poppler(
         stage,
         &format!("pdftoppm -gray -r 150 -f {page} -l {page} -x 720 -W 500 -H 500 s.pdf"),
@@ -88,7 +88,7 @@ fn words(stage: &CeremonyStage, page: usize, (left, top): (f32, f32)) -> Vec<(Ed
         .filter(|line| line.starts_with("5\t"))
     {
         let fields: Vec<&str> = line.split('\t').collect();
-        let [x, y, width, height] = [6, 7, 8, 9].map(|place| fields[place].parse::<f32>().unwrap());
+        let [x, y, width, height] = [6, 7, 8, 9].map(|index| fields[index].parse::<f32>().unwrap());
         // The height of a font includes white above and below its letters.
         let x = x - left;
         let y = y - top + 0.15 * height;
@@ -126,17 +126,22 @@ fn cells(rules: &SheetRules, mut digits: &str) -> Vec<(Cell, Edges)> {
     let edges =
         |x: u16, y: u16, width: u16, height: u16| [x, y, x + width, y + height].map(f32::from);
     let mut cells = Vec::new();
-    for (place, column) in (0..).zip(rules.form().room()).filter(|_| page == 1) {
+    for (position, column) in (0..).zip(rules.form().room()).filter(|_| page == 1) {
         cells.push((
             Cell::total(column.id),
-            edges(160 + 260 * (place % 2), 136 + 28 * (place / 2), 100, 28),
+            edges(
+                160 + 260 * (position % 2),
+                136 + 28 * (position / 2),
+                100,
+                28,
+            ),
         ));
     }
     for (row, group) in (0..rows).zip(&rules.groups()[first.into()..]) {
-        for (place, column) in (1..).zip(rules.form().columns().iter().rev()) {
+        for (position, column) in (1..).zip(rules.form().columns().iter().rev()) {
             cells.push((
                 Cell::of(column.id, &group.id),
-                edges(520 - place * width, top + row * pitch, width, pitch),
+                edges(520 - position * width, top + row * pitch, width, pitch),
             ));
         }
     }
@@ -144,7 +149,7 @@ fn cells(rules: &SheetRules, mut digits: &str) -> Vec<(Cell, Edges)> {
 }
 
 /// Prints a sheet with another figure in each cell, and reads all of them back. Returns the number of pages.
-fn check(
+fn check_sheet(
     rules: &ElectionRules,
     id: &str,
     name: &str,
@@ -169,7 +174,7 @@ fn check(
     let fingerprint = stage.text("e/fingerprint.txt").replace('-', "");
     let mut read = Vec::new();
     for page in 1..=printed.page_count {
-        let code = scan(&stage, page);
+        let code = scan_qr_code(&stage, page);
         let words = words(&stage, page, (left, top));
         assert_eq!(
             [&code[0], &code[1], &code[3]],
@@ -199,9 +204,12 @@ fn check(
 
 #[test]
 fn sheet_of_each_night_is_one_page_whose_code_locates_every_cell() {
-    for (night, paper) in Night::ALL.into_iter().zip([LETTER, A4, LETTER, A4, LETTER]) {
+    for (night, paper) in NightTemplate::ALL
+        .into_iter()
+        .zip([LETTER, A4, LETTER, A4, LETTER])
+    {
         assert_eq!(
-            check(&rules(night, 13), "P-0001", "Ames 1", paper),
+            check_sheet(&rules(night, 13), "P-0001", "Ames 1", paper),
             1,
             "{night:?}"
         );
@@ -210,7 +218,10 @@ fn sheet_of_each_night_is_one_page_whose_code_locates_every_cell() {
 
 #[test]
 fn sheet_with_64_groups_continues_on_further_pages() {
-    assert_eq!(check(&rules(Night::Vote, 64), "P-0001", "Ames 1", A4), 4);
+    assert_eq!(
+        check_sheet(&rules(NightTemplate::Vote, 64), "P-0001", "Ames 1", A4),
+        4
+    );
 }
 
 #[test]
@@ -224,7 +235,7 @@ fn sheet_fits_the_largest_form_with_the_longest_names() {
         lines(16, &|n| format!("must c0 + c1 <= r{n}\n")),
         lines(12, &|n| format!("group g{n:02} {long}g{n}\n")),
     );
-    check(
+    check_sheet(
         &ElectionRules::parse(&text).unwrap(),
         &"a_1Z".repeat(8),
         &"W".repeat(120),
@@ -280,16 +291,16 @@ fn check_contests(text: &str, place: &str) -> Vec<String> {
     let printed = pdf::sheets(LETTER.0, &election, &[sheet]).unwrap();
     std::fs::write(stage.path("s.pdf"), printed.pdf).unwrap();
     let all = contest_rows(rules);
-    let mut observation = 0;
+    let mut rows_seen = 0;
     let mut first_rows = Vec::new();
     for page in 1..=printed.page_count {
-        let code = scan(&stage, page);
+        let code = scan_qr_code(&stage, page);
         let words = words(&stage, page, (LETTER.1, LETTER.2));
         assert_eq!(code[0], "TALLY2");
         let [first, rows, top, pitch, width] = [12..15, 15..17, 17..20, 20..22, 22..25]
             .map(|digits| code[2].get(digits).unwrap().parse::<u16>().unwrap());
-        assert_eq!(first, observation);
-        observation += rows;
+        assert_eq!(first, rows_seen);
+        rows_seen += rows;
         first_rows.push(all[usize::from(first)].0.clone());
         for (row, (name, cells)) in (0..rows).zip(&all[first.into()..]) {
             let text_in = |left: u16, right: u16| -> String {
@@ -311,7 +322,7 @@ fn check_contests(text: &str, place: &str) -> Vec<String> {
             }
         }
     }
-    assert_eq!(usize::from(observation), all.len());
+    assert_eq!(usize::from(rows_seen), all.len());
     first_rows
 }
 
@@ -382,7 +393,7 @@ fn print(stage: &CeremonyStage, options: &str) -> Vec<String> {
 fn sheets_prints_the_chosen_units_and_spares() {
     let roster = "county p - - - Polk\ncounty s - - - Story\n\
         unit a precinct p - A\nunit b precinct s - B\nunit c precinct s - C\nunit canary precinct p - Test";
-    let (stage, _) = election(&rules(Night::Vote, 2), roster);
+    let (stage, _) = election(&rules(NightTemplate::Vote, 2), roster);
     for (options, expected) in [
         ("", "abc"),
         ("--county story --unit b", "bc"),
@@ -391,7 +402,7 @@ fn sheets_prints_the_chosen_units_and_spares() {
     ] {
         let pages = 1..=print(&stage, options).len();
         let units = pages.map(|page| {
-            scan(&stage, page)
+            scan_qr_code(&stage, page)
                 .get(3)
                 .map_or("_", String::as_str)
                 .to_owned()
@@ -403,7 +414,7 @@ fn sheets_prints_the_chosen_units_and_spares() {
         ("t.pdf --unit a --unit x", "`x` is not on the roster"),
         ("t.pdf --county Pork", "no county `Pork`"),
     ] {
-        let refusal = stage.refused(&format!(
+        let refusal = stage.refusal_of(&format!(
             "election sheets --bundle e/bundle --out {options}"
         ));
         assert!(
@@ -415,10 +426,11 @@ fn sheets_prints_the_chosen_units_and_spares() {
 
 #[test]
 fn sheets_state_each_units_threshold() {
-    let rules =
-        rules(Night::Iowa2020, 2)
-            .to_string()
-            .replacen("group ", "pool far 3 - Abroad\ngroup ", 1);
+    let rules = rules(NightTemplate::Iowa2020, 2).to_string().replacen(
+        "group ",
+        "pool far 3 - Abroad\ngroup ",
+        1,
+    );
     let roster = "county p 9 2 - Polk\nunit a precinct p 1 A\nunit b precinct p 3 B\nunit c precinct p 5 C\nunit d satellite far D";
     let pages = print(
         &election(&ElectionRules::parse(&rules).unwrap(), roster).0,
@@ -439,7 +451,7 @@ fn sheets_state_each_units_threshold() {
 
 #[test]
 fn sheets_state_musts_and_show_the_id_of_an_unprintable_name() {
-    let rules = rules(Night::EarlyVote, 2).to_string().replacen(
+    let rules = rules(NightTemplate::EarlyVote, 2).to_string().replacen(
         "group ",
         "must early <= hall\nshould hall <= ballots\ngroup a 王 Li\ngroup ",
         1,

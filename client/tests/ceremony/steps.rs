@@ -56,7 +56,7 @@ impl CeremonyStage {
     }
 
     /// Runs a command that must be refused. Returns its output.
-    pub(crate) fn refused(&self, line: &str) -> String {
+    pub(crate) fn refusal_of(&self, line: &str) -> String {
         let answer = self.run(&format!("--json {line}"));
         assert_ne!(answer.code, 0, "{answer:?}");
         answer.stdout
@@ -72,7 +72,7 @@ impl CeremonyStage {
         );
         self.write("rules.txt", &caucus::ElectionRules::iowa_2020().to_string());
         let mut people = String::new();
-        for (role, many) in [
+        for (role, count) in [
             ("authority", 3),
             ("admin", 2),
             ("operator", 2),
@@ -80,33 +80,33 @@ impl CeremonyStage {
             ("registrar", 2),
             ("reviewer", 2),
         ] {
-            for number in 1..=many {
+            for number in 1..=count {
                 // The authority's keys are encrypted. For the others this is not necessary in this test.
-                let how = if role == "authority" {
+                let flags = if role == "authority" {
                     "--encrypt --passphrase-file passphrase"
                 } else {
                     "--plain"
                 };
-                let made = self.tally(&format!(
-                    "key new --election caucus --person {role}-{number} --out {role}-{number}.key {how}"
+                let printed = self.tally(&format!(
+                    "key new --election caucus --person {role}-{number} --out {role}-{number}.key {flags}"
                 ));
-                let key = made[0]["verifier"].as_str().unwrap();
+                let key = printed[0]["verifier"].as_str().unwrap();
                 people.extend(["key ", role, " ", key, "\n"]);
             }
         }
         self.write("people.txt", &people);
         let mut machines = String::from("# as the nodes printed them\n");
-        for (number, how) in [
+        for (number, flags) in [
             (1, "--plain"),
             (2, "--plain --log-key n1/log.key"),
             (3, "--plain --log-key n1/log.key"),
             (4, "--plain --log-key n1/log.key --spare"),
             (5, "--plain --log-key n2/log.key --spare"),
         ] {
-            let made = self.tally(&format!(
-                "node keygen --id n{number} --origin tally.example/caucus --out n{number} {how}"
+            let printed = self.tally(&format!(
+                "node keygen --id n{number} --origin tally.example/caucus --out n{number} {flags}"
             ));
-            machines.push_str(made[0]["line"].as_str().unwrap());
+            machines.push_str(printed[0]["line"].as_str().unwrap());
             machines.push('\n');
         }
         self.write("machines.txt", &machines);
@@ -119,25 +119,25 @@ impl CeremonyStage {
     }
 
     /// Adds the signature of one member of the authority to these manifests.
-    fn sign(&self, manifests: &str, who: u8, more: &str) {
+    fn sign(&self, manifests: &str, who: u8, flags: &str) {
         self.tally(&format!(
             "election sign {manifests} --key authority-{who}.key --passphrase-file passphrase --yes \
-             {more}"
+             {flags}"
         ));
     }
 
     /// Creates version 1, with the signatures of two members of the authority.
-    pub(crate) fn found(&self) -> Fingerprint {
+    pub(crate) fn create_election(&self) -> Fingerprint {
         self.prepare();
         self.tally("election new --plan election.toml --out one");
         self.sign("one/manifest.txt", 1, "");
         self.sign("one/manifest.txt", 3, "");
-        let made = self.tally(
+        let printed = self.tally(
             "election assemble one/manifest.authority-1.note one/manifest.authority-3.note \
              --out-bundle bundle",
         );
-        assert_eq!(made[0]["missing"], 0);
-        Fingerprint::parse(made[0]["fingerprint"].as_str().unwrap()).unwrap()
+        assert_eq!(printed[0]["missing"], 0);
+        Fingerprint::parse(printed[0]["fingerprint"].as_str().unwrap()).unwrap()
     }
 
     fn open(&self, fingerprint: Fingerprint) -> Election {
@@ -146,7 +146,7 @@ impl CeremonyStage {
     }
 }
 
-fn notes(folder: &Path) -> Vec<PathBuf> {
+fn sorted_paths(folder: &Path) -> Vec<PathBuf> {
     let mut found: Vec<PathBuf> = std::fs::read_dir(folder)
         .unwrap()
         .map(|entry| entry.unwrap().path())
@@ -159,7 +159,7 @@ fn notes(folder: &Path) -> Vec<PathBuf> {
 #[test]
 fn an_authority_that_signs_apart_makes_an_election_that_verifies() {
     let stage = CeremonyStage::new();
-    let fingerprint = stage.found();
+    let fingerprint = stage.create_election();
     let election = stage.open(fingerprint);
     let manifest = election.latest().manifest();
     assert_eq!(manifest.nodes.len(), 3);
@@ -172,18 +172,18 @@ fn an_authority_that_signs_apart_makes_an_election_that_verifies() {
             .starts_with(&fingerprint.to_string())
     );
     // Git and mail programs on Windows change the line ends like this.
-    for file in notes(&stage.path("bundle")) {
+    for file in sorted_paths(&stage.path("bundle")) {
         let text = std::fs::read_to_string(&file).unwrap();
         std::fs::write(&file, text.replace('\n', "\r\n")).unwrap();
     }
     assert_eq!(stage.open(fingerprint).genesis(), election.genesis());
     // The same key cannot sign twice.
-    let again = stage.refused(
+    let again = stage.refusal_of(
         "election sign one/manifest.authority-1.note --key authority-1.key \
          --passphrase-file passphrase --yes --out x.note",
     );
     assert!(again.contains("has already signed it"), "{again}");
-    let stranger = stage.refused(
+    let stranger = stage.refusal_of(
         "election sign one/manifest.txt --key admin-1.key --passphrase-file passphrase --yes \
          --out x.note",
     );
@@ -199,17 +199,17 @@ fn an_authority_that_signs_apart_makes_an_election_that_verifies() {
 fn the_logs_key_is_carried_from_node_to_node_under_its_passphrase() {
     let stage = CeremonyStage::new();
     stage.write("second", "battery staple horse\n");
-    let keygen = |id: &str, how: &str| {
-        format!("node keygen --id {id} --origin tally.example/caucus --out {id} {how}")
+    let keygen = |id: &str, flags: &str| {
+        format!("node keygen --id {id} --origin tally.example/caucus --out {id} {flags}")
     };
-    let log_key = |made: &[Value]| {
-        let line = made[0]["line"].as_str().unwrap();
+    let log_key = |printed: &[Value]| {
+        let line = printed[0]["line"].as_str().unwrap();
         line.split(' ').nth(3).unwrap().to_owned()
     };
     let first = stage.tally(&keygen("n1", "--passphrase-file passphrase"));
     let carried = "--log-key n1/log.key --passphrase-file second";
-    let closed = stage.refused(&keygen("n2", carried));
-    assert!(closed.contains("was not opened"), "{closed}");
+    let refusal = stage.refusal_of(&keygen("n2", carried));
+    assert!(refusal.contains("was not opened"), "{refusal}");
     let opened = format!("{carried} --passphrase-file passphrase");
     let second = stage.tally(&keygen("n2", &opened));
     assert_eq!(log_key(&first), log_key(&second));
@@ -220,7 +220,7 @@ fn the_logs_key_is_carried_from_node_to_node_under_its_passphrase() {
     }
     stage.tally(&keygen("n4", "--plain"));
     let foreign = "node keygen --id n3 --origin tally.example/other --out n3 --plain";
-    let foreign = stage.refused(&format!("{foreign} --log-key n4/log.key"));
+    let foreign = stage.refusal_of(&format!("{foreign} --log-key n4/log.key"));
     assert!(foreign.contains("is not the key of"), "{foreign}");
     assert!(!stage.path("n3").exists());
 
@@ -244,8 +244,9 @@ fn too_few_signatures_make_no_bundle() {
     stage.prepare();
     stage.tally("election new --plan election.toml --out one");
     stage.sign("one/manifest.txt", 2, "");
-    let made = stage.tally("election assemble one/manifest.authority-2.note --out-bundle bundle");
-    assert_eq!(made[0]["missing"], 1);
+    let printed =
+        stage.tally("election assemble one/manifest.authority-2.note --out-bundle bundle");
+    assert_eq!(printed[0]["missing"], 1);
     assert!(!stage.path("bundle").exists());
 }
 
@@ -254,25 +255,25 @@ fn too_few_signatures_make_no_bundle() {
 #[test]
 fn a_manifest_with_a_flipped_bit_is_refused() {
     let stage = CeremonyStage::new();
-    let fingerprint = stage.found();
-    let sound = cluster_client::bundle::read_folder(&stage.path("bundle")).unwrap();
-    let bytes = sound.manifests[0].note.bytes().to_vec();
-    for place in 0..bytes.len() {
+    let fingerprint = stage.create_election();
+    let intact = cluster_client::bundle::read_folder(&stage.path("bundle")).unwrap();
+    let bytes = intact.manifests[0].note.bytes().to_vec();
+    for offset in 0..bytes.len() {
         let mut flipped = bytes.clone();
-        flipped[place] ^= 1 << (place % 8);
+        flipped[offset] ^= 1 << (offset % 8);
         let Ok(note) = tlog::SignedNote::parse_within(&flipped, tlog::Limits::MANIFEST) else {
             continue;
         };
-        let mut bundle = sound.clone();
+        let mut bundle = intact.clone();
         bundle.manifests[0].note = note;
         assert!(
             Election::open(&bundle, fingerprint).is_err(),
-            "byte {place}"
+            "byte {offset}"
         );
     }
     let roll = stage.text("one/roll.txt");
     stage.write("one/roll.txt", &roll.replacen("P-0001", "P-0002", 1));
-    let why = stage.refused(
+    let why = stage.refusal_of(
         "election sign one/manifest.txt --key authority-2.key --passphrase-file passphrase --yes",
     );
     assert!(
@@ -285,11 +286,11 @@ fn a_manifest_with_a_flipped_bit_is_refused() {
 #[test]
 fn every_replacement_two_deep_is_signed_beforehand_and_takes_no_effect_by_itself() {
     let stage = CeremonyStage::new();
-    let fingerprint = stage.found();
-    let made = stage.tally("election successors one");
-    let versions = made[0]["versions"].as_array().unwrap();
+    let fingerprint = stage.create_election();
+    let printed = stage.tally("election successors one");
+    let versions = printed[0]["versions"].as_array().unwrap();
     assert_eq!(versions.len(), 6 + 6 * 3);
-    let folders = notes(&stage.path("one/successors"));
+    let folders = sorted_paths(&stage.path("one/successors"));
     let list = |file: &str| {
         let paths = folders.iter().map(|folder| folder.join(file));
         paths
@@ -310,7 +311,7 @@ fn every_replacement_two_deep_is_signed_beforehand_and_takes_no_effect_by_itself
     assert_eq!(election.latest().manifest().version, 1);
     for version in election.versions().iter().skip(1) {
         let manifest = version.manifest();
-        assert_eq!(manifest.effect, VersionStart::OnceActivated);
+        assert_eq!(manifest.takes_effect, VersionStart::OnceActivated);
         assert_eq!(manifest.nodes.len(), 3);
         assert_eq!(version.leaf(), None);
     }
@@ -320,13 +321,13 @@ fn every_replacement_two_deep_is_signed_beforehand_and_takes_no_effect_by_itself
 #[test]
 fn the_next_version_says_what_it_changes_and_the_old_authority_signs_it() {
     let stage = CeremonyStage::new();
-    let fingerprint = stage.found();
-    let same = stage.refused("election next --plan election.toml --bundle bundle --out two");
+    let fingerprint = stage.create_election();
+    let same = stage.refusal_of("election next --plan election.toml --bundle bundle --out two");
     assert!(same.contains("changes nothing"), "{same}");
     let plan = stage.text("election.toml");
     stage.write("election.toml", &plan.replace("1:00 AM", "2:00 AM"));
-    let made = stage.tally("election next --plan election.toml --bundle bundle --out two");
-    let changes = made[0]["differences"].as_array().unwrap();
+    let printed = stage.tally("election next --plan election.toml --bundle bundle --out two");
+    let changes = printed[0]["differences"].as_array().unwrap();
     assert_eq!(changes.len(), 1, "{changes:?}");
     assert!(changes[0].as_str().unwrap().starts_with("closes: "));
     for who in [2, 3] {
@@ -342,7 +343,7 @@ fn the_next_version_says_what_it_changes_and_the_old_authority_signs_it() {
 #[test]
 fn sign_shows_the_names_and_next_refuses_to_change_them() {
     let stage = CeremonyStage::new();
-    stage.found();
+    stage.create_election();
     let signed = stage.tally(
         "election sign one/manifest.txt --key authority-2.key --passphrase-file passphrase --yes --out read.note",
     );
@@ -361,7 +362,8 @@ fn sign_shows_the_names_and_next_refuses_to_change_them() {
         let text = stage.text(file);
         let named = text.lines().nth(1).unwrap();
         stage.write(file, &text.replacen(named, &format!("{named} East"), 1));
-        let output = stage.refused("election next --plan election.toml --bundle bundle --out two");
+        let output =
+            stage.refusal_of("election next --plan election.toml --bundle bundle --out two");
         assert!(
             output.contains(remedy) && output.contains("tally election amend"),
             "{output}"
@@ -386,14 +388,14 @@ fn a_rehearsal_becomes_the_night_with_nothing_secret_of_it() {
             "the name of the log",
         ),
     ] {
-        let why = stage.refused(&format!("{promote} {names} --out live"));
+        let why = stage.refusal_of(&format!("{promote} {names} --out live"));
         assert!(why.contains(shared), "{why}");
         assert!(!stage.path("live").exists());
     }
-    let made = stage.tally(&format!(
+    let printed = stage.tally(&format!(
         "{promote} --election live --origin tally.example/live --out live"
     ));
-    assert_eq!(made[0]["kind"], "live");
+    assert_eq!(printed[0]["kind"], "live");
     let open = |folder: &str| {
         let bundle = cluster_client::bundle::read_folder(&stage.path(folder)).unwrap();
         let genesis = bundle.manifests[0].note.text_hash();
@@ -414,7 +416,7 @@ fn a_rehearsal_becomes_the_night_with_nothing_secret_of_it() {
             .collect::<Vec<_>>()
     };
     assert_eq!(addresses("rehearsal"), addresses("live"));
-    let again = stage.refused(
+    let again = stage.refusal_of(
         "election promote live --opens 100 --closes 200 --election next --origin tally.example/next --out next",
     );
     assert!(again.contains("live already"), "{again}");
@@ -441,7 +443,7 @@ fn cards_on_both_sides_keep_people_apart() {
             .find(|kind| page.contains(&format!("({kind}")))
     };
     let pages: Vec<&str> = text.split("endstream").filter_map(kind_of).collect();
-    let unit = [1, 2, 3, 0, 4, 0].map(|place| kinds[place]);
+    let unit = [1, 2, 3, 0, 4, 0].map(|index| kinds[index]);
     assert_eq!(pages, [unit, unit].concat()[..11]);
 }
 
@@ -502,8 +504,9 @@ fn new_keys_are_encrypted_unless_plain_is_given() {
 fn a_card_gives_its_key_back_typed_and_scanned() {
     let stage = CeremonyStage::new();
     stage.tally("election new --development desk --units 2");
-    let made = stage.tally("key cards desk/chairs --bundle desk/bundle --out cards.pdf --paper a4");
-    assert_eq!(made[0]["cards"], 8);
+    let printed =
+        stage.tally("key cards desk/chairs --bundle desk/bundle --out cards.pdf --paper a4");
+    assert_eq!(printed[0]["cards"], 8);
     let pdf = std::fs::read(stage.path("cards.pdf")).unwrap();
     let text = String::from_utf8_lossy(&pdf);
     assert_eq!(text.matches("(REHEARSAL / ENSAYO) Tj").count(), 8);

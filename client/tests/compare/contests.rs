@@ -1,7 +1,7 @@
 //! Files of an election with contests.
 
 use caucus::{ContestId, ElectionRules, Roster};
-use import::comparison::{Counts, template, template_of};
+use import::comparison::{Counts, contest_template, template};
 
 use super::read;
 
@@ -104,7 +104,7 @@ fn counts_read_each_row_within_its_contest() {
 #[test]
 fn template_has_the_cells_of_each_sheet() {
     let (rules, roster) = election();
-    let filled = |bytes: Vec<u8>| {
+    let cell_counts = |bytes: Vec<u8>| {
         let text = String::from_utf8(bytes).unwrap();
         let text = text
             .replace(",,", ",1,")
@@ -118,7 +118,10 @@ fn template_has_the_cells_of_each_sheet() {
             .map(std::collections::BTreeMap::len)
             .collect::<Vec<_>>()
     };
-    assert_eq!(filled(template(&rules, &roster).unwrap()), [10, 4]);
+    assert_eq!(cell_counts(template(&rules, &roster).unwrap()), [10, 4]);
     let dues = rules.part(ContestId::parse("dues").unwrap()).unwrap();
-    assert_eq!(filled(template_of(&rules, &roster, dues).unwrap()), [4]);
+    assert_eq!(
+        cell_counts(contest_template(&rules, &roster, dues).unwrap()),
+        [4]
+    );
 }

@@ -4,7 +4,7 @@ use caucus::{ElectionRules, Roster, Worksheet};
 use import::comparison::{Comparison, PublishedSheets, Shift};
 use proto::v1::UnitResult;
 
-use super::{counts, read, result, roster, vote};
+use super::{counts, read, roster, unit_result, vote_rules};
 
 const HEADER: &str =
     "id,attendees,biden first,biden final,biden delegates,yang first,yang final,yang delegates\n";
@@ -14,7 +14,7 @@ fn results(rules: &ElectionRules, roster: &Roster, text: &str) -> Vec<UnitResult
     let units = read(rules, roster, text, None).unwrap().0.units.into_iter();
     let zeros = Worksheet::new(rules.cells().map(|cell| (cell, 0)), Vec::new());
     units
-        .map(|(unit, cells)| result(rules, &unit, &zeros.clone().with(cells)))
+        .map(|(unit, cells)| unit_result(rules, &unit, &zeros.clone().with(cells)))
         .collect()
 }
 
@@ -30,7 +30,7 @@ fn effects(comparison: &Comparison<'_>) -> Vec<String> {
 }
 
 fn lead(ranking: Option<&caucus::Ranking>) -> String {
-    let (top_lines, margin) = ranking.unwrap().first();
+    let (top_lines, margin) = ranking.unwrap().first_place();
     let leaders: Vec<_> = top_lines.iter().map(|it| it.group.as_str()).collect();
     format!("{} {}", leaders.join(" "), margin.decimal(2))
 }
@@ -84,7 +84,7 @@ fn comparison_completes_or_questions_one_candidates_delegates() {
 
 #[test]
 fn comparison_orders_a_vote_by_margins_and_reports_a_tie() {
-    let rules = vote("group no No\ngroup yes Yes");
+    let rules = vote_rules("group no No\ngroup yes Yes");
     let units = ["a", "b", "c"]
         .map(|id| format!("unit {id} precinct C - Hall {id}\n"))
         .concat();

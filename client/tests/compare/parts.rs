@@ -2,8 +2,8 @@
 
 use import::comparison::{Choices, Counts, Headings, Layout};
 
-use super::tables::lines;
-use super::{roster, vote};
+use super::tables::read_as_lines;
+use super::{roster, vote_rules};
 
 const GROUPS: &str = "group ash Ash\ngroup best Bo Best\ngroup write-ins Write-ins";
 
@@ -11,7 +11,7 @@ const GROUPS: &str = "group ash Ash\ngroup best Bo Best\ngroup write-ins Write-i
 #[track_caller]
 fn check(header: &str, rows: &str, expected: &[&str]) {
     let text = format!("id,{header}\na1,{}\n", rows.replace(';', "\na1,"));
-    let found = lines(&vote(GROUPS), &text, None);
+    let found = read_as_lines(&vote_rules(GROUPS), &text, None);
     assert_eq!(found.len(), expected.len(), "{found:#?}");
     for (found, expected) in found.iter().zip(expected) {
         assert!(found.starts_with(expected), "{found}");
@@ -56,8 +56,8 @@ fn counts_leave_out_a_figure_with_a_hidden_part() {
         ("party", "Best,Blue,30;Best,Labor,N/A"),
         ("party", "Best,,30;Best,,<10"),
     ] {
-        let found = lines(
-            &vote(GROUPS),
+        let found = read_as_lines(
+            &vote_rules(GROUPS),
             &format!(
                 "id,candidate,{column},votes\na1,{}\n",
                 rows.replace(';', "\na1,")
@@ -121,7 +121,7 @@ fn counts_leave_out_what_may_be_parts_or_not() {
 fn counts_add_the_ballots_only_if_the_table_splits_them() {
     for rows in ["Early,60,5;Mail,40,5", "Early,100,5;Mail,100,5"] {
         let text = format!("id,mode,ballots,Best\na1,{}\n", rows.replace(';', "\na1,"));
-        let found = lines(&vote(GROUPS), &text, None);
+        let found = read_as_lines(&vote_rules(GROUPS), &text, None);
         assert_eq!(found.len(), 2, "{found:?}");
         assert!(found[0].ends_with("ballots 100"), "{found:?}");
         assert_eq!(found[1], "a1 best votes 10");
@@ -131,13 +131,13 @@ fn counts_add_the_ballots_only_if_the_table_splits_them() {
 #[test]
 fn layout_takes_no_way_of_voting_for_the_county() {
     let text = "id,mode,Best\na1,Early,1\np1,Early,2\na1,Mail,3\np1,Mail,4\n";
-    let found = lines(&vote(GROUPS), text, None);
+    let found = read_as_lines(&vote_rules(GROUPS), text, None);
     assert_eq!(found, ["a1 best votes 4", "p1 best votes 6"]);
 }
 
 #[test]
 fn read_names_the_added_rows() {
-    let rules = vote(GROUPS);
+    let rules = vote_rules(GROUPS);
     let file = tempfile::NamedTempFile::new().unwrap();
     let text = "id,Mode,Best\na1,Early,1\na1,Mail,2\na1,Total,3\np1,Mail,4\n";
     std::fs::write(&file, text).unwrap();

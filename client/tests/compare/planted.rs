@@ -7,7 +7,7 @@ use import::comparison::{Comparison, PublishedSheets, cell_name};
 use results::page::area_name;
 use testkit::{Night, NightKind, Random, Scale};
 
-use super::{counts, result};
+use super::{counts, unit_result};
 
 /// Cells with the published figure and the campaign's.
 type Slips = BTreeSet<(UnitId, Cell, u64, u64)>;
@@ -32,7 +32,7 @@ fn check(night_kind: NightKind, seeds: &[u64]) {
     let rows: Vec<_> = night
         .reports
         .iter()
-        .map(|it| result(&night.rules, &it.unit, &it.worksheet))
+        .map(|it| unit_result(&night.rules, &it.unit, &it.worksheet))
         .collect();
     let published = PublishedSheets::of(&night.rules, &night.roster, Vec::new(), &rows).unwrap();
     for &seed in seeds {

@@ -3,8 +3,8 @@
 use caucus::{ElectionRules, Roster};
 
 use super::contests::cells;
-use super::tables::lines;
-use super::{read, vote};
+use super::tables::read_as_lines;
+use super::{read, vote_rules};
 
 const GROUPS: &str =
     "group i Ana Ruiz (I)\ngroup park Jo Park, Jr.\ngroup vale Lee M. Stone / Kim Vale";
@@ -26,9 +26,9 @@ group ash Di Ash
 group elm Al Elm
 ";
 
-fn row(groups: &str, name: &str) -> String {
+fn read_row(groups: &str, name: &str) -> String {
     let text = format!("id,candidate,votes\na1,\"{name}\",5\n");
-    lines(&vote(groups), &text, None).concat()
+    read_as_lines(&vote_rules(groups), &text, None).concat()
 }
 
 #[test]
@@ -39,10 +39,10 @@ fn counts_match_a_name_that_fits_one_candidate() {
         ("Stone|Lee Stone|Stone/Vale|L. Stone and K. Vale", "vale"),
     ] {
         for name in names.split('|') {
-            assert_eq!(row(GROUPS, name), format!("a1 {id} votes 5"), "{name}");
+            assert_eq!(read_row(GROUPS, name), format!("a1 {id} votes 5"), "{name}");
         }
     }
-    let found = lines(&vote(GROUPS), "id,Ana Ruiz,Lee Stone\na1,5,6\n", None);
+    let found = read_as_lines(&vote_rules(GROUPS), "id,Ana Ruiz,Lee Stone\na1,5,6\n", None);
     assert_eq!(found, ["a1 i votes 5", "a1 vale votes 6"]);
 }
 
@@ -50,10 +50,10 @@ fn counts_match_a_name_that_fits_one_candidate() {
 fn counts_match_no_name_that_fits_two_candidates_or_none() {
     let groups = "group i Ana Ruiz (I)\ngroup ruiz Al Ruiz";
     for name in ["Ruiz", "A. Ruiz", "Eva Ruiz"] {
-        let found = row(groups, name);
+        let found = read_row(groups, name);
         assert!(found.contains("does not name one candidate"), "{found}");
     }
-    assert_eq!(row(groups, "ruiz"), "a1 ruiz votes 5");
+    assert_eq!(read_row(groups, "ruiz"), "a1 ruiz votes 5");
 }
 
 #[test]

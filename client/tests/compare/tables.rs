@@ -3,10 +3,14 @@
 use caucus::{ElectionRules, Roster};
 use import::comparison::template;
 
-use super::{read, roster, vote};
+use super::{read, roster, vote_rules};
 
 /// Everything that was read or left out, one line each.
-pub(super) fn lines(rules: &ElectionRules, text: &str, figures: Option<&str>) -> Vec<String> {
+pub(super) fn read_as_lines(
+    rules: &ElectionRules,
+    text: &str,
+    figures: Option<&str>,
+) -> Vec<String> {
     let (counts, unread) =
         read(rules, &roster(), text, figures).unwrap_or_else(|why| panic!("{text}: {why}"));
     let cells = counts.units.iter().flat_map(|(unit, cells)| {
@@ -34,7 +38,7 @@ fn counts_are_the_same_in_every_layout() {
     ] {
         let expected = ["a1 biden final 0", "a1 biden first 1060", "p1 yang final 7"];
         assert_eq!(
-            lines(&ElectionRules::iowa_2020(), text, None),
+            read_as_lines(&ElectionRules::iowa_2020(), text, None),
             expected,
             "{text}"
         );
@@ -68,7 +72,7 @@ Story,Ward 1,1,,,,
         "Bidden first",
         "Biden final %",
     ];
-    let found = lines(&ElectionRules::iowa_2020(), text, None);
+    let found = read_as_lines(&ElectionRules::iowa_2020(), text, None);
     assert_eq!(found.len(), expected.len(), "{found:#?}");
     for (found, expected) in found.iter().zip(expected) {
         assert!(found.starts_with(expected), "{found}");
@@ -84,20 +88,23 @@ fn layout_does_not_guess_the_alignment() {
         refused.ends_with("--figures with one of first, final, delegates"),
         "{refused}"
     );
-    assert_eq!(lines(&rules, text, Some("final")), ["a1 biden final 5"]);
+    assert_eq!(
+        read_as_lines(&rules, text, Some("final")),
+        ["a1 biden final 5"]
+    );
 }
 
 #[test]
 fn headings_do_not_guess_between_namesakes() {
-    let rules = vote("group ana Ana Ruiz\ngroup jo Jo Ruiz");
-    let found = lines(&rules, "id,Ruiz,Jo Ruiz\na1,5,6\n", None);
+    let rules = vote_rules("group ana Ana Ruiz\ngroup jo Jo Ruiz");
+    let found = read_as_lines(&rules, "id,Ruiz,Jo Ruiz\na1,5,6\n", None);
     assert_eq!(found, ["a1 jo votes 6", "Ruiz"]);
 }
 
 #[test]
 fn layout_takes_no_candidate_for_a_precinct_number() {
-    let rules = vote("group no No\ngroup yes Yes");
-    let found = lines(&rules, "County,Precinct,Yes,No\nPolk,Ward 1,5,6\n", None);
+    let rules = vote_rules("group no No\ngroup yes Yes");
+    let found = read_as_lines(&rules, "County,Precinct,Yes,No\nPolk,Ward 1,5,6\n", None);
     assert_eq!(found, ["p1 no votes 6", "p1 yes votes 5"]);
 }
 
@@ -109,7 +116,7 @@ fn template_keeps_names_text_and_is_read_back() {
         empty.contains("p2,Polk,Precinct 1-2,") && empty.contains("p3,Polk,'=Peñasco,"),
         "{empty}"
     );
-    assert!(lines(&rules, &empty, None).is_empty());
+    assert!(read_as_lines(&rules, &empty, None).is_empty());
     let filled = empty.replace(",\n", ",3\n");
     let without_ids: String = filled
         .split_inclusive('\n')
@@ -117,8 +124,8 @@ fn template_keeps_names_text_and_is_read_back() {
         .collect();
     let expected =
         ["a1", "p1", "p2", "p3", "s1", "s2"].map(|unit| format!("{unit} yang delegates 3"));
-    assert_eq!(lines(&rules, &filled, None), expected);
-    assert_eq!(lines(&rules, &without_ids, None), expected);
+    assert_eq!(read_as_lines(&rules, &filled, None), expected);
+    assert_eq!(read_as_lines(&rules, &without_ids, None), expected);
 }
 
 #[test]
@@ -126,7 +133,7 @@ fn counts_find_a_code_that_follows_the_id_of_its_county() {
     let roster =
         "precinct-tally/roster/v1\ncounty 19 - - - Polk\nunit 19-DM-4 precinct 19 - Hall\n";
     let roster = Roster::parse(roster).unwrap();
-    let rules = vote("group no No\ngroup yes Yes");
+    let rules = vote_rules("group no No\ngroup yes Yes");
     let (counts, _) = read(&rules, &roster, "County,Code,Yes\nPolk,DM 4,5\n", None).unwrap();
     assert_eq!(counts.units.len(), 1, "{counts:?}");
 }

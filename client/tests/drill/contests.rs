@@ -7,8 +7,8 @@ use drill::sheets::{complete, first_error};
 use drill::{Channel, Mistake};
 use testkit::Night;
 
-use super::plans::check;
-use super::{generated, plan_of};
+use super::plans::check_plan;
+use super::{generated_sheets, plan_of};
 
 /// The rules of the straw polls, with 120 precincts on their two sheets.
 pub(super) fn night() -> Night {
@@ -27,8 +27,8 @@ pub(super) fn night() -> Night {
 #[test]
 fn plan_with_contests_has_every_kind_of_mistake_and_each_in_one_contest() {
     let Night { rules, roster, .. } = night();
-    let plan = plan_of(3, &rules, &generated(3, &rules, &roster), true);
-    check(&rules, &plan);
+    let plan = plan_of(3, &rules, &generated_sheets(3, &rules, &roster), true);
+    check_plan(&rules, &plan);
     for kind in Mistake::ALL {
         assert!(
             plan.units.iter().any(|it| it.mistake == Some(kind)),
@@ -67,7 +67,7 @@ fn generate_satisfies_each_form_in_every_contest() {
     ] {
         let text = format!("precinct-tally/rules/v1\ntitle Vote\n{form}\n{contests}");
         let rules = ElectionRules::parse(&text).unwrap();
-        for (unit, sheet) in generated(1, &rules, &roster) {
+        for (unit, sheet) in generated_sheets(1, &rules, &roster) {
             assert!(sheet.lists_cells_of(rules.of_unit(&unit)), "{form}");
             assert_eq!(first_error(&unit, &rules, &sheet), None, "{form}");
         }
@@ -80,9 +80,9 @@ fn complete_takes_the_ballots_from_the_contest_with_the_most_votes() {
     let unit = night.unit(&night.reports[0]);
     let cell =
         |column, row: &str| Cell::of(ColumnId::parse(column).unwrap(), &row.parse().unwrap());
-    let given = [("governor.ash", 7), ("house13.yew", 9), ("levy.no", 4)];
-    let given = BTreeMap::from(given.map(|(row, votes)| (cell("votes", row), votes)));
-    let sheet: Worksheet = complete(night.rules.of_unit(unit), &given);
+    let known_cells = [("governor.ash", 7), ("house13.yew", 9), ("levy.no", 4)];
+    let known_cells = BTreeMap::from(known_cells.map(|(row, votes)| (cell("votes", row), votes)));
+    let sheet: Worksheet = complete(night.rules.of_unit(unit), &known_cells);
     assert!(sheet.lists_cells_of(night.rules.of_unit(unit)));
     assert_eq!(first_error(unit, &night.rules, &sheet), None);
     let rejected = ["governor", "house13", "levy"].map(|row| sheet.get(&cell("rejected", row)));
@@ -104,7 +104,7 @@ fn generate_deals_several_marks_and_makes_seat_and_threshold_close() {
         ids.collect::<String>()
     );
     let rules = ElectionRules::parse(&text).unwrap();
-    let sheets = generated(3, &rules, &roster);
+    let sheets = generated_sheets(3, &rules, &roster);
     let mut sums: BTreeMap<String, u64> = BTreeMap::new();
     for (unit, sheet) in &sheets {
         assert_eq!(first_error(unit, &rules, sheet), None);

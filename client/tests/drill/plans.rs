@@ -6,17 +6,17 @@ use caucus::{ElectionRules, Roster, Worksheet};
 use drill::sheets::{complete, first_error, generate};
 use drill::{Channel, Mistake, Plan};
 use import::comparison::{Choices, Counts, Headings, Layout};
-use import::election::{Ballot, Night as Template, WinningRule};
+use import::election::{BallotOptions, NightTemplate as Template, WinningRule};
 use testkit::{Night, NightKind, Scale, shared_data};
 
-use super::{generated, plan_of};
+use super::{generated_sheets, plan_of};
 use crate::tally;
 
 fn roster(night_kind: NightKind, units: u64) -> Roster {
     Night::generate_of_kind(night_kind, 1, &Scale::units(units)).roster
 }
 
-fn form(lines: &str) -> ElectionRules {
+fn rules_with_form(lines: &str) -> ElectionRules {
     ElectionRules::parse(&format!(
         "precinct-tally/rules/v1\ntitle Vote\n{lines}\ngroup park Jo Park\ngroup ruiz Ana Ruiz\n"
     ))
@@ -24,42 +24,48 @@ fn form(lines: &str) -> ElectionRules {
 }
 
 /// Every true sheet follows the rules, every mistake is what its name says, and headquarters can learn the truth.
-pub(super) fn check(rules: &ElectionRules, plan: &Plan) {
-    for part in &plan.units {
+pub(super) fn check_plan(rules: &ElectionRules, plan: &Plan) {
+    for unit_plan in &plan.units {
         assert!(
-            part.paper.lists_cells_of(rules.of_unit(&part.unit)),
-            "{part:?}"
+            unit_plan
+                .paper
+                .lists_cells_of(rules.of_unit(&unit_plan.unit)),
+            "{unit_plan:?}"
         );
         assert_eq!(
-            first_error(&part.unit, rules, &part.paper),
+            first_error(&unit_plan.unit, rules, &unit_plan.paper),
             None,
-            "{part:?}"
+            "{unit_plan:?}"
         );
-        let has_source =
-            part.player.is_some() || part.photograph.is_some() && part.blotted_cell().is_none();
-        let Channel::Page { typed, .. } = &part.channel else {
-            assert!(has_source, "{part:?}");
+        let has_source = unit_plan.player.is_some()
+            || unit_plan.photograph.is_some() && unit_plan.blotted_cell().is_none();
+        let Channel::Page { typed, .. } = &unit_plan.channel else {
+            assert!(has_source, "{unit_plan:?}");
             continue;
         };
-        assert_eq!(*typed != part.paper, part.mistake.is_some(), "{part:?}");
+        assert_eq!(
+            *typed != unit_plan.paper,
+            unit_plan.mistake.is_some(),
+            "{unit_plan:?}"
+        );
         assert_eq!(
             has_source,
-            part.mistake.is_some_and(Mistake::needs_review),
-            "{part:?}"
+            unit_plan.mistake.is_some_and(Mistake::needs_review),
+            "{unit_plan:?}"
         );
-        if part.mistake != Some(Mistake::WrongPrecinct) {
-            let is_broken = first_error(&part.unit, rules, typed).is_some();
+        if unit_plan.mistake != Some(Mistake::WrongPrecinct) {
+            let is_broken = first_error(&unit_plan.unit, rules, typed).is_some();
             assert_eq!(
                 is_broken,
-                part.mistake == Some(Mistake::Contradiction),
-                "{part:?}"
+                unit_plan.mistake == Some(Mistake::Contradiction),
+                "{unit_plan:?}"
             );
         }
     }
     let mistakes = plan
         .units
         .iter()
-        .filter(|part| part.mistake.is_some())
+        .filter(|unit_plan| unit_plan.mistake.is_some())
         .count();
     assert!(mistakes.abs_diff(plan.units.len() / 6) <= 1);
     assert!(plan.steps().iter().all(|step| step.at < plan.length()));
@@ -69,34 +75,34 @@ pub(super) fn check(rules: &ElectionRules, plan: &Plan) {
 fn plan_of_every_night_has_every_kind_of_mistake() {
     let candidates = ["Ana Ruiz", "Jo Park", "Bo Best"].map(str::to_owned);
     for night in Template::ALL {
-        let ballot = Ballot {
+        let ballot = BallotOptions {
             blank: true,
-            write_ins: !night.awards(),
-            ..Ballot::default()
+            write_ins: !night.elects_delegates(),
+            ..BallotOptions::default()
         };
         let rules = night
             .rules(&candidates, &ballot, WinningRule::default())
             .unwrap();
         let roster = roster(
-            if night.awards() {
+            if night.elects_delegates() {
                 NightKind::Nevada2020
             } else {
                 NightKind::Count
             },
             120,
         );
-        let sheets = generated(5, &rules, &roster);
+        let sheets = generated_sheets(5, &rules, &roster);
         let plan = plan_of(5, &rules, &sheets, true);
-        check(&rules, &plan);
+        check_plan(&rules, &plan);
         for kind in Mistake::ALL {
             assert!(
-                plan.units.iter().any(|part| part.mistake == Some(kind)),
+                plan.units.iter().any(|it| it.mistake == Some(kind)),
                 "{night:?}: {kind:?}"
             );
         }
-        let without = plan_of(5, &rules, &sheets, false);
-        check(&rules, &without);
-        assert!(without.units.iter().all(|part| part.photograph.is_none()));
+        let no_photos = plan_of(5, &rules, &sheets, false);
+        check_plan(&rules, &no_photos);
+        assert!(no_photos.units.iter().all(|it| it.photograph.is_none()));
     }
 }
 
@@ -104,7 +110,7 @@ fn plan_of_every_night_has_every_kind_of_mistake() {
 fn plan_follows_from_its_seed_and_survives_its_file() {
     let Night { rules, roster, .. } = Night::small(40);
     let [one, again, other] =
-        [1, 1, 2].map(|seed| plan_of(seed, &rules, &generated(seed, &rules, &roster), true));
+        [1, 1, 2].map(|seed| plan_of(seed, &rules, &generated_sheets(seed, &rules, &roster), true));
     assert_eq!(one, again);
     assert_ne!(one.units, other.units);
     assert_eq!(
@@ -115,19 +121,16 @@ fn plan_follows_from_its_seed_and_survives_its_file() {
 
 #[test]
 fn plan_of_a_count_has_swaps_that_change_the_leader() {
-    let rules = form("column votes Votes\nresult votes");
+    let rules = rules_with_form("column votes Votes\nresult votes");
     let roster = roster(NightKind::Count, 150);
     let lead = |sheet: &Worksheet| i128::from(sheet.cells()[0].1) - i128::from(sheet.cells()[1].1);
     for seed in 0..10 {
-        let plan = plan_of(seed, &rules, &generated(seed, &rules, &roster), true);
-        let true_lead: i128 = plan.units.iter().map(|part| lead(&part.paper)).sum();
-        let swapped = plan
-            .units
-            .iter()
-            .map(|part| match (&part.channel, part.mistake) {
-                (Channel::Page { typed, .. }, Some(Mistake::Swapped)) => lead(typed),
-                _ => lead(&part.paper),
-            });
+        let plan = plan_of(seed, &rules, &generated_sheets(seed, &rules, &roster), true);
+        let true_lead: i128 = plan.units.iter().map(|it| lead(&it.paper)).sum();
+        let swapped = plan.units.iter().map(|it| match (&it.channel, it.mistake) {
+            (Channel::Page { typed, .. }, Some(Mistake::Swapped)) => lead(typed),
+            _ => lead(&it.paper),
+        });
         assert!(true_lead * swapped.sum::<i128>() < 0, "seed {seed}");
     }
 }
@@ -135,15 +138,15 @@ fn plan_of_a_count_has_swaps_that_change_the_leader() {
 #[test]
 fn generate_satisfies_chained_checks_and_names_an_impossible_one() {
     let roster = roster(NightKind::Count, 30);
-    let rules = form(
+    let rules = rules_with_form(
         "room issued Issued\nroom cast Cast\nroom spoilt Spoilt\ncolumn mail Mail\ncolumn hall Hall\ncolumn votes Votes\nresult votes\n\
          must issued = cast + spoilt\nmust mail + hall = votes\nmust votes = cast",
     );
-    check(
+    check_plan(
         &rules,
-        &plan_of(1, &rules, &generated(1, &rules, &roster), true),
+        &plan_of(1, &rules, &generated_sheets(1, &rules, &roster), true),
     );
-    let rules = form(
+    let rules = rules_with_form(
         "room cast Cast\nroom more More\ncolumn votes Votes\nresult votes\nmust votes + cast = more\nmust more <= cast",
     );
     let error = generate(1, &rules, roster.units().cloned().collect())
@@ -159,16 +162,16 @@ fn generate_satisfies_chained_checks_and_names_an_impossible_one() {
 #[ignore = "needs the shared data"]
 fn plan_of_iowa_2020_has_three_tenths_in_the_busiest_ten_minutes() {
     let Night { rules, roster, .. } = Night::read(&shared_data("iowa2020").unwrap()).unwrap();
-    let plan = plan_of(1, &rules, &generated(1, &rules, &roster), true);
-    check(&rules, &plan);
+    let plan = plan_of(1, &rules, &generated_sheets(1, &rules, &roster), true);
+    check_plan(&rules, &plan);
     assert_eq!(plan.units.len(), 1765);
-    let within = |minute: u64| {
+    let ten_minute_count = |minute: u64| {
         plan.units
             .iter()
-            .filter(|part| (minute..minute + 10).contains(&(part.at_ms / 60_000)))
+            .filter(|it| (minute..minute + 10).contains(&(it.at_ms / 60_000)))
             .count()
     };
-    let busiest = (0..50).map(within).max().unwrap();
+    let busiest = (0..50).map(ten_minute_count).max().unwrap();
     assert!((27..=34).contains(&(100 * busiest / 1765)), "{busiest}");
 }
 
@@ -191,24 +194,24 @@ fn plan_of_minnesota_2012_has_its_own_votes() {
         &headings,
         &rules,
         &Choices {
-            places: Vec::new(),
-            figures: None,
+            precinct_choices: Vec::new(),
+            sheet_column: None,
         },
     )
     .unwrap();
-    let given = Counts::read(&layout, &roster).0.units;
-    let sheets: Vec<_> = given
+    let cells_by_unit = Counts::read(&layout, &roster).0.units;
+    let sheets: Vec<_> = cells_by_unit
         .iter()
         .map(|(id, cells)| (roster.unit(id).unwrap().clone(), complete(&rules, cells)))
         .collect();
     let mut plan = plan_of(1, &rules, &sheets, true);
-    check(&rules, &plan);
+    check_plan(&rules, &plan);
     assert_eq!(plan.units.len(), 4088);
-    plan.units.sort_by_key(|part| part.unit.id.clone());
+    plan.units.sort_by_key(|it| it.unit.id.clone());
     assert!(
         plan.units
             .iter()
-            .map(|part| &part.paper)
+            .map(|it| &it.paper)
             .eq(reports.iter().map(|report| &report.worksheet))
     );
 }
@@ -220,10 +223,10 @@ fn drill_refuses_a_live_election_before_it_connects() {
     let Night { rules, roster, .. } = Night::small(2);
     std::fs::write(folder.path().join("rules.txt"), rules.to_string()).unwrap();
     std::fs::write(folder.path().join("roster.txt"), roster.to_string()).unwrap();
-    let made = run(
+    let output = run(
         "election new --development e --live --election night --rules rules.txt --roster roster.txt",
     );
-    made.exits(0);
+    output.exits(0);
     let node = TcpListener::bind("127.0.0.1:0").unwrap();
     node.set_nonblocking(true).unwrap();
     for verb in ["plan --chairs e/chairs", "run", "score"] {

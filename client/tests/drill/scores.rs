@@ -7,20 +7,20 @@ use ledger::{Memory, View};
 use receipt::Leaf;
 use receipt::leaf::{Gate, Role, Scope, StatedReason};
 use rehearsal::{leaf_of, read_records};
-use results::{Edition, Format, Issuer, Moment, Publication};
+use results::{Format, Issuer, Moment, Publication, PublicationInfo};
 use testkit::{Fixture, Night, NightKind, Person, Scale};
 
-use super::{generated, plan_of};
+use super::{generated_sheets, plan_of};
 
 /// A drill with nobody at headquarters. All is published but one unit.
-struct Played {
+struct PlayedDrill {
     plan: Plan,
     journal: Journal,
     state: Memory,
     records: Records,
 }
 
-impl Played {
+impl PlayedDrill {
     fn of(night_kind: NightKind) -> Self {
         Self::of_night(Night::generate_of_kind(night_kind, 1, &Scale::units(90)))
     }
@@ -28,7 +28,7 @@ impl Played {
     fn of_night(night: Night) -> Self {
         let fixture = Fixture::new(night, 3, 1);
         let Night { rules, roster, .. } = &fixture.night;
-        let plan = plan_of(1, rules, &generated(1, rules, roster), true);
+        let plan = plan_of(1, rules, &generated_sheets(1, rules, roster), true);
         let gate = |words, scope| Gate {
             header: fixture.header(words),
             scope,
@@ -40,23 +40,23 @@ impl Played {
         ];
         let mut notes = vec![fixture.manifest.clone()];
         let mut journal = Journal::default();
-        let mut last = std::collections::BTreeMap::new();
+        let mut heads = std::collections::BTreeMap::new();
         for step in plan.steps() {
             let leaf = leaf_of(
                 step,
                 fixture.header(&step.number.to_string()),
-                last.get(step.unit).copied(),
+                heads.get(step.unit).copied(),
                 Vec::new(),
             );
             let is_report = matches!(step.action, Action::Report(_));
             let slot = if is_report { Slot::A } else { Slot::S };
             let note =
                 leaf.map(|leaf| fixture.sign(&leaf, &[Person::Unit(step.unit.clone(), slot)]));
-            last.extend(note.as_ref().map(|note| (step.unit, (1, note.leaf_hash()))));
+            heads.extend(note.as_ref().map(|note| (step.unit, (1, note.leaf_hash()))));
             let leaf = note.is_some().then(|| notes.len().try_into().unwrap());
             journal
                 .0
-                .push(entry(0, done(step.number, step.unit.as_str(), leaf)));
+                .push(entry(0, step_event(step.number, step.unit.as_str(), leaf)));
             notes.extend(note);
         }
         let mut state = ledger::replay(
@@ -99,7 +99,7 @@ impl Played {
     fn export(&self, contest: Option<ContestId>) -> String {
         let generated = Moment::parse("2028-01-31T21:00:00Z").unwrap();
         let [name, abbreviation, state, build] = ["x"; 4].map(str::to_owned);
-        let edition = Edition {
+        let edition = PublicationInfo {
             issuer: Issuer {
                 name,
                 abbreviation,
@@ -112,7 +112,7 @@ impl Played {
         let publication = Publication::of(&View::new(&self.state).of_contest(contest), edition)
             .unwrap()
             .unwrap();
-        String::from_utf8(results::checked(Format::CsvTidy, &publication).unwrap()).unwrap()
+        String::from_utf8(results::write_checked(Format::CsvTidy, &publication).unwrap()).unwrap()
     }
 }
 
@@ -124,7 +124,7 @@ fn entry(at_ms: u64, event: Event) -> JournalEntry {
     }
 }
 
-fn done(number: usize, unit: &str, leaf: Option<u64>) -> Event {
+fn step_event(number: usize, unit: &str, leaf: Option<u64>) -> Event {
     Event::Step(StepResult {
         number,
         unit: unit.to_owned(),
@@ -140,7 +140,7 @@ const NIGHT_KINDS: [NightKind; 3] = [NightKind::Iowa2020, NightKind::Nevada2020,
 #[test]
 fn score_without_headquarters_has_all_contradictions_flagged_and_only_corrections_repaired() {
     for night_kind in NIGHT_KINDS {
-        let score = Played::of(night_kind).score();
+        let score = PlayedDrill::of(night_kind).score();
         assert_eq!(
             (score.system, score.headquarters),
             (Verdict::Passed, Verdict::Failed)
@@ -168,12 +168,12 @@ fn score_without_headquarters_has_all_contradictions_flagged_and_only_correction
 
 #[test]
 fn score_fails_the_system_for_an_unflagged_contradiction() {
-    let mut played = Played::of(NightKind::Count);
+    let mut played = PlayedDrill::of(NightKind::Count);
     let wrong = played
         .plan
         .units
         .iter()
-        .find(|part| part.mistake == Some(Mistake::Contradiction));
+        .find(|it| it.mistake == Some(Mistake::Contradiction));
     let unit = &wrong.unwrap().unit.id;
     for version in &mut played.records.units.get_mut(unit).unwrap().versions {
         version.standing = Standing::ReportedOnce;
@@ -191,7 +191,7 @@ fn score_fails_the_system_for_an_unflagged_contradiction() {
 
 #[test]
 fn score_of_an_unfinished_drill_passes_nothing_and_names_no_later_mistake() {
-    let mut played = Played::of(NightKind::Count);
+    let mut played = PlayedDrill::of(NightKind::Count);
     played.journal.0.truncate(1);
     let score = played.score();
     assert_eq!(
@@ -209,7 +209,7 @@ fn score_of_an_unfinished_drill_passes_nothing_and_names_no_later_mistake() {
 #[test]
 fn totals_check_finds_missing_sums_and_a_withheld_unit_that_counts() {
     for night_kind in NIGHT_KINDS {
-        let mut played = Played::of(night_kind);
+        let mut played = PlayedDrill::of(night_kind);
         let export = played.export(None);
         let differences = |records: &Records, csv: &str| {
             TotalsCheck::for_contest(records, None, csv.as_bytes()).differences
@@ -231,7 +231,7 @@ fn totals_check_finds_missing_sums_and_a_withheld_unit_that_counts() {
 
 #[test]
 fn score_with_contests_checks_the_totals_and_the_leader_of_each() {
-    let mut played = Played::of_night(super::contests::night());
+    let mut played = PlayedDrill::of_night(super::contests::night());
     assert_eq!(played.score().system, Verdict::Passed);
     let ids = ["governor", "house12", "house13", "levy"].map(ContestId::parse);
     let exports = ids.map(|id| played.export(id));
@@ -276,8 +276,8 @@ fn outages_tell_the_leader_from_a_follower_and_leave_out_the_moment_of_stopping(
     let events = [
         nodes("a", ""),
         nodes("b", "a"),
-        done(0, "x", Some(1)),
-        done(1, "x", None),
+        step_event(0, "x", Some(1)),
+        step_event(1, "x", None),
         nodes("b", "a"),
         nodes("b", "c"),
         nodes("b", "a c"),

@@ -10,7 +10,7 @@ use receipt::Election;
 use testkit::Fixture;
 use tlog::{EntryBundle, Tile, TreeSize};
 
-use crate::log::made::{Writer, election, fixture, leaves, publish};
+use crate::log::made::{Writer, election, fixture, for_each_leaf, write_log};
 use crate::log::serve::{FolderServer, serve};
 
 fn open(path: &Path) -> Archive {
@@ -25,7 +25,7 @@ async fn follow(path: &Path, served: &FolderServer, election: &Election) -> Arch
     archive
 }
 
-fn holds(path: &Path, fixture: &Fixture) -> verify::ValidLog {
+fn verify_folder(path: &Path, fixture: &Fixture) -> verify::ValidLog {
     let folder = Folder::at(path);
     let (bundle, election) = packed::open(&folder, Some(fixture.fingerprint())).unwrap();
     verify::verify(&folder, &bundle, &election).unwrap()
@@ -54,13 +54,13 @@ fn contents(path: &Path) -> Vec<(String, Vec<u8>)> {
 async fn an_archive_over_the_wire_is_file_for_file_what_is_served_and_outlives_the_server() {
     let fixture = fixture(20);
     let origin = tempfile::tempdir().unwrap();
-    publish(&fixture, 300, origin.path());
+    write_log(&fixture, 300, origin.path());
     let copy = tempfile::tempdir().unwrap();
     let served = serve(origin.path()).await;
     follow(copy.path(), &served, &election(&fixture)).await;
     drop(served);
     assert_eq!(contents(copy.path()), contents(origin.path()));
-    let verified = holds(copy.path(), &fixture);
+    let verified = verify_folder(copy.path(), &fixture);
     assert_eq!(verified.size, TreeSize::new(300));
     assert_eq!(verified.level, receipt::ReceiptLevel::Receipt);
 }
@@ -77,7 +77,7 @@ async fn an_archive_that_grew_still_has_the_trees_of_its_earlier_checkpoints() {
     let mut earlier: Vec<u64> = Vec::new();
     for count in [300, 400, 700, 700] {
         last = tempfile::tempdir().unwrap();
-        publish(&fixture, count, last.path());
+        write_log(&fixture, count, last.path());
         let served = serve(last.path()).await;
         follow(copy.path(), &served, &election).await;
         earlier.push(count);
@@ -99,7 +99,7 @@ async fn an_archive_that_grew_still_has_the_trees_of_its_earlier_checkpoints() {
     kept.retain(|file| !published.contains(file));
     let kept: Vec<&str> = kept.iter().map(|(path, _)| path.as_str()).collect();
     assert_eq!(kept, ["tile/1/000.p/1"]);
-    holds(copy.path(), &fixture);
+    verify_folder(copy.path(), &fixture);
 }
 
 /// An interrupted archive is continued. Its valid files are kept, and the others are fetched again.
@@ -108,16 +108,16 @@ async fn an_archive_that_was_cut_short_goes_on() {
     let fixture = fixture(20);
     let election = election(&fixture);
     let origin = tempfile::tempdir().unwrap();
-    publish(&fixture, 700, origin.path());
+    write_log(&fixture, 700, origin.path());
     let served = serve(origin.path()).await;
     let first = "tile/entries/000";
     let right = std::fs::read(origin.path().join(first)).unwrap();
     let mut wrong = right.clone();
     wrong[500] ^= 1;
-    for left in [right, wrong] {
+    for leftover in [right, wrong] {
         let copy = tempfile::tempdir().unwrap();
         std::fs::create_dir_all(copy.path().join("tile/entries")).unwrap();
-        std::fs::write(copy.path().join(first), left).unwrap();
+        std::fs::write(copy.path().join(first), leftover).unwrap();
         follow(copy.path(), &served, &election).await;
         assert_eq!(contents(copy.path()), contents(origin.path()));
     }
@@ -130,8 +130,8 @@ async fn a_source_that_is_behind_shows_the_same_log() {
     let election = election(&fixture);
     let old = tempfile::tempdir().unwrap();
     let new = tempfile::tempdir().unwrap();
-    publish(&fixture, 100, old.path());
-    publish(&fixture, 300, new.path());
+    write_log(&fixture, 100, old.path());
+    write_log(&fixture, 300, new.path());
     let mut archive = open(new.path());
     let before = contents(new.path());
     let behind = serve(old.path()).await;
@@ -151,11 +151,11 @@ async fn another_log_is_never_written_over_the_one_in_the_folder() {
     let election = election(&fixture);
     let ours = tempfile::tempdir().unwrap();
     let other = tempfile::tempdir().unwrap();
-    publish(&fixture, 100, ours.path());
+    write_log(&fixture, 100, ours.path());
     for count in [301, 101, 61] {
-        let mut writer = Writer::into(other.path());
+        let mut writer = Writer::at(other.path());
         let mut index = 0;
-        leaves(&fixture, count, |entry| {
+        for_each_leaf(&fixture, count, |entry| {
             if index != 30 {
                 writer.push(entry);
             }
@@ -177,7 +177,7 @@ async fn another_log_is_never_written_over_the_one_in_the_folder() {
             std::fs::read(ours.path().join(CHECKPOINT)).unwrap(),
             checkpoint
         );
-        holds(ours.path(), &fixture);
+        verify_folder(ours.path(), &fixture);
     }
 }
 
@@ -187,7 +187,7 @@ async fn a_checkpoint_without_a_majority_is_not_followed() {
     let fixture = fixture(20);
     let election = election(&fixture);
     let origin = tempfile::tempdir().unwrap();
-    let signed = publish(&fixture, 100, origin.path());
+    let signed = write_log(&fixture, 100, origin.path());
     let stated = signed.checkpoint();
     let lonely = fixture.checkpoint(stated.size, stated.root, &[1]);
     std::fs::write(origin.path().join(CHECKPOINT), lonely.to_bytes()).unwrap();

@@ -3,7 +3,7 @@
 use std::path::{Path, PathBuf};
 
 use admin::auditor::backup::{
-    Damage, Facts, FileRetention, Inventory, ReadError, WriteError, read, write,
+    BackupFacts, Damage, FileRetention, Inventory, ReadError, WriteError, read, write,
 };
 use admin::auditor::log::folder::Folder;
 use admin::auditor::log::packed;
@@ -11,13 +11,13 @@ use admin::auditor::log::verify::{verify, verify_checkpoint};
 use testkit::Fixture;
 use tlog::{TreeSize, UnixSeconds};
 
-use crate::log::made::{election, fixture, publish};
+use crate::log::made::{election, fixture, write_log};
 
 /// Creates a log with this many leaves and a backup of it, in one folder.
-fn saved(fixture: &Fixture, leaves: u64) -> (tempfile::TempDir, PathBuf, Inventory) {
+fn log_with_backup(fixture: &Fixture, leaves: u64) -> (tempfile::TempDir, PathBuf, Inventory) {
     let folder = tempfile::tempdir().unwrap();
     let log = folder.path().join("log");
-    publish(fixture, leaves, &log);
+    write_log(fixture, leaves, &log);
     let file = folder.path().join("night.tar");
     let inventory = save(fixture, &log, &file).unwrap();
     (folder, file, inventory)
@@ -27,18 +27,18 @@ fn save(fixture: &Fixture, log: &Path, file: &Path) -> Result<Inventory, WriteEr
     let signed = Folder::at(log).checkpoint().unwrap().unwrap();
     let election = election(fixture);
     let endorsed = verify_checkpoint(&signed, &election).unwrap();
-    let facts = Facts {
+    let facts = BackupFacts {
         election: &election,
         checkpoint: signed.checkpoint(),
-        endorsed: &endorsed,
-        taken: UnixSeconds::new(1_800_000_000),
+        cosignatures: &endorsed,
+        taken_at: UnixSeconds::new(1_800_000_000),
     };
     write(log, file, &facts)
 }
 
 /// Reads a damaged backup. Returns the damaged part and the kind of damage.
-fn refused(file: &Path) -> (String, Damage) {
-    match read(file, FileRetention::Nothing).unwrap_err() {
+fn damage_of(file: &Path) -> (String, Damage) {
+    match read(file, FileRetention::Discard).unwrap_err() {
         ReadError::Damaged { part, damage } => (part, damage),
         error @ ReadError::Disk(_) => panic!("{error}"),
     }
@@ -47,9 +47,9 @@ fn refused(file: &Path) -> (String, Damage) {
 #[test]
 fn backup_reads_back_and_its_log_verifies() {
     let fixture = fixture(20);
-    let (folder, file, inventory) = saved(&fixture, 300);
+    let (folder, file, inventory) = log_with_backup(&fixture, 300);
     let out = folder.path().join("out");
-    let read = read(&file, FileRetention::Durably(&out)).unwrap();
+    let read = read(&file, FileRetention::WriteSynced(&out)).unwrap();
     assert_eq!(read, inventory);
     assert_eq!(read.size, TreeSize::new(300));
     for item in &inventory.files {
@@ -70,7 +70,7 @@ fn backup_reads_back_and_its_log_verifies() {
 #[test]
 fn another_program_unpacks_it() {
     let fixture = fixture(8);
-    let (folder, file, inventory) = saved(&fixture, 9);
+    let (folder, file, inventory) = log_with_backup(&fixture, 9);
     let out = folder.path().join("out");
     std::fs::create_dir(&out).unwrap();
     let tar = std::process::Command::new("tar")
@@ -91,7 +91,7 @@ fn another_program_unpacks_it() {
 #[test]
 fn one_that_was_compressed_since_is_what_was_saved() {
     let fixture = fixture(20);
-    let (folder, file, inventory) = saved(&fixture, 300);
+    let (folder, file, inventory) = log_with_backup(&fixture, 300);
     let gzip = |file: &Path| {
         let done = std::process::Command::new("gzip").arg(file).status();
         assert!(done.unwrap().success());
@@ -100,25 +100,25 @@ fn one_that_was_compressed_since_is_what_was_saved() {
     let compressed = gzip(&file);
     let out = folder.path().join("out");
     assert_eq!(
-        read(&compressed, FileRetention::Durably(&out)).unwrap(),
+        read(&compressed, FileRetention::WriteSynced(&out)).unwrap(),
         inventory
     );
     // A truncated or changed compressed file is refused as well.
     let whole = std::fs::read(&compressed).unwrap();
     std::fs::write(&file, &whole[..whole.len() / 2]).unwrap();
-    assert_eq!(refused(&file).1, Damage::Cut);
+    assert_eq!(damage_of(&file).1, Damage::Truncated);
     let mut flipped = whole;
     let middle = flipped.len() / 2;
     flipped[middle] ^= 1;
     std::fs::write(&file, flipped).unwrap();
-    refused(&file);
+    damage_of(&file);
 }
 
 /// Flips one bit in every byte of the first blocks, and in a sample of the other bytes.
 #[test]
 fn a_flipped_bit_anywhere_is_refused_by_name() {
     let fixture = fixture(8);
-    let (folder, file, inventory) = saved(&fixture, 300);
+    let (folder, file, inventory) = log_with_backup(&fixture, 300);
     let whole = std::fs::read(&file).unwrap();
     let bad = folder.path().join("bad.tar");
     let names: Vec<String> = std::iter::once("inventory".to_owned())
@@ -135,7 +135,7 @@ fn a_flipped_bit_anywhere_is_refused_by_name() {
         let mut flipped = whole.clone();
         flipped[byte] ^= 1 << (byte % 8);
         std::fs::write(&bad, &flipped).unwrap();
-        let (part, _) = refused(&bad);
+        let (part, _) = damage_of(&bad);
         assert!(names.contains(&part), "byte {byte}: {part}");
         named.insert(part);
         flips += 1;
@@ -154,47 +154,47 @@ fn a_flipped_bit_anywhere_is_refused_by_name() {
 #[test]
 fn a_cut_anywhere_is_refused_and_so_is_a_tail() {
     let fixture = fixture(8);
-    let (folder, file, _) = saved(&fixture, 12);
+    let (folder, file, _) = log_with_backup(&fixture, 12);
     let whole = std::fs::read(&file).unwrap();
     let bad = folder.path().join("bad.tar");
     for length in (0..whole.len()).step_by(211).chain([whole.len() - 1]) {
         std::fs::write(&bad, &whole[..length]).unwrap();
-        let (part, damage) = refused(&bad);
-        assert_eq!(damage, Damage::Cut, "{length} bytes: {part}");
+        let (part, damage) = damage_of(&bad);
+        assert_eq!(damage, Damage::Truncated, "{length} bytes: {part}");
     }
     let mut longer = whole;
     longer.push(0);
     std::fs::write(&bad, longer).unwrap();
-    assert_eq!(refused(&bad), ("`end`".to_owned(), Damage::Longer));
+    assert_eq!(damage_of(&bad), ("`end`".to_owned(), Damage::TrailingBytes));
 }
 
 /// Each kind of damage has its own message: damage to a header differs from damage to the content.
 #[test]
 fn the_damage_is_said_as_what_it_is() {
     let fixture = fixture(8);
-    let (folder, file, inventory) = saved(&fixture, 12);
+    let (folder, file, inventory) = log_with_backup(&fixture, 12);
     let whole = std::fs::read(&file).unwrap();
     let bad = folder.path().join("bad.tar");
     let inventory_blocks = inventory.text().len().div_ceil(512) + 1;
     let first = inventory_blocks * 512;
     let name = format!("`{}`", inventory.files[0].path);
-    let behind = first + 512 + usize::try_from(inventory.files[0].bytes).unwrap();
+    let padding_start = first + 512 + usize::try_from(inventory.files[0].bytes).unwrap();
     for (byte, damage) in [
         (first + 300, Damage::Header),
         (first + 512, Damage::Contents),
-        (behind, Damage::Padding),
+        (padding_start, Damage::Padding),
     ] {
         let mut flipped = whole.clone();
         flipped[byte] ^= 1;
         std::fs::write(&bad, &flipped).unwrap();
-        assert_eq!(refused(&bad), (name.clone(), damage));
+        assert_eq!(damage_of(&bad), (name.clone(), damage));
     }
 }
 
 #[test]
 fn a_file_that_is_there_is_not_written_over() {
     let fixture = fixture(8);
-    let (folder, file, _) = saved(&fixture, 9);
+    let (folder, file, _) = log_with_backup(&fixture, 9);
     let before = std::fs::read(&file).unwrap();
     let again = save(&fixture, &folder.path().join("log"), &file);
     assert!(matches!(again, Err(WriteError::Exists(_))), "{again:?}");

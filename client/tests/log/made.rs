@@ -6,7 +6,7 @@ use std::path::Path;
 
 use admin::auditor::log::archive::Archive;
 use admin::auditor::log::folder::{CHECKPOINT, Folder};
-use admin::auditor::log::hashes::Hashes;
+use admin::auditor::log::hashes::HashTree;
 use caucus::{ColumnId, UnitId, Worksheet};
 use receipt::{Bundle, Election};
 use testkit::{Fixture, Night, Scale};
@@ -26,13 +26,13 @@ pub(crate) fn election(fixture: &Fixture) -> Election {
 
 /// Calls `each` with `count` leaves in order: the manifest, every unit's report, and then repeated
 /// corrections of every unit.
-pub(crate) fn leaves(fixture: &Fixture, count: u64, mut each: impl FnMut(&[u8])) {
+pub(crate) fn for_each_leaf(fixture: &Fixture, count: u64, mut each: impl FnMut(&[u8])) {
     each(fixture.manifest.bytes());
     let mut heads: BTreeMap<UnitId, LeafHash> = BTreeMap::new();
-    let mut made = 1;
+    let mut leaf_count = 1;
     for seq in 1.. {
         for report in &fixture.night.reports {
-            if made >= count {
+            if leaf_count >= count {
                 return;
             }
             let sheet = sheet_of(&report.worksheet, seq);
@@ -40,7 +40,7 @@ pub(crate) fn leaves(fixture: &Fixture, count: u64, mut each: impl FnMut(&[u8]))
             let note = fixture.report(&report.unit, sheet, seq, before);
             heads.insert(report.unit.clone(), note.leaf_hash());
             each(note.bytes());
-            made += 1;
+            leaf_count += 1;
         }
     }
 }
@@ -59,15 +59,15 @@ fn sheet_of(first: &Worksheet, seq: u64) -> Worksheet {
 /// publish.
 pub(crate) struct Writer {
     folder: Folder,
-    tree: Hashes,
+    tree: HashTree,
     pending: Vec<Vec<u8>>,
 }
 
 impl Writer {
-    pub(crate) fn into(path: &Path) -> Writer {
+    pub(crate) fn at(path: &Path) -> Writer {
         Writer {
             folder: Folder::at(path),
-            tree: Hashes::new(),
+            tree: HashTree::new(),
             pending: Vec::new(),
         }
     }
@@ -120,9 +120,9 @@ impl Writer {
 }
 
 /// Writes a folder with the first `count` leaves.
-pub(crate) fn publish(fixture: &Fixture, count: u64, path: &Path) -> SignedCheckpoint {
-    let mut writer = Writer::into(path);
-    leaves(fixture, count, |entry| writer.push(entry));
+pub(crate) fn write_log(fixture: &Fixture, count: u64, path: &Path) -> SignedCheckpoint {
+    let mut writer = Writer::at(path);
+    for_each_leaf(fixture, count, |entry| writer.push(entry));
     assert_eq!(writer.tree.size(), TreeSize::new(count));
     writer.finish(fixture)
 }

@@ -9,7 +9,7 @@ use receipt::LeafKind;
 use testkit::Fixture;
 use tlog::{SignedCheckpoint, TreeSize, UnixSeconds, sha256};
 
-use crate::log::made::{Writer, election, fixture, leaves, publish};
+use crate::log::made::{Writer, election, fixture, for_each_leaf, write_log};
 use crate::log::serve::{EMBARGO, FolderServer, serve};
 
 fn watch(
@@ -44,7 +44,7 @@ async fn poll(monitor: &mut Monitor) -> Vec<Event> {
     monitor.poll(AFTERWARDS).await.unwrap()
 }
 
-fn agreeing(events: &[Event]) -> Vec<u64> {
+fn agreed_sizes(events: &[Event]) -> Vec<u64> {
     let size = |event: &Event| match event {
         Event::Agrees { size, .. } => Some(size.get()),
         _ => None,
@@ -52,7 +52,7 @@ fn agreeing(events: &[Event]) -> Vec<u64> {
     events.iter().filter_map(size).collect()
 }
 
-fn fork(events: &[Event]) -> (u64, u64, Vec<u8>) {
+fn find_fork(events: &[Event]) -> (u64, u64, Vec<u8>) {
     let found = events.iter().find_map(|event| match event {
         Event::Forked {
             sizes: (ours, theirs),
@@ -65,10 +65,15 @@ fn fork(events: &[Event]) -> (u64, u64, Vec<u8>) {
 }
 
 /// Publishes the log of a cluster that left out one early leaf.
-fn publish_without(fixture: &Fixture, left_out: u64, count: u64, path: &Path) -> SignedCheckpoint {
-    let mut writer = Writer::into(path);
+fn write_log_without(
+    fixture: &Fixture,
+    left_out: u64,
+    count: u64,
+    path: &Path,
+) -> SignedCheckpoint {
+    let mut writer = Writer::at(path);
     let mut index = 0;
-    leaves(fixture, count + 1, |entry| {
+    for_each_leaf(fixture, count + 1, |entry| {
         if index != left_out {
             writer.push(entry);
         }
@@ -80,27 +85,27 @@ fn publish_without(fixture: &Fixture, left_out: u64, count: u64, path: &Path) ->
 #[tokio::test]
 async fn nodes_that_are_at_different_places_of_one_log_agree() {
     let fixture = fixture(20);
-    let (behind, ahead, kept) = three();
-    publish(&fixture, 40, behind.path());
-    publish(&fixture, 300, ahead.path());
+    let (behind, ahead, archive_dir) = three_folders();
+    write_log(&fixture, 40, behind.path());
+    write_log(&fixture, 300, ahead.path());
     let first = serve(behind.path()).await;
     let second = serve(ahead.path()).await;
-    let mut monitor = watch(kept.path(), &fixture, &[&first, &second], &[]);
-    assert_eq!(agreeing(&poll(&mut monitor).await), [40, 300]);
-    assert_eq!(agreeing(&poll(&mut monitor).await), [40, 300]);
+    let mut monitor = watch(archive_dir.path(), &fixture, &[&first, &second], &[]);
+    assert_eq!(agreed_sizes(&poll(&mut monitor).await), [40, 300]);
+    assert_eq!(agreed_sizes(&poll(&mut monitor).await), [40, 300]);
 }
 
 /// Two logs of 60 leaves, both cosigned. The evidence has both signed checkpoints.
 #[tokio::test]
 async fn two_roots_at_one_size_are_evidence() {
     let fixture = fixture(20);
-    let (honest, forked, kept) = three();
-    let ours = publish(&fixture, 60, honest.path());
-    let theirs = publish_without(&fixture, 30, 60, forked.path());
+    let (honest, forked, archive_dir) = three_folders();
+    let ours = write_log(&fixture, 60, honest.path());
+    let theirs = write_log_without(&fixture, 30, 60, forked.path());
     let first = serve(honest.path()).await;
     let second = serve(forked.path()).await;
-    let mut monitor = watch(kept.path(), &fixture, &[&first, &second], &[]);
-    let (own, other, evidence) = fork(&poll(&mut monitor).await);
+    let mut monitor = watch(archive_dir.path(), &fixture, &[&first, &second], &[]);
+    let (own, other, evidence) = find_fork(&poll(&mut monitor).await);
     assert_eq!((own, other), (60, 60));
     let text = String::from_utf8(evidence).unwrap();
     for signed in [ours, theirs] {
@@ -113,15 +118,15 @@ async fn two_roots_at_one_size_are_evidence() {
 #[tokio::test]
 async fn logs_of_different_sizes_that_are_not_one_are_found() {
     let fixture = fixture(20);
-    let (short, long, _) = three();
-    publish(&fixture, 60, short.path());
-    publish_without(&fixture, 30, 300, long.path());
+    let (short, long, _) = three_folders();
+    write_log(&fixture, 60, short.path());
+    write_log_without(&fixture, 30, 300, long.path());
     let short = serve(short.path()).await;
     let long = serve(long.path()).await;
     for (nodes, sizes) in [([&short, &long], (60, 300)), ([&long, &short], (300, 60))] {
-        let kept = tempfile::tempdir().unwrap();
-        let mut monitor = watch(kept.path(), &fixture, &nodes, &[]);
-        let (own, other, _) = fork(&poll(&mut monitor).await);
+        let archive_dir = tempfile::tempdir().unwrap();
+        let mut monitor = watch(archive_dir.path(), &fixture, &nodes, &[]);
+        let (own, other, _) = find_fork(&poll(&mut monitor).await);
         assert_eq!((own, other), sizes);
     }
 }
@@ -131,14 +136,14 @@ async fn logs_of_different_sizes_that_are_not_one_are_found() {
 #[tokio::test]
 async fn a_log_rewritten_between_two_runs_is_found() {
     let fixture = fixture(20);
-    let (before, after, kept) = three();
-    publish(&fixture, 60, before.path());
-    publish_without(&fixture, 30, 300, after.path());
+    let (before, after, archive_dir) = three_folders();
+    write_log(&fixture, 60, before.path());
+    write_log_without(&fixture, 30, 300, after.path());
     let served = serve(before.path()).await;
-    poll(&mut watch(kept.path(), &fixture, &[&served], &[])).await;
+    poll(&mut watch(archive_dir.path(), &fixture, &[&served], &[])).await;
     let served = serve(after.path()).await;
-    let events = poll(&mut watch(kept.path(), &fixture, &[&served], &[])).await;
-    assert_eq!(fork(&events).0, 60);
+    let events = poll(&mut watch(archive_dir.path(), &fixture, &[&served], &[])).await;
+    assert_eq!(find_fork(&events).0, 60);
 }
 
 /// A witness serves the log under the hash of its origin. It may agree, have seen a longer log than
@@ -146,10 +151,10 @@ async fn a_log_rewritten_between_two_runs_is_found() {
 #[tokio::test]
 async fn monitor_compares_the_checkpoint_of_a_witness() {
     let fixture = fixture(20);
-    let (node, longer, other) = three();
-    let checkpoint = publish(&fixture, 60, node.path());
-    let more = publish(&fixture, 80, longer.path());
-    let fork_seen = publish_without(&fixture, 30, 50, other.path());
+    let (node, longer, other) = three_folders();
+    let checkpoint = write_log(&fixture, 60, node.path());
+    let more = write_log(&fixture, 80, longer.path());
+    let fork_seen = write_log_without(&fixture, 30, 50, other.path());
     let foreign = Fixture::small().checkpoint(
         checkpoint.checkpoint().size,
         checkpoint.checkpoint().root,
@@ -157,29 +162,29 @@ async fn monitor_compares_the_checkpoint_of_a_witness() {
     );
     let node = serve(node.path()).await;
     let origin = checkpoint.checkpoint().origin.as_str().as_bytes();
-    let place = sha256(origin).to_hex();
-    for (shown, tells) in [
+    let origin_hash = sha256(origin).to_hex();
+    for (shown, expected) in [
         (checkpoint, "agrees"),
         (more, "withheld"),
         (fork_seen, "forked"),
         (foreign, "trouble"),
     ] {
-        let kept = tempfile::tempdir().unwrap();
+        let archive_dir = tempfile::tempdir().unwrap();
         let witness = tempfile::tempdir().unwrap();
-        std::fs::create_dir_all(witness.path().join(&place)).unwrap();
-        let file = witness.path().join(&place).join("checkpoint");
+        std::fs::create_dir_all(witness.path().join(&origin_hash)).unwrap();
+        let file = witness.path().join(&origin_hash).join("checkpoint");
         std::fs::write(file, shown.to_bytes()).unwrap();
         let witness = serve(witness.path()).await;
-        let mut monitor = watch(kept.path(), &fixture, &[&node], &[&witness]);
+        let mut monitor = watch(archive_dir.path(), &fixture, &[&node], &[&witness]);
         let events = poll(&mut monitor).await;
-        let notices = match events.last().unwrap() {
+        let outcome = match events.last().unwrap() {
             Event::Agrees { .. } => "agrees",
-            Event::Withheld { .. } => "withheld",
+            Event::LeavesMissing { .. } => "withheld",
             Event::Forked { .. } => "forked",
             Event::Trouble { .. } => "trouble",
             Event::Entry { .. } | Event::Stale { .. } => "something else",
         };
-        assert_eq!(notices, tells, "{events:?}");
+        assert_eq!(outcome, expected, "{events:?}");
     }
 }
 
@@ -187,16 +192,16 @@ async fn monitor_compares_the_checkpoint_of_a_witness() {
 #[tokio::test]
 async fn only_leaves_of_those_who_are_cared_about_are_told_and_each_once() {
     let fixture = fixture(20);
-    let (node, kept, _) = three();
-    publish(&fixture, 61, node.path());
+    let (node, archive_dir, _) = three_folders();
+    write_log(&fixture, 61, node.path());
     let served = serve(node.path()).await;
     let unit = fixture.night.reports[3].unit.clone();
     let interest = UnitFilter {
         units: [unit.clone()].into(),
         ..UnitFilter::default()
     };
-    let mut monitor = watch_for(kept.path(), &fixture, &[&served], &[], interest);
-    let notices = |events: &[Event]| {
+    let mut monitor = watch_for(archive_dir.path(), &fixture, &[&served], &[], interest);
+    let leaf_events = |events: &[Event]| {
         let entry = |event: &Event| match event {
             Event::Entry {
                 index, kind, unit, ..
@@ -205,12 +210,12 @@ async fn only_leaves_of_those_who_are_cared_about_are_told_and_each_once() {
         };
         events.iter().filter_map(entry).collect::<Vec<_>>()
     };
-    let first = notices(&poll(&mut monitor).await);
+    let first = leaf_events(&poll(&mut monitor).await);
     let expected: Vec<_> = [4, 24, 44]
         .map(|index| (index, LeafKind::Submission, Some(unit.clone())))
         .into();
     assert_eq!(first, expected);
-    assert_eq!(notices(&poll(&mut monitor).await), []);
+    assert_eq!(leaf_events(&poll(&mut monitor).await), []);
 }
 
 /// A checkpoint is fresh when it was just cosigned, and stale 61 s later. When the caucuses are
@@ -218,8 +223,8 @@ async fn only_leaves_of_those_who_are_cared_about_are_told_and_each_once() {
 #[tokio::test]
 async fn a_checkpoint_is_stale_only_while_the_caucuses_are_open() {
     let fixture = fixture(20);
-    let (node, kept, _) = three();
-    let signed = publish(&fixture, 40, node.path());
+    let (node, archive_dir, _) = three_folders();
+    let signed = write_log(&fixture, 40, node.path());
     let served = serve(node.path()).await;
     let election = election(&fixture);
     let policy = election.latest().receipt_policy();
@@ -233,7 +238,7 @@ async fn a_checkpoint_is_stale_only_while_the_caucuses_are_open() {
     let manifest = election.latest().manifest();
     let open = manifest.opens.get()..manifest.closes.get();
     assert!(open.contains(&(cosigned + 61)), "{open:?} {cosigned}");
-    let mut monitor = watch(kept.path(), &fixture, &[&served], &[]);
+    let mut monitor = watch(archive_dir.path(), &fixture, &[&served], &[]);
     for (now, stale) in [
         (cosigned + 60, false),
         (cosigned + 61, true),
@@ -248,7 +253,7 @@ async fn a_checkpoint_is_stale_only_while_the_caucuses_are_open() {
     assert_eq!(monitor.archive().tree().size(), TreeSize::new(40));
 }
 
-fn three() -> (tempfile::TempDir, tempfile::TempDir, tempfile::TempDir) {
+fn three_folders() -> (tempfile::TempDir, tempfile::TempDir, tempfile::TempDir) {
     let new = || tempfile::tempdir().unwrap();
     (new(), new(), new())
 }
@@ -256,19 +261,19 @@ fn three() -> (tempfile::TempDir, tempfile::TempDir, tempfile::TempDir) {
 #[tokio::test]
 async fn monitor_finds_a_log_that_was_rewritten_under_an_embargo() {
     let fixture = fixture(20);
-    let (first, rewritten, kept) = three();
-    publish(&fixture, 30, first.path());
-    let other = publish_without(&fixture, 5, 40, rewritten.path());
+    let (first, rewritten, archive_dir) = three_folders();
+    write_log(&fixture, 30, first.path());
+    let other = write_log_without(&fixture, 5, 40, rewritten.path());
     for folder in [&first, &rewritten] {
         std::fs::write(folder.path().join(EMBARGO), "").unwrap();
     }
     let honest = serve(first.path()).await;
     let lying = serve(rewritten.path()).await;
-    let mut monitor = watch(kept.path(), &fixture, &[&honest], &[]);
-    assert_eq!(agreeing(&poll(&mut monitor).await), [30]);
+    let mut monitor = watch(archive_dir.path(), &fixture, &[&honest], &[]);
+    assert_eq!(agreed_sizes(&poll(&mut monitor).await), [30]);
     assert!(monitor.is_embargoed());
 
-    let mut monitor = watch(kept.path(), &fixture, &[&lying], &[]);
+    let mut monitor = watch(archive_dir.path(), &fixture, &[&lying], &[]);
     assert!(matches!(
         poll(&mut monitor).await[..],
         [Event::Trouble { .. }]
@@ -289,10 +294,10 @@ async fn monitor_finds_a_log_that_was_rewritten_under_an_embargo() {
         [Event::Trouble { .. }]
     ));
     send_proof(&proof.hashes);
-    assert!(matches!(fork(&poll(&mut monitor).await), (30, 40, _)));
+    assert!(matches!(find_fork(&poll(&mut monitor).await), (30, 40, _)));
 
     std::fs::remove_file(rewritten.path().join(EMBARGO)).unwrap();
-    assert!(matches!(fork(&poll(&mut monitor).await), (40, 30, _)));
+    assert!(matches!(find_fork(&poll(&mut monitor).await), (40, 30, _)));
 }
 
 /// The proof from such a size leaves the old root out.
@@ -300,18 +305,19 @@ async fn monitor_finds_a_log_that_was_rewritten_under_an_embargo() {
 async fn monitor_finds_a_fork_after_a_power_of_two_under_an_embargo() {
     let fixture = fixture(20);
     for size in [8, 16, 32] {
-        let (first, rewritten, kept) = three();
-        publish(&fixture, size, first.path());
-        let other = publish_without(&fixture, 5, 40, rewritten.path());
+        let (first, rewritten, archive_dir) = three_folders();
+        write_log(&fixture, size, first.path());
+        let other = write_log_without(&fixture, 5, 40, rewritten.path());
         for folder in [&first, &rewritten] {
             std::fs::write(folder.path().join(EMBARGO), "").unwrap();
         }
         let honest = serve(first.path()).await;
         let lying = serve(rewritten.path()).await;
-        let mut monitor = watch(kept.path(), &fixture, &[&honest, &lying], &[]);
+        let mut monitor = watch(archive_dir.path(), &fixture, &[&honest, &lying], &[]);
         assert!(poll(&mut monitor).await.iter().any(Event::is_unproven));
         assert!(
-            kept.path()
+            archive_dir
+                .path()
                 .join(format!("evidence/unproven-{size}.txt"))
                 .exists()
         );
@@ -326,6 +332,6 @@ async fn monitor_finds_a_fork_after_a_power_of_two_under_an_embargo() {
             let file = format!("v1/consistency?from={old}&to=40");
             Folder::at(rewritten.path()).write(&file, &proof).unwrap();
         }
-        assert_eq!(fork(&poll(&mut monitor).await).0, size);
+        assert_eq!(find_fork(&poll(&mut monitor).await).0, size);
     }
 }

@@ -3,7 +3,7 @@
 
 use std::path::Path;
 
-use admin::auditor::backup::{Facts, write};
+use admin::auditor::backup::{BackupFacts, write};
 use admin::auditor::log::folder::Folder;
 use admin::auditor::log::packed;
 use admin::auditor::log::verify::{VerifyError, verify, verify_checkpoint};
@@ -18,24 +18,24 @@ use crate::log::made::Writer;
 use crate::tally;
 
 /// Version 1 has four nodes. In version 2, n4 is a spare. In version 3, it replaces n3.
-struct Replaced {
+struct ReplacedNodeLog {
     fixture: Fixture,
     versions: [SignedNote; 3],
     bundle: Bundle,
 }
 
-impl Replaced {
+impl ReplacedNodeLog {
     fn new() -> Self {
         let fixture = Fixture::new(Night::generate(7, &Scale::units(8)), 4, 7);
         let mut bundle = fixture.bundle();
-        let mut second = follows(&fixture, &fixture.content);
+        let mut second = next_version(&fixture, &fixture.content);
         second.spares = second.nodes.split_off(3);
-        let second = signed(&fixture, second, &mut bundle);
-        let mut third = follows(&fixture, &second.0);
-        third.effect = VersionStart::OnceActivated;
+        let second = sign_version(&fixture, second, &mut bundle);
+        let mut third = next_version(&fixture, &second.0);
+        third.takes_effect = VersionStart::OnceActivated;
         third.nodes.truncate(2);
         third.nodes.append(&mut third.spares);
-        let third = signed(&fixture, third, &mut bundle);
+        let third = sign_version(&fixture, third, &mut bundle);
         Self {
             versions: [fixture.manifest.clone(), second.1, third.1],
             fixture,
@@ -44,7 +44,7 @@ impl Replaced {
     }
 
     /// Writes a folder with a log that has the three versions, signed by the nodes of the third one.
-    fn publish(&self, activated: bool, path: &Path) {
+    fn write_log(&self, activated: bool, path: &Path) {
         let [first, second, third] = &self.versions;
         let reports = &self.fixture.night.reports;
         let report = |n: usize| self.fixture.submission(&reports[n]).bytes().to_vec();
@@ -62,12 +62,12 @@ impl Replaced {
         leaves.extend([third.bytes().to_vec(), report(1), report(2)]);
         let mut bundle = self.bundle.clone();
         for bundled in &mut bundle.manifests {
-            let place = leaves.iter().position(|leaf| leaf == bundled.note.bytes());
-            let place = u64::try_from(place.unwrap()).unwrap();
-            bundled.leaf = Some(LeafIndex::new(place));
+            let index = leaves.iter().position(|leaf| leaf == bundled.note.bytes());
+            let index = u64::try_from(index.unwrap()).unwrap();
+            bundled.leaf = Some(LeafIndex::new(index));
         }
         let election = Election::open(&bundle, self.fixture.fingerprint()).unwrap();
-        let mut writer = Writer::into(path);
+        let mut writer = Writer::at(path);
         for leaf in &leaves {
             writer.push(leaf);
         }
@@ -75,7 +75,7 @@ impl Replaced {
     }
 }
 
-fn follows(fixture: &Fixture, before: &Manifest) -> Manifest {
+fn next_version(fixture: &Fixture, before: &Manifest) -> Manifest {
     let mut next = before.clone();
     next.header = fixture.header(&format!("manifest {}", before.version + 1));
     next.version = before.version + 1;
@@ -84,7 +84,11 @@ fn follows(fixture: &Fixture, before: &Manifest) -> Manifest {
 }
 
 /// Signs the version as the authority would, and adds it and its policies to the bundle.
-fn signed(fixture: &Fixture, mut next: Manifest, bundle: &mut Bundle) -> (Manifest, SignedNote) {
+fn sign_version(
+    fixture: &Fixture,
+    mut next: Manifest,
+    bundle: &mut Bundle,
+) -> (Manifest, SignedNote) {
     let policies = [
         Policy::receipt_for(&next).to_string(),
         Policy::final_file(&next),
@@ -105,31 +109,27 @@ fn signed(fixture: &Fixture, mut next: Manifest, bundle: &mut Bundle) -> (Manife
 }
 
 /// Runs the program with `--json`. Returns its exit code and its answer.
-fn answer_to(words: &[&str]) -> (i32, Value) {
-    let answer = tally()
-        .without_variables()
-        .word("--json")
-        .words(words)
-        .run();
+fn run_json(words: &[&str]) -> (i32, Value) {
+    let answer = tally().without_variables().arg("--json").args(words).run();
     (answer.code, answer.only_json())
 }
 
 /// The backup is valid with version 1 alone, with all versions signed before the night, and without any bundle.
 #[test]
 fn an_old_backup_holds_whatever_bundle_was_kept() {
-    let replaced = Replaced::new();
+    let replaced = ReplacedNodeLog::new();
     let folder = tempfile::tempdir().unwrap();
     let log = folder.path().join("log");
     let file = folder.path().join("night.tar");
-    replaced.publish(true, &log);
+    replaced.write_log(true, &log);
     let pin = replaced.fixture.fingerprint();
     let (_, election) = packed::open(&Folder::at(&log), Some(pin)).unwrap();
     let signed = Folder::at(&log).checkpoint().unwrap().unwrap();
-    let facts = Facts {
+    let facts = BackupFacts {
         election: &election,
         checkpoint: signed.checkpoint(),
-        endorsed: &verify_checkpoint(&signed, &election).unwrap(),
-        taken: UnixSeconds::new(1_800_000_000),
+        cosignatures: &verify_checkpoint(&signed, &election).unwrap(),
+        taken_at: UnixSeconds::new(1_800_000_000),
     };
     write(&log, &file, &facts).unwrap();
     let first = folder.path().join("first");
@@ -140,16 +140,16 @@ fn an_old_backup_holds_whatever_bundle_was_kept() {
     let log = path(&log);
     let file = path(&file);
     let pin = pin.to_string();
-    for judged in [["backup", "verify", &file], ["log", "verify", &log]] {
-        let [command, verb, place] = judged;
-        for kept in [None, Some(path(&first)), Some(path(&waiting))] {
+    for command_line in [["backup", "verify", &file], ["log", "verify", &log]] {
+        let [command, verb, target] = command_line;
+        for kept_bundle in [None, Some(path(&first)), Some(path(&waiting))] {
             let mut words = vec![command, verb];
             words.extend((command == "log").then_some("--from"));
-            words.extend([place, "--fingerprint", &pin]);
-            if let Some(kept) = &kept {
-                words.extend(["--bundle", kept]);
+            words.extend([target, "--fingerprint", &pin]);
+            if let Some(kept_bundle) = &kept_bundle {
+                words.extend(["--bundle", kept_bundle]);
             }
-            let (code, output) = answer_to(&words);
+            let (code, output) = run_json(&words);
             assert_eq!(
                 (code, &output["manifest"]),
                 (0, &3.into()),
@@ -159,7 +159,7 @@ fn an_old_backup_holds_whatever_bundle_was_kept() {
     }
     // With the fingerprint of another election, the backup is refused.
     let other = Fixture::small().fingerprint().to_string();
-    let (code, output) = answer_to(&["backup", "verify", &file, "--fingerprint", &other]);
+    let (code, output) = run_json(&["backup", "verify", &file, "--fingerprint", &other]);
     assert_eq!(code, 10, "{output}");
     assert!(
         output["error"]
@@ -173,16 +173,16 @@ fn an_old_backup_holds_whatever_bundle_was_kept() {
 /// The message must not blame the log.
 #[test]
 fn a_bundle_that_is_older_than_the_log_is_called_old() {
-    let replaced = Replaced::new();
+    let replaced = ReplacedNodeLog::new();
     let folder = tempfile::tempdir().unwrap();
     let log = folder.path().join("log");
     let first = folder.path().join("first");
-    replaced.publish(true, &log);
+    replaced.write_log(true, &log);
     std::fs::remove_dir_all(log.join("bundle")).unwrap();
     write_folder(&replaced.fixture.bundle(), &first).unwrap();
     let log = log.to_str().unwrap();
     let first = first.to_str().unwrap();
-    let (code, output) = answer_to(&["log", "verify", "--from", log, "--bundle", first]);
+    let (code, output) = run_json(&["log", "verify", "--from", log, "--bundle", first]);
     assert_eq!(code, 11, "{output}");
     assert!(
         output["why"][0].as_str().unwrap().contains("newer"),
@@ -194,9 +194,9 @@ fn a_bundle_that_is_older_than_the_log_is_called_old() {
 /// not activated by two administrators makes the log invalid.
 #[test]
 fn a_successor_that_nobody_activated_refutes_the_log() {
-    let replaced = Replaced::new();
+    let replaced = ReplacedNodeLog::new();
     let folder = tempfile::tempdir().unwrap();
-    replaced.publish(false, folder.path());
+    replaced.write_log(false, folder.path());
     let log = Folder::at(folder.path());
     let (bundle, election) = packed::open(&log, Some(replaced.fixture.fingerprint())).unwrap();
     let error = verify(&log, &bundle, &election).unwrap_err();

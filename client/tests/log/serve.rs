@@ -2,7 +2,7 @@
 
 use std::path::PathBuf;
 
-use admin::auditor::log::source::{LogLocation, Web};
+use admin::auditor::log::source::{LogLocation, WebSource};
 use axum::Router;
 use axum::http::{HeaderMap, StatusCode, Uri};
 use proto::embargo::EmbargoNotice;
@@ -57,8 +57,8 @@ fn notice() -> EmbargoNotice {
 }
 
 impl FolderServer {
-    pub(crate) fn web(&self) -> Web {
-        Web::open(&self.url, None).unwrap()
+    pub(crate) fn web(&self) -> WebSource {
+        WebSource::open(&self.url, None).unwrap()
     }
 
     pub(crate) fn source(&self) -> LogLocation {

@@ -63,7 +63,7 @@ fn statement_of_iowa_2012_names_corrected_and_lost_precincts() {
             .starts_with("Romney leads Santorum by 8 votes.")
     );
     for unit in 8..1_774 {
-        let entry = log.paper(unit, paper(unit));
+        let entry = log.attest_paper(unit, paper(unit));
         if unit < 139 {
             log.take(unit, entry);
         }
@@ -111,7 +111,7 @@ fn statement_says_what_came_later_and_names_the_one_that_it_replaces() {
     assert_eq!(statement(&first, "UTC").0, 0, "the same file again");
     assert!(text_of(&first).contains("Paul: 7 (1) NOT SETTLED. It has no answer."));
 
-    log.paper(0, [1, 2, 3]);
+    log.attest_paper(0, [1, 2, 3]);
     let later = log.copy(&[2, 3]);
     let (exit, output) = statement(&later, "Asia/Tokyo");
     assert!(
@@ -214,10 +214,13 @@ fn statement_gives_current_status_and_lists_amendments() {
     let mut log = Log::new(&fixture, &bundle);
     let check = |log: &Log<'_>, exit: i32, official: &str| {
         let copy = log.copy(&[1, 2]);
-        let (ended, output) = statement_with(&copy, "--time-zone UTC --json");
+        let (actual_exit, output) = statement_with(&copy, "--time-zone UTC --json");
         let mut values = serde_json::Deserializer::from_str(&output).into_iter();
         let value: serde_json::Value = values.next().unwrap().unwrap();
-        assert_eq!((ended, value["official"].as_str()), (exit, Some(official)));
+        assert_eq!(
+            (actual_exit, value["official"].as_str()),
+            (exit, Some(official))
+        );
         text_of(&copy)
     };
     log.report(0, [1, 2, 5]);
@@ -303,8 +306,8 @@ fn statement_refuses_changed_leaf_and_keeps_other_file() {
         .path()
         .join(EntryBundle::all_of(TreeSize::new(2))[0].path());
     let mut bytes = std::fs::read(&file).unwrap();
-    let place = bytes.windows(5).position(|it| it == b" 777\n").unwrap();
-    bytes[place + 1] = b'8';
+    let offset = bytes.windows(5).position(|it| it == b" 777\n").unwrap();
+    bytes[offset + 1] = b'8';
     std::fs::write(file, bytes).unwrap();
     assert_eq!(statement(&copy, "UTC").0, 10);
     assert!(!out.exists());
@@ -458,7 +461,7 @@ impl<'f> Log<'f> {
         self.push(&self.fixture.report(&id(unit), self.sheet(votes), 1, None));
     }
 
-    fn paper(&mut self, unit: u64, votes: Votes) -> LeafHash {
+    fn attest_paper(&mut self, unit: u64, votes: Votes) -> LeafHash {
         let figures = Figures {
             worksheet: self.sheet(votes),
             evidence: Vec::new(),
@@ -527,7 +530,7 @@ impl<'f> Log<'f> {
 
     fn copy(&self, cosigners: &[u64]) -> TempDir {
         let folder = tempfile::tempdir().unwrap();
-        let mut writer = Writer::into(folder.path());
+        let mut writer = Writer::at(folder.path());
         for leaf in (0..self.size()).map(LeafIndex::new) {
             writer.push(&self.view().leaf(leaf).unwrap().unwrap());
         }

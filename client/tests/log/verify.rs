@@ -3,7 +3,7 @@
 use std::path::{Path, PathBuf};
 
 use admin::auditor::log::folder::{CHECKPOINT, Folder};
-use admin::auditor::log::hashes::Hashes;
+use admin::auditor::log::hashes::HashTree;
 use admin::auditor::log::packed;
 use admin::auditor::log::verify::{ValidLog, VerifyError, verify};
 use ledger::{Command, Memory, UnixMillis, View, apply};
@@ -12,17 +12,17 @@ use receipt::{Leaf, UnverifiedReceipt};
 use testkit::{Fixture, Person};
 use tlog::{InclusionProof, LeafIndex, TreeSize};
 
-use crate::log::made::{Writer, fixture, leaves, publish};
+use crate::log::made::{Writer, fixture, for_each_leaf, write_log};
 use crate::tally;
 
-fn judge(path: &Path, fixture: &Fixture) -> Result<ValidLog, VerifyError> {
+fn verify_folder(path: &Path, fixture: &Fixture) -> Result<ValidLog, VerifyError> {
     let folder = Folder::at(path);
     let (bundle, election) = packed::open(&folder, Some(fixture.fingerprint()))?;
     verify(&folder, &bundle, &election)
 }
 
 /// Replays these leaves in memory. Returns the state, and all its leaves, including the derived ones.
-fn state(fixture: &Fixture, entries: &[Vec<u8>]) -> (Memory, Vec<Vec<u8>>) {
+fn replay_entries(fixture: &Fixture, entries: &[Vec<u8>]) -> (Memory, Vec<Vec<u8>>) {
     let mut state = Memory::new();
     for (index, entry) in entries.iter().enumerate() {
         let at = UnixMillis::default();
@@ -43,12 +43,12 @@ fn state(fixture: &Fixture, entries: &[Vec<u8>]) -> (Memory, Vec<Vec<u8>>) {
 
 fn entries(fixture: &Fixture, count: u64) -> Vec<Vec<u8>> {
     let mut entries = Vec::new();
-    leaves(fixture, count, |entry| entries.push(entry.to_vec()));
+    for_each_leaf(fixture, count, |entry| entries.push(entry.to_vec()));
     entries
 }
 
 fn write(fixture: &Fixture, entries: &[Vec<u8>], path: &Path) {
-    let mut writer = Writer::into(path);
+    let mut writer = Writer::at(path);
     for entry in entries {
         writer.push(entry);
     }
@@ -73,13 +73,13 @@ fn close(fixture: &Fixture) -> Vec<u8> {
 #[test]
 fn a_night_in_files_is_the_night_in_memory() {
     let fixture = fixture(20);
-    let mut given = entries(&fixture, 700);
-    given.push(close(&fixture));
-    let (memory, all) = state(&fixture, &given);
-    assert!(all.len() > given.len(), "no totals were derived");
+    let mut notes = entries(&fixture, 700);
+    notes.push(close(&fixture));
+    let (memory, all) = replay_entries(&fixture, &notes);
+    assert!(all.len() > notes.len(), "no totals were derived");
     let folder = tempfile::tempdir().unwrap();
     write(&fixture, &all, folder.path());
-    let verified = judge(folder.path(), &fixture).unwrap();
+    let verified = verify_folder(folder.path(), &fixture).unwrap();
     let view = View::new(&memory);
     assert_eq!(verified.root, view.root().unwrap());
     assert_eq!(verified.reported, view.counts().unwrap().reported);
@@ -93,16 +93,16 @@ fn a_night_in_files_is_the_night_in_memory() {
 #[test]
 fn totals_that_do_not_follow_are_refused() {
     let fixture = fixture(20);
-    let mut given = entries(&fixture, 21);
-    given.push(close(&fixture));
-    let (_, mut all) = state(&fixture, &given);
+    let mut notes = entries(&fixture, 21);
+    notes.push(close(&fixture));
+    let (_, mut all) = replay_entries(&fixture, &notes);
     let last = all.last_mut().unwrap();
     let text = String::from_utf8(last.clone()).unwrap();
     let at = text.rfind(|c: char| c.is_ascii_digit()).unwrap();
     last[at] = if last[at] == b'1' { b'2' } else { b'1' };
     let folder = tempfile::tempdir().unwrap();
     write(&fixture, &all, folder.path());
-    let error = judge(folder.path(), &fixture).unwrap_err();
+    let error = verify_folder(folder.path(), &fixture).unwrap_err();
     assert!(matches!(error, VerifyError::Rules { .. }), "{error:?}");
 }
 
@@ -119,7 +119,7 @@ fn verify_asks_for_an_update_at_a_leaf_of_an_invented_kind() {
     all.push(text.into_bytes());
     let folder = tempfile::tempdir().unwrap();
     write(&fixture, &all, folder.path());
-    let mut tree = Hashes::new();
+    let mut tree = HashTree::new();
     for entry in &all {
         tree.push(tlog::leaf_hash(entry));
     }
@@ -133,7 +133,7 @@ fn verify_asks_for_an_update_at_a_leaf_of_an_invented_kind() {
     )
     .unwrap();
 
-    let verify = tally().line("log verify --from").word(folder.path());
+    let verify = tally().line("log verify --from").arg(folder.path());
     let text = verify.run().exits(11).stderr;
     assert!(
         text.contains("leaf 8 is of the kind `coin-toss/v1`"),
@@ -144,7 +144,7 @@ fn verify_asks_for_an_update_at_a_leaf_of_an_invented_kind() {
     change_a_figure(&mut all[3]);
     let folder = tempfile::tempdir().unwrap();
     write(&fixture, &all, folder.path());
-    let error = judge(folder.path(), &fixture).unwrap_err();
+    let error = verify_folder(folder.path(), &fixture).unwrap_err();
     assert!(matches!(error, VerifyError::Rules { .. }), "{error:?}");
 }
 
@@ -160,8 +160,8 @@ fn change_a_figure(report: &mut [u8]) {
 
 /// Changes a few bits of the signature. It remains a valid line of base64.
 fn change_the_signature(report: &mut [u8]) {
-    let place = report.len() - 20;
-    report[place] = if report[place] == b'A' { b'B' } else { b'A' };
+    let offset = report.len() - 20;
+    report[offset] = if report[offset] == b'A' { b'B' } else { b'A' };
 }
 
 /// A majority of nodes cosigned a report with changed figures or a changed signature. The log is refused, and the
@@ -174,7 +174,7 @@ fn a_leaf_that_nobody_signed_is_refused_although_it_was_cosigned() {
         change(&mut all[280]);
         let folder = tempfile::tempdir().unwrap();
         write(&fixture, &all, folder.path());
-        let error = judge(folder.path(), &fixture).unwrap_err();
+        let error = verify_folder(folder.path(), &fixture).unwrap_err();
         let VerifyError::Rules { file, source } = &error else {
             panic!("{error:?}")
         };
@@ -205,9 +205,9 @@ fn files(path: &Path) -> Vec<PathBuf> {
 fn a_byte_changed_in_any_file_is_refused_and_the_file_named() {
     let fixture = fixture(20);
     let folder = tempfile::tempdir().unwrap();
-    publish(&fixture, 700, folder.path());
-    judge(folder.path(), &fixture).unwrap();
-    let mut kinds = 0;
+    write_log(&fixture, 700, folder.path());
+    verify_folder(folder.path(), &fixture).unwrap();
+    let mut files_checked = 0;
     for path in files(folder.path()) {
         let name = path
             .strip_prefix(folder.path())
@@ -217,14 +217,16 @@ fn a_byte_changed_in_any_file_is_refused_and_the_file_named() {
         if name == "README.txt" || name == "index.html" {
             continue;
         }
-        kinds += 1;
+        files_checked += 1;
         let bytes = std::fs::read(&path).unwrap();
         let last = bytes.len() - 1;
         for at in [0, last / 3, last / 2, last] {
             let mut changed = bytes.clone();
             changed[at] ^= 1;
             std::fs::write(&path, changed).unwrap();
-            let error = judge(folder.path(), &fixture).expect_err(&name).to_string();
+            let error = verify_folder(folder.path(), &fixture)
+                .expect_err(&name)
+                .to_string();
             assert!(
                 error.contains(&format!("`{name}`")),
                 "{name} at {at}: {error}"
@@ -232,15 +234,17 @@ fn a_byte_changed_in_any_file_is_refused_and_the_file_named() {
         }
         if !name.starts_with("bundle/") {
             std::fs::remove_file(&path).unwrap();
-            let error = judge(folder.path(), &fixture).expect_err(&name).to_string();
+            let error = verify_folder(folder.path(), &fixture)
+                .expect_err(&name)
+                .to_string();
             let named = error.contains(&format!("`{name}`")) || name == CHECKPOINT;
             assert!(named, "{name} gone: {error}");
         }
         std::fs::write(&path, bytes).unwrap();
     }
     // The checkpoint, 3 + 3 + 1 files of the log, and 7 of the bundle.
-    assert_eq!(kinds, 15, "{:?}", files(folder.path()));
-    judge(folder.path(), &fixture).unwrap();
+    assert_eq!(files_checked, 15, "{:?}", files(folder.path()));
+    verify_folder(folder.path(), &fixture).unwrap();
 }
 
 /// With just enough cosignatures, every byte of the checkpoint matters.
@@ -248,14 +252,14 @@ fn a_byte_changed_in_any_file_is_refused_and_the_file_named() {
 fn no_byte_of_the_checkpoint_can_change() {
     let fixture = fixture(20);
     let folder = tempfile::tempdir().unwrap();
-    publish(&fixture, 40, folder.path());
+    write_log(&fixture, 40, folder.path());
     let path = folder.path().join(CHECKPOINT);
     let bytes = std::fs::read(&path).unwrap();
     for at in 0..bytes.len() {
         let mut changed = bytes.clone();
         changed[at] ^= 1;
         std::fs::write(&path, changed).unwrap();
-        assert!(judge(folder.path(), &fixture).is_err(), "byte {at}");
+        assert!(verify_folder(folder.path(), &fixture).is_err(), "byte {at}");
     }
 }
 
@@ -263,7 +267,7 @@ fn no_byte_of_the_checkpoint_can_change() {
 fn another_election_is_refused_by_its_fingerprint() {
     let fixture = fixture(20);
     let folder = tempfile::tempdir().unwrap();
-    publish(&fixture, 40, folder.path());
-    let error = judge(folder.path(), &Fixture::small()).unwrap_err();
+    write_log(&fixture, 40, folder.path());
+    let error = verify_folder(folder.path(), &Fixture::small()).unwrap_err();
     assert!(matches!(error, VerifyError::Bundle(_)), "{error:?}");
 }

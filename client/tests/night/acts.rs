@@ -11,18 +11,18 @@ use tlog::SignedNote;
 
 use crate::night::fixture::{LedgerNight, night};
 use crate::night::node::{Node, NodeBehaviour, authority, start};
-use crate::night::wire::answer_in;
+use crate::night::wire::run_json_in;
 
 /// A night with a node, and a folder with the keys of all people.
-struct Desk {
+struct ActsFixture {
     night: Arc<Mutex<LedgerNight>>,
     node: Node,
     folder: tempfile::TempDir,
     fingerprint: String,
 }
 
-impl Desk {
-    fn open() -> Desk {
+impl ActsFixture {
+    fn open() -> ActsFixture {
         let night = Arc::new(Mutex::new(night()));
         let authority = authority(&night.lock().unwrap());
         let node = start(&night, &authority, NodeBehaviour::Honest);
@@ -30,16 +30,16 @@ impl Desk {
         let path = folder.path();
         let fingerprint = {
             let night = night.lock().unwrap();
-            for (role, keys) in &night.made.people {
+            for (role, keys) in &night.setup.people {
                 for (number, key) in (1..).zip(keys) {
                     let file = path.join(format!("{role}-{number}.key"));
                     std::fs::write(file, key.to_secret_text()).unwrap();
                 }
             }
-            night.made.fingerprint.to_string()
+            night.setup.fingerprint.to_string()
         };
         std::fs::write(path.join("ca.crt"), &authority.pair().certificate).unwrap();
-        Desk {
+        ActsFixture {
             night,
             node,
             folder,
@@ -52,9 +52,9 @@ impl Desk {
     }
 
     /// Records the report of a unit with `people` people in each of two groups.
-    fn report(&self, place: usize, people: i64) -> SignedNote {
+    fn record_report(&self, unit_index: usize, people: i64) -> SignedNote {
         let mut night = self.night.lock().unwrap();
-        let note = night.report(place, people);
+        let note = night.signed_report(unit_index, people);
         night.record(&note, &[0, 1]);
         note
     }
@@ -65,11 +65,11 @@ impl Desk {
         let mut all = arguments.to_vec();
         all.extend(["--outbox", outbox, "--nodes", &nodes, "--ca", "ca.crt"]);
         all.extend(["--fingerprint", &self.fingerprint]);
-        answer_in(self.path(), &all)
+        run_json_in(self.path(), &all)
     }
 
     /// The last note that the node received.
-    fn last(&self) -> (SignedNote, Leaf) {
+    fn last_note(&self) -> (SignedNote, Leaf) {
         let bytes = self.node.notes().pop().unwrap();
         let note = SignedNote::parse(&bytes).unwrap();
         let leaf = Leaf::parse(&note).unwrap();
@@ -77,26 +77,28 @@ impl Desk {
     }
 
     /// Checks that the note has exactly these keys' signatures, and that they are valid.
-    fn signed_by(&self, note: &SignedNote, role: Role, numbers: &[usize]) {
+    fn assert_signed_by(&self, note: &SignedNote, role: Role, numbers: &[usize]) {
         assert_eq!(note.signatures().len(), numbers.len());
         let night = self.night.lock().unwrap();
         for number in numbers {
-            let key = night.made.people[&role][*number].verifier();
-            let line = note.signatures().iter().find(|line| key.claims(line));
+            let key = night.setup.people[&role][*number].verifier();
+            let line = note
+                .signatures()
+                .iter()
+                .find(|line| key.is_claimed_by(line));
             assert!(key.verifies(note.text(), line.unwrap()));
         }
     }
 }
 
-/// Checks that the note has a receipt.
-fn taken((exit, sent): &(i32, serde_json::Value)) {
+fn assert_receipted((exit, sent): &(i32, serde_json::Value)) {
     assert_eq!((*exit, &sent["state"]), (0, &"receipted".into()), "{sent}");
 }
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_review_names_the_head_that_the_node_says_stands() {
-    let desk = Desk::open();
-    let head = desk.report(1, 24);
+    let desk = ActsFixture::open();
+    let head = desk.record_report(1, 24);
     let sent = desk.tally(
         "box",
         &[
@@ -110,23 +112,23 @@ async fn a_review_names_the_head_that_the_node_says_stands() {
             "--yes",
         ],
     );
-    taken(&sent);
-    let (note, Leaf::Review(review)) = desk.last() else {
+    assert_receipted(&sent);
+    let (note, Leaf::Review(review)) = desk.last_note() else {
         panic!("a review")
     };
     assert_eq!(review.of, head.leaf_hash());
     assert_eq!(review.decision, Decision::Hold);
-    desk.signed_by(&note, Role::Reviewer, &[0]);
+    desk.assert_signed_by(&note, Role::Reviewer, &[0]);
 }
 
 /// The rival is named once by its leaf index and once by its hash, with the same result.
 #[tokio::test(flavor = "multi_thread")]
 async fn the_figures_to_take_are_named_by_number_or_hash() {
-    let desk = Desk::open();
-    desk.report(1, 24);
+    let desk = ActsFixture::open();
+    desk.record_report(1, 24);
     let rival = {
         let mut night = desk.night.lock().unwrap();
-        let note = night.report(1, 20);
+        let note = night.signed_report(1, 20);
         let outcome = night.apply(ledger::CommandBody::Note {
             bytes: note.bytes().to_vec(),
         });
@@ -157,7 +159,7 @@ async fn the_figures_to_take_are_named_by_number_or_hash() {
         let text = planned["text"].as_str().unwrap();
         assert!(text.contains(&format!("\ntakes {hash}\n")), "{text}");
     }
-    assert_eq!(desk.node.calls(), 0, "a dry run sends nothing");
+    assert_eq!(desk.node.submit_count(), 0, "a dry run sends nothing");
     // Figures of another unit are refused.
     let (exit, error) = desk.tally(
         "box",
@@ -177,8 +179,8 @@ async fn the_figures_to_take_are_named_by_number_or_hash() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn two_publishers_at_two_machines_publish_together() {
-    let desk = Desk::open();
-    desk.report(0, 24);
+    let desk = ActsFixture::open();
+    desk.record_report(0, 24);
     let publish = [
         "publish",
         "--all",
@@ -203,7 +205,7 @@ async fn two_publishers_at_two_machines_publish_together() {
         (0, &2.into()),
         "{signed}"
     );
-    assert_eq!(desk.node.calls(), 0, "nothing was sent by the first");
+    assert_eq!(desk.node.submit_count(), 0, "nothing was sent by the first");
 
     // A mail program changes the line ends to those of Windows.
     let file = desk.path().join("all.note");
@@ -221,17 +223,17 @@ async fn two_publishers_at_two_machines_publish_together() {
         "second",
         &["sign", "all.note", "--key", "publisher-2.key", "--yes"],
     );
-    taken(&sent);
-    let (note, Leaf::Publish(gate)) = desk.last() else {
+    assert_receipted(&sent);
+    let (note, Leaf::Publish(gate)) = desk.last_note() else {
         panic!("a publish")
     };
     assert_eq!(gate.scope, Scope::All);
-    desk.signed_by(&note, Role::Publisher, &[0, 1]);
+    desk.assert_signed_by(&note, Role::Publisher, &[0, 1]);
 }
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_note_that_was_changed_on_its_way_is_not_signed() {
-    let desk = Desk::open();
+    let desk = ActsFixture::open();
     let first = [
         "hold",
         "--unit",
@@ -254,16 +256,16 @@ async fn a_note_that_was_changed_on_its_way_is_not_signed() {
         &["sign", "hold.note", "--key", "publisher-2.key", "--yes"],
     );
     assert_eq!(exit, 10, "{error}");
-    assert_eq!(desk.node.calls(), 0);
+    assert_eq!(desk.node.submit_count(), 0);
 }
 
 /// Two operators with two keys on one machine. The voucher belongs to the unit.
 #[tokio::test(flavor = "multi_thread")]
 async fn two_operators_report_for_a_chair_on_the_telephone() {
-    let desk = Desk::open();
+    let desk = ActsFixture::open();
     let voucher = {
         let mut night = desk.night.lock().unwrap();
-        let note = night.report(1, 24);
+        let note = night.signed_report(1, 24);
         let Ok(Leaf::Submission(submission)) = Leaf::parse(&note) else {
             panic!("a report")
         };
@@ -271,7 +273,7 @@ async fn two_operators_report_for_a_chair_on_the_telephone() {
             cluster_client::sheet::Sheet::of(&submission.unit, &submission.figures.worksheet);
         let json = serde_json::to_vec(&sheet).unwrap();
         std::fs::write(desk.path().join("sheet.json"), json).unwrap();
-        night.made.units[&submission.unit].vouchers[0].to_string()
+        night.setup.units[&submission.unit].vouchers[0].to_string()
     };
     let mut submit = vec!["submit", "sheet.json", "--channel", "phone", "--yes"];
     submit.extend(["--key", "operator-1.key", "--key", "operator-2.key"]);
@@ -279,12 +281,12 @@ async fn two_operators_report_for_a_chair_on_the_telephone() {
     assert_eq!(exit, 2, "without a voucher: {error}");
     keyfile::write_new(&desk.path().join("voucher"), &format!("{voucher}\n")).unwrap();
     let from_file = [&submit[..], &["--voucher-file", "voucher"]].concat();
-    taken(&desk.tally("box", &from_file));
-    let (note, Leaf::Submission(submission)) = desk.last() else {
+    assert_receipted(&desk.tally("box", &from_file));
+    let (note, Leaf::Submission(submission)) = desk.last_note() else {
         panic!("a report")
     };
     assert_eq!(submission.channel, Some(Channel::Phone));
-    desk.signed_by(&note, Role::Operator, &[0, 1]);
+    desk.assert_signed_by(&note, Role::Operator, &[0, 1]);
     // The same command gives the same note, even with the voucher as an argument.
     submit.extend(["--voucher", &voucher]);
     let (exit, again) = desk.tally("box", &submit);
@@ -298,8 +300,8 @@ async fn two_operators_report_for_a_chair_on_the_telephone() {
 /// An operator's second record is blind: the program fetches only the bundle from the node.
 #[tokio::test(flavor = "multi_thread")]
 async fn a_second_record_with_an_unreadable_cell_is_taken() {
-    let desk = Desk::open();
-    let note = desk.report(1, 24);
+    let desk = ActsFixture::open();
+    let note = desk.record_report(1, 24);
     let Ok(Leaf::Submission(submission)) = Leaf::parse(&note) else {
         panic!("a report")
     };
@@ -322,8 +324,8 @@ async fn a_second_record_with_an_unreadable_cell_is_taken() {
             "--yes",
         ],
     );
-    taken(&sent);
-    let (_, Leaf::Attest(attest)) = desk.last() else {
+    assert_receipted(&sent);
+    let (_, Leaf::Attest(attest)) = desk.last_note() else {
         panic!("an attest")
     };
     assert!(!attest.figures.is_complete());
@@ -337,9 +339,9 @@ async fn a_second_record_with_an_unreadable_cell_is_taken() {
 /// the ledger.
 #[tokio::test(flavor = "multi_thread")]
 async fn every_act_reaches_the_log() {
-    let desk = Desk::open();
-    desk.report(1, 24);
-    let Leaf::Submission(report) = Leaf::parse(&desk.report(2, 30)).unwrap() else {
+    let desk = ActsFixture::open();
+    desk.record_report(1, 24);
+    let Leaf::Submission(report) = Leaf::parse(&desk.record_report(2, 30)).unwrap() else {
         panic!("a report")
     };
     let mut sheet = cluster_client::sheet::Sheet::of(&report.unit, &report.figures.worksheet);
@@ -381,38 +383,38 @@ async fn every_act_reaches_the_log() {
     act(&["hold", "--unit", "P-0003"], &publishers);
     act(&["publish", "--county", "C01"], &publishers);
     act(&["close"], &publishers);
-    assert_eq!(desk.node.calls(), 11);
+    assert_eq!(desk.node.submit_count(), 11);
 }
 
 /// A dispute that claims the recorded figures is not sent, and neither is an answer to a leaf that
 /// is no dispute.
 #[tokio::test(flavor = "multi_thread")]
 async fn a_claim_of_what_stands_and_an_answer_to_nothing_are_not_sent() {
-    let desk = Desk::open();
-    desk.report(1, 24);
-    let key = ["--reason", "so", "--yes", "--key"];
+    let desk = ActsFixture::open();
+    desk.record_report(1, 24);
+    let common_flags = ["--reason", "so", "--yes", "--key"];
     let mut same = vec!["dispute", "P-0002", "--cell", "biden final 24"];
-    same.extend(key);
+    same.extend(common_flags);
     same.push("observer-1.key");
     let (exit, error) = desk.tally("box", &same);
     assert_eq!(exit, 2, "{error}");
-    let mut stranger = vec!["answer", "1", "--upheld", "no"];
-    stranger.extend(key);
-    stranger.push("reviewer-1.key");
-    let (exit, error) = desk.tally("box", &stranger);
+    let mut bad_answer = vec!["answer", "1", "--upheld", "no"];
+    bad_answer.extend(common_flags);
+    bad_answer.push("reviewer-1.key");
+    let (exit, error) = desk.tally("box", &bad_answer);
     assert_eq!(exit, 2, "{error}");
-    assert_eq!(desk.node.calls(), 0);
+    assert_eq!(desk.node.submit_count(), 0);
 }
 
 /// Once figures are published, a review needs two reviewers. The refused note stays in the outbox.
 /// With a second signature on the same text, it becomes another note.
 #[tokio::test(flavor = "multi_thread")]
 async fn a_review_of_published_figures_gets_its_second_hand_afterwards() {
-    let desk = Desk::open();
-    desk.report(1, 24);
+    let desk = ActsFixture::open();
+    desk.record_report(1, 24);
     let mut publish = vec!["publish", "--all", "--reason", "first results", "--yes"];
     publish.extend(["--key", "publisher-1.key", "--key", "publisher-2.key"]);
-    taken(&desk.tally("box", &publish));
+    assert_receipted(&desk.tally("box", &publish));
     let hold = [
         "review",
         "P-0002",
@@ -432,7 +434,7 @@ async fn a_review_of_published_figures_gets_its_second_hand_afterwards() {
     let note = sent["note"].as_str().unwrap();
     let second = ["sign", note, "--key", "reviewer-2.key", "--yes"];
     let sent = desk.tally("box", &second);
-    taken(&sent);
+    assert_receipted(&sent);
     assert_ne!(sent.1["note"].as_str().unwrap(), note, "both notes stay");
-    desk.signed_by(&desk.last().0, Role::Reviewer, &[0, 1]);
+    desk.assert_signed_by(&desk.last_note().0, Role::Reviewer, &[0, 1]);
 }

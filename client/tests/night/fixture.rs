@@ -14,7 +14,7 @@ pub(crate) const OPENS: u64 = 1_706_576_400;
 
 /// The ledger of a cluster without nodes. It records notes as a node would.
 pub(crate) struct LedgerNight {
-    pub(crate) made: KeyedElection,
+    pub(crate) setup: KeyedElection,
     pub(crate) election: Election,
     pub(crate) state: Memory,
     random: SeededRandom,
@@ -22,11 +22,11 @@ pub(crate) struct LedgerNight {
 
 /// The night whose receipts are stored under `cmd/`.
 pub(crate) fn night() -> LedgerNight {
-    night_of(2028)
+    night_with_seed(2028)
 }
 
 /// The same night with keys from this seed.
-pub(crate) fn night_of(seed: u64) -> LedgerNight {
+pub(crate) fn night_with_seed(seed: u64) -> LedgerNight {
     let rules = ElectionRules::iowa_2020();
     night_with(seed, small_roster(9, &rules).unwrap(), rules)
 }
@@ -46,16 +46,16 @@ pub(crate) fn night_with(seed: u64, roster: Roster, rules: ElectionRules) -> Led
         witnesses: Vec::new(),
     };
     let mut random = SeededRandom::new(seed);
-    let made = make(plan, &mut random, UnixSeconds::new(OPENS - 86_400)).unwrap();
-    let election = Election::open(&made.bundle, made.fingerprint).unwrap();
+    let setup = make(plan, &mut random, UnixSeconds::new(OPENS - 86_400)).unwrap();
+    let election = Election::open(&setup.bundle, setup.fingerprint).unwrap();
     let mut night = LedgerNight {
-        made,
+        setup,
         election,
         state: Memory::new(),
         random,
     };
-    let files = night.made.bundle.files.values().cloned().collect();
-    let note = night.made.manifest.bytes().to_vec();
+    let files = night.setup.bundle.files.values().cloned().collect();
+    let note = night.setup.manifest.bytes().to_vec();
     let outcome = night.apply(CommandBody::Manifest { note, files });
     assert!(outcome.effect() == Some(Effect::Applied), "{outcome:?}");
     night
@@ -72,19 +72,19 @@ impl LedgerNight {
         outcome
     }
 
-    pub(crate) fn unit(&self, place: usize) -> Unit {
+    pub(crate) fn unit(&self, index: usize) -> Unit {
         self.election
             .latest()
             .roster()
             .units()
-            .nth(place)
+            .nth(index)
             .unwrap()
             .clone()
     }
 
     /// The report of a unit with `people` people in each of two groups.
-    pub(crate) fn report(&mut self, place: usize, people: i64) -> SignedNote {
-        let unit = self.unit(place);
+    pub(crate) fn signed_report(&mut self, unit_index: usize, people: i64) -> SignedNote {
+        let unit = self.unit(unit_index);
         let rules = self.election.latest().rules();
         let row = |count: i64| {
             let delegates = i64::from(count > 0);
@@ -107,8 +107,8 @@ impl LedgerNight {
         let worksheet = raw.check(&unit, rules).unwrap();
         let now = UnixSeconds::new(OPENS + 60);
         let header = chair::header(&self.election, &mut self.random, now);
-        let key = &self.made.units[&unit.id].a;
-        chair::report(header, Report::first(unit.id, worksheet), key).unwrap()
+        let key = &self.setup.units[&unit.id].a;
+        chair::sign_report(header, Report::first(unit.id, worksheet), key).unwrap()
     }
 
     /// Records a note. Returns its receipt, cosigned by these nodes.
@@ -136,13 +136,13 @@ impl LedgerNight {
         root: Hash,
         cosigners: &[usize],
     ) -> SignedCheckpoint {
-        let origin = self.made.plan.origin.clone();
+        let origin = self.setup.plan.origin.clone();
         let checkpoint = Checkpoint { origin, size, root };
-        let log = self.made.nodes[cosigners[0]].log.sign(&checkpoint.text());
+        let log = self.setup.nodes[cosigners[0]].log.sign(&checkpoint.text());
         let mut signed = SignedCheckpoint::new(checkpoint.clone(), log);
         for node in cosigners {
             let time = UnixSeconds::new(OPENS + 61);
-            signed = signed.with_line(self.made.nodes[*node].cosigner.cosign(&checkpoint, time));
+            signed = signed.with_line(self.setup.nodes[*node].cosigner.cosign(&checkpoint, time));
         }
         signed
     }

@@ -52,11 +52,11 @@ fn tampered(bytes: &[u8], from: &str, to: &str) -> Vec<u8> {
 #[test]
 fn receipts_of_a_seeded_night_are_what_they_were() {
     let mut night = night();
-    let first = night.report(0, 40);
+    let first = night.signed_report(0, 40);
     night.record(&first, &[0, 1]);
-    let second = night.report(1, 25);
+    let second = night.signed_report(1, 25);
     let good = night.record(&second, &[0, 2]);
-    let third = night.report(2, 30);
+    let third = night.signed_report(2, 30);
     let lonely = night.record(&third, &[1]);
     let verdict = |receipt: &UnverifiedReceipt| receipt.verify(&night.election).verdict;
     assert!(
@@ -83,17 +83,17 @@ fn receipts_of_a_seeded_night_are_what_they_were() {
         &tampered(&good.to_bytes(), &entry, &figures),
     );
     check("torn.receipt", &good.to_bytes()[..200]);
-    check("bundle/manifest-1.note", night.made.manifest.bytes());
-    check("bundle/roster.txt", night.made.files.roster.as_bytes());
-    check("bundle/rules.txt", night.made.files.rules.as_bytes());
-    check("bundle/roll.txt", night.made.files.roll.as_bytes());
+    check("bundle/manifest-1.note", night.setup.manifest.bytes());
+    check("bundle/roster.txt", night.setup.files.roster.as_bytes());
+    check("bundle/rules.txt", night.setup.files.rules.as_bytes());
+    check("bundle/roll.txt", night.setup.files.roll.as_bytes());
     check(
         "bundle/policy.receipt.txt",
-        night.made.files.receipt_policy.as_bytes(),
+        night.setup.files.receipt_policy.as_bytes(),
     );
     check(
         "bundle/policy.final.txt",
-        night.made.files.final_policy.as_bytes(),
+        night.setup.files.final_policy.as_bytes(),
     );
 }
 
@@ -101,7 +101,7 @@ fn receipts_of_a_seeded_night_are_what_they_were() {
 fn a_kept_bundle_and_a_kept_receipt_are_still_read() {
     let released = |text| Fingerprint::parse(text).unwrap();
     for (name, pinned, one_log_key) in [
-        ("golden", night().made.fingerprint, true),
+        ("golden", night().setup.fingerprint, true),
         ("second-release", released(SECOND_RELEASE), true),
         ("cmd/receipt.in", released(FIRST_RELEASE), false),
     ] {
@@ -109,7 +109,7 @@ fn a_kept_bundle_and_a_kept_receipt_are_still_read() {
         let election = Election::open(&bundle, pinned).unwrap();
         let log_key = election.latest().manifest().log_key();
         assert_eq!(log_key.is_some(), one_log_key, "{name}");
-        for (file, holds) in [
+        for (file, expected) in [
             ("good", true),
             ("lonely", false),
             ("moved", false),
@@ -117,8 +117,8 @@ fn a_kept_bundle_and_a_kept_receipt_are_still_read() {
         ] {
             let kept = std::fs::read(folder(name).join(format!("{file}.receipt"))).unwrap();
             let receipt = UnverifiedReceipt::parse(&kept).unwrap();
-            let held = receipt.verify(&election).receipt().is_some();
-            assert_eq!(held, holds, "{name}/{file}");
+            let is_valid = receipt.verify(&election).receipt().is_some();
+            assert_eq!(is_valid, expected, "{name}/{file}");
             assert_eq!(receipt.to_bytes(), kept);
         }
     }
@@ -129,27 +129,27 @@ fn a_kept_bundle_and_a_kept_receipt_are_still_read() {
 fn a_bundle_survives_folder_and_wire() {
     let night = night();
     let folder = tempfile::tempdir().unwrap();
-    cluster_client::bundle::write_folder(&night.made.bundle, folder.path()).unwrap();
+    cluster_client::bundle::write_folder(&night.setup.bundle, folder.path()).unwrap();
     let read = cluster_client::bundle::read_folder(folder.path()).unwrap();
-    assert_eq!(read.files, night.made.bundle.files);
+    assert_eq!(read.files, night.setup.bundle.files);
     let wired = cluster_client::bundle::from_wire(cluster_client::bundle::to_wire(&read)).unwrap();
     assert_eq!(wired.files, read.files);
-    assert!(Election::open(&wired, night.made.fingerprint).is_ok());
+    assert!(Election::open(&wired, night.setup.fingerprint).is_ok());
 }
 
 /// The state recomputed from the leaves and the bundle equals the original one.
 #[test]
 fn the_leaves_alone_lead_to_the_same_state() {
     let mut night = night();
-    for place in 0..5 {
-        let note = night.report(place, 10 + i64::try_from(place).unwrap());
+    for unit_index in 0..5 {
+        let note = night.signed_report(unit_index, 10 + i64::try_from(unit_index).unwrap());
         night.record(&note, &[0, 1]);
     }
     let view = View::new(&night.state);
     let entries: Vec<Vec<u8>> = (0..6)
         .map(|index| view.leaf(LeafIndex::new(index)).unwrap().unwrap())
         .collect();
-    let again = auditor::log::fetch::recompute(&night.made.bundle, &entries).unwrap();
+    let again = auditor::log::fetch::recompute(&night.setup.bundle, &entries).unwrap();
     let recomputed = View::new(&again);
     assert_eq!(recomputed.root().unwrap(), view.root().unwrap());
     for basis in caucus::Basis::ALL {
@@ -160,5 +160,5 @@ fn the_leaves_alone_lead_to_the_same_state() {
     }
     let mut changed = entries;
     changed[3].reverse();
-    assert!(auditor::log::fetch::recompute(&night.made.bundle, &changed).is_err());
+    assert!(auditor::log::fetch::recompute(&night.setup.bundle, &changed).is_err());
 }

@@ -7,36 +7,36 @@ use receipt::leaf::Role;
 
 use crate::night::fixture::{LedgerNight, night};
 use crate::night::node::{Node, NodeBehaviour, authority, start_three};
-use crate::night::wire::answer_in;
+use crate::night::wire::run_json_in;
 use crate::tally;
 
 /// Starts three mock nodes, and writes an administrator's key, the bundle and the authority's certificate into a
 /// folder.
-fn desk(folder: &Path) -> [Node; 3] {
+fn start_cluster(folder: &Path) -> [Node; 3] {
     let night = Arc::new(Mutex::new(night()));
     let authority = authority(&night.lock().unwrap());
     let nodes = start_three(&night, &authority);
-    write(folder, &night.lock().unwrap());
+    write_admin_files(folder, &night.lock().unwrap());
     std::fs::write(folder.join("ca.crt"), &authority.pair().certificate).unwrap();
     nodes
 }
 
-fn write(folder: &Path, night: &LedgerNight) {
-    let admin = &night.made.people[&Role::Admin][0];
+fn write_admin_files(folder: &Path, night: &LedgerNight) {
+    let admin = &night.setup.people[&Role::Admin][0];
     std::fs::write(folder.join("admin.key"), admin.to_secret_text()).unwrap();
-    cluster_client::bundle::write_folder(&night.made.bundle, &folder.join("bundle")).unwrap();
+    cluster_client::bundle::write_folder(&night.setup.bundle, &folder.join("bundle")).unwrap();
 }
 
 /// Runs `tally cluster` with the options that every order needs.
-fn cluster(folder: &Path, nodes: &[Node], arguments: &[&str]) -> (i32, serde_json::Value) {
+fn run_cluster(folder: &Path, nodes: &[Node], arguments: &[&str]) -> (i32, serde_json::Value) {
     let addresses: Vec<String> = nodes.iter().map(|node| node.address.to_string()).collect();
     let addresses = addresses.join(",");
-    let desk = "--key admin.key --bundle bundle --ca ca.crt --nodes";
+    let common_flags = "--key admin.key --bundle bundle --ca ca.crt --nodes";
     let mut all = vec!["cluster"];
     all.extend(arguments);
-    all.extend(desk.split(' '));
+    all.extend(common_flags.split(' '));
     all.push(&addresses);
-    answer_in(folder, &all)
+    run_json_in(folder, &all)
 }
 
 fn orders(nodes: &[Node]) -> Vec<String> {
@@ -49,16 +49,16 @@ fn orders(nodes: &[Node]) -> Vec<String> {
 #[tokio::test(flavor = "multi_thread")]
 async fn a_restart_puts_ids_of_the_manifest_into_the_command() {
     let folder = tempfile::tempdir().unwrap();
-    let nodes = desk(folder.path());
-    let (exit, output) = cluster(
+    let nodes = start_cluster(folder.path());
+    let (exit, output) = run_cluster(
         folder.path(),
         &nodes,
         &["restart", "--with", "echo {id} {ordinal} {address} >> ran"],
     );
     assert_eq!(exit, 0, "{output}");
-    let expected = [1, 2, 0].map(|place: usize| {
-        let ordinal = place + 1;
-        format!("n{ordinal} {ordinal} {}\n", nodes[place].address)
+    let expected = [1, 2, 0].map(|index: usize| {
+        let ordinal = index + 1;
+        format!("n{ordinal} {ordinal} {}\n", nodes[index].address)
     });
     let ran = std::fs::read_to_string(folder.path().join("ran")).unwrap();
     assert_eq!(ran, expected.concat());
@@ -69,7 +69,7 @@ async fn a_restart_puts_ids_of_the_manifest_into_the_command() {
 #[tokio::test(flavor = "multi_thread")]
 async fn no_name_that_a_node_gives_itself_reaches_a_shell() {
     let folder = tempfile::tempdir().unwrap();
-    let nodes = desk(folder.path());
+    let nodes = start_cluster(folder.path());
     let name = "n1$(touch shown)".to_owned();
     nodes[0].change(|responses| {
         responses.status.node.clone_from(&name);
@@ -77,7 +77,7 @@ async fn no_name_that_a_node_gives_itself_reaches_a_shell() {
     });
     for only in [&[][..], &["--only", "n1"], &["--only", &name]] {
         let restart = ["restart", "--patience", "1", "--with", "echo {id} >> ran"];
-        let (exit, output) = cluster(folder.path(), &nodes, &[&restart[..], only].concat());
+        let (exit, output) = run_cluster(folder.path(), &nodes, &[&restart[..], only].concat());
         assert_ne!(exit, 0, "{output}");
         assert!(!folder.path().join("shown").exists(), "{output}");
         assert!(!folder.path().join("ran").exists(), "{output}");
@@ -89,7 +89,7 @@ async fn no_name_that_a_node_gives_itself_reaches_a_shell() {
 #[tokio::test(flavor = "multi_thread")]
 async fn a_false_ordinal_gets_no_order_for_another_node() {
     let folder = tempfile::tempdir().unwrap();
-    let nodes = desk(folder.path());
+    let nodes = start_cluster(folder.path());
     nodes[2].change(|responses| responses.status.ordinal = 2);
     let restart = [
         "restart",
@@ -101,7 +101,7 @@ async fn a_false_ordinal_gets_no_order_for_another_node() {
         "n3",
     ];
     for arguments in [&["drain", "n3"][..], &["resume", "n3"], &restart] {
-        let (exit, output) = cluster(folder.path(), &nodes, arguments);
+        let (exit, output) = run_cluster(folder.path(), &nodes, arguments);
         assert_eq!(exit, 5, "{output}");
         let why = output["why"].to_string();
         assert!(
@@ -111,7 +111,7 @@ async fn a_false_ordinal_gets_no_order_for_another_node() {
     }
     assert_eq!(orders(&nodes), [""; 0]);
     // Orders for the other nodes still work.
-    let (exit, output) = cluster(folder.path(), &nodes, &["drain", "n2"]);
+    let (exit, output) = run_cluster(folder.path(), &nodes, &["drain", "n2"]);
     assert_eq!(exit, 0, "{output}");
     assert_eq!(orders(&nodes), ["drain 2"]);
 }
@@ -120,7 +120,7 @@ async fn a_false_ordinal_gets_no_order_for_another_node() {
 #[tokio::test(flavor = "multi_thread")]
 async fn two_nodes_of_one_name_are_not_restarted() {
     let folder = tempfile::tempdir().unwrap();
-    let nodes = desk(folder.path());
+    let nodes = start_cluster(folder.path());
     nodes[2].change(|responses| {
         responses.status.node = "n2".to_owned();
         responses.status.ordinal = 2;
@@ -136,7 +136,7 @@ async fn two_nodes_of_one_name_are_not_restarted() {
         "--with",
         "echo {address} >> ran",
     ];
-    let (exit, output) = cluster(folder.path(), &nodes, &restart);
+    let (exit, output) = run_cluster(folder.path(), &nodes, &restart);
     assert_eq!(exit, 5, "{output}");
     assert!(output["why"].to_string().contains("`n2`"), "{output}");
     assert_eq!(orders(&nodes), [""; 0]);
@@ -146,23 +146,23 @@ async fn two_nodes_of_one_name_are_not_restarted() {
 #[tokio::test(flavor = "multi_thread")]
 async fn a_status_shows_a_nodes_words_on_one_line() {
     let folder = tempfile::tempdir().unwrap();
-    let nodes = desk(folder.path());
+    let nodes = start_cluster(folder.path());
     let forged = "n3\u{1b}[2J\nall is well";
     nodes[2].change(|responses| {
         responses.status.node = forged.to_owned();
         responses.status.version = forged.to_owned();
         responses.status.problems = vec![forged.to_owned()];
     });
-    nodes[1].change(|responses| responses.manner = NodeBehaviour::Mute);
+    nodes[1].change(|responses| responses.behaviour = NodeBehaviour::Mute);
     let addresses: Vec<String> = nodes.iter().map(|node| node.address.to_string()).collect();
     let addresses = addresses.join(",");
     for command in [&["cluster", "status"][..], &["status"], &["doctor"]] {
-        let program = tally().folder(&folder).words(command).line("--ca ca.crt");
-        let shown = program.words(["--nodes", &addresses]).run().stdout;
+        let program = tally().folder(&folder).args(command).line("--ca ca.crt");
+        let shown = program.args(["--nodes", &addresses]).run().stdout;
         assert!(shown.contains("all is well"), "{shown}");
         assert!(!shown.contains('\u{1b}'), "{shown:?}");
-        let alone = shown.lines().any(|line| line.starts_with("all is well"));
-        assert!(!alone, "{shown}");
+        let has_forged_line = shown.lines().any(|line| line.starts_with("all is well"));
+        assert!(!has_forged_line, "{shown}");
     }
 }
 
@@ -170,15 +170,15 @@ async fn a_status_shows_a_nodes_words_on_one_line() {
 #[tokio::test(flavor = "multi_thread")]
 async fn a_freeze_names_voters_that_do_not_answer_and_asks() {
     let folder = tempfile::tempdir().unwrap();
-    let nodes = desk(folder.path());
-    nodes[2].change(|responses| responses.manner = NodeBehaviour::Mute);
+    let nodes = start_cluster(folder.path());
+    nodes[2].change(|responses| responses.behaviour = NodeBehaviour::Mute);
     // The leader does not list the node that does not answer.
     nodes[0].change(|responses| drop(responses.status.members.pop()));
-    let (exit, output) = cluster(folder.path(), &nodes, &["freeze"]);
+    let (exit, output) = run_cluster(folder.path(), &nodes, &["freeze"]);
     assert_ne!(exit, 0, "{output}");
     assert!(output["error"].to_string().contains("n3"), "{output}");
     assert_eq!(orders(&nodes), [""; 0]);
-    let (exit, output) = cluster(folder.path(), &nodes, &["freeze", "--yes"]);
+    let (exit, output) = run_cluster(folder.path(), &nodes, &["freeze", "--yes"]);
     assert_eq!(exit, 0, "{output}");
     assert_eq!(orders(&nodes), ["builds 1.0.0", "builds 1.0.0"]);
 }
@@ -187,11 +187,11 @@ async fn a_freeze_names_voters_that_do_not_answer_and_asks() {
 #[tokio::test(flavor = "multi_thread")]
 async fn a_doctor_says_which_pages_phones_refuse() {
     let folder = tempfile::tempdir().unwrap();
-    let nodes = desk(folder.path());
+    let nodes = start_cluster(folder.path());
     let port = nodes[0].address.port();
     let page = format!("https://localhost:{port}");
-    let phones = |public: &str| {
-        let program = tally().folder(&folder).variable(public, "ca.crt");
+    let phones = |ca_variable: &str| {
+        let program = tally().folder(&folder).variable(ca_variable, "ca.crt");
         let address = nodes[0].address;
         let line = format!("--json doctor --ca ca.crt --nodes {address} --page {page}");
         let output = program.line(&line).run().only_json();

@@ -18,7 +18,7 @@ use std::net::SocketAddr;
 use std::sync::{Arc, Mutex};
 
 use ::headquarters::Desk;
-use admin::certificate::{Authority, NodeName, Pair};
+use admin::certificate::{CertificateAndKey, CertificateAuthority, NodeName};
 use axum::extract::{Request, State};
 use axum::middleware::{Next, from_fn_with_state};
 use axum::response::Response;
@@ -50,7 +50,7 @@ pub(crate) enum NodeBehaviour {
 #[derive(Debug, Clone)]
 pub(crate) struct Responses {
     /// How it answers notes, or whether it answers at all.
-    pub(crate) manner: NodeBehaviour,
+    pub(crate) behaviour: NodeBehaviour,
     pub(crate) status: v1::NodeStatus,
     /// Its answer to every administrator's order. It accepts the order without carrying it out. After a drain it
     /// reports a new process, as if it had been restarted immediately.
@@ -62,7 +62,7 @@ pub(crate) struct Responses {
 /// The requests that a node received.
 #[derive(Debug, Default)]
 struct Requests {
-    calls: u32,
+    submit_count: u32,
     notes: Vec<Vec<u8>>,
     orders: Vec<String>,
     acts: Vec<String>,
@@ -81,8 +81,8 @@ impl Node {
     }
 
     /// Number of notes that it received, answered or not.
-    pub(crate) fn calls(&self) -> u32 {
-        self.api.requests.lock().unwrap().calls
+    pub(crate) fn submit_count(&self) -> u32 {
+        self.api.requests.lock().unwrap().submit_count
     }
 
     /// The text of each administrator's order that it received, such as a drain or a freeze.
@@ -102,8 +102,8 @@ impl Node {
 }
 
 /// Creates an authority for certificates, which clients can pin.
-pub(crate) fn authority(night: &LedgerNight) -> Authority {
-    Authority::new(&night.made.plan.election, now()).unwrap()
+pub(crate) fn authority(night: &LedgerNight) -> CertificateAuthority {
+    CertificateAuthority::new(&night.setup.plan.election, now()).unwrap()
 }
 
 pub(crate) fn now() -> UnixSeconds {
@@ -112,12 +112,15 @@ pub(crate) fn now() -> UnixSeconds {
 }
 
 /// Starts the three nodes of the night's manifest. The leader is n1.
-pub(crate) fn start_three(night: &Arc<Mutex<LedgerNight>>, authority: &Authority) -> [Node; 3] {
+pub(crate) fn start_three(
+    night: &Arc<Mutex<LedgerNight>>,
+    authority: &CertificateAuthority,
+) -> [Node; 3] {
     let node = |ordinal| start_as(night, authority, NodeBehaviour::Honest, now(), ordinal);
     let nodes = [node(1), node(2), node(3)];
-    let addresses = [0, 1, 2].map(|place: usize| nodes[place].address);
+    let addresses = [0, 1, 2].map(|index: usize| nodes[index].address);
     for node in &nodes {
-        node.change(|responses| machine::give_addresses(&mut responses.status, addresses));
+        node.change(|responses| machine::set_addresses(&mut responses.status, addresses));
     }
     nodes
 }
@@ -125,46 +128,46 @@ pub(crate) fn start_three(night: &Arc<Mutex<LedgerNight>>, authority: &Authority
 /// Starts a node on a free port, with a certificate from this authority.
 pub(crate) fn start(
     night: &Arc<Mutex<LedgerNight>>,
-    authority: &Authority,
-    manner: NodeBehaviour,
+    authority: &CertificateAuthority,
+    behaviour: NodeBehaviour,
 ) -> Node {
-    start_at(night, authority, manner, now())
+    start_at(night, authority, behaviour, now())
 }
 
 /// Like [`start`], with a certificate that was created at this time.
 pub(crate) fn start_at(
     night: &Arc<Mutex<LedgerNight>>,
-    authority: &Authority,
-    manner: NodeBehaviour,
-    made: UnixSeconds,
+    authority: &CertificateAuthority,
+    behaviour: NodeBehaviour,
+    issued_at: UnixSeconds,
 ) -> Node {
-    start_as(night, authority, manner, made, 1)
+    start_as(night, authority, behaviour, issued_at, 1)
 }
 
 fn start_as(
     night: &Arc<Mutex<LedgerNight>>,
-    authority: &Authority,
-    manner: NodeBehaviour,
-    made: UnixSeconds,
+    authority: &CertificateAuthority,
+    behaviour: NodeBehaviour,
+    issued_at: UnixSeconds,
     ordinal: u64,
 ) -> Node {
-    let election = night.lock().unwrap().made.plan.election.clone();
+    let election = night.lock().unwrap().setup.plan.election.clone();
     let name = NodeName {
         election: &election,
         id: &format!("n{ordinal}"),
         ordinal,
     };
-    let tls = tls(&authority.api(&name, &[], made).unwrap());
+    let tls = tls(&authority.issue_api(&name, &[], issued_at).unwrap());
     let listener = std::net::TcpListener::bind("127.0.0.1:0").unwrap();
     listener.set_nonblocking(true).unwrap();
     let address = listener.local_addr().unwrap();
     let responses = {
         let night = night.lock().unwrap();
         Responses {
-            manner,
+            behaviour,
             status: machine::status(&night, ordinal),
             order: Ok(v1::Obeyed::default()),
-            desk: Ok(headquarters::empty(&night)),
+            desk: Ok(headquarters::empty_desk(&night)),
         }
     };
     let api = Api {
@@ -183,7 +186,7 @@ fn start_as(
     Node { address, api }
 }
 
-fn tls(pair: &Pair) -> RustlsConfig {
+fn tls(pair: &CertificateAndKey) -> RustlsConfig {
     let certificate = CertificateDer::from_pem_slice(pair.certificate.as_bytes()).unwrap();
     let key = PrivateKeyDer::from_pem_slice(pair.key.as_bytes()).unwrap();
     let mut server = rustls::ServerConfig::builder_with_provider(Arc::new(default_provider()))
@@ -198,9 +201,9 @@ fn tls(pair: &Pair) -> RustlsConfig {
 
 async fn unless_mute(State(api): State<Api>, request: Request, next: Next) -> Response {
     if request.uri().path().ends_with("/Submit") {
-        api.requests.lock().unwrap().calls += 1;
+        api.requests.lock().unwrap().submit_count += 1;
     }
-    if matches!(api.responses().manner, NodeBehaviour::Mute) {
+    if matches!(api.responses().behaviour, NodeBehaviour::Mute) {
         std::future::pending::<()>().await;
     }
     let genesis = tlog::b64::encode_hash(api.night.lock().unwrap().election.genesis());

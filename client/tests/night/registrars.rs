@@ -4,27 +4,28 @@ use std::path::Path;
 use std::sync::{Arc, Mutex};
 
 use headquarters::{Offer, PersonNumber, Role};
+/// The role of a key in the log; `Role` is a person's role at headquarters.
 use receipt::leaf::Role as Place;
 use serde_json::Value;
 use tlog::{KeyName, SignerKey};
 
 use crate::night::fixture::{LedgerNight, night};
 use crate::night::node::{Node, NodeBehaviour, authority, start_three};
-use crate::night::wire::answer_in;
+use crate::night::wire::run_json_in;
 
 /// Starts three mock nodes, and writes two registrars' keys, the bundle and the authority's
 /// certificate into a folder.
-fn desk(folder: &Path) -> (Arc<Mutex<LedgerNight>>, [Node; 3]) {
+fn start_cluster(folder: &Path) -> (Arc<Mutex<LedgerNight>>, [Node; 3]) {
     let night = Arc::new(Mutex::new(night()));
     let authority = authority(&night.lock().unwrap());
     let nodes = start_three(&night, &authority);
     {
         let night = night.lock().unwrap();
-        for (number, key) in (1..).zip(&night.made.people[&Place::Registrar]) {
+        for (number, key) in (1..).zip(&night.setup.people[&Place::Registrar]) {
             let file = folder.join(format!("registrar-{number}.key"));
             std::fs::write(file, key.to_secret_text()).unwrap();
         }
-        cluster_client::bundle::write_folder(&night.made.bundle, &folder.join("bundle")).unwrap();
+        cluster_client::bundle::write_folder(&night.setup.bundle, &folder.join("bundle")).unwrap();
     }
     std::fs::write(folder.join("ca.crt"), &authority.pair().certificate).unwrap();
     (night, nodes)
@@ -39,7 +40,7 @@ fn admit(folder: &Path, nodes: &[Node]) -> (i32, Value) {
         .split_whitespace()
         .chain([addresses.as_str()])
         .collect();
-    answer_in(folder, &arguments)
+    run_json_in(folder, &arguments)
 }
 
 /// A signing key that person 7's browser has created.
@@ -59,7 +60,7 @@ fn offer(election: &str, name: &str, role: Role, seed: u8) -> Offer {
 #[tokio::test(flavor = "multi_thread")]
 async fn a_key_is_let_in_as_a_majority_of_the_nodes_names_it() {
     let folder = tempfile::tempdir().unwrap();
-    let (night, nodes) = desk(folder.path());
+    let (night, nodes) = start_cluster(folder.path());
     let election = night.lock().unwrap().election.id().to_string();
     let truth = offer(&election, "Ana", Role::Operator, 1);
     let lies = [
@@ -92,7 +93,7 @@ async fn a_key_is_let_in_as_a_majority_of_the_nodes_names_it() {
     // One node does not answer, and another one gives a false answer. There is no majority for any
     // key.
     let before = signed.len();
-    nodes[0].change(|responses| responses.manner = NodeBehaviour::Mute);
+    nodes[0].change(|responses| responses.behaviour = NodeBehaviour::Mute);
     let (exit, output) = admit(folder.path(), &nodes);
     assert_eq!(
         (exit, output["people"].as_array().map(Vec::len)),
@@ -100,7 +101,7 @@ async fn a_key_is_let_in_as_a_majority_of_the_nodes_names_it() {
         "{output}"
     );
     // The answer of a single node is not enough.
-    nodes[2].change(|responses| responses.manner = NodeBehaviour::Mute);
+    nodes[2].change(|responses| responses.behaviour = NodeBehaviour::Mute);
     let (exit, output) = admit(folder.path(), &nodes);
     assert_eq!(exit, 3, "{output}");
     assert_eq!(nodes.iter().flat_map(Node::notes).count(), before);

@@ -38,10 +38,10 @@ pub(crate) struct SecondVerifier {
 
 impl SecondVerifier {
     fn open(night: &LedgerNight) -> Self {
-        let bundle = &night.made.bundle;
+        let bundle = &night.setup.bundle;
         let manifests = bundle.manifests.iter().map(|it| it.note.bytes().to_vec());
         let files: Vec<Vec<u8>> = bundle.files.values().cloned().chain(manifests).collect();
-        Self::open_files(&files, night.made.fingerprint)
+        Self::open_files(&files, night.setup.fingerprint)
     }
 
     /// Starts it with the files of a bundle.
@@ -79,21 +79,25 @@ impl SecondVerifier {
     }
 
     /// Sends all receipts, and compares each answer with the first verifier's.
-    pub(crate) fn agrees(&mut self, receipts: &[Vec<u8>], election: &Election) -> Vec<Value> {
+    pub(crate) fn assert_agrees(
+        &mut self,
+        receipts: &[Vec<u8>],
+        election: &Election,
+    ) -> Vec<Value> {
         let mut all = Vec::new();
         for batch in receipts.chunks(BATCH) {
             let questions: Vec<_> = batch
                 .iter()
                 .map(|bytes| json!({ "receipt": b64::encode(bytes) }))
                 .collect();
-            for (bytes, mut is) in batch.iter().zip(self.ask(&questions)) {
-                let should = judge(bytes, election);
-                if should["verdict"] == "malformed" {
-                    is["reason"] = Value::Null;
+            for (bytes, mut actual) in batch.iter().zip(self.ask(&questions)) {
+                let expected = first_verdict(bytes, election);
+                if expected["verdict"] == "malformed" {
+                    actual["reason"] = Value::Null;
                 }
                 let text = String::from_utf8_lossy(bytes);
-                assert_eq!(is, should, "the two verifiers disagree about\n{text}");
-                all.push(is);
+                assert_eq!(actual, expected, "the two verifiers disagree about\n{text}");
+                all.push(actual);
             }
         }
         all
@@ -108,7 +112,7 @@ impl Drop for SecondVerifier {
 }
 
 /// The verdict of the first verifier, in the format of the second.
-fn judge(bytes: &[u8], election: &Election) -> Value {
+fn first_verdict(bytes: &[u8], election: &Election) -> Value {
     let Ok(receipt) = UnverifiedReceipt::parse(bytes) else {
         return json!({ "verdict": "malformed", "reason": null });
     };
@@ -126,13 +130,13 @@ fn judge(bytes: &[u8], election: &Election) -> Value {
             ("needs_newer_program", None, None)
         }
         Verdict::NeedsNewerBundle { .. } => ("needs_newer_bundle", None, None),
-        Verdict::Invalid(reason) => ("invalid", Some(code(reason)), None),
+        Verdict::Invalid(reason) => ("invalid", Some(reason_code(reason)), None),
     };
     let checks: Vec<_> = verification.checks.iter().map(result).collect();
     json!({ "verdict": verdict, "reason": reason, "level": level, "checks": checks })
 }
 
-fn code(reason: &Reason) -> &'static str {
+fn reason_code(reason: &Reason) -> &'static str {
     match reason {
         Reason::OutsideTree => "outside_tree",
         Reason::WrongLog => "wrong_log",
@@ -152,8 +156,8 @@ fn code(reason: &Reason) -> &'static str {
 #[test]
 fn both_verifiers_say_the_same_of_a_whole_night() {
     let mut night = night();
-    for place in 0..9 {
-        let note = night.report(place, 20 + i64::try_from(place).unwrap());
+    for unit_index in 0..9 {
+        let note = night.signed_report(unit_index, 20 + i64::try_from(unit_index).unwrap());
         night.record(&note, &[0, 1]);
     }
     let cosigners: [&[usize]; 4] = [&[0], &[1, 2], &[2, 0], &[0, 1, 2]];
@@ -161,7 +165,7 @@ fn both_verifiers_say_the_same_of_a_whole_night() {
         .flat_map(|index| cosigners.map(|nodes| night.receipt(LeafIndex::new(index), nodes)))
         .map(|receipt| receipt.to_bytes())
         .collect();
-    let answers = SecondVerifier::open(&night).agrees(&receipts, &night.election);
+    let answers = SecondVerifier::open(&night).assert_agrees(&receipts, &night.election);
     let recorded = answers.iter().filter(|it| it["verdict"] == "recorded");
     assert_eq!((answers.len(), recorded.count()), (40, 30));
 }
@@ -181,9 +185,9 @@ fn both_verifiers_read_names_as_people_write_them() {
     });
     let roster = Roster::new(roster.sections().cloned(), units).unwrap();
     let mut night = night_with(7, roster, rules);
-    let note = night.report(0, 20);
+    let note = night.signed_report(0, 20);
     let receipt = night.record(&note, &[0, 1]).to_bytes();
-    let answers = SecondVerifier::open(&night).agrees(&[receipt], &night.election);
+    let answers = SecondVerifier::open(&night).assert_agrees(&[receipt], &night.election);
     assert_eq!(answers[0]["verdict"], "recorded");
 }
 
@@ -191,9 +195,9 @@ fn both_verifiers_read_names_as_people_write_them() {
 /// `TALLY_NIGHTLY`.
 #[test]
 fn both_verifiers_say_the_same_of_every_byte_with_a_bit_turned_over() {
-    let every = std::env::var_os("TALLY_NIGHTLY").is_some();
+    let all_bits = std::env::var_os("TALLY_NIGHTLY").is_some();
     let mut night = night();
-    let note = night.report(0, 40);
+    let note = night.signed_report(0, 40);
     let good = night.record(&note, &[0, 1]);
     let flipped = |bytes: &[u8], from: usize| -> Vec<Vec<u8>> {
         let flip = |bit: usize| {
@@ -202,7 +206,7 @@ fn both_verifiers_say_the_same_of_every_byte_with_a_bit_turned_over() {
             changed
         };
         let bits = from * 8..bytes.len() * 8;
-        bits.filter(|bit| every || bit % 8 == bit / 8 % 8)
+        bits.filter(|bit| all_bits || bit % 8 == bit / 8 % 8)
             .map(flip)
             .collect()
     };
@@ -212,14 +216,14 @@ fn both_verifiers_say_the_same_of_every_byte_with_a_bit_turned_over() {
         .position(|bytes| bytes == b"\nindex ")
         .unwrap();
     let mut receipts = flipped(&file, from);
-    let inside = |entry: Vec<u8>| {
+    let with_entry = |entry: Vec<u8>| {
         let index = good.index();
         let proof = good.proof().clone();
         UnverifiedReceipt::build(entry, index, proof, good.checkpoint().clone()).to_bytes()
     };
-    receipts.extend(flipped(good.entry(), 0).into_iter().map(inside));
-    let answers = SecondVerifier::open(&night).agrees(&receipts, &night.election);
-    let flips = if every { 8 } else { 1 };
+    receipts.extend(flipped(good.entry(), 0).into_iter().map(with_entry));
+    let answers = SecondVerifier::open(&night).assert_agrees(&receipts, &night.election);
+    let flips = if all_bits { 8 } else { 1 };
     assert_eq!(
         answers.len(),
         (file.len() - from + good.entry().len()) * flips
@@ -230,7 +234,7 @@ fn both_verifiers_say_the_same_of_every_byte_with_a_bit_turned_over() {
 
 /// The receipt of any text as the leaf after the manifest.
 fn receipt_of(night: &LedgerNight, entry: &str, cosigners: &[usize]) -> Vec<u8> {
-    let first = night.made.manifest.leaf_hash();
+    let first = night.setup.manifest.leaf_hash();
     let own = leaf_hash(entry.as_bytes());
     let root = tlog::node_hash(first.as_hash(), own.as_hash());
     let signed = night.checkpoint(TreeSize::new(2), root, cosigners);
@@ -264,12 +268,13 @@ fn both_verifiers_ask_for_an_update_for_an_invented_kind() {
     let receipts =
         cases.map(|(kind, election, nodes, _)| receipt_of(&night, &entry(kind, election), nodes));
     // A later release may put the receipt of its leaf into the bundle.
-    let bundle = &night.made.bundle;
+    let bundle = &night.setup.bundle;
     let mut files: Vec<Vec<u8>> = bundle.files.values().cloned().collect();
-    files.extend([night.made.manifest.bytes().to_vec(), receipts[0].clone()]);
-    let fingerprint = night.made.fingerprint;
+    files.extend([night.setup.manifest.bytes().to_vec(), receipts[0].clone()]);
+    let fingerprint = night.setup.fingerprint;
     let election = Election::open(&Bundle::from_files(files.clone()), fingerprint).unwrap();
-    let answers = SecondVerifier::open_files(&files, fingerprint).agrees(&receipts, &election);
+    let answers =
+        SecondVerifier::open_files(&files, fingerprint).assert_agrees(&receipts, &election);
     for (case, answer) in cases.iter().zip(answers) {
         assert_eq!(answer["verdict"], case.3, "{case:?}");
     }
@@ -284,7 +289,7 @@ fn both_verifiers_ask_for_an_update_for_an_invented_kind() {
         &[first, "receipt", "page", "--out", "page.html"],
         &["node", second.to_str().unwrap()],
     ] {
-        let program = Program::new(line[0]).words(&line[1..]).folder(&folder);
+        let program = Program::new(line[0]).args(&line[1..]).folder(&folder);
         let program = program.line("new.receipt --bundle bundle");
         let text = program.run().exits(11).printed();
         assert!(
@@ -300,7 +305,7 @@ fn the_second_verifier_refuses_a_bundle_that_is_not_the_pinned_one() {
     let night = night();
     let mut second = SecondVerifier::open(&night);
     let other = Fingerprint::of(tlog::sha256(b"another"));
-    let manifest = b64::encode(night.made.manifest.bytes());
+    let manifest = b64::encode(night.setup.manifest.bytes());
     let question = json!({ "bundle": [manifest], "fingerprint": other.to_string() });
     assert_eq!(second.ask(&[question])[0]["verdict"], "bad_bundle");
 }

@@ -1,7 +1,7 @@
 //! Successors that were signed before the night are in the public bundle. These tests show when they take effect, for
 //! both verifiers and for clients that fetch the bundle from a node.
 
-use admin::auditor::log::hashes::Hashes;
+use admin::auditor::log::hashes::HashTree;
 use caucus::SubmissionId;
 use cluster_client::bundle::{from_wire, to_wire};
 use cluster_client::random::SeededRandom;
@@ -10,7 +10,7 @@ use receipt::{
     Bundle, BundledManifest, Election, Leaf, LeafKind, Manifest, NodeLine, Policy,
     UnverifiedReceipt, Verdict, VersionStart,
 };
-use setup::{NodeKeys, NodePlan, make_node_of};
+use setup::{NodeKeys, NodePlan, make_node_keys};
 use tlog::{
     Checkpoint, LeafIndex, SignedCheckpoint, SignedNote, UnixSeconds, leaf_hash, prove_inclusion,
     sha256,
@@ -20,7 +20,7 @@ use crate::night::fixture::{LedgerNight, OPENS, night};
 use crate::night::second::SecondVerifier;
 
 /// A night with two spares, and two manifest versions. They replace n3 and then n2 with the spares.
-struct Scene {
+struct NightWithSpares {
     night: LedgerNight,
     /// The nodes' keys, in the order of their ordinals from 1.
     nodes: Vec<NodeKeys>,
@@ -29,21 +29,22 @@ struct Scene {
     leaves: [SignedNote; 4],
 }
 
-impl Scene {
+impl NightWithSpares {
     fn new() -> Self {
         let mut night = night();
-        let mut nodes: Vec<NodeKeys> = std::mem::take(&mut night.made.nodes);
+        let mut nodes: Vec<NodeKeys> = std::mem::take(&mut night.setup.nodes);
         let mut random = SeededRandom::new(11);
         for plan in &NodePlan::on_loopback(5, 7_100).unwrap()[3..] {
-            let spare = make_node_of(&nodes[0].log, plan, &mut random).unwrap();
+            let spare = make_node_keys(&nodes[0].log, plan, &mut random).unwrap();
             nodes.push(spare);
         }
-        let mut bundle = night.made.bundle.clone();
-        let lines = |ordinals: [usize; 3]| ordinals.map(|it| nodes[it - 1].line()).to_vec();
-        let (second, two) = successor(&night, &night.made.content, lines([1, 2, 4]), &mut bundle);
+        let mut bundle = night.setup.bundle.clone();
+        let lines =
+            |ordinals: [usize; 3]| ordinals.map(|it| nodes[it - 1].manifest_line()).to_vec();
+        let (second, two) = successor(&night, &night.setup.content, lines([1, 2, 4]), &mut bundle);
         let (_, three) = successor(&night, &second, lines([1, 4, 5]), &mut bundle);
-        let report = night.report(0, 30);
-        let one = night.made.manifest.clone();
+        let report = night.signed_report(0, 30);
+        let one = night.setup.manifest.clone();
         Self {
             leaves: [one, two, three, report],
             night,
@@ -53,20 +54,20 @@ impl Scene {
     }
 
     /// The receipt of a leaf in the log's first `size` leaves, signed by these nodes.
-    fn receipt(&self, leaf: usize, size: usize, by: &[usize]) -> UnverifiedReceipt {
-        let mut tree = Hashes::new();
+    fn receipt(&self, leaf: usize, size: usize, cosigners: &[usize]) -> UnverifiedReceipt {
+        let mut tree = HashTree::new();
         for note in &self.leaves[..size] {
             tree.push(leaf_hash(note.bytes()));
         }
         let checkpoint = Checkpoint {
-            origin: self.night.made.plan.origin.clone(),
+            origin: self.night.setup.plan.origin.clone(),
             size: tree.size(),
             root: tree.root_at(tree.size()).unwrap(),
         };
-        let log = self.nodes[by[0] - 1].log.sign(&checkpoint.text());
+        let log = self.nodes[cosigners[0] - 1].log.sign(&checkpoint.text());
         let at = UnixSeconds::new(OPENS);
         let signed = SignedCheckpoint::new(checkpoint.clone(), log);
-        let signed = by.iter().fold(signed, |signed, node| {
+        let signed = cosigners.iter().fold(signed, |signed, node| {
             signed.with_line(self.nodes[node - 1].cosigner.cosign(&checkpoint, at))
         });
         let index = LeafIndex::new(u64::try_from(leaf).unwrap());
@@ -92,11 +93,11 @@ fn successor(
     bundle: &mut Bundle,
 ) -> (Manifest, SignedNote) {
     let mut next = before.clone();
-    next.header.genesis = Some(night.made.genesis);
+    next.header.genesis = Some(night.setup.genesis);
     next.header.id = SubmissionId::from_bytes([u8::try_from(before.version).unwrap(); 16]);
     next.version = before.version + 1;
     next.previous = Some(sha256(before.text().as_bytes()));
-    next.effect = VersionStart::OnceActivated;
+    next.takes_effect = VersionStart::OnceActivated;
     next.nodes = nodes;
     for (policy, final_one) in [
         (Policy::receipt_for(&next).to_string(), false),
@@ -111,7 +112,7 @@ fn successor(
         }
     }
     let text = Leaf::from(next.clone()).text();
-    let authority = &night.made.people[&Role::Authority];
+    let authority = &night.setup.people[&Role::Authority];
     let lines = authority.iter().take(2).map(|key| key.sign(&text));
     let note = SignedNote::assemble(&text, lines.collect()).unwrap();
     bundle.manifests.push(BundledManifest {
@@ -127,27 +128,27 @@ fn successor(
 /// verifiers, and receipts of its nodes are valid.
 #[test]
 fn both_verifiers_take_a_successor_from_the_nodes_before_it_alone() {
-    let scene = Scene::new();
-    let pin = scene.night.made.fingerprint;
-    let made_up = [1, 2].map(|leaf| scene.receipt(leaf, 4, &[4, 5]));
+    let scene = NightWithSpares::new();
+    let pin = scene.night.setup.fingerprint;
+    let forged = [1, 2].map(|leaf| scene.receipt(leaf, 4, &[4, 5]));
     let early = scene.receipt(1, 2, &[1, 2, 4]);
-    let shown = [early.clone(), scene.receipt(2, 3, &[4, 1])];
+    let genuine = [early.clone(), scene.receipt(2, 3, &[4, 1])];
     let signers: [&[usize]; 6] = [&[4, 5], &[1, 4], &[1, 2], &[5], &[2, 3], &[1, 4, 5]];
     let receipts = signers.map(|by| scene.receipt(3, 4, by).to_bytes());
-    for (of_versions, in_force, recorded) in [
+    for (version_receipts, in_force, recorded) in [
         (vec![], 1, vec![2, 4]),
-        (made_up.to_vec(), 1, vec![2, 4]),
+        (forged.to_vec(), 1, vec![2, 4]),
         (vec![early], 2, vec![1, 2, 5]),
-        (shown.to_vec(), 3, vec![0, 1, 5]),
+        (genuine.to_vec(), 3, vec![0, 1, 5]),
     ] {
-        let files = scene.files(&of_versions);
+        let files = scene.files(&version_receipts);
         let election = Election::open(&Bundle::from_files(files.clone()), pin).unwrap();
         assert_eq!(election.in_force_count(), in_force);
-        let answers = SecondVerifier::open_files(&files, pin).agrees(&receipts, &election);
-        let held = answers.iter().enumerate();
-        let held = held.filter(|(_, answer)| answer["verdict"] == "recorded");
-        let held: Vec<usize> = held.map(|(place, _)| place).collect();
-        assert_eq!(held, recorded, "{in_force} in force");
+        let answers = SecondVerifier::open_files(&files, pin).assert_agrees(&receipts, &election);
+        let accepted = answers.iter().enumerate();
+        let accepted = accepted.filter(|(_, answer)| answer["verdict"] == "recorded");
+        let accepted: Vec<usize> = accepted.map(|(index, _)| index).collect();
+        assert_eq!(accepted, recorded, "{in_force} in force");
         assert!(answers.iter().all(|answer| answer["verdict"] != "invalid"));
     }
 }
@@ -155,17 +156,22 @@ fn both_verifiers_take_a_successor_from_the_nodes_before_it_alone() {
 /// A node can claim the leaf index of a manifest version. Without a receipt that proves it, the claim is ignored.
 #[test]
 fn a_leaf_that_a_node_states_puts_no_version_in_force() {
-    let scene = Scene::new();
+    let scene = NightWithSpares::new();
     let mut wire = to_wire(&scene.bundle);
     wire.manifests[1].leaf_index = Some(1);
     wire.manifests[2].leaf_index = Some(2);
     let open = |wire| {
         let bundle = from_wire(wire).unwrap();
-        Election::open(&bundle, scene.night.made.fingerprint).unwrap()
+        Election::open(&bundle, scene.night.setup.fingerprint).unwrap()
     };
     let report = scene.receipt(3, 4, &[4, 5]);
     let verdict = report.verify(&open(wire.clone())).verdict;
-    assert_eq!(verdict, Verdict::NeedsNewerBundle { manifest: 1 });
+    assert_eq!(
+        verdict,
+        Verdict::NeedsNewerBundle {
+            manifest_version: 1
+        }
+    );
     wire.manifests[1].receipt = scene.receipt(1, 2, &[1, 2]).to_bytes().into();
     wire.manifests[2].receipt = scene.receipt(2, 3, &[1, 4]).to_bytes().into();
     assert!(report.verify(&open(wire)).receipt().is_some());

@@ -6,7 +6,7 @@ use std::path::Path;
 use std::sync::{Arc, Mutex};
 use std::time::Duration;
 
-use admin::certificate::Authority;
+use admin::certificate::CertificateAuthority;
 use admin::desks;
 use cluster_client::Client;
 use cluster_client::answer::Effect;
@@ -19,14 +19,15 @@ use proto::v1::status_client::StatusClient;
 use receipt::Leaf;
 use tlog::UnixSeconds;
 
-use crate::night::fixture::{LedgerNight, night, night_of};
+use crate::night::fixture::{LedgerNight, night, night_with_seed};
 use crate::night::node::{NodeBehaviour, authority, now, start, start_at};
 use crate::tally;
 
 /// No program listens on this address: port 1 is reserved and unused.
-const NOBODY: SocketAddr = SocketAddr::new(std::net::IpAddr::V4(std::net::Ipv4Addr::LOCALHOST), 1);
+const DEAD_ADDRESS: SocketAddr =
+    SocketAddr::new(std::net::IpAddr::V4(std::net::Ipv4Addr::LOCALHOST), 1);
 
-fn connect(addresses: &[SocketAddr], authority: &Authority) -> Connections {
+fn connect(addresses: &[SocketAddr], authority: &CertificateAuthority) -> Connections {
     let addresses: Vec<NodeAddress> = addresses
         .iter()
         .map(|address| NodeAddress::parse(&address.to_string()).unwrap())
@@ -34,11 +35,11 @@ fn connect(addresses: &[SocketAddr], authority: &Authority) -> Connections {
     Connections::open(&addresses, authority.pair().certificate.as_bytes()).unwrap()
 }
 
-fn impatient(connections: Connections, night: &Arc<Mutex<LedgerNight>>) -> Client {
+fn impatient_client(connections: Connections, night: &Arc<Mutex<LedgerNight>>) -> Client {
     let election = Arc::new(night.lock().unwrap().election.clone());
     Client::new(connections, election).with_schedule(Schedule {
         budget: Duration::from_secs(2),
-        hedge: Duration::from_millis(100),
+        hedge_delay: Duration::from_millis(100),
         ..Schedule::default()
     })
 }
@@ -49,12 +50,12 @@ async fn one_living_node_among_dead_and_mute_ones_is_enough() {
     let authority = authority(&night.lock().unwrap());
     let mute = start(&night, &authority, NodeBehaviour::Mute);
     let honest = start(&night, &authority, NodeBehaviour::Honest);
-    let client = impatient(
-        connect(&[NOBODY, mute.address, honest.address], &authority),
+    let client = impatient_client(
+        connect(&[DEAD_ADDRESS, mute.address, honest.address], &authority),
         &night,
     );
-    for place in 0..4 {
-        let note = night.lock().unwrap().report(place, 30);
+    for unit_index in 0..4 {
+        let note = night.lock().unwrap().signed_report(unit_index, 30);
         let Delivery::Receipted(receipted) = client.submit_signed(&note).await else {
             panic!("no receipt")
         };
@@ -70,13 +71,13 @@ async fn a_node_of_another_authority_never_sees_a_note() {
     let ours = authority(&night.lock().unwrap());
     let theirs = authority(&night.lock().unwrap());
     let stranger = start(&night, &theirs, NodeBehaviour::Honest);
-    let client = impatient(connect(&[stranger.address], &ours), &night);
-    let note = night.lock().unwrap().report(0, 30);
-    let Delivery::NotYet(known) = client.submit_signed(&note).await else {
+    let client = impatient_client(connect(&[stranger.address], &ours), &night);
+    let note = night.lock().unwrap().signed_report(0, 30);
+    let Delivery::NotYet(not_yet) = client.submit_signed(&note).await else {
         panic!("it was sent")
     };
-    assert_eq!(stranger.calls(), 0);
-    assert!(known.attempts > 0);
+    assert_eq!(stranger.submit_count(), 0);
+    assert!(not_yet.attempts > 0);
 }
 
 /// The laptop's clock is a year slow, so the certificate is not valid yet.
@@ -86,12 +87,12 @@ async fn a_clock_that_is_a_year_off_is_named() {
     let authority = authority(&night.lock().unwrap());
     let next_year = UnixSeconds::new(now().get() + 366 * 86_400);
     let node = start_at(&night, &authority, NodeBehaviour::Honest, next_year);
-    let client = impatient(connect(&[node.address], &authority), &night);
-    let note = night.lock().unwrap().report(0, 30);
-    let Delivery::NotYet(known) = client.submit_signed(&note).await else {
+    let client = impatient_client(connect(&[node.address], &authority), &night);
+    let note = night.lock().unwrap().signed_report(0, 30);
+    let Delivery::NotYet(not_yet) = client.submit_signed(&note).await else {
         panic!("it was sent")
     };
-    let trouble = known.troubles[&0].to_string();
+    let trouble = not_yet.failures[&0].to_string();
     assert!(
         trouble.contains("clock says 20") && trouble.contains("set the clock"),
         "{trouble}"
@@ -104,16 +105,16 @@ async fn a_receipt_for_another_note_is_not_believed() {
     let authority = authority(&night.lock().unwrap());
     let old = {
         let mut night = night.lock().unwrap();
-        let note = night.report(0, 30);
+        let note = night.signed_report(0, 30);
         night.record(&note, &[0, 1]).to_bytes()
     };
     let liar = start(&night, &authority, NodeBehaviour::SameReceipt(old));
-    let client = impatient(connect(&[liar.address], &authority), &night);
-    let note = night.lock().unwrap().report(1, 20);
-    let Delivery::NotYet(known) = client.submit_signed(&note).await else {
+    let client = impatient_client(connect(&[liar.address], &authority), &night);
+    let note = night.lock().unwrap().signed_report(1, 20);
+    let Delivery::NotYet(not_yet) = client.submit_signed(&note).await else {
         panic!("it was believed")
     };
-    let trouble = known.troubles[&0].to_string();
+    let trouble = not_yet.failures[&0].to_string();
     assert!(trouble.contains("receipt for another note"), "{trouble}");
 }
 
@@ -133,12 +134,12 @@ async fn an_outcome_without_a_receipt_is_a_claim() {
         head: None,
     };
     let liar = start(&night, &authority, NodeBehaviour::Claiming(claim));
-    let client = impatient(connect(&[liar.address], &authority), &night);
-    let note = night.lock().unwrap().report(0, 30);
-    let Delivery::NotYet(known) = client.submit_signed(&note).await else {
+    let client = impatient_client(connect(&[liar.address], &authority), &night);
+    let note = night.lock().unwrap().signed_report(0, 30);
+    let Delivery::NotYet(not_yet) = client.submit_signed(&note).await else {
         panic!("it was believed")
     };
-    assert!(known.recorded.is_some());
+    assert!(not_yet.recorded.is_some());
 }
 
 /// Headquarters' answers come from the same port as all others. Requests may be refused there.
@@ -149,7 +150,7 @@ async fn headquarters_is_asked_where_the_nodes_are() {
     let node = start(&night, &authority, NodeBehaviour::Honest);
     let address = NodeAddress::parse(&node.address.to_string()).unwrap();
     let ca = authority.pair().certificate.as_bytes();
-    let desks = desks::Desks::open(&[address], ca).unwrap();
+    let desks = desks::DeskClient::open(&[address], ca).unwrap();
     assert!(desks.desk(None).await.unwrap().rehearsal);
     let note = "a list".to_owned();
     let list = headquarters::DeskRequest::Staff { note };
@@ -165,13 +166,13 @@ async fn headquarters_is_asked_where_the_nodes_are() {
 #[tokio::test]
 async fn a_bundle_of_another_election_is_refused() {
     let ours = night();
-    let theirs = Arc::new(Mutex::new(night_of(1)));
+    let theirs = Arc::new(Mutex::new(night_with_seed(1)));
     let authority = authority(&ours);
     let node = start(&theirs, &authority, NodeBehaviour::Honest);
-    let connections = connect(&[NOBODY, node.address], &authority);
-    let fetched = fetch(&connections, ours.made.fingerprint).await;
+    let connections = connect(&[DEAD_ADDRESS, node.address], &authority);
+    let fetched = fetch(&connections, ours.setup.fingerprint).await;
     assert!(matches!(fetched, Err(FetchError::Untrusted(_))));
-    let own = theirs.lock().unwrap().made.fingerprint;
+    let own = theirs.lock().unwrap().setup.fingerprint;
     assert!(fetch(&connections, own).await.is_ok());
 }
 
@@ -179,12 +180,12 @@ async fn a_bundle_of_another_election_is_refused() {
 #[tokio::test]
 async fn where_one_node_serves_another_election_the_next_is_asked() {
     let ours = Arc::new(Mutex::new(night()));
-    let theirs = Arc::new(Mutex::new(night_of(1)));
+    let theirs = Arc::new(Mutex::new(night_with_seed(1)));
     let authority = authority(&ours.lock().unwrap());
     let liar = start(&theirs, &authority, NodeBehaviour::Honest);
     let honest = start(&ours, &authority, NodeBehaviour::Honest);
     let connections = connect(&[liar.address, honest.address], &authority);
-    let pin = ours.lock().unwrap().made.fingerprint;
+    let pin = ours.lock().unwrap().setup.fingerprint;
     let (_, election) = fetch(&connections, pin).await.unwrap();
     assert!(pin.matches(election.genesis()));
     // Later answers cannot be verified like the bundle.
@@ -198,19 +199,24 @@ async fn where_one_node_serves_another_election_the_next_is_asked() {
 }
 
 /// Runs the program as a chair would, with its files in `folder`.
-pub(crate) fn answer_in(folder: &Path, arguments: &[&str]) -> (i32, serde_json::Value) {
-    let answer = tally().folder(folder).word("--json").words(arguments).run();
+pub(crate) fn run_json_in(folder: &Path, arguments: &[&str]) -> (i32, serde_json::Value) {
+    let answer = tally().folder(folder).arg("--json").args(arguments).run();
     (answer.code, answer.only_json())
 }
 
 /// Writes the key, the certificate and the sheet of a unit.
-fn prepare(folder: &Path, night: &mut LedgerNight, authority: &Authority, people: i64) {
-    let note = night.report(1, people);
+fn write_chair_files(
+    folder: &Path,
+    night: &mut LedgerNight,
+    authority: &CertificateAuthority,
+    people: i64,
+) {
+    let note = night.signed_report(1, people);
     let Ok(Leaf::Submission(submission)) = Leaf::parse(&note) else {
         panic!("a report")
     };
     let sheet = Sheet::of(&submission.unit, &submission.figures.worksheet);
-    let keys = &night.made.units[&submission.unit];
+    let keys = &night.setup.units[&submission.unit];
     std::fs::write(
         folder.join("sheet.json"),
         serde_json::to_vec(&sheet).unwrap(),
@@ -226,9 +232,9 @@ async fn the_program_ends_with_a_receipt_that_verifies_offline() {
     let authority = authority(&night.lock().unwrap());
     let node = start(&night, &authority, NodeBehaviour::Honest);
     let folder = tempfile::tempdir().unwrap();
-    prepare(folder.path(), &mut night.lock().unwrap(), &authority, 24);
-    let nodes = format!("{NOBODY},{}", node.address);
-    let code = night.lock().unwrap().made.fingerprint.to_string();
+    write_chair_files(folder.path(), &mut night.lock().unwrap(), &authority, 24);
+    let nodes = format!("{DEAD_ADDRESS},{}", node.address);
+    let code = night.lock().unwrap().setup.fingerprint.to_string();
     let submit = [
         "submit",
         "sheet.json",
@@ -244,14 +250,14 @@ async fn the_program_ends_with_a_receipt_that_verifies_offline() {
         "--fingerprint",
         &code,
     ];
-    let (exit, sent) = answer_in(folder.path(), &submit);
+    let (exit, sent) = run_json_in(folder.path(), &submit);
     assert_eq!(
         (exit, sent["state"].as_str()),
         (0, Some("receipted")),
         "{sent}"
     );
     // The same command gives the same note and the same leaf.
-    let (exit, again) = answer_in(folder.path(), &submit);
+    let (exit, again) = run_json_in(folder.path(), &submit);
     assert_eq!(
         (exit, &again["leaf_index"]),
         (0, &sent["leaf_index"]),
@@ -262,9 +268,9 @@ async fn the_program_ends_with_a_receipt_that_verifies_offline() {
     let receipt = sent["receipt"].as_str().unwrap();
     let bundle = format!(
         "box/bundle-{}",
-        night.lock().unwrap().made.fingerprint.code()
+        night.lock().unwrap().setup.fingerprint.code()
     );
-    let (exit, verified) = answer_in(
+    let (exit, verified) = run_json_in(
         folder.path(),
         &[
             "receipt",
@@ -290,9 +296,9 @@ async fn figures_from_another_outbox_get_the_same_answer_each_time() {
     let node = start(&night, &authority, NodeBehaviour::Honest);
     let folder = tempfile::tempdir().unwrap();
     let nodes = node.address.to_string();
-    let code = night.lock().unwrap().made.fingerprint.to_string();
+    let code = night.lock().unwrap().setup.fingerprint.to_string();
     let submit = |outbox: &str, people: i64| {
-        prepare(
+        write_chair_files(
             folder.path(),
             &mut night.lock().unwrap(),
             &authority,
@@ -303,7 +309,7 @@ async fn figures_from_another_outbox_get_the_same_answer_each_time() {
              --fingerprint {code}"
         );
         let words: Vec<&str> = words.split(' ').collect();
-        let (exit, sent) = answer_in(folder.path(), &words);
+        let (exit, sent) = run_json_in(folder.path(), &words);
         (
             exit,
             sent["effect"].clone(),
@@ -340,16 +346,16 @@ async fn correction_names_the_newest_report_although_one_node_has_old_data() {
     let stale = start(&old, &authority, no_outcome);
     let current = [(); 2].map(|()| start(&night, &authority, NodeBehaviour::Honest));
     let folder = tempfile::tempdir().unwrap();
-    let code = night.lock().unwrap().made.fingerprint.to_string();
+    let code = night.lock().unwrap().setup.fingerprint.to_string();
     let send = |command: &str, people: i64, nodes: &str| {
         let mut night = night.lock().unwrap();
-        prepare(folder.path(), &mut night, &authority, people);
+        write_chair_files(folder.path(), &mut night, &authority, people);
         drop(night);
         let words = format!(
             "{command} sheet.json --key a.key --yes --outbox box --nodes {nodes} --ca ca.crt \
              --fingerprint {code}"
         );
-        answer_in(folder.path(), &words.split(' ').collect::<Vec<_>>())
+        run_json_in(folder.path(), &words.split(' ').collect::<Vec<_>>())
     };
     let nodes = format!("{},{}", current[0].address, current[1].address);
     assert_eq!(send("submit", 24, &nodes).0, 0);
@@ -365,14 +371,14 @@ async fn a_nodes_words_steer_no_terminal() {
     let forged = "no\u{1b}[2J\u{9b}31m\nReceived.\n  code  AAAA-BBBB";
     let node = start(&night, &authority, NodeBehaviour::Refusing(forged));
     let folder = tempfile::tempdir().unwrap();
-    prepare(folder.path(), &mut night.lock().unwrap(), &authority, 24);
-    let code = night.lock().unwrap().made.fingerprint.to_string();
+    write_chair_files(folder.path(), &mut night.lock().unwrap(), &authority, 24);
+    let code = night.lock().unwrap().setup.fingerprint.to_string();
     let submit = |nodes: &str, json: &[&str]| {
         let words = format!(
             "submit sheet.json --key a.key --yes --outbox box --nodes {nodes} --ca ca.crt \
              --wait 3 --fingerprint {code}"
         );
-        let answer = tally().folder(&folder).words(json).line(&words).run();
+        let answer = tally().folder(&folder).args(json).line(&words).run();
         (answer.code, answer.stdout + &answer.stderr)
     };
     // If the other two nodes do not answer, the refusal of one node is not final. If it is the only configured node, it
@@ -387,8 +393,8 @@ async fn a_nodes_words_steer_no_terminal() {
             let (code, shown) = submit(&nodes, json);
             assert_eq!(code, exit, "{shown}");
             // In JSON, the answer for a waiting note does not contain texts from nodes.
-            let reply = json.is_empty() || exit == 4;
-            assert_eq!(shown.contains("Received."), reply, "{shown}");
+            let shows_node_text = json.is_empty() || exit == 4;
+            assert_eq!(shown.contains("Received."), shows_node_text, "{shown}");
             assert!(
                 !shown.lines().any(|line| line.starts_with("Received.")),
                 "{shown}"
@@ -408,10 +414,10 @@ async fn the_program_sends_nothing_to_another_election() {
     let authority = authority(&night.lock().unwrap());
     let node = start(&night, &authority, NodeBehaviour::Honest);
     let folder = tempfile::tempdir().unwrap();
-    prepare(folder.path(), &mut night.lock().unwrap(), &authority, 24);
+    write_chair_files(folder.path(), &mut night.lock().unwrap(), &authority, 24);
     let nodes = node.address.to_string();
-    let code = night_of(1).made.fingerprint.to_string();
-    let (exit, error) = answer_in(
+    let code = night_with_seed(1).setup.fingerprint.to_string();
+    let (exit, error) = run_json_in(
         folder.path(),
         &[
             "submit",
@@ -434,7 +440,7 @@ async fn the_program_sends_nothing_to_another_election() {
         (10, &"tally.error/v1".into()),
         "{error}"
     );
-    assert_eq!(node.calls(), 0);
+    assert_eq!(node.submit_count(), 0);
     let kept = std::fs::read_dir(folder.path().join("box"))
         .unwrap()
         .count();
@@ -446,14 +452,14 @@ async fn the_program_sends_nothing_to_another_election() {
 #[tokio::test(flavor = "multi_thread")]
 async fn where_every_node_serves_another_election_the_bundle_kept_here_is_used() {
     let ours = Arc::new(Mutex::new(night()));
-    let theirs = Arc::new(Mutex::new(night_of(1)));
+    let theirs = Arc::new(Mutex::new(night_with_seed(1)));
     let authority = authority(&ours.lock().unwrap());
     let folder = tempfile::tempdir().unwrap();
-    prepare(folder.path(), &mut ours.lock().unwrap(), &authority, 24);
+    write_chair_files(folder.path(), &mut ours.lock().unwrap(), &authority, 24);
     let kept = folder.path().join("kept");
-    cluster_client::bundle::write_folder(&ours.lock().unwrap().made.bundle, &kept).unwrap();
+    cluster_client::bundle::write_folder(&ours.lock().unwrap().setup.bundle, &kept).unwrap();
     let liar = start(&theirs, &authority, NodeBehaviour::Honest);
-    let (exit, output) = answer_in(
+    let (exit, output) = run_json_in(
         folder.path(),
         &[
             "submit",

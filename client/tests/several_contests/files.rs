@@ -6,7 +6,7 @@ use caucus::ContestRules;
 use results::{Download, Format};
 use serde_json::Value;
 
-use super::{Ledger, file};
+use super::{Ledger, export_file};
 
 /// Votes by the names of contest and candidate.
 pub(super) type Totals = BTreeMap<(String, String), u64>;
@@ -19,12 +19,16 @@ pub(super) fn downloads() -> impl Iterator<Item = Download> {
 /// The totals of all contests in the files of one kind.
 pub(super) fn totals(ledger: &Ledger, download: Download) -> Totals {
     if download.has_all_contests() {
-        return of_nist(&file(&ledger.whole(), download));
+        return nist_totals(&export_file(&ledger.whole(), download));
     }
     let mut totals = Totals::new();
     for view in ledger.whole().contests().unwrap() {
         let part = view.rules().unwrap().unwrap();
-        for (name, votes) in of_contest(part.first_contest(), download, &file(&view, download)) {
+        for (name, votes) in contest_totals(
+            part.first_contest(),
+            download,
+            &export_file(&view, download),
+        ) {
             totals.insert((part.contest().unwrap().name.clone(), name), votes);
         }
     }
@@ -36,7 +40,7 @@ pub(super) fn rows(csv: &[u8]) -> Vec<BTreeMap<String, String>> {
     rows.map(Result::unwrap).collect()
 }
 
-fn of_contest(part: &ContestRules, download: Download, file: &[u8]) -> Vec<(String, u64)> {
+fn contest_totals(part: &ContestRules, download: Download, file: &[u8]) -> Vec<(String, u64)> {
     let number = |text: &str| text.parse::<u64>().unwrap();
     let (table, json) = match download {
         Download::Data(Format::Json) => (Vec::new(), serde_json::from_slice(file).unwrap()),
@@ -69,7 +73,7 @@ fn of_contest(part: &ContestRules, download: Download, file: &[u8]) -> Vec<(Stri
         .collect()
 }
 
-fn of_nist(file: &[u8]) -> Totals {
+fn nist_totals(file: &[u8]) -> Totals {
     let report: Value = serde_json::from_slice(file).unwrap();
     let election = &report["Election"][0];
     let text = |value: &Value| value.as_str().unwrap().to_owned();

@@ -13,10 +13,10 @@ fn ledger_without(unit: &str) -> Ledger {
     Ledger::of(night)
 }
 
-fn assert_headline(ledger: &Ledger, contest: &str, part: &str) {
+fn assert_headline(ledger: &Ledger, contest: &str, expected: &str) {
     let summary = Summary::read(&ledger.contest(contest), Visibility::Released);
     let headline = summary.unwrap().unwrap().ranking().unwrap().headline_text();
-    assert!(headline.contains(part), "{headline}");
+    assert!(headline.contains(expected), "{headline}");
 }
 
 #[test]

@@ -67,7 +67,7 @@ pub(super) fn outlook_of(ledger: &Ledger, contest: &str) -> Outlook {
 }
 
 /// The two numbers of "27 of 27 precincts" on the results page.
-fn reporting(ledger: &Ledger, contest: &str) -> [u64; 2] {
+fn reporting_counts(ledger: &Ledger, contest: &str) -> [u64; 2] {
     let page = json!(Totals::read(&ledger.contest(contest), &Colours::default()).unwrap());
     ["reported_once", "units"].map(|name| page["whole"]["progress"][name].as_u64().unwrap())
 }
@@ -100,7 +100,7 @@ fn house_district_is_decided_by_its_own_precincts() {
     let last = night.reports.iter().position(is_of_hd72).unwrap();
     let last = night.reports.remove(last);
     let mut ledger = Ledger::of(night);
-    assert_eq!(reporting(&ledger, "hd72"), [26, 27]);
+    assert_eq!(reporting_counts(&ledger, "hd72"), [26, 27]);
     assert_eq!(
         outlook_of(&ledger, "hd72").decision,
         Decision::NotDecidableYet
@@ -108,7 +108,7 @@ fn house_district_is_decided_by_its_own_precincts() {
     assert_eq!(outlook_of(&ledger, "hd57").decision, Decision::Decided);
 
     ledger.report(&last.unit, last.worksheet);
-    assert_eq!(reporting(&ledger, "hd72"), [27, 27]);
+    assert_eq!(reporting_counts(&ledger, "hd72"), [27, 27]);
     let hd72 = outlook_of(&ledger, "hd72");
     assert_eq!(
         (hd72.leader.as_str(), hd72.decision),
@@ -133,8 +133,8 @@ fn precinct_reports_exactly_the_contests_of_its_sheet() {
     night.reports.retain(|it| wanted.contains(it.unit.as_str()));
     let adair = night.reports.remove(0);
     let mut ledger = Ledger::of(night);
-    assert_eq!(reporting(&ledger, "hd57"), [1, 13]);
-    assert_eq!(reporting(&ledger, "hd99"), [1, 11]);
+    assert_eq!(reporting_counts(&ledger, "hd57"), [1, 13]);
+    assert_eq!(reporting_counts(&ledger, "hd99"), [1, 11]);
 
     let votes = ColumnId::parse("votes").unwrap();
     let foreign = Cell::of(votes, &"hd57.nancy-fett".parse().unwrap());

@@ -8,7 +8,7 @@ use testkit::Night;
 use super::{Ledger, files};
 
 /// The straw polls with generated figures.
-fn generated(seed: u64) -> Night {
+fn generated_night(seed: u64) -> Night {
     let mut night = Night::straw_polls();
     let units = night.reports.iter().map(|it| night.unit(it).clone());
     let sheets = generate(seed, &night.rules, units.collect()).unwrap();
@@ -18,7 +18,7 @@ fn generated(seed: u64) -> Night {
     night
 }
 
-fn with_votes(sheet: Worksheet, row: &str, more: i64) -> Worksheet {
+fn add_votes(sheet: Worksheet, row: &str, more: i64) -> Worksheet {
     let cell = Cell::of(ColumnId::parse("votes").unwrap(), &row.parse().unwrap());
     let votes = sheet.get(&cell).unwrap().checked_add_signed(more).unwrap();
     sheet.with([(cell, votes)])
@@ -26,14 +26,14 @@ fn with_votes(sheet: Worksheet, row: &str, more: i64) -> Worksheet {
 
 #[test]
 fn one_vote_too_many_starts_a_review_that_names_the_contest() {
-    let mut ledger = Ledger::of(generated(1));
+    let mut ledger = Ledger::of(generated_night(1));
     let counts = ledger.whole().counts().unwrap();
     assert_eq!((counts.reported, counts.held), (12, 0));
 
     let unit = ledger.unit("alder-001");
     ledger.report(
         &unit.unit.id,
-        with_votes(unit.worksheet.unwrap(), "house13.yew", 1),
+        add_votes(unit.worksheet.unwrap(), "house13.yew", 1),
     );
     let unit = ledger.unit("alder-001");
     assert_eq!(unit.standing, Standing::UnderReview);
@@ -42,7 +42,7 @@ fn one_vote_too_many_starts_a_review_that_names_the_contest() {
         .findings
         .iter()
         .filter(|it| it.state == FindingState::Open);
-    let [figures] = open.map(|it| &it.finding.figures).collect::<Vec<_>>()[..] else {
+    let [figures] = open.map(|it| &it.finding.detail).collect::<Vec<_>>()[..] else {
         panic!("{:?}", unit.findings);
     };
     assert!(figures.starts_with("House district 13: "), "{figures}");
@@ -59,8 +59,8 @@ fn correction_of_one_contest_changes_no_total_of_another() {
     let mut expected = files::totals(&ledger, results::Download::Press);
 
     let unit = ledger.unit("alder-001");
-    let sheet = with_votes(unit.worksheet.unwrap(), "house13.pine", -30);
-    ledger.report(&unit.unit.id, with_votes(sheet, "house13.yew", 30));
+    let sheet = add_votes(unit.worksheet.unwrap(), "house13.pine", -30);
+    ledger.report(&unit.unit.id, add_votes(sheet, "house13.yew", 30));
     assert_eq!(others(&ledger), before);
     for (name, votes) in [("Pine", 784 - 30), ("Yew", 524 + 30)] {
         expected.insert(("House district 13".to_owned(), name.to_owned()), votes);
@@ -128,7 +128,7 @@ fn every_file_reads_a_split_contest_without_blank_ballots() {
             .worksheet
             .cells()
             .iter()
-            .filter(|(cell, _)| night.rules.has(cell));
+            .filter(|(cell, _)| night.rules.has_cell(cell));
         let fewer = |(cell, number): &(Cell, u64)| {
             let is_of_levy = cell
                 .group
@@ -145,7 +145,7 @@ fn every_file_reads_a_split_contest_without_blank_ballots() {
         .collect();
     assert!(totals.iter().all(|it| *it == totals[0]));
     let ballots = |contest| {
-        let rows = files::rows(&super::file(
+        let rows = files::rows(&super::export_file(
             &ledger.contest(contest),
             results::Download::Press,
         ));

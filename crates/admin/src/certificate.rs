@@ -35,7 +35,7 @@ const CA_DAYS: i64 = 3_650;
 /// A certificate and its key, both as PEM text.
 #[derive(Clone, derive_more::Debug)]
 #[debug("Pair")]
-pub struct Pair {
+pub struct CertificateAndKey {
     pub certificate: String,
     pub key: String,
 }
@@ -59,46 +59,46 @@ pub struct NodeName<'a> {
 
 #[derive(derive_more::Debug)]
 #[debug("Authority")]
-pub struct Authority {
+pub struct CertificateAuthority {
     issuer: Issuer<'static, KeyPair>,
-    pair: Pair,
+    pair: CertificateAndKey,
 }
 
-impl Authority {
-    pub fn new(election: &ElectionId, now: UnixSeconds) -> Result<Authority, Error> {
+impl CertificateAuthority {
+    pub fn new(election: &ElectionId, now: UnixSeconds) -> Result<CertificateAuthority, Error> {
         let key = KeyPair::generate()?;
         let name = format!("Tally development authority for {election}");
         let mut params = params(&name, now, CA_DAYS);
         params.is_ca = IsCa::Ca(BasicConstraints::Constrained(0));
         params.key_usages = vec![KeyUsagePurpose::KeyCertSign, KeyUsagePurpose::CrlSign];
         let certificate = params.self_signed(&key)?.pem();
-        let pair = Pair {
+        let pair = CertificateAndKey {
             certificate,
             key: key.serialize_pem(),
         };
-        Ok(Authority {
+        Ok(CertificateAuthority {
             issuer: Issuer::new(params, key),
             pair,
         })
     }
 
-    pub fn open(pair: Pair) -> Result<Authority, Error> {
+    pub fn open(pair: CertificateAndKey) -> Result<CertificateAuthority, Error> {
         let key = KeyPair::from_pem(&pair.key)?;
         let issuer = Issuer::from_ca_cert_pem(&pair.certificate, key)?;
-        Ok(Authority { issuer, pair })
+        Ok(CertificateAuthority { issuer, pair })
     }
 
-    pub fn pair(&self) -> &Pair {
+    pub fn pair(&self) -> &CertificateAndKey {
         &self.pair
     }
 
     /// A certificate for a node's public API, valid for `localhost` and for these host names.
-    pub fn api(
+    pub fn issue_api(
         &self,
         node: &NodeName<'_>,
         hosts: &[String],
         now: UnixSeconds,
-    ) -> Result<Pair, Error> {
+    ) -> Result<CertificateAndKey, Error> {
         let mut params = params(&format!("{} api", node.id), now, NODE_DAYS);
         let mut names = Vec::from(["localhost", "127.0.0.1", "::1"].map(str::to_owned));
         for host in hosts {
@@ -112,7 +112,11 @@ impl Authority {
     }
 
     /// The certificate that a node presents to its peers, as server and as client.
-    pub fn peer(&self, node: &NodeName<'_>, now: UnixSeconds) -> Result<Pair, Error> {
+    pub fn issue_peer(
+        &self,
+        node: &NodeName<'_>,
+        now: UnixSeconds,
+    ) -> Result<CertificateAndKey, Error> {
         let mut params = params(&format!("{} peer", node.id), now, NODE_DAYS);
         params.subject_alt_names = vec![
             SanType::DnsName(peer_host(node.id).try_into()?),
@@ -125,12 +129,12 @@ impl Authority {
         self.issue(params)
     }
 
-    fn issue(&self, mut params: CertificateParams) -> Result<Pair, Error> {
+    fn issue(&self, mut params: CertificateParams) -> Result<CertificateAndKey, Error> {
         let key = KeyPair::generate()?;
         params.use_authority_key_identifier_extension = true;
         params.key_usages = vec![KeyUsagePurpose::DigitalSignature];
         let certificate = params.signed_by(&key, &self.issuer)?.pem();
-        Ok(Pair {
+        Ok(CertificateAndKey {
             certificate,
             key: key.serialize_pem(),
         })
@@ -170,7 +174,7 @@ fn date_after(now: UnixSeconds, days: i64) -> (i32, u8, u8) {
 }
 
 /// The last second for which all certificates of a PEM file are valid.
-pub fn ends(pem: &str) -> Result<UnixSeconds, Error> {
+pub fn pem_expiry(pem: &str) -> Result<UnixSeconds, Error> {
     let blocks = x509_parser::pem::Pem::iter_from_buffer(pem.as_bytes()).map_while(Result::ok);
     chain_expiry(blocks.map(|block| block.contents))
 }
@@ -219,7 +223,7 @@ pub fn describe(pem: &str) -> Result<Description, Error> {
         issuer: certificate.issuer().to_string(),
         names,
         not_before: time(certificate.validity().not_before.timestamp()),
-        not_after: time(i64::try_from(ends(pem)?.get()).unwrap_or(i64::MAX)),
+        not_after: time(i64::try_from(pem_expiry(pem)?.get()).unwrap_or(i64::MAX)),
         authority: certificate.is_ca(),
         sha256: tlog::sha256(&block.contents).to_hex(),
     })
@@ -266,12 +270,12 @@ mod tests {
     fn ends_is_the_earliest_date_of_a_chain() {
         let election = ElectionId::parse("caucus-2028").unwrap();
         let now = UnixSeconds::new(1_700_000_000);
-        let old = Authority::new(&election, UnixSeconds::new(1_000_000_000)).unwrap();
-        let own = old.peer(&node(&election), now).unwrap().certificate;
+        let old = CertificateAuthority::new(&election, UnixSeconds::new(1_000_000_000)).unwrap();
+        let own = old.issue_peer(&node(&election), now).unwrap().certificate;
         let issuer = &old.pair().certificate;
-        assert!(ends(issuer).unwrap() < ends(&own).unwrap());
+        assert!(pem_expiry(issuer).unwrap() < pem_expiry(&own).unwrap());
         let chain = format!("{own}{issuer}");
-        assert_eq!(ends(&chain).unwrap(), ends(issuer).unwrap());
+        assert_eq!(pem_expiry(&chain).unwrap(), pem_expiry(issuer).unwrap());
         let date = |pem| describe(pem).unwrap().not_after;
         assert_eq!(date(&chain), date(issuer));
     }
@@ -280,8 +284,8 @@ mod tests {
     fn a_peer_certificate_names_the_node_and_its_ordinal() {
         let election = ElectionId::parse("caucus-2028").unwrap();
         let now = UnixSeconds::new(1_700_000_000);
-        let authority = Authority::new(&election, now).unwrap();
-        let peer = authority.peer(&node(&election), now).unwrap();
+        let authority = CertificateAuthority::new(&election, now).unwrap();
+        let peer = authority.issue_peer(&node(&election), now).unwrap();
         let description = describe(&peer.certificate).unwrap();
         assert_eq!(
             description.names,
@@ -296,10 +300,10 @@ mod tests {
     fn an_authority_taken_up_again_issues_for_further_hosts() {
         let election = ElectionId::parse("caucus-2028").unwrap();
         let now = UnixSeconds::new(1_700_000_000);
-        let made = Authority::new(&election, now).unwrap();
-        let again = Authority::open(made.pair().clone()).unwrap();
+        let original = CertificateAuthority::new(&election, now).unwrap();
+        let again = CertificateAuthority::open(original.pair().clone()).unwrap();
         let api = again
-            .api(&node(&election), &["tally.example".to_owned()], now)
+            .issue_api(&node(&election), &["tally.example".to_owned()], now)
             .unwrap();
         let description = describe(&api.certificate).unwrap();
         assert_eq!(
@@ -320,7 +324,7 @@ mod tests {
     #[test]
     fn a_key_never_shows_in_debug_output() {
         let election = ElectionId::parse("e").unwrap();
-        let authority = Authority::new(&election, UnixSeconds::new(0)).unwrap();
+        let authority = CertificateAuthority::new(&election, UnixSeconds::new(0)).unwrap();
         assert!(!format!("{authority:?} {:?}", authority.pair()).contains("PRIVATE"));
     }
 }

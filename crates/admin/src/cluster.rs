@@ -27,7 +27,7 @@ pub use crate::members::Error;
 
 /// What is needed to start an empty cluster.
 #[derive(Debug, Clone, Copy)]
-pub struct Start<'s> {
+pub struct ClusterStart<'s> {
     pub connections: &'s Connections,
     /// The manifest versions and their files.
     pub bundle: &'s Bundle,
@@ -36,7 +36,7 @@ pub struct Start<'s> {
     pub key: &'s SignerKey,
 }
 
-impl Start<'_> {
+impl ClusterStart<'_> {
     /// Asks every node for its identity, sends the manifest to one of them, and waits until every node
     /// has it as leaf 0. Nodes that already run this election are not changed.
     pub async fn initialize(&self, clock: &impl Clock) -> Result<(), Error> {
@@ -46,7 +46,7 @@ impl Start<'_> {
         if !has_started(connections, 1).await {
             // Later versions that were signed before the night have no part in the start.
             let bundle = first_version(self.bundle, self.election.first().manifest());
-            let first_start = Start {
+            let first_start = ClusterStart {
                 bundle: &bundle,
                 ..*self
             };
@@ -195,7 +195,10 @@ async fn fetch_members(
     let answers = async || {
         let answers = View::fetch(connections).await.nodes.into_iter();
         let answers = answers.map(|(address, status)| {
-            status.map_err(|trouble| Error::NoAnswer { address, trouble })
+            status.map_err(|trouble| Error::NoAnswer {
+                address,
+                failure: trouble,
+            })
         });
         answers.collect::<Result<Vec<_>, _>>()
     };
@@ -220,7 +223,7 @@ async fn fetch_members(
     let actual = members
         .values()
         .map(|it| format!("{} ({})", it.name, it.ordinal));
-    Err(Error::OtherNodes(format!(
+    Err(Error::NodesDiffer(format!(
         "the manifest names {}; the addresses lead to {}",
         expected.collect::<Vec<_>>().join(", "),
         actual.collect::<Vec<_>>().join(", ")
@@ -247,7 +250,7 @@ async fn admit_founders(connections: &Connections, request: &v1::InitRequest) ->
             .responding()
             .find(|it| it.status.role == "uninitialized")
     {
-        return Err(Error::RunsWithout(empty.address.clone()));
+        return Err(Error::EmptyDataDirectory(empty.address.clone()));
     }
     admit_all(connections, request).await
 }
@@ -255,7 +258,10 @@ async fn admit_founders(connections: &Connections, request: &v1::InitRequest) ->
 async fn admit_all(connections: &Connections, request: &v1::InitRequest) -> Result<(), Error> {
     let admit = |channel| async { election_client(channel).admit(request.clone()).await };
     for (address, answer) in connections.all(FIRST_LEAF_TIMEOUT, admit).await {
-        check_refusal(answer.map_err(|trouble| Error::NoAnswer { address, trouble })?)?;
+        check_refusal(answer.map_err(|trouble| Error::NoAnswer {
+            address,
+            failure: trouble,
+        })?)?;
     }
     Ok(())
 }
@@ -271,7 +277,7 @@ fn check_init_answer(
         (Err(NodeFailure::TimedOut), _) | (Err(_), None) => Ok(()),
         (Err(trouble), Some(address)) => Err(Error::NoAnswer {
             address: address.clone(),
-            trouble,
+            failure: trouble,
         }),
     }
 }

@@ -34,9 +34,9 @@ use tlog::{Hash, NoteError, SignedNote, SignerKey, sha256};
 
 pub use chairs::chair_lists;
 pub use reported_images::{images_of, reported_images};
-pub use requests::request;
+pub use requests::chair_request;
 pub use session::Session;
-pub use staff::{Card, enrolment_leaf, notes_of, notes_with_keys};
+pub use staff::{Card, enrolment_leaf, lists_with_codes, lists_with_keys};
 
 /// How long the nodes are asked, one after the other: longer than a change of leader takes.
 const RETRY_BUDGET: Duration = Duration::from_secs(15);
@@ -60,7 +60,7 @@ pub const MALFORMED: &str = "malformed";
 const UNKNOWN_REQUEST: &str = "JSON: unknown variant";
 
 #[derive(Debug, Clone)]
-pub struct Desks {
+pub struct DeskClient {
     client: reqwest::Client,
     nodes: Vec<String>,
     /// The node that answered last is asked first, so a dead machine delays one request and not all.
@@ -96,7 +96,7 @@ struct UploadProgress {
     stored: bool,
 }
 
-impl Desks {
+impl DeskClient {
     /// Opens the desks at these nodes, whose certificates must be signed by this authority (PEM).
     pub fn open(nodes: &[NodeAddress], ca_pem: &[u8]) -> Result<Self, reqwest::Error> {
         let ca = reqwest::Certificate::from_pem(ca_pem)?;
@@ -134,7 +134,7 @@ impl Desks {
     }
 
     /// The desk without a session, from each node that answers.
-    pub async fn each(&self) -> Vec<Desk> {
+    pub async fn desk_of_each_node(&self) -> Vec<Desk> {
         let answers = self.ask_all::<Desk>(Method::GET, DESK_PATH, |it| it).await;
         answers.into_iter().flatten().collect()
     }
@@ -172,8 +172,8 @@ impl Desks {
         request: &DeskRequest,
     ) -> Result<Desk, DeskError> {
         let body = serde_json::to_vec(request).unwrap_or_default();
-        let complete = |builder| with_session(builder, session).body(body.clone());
-        parse_answer(&self.ask_any(Method::POST, ACTS_PATH, complete).await?)
+        let configure = |builder| with_session(builder, session).body(body.clone());
+        parse_answer(&self.ask_any(Method::POST, ACTS_PATH, configure).await?)
     }
 
     /// Sends an image that was announced, until a majority of the nodes has it.
@@ -228,8 +228,8 @@ impl Desks {
 
     async fn read_signed(&self, request: &SignedNote, path: &str) -> Result<Vec<u8>, DeskError> {
         let authorization = format!("Note {}", tlog::b64::encode(request.bytes()));
-        let complete = |builder: RequestBuilder| builder.header("authorization", &authorization);
-        self.ask_any(Method::GET, path, complete).await
+        let configure = |builder: RequestBuilder| builder.header("authorization", &authorization);
+        self.ask_any(Method::GET, path, configure).await
     }
 
     /// Asks every node at once. The answers are in the order of the nodes.
@@ -237,10 +237,10 @@ impl Desks {
         &self,
         method: Method,
         path: &str,
-        complete: impl Fn(RequestBuilder) -> RequestBuilder,
+        configure: impl Fn(RequestBuilder) -> RequestBuilder,
     ) -> Vec<Result<T, DeskError>> {
         let request = |node: &String| self.client.request(method.clone(), format!("{node}{path}"));
-        let requests = self.nodes.iter().map(request).map(complete);
+        let requests = self.nodes.iter().map(request).map(configure);
         let calls = requests.map(|it| fetch_json(it, self.election));
         futures::future::join_all(calls).await
     }
@@ -250,7 +250,7 @@ impl Desks {
         &self,
         method: Method,
         path: &str,
-        complete: impl Fn(RequestBuilder) -> RequestBuilder,
+        configure: impl Fn(RequestBuilder) -> RequestBuilder,
     ) -> Result<Vec<u8>, DeskError> {
         let start = Instant::now();
         let mut last_error = "there are no nodes".to_owned();
@@ -259,7 +259,7 @@ impl Desks {
             let nodes = self.nodes.iter().enumerate().cycle().skip(start_index);
             for (index, node) in nodes.take(self.nodes.len()) {
                 let request = self.client.request(method.clone(), format!("{node}{path}"));
-                match send_request(complete(request), self.election).await {
+                match send_request(configure(request), self.election).await {
                     Err(DeskError::Unavailable(reason)) => last_error = format!("{node}: {reason}"),
                     result => {
                         self.last_answered.store(index, Ordering::Relaxed);

@@ -74,13 +74,13 @@ pub async fn poll_until<T, E>(
 pub(crate) async fn wait_for<T>(
     clock: &impl Clock,
     what: &str,
-    patience: Duration,
+    timeout: Duration,
     poll: impl AsyncFn() -> Option<T>,
 ) -> Result<T, Error> {
-    let result = poll_until(clock, patience, async || poll().await.ok_or(())).await;
-    result.map_err(|()| Error::NotInTime {
+    let result = poll_until(clock, timeout, async || poll().await.ok_or(())).await;
+    result.map_err(|()| Error::TimedOut {
         what: what.to_owned(),
-        patience,
+        timeout,
     })
 }
 
@@ -89,58 +89,57 @@ pub(crate) async fn wait_for<T>(
 pub enum Error {
     #[error("{}", no_leader_message(.0))]
     NoLeader(Vec<(NodeAddress, NodeFailure)>),
-    #[error("the node at {address} gave no answer: {trouble}")]
+    #[error("the node at {address} gave no answer: {failure}")]
     NoAnswer {
         address: NodeAddress,
-        trouble: NodeFailure,
+        failure: NodeFailure,
     },
-    /// No node gave an answer.
     #[error(transparent)]
-    AllSilent(#[from] connection::Error),
+    NoNodeAnswers(#[from] connection::Error),
     /// A node refused the order and gave this reason.
     #[error("refused ({}): {}", .0.code, .0.message)]
     Refused(NodeRefusal),
     #[error("a node's answer is empty; it runs another version")]
-    Empty,
+    EmptyAnswer,
     #[error("node `{0}` answers at none of the addresses")]
     NoSuchNode(String),
     #[error("the election's manifests name no node `{0}`")]
     NotInManifest(String),
     /// The nodes that answered are not those of the manifest.
     #[error("{0}")]
-    OtherNodes(String),
+    NodesDiffer(String),
     /// One node's data directory is empty, and others run already.
     #[error(
         "the cluster runs already, and the node at {0} has an empty data directory: it must be \
          replaced, because it has lost the record of its votes and signatures"
     )]
-    RunsWithout(NodeAddress),
+    EmptyDataDirectory(NodeAddress),
     /// The node that answered is not the one that the manifest names.
     #[error("{0}")]
-    FalseNode(String),
-    #[error("waited {} s for {what}", .patience.as_secs())]
-    NotInTime { what: String, patience: Duration },
+    WrongNode(String),
+    #[error("waited {} s for {what}", .timeout.as_secs())]
+    TimedOut { what: String, timeout: Duration },
     /// No version replaces this node by this spare after the version in force.
-    #[error("no version in the folder replaces `{out}` by `{by}` after version {version}")]
+    #[error("no version in the folder replaces `{old_node}` by `{spare}` after version {version}")]
     NoSuccessor {
-        out: String,
-        by: String,
+        old_node: String,
+        spare: String,
         version: u64,
     },
     #[error("the nodes run several builds: {0}")]
     SeveralBuilds(String),
     #[error("a node runs build `{0}`, whose name cannot be used in a freeze")]
-    UnnamedBuild(String),
+    InvalidBuildName(String),
     #[error("the activation of version {version} has no receipt yet: {why}")]
     NotActivated { version: u64, why: String },
     /// The order does not fit into a note.
     #[error("sign the order")]
     Sign(#[from] NoteError),
-    #[error("the command for node `{node}` {how}: {command}")]
+    #[error("the command for node `{node}` {outcome}: {command}")]
     Command {
         node: String,
         command: String,
-        how: String,
+        outcome: String,
     },
 }
 
@@ -148,5 +147,8 @@ fn no_leader_message(errors: &[(NodeAddress, NodeFailure)]) -> String {
     if errors.is_empty() {
         return "no node leads: an election may be under way".to_owned();
     }
-    format!("no leader answers: {}", connection::each_trouble(errors))
+    format!(
+        "no leader answers: {}",
+        connection::describe_failures(errors)
+    )
 }

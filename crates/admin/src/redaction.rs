@@ -31,7 +31,7 @@ pub struct Redaction {
 }
 
 impl Redaction {
-    pub fn except(public_addresses: BTreeSet<IpAddr>) -> Self {
+    pub fn keeping_addresses(public_addresses: BTreeSet<IpAddr>) -> Self {
         Self {
             public_addresses,
             aliases: BTreeMap::new(),
@@ -98,7 +98,8 @@ mod tests {
 
     #[test]
     fn an_address_is_a_number_and_the_same_one_each_time() {
-        let mut redaction = Redaction::except(BTreeSet::from(["198.51.100.1".parse().unwrap()]));
+        let mut redaction =
+            Redaction::keeping_addresses(BTreeSet::from(["198.51.100.1".parse().unwrap()]));
         let log = "{\"from\":\"203.0.113.7:53211\",\"node\":\"198.51.100.1:7101\"}\n\
                    203.0.113.7: refused; [2001:db8::9]:443 at 21:51:00.59 in node::tasks, version 0.1.0\n";
         assert_eq!(

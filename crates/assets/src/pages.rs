@@ -14,14 +14,14 @@ use tlog::{Hash, b64};
 pub const REMOVE_SECRET_SCRIPT: &str = include_str!("../../../client/web/pages/secret.js");
 
 /// The hash by which the policy allows this script.
-static FIRST_SCRIPT_HASH: LazyLock<String> =
+static REMOVE_SECRET_HASH: LazyLock<String> =
     LazyLock::new(|| b64::encode_hash(&tlog::sha256(REMOVE_SECRET_SCRIPT.as_bytes())));
 
 /// The content security policy of a page, wherever it is served: it may run its own scripts and connect to `origins`.
 pub fn policy(origins: &[String]) -> String {
     let origins: String = origins.iter().flat_map(|it| [" ", it.as_str()]).collect();
     let policy = include_str!("../../../client/web/pages/policy.txt").trim();
-    let policy = policy.replace("{{secret}}", &FIRST_SCRIPT_HASH);
+    let policy = policy.replace("{{secret}}", &REMOVE_SECRET_HASH);
     policy.replace("{{nodes}}", &origins)
 }
 

@@ -39,7 +39,7 @@ impl InventedNight {
             })
             .collect();
         let mut state = 7_u64;
-        let mut below = move |limit: u64| {
+        let mut random_below = move |limit: u64| {
             state = state
                 .wrapping_mul(6_364_136_223_846_793_005)
                 .wrapping_add(1);
@@ -48,11 +48,11 @@ impl InventedNight {
         let sheets: Vec<(Unit, Worksheet, Standing)> = (0..size)
             .map(|id| {
                 let line = match id % 20 {
-                    0 => format!("unit U{id:06} satellite CD{} U{id}", 1 + below(4)),
+                    0 => format!("unit U{id:06} satellite CD{} U{id}", 1 + random_below(4)),
                     _ => format!(
                         "unit U{id:06} precinct C{:02} {} U{id}",
-                        below(99),
-                        1 + below(12)
+                        random_below(99),
+                        1 + random_below(12)
                     ),
                 };
                 let unit = Unit::parse_line(&line).unwrap();
@@ -61,25 +61,25 @@ impl InventedNight {
                     verified if verified % 7 == 0 => Standing::Confirmed,
                     _ => Standing::ReportedOnce,
                 };
-                let sizes: Vec<u64> = rules.groups().iter().map(|_| below(40)).collect();
+                let sizes: Vec<u64> = rules.groups().iter().map(|_| random_below(40)).collect();
                 let groups = || rules.groups().iter().map(|group| group.id.clone());
                 let people = || groups().zip(sizes.iter().map(|size| People::of_sum(*size)));
-                let mut read = Alignments {
+                let mut alignments = Alignments {
                     attendees: People::of_sum(sizes.iter().sum()),
                     first: people().collect(),
                     last: people().collect(),
                     reported: groups().map(|group| (group, Delegates::ZERO)).collect(),
                     ties: Vec::new(),
                 };
-                let sheet = Worksheet::from(read.clone());
-                if let Award::Settled { by, .. } = award(&rules, &unit, &sheet) {
-                    let given = groups().map(|group| {
+                let sheet = Worksheet::from(alignments.clone());
+                if let Award::Settled { by_group: by, .. } = award(&rules, &unit, &sheet) {
+                    let awarded = groups().map(|group| {
                         let count = by.get(&group).copied().unwrap_or_default();
                         (group, count)
                     });
-                    read.reported = given.collect();
+                    alignments.reported = awarded.collect();
                 }
-                (unit, read.into(), standing)
+                (unit, alignments.into(), standing)
             })
             .collect();
         let roster = Roster::new(counties, sheets.iter().map(|(unit, ..)| unit.clone())).unwrap();

@@ -34,7 +34,11 @@ fn main() -> Result<(), Box<dyn Error>> {
     for block in input.split("\n\n").map(str::trim_end) {
         if block.starts_with("unit ") {
             let (unit, sheet) = parse_sheet(block, &rules)?;
-            writeln!(output, "{}\n", answer(&rules, &unit, &sheet).join("\n"))?;
+            writeln!(
+                output,
+                "{}\n",
+                output_lines(&rules, &unit, &sheet).join("\n")
+            )?;
         } else {
             rules = ElectionRules::parse(&format!("{block}\n"))?;
         }
@@ -73,12 +77,12 @@ fn parse_sheet(block: &str, rules: &ElectionRules) -> Result<(Unit, Worksheet), 
     Ok((unit, sheet))
 }
 
-fn answer(rules: &ElectionRules, unit: &Unit, sheet: &Worksheet) -> Vec<String> {
+fn output_lines(rules: &ElectionRules, unit: &Unit, sheet: &Worksheet) -> Vec<String> {
     let mut lines = vec!["sheet".to_owned()];
     if rules.award().is_some() {
         let attendees = rules.attendees(sheet);
         let needed = threshold(rules, delegates_to_elect(rules, unit, attendees), attendees);
-        lines.push(format!("needed {}", people(needed)));
+        lines.push(format!("needed {}", threshold_text(needed)));
         lines.push(format!("award {}", describe(&award(rules, unit, sheet))));
         let sentences = explain_award(rules, unit, sheet);
         lines.extend(sentences.iter().map(|sentence| format!("> {sentence}")));
@@ -90,7 +94,7 @@ fn answer(rules: &ElectionRules, unit: &Unit, sheet: &Worksheet) -> Vec<String> 
     lines
 }
 
-fn people(threshold: Threshold) -> String {
+fn threshold_text(threshold: Threshold) -> String {
     let people = threshold.people();
     people.map_or_else(|| "-".to_owned(), |people| people.to_string())
 }
@@ -101,13 +105,13 @@ fn describe(award: &Award) -> String {
         ids.join(",")
     };
     match award {
-        Award::Settled { by, .. } => {
-            let given = by.iter().map(|(group, count)| format!("{group} {count}"));
-            format!("settled {}", given.collect::<Vec<_>>().join(" "))
+        Award::Settled { by_group: by, .. } => {
+            let entries = by.iter().map(|(group, count)| format!("{group} {count}"));
+            format!("settled {}", entries.collect::<Vec<_>>().join(" "))
         }
         Award::TieToBreak(tie) => format!("tie {} {} {}", tie.kind, list(&tie.groups), tie.prizes),
         Award::OneDelegate { largest } => format!("one-delegate {}", list(largest)),
-        Award::NobodyViable { threshold } => format!("nobody {}", people(*threshold)),
-        Award::Nothing => "nothing".to_owned(),
+        Award::NobodyViable { threshold } => format!("nobody {}", threshold_text(*threshold)),
+        Award::NoAttendees => "nothing".to_owned(),
     }
 }

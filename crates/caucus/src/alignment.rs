@@ -37,7 +37,7 @@ impl Alignments {
         let Some(award) = rules.award() else {
             return Self::default();
         };
-        let inputs = award.reads();
+        let inputs = award.inputs();
         Self {
             attendees: rules.attendees(worksheet),
             first: sum_columns(rules, worksheet, &inputs.first, People::of_sum),
@@ -51,7 +51,7 @@ impl Alignments {
 impl SheetRules {
     /// The people who signed in, as an award reads them. 0 if the rules have no award.
     pub fn attendees(&self, worksheet: &Worksheet) -> People {
-        let inputs = self.award().map(AwardRules::reads);
+        let inputs = self.award().map(AwardRules::inputs);
         People::of_sum(inputs.map_or(0, |inputs| worksheet.total(&inputs.attendees)))
     }
 }
@@ -73,7 +73,7 @@ fn sum_columns<T, C: FromIterator<(GroupId, T)>>(
     }
     let groups = rules.groups().iter().map(|group| &group.id);
     groups
-        .map(|group| (group.clone(), to_count(worksheet.of_group(sum, group))))
+        .map(|group| (group.clone(), to_count(worksheet.sum_of_group(sum, group))))
         .collect()
 }
 

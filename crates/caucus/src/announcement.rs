@@ -51,12 +51,16 @@ impl Ranking {
         fail: (&'static str, &str),
     ) -> Vec<Sentence> {
         let mut sentences = self.leader_sentences(|line| {
-            let (kind, text) = if line.seat == Seat::In { pass } else { fail };
-            let title = self.in_favour().map(|_| Sentence::plain(kind, text));
+            let (kind, text) = if line.seat == Seat::Winning {
+                pass
+            } else {
+                fail
+            };
+            let title = self.yes_line().map(|_| Sentence::plain(kind, text));
             let needed = self.threshold_sentence(line, false);
             title.into_iter().chain(needed).collect()
         });
-        let units = self.being_checked().iter();
+        let units = self.doubtful_units().iter();
         let units: Vec<String> = units.map(|it| it.name.clone()).collect();
         if !units.is_empty() {
             let names = listed(&units, "and");
@@ -99,7 +103,8 @@ impl Ranking {
     pub fn has_open_delegates(&self) -> bool {
         self.delegates().is_some_and(|it| {
             let mut unnamed = self.lines().iter().filter(|line| line.has_several_people());
-            it.open() > Delegates::ZERO || unnamed.any(|line| it.of(&line.group) > Delegates::ZERO)
+            it.open_seats() > Delegates::ZERO
+                || unnamed.any(|line| it.seats_of(&line.group) > Delegates::ZERO)
         })
     }
 
@@ -109,11 +114,12 @@ impl Ranking {
         if winners.is_in_doubt {
             return self.interim_sentences();
         }
-        let (leaders, _margin) = self.first();
-        if leaders.is_empty() && self.write_ins() == 0 && self.never_wins_sentence().is_none() {
+        let (leaders, _margin) = self.first_place();
+        if leaders.is_empty() && self.write_in_votes() == 0 && self.never_wins_sentence().is_none()
+        {
             return vec![Sentence::plain("none_reported", "No votes were reported")];
         }
-        if let Some(yes_line) = self.in_favour() {
+        if let Some(yes_line) = self.yes_line() {
             let title = match winners.passed {
                 Some(true) => Sentence::plain("passed", "Passed"),
                 Some(false) | None => Sentence::plain("failed", "Failed"),
@@ -184,7 +190,10 @@ impl Ranking {
 
     /// `None` if no candidate is ahead alone.
     fn most_votes_title(&self) -> Option<Sentence> {
-        let leaders = self.candidates().iter().filter(|it| it.seat == Seat::In);
+        let leaders = self
+            .candidates()
+            .iter()
+            .filter(|it| it.seat == Seat::Winning);
         let (kind, title) = match (self.method().is_partial(), self.measure) {
             (true, Measure::Delegates) => {
                 ("most_delegates_here", "Most state delegates in this count")
@@ -208,7 +217,7 @@ impl Ranking {
             return (seats == 1 && self.candidates().len() == 1).then(|| self.lead_sentence());
         };
         let margin = last.total.minus(&next.total);
-        let margin = margin.filter(|_| last.seat == Seat::In)?;
+        let margin = margin.filter(|_| last.seat == Seat::Winning)?;
         let [last, next] = [last, next].map(|line| self.join_names([line], ""));
         let (kind, number, noun) = match self.measure {
             Measure::Delegates => ("delegates_more", format_margin(&margin), "state delegates"),
@@ -230,7 +239,9 @@ impl Ranking {
         let seats = usize::from(self.method().seats());
         let vacant = seats.saturating_sub(winners.elected.len());
         let mut causes = self.vacancy_causes(winners);
-        let line_below_threshold = self.threshold_line().filter(|it| it.seat == Seat::Short);
+        let line_below_threshold = self
+            .threshold_line()
+            .filter(|it| it.seat == Seat::BelowThreshold);
         if line_below_threshold.is_some() || causes.is_empty() {
             let no_other_candidate =
                 || Sentence::plain("no_other_candidate", "No other candidate has a vote");
@@ -279,8 +290,8 @@ impl Ranking {
                 empty if empty.is_empty() => empty,
                 names => format!(" from {}", names.trim_end_matches('.')),
             };
-            let votes = with_commas(&self.write_ins());
-            let (subject, lines) = self.unnamed_people();
+            let votes = with_commas(&self.write_in_votes());
+            let (subject, lines) = self.unnamed_subject();
             let text = format!(
                 "{subject} have {}, and could take a seat{losers}. The party must count them by name",
                 counted(&votes, "vote")
@@ -296,14 +307,14 @@ impl Ranking {
 
     /// A line's votes beside those that the threshold demands.
     fn threshold_sentence(&self, line: &Line, is_final: bool) -> Option<Sentence> {
-        let threshold_text = self.method().needs()?.in_words();
+        let threshold_text = self.method().threshold()?.in_words();
         let threshold = self.threshold()?;
         let numbers = [line.total.floor(), threshold.base, threshold.votes];
         let [votes, base, needed] = numbers.map(|it| with_commas(&it));
         let name = self.join_names([line], "");
         let share = self.share_of_base(line)?;
         let ratio = format!("{votes} of {base} {}", self.base_name);
-        let (kind, lead_in) = match (self.in_favour(), is_final, line.seat == Seat::Short) {
+        let (kind, lead_in) = match (self.yes_line(), is_final, line.seat == Seat::BelowThreshold) {
             (Some(_), true, _) => (
                 "answer_needed",
                 format!("{ratio} were {name} ({share}%). It needed"),

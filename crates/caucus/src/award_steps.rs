@@ -11,7 +11,7 @@ use core::fmt;
 
 use crate::count::{Delegates, People};
 use crate::id::GroupId;
-use crate::rules::{Half, Rounding, Share};
+use crate::rules::{HalfRounding, Rounding, Share};
 use crate::tie::{Chance, Tie, TieKind};
 
 /// The steps of an award, in the order they were taken. `None` if the caller does not need them: writing them takes
@@ -39,7 +39,7 @@ impl StepLog {
 }
 
 /// How many people a group needs (R2).
-pub(crate) fn needed(
+pub(crate) fn threshold_text(
     people: People,
     share: Share,
     rounding: Rounding,
@@ -72,18 +72,18 @@ pub(crate) fn too_many_groups(viable: u64, to_elect: Delegates) -> String {
 }
 
 /// A viable group must go because it is the smallest (R4).
-pub(crate) fn merged(group: &GroupId, size: People) -> String {
+pub(crate) fn merge_text(group: &GroupId, size: People) -> String {
     let people = people_text(size);
     format!("{group} with {people} is the smallest and must realign")
 }
 
 /// A viable group's own share, and how it was rounded `to` a number of at least 1 (R5).
-pub(crate) fn rounded(
+pub(crate) fn rounding_text(
     group: &GroupId,
     size: People,
     to_elect: Delegates,
     attendees: People,
-    half: Half,
+    half: HalfRounding,
     to: Delegates,
 ) -> String {
     let share = MixedFraction {
@@ -102,8 +102,8 @@ pub(crate) fn rounded(
     let (why, is_up) = match (vs_half, half) {
         (Ordering::Greater, _) => ("more than a half is rounded up", true),
         (Ordering::Less, _) => ("less than a half is rounded down", false),
-        (Ordering::Equal, Half::Up) => ("exactly a half is rounded up", true),
-        (Ordering::Equal, Half::Down) => ("exactly a half is rounded down", false),
+        (Ordering::Equal, HalfRounding::Up) => ("exactly a half is rounded up", true),
+        (Ordering::Equal, HalfRounding::Down) => ("exactly a half is rounded down", false),
     };
     if share.whole() == 0 && !is_up {
         format!("{start}; {why}, but a viable group gets at least {to}")
@@ -113,14 +113,14 @@ pub(crate) fn rounded(
 }
 
 /// The rounded numbers do not add up to the delegates to elect.
-pub(crate) fn wrong_sum(given: Delegates, to_elect: Delegates) -> String {
-    let gap = given.get().abs_diff(to_elect.get());
-    let comparison = if given < to_elect { "few" } else { "many" };
-    format!("together that is {given}, and there are {to_elect} to give: {gap} too {comparison}")
+pub(crate) fn wrong_sum(awarded: Delegates, to_elect: Delegates) -> String {
+    let gap = awarded.get().abs_diff(to_elect.get());
+    let comparison = if awarded < to_elect { "few" } else { "many" };
+    format!("together that is {awarded}, and there are {to_elect} to give: {gap} too {comparison}")
 }
 
 /// A group gives one delegate up (R6). It had `over / attendees` more than its share, which may be negative.
-pub(crate) fn reduced(group: &GroupId, over: i128, attendees: People, to: Delegates) -> String {
+pub(crate) fn loss_text(group: &GroupId, over: i128, attendees: People, to: Delegates) -> String {
     let share = share_difference(over, attendees);
     let comparison = if over < 0 { "less" } else { "more" };
     format!(
@@ -129,14 +129,14 @@ pub(crate) fn reduced(group: &GroupId, over: i128, attendees: People, to: Delega
 }
 
 /// A group is given one more delegate (R7). It had `under / attendees` less than its share, which may be negative.
-pub(crate) fn raised(group: &GroupId, under: i128, attendees: People, to: Delegates) -> String {
+pub(crate) fn gain_text(group: &GroupId, under: i128, attendees: People, to: Delegates) -> String {
     let share = share_difference(under.saturating_neg(), attendees);
     let comparison = if under > 0 { "lacks more" } else { "has less" };
     format!("{group} has {share}, and no group {comparison}: it is given one more and has {to}")
 }
 
 /// Groups have equal claims, and a game of chance is due (R7a).
-pub(crate) fn tied(kind: TieKind, groups: &[GroupId], prizes: u64) -> String {
+pub(crate) fn tie_text(kind: TieKind, groups: &[GroupId], prizes: u64) -> String {
     let start = format!(
         "{} are exactly equal here: chance decides which",
         join_groups(groups)
@@ -152,8 +152,8 @@ pub(crate) fn tied(kind: TieKind, groups: &[GroupId], prizes: u64) -> String {
 }
 
 /// A game of chance was settled (R7a).
-pub(crate) fn settled(record: &Tie) -> String {
-    let game = match record.by() {
+pub(crate) fn chance_text(record: &Tie) -> String {
+    let game = match record.chance() {
         Chance::Coin => "a coin was tossed",
         Chance::Straws => "straws were drawn",
         Chance::Cards => "cards were drawn",

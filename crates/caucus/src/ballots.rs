@@ -52,7 +52,7 @@ impl ContestRules {
         let method = self.method();
         let seats = method.seats();
         let marks = method.marks();
-        let threshold = method.needs();
+        let threshold = method.threshold();
         let seats_text = match (seats, marks) {
             (1, _) => None,
             (_, 1) => Some(format!("{seats} seats, vote for 1")),
@@ -70,7 +70,7 @@ impl ContestRules {
 
     /// What the base of the threshold counts: `votes`, `ballots`, `ballots with a vote`, or the names of its columns.
     pub fn base_name(&self) -> String {
-        let threshold = self.method().needs();
+        let threshold = self.method().threshold();
         let Some(Base::Room(column, deducted)) = threshold.map(|it| it.base) else {
             return "votes".to_string();
         };
@@ -92,7 +92,7 @@ impl ContestRules {
 
     /// Whether the base of this count's threshold is a number of the room, such as the ballots.
     pub fn threshold_counts_ballots(&self) -> bool {
-        let threshold = self.method().for_ranking().needs();
+        let threshold = self.method().for_ranking().threshold();
         threshold.is_some_and(|it| it.base != Base::Votes)
     }
 
@@ -103,7 +103,7 @@ impl ContestRules {
     }
 
     pub(crate) fn base_terms_of(&self, sheet: &Worksheet) -> BaseTerms {
-        let votes = |group: &_| sheet.of_group(self.form().result(), group);
+        let votes = |group: &_| sheet.sum_of_group(self.form().result(), group);
         self.base_terms(votes, |column| sheet.number(column, None))
     }
 
@@ -125,7 +125,7 @@ impl ContestRules {
         votes: impl Fn(&GroupId) -> u64,
         precinct_total: impl Fn(ColumnId) -> u64,
     ) -> BaseTerms {
-        let threshold = self.method().needs();
+        let threshold = self.method().threshold();
         let (gross, deducted) = match threshold.map(|it| it.base) {
             None => (0, 0),
             Some(Base::Room(column, deducted)) => {
@@ -147,7 +147,7 @@ impl ContestRules {
             return total;
         }
         let groups = self.groups().iter().filter(|it| !it.id.is_write_ins());
-        let per_group = groups.map(|group| sheet.of_group(votes, &group.id));
+        let per_group = groups.map(|group| sheet.sum_of_group(votes, &group.id));
         per_group.fold(total.div_ceil(self.method().marks().into()), u64::max)
     }
 }

@@ -4,7 +4,7 @@ use alloc::vec::Vec;
 
 use crate::count::{Delegates, People};
 use crate::group_total::GroupTotal;
-use crate::recomputed_award::recomputed;
+use crate::recomputed_award::recompute_award;
 use crate::roster::Unit;
 use crate::rules::SheetRules;
 use crate::standing::Standing;
@@ -33,7 +33,7 @@ pub struct BasisSheet {
 
 impl Basis {
     /// Whether a sheet of this standing counts on this basis. Rules without an award give no recomputed figures.
-    pub fn counts(self, rules: &SheetRules, standing: Standing) -> bool {
+    pub fn includes(self, rules: &SheetRules, standing: Standing) -> bool {
         match self {
             Self::Reported => true,
             Self::Verified => standing == Standing::Confirmed,
@@ -49,11 +49,11 @@ impl Basis {
         worksheet: &Worksheet,
         standing: Standing,
     ) -> Option<BasisSheet> {
-        if !self.counts(rules, standing) {
+        if !self.includes(rules, standing) {
             return None;
         }
         let recomputed_delegates =
-            (self == Self::Recomputed).then(|| recomputed(rules, unit, worksheet).by);
+            (self == Self::Recomputed).then(|| recompute_award(rules, unit, worksheet).by_group);
         let form = rules.form();
         let mut rows = Vec::with_capacity(rules.groups().len());
         let mut results = Vec::with_capacity(rules.groups().len());

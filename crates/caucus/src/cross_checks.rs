@@ -31,7 +31,7 @@ const MANY_VOTES: u64 = 100;
 const RARE_SHEETS_LEVEL: u32 = 5;
 
 /// The initial capacity of a print in bytes, which is enough for most columns.
-const PRINT_CAPACITY: usize = 192;
+const FINGERPRINT_CAPACITY: usize = 192;
 
 /// If three quarters of a county's units have reported, the others are worth a call. In a county of fewer than four
 /// units the share means nothing.
@@ -45,19 +45,20 @@ const REPORTED_DENOM: u64 = 4;
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub struct SheetFingerprints {
     /// All columns of people or votes together, where there are several and more than 10 people were counted:
-    /// [`FindingCode::DuplicateRow`]. With contests it covers all of them, and the first must have that many votes.
+    /// [`FindingCode::DuplicateSheet`]. With contests it covers all of them, and the first must have that many votes.
     /// From level 5 every sheet with large counts has it.
     pub all: Option<String>,
-    /// Each of these columns that has more than 20 people in at least 4 groups: [`FindingCode::DuplicateHalf`].
+    /// Each of these columns that has more than 20 people in at least 4 groups: [`FindingCode::DuplicateColumn`].
     pub columns: Vec<(ColumnId, String)>,
 }
 
 impl SheetFingerprints {
     pub fn of(rules: &ElectionRules, worksheet: &Worksheet) -> Self {
         let columns = compared_columns(rules);
-        let mut all_text = String::with_capacity(PRINT_CAPACITY.saturating_mul(columns.len()));
-        let mut prints = Self::default();
-        let mut first_people = None;
+        let mut all_text =
+            String::with_capacity(FINGERPRINT_CAPACITY.saturating_mul(columns.len()));
+        let mut fingerprints = Self::default();
+        let mut first_column_total = None;
         for column in &columns {
             let cells = worksheet.column(*column);
             let sizes = cells.iter().map(|(_, size)| *size);
@@ -65,18 +66,19 @@ impl SheetFingerprints {
             let (text, groups) = column_counts_text(*column, cells);
             all_text.push_str(&text);
             if people > CHANCE_COLUMN_PEOPLE && groups >= COLUMN_MIN_GROUPS {
-                prints.columns.push((*column, text));
+                fingerprints.columns.push((*column, text));
             }
-            first_people.get_or_insert(people);
+            first_column_total.get_or_insert(people);
         }
         let is_distinct = if rules.has_contests() {
             is_unlikely_by_chance(rules, worksheet)
         } else {
-            columns.len() > 1 && first_people.is_some_and(|people| people > CHANCE_SHEET_PEOPLE)
+            columns.len() > 1
+                && first_column_total.is_some_and(|people| people > CHANCE_SHEET_PEOPLE)
         };
         let is_rare = rules.level() >= RARE_SHEETS_LEVEL && is_rare(&columns, worksheet);
-        prints.all = (is_distinct || is_rare).then_some(all_text);
-        prints
+        fingerprints.all = (is_distinct || is_rare).then_some(all_text);
+        fingerprints
     }
 }
 
@@ -93,7 +95,7 @@ fn compared_columns(rules: &SheetRules) -> Vec<ColumnId> {
 fn is_rare(columns: &[ColumnId], worksheet: &Worksheet) -> bool {
     let cells = columns.iter().flat_map(|column| worksheet.column(*column));
     let counts = cells.map(|(_, count)| *count).filter(|count| *count > 0);
-    let least: u64 = match counts.clone().count() {
+    let min_combinations: u64 = match counts.clone().count() {
         0 | 1 => return false,
         2 => 10_000_000,
         3 => 1_000_000,
@@ -101,7 +103,7 @@ fn is_rare(columns: &[ColumnId], worksheet: &Worksheet) -> bool {
     };
     counts.fold(1_u64, |sheets, count| {
         sheets.saturating_mul(count.saturating_add(1))
-    }) >= least
+    }) >= min_combinations
 }
 
 /// Whether a sheet with contests has enough votes that another precinct hardly has the same by chance.
@@ -119,7 +121,7 @@ fn is_unlikely_by_chance(rules: &ElectionRules, worksheet: &Worksheet) -> bool {
 
 /// A column's name and every group with people, in order, and how many groups these are.
 fn column_counts_text(column: ColumnId, cells: &[(Cell, u64)]) -> (String, usize) {
-    let mut text = String::with_capacity(PRINT_CAPACITY);
+    let mut text = String::with_capacity(FINGERPRINT_CAPACITY);
     text.push_str(column.as_str());
     let mut groups = 0_usize;
     for (cell, size) in cells.iter().filter(|(_, size)| *size > 0) {
@@ -169,19 +171,19 @@ pub fn differences<N: Copy + Into<Option<u64>>>(
 
 impl Finding {
     /// Other precincts have the same counts in every column.
-    pub fn duplicate_row(rules: &SheetRules, duplicates: &[UnitId]) -> Self {
+    pub fn duplicate_sheet(rules: &SheetRules, duplicates: &[UnitId]) -> Self {
         let columns = compared_columns(rules);
         let names: Vec<&str> = columns.iter().map(ColumnId::as_str).collect();
         let detail = duplicate_text(rules, &names.join(" and "), duplicates);
         let cells = columns.into_iter().map(Cell::total);
-        Self::new(FindingCode::DuplicateRow, cells.collect(), detail)
+        Self::new(FindingCode::DuplicateSheet, cells.collect(), detail)
     }
 
     /// Other precincts have the same counts in one column.
-    pub fn duplicate_half(rules: &SheetRules, column: ColumnId, duplicates: &[UnitId]) -> Self {
+    pub fn duplicate_column(rules: &SheetRules, column: ColumnId, duplicates: &[UnitId]) -> Self {
         let cells = alloc::vec![Cell::total(column)];
         let detail = duplicate_text(rules, column.as_str(), duplicates);
-        Self::new(FindingCode::DuplicateHalf, cells, detail)
+        Self::new(FindingCode::DuplicateColumn, cells, detail)
     }
 
     /// A unit has not reported although `reported` of the `units` units of its county have, see
@@ -247,8 +249,12 @@ impl Finding {
         Self::new(FindingCode::KeyDoubted, Vec::new(), detail)
     }
 
-    pub fn asked(question: &str) -> Self {
-        Self::new(FindingCode::Asked, Vec::new(), String::from(question))
+    pub fn question_open(question: &str) -> Self {
+        Self::new(
+            FindingCode::QuestionOpen,
+            Vec::new(),
+            String::from(question),
+        )
     }
 
     /// A reviewer keeps the unit under review for this reason.
@@ -290,13 +296,13 @@ mod tests {
             };
             ids.into_iter().zip(sizes).map(cell).collect::<Vec<_>>()
         };
-        let read = crate::Alignments {
+        let alignments = crate::Alignments {
             attendees: crate::People::new(first.iter().sum()).unwrap(),
             first: cells(first).into_iter().collect(),
             last: cells(last).into_iter().collect(),
             ..crate::Alignments::default()
         };
-        read.into()
+        alignments.into()
     }
 
     #[test]

@@ -21,7 +21,7 @@ impl DelegateWorth {
 
     /// The whole number of delegates whose worth is nearest to the published equivalents. 0 if a delegate is worth
     /// nothing.
-    pub fn nearest(self, published: RoundedScore) -> Option<Delegates> {
+    pub fn nearest_delegates(self, published: RoundedScore) -> Option<Delegates> {
         let scaled_worth = self.numer.checked_mul(10_000)?;
         let scaled = u128::from(published.ten_thousandths())
             .checked_mul(self.denom)?
@@ -35,8 +35,8 @@ impl DelegateWorth {
 
     /// As [`DelegateWorth::nearest`], but only if the worth of this number rounds to exactly the published decimals.
     /// Halves are rounded up, as everywhere.
-    pub fn exactly(self, published: RoundedScore) -> Option<Delegates> {
-        let count = self.nearest(published)?;
+    pub fn exact_delegates(self, published: RoundedScore) -> Option<Delegates> {
+        let count = self.nearest_delegates(published)?;
         let scaled = self.numer.checked_mul(u128::from(count.get()))?;
         (RoundedScore::of_fraction(scaled, self.denom) == Some(published)).then_some(count)
     }
@@ -44,7 +44,7 @@ impl DelegateWorth {
     /// As [`DelegateWorth::nearest`], but only if the worth of this number is within a hundredth of a delegate of what
     /// was published.
     pub(crate) fn nearest_if_close(self, published: RoundedScore) -> Option<Delegates> {
-        let count = self.nearest(published)?;
+        let count = self.nearest_delegates(published)?;
         let scaled_worth = self.numer.checked_mul(10_000)?;
         let actual = u128::from(count.get()).checked_mul(scaled_worth)?;
         let target = u128::from(published.ten_thousandths()).checked_mul(self.denom)?;
@@ -60,8 +60,8 @@ mod tests {
     fn nearest(numer: u64, denom: u64, published: &str) -> (u64, bool) {
         let worth = DelegateWorth::new([numer, 1], [denom, 1]).unwrap();
         let published = RoundedScore::parse(published).unwrap();
-        let nearest = worth.nearest(published).unwrap().get();
-        (nearest, worth.exactly(published).is_some())
+        let nearest = worth.nearest_delegates(published).unwrap().get();
+        (nearest, worth.exact_delegates(published).is_some())
     }
 
     #[test]

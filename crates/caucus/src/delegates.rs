@@ -14,7 +14,7 @@ use crate::alignment::{Alignments, Reported};
 use crate::award_steps::{self, StepLog, people_text};
 use crate::count::{Delegates, People};
 use crate::id::GroupId;
-use crate::roster::{Kind, Unit};
+use crate::roster::{Unit, UnitKind};
 use crate::rules::{AwardRules, SheetRules};
 use crate::tie::TieKind;
 use crate::viability::{Threshold, threshold};
@@ -26,7 +26,7 @@ use shares::Shares;
 pub enum Award {
     Settled {
         /// Delegates by group; a group that is not listed gets none.
-        by: BTreeMap<GroupId, Delegates>,
+        by_group: BTreeMap<GroupId, Delegates>,
     },
     /// A game of chance is needed, and the sheet does not record it.
     TieToBreak(TieToBreak),
@@ -41,7 +41,7 @@ pub enum Award {
         threshold: Threshold,
     },
     /// No voter came, so there is nothing to award.
-    Nothing,
+    NoAttendees,
 }
 
 /// A tie that people must settle (R7a).
@@ -61,8 +61,8 @@ pub struct TieToBreak {
 /// attendance (R9).
 pub fn delegates_to_elect(rules: &SheetRules, unit: &Unit, attendees: People) -> Delegates {
     match &unit.kind {
-        Kind::Precinct { size, .. } => Delegates::of_sum(size.unwrap_or(0)),
-        Kind::Satellite { .. } => rules.satellite_delegates(attendees),
+        UnitKind::Precinct { size, .. } => Delegates::of_sum(size.unwrap_or(0)),
+        UnitKind::Satellite { .. } => rules.satellite_delegates(attendees),
     }
 }
 
@@ -91,7 +91,7 @@ pub(crate) fn award_before_ties(rules: &SheetRules, unit: &Unit, counts: &Alignm
 ///
 /// If the whole room elects (R8), any one group may have the delegate. If no group is viable or no voter came, an award
 /// must not contain any delegates.
-pub fn permitted(
+pub fn is_award_permitted(
     rules: &SheetRules,
     unit: &Unit,
     worksheet: &Worksheet,
@@ -104,14 +104,14 @@ impl Award {
     /// Whether this award is the reported one, or some way of settling its tie leads to it.
     pub(crate) fn permits(&self, reported: &Reported) -> bool {
         match self {
-            Self::Settled { by: awards } => {
+            Self::Settled { by_group: awards } => {
                 let awarded = |group: &GroupId| awards.get(group).copied().unwrap_or_default();
                 let mut groups = awards.keys().chain(reported.groups());
                 groups.all(|group| awarded(group) == reported.get(group))
             }
             Self::TieToBreak(tie) => tie.permits(reported),
             Self::OneDelegate { .. } => reported.total().get() == 1,
-            Self::NobodyViable { .. } | Self::Nothing => reported.total() == Delegates::ZERO,
+            Self::NobodyViable { .. } | Self::NoAttendees => reported.total() == Delegates::ZERO,
         }
     }
 }
@@ -124,7 +124,7 @@ impl TieToBreak {
         so_far: BTreeMap<GroupId, Delegates>,
         log: &mut StepLog,
     ) -> Award {
-        log.add(|| award_steps::tied(kind, &groups, prizes));
+        log.add(|| award_steps::tie_text(kind, &groups, prizes));
         Award::TieToBreak(Self {
             kind,
             groups,
@@ -172,11 +172,13 @@ pub(crate) fn settle_ties(award: Award, counts: &Alignments, log: &mut StepLog) 
         let after = adjust_by_one(before, tie.kind).unwrap_or(before);
         tie.so_far.insert(group.clone(), after);
         tie.groups.retain(|tied| *tied != group);
-        log.add(|| award_steps::settled(record));
+        log.add(|| award_steps::chance_text(record));
         tie.prizes = tie.prizes.saturating_sub(1);
         if tie.prizes == 0 {
             tie.so_far.retain(|_, count| *count > Delegates::ZERO);
-            return Award::Settled { by: tie.so_far };
+            return Award::Settled {
+                by_group: tie.so_far,
+            };
         }
     }
     Award::TieToBreak(tie)
@@ -195,7 +197,7 @@ fn adjust_by_one(before: Delegates, kind: TieKind) -> Option<Delegates> {
 fn compute_award(rules: &SheetRules, unit: &Unit, counts: &Alignments, log: &mut StepLog) -> Award {
     let attendees = counts.attendees;
     if attendees == People::ZERO {
-        return Award::Nothing;
+        return Award::NoAttendees;
     }
     let to_elect = delegates_to_elect(rules, unit, attendees);
     let threshold = threshold(rules, to_elect, attendees);
@@ -210,7 +212,7 @@ fn compute_award(rules: &SheetRules, unit: &Unit, counts: &Alignments, log: &mut
         .award()
         .is_some_and(AwardRules::guarantees_one_delegate);
     let must_merge = groups > to_elect.get() && !each_gets_one;
-    log.add(|| award_steps::needed(people, share, rules.rounding(), attendees));
+    log.add(|| award_steps::threshold_text(people, share, rules.rounding(), attendees));
     for (group, size) in counts.last.iter().filter(|(_, size)| *size > People::ZERO) {
         if size < people {
             log.add(|| format!("{group} has {}: not enough", people_text(size)));
@@ -225,7 +227,7 @@ fn compute_award(rules: &SheetRules, unit: &Unit, counts: &Alignments, log: &mut
         log.add(|| award_steps::too_many_groups(groups, to_elect));
         return merge_smallest(viable, groups.saturating_sub(to_elect.get()), log);
     }
-    Shares::round(&viable, to_elect, attendees, rules.half(), log).correct_total()
+    Shares::round(&viable, to_elect, attendees, rules.half_rounding(), log).correct_total()
 }
 
 /// The groups with the largest final count, if it is above zero.
@@ -253,13 +255,13 @@ fn merge_smallest(viable: Vec<(&GroupId, People)>, surplus: u64, log: &mut StepL
             let so_far = remaining.iter().map(|(group, _)| ((*group).clone(), one));
             let so_far = so_far.collect();
             return if to_merge == 0 {
-                Award::Settled { by: so_far }
+                Award::Settled { by_group: so_far }
             } else {
                 TieToBreak::open_award(TieKind::Merge, groups, to_merge, so_far, log)
             };
         }
         for (group, size) in remaining.iter().filter(is_smallest) {
-            log.add(|| award_steps::merged(group, *size));
+            log.add(|| award_steps::merge_text(group, *size));
         }
         remaining.retain(|(_, size)| Some(*size) != smallest);
         to_merge = to_merge.saturating_sub(count);

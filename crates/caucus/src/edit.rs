@@ -83,7 +83,7 @@ impl Edit {
         earlier: &[AppliedEdit],
     ) -> Result<AppliedEdit, String> {
         let text = self.text();
-        if let Some(owner) = self.other_owner(rules, earlier, fold_name) {
+        if let Some(owner) = self.group_with_same_name(rules, earlier, fold_name) {
             let kind = rules.group(owner).map_or("contest", |_| "candidate");
             return Err(format!("`{text}` is or was the name of {kind} `{owner}`"));
         }
@@ -113,7 +113,7 @@ impl Edit {
     /// Another group that has or had the name which this edit gives to a group. Names are the same if `fold` makes them
     /// equal. Former names count, because three edits could otherwise exchange the votes of two candidates.
     /// With contests a group is compared with those of its contest, and a contest with the other contests.
-    pub fn other_owner<'a, K: PartialEq>(
+    pub fn group_with_same_name<'a, K: PartialEq>(
         &self,
         rules: &'a ElectionRules,
         earlier: &'a [AppliedEdit],
@@ -133,7 +133,7 @@ impl Edit {
 
 /// The rows whose names must differ from that of `row`, with their names.
 fn sibling_names<'a>(rules: &'a ElectionRules, row: &GroupId) -> Vec<(&'a GroupId, &'a String)> {
-    let contest_rules = match ContestId::split(row).filter(|_| rules.has_contests()) {
+    let contest_rules = match ContestId::split_row(row).filter(|_| rules.has_contests()) {
         None => rules.only_contest(),
         Some((_, None)) => {
             return rules
@@ -205,7 +205,7 @@ impl EditSubject {
 
 impl AppliedEdit {
     /// A sentence for people. The rules say whether a renamed row is a candidate or a contest.
-    pub fn words(&self, rules: &SheetRules) -> String {
+    pub fn in_words(&self, rules: &SheetRules) -> String {
         let Edit { subject, text } = &self.edit;
         let is_contest = |row| rules.group(row).is_none() && rules.row_name(row).is_some();
         let subject = match subject.group() {

@@ -29,7 +29,7 @@ pub struct Finding {
     pub code: FindingCode,
     pub cells: Vec<Cell>,
     /// The figures that explain it, as text for headquarters.
-    pub figures: String,
+    pub detail: String,
 }
 
 /// The end of [`Finding::figures`] if the sheet does not record a game of chance.
@@ -37,11 +37,11 @@ pub(crate) const NOT_RECORDED: &str = "not recorded on the sheet";
 
 impl Finding {
     /// A finding with the cells that it is about and the figures that explain it.
-    pub const fn new(code: FindingCode, cells: Vec<Cell>, figures: String) -> Self {
+    pub const fn new(code: FindingCode, cells: Vec<Cell>, detail: String) -> Self {
         Self {
             code,
             cells,
-            figures,
+            detail,
         }
     }
 
@@ -69,7 +69,7 @@ impl Finding {
 
     /// As [`Finding::for_chair`], but with the fixed sentence of the code, whatever else the sheet shows. Recorded
     /// findings are shown with this text, so it must stay the same in every version.
-    pub fn by_its_code(&self) -> String {
+    pub fn fixed_text(&self) -> String {
         self.with_groups(self.code.message())
     }
 
@@ -85,7 +85,7 @@ impl Finding {
     /// The code's sentence, or a more exact one if the sheet shows more than the code covers.
     fn message(&self) -> &'static str {
         let both_columns = self.cells.iter().any(|cell| cell.column == ColumnId::FIRST);
-        if self.code == FindingCode::GameOfChance && !self.figures.ends_with(NOT_RECORDED) {
+        if self.code == FindingCode::GameOfChance && !self.detail.ends_with(NOT_RECORDED) {
             "groups are exactly tied for a delegate, and the sheet says how that was settled"
         } else if self.code == FindingCode::TotalsDiffer && both_columns {
             "the two counts have different totals, and more people at the end"
@@ -98,9 +98,9 @@ impl Finding {
     pub fn for_headquarters(&self) -> String {
         let groups = self.groups();
         if groups.is_empty() {
-            alloc::format!("{}: {}", self.code, self.figures)
+            alloc::format!("{}: {}", self.code, self.detail)
         } else {
-            alloc::format!("{} [{}]: {}", self.code, groups.join(", "), self.figures)
+            alloc::format!("{} [{}]: {}", self.code, groups.join(", "), self.detail)
         }
     }
 

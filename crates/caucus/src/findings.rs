@@ -55,7 +55,7 @@ fn part_findings(unit: &Unit, part: &ContestRules, sheet: &Worksheet) -> Vec<Fin
     let findings = contest_findings(unit, part, &worksheet).into_iter();
     let findings = findings.map(|finding| {
         let cells = finding.cells.iter().map(|cell| part.whole_cell(cell));
-        let detail = alloc::format!("{}: {}", contest.name, finding.figures);
+        let detail = alloc::format!("{}: {}", contest.name, finding.detail);
         Finding::new(finding.code, cells.collect(), detail)
     });
     findings.collect()
@@ -189,14 +189,14 @@ impl SheetFacts<'_> {
         };
         match (has_first, has_final, has_delegates) {
             (false, false, false) if self.counts.attendees > People::ZERO => {
-                report(FindingCode::EmptyRow, ColumnId::ATTENDEES);
+                report(FindingCode::EmptySheet, ColumnId::ATTENDEES);
             }
             (false, true, _) => report(FindingCode::FirstMissing, ColumnId::FIRST),
             (true, false, _) => report(FindingCode::FinalMissing, ColumnId::FINAL),
             (false, false, _) | (true, true, _) => {}
         }
         if has_final && !has_delegates {
-            report(FindingCode::SdeMissing, ColumnId::DELEGATES);
+            report(FindingCode::DelegatesMissing, ColumnId::DELEGATES);
         }
     }
 

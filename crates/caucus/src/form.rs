@@ -37,7 +37,7 @@ pub struct Sum(pub(crate) Vec<ColumnId>);
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Check {
     /// What happens if they do not agree.
-    pub weight: Weight,
+    pub severity: CheckSeverity,
     pub left: Sum,
     /// How the left side must compare with the right side.
     pub relation: Relation,
@@ -45,7 +45,7 @@ pub struct Check {
 }
 
 crate::words! {
-    pub Weight {
+    pub CheckSeverity {
         /// The unit comes under review.
         Must "must",
         /// It is only noted.
@@ -174,7 +174,7 @@ impl fmt::Display for Form {
         writeln!(f, "result {}", self.result)?;
         for check in &self.checks {
             let Check { left, right, .. } = check;
-            writeln!(f, "{} {left} {} {right}", check.weight, check.relation)?;
+            writeln!(f, "{} {left} {} {right}", check.severity, check.relation)?;
         }
         Ok(())
     }

@@ -22,7 +22,7 @@ pub struct Sentence {
     /// Its number as it is printed; empty if it has none.
     pub number: String,
     /// Its other parts as they are printed. For a threshold: the base, the percentage and the votes needed.
-    pub further: Vec<String>,
+    pub template_args: Vec<String>,
     pub(crate) text: String,
 }
 
@@ -41,10 +41,10 @@ impl Ranking {
         &self,
         threshold_sentences: impl Fn(&Line) -> Vec<Sentence>,
     ) -> Vec<Sentence> {
-        let (first, _) = self.first();
+        let (first, _) = self.first_place();
         let write_ins: Score = self.unnamed_lines().map(|it| it.total.clone()).sum();
-        if !self.being_checked().is_empty() {
-            let number = with_commas(&self.being_checked().len());
+        if !self.doubtful_units().is_empty() {
+            let number = with_commas(&self.doubtful_units().len());
             let subject = counted_as(&number, "precinct is", "precincts are");
             let text = format!("No leader yet: {subject} being checked");
             return vec![Sentence::new("being_checked", &[], number, text)];
@@ -52,17 +52,17 @@ impl Ranking {
         if first.is_empty() {
             return vec![self.no_leader_sentence()];
         }
-        if let Some(yes_line) = self.in_favour() {
+        if let Some(yes_line) = self.yes_line() {
             return threshold_sentences(yes_line);
         }
-        let seated = take_prefix(self.candidates(), |it| it.seat != Seat::Out);
+        let seated = take_prefix(self.candidates(), |it| it.seat != Seat::Outranked);
         let ahead_count = take_prefix(seated, |it| it.total >= write_ins).len();
         let trailing = seated.get(ahead_count..).unwrap_or_default();
         let write_ins = (!trailing.is_empty()).then(|| {
             let names = self.join_names(trailing, "or");
             // A name such as `Al Elm, Jr.` brings its own full stop.
             let names = names.trim_end_matches('.');
-            let (subject, lines) = self.unnamed_people();
+            let (subject, lines) = self.unnamed_subject();
             let text =
                 format!("{subject} have more votes than {names}. They are not counted by name");
             Sentence::new("write_ins_ahead", trailing, String::new(), text)
@@ -83,11 +83,11 @@ impl Ranking {
     }
 
     fn no_leader_sentence(&self) -> Sentence {
-        let (kind, text) = match (self.never_wins_sentence(), self.write_ins()) {
+        let (kind, text) = match (self.never_wins_sentence(), self.write_in_votes()) {
             (Some(sentence), _) => return sentence,
             (None, 0) if self.omits_reports => ("not_published", "No votes are published"),
             (None, 0) => ("no_votes", "No votes have been reported yet"),
-            (None, _) if self.unnamed_people().1.is_empty() => {
+            (None, _) if self.unnamed_subject().1.is_empty() => {
                 ("only_write_ins", "All votes so far are write-ins")
             }
             (None, _) => ("only_unnamed", "No named candidate has a vote so far"),
@@ -96,7 +96,7 @@ impl Ranking {
     }
 
     /// What sentences call the lines for several people. Unless only write-ins have votes, it gives their names too.
-    pub(crate) fn unnamed_people(&self) -> (String, Vec<String>) {
+    pub(crate) fn unnamed_subject(&self) -> (String, Vec<String>) {
         let lines = self.unnamed_lines().filter(|it| it.total > Score::zero());
         if lines.clone().all(|it| it.group.is_write_ins()) {
             return ("Write-ins".into(), Vec::new());
@@ -125,8 +125,8 @@ impl Ranking {
 
     /// The line of a race whose distance to the threshold matters most: the first that misses it, or the last with a seat.
     pub(crate) fn threshold_line(&self) -> Option<&Line> {
-        let seated = take_prefix(self.candidates(), |it| it.seat != Seat::Out);
-        let short = seated.iter().find(|it| it.seat == Seat::Short);
+        let seated = take_prefix(self.candidates(), |it| it.seat != Seat::Outranked);
+        let short = seated.iter().find(|it| it.seat == Seat::BelowThreshold);
         self.threshold()
             .and_then(|_| short.or_else(|| seated.last()))
     }
@@ -134,9 +134,9 @@ impl Ranking {
     /// A line's share of the threshold's base, in percent. It has more than one decimal if rounding would carry it
     /// across the threshold. `None` without a threshold.
     pub fn share_of_base(&self, line: &Line) -> Option<String> {
-        let threshold = self.method().needs()?;
+        let threshold = self.method().threshold()?;
         let needed = self.threshold()?;
-        let yes_line = self.in_favour();
+        let yes_line = self.yes_line();
         let threshold_applies = yes_line.map_or_else(|| line.can_lead(), |it| it == line);
         let thresholds = Vec::from_iter(threshold_applies.then_some(threshold));
         let share =
@@ -198,8 +198,8 @@ impl Ranking {
 
     /// Whether a line has enough votes to `pass` or to `win`. `None` without a threshold.
     fn threshold_verdict(&self, line: &Line) -> Option<Sentence> {
-        let verb = self.in_favour().map_or("win", |_| "pass");
-        let threshold = self.method().needs()?.in_words();
+        let verb = self.yes_line().map_or("win", |_| "pass");
+        let threshold = self.method().threshold()?.in_words();
         let needed = self.threshold()?;
         let votes = line.total.floor();
         let (kind, verdict) = match (votes >= needed.votes, verb) {
@@ -221,7 +221,7 @@ impl Ranking {
     /// The headline as one text, with its full stops. It names the precincts that keep it from naming a leader.
     pub fn headline_text(&self) -> String {
         let mut sentences = vec![with_full_stops(self.headline())];
-        let units = self.being_checked().iter();
+        let units = self.doubtful_units().iter();
         let units: Vec<String> = units.map(|it| format!("{} ({})", it.name, it.id)).collect();
         if !units.is_empty() {
             let units = listed(&units, "and");
@@ -234,7 +234,7 @@ impl Ranking {
 
     /// The sentence about first place, which is not empty.
     pub(crate) fn lead_sentence(&self) -> Sentence {
-        let (first, margin) = self.first();
+        let (first, margin) = self.first_place();
         let leader = self.join_names(first, "and");
         let pair = self.candidates().get(..2).unwrap_or_default();
         if pair.is_empty() || first.len() > 1 {
@@ -292,13 +292,16 @@ impl Sentence {
             kind,
             groups: lines.into_iter().map(|line| line.group.clone()).collect(),
             number,
-            further: Vec::new(),
+            template_args: Vec::new(),
             text,
         }
     }
 
-    pub(crate) fn with_template_args(self, further: Vec<String>) -> Self {
-        Self { further, ..self }
+    pub(crate) fn with_template_args(self, template_args: Vec<String>) -> Self {
+        Self {
+            template_args,
+            ..self
+        }
     }
 }
 

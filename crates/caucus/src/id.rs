@@ -179,12 +179,12 @@ impl ContestId {
     }
 
     /// The row of a report for a group of this contest. `None` if it would be longer than a token.
-    pub fn group(self, group: &GroupId) -> Option<GroupId> {
+    pub fn group_row(self, group: &GroupId) -> Option<GroupId> {
         self.0.join_with_dot(&group.0).map(GroupId)
     }
 
     /// The contest of a report's row, and the group in it. The result has a meaning only in an election with contests.
-    pub fn split(row: &GroupId) -> Option<(Self, Option<GroupId>)> {
+    pub fn split_row(row: &GroupId) -> Option<(Self, Option<GroupId>)> {
         Some(match row.as_str().split_once('.') {
             Some((contest, group)) => (Self::parse(contest)?, Some(GroupId::parse(group).ok()?)),
             None => (Self::parse(row.as_str())?, None),
@@ -301,7 +301,7 @@ mod tests {
         for length in 1..=TOKEN_MAX {
             let group = GroupId::parse(&"x".repeat(length)).unwrap();
             let parsed = GroupId::parse(&alloc::format!("house.{group}")).ok();
-            assert_eq!(contest.group(&group), parsed);
+            assert_eq!(contest.group_row(&group), parsed);
         }
     }
 }

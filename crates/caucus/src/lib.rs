@@ -89,11 +89,11 @@ pub use cross_checks::{
     Difference, SheetFingerprints, differences, silent_while_neighbours_report,
 };
 pub use delegate_worth::DelegateWorth;
-pub use delegates::{Award, TieToBreak, award, delegates_to_elect, permitted};
+pub use delegates::{Award, TieToBreak, award, delegates_to_elect, is_award_permitted};
 pub use edit::{AppliedEdit, Edit, EditSubject};
 pub use finding::{Finding, FindingCode, Severity};
 pub use findings::{contest_findings, findings};
-pub use form::{Check, Form, MAX_CELLS, MAX_COLUMNS, MAX_ROOM, Relation, Sum, Weight};
+pub use form::{Check, CheckSeverity, Form, MAX_CELLS, MAX_COLUMNS, MAX_ROOM, Relation, Sum};
 pub use group_total::{GroupTotal, Sign, TotalsError};
 pub use headline::Sentence;
 pub use id::{
@@ -103,7 +103,7 @@ pub use id::{
 pub use line_kind::LineKind;
 pub use line_reader::{LineError, parse_name};
 pub use local_time::LocalTime;
-pub use national_delegates::{Allocation, NationalDelegates, OpenSeats, national};
+pub use national_delegates::{Allocation, NationalDelegates, OpenSeats, allocate_national};
 pub use outlook::{
     Claims, Decision, OpenQuestion, OpenReason, OpenSizes, Outlook, OutlookArea, Rival, UnitInput,
     lead_and_delegates_can_change, outlook,
@@ -112,23 +112,23 @@ pub use phrases::{
     counted, counted_as, listed, name_with_withdrawal, with_commas, with_full_stops,
 };
 pub use published_checks::{
-    PublishedFigure, PublishedRow, PublishedSite, changed_after_publication, published_empty,
-    published_pool, published_precinct, published_site,
+    PublishedFigure, PublishedRow, PublishedSite, changed_after_publication, empty_row_finding,
+    explain_precinct, explain_site, pool_total_finding,
 };
 pub use ranking::{Line, Ranking, Seat, VotesNeeded, Winners};
-pub use recomputed_award::{AwardByRules, recomputed};
+pub use recomputed_award::{AwardByRules, recompute_award};
 pub use refusal::{ReadValue, Refusal, RefusalClass, WriteValue};
 pub use results::{ResultRow, Results, unit_sdes};
 pub use roll::{Roll, RollEntry, RollKind, Slot};
-pub use roster::{County, CountyWorth, Kind, NO_COUNTY, Roster, Unit};
+pub use roster::{County, CountyWorth, NO_COUNTY, Roster, Unit, UnitKind};
 pub use rounded_sde::RoundedScore;
 pub use rules::{
-    AwardRules, Base, ContestHeading, ContestRules, DelegateRounding, DelegateRule, ElectionRules,
-    Group, Half, MAX_ALL_GROUPS, MAX_CONTESTS, MAX_GROUPS, MAX_SHEETS, Method, National, Pool,
-    Reads, RequiredShare, Rounding, SatelliteStep, Share, SheetRules, Variant, ViabilityRule,
-    ViabilityStep,
+    AwardInputs, AwardRules, AwardVariant, Base, ContestHeading, ContestRules, DelegateRounding,
+    DelegateRule, ElectionRules, Group, HalfRounding, MAX_ALL_GROUPS, MAX_CONTESTS, MAX_GROUPS,
+    MAX_SHEETS, Method, NationalRules, Pool, RequiredShare, Rounding, SatelliteStep, Share,
+    SheetRules, ViabilityRule, ViabilityStep,
 };
-pub use scale::{Ratio, Scale, ScaledScore};
+pub use scale::{Scale, ScaledScore, ScaledWorth};
 pub use sde::{Score, percent};
 pub use special_groups::is_answer;
 pub use standing::Standing;

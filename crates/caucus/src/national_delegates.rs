@@ -32,7 +32,7 @@ pub struct NationalDelegates {
     /// At large, by the statewide result.
     pub at_large: Allocation,
     /// Pledged party leaders and elected officials, by the statewide result.
-    pub leaders: Allocation,
+    pub party_leaders: Allocation,
 }
 
 /// Seats divided among groups.
@@ -42,7 +42,7 @@ pub struct NationalDelegates {
 pub struct Allocation {
     pub seats: Delegates,
     /// Seats by group; a group that is not listed has none.
-    pub by: BTreeMap<GroupId, Delegates>,
+    pub by_group: BTreeMap<GroupId, Delegates>,
     /// The seats that the arithmetic leaves open.
     pub open: OpenSeats,
 }
@@ -63,29 +63,32 @@ pub enum OpenSeats {
 
 impl NationalDelegates {
     /// A group's seats in all allocations, without open seats.
-    pub fn of(&self, group: &GroupId) -> Delegates {
-        Delegates::sum(self.allocations().map(|allocation| allocation.of(group)))
+    pub fn seats_of(&self, group: &GroupId) -> Delegates {
+        Delegates::sum(
+            self.allocations()
+                .map(|allocation| allocation.seats_of(group)),
+        )
     }
 
     /// Every allocation: the districts, at large, party leaders.
     pub fn allocations(&self) -> impl Iterator<Item = &Allocation> {
         let districts = self.districts.iter().map(|(_, allocation)| allocation);
-        districts.chain([&self.at_large, &self.leaders])
+        districts.chain([&self.at_large, &self.party_leaders])
     }
 
     /// The seats that no group has.
-    pub fn open(&self) -> Delegates {
+    pub fn open_seats(&self) -> Delegates {
         Delegates::sum(self.allocations().map(Allocation::open_seats))
     }
 
     pub(crate) fn seats_by_allocation(&self) -> SeatsByAllocation {
-        self.allocations().map(|it| it.by.clone()).collect()
+        self.allocations().map(|it| it.by_group.clone()).collect()
     }
 }
 
 impl Allocation {
-    pub fn of(&self, group: &GroupId) -> Delegates {
-        self.by.get(group).copied().unwrap_or_default()
+    pub fn seats_of(&self, group: &GroupId) -> Delegates {
+        self.by_group.get(group).copied().unwrap_or_default()
     }
 
     pub const fn open_seats(&self) -> Delegates {
@@ -98,7 +101,7 @@ impl Allocation {
 }
 
 /// The national delegates that these results give. `None` if the rules allocate none.
-pub fn national(rules: &ContestRules, results: &Results) -> Option<NationalDelegates> {
+pub fn allocate_national(rules: &ContestRules, results: &Results) -> Option<NationalDelegates> {
     Some(Apportionment::new(rules, results)?.delegates())
 }
 
@@ -117,7 +120,7 @@ impl ContestRules {
         let from_award = self.national().map(|it| DelegateRule {
             districts: it.districts.clone(),
             at_large: it.at_large,
-            party_leaders: it.leaders,
+            party_leaders: it.party_leaders,
             threshold: RequiredShare::new(true, it.share, Base::Votes),
             ..DelegateRule::default()
         });
@@ -178,7 +181,7 @@ impl Apportionment {
                 .map(|(id, seats)| (id.clone(), divide(votes_in(id), *seats)))
                 .collect(),
             at_large: divide(&self.statewide, self.rule.at_large),
-            leaders: divide(&self.statewide, self.rule.party_leaders),
+            party_leaders: divide(&self.statewide, self.rule.party_leaders),
         }
     }
 }
@@ -236,9 +239,15 @@ impl DelegateRule {
             }
         };
         shares.retain(|(_, seats, _)| *seats > Delegates::ZERO);
-        let by = shares.into_iter();
-        let by = by.map(|(group, seats, _)| (group.clone(), seats)).collect();
-        Allocation { seats, by, open }
+        let by_group = shares.into_iter();
+        let by_group = by_group
+            .map(|(group, seats, _)| (group.clone(), seats))
+            .collect();
+        Allocation {
+            seats,
+            by_group,
+            open,
+        }
     }
 }
 
@@ -347,7 +356,7 @@ fn give_remaining(shares: &mut [(&GroupId, Delegates, Score)], mut vacant: Deleg
 mod tests {
     use super::*;
 
-    fn shown(seats: u64, worth: &[(&str, u64)]) -> (Vec<u64>, OpenSeats) {
+    fn divide(seats: u64, worth: &[(&str, u64)]) -> (Vec<u64>, OpenSeats) {
         let rule = DelegateRule {
             threshold: RequiredShare::read("15%"),
             ..DelegateRule::default()
@@ -358,7 +367,7 @@ mod tests {
         let allocation = rule.allocate(&votes.collect(), Delegates::of_sum(seats));
         let seats = worth.iter().map(|(id, _)| {
             let group = GroupId::parse(id).unwrap();
-            allocation.of(&group).get()
+            allocation.seats_of(&group).get()
         });
         (seats.collect(), allocation.open)
     }
@@ -368,11 +377,11 @@ mod tests {
     fn seats_go_by_largest_remainder_among_those_with_the_share() {
         let open = OpenSeats::None;
         let worth = [("a", 45), ("b", 30), ("c", 20), ("d", 5)];
-        assert_eq!(shown(7, &worth), (alloc::vec![3, 2, 2, 0], open.clone()));
-        assert_eq!(shown(0, &worth), (alloc::vec![0, 0, 0, 0], open.clone()));
+        assert_eq!(divide(7, &worth), (alloc::vec![3, 2, 2, 0], open.clone()));
+        assert_eq!(divide(0, &worth), (alloc::vec![0, 0, 0, 0], open.clone()));
         // Exactly fifteen of a hundred are enough.
         let worth = [("a", 85), ("b", 15)];
-        assert_eq!(shown(6, &worth), (alloc::vec![5, 1], open));
+        assert_eq!(divide(6, &worth), (alloc::vec![5, 1], open));
     }
 
     #[test]
@@ -383,16 +392,19 @@ mod tests {
             seats: Delegates::of_sum(1),
         };
         // 2.5 each of five; both of six have three.
-        assert_eq!(shown(5, &[("a", 40), ("b", 40)]), (alloc::vec![2, 2], open));
+        assert_eq!(
+            divide(5, &[("a", 40), ("b", 40)]),
+            (alloc::vec![2, 2], open)
+        );
         let even = (alloc::vec![3, 3], OpenSeats::None);
-        assert_eq!(shown(6, &[("a", 40), ("b", 40)]), even);
+        assert_eq!(divide(6, &[("a", 40), ("b", 40)]), even);
     }
 
     #[test]
     fn where_nobody_qualifies_all_seats_are_open() {
         let many = ["a", "b", "c", "d", "e", "f", "g", "h"].map(|id| (id, 1));
         let none_qualify = (alloc::vec![0; 8], OpenSeats::NobodyQualifies);
-        assert_eq!(shown(7, &many), none_qualify);
-        assert_eq!(shown(7, &[]), (Vec::new(), OpenSeats::NobodyQualifies));
+        assert_eq!(divide(7, &many), none_qualify);
+        assert_eq!(divide(7, &[]), (Vec::new(), OpenSeats::NobodyQualifies));
     }
 }

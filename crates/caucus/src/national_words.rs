@@ -47,8 +47,8 @@ impl Ranking {
             return Vec::new();
         }
         let mut holders: Vec<&Line> = self.lines().iter().collect();
-        holders.retain(|it| delegates.of(&it.group) > Delegates::ZERO);
-        holders.sort_by_key(|it| core::cmp::Reverse(delegates.of(&it.group)));
+        holders.retain(|it| delegates.seats_of(&it.group) > Delegates::ZERO);
+        holders.sort_by_key(|it| core::cmp::Reverse(delegates.seats_of(&it.group)));
         let mut sentences =
             Vec::from_iter(self.holders_sentence(apportionment, &delegates, &holders, is_final));
         sentences.extend(self.open_sentences(apportionment, &delegates));
@@ -68,10 +68,13 @@ impl Ranking {
         let old = before.delegates()?;
         let new = self.delegates()?;
         let surplus = |more: &NationalDelegates, fewer: &NationalDelegates| {
-            let surplus = |it: &Line| more.of(&it.group).checked_sub(fewer.of(&it.group));
+            let surplus = |it: &Line| {
+                more.seats_of(&it.group)
+                    .checked_sub(fewer.seats_of(&it.group))
+            };
             let lines = self.lines().iter();
             let lines = lines.filter_map(|it| Some((Some(it), surplus(it)?.get())));
-            let open = more.open().checked_sub(fewer.open());
+            let open = more.open_seats().checked_sub(fewer.open_seats());
             let all = lines.chain(open.map(|it| (None, it.get())));
             all.filter(|(_, count)| *count > 0).collect::<Vec<_>>()
         };
@@ -125,7 +128,7 @@ impl Ranking {
             let text = format!("{name} takes all {total}, with {share}% of the votes");
             (takes_all_kind, vec![share], text)
         } else {
-            let seats = |line: &&Line| delegates.of(&line.group).to_string();
+            let seats = |line: &&Line| delegates.seats_of(&line.group).to_string();
             let entry = |line: &&Line| format!("{} {}", self.join_names([*line], ""), seats(line));
             let text = lines.iter().map(entry).collect::<Vec<_>>().join(", ");
             (shared_kind, lines.iter().map(seats).collect(), text)
@@ -179,7 +182,10 @@ fn open_by_cause<'d>(
 ) -> BTreeMap<OpenSeatCause<'d>, u64> {
     let districts = delegates.districts.iter();
     let districts = districts.map(|(id, it)| (apportionment.districts.get_key_value(id), it));
-    let allocations = districts.chain([(None, &delegates.at_large), (None, &delegates.leaders)]);
+    let allocations = districts.chain([
+        (None, &delegates.at_large),
+        (None, &delegates.party_leaders),
+    ]);
     let mut open: BTreeMap<OpenSeatCause<'_>, u64> = BTreeMap::new();
     for (district, allocation) in allocations {
         let id = district.map(|(id, _)| id);

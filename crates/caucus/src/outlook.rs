@@ -34,9 +34,9 @@ use crate::group_total::TotalsError;
 use crate::id::{CountyId, DistrictId, GroupId, PoolId, UnitId};
 use crate::ranking::Ranking;
 use crate::results::Results;
-use crate::roster::{County, Kind, Roster, Unit};
+use crate::roster::{County, Roster, Unit, UnitKind};
 use crate::rules::{ContestRules, SheetRules};
-use crate::scale::{Ratio, Scale, ScaledScore};
+use crate::scale::{Scale, ScaledScore, ScaledWorth};
 use crate::sde::Score;
 use crate::standing::Standing;
 use crate::totals::Totals;
@@ -122,11 +122,11 @@ impl Decision {
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub struct OpenSizes {
     /// Units under review, and pools with such a site.
-    pub held: Score,
+    pub under_review: Score,
     /// Units disputed.
     pub disputed: Score,
     /// Units that have not reported.
-    pub silent: Score,
+    pub missing: Score,
     /// Games of chance that are not recorded.
     pub chance: Score,
 }
@@ -148,9 +148,9 @@ pub struct Rival {
 pub struct OpenQuestion {
     pub unit: UnitId,
     /// Why it is open. Without a sheet it is [`OpenReason::Missing`].
-    pub kind: OpenReason,
+    pub reason: OpenReason,
     /// Its size. Sites with `pool` have the pool's, which all of them share.
-    pub effect: Score,
+    pub max_swing: Score,
     /// The pool that moves as a whole with this site.
     pub pool: Option<PoolId>,
 }
@@ -168,7 +168,7 @@ pub struct Outlook {
     pub questions: Vec<OpenQuestion>,
     /// How many of them have no bound, because it is not known how many people may vote there. While there are any,
     /// nothing is decided. Their effect is given as 0.
-    pub unbounded: u64,
+    pub unbounded_count: u64,
     /// Whether the seats, the threshold and the delegates are decided. `None` if first place is the whole outcome, as in
     /// a district. Otherwise the questions are sized against the last seat or the threshold.
     pub outcome: Option<Decision>,
@@ -206,7 +206,7 @@ pub fn outlook<'a>(
     let scale = Scale::of(roster.sections());
     let totals = reported_totals(rules, roster, &units)?;
     let results = totals.results(Basis::Reported, roster.sections(), rules, &scale)?;
-    let results = results.counted(roster);
+    let results = results.for_readers(roster);
     let input = OutlookInput::new((rules, roster, &scale), &totals, &results, (&units, claims));
     let districts = input.districts();
     let mut areas = alloc::vec![OutlookArea::Statewide];
@@ -231,17 +231,22 @@ fn reported_totals(
 
 impl OpenSizes {
     pub fn total(&self) -> Score {
-        let sizes = [&self.held, &self.disputed, &self.silent, &self.chance];
+        let sizes = [
+            &self.under_review,
+            &self.disputed,
+            &self.missing,
+            &self.chance,
+        ];
         sizes.into_iter().cloned().sum()
     }
 
     fn add(&mut self, kind: OpenReason, size: &Score) {
         let sum = match kind {
-            OpenReason::UnderReview => &mut self.held,
+            OpenReason::UnderReview => &mut self.under_review,
             OpenReason::Disputed | OpenReason::Contradicted | OpenReason::Unchecked => {
                 &mut self.disputed
             }
-            OpenReason::Missing | OpenReason::Unpublished => &mut self.silent,
+            OpenReason::Missing | OpenReason::Unpublished => &mut self.missing,
             OpenReason::Chance => &mut self.chance,
         };
         *sum = sum.plus(size);
@@ -255,7 +260,7 @@ struct OutlookInput<'a> {
     scale: &'a Scale,
     totals: &'a Totals,
     results: &'a Results,
-    counties: BTreeMap<&'a CountyId, (&'a County, Option<Ratio>, Vec<OpenUnit<'a>>)>,
+    counties: BTreeMap<&'a CountyId, (&'a County, Option<ScaledWorth>, Vec<OpenUnit<'a>>)>,
     pools: Vec<OpenPool<'a>>,
 }
 
@@ -281,12 +286,12 @@ impl<'a> OutlookInput<'a> {
             .collect();
         for state in units {
             match &state.unit.kind {
-                Kind::Precinct { county, .. } => {
+                UnitKind::Precinct { county, .. } => {
                     if let Some((_, _, open)) = counties.get_mut(county) {
                         open.extend(OpenUnit::new(rules, state, claims));
                     }
                 }
-                Kind::Satellite { pool: id } => {
+                UnitKind::Satellite { pool: id } => {
                     let Some(pool) = pools.iter_mut().find(|pool| pool.pool.id == *id) else {
                         continue;
                     };
@@ -323,11 +328,11 @@ impl<'a> OutlookInput<'a> {
         };
         let ranking = Ranking::of(self.rules, rows.map_or(&[], Vec::as_slice), &[]);
         let (top, trailing) = ranking.candidates().split_first()?;
-        let leader = top.place;
+        let leader = top.group_index;
         let unbounded = self.count_unbounded(&area);
         let rivals = trailing.iter().map(|line| {
             let margin = top.total.minus(&line.total).unwrap_or_default();
-            let open = self.open_sizes(&area, leader, line.place);
+            let open = self.open_sizes(&area, leader, line.group_index);
             let decision = Decision::decided_if(unbounded == 0 && margin > open.total());
             let group = line.group.clone();
             let rival = Rival {
@@ -336,7 +341,7 @@ impl<'a> OutlookInput<'a> {
                 open,
                 decision,
             };
-            (line.place, rival)
+            (line.group_index, rival)
         });
         let rivals: Vec<(usize, Rival)> = rivals.collect();
         let nearest = rivals.iter().min_by(|(index, one), (next, other)| {
@@ -351,7 +356,7 @@ impl<'a> OutlookInput<'a> {
             decision: Decision::decided_if(rivals.iter().all(is_decided)),
             rivals: rivals.into_iter().map(|(_, rival)| rival).collect(),
             questions: questions.unwrap_or_default(),
-            unbounded,
+            unbounded_count: unbounded,
             area,
             outcome: None,
             can_change: false,
@@ -377,7 +382,7 @@ impl<'a> OutlookInput<'a> {
             };
             let mut delegates: BTreeMap<OpenReason, u64> = BTreeMap::new();
             for unit in units {
-                let sum = delegates.entry(unit.kind).or_default();
+                let sum = delegates.entry(unit.reason).or_default();
                 *sum = sum.saturating_add(unit.swing(leader, rival));
             }
             for (kind, delegates) in delegates.into_iter().filter(|(_, sum)| *sum > 0) {
@@ -394,7 +399,7 @@ impl<'a> OutlookInput<'a> {
                 Some(kind) => sizes.add(kind, &pool.swing(leader, rival)),
                 None => {
                     for unit in &pool.units {
-                        sizes.add(unit.kind, &self.site_swing(pool, unit, leader, rival));
+                        sizes.add(unit.reason, &self.site_swing(pool, unit, leader, rival));
                     }
                 }
             }
@@ -410,12 +415,12 @@ impl<'a> OutlookInput<'a> {
     /// The open questions of a contest with their sizes, the largest first.
     fn questions(&self, area: &OutlookArea, leader: usize, rival: usize) -> Vec<OpenQuestion> {
         let mut questions = Vec::new();
-        let mut add_question = |unit: &OpenUnit<'_>, effect: Score, pool: Option<&PoolId>| {
-            if effect > Score::zero() || unit.is_unbounded() {
+        let mut add_question = |unit: &OpenUnit<'_>, max_swing: Score, pool: Option<&PoolId>| {
+            if max_swing > Score::zero() || unit.is_unbounded() {
                 questions.push(OpenQuestion {
                     unit: unit.unit.id.clone(),
-                    kind: unit.kind,
-                    effect,
+                    reason: unit.reason,
+                    max_swing,
                     pool: pool.cloned(),
                 });
             }
@@ -424,8 +429,8 @@ impl<'a> OutlookInput<'a> {
             if area.includes(county.district.as_ref()) {
                 for unit in units {
                     let delegates = Delegates::of_sum(unit.swing(leader, rival));
-                    let effect = county.worth_of(delegates);
-                    add_question(unit, effect, None);
+                    let max_swing = county.worth_of(delegates);
+                    add_question(unit, max_swing, None);
                 }
             }
         }
@@ -437,14 +442,14 @@ impl<'a> OutlookInput<'a> {
                 match &pool_swing {
                     // If only a game of chance is open, the site's attendance is known, and the site does not move the
                     // pool.
-                    Some(_) if unit.kind == OpenReason::Chance => {}
+                    Some(_) if unit.reason == OpenReason::Chance => {}
                     Some(pool_swing) => add_question(unit, pool_swing.clone(), Some(&pool.pool.id)),
                     None => add_question(unit, self.site_swing(pool, unit, leader, rival), None),
                 }
             }
         }
         questions.sort_by(|one, other| {
-            let by_size = other.effect.cmp(&one.effect);
+            let by_size = other.max_swing.cmp(&one.max_swing);
             by_size.then_with(|| one.unit.cmp(&other.unit))
         });
         questions

@@ -41,18 +41,18 @@ pub type PublishedRow = BTreeMap<GroupId, PublishedFigure>;
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum PublishedSite {
     /// The worth follows from the people counted.
-    AsCounted { given: Reported },
+    AsCounted { delegates: Reported },
     /// The worth follows from an earlier attendance of its pool, not from the current one.
     Stale {
-        given: Reported,
+        delegates: Reported,
         /// The earlier attendance of the pool.
         pool_attendees: People,
         /// The current attendance of the pool.
-        now: People,
+        current_attendees: People,
     },
     /// The worth follows from another attendance than the first alignment's total.
     OtherAttendance {
-        given: Reported,
+        delegates: Reported,
         /// The attendance that it follows from. If there are several, this is the nearest one with the right sum of
         /// delegates, or else the nearest one.
         attendees: People,
@@ -65,18 +65,18 @@ pub enum PublishedSite {
 
 /// A finding if a unit is published as reported but all its figures are 0. In a release this can mean that no voter came
 /// or that nothing arrived.
-pub fn published_empty(row: &PublishedRow) -> Option<Finding> {
+pub fn empty_row_finding(row: &PublishedRow) -> Option<Finding> {
     let is_zero = |figure: &PublishedFigure| *figure == PublishedFigure::default();
     row.values().all(is_zero).then(|| {
         let cells = alloc::vec![Cell::total(ColumnId::ATTENDEES)];
         let detail = String::from("published as reported, and every figure is 0");
-        Finding::new(FindingCode::EmptyRow, cells, detail)
+        Finding::new(FindingCode::EmptySheet, cells, detail)
     })
 }
 
 /// The delegates that explain a precinct's row. For each group this is the whole number whose worth (R10) is nearest to
 /// the published one, and it must be within a hundredth of a delegate.
-pub fn published_precinct(county: &County, row: &PublishedRow) -> Result<Reported, Finding> {
+pub fn explain_precinct(county: &County, row: &PublishedRow) -> Result<Reported, Finding> {
     let (state_delegates, convention_delegates) = county.ratio();
     let worth = DelegateWorth::new([state_delegates, 1], [convention_delegates, 1]);
     let mut delegates = BTreeMap::new();
@@ -111,7 +111,7 @@ pub fn published_precinct(county: &County, row: &PublishedRow) -> Result<Reporte
 ///
 /// More likely explanations are tried first: the people counted, then an earlier attendance of the pool, then another
 /// attendance of the site.
-pub fn published_site(
+pub fn explain_site(
     rules: &SheetRules,
     pool: &Pool,
     pool_attendees: People,
@@ -120,15 +120,15 @@ pub fn published_site(
 ) -> PublishedSite {
     let explain = |attendees, pool_size| infer_delegates(rules, pool, attendees, pool_size, row);
     let counted = People::sum(row.values().map(|figure| figure.first));
-    if let Some(given) = explain(counted, pool_attendees) {
-        return PublishedSite::AsCounted { given };
+    if let Some(delegates) = explain(counted, pool_attendees) {
+        return PublishedSite::AsCounted { delegates };
     }
     for pool_size in earlier {
-        if let Some(given) = explain(counted, *pool_size) {
+        if let Some(delegates) = explain(counted, *pool_size) {
             return PublishedSite::Stale {
-                given,
+                delegates,
                 pool_attendees: *pool_size,
-                now: pool_attendees,
+                current_attendees: pool_attendees,
             };
         }
     }
@@ -136,12 +136,12 @@ pub fn published_site(
     nearest.sort_by_key(|attendees| attendees.get().abs_diff(counted.get()));
     let mut fallback = None;
     for attendees in nearest {
-        let Some(given) = explain(attendees, pool_attendees) else {
+        let Some(delegates) = explain(attendees, pool_attendees) else {
             continue;
         };
-        let is_right_sum = given.total() == rules.satellite_delegates(attendees);
+        let is_right_sum = delegates.total() == rules.satellite_delegates(attendees);
         let site = PublishedSite::OtherAttendance {
-            given,
+            delegates,
             attendees,
             counted,
         };
@@ -170,7 +170,7 @@ fn infer_delegates(
         let count = if figure.sde == RoundedScore::default() {
             Delegates::ZERO
         } else {
-            worth?.exactly(figure.sde)?
+            worth?.exact_delegates(figure.sde)?
         };
         if count.get() > MAX_DELEGATES {
             return None;
@@ -182,11 +182,15 @@ fn infer_delegates(
 
 impl PublishedSite {
     /// Delegates by group, if the row could be explained.
-    pub const fn given(&self) -> Option<&Reported> {
+    pub const fn delegates(&self) -> Option<&Reported> {
         match self {
-            Self::AsCounted { given }
-            | Self::Stale { given, .. }
-            | Self::OtherAttendance { given, .. } => Some(given),
+            Self::AsCounted { delegates: given }
+            | Self::Stale {
+                delegates: given, ..
+            }
+            | Self::OtherAttendance {
+                delegates: given, ..
+            } => Some(given),
             Self::NotMultiple => None,
         }
     }
@@ -198,7 +202,7 @@ impl PublishedSite {
             Self::AsCounted { .. } => None,
             Self::Stale {
                 pool_attendees,
-                now,
+                current_attendees: now,
                 ..
             } => Some(Finding::new(
                 FindingCode::StalePoolShare,
@@ -226,7 +230,7 @@ impl PublishedSite {
 
 /// Compares the worth of all sites of a pool with the pool's. There is no finding if no voter came to any of them. Call
 /// this only if every site of the pool is published.
-pub fn published_pool<'a>(
+pub fn pool_total_finding<'a>(
     pool: &Pool,
     sites: impl IntoIterator<Item = &'a PublishedRow>,
 ) -> Option<Finding> {

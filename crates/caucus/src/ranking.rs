@@ -20,13 +20,13 @@ pub struct Ranking {
     // INVARIANT: the lines that can lead come first. Both parts descend by total, then follow the paper.
     lines: Vec<Line>,
     pub(crate) measure: Measure,
-    being_checked: Vec<Unit>,
+    doubtful_units: Vec<Unit>,
     pub(crate) omits_reports: bool,
     method: Method,
     pub(crate) base: BaseTerms,
     pub(crate) base_name: String,
     /// The place of the answer that the threshold tests.
-    in_favour: Option<usize>,
+    yes_index: Option<usize>,
     /// The shares at which national delegates are won.
     pub(crate) delegate_thresholds: Vec<RequiredShare>,
     pub(crate) has_abstentions_in_base: bool,
@@ -49,7 +49,7 @@ pub struct Line {
     pub group: GroupId,
     pub name: String,
     /// Its position on the paper, from 0.
-    pub place: usize,
+    pub group_index: usize,
     /// Its votes, or its state delegate equivalents.
     pub total: Score,
     pub seat: Seat,
@@ -73,15 +73,15 @@ crate::words! {
     /// Whether a line has a seat. In a question with a threshold, only the answer in favour can have one.
     pub Seat {
         /// It has a seat.
-        In "in",
+        Winning "in",
         /// Equal totals lie across the last seat, and it has one of them.
         Tied "tied",
         /// It would have a seat or be tied for one, but misses the threshold.
-        Short "short",
+        BelowThreshold "short",
         /// It is behind, or has no vote.
-        Out "out",
+        Outranked "out",
         /// Write-ins, abstentions and the lines that are marked as no candidates never lead.
-        Never "never",
+        Ineligible "never",
     }
 }
 
@@ -121,11 +121,11 @@ impl Ranking {
         let mut ranking = Self::of_area(part, rows, withdrawn);
         let method = part.method().for_ranking();
         if method != Method::default() {
-            let threshold = method.needs();
+            let threshold = method.threshold();
             let answer = threshold.and_then(|_| part.answer_in_favour());
             let answer = answer.map(|it| &it.id);
             let answer = ranking.lines.iter().find(|it| Some(&it.group) == answer);
-            ranking.in_favour = answer.map(|line| line.place);
+            ranking.yes_index = answer.map(|line| line.group_index);
             ranking.method = method;
             ranking.base = part.base_terms_in(rows);
             ranking.base_name = part.base_name();
@@ -189,36 +189,40 @@ impl Ranking {
         withdrawn: &[GroupId],
         total: impl Fn(&ResultRow) -> Score,
     ) -> Self {
-        let lines = part.groups().iter().enumerate().map(|(place, group)| {
-            let row = rows.iter().find(|it| it.group.as_ref() == Some(&group.id));
-            Line {
-                group: group.id.clone(),
-                name: group.name.clone(),
-                place,
-                total: row.map_or_default(&total),
-                seat: Seat::Never,
-                withdrawn: withdrawn.contains(&group.id),
-                kind: part.line_kind(&group.id),
-            }
-        });
+        let lines = part
+            .groups()
+            .iter()
+            .enumerate()
+            .map(|(group_index, group)| {
+                let row = rows.iter().find(|it| it.group.as_ref() == Some(&group.id));
+                Line {
+                    group: group.id.clone(),
+                    name: group.name.clone(),
+                    group_index,
+                    total: row.map_or_default(&total),
+                    seat: Seat::Ineligible,
+                    withdrawn: withdrawn.contains(&group.id),
+                    kind: part.line_kind(&group.id),
+                }
+            });
         let measure = match part.award() {
             Some(_) => Measure::Delegates,
             None if part.is_question() => Measure::Answers,
             None => Measure::Votes,
         };
         let thresholds = part.national_rule().map(|it| [it.threshold, it.takes_all]);
-        let base = part.method().for_ranking().needs().map(|it| it.base);
+        let base = part.method().for_ranking().threshold().map(|it| it.base);
         let mut ranking = Self {
             lines: lines.collect(),
             delegate_thresholds: thresholds.into_iter().flatten().flatten().collect(),
             has_abstentions_in_base: part.delegate_rule().is_none() && base != Some(Base::Votes),
             measure,
-            being_checked: Vec::new(),
+            doubtful_units: Vec::new(),
             omits_reports: false,
             method: Method::default(),
             base: BaseTerms::default(),
             base_name: String::new(),
-            in_favour: None,
+            yes_index: None,
             apportionment: None,
             doubtful_sheet_count: 0,
         };
@@ -257,7 +261,9 @@ impl Ranking {
         without_doubtful.assign_seats();
         let seats = |it: &Self| {
             let lines = it.seated().into_iter();
-            lines.map(|it| (it.place, it.seat)).collect::<Vec<_>>()
+            lines
+                .map(|it| (it.group_index, it.seat))
+                .collect::<Vec<_>>()
         };
         let is_contested = self.candidates().len() > usize::from(self.method.seats())
             || self.threshold().is_some();
@@ -267,7 +273,7 @@ impl Ranking {
         if is_contested && seats(&without_doubtful) != seats(&self)
             || have_write_ins && with != without
         {
-            self.being_checked = units;
+            self.doubtful_units = units;
         }
         self
     }
@@ -285,12 +291,12 @@ impl Ranking {
     }
 
     pub fn candidates(&self) -> &[Line] {
-        take_prefix(&self.lines, |line| line.seat != Seat::Never)
+        take_prefix(&self.lines, |line| line.seat != Seat::Ineligible)
     }
 
     /// First place, and the distance between the two best candidates. It has several lines in a tie, and none without a
     /// vote.
-    pub fn first(&self) -> (&[Line], Score) {
+    pub fn first_place(&self) -> (&[Line], Score) {
         let margin = match self.candidates() {
             [] => Score::zero(),
             [only] => only.total.clone(),
@@ -301,11 +307,11 @@ impl Ranking {
         (take_prefix(self.candidates(), is_first), margin)
     }
 
-    /// The lines that are `In`, `Tied` or `Short`, in the order of the paper.
+    /// The lines that are `Winning`, `Tied` or `BelowThreshold`, in the order of the paper.
     pub fn seated(&self) -> Vec<&Line> {
         let lines = self.candidates().iter();
-        let mut lines: Vec<&Line> = lines.filter(|it| it.seat != Seat::Out).collect();
-        lines.sort_by_key(|line| line.place);
+        let mut lines: Vec<&Line> = lines.filter(|it| it.seat != Seat::Outranked).collect();
+        lines.sort_by_key(|line| line.group_index);
         lines
     }
 
@@ -316,26 +322,26 @@ impl Ranking {
 
     pub fn threshold(&self) -> Option<VotesNeeded> {
         let base = self.base.net();
-        let threshold = self.method.needs()?;
-        let votes = threshold.of(base);
+        let threshold = self.method.threshold()?;
+        let votes = threshold.votes_needed(base);
         Some(VotesNeeded { votes, base })
     }
 
     /// The answer that the threshold of a question tests.
-    pub fn in_favour(&self) -> Option<&Line> {
-        let place = self.in_favour?;
-        self.lines.iter().find(|it| it.place == place)
+    pub fn yes_line(&self) -> Option<&Line> {
+        let index = self.yes_index?;
+        self.lines.iter().find(|it| it.group_index == index)
     }
 
     /// The precincts whose impossible sheets decide a seat, see [`Self::with_doubtful_sheets`].
-    pub fn being_checked(&self) -> &[Unit] {
-        &self.being_checked
+    pub fn doubtful_units(&self) -> &[Unit] {
+        &self.doubtful_units
     }
 
     /// What these figures decide. Two rankings have the same outcome if this is equal.
     pub fn winners(&self) -> Winners {
         let mut winners = Winners {
-            is_in_doubt: !self.being_checked.is_empty(),
+            is_in_doubt: !self.doubtful_units.is_empty(),
             ..Winners::default()
         };
         if winners.is_in_doubt {
@@ -344,18 +350,19 @@ impl Ranking {
         winners.delegates = self.delegates().map(|it| it.seats_by_allocation());
         let named = self.lines.iter().filter(|line| {
             let mut allocations = winners.delegates.iter().flatten();
-            matches!(line.seat, Seat::In | Seat::Tied)
+            matches!(line.seat, Seat::Winning | Seat::Tied)
                 || allocations.any(|it| it.contains_key(&line.group))
         });
         winners.names = named
             .map(|it| (it.group.clone(), it.name.clone()))
             .collect();
-        if let Some(answer) = self.in_favour() {
-            winners.passed = (answer.seat != Seat::Out).then_some(answer.seat == Seat::In);
+        if let Some(answer) = self.yes_line() {
+            winners.passed =
+                (answer.seat != Seat::Outranked).then_some(answer.seat == Seat::Winning);
             return winners;
         }
         let seats = usize::from(self.method.seats());
-        let write_ins = self.write_ins();
+        let write_ins = self.write_in_votes();
         let last = self.candidates().get(seats.saturating_sub(1));
         winners.write_ins_could_win = write_ins >= self.threshold().map_or(1, |it| it.votes)
             && last.is_none_or(|it| Score::of_number(write_ins) >= it.total);
@@ -366,14 +373,14 @@ impl Ranking {
             let write_in_rivals = usize::try_from(write_in_rivals).unwrap_or(usize::MAX);
             let list = match line.seat {
                 Seat::Tied => &mut winners.tied,
-                Seat::In if contenders.saturating_add(write_in_rivals) > seats => {
+                Seat::Winning if contenders.saturating_add(write_in_rivals) > seats => {
                     &mut winners.challenged
                 }
-                Seat::In if line.withdrawn && !self.is_vote_for_delegates() => {
+                Seat::Winning if line.withdrawn && !self.is_vote_for_delegates() => {
                     &mut winners.withdrawn
                 }
-                Seat::In => &mut winners.elected,
-                Seat::Short | Seat::Out | Seat::Never => continue,
+                Seat::Winning => &mut winners.elected,
+                Seat::BelowThreshold | Seat::Outranked | Seat::Ineligible => continue,
             };
             list.insert(line.group.clone());
         }
@@ -393,7 +400,7 @@ impl Ranking {
     }
 
     /// The votes of the [`Self::unnamed_lines`].
-    pub(crate) fn write_ins(&self) -> u64 {
+    pub(crate) fn write_in_votes(&self) -> u64 {
         self.unnamed_lines()
             .map(|it| it.total.floor())
             .fold(0, u64::saturating_add)
@@ -404,7 +411,7 @@ impl Ranking {
         self.lines.sort_by(|one, other| {
             let by_role = other.can_lead().cmp(&one.can_lead());
             let by_total = by_role.then_with(|| other.total.cmp(&one.total));
-            by_total.then(one.place.cmp(&other.place))
+            by_total.then(one.group_index.cmp(&other.group_index))
         });
         let seats = usize::from(self.method.seats());
         let total = |index: usize| {
@@ -417,18 +424,18 @@ impl Ranking {
         let needed = Score::of_number(self.threshold().map_or(0, |it| it.votes));
         for line in &mut self.lines {
             let seat = if line.total >= needed {
-                Seat::In
+                Seat::Winning
             } else {
-                Seat::Short
+                Seat::BelowThreshold
             };
-            line.seat = match self.in_favour {
-                _ if !line.can_lead() => Seat::Never,
-                Some(place) if place == line.place && has_votes => seat,
+            line.seat = match self.yes_index {
+                _ if !line.can_lead() => Seat::Ineligible,
+                Some(place) if place == line.group_index && has_votes => seat,
                 None if line.total > next => seat,
-                None if line.total < last || last == Score::zero() => Seat::Out,
-                None if seat == Seat::In => Seat::Tied,
-                None => Seat::Short,
-                Some(_) => Seat::Out,
+                None if line.total < last || last == Score::zero() => Seat::Outranked,
+                None if seat == Seat::Winning => Seat::Tied,
+                None => Seat::BelowThreshold,
+                Some(_) => Seat::Outranked,
             };
         }
     }

@@ -22,7 +22,7 @@ use crate::worksheet::Worksheet;
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub struct AwardByRules {
     /// Delegates by group, as far as they are certain; a group that is not listed gets none.
-    pub by: RecomputedAward,
+    pub by_group: RecomputedAward,
     /// Delegates that no group is certain of.
     pub undecided: Delegates,
 }
@@ -31,14 +31,14 @@ pub struct AwardByRules {
 ///
 /// If chance had to decide and the sheet does not record the result, the chair's award counts if chance could have led
 /// to it. If the whole room elects (R8), the chair's award counts if it is one delegate.
-pub fn recomputed(rules: &SheetRules, unit: &Unit, worksheet: &Worksheet) -> AwardByRules {
+pub fn recompute_award(rules: &SheetRules, unit: &Unit, worksheet: &Worksheet) -> AwardByRules {
     let counts = &Alignments::of(rules, worksheet);
     let undecided = |undecided| AwardByRules {
-        by: RecomputedAward::default(),
+        by_group: RecomputedAward::default(),
         undecided,
     };
     match settled_award(rules, unit, counts, &mut StepLog::discarding()) {
-        Award::Settled { by: awards } => fully_decided(awards),
+        Award::Settled { by_group: awards } => fully_decided(awards),
         Award::TieToBreak(tie) if tie.permits(&counts.reported) => as_reported(&counts.reported),
         Award::TieToBreak(tie) => certain_part(tie),
         Award::OneDelegate { .. } if counts.reported.total().get() == 1 => {
@@ -47,13 +47,13 @@ pub fn recomputed(rules: &SheetRules, unit: &Unit, worksheet: &Worksheet) -> Awa
         Award::OneDelegate { .. } | Award::NobodyViable { .. } => {
             undecided(delegates_to_elect(rules, unit, counts.attendees))
         }
-        Award::Nothing => undecided(Delegates::ZERO),
+        Award::NoAttendees => undecided(Delegates::ZERO),
     }
 }
 
 fn fully_decided(awards: BTreeMap<GroupId, Delegates>) -> AwardByRules {
     AwardByRules {
-        by: RecomputedAward::new(awards),
+        by_group: RecomputedAward::new(awards),
         undecided: Delegates::ZERO,
     }
 }
@@ -84,7 +84,7 @@ fn certain_part(tie: TieToBreak) -> AwardByRules {
     };
     awards.retain(|_, count| *count > Delegates::ZERO);
     AwardByRules {
-        by: RecomputedAward::new(awards),
+        by_group: RecomputedAward::new(awards),
         undecided: Delegates::of_sum(undecided),
     }
 }
@@ -113,9 +113,11 @@ mod tests {
         (Unit::parse_line(&line).unwrap(), worksheet.into())
     }
 
-    fn shown((unit, worksheet): &(Unit, Worksheet)) -> (Vec<(&'static str, u64)>, u64) {
-        let AwardByRules { by, undecided } =
-            recomputed(&ElectionRules::iowa_2020(), unit, worksheet);
+    fn award_of((unit, worksheet): &(Unit, Worksheet)) -> (Vec<(&'static str, u64)>, u64) {
+        let AwardByRules {
+            by_group: by,
+            undecided,
+        } = recompute_award(&ElectionRules::iowa_2020(), unit, worksheet);
         let names = ["biden", "sanders", "warren"];
         let awarded = by.iter().map(|(group, count)| {
             let name = names.iter().find(|name| **name == group.as_str());
@@ -131,7 +133,7 @@ mod tests {
     fn recomputed_award_ignores_reported_delegates_if_the_rules_settle_it() {
         let without_tie = sheet(3, 30, &[("biden", 20, 1), ("sanders", 10, 2)]);
         assert_eq!(
-            shown(&without_tie),
+            award_of(&without_tie),
             (alloc::vec![("biden", 2), ("sanders", 1)], 0)
         );
     }
@@ -143,12 +145,12 @@ mod tests {
             let row = [("biden", biden), ("sanders", sanders), ("warren", warren)];
             (Vec::from(row), 0)
         };
-        assert_eq!(shown(&even), all(2, 1, 1));
+        assert_eq!(award_of(&even), all(2, 1, 1));
         let groups = EVEN.map(|(id, ..)| GroupId::parse(id).unwrap());
         let [_, sanders, _] = groups.clone();
         let tie = Tie::new(TieKind::Award, groups.into(), sanders, Chance::Straws).unwrap();
         even.1.ties.push(tie);
-        assert_eq!(shown(&even), all(1, 2, 1));
+        assert_eq!(award_of(&even), all(1, 2, 1));
     }
 
     #[test]
@@ -156,27 +158,30 @@ mod tests {
         let [_, sanders, warren] = EVEN;
         let three = sheet(4, 30, &[("biden", 10, 3), sanders, warren]);
         let each = alloc::vec![("biden", 1), ("sanders", 1), ("warren", 1)];
-        assert_eq!(shown(&three), (each, 1));
+        assert_eq!(award_of(&three), (each, 1));
         // 6*5/20 and 4*5/20 round up and 10*5/20 = 2.5 does: six of five, one of the larger two loses.
         let reduce = [("biden", 10, 0), ("sanders", 6, 0), ("warren", 4, 0)];
-        let by = alloc::vec![("biden", 2), ("sanders", 1), ("warren", 1)];
-        assert_eq!(shown(&sheet(5, 20, &reduce)), (by, 1));
+        let certain = alloc::vec![("biden", 2), ("sanders", 1), ("warren", 1)];
+        assert_eq!(award_of(&sheet(5, 20, &reduce)), (certain, 1));
         // Three equal groups for two delegates: one must realign, and it may be any.
         let merge = [("biden", 10, 0), ("sanders", 10, 0), ("warren", 10, 0)];
-        assert_eq!(shown(&sheet(2, 30, &merge)), (Vec::new(), 2));
+        assert_eq!(award_of(&sheet(2, 30, &merge)), (Vec::new(), 2));
     }
 
     #[test]
     fn the_room_s_only_delegate_is_the_chair_s_if_one_was_given() {
         let one = |biden, sanders| sheet(1, 9, &[("biden", 4, biden), ("sanders", 5, sanders)]);
-        assert_eq!(shown(&one(1, 0)), (alloc::vec![("biden", 1)], 0));
-        assert_eq!(shown(&one(1, 1)), (Vec::new(), 1));
-        assert_eq!(shown(&one(0, 0)), (Vec::new(), 1));
+        assert_eq!(award_of(&one(1, 0)), (alloc::vec![("biden", 1)], 0));
+        assert_eq!(award_of(&one(1, 1)), (Vec::new(), 1));
+        assert_eq!(award_of(&one(0, 0)), (Vec::new(), 1));
     }
 
     #[test]
     fn where_nobody_is_viable_all_is_open_and_where_nobody_came_nothing_is() {
-        assert_eq!(shown(&sheet(4, 100, &[("biden", 10, 4)])), (Vec::new(), 4));
-        assert_eq!(shown(&sheet(4, 0, &[])), (Vec::new(), 0));
+        assert_eq!(
+            award_of(&sheet(4, 100, &[("biden", 10, 4)])),
+            (Vec::new(), 4)
+        );
+        assert_eq!(award_of(&sheet(4, 0, &[])), (Vec::new(), 0));
     }
 }

@@ -177,7 +177,7 @@ refusals! {
         "look at the current state, and sign a new act if it is still right";
     /// One key has sent too many reports for one unit that do not follow its head, or too many second entries. An
     /// operator whose paper entry differs from the head may send no further one.
-    TooMany, Unfit, "too_many",
+    TooManyRecords, Unfit, "too_many",
         "this signer has sent too many records for the unit, or a paper entry that differs from its report",
         "stop sending and call headquarters; if a sheet was mistyped, another operator types it, and reviewers decide";
     /// The sheet does not list exactly the contest's groups.
@@ -220,7 +220,7 @@ refusals! {
         "the manifest is a successor that has not been activated",
         "have two administrators activate the manifest first";
     /// A review accepts no code, or one for which the unit is not under review.
-    NotOpen, Unfit, "not_open",
+    FindingNotOpen, Unfit, "not_open",
         "the review accepts a code for which the unit is not under review",
         "check why the unit is under review now, and name the codes that you have settled";
     /// A review takes a leaf whose figures cannot become the unit's.
@@ -228,7 +228,7 @@ refusals! {
         "the leaf to take is neither another report of the unit nor a complete attestation of it",
         "name the leaf of a rival of this unit, or of an attestation that states every cell";
     /// A dispute was answered before.
-    Answered, Unfit, "answered",
+    AlreadyAnswered, Unfit, "answered",
         "the dispute was answered before",
         "look at the answer; a new claim is a new dispute";
     /// An amendment does not fit the roster or the rules in force.
@@ -298,7 +298,7 @@ mod tests {
             },
             Refusal::UnknownUnit { unit },
             Refusal::VoucherUsed { leaf: 7 },
-            Refusal::NotOpen,
+            Refusal::FindingNotOpen,
         ] {
             assert!(codes.contains(refusal.code()));
             assert!(!refusal.advice().is_empty());

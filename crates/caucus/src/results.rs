@@ -9,7 +9,7 @@ use crate::delegates::delegates_to_elect;
 use crate::form::Sum;
 use crate::group_total::{GroupTotal, ROW_WIDTH, Sign, TotalsError};
 use crate::id::{CountyId, DistrictId, GroupId, PoolId};
-use crate::roster::{County, Kind, Roster, Unit};
+use crate::roster::{County, Roster, Unit, UnitKind};
 use crate::rules::{ContestRules, Pool, SheetRules};
 use crate::scale::Scale;
 use crate::sde::Score;
@@ -32,7 +32,7 @@ pub struct ResultRow {
 
 impl ResultRow {
     /// A sum of columns of the groups.
-    pub fn of(&self, rules: &SheetRules, sum: &Sum) -> u64 {
+    pub fn sum_of(&self, rules: &SheetRules, sum: &Sum) -> u64 {
         let columns = rules.form().columns().iter().zip(&self.numbers);
         let terms = columns.filter(|(column, _)| sum.columns().any(|id| id == column.id));
         terms.fold(0, |total, (_, number)| total.saturating_add(*number))
@@ -67,7 +67,7 @@ impl Results {
     /// These results as people read them: whole counties, and the state and districts without the test line. Its own rows
     /// stay, so call this once. Totals leaves and results files have the raw numbers.
     #[must_use]
-    pub fn counted(mut self, roster: &Roster) -> Self {
+    pub fn for_readers(mut self, roster: &Roster) -> Self {
         for county in roster.sections().filter(|it| roster.is_test_county(it)) {
             let district = county.district.as_ref();
             let district = district.and_then(|id| self.districts.get_mut(id));
@@ -269,10 +269,10 @@ pub fn unit_sdes(
 ) -> BTreeMap<GroupId, Score> {
     let attendees = rules.attendees(worksheet);
     let worth = |result| match &unit.kind {
-        Kind::Precinct { county, .. } => roster
+        UnitKind::Precinct { county, .. } => roster
             .section(county)
             .map_or_else(Score::zero, |county| county.worth_of(result)),
-        Kind::Satellite { pool: id } => {
+        UnitKind::Satellite { pool: id } => {
             let worth = rules.pool(id).map_or(Delegates::ZERO, |pool| pool.worth);
             let pool = totals.pools.get(id);
             let attendance = pool.map_or(People::ZERO, |pool| pool.attendees);
@@ -281,7 +281,7 @@ pub fn unit_sdes(
         }
     };
     let groups = rules.groups().iter().map(|group| {
-        let result = worksheet.of_group(rules.form().result(), &group.id);
+        let result = worksheet.sum_of_group(rules.form().result(), &group.id);
         (group.id.clone(), worth(Delegates::of_sum(result)))
     });
     groups.collect()

@@ -53,20 +53,20 @@ pub enum CountyWorth {
     /// In a count every vote has the same worth.
     Votes,
     /// In a count its votes are not part of the result. Such a county is for tests on the night.
-    Nothing,
+    TestOnly,
 }
 
 /// One reporting site.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Unit {
     pub id: UnitId,
-    pub kind: Kind,
+    pub kind: UnitKind,
     pub name: String,
 }
 
 /// What sort of site a unit is.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub enum Kind {
+pub enum UnitKind {
     Precinct {
         /// The section of its county.
         county: CountyId,
@@ -80,7 +80,7 @@ pub enum Kind {
     Satellite { pool: PoolId },
 }
 
-impl Kind {
+impl UnitKind {
     /// The word used in tables and files.
     pub const fn as_str(&self) -> &'static str {
         match self {
@@ -159,10 +159,10 @@ impl Roster {
 
     fn check_county(&self, unit: &Unit) -> Result<(), String> {
         match &unit.kind {
-            Kind::Precinct { county, .. } if !self.sections.contains_key(county) => {
+            UnitKind::Precinct { county, .. } if !self.sections.contains_key(county) => {
                 Err(alloc::format!("county `{county}` is not listed"))
             }
-            Kind::Precinct { .. } | Kind::Satellite { .. } => Ok(()),
+            UnitKind::Precinct { .. } | UnitKind::Satellite { .. } => Ok(()),
         }
     }
 
@@ -196,25 +196,29 @@ impl Roster {
         let old = old
             .ok_or_else(|| alloc::format!("there is no precinct `{id}`"))?
             .clone();
-        let parts = || {
+        let in_district = || {
             self.sections()
                 .filter(|it| it.district.as_ref() == Some(district))
         };
-        if parts().next().is_none() || old.district.as_ref() == Some(district) {
+        if in_district().next().is_none() || old.district.as_ref() == Some(district) {
             return Err(alloc::format!(
                 "`{district}` is not another district of this election"
             ));
         }
-        let part = parts()
-            .find(|it| it.whole_name() == old.whole_name())
+        let section_id = in_district()
+            .find(|it| it.county_name() == old.county_name())
             .map(|it| it.id.clone());
         let new_id = CountyId::parse(&alloc::format!("{}.{district}", old.id)).ok();
-        let part = part.or_else(|| new_id.filter(|id| self.county(id).is_none()));
-        let part = part
+        let section_id = section_id.or_else(|| new_id.filter(|id| self.county(id).is_none()));
+        let section_id = section_id
             .ok_or_else(|| alloc::format!("no id is free for this part of county `{}`", old.id))?;
-        for (id, district) in [(&part, Some(district)), (&old.id, old.district.as_ref())] {
-            let name = district
-                .and_then(|it| parse_name(&alloc::format!("{} (district {it})", old.whole_name())));
+        for (id, district) in [
+            (&section_id, Some(district)),
+            (&old.id, old.district.as_ref()),
+        ] {
+            let name = district.and_then(|it| {
+                parse_name(&alloc::format!("{} (district {it})", old.county_name()))
+            });
             let county = self
                 .sections
                 .entry(id.clone())
@@ -224,11 +228,11 @@ impl Roster {
             county.name = name.unwrap_or_else(|| old.name.clone());
         }
         if let Some(Unit {
-            kind: Kind::Precinct { county, .. },
+            kind: UnitKind::Precinct { county, .. },
             ..
         }) = self.units.get_mut(id)
         {
-            *county = part;
+            *county = section_id;
         }
         self.join_sections();
         Ok(old.district.map(|it| it.to_string()))
@@ -249,8 +253,8 @@ impl Roster {
         sections.retain(|id, _| used.contains(id));
         counties.retain(|id, _| used.contains(id));
         // A county keeps its id, also if the contest lacks its first section.
-        let first_ids: Vec<County> = counties.values().cloned().collect();
-        counties.extend(first_ids.into_iter().map(|it| (it.id.clone(), it)));
+        let kept_counties: Vec<County> = counties.values().cloned().collect();
+        counties.extend(kept_counties.into_iter().map(|it| (it.id.clone(), it)));
         Self {
             sections,
             counties,
@@ -302,7 +306,7 @@ impl Roster {
         for county in self.sections() {
             let fits = match county.worth {
                 CountyWorth::Delegates { .. } => rules.award().is_some(),
-                CountyWorth::Votes | CountyWorth::Nothing => rules.award().is_none(),
+                CountyWorth::Votes | CountyWorth::TestOnly => rules.award().is_none(),
             };
             if !fits {
                 let what = match rules.award() {
@@ -323,8 +327,8 @@ impl Roster {
     /// The first satellite whose pool the rules do not have, if there is one.
     pub fn unknown_pool(&self, rules: &SheetRules) -> Option<&Unit> {
         self.units().find(|unit| match &unit.kind {
-            Kind::Precinct { .. } => false,
-            Kind::Satellite { pool } => rules.pool(pool).is_none(),
+            UnitKind::Precinct { .. } => false,
+            UnitKind::Satellite { pool } => rules.pool(pool).is_none(),
         })
     }
 }
@@ -339,7 +343,7 @@ impl County {
     /// of the unit `canary` is a test.
     pub fn is_for_tests(&self, canary: Option<&Unit>) -> bool {
         match self.worth {
-            CountyWorth::Nothing => true,
+            CountyWorth::TestOnly => true,
             CountyWorth::Votes => false,
             CountyWorth::Delegates { state, .. } => {
                 state == Delegates::ZERO && canary.and_then(Unit::section) == Some(&self.id)
@@ -356,7 +360,7 @@ impl County {
         let id = field(words.next(), "a county's id", CountyId::parse)?;
         let worth = match (words.next(), words.next()) {
             (Some("-"), Some("-")) => CountyWorth::Votes,
-            (Some("-"), Some("0")) => CountyWorth::Nothing,
+            (Some("-"), Some("0")) => CountyWorth::TestOnly,
             (convention, state) => CountyWorth::Delegates {
                 convention: field(convention, "a number of convention delegates", |text| {
                     Delegates::parse(text).filter(|count| *count > Delegates::ZERO)
@@ -383,7 +387,7 @@ impl County {
                 alloc::format!("county {id} {convention} {state} {district} {name}")
             }
             CountyWorth::Votes => alloc::format!("county {id} - - {district} {name}"),
-            CountyWorth::Nothing => alloc::format!("county {id} - 0 {district} {name}"),
+            CountyWorth::TestOnly => alloc::format!("county {id} - 0 {district} {name}"),
         }
     }
 
@@ -392,7 +396,7 @@ impl County {
         match self.worth {
             CountyWorth::Delegates { convention, state } => (state.get(), convention.get()),
             CountyWorth::Votes => (1, 1),
-            CountyWorth::Nothing => (0, 1),
+            CountyWorth::TestOnly => (0, 1),
         }
     }
 
@@ -426,7 +430,7 @@ impl Unit {
                 "-" => Some(None),
                 number => parse_number(number).map(Some),
             })?;
-            let kind = Kind::Precinct {
+            let kind = UnitKind::Precinct {
                 county,
                 size,
                 sheet,
@@ -435,7 +439,7 @@ impl Unit {
         } else {
             let mut words = rest.splitn(2, ' ');
             let pool = field(words.next(), "a pool's id", PoolId::parse)?;
-            (Kind::Satellite { pool }, words.next())
+            (UnitKind::Satellite { pool }, words.next())
         };
         let name = field(name, "a name", parse_name)?;
         Ok(Self { id, kind, name })
@@ -444,41 +448,41 @@ impl Unit {
     /// The section that a precinct's line names. A satellite has none.
     pub const fn section(&self) -> Option<&CountyId> {
         match &self.kind {
-            Kind::Precinct { county, .. } => Some(county),
-            Kind::Satellite { .. } => None,
+            UnitKind::Precinct { county, .. } => Some(county),
+            UnitKind::Satellite { .. } => None,
         }
     }
 
     /// The delegates or the voters of a precinct, if the roster has them.
     pub const fn size(&self) -> Option<u64> {
         match &self.kind {
-            Kind::Precinct { size, .. } => *size,
-            Kind::Satellite { .. } => None,
+            UnitKind::Precinct { size, .. } => *size,
+            UnitKind::Satellite { .. } => None,
         }
     }
 
     /// The sheet that its line names.
     pub const fn sheet(&self) -> Option<&SheetId> {
         match &self.kind {
-            Kind::Precinct { sheet, .. } => sheet.as_ref(),
-            Kind::Satellite { .. } => None,
+            UnitKind::Precinct { sheet, .. } => sheet.as_ref(),
+            UnitKind::Satellite { .. } => None,
         }
     }
 
     pub fn check(&self, rules: &ElectionRules) -> Result<(), String> {
         let id = &self.id;
         match &self.kind {
-            Kind::Precinct { size, .. } => {
+            UnitKind::Precinct { size, .. } => {
                 let has_valid_size = size.is_some_and(|size| (1..=MAX_DELEGATES).contains(&size));
                 if rules.award().is_some() && !has_valid_size {
                     let what = "elects 1 to 10000 delegates, and its line has another number";
                     return Err(alloc::format!("precinct `{id}` {what}"));
                 }
             }
-            Kind::Satellite { pool } if rules.pool(pool).is_none() => {
+            UnitKind::Satellite { pool } if rules.pool(pool).is_none() => {
                 return Err(alloc::format!("the rules have no pool for unit `{id}`"));
             }
-            Kind::Satellite { .. } => {}
+            UnitKind::Satellite { .. } => {}
         }
         match self.sheet() {
             // A part does not know the sheets.
@@ -496,13 +500,13 @@ impl Unit {
     pub fn to_line(&self) -> String {
         let Self { id, kind, name } = self;
         match kind {
-            Kind::Precinct { county, size, .. } => {
+            UnitKind::Precinct { county, size, .. } => {
                 let sheet = self.sheet().map(|id| alloc::format!("/{id}"));
                 let sheet = sheet.unwrap_or_default();
                 let size = size.map_or_else(|| "-".to_string(), |size| size.to_string());
                 alloc::format!("unit {id} precinct {county}{sheet} {size} {name}")
             }
-            Kind::Satellite { pool } => alloc::format!("unit {id} satellite {pool} {name}"),
+            UnitKind::Satellite { pool } => alloc::format!("unit {id} satellite {pool} {name}"),
         }
     }
 }

@@ -28,8 +28,8 @@ use alloc::vec::Vec;
 use crate::count::Delegates;
 use crate::id::{DistrictId, GroupId};
 pub use award::{
-    AwardRules, Half, Pool, Reads, Rounding, SatelliteStep, Share, Variant, ViabilityRule,
-    ViabilityStep,
+    AwardInputs, AwardRules, AwardVariant, HalfRounding, Pool, Rounding, SatelliteStep, Share,
+    ViabilityRule, ViabilityStep,
 };
 pub use contest::{ContestHeading, ContestRules};
 pub use delegate_rule::{DelegateRounding, DelegateRule};
@@ -65,12 +65,12 @@ pub struct Group {
 
 /// National delegates (R11).
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub struct National {
+pub struct NationalRules {
     /// Delegates by district, ascending by district.
     pub districts: Vec<(DistrictId, Delegates)>,
     pub at_large: Delegates,
     /// Pledged party leaders and elected officials.
-    pub leaders: Delegates,
+    pub party_leaders: Delegates,
     /// The share of state delegate equivalents a group needs to be given any.
     pub share: Share,
 }
@@ -84,7 +84,7 @@ mod tests {
     use crate::telephone::Telephone;
     use alloc::string::ToString;
 
-    fn changed(from: &str, to: &str) -> String {
+    fn iowa_with(from: &str, to: &str) -> String {
         assert!(IOWA_2020.contains(from), "{from:?}");
         IOWA_2020.replacen(from, to, 1)
     }
@@ -104,7 +104,7 @@ mod tests {
     #[test]
     fn a_changed_rule_is_a_changed_file() {
         let rules =
-            ElectionRules::parse(&changed("viability 4 15/100", "viability 4 1/10")).unwrap();
+            ElectionRules::parse(&iowa_with("viability 4 15/100", "viability 4 1/10")).unwrap();
         let share = Share::new(1, 10).unwrap();
         let delegates = Delegates::new(9).unwrap();
         assert_eq!(rules.viability(delegates), ViabilityRule::Share(share));
@@ -152,20 +152,20 @@ mod tests {
                 "pool" | "satellite" => "pool CD1",
                 _ => "rounding up",
             };
-            changed(before, &alloc::format!("{lines}{before}"))
+            iowa_with(before, &alloc::format!("{lines}{before}"))
         };
-        for (kind, reordered, first) in [
+        for (kind, existing, first) in [
             ("viability", 4, 3),
             ("satellite", 6, 9),
             ("pool", 5, 15),
             ("group", 12, 20),
         ] {
             assert_eq!(
-                ElectionRules::parse(&many(kind, 64 - reordered)).err(),
+                ElectionRules::parse(&many(kind, 64 - existing)).err(),
                 None,
                 "{kind}"
             );
-            let error = ElectionRules::parse(&many(kind, 65 - reordered)).unwrap_err();
+            let error = ElectionRules::parse(&many(kind, 65 - existing)).unwrap_err();
             let what = alloc::format!("at most 64 `{kind}` lines");
             assert_eq!((error.line, error.what), (first + 64, what));
         }
@@ -173,7 +173,7 @@ mod tests {
 
     #[test]
     fn the_first_results_may_be_expected_at_a_time() {
-        let text = changed("2020\n", "2020\nfirst-results 2020-02-03T20:30-06:00\n");
+        let text = iowa_with("2020\n", "2020\nfirst-results 2020-02-03T20:30-06:00\n");
         let time = LocalTime::parse("2020-02-03T20:30-06:00").unwrap();
         let with = ElectionRules::parse(&text).unwrap();
         assert_eq!(with, ElectionRules::iowa_2020().with_first_results(time));
@@ -182,29 +182,30 @@ mod tests {
 
     #[test]
     fn parse_reads_safeguards_above_the_form() {
-        let text = changed("2020\n", "2020\nsafeguards\n");
+        let text = iowa_with("2020\n", "2020\nsafeguards\n");
         let with = ElectionRules::parse(&text).unwrap();
         assert_eq!(with, ElectionRules::iowa_2020().with_safeguards());
         assert_eq!(alloc::format!("{with}"), text);
         assert!(!with.without_safeguards().has_safeguards());
-        let error = ElectionRules::parse(&changed("2020\n", "2020\nsafeguards yes\n")).unwrap_err();
+        let error =
+            ElectionRules::parse(&iowa_with("2020\n", "2020\nsafeguards yes\n")).unwrap_err();
         assert!(alloc::format!("{error}").contains("write `safeguards` alone"));
     }
 
     #[test]
     fn parse_reads_embargo_with_and_without_a_time() {
         let expected = "2020\nfirst-results 2020-02-03T20:30-06:00\n";
-        let without = ElectionRules::parse(&changed("2020\n", expected)).unwrap();
+        let without = ElectionRules::parse(&iowa_with("2020\n", expected)).unwrap();
         assert_eq!(without.planned_release(), None);
-        let text = changed("2020\n", &alloc::format!("{expected}embargo\n"));
+        let text = iowa_with("2020\n", &alloc::format!("{expected}embargo\n"));
         let with = ElectionRules::parse(&text).unwrap();
         assert_eq!(with.planned_release(), without.first_results());
         assert_eq!(with.to_string(), text);
         assert_eq!(without.with_embargo(), with);
 
-        let untimed = ElectionRules::parse(&changed("2020\n", "2020\nembargo\n")).unwrap();
+        let untimed = ElectionRules::parse(&iowa_with("2020\n", "2020\nembargo\n")).unwrap();
         assert_eq!(untimed, ElectionRules::iowa_2020().with_embargo());
-        let error = ElectionRules::parse(&changed("2020\n", "2020\nembargo yes\n")).unwrap_err();
+        let error = ElectionRules::parse(&iowa_with("2020\n", "2020\nembargo yes\n")).unwrap_err();
         assert!(error.what.contains("`embargo` alone"), "{error}");
     }
 
@@ -217,7 +218,7 @@ mod tests {
             IOWA_2020,
             "files without it stay as they are"
         );
-        let text = changed("2020\n", "2020\ntelephone 515-555-0100\n");
+        let text = iowa_with("2020\n", "2020\ntelephone 515-555-0100\n");
         let number = Telephone::parse("515-555-0100").unwrap();
         let with = ElectionRules::parse(&text).unwrap();
         assert_eq!(with, without.with_telephone(number));
@@ -253,7 +254,7 @@ mod tests {
                 "line 37: expected `national leaders …`",
             ),
         ] {
-            let text = changed(from, to);
+            let text = iowa_with(from, to);
             assert_eq!(ElectionRules::parse(&text).unwrap_err().to_string(), error);
         }
     }
@@ -261,47 +262,50 @@ mod tests {
     #[test]
     fn a_wrong_rule_file_is_refused_at_its_line() {
         for (text, line) in [
-            (changed("rules/v1", "rules/v2"), 1),
-            (changed("title ", "title  "), 2),
-            (changed("viability 1 whole-room\n", ""), 3),
-            (changed("viability 2 1/4", "viability 2 5/4"), 4),
-            (changed("viability 2 1/4", "viability 2 0/4"), 4),
-            (changed("viability 3 1/6", "viability 2 1/6"), 5),
-            (changed("viability 3 1/6", "viability 03 1/6"), 5),
-            (changed("viability 3 1/6", "viability 3 1/6 up"), 5),
-            (changed("viability 4 15/100", "viability 10001 15/100"), 6),
+            (iowa_with("rules/v1", "rules/v2"), 1),
+            (iowa_with("title ", "title  "), 2),
+            (iowa_with("viability 1 whole-room\n", ""), 3),
+            (iowa_with("viability 2 1/4", "viability 2 5/4"), 4),
+            (iowa_with("viability 2 1/4", "viability 2 0/4"), 4),
+            (iowa_with("viability 3 1/6", "viability 2 1/6"), 5),
+            (iowa_with("viability 3 1/6", "viability 03 1/6"), 5),
+            (iowa_with("viability 3 1/6", "viability 3 1/6 up"), 5),
+            (iowa_with("viability 4 15/100", "viability 10001 15/100"), 6),
             // The whole room elects one delegate.
-            (changed("viability 2 1/4\n", ""), 3),
-            (changed("viability 2 1/4", "viability 2 whole-room"), 4),
-            (changed("rounding up\n", ""), 7),
-            (changed("rounding up", "rounding nearest"), 7),
-            (changed("half up", "half even"), 8),
-            (changed("satellite 1 4", "satellite 1 0"), 9),
-            (changed("satellite 21 5", "satellite 21 20000"), 10),
-            (changed("satellite 1 4", "satellite 2 4"), 9),
-            (changed("satellite 41 6", "satellite 41 4"), 11),
-            (changed("satellite 41 6", "satellite 21 6"), 11),
-            (changed("pool CD1 6 1", "pool CD1 -6 1"), 15),
-            (changed("pool CD1 6 1", "pool CD1 6 5"), 15),
-            (changed("pool CD3 18 3", "pool CD3 18 0"), 17),
-            (changed("pool CD2", "pool CD1"), 16),
-            (changed("group biden Joe Biden\n", ""), 0),
-            (changed("group biden", "group bennet"), 21),
-            (changed("group biden Joe Biden", "group biden"), 21),
+            (iowa_with("viability 2 1/4\n", ""), 3),
+            (iowa_with("viability 2 1/4", "viability 2 whole-room"), 4),
+            (iowa_with("rounding up\n", ""), 7),
+            (iowa_with("rounding up", "rounding nearest"), 7),
+            (iowa_with("half up", "half even"), 8),
+            (iowa_with("satellite 1 4", "satellite 1 0"), 9),
+            (iowa_with("satellite 21 5", "satellite 21 20000"), 10),
+            (iowa_with("satellite 1 4", "satellite 2 4"), 9),
+            (iowa_with("satellite 41 6", "satellite 41 4"), 11),
+            (iowa_with("satellite 41 6", "satellite 21 6"), 11),
+            (iowa_with("pool CD1 6 1", "pool CD1 -6 1"), 15),
+            (iowa_with("pool CD1 6 1", "pool CD1 6 5"), 15),
+            (iowa_with("pool CD3 18 3", "pool CD3 18 0"), 17),
+            (iowa_with("pool CD2", "pool CD1"), 16),
+            (iowa_with("group biden Joe Biden\n", ""), 0),
+            (iowa_with("group biden", "group bennet"), 21),
+            (iowa_with("group biden Joe Biden", "group biden"), 21),
             (
-                changed("group biden Joe Biden", "group biden Amy Klobuchar"),
+                iowa_with("group biden Joe Biden", "group biden Amy Klobuchar"),
                 25,
             ),
-            (changed("group bennet", "group ben/net"), 20),
-            (changed("national district 2", "national district 1"), 33),
-            (changed("national district 4 5\n", ""), 18),
-            (changed("national at-large 9\n", ""), 36),
-            (changed("national at-large 9", "national at-large nine"), 36),
+            (iowa_with("group bennet", "group ben/net"), 20),
+            (iowa_with("national district 2", "national district 1"), 33),
+            (iowa_with("national district 4 5\n", ""), 18),
+            (iowa_with("national at-large 9\n", ""), 36),
             (
-                changed("national share 15/100", "national share 115/100"),
+                iowa_with("national at-large 9", "national at-large nine"),
+                36,
+            ),
+            (
+                iowa_with("national share 15/100", "national share 115/100"),
                 38,
             ),
-            (changed("national share 15/100\n", ""), 38),
+            (iowa_with("national share 15/100\n", ""), 38),
             (IOWA_2020.split("group").next().unwrap().into(), 20),
             (alloc::format!("{IOWA_2020}more\n"), 39),
         ] {

@@ -28,7 +28,7 @@ pub struct ScaledScore(Natural);
 
 /// The worth of one delegate of a county, over a [`Scale`].
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub struct Ratio(Natural);
+pub struct ScaledWorth(Natural);
 
 /// A whole number without an upper limit. Up to 128 bits it needs no allocation; the sums of Iowa's counties need 47
 /// bits.
@@ -51,13 +51,13 @@ impl Scale {
     }
 
     /// The worth of one of the county's delegates. `None` if the scale was made without the county.
-    pub fn ratio(&self, county: &County) -> Option<Ratio> {
+    pub fn ratio(&self, county: &County) -> Option<ScaledWorth> {
         let (numer, denom) = reduced_ratio(county);
         let denom = BigUint::from(denom);
         let factor = self.denominator.checked_div(&denom)?;
         (factor.checked_mul(&denom)? == self.denominator)
             .then(|| factor.checked_mul(&BigUint::from(numer)))?
-            .map(|worth| Ratio(worth.into()))
+            .map(|worth| ScaledWorth(worth.into()))
     }
 
     /// The exact value of a numerator over this scale.
@@ -81,7 +81,7 @@ impl Scale {
     }
 }
 
-impl Ratio {
+impl ScaledWorth {
     /// The worth of this many delegates.
     pub fn times(&self, delegates: Delegates) -> ScaledScore {
         let count = Natural::Small(delegates.get().into());
@@ -279,7 +279,7 @@ mod tests {
                 big_one.checked_sub(&big_other).map(|rest| ScaledScore(rest.into()))
             );
             prop_assert_eq!(one.cmp(&other), big_one.cmp(&big_other));
-            let worth = Ratio(one.0).times(Delegates::of_sum(delegates));
+            let worth = ScaledWorth(one.0).times(Delegates::of_sum(delegates));
             prop_assert_eq!(&worth.0, &(&big_one * delegates).into());
             prop_assert_eq!(ScaledScore::from_bytes(&worth.to_bytes()), Some(worth));
         }

@@ -120,7 +120,7 @@ impl Score {
     }
 
     /// The exact value as `numerator/denominator` in lowest terms: `3/7`, `0/1`, `6/1`.
-    pub fn exact(&self) -> String {
+    pub fn fraction_text(&self) -> String {
         alloc::format!("{}/{}", self.0.numer(), self.0.denom())
     }
 
@@ -190,7 +190,7 @@ mod tests {
     fn a_precinct_s_delegate_is_worth_its_county_s_ratio() {
         let worth = Score::precinct(delegates(3), delegates(6), delegates(75));
         assert_eq!(
-            (worth.exact(), worth.decimal(4)),
+            (worth.fraction_text(), worth.decimal(4)),
             ("6/25".into(), "0.2400".into())
         );
         assert_eq!(
@@ -211,7 +211,7 @@ mod tests {
                 delegates(8),
             )
         };
-        assert_eq!(worth(72, 1187).exact(), "72/1187");
+        assert_eq!(worth(72, 1187).fraction_text(), "72/1187");
         assert_eq!(worth(72, 0), Score::zero());
         assert_eq!(worth(0, 1187), Score::zero());
     }
@@ -250,6 +250,6 @@ mod tests {
     fn a_thousand_thirds_are_a_whole_number() {
         let third = Score::precinct(delegates(1), delegates(1), delegates(3));
         let total: Score = core::iter::repeat_n(third, 3000).sum();
-        assert_eq!(total.exact(), "1000/1");
+        assert_eq!(total.fraction_text(), "1000/1");
     }
 }

@@ -48,9 +48,8 @@ pub enum BadTie {
     TooFew,
     #[error("the groups of a tie ascend, each once")]
     NotAscending,
-    /// The group it was settled for is not one of them.
     #[error("a tie is settled for one of its own groups")]
-    Stranger,
+    SettledForOutsider,
 }
 
 impl Tie {
@@ -68,7 +67,7 @@ impl Tie {
             return Err(BadTie::NotAscending);
         }
         if !groups.contains(&settled_for) {
-            return Err(BadTie::Stranger);
+            return Err(BadTie::SettledForOutsider);
         }
         Ok(Self {
             kind,
@@ -92,8 +91,7 @@ impl Tie {
         &self.settled_for
     }
 
-    /// How it was played.
-    pub const fn by(&self) -> Chance {
+    pub const fn chance(&self) -> Chance {
         self.by
     }
 }
@@ -113,6 +111,6 @@ mod tests {
         assert_eq!(tie(&["a"], "a"), Err(BadTie::TooFew));
         assert_eq!(tie(&["b", "a"], "a"), Err(BadTie::NotAscending));
         assert_eq!(tie(&["a", "a"], "a"), Err(BadTie::NotAscending));
-        assert_eq!(tie(&["a", "b"], "c"), Err(BadTie::Stranger));
+        assert_eq!(tie(&["a", "b"], "c"), Err(BadTie::SettledForOutsider));
     }
 }

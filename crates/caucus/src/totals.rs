@@ -15,9 +15,9 @@ use crate::basis::{Basis, BasisSheet};
 use crate::count::{Delegates, People};
 use crate::group_total::{GroupTotal, ROW_WIDTH, Sign, TotalsError};
 use crate::id::{CountyId, DistrictId, PoolId};
-use crate::roster::{Kind, Roster, Unit};
+use crate::roster::{Roster, Unit, UnitKind};
 use crate::rules::SheetRules;
-use crate::scale::{Ratio, Scale, ScaledScore};
+use crate::scale::{Scale, ScaledScore, ScaledWorth};
 use crate::standing::Standing;
 use crate::worksheet::Worksheet;
 
@@ -91,7 +91,7 @@ impl PrecinctsTotal {
     pub fn change(
         &mut self,
         sheet: &BasisSheet,
-        ratio: &Ratio,
+        ratio: &ScaledWorth,
         sign: Sign,
     ) -> Result<(), TotalsError> {
         self.units = sign.apply(self.units, 1)?;
@@ -114,7 +114,7 @@ impl PrecinctsTotal {
     fn add_county(
         &mut self,
         county: &CountyTotal,
-        ratio: &Ratio,
+        ratio: &ScaledWorth,
         rules: &SheetRules,
     ) -> Result<(), TotalsError> {
         let units = self.units.checked_add(county.units);
@@ -191,13 +191,13 @@ impl Totals {
         for (unit, worksheet, standing) in sheets {
             let counted = basis.sheet(rules, unit, worksheet, standing);
             match &unit.kind {
-                Kind::Precinct { county, .. } => {
+                UnitKind::Precinct { county, .. } => {
                     if let Some(sheet) = counted {
                         let total: &mut CountyTotal = counties.entry(county.clone()).or_default();
                         total.change(&sheet, Sign::Add)?;
                     }
                 }
-                Kind::Satellite { pool } => {
+                UnitKind::Satellite { pool } => {
                     let sum = attendance.entry(pool).or_default();
                     *sum = Sign::Add.apply_people(*sum, rules.attendees(worksheet))?;
                     if let Some(sheet) = counted {
@@ -269,11 +269,11 @@ impl Totals {
         sign: Sign,
     ) -> Result<(), TotalsError> {
         match &unit.kind {
-            Kind::Satellite { pool } => {
+            UnitKind::Satellite { pool } => {
                 let total = self.pools.entry(pool.clone()).or_default();
                 total.change(sheet, rules, sign)?;
             }
-            Kind::Precinct { county, .. } => {
+            UnitKind::Precinct { county, .. } => {
                 let county = roster.section(county).ok_or(TotalsError::UnknownCounty)?;
                 let ratio = scale.ratio(county).ok_or(TotalsError::UnknownCounty)?;
                 let total = self.counties.entry(county.id.clone()).or_default();

@@ -115,10 +115,10 @@ mod tests {
         /// The threshold is the smallest whole number not below the share.
         #[test]
         fn the_threshold_is_the_smallest_that_meets_the_share(attendees in 1_u64..10_000_000) {
-            for (delegates, above, below) in [(2, 1, 4), (3, 1, 6), (4, 15, 100)] {
+            for (delegates, numerator, denominator) in [(2, 1, 4), (3, 1, 6), (4, 15, 100)] {
                 let people = people(delegates, attendees).unwrap();
-                prop_assert!(people * below >= attendees * above);
-                prop_assert!((people - 1) * below < attendees * above);
+                prop_assert!(people * denominator >= attendees * numerator);
+                prop_assert!((people - 1) * denominator < attendees * numerator);
             }
         }
     }

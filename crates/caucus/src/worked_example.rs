@@ -8,7 +8,7 @@ use crate::award_steps::{StepLog, join_groups, people_text};
 use crate::count::{Delegates, People};
 use crate::delegates::{Award, delegates_to_elect, settled_award};
 use crate::phrases::counted;
-use crate::roster::{Kind, Unit};
+use crate::roster::{Unit, UnitKind};
 use crate::rules::SheetRules;
 use crate::worksheet::Worksheet;
 
@@ -26,7 +26,7 @@ pub fn explain_award(rules: &SheetRules, unit: &Unit, worksheet: &Worksheet) -> 
     let award = settled_award(rules, unit, counts, &mut log);
     lines.extend(log.into_steps());
     match award {
-        Award::Settled { by: seats } => {
+        Award::Settled { by_group: seats } => {
             let describe = |(group, count)| alloc::format!("{group} {count}");
             let awards: Vec<String> = seats.iter().map(describe).collect();
             lines.push(alloc::format!("the award: {}", awards.join(", ")));
@@ -53,7 +53,7 @@ pub fn explain_award(rules: &SheetRules, unit: &Unit, worksheet: &Worksheet) -> 
         Award::NobodyViable { .. } => {
             lines.push("no group is viable: groups must join until one is".into());
         }
-        Award::Nothing => lines.push(String::from("nothing is to be awarded")),
+        Award::NoAttendees => lines.push(String::from("nothing is to be awarded")),
     }
     lines
 }
@@ -67,7 +67,7 @@ fn opening_line(unit: &Unit, attendees: People, to_elect: Delegates) -> String {
         )
     };
     match &unit.kind {
-        Kind::Precinct { .. } => sentence("the precinct elects "),
-        Kind::Satellite { .. } => sentence("a satellite of that size elects "),
+        UnitKind::Precinct { .. } => sentence("the precinct elects "),
+        UnitKind::Satellite { .. } => sentence("a satellite of that size elects "),
     }
 }

@@ -195,7 +195,7 @@ impl Worksheet {
     }
 
     /// The sum of these columns in one group's row.
-    pub fn of_group(&self, sum: &Sum, group: &GroupId) -> u64 {
+    pub fn sum_of_group(&self, sum: &Sum, group: &GroupId) -> u64 {
         let numbers = sum.columns().map(|column| self.number(column, Some(group)));
         numbers.fold(0, u64::saturating_add)
     }
@@ -289,7 +289,7 @@ impl RawTie {
         };
         let groups: BTreeSet<GroupId> = self.groups.iter().map(to_id).collect::<Result<_, _>>()?;
         let settled_for = to_id(&self.settled_for)?;
-        let games_of_chance = rules.award().map_or(&[][..], AwardRules::chances);
+        let games_of_chance = rules.award().map_or(&[][..], AwardRules::games_of_chance);
         if !games_of_chance.contains(&self.by) {
             let games_of_chance: Vec<&str> = games_of_chance
                 .iter()

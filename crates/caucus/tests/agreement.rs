@@ -8,58 +8,61 @@
 
 use caucus::{Alignments, Award, ElectionRules, GroupId, People, TieKind, Unit, Worksheet, award};
 
-use crate::second::{CountResult, IOWA, Numbers, in_these_words, outcome};
+use crate::second::{CountResult, IOWA, RuleNumbers, second_award, to_count_result};
 
 /// Rules as a file and as the numbers that the second implementation takes.
-struct Contest {
+struct RuleVariant {
     rules: ElectionRules,
-    numbers: Numbers,
+    numbers: RuleNumbers,
 }
 
 /// The rules of 2020, and rules that differ from them in a share, in the rounding of the threshold, in the rounding of
 /// a half, in whether one delegate is elected by groups, and in all of these.
-fn contests() -> [Contest; 6] {
-    let contest = |changes: &[(&str, &str)], numbers| {
+fn rule_variants() -> [RuleVariant; 6] {
+    let variant = |changes: &[(&str, &str)], numbers| {
         let mut text = ElectionRules::iowa_2020().to_string();
         for (from, to) in changes {
             assert!(text.contains(from), "{from}");
             text = text.replacen(from, to, 1);
         }
         let rules = ElectionRules::parse(&text).unwrap();
-        Contest { rules, numbers }
+        RuleVariant { rules, numbers }
     };
     let [_, two, three, more] = IOWA.shares;
     let groups_always = |share| [Some((1, 2)), two, three, Some(share)];
-    let down = Numbers { up: false, ..IOWA };
+    let down = RuleNumbers {
+        rounds_up: false,
+        ..IOWA
+    };
     [
-        contest(&[], IOWA),
-        contest(&[("rounding up", "rounding down")], down),
-        contest(&[("half up", "half down")], IOWA),
-        contest(
+        variant(&[], IOWA),
+        variant(&[("rounding up", "rounding down")], down),
+        variant(&[("half up", "half down")], IOWA),
+        variant(
             &[("viability 1 whole-room", "viability 1 1/2")],
-            Numbers {
+            RuleNumbers {
                 shares: groups_always(more.unwrap()),
-                up: true,
+                rounds_up: true,
             },
         ),
         // A share of a fiftieth: a dozen groups are viable, and with few delegates most must realign.
-        contest(
+        variant(
             &[("viability 4 15/100", "viability 4 1/50")],
-            Numbers {
+            RuleNumbers {
                 shares: [None, two, three, Some((1, 50))],
-                up: true,
+                rounds_up: true,
             },
         ),
-        contest(
+        variant(
             &[
                 ("viability 1 whole-room", "viability 1 1/2"),
                 ("viability 4 15/100", "viability 4 1/10"),
                 ("rounding up", "rounding down"),
                 ("half up", "half down"),
             ],
-            Numbers {
+            RuleNumbers {
                 shares: groups_always((1, 10)),
-                up: false,
+                rounds_up: false,
             },
         ),
     ]
@@ -78,7 +81,7 @@ struct AwardCounts {
     tied_to_give_up: u64,
     tied_to_realign: u64,
     merged: u64,
-    for_several: u64,
+    multi_prize_ties: u64,
     people_left: u64,
     more_than_signed_in: u64,
     largest_unit: u64,
@@ -97,7 +100,7 @@ impl AwardCounts {
             self.tied_to_give_up,
             self.tied_to_realign,
             self.merged,
-            self.for_several,
+            self.multi_prize_ties,
             self.people_left,
             self.more_than_signed_in,
             self.largest_unit,
@@ -115,21 +118,21 @@ impl AwardCounts {
         self.tied_to_give_up += other.tied_to_give_up;
         self.tied_to_realign += other.tied_to_realign;
         self.merged += other.merged;
-        self.for_several += other.for_several;
+        self.multi_prize_ties += other.multi_prize_ties;
         self.people_left += other.people_left;
         self.more_than_signed_in += other.more_than_signed_in;
         self.largest_unit += other.largest_unit;
     }
 
-    fn note(&mut self, answer: &Award) {
+    fn record(&mut self, answer: &Award) {
         match answer {
-            Award::Settled { by, .. } => {
+            Award::Settled { by_group: by, .. } => {
                 self.settled += 1;
                 // Each group got one and a smaller one got none, so the smallest had to realign.
                 self.merged += u64::from(by.values().all(|count| count.get() == 1));
             }
             Award::TieToBreak(tie) => {
-                self.for_several += u64::from(tie.prizes > 1);
+                self.multi_prize_ties += u64::from(tie.prizes > 1);
                 match tie.kind {
                     TieKind::Award => self.tied_for_one_more += 1,
                     TieKind::Reduce => self.tied_to_give_up += 1,
@@ -138,7 +141,7 @@ impl AwardCounts {
             }
             Award::OneDelegate { .. } => self.whole_room += 1,
             Award::NobodyViable { .. } => self.nobody_viable += 1,
-            Award::Nothing => self.nobody_came += 1,
+            Award::NoAttendees => self.nobody_came += 1,
         }
     }
 }
@@ -170,9 +173,9 @@ fn units() -> Vec<Unit> {
 
 /// Compares this many rooms.
 fn compare(seed: u64, cases: u64) -> AwardCounts {
-    let contests = contests();
+    let variants = rule_variants();
     let units = units();
-    let ids: Vec<GroupId> = contests[0]
+    let ids: Vec<GroupId> = variants[0]
         .rules
         .groups()
         .iter()
@@ -184,47 +187,47 @@ fn compare(seed: u64, cases: u64) -> AwardCounts {
     for case in 0..cases {
         // Half the rooms are under the rules of 2020; small units, where groups tie and merge, are
         // as frequent as all others together.
-        let which = usize::try_from(dice.below(10).saturating_sub(4)).unwrap();
-        let elect = match dice.below(10) {
+        let variant_index = usize::try_from(dice.below(10).saturating_sub(4)).unwrap();
+        let to_elect = match dice.below(10) {
             0 => 0,
             1..=4 => 1 + dice.below(5),
             _ => 1 + dice.below(36),
         };
         let sizes = sizes(&mut dice);
         let counted = sizes.iter().sum::<u64>();
-        let gone = if dice.below(3) == 0 {
+        let leavers = if dice.below(3) == 0 {
             dice.below(20)
         } else {
             0
         };
-        let strays = if dice.below(20) == 0 {
+        let not_signed_in = if dice.below(20) == 0 {
             dice.below(8)
         } else {
             0
         };
-        let room = (counted + gone).saturating_sub(strays);
-        let Contest { rules, numbers } = &contests[which];
-        let unit = &units[usize::try_from(elect).unwrap()];
-        let answer = award(rules, unit, &sheet(&ids, room, &sizes));
-        let elect = match elect {
-            0 => 9.min(4 + room.saturating_sub(1) / 20),
-            _ => elect,
+        let attendees = (counted + leavers).saturating_sub(not_signed_in);
+        let RuleVariant { rules, numbers } = &variants[variant_index];
+        let unit = &units[usize::try_from(to_elect).unwrap()];
+        let answer = award(rules, unit, &sheet(&ids, attendees, &sizes));
+        let to_elect = match to_elect {
+            0 => 9.min(4 + attendees.saturating_sub(1) / 20),
+            _ => to_elect,
         };
-        let other = outcome(*numbers, elect, room, &ids, &sizes);
+        let other = second_award(*numbers, to_elect, attendees, &ids, &sizes);
         assert_eq!(
-            in_these_words(&answer),
+            to_count_result(&answer),
             other,
-            "seed {seed}, case {case}: {elect} delegates, {room} people, {sizes:?}, {numbers:?}"
+            "seed {seed}, case {case}: {to_elect} delegates, {attendees} people, {sizes:?}, {numbers:?}"
         );
-        if let CountResult::Split { tied, winners, .. } = &other {
+        if let CountResult::Awarded { tied, winners, .. } = &other {
             assert!(*winners < tied.len() || tied.is_empty());
         }
-        counts.note(&answer);
+        counts.record(&answer);
         counts.rooms += 1;
-        counts.changed_rules += u64::from(which > 0);
-        counts.people_left += u64::from(counted < room);
-        counts.more_than_signed_in += u64::from(counted > room);
-        counts.largest_unit += u64::from(elect == 36);
+        counts.changed_rules += u64::from(variant_index > 0);
+        counts.people_left += u64::from(counted < attendees);
+        counts.more_than_signed_in += u64::from(counted > attendees);
+        counts.largest_unit += u64::from(to_elect == 36);
     }
     counts
 }
@@ -242,16 +245,16 @@ fn sizes(dice: &mut Dice) -> Vec<u64> {
 }
 
 /// A sheet of which the award reads only the attendance and the final alignment.
-fn sheet(ids: &[&GroupId], room: u64, sizes: &[u64]) -> Worksheet {
+fn sheet(ids: &[&GroupId], attendees: u64, sizes: &[u64]) -> Worksheet {
     let cells = ids.iter().zip(sizes);
-    let read = Alignments {
-        attendees: People::new(room).unwrap(),
+    let alignments = Alignments {
+        attendees: People::new(attendees).unwrap(),
         last: cells
             .map(|(id, size)| ((*id).clone(), People::new(*size).unwrap()))
             .collect(),
         ..Alignments::default()
     };
-    read.into()
+    alignments.into()
 }
 
 /// Both implementations agree on the certain delegates, the tied groups and the number of winners, in a hundred
@@ -278,10 +281,10 @@ fn two_implementations_agree_on_every_room() {
     });
     println!("{counts:?}");
     assert!(counts.rooms >= cases);
-    for (place, count) in (0..).zip(counts.all()) {
+    for (index, count) in (0..).zip(counts.all()) {
         assert!(
             count >= cases / 1000,
-            "kind {place} was met {count} times: {counts:?}"
+            "kind {index} was met {count} times: {counts:?}"
         );
     }
 }

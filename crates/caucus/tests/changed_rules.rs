@@ -10,7 +10,7 @@ use std::collections::BTreeMap;
 
 use caucus::{
     Alignments, Award, Basis, Delegates, ElectionRules, GroupId, People, Reported, Roster,
-    SheetRules, Standing, Totals, Unit, Worksheet, award, permitted, unit_sdes,
+    SheetRules, Standing, Totals, Unit, Worksheet, award, is_award_permitted, unit_sdes,
 };
 
 /// The rules of 2020 with one line changed.
@@ -24,28 +24,28 @@ fn group(id: &str) -> GroupId {
     GroupId::parse(id).unwrap()
 }
 
-fn given(counts: &[(&str, u64)]) -> Reported {
+fn reported_delegates(counts: &[(&str, u64)]) -> Reported {
     let cell = |(id, count): &(&str, u64)| (group(id), Delegates::new(*count).unwrap());
     counts.iter().map(cell).collect()
 }
 
 fn sheet(attendees: u64, sizes: &[(&str, u64)]) -> Worksheet {
     let cell = |(id, size): &(&str, u64)| (group(id), People::new(*size).unwrap());
-    let read = Alignments {
+    let alignments = Alignments {
         attendees: People::new(attendees).unwrap(),
         first: sizes.iter().map(cell).collect(),
         last: sizes.iter().map(cell).collect(),
         ..Alignments::default()
     };
-    read.into()
+    alignments.into()
 }
 
 fn precinct(delegates: u64) -> Unit {
     Unit::parse_line(&format!("unit P-1 precinct C {delegates} One")).unwrap()
 }
 
-fn split(rules: &SheetRules, delegates: u64, sheet: &Worksheet) -> BTreeMap<GroupId, u64> {
-    let Award::Settled { by, .. } = award(rules, &precinct(delegates), sheet) else {
+fn awarded(rules: &SheetRules, delegates: u64, sheet: &Worksheet) -> BTreeMap<GroupId, u64> {
+    let Award::Settled { by_group: by, .. } = award(rules, &precinct(delegates), sheet) else {
         panic!("nothing is tied here");
     };
     by.into_iter()
@@ -61,13 +61,13 @@ fn counts<const N: usize>(counts: [(&str, u64); N]) -> BTreeMap<GroupId, u64> {
 #[test]
 fn the_threshold_is_the_file_s() {
     let sheet = sheet(106, &[("biden", 15), ("sanders", 50), ("warren", 41)]);
-    let strict = split(&ElectionRules::iowa_2020(), 9, &sheet);
+    let strict = awarded(&ElectionRules::iowa_2020(), 9, &sheet);
     assert_eq!(strict, counts([("sanders", 5), ("warren", 4)]));
     for rules in [
         rules("viability 4 15/100", "viability 4 1/10"),
         rules("rounding up", "rounding down"),
     ] {
-        let loose = split(&rules, 9, &sheet);
+        let loose = awarded(&rules, 9, &sheet);
         assert_eq!(loose, counts([("biden", 1), ("sanders", 4), ("warren", 4)]));
     }
 }
@@ -79,7 +79,7 @@ fn a_viable_group_is_entitled_to_one_whatever_its_share() {
     let rules = rules("viability 4 15/100", "viability 4 1/10");
     let sheet = sheet(100, &[("biden", 10), ("sanders", 65), ("warren", 25)]);
     assert_eq!(
-        split(&rules, 4, &sheet),
+        awarded(&rules, 4, &sheet),
         counts([("biden", 1), ("sanders", 2), ("warren", 1)])
     );
 }
@@ -102,16 +102,26 @@ fn a_half_goes_where_the_file_says() {
 fn one_delegate_may_be_elected_by_groups() {
     let rules = rules("viability 1 whole-room", "viability 1 1/2");
     let sheet = sheet(10, &[("biden", 4), ("sanders", 6)]);
-    assert_eq!(split(&rules, 1, &sheet), counts([("sanders", 1)]));
-    let room = ElectionRules::iowa_2020();
-    for (reported, either, groups) in [
-        (given(&[("sanders", 1)]), true, true),
-        (given(&[("biden", 1)]), true, false),
-        (given(&[("biden", 1), ("sanders", 1)]), false, false),
-        (given(&[]), false, false),
+    assert_eq!(awarded(&rules, 1, &sheet), counts([("sanders", 1)]));
+    let iowa_rules = ElectionRules::iowa_2020();
+    for (reported, iowa_permits, changed_permits) in [
+        (reported_delegates(&[("sanders", 1)]), true, true),
+        (reported_delegates(&[("biden", 1)]), true, false),
+        (
+            reported_delegates(&[("biden", 1), ("sanders", 1)]),
+            false,
+            false,
+        ),
+        (reported_delegates(&[]), false, false),
     ] {
-        assert_eq!(permitted(&room, &precinct(1), &sheet, &reported), either);
-        assert_eq!(permitted(&rules, &precinct(1), &sheet, &reported), groups);
+        assert_eq!(
+            is_award_permitted(&iowa_rules, &precinct(1), &sheet, &reported),
+            iowa_permits
+        );
+        assert_eq!(
+            is_award_permitted(&rules, &precinct(1), &sheet, &reported),
+            changed_permits
+        );
     }
 }
 
@@ -121,7 +131,7 @@ fn the_satellite_table_is_the_file_s() {
     let rules = rules("satellite 1 4", "satellite 1 2");
     let unit = Unit::parse_line("unit S-1 satellite CD1 One").unwrap();
     let sheet = sheet(10, &[("biden", 10)]);
-    let Award::Settled { by, .. } = award(&rules, &unit, &sheet) else {
+    let Award::Settled { by_group: by, .. } = award(&rules, &unit, &sheet) else {
         panic!("one group takes all");
     };
     assert_eq!(by.get(&group("biden")).expect("it is viable").get(), 2);
@@ -139,15 +149,15 @@ fn the_pools_are_the_file_s() {
         ),
     ] {
         let unit = Unit::parse_line(&format!("unit S-1 satellite {pool} One")).unwrap();
-        let read = Alignments {
-            reported: given(&[("biden", 4)]),
+        let alignments = Alignments {
+            reported: reported_delegates(&[("biden", 4)]),
             ..Alignments::of(&rules, &sheet(10, &[("biden", 10)]))
         };
-        let sheet = Worksheet::from(read);
+        let sheet = Worksheet::from(alignments);
         let roster = Roster::new([], [unit.clone()]).unwrap();
         let reported = [(&unit, &sheet, Standing::ReportedOnce)];
         let totals = Totals::of(Basis::Reported, &rules, &roster, reported).unwrap();
         let sdes = unit_sdes(&unit, &sheet, &totals, &roster, &rules);
-        assert_eq!(sdes[&group("biden")].exact(), worth);
+        assert_eq!(sdes[&group("biden")].fraction_text(), worth);
     }
 }

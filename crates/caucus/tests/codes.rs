@@ -13,8 +13,8 @@ use std::fmt::Write as _;
 use caucus::{
     Alignments, Chance, County, Delegates, ElectionRules, Finding, FindingCode, GroupId, People,
     PublishedFigure, PublishedRow, RoundedScore, SheetFingerprints, Tie, TieKind, Unit, UnitId,
-    Worksheet, changed_after_publication, differences, findings, published_pool,
-    published_precinct, published_site, silent_while_neighbours_report,
+    Worksheet, changed_after_publication, differences, explain_precinct, explain_site, findings,
+    pool_total_finding, silent_while_neighbours_report,
 };
 
 fn group(id: &str) -> GroupId {
@@ -29,36 +29,36 @@ fn people(count: u64) -> People {
 type Rows<'a> = &'a [(&'a str, u64, u64, u64)];
 
 fn sheet(attendees: u64, rows: Rows<'_>) -> Worksheet {
-    let of = |place: fn(&(&str, u64, u64, u64)) -> u64| {
+    let column = |field: fn(&(&str, u64, u64, u64)) -> u64| {
         let rules = ElectionRules::iowa_2020();
         let ids: Vec<GroupId> = rules.groups().iter().map(|one| one.id.clone()).collect();
         ids.into_iter().map(move |id| {
             let row = rows.iter().find(|row| row.0 == id.as_str());
-            (id, row.map_or(0, place))
+            (id, row.map_or(0, field))
         })
     };
     let size = |(id, count)| (id, people(count));
-    let read = Alignments {
+    let alignments = Alignments {
         attendees: people(attendees),
-        first: of(|row| row.1).map(size).collect(),
-        last: of(|row| row.2).map(size).collect(),
-        reported: of(|row| row.3)
+        first: column(|row| row.1).map(size).collect(),
+        last: column(|row| row.2).map(size).collect(),
+        reported: column(|row| row.3)
             .map(|(id, count)| (id, Delegates::new(count).unwrap()))
             .collect(),
         ties: Vec::new(),
     };
-    read.into()
+    alignments.into()
 }
 
 /// The findings of a precinct with this many delegates, or of a satellite if that is 0.
-fn found(elect: u64, attendees: u64, rows: Rows<'_>) -> Vec<Finding> {
-    judged(elect, &sheet(attendees, rows))
+fn findings_of(to_elect: u64, attendees: u64, rows: Rows<'_>) -> Vec<Finding> {
+    sheet_findings(to_elect, &sheet(attendees, rows))
 }
 
-fn judged(elect: u64, sheet: &Worksheet) -> Vec<Finding> {
-    let line = match elect {
+fn sheet_findings(to_elect: u64, sheet: &Worksheet) -> Vec<Finding> {
+    let line = match to_elect {
         0 => "unit P-1 satellite OOS One".to_owned(),
-        _ => format!("unit P-1 precinct C {elect} One"),
+        _ => format!("unit P-1 precinct C {to_elect} One"),
     };
     findings(
         &Unit::parse_line(&line).unwrap(),
@@ -69,33 +69,33 @@ fn judged(elect: u64, sheet: &Worksheet) -> Vec<Finding> {
 
 /// The findings of a count with these ballots, early and rejected ones, votes of two candidates, and people who may
 /// vote there.
-fn counted(room: [u64; 3], votes: [u64; 2], may: u64) -> Vec<Finding> {
+fn count_findings(room: [u64; 3], votes: [u64; 2], voters: u64) -> Vec<Finding> {
     let rules = "precinct-tally/rules/v1\ntitle Poll\nroom ballots Ballots cast\nroom early Early ballots\n\
         room rejected Rejected\ncolumn votes Votes\nresult votes\nmust votes + rejected = ballots\n\
         should early <= ballots\ngroup romney Mitt Romney\ngroup santorum Rick Santorum\n";
     let rules = ElectionRules::parse(rules).unwrap();
     let sheet = Worksheet::new(rules.cells().zip(room.into_iter().chain(votes)), Vec::new());
     assert!(sheet.lists_cells_of(&rules));
-    let unit = Unit::parse_line(&format!("unit P-1 precinct C {may} One")).unwrap();
+    let unit = Unit::parse_line(&format!("unit P-1 precinct C {voters} One")).unwrap();
     findings(&unit, &rules, &sheet)
 }
 
 /// The findings of two sheets with the same counts.
-fn beside(one: &Worksheet, other: &Worksheet) -> Vec<Finding> {
+fn duplicate_findings(one: &Worksheet, other: &Worksheet) -> Vec<Finding> {
     let rules = &ElectionRules::iowa_2020();
     let one = SheetFingerprints::of(rules, one);
     let other = SheetFingerprints::of(rules, other);
     let partner = [UnitId::parse("P-2").unwrap()];
     let mut found = Vec::new();
     if one.all.is_some() && one.all == other.all {
-        found.push(Finding::duplicate_row(rules, &partner));
+        found.push(Finding::duplicate_sheet(rules, &partner));
     }
     for same in one
         .columns
         .iter()
         .filter(|print| other.columns.contains(print))
     {
-        found.push(Finding::duplicate_half(rules, same.0, &partner));
+        found.push(Finding::duplicate_column(rules, same.0, &partner));
     }
     found
 }
@@ -113,14 +113,14 @@ fn row(cells: &[(&str, u64, u64, &str)]) -> PublishedRow {
 }
 
 /// A site with these figures in a pool of 1,187 people that had 1,100 before.
-fn site(cells: &[(&str, u64, u64, &str)]) -> Vec<Finding> {
+fn site_findings(cells: &[(&str, u64, u64, &str)]) -> Vec<Finding> {
     let rules = ElectionRules::iowa_2020();
     let pool = rules.pools().last().unwrap();
-    let site = published_site(&rules, pool, people(1187), &[people(1100)], &row(cells));
+    let site = explain_site(&rules, pool, people(1187), &[people(1100)], &row(cells));
     site.finding().into_iter().collect()
 }
 
-fn one(finding: Option<Finding>) -> Vec<Finding> {
+fn to_vec(finding: Option<Finding>) -> Vec<Finding> {
     finding.into_iter().collect()
 }
 
@@ -132,28 +132,34 @@ const SOUND: Rows<'_> = &[("biden", 16, 16, 2), ("sanders", 24, 24, 2)];
 fn cases(code: FindingCode) -> [Vec<Finding>; 2] {
     let rules = &ElectionRules::iowa_2020();
     match code {
-        FindingCode::Must => [46, 47].map(|santorum| counted([182, 0, 0], [135, santorum], 500)),
-        FindingCode::Should => [183, 182].map(|early| counted([182, early, 0], [135, 47], 500)),
-        FindingCode::AboveRoster => [181, 182].map(|may| counted([182, 0, 0], [135, 47], may)),
+        FindingCode::RequiredSumDiffers => {
+            [46, 47].map(|santorum| count_findings([182, 0, 0], [135, santorum], 500))
+        }
+        FindingCode::ExpectedSumDiffers => {
+            [183, 182].map(|early| count_findings([182, early, 0], [135, 47], 500))
+        }
+        FindingCode::MoreVotesThanVoters => {
+            [181, 182].map(|voters| count_findings([182, 0, 0], [135, 47], voters))
+        }
         FindingCode::NoVotes => [
-            counted([9, 0, 9], [0, 0], 500),
-            counted([0; 3], [0, 0], 500),
+            count_findings([9, 0, 9], [0, 0], 500),
+            count_findings([0; 3], [0, 0], 500),
         ],
-        FindingCode::EmptyRow => [found(4, 40, &[]), found(4, 0, &[])],
+        FindingCode::EmptySheet => [findings_of(4, 40, &[]), findings_of(4, 0, &[])],
         FindingCode::FirstMissing => [
-            found(4, 40, &[("biden", 0, 40, 4)]),
-            found(4, 40, &[("biden", 1, 40, 4)]),
+            findings_of(4, 40, &[("biden", 0, 40, 4)]),
+            findings_of(4, 40, &[("biden", 1, 40, 4)]),
         ],
         FindingCode::FinalMissing => [
-            found(4, 40, &[("biden", 40, 0, 4)]),
-            found(4, 40, &[("biden", 40, 1, 4)]),
+            findings_of(4, 40, &[("biden", 40, 0, 4)]),
+            findings_of(4, 40, &[("biden", 40, 1, 4)]),
         ],
-        FindingCode::SdeMissing => [
-            found(4, 40, &[("biden", 40, 40, 0)]),
-            found(4, 40, &[("biden", 40, 0, 0)]),
+        FindingCode::DelegatesMissing => [
+            findings_of(4, 40, &[("biden", 40, 40, 0)]),
+            findings_of(4, 40, &[("biden", 40, 0, 0)]),
         ],
         FindingCode::ColumnSwap => [
-            found(
+            findings_of(
                 4,
                 40,
                 &[
@@ -162,7 +168,7 @@ fn cases(code: FindingCode) -> [Vec<Finding>; 2] {
                     ("yang", 0, 16, 2),
                 ],
             ),
-            found(
+            findings_of(
                 4,
                 40,
                 &[
@@ -172,28 +178,28 @@ fn cases(code: FindingCode) -> [Vec<Finding>; 2] {
                 ],
             ),
         ],
-        FindingCode::FirstAboveAttendance => [found(4, 39, SOUND), found(4, 40, SOUND)],
+        FindingCode::FirstAboveAttendance => [findings_of(4, 39, SOUND), findings_of(4, 40, SOUND)],
         FindingCode::FinalAboveAttendance => [
-            found(4, 40, &[("biden", 16, 16, 2), ("sanders", 24, 25, 2)]),
-            found(4, 41, &[("biden", 16, 16, 2), ("sanders", 24, 25, 2)]),
+            findings_of(4, 40, &[("biden", 16, 16, 2), ("sanders", 24, 25, 2)]),
+            findings_of(4, 41, &[("biden", 16, 16, 2), ("sanders", 24, 25, 2)]),
         ],
-        FindingCode::FirstBelowAttendance => [found(4, 41, SOUND), found(4, 40, SOUND)],
+        FindingCode::FirstBelowAttendance => [findings_of(4, 41, SOUND), findings_of(4, 40, SOUND)],
         FindingCode::FinalAboveFirst => [
-            found(4, 50, &[("biden", 16, 16, 2), ("sanders", 24, 25, 2)]),
-            found(4, 50, SOUND),
+            findings_of(4, 50, &[("biden", 16, 16, 2), ("sanders", 24, 25, 2)]),
+            findings_of(4, 50, SOUND),
         ],
         FindingCode::TotalsDiffer => [
-            found(4, 40, &[("biden", 15, 14, 2), ("sanders", 25, 25, 2)]),
-            found(4, 40, &[("biden", 15, 14, 0), ("sanders", 25, 25, 0)]),
+            findings_of(4, 40, &[("biden", 15, 14, 2), ("sanders", 25, 25, 2)]),
+            findings_of(4, 40, &[("biden", 15, 14, 0), ("sanders", 25, 25, 0)]),
         ],
         FindingCode::DropOverTenth => [
-            found(4, 40, &[("sanders", 40, 35, 4)]),
-            found(4, 40, &[("sanders", 40, 36, 4)]),
+            findings_of(4, 40, &[("sanders", 40, 35, 4)]),
+            findings_of(4, 40, &[("sanders", 40, 36, 4)]),
         ],
         FindingCode::ViableLostVotes => [
-            found(4, 40, &[("biden", 16, 15, 2), ("sanders", 24, 25, 2)]),
+            findings_of(4, 40, &[("biden", 16, 15, 2), ("sanders", 24, 25, 2)]),
             // Three viable groups and two delegates, so a group had to realign.
-            found(
+            findings_of(
                 2,
                 30,
                 &[
@@ -204,11 +210,11 @@ fn cases(code: FindingCode) -> [Vec<Finding>; 2] {
             ),
         ],
         FindingCode::ViableToZero => [
-            found(4, 40, &[("biden", 16, 0, 0), ("sanders", 24, 40, 4)]),
-            found(4, 40, &[("biden", 16, 1, 0), ("sanders", 24, 39, 4)]),
+            findings_of(4, 40, &[("biden", 16, 0, 0), ("sanders", 24, 40, 4)]),
+            findings_of(4, 40, &[("biden", 16, 1, 0), ("sanders", 24, 39, 4)]),
         ],
         FindingCode::ZeroToViable => [
-            found(
+            findings_of(
                 4,
                 40,
                 &[
@@ -217,7 +223,7 @@ fn cases(code: FindingCode) -> [Vec<Finding>; 2] {
                     ("yang", 5, 4, 0),
                 ],
             ),
-            found(
+            findings_of(
                 4,
                 40,
                 &[
@@ -228,11 +234,11 @@ fn cases(code: FindingCode) -> [Vec<Finding>; 2] {
             ),
         ],
         FindingCode::NonviableRemainder => [
-            found(4, 40, &[("biden", 5, 5, 0), ("sanders", 35, 35, 4)]),
-            found(4, 40, &[("biden", 6, 6, 1), ("sanders", 34, 34, 3)]),
+            findings_of(4, 40, &[("biden", 5, 5, 0), ("sanders", 35, 35, 4)]),
+            findings_of(4, 40, &[("biden", 6, 6, 1), ("sanders", 34, 34, 3)]),
         ],
         FindingCode::MoreGroupsThanDelegates => [
-            found(
+            findings_of(
                 2,
                 40,
                 &[
@@ -241,7 +247,7 @@ fn cases(code: FindingCode) -> [Vec<Finding>; 2] {
                     ("yang", 10, 10, 0),
                 ],
             ),
-            found(
+            findings_of(
                 2,
                 40,
                 &[
@@ -252,55 +258,55 @@ fn cases(code: FindingCode) -> [Vec<Finding>; 2] {
             ),
         ],
         FindingCode::NoViableGroup => [
-            found(2, 252, &[("biden", 62, 62, 0), ("sanders", 62, 62, 0)]),
-            found(2, 252, &[("biden", 62, 62, 0), ("sanders", 63, 63, 2)]),
+            findings_of(2, 252, &[("biden", 62, 62, 0), ("sanders", 62, 62, 0)]),
+            findings_of(2, 252, &[("biden", 62, 62, 0), ("sanders", 63, 63, 2)]),
         ],
         FindingCode::OverAwarded => [
-            found(4, 40, &[("biden", 16, 16, 2), ("sanders", 24, 24, 3)]),
-            found(4, 40, SOUND),
+            findings_of(4, 40, &[("biden", 16, 16, 2), ("sanders", 24, 24, 3)]),
+            findings_of(4, 40, SOUND),
         ],
         FindingCode::UnderAwarded => [
-            found(4, 40, &[("biden", 16, 16, 1), ("sanders", 24, 24, 2)]),
-            found(4, 40, SOUND),
+            findings_of(4, 40, &[("biden", 16, 16, 1), ("sanders", 24, 24, 2)]),
+            findings_of(4, 40, SOUND),
         ],
         FindingCode::NonviableAwarded => [
-            found(4, 40, &[("biden", 5, 5, 1), ("sanders", 35, 35, 3)]),
-            found(4, 40, &[("biden", 6, 6, 1), ("sanders", 34, 34, 3)]),
+            findings_of(4, 40, &[("biden", 5, 5, 1), ("sanders", 35, 35, 3)]),
+            findings_of(4, 40, &[("biden", 6, 6, 1), ("sanders", 34, 34, 3)]),
         ],
         // 15% of 106 is 15.9. If no group has 16 people, the threshold is not the cause.
         FindingCode::ThresholdRoundedDown => [
-            found(4, 106, &[("biden", 15, 15, 1), ("sanders", 91, 91, 3)]),
-            found(4, 106, &[("biden", 15, 15, 1), ("sanders", 15, 14, 3)]),
+            findings_of(4, 106, &[("biden", 15, 15, 1), ("sanders", 91, 91, 3)]),
+            findings_of(4, 106, &[("biden", 15, 15, 1), ("sanders", 15, 14, 3)]),
         ],
         FindingCode::AwardWithoutVotes => [
-            found(4, 40, &[("biden", 5, 0, 1), ("sanders", 35, 40, 3)]),
-            found(4, 40, &[("biden", 5, 1, 1), ("sanders", 35, 39, 3)]),
+            findings_of(4, 40, &[("biden", 5, 0, 1), ("sanders", 35, 40, 3)]),
+            findings_of(4, 40, &[("biden", 5, 1, 1), ("sanders", 35, 39, 3)]),
         ],
         FindingCode::ViableUnrewarded => [
-            found(4, 40, &[("biden", 6, 6, 0), ("sanders", 34, 34, 4)]),
-            found(4, 40, &[("biden", 5, 5, 0), ("sanders", 35, 35, 4)]),
+            findings_of(4, 40, &[("biden", 6, 6, 0), ("sanders", 34, 34, 4)]),
+            findings_of(4, 40, &[("biden", 5, 5, 0), ("sanders", 35, 35, 4)]),
         ],
         FindingCode::OrderInversion => [
-            found(5, 40, &[("biden", 17, 17, 3), ("sanders", 23, 23, 2)]),
-            found(5, 40, &[("biden", 20, 20, 3), ("sanders", 20, 20, 2)]),
+            findings_of(5, 40, &[("biden", 17, 17, 3), ("sanders", 23, 23, 2)]),
+            findings_of(5, 40, &[("biden", 20, 20, 3), ("sanders", 20, 20, 2)]),
         ],
-        FindingCode::Distribution => [
-            found(4, 40, &[("biden", 16, 16, 1), ("sanders", 24, 24, 3)]),
+        FindingCode::WrongDistribution => [
+            findings_of(4, 40, &[("biden", 16, 16, 1), ("sanders", 24, 24, 3)]),
             // The right groups, but the wrong sum.
-            found(4, 40, &[("biden", 16, 16, 1), ("sanders", 24, 24, 2)]),
+            findings_of(4, 40, &[("biden", 16, 16, 1), ("sanders", 24, 24, 2)]),
         ],
-        FindingCode::Allocation => [
-            found(4, 40, &[("biden", 16, 16, 1), ("sanders", 24, 24, 3)]),
+        FindingCode::InvalidAward => [
+            findings_of(4, 40, &[("biden", 16, 16, 1), ("sanders", 24, 24, 3)]),
             // A coin can lead to this: 20*5/40 = 2.5 each.
-            found(5, 40, &[("biden", 20, 20, 3), ("sanders", 20, 20, 2)]),
+            findings_of(5, 40, &[("biden", 20, 20, 3), ("sanders", 20, 20, 2)]),
         ],
-        FindingCode::SatelliteAllocation => [
-            found(0, 20, &[("biden", 8, 8, 1), ("sanders", 12, 12, 3)]),
-            found(0, 20, &[("biden", 8, 8, 2), ("sanders", 12, 12, 2)]),
+        FindingCode::InvalidSatelliteAward => [
+            findings_of(0, 20, &[("biden", 8, 8, 1), ("sanders", 12, 12, 3)]),
+            findings_of(0, 20, &[("biden", 8, 8, 2), ("sanders", 12, 12, 2)]),
         ],
         FindingCode::SingleDelegateNotTop => [
-            found(1, 20, &[("biden", 8, 8, 1), ("sanders", 12, 12, 0)]),
-            found(1, 20, &[("biden", 10, 10, 1), ("sanders", 10, 10, 0)]),
+            findings_of(1, 20, &[("biden", 8, 8, 1), ("sanders", 12, 12, 0)]),
+            findings_of(1, 20, &[("biden", 10, 10, 1), ("sanders", 10, 10, 0)]),
         ],
         FindingCode::GameOfChance => {
             let mut tied = sheet(40, &[("biden", 20, 20, 3), ("sanders", 20, 20, 2)]);
@@ -308,17 +314,20 @@ fn cases(code: FindingCode) -> [Vec<Finding>; 2] {
             let tie = Tie::new(TieKind::Reduce, groups, group("sanders"), Chance::Coin).unwrap();
             tied.ties.push(tie);
             [
-                judged(5, &tied),
-                found(5, 40, &[("biden", 19, 19, 2), ("sanders", 21, 21, 3)]),
+                sheet_findings(5, &tied),
+                findings_of(5, 40, &[("biden", 19, 19, 2), ("sanders", 21, 21, 3)]),
             ]
         }
-        FindingCode::DuplicateRow => {
+        FindingCode::DuplicateSheet => {
             let eleven = sheet(11, &[("biden", 6, 6, 0), ("sanders", 5, 5, 0)]);
             let ten = sheet(10, &[("biden", 5, 5, 0), ("sanders", 5, 5, 0)]);
-            [beside(&eleven, &eleven), beside(&ten, &ten)]
+            [
+                duplicate_findings(&eleven, &eleven),
+                duplicate_findings(&ten, &ten),
+            ]
         }
-        FindingCode::DuplicateHalf => {
-            let four = |last| {
+        FindingCode::DuplicateColumn => {
+            let four_groups = |last| {
                 let sizes: Rows<'_> = &[
                     ("biden", 6, last, 0),
                     ("sanders", 5, 0, 0),
@@ -327,7 +336,7 @@ fn cases(code: FindingCode) -> [Vec<Finding>; 2] {
                 ];
                 sheet(21, sizes)
             };
-            let three = |last| {
+            let three_groups = |last| {
                 let sizes: Rows<'_> = &[
                     ("biden", 6, last, 0),
                     ("sanders", 5, 0, 0),
@@ -335,14 +344,17 @@ fn cases(code: FindingCode) -> [Vec<Finding>; 2] {
                 ];
                 sheet(21, sizes)
             };
-            [beside(&four(21), &four(20)), beside(&three(21), &three(20))]
+            [
+                duplicate_findings(&four_groups(21), &four_groups(20)),
+                duplicate_findings(&three_groups(21), &three_groups(20)),
+            ]
         }
         FindingCode::SilentWhileNeighboursReport => [3, 2].map(|reported| {
             let silent = silent_while_neighbours_report(reported, 4);
-            one(silent.then(|| Finding::silent_while_neighbours_report(reported, 4)))
+            to_vec(silent.then(|| Finding::silent_while_neighbours_report(reported, 4)))
         }),
         FindingCode::WithdrawnGroup => ["biden", "yang"].map(|id| {
-            one(Finding::withdrawn_group(
+            to_vec(Finding::withdrawn_group(
                 rules,
                 &group(id),
                 &sheet(40, SOUND),
@@ -350,48 +362,59 @@ fn cases(code: FindingCode) -> [Vec<Finding>; 2] {
         }),
         FindingCode::RivalDiffers => [41, 40].map(|attendees| {
             let cells = differences(rules, &sheet(40, SOUND), &sheet(attendees, SOUND));
-            one((!cells.is_empty()).then(|| Finding::rival_differs(cells)))
+            to_vec((!cells.is_empty()).then(|| Finding::rival_differs(cells)))
         }),
         FindingCode::AttestDiffers => [17, 16].map(|last| {
             let seen = sheet(40, &[("biden", 16, last, 2), ("sanders", 24, 24, 2)]);
             let cells = differences(rules, &sheet(40, SOUND), &seen);
-            one((!cells.is_empty()).then(|| Finding::attest_differs(cells)))
+            to_vec((!cells.is_empty()).then(|| Finding::attest_differs(cells)))
         }),
         // The ledger decides when these findings are raised. Only their texts are tested here.
         FindingCode::MissingGroup => [
             vec![Finding::missing_group(rules, &group("yang"))],
-            found(4, 40, SOUND),
+            findings_of(4, 40, SOUND),
         ],
-        FindingCode::KeyDoubted => [vec![Finding::key_doubted("e/P-1/a")], found(4, 40, SOUND)],
-        FindingCode::Asked => [vec![Finding::asked("is row 3 a 7?")], found(4, 40, SOUND)],
+        FindingCode::KeyDoubted => [
+            vec![Finding::key_doubted("e/P-1/a")],
+            findings_of(4, 40, SOUND),
+        ],
+        FindingCode::QuestionOpen => [
+            vec![Finding::question_open("is row 3 a 7?")],
+            findings_of(4, 40, SOUND),
+        ],
         FindingCode::HeldByReview => [
             vec![Finding::held_by_review("the sheet is on its way")],
-            found(4, 40, SOUND),
+            findings_of(4, 40, SOUND),
         ],
-        FindingCode::LateReport => [vec![Finding::late_report(2001, 1990)], found(4, 40, SOUND)],
-        FindingCode::ReportedTwice => [vec![Finding::reported_twice(17)], found(4, 40, SOUND)],
+        FindingCode::LateReport => [
+            vec![Finding::late_report(2001, 1990)],
+            findings_of(4, 40, SOUND),
+        ],
+        FindingCode::ReportedTwice => {
+            [vec![Finding::reported_twice(17)], findings_of(4, 40, SOUND)]
+        }
         FindingCode::SatelliteAttendance => [
-            site(&[("biden", 12, 12, "0.0455"), ("sanders", 4, 4, "0.0152")]),
-            site(&[("biden", 12, 12, "0.0404"), ("sanders", 4, 4, "0.0135")]),
+            site_findings(&[("biden", 12, 12, "0.0455"), ("sanders", 4, 4, "0.0152")]),
+            site_findings(&[("biden", 12, 12, "0.0404"), ("sanders", 4, 4, "0.0135")]),
         ],
         FindingCode::StalePoolShare => [
-            site(&[("biden", 12, 12, "0.0436"), ("sanders", 4, 4, "0.0145")]),
-            site(&[("biden", 12, 12, "0.0404"), ("sanders", 4, 4, "0.0135")]),
+            site_findings(&[("biden", 12, 12, "0.0436"), ("sanders", 4, 4, "0.0145")]),
+            site_findings(&[("biden", 12, 12, "0.0404"), ("sanders", 4, 4, "0.0135")]),
         ],
         FindingCode::SdeNotMultiple => ["0.0794", "0.0785"].map(|sde| {
             let county = County::parse_line("county 19001 51 4 3 Adair").unwrap();
-            one(published_precinct(&county, &row(&[("biden", 9, 9, sde)])).err())
+            to_vec(explain_precinct(&county, &row(&[("biden", 9, 9, sde)])).err())
         }),
         FindingCode::CountyRowDiffers => [Vec::new(), Vec::new()],
         FindingCode::PoolTotalDiffers => ["4.0002", "4.0001"].map(|sde| {
             let rules = ElectionRules::iowa_2020();
             let pool = rules.pools().last().unwrap();
-            one(published_pool(pool, [&row(&[("biden", 9, 9, sde)])]))
+            to_vec(pool_total_finding(pool, [&row(&[("biden", 9, 9, sde)])]))
         }),
         FindingCode::ChangedAfterPublication => [7, 6].map(|last| {
             let rows = [6, last].map(|last| row(&[("biden", 6, last, "0.0784")]));
             let [earlier, later] = rows;
-            one(changed_after_publication(&earlier, &later))
+            to_vec(changed_after_publication(&earlier, &later))
         }),
     }
 }
@@ -416,7 +439,7 @@ fn every_code_is_raised_where_it_should_be_and_narrowly_not_elsewhere() {
             negative.iter().all(|one| one.code != code),
             "{code}: {negative:?}"
         );
-        assert!(!finding.figures.is_empty(), "{code} has no figures");
+        assert!(!finding.detail.is_empty(), "{code} has no figures");
         let cells: Vec<String> = finding.cells.iter().map(ToString::to_string).collect();
         writeln!(output, "{:?}", finding.severity()).unwrap();
         writeln!(output, "  at     {}", cells.join(", ")).unwrap();
@@ -433,7 +456,7 @@ fn every_code_is_raised_where_it_should_be_and_narrowly_not_elsewhere() {
 #[test]
 fn a_sentence_is_true_of_its_own_sheet() {
     let output = |sheet: &Worksheet, code| {
-        let found = judged(3, sheet);
+        let found = sheet_findings(3, sheet);
         let finding = found.iter().find(|finding| finding.code == code);
         finding.unwrap().for_chair()
     };

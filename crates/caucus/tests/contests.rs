@@ -178,7 +178,7 @@ fn findings_name_the_contest_that_does_not_add_up() {
     let found = findings(&alder(), &rules(), &sheet([57, 16, 36, 5, 21, 30, 7]));
     assert_eq!(found.len(), 1);
     assert_eq!(
-        found[0].figures,
+        found[0].detail,
         "Raise the dues?: Votes + Blank or rejected 58, Ballots cast 57: they must be equal"
     );
     let cells = names(found[0].cells.iter().cloned());
@@ -214,11 +214,12 @@ fn raw_check_names_missing_cells_and_contests_of_other_sheets() {
 
 #[test]
 fn prints_cover_the_whole_sheet_unless_it_may_be_chance() {
-    let print = |numbers| SheetFingerprints::of(rules().of_unit(&alder()), &sheet(numbers)).all;
-    let large = print([570, 162, 403, 5, 200, 363, 7]);
+    let fingerprint =
+        |numbers| SheetFingerprints::of(rules().of_unit(&alder()), &sheet(numbers)).all;
+    let large = fingerprint([570, 162, 403, 5, 200, 363, 7]);
     assert!(large.is_some());
-    assert_ne!(large, print([570, 162, 403, 5, 201, 362, 7]));
-    assert_eq!(print([30, 16, 14, 0, 20, 10, 0]), None);
+    assert_ne!(large, fingerprint([570, 162, 403, 5, 201, 362, 7]));
+    assert_eq!(fingerprint([30, 16, 14, 0, 20, 10, 0]), None);
 }
 
 #[test]

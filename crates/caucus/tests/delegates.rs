@@ -5,7 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use caucus::{
     Basis, Cell, ColumnId, ContestRules, DelegateRounding, DelegateRule, DistrictId, ElectionRules,
     GroupId, Ranking, Results, Roster, SheetRules, Standing, Totals, UnitInput, Worksheet,
-    lead_and_delegates_can_change, national, unit_sdes, with_full_stops,
+    allocate_national, lead_and_delegates_can_change, unit_sdes, with_full_stops,
 };
 use proptest::prelude::*;
 use proptest::test_runner::{Config, RngSeed};
@@ -87,38 +87,38 @@ fn national_gives_the_published_delegates_and_breaks_no_tie() {
         assert_eq!(roster.check(&rules), Ok(()), "{case}");
         let sheets: Vec<Worksheet> = areas.iter().map(|(_, votes)| sheet(pairs(votes))).collect();
         let delegates =
-            national(rules.first_contest(), &results(&rules, &roster, &sheets)).unwrap();
-        let given = rules
+            allocate_national(rules.first_contest(), &results(&rules, &roster, &sheets)).unwrap();
+        let awarded = rules
             .groups()
             .iter()
-            .map(|it| (it.id.clone(), delegates.of(&it.id).get()));
-        let given: BTreeMap<_, _> = given.filter(|(_, seats)| *seats > 0).collect();
-        assert_eq!(given, pairs(after("gives").next().unwrap()), "{case}");
+            .map(|it| (it.id.clone(), delegates.seats_of(&it.id).get()));
+        let awarded: BTreeMap<_, _> = awarded.filter(|(_, seats)| *seats > 0).collect();
+        assert_eq!(awarded, pairs(after("gives").next().unwrap()), "{case}");
         assert_eq!(
-            Some(delegates.open().to_string().as_str()),
+            Some(delegates.open_seats().to_string().as_str()),
             after("open ").next(),
             "{case}"
         );
     }
 }
 
-const TEN: &str = "delegates at-large 10|delegates rounding largest-fraction";
+const TEN_AT_LARGE: &str = "delegates at-large 10|delegates rounding largest-fraction";
 
 #[test]
 fn parse_refuses_delegates_that_cannot_be_divided() {
-    let with = |line: &str| TEN.replace('|', &format!("|{line}|"));
+    let with = |line: &str| TEN_AT_LARGE.replace('|', &format!("|{line}|"));
     for (lines, groups, why) in [
         (
-            format!("seats 2|{TEN}"),
+            format!("seats 2|{TEN_AT_LARGE}"),
             "ash elm",
             "line 6: a vote that divides delegates has no `seats`",
         ),
         (
-            format!("partial|{TEN}"),
+            format!("partial|{TEN_AT_LARGE}"),
             "ash elm",
             "only a part of the votes",
         ),
-        (TEN.to_owned(), "no yes", "is no question"),
+        (TEN_AT_LARGE.to_owned(), "no yes", "is no question"),
         (
             with("delegates all at-least 1/2"),
             "ash elm",
@@ -129,9 +129,9 @@ fn parse_refuses_delegates_that_cannot_be_divided() {
             "ash elm",
             "two candidates could reach",
         ),
-        (TEN.replace("10", "0"), "ash elm", "1 to 10000"),
+        (TEN_AT_LARGE.replace("10", "0"), "ash elm", "1 to 10000"),
         (
-            format!("delegates district 1 2|delegates district state 2|{TEN}"),
+            format!("delegates district 1 2|delegates district state 2|{TEN_AT_LARGE}"),
             "ash elm",
             "not both",
         ),
@@ -144,7 +144,7 @@ fn parse_refuses_delegates_that_cannot_be_divided() {
         let error = parse(&lines, groups).unwrap_err();
         assert!(error.contains(why), "{lines}: {error}");
     }
-    let rules = parse(&format!("delegates district 1 2|{TEN}"), "ash elm").unwrap();
+    let rules = parse(&format!("delegates district 1 2|{TEN_AT_LARGE}"), "ash elm").unwrap();
     let error = roster(&[("1", 5), ("2", 5)]).check(&rules).unwrap_err();
     assert!(error.ends_with("has district 2"), "{error}");
 }
@@ -210,9 +210,9 @@ fn ranking(lines: &str, votes: &[&str], withdrawn: &[GroupId]) -> Ranking {
 #[test]
 #[expect(clippy::too_many_lines, reason = "a table of cases")]
 fn final_words_name_the_delegates_and_what_is_left_to_settle() {
-    let takes_all = TEN.replace('|', "|delegates all more-than 1/2|");
-    let districts = format!("delegates district 1 2|delegates district 2 2|{TEN}");
-    let most_votes = TEN.replace("largest-fraction", "most-votes");
+    let takes_all = TEN_AT_LARGE.replace('|', "|delegates all more-than 1/2|");
+    let districts = format!("delegates district 1 2|delegates district 2 2|{TEN_AT_LARGE}");
+    let most_votes = TEN_AT_LARGE.replace("largest-fraction", "most-votes");
     let by_state = districts.replace("largest-fraction", "most-votes");
     let [never, several] = ["never", "several"].map(|it| format!("{takes_all}|line elm {it}"));
     for (lines, votes, is_settled, start) in [
@@ -247,13 +247,13 @@ fn final_words_name_the_delegates_and_what_is_left_to_settle() {
             "Delegates: ash 5, elm 3, fir 2. “elm” has the votes of several",
         ),
         (
-            TEN,
+            TEN_AT_LARGE,
             &["ash 30 elm 70 abstain 900"][..],
             true,
             "Delegates: elm 7, ash 3. elm has the most votes, 40 more than ash.",
         ),
         (
-            TEN,
+            TEN_AT_LARGE,
             &["ash 50 elm 50"],
             true,
             "Delegates: ash 5, elm 5. ash and elm are tied.",
@@ -265,13 +265,13 @@ fn final_words_name_the_delegates_and_what_is_left_to_settle() {
             "Delegates: ash takes all 10, with 50.01% of the votes.",
         ),
         (
-            TEN,
+            TEN_AT_LARGE,
             &["ash 55 elm 45"],
             false,
             "Delegates: ash 5, elm 4. 1 delegate is open: ash and elm are tied for it.",
         ),
         (
-            TEN,
+            TEN_AT_LARGE,
             &["ash 90 write-ins 10"],
             false,
             "Delegates: ash 9, write-ins 1. “write-ins” has the votes of several",
@@ -283,13 +283,13 @@ fn final_words_name_the_delegates_and_what_is_left_to_settle() {
             "Delegates: ash 11, elm 1. 2 delegates are open in district 2: no votes",
         ),
         (
-            TEN,
+            TEN_AT_LARGE,
             &["ash 70 elm 30", "ash 0 elm 20"],
             false,
             "No delegates yet: 1 precinct is being checked. ash has the most",
         ),
         (
-            TEN,
+            TEN_AT_LARGE,
             &["ash 70 elm 30", "ash 0 elm 1"],
             true,
             "Delegates: ash 7, elm 3.",
@@ -308,8 +308,9 @@ fn most_votes_by_part_gives_each_district_to_its_first() {
     let rules = parse(lines, "ash elm").unwrap();
     let roster = roster(&[("1", 99), ("2", 99)]);
     let sheets = ["ash 30 elm 10", "ash 20 elm 21"].map(|it| sheet(pairs(it)));
-    let delegates = national(rules.first_contest(), &results(&rules, &roster, &sheets)).unwrap();
-    let seats = ["ash", "elm"].map(|it| delegates.of(&GroupId::parse(it).unwrap()).get());
+    let delegates =
+        allocate_national(rules.first_contest(), &results(&rules, &roster, &sheets)).unwrap();
+    let seats = ["ash", "elm"].map(|it| delegates.seats_of(&GroupId::parse(it).unwrap()).get());
     assert_eq!(seats, [12, 3]);
 }
 
@@ -328,20 +329,20 @@ fn parse_refuses_a_mark_for_a_line_that_cannot_have_one() {
 #[test]
 fn headline_names_no_delegates_without_votes() {
     assert_eq!(
-        ranking(TEN, &["ash 0 elm 0"], &[]).headline_text(),
+        ranking(TEN_AT_LARGE, &["ash 0 elm 0"], &[]).headline_text(),
         "No votes have been reported yet."
     );
 }
 
 #[test]
 fn winners_change_with_a_delegate_and_not_with_a_withdrawal() {
-    let before = ranking(TEN, &["ash 70 elm 30"], &[]);
-    let gone = [GroupId::parse("ash").unwrap()];
+    let before = ranking(TEN_AT_LARGE, &["ash 70 elm 30"], &[]);
+    let withdrawn = [GroupId::parse("ash").unwrap()];
     assert_ne!(
         before.winners(),
-        ranking(TEN, &["ash 60 elm 40"], &[]).winners()
+        ranking(TEN_AT_LARGE, &["ash 60 elm 40"], &[]).winners()
     );
-    let after = ranking(TEN, &["ash 71 elm 29"], &gone);
+    let after = ranking(TEN_AT_LARGE, &["ash 71 elm 29"], &withdrawn);
     assert_eq!(before.winners(), after.winners());
     assert!(
         after
@@ -408,7 +409,7 @@ fn delegates_can_change_is_never_too_sure() {
             decided.set(decided.get() + 1);
             for late in all_sheets(&rules, limit) {
                 let later = results(&rules, &roster, &[fixed.clone(), vec![late]].concat());
-                prop_assert_eq!(national(rules.first_contest(), &later), national(rules.first_contest(), &now));
+                prop_assert_eq!(allocate_national(rules.first_contest(), &later), allocate_national(rules.first_contest(), &now));
             }
         }
     });
@@ -432,7 +433,7 @@ fn delegates_can_change(
 
 #[test]
 fn delegates_can_change_ignores_a_line_without_votes_that_cannot_win_one() {
-    let rules = parse(TEN, "ash elm write-ins").unwrap();
+    let rules = parse(TEN_AT_LARGE, "ash elm write-ins").unwrap();
     let roster = roster(&[("-", 9999), ("-", 20)]);
     let now = results(&rules, &roster, &[sheet(pairs("ash 700 elm 300"))]);
     let open = UnitInput {
@@ -456,7 +457,7 @@ fn share_has_the_base_of_the_rule_and_is_not_rounded_across_it() {
         ("ash 9999 elm 1", [Some("99.99"), Some("0.01")]),
         ("abstain 100 ash 52 elm 48", [Some("52.0"), Some("48.0")]),
     ] {
-        let ranking = ranking(&TEN.replace('|', rule), &[votes], &[]);
+        let ranking = ranking(&TEN_AT_LARGE.replace('|', rule), &[votes], &[]);
         let share = |id| ranking.share_of(&GroupId::parse(id).unwrap());
         assert_eq!(
             ["ash", "elm"].map(share),
@@ -468,7 +469,7 @@ fn share_has_the_base_of_the_rule_and_is_not_rounded_across_it() {
 
 #[test]
 fn delegate_moves_names_who_loses_and_who_gains() {
-    let before = ranking(TEN, &["ash 60 elm 30 yew 10"], &[]);
+    let before = ranking(TEN_AT_LARGE, &["ash 60 elm 30 yew 10"], &[]);
     for (votes, expected) in [
         ("ash 61 elm 29 yew 10", None),
         (
@@ -480,7 +481,7 @@ fn delegate_moves_names_who_loses_and_who_gains() {
             Some("3 delegates move from ash to elm (2) and yew (1)"),
         ),
     ] {
-        let moves = ranking(TEN, &[votes], &[]).delegate_moves(&before);
+        let moves = ranking(TEN_AT_LARGE, &[votes], &[]).delegate_moves(&before);
         assert_eq!(moves.map(|it| it.to_string()).as_deref(), expected);
     }
 }

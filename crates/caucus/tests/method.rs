@@ -73,7 +73,7 @@ fn findings_compare_the_ballots_behind_the_votes() {
             "{case}"
         );
         if let Some(message) = case["says"].as_str() {
-            assert_eq!(found[0].figures, format!("Board: {message}"));
+            assert_eq!(found[0].detail, format!("Board: {message}"));
         }
         let board = rules.part(ContestId::parse("board").unwrap()).unwrap();
         assert_eq!(
@@ -96,7 +96,7 @@ fn findings_add_the_ballots_of_contests_in_one_pair_of_brackets() {
             Vec::new(),
         );
         let found = findings(&unit, &rules, &sheet).into_iter();
-        assert_eq!(found.map(|it| it.figures).collect::<Value>(), case["says"]);
+        assert_eq!(found.map(|it| it.detail).collect::<Value>(), case["says"]);
     }
     for sheet in cases()["unclosed"].as_array().unwrap() {
         assert!(ElectionRules::parse(&with(sheet)).is_err(), "{sheet}");
@@ -186,7 +186,7 @@ fn a_tied_seat_is_undecided_although_first_place_is_decided() {
         .iter()
         .map(|it| it.seat)
         .collect();
-    assert_eq!(seats, [Seat::In, Seat::Tied, Seat::Tied]);
+    assert_eq!(seats, [Seat::Winning, Seat::Tied, Seat::Tied]);
     let outlook = poll.outlook(&sheet);
     assert_eq!(outlook.decision, Decision::Decided);
     assert_eq!(outlook.outcome, Some(Decision::NotDecidableYet));

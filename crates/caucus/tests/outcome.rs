@@ -75,7 +75,7 @@ fn ranking(rules: &ContestRules, numbers: &[u64], withdrawn: &[GroupId]) -> Rank
     Ranking::of(rules, &results.statewide, withdrawn)
 }
 
-fn plus(one: &[u64], other: &[u64]) -> Numbers {
+fn add_numbers(one: &[u64], other: &[u64]) -> Numbers {
     one.iter()
         .zip(other)
         .map(|(one, other)| one + other)
@@ -110,7 +110,7 @@ fn completions(rules: &ContestRules, fixed: Numbers, voters: u64) -> BTreeSet<Nu
     (0..voters).fold(BTreeSet::from([fixed]), |sums, _| {
         let more = ballots(rules)
             .into_iter()
-            .flat_map(|ballot| sums.iter().map(move |it| plus(it, &ballot)));
+            .flat_map(|ballot| sums.iter().map(move |it| add_numbers(it, &ballot)));
         more.chain(sums.iter().cloned()).collect()
     })
 }
@@ -123,17 +123,17 @@ proptest! {
     fn outlook_is_never_too_sure(
         kind in 0..KINDS.len(),
         weights in prop::collection::vec(0..4_u64, 17),
-        held in prop::collection::vec(0..17_usize, 0..=2),
+        review_ballots in prop::collection::vec(0..17_usize, 0..=2),
         voters in [0..3_u64, 0..2],
     ) {
         let rules = rules(KINDS[kind].0, KINDS[kind].1);
         let (ballots, roster) = (ballots(rules.first_contest()), roster(voters));
         let zero = vec![0; ballots[0].len()];
         let cast = ballots.iter().zip(&weights).flat_map(|(it, weight)| (0..weight.pow(3) / 3).map(move |_| it));
-        let fixed = cast.fold(zero.clone(), |sum, it| plus(&sum, it));
-        let held: Vec<_> = held.iter().take(usize::try_from(voters[0]).unwrap()).collect();
-        let open = held.iter().fold(zero, |sum, at| plus(&sum, &ballots[**at % ballots.len()]));
-        let sheets = [Some(sheet(&rules, &fixed)), held.first().map(|_| sheet(&rules, &open)), None];
+        let fixed = cast.fold(zero.clone(), |sum, it| add_numbers(&sum, it));
+        let review_ballots: Vec<_> = review_ballots.iter().take(usize::try_from(voters[0]).unwrap()).collect();
+        let open = review_ballots.iter().fold(zero, |sum, at| add_numbers(&sum, &ballots[**at % ballots.len()]));
+        let sheets = [Some(sheet(&rules, &fixed)), review_ballots.first().map(|_| sheet(&rules, &open)), None];
         let units = roster.units().zip(&sheets).zip([None, Some(OpenReason::UnderReview), None]);
         let units = units.take(if voters[1] == 0 { 2 } else { 3 }).map(|((unit, sheet), open)| UnitInput {
             unit,
@@ -142,27 +142,27 @@ proptest! {
         });
         let outlook = outlook(rules.first_contest(), &roster, units, &std::collections::BTreeMap::new()).unwrap().remove(0);
         let outcomes = completions(rules.first_contest(), fixed.clone(), voters[0] + voters[1]).into_iter();
-        let now = ranking(rules.first_contest(), &plus(&fixed, &open), &[]).winners();
+        let now = ranking(rules.first_contest(), &add_numbers(&fixed, &open), &[]).winners();
         let can_change = voters[0] == 0 || outcomes.into_iter().any(|it| ranking(rules.first_contest(), &it, &[]).winners() != now);
         prop_assert!(outlook.can_change || !can_change, "{fixed:?} {open:?}");
         prop_assert!(outlook.outcome_decision() != Decision::Decided || !can_change);
         prop_assert!(!outlook.questions.is_empty() || !can_change);
         // With one seat and no threshold it is not too careful either, unless write-ins are ahead.
-        if rules.first_contest().method().is_plain() && !now.write_ins_could_win {
+        if rules.first_contest().method().is_plurality() && !now.write_ins_could_win {
             prop_assert_eq!(outlook.can_change, can_change);
         }
     }
 
     /// An elected candidate keeps her seat, however the write-ins are divided among three people.
     #[test]
-    fn no_division_of_write_ins_unseats_the_elected(votes in [0..9_u64, 0..9, 0..9], written in [0..9_u64, 0..9, 0..9], seats in 1..4_usize) {
+    fn no_division_of_write_ins_unseats_the_elected(votes in [0..9_u64, 0..9, 0..9], write_ins in [0..9_u64, 0..9, 0..9], seats in 1..4_usize) {
         let method = if seats > 1 { format!("seats {seats}\n") } else { String::new() };
         let rules = rules(&method, "ash elm fir write-ins");
-        let numbers = [&[99, 0], &votes[..], &[written.iter().sum()]].concat();
+        let numbers = [&[99, 0], &votes[..], &[write_ins.iter().sum()]].concat();
         let Winners { elected, .. } = ranking(rules.first_contest(), &numbers, &[]).winners();
         for (group, own) in rules.groups().iter().zip(votes).filter(|(it, _)| elected.contains(&it.id)) {
-            let level = votes.iter().chain(&written).filter(|it| **it >= own).count();
-            prop_assert!(own > 0 && level <= seats, "{group:?}");
+            let at_or_above = votes.iter().chain(&write_ins).filter(|it| **it >= own).count();
+            prop_assert!(own > 0 && at_or_above <= seats, "{group:?}");
         }
     }
 }

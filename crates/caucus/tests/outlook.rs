@@ -8,8 +8,8 @@
 
 use caucus::{
     Alignments, Award, Basis, Cell, ColumnId, County, Decision, Delegates, ElectionRules, GroupId,
-    Kind, OpenReason, Outlook, OutlookArea, People, Reported, Results, Roster, Score, SheetRules,
-    Standing, TieKind, Unit, UnitInput, Worksheet, award, delegates_to_elect, outlook,
+    OpenReason, Outlook, OutlookArea, People, Reported, Results, Roster, Score, SheetRules,
+    Standing, TieKind, Unit, UnitInput, UnitKind, Worksheet, award, delegates_to_elect, outlook,
 };
 use proptest::prelude::*;
 
@@ -27,7 +27,7 @@ fn groups(rules: &SheetRules) -> Vec<GroupId> {
     groups.map(|group| group.id.clone()).take(3).collect()
 }
 
-fn sheet(rules: &SheetRules, room: u64, sizes: &[u64], given: &[u64]) -> Worksheet {
+fn sheet(rules: &SheetRules, attendees: u64, sizes: &[u64], awarded: &[u64]) -> Worksheet {
     let ids = groups(rules);
     let people = |count: &u64| People::new(*count).unwrap();
     let cells = |counts: &[u64]| {
@@ -36,21 +36,21 @@ fn sheet(rules: &SheetRules, room: u64, sizes: &[u64], given: &[u64]) -> Workshe
             .zip(counts.iter().map(people))
             .collect::<Vec<_>>()
     };
-    let delegates = given.iter().map(|count| Delegates::new(*count).unwrap());
-    let read = Alignments {
-        attendees: People::new(room).unwrap(),
+    let delegates = awarded.iter().map(|count| Delegates::new(*count).unwrap());
+    let alignments = Alignments {
+        attendees: People::new(attendees).unwrap(),
         first: cells(sizes).into_iter().collect(),
         last: cells(sizes).into_iter().collect(),
         reported: ids.iter().cloned().zip(delegates).collect(),
         ties: Vec::new(),
     };
-    read.into()
+    alignments.into()
 }
 
 /// A sheet that reports other delegates.
-fn reporting(sheet: Worksheet, reported: &Reported) -> Worksheet {
-    let given = reported.iter();
-    sheet.with(given.map(|(group, count)| (Cell::of(ColumnId::DELEGATES, group), count.get())))
+fn with_delegates(sheet: Worksheet, reported: &Reported) -> Worksheet {
+    let awarded = reported.iter();
+    sheet.with(awarded.map(|(group, count)| (Cell::of(ColumnId::DELEGATES, group), count.get())))
 }
 
 fn roster(cases: &[UnitCase]) -> Roster {
@@ -59,7 +59,7 @@ fn roster(cases: &[UnitCase]) -> Roster {
     Roster::new(counties, cases.iter().map(|one| one.unit.clone())).unwrap()
 }
 
-fn states(cases: &[UnitCase]) -> impl Iterator<Item = UnitInput<'_>> {
+fn unit_inputs(cases: &[UnitCase]) -> impl Iterator<Item = UnitInput<'_>> {
     cases.iter().map(|one| UnitInput {
         unit: &one.unit,
         worksheet: one.sheet.as_ref(),
@@ -76,8 +76,8 @@ fn results(rules: &SheetRules, cases: &[UnitCase]) -> Results {
     Results::of(Basis::Reported, rules, &roster(cases), sheets).unwrap()
 }
 
-fn sde_of(results: &Results, contest: &OutlookArea, group: &GroupId) -> Score {
-    let rows = match contest {
+fn sde_of(results: &Results, area: &OutlookArea, group: &GroupId) -> Score {
+    let rows = match area {
         OutlookArea::Statewide => Some(&results.statewide),
         OutlookArea::District(id) => results.districts.get(id),
     };
@@ -98,13 +98,13 @@ fn night() -> impl Strategy<Value = Vec<UnitCase>> {
         let rules = ElectionRules::iowa_2020();
         let cases = units.into_iter().enumerate();
         cases
-            .map(|(place, (place_of, elect, room, sizes, given, state))| {
-                let line = match place_of {
-                    0 => format!("unit P-{place:02} satellite CD1 {place}"),
-                    1 => format!("unit P-{place:02} satellite OOS {place}"),
-                    2..=4 => format!("unit P-{place:02} precinct A {elect} {place}"),
-                    5 => format!("unit P-{place:02} precinct B {elect} {place}"),
-                    _ => format!("unit P-{place:02} precinct C {elect} {place}"),
+            .map(|(index, (area, elect, room, sizes, awarded, state))| {
+                let line = match area {
+                    0 => format!("unit P-{index:02} satellite CD1 {index}"),
+                    1 => format!("unit P-{index:02} satellite OOS {index}"),
+                    2..=4 => format!("unit P-{index:02} precinct A {elect} {index}"),
+                    5 => format!("unit P-{index:02} precinct B {elect} {index}"),
+                    _ => format!("unit P-{index:02} precinct C {elect} {index}"),
                 };
                 let (standing, dispute) = match state {
                     0 => (Standing::NotReported, None),
@@ -116,18 +116,19 @@ fn night() -> impl Strategy<Value = Vec<UnitCase>> {
                 // Most sheets follow the rules or leave a tie; some have any award.
                 let unit = Unit::parse_line(&line).unwrap();
                 let room = room.max(sizes.iter().sum());
-                let mut sheet = sheet(&rules, room, &sizes, &given);
+                let mut sheet = sheet(&rules, room, &sizes, &awarded);
                 if state % 3 > 0 {
                     let by = match award(&rules, &unit, &sheet) {
-                        Award::Settled { by, .. } => Some(by),
+                        Award::Settled { by_group: by, .. } => Some(by),
                         Award::TieToBreak(tie) => Some(tie.so_far),
-                        Award::OneDelegate { .. } | Award::NobodyViable { .. } | Award::Nothing => {
-                            None
-                        }
+                        Award::OneDelegate { .. }
+                        | Award::NobodyViable { .. }
+                        | Award::NoAttendees => None,
                     };
                     if let Some(by) = by {
-                        let given = |group: &GroupId| by.get(group).map_or(0, |count| count.get());
-                        sheet = reporting(sheet, &reported(&rules, given));
+                        let awarded =
+                            |group: &GroupId| by.get(group).map_or(0, |count| count.get());
+                        sheet = with_delegates(sheet, &reported(&rules, awarded));
                     }
                 }
                 UnitCase {
@@ -141,21 +142,21 @@ fn night() -> impl Strategy<Value = Vec<UnitCase>> {
     })
 }
 
-fn reported(rules: &SheetRules, given: impl Fn(&GroupId) -> u64) -> Reported {
+fn reported(rules: &SheetRules, delegates_of: impl Fn(&GroupId) -> u64) -> Reported {
     let groups = groups(rules).into_iter();
     groups
         .map(|group| {
-            let count = Delegates::new(given(&group)).unwrap();
+            let count = Delegates::new(delegates_of(&group)).unwrap();
             (group, count)
         })
         .collect()
 }
 
 /// An answer to every open question, made from a stream of numbers.
-fn answered(
+fn random_answers(
     rules: &SheetRules,
     cases: &[UnitCase],
-    mut below: impl FnMut(u64) -> u64,
+    mut random_below: impl FnMut(u64) -> u64,
 ) -> Vec<UnitCase> {
     let ids = groups(rules);
     let mut answers = cases.to_vec();
@@ -164,39 +165,43 @@ fn answered(
             || matches!(one.standing, Standing::UnderReview | Standing::NotReported);
         if is_open {
             let room = match &one.unit.kind {
-                Kind::Precinct { .. } => 40,
-                Kind::Satellite { .. } => below(300),
+                UnitKind::Precinct { .. } => 40,
+                UnitKind::Satellite { .. } => random_below(300),
             };
             let elect = delegates_to_elect(rules, &one.unit, People::new(room).unwrap()).get();
             // As many delegates as the unit elects, or too many in the same proportion as its sheet.
             let most = one.sheet.as_ref().map_or(elect, |sheet| {
                 let elected = delegates_to_elect(rules, &one.unit, rules.attendees(sheet)).get();
-                let given = sheet.total(rules.form().result());
-                let same = (elect * given).checked_div(elected).unwrap_or(elect);
-                elect.max(same)
+                let awarded = sheet.total(rules.form().result());
+                let in_proportion = (elect * awarded).checked_div(elected).unwrap_or(elect);
+                elect.max(in_proportion)
             });
-            let mut given = [0; 3];
+            let mut awarded = [0; 3];
             let mut left = most;
             for _ in 0..2 {
-                let some = if below(3) == 0 { below(left + 1) } else { left };
-                given[usize::try_from(below(3)).unwrap()] += some;
-                left -= some;
+                let portion = if random_below(3) == 0 {
+                    random_below(left + 1)
+                } else {
+                    left
+                };
+                awarded[usize::try_from(random_below(3)).unwrap()] += portion;
+                left -= portion;
             }
-            answer.sheet = Some(sheet(rules, room, &[1, 1, 1], &given));
+            answer.sheet = Some(sheet(rules, room, &[1, 1, 1], &awarded));
             answer.standing = Standing::Confirmed;
         } else if let Some(sheet) = &mut answer.sheet
             && let Award::TieToBreak(tie) = award(rules, &one.unit, sheet)
         {
             let count = u64::try_from(tie.groups.len()).unwrap();
-            let first = below(count);
+            let first = random_below(count);
             let drawn = |group: &GroupId| {
-                let place = tie.groups.iter().position(|tied| tied == group);
-                place.is_some_and(|place| {
-                    let place = u64::try_from(place).unwrap();
-                    (place + count - first) % count < tie.prizes
+                let index = tie.groups.iter().position(|tied| tied == group);
+                index.is_some_and(|index| {
+                    let index = u64::try_from(index).unwrap();
+                    (index + count - first) % count < tie.prizes
                 })
             };
-            let given: Vec<u64> = ids
+            let awarded: Vec<u64> = ids
                 .iter()
                 .map(|group| {
                     let so_far = tie.so_far.get(group).map_or(0, |count| count.get());
@@ -207,9 +212,9 @@ fn answered(
                     }
                 })
                 .collect();
-            let given = ids.iter().cloned().zip(given);
-            let given = given.map(|(group, count)| (group, Delegates::new(count).unwrap()));
-            *sheet = reporting(sheet.clone(), &given.collect());
+            let awarded = ids.iter().cloned().zip(awarded);
+            let awarded = awarded.map(|(group, count)| (group, Delegates::new(count).unwrap()));
+            *sheet = with_delegates(sheet.clone(), &awarded.collect());
         }
     }
     answers
@@ -221,12 +226,12 @@ proptest! {
     /// Whatever the answers to the open questions, a margin changes by at most their sizes, and a decided contest keeps
     /// its leader.
     #[test]
-    fn no_answer_overturns_what_is_decided(told in night(), seed in any::<u64>()) {
+    fn no_answer_overturns_what_is_decided(cases in night(), seed in any::<u64>()) {
         let rules = ElectionRules::iowa_2020();
-        let outlooks = outlook(rules.first_contest(), &roster(&told), states(&told), &std::collections::BTreeMap::new()).unwrap();
+        let outlooks = outlook(rules.first_contest(), &roster(&cases), unit_inputs(&cases), &std::collections::BTreeMap::new()).unwrap();
         let mut state = seed;
         for _ in 0..8 {
-            let answers = answered(&rules, &told, |limit| {
+            let answers = random_answers(&rules, &cases, |limit| {
                 state = state.wrapping_mul(6_364_136_223_846_793_005).wrapping_add(1_442_695_040_888_963_407);
                 (state >> 33) % limit
             });
@@ -247,25 +252,25 @@ proptest! {
 
     /// The sizes are the sums over the questions, with each pool counted once.
     #[test]
-    fn a_question_is_counted_once(told in night()) {
+    fn a_question_is_counted_once(cases in night()) {
         let rules = ElectionRules::iowa_2020();
-        for one in outlook(rules.first_contest(), &roster(&told), states(&told), &std::collections::BTreeMap::new()).unwrap() {
+        for one in outlook(rules.first_contest(), &roster(&cases), unit_inputs(&cases), &std::collections::BTreeMap::new()).unwrap() {
             let mut pools = std::collections::BTreeSet::new();
             let counted = one.questions.iter().filter(|question| {
                 question.pool.as_ref().is_none_or(|pool| pools.insert(pool.clone()))
             });
-            let sum: Score = counted.map(|question| question.effect.clone()).sum();
+            let sum: Score = counted.map(|question| question.max_swing.clone()).sum();
             prop_assert!(one.rivals.iter().any(|rival| rival.open.total() == sum));
-            prop_assert!(one.questions.is_sorted_by(|a, b| a.effect >= b.effect));
+            prop_assert!(one.questions.is_sorted_by(|a, b| a.max_swing >= b.max_swing));
         }
     }
 }
 
-fn unit_case(line: &str, given: Option<[u64; 3]>, standing: Standing) -> UnitCase {
+fn unit_case(line: &str, awarded: Option<[u64; 3]>, standing: Standing) -> UnitCase {
     let rules = ElectionRules::iowa_2020();
     UnitCase {
         unit: Unit::parse_line(line).unwrap(),
-        sheet: given.map(|given| sheet(&rules, 20, &[20, 0, 0], &given)),
+        sheet: awarded.map(|awarded| sheet(&rules, 20, &[20, 0, 0], &awarded)),
         standing,
         dispute: None,
     }
@@ -276,7 +281,7 @@ fn statewide(cases: &[UnitCase]) -> Outlook {
     outlook(
         rules.first_contest(),
         &roster(cases),
-        states(cases),
+        unit_inputs(cases),
         &std::collections::BTreeMap::new(),
     )
     .unwrap()
@@ -300,19 +305,19 @@ fn a_margin_is_decided_only_above_what_is_open() {
             lead.clone(),
             unit_case(line, Some([3, 0, 0]), Standing::UnderReview),
         ];
-        let four = |group: &GroupId| if group.as_str() == "bennet" { 4 } else { 0 };
-        let gives = [
-            reported(&ElectionRules::iowa_2020(), four),
+        let four_for_bennet = |group: &GroupId| if group.as_str() == "bennet" { 4 } else { 0 };
+        let awards = [
+            reported(&ElectionRules::iowa_2020(), four_for_bennet),
             reported(&ElectionRules::iowa_2020(), |_| 0),
         ];
-        for (told, gives) in night.iter_mut().zip(&gives) {
-            told.sheet = told.sheet.take().map(|sheet| reporting(sheet, gives));
+        for (case, awards) in night.iter_mut().zip(&awards) {
+            case.sheet = case.sheet.take().map(|sheet| with_delegates(sheet, awards));
         }
         let outlook = statewide(&night);
         assert_eq!(outlook.decision, decision, "{line}");
         assert_eq!(outlook.leader.as_str(), "bennet");
-        assert_eq!(outlook.rivals[0].margin.exact(), "3/2");
-        assert_eq!(outlook.questions[0].kind, OpenReason::UnderReview);
+        assert_eq!(outlook.rivals[0].margin.fraction_text(), "3/2");
+        assert_eq!(outlook.questions[0].reason, OpenReason::UnderReview);
     }
 }
 
@@ -330,7 +335,7 @@ fn outlook_does_not_call_a_reversible_lead_decided() {
     let before = statewide(&night);
     assert_eq!(before.decision, Decision::NotDecidableYet);
     assert_eq!(before.questions[0].unit.as_str(), "P-2");
-    assert_eq!(before.questions[0].effect.exact(), "3/1");
+    assert_eq!(before.questions[0].max_swing.fraction_text(), "3/1");
     night[1] = unit_case(
         "unit P-2 precinct C 8 Two",
         Some([0, 8, 0]),
@@ -344,7 +349,7 @@ fn outlook_does_not_call_a_reversible_lead_decided() {
 #[test]
 fn a_dispute_that_lowers_either_of_two_tied_groups_can_end_the_tie() {
     let rules = ElectionRules::iowa_2020();
-    let sheet_with = |given: [u64; 3]| sheet(&rules, 20, &[10, 10, 0], &given);
+    let sheet_with = |awarded: [u64; 3]| sheet(&rules, 20, &[10, 10, 0], &awarded);
     let night = [UnitCase {
         sheet: Some(sheet_with([2, 2, 0])),
         dispute: Some(OpenReason::Disputed),
@@ -360,7 +365,7 @@ fn a_dispute_that_lowers_either_of_two_tied_groups_can_end_the_tie() {
         let outlooks = outlook(
             rules.first_contest(),
             &roster(&night),
-            states(&night),
+            unit_inputs(&night),
             &claims,
         )
         .unwrap();

@@ -31,7 +31,7 @@ use caucus::{
 };
 
 /// Reads a file's sheet, and returns the file's text with the results that the rules give now.
-fn answered(text: &str, rules: &ElectionRules) -> String {
+fn with_actual_results(text: &str, rules: &ElectionRules) -> String {
     let mut unit = None;
     let mut raw = RawWorksheet {
         unit: "P-1".to_owned(),
@@ -42,9 +42,9 @@ fn answered(text: &str, rules: &ElectionRules) -> String {
         let columns = ["first", "final", "delegates"].map(str::to_owned);
         columns.into_iter().zip(numbers).collect::<RawRow>()
     };
-    let mut kept = String::new();
+    let mut output = String::new();
     for line in text.lines().filter(|line| !line.starts_with(['=', '>'])) {
-        writeln!(kept, "{line}").unwrap();
+        writeln!(output, "{line}").unwrap();
         let words: Vec<&str> = line.split(' ').collect();
         match words.as_slice() {
             ["#", ..] => {}
@@ -72,28 +72,28 @@ fn answered(text: &str, rules: &ElectionRules) -> String {
     }
     let unit = Unit::parse_line(&unit.expect("precinct or satellite")).unwrap();
     let sheet = raw.check(&unit, rules).unwrap();
-    writeln!(kept, "= {}", shown(&award(rules, &unit, &sheet))).unwrap();
+    writeln!(output, "= {}", award_line(&award(rules, &unit, &sheet))).unwrap();
     let codes = findings(&unit, rules, &sheet);
     let mut line = "= findings".to_owned();
     for finding in codes {
         write!(line, " {}", finding.code).unwrap();
     }
-    writeln!(kept, "{line}").unwrap();
+    writeln!(output, "{line}").unwrap();
     if text.contains("\n> ") {
         for sentence in explain_award(rules, &unit, &sheet) {
-            writeln!(kept, "> {sentence}").unwrap();
+            writeln!(output, "> {sentence}").unwrap();
         }
     }
-    kept
+    output
 }
 
-fn shown(award: &Award) -> String {
+fn award_line(award: &Award) -> String {
     let list = |groups: &[GroupId]| {
         let names: Vec<&str> = groups.iter().map(GroupId::as_str).collect();
         names.join(",")
     };
     match award {
-        Award::Settled { by, .. } => {
+        Award::Settled { by_group: by, .. } => {
             let mut line = "settled".to_owned();
             for (group, count) in by {
                 write!(line, " {group} {count}").unwrap();
@@ -108,7 +108,7 @@ fn shown(award: &Award) -> String {
             Threshold::AtLeast { people, .. } => format!("nobody {people}"),
             Threshold::WholeRoom => panic!("there is no threshold if the whole room elects"),
         },
-        Award::Nothing => "nothing".to_owned(),
+        Award::NoAttendees => "nothing".to_owned(),
     }
 }
 
@@ -121,14 +121,14 @@ fn every_sheet_gets_the_award_and_the_findings_it_expects() {
         let path = entry.unwrap().path();
         sheets.insert(path.clone(), std::fs::read_to_string(path).unwrap());
     }
-    let aloud = sheets.values().filter(|text| text.contains("\n> "));
+    let with_sentences = sheets.values().filter(|text| text.contains("\n> "));
     assert!(
-        sheets.len() >= 35 && aloud.count() >= 12,
+        sheets.len() >= 35 && with_sentences.count() >= 12,
         "the sheets are not there"
     );
     let mut wrong = String::new();
     for (path, text) in &sheets {
-        let answer = answered(text, &rules);
+        let answer = with_actual_results(text, &rules);
         if answer != *text {
             let name = path.file_name().unwrap().display();
             writeln!(wrong, "--- {name}\n{text}--- the rules say\n{answer}").unwrap();

@@ -10,12 +10,13 @@ use std::collections::BTreeMap;
 
 use caucus::{
     Alignments, Award, Basis, Chance, Delegates, ElectionRules, FinalAlignment, FirstAlignment,
-    GroupId, Kind, People, PoolId, Reported, Roster, Scale, SheetRules, Standing, Tie, Totals,
-    Unit, UnitId, Worksheet, award, delegates_to_elect, findings, permitted, recomputed, unit_sdes,
+    GroupId, People, PoolId, Reported, Roster, Scale, SheetRules, Standing, Tie, Totals, Unit,
+    UnitId, UnitKind, Worksheet, award, delegates_to_elect, findings, is_award_permitted,
+    recompute_award, unit_sdes,
 };
 use proptest::prelude::*;
 
-use crate::second::{CountResult, IOWA, in_these_words, outcome};
+use crate::second::{CountResult, IOWA, second_award, to_count_result};
 
 fn people(count: u64) -> People {
     People::new(count).unwrap()
@@ -26,16 +27,16 @@ fn delegates(count: u64) -> Delegates {
 }
 
 /// A precinct with these delegates, or a satellite if there are none.
-fn unit(elect: u64) -> Unit {
-    let line = match elect {
+fn unit(to_elect: u64) -> Unit {
+    let line = match to_elect {
         0 => "unit P-1 satellite CD1 One".to_owned(),
-        _ => format!("unit P-1 precinct C {elect} One"),
+        _ => format!("unit P-1 precinct C {to_elect} One"),
     };
     Unit::parse_line(&line).unwrap()
 }
 
 /// A sheet of these group sizes at both alignments; groups beyond the list have zeros.
-fn sheet(rules: &SheetRules, attendees: u64, sizes: &[u64], given: &[u64]) -> Worksheet {
+fn sheet(rules: &SheetRules, attendees: u64, sizes: &[u64], awarded: &[u64]) -> Worksheet {
     let ids = || rules.groups().iter().map(|group| group.id.clone());
     let column = |cells: &[u64]| {
         let cells = cells.iter().copied().chain(std::iter::repeat(0));
@@ -43,34 +44,36 @@ fn sheet(rules: &SheetRules, attendees: u64, sizes: &[u64], given: &[u64]) -> Wo
     };
     let sizes = column(sizes);
     let count = |(group, size): &(GroupId, u64)| (group.clone(), people(*size));
-    let read = Alignments {
+    let alignments = Alignments {
         attendees: people(attendees),
         first: sizes.iter().map(count).collect::<FirstAlignment>(),
         last: sizes.iter().map(count).collect::<FinalAlignment>(),
-        reported: column(given)
+        reported: column(awarded)
             .into_iter()
             .map(|(group, count)| (group, delegates(count)))
             .collect::<Reported>(),
         ties: Vec::new(),
     };
-    read.into()
+    alignments.into()
 }
 
 /// Settles every game of chance for the first group of the tie, until the award is complete.
-fn played(
+fn award_breaking_ties(
     rules: &SheetRules,
     unit: &Unit,
     sheet: &mut Worksheet,
 ) -> Option<BTreeMap<GroupId, Delegates>> {
     loop {
         match award(rules, unit, sheet) {
-            Award::Settled { by, .. } => return Some(by),
+            Award::Settled { by_group: by, .. } => return Some(by),
             Award::TieToBreak(tie) => {
                 let winner = tie.groups[0].clone();
                 let record = Tie::new(tie.kind, tie.groups, winner, Chance::Straws).unwrap();
                 sheet.ties.push(record);
             }
-            Award::OneDelegate { .. } | Award::NobodyViable { .. } | Award::Nothing => return None,
+            Award::OneDelegate { .. } | Award::NobodyViable { .. } | Award::NoAttendees => {
+                return None;
+            }
         }
     }
 }
@@ -82,7 +85,7 @@ fn rooms() -> impl Strategy<Value = (u64, u64, Vec<u64>)> {
         proptest::collection::vec(0_u64..60, 1..=12),
         0_u64..20,
     )
-        .prop_map(|(elect, sizes, gone)| (elect, sizes.iter().sum::<u64>() + gone, sizes))
+        .prop_map(|(elect, sizes, leavers)| (elect, sizes.iter().sum::<u64>() + leavers, sizes))
 }
 
 proptest! {
@@ -96,15 +99,15 @@ proptest! {
         let unit = unit(elect);
         let mut sheet = sheet(&rules, room, &sizes, &[]);
         let elect = delegates_to_elect(&rules, &unit, rules.attendees(&sheet));
-        let Some(by) = played(&rules, &unit, &mut sheet) else { return Ok(()) };
-        prop_assert_eq!(by.values().map(|count| count.get()).sum::<u64>(), elect.get());
+        let Some(awards) = award_breaking_ties(&rules, &unit, &mut sheet) else { return Ok(()) };
+        prop_assert_eq!(awards.values().map(|count| count.get()).sum::<u64>(), elect.get());
         let needed = caucus::threshold(&rules, elect, rules.attendees(&sheet)).people().unwrap();
-        let read = Alignments::of(&rules, &sheet);
-        let viable: Vec<_> = read.last.iter().filter(|(_, size)| *size >= needed).collect();
-        for (group, size) in read.last.iter() {
-            let given = by.get(group).is_some_and(|count| count.get() > 0);
-            prop_assert!(!given || size >= needed);
-            prop_assert!(given || size < needed || viable.len() > usize::try_from(elect.get()).unwrap());
+        let alignments = Alignments::of(&rules, &sheet);
+        let viable: Vec<_> = alignments.last.iter().filter(|(_, size)| *size >= needed).collect();
+        for (group, size) in alignments.last.iter() {
+            let has_delegates = awards.get(group).is_some_and(|count| count.get() > 0);
+            prop_assert!(!has_delegates || size >= needed);
+            prop_assert!(has_delegates || size < needed || viable.len() > usize::try_from(elect.get()).unwrap());
         }
     }
 
@@ -114,14 +117,14 @@ proptest! {
         let rules = ElectionRules::iowa_2020();
         let unit = unit(elect);
         let mut sheet = sheet(&rules, room, &sizes, &[]);
-        let Some(by) = played(&rules, &unit, &mut sheet) else { return Ok(()) };
-        let reported: Reported = by.clone().into_iter().collect();
-        prop_assert!(permitted(&rules, &unit, &sheet, &reported));
-        let over = by.iter().map(|(group, count)| (group.clone(), count.get() + 1));
+        let Some(awards) = award_breaking_ties(&rules, &unit, &mut sheet) else { return Ok(()) };
+        let reported: Reported = awards.clone().into_iter().collect();
+        prop_assert!(is_award_permitted(&rules, &unit, &sheet, &reported));
+        let over = awards.iter().map(|(group, count)| (group.clone(), count.get() + 1));
         let over: Reported = over.map(|(group, count)| (group, delegates(count))).collect();
-        prop_assert!(!permitted(&rules, &unit, &sheet, &over));
-        let read = Alignments { reported, ..Alignments::of(&rules, &sheet) };
-        let sheet = Worksheet::from(read);
+        prop_assert!(!is_award_permitted(&rules, &unit, &sheet, &over));
+        let alignments = Alignments { reported, ..Alignments::of(&rules, &sheet) };
+        let sheet = Worksheet::from(alignments);
         for finding in findings(&unit, &rules, &sheet) {
             let code = finding.code.as_str();
             prop_assert!(!code.contains("allocation") && !code.contains("award"), "{}", code);
@@ -133,60 +136,60 @@ proptest! {
     #[test]
     fn recomputed_and_undecided_are_all_delegates(
         (elect, room, sizes) in rooms(),
-        given in proptest::collection::vec(0_u64..3, 12),
+        awarded in proptest::collection::vec(0_u64..3, 12),
     ) {
         let rules = ElectionRules::iowa_2020();
         let unit = unit(elect);
-        let mut sheet = sheet(&rules, room, &sizes, &given);
+        let mut sheet = sheet(&rules, room, &sizes, &awarded);
         let elect = delegates_to_elect(&rules, &unit, rules.attendees(&sheet));
-        let found = recomputed(&rules, &unit, &sheet);
-        let sum = found.by.total().get() + found.undecided.get();
+        let found = recompute_award(&rules, &unit, &sheet);
+        let sum = found.by_group.total().get() + found.undecided.get();
         prop_assert_eq!(sum, if room == 0 { 0 } else { elect.get() });
-        let chosen = found.undecided == Delegates::ZERO;
-        let Some(by) = played(&rules, &unit, &mut sheet) else { return Ok(()) };
-        for (group, count) in found.by.iter() {
-            prop_assert!(chosen || count <= by.get(group).copied().unwrap_or_default());
+        let is_decided = found.undecided == Delegates::ZERO;
+        let Some(awards) = award_breaking_ties(&rules, &unit, &mut sheet) else { return Ok(()) };
+        for (group, count) in found.by_group.iter() {
+            prop_assert!(is_decided || count <= awards.get(group).copied().unwrap_or_default());
         }
     }
 
     /// The names of groups make no difference: rotated sizes give the rotated award, which is also that of the second
     /// implementation.
     #[test]
-    fn order_of_groups_irrelevant((elect, room, mut sizes) in rooms(), turn in 0_usize..12) {
+    fn order_of_groups_irrelevant((elect, room, mut sizes) in rooms(), rotation in 0_usize..12) {
         let rules = ElectionRules::iowa_2020();
         let unit = unit(elect);
         sizes.resize(12, 0);
-        let mut turned = sizes.clone();
-        turned.rotate_left(turn);
+        let mut rotated = sizes.clone();
+        rotated.rotate_left(rotation);
         let ids: Vec<&GroupId> = rules.groups().iter().map(|group| &group.id).collect();
-        let here = in_these_words(&award(&rules, &unit, &sheet(&rules, room, &sizes, &[])));
-        let reordered = in_these_words(&award(&rules, &unit, &sheet(&rules, room, &turned, &[])));
+        let original = to_count_result(&award(&rules, &unit, &sheet(&rules, room, &sizes, &[])));
+        let reordered = to_count_result(&award(&rules, &unit, &sheet(&rules, room, &rotated, &[])));
         let elect = delegates_to_elect(&rules, &unit, people(room)).get();
-        prop_assert_eq!(&reordered, &outcome(IOWA, elect, room, &ids, &turned));
-        let back = |group: &GroupId| {
-            let place = ids.iter().position(|id| *id == group).unwrap();
-            ids[(place + turn) % 12].clone()
+        prop_assert_eq!(&reordered, &second_award(IOWA, elect, room, &ids, &rotated));
+        let unrotate = |group: &GroupId| {
+            let index = ids.iter().position(|id| *id == group).unwrap();
+            ids[(index + rotation) % 12].clone()
         };
         let reordered = match reordered {
-            CountResult::Split { certain, tied, winners } => CountResult::Split {
-                certain: certain.iter().map(|(group, count)| (back(group), *count)).collect(),
-                tied: tied.iter().map(back).collect(),
+            CountResult::Awarded { certain, tied, winners } => CountResult::Awarded {
+                certain: certain.iter().map(|(group, count)| (unrotate(group), *count)).collect(),
+                tied: tied.iter().map(unrotate).collect(),
                 winners,
             },
-            same @ (CountResult::WholeRoom | CountResult::Nobody | CountResult::Nothing) => same,
+            same @ (CountResult::WholeRoom | CountResult::NobodyViable | CountResult::NobodyCame) => same,
         };
-        prop_assert_eq!(here, reordered);
+        prop_assert_eq!(original, reordered);
     }
 
     /// Sheets may be added in any order.
     #[test]
     fn totals_order_irrelevant(sheets in sheets(), seed in any::<u64>()) {
         let rules = ElectionRules::iowa_2020();
-        let forward = added(&rules, sheets.iter());
+        let forward = totals_of(&rules, sheets.iter());
         let mut shuffled: Vec<_> = sheets.iter().collect();
         shuffled.sort_by_key(|(_, sheet)| seed.rotate_left(7).wrapping_mul(ElectionRules::iowa_2020().attendees(sheet).get() | 1));
-        prop_assert_eq!(&forward, &added(&rules, shuffled.into_iter()));
-        prop_assert_eq!(&forward, &added(&rules, sheets.iter().rev()));
+        prop_assert_eq!(&forward, &totals_of(&rules, shuffled.into_iter()));
+        prop_assert_eq!(&forward, &totals_of(&rules, sheets.iter().rev()));
         // Adding up counties first gives the same totals as adding up the sheets.
         let all = sheets.iter().map(|(unit, sheet)| (unit, sheet, Standing::ReportedOnce));
         let at_once = Totals::of(Basis::Reported, &rules, &roster(&sheets), all).unwrap();
@@ -201,11 +204,11 @@ proptest! {
         let (unit, sheet) = which.get(&sheets);
         let mut without = sheets.clone();
         without.remove(which.index(sheets.len()));
-        let mut totals = added(&rules, sheets.iter());
-        take_away(&mut totals, &rules, &roster, unit, sheet);
-        prop_assert_eq!(&totals, &added(&rules, without.iter()));
+        let mut totals = totals_of(&rules, sheets.iter());
+        remove_sheet(&mut totals, &rules, &roster, unit, sheet);
+        prop_assert_eq!(&totals, &totals_of(&rules, without.iter()));
         for (unit, sheet) in &without {
-            take_away(&mut totals, &rules, &roster, unit, sheet);
+            remove_sheet(&mut totals, &rules, &roster, unit, sheet);
         }
         prop_assert_eq!(totals, Totals::default());
     }
@@ -215,7 +218,7 @@ proptest! {
     fn statewide_is_the_sum_of_the_units(sheets in sheets()) {
         let rules = ElectionRules::iowa_2020();
         let roster = roster(&sheets);
-        let totals = added(&rules, sheets.iter());
+        let totals = totals_of(&rules, sheets.iter());
         let scale = Scale::of(roster.sections());
         let results = totals.results(Basis::Reported, roster.sections(), &rules, &scale).unwrap();
         let mut by_group = BTreeMap::new();
@@ -228,15 +231,15 @@ proptest! {
         for row in &results.statewide {
             prop_assert_eq!(&row.sde, &by_group[row.group.as_ref().unwrap()]);
         }
-        let of = |lists: Vec<&Vec<caucus::ResultRow>>, place: usize| {
-            lists.iter().map(|rows| rows[place].sde.clone()).sum::<caucus::Score>()
+        let sum_at = |lists: Vec<&Vec<caucus::ResultRow>>, index: usize| {
+            lists.iter().map(|rows| rows[index].sde.clone()).sum::<caucus::Score>()
         };
-        for (place, row) in results.statewide.iter().enumerate() {
+        for (index, row) in results.statewide.iter().enumerate() {
             let parts = results.counties.values().chain(results.pools.values()).collect();
-            prop_assert_eq!(&of(parts, place), &row.sde);
+            prop_assert_eq!(&sum_at(parts, index), &row.sde);
             let outside = results.pools.iter().filter(|(id, _)| rules.pool(id).unwrap().district.is_none());
-            let outside = of(outside.map(|(_, rows)| rows).collect(), place);
-            let districts = of(results.districts.values().collect(), place);
+            let outside = sum_at(outside.map(|(_, rows)| rows).collect(), index);
+            let districts = sum_at(results.districts.values().collect(), index);
             prop_assert_eq!(&districts.plus(&outside), &row.sde);
         }
     }
@@ -245,15 +248,15 @@ proptest! {
 /// A text with a few of its bytes changed, removed or doubled, or with swapped lines.
 fn damaged(text: &str, edits: &[(prop::sample::Index, u8, u8)]) -> String {
     let mut bytes = text.as_bytes().to_vec();
-    for (place, edit, byte) in edits {
-        let place = place.index(bytes.len());
+    for (index, edit, byte) in edits {
+        let index = index.index(bytes.len());
         match edit % 4 {
-            0 => bytes[place] = *byte,
-            1 => drop(bytes.remove(place)),
-            2 => bytes.insert(place, bytes[place]),
+            0 => bytes[index] = *byte,
+            1 => drop(bytes.remove(index)),
+            2 => bytes.insert(index, bytes[index]),
             _ => {
                 let mut lines: Vec<&[u8]> = bytes.split_inclusive(|byte| *byte == b'\n').collect();
-                let line = place % lines.len();
+                let line = index % lines.len();
                 let other = usize::from(*byte) % lines.len();
                 lines.swap(line, other);
                 bytes = lines.concat();
@@ -313,7 +316,7 @@ fn sheets() -> impl Strategy<Value = Vec<(Unit, Worksheet)>> {
         let sheets = rooms
             .into_iter()
             .enumerate()
-            .map(|(index, (kind, room, sizes, given))| {
+            .map(|(index, (kind, room, sizes, awarded))| {
                 let line = match kind {
                     0 => format!("unit P-{index} satellite CD1 {index}"),
                     1 | 2 => format!("unit P-{index} satellite OOS {index}"),
@@ -322,7 +325,7 @@ fn sheets() -> impl Strategy<Value = Vec<(Unit, Worksheet)>> {
                 };
                 (
                     Unit::parse_line(&line).unwrap(),
-                    sheet(&rules, room, &sizes, &given),
+                    sheet(&rules, room, &sizes, &awarded),
                 )
             });
         sheets.collect()
@@ -335,17 +338,20 @@ fn roster(sheets: &[(Unit, Worksheet)]) -> Roster {
     Roster::new(counties, sheets.iter().map(|(unit, _)| unit.clone())).unwrap()
 }
 
-fn added<'a>(rules: &SheetRules, sheets: impl Iterator<Item = &'a (Unit, Worksheet)>) -> Totals {
+fn totals_of<'a>(
+    rules: &SheetRules,
+    sheets: impl Iterator<Item = &'a (Unit, Worksheet)>,
+) -> Totals {
     let sheets: Vec<_> = sheets.cloned().collect();
     let roster = roster(&sheets);
     let mut totals = Totals::default();
     for (unit, sheet) in &sheets {
-        put_in(&mut totals, rules, &roster, unit, sheet);
+        add_sheet(&mut totals, rules, &roster, unit, sheet);
     }
     totals
 }
 
-fn put_in(
+fn add_sheet(
     totals: &mut Totals,
     rules: &SheetRules,
     roster: &Roster,
@@ -359,7 +365,7 @@ fn put_in(
         .unwrap();
 }
 
-fn take_away(
+fn remove_sheet(
     totals: &mut Totals,
     rules: &SheetRules,
     roster: &Roster,
@@ -379,7 +385,7 @@ fn a_corrected_satellite_moves_its_whole_pool() {
     let rules = ElectionRules::iowa_2020();
     let site = |name: &str, pool: &str| Unit {
         id: UnitId::parse(name).unwrap(),
-        kind: Kind::Satellite {
+        kind: UnitKind::Satellite {
             pool: PoolId::parse(pool).unwrap(),
         },
         name: name.to_owned(),
@@ -391,18 +397,18 @@ fn a_corrected_satellite_moves_its_whole_pool() {
     let mut totals = Totals::default();
     let roster = Roster::new([], [first.clone(), second.clone(), other.clone()]).unwrap();
     for (unit, room) in [(&first, 20), (&second, 10), (&other, 5)] {
-        put_in(&mut totals, &rules, &roster, unit, &sheet(room));
+        add_sheet(&mut totals, &rules, &roster, unit, &sheet(room));
     }
     let worth = |totals: &Totals, unit: &Unit, room| {
         let sdes = unit_sdes(unit, &sheet(room), totals, &roster, &rules);
-        sdes[&rules.groups()[0].id].exact()
+        sdes[&rules.groups()[0].id].fraction_text()
     };
     // 6 * 20/30, 6 * 10/30, 4 * 5/5.
     assert_eq!(worth(&totals, &first, 20), "4/1");
     assert_eq!(worth(&totals, &second, 10), "2/1");
     assert_eq!(worth(&totals, &other, 5), "4/1");
-    take_away(&mut totals, &rules, &roster, &second, &sheet(10));
-    put_in(&mut totals, &rules, &roster, &second, &sheet(20));
+    remove_sheet(&mut totals, &rules, &roster, &second, &sheet(10));
+    add_sheet(&mut totals, &rules, &roster, &second, &sheet(20));
     assert_eq!(worth(&totals, &first, 20), "3/1");
     assert_eq!(worth(&totals, &second, 20), "3/1");
     assert_eq!(worth(&totals, &other, 5), "4/1");

@@ -7,8 +7,8 @@
 
 use caucus::{
     County, ElectionRules, FindingCode, GroupId, People, PublishedFigure, PublishedRow,
-    PublishedSite, RoundedScore, changed_after_publication, published_empty, published_pool,
-    published_precinct, published_site,
+    PublishedSite, RoundedScore, changed_after_publication, empty_row_finding, explain_precinct,
+    explain_site, pool_total_finding,
 };
 
 fn people(count: u64) -> People {
@@ -50,10 +50,10 @@ fn a_published_decimal_is_read_exactly_and_written_with_four_places() {
 fn a_row_of_nothing_is_named() {
     let empty_row = row(&[("biden", 0, 0, "0"), ("sanders", 0, 0, "0")]);
     assert_eq!(
-        published_empty(&empty_row).unwrap().for_headquarters(),
+        empty_row_finding(&empty_row).unwrap().for_headquarters(),
         "E_empty_row: published as reported, and every figure is 0"
     );
-    assert_eq!(published_empty(&row(&[("biden", 1, 0, "0")])), None);
+    assert_eq!(empty_row_finding(&row(&[("biden", 1, 0, "0")])), None);
 }
 
 /// 4/51 is 0.0784. One and three delegates are worth 0.0784 and 0.2353, and no number of delegates is worth 0.1.
@@ -61,17 +61,17 @@ fn a_row_of_nothing_is_named() {
 fn a_precinct_s_worth_is_a_whole_number_of_delegates() {
     let county = County::parse_line("county 19001 51 4 3 Adair").unwrap();
     let sound = row(&[("biden", 9, 9, "0.0784"), ("sanders", 9, 9, "0.2353")]);
-    let given = published_precinct(&county, &sound).unwrap();
-    let counts: Vec<u64> = given.iter().map(|(_, count)| count.get()).collect();
+    let delegates = explain_precinct(&county, &sound).unwrap();
+    let counts: Vec<u64> = delegates.iter().map(|(_, count)| count.get()).collect();
     assert_eq!(counts, [1, 3]);
     let odd = row(&[("biden", 9, 9, "0.0784"), ("sanders", 9, 9, "0.1")]);
-    let finding = published_precinct(&county, &odd).unwrap_err();
+    let finding = explain_precinct(&county, &odd).unwrap_err();
     assert_eq!(
         finding.for_headquarters(),
         "E_sde_not_multiple [sanders]: sanders 0.1000; one delegate is worth 4/51"
     );
     let worthless = County::parse_line("county 19001 51 0 3 Adair").unwrap();
-    assert!(published_precinct(&worthless, &sound).is_err());
+    assert!(explain_precinct(&worthless, &sound).is_err());
 }
 
 /// A site of 16 in a pool of 1,187 worth 4 elects four, each worth 4*16/(1187*4) = 0.0135.
@@ -80,11 +80,11 @@ fn a_site_s_worth_follows_from_its_head_count_and_its_pool_s() {
     let rules = ElectionRules::iowa_2020();
     let pool = rules.pools().last().unwrap();
     let site = |cells: &[(&str, u64, u64, &str)]| {
-        published_site(&rules, pool, people(1187), &[people(1100)], &row(cells))
+        explain_site(&rules, pool, people(1187), &[people(1100)], &row(cells))
     };
     let counted = site(&[("biden", 12, 12, "0.0404"), ("sanders", 4, 4, "0.0135")]);
     let counts: Vec<u64> = counted
-        .given()
+        .delegates()
         .unwrap()
         .iter()
         .map(|(_, n)| n.get())
@@ -106,7 +106,7 @@ fn a_site_s_worth_follows_from_its_head_count_and_its_pool_s() {
     let none = site(&[("biden", 12, 12, "0.0001"), ("sanders", 4, 4, "9.0000")]);
     let finding = none.finding().unwrap();
     assert_eq!(
-        (none.given(), finding.code),
+        (none.delegates(), finding.code),
         (None, FindingCode::SdeNotMultiple)
     );
 }
@@ -121,19 +121,22 @@ fn a_pool_s_sites_add_up_to_what_it_is_worth() {
             row(&[("warren", 9, 9, sde)]),
         ]
     };
-    assert_eq!(published_pool(pool, &sites("1.9999")), None);
+    assert_eq!(pool_total_finding(pool, &sites("1.9999")), None);
     assert_eq!(
-        published_pool(pool, &sites("2.0000")),
+        pool_total_finding(pool, &sites("2.0000")),
         None,
         "rounded twice"
     );
     assert_eq!(
-        published_pool(pool, &sites("2.0419"))
+        pool_total_finding(pool, &sites("2.0419"))
             .unwrap()
             .for_headquarters(),
         "E_pool_total_differs: the sites of OOS add up to 4.0420, the pool is worth 4"
     );
-    assert_eq!(published_pool(pool, &[row(&[("biden", 0, 0, "0")])]), None);
+    assert_eq!(
+        pool_total_finding(pool, &[row(&[("biden", 0, 0, "0")])]),
+        None
+    );
 }
 
 #[test]

@@ -68,8 +68,8 @@ fn headline_has_the_sentences_of_every_case() {
         let sentences = ranking(case).headline().into_iter().map(|it| {
             let groups: Vec<&str> = it.groups.iter().map(GroupId::as_str).collect();
             let mut sentence = json!({"kind": it.kind, "groups": groups, "number": it.number, "text": it.to_string()});
-            if !it.further.is_empty() {
-                sentence["further"] = json!(it.further);
+            if !it.template_args.is_empty() {
+                sentence["further"] = json!(it.template_args);
             }
             sentence
         });
@@ -100,13 +100,13 @@ fn lines_descend_then_follow_the_paper_and_end_with_those_that_never_lead() {
     let expected = [
         ("01-yew", Seat::Tied),
         ("03-elm", Seat::Tied),
-        ("02-ash", Seat::Out),
-        ("04-abstain", Seat::Never),
-        ("write-ins", Seat::Never),
+        ("02-ash", Seat::Outranked),
+        ("04-abstain", Seat::Ineligible),
+        ("write-ins", Seat::Ineligible),
     ];
     assert_eq!(lines.collect::<Vec<_>>(), expected);
     assert_eq!(
-        (ranking.first().0.len(), ranking.first().1),
+        (ranking.first_place().0.len(), ranking.first_place().1),
         (2, Score::zero())
     );
 }
@@ -133,7 +133,7 @@ fn counted_leaves_the_test_line_out_of_state_and_district() {
     let sheets = roster.units().zip(&sheets);
     let sheets = sheets.map(|(unit, sheet)| (unit, sheet, Standing::ReportedOnce));
     let raw = Results::of(Basis::Reported, &rules, &roster, sheets).unwrap();
-    let counted = raw.clone().counted(&roster);
+    let counted = raw.clone().for_readers(&roster);
     let votes = |rows: &[ResultRow]| rows.iter().map(|it| it.numbers[0]).collect::<Vec<_>>();
     assert_eq!(votes(&raw.statewide), [560, 90]);
     assert_eq!(votes(&counted.statewide), [60, 90]);

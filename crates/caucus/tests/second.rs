@@ -16,12 +16,10 @@ use caucus::{Award, GroupId, TieKind};
 pub(crate) enum CountResult {
     /// One delegate, no groups.
     WholeRoom,
-    /// No group is viable.
-    Nobody,
-    /// No voter came.
-    Nothing,
+    NobodyViable,
+    NobodyCame,
     /// Every group's certain delegates. Of the `tied` groups, `winners` get one more.
-    Split {
+    Awarded {
         certain: BTreeMap<GroupId, u64>,
         tied: BTreeSet<GroupId>,
         winners: usize,
@@ -30,43 +28,47 @@ pub(crate) enum CountResult {
 
 /// The rules as numbers. The rounding of a half is not among them, because nothing is rounded here.
 #[derive(Debug, Clone, Copy)]
-pub(crate) struct Numbers {
+pub(crate) struct RuleNumbers {
     /// The share for one, two, three, and four or more delegates. `None` if the whole room elects.
     pub(crate) shares: [Option<(u64, u64)>; 4],
     /// Whether the threshold is rounded up.
-    pub(crate) up: bool,
+    pub(crate) rounds_up: bool,
 }
 
 /// The rules of 2020.
-pub(crate) const IOWA: Numbers = Numbers {
+pub(crate) const IOWA: RuleNumbers = RuleNumbers {
     shares: [None, Some((1, 4)), Some((1, 6)), Some((15, 100))],
-    up: true,
+    rounds_up: true,
 };
 
 /// A site that elects `elect`, with `room` people signed in; `ids` and `sizes` go together.
-pub(crate) fn outcome(
-    numbers: Numbers,
+pub(crate) fn second_award(
+    numbers: RuleNumbers,
     elect: u64,
     room: u64,
     ids: &[&GroupId],
     sizes: &[u64],
 ) -> CountResult {
     if room == 0 {
-        return CountResult::Nothing;
+        return CountResult::NobodyCame;
     }
     let step = usize::try_from(elect.clamp(1, 4) - 1).unwrap();
-    let Some((above, below)) = numbers.shares[step] else {
+    let Some((numerator, denominator)) = numbers.shares[step] else {
         return CountResult::WholeRoom;
     };
     // If the threshold is rounded down, a group may be less than one person short of the share.
-    let missing = if numbers.up { 0 } else { below - 1 };
+    let tolerance = if numbers.rounds_up {
+        0
+    } else {
+        denominator - 1
+    };
     let viable: Vec<(usize, u64)> = (0..)
         .zip(sizes)
-        .filter(|(_, size)| **size > 0 && *size * below + missing >= room * above)
+        .filter(|(_, size)| **size > 0 && *size * denominator + tolerance >= room * numerator)
         .map(|(index, size)| (index, *size))
         .collect();
     if viable.is_empty() {
-        return CountResult::Nobody;
+        return CountResult::NobodyViable;
     }
     let seats = usize::try_from(elect).unwrap();
     let mut claims = Vec::new();
@@ -104,21 +106,21 @@ fn grant(
     claims.sort_unstable_by_key(|(claim, _)| Reverse(*claim));
     let last = granted.checked_sub(1).map(|index| claims[index].0);
     let next = claims.get(granted).map(|claim| claim.0);
-    let open = if last == next { last } else { None };
+    let tied_claim = if last == next { last } else { None };
     let mut tied = BTreeSet::new();
     let mut winners = 0;
-    for (place, (claim, index)) in claims.into_iter().enumerate() {
-        if Some(claim) == open {
+    for (rank, (claim, index)) in claims.into_iter().enumerate() {
+        if Some(claim) == tied_claim {
             tied.insert(ids[index].clone());
-            winners += usize::from(place < granted);
-        } else if place < granted {
+            winners += usize::from(rank < granted);
+        } else if rank < granted {
             certain[index] += 1;
         } else {
             break;
         }
     }
     let certain = ids.iter().zip(certain).filter(|(_, count)| *count > 0);
-    CountResult::Split {
+    CountResult::Awarded {
         certain: certain.map(|(id, count)| ((*id).clone(), count)).collect(),
         tied,
         winners,
@@ -126,12 +128,12 @@ fn grant(
 }
 
 /// The first implementation's result in the types of the second.
-pub(crate) fn in_these_words(award: &Award) -> CountResult {
+pub(crate) fn to_count_result(award: &Award) -> CountResult {
     match award {
         Award::OneDelegate { .. } => CountResult::WholeRoom,
-        Award::NobodyViable { .. } => CountResult::Nobody,
-        Award::Nothing => CountResult::Nothing,
-        Award::Settled { by, .. } => CountResult::Split {
+        Award::NobodyViable { .. } => CountResult::NobodyViable,
+        Award::NoAttendees => CountResult::NobodyCame,
+        Award::Settled { by_group: by, .. } => CountResult::Awarded {
             certain: by
                 .iter()
                 .map(|(group, count)| (group.clone(), count.get()))
@@ -150,7 +152,7 @@ pub(crate) fn in_these_words(award: &Award) -> CountResult {
                 let lost = if tied.contains(group) { lost } else { 0 };
                 (group.clone(), count.get() - lost)
             });
-            CountResult::Split {
+            CountResult::Awarded {
                 certain: certain.filter(|(_, count)| *count > 0).collect(),
                 tied,
                 winners,

@@ -23,7 +23,7 @@ use tlog::{Hash, LeafIndex, UnixSeconds};
 use crate::answer::NodeFailure;
 use crate::connection::{self, Connections};
 use crate::disk::replace;
-use crate::text_repair::as_written;
+use crate::text_repair::repair_text;
 
 /// The largest file that is read as part of a bundle; the roll of the largest contest fits.
 pub const LARGEST_FILE: u64 = 256 * 1024 * 1024;
@@ -35,7 +35,7 @@ pub fn read_folder(folder: &Path) -> io::Result<Bundle> {
     for entry in std::fs::read_dir(folder)? {
         let entry = entry?;
         if entry.metadata()?.is_file() && entry.metadata()?.len() <= LARGEST_FILE {
-            let repaired = as_written(&std::fs::read(entry.path())?).into_owned();
+            let repaired = repair_text(&std::fs::read(entry.path())?).into_owned();
             files.push(repaired);
         }
     }
@@ -60,7 +60,7 @@ pub fn write_folder(bundle: &Bundle, folder: &Path) -> io::Result<()> {
         if let Some(receipt) = &bundled.receipt {
             replace(&folder.join(format!("{name}.receipt")), receipt)?;
         }
-        for (file_kind, hash) in places(&manifest) {
+        for (file_kind, hash) in files_by_role(&manifest) {
             names.entry(hash).or_insert_with(|| match &code_suffix {
                 None => file_name(file_kind, manifest.version),
                 Some(code) => format!("{file_kind}-{}-{code}.txt", manifest.version),
@@ -106,7 +106,7 @@ pub fn amendment_name(leaf: LeafIndex) -> String {
 }
 
 /// The files that a manifest names, each with the name of its role.
-pub fn places(manifest: &Manifest) -> [(&'static str, Hash); 5] {
+pub fn files_by_role(manifest: &Manifest) -> [(&'static str, Hash); 5] {
     [
         ("roster", manifest.roster.hash),
         ("rules", manifest.rules),
@@ -129,7 +129,7 @@ pub enum FetchError {
 
 /// When the election closes, according to the first node that answers. This is not verified: use it for
 /// advice only.
-pub async fn closes(connections: &Connections) -> Option<UnixSeconds> {
+pub async fn closing_time(connections: &Connections) -> Option<UnixSeconds> {
     let answer = connections.any(connection::get_bundle);
     let bundle = from_wire(answer.await.ok()?)?;
     let versions = manifests(&bundle).into_iter();
@@ -191,7 +191,7 @@ async fn fetch_matching(
     match (fetched.or_else(|error| best.ok_or(error)), rejection) {
         (Ok((bundle, election)), _) => {
             connections.expect_election(election.genesis());
-            Ok(shown(connections, bundle, election).await)
+            Ok(with_manifest_receipts(connections, bundle, election).await)
         }
         (Err(_), Some(rejection)) => Err(rejection),
         (Err(error), None) => Err(error.into()),
@@ -206,7 +206,7 @@ fn open(wire: v1::Bundle, fingerprint: Fingerprint) -> Result<(Bundle, Election)
 
 /// Adds receipts for the versions that the bundle does not show to be in force. A node sends only
 /// versions that are in its log. But it may have joined too late to know the signatures that show it.
-pub async fn shown(
+pub async fn with_manifest_receipts(
     connections: &Connections,
     mut bundle: Bundle,
     mut election: Election,

@@ -25,12 +25,12 @@ pub trait Disk {
 }
 
 /// The end of a file's name until the file is complete.
-pub const TEMPORARY: &str = ".unfinished";
+pub const TEMPORARY_SUFFIX: &str = ".unfinished";
 
 /// Writes `bytes` to the file `name` durably. After a power cut there is either the old file or the whole
 /// new one. After this function has returned, there is the new one.
 pub fn write_durably(disk: &impl Disk, name: &str, bytes: &[u8]) -> io::Result<()> {
-    let temporary = format!("{name}{TEMPORARY}");
+    let temporary = format!("{name}{TEMPORARY_SUFFIX}");
     match disk.remove(&temporary) {
         Err(error) if error.kind() != io::ErrorKind::NotFound => return Err(error),
         Ok(()) | Err(_) => {}
@@ -140,7 +140,7 @@ pub fn folder_of(file: &Path) -> &Path {
 }
 
 /// The files of a folder that have this extension, sorted by name.
-pub fn files_ending(folder: &Path, extension: &str) -> io::Result<Vec<PathBuf>> {
+pub fn files_with_extension(folder: &Path, extension: &str) -> io::Result<Vec<PathBuf>> {
     let entries = std::fs::read_dir(folder)?.map(|entry| Ok(entry?.path()));
     let mut files = entries.collect::<io::Result<Vec<_>>>()?;
     files.retain(|file| file.extension().is_some_and(|it| it == extension));

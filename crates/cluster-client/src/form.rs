@@ -8,7 +8,7 @@ use receipt::{
 };
 use tlog::{InclusionProof, LeafIndex, MAX_PROOF_HASHES, SignedCheckpoint, b64};
 
-use crate::text_repair::as_written;
+use crate::text_repair::repair_text;
 
 /// A receipt as it was passed on, in any form.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -36,7 +36,7 @@ impl ReceiptForm {
     /// Reads a receipt in any form; its first character decides which. Undoes the changes that mail
     /// programs and editors make to a text file.
     pub fn read(bytes: &[u8]) -> Result<Self, FormError> {
-        let repaired = as_written(bytes);
+        let repaired = repair_text(bytes);
         let bytes = repaired.as_ref();
         match bytes.trim_ascii_start() {
             [b'{', ..] => from_json(bytes).map(Self::Whole),
@@ -59,8 +59,8 @@ impl ReceiptForm {
 
 /// Whether bytes have the mark of a receipt. If they do but are not a receipt, they were one and have
 /// been changed.
-pub fn was_receipt(bytes: &[u8]) -> bool {
-    let text = as_written(bytes);
+pub fn looks_like_receipt(bytes: &[u8]) -> bool {
+    let text = repair_text(bytes);
     let text = String::from_utf8_lossy(&text);
     text.contains("c2sp.org/tlog-proof@v1")
         || text.contains(ReceiptJson::FORMAT)
@@ -173,9 +173,9 @@ mod tests {
         let torn: String = file.chars().take(200).collect();
         for changed in [&wrapped, &quoted, &torn] {
             assert!(ReceiptForm::read(changed.as_bytes()).is_err());
-            assert!(was_receipt(changed.as_bytes()), "{changed}");
+            assert!(looks_like_receipt(changed.as_bytes()), "{changed}");
         }
-        assert!(!was_receipt(b"unit = \"P-0001\"\n"));
+        assert!(!looks_like_receipt(b"unit = \"P-0001\"\n"));
     }
 
     #[test]

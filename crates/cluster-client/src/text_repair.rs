@@ -8,7 +8,7 @@
 use std::borrow::Cow;
 
 /// The bytes of a text file as it was first written.
-pub fn as_written(bytes: &[u8]) -> Cow<'_, [u8]> {
+pub fn repair_text(bytes: &[u8]) -> Cow<'_, [u8]> {
     let (text, _, is_malformed) = encoding_rs::UTF_8.decode(bytes);
     if is_malformed {
         return Cow::Borrowed(bytes);
@@ -32,7 +32,7 @@ mod tests {
 
     #[test]
     fn as_written_borrows_unchanged_text() {
-        assert!(matches!(as_written(WRITTEN.as_bytes()), Cow::Borrowed(_)));
+        assert!(matches!(repair_text(WRITTEN.as_bytes()), Cow::Borrowed(_)));
     }
 
     #[test]
@@ -51,7 +51,7 @@ mod tests {
             utf16(u16::to_le_bytes),
             utf16(u16::to_be_bytes),
         ] {
-            assert_eq!(as_written(&changed), WRITTEN.as_bytes(), "{changed:?}");
+            assert_eq!(repair_text(&changed), WRITTEN.as_bytes(), "{changed:?}");
         }
     }
 
@@ -63,9 +63,9 @@ mod tests {
             "> first\n",
             "a\n\n\nb\n",
         ] {
-            assert_eq!(as_written(changed.as_bytes()), changed.as_bytes());
+            assert_eq!(repair_text(changed.as_bytes()), changed.as_bytes());
         }
-        assert_eq!(as_written(b"\xff\xfea"), b"\xff\xfea".as_slice());
-        assert_eq!(as_written(b"\x80"), b"\x80".as_slice());
+        assert_eq!(repair_text(b"\xff\xfea"), b"\xff\xfea".as_slice());
+        assert_eq!(repair_text(b"\x80"), b"\x80".as_slice());
     }
 }

@@ -22,6 +22,7 @@ pub struct Plan {
 pub struct UnitPlan {
     #[serde(with = "json::unit")]
     pub unit: Unit,
+    /// The true sheet.
     #[serde(with = "json::sheet")]
     pub paper: Worksheet,
     /// When the chair reports, in milliseconds from the start.
@@ -48,6 +49,7 @@ pub enum Channel {
     },
     /// She sends only a photograph.
     Photograph,
+    /// She asks headquarters to call her.
     Call,
     Nothing,
 }

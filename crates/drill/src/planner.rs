@@ -53,9 +53,9 @@ impl Workload {
 
 /// The amounts need more units than the drill has.
 #[derive(Debug, thiserror::Error)]
-#[error("{} mistakes, {} calls and {} photographs need one precinct each, and the drill has {units}", amounts.mistakes, amounts.calls, amounts.photographs)]
+#[error("{} mistakes, {} calls and {} photographs need one precinct each, and the drill has {units}", workload.mistakes, workload.calls, workload.photographs)]
 pub struct TooFewUnits {
-    amounts: Workload,
+    workload: Workload,
     units: usize,
 }
 
@@ -67,8 +67,7 @@ pub struct Planner<'a> {
     pub seed: u64,
     /// The length of the drill.
     pub minutes: u16,
-    /// The work for headquarters.
-    pub amounts: Workload,
+    pub workload: Workload,
     /// The people who take calls in turn; at least one.
     pub players: &'a [Player],
     /// Whether photographs can be drawn. If not, the secretary and a player know the true sheet of a wrong report.
@@ -82,10 +81,10 @@ impl Planner<'_> {
             mistakes,
             calls,
             photographs,
-        } = self.amounts;
+        } = self.workload;
         if mistakes.saturating_add(calls).saturating_add(photographs) > sheets.len() {
             return Err(TooFewUnits {
-                amounts: self.amounts,
+                workload: self.workload,
                 units: sheets.len(),
             });
         }
@@ -189,10 +188,11 @@ impl<'a> DraftPlan<'a> {
             if self.unfit_kinds.contains(&mistake) {
                 continue;
             }
-            let mut slots = (0..self.unassigned.len()).rev();
-            let fitting = slots.find_map(|slot| Some((slot, self.channel(mistake, slot)?)));
-            if let Some((slot, channel)) = fitting {
-                let (_, sheet) = self.unassigned.remove(slot);
+            let mut positions = (0..self.unassigned.len()).rev();
+            let fitting =
+                positions.find_map(|position| Some((position, self.channel(mistake, position)?)));
+            if let Some((position, channel)) = fitting {
+                let (_, sheet) = self.unassigned.remove(position);
                 return self.add(sheet, channel, Some(mistake));
             }
             self.unfit_kinds.push(mistake);
@@ -200,8 +200,8 @@ impl<'a> DraftPlan<'a> {
     }
 
     /// What a free unit sends with this mistake; `None` if its sheet does not allow it.
-    fn channel(&mut self, mistake: Mistake, slot: usize) -> Option<Channel> {
-        let (index, (unit, paper)) = *self.unassigned.get(slot)?;
+    fn channel(&mut self, mistake: Mistake, position: usize) -> Option<Channel> {
+        let (index, (unit, paper)) = *self.unassigned.get(position)?;
         let can_photograph = self.planner.can_photograph;
         let figures = match mistake {
             Mistake::Silent => return Some(Channel::Nothing),

@@ -64,7 +64,7 @@ impl<T: Tables> Rows<'_, T> {
     /// Why personal data may still be needed: the election has no `close` leaf, or a dispute has no answer.
     pub(crate) fn deletion_blocker(&self) -> Result<Option<String>, Fault> {
         let ledger = self.ledger();
-        if ledger.closed()?.is_none() {
+        if ledger.first_close()?.is_none() {
             let why = "the election is open: two publishers end it with `tally close`";
             return Ok(Some(why.to_owned()));
         }

@@ -1,7 +1,7 @@
 //! This crate's part of the API description. `xtask::openapi` explains how it is made.
 
 use serde_json::json;
-use xtask::openapi::{Schemas, compare_schemas, reference, requests, responses};
+use xtask::openapi::{Schemas, compare_schemas, reference, request_schemas, response_schemas};
 
 use crate::readiness::{Findings, Readiness};
 use crate::{
@@ -20,7 +20,7 @@ const CONTENT_VARIANTS: [(&str, &str, &str); 4] = [
 
 #[test]
 fn openapi_file_describes_headquarters() {
-    let mut schemas = requests(|generator| {
+    let mut schemas = request_schemas(|generator| {
         generator.subschema_for::<(DeskRequest, NewSession, SessionAct, DeskKey, ChairMessage)>();
         generator.subschema_for::<(
             Staff,
@@ -32,7 +32,7 @@ fn openapi_file_describes_headquarters() {
             Findings,
         )>();
     });
-    let responses = responses(|generator| {
+    let responses = response_schemas(|generator| {
         generator.subschema_for::<(
             Desk,
             ItemOfUnit,

@@ -171,8 +171,8 @@ impl<'a, T: Tables> Headquarters<'a, T> {
         // This uses the log's time. With its own clock, a node that is ahead would sign everybody out.
         let ledger = self.rows.ledger();
         let now = ledger.last_time()?.get();
-        let is_expired =
-            ledger.follows(RuleLevel::GUARDED_DESKS)? && has_expired(&person, &session, now);
+        let is_expired = ledger.is_rule_active(RuleLevel::SESSION_AND_PIN_LIMITS)?
+            && has_expired(&person, &session, now);
         Ok((!is_expired).then_some((person, session)))
     }
 
@@ -414,7 +414,7 @@ impl<'a, T: Tables> Headquarters<'a, T> {
                 questions: questions.map(|remark| remark.text.clone()).collect(),
                 word: call.call_word().map(ToOwned::to_owned),
                 asked: call.chair_questions.clone(),
-                only_written: call.is_only_written() && call.readings.is_empty(),
+                only_written: call.is_written_question() && call.readings.is_empty(),
                 signatures: signed_readings.count(),
             };
             Some((call.unit.clone()?, progress))

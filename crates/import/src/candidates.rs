@@ -7,11 +7,12 @@ use caucus::{ElectionRules, LineKind};
 use cluster_client::cause::causes;
 use files::text;
 use files::text::NotText;
-use spreadsheet::{Likeness, Table};
+use spreadsheet::{HeaderMatch, Table};
 
 use crate::election::{
-    Ballot, CandidateColumns, Contest, ContestColumns, DelegateSettings, Night, Sheets,
-    WinningRule, doubtful_line_warnings, heading, is_no_candidate, is_question, proposed_kind,
+    BallotOptions, CandidateColumns, Contest, ContestColumns, DelegateSettings, NightTemplate,
+    Sheets, WinningRule, candidate_heading_rank, doubtful_line_warnings, is_no_candidate,
+    is_question, proposed_kind,
 };
 use crate::error::{ListError, Result};
 use crate::{Warn, names};
@@ -38,10 +39,10 @@ pub fn clean_names(names: &[String]) -> Result<Vec<String>> {
 }
 
 pub fn rules_of_contests(
-    night: Night,
+    night: NightTemplate,
     contests: &[Contest],
     sheets: &Sheets,
-    (ballot, kinds): (&Ballot, &LineKinds),
+    (ballot, kinds): (&BallotOptions, &LineKinds),
     warn: Warn,
 ) -> Result<ElectionRules> {
     let name_lists: Vec<&[String]> = contests.iter().map(|it| it.candidates.as_slice()).collect();
@@ -61,9 +62,9 @@ pub fn rules_of_contests(
 }
 
 pub fn rules_of_one_contest(
-    night: Night,
+    night: NightTemplate,
     names: &[String],
-    (ballot, kinds): (&Ballot, &LineKinds),
+    (ballot, kinds): (&BallotOptions, &LineKinds),
     winning: WinningRule,
     warn: Warn,
 ) -> Result<ElectionRules> {
@@ -128,16 +129,16 @@ impl CandidateList {
 
 /// Reads the column of candidates if the file has one with a known name; otherwise every line is a candidate.
 pub fn read(file: &Path, bytes: &[u8], warn: Warn) -> Result<CandidateList> {
-    let cell_likeness = |cell: &str| match heading(cell.trim_matches('"')) {
-        Some(_) => Some(Likeness::Exact),
-        None => CandidateColumns::is_heading(cell).then_some(Likeness::Partial),
+    let cell_likeness = |cell: &str| match candidate_heading_rank(cell.trim_matches('"')) {
+        Some(_) => Some(HeaderMatch::Exact),
+        None => CandidateColumns::is_heading(cell).then_some(HeaderMatch::Partial),
     };
     // A line with only `Family` or `First` is a choice, and no heading.
     let is_header = |line: &str| {
         let may_be_partial =
             line.contains([',', ';', '\t']) || line.to_lowercase().contains("name");
         let mut cells = line.split([',', ';', '\t']).filter_map(cell_likeness);
-        cells.any(|it| it == Likeness::Exact || may_be_partial)
+        cells.any(|it| it == HeaderMatch::Exact || may_be_partial)
     };
     let text = text::decode(bytes);
     if text != Err(NotText::Workbook) {
@@ -156,7 +157,7 @@ pub fn read(file: &Path, bytes: &[u8], warn: Warn) -> Result<CandidateList> {
     if !table.has_header() && table.header().len() > 1 {
         return Err(no_names_error());
     }
-    if let Some(contest_column) = ContestColumns::dividing(&table) {
+    if let Some(contest_column) = ContestColumns::find_dividing_column(&table) {
         let what =
             format!("the column `{contest_column}` puts the candidates into several contests");
         return Err(ListError::new(what).advise(
@@ -165,7 +166,7 @@ pub fn read(file: &Path, bytes: &[u8], warn: Warn) -> Result<CandidateList> {
     }
     let columns = table.header().iter().enumerate();
     let best_column = columns
-        .filter_map(|(index, name)| Some((heading(name)?, index, name)))
+        .filter_map(|(index, name)| Some((candidate_heading_rank(name)?, index, name)))
         .min();
     let exact_column = best_column.filter(|(.., name)| name.to_lowercase().contains("candidat"));
     let only_column = (table.header().len() == 1).then_some(0);

@@ -102,7 +102,7 @@ mod tests {
     use super::*;
 
     /// Ana has card 1 and Bo card 2. Number 3 was used by a person who is no longer known.
-    fn assigned(
+    fn assign_numbers(
         list: &[(&str, Option<u32>)],
         first_number: Option<u32>,
     ) -> Result<Vec<NumberedPerson>> {
@@ -130,7 +130,7 @@ mod tests {
     #[test]
     fn assign_gives_new_names_new_numbers() {
         let list = [("Cy", None), ("bo", None), ("Di", Some(4)), ("Bo", None)];
-        let cards = assigned(&list, None).unwrap();
+        let cards = assign_numbers(&list, None).unwrap();
         let numbers: Vec<u32> = cards.iter().map(|card| card.number).collect();
         assert_eq!(numbers, [5, 2, 4, 6]);
         let ended: Vec<String> = cards
@@ -144,7 +144,7 @@ mod tests {
     #[test]
     fn refuse_takeovers_refuses_the_number_of_another_person() {
         for (number, first_number) in [(Some(1), None), (None, Some(1))] {
-            let cards = assigned(&[("Cy", number)], first_number).unwrap();
+            let cards = assign_numbers(&[("Cy", number)], first_number).unwrap();
             let failure = refuse_takeovers(&cards).unwrap_err().why.concat();
             assert!(failure.contains("card 1 of Ana (supervisor)"), "{failure}");
         }
@@ -152,7 +152,7 @@ mod tests {
 
     #[test]
     fn assign_refuses_one_number_for_two_people() {
-        let failure = assigned(&[("Cy", Some(4)), ("Di", Some(4))], None).unwrap_err();
+        let failure = assign_numbers(&[("Cy", Some(4)), ("Di", Some(4))], None).unwrap_err();
         assert!(failure.what.contains("line 3"), "{failure}");
     }
 }

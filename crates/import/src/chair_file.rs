@@ -8,7 +8,7 @@ use jiff::Timestamp;
 use spreadsheet::Table;
 
 use crate::Warn;
-use crate::election::{self, ChairReading, Choice, Clock, ColumnKind, Columns};
+use crate::election::{self, ColumnChoice, ColumnKind, Columns, EndTimeReader, ParsedChairs};
 use crate::error::{ListError, Result};
 use crate::table::{
     GuessedColumns, describe_columns, named_lines, problems_error, read_list, with_tabs_as_counties,
@@ -27,7 +27,7 @@ impl<'f> ChairFile<'f> {
     pub fn open(
         file: &'f Path,
         tab: Option<&str>,
-        overrides: &[Choice],
+        overrides: &[ColumnChoice],
         warn: Warn,
     ) -> Result<Self> {
         let kinds = ColumnKind::OF_CHAIRS;
@@ -38,8 +38,9 @@ impl<'f> ChairFile<'f> {
                 .advise("name the column with --column WHAT=HEADER; `tally headquarters chairs --help` lists every WHAT")
         };
         let choices = with_tabs_as_counties(&table, tab, overrides);
-        let columns = Columns::among(kinds, &table, &choices).map_err(|it| column_error(&it))?;
-        let has_column = |kind| columns.place(kind).is_some();
+        let columns =
+            Columns::guess_among(kinds, &table, &choices).map_err(|it| column_error(&it))?;
+        let has_column = |kind| columns.index_of(kind).is_some();
         if !has_column(ColumnKind::Name) && !has_column(ColumnKind::Id) {
             let what = "no column looks like the names of the precincts";
             return Err(column_error(what));
@@ -63,7 +64,7 @@ impl<'f> ChairFile<'f> {
     pub fn read(
         &self,
         roster: &Roster,
-        clock: &Clock,
+        clock: &EndTimeReader,
         remove: bool,
         warn: Warn,
     ) -> Result<Vec<ListedChair>> {
@@ -87,7 +88,7 @@ impl<'f> ChairFile<'f> {
     }
 }
 
-fn warn_of_skipped(reading: &ChairReading, warn: Warn) {
+fn warn_of_skipped(reading: &ParsedChairs, warn: Warn) {
     if !reading.left_out.is_empty() {
         let lines: Vec<String> = reading.left_out.iter().map(u64::to_string).collect();
         warn(&format!(
@@ -104,10 +105,10 @@ fn warn_of_skipped(reading: &ChairReading, warn: Warn) {
     }
 }
 
-fn warn_of_late_ends(chairs: &[ListedChair], clock: &Clock, warn: Warn) {
+fn warn_of_late_ends(chairs: &[ListedChair], clock: &EndTimeReader, warn: Warn) {
     let mut end_times = chairs.iter().filter_map(end_time);
     if end_times.any(|end| end > clock.closes) {
-        let closes = clock.words(clock.closes);
+        let closes = clock.format_time(clock.closes);
         warn(&format!(
             "caucuses end after this rehearsal closes at {closes}; their chairs will not appear as late"
         ));
@@ -119,13 +120,17 @@ fn end_time(chair: &ListedChair) -> Option<Timestamp> {
 }
 
 /// The earliest and the latest end, as they were understood.
-pub fn describe_end_times(chairs: &[ListedChair], clock: &Clock) -> Option<String> {
+pub fn describe_end_times(chairs: &[ListedChair], clock: &EndTimeReader) -> Option<String> {
     let end_times = || chairs.iter().filter_map(end_time);
     let earliest = end_times().min()?;
     let latest = end_times().max()?;
     Some(if earliest == latest {
-        format!("at {}", clock.words(earliest))
+        format!("at {}", clock.format_time(earliest))
     } else {
-        format!("from {} to {}", clock.words(earliest), clock.words(latest))
+        format!(
+            "from {} to {}",
+            clock.format_time(earliest),
+            clock.format_time(latest)
+        )
     })
 }

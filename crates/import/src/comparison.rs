@@ -34,4 +34,4 @@ pub use layout::{Choices, Layout};
 pub use listing::{ContestListing, Listing};
 pub use occurrences::AddedRows;
 pub use published::PublishedSheets;
-pub use template::{template, template_of};
+pub use template::{contest_template, template};

@@ -6,8 +6,8 @@ use spreadsheet::Table;
 
 use crate::Warn;
 use crate::election::{
-    self, Choice, ColumnKind, Columns, Contest, ContestColumns, ContestMarks, Precinct, Problem,
-    SheetProblems, Sheets,
+    self, ColumnChoice, ColumnKind, Columns, Contest, ContestColumns, ContestMarks, Precinct,
+    Problem, SheetProblems, Sheets,
 };
 use crate::error::{ListError, Result};
 use crate::table::{check_table, has_several_tabs, problems_error};
@@ -64,10 +64,10 @@ impl<'f> ContestFile<'f> {
         &self,
         table: &Table,
         columns: &mut Columns,
-        overrides: &[Choice],
+        overrides: &[ColumnChoice],
     ) -> Result<ContestMarks> {
         let is_chosen = overrides.iter().any(|it| it.kind == ColumnKind::Contests);
-        if is_chosen && columns.place(ColumnKind::Contests).is_none() {
+        if is_chosen && columns.index_of(ColumnKind::Contests).is_none() {
             return Ok(ContestMarks::default());
         }
         let marks = ContestMarks::find(table, columns, &self.contests);

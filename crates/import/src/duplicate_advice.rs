@@ -3,7 +3,7 @@
 use caucus::{Roster, Unit, counted};
 use cluster_client::shell;
 
-use crate::election::{self, Choice, Columns, JoinRows, Precinct, Separation};
+use crate::election::{self, ColumnChoice, Columns, JoinRows, Precinct, Separation};
 use crate::names;
 use crate::precinct_file::PrecinctFile;
 
@@ -17,7 +17,7 @@ impl PrecinctFile<'_> {
         join: Option<JoinRows>,
         precincts: &[Precinct],
     ) -> Option<String> {
-        if self.columns.repeats(&self.table) == 0 {
+        if self.columns.repeat_count(&self.table) == 0 {
             return None;
         }
         let separations = election::separations(&self.table, &self.columns, precincts);
@@ -41,12 +41,12 @@ impl PrecinctFile<'_> {
 
     /// The guess may have put an area in front of the name that is only the town of a polling place.
     fn advice_without_area(&self) -> Option<String> {
-        let kind = self.columns.key();
-        let [_, .., key_index] = self.columns.places(kind) else {
+        let kind = self.columns.key_kind();
+        let [_, .., key_index] = self.columns.indexes_of(kind) else {
             return None;
         };
         let header = Columns::label(&self.table, *key_index);
-        let choice = Choice::new(kind, &header);
+        let choice = ColumnChoice::new(kind, &header);
         let summary = self.describe(&self.roster(Some(&choice), Some(JoinRows::Once))?);
         Some(format!(
             "if `{header}` alone names a precinct in its county, add --column {kind}={} --join-rows once; that gives {summary}",
@@ -60,7 +60,7 @@ impl PrecinctFile<'_> {
         given_join: Option<JoinRows>,
     ) -> Option<String> {
         let Separation { kind, header, .. } = separation;
-        let choice = Choice::new(*kind, header);
+        let choice = ColumnChoice::new(*kind, header);
         // The precincts that are now apart may still have several lines each.
         let (roster, join) = [given_join, Some(JoinRows::Once), Some(JoinRows::Add)]
             .into_iter()
@@ -93,8 +93,12 @@ impl PrecinctFile<'_> {
         lines.collect()
     }
 
-    fn roster(&self, extra_choice: Option<&Choice>, join: Option<JoinRows>) -> Option<Roster> {
-        let choices: Vec<Choice> = self.choices.iter().chain(extra_choice).cloned().collect();
+    fn roster(
+        &self,
+        extra_choice: Option<&ColumnChoice>,
+        join: Option<JoinRows>,
+    ) -> Option<Roster> {
+        let choices: Vec<ColumnChoice> = self.choices.iter().chain(extra_choice).cloned().collect();
         let columns = Columns::guess(&self.table, self.night, &choices).ok()?;
         let reading =
             election::read_precincts(&self.table, &columns, self.night, join, names::find_fault);
@@ -104,7 +108,7 @@ impl PrecinctFile<'_> {
     /// `6 precincts with 1200 voters`.
     fn describe(&self, roster: &Roster) -> String {
         let precincts = counted(roster.unit_count(), "precinct");
-        let has_delegates = self.night.awards();
+        let has_delegates = self.night.elects_delegates();
         let noun = if has_delegates { "delegate" } else { "voter" };
         let sizes = roster.units().filter_map(Unit::size);
         match sizes.reduce(u64::saturating_add) {

@@ -52,11 +52,12 @@ mod winning;
 
 pub use candidate_columns::CandidateColumns;
 pub use candidates::{
-    added_id, fitted, groups, heading, is_no_candidate, is_question, is_write_ins, proposed_kind,
+    candidate_heading_rank, groups, is_no_candidate, is_question, is_write_ins, new_candidate_id,
+    proposed_kind, truncated_id,
 };
-pub use chairs::{ChairReading, Clock, read_chairs};
+pub use chairs::{EndTimeReader, ParsedChairs, read_chairs};
 pub use column_kind::ColumnKind;
-pub use columns::{Choice, Columns};
+pub use columns::{ColumnChoice, Columns};
 pub use contest::{Contest, Sheets};
 pub use contest_columns::{ContestColumns, TableDoubts};
 pub use contest_marks::ContestMarks;
@@ -65,20 +66,20 @@ pub use contests::contests;
 pub use delegates::DelegateSettings;
 pub use ids::unusable_code;
 pub use joined_rows::JoinRows;
-pub use list::{HeadingUse, Reading, read_precincts};
-pub use night::{Ballot, Night};
+pub use list::{HeadingUse, ParsedPrecincts, read_precincts};
+pub use night::{BallotOptions, NightTemplate};
 pub use phone::numbers as phone_numbers;
 pub use precinct::{NamedLine, Precinct};
-pub use rival_columns::{Doubt, RivalColumn};
+pub use rival_columns::{ColumnDoubt, RivalColumn};
 pub use roster::{roster, with_canary};
 pub use separation::{Separation, separations};
 pub use sheets::{
     SheetProblems, assign_sheets, overlooked_contests, unassigned_districts, with_canary_sheet,
 };
-pub use staff::staff;
+pub use staff::staff_template;
 pub use sums::SumLine;
 pub use unit_finder::{RowSubject, UnitFinder};
-pub use winning::{Threshold, WinningRule, other_method};
+pub use winning::{Threshold, WinningRule, unsupported_method_warning};
 
 /// A line of the list that cannot be used: the cause and the remedy.
 #[derive(Debug, Clone, PartialEq, Eq, derive_more::Display)]

@@ -94,18 +94,18 @@ mod tests {
     #[test]
     fn a_new_roster_has_names_that_tables_and_cards_can_show() {
         let rules = ElectionRules::iowa_2020();
-        let made = setup::small_roster(4, &rules).unwrap().to_string();
-        assert!(made.starts_with(ROSTER));
-        assert!(parse_roster(&made).is_ok());
-        let unit = made
+        let roster_text = setup::small_roster(4, &rules).unwrap().to_string();
+        assert!(roster_text.starts_with(ROSTER));
+        assert!(parse_roster(&roster_text).is_ok());
+        let unit = roster_text
             .lines()
             .position(|line| line.starts_with("unit "))
             .unwrap();
-        let county = made
+        let county = roster_text
             .lines()
             .position(|line| line.starts_with("county "))
             .unwrap();
-        for (index, name, words) in [
+        for (index, name, expected) in [
             (unit, "=HYPERLINK(1)", "formula"),
             (unit, "+1", "formula"),
             (county, "-1", "formula"),
@@ -113,7 +113,7 @@ mod tests {
             (unit, "safe\u{202e}exe", "U+202E"),
             (county, "\u{2067}x", "U+2067"),
         ] {
-            let lines = made.lines().enumerate().map(|(at, line)| {
+            let lines = roster_text.lines().enumerate().map(|(at, line)| {
                 let (before, _) = line.split_at(if at == index {
                     name_offset(line)
                 } else {
@@ -128,7 +128,7 @@ mod tests {
                 "{name}: {error}"
             );
             assert!(
-                error.what.contains(words) && error.what.contains("; "),
+                error.what.contains(expected) && error.what.contains("; "),
                 "{error}"
             );
         }

@@ -122,7 +122,7 @@ fn parse_role(text: &str) -> Option<Role> {
 mod tests {
     use super::*;
 
-    fn listed(text: &str) -> Result<Vec<ListedPerson>> {
+    fn read_text(text: &str) -> Result<Vec<ListedPerson>> {
         let folder = tempfile::tempdir().unwrap();
         let file = folder.path().join("people.csv");
         std::fs::write(&file, text).unwrap();
@@ -136,7 +136,7 @@ mod tests {
             "Name;Role;Number\r\nAna Núñez;OPERADORA;1\r\nJo;revisor;2\r\n",
             "People of the night\n\nrole\tname\noperator\tAna Núñez\nreviewer\tJo\n",
         ] {
-            let cards = listed(text).unwrap();
+            let cards = read_text(text).unwrap();
             let read: Vec<_> = cards
                 .iter()
                 .map(|card| (card.name.as_str(), card.role))
@@ -155,13 +155,13 @@ mod tests {
             "Full Name,Role\nAna Ruiz,operator\n",
             "Name,First,Last,Role\nAna Ruiz,Ana,Ruiz,operator\n",
         ] {
-            assert_eq!(listed(text).unwrap()[0].name, "Ana Ruiz", "{text}");
+            assert_eq!(read_text(text).unwrap()[0].name, "Ana Ruiz", "{text}");
         }
     }
 
     #[test]
     fn list_refuses_an_unusable_row_with_its_line() {
-        for (text, words) in [
+        for (text, expected) in [
             ("name,role\nAna,chair\n", "line 2"),
             (
                 "name,role,number\nAna,operator,4\nJo,operator,0\n",
@@ -171,8 +171,8 @@ mod tests {
             ("name,role\n", "empty"),
             ("name\nAna\n", "cannot be read"),
         ] {
-            let failure = listed(text).unwrap_err();
-            assert!(failure.what.contains(words), "{text}: {failure}");
+            let failure = read_text(text).unwrap_err();
+            assert!(failure.what.contains(expected), "{text}: {failure}");
         }
     }
 }

@@ -9,8 +9,8 @@ use spreadsheet::Table;
 
 use crate::contest_file::{ContestFile, ContestsAndSheets};
 use crate::election::{
-    self, Choice, ColumnKind, Columns, ContestMarks, Doubt, JoinRows, Night, Precinct, Problem,
-    Reading,
+    self, ColumnChoice, ColumnDoubt, ColumnKind, Columns, ContestMarks, JoinRows, NightTemplate,
+    ParsedPrecincts, Precinct, Problem,
 };
 use crate::error::{ListError, Result};
 use crate::table::{
@@ -26,8 +26,8 @@ const MAX_LISTED: usize = 8;
 pub struct PrecinctFile<'a> {
     file: &'a Path,
     pub(crate) table: Table,
-    pub(crate) night: Night,
-    pub(crate) choices: Vec<Choice>,
+    pub(crate) night: NightTemplate,
+    pub(crate) choices: Vec<ColumnChoice>,
     pub(crate) columns: Columns,
     contests: Option<(&'a ContestFile<'a>, ContestMarks)>,
 }
@@ -36,8 +36,8 @@ impl<'a> PrecinctFile<'a> {
     /// Guesses the columns that are not `overrides`. No column with contests is left out without a word.
     pub fn open(
         file: &'a Path,
-        (tab, overrides): (Option<&str>, &[Choice]),
-        night: Night,
+        (tab, overrides): (Option<&str>, &[ColumnChoice]),
+        night: NightTemplate,
         contests: Option<&'a ContestFile<'a>>,
         warn: Warn,
     ) -> Result<Self> {
@@ -66,7 +66,7 @@ impl<'a> PrecinctFile<'a> {
     }
 
     /// A guess that would change an outcome if it were wrong. [`Self::settle`] ends it.
-    pub fn doubt(&self) -> Option<Doubt> {
+    pub fn doubt(&self) -> Option<ColumnDoubt> {
         use ColumnKind::{Convention, Delegates, StateDelegates, Voters};
         let kinds = [Voters, StateDelegates, Convention, Delegates].into_iter();
         kinds
@@ -75,11 +75,11 @@ impl<'a> PrecinctFile<'a> {
     }
 
     /// Reads this kind from the column that a person has chosen, or from none.
-    pub fn settle(&mut self, kind: ColumnKind, index: Option<usize>) {
+    pub fn choose_column(&mut self, kind: ColumnKind, index: Option<usize>) {
         self.columns.set(kind, Vec::from_iter(index));
         let header = index.map(|index| Columns::label(&self.table, index));
         self.choices
-            .push(Choice::new(kind, &header.unwrap_or_default()));
+            .push(ColumnChoice::new(kind, &header.unwrap_or_default()));
     }
 
     fn is_chosen(&self, kind: ColumnKind) -> bool {
@@ -109,7 +109,7 @@ impl<'a> PrecinctFile<'a> {
         &self,
         join: Option<JoinRows>,
         previous: Option<&Roster>,
-    ) -> Result<(Reading, Roster, ContestsAndSheets)> {
+    ) -> Result<(ParsedPrecincts, Roster, ContestsAndSheets)> {
         let file = self.file;
         let columns = &self.columns;
         let night = self.night;
@@ -160,7 +160,7 @@ impl<'a> PrecinctFile<'a> {
     }
 }
 
-fn guess_columns(table: &Table, night: Night, choices: &[Choice]) -> Result<Columns> {
+fn guess_columns(table: &Table, night: NightTemplate, choices: &[ColumnChoice]) -> Result<Columns> {
     let column_error = |what: &str, remedy: &str| {
         let advice = format!("{remedy}; `tally election import --help` lists every WHAT");
         ListError::new(what)
@@ -174,7 +174,7 @@ fn guess_columns(table: &Table, night: Night, choices: &[Choice]) -> Result<Colu
     } else {
         "add the column to the list, or name it with --column WHAT=HEADER"
     };
-    match columns.missing(night) {
+    match columns.describe_missing(night) {
         Some(what) => Err(column_error(what, remedy)),
         None => Ok(columns),
     }
@@ -218,8 +218,8 @@ fn lines_error(file: &Path, problems: &[Problem]) -> ListError {
 }
 
 fn repeated_key_error(table: &Table, columns: &Columns, problems: &[Problem]) -> ListError {
-    let key = columns.key();
-    let repeats = columns.repeats(table);
+    let key = columns.key_kind();
+    let repeats = columns.repeat_count(table);
     ListError::new(format!("{repeats} lines repeat the county and {key} of another line; nothing was written"))
         .why(problems.first())
         .why([describe_columns(table)])

@@ -7,7 +7,7 @@ use cluster_client::cause::causes;
 use spreadsheet::{Table, TableError, WorkbookError};
 
 use crate::Warn;
-use crate::election::{Choice, ColumnKind, Columns, NamedLine, Problem};
+use crate::election::{ColumnChoice, ColumnKind, Columns, NamedLine, Problem};
 use crate::error::{ListError, Result};
 
 /// Reads a list of `what` with columns of these kinds, and warns of what was left out.
@@ -15,7 +15,7 @@ pub fn read_list(
     file: &Path,
     tab: Option<&str>,
     (contents, kinds): (&str, &[ColumnKind]),
-    overrides: &[Choice],
+    overrides: &[ColumnChoice],
     warn: Warn,
 ) -> Result<Table> {
     let opened = Table::read_any(file, tab, |cell| Columns::likeness(kinds, cell, overrides));
@@ -61,10 +61,10 @@ pub(crate) const fn has_several_tabs(error: &TableError) -> bool {
 pub(crate) fn with_tabs_as_counties(
     table: &Table,
     tab: Option<&str>,
-    overrides: &[Choice],
-) -> Vec<Choice> {
+    overrides: &[ColumnChoice],
+) -> Vec<ColumnChoice> {
     let all_tabs = tab.filter(|tab| tab.eq_ignore_ascii_case("all"));
-    let counties = all_tabs.and_then(|_| Choice::sheets_as_counties(table, overrides));
+    let counties = all_tabs.and_then(|_| ColumnChoice::sheets_as_counties(table, overrides));
     overrides.iter().cloned().chain(counties).collect()
 }
 
@@ -102,7 +102,7 @@ impl GuessedColumns {
     pub(crate) fn new(table: &Table, columns: &Columns, kinds: &[ColumnKind]) -> Self {
         let first_row = table.rows().next();
         let found = kinds.iter().map(|kind| {
-            let indexes = columns.places(*kind).iter();
+            let indexes = columns.indexes_of(*kind).iter();
             let names: Vec<String> = indexes.map(|index| Columns::label(table, *index)).collect();
             let cell = match first_row {
                 _ if names.is_empty() => return [kind.to_string(), "-".to_owned(), String::new()],

@@ -16,7 +16,7 @@
 
 use std::hint::black_box;
 
-use caucus::{Basis, ColumnId, Kind, Results, Standing};
+use caucus::{Basis, ColumnId, Results, Standing, UnitKind};
 use criterion::{BenchmarkId, Criterion, criterion_group, criterion_main};
 use ledger::{
     Command, Effect, Fault, Memory, Outcome, Table, Tables, UnixMillis, Value, Visit, apply,
@@ -28,9 +28,9 @@ use tlog::{SignatureLine, VerifierKey};
 const SIZES: [u64; 2] = [1_765, 200_000];
 
 /// A state in memory that accepts every signature unchecked.
-struct Trusting(Memory);
+struct UncheckedTables(Memory);
 
-impl Tables for Trusting {
+impl Tables for UncheckedTables {
     fn read(&self, table: Table, key: &[u8]) -> Result<Option<Value>, Fault> {
         self.0.read(table, key)
     }
@@ -105,13 +105,13 @@ fn recompute(criterion: &mut Criterion) {
 }
 
 /// A night in which every unit has reported.
-fn reported(fixture: &Fixture) -> Trusting {
+fn state_after_reports(fixture: &Fixture) -> UncheckedTables {
     let at = UnixMillis::default();
     let manifest = fixture.manifest.bytes().to_vec();
     let begin = Command::manifest(at, manifest, fixture.files.clone());
     let reports = leaves(fixture).into_iter();
     let reports = reports.map(|leaf| Command::note(at, leaf));
-    let mut state = Trusting(Memory::new());
+    let mut state = UncheckedTables(Memory::new());
     for command in std::iter::once(begin).chain(reports) {
         let (outcome, changes) = apply(&state, &command).unwrap();
         assert!(!matches!(outcome, Outcome::Refused { .. }), "{outcome:?}");
@@ -124,12 +124,11 @@ fn correction(criterion: &mut Criterion) {
     let mut group = criterion.benchmark_group("correction");
     for size in SIZES {
         let fixture = Fixture::new(night(size), 3, 7);
-        let state = reported(&fixture);
-        let first = fixture
-            .night
-            .reports
-            .iter()
-            .find(|report| matches!(fixture.night.unit(report).kind, Kind::Precinct { .. }));
+        let state = state_after_reports(&fixture);
+        let first =
+            fixture.night.reports.iter().find(|report| {
+                matches!(fixture.night.unit(report).kind, UnitKind::Precinct { .. })
+            });
         let first = first.unwrap();
         let empty_cells = first.worksheet.column(ColumnId::FINAL).iter();
         let empty_cells = empty_cells.map(|(cell, _)| (cell.clone(), 0));

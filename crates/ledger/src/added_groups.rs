@@ -3,7 +3,7 @@
 
 use alloc::vec::Vec;
 
-use caucus::{EditSubject, ElectionRules, GroupId, Kind, Refusal, Unit, UnitId, Worksheet};
+use caucus::{EditSubject, ElectionRules, GroupId, Refusal, Unit, UnitId, UnitKind, Worksheet};
 use receipt::Leaf;
 
 use crate::apply_error::ApplyError;
@@ -16,7 +16,7 @@ pub(crate) fn is_canary_report<T: Tables>(
     unit: &Unit,
     worksheet: &Worksheet,
 ) -> Result<bool, Fault> {
-    let Kind::Precinct { county, .. } = &unit.kind else {
+    let UnitKind::Precinct { county, .. } = &unit.kind else {
         return Ok(false);
     };
     let county = rows::COUNTIES.get(tables, county)?;

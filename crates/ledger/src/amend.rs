@@ -103,7 +103,7 @@ fn gate_after_move<T: Tables>(
             .transpose()?;
         return Ok(scope(after).zip(gate.flatten()));
     }
-    if RuleLevel::WHOLE_COUNTIES.holds(tables)?
+    if RuleLevel::WHOLE_COUNTIES.is_active(tables)?
         && release_of(tables, &before)? != release_of(tables, after)?
     {
         return Err(bad_amendment(format!(
@@ -119,7 +119,7 @@ pub(crate) fn restore<T: Tables>(
     txn: &mut Transaction<'_, T>,
     files: &[Vec<u8>],
 ) -> Result<(), Fault> {
-    for file in files.iter().filter(|file| Amend::begins(file)) {
+    for file in files.iter().filter(|file| Amend::has_heading(file)) {
         let examined = ExaminedNote::from_cache(&*txn, file);
         if let Admission::Authentic(act) = intake::admit(&*txn, examined)?
             && let Leaf::Amend(amend) = &*act.leaf

@@ -10,7 +10,7 @@ use crate::changes::Changes;
 use crate::command::{Command, CommandBody, UnixMillis};
 use crate::examined::ExaminedNote;
 use crate::intake::{self, Admission, AuthenticAct};
-use crate::old_rules::known_refusal;
+use crate::old_rules::compatible_refusal;
 use crate::outcome::Outcome;
 use crate::rows::{self, CountKind, Release};
 use crate::tables::{Fault, Tables};
@@ -42,7 +42,7 @@ pub fn screen<T: Tables>(tables: &T, command: &Command) -> Result<Option<Outcome
     let examined = ExaminedNote::from_cache(tables, command.note_bytes());
     Ok(match intake::admit(tables, examined)? {
         Admission::Authentic(_) => None,
-        Admission::Decided(outcome) => Some(trials::mark_repeated(tables, outcome)?),
+        Admission::Decided(outcome) => Some(trials::outcome_of_resent(tables, outcome)?),
     })
 }
 
@@ -56,7 +56,7 @@ pub fn apply_examined<T: Tables>(
 ) -> Result<(Outcome, Changes), Fault> {
     let mut txn = Transaction::new(tables);
     let outcome = match intake::admit(tables, examined)? {
-        Admission::Decided(outcome) => trials::mark_repeated(tables, outcome)?,
+        Admission::Decided(outcome) => trials::outcome_of_resent(tables, outcome)?,
         Admission::Authentic(act) => match dispatch(&mut txn, &act, files) {
             Ok(outcome) => {
                 if (act.leaf.manifest()).is_some_and(|it| it.recovered.is_some()) {
@@ -69,7 +69,7 @@ pub fn apply_examined<T: Tables>(
             Err(ApplyError::Refused(refusal)) => {
                 // Drop everything that the refused act has written so far.
                 txn = Transaction::new(tables);
-                let refusal = known_refusal(tables, refusal)?;
+                let refusal = compatible_refusal(tables, refusal)?;
                 side_state::record_refusal(&mut txn, time, &act, &refusal)?;
                 Outcome::Refused {
                     refusal,
@@ -112,7 +112,7 @@ pub(crate) fn dispatch<T: Tables>(
             publish::set_gate(txn, act, gate, Release::Withheld)
         }
         Leaf::Vouchers(vouchers) => roster::add_vouchers(txn, act, vouchers),
-        Leaf::Roster(change) => roster::amend(txn, act, change),
+        Leaf::Roster(change) => roster::apply_change(txn, act, change),
         Leaf::Amend(amend) => amend::record(txn, act, amend),
         // Intake refuses signed totals.
         Leaf::Totals(_) => Err(Refusal::WrongRole.into()),

@@ -17,7 +17,7 @@ use caucus::{ElectionRules, FindingCode, Severity, Standing, Unit, UnitId, Works
 use tlog::{Hash, LeafIndex};
 
 use crate::apply_error::ApplyError;
-use crate::correction::{CorrectedCells, SheetBefore};
+use crate::correction::{CorrectedCells, UncorrectedSheet};
 use crate::count_hashes::{self, CountHashes};
 use crate::rows::history::{UnitEvent, UnitState};
 use crate::rows::{self, Counts, HeadRow, RecordSet, RivalStanding, Signer, StatusRow};
@@ -72,9 +72,11 @@ pub(crate) fn update_changed_unit<T: Tables>(
 
     let hash = new_hashes.as_ref().and_then(|it| it.whole_sheet);
     let duplicates = count_hashes::duplicates(txn, &unit.id, hash)?;
-    let copies = duplicates.iter().map(|(_, leaf)| *leaf).max();
-    let copied_in = copies.zip(new_hashes).map(|(leaf, own)| leaf.max(own.leaf));
-    let new_status = reassess(txn, unit, rules, status, figures, copied_in)?;
+    let last_copy_leaf = duplicates.iter().map(|(_, leaf)| *leaf).max();
+    let duplicate_leaf = last_copy_leaf
+        .zip(new_hashes)
+        .map(|(leaf, own)| leaf.max(own.leaf));
+    let new_status = reassess(txn, unit, rules, status, figures, duplicate_leaf)?;
     let [before, after] = [&old_status, &new_status].map(UnitState::from_status);
     txn.put(rows::STATUSES, &unit.id, new_status);
     txn.set_states(&unit.id, before, after);
@@ -136,9 +138,13 @@ fn update_duplicates<T: Tables>(
     for (duplicate, _) in duplicates {
         let status = rows::status(txn, &duplicate)?;
         let other_units = count_hashes::duplicates(txn, &duplicate, hash)?;
-        let is_open = status.open_codes.contains(&FindingCode::DuplicateRow);
+        let is_open = status.open_codes.contains(&FindingCode::DuplicateSheet);
         let is_unchanged = is_open != other_units.is_empty();
-        if is_unchanged && status.settlement_leaf(FindingCode::DuplicateRow).is_none() {
+        if is_unchanged
+            && status
+                .settlement_leaf(FindingCode::DuplicateSheet)
+                .is_none()
+        {
             continue;
         }
         if let Some(unit) = rows::UNITS.get(txn, &duplicate)? {
@@ -150,7 +156,7 @@ fn update_duplicates<T: Tables>(
     Ok(())
 }
 
-/// The status with its review reasons, second entries and accepting review recomputed. `copied_in` is the last leaf
+/// The status with its review reasons, second entries and accepting review recomputed. `duplicate_leaf` is the last leaf
 /// that made its sheet equal another precinct's.
 fn reassess<T: Tables>(
     txn: &mut Transaction<'_, T>,
@@ -158,7 +164,7 @@ fn reassess<T: Tables>(
     rules: &ElectionRules,
     mut status: StatusRow,
     figures: Option<&Worksheet>,
-    copied_in: Option<LeafIndex>,
+    duplicate_leaf: Option<LeafIndex>,
 ) -> Result<StatusRow, Fault> {
     status.open_codes = Vec::new();
     status.confirmations = Vec::new();
@@ -173,19 +179,19 @@ fn reassess<T: Tables>(
             reasons.raise(finding.code, head_index);
         }
     }
-    let (stated, stated_in) = SheetBefore::stated(txn, head, worksheet)?;
+    let (stated, stated_leaf) = UncorrectedSheet::with_stated_rows(txn, head, worksheet)?;
     if !added_groups::missing_added_groups(txn, unit, rules, &stated)?.is_empty() {
-        reasons.raise(FindingCode::MissingGroup, stated_in);
+        reasons.raise(FindingCode::MissingGroup, stated_leaf);
     }
-    if let Some(leaf) = copied_in {
-        reasons.raise(FindingCode::DuplicateRow, leaf);
+    if let Some(leaf) = duplicate_leaf {
+        reasons.raise(FindingCode::DuplicateSheet, leaf);
     }
     let head_keys = second_entry::keys_of(&head.signers);
     if let Some(leaf) = second_entry::last_theft_revocation(txn, head_keys)? {
         reasons.raise(FindingCode::KeyDoubted, leaf);
     }
     if let Some(leaf) = status.question_leaf {
-        reasons.raise(FindingCode::Asked, leaf);
+        reasons.raise(FindingCode::QuestionOpen, leaf);
     }
     if let Some(leaf) = status.hold_leaf {
         reasons.raise(FindingCode::HeldByReview, leaf);

@@ -39,12 +39,12 @@ pub(crate) fn record<T: Tables>(
     }
 
     let leaf = txn.append_act(act)?;
-    count(txn, &unit, &rules, &act.signers, leaf.index)?;
+    apply_entry(txn, &unit, &rules, &act.signers, leaf.index)?;
     txn.finish_act(act, leaf)
 }
 
 /// Makes the entry in `leaf` the newest one of its signers, and compares it with the head.
-pub(crate) fn count<T: Tables>(
+pub(crate) fn apply_entry<T: Tables>(
     txn: &mut Transaction<'_, T>,
     unit: &Unit,
     rules: &ElectionRules,
@@ -75,7 +75,7 @@ fn check_entry_limit<T: Tables>(
         if signer.slot == Some(Slot::S)
             && rows::USED_NOTE_IDS.with_prefix(tables, &signer.key)?.len() >= MAX_RIVALS
         {
-            return Err(Refusal::TooMany.into());
+            return Err(Refusal::TooManyRecords.into());
         }
     }
     Ok(())

@@ -30,7 +30,7 @@ pub(crate) fn newest<T: Tables>(tables: &T, act: &Leaf) -> Result<Option<LeafInd
         | Leaf::Roster(_)
         | Leaf::Amend(_) => certification(),
         Leaf::Publish(_) => newest_hold(tables),
-        Leaf::Close(close) => match close.certified() {
+        Leaf::Close(close) => match close.certified_totals() {
             Some(totals) => certification_barrier(tables, totals.index),
             None => Ok(None),
         },
@@ -85,7 +85,7 @@ fn enters_or_leaves_review(change: &UnitChange) -> bool {
 /// Other changes of figures, names and the roster make the totals outdated.
 fn ends_certification(leaf: &Leaf) -> bool {
     let is_paper = |channel| matches!(channel, Channel::Paper | Channel::Photo);
-    matches!(leaf, Leaf::Close(close) if close.certified().is_some())
+    matches!(leaf, Leaf::Close(close) if close.certified_totals().is_some())
         || matches!(leaf, Leaf::Attest(entry) if is_paper(entry.channel))
         || matches!(leaf, Leaf::Submission(report) if report.channel.is_some_and(is_paper))
         || matches!(

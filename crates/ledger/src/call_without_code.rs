@@ -15,23 +15,24 @@ use crate::tables::{Fault, Table, Tables};
 use crate::transaction::Transaction;
 
 /// The units in which a report has replaced such figures by others, in the order in which that happened.
-pub(crate) const REPLACED: NamedRow<Vec<UnitId>> = NamedRow::new(Table::Meta, "replaced-calls");
+pub(crate) const REPLACED_CALLS: NamedRow<Vec<UnitId>> =
+    NamedRow::new(Table::Meta, "replaced-calls");
 
 /// Whether figures count for a unit that are more than a call without a code.
 pub(crate) fn has_proper_report<T: Tables>(tables: &T, status: &StatusRow) -> Result<bool, Fault> {
     let Some(head) = &status.head else {
         return Ok(false);
     };
-    Ok(head.origin != HeadOrigin::ChangedCall && !is_one(tables, &head.leaf)?)
+    Ok(head.origin != HeadOrigin::ChangedCall && !is_call_without_code(tables, &head.leaf)?)
 }
 
-pub(crate) fn is_one<T: Tables>(tables: &T, report: &Head) -> Result<bool, Fault> {
+pub(crate) fn is_call_without_code<T: Tables>(tables: &T, report: &Head) -> Result<bool, Fault> {
     Ok(RuleLevel::CALLS_WITHOUT_CODE.is_in_rule_file(tables)?
         && matches!(&*rows::parsed_leaf(tables, report.index)?, Leaf::Submission(it) if it.is_call_without_code()))
 }
 
 /// Refuses a call if a proper report counts, or another call than its signers have seen.
-pub(crate) fn check_age<T: Tables>(
+pub(crate) fn refuse_if_stale<T: Tables>(
     tables: &T,
     call: &Submission,
     status: &StatusRow,
@@ -40,7 +41,7 @@ pub(crate) fn check_age<T: Tables>(
         .head()
         .is_none_or(|head| call.supersedes == Some(head.hash));
     if has_proper_report(tables, status)?
-        || !follows_head && RuleLevel::DECISIONS_AGE.holds(tables)?
+        || !follows_head && RuleLevel::MORE_ACTS_GO_STALE.is_active(tables)?
     {
         return Err(Refusal::Stale.into());
     }
@@ -48,7 +49,7 @@ pub(crate) fn check_age<T: Tables>(
 }
 
 /// Whether a unit's figures are still those of a call after a correction or recanvass with these `figures`.
-pub(crate) fn outlasts<T: Tables>(
+pub(crate) fn remains_call<T: Tables>(
     tables: &T,
     unit: &UnitId,
     status: &StatusRow,
@@ -67,7 +68,7 @@ pub(crate) fn outlasts<T: Tables>(
 }
 
 /// Keeps for the desks that a report with other figures replaces those of a call.
-pub(crate) fn note_replacement<T: Tables>(
+pub(crate) fn record_replacement<T: Tables>(
     txn: &mut Transaction<'_, T>,
     report: &Submission,
     status: &StatusRow,
@@ -77,10 +78,10 @@ pub(crate) fn note_replacement<T: Tables>(
         && RuleLevel::CALLS_NEED_PAPER.is_in_rule_file(txn)?
         && rows::head_figures(txn, call)?.cells() != report.figures.worksheet.cells()
     {
-        let mut units = REPLACED.get(txn)?.unwrap_or_default();
+        let mut units = REPLACED_CALLS.get(txn)?.unwrap_or_default();
         units.retain(|unit| *unit != report.unit);
         units.push(report.unit.clone());
-        txn.set(REPLACED, units);
+        txn.set(REPLACED_CALLS, units);
     }
     Ok(())
 }

@@ -29,7 +29,7 @@ pub(crate) fn read_certification<T: Tables>(
     leaf: LeafIndex,
 ) -> Result<Option<(UnixSeconds, LeafIndex)>, Fault> {
     if let Leaf::Close(close) = &*rows::parsed_leaf(tables, leaf)?
-        && let Some(totals) = close.certified()
+        && let Some(totals) = close.certified_totals()
         && has_totals(tables, &totals, leaf)?
     {
         return Ok(Some((close.header.time, totals.index)));

@@ -24,9 +24,9 @@ pub(crate) fn close<T: Tables>(
     act: &AuthenticAct,
     close: &Close,
 ) -> Result<Outcome, ApplyError> {
-    if let Some(totals) = close.certified()
+    if let Some(totals) = close.certified_totals()
         && rows::has_safeguards(txn)?
-        && !View::new(&*txn).are_current(&totals)?
+        && !View::new(&*txn).are_totals_current(&totals)?
     {
         return Err(Refusal::Stale.into());
     }
@@ -57,7 +57,7 @@ pub(crate) fn derive_totals<T: Tables>(
     let derived_totals = DerivedTotals {
         election,
         genesis,
-        of: act_index,
+        after_leaf: act_index,
         rows: results.statewide.iter().map(totals_row).collect(),
         results: tlog::sha256(file.as_bytes()),
     };

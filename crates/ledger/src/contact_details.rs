@@ -61,7 +61,7 @@ pub fn has_contact_details(leaf: &Leaf, rules: &ElectionRules, roster: &Roster) 
 
 /// The refusal of a new act whose reason has contact details.
 pub(crate) fn refusal<T: Tables>(tables: &T, leaf: &Leaf) -> Result<Option<Refusal>, Fault> {
-    if leaf.free_text().is_none() || !RuleLevel::PRIVATE_DATA.holds(tables)? {
+    if leaf.free_text().is_none() || !RuleLevel::PRIVATE_DATA.is_active(tables)? {
         return Ok(None);
     }
     let (Some(rules), Some(roster)) = (
@@ -76,13 +76,16 @@ pub(crate) fn refusal<T: Tables>(tables: &T, leaf: &Leaf) -> Result<Option<Refus
 /// Whether a number is that of headquarters, the one that the leaf gives it, or part of a precinct's id or name.
 fn is_public(number: &str, leaf: &Leaf, rules: &ElectionRules, roster: &Roster) -> bool {
     let digits = |text: &str| -> String { text.chars().filter(char::is_ascii_digit).collect() };
-    let found = digits(number);
-    let is_own = |own: &str| digits(own).ends_with(found.strip_prefix('1').unwrap_or(&found));
-    let is_amended =
-        matches!(leaf, Leaf::Amend(amend) if amend.edits.iter().any(|it| is_own(it.text())));
+    let number_digits = digits(number);
+    let matches_number = |own: &str| {
+        digits(own).ends_with(number_digits.strip_prefix('1').unwrap_or(&number_digits))
+    };
+    let is_amended = matches!(leaf, Leaf::Amend(amend) if amend.edits.iter().any(|it| matches_number(it.text())));
     let mut names = roster.units().flat_map(|it| [it.id.as_str(), &it.name]);
     is_amended
-        || rules.telephone().is_some_and(|own| is_own(own.as_str()))
+        || rules
+            .telephone()
+            .is_some_and(|own| matches_number(own.as_str()))
         || leaf.unit().is_some_and(|id| id.as_str().contains(number))
         || names.any(|name| name.contains(number))
 }
@@ -158,7 +161,7 @@ fn announces_number(before: &str) -> bool {
 mod tests {
     use super::*;
 
-    fn finds(text: &str) -> bool {
+    fn has_details(text: &str) -> bool {
         has_mail_address(text) || numbers_in(text).next().is_some()
     }
 
@@ -186,7 +189,7 @@ mod tests {
             "wrote to dana@example.org.",
             "<d.example+x@mail.example.co.uk>",
         ] {
-            assert!(finds(text), "{text}");
+            assert!(has_details(text), "{text}");
         }
     }
 
@@ -208,7 +211,7 @@ mod tests {
             "P-0001, 19153-101",
             "60@7.30pm, back @ 8.pm",
         ] {
-            assert!(!finds(text), "{text}");
+            assert!(!has_details(text), "{text}");
         }
     }
 }

@@ -43,12 +43,12 @@ pub(crate) fn record<T: Tables>(
     }
 
     let leaf = txn.append_act(act)?;
-    let stays_call = call_without_code::outlasts(txn, &unit.id, &status, &correction.figures)?;
+    let stays_call = call_without_code::remains_call(txn, &unit.id, &status, &correction.figures)?;
     if publish_gates::was_shown(txn, &unit, old_head.leaf.index)? {
         status.changed_after_shown = Some(leaf.index);
     }
     let kept_codes =
-        accepted_elsewhere(txn, &status, lasting_codes(&unit, unit_rules, correction))?;
+        lasting_accepted_codes(txn, &status, lasting_codes(&unit, unit_rules, correction))?;
     keep_settlements(&mut status, &kept_codes, leaf.index);
     let mut signers = old_head.signers;
     signers.retain(|signer| !act.signers.contains(signer));
@@ -73,15 +73,16 @@ pub(crate) fn record<T: Tables>(
 /// Keeps the decisions about other records and about the whole sheet, and those about the errors in `kept_codes`.
 fn keep_settlements(status: &mut StatusRow, kept_codes: &[FindingCode], leaf: LeafIndex) {
     use FindingCode::{
-        Asked, AttestDiffers, DuplicateRow, HeldByReview, KeyDoubted, MissingGroup, RivalDiffers,
+        AttestDiffers, DuplicateSheet, HeldByReview, KeyDoubted, MissingGroup, QuestionOpen,
+        RivalDiffers,
     };
     let was_accepted = status.open_codes.is_empty() && status.acceptance_leaf.is_some();
     status.settlements.retain(|(code, _)| {
         matches!(
             code,
-            Asked
+            QuestionOpen
                 | AttestDiffers
-                | DuplicateRow
+                | DuplicateSheet
                 | HeldByReview
                 | KeyDoubted
                 | MissingGroup
@@ -98,7 +99,7 @@ fn keep_settlements(status: &mut StatusRow, kept_codes: &[FindingCode], leaf: Le
 }
 
 /// The accepted errors that outlast a correction.
-fn accepted_elsewhere<T: Tables>(
+fn lasting_accepted_codes<T: Tables>(
     tables: &T,
     status: &StatusRow,
     lasting: Vec<FindingCode>,
@@ -165,16 +166,16 @@ fn reset_rivals<T: Tables>(
 /// The whole sheet that corrections have changed. It may be a neighbour's, or lack a candidate, and a correction of other
 /// cells says nothing about that.
 #[derive(Debug)]
-pub(crate) struct SheetBefore {
+pub(crate) struct UncorrectedSheet {
     /// The head that the first correction has changed.
     leaf: LeafIndex,
     pub(crate) figures: Worksheet,
 }
 
-impl SheetBefore {
+impl UncorrectedSheet {
     /// `None` unless the head is a correction.
     pub(crate) fn of_head<T: Tables>(tables: &T, head: &HeadRow) -> Result<Option<Self>, Fault> {
-        let sheet = CorrectedCells::of_head(tables, Some(head))?.sheet;
+        let sheet = CorrectedCells::of_head(tables, Some(head))?.uncorrected_leaf;
         let Some(leaf) = sheet.filter(|it| *it != head.leaf.index) else {
             return Ok(None);
         };
@@ -191,7 +192,7 @@ impl SheetBefore {
 
     /// The sheet that is compared with other precincts, and its leaf. If corrections have changed most figures, it is a
     /// new sheet.
-    pub(crate) fn compared<'s, T: Tables>(
+    pub(crate) fn for_comparison<'s, T: Tables>(
         tables: &T,
         head: &HeadRow,
         current: &'s Worksheet,
@@ -211,7 +212,7 @@ impl SheetBefore {
     }
 
     /// The sheet with only the rows for which somebody has given a figure, and its leaf. A correction lists all rows.
-    pub(crate) fn stated<'s, T: Tables>(
+    pub(crate) fn with_stated_rows<'s, T: Tables>(
         tables: &T,
         head: &HeadRow,
         current: &'s Worksheet,
@@ -229,7 +230,7 @@ impl SheetBefore {
 pub(crate) struct CorrectedCells {
     cells: BTreeMap<Cell, LeafIndex>,
     /// The head that the first correction has changed.
-    pub(crate) sheet: Option<LeafIndex>,
+    pub(crate) uncorrected_leaf: Option<LeafIndex>,
 }
 
 impl CorrectedCells {
@@ -249,7 +250,10 @@ impl CorrectedCells {
             }
             next = rows::LEAF_HASHES.get(tables, &correction.of)?;
         }
-        Ok(Self { cells, sheet: next })
+        Ok(Self {
+            cells,
+            uncorrected_leaf: next,
+        })
     }
 
     pub(crate) fn overruling(&self, record: LeafIndex, cell: &Cell) -> Option<LeafIndex> {

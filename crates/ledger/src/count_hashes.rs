@@ -11,7 +11,7 @@ use alloc::vec::Vec;
 use caucus::{ColumnId, ElectionRules, SheetFingerprints, UnitId, Worksheet};
 use tlog::{Hash, LeafIndex};
 
-use crate::correction::SheetBefore;
+use crate::correction::UncorrectedSheet;
 use crate::rows::{self, HeadRow};
 use crate::tables::{Fault, Tables};
 
@@ -34,7 +34,7 @@ impl CountHashes {
         head: &HeadRow,
         figures: &Worksheet,
     ) -> Result<Self, Fault> {
-        let (sheet, leaf) = SheetBefore::compared(tables, head, figures)?;
+        let (sheet, leaf) = UncorrectedSheet::for_comparison(tables, head, figures)?;
         let SheetFingerprints { all, columns } = SheetFingerprints::of(rules, &sheet);
         let hash = |text: String| tlog::sha256(text.as_bytes());
         let columns = columns.into_iter();

@@ -2,7 +2,7 @@
 //! does.
 
 use caucus::{Refusal, UnitId, Worksheet};
-use receipt::leaf::{Answer, Answered, Dispute, Leaf};
+use receipt::leaf::{Answer, Dispute, Leaf, YesNo};
 use tlog::LeafIndex;
 
 use crate::apply_error::ApplyError;
@@ -33,12 +33,16 @@ pub(crate) fn dispute<T: Tables>(
             .iter()
             .filter(|(_, row)| row.answer.is_none() && row.signer == signer.key);
         if own_disputes.count() >= MAX_DISPUTES {
-            return Err(Refusal::TooMany.into());
+            return Err(Refusal::TooManyRecords.into());
         }
     }
     let rules = rows::rules(txn)?.ok_or(Refusal::NoManifest)?;
     let rules = rows::unit_rules(txn, &rules, unit)?;
-    if !dispute.cells.iter().all(|claim| rules.has(&claim.cell)) {
+    if !dispute
+        .cells
+        .iter()
+        .all(|claim| rules.has_cell(&claim.cell))
+    {
         return Err(Refusal::WrongGroups.into());
     }
     let signer = act.signers.first().ok_or(Refusal::UnknownKey)?;
@@ -76,7 +80,7 @@ pub(crate) fn answer<T: Tables>(
     let row = rows::DISPUTES.get(txn, &key)?;
     let row = row.ok_or(Refusal::UnknownTarget)?;
     if row.answer.is_some() {
-        return Err(Refusal::Answered.into());
+        return Err(Refusal::AlreadyAnswered.into());
     }
 
     let leaf = txn.append_act(act)?;
@@ -99,7 +103,7 @@ pub(crate) fn uphold_claims_of<T: Tables>(
             && let Leaf::Dispute(dispute) = &*rows::parsed_leaf(txn, index)?
             && (dispute.cells.iter()).all(|it| figures.get(&it.cell) == Some(&it.claimed))
         {
-            close(txn, &(unit.clone(), index), row, (decision, Answered::Yes))?;
+            close(txn, &(unit.clone(), index), row, (decision, YesNo::Yes))?;
         }
     }
     Ok(())
@@ -109,7 +113,7 @@ fn close<T: Tables>(
     txn: &mut Transaction<'_, T>,
     key: &(UnitId, LeafIndex),
     mut row: DisputeRow,
-    answer: (LeafIndex, Answered),
+    answer: (LeafIndex, YesNo),
 ) -> Result<(), Fault> {
     row.answer = Some(answer);
     txn.put(rows::DISPUTES, key, row);

@@ -4,7 +4,7 @@
 //! it back. Counties and precincts can be published during it. An older embargo allows only a publish of everything,
 //! which ends it for good.
 
-use caucus::Kind;
+use caucus::UnitKind;
 use receipt::leaf::Scope;
 use tlog::LeafIndex;
 
@@ -13,7 +13,7 @@ use crate::rows::{self, GateRow, NamedRow, Release};
 use crate::tables::{Fault, Table, Tables};
 
 /// The first publish of everything. Only an embargo that can return has this row.
-pub(crate) const FIRST_OPENING: NamedRow<LeafIndex> = NamedRow::new(Table::Meta, "opened");
+pub(crate) const FIRST_FULL_PUBLISH: NamedRow<LeafIndex> = NamedRow::new(Table::Meta, "opened");
 
 /// The newest hold that has closed an open log. Its reason can quote only figures that were public.
 pub(crate) const CLOSING_HOLD: NamedRow<LeafIndex> = NamedRow::new(Table::Meta, "closing-hold");
@@ -43,7 +43,7 @@ pub(crate) fn forbids_publish<T: Tables>(tables: &T, scope: &Scope) -> Result<bo
         Scope::County(_) => false,
         Scope::Unit(id) => {
             let unit = rows::UNITS.get(tables, id)?;
-            unit.is_some_and(|unit| matches!(unit.kind, Kind::Satellite { .. }))
+            unit.is_some_and(|unit| matches!(unit.kind, UnitKind::Satellite { .. }))
         }
     };
     Ok(is_in_force(tables)? && (is_satellite || !can_return(tables)?))

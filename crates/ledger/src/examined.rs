@@ -132,7 +132,7 @@ impl KnownKeys {
     }
 
     /// Examines keys, given as texts, and leaves out invalid ones. The rules report those where they are used.
-    pub fn examined<T: AsRef<str>>(vkeys: impl IntoIterator<Item = T>) -> Self {
+    pub fn from_vkeys<T: AsRef<str>>(vkeys: impl IntoIterator<Item = T>) -> Self {
         let mut known_keys = Self::none();
         for vkey in vkeys {
             if let Ok(key) = VerifierKey::parse(vkey.as_ref()) {
@@ -149,13 +149,13 @@ impl KnownKeys {
     }
 
     /// The key with this text, if it was examined already.
-    pub fn named(&self, vkey: &str) -> Option<&VerifierKey> {
+    pub fn by_vkey(&self, vkey: &str) -> Option<&VerifierKey> {
         self.0.by_text.get(vkey)
     }
 
     /// The key with this text, or the reason why it may not be enrolled.
     pub(crate) fn get_or_parse(&self, vkey: &str) -> Result<VerifierKey, KeyError> {
-        let known_key = self.named(vkey).cloned();
+        let known_key = self.by_vkey(vkey).cloned();
         known_key.map_or_else(|| VerifierKey::parse(vkey), Ok)
     }
 
@@ -179,7 +179,7 @@ impl KnownKeys {
     fn signer(&self, text: &str, line: &SignatureLine) -> Option<Arc<str>> {
         let candidates = self.0.by_id.get(&line.id)?.iter();
         candidates
-            .filter(|(key, _)| key.claims(line))
+            .filter(|(key, _)| key.is_claimed_by(line))
             .find(|(key, _)| key.verifies(text, line))
             .map(|(_, vkey)| Arc::clone(vkey))
     }

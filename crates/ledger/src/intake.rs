@@ -20,12 +20,14 @@ use alloc::vec::Vec;
 
 use caucus::{Refusal, SubmissionId, UnitId};
 use receipt::Manifest;
-use receipt::leaf::{KeyReference, Leaf, Place, Scope};
+use receipt::leaf::{KeyPurpose, KeyReference, Leaf, Scope};
 use tlog::{Hash, KeyId, KeyName, LeafHash, SignatureLine, SignedNote, b64};
 
 use crate::apply_error::ApplyError;
 use crate::examined::{ExaminedNote, KnownKeys, ParsedNote};
-use crate::old_rules::{known_refusal, premature, reader_role_refusal, unsupported_syntax};
+use crate::old_rules::{
+    compatible_refusal, reader_role_refusal, rule_level_refusal, unsupported_syntax,
+};
 use crate::outcome::{Effect, Outcome};
 use crate::rows::{self, Signer};
 use crate::rule_level::RuleLevel;
@@ -59,7 +61,7 @@ pub(crate) enum Admission {
 /// Runs the checks that all types of notes share.
 pub(crate) fn admit<T: Tables>(tables: &T, examined: ExaminedNote) -> Result<Admission, Fault> {
     let refuse = |refusal, head| {
-        let refusal = known_refusal(tables, refusal)?;
+        let refusal = compatible_refusal(tables, refusal)?;
         Ok(Admission::Decided(Outcome::Refused { refusal, head }))
     };
     let parsed = match examined.into_content() {
@@ -70,7 +72,7 @@ pub(crate) fn admit<T: Tables>(tables: &T, examined: ExaminedNote) -> Result<Adm
         let what = what.into();
         return refuse(Refusal::NotInElection { what }, None);
     }
-    if let Some(refusal) = premature(tables, parsed.note.bytes())?
+    if let Some(refusal) = rule_level_refusal(tables, parsed.note.bytes())?
         && rows::rule_level(tables)? != RuleLevel::FIRST.get()
     {
         return refuse(refusal, None);
@@ -98,7 +100,7 @@ pub(crate) fn admit<T: Tables>(tables: &T, examined: ExaminedNote) -> Result<Adm
 /// The unit that a note is about. It must exist.
 pub(crate) fn subject_unit(leaf: &Leaf) -> Option<&UnitId> {
     if let Leaf::Enrol(enrol) = leaf
-        && let Place::Slot { unit, .. } = &enrol.place
+        && let KeyPurpose::Slot { unit, .. } = &enrol.purpose
     {
         return Some(unit);
     }
@@ -145,7 +147,7 @@ pub(crate) fn admit_unsigned<T: Tables>(
     leaf: &Leaf,
 ) -> Result<AuthenticAct, ApplyError> {
     if let Some(refusal) =
-        premature(tables, leaf.text().as_bytes())?.or(reader_role_refusal(tables, leaf)?)
+        rule_level_refusal(tables, leaf.text().as_bytes())?.or(reader_role_refusal(tables, leaf)?)
     {
         return Err(refusal.into());
     }

@@ -17,16 +17,18 @@
 use alloc::collections::{BTreeMap, BTreeSet};
 use alloc::vec::Vec;
 
-use caucus::{Basis, Kind, Roster, Scale, SheetRules, Standing, Totals, Unit, UnitId, Worksheet};
+use caucus::{
+    Basis, Roster, Scale, SheetRules, Standing, Totals, Unit, UnitId, UnitKind, Worksheet,
+};
 use receipt::Leaf;
-use receipt::leaf::{Answered, Decision};
+use receipt::leaf::{Decision, YesNo};
 use tlog::{Frontier, Hash, LeafIndex, ProveError};
 
 use crate::assess::sums::CountedHead;
 use crate::memory::Memory;
 use crate::replay::{self, ReplayError};
 use crate::rows::{self, Counts, HeadOrigin, HeadRow};
-use crate::tables::{Fault, Origin, Table, Tables};
+use crate::tables::{Fault, RowSource, Table, Tables};
 use crate::totals::{self, HeldUnits};
 use crate::view::View;
 
@@ -155,7 +157,7 @@ fn check_heads<T: Tables>(tables: &T) -> Result<(), InvariantError> {
             return Ok(());
         }
         let what = "there are reports before the first manifest";
-        return Err(violation(Table::UnitSheet, what));
+        return Err(violation(Table::UnitStatus, what));
     };
     let mut counted_heads = Vec::new();
     let mut counts = Counts::default();
@@ -169,13 +171,13 @@ fn check_heads<T: Tables>(tables: &T) -> Result<(), InvariantError> {
         // A closed or merged unit may have records, but no head.
         let Some(unit) = roster.unit(&id) else {
             let what = "a unit that is not on the roster has a head";
-            return Err(violation(Table::UnitSheet, what));
+            return Err(violation(Table::UnitStatus, what));
         };
         let head = row.leaf;
         let bytes = rows::leaf(tables, head.index)?.unwrap_or_default();
         if tlog::leaf_hash(&bytes) != head.hash {
             let what = "a head's hash does not match its leaf";
-            return Err(violation(Table::UnitSheet, what));
+            return Err(violation(Table::UnitStatus, what));
         }
         let worksheet = checked_figures(tables, &id, row)?;
         counted_heads.push((unit, worksheet, status.standing()));
@@ -244,10 +246,10 @@ fn check_contest_sums<T: Tables>(
     for CountedHead { unit, standing, .. } in heads {
         if *standing == Standing::UnderReview {
             let count: &mut u64 = match &unit.kind {
-                Kind::Precinct { county, .. } => {
+                UnitKind::Precinct { county, .. } => {
                     held_units.counties.entry(county.clone()).or_default()
                 }
-                Kind::Satellite { pool } => held_units.pools.entry(pool.clone()).or_default(),
+                UnitKind::Satellite { pool } => held_units.pools.entry(pool.clone()).or_default(),
             };
             *count = count.saturating_add(1);
         }
@@ -278,7 +280,7 @@ fn checked_figures<T: Tables>(
             (
                 HeadOrigin::Adopted | HeadOrigin::ChangedCall,
                 Leaf::Recanvass(count) | Leaf::Recount(count),
-            ) => count.adopt == Answered::Yes && row.figures_leaf == row.leaf.index,
+            ) => count.adopt == YesNo::Yes && row.figures_leaf == row.leaf.index,
             (HeadOrigin::Taken, Leaf::Review(review)) => {
                 let taken_leaf = rows::leaf(tables, row.figures_leaf)?.unwrap_or_default();
                 is_for_unit(&*rows::parsed_leaf(tables, row.figures_leaf)?)
@@ -295,7 +297,7 @@ fn checked_figures<T: Tables>(
         };
     if !is_valid {
         let what = "a head does not match its leaf";
-        return Err(violation(Table::UnitSheet, what));
+        return Err(violation(Table::UnitStatus, what));
     }
     Ok(rows::head_figures(tables, row)?)
 }
@@ -303,7 +305,10 @@ fn checked_figures<T: Tables>(
 /// Whether every table derived from leaves has the same rows as the replayed one.
 fn check_same_rows<T: Tables>(tables: &T, replayed: &impl Tables) -> Result<(), InvariantError> {
     let row = |key: &[u8], value: &[u8]| Ok((key.to_vec(), value.to_vec()));
-    for &table in Table::ALL.iter().filter(|it| it.origin() == Origin::Leaves) {
+    for &table in Table::ALL
+        .iter()
+        .filter(|it| it.origin() == RowSource::Leaves)
+    {
         let stored_rows = rows::scan(tables, table, &[], usize::MAX, row)?;
         let replayed_rows = rows::scan(replayed, table, &[], usize::MAX, row)?;
         if stored_rows != replayed_rows {

@@ -4,7 +4,7 @@ use alloc::collections::BTreeSet;
 use alloc::string::{String, ToString};
 
 use caucus::{ElectionId, Refusal, Slot, UnitId};
-use receipt::leaf::{Earlier, Enrol, KeyReference, Place, Revoke, Role};
+use receipt::leaf::{Earlier, Enrol, KeyPurpose, KeyReference, Revoke, Role};
 use tlog::VerifierKey;
 
 use crate::apply_error::ApplyError;
@@ -28,7 +28,7 @@ pub(crate) fn enrol<T: Tables>(
     act: &AuthenticAct,
     enrol: &Enrol,
 ) -> Result<Outcome, ApplyError> {
-    let place = enrol.place.clone();
+    let place = enrol.purpose.clone();
     let key = KeyReference::from(&enrol.key);
     let old_row = rows::KEYS.get(txn, &key)?;
     if old_row.as_ref().is_some_and(|row| row.revoked.is_some()) {
@@ -44,14 +44,14 @@ pub(crate) fn enrol<T: Tables>(
     };
 
     let leaf = txn.append_act(act)?;
-    if let Place::Slot { unit, .. } = &place {
+    if let KeyPurpose::Slot { unit, .. } = &place {
         txn.add_event(unit, UnitEvent::Enrolled);
     }
     if let Some((old_key, mut row)) = old_key {
         row.end_grant(&place);
         txn.put(rows::KEYS, &old_key, row);
     }
-    let is_registrar = place == Place::Role(Role::Registrar);
+    let is_registrar = place == KeyPurpose::Role(Role::Registrar);
     add_grant(txn, &enrol.key, place)?;
     // Replacing a registrar by a key that is a registrar already leaves one fewer.
     if is_registrar {
@@ -70,10 +70,10 @@ pub(crate) fn revoke<T: Tables>(
     let key = &revoke.key;
     let mut row = rows::KEYS.get(txn, key)?.ok_or(Refusal::UnknownTarget)?;
     // Only manifests change the authority's keys.
-    if row.grant(&Place::Role(Role::Authority)).is_some() {
+    if row.grant(&KeyPurpose::Role(Role::Authority)).is_some() {
         return Err(Refusal::UnknownTarget.into());
     }
-    let was_registrar = row.grant(&Place::Role(Role::Registrar)).is_some();
+    let was_registrar = row.grant(&KeyPurpose::Role(Role::Registrar)).is_some();
     if was_registrar {
         check_registrars(txn, Some(key))?;
     }
@@ -87,7 +87,7 @@ pub(crate) fn revoke<T: Tables>(
     });
     txn.put(rows::KEYS, key, row.clone());
     for grant in &row.grants {
-        if let Place::Slot { unit, .. } = &grant.place {
+        if let KeyPurpose::Slot { unit, .. } = &grant.place {
             txn.add_event(unit, UnitEvent::Revoked);
         }
     }
@@ -144,9 +144,9 @@ pub(crate) fn is_suspended<T: Tables>(
     Ok(row.is_some_and(|row| row.is_suspended(&slot_place(unit, slot))))
 }
 
-pub(crate) fn slot_place(unit: &UnitId, slot: Slot) -> Place {
+pub(crate) fn slot_place(unit: &UnitId, slot: Slot) -> KeyPurpose {
     let unit = unit.clone();
-    Place::Slot { unit, slot }
+    KeyPurpose::Slot { unit, slot }
 }
 
 pub(crate) fn slot_name<T: Tables>(tables: &T, unit: &UnitId, slot: Slot) -> Result<String, Fault> {
@@ -159,7 +159,7 @@ pub(crate) fn slot_name<T: Tables>(tables: &T, unit: &UnitId, slot: Slot) -> Res
 pub(crate) fn add_grant<T: Tables>(
     txn: &mut Transaction<'_, T>,
     key: &VerifierKey,
-    place: Place,
+    place: KeyPurpose,
 ) -> Result<(), Fault> {
     let name = KeyReference::from(key);
     let row = rows::KEYS.get(txn, &name)?;
@@ -172,7 +172,7 @@ pub(crate) fn add_grant<T: Tables>(
 pub(crate) fn end_grant<T: Tables>(
     txn: &mut Transaction<'_, T>,
     key: &KeyReference,
-    place: &Place,
+    place: &KeyPurpose,
 ) -> Result<(), Fault> {
     if let Some(mut row) = rows::KEYS.get(txn, key)? {
         row.end_grant(place);
@@ -186,7 +186,7 @@ pub(crate) fn check_registrars<T: Tables>(
     tables: &T,
     leaving: Option<&KeyReference>,
 ) -> Result<(), ApplyError> {
-    let registrar = Place::Role(Role::Registrar);
+    let registrar = KeyPurpose::Role(Role::Registrar);
     let mut keys = rows::KEYS.all(tables)?;
     keys.retain(|(key, row)| Some(key) != leaving && row.is_active_in(&registrar));
     if keys.len() < MIN_REGISTRARS {
@@ -199,7 +199,7 @@ pub(crate) fn check_registrars<T: Tables>(
 fn replaced_key<T: Tables>(
     tables: &T,
     reference: &KeyReference,
-    place: &Place,
+    place: &KeyPurpose,
 ) -> Result<(KeyReference, KeyRow), ApplyError> {
     let row = rows::KEYS.get(tables, reference)?;
     let row = row.filter(|row| row.grant(place).is_some());
@@ -210,7 +210,7 @@ fn replaced_key<T: Tables>(
 fn has_other_identity<T: Tables>(
     tables: &T,
     key: &VerifierKey,
-    place: &Place,
+    place: &KeyPurpose,
 ) -> Result<bool, Fault> {
     let public_key = public_key_text(&key.to_string()).map(ToString::to_string);
     let name = KeyReference::from(key);
@@ -236,21 +236,21 @@ fn units_signed_by<T: Tables>(tables: &T, key: &KeyReference) -> Result<BTreeSet
 }
 
 impl KeyRow {
-    fn end_grant(&mut self, place: &Place) {
+    fn end_grant(&mut self, place: &KeyPurpose) {
         if let Some(grant) = self.grants.iter_mut().find(|grant| grant.place == *place) {
             grant.state = GrantState::Ended;
         }
     }
 
     /// Suspends the grant. Returns whether it was active until now.
-    fn suspend(&mut self, place: &Place) -> bool {
+    fn suspend(&mut self, place: &KeyPurpose) -> bool {
         let mut grants = self.grants.iter_mut();
         let active = grants.find(|it| it.place == *place && it.state == GrantState::Active);
         active.map(|it| it.state = GrantState::Suspended).is_some()
     }
 
     /// Marks the grant as used. Returns whether this was its first use.
-    fn mark_used(&mut self, place: &Place) -> bool {
+    fn mark_used(&mut self, place: &KeyPurpose) -> bool {
         let mut grants = self.grants.iter_mut();
         let unused = grants.find(|grant| grant.place == *place && grant.usage == Usage::Unused);
         unused.map(|it| it.usage = Usage::Used).is_some()

@@ -104,7 +104,7 @@ pub use dispute::MAX_DISPUTES;
 pub use examined::{ExaminedNote, KnownKeys};
 pub use invariant::{InvariantError, check, check_results, state_at};
 pub use memory::Memory;
-pub use old_rules::premature;
+pub use old_rules::rule_level_refusal;
 pub use outcome::{Effect, Head, LeafRef, Outcome};
 pub use overlay::Overlay;
 pub use person_keys::card_number;
@@ -115,14 +115,14 @@ pub use rows::{
     CountKind, Counts, HeadOrigin, MAX_RIVALS, Release, RivalStanding, Signer, UnitChange,
 };
 pub use rule_level::RuleLevel;
-pub use side_state::{KEPT_A_KEY, raise_rule_level};
-pub use tables::{Fault, Origin, Table, Tables, Visit, read_rules};
+pub use side_state::{KEPT_REFUSALS_PER_KEY, raise_rule_level};
+pub use tables::{Fault, RowSource, Table, Tables, Visit, read_rules};
 pub use totals::HeldUnits;
-pub use value::{Shared, Value};
+pub use value::{CachedValue, Value};
 pub use view::{
     AmendView, AttestStanding, AttestView, Certification, ComparedFinding, ContraryRecord,
-    CountAgainView, Coverage, DisputeView, Exception, FindingState, GateView, HeadSource,
-    LeafChange, ManifestVersion, Mark, Marks, Membership, OpenUnit, Paper, PaperState, ReadAccess,
-    RecordKind, Recovery, ReleasedResults, RivalView, Scenario, UnitFinding, UnitSummary, UnitView,
-    View, VoucherView, Worth,
+    Coverage, DisputeView, FindingState, GateView, HeadSource, LeafChange, ManifestVersion, Mark,
+    Marks, Membership, OpenUnit, Paper, PaperState, ReadAccess, RecordKind, RecountView, Recovery,
+    ReleasedResults, RivalView, Scenario, ScopeException, UnitFinding, UnitSummary, UnitView, View,
+    VoucherView, Worth,
 };

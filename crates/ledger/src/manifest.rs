@@ -10,7 +10,7 @@ use alloc::string::{String, ToString};
 use alloc::vec::Vec;
 
 use caucus::{ElectionRules, Refusal, Roll, Roster, Scale, Slot, UnitId};
-use receipt::leaf::{Activate, KeyReference, Place};
+use receipt::leaf::{Activate, KeyPurpose, KeyReference};
 use receipt::{Manifest, NodeLine, PersonKey, Policy, VersionStart};
 use tlog::{Algorithm, Hash, VerifierKey, b64};
 
@@ -57,7 +57,7 @@ pub(crate) fn put_in_force<T: Tables>(
     if let Some(refusal) = reader_role_refusal(txn, &act.leaf)? {
         return Err(refusal.into());
     }
-    trials::follow_manifest(txn, previous.as_ref(), manifest)?;
+    trials::update_opening(txn, previous.as_ref(), manifest)?;
     if manifest.recovered.is_some() {
         publish_gates::end_publications(txn, &receipt::leaf::Scope::All, leaf.index)?;
     }
@@ -121,8 +121,10 @@ fn check_succession<T: Tables>(
         }
         Some(_) | None => {}
     }
-    check_node_names(txn, manifest)?;
-    if manifest.effect == VersionStart::OnceActivated && !rows::ACTIVATIONS.has(txn, text_hash)? {
+    check_node_identities(txn, manifest)?;
+    if manifest.takes_effect == VersionStart::OnceActivated
+        && !rows::ACTIVATIONS.has(txn, text_hash)?
+    {
         return Err(Refusal::NotActivated.into());
     }
     Ok(())
@@ -130,7 +132,7 @@ fn check_succession<T: Tables>(
 
 /// Checks that a log never reuses a node's ordinal or id for other keys, and that the nodes of a recovered log have new
 /// keys.
-fn check_node_names<T: Tables>(
+fn check_node_identities<T: Tables>(
     txn: &Transaction<'_, T>,
     manifest: &Manifest,
 ) -> Result<(), ApplyError> {
@@ -305,7 +307,7 @@ fn create_election<T: Tables>(
 }
 
 /// A key and the place that a manifest and its roll give it.
-type ListedKey = (VerifierKey, Place);
+type ListedKey = (VerifierKey, KeyPurpose);
 
 fn unique_keys(manifest: &Manifest, roll: &ParsedRoll) -> Result<Vec<ListedKey>, ApplyError> {
     let listed_keys = listed_keys(manifest, roll.keys.iter().cloned());
@@ -325,7 +327,7 @@ fn keys_in_version<T: Tables>(
 ) -> Result<Vec<ListedKey>, Fault> {
     let mut unit_keys = Vec::new();
     for (unit, slot, vkey) in stored_roll(txn, manifest)?.keys() {
-        let key = VerifierKey::parse_enrolled(vkey)
+        let key = VerifierKey::parse_unchecked(vkey)
             .map_err(|_| corrupt(Table::File, "a key of the roll does not parse"))?;
         unit_keys.push((unit.clone(), slot, key));
     }
@@ -338,9 +340,9 @@ fn listed_keys(
     unit_keys: impl IntoIterator<Item = (UnitId, Slot, VerifierKey)>,
 ) -> Vec<ListedKey> {
     let people = manifest.keys.iter();
-    let people = people.map(|PersonKey { role, key }| (key.clone(), Place::Role(*role)));
+    let people = people.map(|PersonKey { role, key }| (key.clone(), KeyPurpose::Role(*role)));
     let unit_keys = unit_keys.into_iter();
-    let unit_keys = unit_keys.map(|(unit, slot, key)| (key, Place::Slot { unit, slot }));
+    let unit_keys = unit_keys.map(|(unit, slot, key)| (key, KeyPurpose::Slot { unit, slot }));
     people.chain(unit_keys).collect()
 }
 

@@ -11,7 +11,7 @@ use tlog::{Hash, leaf_hash};
 
 use crate::changes::{Changes, Row};
 use crate::tables::{Fault, Table, Tables, Visit, read_rules};
-use crate::value::{Shared, Value};
+use crate::value::{CachedValue, Value};
 
 /// All tables in ordered maps. Two are equal if they have the same rows.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
@@ -84,7 +84,7 @@ impl Tables for Memory {
         Ok(())
     }
 
-    fn recall(&self, hash: &Hash) -> Option<Shared> {
+    fn recall(&self, hash: &Hash) -> Option<CachedValue> {
         if let Some(manifest) = self.manifests.get(hash) {
             return Some(Arc::<Leaf>::clone(manifest));
         }

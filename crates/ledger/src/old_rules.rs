@@ -4,7 +4,7 @@ use alloc::string::ToString as _;
 
 use caucus::{ColumnId, Refusal};
 use receipt::Leaf;
-use receipt::leaf::{Amend, Correction, Place, Role, RosterEdit, Vouchers};
+use receipt::leaf::{Amend, Correction, KeyPurpose, Role, RosterEdit, Vouchers};
 
 use crate::rows;
 use crate::rule_level::RuleLevel;
@@ -14,23 +14,26 @@ use crate::tables::{Fault, Tables};
 ///
 /// At [`RuleLevel::FIRST`], [`apply()`](crate::apply()) accepts every kind, because auditors and recoveries replay
 /// leaves at that level. So a node must ask this before it proposes a new note.
-pub fn premature<T: Tables>(tables: &T, note: &[u8]) -> Result<Option<Refusal>, Fault> {
-    let level = if Amend::begins(note) {
+pub fn rule_level_refusal<T: Tables>(tables: &T, note: &[u8]) -> Result<Option<Refusal>, Fault> {
+    let level = if Amend::has_heading(note) {
         RuleLevel::AMENDMENTS
-    } else if Vouchers::begins(note) {
+    } else if Vouchers::has_heading(note) {
         RuleLevel::ADDED_VOUCHERS
-    } else if Correction::begins(note) {
+    } else if Correction::has_heading(note) {
         RuleLevel::CORRECTIONS
     } else {
         return Ok(None);
     };
-    Ok((!level.holds(tables)?).then_some(Refusal::NeedsUpgrade { level: level.get() }))
+    Ok((!level.is_active(tables)?).then_some(Refusal::NeedsUpgrade { level: level.get() }))
 }
 
 /// A refusal as all nodes at the current level know it. Its code is a part of the state that they compare.
-pub(crate) fn known_refusal<T: Tables>(tables: &T, refusal: Refusal) -> Result<Refusal, Fault> {
+pub(crate) fn compatible_refusal<T: Tables>(
+    tables: &T,
+    refusal: Refusal,
+) -> Result<Refusal, Fault> {
     Ok(match refusal.code() {
-        _ if RuleLevel::OWN_REFUSALS.holds(tables)? => refusal,
+        _ if RuleLevel::DISTINCT_REFUSAL_CODES.is_active(tables)? => refusal,
         "too_many_signers" | "key_files_only" => Refusal::WrongRole,
         "not_in_election" | "needs_upgrade" | "key_in_use" | "second_key" | "sum_too_large" => {
             Refusal::Malformed {
@@ -71,7 +74,7 @@ pub(crate) fn reader_role_refusal<T: Tables>(
     let manifest = leaf.manifest();
     let listed_key = manifest.and_then(|it| it.keys_of(Role::Reader).next());
     let enrols_reader =
-        matches!(leaf, Leaf::Enrol(enrol) if enrol.place == Place::Role(Role::Reader));
+        matches!(leaf, Leaf::Enrol(enrol) if enrol.purpose == KeyPurpose::Role(Role::Reader));
     let is_misplaced = (listed_key.is_some() || enrols_reader)
         && rows::rules(tables)?.is_some_and(|it| !it.has_embargo());
     Ok(is_misplaced.then(|| Refusal::NotInElection {
@@ -89,7 +92,7 @@ mod tests {
         let mut state = Memory::new();
         for (level, is_early) in [(1, true), (2, false)] {
             state.absorb(raise_rule_level(&state, RuleLevel::new(level)).unwrap());
-            let refusal = premature(&state, b"precinct-tally/vouchers/v1\n").unwrap();
+            let refusal = rule_level_refusal(&state, b"precinct-tally/vouchers/v1\n").unwrap();
             assert_eq!(refusal.is_some(), is_early);
         }
     }

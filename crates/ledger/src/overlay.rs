@@ -10,7 +10,7 @@ use tlog::{Hash, SignatureLine, VerifierKey};
 use crate::changes::{Changes, Row};
 use crate::rows::history::PendingChanges;
 use crate::tables::{Fault, Table, Tables, Visit};
-use crate::value::{Shared, Value};
+use crate::value::{CachedValue, Value};
 
 /// Tables with not yet written changes on top.
 #[derive(Debug)]
@@ -146,11 +146,11 @@ impl<T: Tables> Tables for Overlay<'_, T> {
         self.base.accepts(key, text, line)
     }
 
-    fn recall(&self, hash: &Hash) -> Option<Shared> {
+    fn recall(&self, hash: &Hash) -> Option<CachedValue> {
         self.base.recall(hash)
     }
 
-    fn remember(&self, hash: &Hash, parsed: &Shared) {
+    fn remember(&self, hash: &Hash, parsed: &CachedValue) {
         self.base.remember(hash, parsed);
     }
 }

@@ -20,7 +20,7 @@ pub(crate) fn check_operator_entry<T: Tables>(
     unit: &UnitId,
     key: &KeyReference,
 ) -> Result<(), ApplyError> {
-    if !RuleLevel::OVERRIDE_LIMITS.holds_and_has_safeguards(tables)? {
+    if !RuleLevel::OVERRIDE_LIMITS.is_active_with_safeguards(tables)? {
         return Ok(());
     }
     let is_this_operator = |signer: &KeyReference| is_same_person(signer, key);
@@ -42,7 +42,7 @@ pub(crate) fn check_operator_entry<T: Tables>(
         (None, _) | (_, None) => false,
     };
     if differs || entry_count >= MAX_RIVALS {
-        return Err(Refusal::TooMany.into());
+        return Err(Refusal::TooManyRecords.into());
     }
     Ok(())
 }
@@ -53,7 +53,7 @@ pub(crate) fn may_overturn_two_people<T: Tables>(
     tables: &T,
     review: &Review,
 ) -> Result<bool, Fault> {
-    if !is_decisive(review) || !RuleLevel::OVERRIDE_LIMITS.holds_and_has_safeguards(tables)? {
+    if !is_decisive(review) || !RuleLevel::OVERRIDE_LIMITS.is_active_with_safeguards(tables)? {
         return Ok(false);
     }
     let mut people: Vec<KeyReference> = Vec::new();

@@ -90,7 +90,7 @@ pub(crate) fn count_people<'k, T: Tables>(
 ) -> Result<usize, Fault> {
     let count = keys.len();
     let has_safeguards = count > 1 && rows::has_safeguards(tables)?;
-    if !has_safeguards && !RuleLevel::ONE_PERSON_ONE_SIGNER.holds(tables)? {
+    if !has_safeguards && !RuleLevel::ONE_PERSON_ONE_SIGNER.is_active(tables)? {
         return Ok(count);
     }
     let browser_keys: Vec<_> = keys.filter_map(|key| parse_person(&key.name)).collect();
@@ -111,7 +111,7 @@ pub(crate) fn check_enrolment<T: Tables>(tables: &T, enrol: &Enrol) -> Result<()
     };
     let key = KeyReference::from(&enrol.key);
     let mut same_name = rows::keys_named(tables, name.as_str())?.into_iter();
-    if RuleLevel::ONE_PERSON_ONE_SIGNER.holds(tables)?
+    if RuleLevel::ONE_PERSON_ONE_SIGNER.is_active(tables)?
         && same_name.any(|(old_key, _)| old_key != key)
     {
         let name = alloc::format!("{}/person/{}", person.election, person.number);

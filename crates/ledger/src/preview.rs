@@ -49,7 +49,7 @@ pub fn as_if_decided<'a, 's, T: Tables>(
     let next_index = rows::next_index(&txn)?;
     for scope in scopes {
         let old_row = rows::GATES.get(&txn, scope)?;
-        crate::publish_gates::decide(&mut txn, scope, old_row, (release, next_index))?;
+        crate::publish_gates::set_release(&mut txn, scope, old_row, (release, next_index))?;
     }
     Ok(txn)
 }

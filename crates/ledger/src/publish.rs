@@ -41,15 +41,15 @@ pub(crate) fn set_gate<T: Tables>(
     }
     let leaf = txn.append_act(act)?;
     let was_open = !embargo::is_in_force(txn)?;
-    publish_gates::decide(txn, scope, old_row, (release, leaf.index))?;
+    publish_gates::set_release(txn, scope, old_row, (release, leaf.index))?;
     if was_open && embargo::is_in_force(txn)? {
         txn.set(embargo::CLOSING_HOLD, leaf.index);
     }
     if (release, scope) == (Release::Released, &Scope::All)
         && embargo::can_return(txn)?
-        && embargo::FIRST_OPENING.get(txn)?.is_none()
+        && embargo::FIRST_FULL_PUBLISH.get(txn)?.is_none()
     {
-        txn.set(embargo::FIRST_OPENING, leaf.index);
+        txn.set(embargo::FIRST_FULL_PUBLISH, leaf.index);
     }
     let event = match release {
         Release::Released => UnitEvent::Released,

@@ -6,7 +6,7 @@
 
 use alloc::vec::Vec;
 
-use caucus::{CountyId, Kind, Unit};
+use caucus::{CountyId, Unit, UnitKind};
 use receipt::leaf::Scope;
 use tlog::LeafIndex;
 
@@ -21,8 +21,8 @@ pub(crate) fn unit_gate<T: Tables>(tables: &T, unit: &Unit) -> Result<Option<Gat
     let own_gate = rows::GATES.get(tables, &Scope::Unit(unit.id.clone()))?;
     match &unit.kind {
         _ if own_gate.is_some() => Ok(own_gate),
-        Kind::Precinct { county, .. } => county_gate(tables, county),
-        Kind::Satellite { .. } => rows::GATES.get(tables, &Scope::All),
+        UnitKind::Precinct { county, .. } => county_gate(tables, county),
+        UnitKind::Satellite { .. } => rows::GATES.get(tables, &Scope::All),
     }
 }
 
@@ -52,7 +52,7 @@ pub(crate) fn gates_of<T: Tables>(tables: &T, scope: &Scope) -> Result<Vec<Scope
 }
 
 /// Publishes or withholds a scope. `old_row` is the gate that has decided about it so far.
-pub(crate) fn decide<T: Tables>(
+pub(crate) fn set_release<T: Tables>(
     txn: &mut Transaction<'_, T>,
     scope: &Scope,
     old_row: Option<GateRow>,
@@ -125,7 +125,8 @@ pub(crate) fn end_publications<T: Tables>(
 /// The scope that decides about a scope without an act of its own.
 fn deciding_scope<T: Tables>(tables: &T, scope: &Scope) -> Result<Scope, Fault> {
     if let Scope::Unit(id) = scope
-        && let Some(Kind::Precinct { county, .. }) = rows::UNITS.get(tables, id)?.map(|it| it.kind)
+        && let Some(UnitKind::Precinct { county, .. }) =
+            rows::UNITS.get(tables, id)?.map(|it| it.kind)
         && rows::GATES.has(tables, &Scope::County(county.clone()))?
     {
         return Ok(Scope::County(county));

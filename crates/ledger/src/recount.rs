@@ -5,7 +5,7 @@
 //! report that arrives after it is a rival.
 
 use caucus::Refusal;
-use receipt::leaf::{Answered, CountAgain};
+use receipt::leaf::{NewCount, YesNo};
 
 use crate::apply_error::ApplyError;
 use crate::head_change::{HeadChange, RivalsToReset};
@@ -23,7 +23,7 @@ use crate::{call_without_code, stray_notes};
 pub(crate) fn record<T: Tables>(
     txn: &mut Transaction<'_, T>,
     act: &AuthenticAct,
-    count: &CountAgain,
+    count: &NewCount,
     kind: CountKind,
 ) -> Result<Outcome, ApplyError> {
     let rules = rows::rules(txn)?.ok_or(Refusal::NoManifest)?;
@@ -53,11 +53,11 @@ pub(crate) fn record<T: Tables>(
         CountKind::Recount => UnitEvent::Recounted,
     };
     txn.add_event(&unit.id, event);
-    if count.adopt == Answered::Yes {
+    if count.adopt == YesNo::Yes {
         let old_seq = old_status.head().map_or(0, |head| head.seq);
         let stays_call = kind == CountKind::Recanvass
             && RuleLevel::CALLS_NEED_PAPER.is_in_rule_file(txn)?
-            && call_without_code::outlasts(txn, &unit.id, &old_status, &count.figures)?;
+            && call_without_code::remains_call(txn, &unit.id, &old_status, &count.figures)?;
         txn.add_event(&unit.id, UnitEvent::Adopted);
         let change = HeadChange {
             unit: &unit,

@@ -19,10 +19,10 @@ pub(crate) fn effect_of<T: Tables>(
     head: &HeadRow,
 ) -> Result<Option<Effect>, Fault> {
     // Each repeat overtakes a waiting decision, so their number is limited.
-    let beside = RecordSet::Superseded(report.unit.clone());
+    let record_set = RecordSet::Superseded(report.unit.clone());
     if report.channel.is_some()
         || !RuleLevel::REPEATS.is_in_rule_file(tables)?
-        || rows::OTHER_RECORDS.with_prefix(tables, &beside)?.len() >= MAX_RIVALS
+        || rows::OTHER_RECORDS.with_prefix(tables, &record_set)?.len() >= MAX_RIVALS
     {
         return Ok(None);
     }
@@ -46,7 +46,7 @@ pub(crate) fn effect_of<T: Tables>(
 }
 
 /// Whether the report with this hash is a repeat of the head. Her phone may know only that one.
-pub(crate) fn is_of_head<T: Tables>(
+pub(crate) fn is_repeat_of_head<T: Tables>(
     tables: &T,
     report: &Submission,
     hash: &LeafHash,

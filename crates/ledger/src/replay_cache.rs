@@ -7,7 +7,7 @@ use core::cell::RefCell;
 use tlog::{Hash, SignatureLine, VerifierKey};
 
 use crate::tables::{Fault, Table, Tables, Visit};
-use crate::value::{Shared, Value};
+use crate::value::{CachedValue, Value};
 
 /// How many leaves each of the two generations keeps: one for each unit of a large state's night, a few kilobytes each.
 /// Older leaves are parsed again.
@@ -16,19 +16,19 @@ const GENERATION_SIZE: usize = 2_048;
 /// Recently parsed content, by the hash of its bytes.
 #[derive(Debug, Default)]
 pub(crate) struct ReplayCache {
-    recent: BTreeMap<Hash, Shared>,
-    old: BTreeMap<Hash, Shared>,
+    recent: BTreeMap<Hash, CachedValue>,
+    old: BTreeMap<Hash, CachedValue>,
 }
 
 impl ReplayCache {
-    pub(crate) fn put(&mut self, hash: Hash, parsed: Shared) {
+    pub(crate) fn put(&mut self, hash: Hash, parsed: CachedValue) {
         if self.recent.len() >= GENERATION_SIZE {
             self.old = core::mem::take(&mut self.recent);
         }
         self.recent.insert(hash, parsed);
     }
 
-    fn get(&self, hash: &Hash) -> Option<Shared> {
+    fn get(&self, hash: &Hash) -> Option<CachedValue> {
         let cached = self.recent.get(hash).or_else(|| self.old.get(hash));
         cached.cloned()
     }
@@ -52,11 +52,13 @@ impl Tables for CachedTables<'_> {
         self.tables.accepts(key, text, line)
     }
 
-    fn recall(&self, hash: &Hash) -> Option<Shared> {
+    fn recall(&self, hash: &Hash) -> Option<CachedValue> {
         self.cache.borrow().get(hash)
     }
 
-    fn remember(&self, hash: &Hash, parsed: &Shared) {
-        self.cache.borrow_mut().put(*hash, Shared::clone(parsed));
+    fn remember(&self, hash: &Hash, parsed: &CachedValue) {
+        self.cache
+            .borrow_mut()
+            .put(*hash, CachedValue::clone(parsed));
     }
 }

@@ -60,7 +60,7 @@ fn accept<T: Tables>(
         })
         .collect::<Option<_>>()
         .filter(|codes: &Vec<_>| !codes.is_empty())
-        .ok_or(Refusal::NotOpen)?;
+        .ok_or(Refusal::FindingNotOpen)?;
 
     let leaf = txn.append_act(act)?;
     for code in codes {

@@ -7,7 +7,7 @@ use alloc::format;
 use alloc::string::String;
 
 use caucus::{
-    Delegates, ElectionRules, GroupId, Kind, MAX_DELEGATES, Refusal, SheetRules, Unit, UnitId,
+    Delegates, ElectionRules, GroupId, MAX_DELEGATES, Refusal, SheetRules, Unit, UnitId, UnitKind,
 };
 use receipt::leaf::{RosterChange, RosterEdit, Scope, Vouchers};
 use tlog::LeafIndex;
@@ -21,7 +21,7 @@ use crate::rows::{self, Area, RemovedRow, VoucherRow};
 use crate::tables::{Fault, Table, Tables, corrupt};
 use crate::transaction::Transaction;
 
-pub(crate) fn amend<T: Tables>(
+pub(crate) fn apply_change<T: Tables>(
     txn: &mut Transaction<'_, T>,
     act: &AuthenticAct,
     change: &RosterChange,
@@ -87,13 +87,13 @@ fn add<T: Tables>(
         return Err(bad_amendment(format!("unit `{}` exists already", unit.id)));
     }
     match &unit.kind {
-        Kind::Precinct { county, .. } if !rows::COUNTIES.has(txn, county)? => {
+        UnitKind::Precinct { county, .. } if !rows::COUNTIES.has(txn, county)? => {
             return Err(bad_amendment(format!("there is no county `{county}`")));
         }
-        Kind::Satellite { pool } if rules.pool(pool).is_none() => {
+        UnitKind::Satellite { pool } if rules.pool(pool).is_none() => {
             return Err(bad_amendment(format!("the rules have no pool `{pool}`")));
         }
-        Kind::Precinct { .. } | Kind::Satellite { .. } => {
+        UnitKind::Precinct { .. } | UnitKind::Satellite { .. } => {
             unit.check(rules).map_err(bad_amendment)?;
         }
     }
@@ -154,7 +154,7 @@ fn merge<T: Tables>(
     // that it is unknown.
     let size = Some(delegates.get()).filter(|size| rules.award().is_some() || *size > 0);
     let merged = Unit {
-        kind: Kind::Precinct {
+        kind: UnitKind::Precinct {
             county,
             size,
             sheet: into.sheet().cloned(),

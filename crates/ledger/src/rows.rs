@@ -63,7 +63,7 @@ pub(crate) const USED_NOTE_IDS: TypedTable<(KeyReference, SubmissionId), LeafInd
     TypedTable::new(Table::SignerId);
 /// The roster in force.
 pub(crate) const UNITS: TypedTable<UnitId, Unit> = TypedTable::cached(Table::Unit);
-pub(crate) const STATUSES: TypedTable<UnitId, StatusRow> = TypedTable::cached(Table::UnitSheet);
+pub(crate) const STATUSES: TypedTable<UnitId, StatusRow> = TypedTable::cached(Table::UnitStatus);
 pub(crate) const OTHER_RECORDS: TypedTable<(RecordSet, LeafIndex), OtherRecordRow> =
     TypedTable::new(Table::Rival);
 /// The predecessors that heads' chains name and that have not arrived.

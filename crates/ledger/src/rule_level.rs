@@ -26,7 +26,7 @@ impl RuleLevel {
     pub const ONE_PERSON_ONE_SIGNER: Self = Self(1);
     /// Headquarters: idle sessions end, wrong PINs lock a card for a time, and people must have entered their PIN
     /// recently to decide about people and keys.
-    pub const GUARDED_DESKS: Self = Self(1);
+    pub const SESSION_AND_PIN_LIMITS: Self = Self(1);
     /// Headquarters calls an item recorded only if the log has the leaf.
     pub const RECORDED_LEAF_EXISTS: Self = Self(1);
     /// Headquarters limits photographs for each precinct and sender, and shows those of known senders first.
@@ -80,7 +80,7 @@ impl RuleLevel {
     pub const TRIALS: Self = Self(5);
 
     /// If the rule file names it: an act's time proves nothing about holds, barriers and recoveries.
-    pub const STOPS_NEED_NAMES: Self = Self(5);
+    pub const BARRIERS_IGNORE_TIME: Self = Self(5);
 
     /// If the rule file names it: a hold ends the publications within its scope, and a recovery ends all.
     pub(crate) const PUBLICATIONS_END: Self = Self(5);
@@ -89,10 +89,10 @@ impl RuleLevel {
     pub const CORRECTIONS: Self = Self(5);
 
     /// A later record also overtakes a call without a code, an answer, and the refusal of a report.
-    pub(crate) const DECISIONS_AGE: Self = Self(5);
+    pub(crate) const MORE_ACTS_GO_STALE: Self = Self(5);
 
     /// Refusals have their own codes, instead of `malformed` and `wrong_role`.
-    pub(crate) const OWN_REFUSALS: Self = Self(5);
+    pub(crate) const DISTINCT_REFUSAL_CODES: Self = Self(5);
 
     /// Headquarters: a count that was not adopted is a task.
     pub const COUNTS_ARE_TASKS: Self = Self(5);
@@ -101,13 +101,13 @@ impl RuleLevel {
     pub const NEEDLESS_CALLS_END: Self = Self(5);
 
     /// Headquarters: signing out ends all of a person's sessions at that desk.
-    pub const DESKS_END_WHOLE: Self = Self(5);
+    pub const SIGN_OUT_ENDS_SESSIONS: Self = Self(5);
 
     /// Headquarters: a chair's question stays until a volunteer has had it on her screen.
     pub const QUESTIONS_STAY: Self = Self(5);
 
     /// Headquarters: figures that an operator has taken over in a call do not return to the person who typed them.
-    pub const CALL_DRAFTS_PASS: Self = Self(5);
+    pub const CALL_DRAFTS_CHANGE_OWNER: Self = Self(5);
 
     /// Headquarters: a review has the photograph from which a supervisor has begun it.
     pub const REVIEWS_KEEP_PHOTOGRAPHS: Self = Self(5);
@@ -116,7 +116,7 @@ impl RuleLevel {
     pub const SECOND_READERS_FIRST: Self = Self(5);
 
     /// Headquarters: a person who is admitted again under her name is the same person.
-    pub const GUESTS_RETURN: Self = Self(5);
+    pub const READMISSION_KEEPS_PERSON: Self = Self(5);
 
     /// No move changes what is shown, and a message goes to a whole county. If the rule file names it: so does a
     /// publication or hold.
@@ -146,7 +146,7 @@ impl RuleLevel {
     }
 
     /// Whether the rules of this level apply to the next entry.
-    pub fn holds<T: Tables>(self, tables: &T) -> Result<bool, Fault> {
+    pub fn is_active<T: Tables>(self, tables: &T) -> Result<bool, Fault> {
         Ok(rows::rule_level(tables)? >= self.0)
     }
 
@@ -156,8 +156,8 @@ impl RuleLevel {
     }
 
     /// As [`Self::holds`], for a rule that only elections with safeguards have.
-    pub(crate) fn holds_and_has_safeguards<T: Tables>(self, tables: &T) -> Result<bool, Fault> {
-        Ok(self.holds(tables)? && rows::has_safeguards(tables)?)
+    pub(crate) fn is_active_with_safeguards<T: Tables>(self, tables: &T) -> Result<bool, Fault> {
+        Ok(self.is_active(tables)? && rows::has_safeguards(tables)?)
     }
 }
 
@@ -172,14 +172,14 @@ mod tests {
         let later = RuleLevel::new(7);
         for (level, holds) in [(6, false), (7, true), (8, true)] {
             state.absorb(raise_rule_level(&state, RuleLevel::new(level)).unwrap());
-            assert_eq!(later.holds(&state).unwrap(), holds, "level {level}");
+            assert_eq!(later.is_active(&state).unwrap(), holds, "level {level}");
         }
     }
 
     #[test]
     fn a_change_holds_from_its_level_on_and_a_level_never_goes_down() {
         let mut state = Memory::new();
-        let holds = |state: &Memory| RuleLevel::ONE_PERSON_ONE_SIGNER.holds(state).unwrap();
+        let holds = |state: &Memory| RuleLevel::ONE_PERSON_ONE_SIGNER.is_active(state).unwrap();
         assert!(!holds(&state));
         state.absorb(raise_rule_level(&state, RuleLevel::NEWEST).unwrap());
         assert!(holds(&state));

@@ -2,7 +2,7 @@
 
 use alloc::vec::Vec;
 
-use caucus::{ElectionRules, Kind, Slot, Unit, UnitId, Worksheet};
+use caucus::{ElectionRules, Slot, Unit, UnitId, UnitKind, Worksheet};
 use receipt::leaf::{AttestedFigures, KeyReference, Leaf};
 use tlog::LeafIndex;
 
@@ -77,8 +77,8 @@ pub(crate) fn can_confirm(figures: &AttestedFigures, unit: &Unit, rules: &Electi
     figures.is_complete()
         && figures.worksheet.missing_groups(rules).is_empty()
         && match &unit.kind {
-            Kind::Precinct { .. } => true,
-            Kind::Satellite { .. } => figures.as_worksheet().is_some(),
+            UnitKind::Precinct { .. } => true,
+            UnitKind::Satellite { .. } => figures.as_worksheet().is_some(),
         }
 }
 
@@ -105,7 +105,7 @@ pub(crate) fn compared_entries<T: Tables>(
         let early_entries = pairs.take_while(|(leaf, entry)| leaf == entry);
         entries = entries.split_off(early_entries.count().saturating_sub(1));
     }
-    if let Some(opening) = embargo::FIRST_OPENING.get(tables)? {
+    if let Some(opening) = embargo::FIRST_FULL_PUBLISH.get(tables)? {
         entries.retain(|entry| *entry < opening || *entry == newest);
     }
     let read = |index| Ok((index, attested_figures(tables, index)?));

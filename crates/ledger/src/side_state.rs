@@ -20,7 +20,7 @@ use crate::transaction::Transaction;
 
 /// How many refused notes of one key are kept. With a note's 8,192 bytes a key costs 128 KiB at
 /// most.
-pub const KEPT_A_KEY: u64 = 16;
+pub const KEPT_REFUSALS_PER_KEY: u64 = 16;
 
 /// Records the latest time, which never goes back. It decides nothing.
 pub(crate) fn advance_time<T: Tables>(
@@ -40,7 +40,7 @@ pub(crate) fn record_leaf_time<T: Tables>(
     outcome: &Outcome,
 ) -> Result<(), Fault> {
     if let Some(leaf) = outcome.leaf()
-        && RuleLevel::BARRIERS.holds_and_has_safeguards(txn)?
+        && RuleLevel::BARRIERS.is_active_with_safeguards(txn)?
     {
         txn.put(rows::RECORDED_AT, &leaf.index, time);
     }
@@ -92,5 +92,5 @@ pub(crate) fn record_refusal<T: Tables>(
 
 /// The position in the ring buffer that keeps a key's n-th refused note.
 fn ring_position(number: u64) -> u8 {
-    u8::try_from(number.checked_rem(KEPT_A_KEY).unwrap_or(0)).unwrap_or(0)
+    u8::try_from(number.checked_rem(KEPT_REFUSALS_PER_KEY).unwrap_or(0)).unwrap_or(0)
 }

@@ -11,7 +11,7 @@ use alloc::vec::Vec;
 
 use caucus::{Refusal, Slot, Unit};
 use receipt::Manifest;
-use receipt::leaf::{KeyReference, Leaf, Place, Role, Signers};
+use receipt::leaf::{KeyPurpose, KeyReference, Leaf, Role, Signers};
 
 use crate::apply_error::ApplyError;
 use crate::examined::ParsedNote;
@@ -44,7 +44,7 @@ pub(crate) fn check<T: Tables>(
     for (_, row) in &keys {
         grants.push(best_grant(row, required, leaf).ok_or(Refusal::WrongRole)?);
     }
-    if keys.len() > required.most() {
+    if keys.len() > required.max_keys() {
         return Err(Refusal::TooManySigners.into());
     }
     let references = || keys.iter().map(|(key, _)| key);
@@ -86,7 +86,7 @@ fn required_signers<T: Tables>(tables: &T, leaf: &Leaf) -> Result<Signers, Fault
         && !RuleLevel::CALLS_WITHOUT_CODE.is_in_rule_file(tables)?
     {
         let role = Role::Operator;
-        return Ok(Signers::Of { role, count: 2 });
+        return Ok(Signers::Role { role, count: 2 });
     }
     Ok(leaf.signers())
 }
@@ -96,12 +96,12 @@ fn required_signers<T: Tables>(tables: &T, leaf: &Leaf) -> Result<Signers, Fault
 pub(crate) fn needs_key_files<T: Tables>(tables: &T, act: &Leaf) -> Result<bool, Fault> {
     let is_decision = matches!(
         act.signers(),
-        Signers::Of { role, .. } if ![Role::Operator, Role::Observer].contains(&role)
+        Signers::Role { role, .. } if ![Role::Operator, Role::Observer].contains(&role)
     );
     if !is_decision || !RuleLevel::KEY_HOLDERS.is_in_rule_file(tables)? {
         return Ok(false);
     }
-    let certifies = matches!(act, Leaf::Close(close) if close.certified().is_some());
+    let certifies = matches!(act, Leaf::Close(close) if close.certified_totals().is_some());
     Ok(certifies || certification::newest(tables)?.is_some())
 }
 
@@ -125,7 +125,7 @@ fn authority_of(manifest: &Manifest) -> BTreeMap<KeyReference, Arc<KeyRow>> {
         .keys_of(Role::Authority)
         .map(|key| {
             let mut row = KeyRow::new(key.to_string());
-            row.activate_grant(Place::Role(Role::Authority));
+            row.activate_grant(KeyPurpose::Role(Role::Authority));
             (KeyReference::from(key), Arc::new(row))
         })
         .collect()
@@ -139,10 +139,10 @@ fn best_grant<'k>(key: &'k KeyRow, required: Signers, leaf: &Leaf) -> Option<&'k
     grants.min_by_key(|grant| grant.state)
 }
 
-const fn slot_of(place: &Place) -> Option<Slot> {
+const fn slot_of(place: &KeyPurpose) -> Option<Slot> {
     match place {
-        Place::Slot { slot, .. } => Some(*slot),
-        Place::Role(_) => None,
+        KeyPurpose::Slot { slot, .. } => Some(*slot),
+        KeyPurpose::Role(_) => None,
     }
 }
 
@@ -160,7 +160,7 @@ pub(crate) fn min_signers<T: Tables>(
         return Ok(2);
     }
     if required != Signers::Authority {
-        return Ok(to_u32(required.least()));
+        return Ok(to_u32(required.min_keys()));
     }
     let current = rows::manifest_in_force(tables)?;
     let manifest = current.as_ref().or_else(|| leaf.manifest());

@@ -20,7 +20,7 @@ use core::time::Duration;
 
 use caucus::{Refusal, UnitId};
 use receipt::Leaf;
-use receipt::leaf::{Answered, Decision, Scope};
+use receipt::leaf::{Decision, Scope, YesNo};
 use tlog::{LeafHash, LeafIndex, UnixSeconds};
 
 use crate::apply_error::ApplyError;
@@ -48,7 +48,7 @@ impl SignerKnowledge {
             let time = UnixSeconds::new(0);
             return Ok(Self { named_leaf, time });
         };
-        let matches = rows::LEAF_HASHES.scan(tables, header.named(), 1)?;
+        let matches = rows::LEAF_HASHES.scan(tables, header.named_leaf_prefix(), 1)?;
         Ok(Self {
             named_leaf: matches.first().map(|(_, index)| *index),
             time: header.time,
@@ -66,9 +66,9 @@ impl SignerKnowledge {
     }
 
     /// What counts for holds, barriers and recoveries.
-    fn about_stops<T: Tables>(self, tables: &T) -> Result<Self, Fault> {
+    fn for_barriers<T: Tables>(self, tables: &T) -> Result<Self, Fault> {
         let is_blind =
-            self.named_leaf.is_none() && RuleLevel::STOPS_NEED_NAMES.is_in_rule_file(tables)?;
+            self.named_leaf.is_none() && RuleLevel::BARRIERS_IGNORE_TIME.is_in_rule_file(tables)?;
         let named_leaf = self
             .named_leaf
             .or_else(|| is_blind.then_some(LeafIndex::new(0)));
@@ -102,7 +102,8 @@ pub(crate) fn check<T: Tables>(tables: &T, act: &Leaf) -> Result<(), ApplyError>
     } else if rows::has_safeguards(tables)? {
         overtaking_leaf(tables, act)?.is_some() || is_dated_early(tables, act)?
     } else {
-        RuleLevel::RECOVERY_ENDS_ACTS.holds(tables)? && overtaking_recovery(tables, act)?.is_some()
+        RuleLevel::RECOVERY_ENDS_ACTS.is_active(tables)?
+            && overtaking_recovery(tables, act)?.is_some()
     };
     if is_stale {
         return Err(Refusal::Stale.into());
@@ -112,12 +113,12 @@ pub(crate) fn check<T: Tables>(tables: &T, act: &Leaf) -> Result<(), ApplyError>
 
 /// The newest recovery, if a publish or a certification was signed before it. The lost log may have replaced the act.
 fn overtaking_recovery<T: Tables>(tables: &T, act: &Leaf) -> Result<Option<LeafIndex>, Fault> {
-    let certifies = matches!(act, Leaf::Close(close) if close.certified().is_some());
+    let certifies = matches!(act, Leaf::Close(close) if close.certified_totals().is_some());
     if (matches!(act, Leaf::Publish(_))
-        || certifies && RuleLevel::RECOVERY_ENDS_ACTS.holds(tables)?)
+        || certifies && RuleLevel::RECOVERY_ENDS_ACTS.is_active(tables)?)
         && let Some(recovery) = newest_recovery(tables)?
         && !SignerKnowledge::of_act(tables, act)?
-            .about_stops(tables)?
+            .for_barriers(tables)?
             .has_seen_recovery(tables, recovery)?
     {
         return Ok(Some(recovery));
@@ -131,10 +132,10 @@ pub(crate) fn is_dated_early<T: Tables>(tables: &T, act: &Leaf) -> Result<bool, 
         return Ok(false);
     };
     let end = rows::next_index(tables)?;
-    let Some(totals) = close.certified() else {
+    let Some(totals) = close.certified_totals() else {
         return Ok(false);
     };
-    if !RuleLevel::BARRIERS.holds_and_has_safeguards(tables)?
+    if !RuleLevel::BARRIERS.is_active_with_safeguards(tables)?
         || !certification::has_totals(tables, &totals, end)?
     {
         return Ok(false);
@@ -153,17 +154,17 @@ pub(crate) fn overtaking_leaf<T: Tables>(
     act: &Leaf,
 ) -> Result<Option<LeafIndex>, Fault> {
     let knowledge = SignerKnowledge::of_act(tables, act)?;
-    let about_stops = knowledge.about_stops(tables)?;
+    let barrier_knowledge = knowledge.for_barriers(tables)?;
     let mut newest = overtaking_recovery(tables, act)?;
-    if RuleLevel::BARRIERS.holds_and_has_safeguards(tables)?
+    if RuleLevel::BARRIERS.is_active_with_safeguards(tables)?
         && let Some(barrier) = barriers::newest(tables, act)?
-        && !about_stops.has_seen_barrier(tables, barrier)?
+        && !barrier_knowledge.has_seen_barrier(tables, barrier)?
     {
         newest = newest.max(Some(barrier));
     }
     if let Leaf::Publish(_) = act {
         for (_, row) in rows::GATES.all(tables)? {
-            if row.release == Release::Withheld && !about_stops.has_seen(tables, row.leaf)? {
+            if row.release == Release::Withheld && !barrier_knowledge.has_seen(tables, row.leaf)? {
                 newest = newest.max(Some(row.leaf));
             }
         }
@@ -206,21 +207,21 @@ pub(crate) fn leaf_to_name<T: Tables>(
 
 /// The unit whose records an act settles or vouches for.
 fn decided_unit<T: Tables>(tables: &T, act: &Leaf) -> Result<Option<UnitId>, Fault> {
-    let checks_all = RuleLevel::DECISIONS_AGE.holds(tables)?;
+    let more_go_stale = RuleLevel::MORE_ACTS_GO_STALE.is_active(tables)?;
     let decides = match act {
         Leaf::Review(review) => is_decisive(review),
         // If no figures count, a count that is not adopted refuses the records so far.
         Leaf::Recanvass(count) | Leaf::Recount(count) => {
-            count.adopt == Answered::Yes
-                || checks_all && rows::status(tables, &count.unit)?.head.is_none()
+            count.adopt == YesNo::Yes
+                || more_go_stale && rows::status(tables, &count.unit)?.head.is_none()
         }
-        Leaf::Submission(report) => checks_all && report.is_call_without_code(),
+        Leaf::Submission(report) => more_go_stale && report.is_call_without_code(),
         Leaf::Void(_) | Leaf::Correction(_) => true,
         Leaf::Publish(gate) => return Ok(unit_of(&gate.scope).cloned()),
         Leaf::Answer(answer) => {
             let dispute = rows::LEAF_HASHES
                 .get(tables, &answer.to)?
-                .filter(|_| checks_all);
+                .filter(|_| more_go_stale);
             let dispute = dispute
                 .map(|index| rows::parsed_leaf(tables, index))
                 .transpose()?;

@@ -35,7 +35,7 @@ pub(crate) fn check_limit<T: Tables>(
     for signer in &act.signers {
         let own_strays = strays.iter().filter(|(_, row)| row.is_signed_by(signer));
         if own_strays.count() >= MAX_RIVALS {
-            return Err(Refusal::TooMany.into());
+            return Err(Refusal::TooManyRecords.into());
         }
     }
     Ok(())

@@ -54,7 +54,7 @@ pub(crate) fn record<T: Tables>(
 
     let voucher = check_voucher(txn, submission)?;
     if submission.is_call_without_code() {
-        call_without_code::check_age(txn, submission, &status)?;
+        call_without_code::refuse_if_stale(txn, submission, &status)?;
     }
     match position {
         Some(ChainPosition::Rival) => check_rival_limit(txn, act, &submission.unit)?,
@@ -97,7 +97,7 @@ pub(crate) fn record<T: Tables>(
         signers: &act.signers,
         leaf,
     };
-    let outcome = report.take_position(txn, status, position)?;
+    let outcome = report.record_at_position(txn, status, position)?;
     txn.finish_leaf(leaf.index)?;
     Ok(outcome)
 }
@@ -145,7 +145,9 @@ fn position_in_chain<T: Tables>(
         return Ok(ChainPosition::First);
     };
     let names_head = match &submission.supersedes {
-        Some(hash) => *hash == head.leaf.hash || repeat::is_of_head(txn, submission, hash, head)?,
+        Some(hash) => {
+            *hash == head.leaf.hash || repeat::is_repeat_of_head(txn, submission, hash, head)?
+        }
         None => false,
     };
     Ok(
@@ -227,7 +229,7 @@ fn check_rival_limit<T: Tables>(
     for signer in &act.signers {
         let own_rivals = rivals.iter().filter(|(_, row)| row.is_signed_by(signer));
         if own_rivals.count() >= MAX_RIVALS {
-            return Err(Refusal::TooMany.into());
+            return Err(Refusal::TooManyRecords.into());
         }
     }
     Ok(())
@@ -245,7 +247,7 @@ pub(crate) struct Report<'r> {
 
 impl Report<'_> {
     /// Applies a report that was a trial until now.
-    pub(crate) fn count<T: Tables>(
+    pub(crate) fn apply_trial<T: Tables>(
         &self,
         txn: &mut Transaction<'_, T>,
     ) -> Result<Outcome, ApplyError> {
@@ -258,10 +260,10 @@ impl Report<'_> {
             self.unit,
             &status,
         )?;
-        self.take_position(txn, status, position)
+        self.record_at_position(txn, status, position)
     }
 
-    fn take_position<T: Tables>(
+    fn record_at_position<T: Tables>(
         &self,
         txn: &mut Transaction<'_, T>,
         status: StatusRow,
@@ -301,7 +303,7 @@ impl Report<'_> {
             link_predecessor(txn, &self.unit.id, predecessor)?;
         }
         if is_first {
-            call_without_code::note_replacement(txn, self.submission, &old_status)?;
+            call_without_code::record_replacement(txn, self.submission, &old_status)?;
         }
         let leaf = self.leaf;
         // A first report that replaces a call without a code is a correction for the public, but not for its chair.

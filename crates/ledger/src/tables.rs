@@ -12,7 +12,7 @@ use core::ops::ControlFlow;
 use caucus::{ElectionRules, Roster};
 use tlog::{Hash, SignatureLine, VerifierKey};
 
-use crate::value::{Shared, Value};
+use crate::value::{CachedValue, Value};
 
 /// Declares the tables with their stable number, their stable name, and the origin of their rows.
 macro_rules! tables {
@@ -45,8 +45,8 @@ pub enum Table {
             }
 
             /// Which digest covers the table.
-            pub const fn origin(self) -> Origin {
-                match self { $(Table::$table => Origin::$origin,)* }
+            pub const fn origin(self) -> RowSource {
+                match self { $(Table::$table => RowSource::$origin,)* }
             }
         }
     };
@@ -71,7 +71,7 @@ tables! {
     Unit = 8, "unit", Leaves;
     /// Unit id → the unit's head, the reasons why it is under review, and the second entries that agree with the
     /// head.
-    UnitSheet = 9, "unit_sheet", Leaves;
+    UnitStatus = 9, "unit_sheet", Leaves;
     /// Unit id and leaf index → a recorded note beside the head: a rival, a predecessor that arrived late, a voided
     /// head, or a note for a closed or merged unit.
     Rival = 10, "rival", Leaves;
@@ -129,7 +129,7 @@ tables! {
 
 /// Which of the two digests covers a table.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum Origin {
+pub enum RowSource {
     /// Derived from leaves alone: replaying the leaves gives the same rows.
     Leaves,
     /// Replicated, but without leaves: time and refused notes.
@@ -173,13 +173,13 @@ pub trait Tables {
     }
 
     /// The cached parsed form of the bytes with this hash, if the adapter has it.
-    fn recall(&self, _hash: &Hash) -> Option<Shared> {
+    fn recall(&self, _hash: &Hash) -> Option<CachedValue> {
         None
     }
 
     /// Offers the adapter the parsed form of the bytes with this hash. Caching it saves parsing: a report is read
     /// when it arrives, when it is applied, and when another replaces it.
-    fn remember(&self, _hash: &Hash, _parsed: &Shared) {}
+    fn remember(&self, _hash: &Hash, _parsed: &CachedValue) {}
 
     /// The cached roster in force, if the adapter has it and no county or unit has changed since.
     fn kept_roster(&self) -> Option<Arc<Roster>> {
@@ -201,7 +201,7 @@ pub(crate) fn parse_cached<T: Tables, V: Send + Sync + 'static, E>(
         return Ok(cached);
     }
     let parsed = Arc::new(read()?);
-    let shared: Shared = Arc::<V>::clone(&parsed);
+    let shared: CachedValue = Arc::<V>::clone(&parsed);
     tables.remember(hash, &shared);
     Ok(parsed)
 }
@@ -226,11 +226,11 @@ impl<T: Tables + ?Sized> Tables for &T {
         (**self).accepts(key, text, line)
     }
 
-    fn recall(&self, hash: &Hash) -> Option<Shared> {
+    fn recall(&self, hash: &Hash) -> Option<CachedValue> {
         (**self).recall(hash)
     }
 
-    fn remember(&self, hash: &Hash, parsed: &Shared) {
+    fn remember(&self, hash: &Hash, parsed: &CachedValue) {
         (**self).remember(hash, parsed);
     }
 

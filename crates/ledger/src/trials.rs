@@ -25,7 +25,7 @@ use crate::transaction::Transaction;
 use crate::{attest, second_entry, staleness, submit};
 
 /// Takes the opening from a version of the manifest, unless the `previous` one had the same.
-pub(crate) fn follow_manifest<T: Tables>(
+pub(crate) fn update_opening<T: Tables>(
     txn: &mut Transaction<'_, T>,
     previous: Option<&Manifest>,
     manifest: &Manifest,
@@ -59,7 +59,7 @@ pub(crate) fn record<T: Tables>(
     for signer in &act.signers {
         let own_trials = trials.iter().filter(|(_, row)| row.is_signed_by(signer));
         if own_trials.count() >= MAX_RIVALS {
-            return Err(Refusal::TooMany.into());
+            return Err(Refusal::TooManyRecords.into());
         }
     }
     let leaf = txn.append_leaf(act.note.bytes(), act.leaf_hash, &act.text_hash)?;
@@ -72,7 +72,7 @@ pub(crate) fn record<T: Tables>(
     let state = UnitState::from_status(&rows::status(txn, unit)?);
     let change = UnitChange {
         unit: unit.clone(),
-        deeds: alloc::vec![UnitEvent::Trial],
+        events: alloc::vec![UnitEvent::Trial],
         before: state,
         after: state,
     };
@@ -98,7 +98,7 @@ const fn outcome(leaf: LeafRef) -> Outcome {
 }
 
 /// Tells the sender of a note that is a leaf already whether it still is a trial.
-pub(crate) fn mark_repeated<T: Tables>(tables: &T, known: Outcome) -> Result<Outcome, Fault> {
+pub(crate) fn outcome_of_resent<T: Tables>(tables: &T, known: Outcome) -> Result<Outcome, Fault> {
     if let Some(leaf) = known.leaf()
         && opening(tables)?.is_some()
         && let Some(unit) = intake::subject_unit(&*rows::parsed_leaf_by_ref(tables, &leaf)?)
@@ -156,13 +156,13 @@ pub(crate) fn open_night<T: Tables>(
     let rules = rows::rules(txn)?.ok_or(Refusal::NoManifest)?;
     txn.set(rows::OPENING, hold.header.time.get());
     for trial in recent(txn, hold.header.time)? {
-        count(txn, &rules, &trial)?;
+        apply_trial(txn, &rules, &trial)?;
     }
     Ok(())
 }
 
 /// Treats a trial as if it arrived now.
-fn count<T: Tables>(
+fn apply_trial<T: Tables>(
     txn: &mut Transaction<'_, T>,
     rules: &ElectionRules,
     RecentTrial { unit, leaf, row }: &RecentTrial,
@@ -185,7 +185,7 @@ fn count<T: Tables>(
             signers: &row.signers,
             leaf: *leaf,
         };
-        return report.count(txn).map(drop);
+        return report.apply_trial(txn).map(drop);
     }
-    attest::count(txn, unit, rules, &row.signers, leaf.index)
+    attest::apply_entry(txn, unit, rules, &row.signers, leaf.index)
 }

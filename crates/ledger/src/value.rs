@@ -12,7 +12,7 @@ use once_cell::race::OnceBox;
 use crate::codec::{Codec, DecodeError};
 
 /// A parsed or computed value of any type, as caches keep it.
-pub type Shared = Arc<dyn Any + Send + Sync>;
+pub type CachedValue = Arc<dyn Any + Send + Sync>;
 
 /// The bytes of a row.
 ///
@@ -24,7 +24,7 @@ pub struct Value(Arc<Content>);
 
 struct Content {
     bytes: Vec<u8>,
-    decoded: OnceBox<Shared>,
+    decoded: OnceBox<CachedValue>,
 }
 
 /// Types that a [`Value`] can keep in decoded form.
@@ -39,7 +39,7 @@ impl Value {
     /// Encodes a value and keeps its decoded form.
     pub(crate) fn encode<V: CacheableRow>(parsed: V) -> Self {
         let bytes = parsed.to_row();
-        let parsed: Shared = Arc::new(parsed);
+        let parsed: CachedValue = Arc::new(parsed);
         let decoded = OnceBox::with_value(Box::new(parsed));
         Self(Arc::new(Content { bytes, decoded }))
     }
@@ -52,7 +52,7 @@ impl Value {
             return Ok(cached);
         }
         let parsed = Arc::new(V::from_row(bytes)?);
-        let shared: Shared = Arc::<V>::clone(&parsed);
+        let shared: CachedValue = Arc::<V>::clone(&parsed);
         // If another thread was first, its result is the same.
         let _ = decoded.set(Box::new(shared));
         Ok(parsed)

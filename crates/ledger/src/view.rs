@@ -29,7 +29,7 @@ use caucus::{
     Basis, ContestId, ContestRules, ElectionRules, Results, Roster, Scale, Slot, Standing, Totals,
     Unit, UnitId,
 };
-use receipt::leaf::{KeyReference, Place, Role};
+use receipt::leaf::{KeyPurpose, KeyReference, Role};
 use receipt::{Manifest, ShortCode, VoucherCode};
 use tlog::{
     ConsistencyProof, Frontier, Hash, InclusionProof, LeafHash, LeafIndex, Nodes, ProveError,
@@ -48,10 +48,10 @@ pub use paper::{Paper, PaperState};
 pub use recovery::Recovery;
 pub use released_results::{Coverage, GateView, ReleasedResults};
 pub use scenario::Scenario;
-pub use scope_exceptions::Exception;
+pub use scope_exceptions::ScopeException;
 pub use summary::UnitSummary;
 pub use unit::{
-    AttestStanding, AttestView, CountAgainView, DisputeView, HeadSource, Mark, Marks, OpenUnit,
+    AttestStanding, AttestView, DisputeView, HeadSource, Mark, Marks, OpenUnit, RecountView,
     RivalView, UnitView,
 };
 
@@ -256,7 +256,7 @@ impl<'a, T: Tables> View<'a, T> {
     /// As [`View::results`], [without the test line](Results::counted). People read these.
     pub fn counted_results(&self, basis: Basis) -> Result<Option<Results>, Fault> {
         let results = self.results(basis)?.zip(self.shared_roster()?);
-        Ok(results.map(|(results, roster)| results.counted(&roster)))
+        Ok(results.map(|(results, roster)| results.for_readers(&roster)))
     }
 
     fn contest_results<'r>(
@@ -274,7 +274,7 @@ impl<'a, T: Tables> View<'a, T> {
 
     /// How many units are under review, by county and by pool. For reported and verified units see `units` of the
     /// [`totals`](View::totals) on that basis.
-    pub fn held(&self) -> Result<HeldUnits, Fault> {
+    pub fn held_units(&self) -> Result<HeldUnits, Fault> {
         totals::held_units(self.tables, self.contest)
     }
 
@@ -367,7 +367,7 @@ impl<'a, T: Tables> View<'a, T> {
 
     /// The keys that may sign for a role now, as text.
     pub fn keys_of(&self, role: Role) -> Result<Vec<String>, Fault> {
-        let place = Place::Role(role);
+        let place = KeyPurpose::Role(role);
         let keys = rows::KEYS.all(self.tables)?.into_iter();
         let active = keys.filter(|(_, row)| row.is_active_in(&place));
         Ok(active.map(|(_, row)| row.vkey.text).collect())
@@ -375,7 +375,7 @@ impl<'a, T: Tables> View<'a, T> {
 
     /// Those keys of [`View::keys_of`] that have this name. It reads no other key.
     pub fn keys_named(&self, role: Role, name: &str) -> Result<Vec<String>, Fault> {
-        let place = Place::Role(role);
+        let place = KeyPurpose::Role(role);
         let keys = rows::keys_named(self.tables, name)?.into_iter();
         let active = keys.filter(|(_, row)| row.is_active_in(&place));
         Ok(active.map(|(_, row)| row.vkey.text).collect())
@@ -439,7 +439,7 @@ impl<'a, T: Tables> View<'a, T> {
         let public_key = b64::encode(&tagged_key);
         let keys = rows::KEYS.all(self.tables)?.into_iter();
         let mut unit_keys = keys.filter(|(_, row)| {
-            let is_of_unit = |place: &Place| matches!(place, Place::Slot { .. });
+            let is_of_unit = |place: &KeyPurpose| matches!(place, KeyPurpose::Slot { .. });
             row.grants.iter().any(|grant| is_of_unit(&grant.place))
                 && keys::public_key_text(&row.vkey.text) == Some(public_key.as_str())
         });
@@ -453,16 +453,16 @@ impl<'a, T: Tables> View<'a, T> {
 
     /// Whether a key was revoked, or had this role and no longer has it. If it was not revoked and never had the role,
     /// the answer is no.
-    pub fn has_left(&self, key: &VerifierKey, role: Role) -> Result<bool, Fault> {
+    pub fn has_lost_role(&self, key: &VerifierKey, role: Role) -> Result<bool, Fault> {
         let row = rows::KEYS.get(self.tables, &KeyReference::from(key))?;
-        let place = Place::Role(role);
+        let place = KeyPurpose::Role(role);
         Ok(row.is_some_and(|row| {
             let had_role = row.grant(&place).is_some();
             row.revoked.is_some() || had_role && !row.is_active_in(&place)
         }))
     }
 
-    pub fn closed(&self) -> Result<Option<LeafIndex>, Fault> {
+    pub fn first_close(&self) -> Result<Option<LeafIndex>, Fault> {
         rows::FIRST_CLOSE.get(self.tables)
     }
 
@@ -482,8 +482,8 @@ impl<'a, T: Tables> View<'a, T> {
     }
 
     /// Whether this change of the rules applies to the next entry.
-    pub fn follows(&self, change: RuleLevel) -> Result<bool, Fault> {
-        change.holds(self.tables)
+    pub fn is_rule_active(&self, change: RuleLevel) -> Result<bool, Fault> {
+        change.is_active(self.tables)
     }
 
     /// The latest time that came with a command.

@@ -1,7 +1,9 @@
 //! The authority's amendments. `CheckedNight` replays the leaves and checks all sums after every command.
 
 use caucus::{Cell, FindingCode, GroupId, Refusal, Standing, UnitId};
-use ledger::{Memory, Outcome, Preview, RuleLevel, UnitView, View, as_if_signed, premature};
+use ledger::{
+    Memory, Outcome, Preview, RuleLevel, UnitView, View, as_if_signed, rule_level_refusal,
+};
 use receipt::leaf::{Attest, Channel, Leaf, StatedReason, Submission};
 
 use crate::common::CheckedNight;
@@ -16,7 +18,7 @@ unit canary precinct canary 1 Test line
 ";
 
 /// Her id sorts before all others, so every row of the sums moves.
-const ADD: &str = "edit add ames Ann Ames";
+const ADD_AMES: &str = "edit add ames Ann Ames";
 
 struct AmendmentStage {
     election: Election,
@@ -24,10 +26,10 @@ struct AmendmentStage {
 }
 
 impl AmendmentStage {
-    fn at(level: RuleLevel) -> Self {
+    fn at_level(level: RuleLevel) -> Self {
         let election = Election::with_roster("amended", ROSTER);
         let mut night = CheckedNight::of(&election);
-        night.judge_by(level);
+        night.raise_level(level);
         Self { election, night }
     }
 
@@ -86,7 +88,7 @@ impl AmendmentStage {
 
 #[test]
 fn amend_needs_the_threshold_of_the_authority() {
-    let mut stage = AmendmentStage::at(RuleLevel::NEWEST);
+    let mut stage = AmendmentStage::at_level(RuleLevel::NEWEST);
     let leaf = stage.leaf("amend", "edit title Other");
     assert_eq!(stage.send(&leaf, &["A1"]), "too_few_signers");
     assert_eq!(
@@ -105,7 +107,7 @@ fn certification_is_corrected_by_a_name_but_not_by_the_telephone_or_the_test_lin
         "edit title Other",
         "edit unit P-1 Mill",
     ] {
-        let mut stage = AmendmentStage::at(RuleLevel::NEWEST);
+        let mut stage = AmendmentStage::at_level(RuleLevel::NEWEST);
         let close = |stage: &AmendmentStage, reason: StatedReason| {
             let text = format!(
                 "precinct-tally/close/v1\n{}",
@@ -113,8 +115,11 @@ fn certification_is_corrected_by_a_name_but_not_by_the_telephone_or_the_test_lin
             );
             Leaf::parse_text(&format!("{text}reason {reason}\n")).unwrap()
         };
-        let done = stage.leaf("amend", edit).reason().unwrap().clone();
-        assert_eq!(stage.send(&close(&stage, done), &publishers), "applied");
+        let plain_reason = stage.leaf("amend", edit).reason().unwrap().clone();
+        assert_eq!(
+            stage.send(&close(&stage, plain_reason), &publishers),
+            "applied"
+        );
         let totals = stage.view().newest_totals().unwrap().unwrap();
         assert_eq!(
             stage.send(&close(&stage, totals.reason()), &publishers),
@@ -127,7 +132,7 @@ fn certification_is_corrected_by_a_name_but_not_by_the_telephone_or_the_test_lin
             stage.report(stage.draft("canary", &[500, 0, 0])),
             "recorded"
         );
-        assert!(!is_corrected(&stage) && stage.view().are_current(&totals).unwrap());
+        assert!(!is_corrected(&stage) && stage.view().are_totals_current(&totals).unwrap());
         assert_eq!(stage.amend(edit), "applied");
         assert!(is_corrected(&stage), "{edit}");
     }
@@ -140,24 +145,24 @@ fn amend_starts_at_its_rule_level_and_is_replayed_at_the_first() {
         (1, true, "malformed"),
         (2, false, "applied"),
     ] {
-        let mut stage = AmendmentStage::at(RuleLevel::new(level));
-        let leaf = stage.leaf("amend", ADD);
+        let mut stage = AmendmentStage::at_level(RuleLevel::new(level));
+        let leaf = stage.leaf("amend", ADD_AMES);
         let state = &stage.night.state;
         assert_eq!(
-            premature(state, leaf.text().as_bytes()).unwrap(),
+            rule_level_refusal(state, leaf.text().as_bytes()).unwrap(),
             is_early.then_some(Refusal::NeedsUpgrade { level: 2 })
         );
         assert_eq!(
             matches!(as_if_signed(state, &leaf), Ok(Preview::Refused(_))),
             is_early
         );
-        assert_eq!(stage.amend(ADD), outcome, "{level}");
+        assert_eq!(stage.amend(ADD_AMES), outcome, "{level}");
     }
 }
 
 #[test]
 fn amend_gives_no_candidate_the_name_of_another() {
-    let mut stage = AmendmentStage::at(RuleLevel::NEWEST);
+    let mut stage = AmendmentStage::at_level(RuleLevel::NEWEST);
     for (edits, outcome) in [
         ("edit group yang Joe Biden", "bad_amendment"),
         ("edit add joe JOE  BIDEN.", "bad_amendment"),
@@ -180,9 +185,9 @@ fn amend_gives_no_candidate_the_name_of_another() {
 
 #[test]
 fn amend_adds_a_candidate_only_while_no_precinct_has_a_report() {
-    let mut stage = AmendmentStage::at(RuleLevel::NEWEST);
+    let mut stage = AmendmentStage::at_level(RuleLevel::NEWEST);
     assert_eq!(stage.report(stage.draft("canary", &[3])), "recorded");
-    assert_eq!(stage.amend(ADD), "applied");
+    assert_eq!(stage.amend(ADD_AMES), "applied");
     assert_eq!(stage.report(stage.draft("canary", &[])), "corrected");
     assert_eq!(stage.unit("canary").standing, Standing::ReportedOnce);
 
@@ -202,17 +207,17 @@ fn amend_adds_a_candidate_only_while_no_precinct_has_a_report() {
 
 #[test]
 fn report_without_an_added_candidate_is_under_review_until_it_is_corrected() {
-    let mut stage = AmendmentStage::at(RuleLevel::NEWEST);
-    assert_eq!(stage.amend(ADD), "applied");
-    let short = stage.draft("P-1", &[16, 24]);
-    let second = Leaf::Attest(Box::new(Attest {
-        header: short.header.clone(),
-        unit: short.unit.clone(),
+    let mut stage = AmendmentStage::at_level(RuleLevel::NEWEST);
+    assert_eq!(stage.amend(ADD_AMES), "applied");
+    let incomplete = stage.draft("P-1", &[16, 24]);
+    let second_entry = Leaf::Attest(Box::new(Attest {
+        header: incomplete.header.clone(),
+        unit: incomplete.unit.clone(),
         channel: Channel::Room,
-        figures: short.figures.attested(),
+        figures: incomplete.figures.attested(),
     }));
-    assert_eq!(stage.report(short), "recorded");
-    assert_eq!(stage.send(&second, &["P-1/s"]), "applied");
+    assert_eq!(stage.report(incomplete), "recorded");
+    assert_eq!(stage.send(&second_entry, &["P-1/s"]), "applied");
     assert_eq!(stage.unit("P-1").held_for, [FindingCode::MissingGroup]);
 
     let mut whole = stage.draft("P-1", &[]);
@@ -224,8 +229,8 @@ fn report_without_an_added_candidate_is_under_review_until_it_is_corrected() {
 
 #[test]
 fn report_without_a_candidate_of_the_manifest_is_refused() {
-    let mut stage = AmendmentStage::at(RuleLevel::NEWEST);
-    assert_eq!(stage.amend(ADD), "applied");
+    let mut stage = AmendmentStage::at_level(RuleLevel::NEWEST);
+    assert_eq!(stage.amend(ADD_AMES), "applied");
     let mut report = stage.draft("P-1", &[16, 24]);
     let yang = GroupId::parse("yang").ok();
     let cells = report.figures.worksheet.cells().iter();
@@ -238,14 +243,14 @@ fn report_without_a_candidate_of_the_manifest_is_refused() {
 
 #[test]
 fn successor_that_was_signed_before_an_amendment_applies_and_keeps_it() {
-    let mut stage = AmendmentStage::at(RuleLevel::NEWEST);
+    let mut stage = AmendmentStage::at_level(RuleLevel::NEWEST);
     let mut successor = stage.election.manifest.clone();
     successor.version = 2;
-    successor.effect = receipt::VersionStart::OnceActivated;
+    successor.takes_effect = receipt::VersionStart::OnceActivated;
     successor.previous = Some(stage.election.genesis());
     successor.header.genesis = successor.previous;
     successor.header.id = note_id("successor");
-    assert_eq!(stage.amend(ADD), "applied");
+    assert_eq!(stage.amend(ADD_AMES), "applied");
 
     let hash = tlog::b64::encode_hash(&tlog::sha256(successor.text().as_bytes()));
     let activate = stage.leaf("activate", &format!("manifest {hash}"));
@@ -274,7 +279,7 @@ fn precinct_moves_to_another_district_until_it_reports() {
             DISTRICTS,
         );
         let mut night = CheckedNight::of(&election);
-        night.judge_by(RuleLevel::NEWEST);
+        night.raise_level(RuleLevel::NEWEST);
         AmendmentStage { election, night }
     };
     assert_eq!(stage_with("").amend("edit district B 2"), "bad_amendment");

@@ -7,7 +7,7 @@ pub(crate) mod script;
 pub(crate) mod timed;
 
 use ledger::{
-    Command, Effect, Memory, Origin, Outcome, RuleLevel, Table, apply, check, check_results,
+    Command, Effect, Memory, Outcome, RowSource, RuleLevel, Table, apply, check, check_results,
     raise_rule_level,
 };
 
@@ -30,13 +30,13 @@ impl CheckedNight {
     /// The state after the first manifest.
     pub(crate) fn of(election: &Election) -> Self {
         let mut night = Self::empty();
-        let outcome = night.apply(&election.begin());
+        let outcome = night.apply(&election.first_command());
         assert!(outcome.effect() == Some(Effect::Applied), "{outcome:?}");
         night
     }
 
     /// Applies the rules of this level from the next command on.
-    pub(crate) fn judge_by(&mut self, level: RuleLevel) {
+    pub(crate) fn raise_level(&mut self, level: RuleLevel) {
         let changes = raise_rule_level(&self.state, level).unwrap();
         self.state.absorb(changes);
     }
@@ -72,7 +72,7 @@ impl CheckedNight {
 pub(crate) fn leaf_rows(state: &Memory) -> Vec<(Table, Vec<u8>, Vec<u8>)> {
     let tables = Table::ALL
         .iter()
-        .filter(|table| table.origin() == Origin::Leaves);
+        .filter(|table| table.origin() == RowSource::Leaves);
     tables
         .flat_map(|table| {
             state

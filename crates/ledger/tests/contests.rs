@@ -24,7 +24,7 @@ group ash Ash
 group elm Elm
 ";
 
-const OTHERS: &str = "\
+const MORE_CONTESTS: &str = "\
 contest house12 House 12
 group fir Fir
 group oak Oak
@@ -47,7 +47,7 @@ unit P-4 precinct C2/s13 - Four
 
 /// Ballots; two groups and the rejected ballots of each contest.
 type Numbers = [u64; 7];
-const SOUND: Numbers = [57, 16, 36, 5, 20, 30, 7];
+const VALID: Numbers = [57, 16, 36, 5, 20, 30, 7];
 
 struct ContestsStage {
     election: Election,
@@ -56,13 +56,13 @@ struct ContestsStage {
 
 impl ContestsStage {
     fn new() -> Self {
-        Self::of(&format!("{FORM}{OTHERS}"), ROSTER)
+        Self::of(&format!("{FORM}{MORE_CONTESTS}"), ROSTER)
     }
 
     fn of(rules: &str, roster: &str) -> Self {
         let election = Election::with_rules("polls", ElectionRules::parse(rules).unwrap(), roster);
         let mut night = CheckedNight::of(&election);
-        night.judge_by(RuleLevel::NEWEST);
+        night.raise_level(RuleLevel::NEWEST);
         Self { election, night }
     }
 
@@ -139,7 +139,7 @@ impl ContestsStage {
 #[test]
 fn report_counts_in_the_contests_of_its_sheet_and_a_correction_moves_no_other() {
     let mut stage = ContestsStage::new();
-    assert_eq!(stage.report("P-1", SOUND), "recorded");
+    assert_eq!(stage.report("P-1", VALID), "recorded");
     assert_eq!(stage.report("P-2", [10, 1, 9, 0, 4, 5, 1]), "recorded");
     assert_eq!(stage.totals("governor"), [17, 45, 67, 5]);
     assert_eq!(stage.totals("dues"), [4, 5, 10, 1]);
@@ -155,10 +155,10 @@ fn report_counts_in_the_contests_of_its_sheet_and_a_correction_moves_no_other() 
 #[test]
 fn report_with_the_cells_of_another_sheet_is_refused_also_for_a_closed_unit() {
     let mut stage = ContestsStage::new();
-    assert_eq!(stage.report_like("P-1", "P-2", SOUND), "wrong_groups");
+    assert_eq!(stage.report_like("P-1", "P-2", VALID), "wrong_groups");
     assert_eq!(stage.act("roster", "close unit P-3"), "applied");
-    assert_eq!(stage.report_like("P-3", "P-1", SOUND), "wrong_groups");
-    assert_eq!(stage.report("P-3", SOUND), "stray");
+    assert_eq!(stage.report_like("P-3", "P-1", VALID), "wrong_groups");
+    assert_eq!(stage.report("P-3", VALID), "stray");
 }
 
 #[test]
@@ -168,21 +168,27 @@ fn error_in_one_contest_puts_the_unit_under_review_in_all_of_its_contests() {
     stage.report("P-3", [5, 2, 3, 0, 0, 0, 5]);
     let held = ["", "governor", "dues", "house12"].map(|id| stage.view(id).counts().unwrap().held);
     assert_eq!(held, [1, 1, 1, 0]);
-    let found = |contest, unit| {
+    let findings_in = |contest, unit| {
         let findings = stage.unit(contest, unit).unwrap().findings.into_iter();
         let findings = findings.map(|it| (it.finding.code, it.finding.cells.len()));
         findings.collect::<Vec<_>>()
     };
-    assert_eq!(found("dues", "P-2"), [(FindingCode::Must, 3)]);
-    assert_eq!(found("governor", "P-2"), [(FindingCode::Must, 0)]);
-    assert_eq!(found("dues", "P-3"), [(FindingCode::NoVotes, 1)]);
-    assert_eq!(found("governor", "P-3"), []);
+    assert_eq!(
+        findings_in("dues", "P-2"),
+        [(FindingCode::RequiredSumDiffers, 3)]
+    );
+    assert_eq!(
+        findings_in("governor", "P-2"),
+        [(FindingCode::RequiredSumDiffers, 0)]
+    );
+    assert_eq!(findings_in("dues", "P-3"), [(FindingCode::NoVotes, 1)]);
+    assert_eq!(findings_in("governor", "P-3"), []);
 }
 
 #[test]
 fn released_results_of_each_contest_follow_the_gates_of_its_units() {
     let mut stage = ContestsStage::new();
-    stage.report("P-1", SOUND);
+    stage.report("P-1", VALID);
     stage.report("P-2", [10, 1, 9, 0, 4, 5, 1]);
     stage.report("P-3", [20, 8, 12, 0, 11, 9, 0]);
     assert_eq!(stage.act("publish", "scope county C1"), "applied");
@@ -204,7 +210,7 @@ fn released_results_of_each_contest_follow_the_gates_of_its_units() {
 #[test]
 fn totals_leaf_has_all_groups_and_the_hash_of_each_contests_rows() {
     let mut stage = ContestsStage::new();
-    stage.report("P-1", SOUND);
+    stage.report("P-1", VALID);
     stage.act("publish", "scope all");
     let view = stage.view("");
     let entry = view.leaf(LeafIndex::new(3)).unwrap().unwrap();
@@ -228,9 +234,9 @@ fn totals_leaf_has_all_groups_and_the_hash_of_each_contests_rows() {
         )
     );
     let totals = view.newest_totals().unwrap().unwrap();
-    assert!(view.are_current(&totals).unwrap());
+    assert!(view.are_totals_current(&totals).unwrap());
     stage.report("P-1", [57, 16, 36, 5, 21, 29, 7]);
-    assert!(!stage.view("").are_current(&totals).unwrap());
+    assert!(!stage.view("").are_totals_current(&totals).unwrap());
 }
 
 #[test]
@@ -246,7 +252,7 @@ fn roster_changes_keep_each_precinct_on_one_sheet() {
     ] {
         assert_eq!(stage.act("roster", change), outcome, "{change}");
     }
-    assert_eq!(stage.report("P-3", SOUND), "recorded");
+    assert_eq!(stage.report("P-3", VALID), "recorded");
     assert_eq!(stage.view("house12").units().unwrap().len(), 2);
     let withdrawn = |contest| stage.view(contest).withdrawn_groups().unwrap();
     assert_eq!(withdrawn("house12"), ["oak".parse().unwrap()]);
@@ -272,8 +278,8 @@ fn added_candidate_is_missed_only_on_sheets_with_her_contest() {
         stage.act("amend", "edit add house12.beech Beech"),
         "applied"
     );
-    stage.report("P-1", SOUND);
-    stage.report("P-2", SOUND);
+    stage.report("P-1", VALID);
+    stage.report("P-2", VALID);
     assert_eq!(
         stage.unit("", "P-1").unwrap().held_for,
         [FindingCode::MissingGroup]
@@ -293,7 +299,7 @@ fn memory_parses_the_rules_once_and_follows_an_amendment() {
 
 #[test]
 fn report_writes_as_much_with_100_contests_as_with_2() {
-    let written = |contests: usize| {
+    let row_sizes = |contests: usize| {
         let mut rules = FORM.to_owned();
         let mut sheets = String::new();
         for number in 1..contests {
@@ -308,11 +314,11 @@ fn report_writes_as_much_with_100_contests_as_with_2() {
         let stage = ContestsStage::of(&(rules + &sheets), &roster);
         let note = stage
             .election
-            .sign(&stage.draft("P-1", "P-1", SOUND), &["P-1/a"]);
+            .sign(&stage.draft("P-1", "P-1", VALID), &["P-1/a"]);
         let (_, changes) = apply(&stage.night.state, &command(&note)).unwrap();
         let rows = changes.rows.iter();
         rows.map(|row| row.value.as_ref().map(|value| value.len()))
             .collect::<Vec<_>>()
     };
-    assert_eq!(written(100), written(2));
+    assert_eq!(row_sizes(100), row_sizes(2));
 }

@@ -18,7 +18,7 @@ const REVIEWERS: [&str; 2] = ["reviewer1", "reviewer2"];
 fn night_with(rules: &str) -> TimedNight {
     let election = Election::with_rules("night", ElectionRules::parse(rules).unwrap(), ROSTER);
     let mut night = CheckedNight::of(&election);
-    night.judge_by(RuleLevel::NEWEST);
+    night.raise_level(RuleLevel::NEWEST);
     TimedNight::of(election, night)
 }
 
@@ -34,15 +34,20 @@ fn unit(night: &TimedNight, id: &str) -> UnitView {
 }
 
 /// The next report of precinct A, as signed now.
-fn report(night: &mut TimedNight, channel: &str, votes: [u64; 3], signers: &[&str]) -> SignedNote {
+fn sign_report(
+    night: &mut TimedNight,
+    channel: &str,
+    votes: [u64; 3],
+    signers: &[&str],
+) -> SignedNote {
     let head = unit(night, "A").head;
     let seq = head.map_or(1, |it| it.seq + 1);
-    let before = head.map_or_else(|| "-".to_owned(), |it| b64::encode_hash(it.hash.as_hash()));
+    let supersedes = head.map_or_else(|| "-".to_owned(), |it| b64::encode_hash(it.hash.as_hash()));
     night.time += 10;
     let leaf = night.offline_act(
         "submission",
         &format!(
-            "unit A\nseq {seq}\nsupersedes {before}\n{channel}{}",
+            "unit A\nseq {seq}\nsupersedes {supersedes}\n{channel}{}",
             cells(votes)
         ),
     );
@@ -50,11 +55,11 @@ fn report(night: &mut TimedNight, channel: &str, votes: [u64; 3], signers: &[&st
 }
 
 fn send_report(night: &mut TimedNight, votes: [u64; 3]) -> &'static str {
-    let note = report(night, "", votes, &["A/a"]);
+    let note = sign_report(night, "", votes, &["A/a"]);
     night.send(&note)
 }
 
-fn about_head(night: &mut TimedNight, kind: &str, lines: &str, signers: &[&str]) -> &'static str {
+fn act_on_head(night: &mut TimedNight, kind: &str, lines: &str, signers: &[&str]) -> &'static str {
     let of = b64::encode_hash(unit(night, "A").head.unwrap().hash.as_hash());
     night.act(
         kind,
@@ -64,7 +69,7 @@ fn about_head(night: &mut TimedNight, kind: &str, lines: &str, signers: &[&str])
 }
 
 fn correct(night: &mut TimedNight, was: &str, votes: [u64; 3]) -> &'static str {
-    about_head(
+    act_on_head(
         night,
         "correction",
         &format!("was votes {was}\n{}", cells(votes)),
@@ -97,7 +102,7 @@ fn correction_of_the_levy_settles_nothing_about_the_governor() {
         &format!("unit A\nchannel room\n{}", cells([25, 40, 20])),
         &["A/s"],
     );
-    about_head(
+    act_on_head(
         &mut night,
         "dispute",
         "cell votes levy.no 21",
@@ -125,7 +130,7 @@ fn correction_of_the_levy_settles_nothing_about_the_governor() {
 fn correction_keeps_an_accepted_error_only_in_another_contest() {
     let mut night = night_with(RULES);
     send_report(&mut night, [70, 40, 20]);
-    about_head(
+    act_on_head(
         &mut night,
         "review",
         "decision accept\nfinding E_must",
@@ -144,8 +149,8 @@ fn correction_keeps_an_accepted_error_only_in_another_contest() {
 #[test]
 fn call_without_a_code_is_checked_for_its_age_and_stays_unconfirmed() {
     let mut night = night_with(RULES);
-    let old = report(&mut night, "channel phone\n", [10, 90, 20], &REVIEWERS);
-    let new = report(&mut night, "channel phone\n", [60, 40, 20], &REVIEWERS);
+    let old = sign_report(&mut night, "channel phone\n", [10, 90, 20], &REVIEWERS);
+    let new = sign_report(&mut night, "channel phone\n", [60, 40, 20], &REVIEWERS);
     assert_eq!([night.send(&new), night.send(&old)], ["recorded", "stale"]);
     assert_eq!(correct(&mut night, "levy.no 20", [60, 40, 21]), "applied");
     let recanvass = format!("unit A\n{}\nadopt yes\nreason test", cells([61, 39, 21]));
@@ -161,7 +166,8 @@ fn call_without_a_code_is_checked_for_its_age_and_stays_unconfirmed() {
 #[test]
 fn repeat_is_no_rival_before_or_after_a_correction() {
     let mut night = night_with(RULES);
-    let [first, second, late] = [(); 3].map(|()| report(&mut night, "", [60, 40, 20], &["A/a"]));
+    let [first, second, late] =
+        [(); 3].map(|()| sign_report(&mut night, "", [60, 40, 20], &["A/a"]));
     assert_eq!(
         [night.send(&first), night.send(&second)],
         ["recorded", "repeated"]
@@ -212,15 +218,15 @@ fn move_keeps_a_precinct_in_its_countys_hold() {
     };
     for (level, outcome) in [("level 5", "applied"), ("level 4", "bad_amendment")] {
         let mut night = night_with(&RULES.replace("level 5", level));
-        night.gate("publish", "all");
-        night.gate("hold", "county alder");
+        night.set_gate("publish", "all");
+        night.set_gate("hold", "county alder");
         assert_eq!(move_mill(&mut night), outcome);
         assert_eq!(unit(&night, "B").release, Release::Withheld);
     }
     let mut night = night_with(RULES);
     move_mill(&mut night);
     for (kind, release) in [("publish", Release::Released), ("hold", Release::Withheld)] {
-        night.gate(kind, "county alder");
+        night.set_gate(kind, "county alder");
         assert_eq!(["A", "B"].map(|id| unit(&night, id).release), [release; 2]);
     }
 }
@@ -232,7 +238,7 @@ fn correction_of_few_cells_leaves_a_copy_under_review() {
     let copy = format!("unit B\nseq 1\nsupersedes -\n{}", cells([60, 40, 20]));
     night.act("submission", &copy, &["B/a"]);
     let accept = "decision accept\nfinding E_duplicate_row";
-    about_head(&mut night, "review", accept, &REVIEWERS);
+    act_on_head(&mut night, "review", accept, &REVIEWERS);
     for (was, votes, standing) in [
         ("levy.no 20", [60, 40, 21], Standing::UnderReview),
         ("gov.ash 60", [59, 40, 21], Standing::UnderReview),
@@ -259,7 +265,7 @@ fn correction_of_the_levy_gives_no_figure_for_an_added_candidate() {
         );
         let lines = format!("was votes {was}\n{sheet}");
         assert_eq!(
-            about_head(&mut night, "correction", &lines, &REVIEWERS),
+            act_on_head(&mut night, "correction", &lines, &REVIEWERS),
             "applied"
         );
         assert_eq!(unit(&night, "A").held_for, held_for);

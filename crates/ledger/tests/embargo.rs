@@ -27,7 +27,7 @@ impl EmbargoStage {
         Self::embargoed_from(Election::new("embargoed"))
     }
 
-    fn of_new_election() -> Self {
+    fn with_newest_rules() -> Self {
         let mut election = Election::new("new");
         election.rules = election.rules.with_newest_safeguards();
         Self::embargoed_from(election)
@@ -86,24 +86,27 @@ impl EmbargoStage {
         )
     }
 
-    fn reach_after(&self, key: &str, change: fn(&mut ReadRequest)) -> ReadAccess {
+    fn access_with_edit(&self, key: &str, change: fn(&mut ReadRequest)) -> ReadAccess {
         let mut request = ReadRequest::new(self.election.header("read"));
         let now = request.header.time;
         change(&mut request);
         let text = request.to_string();
         let note = SignedNote::assemble(&text, vec![self.election.key(key).sign(&text)]);
-        self.view().reach_of(&note.unwrap(), now).unwrap().unwrap()
+        self.view()
+            .read_access(&note.unwrap(), now)
+            .unwrap()
+            .unwrap()
     }
 
-    fn reach(&self, key: &str) -> ReadAccess {
-        self.reach_after(key, |_| {})
+    fn access_of(&self, key: &str) -> ReadAccess {
+        self.access_with_edit(key, |_| {})
     }
 }
 
 #[test]
 fn older_embargo_ends_only_with_a_publish_of_all_and_never_returns() {
     let mut stage = EmbargoStage::embargoed();
-    for (kind, scope, outcome, lasts) in [
+    for (kind, scope, outcome, is_in_force) in [
         ("publish", "county C1", "embargoed", true),
         ("publish", "unit P-1", "embargoed", true),
         ("hold", "all", "applied", true),
@@ -116,15 +119,19 @@ fn older_embargo_ends_only_with_a_publish_of_all_and_never_returns() {
             stage.act(kind, &format!("scope {scope}"), &PUBLISHERS),
             outcome
         );
-        assert_eq!(stage.view().is_embargoed(), Ok(lasts), "{kind} {scope}");
+        assert_eq!(
+            stage.view().is_embargoed(),
+            Ok(is_in_force),
+            "{kind} {scope}"
+        );
         let preview = as_if_decided(&stage.night.state, [&Scope::All], Release::Withheld).unwrap();
-        assert_eq!(View::new(&preview).is_embargoed(), Ok(lasts));
+        assert_eq!(View::new(&preview).is_embargoed(), Ok(is_in_force));
     }
 }
 
 #[test]
 fn embargo_of_level_5_is_in_force_while_everything_is_not_published() {
-    let mut stage = EmbargoStage::of_new_election();
+    let mut stage = EmbargoStage::with_newest_rules();
     let unit = UnitId::parse("P-1").unwrap();
     for (kind, scope, outcome, is_in_force, is_unit_public) in [
         ("publish", "unit S-1", "embargoed", true, false),
@@ -151,7 +158,7 @@ fn embargo_of_level_5_is_in_force_while_everything_is_not_published() {
 #[test]
 fn secretary_replaces_only_an_entry_from_after_the_first_opening() {
     for (is_open, standing) in [(false, Standing::UnderReview), (true, Standing::Confirmed)] {
-        let mut stage = EmbargoStage::of_new_election();
+        let mut stage = EmbargoStage::with_newest_rules();
         let report = stage.election.report("a", "P-1", &[16, 24]);
         stage.night.apply(&command(&report));
         if is_open {
@@ -179,7 +186,7 @@ fn amendment_keeps_the_embargo() {
 fn reach_of_follows_the_place_of_the_key() {
     let mut stage = EmbargoStage::embargoed();
     let own = ReadAccess::Unit(UnitId::parse("P-1").unwrap());
-    for (keys, reach) in [
+    for (keys, access) in [
         (
             "admin1 operator1 publisher1 registrar1 reviewer1",
             &ReadAccess::Everything,
@@ -188,20 +195,20 @@ fn reach_of_follows_the_place_of_the_key() {
         ("P-1/s observer1 A1 reader1", &ReadAccess::Nothing),
     ] {
         keys.split(' ')
-            .for_each(|key| assert_eq!(stage.reach(key), *reach, "{key}"));
+            .for_each(|key| assert_eq!(stage.access_of(key), *access, "{key}"));
     }
     stage.enter("second", &[16, 24]);
-    assert_eq!(stage.reach("P-1/s"), own);
+    assert_eq!(stage.access_of("P-1/s"), own);
 
     assert_eq!(stage.enrol_reader(), "applied");
-    assert_eq!(stage.reach("reader1"), ReadAccess::Everything);
+    assert_eq!(stage.access_of("reader1"), ReadAccess::Everything);
     assert_eq!(
         stage.act("hold", "scope all", &["reader1", "publisher1"]),
         "wrong_role"
     );
     let key = KeyReference::from(stage.election.key("reader1").verifier());
     stage.act("revoke", &format!("key {key}\nearlier stand"), &REGISTRARS);
-    assert_eq!(stage.reach("reader1"), ReadAccess::Nothing);
+    assert_eq!(stage.access_of("reader1"), ReadAccess::Nothing);
 }
 
 #[test]
@@ -215,7 +222,10 @@ fn reach_of_refuses_other_times_and_elections() {
         |it| it.header.genesis = None,
     ];
     for change in changes {
-        assert_eq!(stage.reach_after("admin1", change), ReadAccess::Nothing);
+        assert_eq!(
+            stage.access_with_edit("admin1", change),
+            ReadAccess::Nothing
+        );
     }
 }
 
@@ -229,7 +239,7 @@ fn reader_without_an_embargo_is_refused_without_a_trace() {
     let key = stage.election.key("reader1").verifier().clone();
     stage.election.manifest.keys.push(PersonKey { role, key });
     stage.election.manifest.keys.sort_by_key(|it| it.role);
-    let first = CheckedNight::empty().apply(&stage.election.begin());
+    let first = CheckedNight::empty().apply(&stage.election.first_command());
     assert!(
         matches!(first, Outcome::Refused { refusal, .. } if refusal.to_string().contains("has readers"))
     );
@@ -246,20 +256,23 @@ fn totals_under_an_embargo_cannot_be_guessed_with_safeguards() {
         stage.night.apply(&command(&report));
         assert_eq!(stage.act("hold", "scope all", &PUBLISHERS), "applied");
         let view = stage.view();
-        let of = LeafIndex::new(2);
+        let act_index = LeafIndex::new(2);
         let results = view.results(Basis::Reported).unwrap().unwrap();
         let id = &stage.election.id;
         let genesis = stage.election.genesis();
-        let act = view.leaf(of).unwrap().unwrap();
+        let act = view.leaf(act_index).unwrap().unwrap();
         let totals = view.leaf(LeafIndex::new(3)).unwrap().unwrap();
         let totals = String::from_utf8(totals).unwrap();
-        let names =
+        let has_hash_of =
             |file: String| totals.contains(&tlog::b64::encode_hash(&sha256(file.as_bytes())));
         let rules = view.rules().unwrap().unwrap();
         let contests = [(rules.first_contest(), results)];
-        let guessed = ledger::results_file((id, &genesis), of, None, &contests);
-        let salted = ledger::results_file((id, &genesis), of, Some(&act), &contests);
-        assert_eq!((names(guessed), names(salted)), (!is_salted, is_salted));
+        let guessed = ledger::results_file((id, &genesis), act_index, None, &contests);
+        let salted = ledger::results_file((id, &genesis), act_index, Some(&act), &contests);
+        assert_eq!(
+            (has_hash_of(guessed), has_hash_of(salted)),
+            (!is_salted, is_salted)
+        );
     }
 }
 
@@ -283,7 +296,7 @@ fn secretary_may_mend_a_slip_before_the_report_and_has_sixteen_entries() {
     assert!(matches!(
         refused,
         Outcome::Refused {
-            refusal: Refusal::TooMany,
+            refusal: Refusal::TooManyRecords,
             ..
         }
     ));

@@ -20,7 +20,7 @@ mod tests {
 
     /// A weak key, the identity of the curve: signatures that it never made can verify.
     const WEAK: &str = "night/P-1/a+0fa6edda+AQEAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAA";
-    const AT: UnixMillis = UnixMillis::new(1_000);
+    const NOW: UnixMillis = UnixMillis::new(1_000);
 
     fn night() -> (Election, CheckedNight) {
         let election = Election::new("night");
@@ -29,7 +29,7 @@ mod tests {
     }
 
     fn keys(election: &Election, words: &[&str]) -> KnownKeys {
-        KnownKeys::examined(words.iter().map(|word| vkey(election, word)))
+        KnownKeys::from_vkeys(words.iter().map(|word| vkey(election, word)))
     }
 
     fn vkey(election: &Election, word: &str) -> String {
@@ -37,18 +37,22 @@ mod tests {
     }
 
     /// The result with these known keys. It must equal the result without any.
-    fn answer(night: &CheckedNight, bytes: &[u8], known: &KnownKeys) -> (Outcome, Changes) {
+    fn apply_both_ways(
+        night: &CheckedNight,
+        bytes: &[u8],
+        known: &KnownKeys,
+    ) -> (Outcome, Changes) {
         let examined = ExaminedNote::of(bytes, known);
         assert_eq!(examined.bytes(), bytes);
         assert_eq!(*examined.leaf_hash(), tlog::leaf_hash(bytes));
-        let knowing = apply_examined(&night.state, AT, examined, &[]).unwrap();
-        let alone = apply(&night.state, &Command::note(AT, bytes)).unwrap();
-        assert_eq!(knowing, alone);
-        knowing
+        let with_keys = apply_examined(&night.state, NOW, examined, &[]).unwrap();
+        let without_keys = apply(&night.state, &Command::note(NOW, bytes)).unwrap();
+        assert_eq!(with_keys, without_keys);
+        with_keys
     }
 
-    fn code(night: &CheckedNight, bytes: &[u8], known: &KnownKeys) -> &'static str {
-        let outcome = answer(night, bytes, known).0;
+    fn refusal_code(night: &CheckedNight, bytes: &[u8], known: &KnownKeys) -> &'static str {
+        let outcome = apply_both_ways(night, bytes, known).0;
         let Outcome::Refused { refusal, .. } = outcome else {
             panic!("not refused: {outcome:?}");
         };
@@ -72,13 +76,13 @@ mod tests {
         let note = close(&election, &signers);
         for known in [&signers[..], &signers[..1], &signers[1..], &[]] {
             let known = keys(&election, known);
-            let (outcome, _) = answer(&night, note.bytes(), &known);
+            let (outcome, _) = apply_both_ways(&night, note.bytes(), &known);
             assert!(outcome.effect() == Some(Effect::Applied), "{outcome:?}");
             let mut seen = BTreeSet::new();
-            for place in 0..note.bytes().len() {
+            for byte_index in 0..note.bytes().len() {
                 let mut bytes = note.bytes().to_vec();
-                bytes[place] ^= 1;
-                seen.insert(code(&night, &bytes, &known));
+                bytes[byte_index] ^= 1;
+                seen.insert(refusal_code(&night, &bytes, &known));
             }
             assert!(seen.contains("bad_signature"), "{seen:?}");
         }
@@ -98,7 +102,7 @@ mod tests {
             });
             let note = SignedNote::assemble(text, lines.to_vec()).unwrap();
             let known = keys(&election, &signers);
-            assert_eq!(code(&night, note.bytes(), &known), "bad_signature");
+            assert_eq!(refusal_code(&night, note.bytes(), &known), "bad_signature");
         }
     }
 
@@ -108,19 +112,23 @@ mod tests {
     fn a_known_key_may_sign_only_what_the_state_allows() {
         let (election, night) = night();
         let report = election.submission("a", "P-1", &[50, 30, 20]).into();
-        for (leaf_of, signer, refusal) in [
+        for (kind, signer, refusal) in [
             ("report", "P-1/a/2", "unknown_key"),
             ("report", "operator1", "wrong_role"),
             ("report", "P-2/a", "wrong_role"),
             ("close", "P-1/a", "wrong_role"),
             ("close", "publisher1", "too_few_signers"),
         ] {
-            let note = match leaf_of {
+            let note = match kind {
                 "report" => election.sign(&report, &[signer]),
                 _ => close(&election, &[signer]),
             };
             let known = keys(&election, &[signer]);
-            assert_eq!(code(&night, note.bytes(), &known), refusal, "{signer}");
+            assert_eq!(
+                refusal_code(&night, note.bytes(), &known),
+                refusal,
+                "{signer}"
+            );
         }
     }
 
@@ -131,7 +139,7 @@ mod tests {
         let note = election.report("a", "P-1", &[50, 30, 20]);
         let early = ExaminedNote::of(note.bytes(), &keys(&election, &["P-1/a"]));
         night.apply(&command(&note));
-        let (outcome, _) = apply_examined(&night.state, AT, early, &[]).unwrap();
+        let (outcome, _) = apply_examined(&night.state, NOW, early, &[]).unwrap();
         assert!(
             outcome.effect() == Some(Effect::AlreadyRecorded),
             "{outcome:?}"
@@ -143,10 +151,10 @@ mod tests {
     fn an_unsound_key_is_never_known() {
         let election = Election::new("night");
         let sound = vkey(&election, "P-1/a");
-        let known = KnownKeys::examined([WEAK, sound.as_str(), "no key"]);
-        assert!(known.named(WEAK).is_none());
-        assert_eq!(known.named(&sound).unwrap().to_string(), sound);
-        let stored = VerifierKey::parse_enrolled(WEAK).unwrap();
+        let known = KnownKeys::from_vkeys([WEAK, sound.as_str(), "no key"]);
+        assert!(known.by_vkey(WEAK).is_none());
+        assert_eq!(known.by_vkey(&sound).unwrap().to_string(), sound);
+        let stored = VerifierKey::parse_unchecked(WEAK).unwrap();
         assert_eq!(stored.to_string(), WEAK);
         assert_eq!(VerifierKey::parse(WEAK), Err(KeyError::Weak));
     }
@@ -155,14 +163,18 @@ mod tests {
     #[test]
     fn a_replay_that_knows_the_signer_takes_no_changed_signature() {
         let (election, _) = night();
-        let Command { act, .. } = election.begin();
+        let Command { act, .. } = election.first_command();
         let CommandBody::Manifest { note: manifest, .. } = act else {
             panic!("the first command is not a manifest")
         };
         let report = election.report("a", "P-1", &[50, 30, 20]);
         let mut changed = report.bytes().to_vec();
-        let place = changed.len() - 20;
-        changed[place] = if changed[place] == b'A' { b'B' } else { b'A' };
+        let byte_index = changed.len() - 20;
+        changed[byte_index] = if changed[byte_index] == b'A' {
+            b'B'
+        } else {
+            b'A'
+        };
         let known = Arc::new(keys(&election, &["A1", "A2", "P-1/a"]));
         let mut replay = Replay::new(&election.files, Memory::new());
         replay

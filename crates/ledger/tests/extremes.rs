@@ -41,9 +41,9 @@ mod tests {
     }
 
     /// A state in memory that counts the rows that scans of one table visit.
-    struct Counting<'a>(&'a Memory, Cell<usize>, Table);
+    struct ScanCounter<'a>(&'a Memory, Cell<usize>, Table);
 
-    impl Tables for Counting<'_> {
+    impl Tables for ScanCounter<'_> {
         fn read(&self, table: Table, key: &[u8]) -> Result<Option<Value>, Fault> {
             self.0.read(table, key)
         }
@@ -64,18 +64,18 @@ mod tests {
         let election = Election::new("night");
         let mut state = CheckedNight::of(&election).state;
         let unit = UnitId::parse("P-1").unwrap();
-        let mut before = None;
+        let mut previous_hash = None;
         let mut rows = Vec::new();
         for seq in 1..=300 + 512 {
             let mut report = election.submission(&format!("{seq}"), "P-1", &[50, 30, seq]);
             report.seq = seq;
-            report.supersedes = before;
+            report.supersedes = previous_hash;
             let note = election.sign(&report.into(), &["P-1/a"]);
-            before = Some(note.leaf_hash());
+            previous_hash = Some(note.leaf_hash());
             let (_, changes) = apply(&state, &command(&note)).unwrap();
             state.absorb(changes);
             if seq % 512 == 300 {
-                let counting = Counting(&state, Cell::new(0), Table::Trail);
+                let counting = ScanCounter(&state, Cell::new(0), Table::Trail);
                 let end = tlog::LeafIndex::new(View::new(&state).tree_size().unwrap().get());
                 let recent = View::new(&counting).recent_trail(&unit, end, 100).unwrap();
                 let whole = View::new(&state).trail(&unit).unwrap();
@@ -93,22 +93,26 @@ mod tests {
         let election = Election::new("night");
         let mut night = CheckedNight::of(&election);
         let mut chain = Vec::new();
-        let mut before = None;
+        let mut previous_hash = None;
         for seq in 1..=40 {
             let mut report = election.submission(&format!("{seq}"), "P-1", &[50, 30, seq]);
             report.seq = seq;
-            report.supersedes = before;
+            report.supersedes = previous_hash;
             let note = election.sign(&report.into(), &["P-1/a"]);
-            before = Some(note.leaf_hash());
+            previous_hash = Some(note.leaf_hash());
             chain.push(note);
         }
         let next = chain.pop().unwrap();
-        for (place, note) in chain.iter().rev().enumerate() {
-            let counting = Counting(&night.state, Cell::new(0), Table::Rival);
+        for (position, note) in chain.iter().rev().enumerate() {
+            let counting = ScanCounter(&night.state, Cell::new(0), Table::Rival);
             let (outcome, changes) = apply(&counting, &command(note)).unwrap();
-            let expected = if place == 0 { "recorded" } else { "superseded" };
+            let expected = if position == 0 {
+                "recorded"
+            } else {
+                "superseded"
+            };
             assert_eq!(outcome.name(), expected);
-            assert_eq!(counting.1.get(), 0, "report {place}");
+            assert_eq!(counting.1.get(), 0, "report {position}");
             night.state.absorb(changes);
         }
         assert_eq!(night.apply(&command(&next)).name(), "corrected");

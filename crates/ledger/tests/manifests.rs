@@ -5,7 +5,7 @@ mod tests {
     use caucus::{Slot, UnitId};
     use ledger::{Command, Outcome, ReplayError, Table, View, replay};
     use receipt::leaf::{
-        Activate, Close, Earlier, Enrol, KeyReference, Place, Revoke, Role, StatedReason,
+        Activate, Close, Earlier, Enrol, KeyPurpose, KeyReference, Revoke, Role, StatedReason,
     };
     use receipt::{CountedFile, Leaf, Manifest, Policy, RecoveredPrefix, VersionStart};
     use tlog::{LeafIndex, TreeSize};
@@ -18,7 +18,7 @@ mod tests {
     }
 
     /// A version after the first, with another id.
-    fn next(election: &Election, before: &Manifest) -> Manifest {
+    fn next_version(election: &Election, before: &Manifest) -> Manifest {
         let mut manifest = before.clone();
         manifest.version = before.version + 1;
         manifest.previous = Some(tlog::sha256(before.text().as_bytes()));
@@ -27,23 +27,23 @@ mod tests {
         manifest
     }
 
-    fn bind(election: &mut Election, text: String) -> tlog::Hash {
+    fn add_file(election: &mut Election, text: String) -> tlog::Hash {
         let hash = tlog::sha256(text.as_bytes());
         election.files.insert(hash, text.into_bytes());
         hash
     }
 
-    fn policies(election: &mut Election, manifest: &mut Manifest) {
-        manifest.receipt_policy = bind(election, Policy::receipt_for(manifest).to_string());
-        manifest.final_policy = bind(election, Policy::final_file(manifest));
+    fn add_policies(election: &mut Election, manifest: &mut Manifest) {
+        manifest.receipt_policy = add_file(election, Policy::receipt_for(manifest).to_string());
+        manifest.final_policy = add_file(election, Policy::final_file(manifest));
     }
 
-    fn applied(night: &mut CheckedNight, command: &Command) {
+    fn assert_applied(night: &mut CheckedNight, command: &Command) {
         let outcome = night.apply(command);
         assert_eq!(outcome.name(), "applied", "{outcome:?}");
     }
 
-    fn refused(night: &mut CheckedNight, command: &Command) -> &'static str {
+    fn refusal_code(night: &mut CheckedNight, command: &Command) -> &'static str {
         let outcome = night.apply(command);
         let Outcome::Refused { refusal, .. } = outcome else {
             panic!("not refused: {outcome:?}");
@@ -68,9 +68,9 @@ mod tests {
     /// The first version with these changes: operator3 is replaced by operator4, P-4 has another chair's key, and P-5
     /// has another first voucher.
     fn second_version(election: &mut Election) -> Manifest {
-        let mut second = next(election, &election.manifest);
-        let gone = election.key("operator3").verifier().clone();
-        second.keys.retain(|person| person.key != gone);
+        let mut second = next_version(election, &election.manifest);
+        let removed_key = election.key("operator3").verifier().clone();
+        second.keys.retain(|person| person.key != removed_key);
         let key = election.key("operator4").verifier().clone();
         second.keys.push(receipt::PersonKey {
             role: Role::Operator,
@@ -91,7 +91,7 @@ mod tests {
             .map(str::to_string)
             .collect();
         lines.sort();
-        let hash = bind(election, lines.join("\n") + "\n");
+        let hash = add_file(election, lines.join("\n") + "\n");
         second.roll = CountedFile {
             count: second.roll.count,
             hash,
@@ -102,7 +102,7 @@ mod tests {
     fn enrol(election: &Election, unit: &str, key: &str) -> Command {
         let leaf = Leaf::Enrol(Enrol {
             header: election.header(&format!("enrol {key}")),
-            place: Place::Slot {
+            purpose: KeyPurpose::Slot {
                 unit: UnitId::parse(unit).unwrap(),
                 slot: Slot::A,
             },
@@ -117,20 +117,23 @@ mod tests {
     fn later_version_keeps_the_changes_of_leaves() {
         let mut election = Election::new("night");
         let mut night = CheckedNight::of(&election);
-        applied(&mut night, &revoke(&election, "P-1/a"));
-        applied(&mut night, &revoke(&election, "operator1"));
-        applied(&mut night, &enrol(&election, "P-2", "P-2/a/2"));
+        assert_applied(&mut night, &revoke(&election, "P-1/a"));
+        assert_applied(&mut night, &revoke(&election, "operator1"));
+        assert_applied(&mut night, &enrol(&election, "P-2", "P-2/a/2"));
         let second = second_version(&mut election);
-        applied(
+        assert_applied(
             &mut night,
             &election.manifest_command(&second, &["A1", "A2"]),
         );
-        let sent = |unit: &str, key: &str| {
+        let report_by = |unit: &str, key: &str| {
             let submission = election.submission(key, unit, &[50, 30, 20]);
             command(&election.sign(&submission.into(), &[key]))
         };
-        assert_eq!(refused(&mut night, &sent("P-1", "P-1/a")), "revoked_key");
-        assert_eq!(night.apply(&sent("P-2", "P-2/a/2")).name(), "recorded");
+        assert_eq!(
+            refusal_code(&mut night, &report_by("P-1", "P-1/a")),
+            "revoked_key"
+        );
+        assert_eq!(night.apply(&report_by("P-2", "P-2/a/2")).name(), "recorded");
         let view = View::new(&night.state);
         let leaf = view.manifests().unwrap()[1].index.get();
         let at = |size| {
@@ -148,26 +151,26 @@ mod tests {
         let mut election = Election::new("night");
         let mut night = CheckedNight::of(&election);
         let second = second_version(&mut election);
-        applied(
+        assert_applied(
             &mut night,
             &election.manifest_command(&second, &["A1", "A2"]),
         );
-        let sent = |key: &str| {
+        let report_by = |key: &str| {
             let submission = election.submission(key, "P-4", &[50, 30, 20]);
             command(&election.sign(&submission.into(), &[key]))
         };
-        assert_eq!(refused(&mut night, &sent("P-4/a")), "revoked_key");
-        assert_eq!(night.apply(&sent("P-4/a/2")).name(), "recorded");
+        assert_eq!(refusal_code(&mut night, &report_by("P-4/a")), "revoked_key");
+        assert_eq!(night.apply(&report_by("P-4/a/2")).name(), "recorded");
         let by_phone = |id: &str, number, operators: [&str; 2]| {
             let mut submission = election.submission(id, "P-5", &[5, 5]);
             submission.channel = Some(receipt::leaf::Channel::Phone);
             submission.voucher = Some(voucher(number));
             command(&election.sign(&submission.into(), &operators))
         };
-        let gone = by_phone("a", 5, ["operator2", "operator3"]);
-        assert_eq!(refused(&mut night, &gone), "revoked_key");
+        let by_removed_key = by_phone("a", 5, ["operator2", "operator3"]);
+        assert_eq!(refusal_code(&mut night, &by_removed_key), "revoked_key");
         let old_voucher = by_phone("b", 1, ["operator2", "operator4"]);
-        assert_eq!(refused(&mut night, &old_voucher), "voucher_unknown");
+        assert_eq!(refusal_code(&mut night, &old_voucher), "voucher_unknown");
         let new_voucher = by_phone("c", 5, ["operator2", "operator4"]);
         assert_eq!(night.apply(&new_voucher).name(), "recorded");
     }
@@ -180,18 +183,18 @@ mod tests {
         let mut night = CheckedNight::of(&election);
         let leaf = Leaf::Enrol(Enrol {
             header: election.header("enrol operator4"),
-            place: Place::Role(Role::Operator),
+            purpose: KeyPurpose::Role(Role::Operator),
             key: election.key("operator4").verifier().clone(),
             replaces: None,
             reason: reason(),
         });
-        let by = ["registrar1", "registrar2"];
-        applied(&mut night, &command(&election.sign(&leaf, &by)));
-        applied(&mut night, &revoke(&election, "operator1"));
-        let listing = |word: &str, name: &str| {
-            let mut second = next(&election, &election.manifest);
-            let gone = election.key("operator1").verifier().clone();
-            second.keys.retain(|person| person.key != gone);
+        let registrars = ["registrar1", "registrar2"];
+        assert_applied(&mut night, &command(&election.sign(&leaf, &registrars)));
+        assert_applied(&mut night, &revoke(&election, "operator1"));
+        let version_with_key = |word: &str, name: &str| {
+            let mut second = next_version(&election, &election.manifest);
+            let removed_key = election.key("operator1").verifier().clone();
+            second.keys.retain(|person| person.key != removed_key);
             let name = tlog::KeyName::parse(&format!("night/hq/{name}")).unwrap();
             let key = tlog::SignerKey::from_seed(name, election.key(word).seed());
             second.keys.push(receipt::PersonKey {
@@ -204,10 +207,10 @@ mod tests {
             election.manifest_command(&second, &["A1", "A2"])
         };
         for word in ["operator1", "operator4"] {
-            let renamed = listing(word, "another");
-            assert_eq!(refused(&mut night, &renamed), "bad_manifest", "{word}");
+            let renamed = version_with_key(word, "another");
+            assert_eq!(refusal_code(&mut night, &renamed), "bad_manifest", "{word}");
         }
-        applied(&mut night, &listing("operator4", "operator4"));
+        assert_applied(&mut night, &version_with_key("operator4", "operator4"));
     }
 
     /// A used voucher stays used, even if one version leaves it out and the next lists it again.
@@ -223,16 +226,16 @@ mod tests {
         };
         assert_eq!(night.apply(&by_phone(&election, "a")).name(), "recorded");
         let second = second_version(&mut election);
-        let mut third = next(&election, &second);
+        let mut third = next_version(&election, &second);
         third.roll = election.manifest.roll;
         for version in [&second, &third] {
-            applied(
+            assert_applied(
                 &mut night,
                 &election.manifest_command(version, &["A1", "A2"]),
             );
         }
         assert_eq!(
-            refused(&mut night, &by_phone(&election, "b")),
+            refusal_code(&mut night, &by_phone(&election, "b")),
             "voucher_used"
         );
     }
@@ -241,30 +244,30 @@ mod tests {
     fn a_successor_replaces_a_node_only_after_it_was_activated() {
         let mut election = Election::new("night");
         let mut night = CheckedNight::of(&election);
-        let mut successor = next(&election, &election.manifest);
-        successor.effect = VersionStart::OnceActivated;
+        let mut successor = next_version(&election, &election.manifest);
+        successor.takes_effect = VersionStart::OnceActivated;
         successor.nodes[2] = successor.spares.remove(0);
-        policies(&mut election, &mut successor);
+        add_policies(&mut election, &mut successor);
         let version = election.manifest_command(&successor, &["A1", "A2"]);
-        assert_eq!(refused(&mut night, &version), "not_activated");
+        assert_eq!(refusal_code(&mut night, &version), "not_activated");
         let activate = Leaf::Activate(Activate {
             header: election.header("activate"),
             manifest: tlog::sha256(successor.text().as_bytes()),
             reason: reason(),
         });
-        applied(
+        assert_applied(
             &mut night,
             &command(&election.sign(&activate, &["admin1", "admin2"])),
         );
-        applied(&mut night, &version);
+        assert_applied(&mut night, &version);
         // An ordinal is never reused for another node.
-        let mut third = next(&election, &successor);
-        third.effect = VersionStart::WithItsLeaf;
+        let mut third = next_version(&election, &successor);
+        third.takes_effect = VersionStart::WithItsLeaf;
         let mut line = node_line(&third.origin, 9);
         line.ordinal = 3;
         third.spares = vec![line];
         assert_eq!(
-            refused(
+            refusal_code(
                 &mut night,
                 &election.manifest_command(&third, &["A1", "A2"])
             ),
@@ -281,14 +284,14 @@ mod tests {
             let view = View::new(&night.state);
             (view.tree_size().unwrap(), view.root().unwrap())
         };
-        let mut version = next(&election, &election.manifest);
+        let mut version = next_version(&election, &election.manifest);
         let origin = version.origin.clone();
         version.origin = tlog::Origin::parse_election("tally.example/night/r2").unwrap();
         version.nodes = (5..=7)
             .map(|ordinal| node_line(&version.origin, ordinal))
             .collect();
         version.spares = Vec::new();
-        policies(&mut election, &mut version);
+        add_policies(&mut election, &mut version);
         let recovered = |size: u64, root| {
             Some(RecoveredPrefix {
                 origin: origin.clone(),
@@ -297,7 +300,7 @@ mod tests {
             })
         };
         assert_eq!(
-            refused(
+            refusal_code(
                 &mut night,
                 &election.manifest_command(&version, &["A1", "A2"])
             ),
@@ -309,10 +312,10 @@ mod tests {
         ] {
             version.recovered = wrong;
             let command = election.manifest_command(&version, &["A1", "A2"]);
-            assert_eq!(refused(&mut night, &command), "bad_manifest");
+            assert_eq!(refusal_code(&mut night, &command), "bad_manifest");
         }
         version.recovered = recovered(size.get(), root);
-        applied(
+        assert_applied(
             &mut night,
             &election.manifest_command(&version, &["A1", "A2"]),
         );
@@ -332,7 +335,7 @@ mod tests {
             let text = format!("precinct-tally/{kind}/v1\n{header}{line}\nreason test\n");
             election.sign(&Leaf::parse_text(&text).unwrap().naming(&first), &signers)
         };
-        let saved = act("publish", "scope all", ["publisher1", "publisher2"]);
+        let old_publish = act("publish", "scope all", ["publisher1", "publisher2"]);
         let added = act("amend", "edit add ames Ann Ames", ["A1", "A2"]);
         let forged = act(
             "amend",
@@ -340,7 +343,7 @@ mod tests {
             ["publisher1", "publisher2"],
         );
         let view = View::new(&night.state);
-        let mut version = next(&election, &election.manifest);
+        let mut version = next_version(&election, &election.manifest);
         version.recovered = Some(RecoveredPrefix {
             origin: version.origin.clone(),
             size: view.tree_size().unwrap(),
@@ -349,14 +352,14 @@ mod tests {
         version.origin = tlog::Origin::parse_election("tally.example/night/r2").unwrap();
         version.nodes = (5..=7).map(|it| node_line(&version.origin, it)).collect();
         version.spares = Vec::new();
-        policies(&mut election, &mut version);
+        add_policies(&mut election, &mut version);
         for note in [&added, &forged] {
-            bind(
+            add_file(
                 &mut election,
                 String::from_utf8(note.bytes().to_vec()).unwrap(),
             );
         }
-        applied(
+        assert_applied(
             &mut night,
             &election.manifest_command(&version, &["A1", "A2"]),
         );
@@ -365,7 +368,7 @@ mod tests {
         assert_eq!(view.tree_size().unwrap().get(), 3);
         let restored = view.leaf(LeafIndex::new(2)).unwrap().unwrap();
         assert_eq!(restored, added.bytes());
-        assert_eq!(refused(&mut night, &command(&saved)), "stale");
+        assert_eq!(refusal_code(&mut night, &command(&old_publish)), "stale");
     }
 
     /// Replay does not trust a totals leaf: its bytes must equal the derived ones.
@@ -378,7 +381,7 @@ mod tests {
             header: election.header("close"),
             reason: reason(),
         });
-        applied(
+        assert_applied(
             &mut night,
             &command(&election.sign(&close, &["publisher1", "publisher2"])),
         );
@@ -406,6 +409,6 @@ mod tests {
         files.remove(&election.manifest.roster.hash);
         assert_eq!(failed_at(&leaves, &files), Some(0));
         let view = View::new(&night.state);
-        assert_eq!(view.closed().unwrap(), Some(LeafIndex::new(2)));
+        assert_eq!(view.first_close().unwrap(), Some(LeafIndex::new(2)));
     }
 }

@@ -19,7 +19,7 @@ mod variants;
 use std::collections::{BTreeMap, BTreeSet};
 use std::io::Write as _;
 
-use checks::{Check, Memory};
+use checks::{CertifiedOutcomes, Check};
 use night::RandomNight;
 
 use crate::common::recount::{self, ROOT};
@@ -27,16 +27,16 @@ use crate::common::recount::{self, ROOT};
 /// The acts that are drawn after the first reports.
 const DRAWN_ACTS: usize = 24;
 
-fn variable(name: &str) -> Option<usize> {
+fn env_number(name: &str) -> Option<usize> {
     std::env::var(name).ok().map(|it| it.parse().unwrap())
 }
 
 #[test]
 fn random_nights_have_one_outcome_in_every_output() {
     let seed_file = std::fs::read_to_string(format!("{ROOT}/tests/seed.txt")).unwrap();
-    let seed = variable("TALLY_SEED").unwrap_or_else(|| seed_file.trim().parse().unwrap());
+    let seed = env_number("TALLY_SEED").unwrap_or_else(|| seed_file.trim().parse().unwrap());
     let elections = contests::elections();
-    let nights = variable("TALLY_NIGHTS").unwrap_or(2 * elections.len());
+    let nights = env_number("TALLY_NIGHTS").unwrap_or(2 * elections.len());
     let mut recount = recount::start("nights.mjs");
     let mut recount_input = recount.stdin.take().unwrap();
 
@@ -46,10 +46,10 @@ fn random_nights_have_one_outcome_in_every_output() {
     for number in 0..nights {
         let election = &elections[number % elections.len()];
         let mut night = RandomNight::new(election, &format!("{seed} {number}"));
-        let mut memory = Memory::default();
+        let mut certified = CertifiedOutcomes::default();
         let mut files = Vec::new();
         let mut failed = BTreeSet::new();
-        let before_reports = night.before_reports();
+        let before_reports = night.draw_early_acts();
         let is_live = election.manifest.kind == receipt::ElectionKind::Live;
         let trials = acts::TRIALS.map(Some).into_iter().filter(|_| is_live);
         let opening = before_reports
@@ -61,9 +61,9 @@ fn random_nights_have_one_outcome_in_every_output() {
             let Some(note) = night.play(act) else {
                 continue;
             };
-            kinds.extend(variants::of(&note));
+            kinds.extend(variants::names_of(&note));
             let outputs = outputs::read(&night.view());
-            let mut failures = memory.check(&night, &outputs, &mut counts);
+            let mut failures = certified.check(&night, &outputs, &mut counts);
             failures.extend(night.check_newest_act());
             for (check, detail) in failures {
                 let example = format!("night {number}: {}\n{detail}", night.story.join(", "));

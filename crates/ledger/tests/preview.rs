@@ -25,23 +25,23 @@ mod tests {
         let outcome = night.apply(&command(&publish));
         assert!(outcome.effect() == Some(Effect::Applied), "{outcome:?}");
 
-        let released = View::new(&night.state);
+        let signed_view = View::new(&night.state);
         let [adair, polk] = ["C1", "C2"].map(|id| Scope::County(CountyId::parse(id).unwrap()));
-        let tried = as_if_decided(&night.state, [&adair], Release::Withheld).unwrap();
-        let view = View::new(&tried);
+        let preview = as_if_decided(&night.state, [&adair], Release::Withheld).unwrap();
+        let view = View::new(&preview);
 
         assert_eq!(view.gate(&adair).unwrap().release, Release::Withheld);
         assert_eq!(view.gate(&polk).unwrap().release, Release::Released);
-        let act = view.gate(&adair).unwrap().by.unwrap();
+        let act = view.gate(&adair).unwrap().leaf.unwrap();
         assert_eq!(
             view.reason_of(act).unwrap(),
             None,
             "no leaf gives a reason yet"
         );
-        let signed = view.gate(&polk).unwrap().by.unwrap();
+        let signed = view.gate(&polk).unwrap().leaf.unwrap();
         let reason = view.reason_of(signed).unwrap().unwrap();
         assert_eq!(reason.as_str(), "all counties agreed");
 
-        assert_eq!(released.gate(&adair).unwrap().release, Release::Released);
+        assert_eq!(signed_view.gate(&adair).unwrap().release, Release::Released);
     }
 }

@@ -6,14 +6,14 @@ mod tests {
 
     use caucus::{Basis, Slot};
     use ledger::{
-        Changes, Command, Effect, ExaminedNote, KnownKeys, LeafRef, Memory, Origin, Overlay,
-        Replay, ReplayError, Table, UnixMillis, View, apply, check, replay,
+        Changes, Command, Effect, ExaminedNote, KnownKeys, LeafRef, Memory, Overlay, Replay,
+        ReplayError, RowSource, Table, UnixMillis, View, apply, check, replay,
     };
     use proptest::prelude::*;
     use receipt::{Leaf, ShortCode};
     use tlog::{Hash, LeafIndex, TreeSize};
 
-    use crate::common::cast::{Action, Cast, actions};
+    use crate::common::cast::{Action, CommandBuilder, actions};
     use crate::common::election::Election;
     use crate::common::{CheckedNight, leaf_rows};
 
@@ -35,11 +35,11 @@ mod tests {
             let slots = Slot::ALL.iter();
             slots.map(|slot| format!("{}/{slot}", unit.id))
         });
-        let chairs = units.map(|word| election.key(&word).verifier().to_string());
-        KnownKeys::examined(people.chain(chairs))
+        let chairs = units.map(|key_name| election.key(&key_name).verifier().to_string());
+        KnownKeys::from_vkeys(people.chain(chairs))
     }
 
-    fn replay_knowing(
+    fn replay_with_keys(
         leaves: &[Vec<u8>],
         election: &Election,
         keys: &Arc<KnownKeys>,
@@ -57,7 +57,7 @@ mod tests {
         /// After every command all invariants hold, time does not go back, and every leaf stays the same.
         #[test]
         fn invariants_hold_after_every_command(actions in actions()) {
-            let (_, commands) = Cast::new().play(&actions);
+            let (_, commands) = CommandBuilder::new().play(&actions);
             let mut night = CheckedNight::empty();
             for command in commands {
                 let before = leaves(&night.state);
@@ -71,8 +71,8 @@ mod tests {
 
         /// Commands applied in batches on an overlay write the same rows as the same commands one by one.
         #[test]
-        fn a_batch_is_its_commands_one_by_one(actions in actions(), split in 1_usize..8) {
-            let (_, commands) = Cast::new().play(&actions);
+        fn a_batch_is_its_commands_one_by_one(actions in actions(), batch_size in 1_usize..8) {
+            let (_, commands) = CommandBuilder::new().play(&actions);
             let mut one_by_one = Memory::new();
             let mut outcomes = Vec::new();
             for command in &commands {
@@ -81,26 +81,26 @@ mod tests {
                 outcomes.push(outcome);
             }
             let mut batched = Memory::new();
-            let mut told_in_batches = Vec::new();
-            for batch in commands.chunks(split) {
+            let mut batch_outcomes = Vec::new();
+            for batch in commands.chunks(batch_size) {
                 let mut overlay = Overlay::new(&batched);
                 for command in batch {
                     let (outcome, changes) = apply(&overlay, command).unwrap();
                     overlay.absorb(changes);
-                    told_in_batches.push(outcome);
+                    batch_outcomes.push(outcome);
                 }
                 let changes = overlay.into_changes();
                 prop_assert!(are_in_order(&changes));
                 batched.absorb(changes);
             }
-            prop_assert_eq!(outcomes, told_in_batches);
+            prop_assert_eq!(outcomes, batch_outcomes);
             prop_assert_eq!(one_by_one, batched);
         }
 
         /// The leaves and the manifest's files alone give the same rows, digests and totals.
         #[test]
         fn replay_gives_the_same_state(actions in actions()) {
-            let (election, commands) = Cast::new().play(&actions);
+            let (election, commands) = CommandBuilder::new().play(&actions);
             let mut night = CheckedNight::empty();
             for command in &commands {
                 night.apply_unchecked(command);
@@ -121,21 +121,21 @@ mod tests {
         #[test]
         fn examining_beforehand_gives_the_same_state(
             actions in actions(),
-            place in any::<prop::sample::Index>(),
+            leaf_choice in any::<prop::sample::Index>(),
         ) {
-            let (election, commands) = Cast::new().play(&actions);
+            let (election, commands) = CommandBuilder::new().play(&actions);
             let mut night = CheckedNight::empty();
             for command in &commands {
                 night.apply_unchecked(command);
             }
             let mut leaves = leaves(&night.state);
             let keys = Arc::new(keys_of(&election));
-            let known = replay_knowing(&leaves, &election, &keys).unwrap();
+            let known = replay_with_keys(&leaves, &election, &keys).unwrap();
             prop_assert_eq!(leaf_rows(&known), leaf_rows(&night.state));
-            let changed = place.index(leaves.len());
-            let base64 = leaves[changed].len() - 20;
-            leaves[changed][base64] = if leaves[changed][base64] == b'A' { b'B' } else { b'A' };
-            let refused = replay_knowing(&leaves, &election, &keys).unwrap_err();
+            let leaf_index = leaf_choice.index(leaves.len());
+            let offset = leaves[leaf_index].len() - 20;
+            leaves[leaf_index][offset] = if leaves[leaf_index][offset] == b'A' { b'B' } else { b'A' };
+            let refused = replay_with_keys(&leaves, &election, &keys).unwrap_err();
             prop_assert_eq!(refused, replay(&leaves, &election.files).unwrap_err());
         }
 
@@ -143,7 +143,7 @@ mod tests {
         /// nothing is found.
         #[test]
         fn leaves_and_subtrees_are_found(actions in actions()) {
-            let (_, commands) = Cast::new().play(&actions);
+            let (_, commands) = CommandBuilder::new().play(&actions);
             let mut night = CheckedNight::empty();
             for command in &commands {
                 night.apply_unchecked(command);
@@ -171,16 +171,16 @@ mod tests {
 
         /// If a leaf is missing, replay fails or gives another root.
         #[test]
-        fn replay_notices_another_history(actions in actions(), place in any::<prop::sample::Index>()) {
-            let (election, commands) = Cast::new().play(&actions);
+        fn replay_notices_another_history(actions in actions(), leaf_index in any::<prop::sample::Index>()) {
+            let (election, commands) = CommandBuilder::new().play(&actions);
             let mut night = CheckedNight::empty();
             for command in &commands {
                 night.apply_unchecked(command);
             }
             let mut leaves = leaves(&night.state);
             prop_assume!(leaves.len() > 1);
-            let place = 1 + place.index(leaves.len() - 1);
-            leaves.remove(place);
+            let leaf_index = 1 + leaf_index.index(leaves.len() - 1);
+            leaves.remove(leaf_index);
             let root = View::new(&night.state).root().unwrap();
             if let Ok(other) = replay(&leaves, &election.files) {
                 prop_assert_ne!(View::new(&other).root().unwrap(), root);
@@ -194,7 +194,7 @@ mod tests {
                 .into_iter()
                 .filter(|action| matches!(action, Action::Report { .. } | Action::Attest { .. }))
                 .collect();
-            let (election, commands) = Cast::new().play(&only_reports);
+            let (election, commands) = CommandBuilder::new().play(&only_reports);
             let unit_of = |command: &Command| {
                 let ledger::CommandBody::Note { bytes } = &command.act else { return None };
                 Leaf::parse_entry(bytes).ok()?.0.unit().cloned()
@@ -231,7 +231,7 @@ mod tests {
         /// Every leaf has a valid proof in every later tree, and every tree extends every earlier one.
         #[test]
         fn proofs_hold_at_every_size(actions in actions()) {
-            let (_, commands) = Cast::new().play(&actions);
+            let (_, commands) = CommandBuilder::new().play(&actions);
             let mut night = CheckedNight::empty();
             for command in &commands {
                 night.apply_unchecked(command);
@@ -256,10 +256,10 @@ mod tests {
         fn no_row_can_be_touched_unnoticed(
             actions in actions(),
             table in any::<prop::sample::Index>(),
-            place in any::<prop::sample::Index>(),
+            row_index in any::<prop::sample::Index>(),
             byte in any::<prop::sample::Index>(),
         ) {
-            let (_, commands) = Cast::new().play(&actions);
+            let (_, commands) = CommandBuilder::new().play(&actions);
             let mut night = CheckedNight::empty();
             for command in &commands {
                 night.apply_unchecked(command);
@@ -267,27 +267,27 @@ mod tests {
             let tables: Vec<Table> = Table::ALL
                 .iter()
                 .copied()
-                .filter(|table| table.origin() == Origin::Leaves)
+                .filter(|table| table.origin() == RowSource::Leaves)
                 .filter(|table| night.state.rows(*table).next().is_some())
                 .collect();
             let table = tables[table.index(tables.len())];
             let rows: Vec<_> = night.state.rows(table).collect();
-            let (key, value) = rows[place.index(rows.len())];
+            let (key, value) = rows[row_index.index(rows.len())];
             let (key, mut value) = (key.to_vec(), value.to_vec());
             let mut without = night.state.clone();
-            without.absorb(row(table, key.clone(), None));
+            without.absorb(row_change(table, key.clone(), None));
             prop_assert!(check(&without).is_err(), "nothing noticed a missing row of `{table}`");
             if !value.is_empty() {
                 let byte = byte.index(value.len());
                 value[byte] ^= 1;
                 let mut touched = night.state.clone();
-                touched.absorb(row(table, key, Some(value)));
+                touched.absorb(row_change(table, key, Some(value)));
                 prop_assert!(check(&touched).is_err(), "nothing noticed a changed row of `{table}`");
             }
         }
     }
 
-    fn row(table: Table, key: Vec<u8>, value: Option<Vec<u8>>) -> Changes {
+    fn row_change(table: Table, key: Vec<u8>, value: Option<Vec<u8>>) -> Changes {
         Changes {
             rows: vec![ledger::Row {
                 table,

@@ -54,7 +54,7 @@ fn night_at(level: RuleLevel) -> (Election, CheckedNight) {
     election.manifest.rules = sha256(&file);
     election.files.insert(election.manifest.rules, file);
     let mut night = CheckedNight::of(&election);
-    night.judge_by(level);
+    night.raise_level(level);
     (election, night)
 }
 
@@ -98,7 +98,7 @@ fn act_from_before_the_level_stays_a_leaf() {
     let note = election.sign(&hold, &PUBLISHERS);
     assert!(night.apply(&command(&note)).leaf().is_some());
     let size = View::new(&night.state).tree_size().unwrap();
-    night.judge_by(RuleLevel::NEWEST);
+    night.raise_level(RuleLevel::NEWEST);
     assert!(night.apply(&command(&note)).leaf().is_some());
     assert_eq!(View::new(&night.state).tree_size().unwrap(), size);
 }

@@ -8,7 +8,7 @@ mod tests {
     use caucus::{Alignments, FinalAlignment, Refusal, Slot, UnitId};
     use ledger::{Command, Outcome, UnixMillis, View};
     use proptest::prelude::*;
-    use receipt::leaf::{Attest, Channel, Enrol, Place, StatedReason};
+    use receipt::leaf::{Attest, Channel, Enrol, KeyPurpose, StatedReason};
     use receipt::{Leaf, VersionStart};
     use tlog::{SignatureLine, SignedNote};
 
@@ -23,7 +23,7 @@ mod tests {
         }
     }
 
-    fn code(night: &mut CheckedNight, bytes: &[u8]) -> &'static str {
+    fn refusal_code(night: &mut CheckedNight, bytes: &[u8]) -> &'static str {
         refusal(night.apply_unchecked(&Command::note(UnixMillis::new(5), bytes))).code()
     }
 
@@ -40,11 +40,11 @@ mod tests {
         let (election, mut night) = night();
         let note = election.report("a", "P-1", &[50, 30, 20]);
         let mut seen = BTreeSet::new();
-        for place in 0..note.bytes().len() {
+        for byte_index in 0..note.bytes().len() {
             for bit in [0, 3, 7] {
                 let mut bytes = note.bytes().to_vec();
-                bytes[place] ^= 1 << bit;
-                seen.insert(code(&mut night, &bytes));
+                bytes[byte_index] ^= 1 << bit;
+                seen.insert(refusal_code(&mut night, &bytes));
             }
         }
         for expected in [
@@ -64,14 +64,14 @@ mod tests {
         let (_, mut night) = night();
         let other = Election::new("another-night");
         let note = other.report("a", "P-1", &[50, 30, 20]);
-        assert_eq!(code(&mut night, note.bytes()), "wrong_election");
+        assert_eq!(refusal_code(&mut night, note.bytes()), "wrong_election");
         let ours = Election::new("night");
         let mut submission = ours.submission("a", "P-1", &[50, 30, 20]);
         submission.header.genesis = Some(tlog::sha256(b"a rehearsal"));
         let note = ours.sign(&submission.into(), &["P-1/a"]);
-        assert_eq!(code(&mut night, note.bytes()), "wrong_election");
+        assert_eq!(refusal_code(&mut night, note.bytes()), "wrong_election");
         // A first manifest with the same name but another text does not create a second election.
-        let again = other.begin();
+        let again = other.first_command();
         assert_eq!(refusal(night.apply(&again)).code(), "wrong_election");
     }
 
@@ -107,9 +107,13 @@ mod tests {
             text.replacen("seq 1\n", "", 1),
             String::new(),
         ] {
-            assert_eq!(code(&mut night, wrong.as_bytes()), "malformed", "{wrong:?}");
+            assert_eq!(
+                refusal_code(&mut night, wrong.as_bytes()),
+                "malformed",
+                "{wrong:?}"
+            );
         }
-        assert_eq!(code(&mut night, &[0xff, 0xfe]), "malformed");
+        assert_eq!(refusal_code(&mut night, &[0xff, 0xfe]), "malformed");
     }
 
     /// A note with one fault is refused for that fault; one with several is refused for the first in the order.
@@ -121,34 +125,43 @@ mod tests {
 
         // Add the faults one by one, from the last in the order to the first.
         let mut submission = election.submission("fresh", "P-2", &[10, 20, 30]);
-        let whole = Alignments::of(&election.rules, &submission.figures.worksheet);
+        let alignments = Alignments::of(&election.rules, &submission.figures.worksheet);
         let last = FinalAlignment::default();
-        submission.figures.worksheet = Alignments { last, ..whole }.into();
+        submission.figures.worksheet = Alignments { last, ..alignments }.into();
         let sign = |submission: &receipt::leaf::Submission, keys: &[&str]| {
             election.sign(&submission.clone().into(), keys)
         };
         let note = sign(&submission, &["P-2/a"]);
-        assert_eq!(code(&mut night, note.bytes()), "wrong_groups");
+        assert_eq!(refusal_code(&mut night, note.bytes()), "wrong_groups");
 
         submission.voucher = Some(voucher(9));
         let note = sign(&submission, &["P-2/a"]);
-        assert_eq!(code(&mut night, note.bytes()), "voucher_unknown");
+        assert_eq!(refusal_code(&mut night, note.bytes()), "voucher_unknown");
 
         let forged = forge(&note);
-        assert_eq!(code(&mut night, forged.bytes()), "bad_signature");
+        assert_eq!(refusal_code(&mut night, forged.bytes()), "bad_signature");
 
         let note = sign(&submission, &["P-1/a"]);
-        assert_eq!(code(&mut night, forge(&note).bytes()), "wrong_role");
+        assert_eq!(refusal_code(&mut night, forge(&note).bytes()), "wrong_role");
         let note = sign(&submission, &["P-1/a", "P-2/a/9"]);
-        assert_eq!(code(&mut night, forge(&note).bytes()), "unknown_key");
+        assert_eq!(
+            refusal_code(&mut night, forge(&note).bytes()),
+            "unknown_key"
+        );
 
         submission.unit = UnitId::parse("P-9").unwrap();
         let note = sign(&submission, &["P-2/a/9"]);
-        assert_eq!(code(&mut night, forge(&note).bytes()), "unknown_unit");
+        assert_eq!(
+            refusal_code(&mut night, forge(&note).bytes()),
+            "unknown_unit"
+        );
 
         submission.header.genesis = Some(tlog::sha256(b"another"));
         let note = sign(&submission, &["P-2/a/9"]);
-        assert_eq!(code(&mut night, forge(&note).bytes()), "wrong_election");
+        assert_eq!(
+            refusal_code(&mut night, forge(&note).bytes()),
+            "wrong_election"
+        );
     }
 
     /// The same text with another signature is answered with the existing leaf, for any signer.
@@ -178,7 +191,7 @@ mod tests {
         let mut forged = SignatureLine::parse(last).unwrap();
         forged.body[10] ^= 1;
         let forged = format!("{rest}\n{forged}\n");
-        assert_eq!(code(&mut night, forged.as_bytes()), "bad_signature");
+        assert_eq!(refusal_code(&mut night, forged.as_bytes()), "bad_signature");
         let anew = election.sign(&leaf, &["operator1", "operator2"]);
         assert_eq!(night.apply(&command(&anew)).name(), "recorded");
     }
@@ -201,7 +214,10 @@ mod tests {
             night.apply(&command(&by_operators("P-4"))).name(),
             "recorded"
         );
-        assert_eq!(code(&mut night, by_operators("P-5").bytes()), "id_reuse");
+        assert_eq!(
+            refusal_code(&mut night, by_operators("P-5").bytes()),
+            "id_reuse"
+        );
         // Two texts with one id mean that a key is shared or stolen, so the second is kept as evidence.
         let view = View::new(&night.state);
         assert_eq!(
@@ -216,18 +232,21 @@ mod tests {
         let election = Election::new("night");
         let mut night = CheckedNight::empty();
         let note = election.report("a", "P-1", &[50, 30, 20]);
-        assert_eq!(code(&mut night, note.bytes()), "no_manifest");
-        let Command { act, .. } = election.begin();
+        assert_eq!(refusal_code(&mut night, note.bytes()), "no_manifest");
+        let Command { act, .. } = election.first_command();
         let ledger::CommandBody::Manifest { note, mut files } = act else {
             panic!("the first command is not a manifest");
         };
-        assert_eq!(code(&mut night, &note), "missing_file");
+        assert_eq!(refusal_code(&mut night, &note), "missing_file");
         files.pop();
         let command = Command::manifest(UnixMillis::new(5), note, files);
         assert_eq!(refusal(night.apply(&command)).code(), "missing_file");
         assert_eq!(View::new(&night.state).tree_size().unwrap().get(), 0);
-        assert_eq!(night.apply(&election.begin()).name(), "applied");
-        assert_eq!(night.apply(&election.begin()).name(), "already_recorded");
+        assert_eq!(night.apply(&election.first_command()).name(), "applied");
+        assert_eq!(
+            night.apply(&election.first_command()).name(),
+            "already_recorded"
+        );
     }
 
     #[test]
@@ -238,11 +257,15 @@ mod tests {
         second.header.genesis = Some(election.genesis());
         second.previous = Some(election.genesis());
         second.header.id = crate::common::election::note_id("second");
-        let answer = |night: &mut CheckedNight, manifest: &receipt::Manifest, signers: &[&str]| {
-            refusal(night.apply(&election.manifest_command(manifest, signers))).code()
-        };
-        assert_eq!(answer(&mut night, &second, &["A1"]), "too_few_signers");
-        assert_eq!(answer(&mut night, &second, &["A1", "A4"]), "unknown_key");
+        let refusal_for =
+            |night: &mut CheckedNight, manifest: &receipt::Manifest, signers: &[&str]| {
+                refusal(night.apply(&election.manifest_command(manifest, signers))).code()
+            };
+        assert_eq!(refusal_for(&mut night, &second, &["A1"]), "too_few_signers");
+        assert_eq!(
+            refusal_for(&mut night, &second, &["A1", "A4"]),
+            "unknown_key"
+        );
 
         let changed = |change: &dyn Fn(&mut receipt::Manifest)| {
             let mut manifest = second.clone();
@@ -264,13 +287,19 @@ mod tests {
                 manifest.nodes[2] = line;
             }),
         ] {
-            assert_eq!(answer(&mut night, &wrong, &["A1", "A3"]), "bad_manifest");
+            assert_eq!(
+                refusal_for(&mut night, &wrong, &["A1", "A3"]),
+                "bad_manifest"
+            );
         }
         let missing = changed(&|manifest| manifest.roll.hash = tlog::sha256(b"not sent"));
-        assert_eq!(answer(&mut night, &missing, &["A1", "A2"]), "missing_file");
-        let successor = changed(&|manifest| manifest.effect = VersionStart::OnceActivated);
         assert_eq!(
-            answer(&mut night, &successor, &["A1", "A2"]),
+            refusal_for(&mut night, &missing, &["A1", "A2"]),
+            "missing_file"
+        );
+        let successor = changed(&|manifest| manifest.takes_effect = VersionStart::OnceActivated);
+        assert_eq!(
+            refusal_for(&mut night, &successor, &["A1", "A2"]),
             "not_activated"
         );
         let outcome = night.apply(&election.manifest_command(&second, &["A2", "A3"]));
@@ -301,7 +330,7 @@ mod tests {
         assert_eq!(night.apply(&attest("c", "P-2")).head(), None);
         let enrol = Leaf::Enrol(Enrol {
             header: election.header("d"),
-            place: Place::Slot {
+            purpose: KeyPurpose::Slot {
                 unit: UnitId::parse("P-1").unwrap(),
                 slot: Slot::A,
             },
@@ -328,8 +357,11 @@ mod tests {
             let mut again = election.submission(&format!("{attempt}"), "P-2", &[1]);
             again.voucher = Some(voucher(9));
             let note = election.sign(&again.into(), &["P-2/a"]);
-            assert_eq!(code(&mut night, note.bytes()), "voucher_unknown");
-            assert_eq!(code(&mut night, forge(&note).bytes()), "bad_signature");
+            assert_eq!(refusal_code(&mut night, note.bytes()), "voucher_unknown");
+            assert_eq!(
+                refusal_code(&mut night, forge(&note).bytes()),
+                "bad_signature"
+            );
         }
         let view = View::new(&night.state);
         assert_eq!(
@@ -337,7 +369,7 @@ mod tests {
             [("voucher_unknown".to_string(), 40)]
         );
         let kept = night.state.rows(ledger::Table::Refused).count();
-        assert_eq!(u64::try_from(kept).unwrap(), ledger::KEPT_A_KEY);
+        assert_eq!(u64::try_from(kept).unwrap(), ledger::KEPT_REFUSALS_PER_KEY);
     }
 
     /// The note with an invalid first signature.

@@ -2,7 +2,7 @@
 
 #[cfg(test)]
 mod tests {
-    use crate::common::cast::{Cast, actions};
+    use crate::common::cast::{CommandBuilder, actions};
     use ledger::{Memory, Table, apply};
     use proptest::strategy::{Strategy, ValueTree};
     use proptest::test_runner::TestRunner;
@@ -16,7 +16,7 @@ mod tests {
         let mut all = Vec::new();
         for _ in 0..40 {
             let actions = actions().new_tree(&mut runner).unwrap().current();
-            let (_, commands) = Cast::new().play(&actions);
+            let (_, commands) = CommandBuilder::new().play(&actions);
             let mut state = Memory::new();
             let mut bytes = Vec::new();
             for command in &commands {

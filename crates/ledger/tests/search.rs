@@ -12,19 +12,19 @@ mod stage;
 use std::collections::BTreeMap;
 
 use acts::SearchAct;
-use guarantees::{Guarantee, Record};
+use guarantees::{Guarantee, PathHistory};
 use ledger::RuleLevel;
-use stage::{Guards, Ids, STARTS, SearchStage, Unchecked};
+use stage::{Guards, IdScheme, STARTS, SearchStage, UncheckedState};
 
 const SAFEGUARDS: Guards = Guards::Safeguards(RuleLevel::NEWEST);
 
-const DRAWN_STEPS: usize = 24;
+const RANDOM_STEPS: usize = 24;
 
 /// A state, and what the people who led to it know.
 #[derive(Clone)]
 struct Point {
-    state: Unchecked,
-    record: Record,
+    state: UncheckedState,
+    history: PathHistory,
 }
 
 struct Search<'s> {
@@ -40,10 +40,10 @@ struct Search<'s> {
 impl<'s> Search<'s> {
     fn after(stage: &'s SearchStage, start: &[SearchAct]) -> Self {
         let state = stage.state.clone();
-        let record = Record::default();
+        let history = PathHistory::default();
         let mut search = Self {
             stage,
-            points: vec![Point { state, record }],
+            points: vec![Point { state, history }],
             path: Vec::new(),
             broken: BTreeMap::new(),
         };
@@ -56,11 +56,11 @@ impl<'s> Search<'s> {
     /// Tries every act from each state since the step `first`, and `depth - 1` more steps after each fresh one.
     fn explore(&mut self, first: usize, depth: usize) {
         let now = self.path.len();
-        for (act, made_in) in SearchAct::all()
+        for (act, signing_step) in SearchAct::all()
             .into_iter()
             .flat_map(|act| (first..=now).map(move |it| (act, it)))
         {
-            if self.step(act, made_in) && made_in == now && depth > 1 {
+            if self.step(act, signing_step) && signing_step == now && depth > 1 {
                 self.explore(if first == 0 { now } else { first }, depth - 1);
             }
             self.back_to(now);
@@ -68,27 +68,27 @@ impl<'s> Search<'s> {
     }
 
     /// Goes on with drawn acts. Every third one was signed in a drawn earlier state.
-    fn wander(&mut self, seed: usize, acts: &[SearchAct], mut visit: impl FnMut(&Self)) {
-        for step in 0..DRAWN_STEPS {
+    fn random_walk(&mut self, seed: usize, acts: &[SearchAct], mut visit: impl FnMut(&Self)) {
+        for step in 0..RANDOM_STEPS {
             let drawn = tlog::sha256(format!("{seed} {step}").as_bytes());
             let [act, late, earlier, ..] = drawn.as_bytes().map(usize::from);
             let now = self.path.len();
-            let made_in = if late % 3 == 0 {
+            let signing_step = if late % 3 == 0 {
                 earlier % (now + 1)
             } else {
                 now
             };
-            if self.step(acts[act % acts.len()], made_in) {
+            if self.step(acts[act % acts.len()], signing_step) {
                 visit(self);
             }
         }
     }
 
     /// Returns whether the act was recorded. Only then the path is longer.
-    fn step(&mut self, act: SearchAct, made_in: usize) -> bool {
+    fn step(&mut self, act: SearchAct, signing_step: usize) -> bool {
         let now = self.path.len();
-        let at_signing = &self.points[made_in].state;
-        let Some(signed) = act.sign(self.stage, at_signing, made_in, now) else {
+        let at_signing = &self.points[signing_step].state;
+        let Some(signed) = act.sign(self.stage, at_signing, signing_step, now) else {
             return false;
         };
         let before = &self.points[now];
@@ -107,8 +107,8 @@ impl<'s> Search<'s> {
             before: &before.state,
             after: &after.state,
         };
-        self.path.push((act, made_in));
-        for guarantee in after.record.check(&step) {
+        self.path.push((act, signing_step));
+        for guarantee in after.history.check(&step) {
             let path = self.in_words();
             self.broken.entry(guarantee).or_insert(path);
         }
@@ -125,10 +125,14 @@ impl<'s> Search<'s> {
     }
 
     fn in_words(&self) -> String {
-        let steps = self.path.iter().enumerate().map(|(step, (act, made_in))| {
-            let late = format!(" (signed before step {})", made_in + 1);
-            format!("{act:?}{}", if *made_in < step { &late } else { "" })
-        });
+        let steps = self
+            .path
+            .iter()
+            .enumerate()
+            .map(|(step, (act, signing_step))| {
+                let late = format!(" (signed before step {})", signing_step + 1);
+                format!("{act:?}{}", if *signing_step < step { &late } else { "" })
+            });
         format!(
             "{}{}",
             self.stage.name,
@@ -137,16 +141,21 @@ impl<'s> Search<'s> {
     }
 }
 
-/// The guarantees that some path breaks, each with such a path. `drawn` paths follow each start.
-fn search(guards: Guards, ids: Ids, depth: usize, drawn: usize) -> BTreeMap<Guarantee, String> {
+/// The guarantees that some path breaks, each with such a path. `walks` paths follow each start.
+fn search(
+    guards: Guards,
+    ids: IdScheme,
+    depth: usize,
+    walks: usize,
+) -> BTreeMap<Guarantee, String> {
     let mut broken = BTreeMap::new();
     let acts = SearchAct::all();
     for (number, (has_embargo, start)) in STARTS.into_iter().enumerate() {
         let stage = SearchStage::new(guards, has_embargo, ids);
         let mut search = Search::after(&stage, start);
         search.explore(0, depth);
-        for path in 0..drawn {
-            search.wander(number * drawn + path, &acts, |_| ());
+        for path in 0..walks {
+            search.random_walk(number * walks + path, &acts, |_| ());
             search.back_to(start.len());
         }
         search.broken.append(&mut broken);
@@ -159,29 +168,29 @@ fn is_nightly() -> bool {
     std::env::var_os("TALLY_NIGHTLY").is_some()
 }
 
-fn assert_holds(ids: Ids, depth: usize) {
-    let (depth, drawn) = if is_nightly() {
+fn assert_holds(ids: IdScheme, depth: usize) {
+    let (depth, walks) = if is_nightly() {
         (depth + 1, 2_000)
     } else {
         (depth, 20)
     };
-    let broken = search(SAFEGUARDS, ids, depth, drawn);
+    let broken = search(SAFEGUARDS, ids, depth, walks);
     assert!(broken.is_empty(), "{broken:#?}");
 }
 
 #[test]
 fn search_finds_no_broken_guarantee_with_safeguards() {
-    assert_holds(Ids::NameLeaves, 2);
+    assert_holds(IdScheme::NameLeaves, 2);
 }
 
 #[test]
 fn search_finds_no_broken_guarantee_for_the_first_release_with_safeguards() {
-    assert_holds(Ids::Mixed, 1);
+    assert_holds(IdScheme::Mixed, 1);
 }
 
 #[test]
 fn search_finds_no_broken_guarantee_for_signers_without_a_network() {
-    assert_holds(Ids::Random, 1);
+    assert_holds(IdScheme::Random, 1);
 }
 
 /// This shows that the search can fail, and that stored elections keep their rules.
@@ -189,7 +198,7 @@ fn search_finds_no_broken_guarantee_for_signers_without_a_network() {
 fn search_finds_the_known_faults_of_rule_level_2() {
     let broken = search(
         Guards::Safeguards(RuleLevel::new(2)),
-        Ids::NameLeaves,
+        IdScheme::NameLeaves,
         1,
         60,
     );
@@ -206,7 +215,7 @@ fn search_finds_the_known_faults_of_rule_level_2() {
 
 #[test]
 fn search_finds_the_known_faults_without_safeguards() {
-    let broken = search(Guards::Without, Ids::NameLeaves, 1, 0);
+    let broken = search(Guards::Without, IdScheme::NameLeaves, 1, 0);
     for guarantee in [
         Guarantee::OneKeyChangesNothing,
         Guarantee::TwoSignaturesAreTwoPeople,
@@ -223,12 +232,12 @@ fn search_finds_the_known_faults_without_safeguards() {
 /// An act that is always refused would check nothing.
 #[test]
 fn search_records_every_act_that_is_allowed() {
-    let stage = SearchStage::new(SAFEGUARDS, false, Ids::NameLeaves);
+    let stage = SearchStage::new(SAFEGUARDS, false, IdScheme::NameLeaves);
     let mut search = Search::after(&stage, &[]);
     let acts = SearchAct::all();
     let mut missing = acts.clone();
     for seed in 0..300 {
-        search.wander(seed, &acts, |_| ());
+        search.random_walk(seed, &acts, |_| ());
         missing.retain(|act| search.path.iter().all(|(recorded, _)| recorded != act));
         search.back_to(0);
     }

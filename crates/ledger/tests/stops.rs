@@ -8,7 +8,7 @@ use crate::common::timed::{DAY, PUBLISHERS, TimedNight};
 const SCOPES: [&str; 3] = ["all", "county C1", "unit P-1"];
 
 fn is_published(night: &TimedNight, unit: &str) -> bool {
-    night.view().released(&unit.parse().unwrap()).unwrap() == Some(Release::Released)
+    night.view().release_of(&unit.parse().unwrap()).unwrap() == Some(Release::Released)
 }
 
 #[test]
@@ -17,9 +17,9 @@ fn recovery_ends_every_publication_and_keeps_every_hold() {
     for number in 0..27 {
         let acts = [acts[number % 3], acts[number / 3 % 3], acts[number / 9]];
         let mut night = TimedNight::new(Live, 5);
-        night.report("P-1/a", &[50, 30, 20]);
+        night.send_sheet("P-1/a", &[50, 30, 20]);
         for (kind, scope) in acts.iter().zip(SCOPES) {
-            kind.inspect(|kind| night.gate(kind, scope));
+            kind.inspect(|kind| night.set_gate(kind, scope));
         }
         night.recover();
         let roster = night.election.roster.clone();
@@ -29,7 +29,7 @@ fn recovery_ends_every_publication_and_keeps_every_hold() {
                 .all(|it| !is_published(&night, it.id.as_str())),
             "{acts:?}"
         );
-        night.gate("publish", "all");
+        night.set_gate("publish", "all");
         let is_held_by_name = acts[1..].contains(&Some("hold"));
         assert_eq!(is_published(&night, "P-1"), !is_held_by_name, "{acts:?}");
     }
@@ -40,11 +40,11 @@ fn hold_ends_the_publications_within_it_and_one_publication_brings_them_back() {
     for (at, wider) in SCOPES.iter().enumerate() {
         for narrower in &SCOPES[at..] {
             let mut night = TimedNight::new(Live, 5);
-            night.report("P-1/a", &[50, 30, 20]);
-            night.gate("publish", narrower);
-            night.gate("hold", wider);
+            night.send_sheet("P-1/a", &[50, 30, 20]);
+            night.set_gate("publish", narrower);
+            night.set_gate("hold", wider);
             assert!(!is_published(&night, "P-1"), "{narrower} in {wider}");
-            night.gate("publish", wider);
+            night.set_gate("publish", wider);
             assert!(is_published(&night, "P-1"), "{narrower} in {wider}");
         }
     }
@@ -54,8 +54,8 @@ fn hold_ends_the_publications_within_it_and_one_publication_brings_them_back() {
 fn recovery_keeps_the_certification_and_the_publication_of_older_elections() {
     for level in [4, 5] {
         let mut night = TimedNight::new(Live, level);
-        night.report("P-1/a", &[50, 30, 20]);
-        night.gate("publish", "all");
+        night.send_sheet("P-1/a", &[50, 30, 20]);
+        night.set_gate("publish", "all");
         night.certify();
         let state = |night: &TimedNight| {
             let view = night.view();
@@ -81,12 +81,12 @@ fn act_without_a_leaf_has_seen_no_stop_whatever_its_time() {
         ["registrar1", "registrar2"],
     );
     let lifted_hold: Stop = |night| {
-        night.gate("hold", "unit P-1");
-        night.gate("publish", "unit P-1");
+        night.set_gate("hold", "unit P-1");
+        night.set_gate("publish", "unit P-1");
     };
     let cases: [(Stop, _, bool); 5] = [
         (|_| {}, publish, false),
-        (|night| night.gate("hold", "all"), publish, true),
+        (|night| night.set_gate("hold", "all"), publish, true),
         (lifted_hold, publish, true),
         (TimedNight::recover, publish, true),
         (TimedNight::certify, close_unit, true),

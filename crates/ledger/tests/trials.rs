@@ -27,7 +27,7 @@ fn trial_needs_a_live_election_of_level_five_and_twelve_hours() {
         night.time = time;
         let counts = if key == "canary/a" { [0; 3] } else { REAL };
         assert_eq!(
-            night.report(key, &counts),
+            night.send_sheet(key, &counts),
             effect,
             "{kind:?} {level} {time} {key}"
         );
@@ -38,22 +38,22 @@ fn trial_needs_a_live_election_of_level_five_and_twelve_hours() {
 fn trials_of_every_card_leave_the_true_report_first() {
     let mut night = TimedNight::new(Live, 5);
     night.time = -14 * DAY;
-    let delayed = night.sheet("P-1/a", &INVENTED);
+    let delayed = night.sign_sheet("P-1/a", &INVENTED);
     for key in ["P-1/a", "P-1/b", "P-1/s"] {
-        let trial = night.sheet(key, &INVENTED);
+        let trial = night.sign_sheet(key, &INVENTED);
         assert_eq!([night.send(&trial), night.send(&trial)], ["trial"; 2]);
     }
-    while night.report("P-1/s", &INVENTED) == "trial" {}
+    while night.send_sheet("P-1/s", &INVENTED) == "trial" {}
     for kind in ["publish", "hold", "publish"] {
-        night.gate(kind, "all");
-        assert_eq!(night.report("P-1/a", &INVENTED), "trial");
+        night.set_gate(kind, "all");
+        assert_eq!(night.send_sheet("P-1/a", &INVENTED), "trial");
     }
     assert_eq!(standing(&night, "P-1"), Standing::NotReported);
 
     night.time = HOUR;
-    assert_eq!(night.report("P-1/a", &REAL), "recorded");
+    assert_eq!(night.send_sheet("P-1/a", &REAL), "recorded");
     assert_eq!(night.send(&delayed), "trial");
-    assert_eq!(night.report("P-1/s", &REAL), "applied");
+    assert_eq!(night.send_sheet("P-1/s", &REAL), "applied");
     assert_eq!(standing(&night, "P-1"), Standing::Confirmed);
     assert_eq!(night.view().contrary_records().unwrap(), []);
 }
@@ -62,13 +62,13 @@ fn trials_of_every_card_leave_the_true_report_first() {
 fn opening_the_night_counts_the_newest_trials_of_that_day() {
     let mut night = TimedNight::new(Live, 5);
     night.time = -30 * DAY;
-    let delayed = night.sheet("P-2/a", &INVENTED);
-    night.report("P-2/a", &INVENTED);
+    let delayed = night.sign_sheet("P-2/a", &INVENTED);
+    night.send_sheet("P-2/a", &INVENTED);
     night.time = -7 * DAY;
-    night.report("P-1/a", &INVENTED);
-    let report = night.sheet("P-1/a", &REAL);
+    night.send_sheet("P-1/a", &INVENTED);
+    let report = night.sign_sheet("P-1/a", &REAL);
     night.send(&report);
-    night.report("P-1/s", &REAL);
+    night.send_sheet("P-1/s", &REAL);
     let now = night.header().time;
     let waiting = night.view().units_with_recent_trials(now).unwrap();
     assert_eq!(
@@ -86,14 +86,14 @@ fn opening_the_night_counts_the_newest_trials_of_that_day() {
     assert_eq!(standing(&night, "P-2"), Standing::NotReported);
     assert_eq!(night.view().contrary_records().unwrap(), []);
     night.recover();
-    assert_eq!(night.report("P-2/a", &[60, 20, 20]), "recorded");
+    assert_eq!(night.send_sheet("P-2/a", &[60, 20, 20]), "recorded");
 }
 
 #[test]
 fn replay_refuses_a_trial_that_is_there_twice() {
     let mut night = TimedNight::new(Live, 5);
     night.time = -DAY;
-    night.report("P-1/a", &INVENTED);
+    night.send_sheet("P-1/a", &INVENTED);
     let mut leaves = night.leaves();
     assert!(ledger::replay(&leaves, &night.election.files).is_ok());
     leaves.push(leaves[1].clone());

@@ -8,7 +8,7 @@ use std::process::{Command, Stdio};
 use std::time::Duration;
 use std::{fs, io};
 
-use cluster_client::disk::files_ending;
+use cluster_client::disk::files_with_extension;
 use tempfile::TempDir;
 
 use super::photo::PhotoError;
@@ -69,7 +69,7 @@ impl ExternalFormat {
         max_pictures: usize,
         time_limit: Duration,
     ) -> Result<Vec<Vec<u8>>, String> {
-        let unreadable = PhotoError::Unread(self.name());
+        let unreadable = PhotoError::ConversionFailed(self.name());
         let folder = private_folder().map_err(|_| unreadable.to_string())?;
         let outcome = self.convert(folder.path(), bytes, max_pictures, time_limit);
         match outcome.map_err(|_| unreadable.to_string())? {
@@ -113,7 +113,7 @@ impl ExternalFormat {
         if !is_installed {
             return Ok(None);
         }
-        let files = files_ending(folder, "jpg")?;
+        let files = files_with_extension(folder, "jpg")?;
         let files = files.iter().take(max_pictures).map(fs::read);
         files.collect::<io::Result<Vec<_>>>().map(Some)
     }

@@ -30,7 +30,7 @@ use tokio_rustls::TlsConnector;
 
 use connection::{Connection, RESPONSE_TIMEOUT, Responses, Transport, with_timeout};
 use folder_name::quoted;
-pub use marks::Marks;
+pub use marks::TakenMarks;
 pub use token::{TokenError, TokenFile};
 
 /// How long the server may take for a message with a dozen photographs over a slow line.
@@ -74,8 +74,11 @@ pub enum MailboxError {
     SignIn(String),
     #[error("no access token for the mail server")]
     Token(#[from] TokenError),
-    #[error("the mail server refuses `{command}`: {said}")]
-    Refused { command: String, said: String },
+    #[error("the mail server refuses `{command}`: {server_text}")]
+    Refused {
+        command: String,
+        server_text: String,
+    },
     #[error("cannot read the mail server's answer")]
     Server(#[from] async_imap::error::Error),
 }
@@ -88,8 +91,12 @@ const THROTTLE_PAUSE: Duration = Duration::from_mins(1);
 
 impl MailboxError {
     /// How long to leave the server alone, if it has throttled this program. That is no fault of a message.
-    pub fn pause(&self) -> Option<Duration> {
-        let (Self::Refused { said: text, .. } | Self::Closed(text) | Self::SignIn(text)) = self
+    pub fn backoff(&self) -> Option<Duration> {
+        let (Self::Refused {
+            server_text: text, ..
+        }
+        | Self::Closed(text)
+        | Self::SignIn(text)) = self
         else {
             return None;
         };
@@ -115,7 +122,7 @@ enum MarkedBy {
 #[derive(Debug)]
 pub struct Mailbox {
     connection: Connection,
-    marks: Marks,
+    marks: TakenMarks,
     marked_by: MarkedBy,
     uid_validity: u32,
     /// Messages that are known to be marked.
@@ -157,7 +164,7 @@ impl Address {
 impl Mailbox {
     /// Opens the folder for the log that these marks belong to.
     pub async fn open_for(
-        marks: Marks,
+        marks: TakenMarks,
         address: &Address,
         sign_in: &SignIn,
         tls: Arc<rustls::ClientConfig>,
@@ -197,7 +204,7 @@ impl Mailbox {
         let folders = self.connection.run(r#"LIST "" "*""#).await?.folders;
         let junk = folders
             .iter()
-            .filter(|(name, is_marked)| *is_marked || has_junk_name(name));
+            .filter(|(name, is_junk)| *is_junk || has_junk_name(name));
         let junk = junk.map(|(name, _)| format!("\"{name}\""));
         let moved = move_all(&mut self.connection, junk.collect(), &self.folder).await;
         self.connection
@@ -239,7 +246,7 @@ impl Mailbox {
         match responses?.messages.into_iter().find_map(|it| it.body) {
             Some(body) if body.is_empty() => Err(MailboxError::Refused {
                 command,
-                said: "the message is empty".to_owned(),
+                server_text: "the message is empty".to_owned(),
             }),
             body => Ok(body),
         }

@@ -29,7 +29,7 @@ pub(super) const MIN_SHEET_SIDE: u32 = 300;
 pub enum PhotoError {
     /// It is another kind of file, according to its first bytes.
     #[error("is {0}, not a photograph")]
-    Is(&'static str),
+    OtherKind(&'static str),
     #[error("is not a photograph")]
     Unknown,
     #[error("would be larger than any photograph when unpacked")]
@@ -40,7 +40,7 @@ pub enum PhotoError {
     Broken,
     /// The program that converts such files failed.
     #[error("is {0} that cannot be read")]
-    Unread(&'static str),
+    ConversionFailed(&'static str),
     /// The program that converts such files is not installed: the kind of file, and Debian's package.
     #[error("is {0}; the mailbox program needs the package `{1}` to show it")]
     NeedsProgram(&'static str, &'static str),
@@ -75,7 +75,7 @@ pub(super) fn dimensions(bytes: &[u8]) -> Option<(u32, u32)> {
 }
 
 /// The photograph in these bytes, as a JPEG file.
-pub fn upright(bytes: &[u8]) -> Result<Vec<u8>, PhotoError> {
+pub fn upright_jpeg(bytes: &[u8]) -> Result<Vec<u8>, PhotoError> {
     upright_with_min_side(bytes, MIN_SHEET_SIDE)
 }
 
@@ -86,7 +86,7 @@ pub(super) fn upright_with_min_side(bytes: &[u8], min_side: u32) -> Result<Vec<u
 
 /// As [`upright`], for a copy on which names are covered. Every pixel that is not opaque becomes black, because an
 /// eraser leaves the colours in the file and only hides them.
-pub fn covered(bytes: &[u8]) -> Result<Vec<u8>, PhotoError> {
+pub fn covered_jpeg(bytes: &[u8]) -> Result<Vec<u8>, PhotoError> {
     to_jpeg(bytes, MIN_SHEET_SIDE, |image| {
         if !image.has_alpha() {
             return image;
@@ -132,7 +132,9 @@ fn to_jpeg(
     let mut limits = Limits::default();
     limits.max_alloc = Some(MAX_BYTES);
     reader.limits(limits);
-    let mut decoder = reader.into_decoder().map_err(|error| to_unfit(&error))?;
+    let mut decoder = reader
+        .into_decoder()
+        .map_err(|error| to_photo_error(&error))?;
     let (width, height) = decoder.dimensions();
     if u64::from(width).saturating_mul(u64::from(height)) > MAX_PIXELS {
         return Err(PhotoError::TooLarge);
@@ -144,7 +146,7 @@ fn to_jpeg(
     // turn it.
     let orientation = decoder.orientation();
     let mut image =
-        preprocess(DynamicImage::from_decoder(decoder).map_err(|error| to_unfit(&error))?);
+        preprocess(DynamicImage::from_decoder(decoder).map_err(|error| to_photo_error(&error))?);
     if width.max(height) > MAX_SIDE {
         image = image.resize(MAX_SIDE, MAX_SIDE, FilterType::Triangle);
     }
@@ -154,7 +156,7 @@ fn to_jpeg(
     let mut jpeg = Vec::new();
     let encoder = JpegEncoder::new_with_quality(&mut jpeg, JPEG_QUALITY);
     let outcome = image.to_rgb8().write_with_encoder(encoder);
-    outcome.map_err(|error| to_unfit(&error))?;
+    outcome.map_err(|error| to_photo_error(&error))?;
     Ok(jpeg)
 }
 
@@ -165,10 +167,12 @@ pub(super) fn other_file_kind(bytes: &[u8]) -> PhotoError {
         rest.is_some_and(|rest| rest.starts_with(signature))
     };
     let kind = OTHER_FILE_SIGNATURES.iter().find(matches);
-    kind.map_or(PhotoError::Unknown, |(_, _, what)| PhotoError::Is(what))
+    kind.map_or(PhotoError::Unknown, |(_, _, what)| {
+        PhotoError::OtherKind(what)
+    })
 }
 
-fn to_unfit(error: &ImageError) -> PhotoError {
+fn to_photo_error(error: &ImageError) -> PhotoError {
     match error {
         ImageError::Limits(_) => PhotoError::TooLarge,
         ImageError::Unsupported(_) => PhotoError::Unknown,
@@ -193,7 +197,7 @@ mod tests {
         })
     }
 
-    fn saved(image: &RgbImage, format: ImageFormat) -> Vec<u8> {
+    fn encode(image: &RgbImage, format: ImageFormat) -> Vec<u8> {
         let mut bytes = Cursor::new(Vec::new());
         image.write_to(&mut bytes, format).unwrap();
         bytes.into_inner()
@@ -208,7 +212,7 @@ mod tests {
         }
         let mut png = Cursor::new(Vec::new());
         erased.write_to(&mut png, ImageFormat::Png).unwrap();
-        let copy = covered(png.get_ref()).unwrap();
+        let copy = covered_jpeg(png.get_ref()).unwrap();
         let shown = image::load_from_memory(&copy).unwrap().into_luma8();
         let shades = [50, 150, 250].map(|y| shown.get_pixel(400, y).0[0] / 16);
         assert_eq!(shades, [0, 0, 15]);
@@ -221,7 +225,7 @@ mod tests {
         for (x, y) in (700..760).flat_map(|x| (500..515).map(move |y| (x, y))) {
             with_cover.put_pixel(x, y, Rgb([0, 0, 0]));
         }
-        let copy = |image, format| covered(&saved(image, format)).unwrap();
+        let copy = |image, format| covered_jpeg(&encode(image, format)).unwrap();
         let jpeg = copy(&original, ImageFormat::Jpeg);
         assert!(look_alike(&jpeg, &copy(&original, ImageFormat::Png)));
         assert!(!look_alike(&jpeg, &copy(&with_cover, ImageFormat::Png)));
@@ -250,10 +254,14 @@ mod tests {
             let inverse = [1, 2, 3, 4, 5, 8, 7, 6][usize::from(orientation) - 1];
             let mut turned = upright_one.clone();
             turned.apply_orientation(image::metadata::Orientation::from_exif(inverse).unwrap());
-            let jpeg = saved(&turned.to_rgb8(), ImageFormat::Jpeg);
-            let shown = upright(&with_exif_orientation(&jpeg, orientation)).unwrap();
-            let size = image::load_from_memory(&shown).unwrap();
-            assert_eq!((size.width(), size.height()), (800, 600), "{orientation}");
+            let jpeg = encode(&turned.to_rgb8(), ImageFormat::Jpeg);
+            let shown = upright_jpeg(&with_exif_orientation(&jpeg, orientation)).unwrap();
+            let decoded = image::load_from_memory(&shown).unwrap();
+            assert_eq!(
+                (decoded.width(), decoded.height()),
+                (800, 600),
+                "{orientation}"
+            );
             assert!(corner_is_red(&shown), "{orientation}");
             let has_metadata = shown.windows(5).any(|bytes| bytes == b"chair");
             assert!(!has_metadata, "it says where it was taken");
@@ -272,8 +280,8 @@ mod tests {
     }
 
     fn check_becomes_a_small_file(width: u32, height: u32) {
-        let large = saved(&picture(width, height), ImageFormat::Jpeg);
-        let shown = upright(&large).unwrap();
+        let large = encode(&picture(width, height), ImageFormat::Jpeg);
+        let shown = upright_jpeg(&large).unwrap();
         let image = image::load_from_memory(&shown).unwrap();
         assert_eq!(image.width(), MAX_SIDE);
         assert!(shown.len() < 1 << 20, "{}", shown.len());
@@ -283,13 +291,13 @@ mod tests {
     /// unpacked.
     #[test]
     fn a_bomb_is_said_and_not_unpacked() {
-        let mut png = saved(&picture(400, 400), ImageFormat::Png);
+        let mut png = encode(&picture(400, 400), ImageFormat::Png);
         let size = 50_000_u32.to_be_bytes();
         png[16..20].copy_from_slice(&size);
         png[20..24].copy_from_slice(&size);
         let check = crc(&png[12..29]);
         png[29..33].copy_from_slice(&check.to_be_bytes());
-        assert_eq!(upright(&png), Err(PhotoError::TooLarge));
+        assert_eq!(upright_jpeg(&png), Err(PhotoError::TooLarge));
     }
 
     /// The checksum of PNG.
@@ -302,19 +310,22 @@ mod tests {
     #[test]
     fn other_files_are_refused_with_their_kind() {
         for (bytes, expected) in [
-            (&b"%PDF-1.7 ..."[..], PhotoError::Is("a PDF")),
+            (&b"%PDF-1.7 ..."[..], PhotoError::OtherKind("a PDF")),
             (
                 b"PK\x03\x04....",
-                PhotoError::Is("a document or an archive"),
+                PhotoError::OtherKind("a document or an archive"),
             ),
             (b"hello", PhotoError::Unknown),
             (b"", PhotoError::Unknown),
         ] {
-            assert_eq!(upright(bytes), Err(expected));
+            assert_eq!(upright_jpeg(bytes), Err(expected));
         }
-        let thumbnail = saved(&picture(120, 40), ImageFormat::Png);
-        assert_eq!(upright(&thumbnail), Err(PhotoError::TooSmall));
-        let whole = saved(&picture(800, 600), ImageFormat::Png);
-        assert_eq!(upright(&whole[..whole.len() / 2]), Err(PhotoError::Broken));
+        let thumbnail = encode(&picture(120, 40), ImageFormat::Png);
+        assert_eq!(upright_jpeg(&thumbnail), Err(PhotoError::TooSmall));
+        let whole = encode(&picture(800, 600), ImageFormat::Png);
+        assert_eq!(
+            upright_jpeg(&whole[..whole.len() / 2]),
+            Err(PhotoError::Broken)
+        );
     }
 }

@@ -138,7 +138,7 @@ mod tests {
     use super::*;
 
     /// The result for a message whose reader runs this shell script.
-    async fn read_by(script: &str) -> io::Result<ParsedMail> {
+    async fn parse_with_script(script: &str) -> io::Result<ParsedMail> {
         let mut shell = Command::new("sh");
         shell.args(["-c", script]);
         let time_limit = Duration::from_millis(500);
@@ -161,7 +161,7 @@ mod tests {
             "echo no answer",
             "true",
         ] {
-            let parsed = read_by(script).await.unwrap();
+            let parsed = parse_with_script(script).await.unwrap();
             assert_eq!(parsed.mail.remarks, [CRASH_REMARK], "{script}");
             assert!(parsed.images.is_empty());
         }
@@ -170,7 +170,7 @@ mod tests {
     #[tokio::test]
     async fn a_reader_that_was_told_to_end_says_nothing_about_the_message() {
         for signal in ["INT", "TERM"] {
-            let stopped = read_by(&format!("kill -{signal} $$")).await;
+            let stopped = parse_with_script(&format!("kill -{signal} $$")).await;
             assert!(stopped.is_err(), "{signal}");
         }
     }

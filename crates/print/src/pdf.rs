@@ -252,7 +252,7 @@ fn draw_pages(
 mod tests {
     use super::*;
 
-    fn card(scan: &str) -> Card {
+    fn card(qr_text: &str) -> Card {
         Card {
             banner: "REHEARSAL".to_owned(),
             title: "Chair's key card (a)".to_owned(),
@@ -261,7 +261,7 @@ mod tests {
                 lines: vec!["Never say it.".to_owned()],
             }),
             details: vec![("unit".to_owned(), "Adair 1 (P-0001)".to_owned())],
-            qr_text: Some(scan.to_owned()),
+            qr_text: Some(qr_text.to_owned()),
             second_qr: None,
             secret_chunks: (0..13).map(|number| format!("AB{number:02}X")).collect(),
             advice: vec![
@@ -273,7 +273,7 @@ mod tests {
     }
 
     /// The rectangles that a PDF viewer would fill, painted on a bitmap.
-    fn painted(pdf: &[u8]) -> (usize, usize, Vec<u8>) {
+    fn rasterize(pdf: &[u8]) -> (usize, usize, Vec<u8>) {
         const SCALE: f32 = 3.0;
         let text = String::from_utf8_lossy(pdf);
         let width = 1785_usize;
@@ -304,7 +304,7 @@ mod tests {
     fn the_code_on_the_page_scans_back() {
         let secret = "PRIVATE+KEY+caucus-2028-ia/P-0001/a+0123abcd+AQABAgMEBQYHCAkKCwwNDg8QERITFBUWFxgZGhscHR4f";
         let pdf = cards(Paper::A4, &[card(secret)]).unwrap();
-        let (width, height, pixels) = painted(&pdf);
+        let (width, height, pixels) = rasterize(&pdf);
         let mut image = rqrr::PreparedImage::prepare_from_greyscale(width, height, |x, y| {
             pixels[y * width + x]
         });
@@ -390,8 +390,8 @@ mod tests {
     fn reads_back(pdf: &[u8], text: &str) -> bool {
         let pdf = String::from_utf8_lossy(pdf);
         let letters = text.chars().filter(|letter| *letter != ' ');
-        let content = |letter: char| pdf.contains(&format!("<{:04X}>", u32::from(letter)));
-        letters.into_iter().all(content)
+        let is_mapped = |letter: char| pdf.contains(&format!("<{:04X}>", u32::from(letter)));
+        letters.into_iter().all(is_mapped)
     }
 
     #[test]

@@ -110,7 +110,7 @@ impl BuildFreeze {
     }
 
     /// Whether the bytes begin like a freeze. They may still be malformed.
-    pub fn is_meant(bytes: &[u8]) -> bool {
+    pub fn has_heading(bytes: &[u8]) -> bool {
         bytes.starts_with(HEADING.as_bytes())
     }
 
@@ -149,7 +149,7 @@ mod tests {
     fn every_freeze_is_read_as_it_was_written() {
         for builds in ["*", "1.0.0", "1.0.0+20281103.0a1b2c3,1.0.1~rc1"] {
             let freeze = freeze(100, builds);
-            assert!(BuildFreeze::is_meant(freeze.text().as_bytes()));
+            assert!(BuildFreeze::has_heading(freeze.text().as_bytes()));
             assert_eq!(BuildFreeze::parse(&freeze.text()), Ok(freeze));
         }
     }

@@ -61,7 +61,7 @@ impl Bundle {
                     receipt: None,
                 });
             } else if let Ok(receipt) = UnverifiedReceipt::parse(&file)
-                && !Amend::begins(receipt.entry())
+                && !Amend::has_heading(receipt.entry())
             {
                 receipts.insert(sha256(receipt.entry()), (receipt.index(), file));
             } else {

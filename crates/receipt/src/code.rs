@@ -47,7 +47,7 @@ impl ShortCode {
         Self(first_bytes(hash))
     }
 
-    pub fn names(&self, hash: &Hash) -> bool {
+    pub fn matches(&self, hash: &Hash) -> bool {
         Self::of(hash) == *self
     }
 

@@ -365,16 +365,16 @@ fn signer_of(version: &Version, line: &SignatureLine) -> Option<Signer> {
         let ordinal = u8::try_from(node.ordinal)
             .ok()
             .filter(|ordinal| u64::from(*ordinal) <= MAX_ORDINAL)?;
-        if node.log.claims(line) {
+        if node.log.is_claimed_by(line) {
             return Some(Signer::Log(ordinal));
         }
-        if node.cosigner.claims(line) {
+        if node.cosigner.is_claimed_by(line) {
             return Some(Signer::Node(ordinal));
         }
     }
     let mut witnesses = (0_u8..64).zip(&manifest.witnesses);
     witnesses
-        .find(|(_, witness)| witness.key.claims(line))
+        .find(|(_, witness)| witness.key.is_claimed_by(line))
         .map(|(index, _)| Signer::Witness(index))
 }
 

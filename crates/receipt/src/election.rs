@@ -110,7 +110,7 @@ impl Election {
     pub fn latest(&self) -> &Version {
         let is_lost = |hash: &Hash| {
             let mut versions = self.versions.iter();
-            versions.any(|version| version.manifest.lost.contains(hash))
+            versions.any(|version| version.manifest.lost_versions.contains(hash))
         };
         let in_force = |version: &&Version| version.leaf.is_some() && !is_lost(&version.hash);
         self.versions

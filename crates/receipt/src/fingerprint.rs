@@ -48,7 +48,7 @@ impl Fingerprint {
         match &self.0 {
             PinnedHash::Whole(hash) => hash == genesis,
             PinnedHash::LongCode(bytes) => *bytes == hash_prefix(genesis),
-            PinnedHash::Short(code) => code.names(genesis),
+            PinnedHash::Short(code) => code.matches(genesis),
         }
     }
 
@@ -118,7 +118,7 @@ mod tests {
         let published = Fingerprint::parse(&published).unwrap();
         assert!(published.matches(&genesis));
         assert!(!published.matches(&twin));
-        assert!(Fingerprint::of(genesis).code().names(&twin));
+        assert!(Fingerprint::of(genesis).code().matches(&twin));
     }
 
     /// 34 symbols in groups of four. The first 16 are those of the short code, so that people can compare the
@@ -131,7 +131,7 @@ mod tests {
         assert_eq!(published.len(), 34 + 8);
         let both = published.chars().zip(short.chars());
         assert!(both.take(20).all(|(one, other)| one == other));
-        let misread = |(place, symbol): (usize, char)| match (place, symbol) {
+        let misread = |(index, symbol): (usize, char)| match (index, symbol) {
             (21, 'Z') => 'Y',
             (21, _) => 'Z',
             _ => symbol,

@@ -23,17 +23,19 @@ use alloc::boxed::Box;
 use alloc::string::{String, ToString};
 use core::fmt::{self, Write as _};
 
-use caucus::{Cell, ColumnId, ElectionId, Kind, LineError, MAX_DELEGATES, UnitId, Worksheet};
+use caucus::{Cell, ColumnId, ElectionId, LineError, MAX_DELEGATES, UnitId, UnitKind, Worksheet};
 use tlog::{Hash, Limits, NoteError, SignedNote};
 
 pub use amend::Amend;
 pub use correction::Correction;
-pub use figures::{AttestedFigures, Channel, Count, Evidence, Figures, MAX_EVIDENCE, MediaType};
+pub use figures::{
+    AttestedFigures, CellNumber, Channel, Evidence, Figures, MAX_EVIDENCE, MediaType,
+};
 pub use gate::{Activate, CertifiedTotals, Close, Gate, Scope};
-pub use header::{Answered, Header, KeyReference, Role, StatedReason};
+pub use header::{Header, KeyReference, Role, StatedReason, YesNo};
 pub(crate) use keys::parse_ed25519_key;
-pub use keys::{Earlier, Enrol, Place, Revoke};
-pub use report::{Attest, CountAgain, Submission};
+pub use keys::{Earlier, Enrol, KeyPurpose, Revoke};
+pub use report::{Attest, NewCount, Submission};
 pub use review::{Answer, ClaimedCell, Decision, DecisionWord, Dispute, FindingName, Review, Void};
 pub use roster::{RosterChange, RosterEdit};
 pub use signers::Signers;
@@ -114,8 +116,8 @@ pub enum Leaf {
     Void(Void),
     Dispute(Dispute),
     Answer(Answer),
-    Recanvass(Box<CountAgain>),
-    Recount(Box<CountAgain>),
+    Recanvass(Box<NewCount>),
+    Recount(Box<NewCount>),
     Publish(Gate),
     Hold(Gate),
     Enrol(Enrol),
@@ -217,7 +219,8 @@ impl Leaf {
 
     /// The text that a person has written: the reason, unless it is that of a certification, which names a hash.
     pub fn free_text(&self) -> Option<&str> {
-        let is_certification = matches!(self, Self::Close(close) if close.certified().is_some());
+        let is_certification =
+            matches!(self, Self::Close(close) if close.certified_totals().is_some());
         self.reason()
             .filter(|_| !is_certification)
             .map(StatedReason::as_str)
@@ -225,7 +228,7 @@ impl Leaf {
 
     /// Whether this leaf has this election's name and genesis. For version 1 of the manifest, the genesis is
     /// the hash of its own text.
-    pub fn is_of(&self, election: &ElectionId, genesis: &Hash) -> bool {
+    pub fn is_of_election(&self, election: &ElectionId, genesis: &Hash) -> bool {
         if let Self::Totals(totals) = self {
             return totals.election == *election && totals.genesis == *genesis;
         }
@@ -290,7 +293,7 @@ impl Leaf {
             })
         } else if let Self::Roster(leaf) = self
             && let RosterEdit::Add(unit) = &leaf.amendment
-            && let Kind::Precinct { size, .. } = unit.kind
+            && let UnitKind::Precinct { size, .. } = unit.kind
         {
             size.is_some_and(|size| (1..=MAX_DELEGATES).contains(&size))
         } else {
@@ -357,7 +360,7 @@ macro_rules! signed_leaves {
             #[must_use]
             pub fn naming(mut self, latest: &tlog::LeafHash) -> Self {
                 match &mut self {
-                    $(Self::$kind(leaf) => leaf.header.name(latest),)+
+                    $(Self::$kind(leaf) => leaf.header.name_leaf(latest),)+
                     Self::Totals(_) => {}
                 }
                 self
@@ -383,8 +386,8 @@ signed_leaves! {
     Void = Void;
     Dispute = Dispute;
     Answer = Answer;
-    Recanvass = CountAgain;
-    Recount = CountAgain;
+    Recanvass = NewCount;
+    Recount = NewCount;
     Publish = Gate;
     Hold = Gate;
     Enrol = Enrol;

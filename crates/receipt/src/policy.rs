@@ -101,16 +101,21 @@ impl Policy {
             met: false,
         };
         for line in signed.lines() {
-            if let Some(log) = self.logs.iter().find(|log| log.key.claims(line)) {
+            if let Some(log) = self.logs.iter().find(|log| log.key.is_claimed_by(line)) {
                 let is_origin = log.key.name() == checkpoint.origin.key_name();
-                if is_origin && log.key.verifies(&text, line) && !signed.repeats(&log.key) {
+                if is_origin
+                    && log.key.verifies(&text, line)
+                    && !signed.has_second_line_of(&log.key)
+                {
                     evaluation.logs.insert(log.key.clone());
                 } else {
                     evaluation.failing.push(line.clone());
                 }
-            } else if let Some(witness) = self.witnesses.iter().find(|it| it.key.claims(line)) {
+            } else if let Some(witness) =
+                self.witnesses.iter().find(|it| it.key.is_claimed_by(line))
+            {
                 match witness.key.verify_cosignature(checkpoint, line) {
-                    Some(time) if !signed.repeats(&witness.key) => {
+                    Some(time) if !signed.has_second_line_of(&witness.key) => {
                         evaluation.witnesses.insert(witness.name.clone(), time);
                     }
                     Some(_) | None => evaluation.failing.push(line.clone()),
@@ -144,8 +149,8 @@ impl Policy {
         let mut signed_by = BTreeSet::new();
         let mut claimed = Vec::new();
         for line in signed.lines() {
-            let log = self.logs.iter().find(|log| log.key.claims(line));
-            let witness = self.witnesses.iter().find(|it| it.key.claims(line));
+            let log = self.logs.iter().find(|log| log.key.is_claimed_by(line));
+            let witness = self.witnesses.iter().find(|it| it.key.is_claimed_by(line));
             let key = match (log, witness) {
                 (Some(log), _) if log.key.name() == origin => {
                     log_signed = true;
@@ -158,7 +163,7 @@ impl Policy {
                 }
                 (None, None) => continue,
             };
-            if signed.repeats(key) {
+            if signed.has_second_line_of(key) {
                 return false;
             }
             claimed.push((key, line));

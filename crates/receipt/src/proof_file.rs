@@ -114,11 +114,11 @@ impl UnverifiedReceipt {
     /// The receipt file. [`UnverifiedReceipt::parse`] reads it.
     pub fn to_bytes(&self) -> Vec<u8> {
         let checkpoint = self.checkpoint.to_bytes();
-        Self::file(&self.entry, self.index, &self.proof, &checkpoint)
+        Self::encode_file(&self.entry, self.index, &self.proof, &checkpoint)
     }
 
     /// The receipt file of these parts. `checkpoint` is a signed checkpoint's bytes, which many receipts share.
-    pub fn file(
+    pub fn encode_file(
         entry: &[u8],
         index: LeafIndex,
         proof: &InclusionProof,

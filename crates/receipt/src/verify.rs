@@ -25,7 +25,7 @@ use crate::proof_file::UnverifiedReceipt;
 
 pub use author::{Author, Signatory};
 pub use check::{Check, CheckName, CheckResult, Reason};
-pub use receipt::{Cosigner, CosignerPlace, Receipt, ReceiptLevel, UnreadLeaf};
+pub use receipt::{Cosigner, CosignerKind, Receipt, ReceiptLevel, UnreadLeaf};
 pub use verdict::{Verdict, Verification};
 
 impl UnverifiedReceipt {
@@ -55,7 +55,7 @@ pub(crate) struct ReceiptParts<'r> {
 impl ReceiptParts<'_> {
     pub(crate) fn verify(&self, election: &Election) -> Verification {
         let index_check = self.check_index();
-        let (origin, version) = self.check_origin(election);
+        let (origin_check, version) = self.check_origin(election);
         let lines = match version {
             Some(version) => checkpoint::check_lines(self.checkpoint, election, version),
             None => checkpoint::not_checked(),
@@ -65,7 +65,7 @@ impl ReceiptParts<'_> {
         let (author_check, author) = author::check_author(&parsed_entry, election, self);
         let checks = Vec::from([
             index_check,
-            origin,
+            origin_check,
             lines.log,
             lines.cosignatures,
             inclusion,
@@ -73,10 +73,10 @@ impl ReceiptParts<'_> {
             author_check,
         ]);
         let version = version.unwrap_or_else(|| election.latest());
-        let manifest = version.manifest().version;
+        let manifest_version = version.manifest().version;
         let verdict = match (worst_failure(&checks), self.entry, parsed_entry.leaf) {
             (Some(reason), ..) if lacks_signatures(reason) && lines.has_new_nodes => {
-                Verdict::NeedsNewerBundle { manifest }
+                Verdict::NeedsNewerBundle { manifest_version }
             }
             (Some(&Reason::TooFewNodes { need, got }), ..) => {
                 Verdict::NotYetWitnessed { need, got }
@@ -88,7 +88,7 @@ impl ReceiptParts<'_> {
                 level: lines.level,
                 signers: lines.signers,
                 author,
-                manifest,
+                manifest_version,
                 lost: self.recovery_that_lost_leaf(election),
             })),
             (None, None, _) => Verdict::RecordedUnread(Box::new(UnreadLeaf {
@@ -96,11 +96,11 @@ impl ReceiptParts<'_> {
                 index: self.index,
                 level: lines.level,
                 signers: lines.signers,
-                manifest,
+                manifest_version,
                 lost: self.recovery_that_lost_leaf(election),
             })),
             // An entry that gives no leaf and fails no check is of an unknown kind.
-            (None, Some(_), None) => Verdict::NeedsNewerBundle { manifest },
+            (None, Some(_), None) => Verdict::NeedsNewerBundle { manifest_version },
         };
         Verification {
             verdict,
@@ -130,10 +130,10 @@ impl ReceiptParts<'_> {
             let sentence = format!(
                 "The report is leaf {index} of a log that had {leaves} when this receipt was made."
             );
-            return Check::passed(CheckName::Place, sentence);
+            return Check::passed(CheckName::Index, sentence);
         }
         let sentence = format!("There is no leaf {index} in a log of {leaves}.");
-        Check::failed(CheckName::Place, Reason::OutsideTree, sentence)
+        Check::failed(CheckName::Index, Reason::OutsideTree, sentence)
     }
 
     fn check_origin<'e>(&self, election: &'e Election) -> (Check, Option<&'e Version>) {

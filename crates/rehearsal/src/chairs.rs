@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
-use admin::desks::{DeskError, Desks, request};
+use admin::desks::{DeskClient, DeskError, chair_request};
 use caucus::UnitId;
 use cluster_client::answer::Effect;
 use cluster_client::clock::{Clock as _, SystemClock};
@@ -29,7 +29,7 @@ pub struct Chairs<'a> {
     /// Sends reports, and retries by its schedule.
     pub client: Client,
     /// Takes photographs and requests for a call.
-    pub desks: Desks,
+    pub desks: DeskClient,
     /// How long a request to the desks is retried.
     pub retry_timeout: Duration,
     /// Has every note before it is sent.
@@ -49,7 +49,7 @@ pub struct Pace {
     /// The drill's time when the chairs' clock started. With [`Duration::MAX`] every step is due at once.
     pub elapsed: Duration,
     /// The numbers of the steps that an earlier run has finished.
-    pub finished: BTreeSet<usize>,
+    pub finished_steps: BTreeSet<usize>,
     /// The most steps that wait for an answer at one time.
     pub in_flight: usize,
 }
@@ -59,8 +59,8 @@ pub struct PlayedStep<'p> {
     pub step: Step<'p>,
     pub answer: StepReply,
     /// The clock at the first attempt.
-    pub sent: Duration,
-    pub answered: Duration,
+    pub sent_at: Duration,
+    pub answered_at: Duration,
 }
 
 #[derive(Debug)]
@@ -119,7 +119,7 @@ impl Chairs<'_> {
         if let (Action::Report(_), Some((_, note))) = (step.action, &note) {
             *last_report = Some((next_seq(*last_report), leaf_hash(note.bytes())));
         }
-        if pace.finished.contains(&step.number) {
+        if pace.finished_steps.contains(&step.number) {
             return Ok(None);
         }
         let sent = self.clock.monotonic();
@@ -130,8 +130,8 @@ impl Chairs<'_> {
         Ok(Some(PlayedStep {
             step,
             answer,
-            sent,
-            answered: self.clock.monotonic(),
+            sent_at: sent,
+            answered_at: self.clock.monotonic(),
         }))
     }
 
@@ -172,7 +172,7 @@ impl Chairs<'_> {
             Delivery::Refused { refusal, .. } => Ok(StepReply::Refused(refusal.message)),
             Delivery::NotYet(status) => {
                 let errors: Vec<String> =
-                    status.troubles.values().map(ToString::to_string).collect();
+                    status.failures.values().map(ToString::to_string).collect();
                 Err(Error::NoAnswer(errors.join("; ")))
             }
         }
@@ -196,7 +196,7 @@ impl Chairs<'_> {
         };
         let now = self.clock.unix();
         let chair_key = &self.keys_of(step.unit)?.a;
-        let signed = request(self.client.election(), step.unit, wish, now, chair_key)?;
+        let signed = chair_request(self.client.election(), step.unit, wish, now, chair_key)?;
         let attempt = async || {
             self.desks.ask(None, &signed).await?;
             for picture in &pictures {

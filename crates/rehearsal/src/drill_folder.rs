@@ -224,7 +224,7 @@ impl JournalWriter {
             number: played.step.number,
             unit: played.step.unit.to_string(),
             action: played.step.action.name().to_owned(),
-            took_ms: millis(played.answered.saturating_sub(played.sent)),
+            took_ms: millis(played.answered_at.saturating_sub(played.sent_at)),
             leaf,
             refusal,
         }))

@@ -18,7 +18,7 @@ pub const DRILL_LEADER_PDF: &str = "leader.pdf";
 /// The file with the figures that players read on the telephone.
 pub const CALLERS_PDF: &str = "callers.pdf";
 
-pub(crate) fn document(footer: &str, blocks: Vec<Block>) -> Statement {
+pub(crate) fn rehearsal_document(footer: &str, blocks: Vec<Block>) -> Statement {
     Statement {
         banner: "REHEARSAL".to_owned(),
         footer: footer.to_owned(),
@@ -42,7 +42,7 @@ impl Handouts<'_> {
         const FOOTER: &str = "Do not show this to headquarters. All figures are for practice.";
         let drill = self.drill;
         let blocks = [self.timetable(), self.answers()].concat();
-        drill.write_pdf(DRILL_LEADER_PDF, &document(FOOTER, blocks))?;
+        drill.write_pdf(DRILL_LEADER_PDF, &rehearsal_document(FOOTER, blocks))?;
         let units = drill.saved.plan.units.iter();
         let calls = units.filter_map(|unit_plan| Some((unit_plan.player.as_ref()?, unit_plan)));
         let mut calls: Vec<_> = calls.collect();
@@ -53,7 +53,7 @@ impl Handouts<'_> {
         let pages = calls
             .iter()
             .flat_map(|(player, unit_plan)| self.callers_page(player, unit_plan));
-        drill.write_pdf(CALLERS_PDF, &document(FOOTER, pages.collect()))?;
+        drill.write_pdf(CALLERS_PDF, &rehearsal_document(FOOTER, pages.collect()))?;
         let list = chairs_list(&calls).map_err(unwritable(&drill.folder.join(CHAIRS_LIST)))?;
         drill.write(CHAIRS_LIST, &list)
     }

@@ -33,6 +33,7 @@ pub fn can_photograph() -> bool {
         .all(|program| Command::new(program).arg("-v").output().is_ok())
 }
 
+/// The files of each unit's photographs.
 #[derive(Debug, Default)]
 pub struct Album(pub BTreeMap<UnitId, Vec<PathBuf>>);
 

@@ -21,7 +21,7 @@ pub fn read_records(view: &View<'_, impl Tables>) -> Result<Option<Records>, Fau
     };
     let mut units = BTreeMap::new();
     for unit in roster.units() {
-        let is_published = view.released(&unit.id)? == Some(Release::Released);
+        let is_published = view.release_of(&unit.id)? == Some(Release::Released);
         let record = UnitRecord {
             is_published,
             versions: Vec::new(),
@@ -37,7 +37,7 @@ pub fn read_records(view: &View<'_, impl Tables>) -> Result<Option<Records>, Fau
                 None => record.versions.clear(),
                 Some(current_report) => record.versions.push(UnitVersion {
                     leaf: leaf.leaf.index.get(),
-                    time: leaf.claimed.map_or(0, UnixSeconds::get),
+                    time: leaf.signed_at.map_or(0, UnixSeconds::get),
                     figures: view.figures_of(&current_report)?,
                     standing: change.after.standing,
                 }),

@@ -13,7 +13,7 @@ use tlog::UnixSeconds;
 
 use crate::drill_folder::Drill;
 use crate::error::FolderError;
-use crate::handouts::document;
+use crate::handouts::rehearsal_document;
 use crate::words::{self, first_few, format_clock, unit_label};
 
 const SCORE_FILE: &str = "score.pdf";
@@ -106,7 +106,7 @@ impl ScorePage<'_> {
             blocks.push(Block::Paragraph(remark));
         }
         let footer = "A drill does not test real phones, their networks or handwriting.";
-        document(footer, blocks)
+        rehearsal_document(footer, blocks)
     }
 
     fn title(&self) -> String {

@@ -21,7 +21,7 @@ pub type TrueSheets = BTreeMap<UnitId, Worksheet>;
 pub fn read_players(table: &Table, columns: &Columns) -> Vec<Result<Player, String>> {
     let player = |row: Row<'_>| {
         let phone = columns.text(row, Phone);
-        let name_column = columns.place(Chair).or_else(|| columns.place(Name));
+        let name_column = columns.index_of(Chair).or_else(|| columns.index_of(Name));
         let column =
             name_column.or_else(|| (0..table.header().len()).find(|column| !columns.uses(*column)));
         let first_name = column.map_or("", |column| row.cell(column));

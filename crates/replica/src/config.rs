@@ -120,7 +120,7 @@ impl ReplicaConfig {
         }
     }
 
-    pub(crate) fn openraft(&self) -> Result<Config, Error> {
+    pub(crate) fn to_openraft(&self) -> Result<Config, Error> {
         if self.keep_entries < self.snapshot_every {
             let what = "keep_entries must be at least snapshot_every";
             return Err(Error::invalid(what));
@@ -218,26 +218,26 @@ mod tests {
 
     #[test]
     fn the_defaults_hold_together() {
-        let config = ReplicaConfig::new(1, 0).openraft().unwrap();
+        let config = ReplicaConfig::new(1, 0).to_openraft().unwrap();
         assert_eq!(config.enable_pre_vote, Some(true));
         assert_eq!(config.enable_leader_restore, Some(false));
     }
 
     #[test]
     fn more_entries_are_kept_without_another_setting() {
-        let mut patient = ReplicaConfig::new(1, 0);
-        patient.keep_entries = 1_000_000;
-        assert!(patient.openraft().is_ok());
+        let mut config = ReplicaConfig::new(1, 0);
+        config.keep_entries = 1_000_000;
+        assert!(config.to_openraft().is_ok());
     }
 
     #[test]
     fn settings_that_contradict_each_other_are_refused() {
-        let mut shrunk = ReplicaConfig::new(1, 0);
-        shrunk.keep_entries = 10;
-        let mut hasty = ReplicaConfig::new(1, 0);
-        hasty.election_min = hasty.heartbeat;
-        for config in [shrunk, hasty] {
-            assert!(config.openraft().is_err());
+        let mut too_few_entries = ReplicaConfig::new(1, 0);
+        too_few_entries.keep_entries = 10;
+        let mut too_short_timeout = ReplicaConfig::new(1, 0);
+        too_short_timeout.election_min = too_short_timeout.heartbeat;
+        for config in [too_few_entries, too_short_timeout] {
+            assert!(config.to_openraft().is_err());
         }
     }
 }

@@ -181,7 +181,7 @@ impl<S: State> Inbound<S> {
                 // An error means that the connection has ended, which the caller notices itself.
                 let request = request.ok();
                 async move {
-                    let checked = inbound.check(from, request?).await;
+                    let checked = inbound.check_against_log(from, request?).await;
                     let mut refusal = refusal.lock();
                     checked.map_err(|why| *refusal = Some(why)).ok()
                 }
@@ -196,7 +196,7 @@ impl<S: State> Inbound<S> {
 
     /// Also refuses a leader whose log contradicts a committed entry. Only nodes that were restored from old copies can
     /// elect such a leader, and this node may then have the last copy of what they have lost.
-    async fn check(
+    async fn check_against_log(
         &self,
         from: u64,
         request: raft::AppendRequest,
@@ -320,13 +320,13 @@ mod tests {
     };
     use crate::wire;
 
-    fn at(term: u64, index: u64) -> LogId {
+    fn log_id_at(term: u64, index: u64) -> LogId {
         LogId::new(LeaderId { term, node_id: 1 }, index)
     }
 
     fn command(term: u64, index: u64) -> Entry {
         Entry {
-            log_id: at(term, index),
+            log_id: log_id_at(term, index),
             payload: Payload::Normal(CommandBytes(Bytes::from_static(b"c"))),
         }
     }
@@ -334,23 +334,23 @@ mod tests {
     fn request() -> AppendEntries {
         AppendEntries {
             vote: Vote::new_committed(3, 1),
-            prev_log_id: Some(at(2, 6)),
+            prev_log_id: Some(log_id_at(2, 6)),
             entries: vec![command(2, 7), command(3, 8)],
-            leader_commit: Some(at(2, 6)),
+            leader_commit: Some(log_id_at(2, 6)),
         }
     }
 
-    fn sent(request: AppendEntries) -> raft::AppendRequest {
+    fn encoded(request: AppendEntries) -> raft::AppendRequest {
         wire::encode_append(request)
     }
 
     #[test]
     fn check_append_accepts_a_leaders_requests() {
-        check_append(1, sent(request())).unwrap();
+        check_append(1, encoded(request())).unwrap();
         let mut heartbeat = request();
         heartbeat.entries.clear();
         heartbeat.prev_log_id = None;
-        check_append(1, sent(heartbeat)).unwrap();
+        check_append(1, encoded(heartbeat)).unwrap();
     }
 
     /// A change that makes a request invalid, with its name.
@@ -358,33 +358,37 @@ mod tests {
 
     #[test]
     fn check_append_refuses_requests_that_no_leader_sends() {
-        let breaks: [Damage; 9] = [
+        let damages: [Damage; 9] = [
             ("a gap", |r| r.entries[1].log_id.index = 9),
-            ("a gap after previous", |r| r.prev_log_id = Some(at(2, 5))),
+            ("a gap after previous", |r| {
+                r.prev_log_id = Some(log_id_at(2, 5))
+            }),
             ("not from the beginning", |r| r.prev_log_id = None),
             ("a candidate", |r| r.vote.committed = false),
             ("another's vote", |r| r.vote.leader_id.node_id = 2),
-            ("falling terms", |r| r.entries[1].log_id = at(1, 8)),
-            ("a later term", |r| r.entries[1].log_id = at(4, 8)),
-            ("a later commit", |r| r.leader_commit = Some(at(9, 6))),
+            ("falling terms", |r| r.entries[1].log_id = log_id_at(1, 8)),
+            ("a later term", |r| r.entries[1].log_id = log_id_at(4, 8)),
+            ("a later commit", |r| {
+                r.leader_commit = Some(log_id_at(9, 6))
+            }),
             ("no voters", |r| {
                 r.entries[0].payload = Payload::Membership(Membership::default());
             }),
         ];
-        for (what, damage) in breaks {
+        for (what, damage) in damages {
             let mut request = request();
             damage(&mut request);
-            assert!(check_append(1, sent(request)).is_err(), "{what}");
+            assert!(check_append(1, encoded(request)).is_err(), "{what}");
         }
     }
 
     #[test]
     fn a_request_without_its_parts_is_refused() {
-        let mut no_vote = sent(request());
+        let mut no_vote = encoded(request());
         no_vote.vote = None;
-        let mut no_payload = sent(request());
+        let mut no_payload = encoded(request());
         no_payload.entries[0].payload = None;
-        let mut no_leader = sent(request());
+        let mut no_leader = encoded(request());
         no_leader.previous.as_mut().unwrap().leader = None;
         for request in [no_vote, no_payload, no_leader] {
             assert!(check_append(1, request).is_err());

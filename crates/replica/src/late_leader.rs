@@ -24,11 +24,11 @@ pub(crate) async fn watch<S: State, T: Transport>(
 ) {
     let vote = || raft.metrics().borrow_watched().vote;
     let max_silence = config.heartbeat * 2;
-    let mut handled = links.last_append();
+    let mut handled_append = links.last_append();
     loop {
         let last_append = links.last_append();
         let old_vote = vote();
-        if last_append == handled || !old_vote.committed {
+        if last_append == handled_append || !old_vote.committed {
             sleep(max_silence).await;
             continue;
         }
@@ -37,7 +37,7 @@ pub(crate) async fn watch<S: State, T: Transport>(
         if !is_unchanged() {
             continue;
         }
-        handled = last_append;
+        handled_append = last_append;
         let leader = old_vote.leader_id.node_id;
         let report = own_link_report(&links, &raft);
         let members = Arc::clone(&raft.metrics().borrow_watched().membership_config);
@@ -50,7 +50,7 @@ pub(crate) async fn watch<S: State, T: Transport>(
         let others = others.filter(|it| ![leader, config.ordinal].contains(it));
         let opening = others.flat_map(|to| [probe(to, Lane::Control), probe(to, Lane::Append)]);
         let opening = join_all(opening.collect::<Vec<_>>());
-        let standing = async {
+        let campaigning = async {
             if !matches!(probe(leader, Lane::Probe).await, Some(Err(_))) {
                 return;
             }
@@ -65,6 +65,6 @@ pub(crate) async fn watch<S: State, T: Transport>(
                 sleep(config.heartbeat / 4).await;
             }
         };
-        join(opening, standing).await;
+        join(opening, campaigning).await;
     }
 }

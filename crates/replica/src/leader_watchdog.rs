@@ -51,7 +51,7 @@ pub fn leader_test_entry() -> Command {
 pub(crate) struct WatchdogState {
     has_unanswered_report: AtomicBool,
     needs_leader_test: AtomicBool,
-    has_leader_passed: AtomicBool,
+    has_test_passed: AtomicBool,
     complaint: Mutex<Complaint>,
 }
 
@@ -132,7 +132,7 @@ impl<S: State> Replica<S> {
             let has_waiting_leaves = Some(self.applied_watch().borrow().tree_size) > checkpoint;
             let has_progress = checkpoint.is_none()
                 || checkpoint > last_checkpoint
-                || (watchdog.has_leader_passed.load(Relaxed) && !has_waiting_leaves);
+                || (watchdog.has_test_passed.load(Relaxed) && !has_waiting_leaves);
             last_checkpoint = checkpoint;
             last_applied = applied;
             let is_waiting = watchdog
@@ -187,9 +187,9 @@ impl<S: State> Replica<S> {
             let testing = pin!(health.test_leader());
             let new_leader = pin!(new_leader);
             if let Either::Left((true, _)) = select(testing, new_leader).await {
-                watchdog.has_leader_passed.store(true, Relaxed);
+                watchdog.has_test_passed.store(true, Relaxed);
                 sleep(period).await;
-                watchdog.has_leader_passed.store(false, Relaxed);
+                watchdog.has_test_passed.store(false, Relaxed);
             }
         }
     }

@@ -156,7 +156,7 @@ impl<S: State> Replica<S> {
         state: Arc<S>,
         transport: Arc<T>,
     ) -> Result<Self, Error> {
-        let mut raft_config = config.openraft()?;
+        let mut raft_config = config.to_openraft()?;
         let watermark = Arc::new(open_disk(&config, &*log, &state, &*transport).await?);
         let torn_log = Arc::new(TornLogRecovery::new(log.is_torn()));
         raft_config.enable_elect = !log.is_torn();

@@ -68,13 +68,12 @@ mod tests {
 
     use super::*;
 
-    /// How long a round takes.
-    const TRIP: Duration = Duration::from_millis(5);
+    const ROUND_DURATION: Duration = Duration::from_millis(5);
 
     #[derive(Debug, Default)]
     struct Peers {
         rounds: CoalescedReadIndex<Duration>,
-        arrivals: Cell<u64>,
+        round_count: Cell<u64>,
     }
 
     impl Peers {
@@ -83,8 +82,8 @@ mod tests {
             let at = start.elapsed();
             let round = async || {
                 let began = start.elapsed();
-                self.arrivals.set(self.arrivals.get() + 1);
-                tokio::time::sleep(TRIP).await;
+                self.round_count.set(self.round_count.get() + 1);
+                tokio::time::sleep(ROUND_DURATION).await;
                 began
             };
             (self.rounds.join(round).await, at)
@@ -106,7 +105,7 @@ mod tests {
             assert!(round >= at, "asked at {at:?}, round of {round:?}");
         }
         // A thousand asked within a second.
-        assert!((49..=51).contains(&peers.arrivals.get()), "{peers:?}");
+        assert!((49..=51).contains(&peers.round_count.get()), "{peers:?}");
     }
 
     #[tokio::test(start_paused = true)]
@@ -124,9 +123,9 @@ mod tests {
     async fn a_round_that_is_given_up_leaves_the_others_to_make_their_own() {
         let peers = Peers::default();
         let start = Instant::now();
-        let given_up = tokio::time::timeout(TRIP / 2, peers.request(start));
+        let given_up = tokio::time::timeout(ROUND_DURATION / 2, peers.request(start));
         let other = async {
-            tokio::time::sleep(TRIP / 4).await;
+            tokio::time::sleep(ROUND_DURATION / 4).await;
             peers.request(start).await
         };
         let (given_up, (round, at)) = tokio::join!(given_up, other);

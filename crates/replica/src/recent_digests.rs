@@ -54,16 +54,16 @@ mod tests {
     #[test]
     fn the_last_entries_are_remembered_and_a_snapshot_begins_anew() {
         let recent = RecentDigests::default();
-        let applied = |range: std::ops::Range<u64>| {
+        let add_digests = |range: std::ops::Range<u64>| {
             recent.extend(range.map(|index| (index, digest(index))).collect());
         };
         assert_eq!(recent.after(3), None);
-        applied(3..5_000);
+        add_digests(3..5_000);
         assert_eq!(recent.after(903), None);
         assert_eq!(recent.after(904), Some(digest(904)));
         assert_eq!(recent.after(4_999), Some(digest(4_999)));
         assert_eq!(recent.after(5_000), None);
-        applied(9_000..9_001);
+        add_digests(9_000..9_001);
         assert_eq!(recent.after(4_999), None);
         assert_eq!(recent.after(9_000), Some(digest(9_000)));
     }

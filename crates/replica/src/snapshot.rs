@@ -190,7 +190,7 @@ pub(crate) async fn receive<S: State, H, E>(
         incoming,
         names: BTreeSet::new(),
         bytes: 0,
-        open: None,
+        open_file: None,
     };
     loop {
         let frame = next().await?;
@@ -299,7 +299,7 @@ struct SnapshotReceiver<I> {
     incoming: I,
     names: BTreeSet<String>,
     bytes: u64,
-    open: Option<OpenFile>,
+    open_file: Option<OpenFile>,
 }
 
 struct OpenFile {
@@ -320,7 +320,7 @@ impl<I: IncomingImage> SnapshotReceiver<I> {
     }
 
     fn begin(&mut self, file: FileStart) -> Result<(), FrameError> {
-        if self.open.is_some() {
+        if self.open_file.is_some() {
             return Err(FrameError::Frame("a file within a file"));
         }
         if !is_plain_name(&file.name) {
@@ -337,7 +337,7 @@ impl<I: IncomingImage> SnapshotReceiver<I> {
         if !self.names.insert(file.name) {
             return Err(FrameError::Frame("a file name twice"));
         }
-        self.open = Some(OpenFile {
+        self.open_file = Some(OpenFile {
             remaining: file.size_bytes,
             hash: Sha256::new(),
         });
@@ -345,7 +345,7 @@ impl<I: IncomingImage> SnapshotReceiver<I> {
     }
 
     fn write(&mut self, chunk: &Bytes) -> Result<(), FrameError> {
-        let Some(open) = &mut self.open else {
+        let Some(open) = &mut self.open_file else {
             return Err(FrameError::Frame("bytes outside a file"));
         };
         if chunk.is_empty() || chunk.len() > MAX_CHUNK_BYTES {
@@ -358,7 +358,7 @@ impl<I: IncomingImage> SnapshotReceiver<I> {
     }
 
     fn close(&mut self, end: &FileEnd) -> Result<(), FrameError> {
-        let Some(open) = self.open.take() else {
+        let Some(open) = self.open_file.take() else {
             return Err(FrameError::Frame("the end of no file"));
         };
         if open.remaining != 0 {
@@ -371,7 +371,7 @@ impl<I: IncomingImage> SnapshotReceiver<I> {
     }
 
     fn end(&mut self, end: SnapshotEnd) -> Result<(), FrameError> {
-        if self.open.is_some() {
+        if self.open_file.is_some() {
             return Err(FrameError::Frame("an end within a file"));
         }
         if usize::try_from(end.files) != Ok(self.names.len()) {

@@ -141,13 +141,13 @@ impl StoreBuilder<TypeConfig, LogStore<AnyStartLog<RocksLog>>, StateMachine<Rock
         StorageError<TypeConfig>,
     > {
         let folder = tempfile::tempdir().unwrap();
-        let (log, state) = open(folder.path());
+        let (log, state) = open_rocks(folder.path());
         let (log, machine) = stores(log, state);
         Ok((folder, log, machine))
     }
 }
 
-pub(crate) fn open(path: &Path) -> (RocksLog, RocksState) {
+pub(crate) fn open_rocks(path: &Path) -> (RocksLog, RocksState) {
     let directory = DataDir::lock(path).unwrap();
     let identity = Identity {
         genesis: "A".repeat(43) + "=",

@@ -75,7 +75,7 @@ impl VerifiedLines {
 
     fn is_cached(&self, key: &VerifierKey, text: &str, line: &SignatureLine) -> bool {
         let cached = self.0.lock().peek(&line.body).copied();
-        key.claims(line) && cached.is_some_and(|cached| cached == digest(key, text, line))
+        key.is_claimed_by(line) && cached.is_some_and(|cached| cached == digest(key, text, line))
     }
 
     fn remember(&self, key: &VerifierKey, text: &str, line: &SignatureLine) {

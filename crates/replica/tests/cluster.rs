@@ -39,11 +39,11 @@ const ELECTION: &str = "tally-2020";
 const ORIGIN: &str = "tally.example/tally-2020";
 
 /// The CA of the peers, which issues one certificate for each node.
-struct Authority {
+struct PeerCa {
     ca: CertifiedIssuer<'static, KeyPair>,
 }
 
-impl Authority {
+impl PeerCa {
     fn new() -> Self {
         let mut params = CertificateParams::new(Vec::new()).unwrap();
         params.is_ca = IsCa::Ca(BasicConstraints::Unconstrained);
@@ -53,7 +53,7 @@ impl Authority {
         }
     }
 
-    fn node(&self, ordinal: u64) -> PeerTls {
+    fn tls_for(&self, ordinal: u64) -> PeerTls {
         let name = format!("n{ordinal}.tally.internal");
         let mut params = CertificateParams::new(vec![name]).unwrap();
         let uri = format!("tally://{ELECTION}/node/{ordinal}");
@@ -104,7 +104,7 @@ fn settings(ordinal: u64) -> ReplicaConfig {
 impl Node {
     fn open(&self) -> (Arc<LogDb>, RocksState) {
         let directory = DataDir::lock(self.folder.path()).unwrap();
-        let owner = owner(self.ordinal, &self.genesis);
+        let owner = directory_owner(self.ordinal, &self.genesis);
         let found = directory
             .check_identity(&owner.genesis, &owner.origin, owner.ordinal)
             .unwrap();
@@ -151,7 +151,7 @@ impl Node {
             .await
             .unwrap();
         let (stop, stopped) = oneshot::channel::<()>();
-        let serving = secured(replica::grpc::server(), &self.tls)
+        let serving = with_mutual_tls(replica::grpc::server(), &self.tls)
             .add_service(service.links_server())
             .add_service(service.into_server())
             .serve_with_incoming_shutdown(TcpListenerStream::new(listener), async {
@@ -195,7 +195,7 @@ impl Node {
 }
 
 /// The server of a node with these credentials, which requires a certificate from its callers.
-fn secured(server: Server, tls: &PeerTls) -> Server {
+fn with_mutual_tls(server: Server, tls: &PeerTls) -> Server {
     let identity = Identity::from_pem(&tls.certificate_pem, &tls.key_pem);
     let tls = ServerTlsConfig::new()
         .identity(identity)
@@ -213,7 +213,7 @@ fn incarnation_text(ordinal: u64) -> String {
     incarnation(ordinal).to_string()
 }
 
-fn owner(ordinal: u64, genesis: &str) -> Owner {
+fn directory_owner(ordinal: u64, genesis: &str) -> Owner {
     Owner {
         genesis: genesis.to_owned(),
         origin: ORIGIN.to_owned(),
@@ -222,8 +222,8 @@ fn owner(ordinal: u64, genesis: &str) -> Owner {
     }
 }
 
-fn nodes(genesis: &str) -> Vec<Node> {
-    let authority = Authority::new();
+fn make_nodes(genesis: &str) -> Vec<Node> {
+    let authority = PeerCa::new();
     let mut members = BTreeMap::new();
     for (ordinal, address) in (1..).zip(ports::reserve(3).unwrap()) {
         let node = PeerNode {
@@ -238,7 +238,7 @@ fn nodes(genesis: &str) -> Vec<Node> {
         .map(|ordinal| Node {
             ordinal,
             folder: tempfile::tempdir().unwrap(),
-            tls: authority.node(ordinal),
+            tls: authority.tls_for(ordinal),
             members: members.clone(),
             genesis: genesis.to_owned(),
             running: None,
@@ -248,31 +248,31 @@ fn nodes(genesis: &str) -> Vec<Node> {
 
 /// Proposes to the current leader until it answers.
 async fn propose(nodes: &[Node], command: &Command) -> (u64, Outcome) {
-    let mut at: Option<u64> = None;
+    let mut leader_hint: Option<u64> = None;
     let deadline = Instant::now() + Duration::from_secs(30);
     loop {
         for node in nodes.iter().filter(|node| node.running.is_some()) {
-            if at.is_some_and(|ordinal| ordinal != node.ordinal) {
+            if leader_hint.is_some_and(|ordinal| ordinal != node.ordinal) {
                 continue;
             }
             match node.replica().propose(command.clone()).await {
                 Ok(outcome) => return (node.ordinal, outcome),
-                Err(Error::NotLeader { hint }) => at = hint,
-                Err(Error::Unavailable { .. }) => at = None,
+                Err(Error::NotLeader { hint }) => leader_hint = hint,
+                Err(Error::Unavailable { .. }) => leader_hint = None,
                 Err(error) => panic!("{error}"),
             }
         }
-        let up = |ordinal| {
+        let is_running = |ordinal| {
             let running = |node: &Node| node.ordinal == ordinal && node.running.is_some();
             nodes.iter().any(running)
         };
-        at = at.filter(|ordinal| up(*ordinal));
+        leader_hint = leader_hint.filter(|ordinal| is_running(*ordinal));
         assert!(Instant::now() < deadline, "no node leads");
         tokio::task::yield_now().await;
     }
 }
 
-async fn caught_up(node: &Node, tree_size: u64) {
+async fn wait_until_caught_up(node: &Node, tree_size: u64) {
     let mut watch = node.replica().flushed_watch();
     let reached = watch.wait_for(|size| *size >= tree_size);
     tokio::time::timeout(Duration::from_mins(1), reached)
@@ -287,7 +287,7 @@ async fn caught_up(node: &Node, tree_size: u64) {
         .unwrap();
 }
 
-fn root(node: &Node) -> (u64, tlog::Hash) {
+fn tree_head(node: &Node) -> (u64, tlog::Hash) {
     node.replica().state().read_snapshot(|tables| {
         let view = View::new(tables);
         (view.tree_size().unwrap().get(), view.root().unwrap())
@@ -301,8 +301,8 @@ fn root(node: &Node) -> (u64, tlog::Hash) {
 async fn a_cluster_outlives_its_leader_and_brings_it_back_by_snapshot() {
     let fixture = Fixture::new(Night::small(80), 3, 1);
     let genesis = tlog::b64::encode_hash(&fixture.genesis());
-    let mut nodes = nodes(&genesis);
-    let founding = found(&mut nodes, &fixture).await;
+    let mut nodes = make_nodes(&genesis);
+    let founding = found_cluster(&mut nodes, &fixture).await;
 
     let mut reports = fixture.night.reports.iter().map(|report| {
         let note = fixture.submission(report);
@@ -310,46 +310,46 @@ async fn a_cluster_outlives_its_leader_and_brings_it_back_by_snapshot() {
     });
     let mut leader = 0;
     for command in reports.by_ref().take(10) {
-        let (by, outcome) = propose(&nodes, &command).await;
+        let (answered_by, outcome) = propose(&nodes, &command).await;
         assert!(outcome.leaf().is_some(), "{outcome:?}");
-        leader = by;
+        leader = answered_by;
     }
     nodes[usize::try_from(leader - 1).unwrap()].kill().await;
-    let gone = Instant::now();
+    let killed_at = Instant::now();
     for (count, command) in reports.enumerate() {
-        let (by, outcome) = propose(&nodes, &command).await;
+        let (answered_by, outcome) = propose(&nodes, &command).await;
         assert!(outcome.leaf().is_some(), "{outcome:?}");
         if count == 0 {
-            assert_ne!(by, leader);
+            assert_ne!(answered_by, leader);
             println!(
                 "first outcome {} ms after the leader went",
-                gone.elapsed().as_millis()
+                killed_at.elapsed().as_millis()
             );
         }
     }
-    purged_beyond(&nodes, 20, &founding).await;
+    wait_until_purged(&nodes, 20, &founding).await;
     let size = 81;
     nodes[usize::try_from(leader - 1).unwrap()].start().await;
     for node in &nodes {
-        caught_up(node, size).await;
-        assert_eq!(root(node), root(&nodes[0]));
+        wait_until_caught_up(node, size).await;
+        assert_eq!(tree_head(node), tree_head(&nodes[0]));
     }
     // No log has the entries that it lacks any more, so it must have got a snapshot. Its status
     // shows that a moment later.
-    let back = nodes[usize::try_from(leader - 1).unwrap()].replica();
-    let installed = back.wait_for_status(|status| status.snapshot > Some(20));
+    let restarted = nodes[usize::try_from(leader - 1).unwrap()].replica();
+    let installed = restarted.wait_for_status(|status| status.snapshot > Some(20));
     tokio::time::timeout(Duration::from_secs(20), installed)
         .await
-        .unwrap_or_else(|_| panic!("no snapshot arrived: {:?}", back.status()));
+        .unwrap_or_else(|_| panic!("no snapshot arrived: {:?}", restarted.status()));
 
-    hand_over(&nodes).await;
+    check_hand_over(&nodes).await;
     for node in &mut nodes {
         node.kill().await;
     }
 }
 
 /// Starts the nodes, creates the cluster once, and founds the election in it.
-async fn found(nodes: &mut [Node], fixture: &Fixture) -> Command {
+async fn found_cluster(nodes: &mut [Node], fixture: &Fixture) -> Command {
     for node in &mut *nodes {
         node.start().await;
     }
@@ -366,7 +366,7 @@ async fn found(nodes: &mut [Node], fixture: &Fixture) -> Command {
 
 /// Waits until the leader's log no longer goes back to `index`. A leader purges after a snapshot,
 /// and only when entries arrive, so the founding command is proposed repeatedly, to no effect.
-async fn purged_beyond(nodes: &[Node], index: u64, founding: &Command) {
+async fn wait_until_purged(nodes: &[Node], index: u64, founding: &Command) {
     let deadline = Instant::now() + Duration::from_mins(1);
     loop {
         let (leader, outcome) = propose(nodes, founding).await;
@@ -383,7 +383,7 @@ async fn purged_beyond(nodes: &[Node], index: u64, founding: &Command) {
     }
 }
 
-async fn hand_over(nodes: &[Node]) {
+async fn check_hand_over(nodes: &[Node]) {
     let leads = |node: &&Node| node.replica().status().role == Role::Leader;
     let leader = nodes.iter().find(leads).unwrap();
     leader.replica().read_barrier().await.unwrap();

@@ -22,7 +22,7 @@ use tokio_stream::wrappers::TcpListenerStream;
 use tonic::transport::Server;
 use tonic::{Request, Response, Status, Streaming};
 
-use super::{Authority, ELECTION, incarnation_text, secured};
+use super::{ELECTION, PeerCa, incarnation_text, with_mutual_tls};
 
 const GENESIS: &str = "genesis";
 
@@ -81,25 +81,25 @@ impl Raft for TrustingPeer {
 }
 
 /// Serves node 2 on `listener`, with the settings of `server`.
-fn serve(server: Server, listener: TcpListener, authority: &Authority) -> JoinHandle<()> {
+fn serve(server: Server, listener: TcpListener, authority: &PeerCa) -> JoinHandle<()> {
     let incarnations = Incarnations::new(
         incarnation_text(2),
         Arc::new(|other| Some(incarnation_text(other))),
     );
     let guard = PeerGuard::new(GENESIS, 2, incarnations, certificate_check(ELECTION));
-    let serving = secured(server, &authority.node(2))
+    let serving = with_mutual_tls(server, &authority.tls_for(2))
         .add_service(RaftServer::new(TrustingPeer(guard)))
         .serve_with_incoming(TcpListenerStream::new(listener));
     tokio::spawn(async move { serving.await.unwrap() })
 }
 
 /// The transport of node 1.
-fn transport(authority: &Authority) -> GrpcTransport {
+fn transport(authority: &PeerCa) -> GrpcTransport {
     let config = TransportConfig::new(
         GENESIS.to_owned(),
         1,
         incarnation_text(1),
-        authority.node(1),
+        authority.tls_for(1),
     );
     GrpcTransport::new(config, Handle::current()).unwrap()
 }
@@ -117,7 +117,7 @@ fn node_two(address: SocketAddr) -> PeerNode {
 /// machine is switched off, nothing tells the caller that the connection is dead.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_node_that_froze_and_was_started_anew_is_reached_again() {
-    let authority = Authority::new();
+    let authority = PeerCa::new();
     let address = testkit::ports::reserve(1).unwrap()[0];
     let frozen = TcpListener::bind(address).await.unwrap();
     let peer = transport(&authority).peer(2, &node_two(address), Lane::Control);
@@ -143,7 +143,7 @@ async fn a_node_that_froze_and_was_started_anew_is_reached_again() {
 }
 
 /// A path to `to` that delays every byte by `delay` in each direction, however many are in transit.
-async fn long_path(to: SocketAddr, delay: Duration) -> (SocketAddr, JoinHandle<()>) {
+async fn delaying_proxy(to: SocketAddr, delay: Duration) -> (SocketAddr, JoinHandle<()>) {
     let listener = TcpListener::bind("127.0.0.1:0").await.unwrap();
     let near = listener.local_addr().unwrap();
     let carrying = tokio::spawn(async move {
@@ -153,14 +153,14 @@ async fn long_path(to: SocketAddr, delay: Duration) -> (SocketAddr, JoinHandle<(
             far.set_nodelay(true).unwrap();
             let (near_in, near_out) = near.into_split();
             let (far_in, far_out) = far.into_split();
-            tokio::spawn(carry(near_in, far_out, delay));
-            tokio::spawn(carry(far_in, near_out, delay));
+            tokio::spawn(copy_delayed(near_in, far_out, delay));
+            tokio::spawn(copy_delayed(far_in, near_out, delay));
         }
     });
     (near, carrying)
 }
 
-async fn carry(mut from: OwnedReadHalf, mut to: OwnedWriteHalf, delay: Duration) {
+async fn copy_delayed(mut from: OwnedReadHalf, mut to: OwnedWriteHalf, delay: Duration) {
     let (sender, mut under_way) = mpsc::unbounded_channel();
     let reading = async move {
         loop {
@@ -191,11 +191,11 @@ async fn carry(mut from: OwnedReadHalf, mut to: OwnedWriteHalf, delay: Duration)
 const MIB: usize = 1024 * 1024;
 
 /// How long a snapshot of this many bytes takes over a path of 50 ms each way.
-async fn sending(bytes: usize, server: Server, authority: &Authority) -> Duration {
+async fn time_snapshot(bytes: usize, server: Server, authority: &PeerCa) -> Duration {
     let listener = TcpListener::bind("127.0.0.1:0").await.unwrap();
     let far = listener.local_addr().unwrap();
     let server = serve(server, listener, authority);
-    let (near, path) = long_path(far, Duration::from_millis(50)).await;
+    let (near, path) = delaying_proxy(far, Duration::from_millis(50)).await;
     let peer = transport(authority).peer(2, &node_two(near), Lane::Bulk);
     let snapshot = |bytes: usize| {
         let chunk = vec![7; 128 * 1024];
@@ -217,9 +217,9 @@ async fn sending(bytes: usize, server: Server, authority: &Authority) -> Duratio
 /// How many bytes may be in transit before the receiver answers decides how fast a long path is.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_snapshot_uses_a_long_path() {
-    let authority = Authority::new();
-    let usual = sending(16 * MIB, Server::builder(), &authority).await;
-    let ours = sending(16 * MIB, replica::grpc::server(), &authority).await;
+    let authority = PeerCa::new();
+    let usual = time_snapshot(16 * MIB, Server::builder(), &authority).await;
+    let ours = time_snapshot(16 * MIB, replica::grpc::server(), &authority).await;
     println!(
         "16 MiB over 100 ms there and back: {usual:?} with a server's usual windows, {ours:?} with ours"
     );

@@ -29,7 +29,7 @@ use replica::interfaces::State as _;
 use replica::{FormerVoter, Replica, codec};
 use tlog::LeafIndex;
 
-use cluster::{Cluster, Fault, Place, cluster, plan};
+use cluster::{Cluster, Fault, SimNode, cluster, plan};
 use sim::disk::SimState;
 use sim::election;
 use sim::net::{self, CommandReply, host};
@@ -43,7 +43,7 @@ struct History {
     longest_gap_ms: u64,
     leaders: Vec<u64>,
     /// Snapshots installed, on all nodes.
-    installed: u64,
+    snapshots_installed: u64,
     state: Memory,
 }
 
@@ -105,23 +105,23 @@ fn simulate(seed: u64) -> History {
     );
     let mut faults = plan.faults.into_iter().peekable();
     let mut leaders = Vec::new();
-    let mut made_at = BTreeMap::new();
+    let mut index_by_tree_size = BTreeMap::new();
     let mut done = false;
     loop {
         let now = cluster.sim.elapsed().as_millis() as u64;
         if let Some((_, fault)) = faults.next_if(|(at, _)| *at <= now) {
-            cluster.fault(fault);
+            cluster.inject(fault);
         }
         done |= cluster.sim.step().unwrap();
-        if let Some(place) = cluster.find(true)
-            && leaders.last() != Some(&place.ordinal)
+        if let Some(leader) = cluster.find_by_leadership(true)
+            && leaders.last() != Some(&leader.ordinal)
         {
-            leaders.push(place.ordinal);
+            leaders.push(leader.ordinal);
         }
         if plan.config.max_apply_entries == 1 {
-            cluster.check_gate(&mut made_at);
+            cluster.check_durability(&mut index_by_tree_size);
         }
-        if done && faults.peek().is_none() && agreed(&cluster) {
+        if done && faults.peek().is_none() && has_converged(&cluster) {
             break;
         }
         assert!(
@@ -129,12 +129,12 @@ fn simulate(seed: u64) -> History {
             "seed {seed}: the cluster did not come to rest"
         );
     }
-    let state = cluster.places[0].running.lock().unwrap().clone().unwrap();
+    let state = cluster.nodes[0].running.lock().unwrap().clone().unwrap();
     let state = state.state().rows();
     let installed = cluster
-        .places
+        .nodes
         .iter()
-        .map(|place| place.disk.installed())
+        .map(|leader| leader.disk.snapshots_installed())
         .sum();
     let mut acknowledged = acknowledgements.lock().unwrap().clone();
     acknowledged.sort_unstable();
@@ -143,17 +143,17 @@ fn simulate(seed: u64) -> History {
         longest_gap_ms: longest_gap(&acknowledged),
         acknowledged,
         leaders,
-        installed,
+        snapshots_installed: installed,
         state,
     }
 }
 
 /// Whether all nodes are up, at one position, with nothing left to apply.
-fn agreed(cluster: &Cluster<'_>) -> bool {
+fn has_converged(cluster: &Cluster<'_>) -> bool {
     let statuses: Vec<_> = cluster
-        .places
+        .nodes
         .iter()
-        .filter_map(|place| place.running.lock().unwrap().as_ref().map(Replica::status))
+        .filter_map(|node| node.running.lock().unwrap().as_ref().map(Replica::status))
         .collect();
     let first = statuses.first();
     statuses.len() == 3
@@ -168,9 +168,9 @@ fn agreed(cluster: &Cluster<'_>) -> bool {
 fn check(seed: u64, cluster: &Cluster<'_>, commands: &[Bytes], acknowledged: &[(usize, u64, u64)]) {
     assert_eq!(acknowledged.len(), commands.len(), "seed {seed}");
     let states: Vec<_> = cluster
-        .places
+        .nodes
         .iter()
-        .map(|place| place.running.lock().unwrap().clone().unwrap())
+        .map(|node| node.running.lock().unwrap().clone().unwrap())
         .collect();
     let first = states[0].state().rows();
     for replica in &states {
@@ -205,26 +205,29 @@ fn no_seed_loses_an_acknowledged_report() {
         Err(_) if std::env::var_os("TALLY_NIGHTLY").is_some() => (1..=10).collect(),
         Err(_) => (1..=4).collect(),
     };
-    let all = seeds.len() > 1;
+    let has_many_seeds = seeds.len() > 1;
     let mut installed = 0;
     // Whether a seed needs a snapshot depends on timing, so further seeds run until one has installed one.
-    let further = (11..=40).filter(|_| all);
-    for (at, seed) in seeds.iter().copied().chain(further).enumerate() {
-        if at >= seeds.len() && installed > 0 {
+    let further = (11..=40).filter(|_| has_many_seeds);
+    for (run_index, seed) in seeds.iter().copied().chain(further).enumerate() {
+        if run_index >= seeds.len() && installed > 0 {
             break;
         }
         let history = simulate(seed);
-        installed += history.installed;
+        installed += history.snapshots_installed;
         println!(
             "seed {seed}: {} reports, leaders {:?}, {} snapshots installed, longest gap {} ms",
             history.acknowledged.len(),
             history.leaders,
-            history.installed,
+            history.snapshots_installed,
             history.longest_gap_ms
         );
         assert!(history.leaders.len() > 1, "seed {seed} lost no leader");
     }
-    assert!(!all || installed > 0, "no seed installed a snapshot");
+    assert!(
+        !has_many_seeds || installed > 0,
+        "no seed installed a snapshot"
+    );
 }
 
 /// A node that reports itself as leader must accept proposals from the first moment on. Otherwise a
@@ -233,9 +236,9 @@ fn no_seed_loses_an_acknowledged_report() {
 fn a_new_leader_takes_what_it_is_offered_at_once() {
     for seed in 1..=10 {
         let mut cluster = cluster(&plan(seed));
-        let places = cluster.places.clone();
+        let places = cluster.nodes.clone();
         cluster.sim.client("impatient", async move {
-            let leader = a_leader(&places, |_| true).await;
+            let leader = wait_for_leader(&places, |_| true).await;
             leader
                 .propose(codec::decode(election::commands()[0].clone())?)
                 .await?;
@@ -250,15 +253,15 @@ fn a_new_leader_takes_what_it_is_offered_at_once() {
 fn a_new_leader_changes_its_members_when_it_is_told_to() {
     for seed in 1..=10 {
         let mut cluster = cluster(&plan(seed));
-        let places = cluster.places.clone();
+        let places = cluster.nodes.clone();
         cluster.sim.client("impatient", async move {
-            let first = a_leader(&places, |_| true).await;
+            let first = wait_for_leader(&places, |_| true).await;
             first
                 .propose(codec::decode(election::commands()[0].clone())?)
                 .await?;
             let former = first.status().ordinal;
             first.transfer_leadership().await?;
-            let leader = a_leader(&places, |ordinal| ordinal != former).await;
+            let leader = wait_for_leader(&places, |ordinal| ordinal != former).await;
             let status = leader.status();
             let expected = status.membership_index.unwrap_or_default();
             let voters = [status.ordinal, former].into();
@@ -275,7 +278,7 @@ fn a_new_leader_changes_its_members_when_it_is_told_to() {
 /// the beginning. If no other member is up, it waits for one.
 #[test]
 fn a_state_that_is_gone_comes_back_from_another_member() {
-    for (seed, alone) in [(1, false), (2, true), (3, false), (4, true)] {
+    for (seed, others_are_down) in [(1, false), (2, true), (3, false), (4, true)] {
         let mut plan = plan(seed);
         plan.config.snapshot_every = 15;
         plan.config.keep_entries = 15;
@@ -285,27 +288,30 @@ fn a_state_that_is_gone_comes_back_from_another_member() {
         let mut cluster = cluster(&plan);
         let client = run_client(commands.clone(), Arc::clone(&acknowledgements));
         cluster.sim.client("chairs", client);
-        while !cluster.sim.step().unwrap() || !agreed(&cluster) {}
-        let unlucky = cluster.places[(seed % 3) as usize].clone();
-        if alone {
-            cluster.fault(Fault::CrashAll);
+        while !cluster.sim.step().unwrap() || !has_converged(&cluster) {}
+        let unlucky = cluster.nodes[(seed % 3) as usize].clone();
+        if others_are_down {
+            cluster.inject(Fault::CrashAll);
         } else {
             cluster.crash(&unlucky);
         }
         unlucky.disk.lose_state();
         assert!(unlucky.disk.lacks_state(), "seed {seed}: its log is whole");
-        let installed = unlucky.disk.installed();
+        let installed = unlucky.disk.snapshots_installed();
         cluster.sim.bounce(host(unlucky.ordinal));
         for _ in 0..1_000 {
             cluster.sim.step().unwrap();
         }
-        assert_eq!(unlucky.running.lock().unwrap().is_none(), alone);
+        assert_eq!(unlucky.running.lock().unwrap().is_none(), others_are_down);
         cluster.down.retain(|node| *node != unlucky.ordinal);
-        cluster.fault(Fault::RestartAll);
-        while !agreed(&cluster) {
+        cluster.inject(Fault::RestartAll);
+        while !has_converged(&cluster) {
             cluster.sim.step().unwrap();
         }
-        assert!(unlucky.disk.installed() > installed, "seed {seed}");
+        assert!(
+            unlucky.disk.snapshots_installed() > installed,
+            "seed {seed}"
+        );
         let mut acknowledged = acknowledgements.lock().unwrap().clone();
         acknowledged.sort_unstable();
         check(seed, &cluster, &commands, &acknowledged);
@@ -313,11 +319,11 @@ fn a_state_that_is_gone_comes_back_from_another_member() {
 }
 
 /// The replica that leads, as soon as one of these does.
-async fn a_leader(places: &[Place], among: impl Fn(u64) -> bool) -> Replica<SimState> {
+async fn wait_for_leader(places: &[SimNode], among: impl Fn(u64) -> bool) -> Replica<SimState> {
     loop {
         let running = places
             .iter()
-            .map(|place| place.running.lock().unwrap().clone());
+            .map(|node| node.running.lock().unwrap().clone());
         let mut leads = running.flatten().filter(|replica| {
             let status = replica.status();
             status.leader == Some(status.ordinal) && among(status.ordinal)

@@ -6,7 +6,7 @@ use ledger::{Fault, Tables, View};
 use serde::Serialize;
 
 use crate::night::Visibility;
-use crate::official::Official;
+use crate::official::OfficialStatus;
 use crate::open_precincts::OpenPrecincts;
 use crate::summary::Summary;
 
@@ -80,7 +80,7 @@ impl From<caucus::Sentence> for Sentence {
             text: sentence.to_string(),
             names: Vec::new(),
             number: sentence.number,
-            further: sentence.further,
+            further: sentence.template_args,
         }
     }
 }
@@ -105,7 +105,7 @@ impl Announcement {
             return Ok(None);
         };
         let wording = Wording::read(view, summary, &ranking)?;
-        let mut open_precincts = OpenPrecincts::read_briefly(view, summary)?;
+        let mut open_precincts = OpenPrecincts::read_partially(view, summary)?;
         let (lead_can_change, delegates_can_change) =
             open_precincts.can_change(view, summary, &ranking)?;
         let counts = open_precincts.counts();
@@ -165,7 +165,7 @@ impl Announcement {
 
     /// What the certified figures mean for a line, such as `Elected`. Empty if they mean nothing special.
     pub fn label(&self, line: &Line) -> &'static str {
-        let is_in_favour = self.ranking.in_favour() == Some(line);
+        let is_in_favour = self.ranking.yes_line() == Some(line);
         match (self.passed.filter(|_| is_in_favour), line.seat) {
             _ if !self.is_certified => "",
             (Some(true), _) => "Passed",
@@ -173,8 +173,8 @@ impl Announcement {
             _ if !self.ranking.elects() => "",
             _ if self.elected.iter().any(|it| it == line.group.as_str()) => "Elected",
             (_, Seat::Tied) => "Tied",
-            (_, Seat::Short) => "Too few",
-            (_, Seat::In) => "Not settled",
+            (_, Seat::BelowThreshold) => "Too few",
+            (_, Seat::Winning) => "Not settled",
             _ => "",
         }
     }
@@ -241,14 +241,14 @@ impl Wording {
                 wording.hides_outcome = true;
                 return Ok(wording);
             }
-            Official::Unofficial => None,
-            Official::Certified | Official::Withheld => {
+            OfficialStatus::Unofficial => None,
+            OfficialStatus::Certified | OfficialStatus::Withheld => {
                 wording.stage = "certified";
                 wording.sentences = ranking.final_sentences();
                 wording.names_winners = true;
                 return Ok(wording);
             }
-            Official::Corrected => view.certification()?,
+            OfficialStatus::Corrected => view.certification()?,
         };
         let certified_totals = certification
             .map(|it| view.certified_scenario(&it))
@@ -277,12 +277,13 @@ impl Wording {
         } else {
             let unit_names: Vec<String> = changed_units.into_iter().map(|unit| unit.name).collect();
             wording.sentences = certified_ranking.certified_title();
-            let name = |id: &GroupId| certified_ranking.lines().iter().find(|it| it.group == *id);
+            let line_of =
+                |id: &GroupId| certified_ranking.lines().iter().find(|it| it.group == *id);
             let named = wording
                 .sentences
                 .iter()
                 .flat_map(|it| &it.groups)
-                .filter_map(name);
+                .filter_map(line_of);
             wording.certified_names = named.map(|it| it.name.clone()).collect();
             wording.correction = ranking.correction_sentences(&unit_names);
             wording

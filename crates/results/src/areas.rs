@@ -6,7 +6,7 @@ use caucus::{Basis, CountyId, DistrictId, PoolId, ResultRow, Results, Standing, 
 use serde::Serialize;
 
 use crate::place::{Level, PlaceId};
-use crate::publication::{Publication, Published, UnitRow};
+use crate::publication::{Publication, PublishState, UnitRow};
 
 /// How many units of an area are in each state. Percent reporting and percent verified are different numbers,
 /// and neither is ever published under the other's name.
@@ -34,10 +34,10 @@ impl Counts {
 
     fn add_unit(&mut self, row: &UnitRow) {
         self.units += 1;
-        match row.report.published() {
-            Published::Silent => {}
-            Published::Withheld => self.withheld += 1,
-            Published::Released => {
+        match row.report.publish_state() {
+            PublishState::Silent => {}
+            PublishState::Withheld => self.withheld += 1,
+            PublishState::Released => {
                 self.reported += 1;
                 match row.standing {
                     Standing::NotReported | Standing::ReportedOnce => {}

@@ -16,7 +16,7 @@ use serde::{Deserialize, Serialize};
 pub use self::counts::PaperCounts;
 pub use self::lead::{CanvassContest, DistrictOutlook, Lead};
 pub use self::states::PaperStates;
-use crate::names::{area_name, as_name, as_text};
+use crate::names::{area_name, name_cell, text_cell};
 use crate::{Summary, Visibility};
 
 /// The state of every unit's paper.
@@ -131,12 +131,12 @@ impl Canvass {
         table.write_record(["county", "unit", "name", "paper", "entry", "reason"])?;
         for unit in &self.units {
             table.write_record([
-                as_name("County", &unit.county),
-                as_text(&unit.unit),
-                as_name("Precinct", &unit.name),
+                name_cell("County", &unit.county),
+                text_cell(&unit.unit),
+                name_cell("Precinct", &unit.name),
                 unit.paper.to_string(),
                 unit.entry.map_or_default(|it| it.to_string()),
-                as_text(unit.reason.as_deref().unwrap_or_default()),
+                text_cell(unit.reason.as_deref().unwrap_or_default()),
             ])?;
         }
         table.flush()?;
@@ -187,7 +187,7 @@ impl UnitRecords {
         let hold = trail.rfind(|leaf| {
             leaf.units
                 .iter()
-                .any(|it| it.deeds.contains(&UnitEvent::HeldByReview))
+                .any(|it| it.events.contains(&UnitEvent::HeldByReview))
         });
         let reason = hold.map(|hold| view.reason_of(hold.leaf.index));
         Ok(reason.transpose()?.flatten().map(|it| it.to_string()))
@@ -243,7 +243,7 @@ mod state_serde {
 mod tests {
     #[test]
     fn openapi_file_describes_the_canvass() {
-        let schemas = xtask::openapi::responses(|generator| {
+        let schemas = xtask::openapi::response_schemas(|generator| {
             generator.subschema_for::<super::Canvass>();
         });
         xtask::openapi::compare_schemas(schemas).unwrap();

@@ -38,7 +38,7 @@ pub(crate) fn unit_group_cells(
         })
         .collect();
     if rules.award().is_some() {
-        let delegates = figures.recomputed.by.get(group).to_string();
+        let delegates = figures.recomputed.by_group.get(group).to_string();
         let sde = sde_decimal(&figures.sde, group);
         cells.push((Basis::Reported, ColumnId::SDE, sde));
         let result_columns = rules.form().result().columns();

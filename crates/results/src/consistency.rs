@@ -41,7 +41,7 @@ pub(crate) fn check(publication: &Publication, format: Format) -> Result<(), Exp
     let roster = publication.roster.units().map(|unit| &unit.id);
     if !publication.units.iter().map(|row| &row.unit).eq(roster) {
         let what = "the rows are not the units of the roster, ascending".to_owned();
-        return Err(ExportFault::of_file(format, Difference::Broken(what)));
+        return Err(ExportFault::of_file(format, Difference::Inconsistent(what)));
     }
     for row in &publication.units {
         let is_silent = matches!(row.report, Report::Silent);
@@ -69,7 +69,7 @@ fn inconsistency(format: Format, key: Key<'_>, what: &str) -> ExportFault {
         format,
         place: key.place.to_string(),
         cell: key.column.to_string(),
-        what: Difference::Broken(what.to_owned()),
+        what: Difference::Inconsistent(what.to_owned()),
     }
 }
 
@@ -92,12 +92,12 @@ fn sums(publication: &Publication) -> Sums<'_> {
                 };
                 if is_counted {
                     let rules = publication.rules.of_unit(unit);
-                    let is_parent = [
+                    let is_direct_area = [
                         Some(publication.county_or_pool_of(unit)),
                         publication.own_district_of(unit),
                     ]
                     .contains(&Some(place));
-                    add_figures(rules, &mut sums, (place, is_parent), basis, figures);
+                    add_figures(rules, &mut sums, (place, is_direct_area), basis, figures);
                 }
             }
         }
@@ -108,7 +108,7 @@ fn sums(publication: &Publication) -> Sums<'_> {
 fn add_figures<'a>(
     rules: &'a SheetRules,
     sums: &mut Sums<'a>,
-    (place, is_parent): (PlaceId<'a>, bool),
+    (place, is_direct_area): (PlaceId<'a>, bool),
     basis: Basis,
     figures: &Figures,
 ) {
@@ -125,7 +125,7 @@ fn add_figures<'a>(
         };
         // An area that has the unit's whole county or pool takes the equivalents from there. Most cells are 0.
         let sde = group.and_then(|group| sde.get(group));
-        if let Some(sde) = sde.filter(|sde| is_parent && **sde != Score::zero()) {
+        if let Some(sde) = sde.filter(|sde| is_direct_area && **sde != Score::zero()) {
             sum.sde = sum.sde.plus(sde);
         }
     }
@@ -183,8 +183,8 @@ fn check_area_sum(
         let listed_sde = row.map_or_else(Score::zero, |row| row.sde.clone());
         if listed_sde != summed_sde {
             let column = Column::Cell(basis, ColumnId::SDE, name);
-            let listed_sde = listed_sde.exact();
-            let summed_sde = summed_sde.exact();
+            let listed_sde = listed_sde.fraction_text();
+            let summed_sde = summed_sde.fraction_text();
             let what = format!("`{listed_sde}` is listed, but its parts add up to `{summed_sde}`");
             return Err(inconsistency(format, Key { place, column }, &what));
         }

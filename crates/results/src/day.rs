@@ -14,7 +14,7 @@ pub struct Day(Date);
 
 /// Whole seconds since the beginning of 1970, at most to the end of year 9999.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, derive_more::Display)]
-#[display("{}Z", self.time())]
+#[display("{}Z", self.date_time())]
 pub struct Moment(u64);
 
 const EPOCH: DateTime = DateTime::constant(1970, 1, 1, 0, 0, 0, 0);
@@ -85,16 +85,16 @@ impl Moment {
     }
 
     /// Its Unix seconds.
-    pub const fn unix(self) -> u64 {
+    pub const fn unix_seconds(self) -> u64 {
         self.0
     }
 
     /// Its day in UTC.
     pub fn day(self) -> Day {
-        Day(self.time().date())
+        Day(self.date_time().date())
     }
 
-    fn time(self) -> DateTime {
+    fn date_time(self) -> DateTime {
         EPOCH.saturating_add(SignedDuration::from_secs(self.0.cast_signed()))
     }
 }

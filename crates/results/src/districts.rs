@@ -42,7 +42,7 @@ impl District {
         let Some(rules) = summary.contest_rules() else {
             return Vec::new();
         };
-        let national = summary.national();
+        let national = summary.national_delegates();
         let decimals = rules.award().map_or(0, |_| SDE_DECIMALS);
         let districts = rules
             .national_rule()
@@ -50,7 +50,7 @@ impl District {
             .flat_map(|it| it.districts);
         let districts = districts.enumerate().filter(|(_, (id, _))| !id.is_state());
         let districts = districts.filter_map(|(index, (id, seats))| {
-            let ranking = summary.of_district(&id)?;
+            let ranking = summary.district_ranking(&id)?;
             let allocation: Option<&Allocation> = national
                 .iter()
                 .flat_map(NationalDelegates::allocations)
@@ -59,7 +59,7 @@ impl District {
                 name: line.name.clone(),
                 total: with_commas(&line.total.decimal(decimals)),
                 share: ranking.share_of(&line.group),
-                delegates: allocation.map(|it| it.of(&line.group).get()),
+                delegates: allocation.map(|it| it.seats_of(&line.group).get()),
             });
             Some(Self {
                 id: id.to_string(),

@@ -24,7 +24,7 @@ pub enum DownloadFault {
 
 impl Download {
     /// The sentence for a caller that names no file.
-    pub const CHOICES: &'static str = "the formats are press, csv, csv-wide, json and nist";
+    pub const FORMATS_HINT: &'static str = "the formats are press, csv, csv-wide, json and nist";
 
     pub fn parse(word: &str) -> Option<Self> {
         let press = (word == Self::Press.as_str()).then_some(Self::Press);
@@ -61,9 +61,9 @@ impl Download {
     }
 
     /// Writes the file, reads it back and compares it with the publication.
-    pub fn checked(self, publication: &Publication) -> Result<Vec<u8>, DownloadFault> {
+    pub fn write_checked(self, publication: &Publication) -> Result<Vec<u8>, DownloadFault> {
         Ok(match self {
-            Self::Data(format) => crate::checked(format, publication)?,
+            Self::Data(format) => crate::write_checked(format, publication)?,
             Self::Press => press_csv::write_checked(publication)?,
         })
     }

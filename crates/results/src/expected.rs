@@ -47,7 +47,7 @@ words! {
         /// Precinct, satellite, county, pool, district or state.
         Level "level",
         /// The county or pool of a unit, the district of a county or pool.
-        Within "within",
+        ParentArea "within",
         /// The district of a precinct whose county lies in several.
         WithinDistrict "within_district",
         /// What is shown of the unit.
@@ -66,9 +66,8 @@ words! {
         Units "units",
         UnitsReleased "reported",
         UnitsVerified "verified",
-        /// Units under review.
-        Held "held",
-        Withheld "withheld",
+        UnitsUnderReview "held",
+        UnitsWithheld "withheld",
         /// Percent of units released.
         PercentReporting "percent_reporting",
         PercentVerified "percent_verified",
@@ -119,8 +118,8 @@ impl Field {
                 | Self::Units
                 | Self::UnitsReleased
                 | Self::UnitsVerified
-                | Self::Held
-                | Self::Withheld
+                | Self::UnitsUnderReview
+                | Self::UnitsWithheld
                 | Self::PercentReporting
                 | Self::PercentVerified
                 | Self::Precincts
@@ -308,8 +307,8 @@ impl<'a> ExpectedValues<'a> {
         let place = Level::Unit.with_id(row.unit.as_str());
         self.add_field(place, Field::Name, unit.name.as_str());
         self.add_field(place, Field::Level, unit.kind.as_str());
-        self.add_field(place, Field::Within, within);
-        self.add_field(place, Field::Published, row.report.published().as_str());
+        self.add_field(place, Field::ParentArea, within);
+        self.add_field(place, Field::Published, row.report.publish_state().as_str());
         self.add_field(place, Field::Standing, row.standing.as_str());
         if !row.marks.is_empty() {
             self.add_field(place, Field::Marks, join_words(&row.marks));
@@ -339,7 +338,7 @@ impl<'a> ExpectedValues<'a> {
         }
         if !is_award {
             for group in rules.groups() {
-                let result = worksheet.of_group(rules.form().result(), &group.id);
+                let result = worksheet.sum_of_group(rules.form().result(), &group.id);
                 self.add(place, Column::Total(group.id.as_str()), result);
             }
             return;
@@ -350,7 +349,7 @@ impl<'a> ExpectedValues<'a> {
             let name = group.id.as_str();
             for column in rules.form().result().columns() {
                 let column = Column::Cell(Basis::Recomputed, column, name);
-                self.add(place, column, recomputed.by.get(id));
+                self.add(place, column, recomputed.by_group.get(id));
             }
             for (basis, sdes) in [(Basis::Reported, sde), (Basis::Recomputed, recomputed_sde)] {
                 let column = Column::Cell(basis, ColumnId::SDE, name);
@@ -366,13 +365,13 @@ impl<'a> ExpectedValues<'a> {
         self.add_field(place, Field::Name, area.name);
         self.add_field(place, Field::Level, place.level.as_str());
         if let Some(district) = area.district {
-            self.add_field(place, Field::Within, district.as_str());
+            self.add_field(place, Field::ParentArea, district.as_str());
         }
         self.add_field(place, Field::Units, counts.units);
         self.add_field(place, Field::UnitsReleased, counts.reported);
         self.add_field(place, Field::UnitsVerified, counts.verified);
-        self.add_field(place, Field::Held, counts.held);
-        self.add_field(place, Field::Withheld, counts.withheld);
+        self.add_field(place, Field::UnitsUnderReview, counts.held);
+        self.add_field(place, Field::UnitsWithheld, counts.withheld);
         self.add_field(place, Field::PercentReporting, counts.percent_reporting());
         self.add_field(place, Field::PercentVerified, counts.percent_verified());
         let precincts = area.counts_without_test_line;
@@ -400,7 +399,11 @@ impl<'a> ExpectedValues<'a> {
                 } else {
                     let column = Column::Cell(basis, ColumnId::SDE, name);
                     self.add(place, column, row.sde.decimal(4));
-                    self.add(place, Column::Fraction(basis, name), row.sde.exact());
+                    self.add(
+                        place,
+                        Column::Fraction(basis, name),
+                        row.sde.fraction_text(),
+                    );
                 }
             }
         }
@@ -429,7 +432,7 @@ impl<'a> ExpectedValues<'a> {
     ) -> Result<bool, ExportFault> {
         let Some(expected) = self.get(Key { place, column }) else {
             let written = written.to_owned();
-            return Err(self.fault(place, column, Difference::Stranger { written }));
+            return Err(self.fault(place, column, Difference::Unexpected { written }));
         };
         if expected.text != written {
             let written = written.to_owned();
@@ -480,7 +483,7 @@ pub(crate) fn sde_decimal(sdes: &BTreeMap<GroupId, Score>, group: &GroupId) -> S
 
 pub(crate) fn sde_fraction(sdes: &BTreeMap<GroupId, Score>, group: &GroupId) -> String {
     sdes.get(group)
-        .map_or_else(|| Score::zero().exact(), Score::exact)
+        .map_or_else(|| Score::zero().fraction_text(), Score::fraction_text)
 }
 
 /// When the results were certified. Empty if they were not.
@@ -519,7 +522,10 @@ fn is_in_tables(place: PlaceId<'_>, column: Column<'_>) -> bool {
         }
         (_, Column::Field(field)) => !matches!(
             field,
-            Field::Held | Field::Withheld | Field::PercentReporting | Field::PercentVerified
+            Field::UnitsUnderReview
+                | Field::UnitsWithheld
+                | Field::PercentReporting
+                | Field::PercentVerified
         ),
     }
 }
@@ -550,8 +556,8 @@ fn is_in_nist(place: PlaceId<'_>, column: Column<'_>) -> bool {
                 | Field::CertifiedAt
                 | Field::Undecided
                 | Field::UnitsVerified
-                | Field::Held
-                | Field::Withheld
+                | Field::UnitsUnderReview
+                | Field::UnitsWithheld
                 | Field::PercentReporting
                 | Field::PercentVerified
         ),

@@ -3,7 +3,8 @@
 use crate::Format;
 
 /// Why most formats refuse the publication of a whole election with contests.
-pub(crate) const ONE_CONTEST: &str = "this format has one contest, but the publication has several";
+pub(crate) const ONE_CONTEST_ONLY: &str =
+    "this format has one contest, but the publication has several";
 
 /// A file does not contain exactly what was published, so it is not offered. The ledger never waits for an
 /// export, so reports are still collected.
@@ -23,7 +24,7 @@ pub enum Difference {
     Missing { meant: String },
     /// The file contains something that was not published.
     #[error("`{written}` was never published")]
-    Stranger { written: String },
+    Unexpected { written: String },
     /// The text in the file is different.
     #[error("the file has `{written}` instead of `{meant}`")]
     Differs { written: String, meant: String },
@@ -34,7 +35,7 @@ pub enum Difference {
     Unreadable(String),
     /// The publication contradicts itself, or the file breaks a rule of its format.
     #[error("{0}")]
-    Broken(String),
+    Inconsistent(String),
 }
 
 impl ExportFault {

@@ -18,7 +18,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use caucus::{Kind, PoolId, UnitId, words};
+use caucus::{PoolId, UnitId, UnitKind, words};
 use serde::Serialize;
 use tlog::LeafIndex;
 
@@ -113,7 +113,7 @@ pub fn page(
         units,
         ..
     } = publication;
-    let now = |id: &UnitId| {
+    let current_row = |id: &UnitId| {
         let row = units.get(units.binary_search_by(|row| row.unit.cmp(id)).ok()?)?;
         Some(json::unit_json(rules, roster, roster.unit(id)?, row))
     };
@@ -126,7 +126,7 @@ pub fn page(
     let rows = rows.map(|(unit, changes)| RowJson {
         unit: unit.as_str(),
         changes: changes.into_iter().map(change).collect(),
-        now: now(unit),
+        now: current_row(unit),
     });
     serde_json::to_vec(&PageJson {
         schema: SCHEMA,
@@ -172,8 +172,8 @@ fn changes_by_unit<'a>(
 
 fn pool_of<'a>(publication: &'a Publication, unit: &UnitId) -> Option<&'a PoolId> {
     match &publication.roster.unit(unit)?.kind {
-        Kind::Precinct { .. } => None,
-        Kind::Satellite { pool } => Some(pool),
+        UnitKind::Precinct { .. } => None,
+        UnitKind::Satellite { pool } => Some(pool),
     }
 }
 
@@ -241,7 +241,7 @@ struct Change {
 mod tests {
     #[test]
     fn openapi_file_describes_the_feed() {
-        let schemas = xtask::openapi::responses(|generator| {
+        let schemas = xtask::openapi::response_schemas(|generator| {
             generator.subschema_for::<super::PageJson<'_>>();
         });
         xtask::openapi::compare_schemas(schemas).unwrap();

@@ -17,7 +17,7 @@ use crate::summary::Summary;
 
 /// The facts of a publication that are not in the log: who publishes, and when.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub struct Edition {
+pub struct PublicationInfo {
     pub issuer: Issuer,
     /// The day of the caucuses in the local calendar.
     pub day: Day,
@@ -29,7 +29,10 @@ pub struct Edition {
 impl Publication {
     /// The publication of the state that `view` shows, with the released results. `None` before the first
     /// manifest.
-    pub fn of<T: Tables>(view: &View<'_, T>, edition: Edition) -> Result<Option<Self>, Fault> {
+    pub fn of<T: Tables>(
+        view: &View<'_, T>,
+        edition: PublicationInfo,
+    ) -> Result<Option<Self>, Fault> {
         let manifest = view.manifest_at(view.tree_size()?)?;
         let with_units = true;
         let night = Night::read(view, Visibility::Released, with_units)?;
@@ -45,11 +48,14 @@ impl Publication {
         let contest = rules.only_contest();
         let delegate_rule = contest.and_then(|it| it.national_rule());
         let summary = delegate_rule.map(|_| Summary::read(view, Visibility::Released));
-        let decided = summary.transpose()?.flatten().and_then(|it| it.national());
+        let reported_delegates = summary
+            .transpose()?
+            .flatten()
+            .and_then(|it| it.national_delegates());
         let national = results_by_basis.filter_map(|results| {
             let delegates = match results.basis {
-                Basis::Reported => decided.clone(),
-                Basis::Recomputed | Basis::Verified => caucus::national(contest?, results),
+                Basis::Reported => reported_delegates.clone(),
+                Basis::Recomputed | Basis::Verified => caucus::allocate_national(contest?, results),
             };
             Some((results.basis, national_rows(contest?, delegates.as_ref())?))
         });
@@ -71,7 +77,7 @@ impl Publication {
             national: national.collect(),
             certified: night.certification.and_then(|certification| {
                 Some(Certified {
-                    at: Moment::from_unix(certification.signed.get())?,
+                    at: Moment::from_unix(certification.signed_at.get())?,
                     is_corrected: certification.is_corrected,
                 })
             }),
@@ -86,14 +92,14 @@ impl Publication {
     /// The delegates of a count that no group has.
     pub(crate) fn open_national_delegates(&self) -> Option<u64> {
         let rows = self.national.get(&Basis::Reported)?.iter();
-        let given: u64 = rows.map(|it| it.delegates.get()).sum();
+        let assigned_count: u64 = rows.map(|it| it.delegates.get()).sum();
         Some(
             self.rules
                 .only_contest()?
                 .delegate_rule()?
                 .total()
                 .get()
-                .saturating_sub(given),
+                .saturating_sub(assigned_count),
         )
     }
 }
@@ -114,7 +120,7 @@ fn national_rows(
         rows.extend(rules.groups().iter().map(|group| NationalRow {
             part: part.clone(),
             group: group.id.clone(),
-            delegates: seats.map_or_default(|it| it.of(&group.id)),
+            delegates: seats.map_or_default(|it| it.seats_of(&group.id)),
         }));
     }
     Some(rows)
@@ -122,14 +128,14 @@ fn national_rows(
 
 /// Converts the ledger's changes into those of the feed. A leaf about a county, or about everything, changes
 /// each unit of its scope.
-pub fn logged(changes: &[LeafChange], roster: &Roster) -> Vec<LoggedChange> {
+pub fn feed_changes(changes: &[LeafChange], roster: &Roster) -> Vec<LoggedChange> {
     let mut entries = Vec::new();
     for change in changes {
         let entry = |unit: &UnitId, kind| LoggedChange {
             leaf: change.leaf.index,
             unit: unit.clone(),
             kind,
-            time: change.claimed.unwrap_or_default().get(),
+            time: change.signed_at.unwrap_or_default().get(),
         };
         for unit in &change.units {
             let kinds = change_kinds(unit).into_iter();
@@ -155,7 +161,7 @@ pub fn logged(changes: &[LeafChange], roster: &Roster) -> Vec<LoggedChange> {
 
 /// The changes of one unit by a leaf, as the feed names them.
 pub fn change_kinds(change: &UnitChange) -> BTreeSet<ChangeKind> {
-    let events = change.deeds.iter().filter_map(|event| kind_of(*event));
+    let events = change.events.iter().filter_map(|event| kind_of(*event));
     let standing = standing_change(change.before.standing, change.after.standing);
     events.chain(standing).collect()
 }

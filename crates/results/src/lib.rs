@@ -59,18 +59,18 @@ pub use day::{Day, Moment};
 pub use districts::{District, DistrictLine};
 pub use download::{Download, DownloadFault};
 pub use fault::{Difference, ExportFault};
-pub use from_ledger::{Edition, change_kinds, logged};
+pub use from_ledger::{PublicationInfo, change_kinds, feed_changes};
 pub use json::SCHEMA;
-pub use names::{as_name, as_text};
+pub use names::{name_cell, text_cell};
 pub use night::{Night, NightUnit, Visibility};
 pub use nist::{Problem, ProblemKind, check as check_nist};
-pub use official::Official;
+pub use official::OfficialStatus;
 pub use open_precincts::OpenPrecincts;
 pub use press_csv::PressFault;
 pub use progress::Progress;
 pub use publication::{
-    Certified, Figures, Head, Issuer, LogHead, Mark, NationalRow, Publication, Published, Report,
-    UnitRow,
+    Certified, Figures, Head, Issuer, LogHead, Mark, NationalRow, Publication, PublishState,
+    Report, UnitRow,
 };
 pub use summary::{Summary, precincts};
 
@@ -113,13 +113,13 @@ impl Format {
 }
 
 /// Writes the file of a publication, reads it back and checks that it contains exactly what was published.
-pub fn checked(format: Format, publication: &Publication) -> Result<Vec<u8>, ExportFault> {
+pub fn write_checked(format: Format, publication: &Publication) -> Result<Vec<u8>, ExportFault> {
     if publication.rules.has_contests() && !Download::Data(format).has_all_contests() {
-        let what = Difference::Broken(fault::ONE_CONTEST.to_owned());
+        let what = Difference::Inconsistent(fault::ONE_CONTEST_ONLY.to_owned());
         return Err(ExportFault::of_file(format, what));
     }
     consistency::check(publication, format)?;
-    let publication = part_for_format(format, publication);
+    let publication = subset_for_format(format, publication);
     let bytes = write(format, &publication)?;
     compare(format, &publication, &bytes)?;
     Ok(bytes)
@@ -131,10 +131,10 @@ pub fn reimport(
     publication: &Publication,
     bytes: &[u8],
 ) -> Result<(), ExportFault> {
-    compare(format, &part_for_format(format, publication), bytes)
+    compare(format, &subset_for_format(format, publication), bytes)
 }
 
-fn part_for_format(format: Format, publication: &Publication) -> Cow<'_, Publication> {
+fn subset_for_format(format: Format, publication: &Publication) -> Cow<'_, Publication> {
     match format {
         Format::CsvTidy | Format::CsvWide | Format::Json => Cow::Borrowed(publication),
         Format::Nist => Cow::Owned(nist::subset(publication)),

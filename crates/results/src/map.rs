@@ -55,7 +55,7 @@ pub enum NoMap {
     NoState,
     /// Most counties are in this state, but these are not.
     #[error("{state} has no county called {}", names.join(" or "))]
-    Unknown {
+    UnknownCounties {
         state: &'static str,
         names: Vec<String>,
     },
@@ -84,24 +84,27 @@ impl Map {
         let state = match best_states[..] {
             [state] if best_count > counties.len() / 2 => state,
             _ if best_count == counties.len() => {
-                let names = best_states.iter().map(|it| it.name.as_str());
-                return Err(NoMap::SeveralStates(names.collect()));
+                let unknown_names = best_states.iter().map(|it| it.name.as_str());
+                return Err(NoMap::SeveralStates(unknown_names.collect()));
             }
             _ => return Err(NoMap::NoState),
         };
         let mut fips_codes = BTreeMap::new();
-        let mut names = Vec::new();
+        let mut unknown_names = Vec::new();
         for (county, county_key) in counties.iter().zip(&keys) {
             match state.fips_code(county_key) {
-                None => names.push(county.name.clone()),
+                None => unknown_names.push(county.name.clone()),
                 Some(code) => fips_codes.extend([(county.id.clone(), code)]),
             }
         }
         let state = state.name.as_str();
-        if names.is_empty() {
+        if unknown_names.is_empty() {
             Ok(Self { state, fips_codes })
         } else {
-            Err(NoMap::Unknown { state, names })
+            Err(NoMap::UnknownCounties {
+                state,
+                names: unknown_names,
+            })
         }
     }
 
@@ -110,7 +113,7 @@ impl Map {
     }
 
     /// The FIPS code: five digits by which the page finds a county's outline.
-    pub fn outline(&self, county: &CountyId) -> Option<&'static str> {
+    pub fn fips_code(&self, county: &CountyId) -> Option<&'static str> {
         self.fips_codes.get(county).copied()
     }
 }

@@ -1,18 +1,18 @@
 //! Names for people to read, on pages and in spreadsheets.
 
-use caucus::{Kind, Roster, SheetRules, Unit};
+use caucus::{Roster, SheetRules, Unit, UnitKind};
 
 /// The name of a unit's county or pool. Empty if it has neither.
 pub fn area_name<'a>(roster: &'a Roster, rules: &'a SheetRules, unit: &Unit) -> &'a str {
     let name = match &unit.kind {
-        Kind::Precinct { .. } => roster.county_of(unit).map(|county| &county.name),
-        Kind::Satellite { pool } => rules.pool(pool).map(|pool| &pool.name),
+        UnitKind::Precinct { .. } => roster.county_of(unit).map(|county| &county.name),
+        UnitKind::Satellite { pool } => rules.pool(pool).map(|pool| &pool.name),
     };
     name.map_or("", String::as_str)
 }
 
 /// Keeps a spreadsheet from calculating a text.
-pub fn as_text(text: &str) -> String {
+pub fn text_cell(text: &str) -> String {
     let prefix = if text.starts_with(['=', '+', '-', '@']) {
         "'"
     } else {
@@ -22,7 +22,7 @@ pub fn as_text(text: &str) -> String {
 }
 
 /// Puts `noun` before a name that a spreadsheet would turn into a number, date or time, such as `01`, `1-2` or `May 3`.
-pub fn as_name(noun: &str, name: &str) -> String {
+pub fn name_cell(noun: &str, name: &str) -> String {
     const DATE_WORDS: &str = "e a p am pm sept january february march april may june july august september october \
         november december";
     let is_date_word = |word: &str| {
@@ -35,7 +35,7 @@ pub fn as_name(noun: &str, name: &str) -> String {
     if has_digit && words.all(|word| word.is_empty() || is_date_word(word)) {
         format!("{noun} {name}")
     } else {
-        as_text(name)
+        text_cell(name)
     }
 }
 
@@ -58,7 +58,7 @@ mod tests {
             ("May 3", "Precinct May 3"),
             ("Dec-01", "Precinct Dec-01"),
         ] {
-            assert_eq!(as_name("Precinct", name), written);
+            assert_eq!(name_cell("Precinct", name), written);
         }
     }
 }

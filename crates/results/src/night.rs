@@ -104,7 +104,7 @@ impl Night {
         let mut withheld = BTreeMap::new();
         for county in roster.counties() {
             let gate = view.gate(&Scope::County(county.id.clone()))?;
-            if let (Release::Withheld, Some(hold_leaf)) = (gate.release, gate.by) {
+            if let (Release::Withheld, Some(hold_leaf)) = (gate.release, gate.leaf) {
                 let reason = view.public_reason_of(hold_leaf)?;
                 withheld.extend(reason.map(|reason| (county.id.clone(), reason)));
             }
@@ -128,11 +128,11 @@ impl Night {
         }))
     }
 
-    pub fn on(&self, basis: Basis) -> Option<&Results> {
+    pub fn results_on(&self, basis: Basis) -> Option<&Results> {
         self.results.iter().find(|results| results.basis == basis)
     }
 
-    pub fn released(&self) -> u64 {
+    pub fn released_count(&self) -> u64 {
         let areas = self.sections.values().chain(self.pools.values());
         areas.map(|area| area.released).sum()
     }
@@ -155,7 +155,7 @@ impl NightUnit {
         let may_show = shown == Visibility::Everything || release == Release::Released;
         let sheet = unit_view.worksheet.zip(unit_view.recomputed);
         let figures = sheet.filter(|_| may_show).map(|(worksheet, recomputed)| {
-            let recomputed_sheet = sde_calculator.by_rules(&worksheet, &recomputed);
+            let recomputed_sheet = sde_calculator.recomputed_sheet(&worksheet, &recomputed);
             let rules = sde_calculator.rules.of_unit(&unit);
             let sdes_of = |sheet| {
                 caucus::unit_sdes(

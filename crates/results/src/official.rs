@@ -2,7 +2,7 @@
 
 /// How official the results are. `Display` gives the words that people read.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, derive_more::Display)]
-pub enum Official {
+pub enum OfficialStatus {
     /// The publishers have not certified them.
     Unofficial,
     /// They have certified these figures under these names, and withhold none.
@@ -15,7 +15,7 @@ pub enum Official {
     Withheld,
 }
 
-impl Official {
+impl OfficialStatus {
     const ALL: [Self; 4] = [
         Self::Unofficial,
         Self::Certified,

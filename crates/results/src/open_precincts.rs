@@ -14,10 +14,10 @@ use ledger::{Fault, Table, Tables, View};
 use crate::summary::{Summary, current_sheet};
 
 /// The reasons with which only the figures of open records can replace those that count.
-const ONLY_CLAIMS: [OpenReason; 2] = [OpenReason::Disputed, OpenReason::Contradicted];
+const BOUNDED_BY_CLAIMS: [OpenReason; 2] = [OpenReason::Disputed, OpenReason::Contradicted];
 
 /// The reasons with which every figure may change, whatever open records claim.
-const OPEN_IN_ANY_CASE: [OpenReason; 2] = [OpenReason::Missing, OpenReason::UnderReview];
+const FULLY_OPEN: [OpenReason; 2] = [OpenReason::Missing, OpenReason::UnderReview];
 
 /// The open precincts of one contest. A closed precinct that has reported all the same is among them.
 #[derive(Debug, Clone)]
@@ -38,13 +38,13 @@ struct OpenPrecinct {
 
 impl OpenPrecincts {
     pub fn read<T: Tables>(view: &View<'_, T>, summary: &Summary) -> Result<Self, Fault> {
-        let mut open = Self::read_briefly(view, summary)?;
-        open.read_claims(view, summary, &OPEN_IN_ANY_CASE)?;
+        let mut open = Self::read_partially(view, summary)?;
+        open.read_claims(view, summary, &FULLY_OPEN)?;
         Ok(open)
     }
 
     /// Leaves out the records of precincts that are open in any case. Those can only raise their limits.
-    pub(crate) fn read_briefly<T: Tables>(
+    pub(crate) fn read_partially<T: Tables>(
         view: &View<'_, T>,
         summary: &Summary,
     ) -> Result<Self, Fault> {
@@ -76,7 +76,7 @@ impl OpenPrecincts {
                 });
             }
         }
-        open.read_claims(view, summary, &ONLY_CLAIMS)?;
+        open.read_claims(view, summary, &BOUNDED_BY_CLAIMS)?;
         Ok(open)
     }
 
@@ -109,7 +109,7 @@ impl OpenPrecincts {
     }
 
     /// Their states, ascending by id.
-    pub fn states(&self) -> impl Iterator<Item = UnitInput<'_>> {
+    pub fn unit_inputs(&self) -> impl Iterator<Item = UnitInput<'_>> {
         self.precincts.values().map(|it| UnitInput {
             unit: &it.unit,
             worksheet: it.sheet.as_ref(),
@@ -127,7 +127,7 @@ impl OpenPrecincts {
         let Some(rules) = summary.contest_rules() else {
             return Ok(Vec::new());
         };
-        let mut units: Vec<_> = self.states().collect();
+        let mut units: Vec<_> = self.unit_inputs().collect();
         let mut claims = self.claims.clone();
         for state in other_units {
             if let Some(claims) = claims.get_mut(&state.unit.id) {
@@ -163,7 +163,7 @@ impl OpenPrecincts {
                 worksheet: sheet.as_ref(),
                 open: None,
             });
-            let states: Vec<UnitInput<'_>> = open.states().chain(others).collect();
+            let states: Vec<UnitInput<'_>> = open.unit_inputs().chain(others).collect();
             caucus::lead_and_delegates_can_change(
                 (rules, &open.roster),
                 (ranking, results),
@@ -174,12 +174,12 @@ impl OpenPrecincts {
         };
         let (lead, delegates) = can_change(self, &[])?;
         let mut reasons = self.precincts.values().map(|it| it.reason);
-        let has_unread =
-            rules.award().is_some() || reasons.any(|it| OPEN_IN_ANY_CASE.contains(&it));
-        if !has_unread || lead && (delegates || rules.national_rule().is_none()) {
+        let has_unread_records =
+            rules.award().is_some() || reasons.any(|it| FULLY_OPEN.contains(&it));
+        if !has_unread_records || lead && (delegates || rules.national_rule().is_none()) {
             return Ok((lead, delegates));
         }
-        self.read_claims(view, summary, &OPEN_IN_ANY_CASE)?;
+        self.read_claims(view, summary, &FULLY_OPEN)?;
         // In a caucus any other sheet may lack a game of chance.
         let mut others = Vec::new();
         for unit in summary.roster.precincts() {
@@ -212,7 +212,7 @@ impl OpenPrecinct {
         Claims {
             lowest: sheet(|[lowest, _]| lowest),
             highest: sheet(|[_, highest]| highest),
-            is_complete: ONLY_CLAIMS.contains(&self.reason),
+            is_complete: BOUNDED_BY_CLAIMS.contains(&self.reason),
         }
     }
 }

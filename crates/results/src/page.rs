@@ -53,7 +53,7 @@ mod tests {
 
     #[test]
     fn openapi_file_describes_the_page() {
-        let schemas = xtask::openapi::responses(|generator| {
+        let schemas = xtask::openapi::response_schemas(|generator| {
             generator.subschema_for::<(Totals, Counties, Precincts, Precinct, Corrections)>();
             generator.subschema_for::<(Disputes, Contests)>();
         });

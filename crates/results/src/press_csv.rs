@@ -21,7 +21,7 @@ use receipt::ElectionKind;
 
 use crate::areas::{area_rows, percent_rounded_down};
 use crate::expected::sde_decimal;
-use crate::names::{area_name, as_name, as_text};
+use crate::names::{area_name, name_cell, text_cell};
 use crate::place::{Level, PlaceId};
 use crate::publication::{Publication, Report, UnitRow};
 
@@ -56,7 +56,7 @@ pub enum PressFault {
     #[error("the press file differs from the results in `{0}`")]
     Differs(String),
     /// The publication is that of a whole election with contests.
-    #[error("{}", crate::fault::ONE_CONTEST)]
+    #[error("{}", crate::fault::ONE_CONTEST_ONLY)]
     SeveralContests,
 }
 
@@ -84,9 +84,9 @@ fn write(publication: &Publication, rules: &ContestRules) -> Result<Vec<u8>, csv
     let headings = FIRST_HEADINGS.into_iter().chain(headings);
     let contest = publication.rules.contest().map(|_| CONTEST_HEADING);
     let headings = headings.chain(LAST_HEADINGS).chain(contest);
-    let holders = delegate_headings(rules);
+    let national_headings = delegate_headings(rules);
     let headings = headings.chain(EXTRA_HEADINGS);
-    table.write_record(headings.chain(holders.iter().map(String::as_str)))?;
+    table.write_record(headings.chain(national_headings.iter().map(String::as_str)))?;
     let national = publication
         .outcome(rules)
         .and_then(|it| it.ranking.delegates());
@@ -103,7 +103,10 @@ fn write(publication: &Publication, rules: &ContestRules) -> Result<Vec<u8>, csv
         if let Some(national) = &national {
             extra.extend(delegate_cells(rules, national, place));
         }
-        extra.resize(EXTRA_HEADINGS.len() + holders.len(), String::new());
+        extra.resize(
+            EXTRA_HEADINGS.len() + national_headings.len(),
+            String::new(),
+        );
         table.write_record(cells.iter().chain(&repeated_cells).chain(&extra))
     };
     let total_row = area_row(publication, rules, &columns, ("", PlaceId::STATE), &units);
@@ -141,7 +144,7 @@ fn write(publication: &Publication, rules: &ContestRules) -> Result<Vec<u8>, csv
 /// Empty without national delegates.
 fn delegate_headings(rules: &ContestRules) -> Vec<String> {
     let names = rules.groups().iter().map(|it| &it.name);
-    let headings = names.map(|it| as_text(&format!("{it}, National delegates")));
+    let headings = names.map(|it| text_cell(&format!("{it}, National delegates")));
     let headings = headings.chain(["Open national delegates".to_owned()]);
     let has_delegates = rules.national_rule().is_some();
     headings.filter(|_| has_delegates).collect()
@@ -158,12 +161,12 @@ fn delegate_cells(
     let counts: Vec<_> =
         match districts.find(|(id, _)| (Level::District, id.as_str()) == (place.level, place.id)) {
             Some((_, seats)) => groups
-                .map(|id| seats.of(id))
+                .map(|id| seats.seats_of(id))
                 .chain([seats.open_seats()])
                 .collect(),
             None if place == PlaceId::STATE => groups
-                .map(|id| national.of(id))
-                .chain([national.open()])
+                .map(|id| national.seats_of(id))
+                .chain([national.open_seats()])
                 .collect(),
             None => Vec::new(),
         };
@@ -187,8 +190,8 @@ fn extra_cells(
     vec![
         percent_rounded_down(included, total),
         fips,
-        as_text(&text),
-        as_text(&elected),
+        text_cell(&text),
+        text_cell(&elected),
         passed,
         is_final,
     ]
@@ -205,7 +208,7 @@ fn figure_columns(publication: &Publication) -> Vec<FigureColumn<'_>> {
         None => None,
     };
     let sheet_wide_columns = form.room().iter().map(|column| FigureColumn {
-        heading: as_text(&column.name),
+        heading: text_cell(&column.name),
         column: column.id,
         group: None,
     });
@@ -217,7 +220,7 @@ fn figure_columns(publication: &Publication) -> Vec<FigureColumn<'_>> {
         .chain(form.columns().iter().map(id_and_name));
     let group_columns = columns.flat_map(|(column, title)| {
         rules.groups().iter().map(move |group| FigureColumn {
-            heading: as_text(&format!("{}, {title}", name(group))),
+            heading: text_cell(&format!("{}, {title}", name(group))),
             column,
             group: Some(&group.id),
         })
@@ -247,7 +250,7 @@ fn area_row(
         let row = sums.and_then(|sums| sums.iter().find(|row| row.group.as_ref() == *group));
         match (row, group) {
             (Some(row), Some(_)) if *column == TOTAL_COLUMN && rules.award().is_none() => {
-                row.of(rules, rules.form().result()).to_string()
+                row.sum_of(rules, rules.form().result()).to_string()
             }
             (Some(row), Some(_)) => {
                 let cells = crate::cells::area_cells(rules, Basis::Reported, row);
@@ -277,7 +280,7 @@ fn area_row(
     let counts = [published.clone().count(), units.len()].map(|count| count.to_string());
     let first_cells = [
         level.to_owned(),
-        as_name("County", name),
+        name_cell("County", name),
         String::new(),
         String::new(),
     ];
@@ -315,7 +318,7 @@ fn unit_row(
             Some(_) => sde_decimal(&it.sde, group),
             None => it
                 .worksheet
-                .of_group(rules.form().result(), group)
+                .sum_of_group(rules.form().result(), group)
                 .to_string(),
         },
         (Some(it), group) => it.worksheet.number(column.column, group).to_string(),
@@ -328,8 +331,8 @@ fn unit_row(
     };
     let first_cells = [
         "Precinct".to_owned(),
-        as_name("County", area),
-        as_name("Precinct", &unit.name),
+        name_cell("County", area),
+        name_cell("Precinct", &unit.name),
         status.to_owned(),
         u8::from(shown.is_some()).to_string(),
         "1".to_owned(),
@@ -351,10 +354,10 @@ fn repeated_cells(publication: &Publication) -> impl Iterator<Item = String> {
         ElectionKind::Live => publication.official().to_string(),
     };
     let contest = publication.rules.contest();
-    let title = as_name("Election", &publication.title);
+    let title = name_cell("Election", &publication.title);
     [title, status, publication.generated.to_string()]
         .into_iter()
-        .chain(contest.map(|contest| as_name(CONTEST_HEADING, &contest.name)))
+        .chain(contest.map(|contest| name_cell(CONTEST_HEADING, &contest.name)))
 }
 
 /// Adds up every column of whole numbers, for each level of rows. Each sum must be that of the published sheets.
@@ -367,7 +370,7 @@ fn check_sums(
     let headings = table.headers()?.clone();
     let records: Vec<csv::StringRecord> = table.records().collect::<Result<_, _>>()?;
     if let Some(contest) = publication.rules.contest() {
-        let name = as_name(CONTEST_HEADING, &contest.name);
+        let name = name_cell(CONTEST_HEADING, &contest.name);
         let headings: Vec<&str> = headings.iter().collect();
         let index = headings.iter().rposition(|it| *it == CONTEST_HEADING);
         if records

@@ -18,7 +18,7 @@ use tlog::{Hash, LeafHash, LeafIndex, TreeSize};
 use crate::announcement::Announcement;
 use crate::day::{Day, Moment};
 use crate::map::Map;
-use crate::official::Official;
+use crate::official::OfficialStatus;
 use crate::place::{Level, PlaceId};
 
 /// Everything that is published about one contest at one size of the log. For NIST's file it may also be about a whole
@@ -145,7 +145,7 @@ words! {
     }
 
     /// What is shown of a unit, as a word.
-    pub Published {
+    pub PublishState {
         /// Nothing has been reported.
         Silent "silent",
         /// Reported, but not shown.
@@ -169,7 +169,7 @@ impl Figures {
             Some(group)
                 if basis == Basis::Recomputed && rules.form().result().columns().eq([column]) =>
             {
-                self.recomputed.by.get(group).get()
+                self.recomputed.by_group.get(group).get()
             }
             Some(_) | None => self.worksheet.number(column, group),
         }
@@ -178,19 +178,19 @@ impl Figures {
 
 impl Publication {
     /// How official the results are. It reads every precinct.
-    pub fn official(&self) -> Official {
-        let mut rows = self.precincts().map(|(_, row)| row.report.published());
-        let is_any_withheld = rows.any(|it| it == Published::Withheld);
-        Official::new(self.certified.map(|it| it.is_corrected), is_any_withheld)
+    pub fn official(&self) -> OfficialStatus {
+        let mut rows = self.precincts().map(|(_, row)| row.report.publish_state());
+        let is_any_withheld = rows.any(|it| it == PublishState::Withheld);
+        OfficialStatus::new(self.certified.map(|it| it.is_corrected), is_any_withheld)
     }
 
     /// The same, as data files state it. They call results unofficial while a part of them is withheld.
     pub(crate) fn status(&self) -> &'static str {
         match self.official() {
-            Official::Withheld => Official::Unofficial.as_str(),
-            other @ (Official::Unofficial | Official::Certified | Official::Corrected) => {
-                other.as_str()
-            }
+            OfficialStatus::Withheld => OfficialStatus::Unofficial.as_str(),
+            other @ (OfficialStatus::Unofficial
+            | OfficialStatus::Certified
+            | OfficialStatus::Corrected) => other.as_str(),
         }
     }
 
@@ -272,7 +272,7 @@ impl Publication {
 
     /// The district of a precinct whose county lies in several.
     pub(crate) fn own_district_of(&self, unit: &Unit) -> Option<PlaceId<'_>> {
-        let district = self.roster.own_district_of(unit)?;
+        let district = self.roster.district_in_county(unit)?;
         Some(Level::District.with_id(district.as_str()))
     }
 
@@ -280,16 +280,16 @@ impl Publication {
         let county = CountyId::parse(place.id)
             .ok()
             .filter(|_| place.level == Level::County)?;
-        self.map.as_ref()?.outline(&county)
+        self.map.as_ref()?.fips_code(&county)
     }
 }
 
 impl Report {
-    pub const fn published(&self) -> Published {
+    pub const fn publish_state(&self) -> PublishState {
         match self {
-            Self::Silent => Published::Silent,
-            Self::Withheld(_) => Published::Withheld,
-            Self::Released(..) => Published::Released,
+            Self::Silent => PublishState::Silent,
+            Self::Withheld(_) => PublishState::Withheld,
+            Self::Released(..) => PublishState::Released,
         }
     }
 

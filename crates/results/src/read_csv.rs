@@ -6,7 +6,7 @@ use caucus::{Basis, ColumnId};
 use crate::Format;
 use crate::expected::{Column, ExpectedValues, Field};
 use crate::fault::{Difference, ExportFault};
-use crate::names::as_text;
+use crate::names::text_cell;
 use crate::place::{Level, PlaceId, place_of};
 
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -29,7 +29,7 @@ pub(crate) fn verify(
     let unreadable = |error: csv::Error| ExportFault::unreadable(format, &error);
     let unexpected = |written: &str| {
         let written = written.to_owned();
-        ExportFault::of_file(format, Difference::Stranger { written })
+        ExportFault::of_file(format, Difference::Unexpected { written })
     };
     let mut table = csv::Reader::from_reader(bytes);
     let header = table.headers().map_err(unreadable)?.clone();
@@ -100,7 +100,7 @@ impl Heading<'_> {
                 if matches!(
                     self,
                     Self::Field(Field::Name | Field::Outcome | Field::Elected)
-                ) && as_text(name) == text =>
+                ) && text_cell(name) == text =>
             {
                 check_value(name).or_else(|_| check_value(text))
             }

@@ -11,7 +11,7 @@ use caucus::{
 use ledger::{Fault, Release, Tables, UnitSummary, View};
 
 use crate::night::Visibility;
-use crate::official::Official;
+use crate::official::OfficialStatus;
 use crate::progress::Progress;
 
 /// What a report adds to each group's total, and its sheet.
@@ -29,7 +29,7 @@ pub struct Summary {
     withdrawn: Vec<GroupId>,
     /// The precincts in the sums that are in doubt, with their worth.
     doubted_units: Vec<(Unit, SheetWithSdes)>,
-    official: Official,
+    official: OfficialStatus,
     progress: Progress,
 }
 
@@ -39,7 +39,7 @@ impl Summary {
         let Some(roster) = view.shared_roster()? else {
             return Ok(None);
         };
-        Self::of(view, shown, &precincts(view, &roster)?)
+        Self::from_precincts(view, shown, &precincts(view, &roster)?)
     }
 
     /// One summary for each contest in the order of the paper; one in all if the election has no contests.
@@ -52,12 +52,14 @@ impl Summary {
         };
         let units = precincts(view, &roster)?;
         let contests = view.contests()?;
-        let summaries = contests.iter().map(|view| Self::of(view, shown, &units));
+        let summaries = contests
+            .iter()
+            .map(|view| Self::from_precincts(view, shown, &units));
         summaries.filter_map(Result::transpose).collect()
     }
 
     /// As [`Self::read`], for a caller that has the [`precincts`] of this view or of the whole election.
-    pub fn of<T: Tables>(
+    pub fn from_precincts<T: Tables>(
         view: &View<'_, T>,
         shown: Visibility,
         precincts: &[UnitSummary<'_>],
@@ -104,7 +106,7 @@ impl Summary {
         let is_corrected = view.certification()?.map(|it| it.is_corrected);
         let is_any_withheld = reported.any(|it| it.release == Release::Withheld);
         Ok(Some(Self {
-            official: Official::new(is_corrected, is_any_withheld),
+            official: OfficialStatus::new(is_corrected, is_any_withheld),
             withdrawn: view.withdrawn_groups()?,
             rules,
             roster,
@@ -129,7 +131,7 @@ impl Summary {
         self.results.as_ref()
     }
 
-    pub const fn official(&self) -> Official {
+    pub const fn official(&self) -> OfficialStatus {
         self.official
     }
 
@@ -147,23 +149,23 @@ impl Summary {
     }
 
     /// The national delegates of a caucus or a count. There are none while sheets that cannot be right decide them.
-    pub fn national(&self) -> Option<NationalDelegates> {
+    pub fn national_delegates(&self) -> Option<NationalDelegates> {
         self.ranking()?.delegates()
     }
 
-    pub fn of_district(&self, id: &DistrictId) -> Option<Ranking> {
+    pub fn district_ranking(&self, id: &DistrictId) -> Option<Ranking> {
         let is_inside = |unit: &Unit| self.roster.district_of(&self.rules, unit) == Some(id);
         self.rank(self.results()?.districts.get(id), is_inside)
     }
 
-    pub fn of_county(&self, id: &CountyId) -> Option<Ranking> {
+    pub fn county_ranking(&self, id: &CountyId) -> Option<Ranking> {
         let is_inside = |unit: &Unit| self.roster.is_in_county(unit, id);
         self.rank(self.results()?.counties.get(id), is_inside)
     }
 
-    pub fn of_pool(&self, id: &PoolId) -> Option<Ranking> {
+    pub fn pool_ranking(&self, id: &PoolId) -> Option<Ranking> {
         let is_inside =
-            |unit: &Unit| matches!(&unit.kind, caucus::Kind::Satellite { pool } if pool == id);
+            |unit: &Unit| matches!(&unit.kind, caucus::UnitKind::Satellite { pool } if pool == id);
         self.rank(self.results()?.pools.get(id), is_inside)
     }
 
@@ -209,8 +211,8 @@ fn sheet_with_sdes<T: Tables>(
     let sheet = current_sheet(view, &unit.id, rules)?;
     // Only a satellite's worth depends on other units.
     let totals = match unit.kind {
-        caucus::Kind::Precinct { .. } => caucus::Totals::default(),
-        caucus::Kind::Satellite { .. } => view.totals(Basis::Reported)?,
+        caucus::UnitKind::Precinct { .. } => caucus::Totals::default(),
+        caucus::UnitKind::Satellite { .. } => view.totals(Basis::Reported)?,
     };
     Ok(sheet.map(|sheet| {
         let sdes = caucus::unit_sdes(unit, &sheet, &totals, roster, rules);

@@ -6,7 +6,7 @@ use receipt::{Manifest, NodeLine, PersonKey, VersionStart, WitnessLine};
 /// One line for each difference; none if the versions have the same contents.
 pub fn differences(before: &Manifest, after: &Manifest) -> Vec<String> {
     let mut lines = Vec::new();
-    if after.effect == VersionStart::OnceActivated {
+    if after.takes_effect == VersionStart::OnceActivated {
         lines.push("takes effect only after two admins activate it".to_owned());
     }
     if let Some(recovered) = &after.recovered {
@@ -35,7 +35,7 @@ fn diff_fields(before: &Manifest, after: &Manifest, lines: &mut Vec<String>) {
         [
             ("origin", manifest.origin.to_string()),
             ("kind", manifest.kind.to_string()),
-            ("authority", authority_words(manifest)),
+            ("authority", authority_threshold_text(manifest)),
             ("opens", manifest.opens.to_string()),
             ("closes", manifest.closes.to_string()),
             ("quorums", quorums),
@@ -63,7 +63,7 @@ fn diff_fields(before: &Manifest, after: &Manifest, lines: &mut Vec<String>) {
 }
 
 /// How many of the authority's keys must sign, such as `2 of 3`.
-pub fn authority_words(manifest: &Manifest) -> String {
+pub fn authority_threshold_text(manifest: &Manifest) -> String {
     let authority = &manifest.authority;
     format!("{} of {}", authority.threshold, authority.names.len())
 }

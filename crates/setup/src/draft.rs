@@ -16,7 +16,7 @@ use super::size::{check_roster_bytes, check_size};
 
 /// Everything that a manifest states and names.
 #[derive(Debug, Clone)]
-pub struct Parts {
+pub struct ManifestParts {
     pub election: ElectionId,
     pub origin: Origin,
     /// The night, or a rehearsal of it.
@@ -75,7 +75,7 @@ impl Files {
 
 /// Writes the text that the authority will sign: version 1, or the version after `before`.
 pub fn draft(
-    parts: &Parts,
+    parts: &ManifestParts,
     before: Option<&Manifest>,
     id: [u8; 16],
     now: UnixSeconds,
@@ -105,7 +105,7 @@ pub(super) fn check_roster_fit(roster: &Roster, rules: &ElectionRules) -> Result
 
 /// Makes the version and its files without checks, for parts that this program has made.
 pub(super) fn build_draft(
-    parts: &Parts,
+    parts: &ManifestParts,
     before: Option<&Manifest>,
     id: [u8; 16],
     now: UnixSeconds,
@@ -128,11 +128,11 @@ pub(super) fn build_draft(
         },
         version: before.map_or(1, |before| before.version.saturating_add(1)),
         previous: before.map(|before| hash(&before.text())),
-        effect: VersionStart::WithItsLeaf,
+        takes_effect: VersionStart::WithItsLeaf,
         kind: parts.kind,
         origin: parts.origin.clone(),
         recovered: None,
-        lost: Vec::new(),
+        lost_versions: Vec::new(),
         authority: authority_of(parts),
         keys: sorted(&parts.people, |it| format!("{} {}", it.role, it.key)),
         nodes: sorted(&parts.nodes, |node| node.ordinal),
@@ -214,7 +214,7 @@ fn check_succession(before: &Manifest, content: &Manifest) -> Result<(), Error> 
 
 /// Checks the roll. Every line must be for a unit of the roster, and every key must be valid, unique, and
 /// named for its unit and slot.
-fn check_roll(parts: &Parts) -> Result<(), Error> {
+fn check_roll(parts: &ManifestParts) -> Result<(), Error> {
     let mut keys_seen = BTreeSet::new();
     for (unit, slot, vkey) in parts.roll.keys() {
         let name = format!("{}/{unit}/{slot}", parts.election);
@@ -235,7 +235,7 @@ fn check_roll(parts: &Parts) -> Result<(), Error> {
     }
 }
 
-fn authority_of(parts: &Parts) -> Authority {
+fn authority_of(parts: &ManifestParts) -> Authority {
     let members = parts.people.iter().filter(|it| it.role == Role::Authority);
     let names: BTreeSet<_> = members.map(|person| person.key.name().clone()).collect();
     Authority {

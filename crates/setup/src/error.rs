@@ -19,13 +19,13 @@ pub enum Error {
     SheetTooLarge { bytes: usize, lines: usize },
     /// A sheet with these columns does not fit into a note, but with fewer columns it would.
     #[error(
-        "a sheet of {groups} groups with {columns} columns would not fit into a note; with these groups {fit} \
+        "a sheet of {groups} groups with {columns} columns would not fit into a note; with these groups {max_columns} \
          columns fit"
     )]
     TooManyColumns {
         groups: usize,
         columns: usize,
-        fit: usize,
+        max_columns: usize,
     },
     /// The contests of one sheet do not fit into a note.
     #[error(

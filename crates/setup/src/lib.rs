@@ -26,20 +26,20 @@ mod successors;
 mod timeouts;
 mod write;
 
-pub use differences::{authority_words, differences};
-pub use draft::{Draft, Files, Parts, check_files, draft};
+pub use differences::{authority_threshold_text, differences};
+pub use draft::{Draft, Files, ManifestParts, check_files, draft};
 pub use error::Error;
 pub use make::{
-    KeyedElection, Keys, Names, NodeKeys, UnitKeys, assemble, make, make_for, make_log_key,
-    make_node_of, make_roll, make_units,
+    KeyedElection, Keys, NamesByRole, NodeKeys, UnitKeys, assemble, make, make_log_key,
+    make_node_keys, make_roll, make_unit_keys, make_with_people,
 };
 pub use plan::{NodePlan, Plan, WitnessPlan};
 pub use promote::{carried_over, names_of};
-pub use recover::{RecoverError, RecoveryVersion, recovering, restored_keys};
+pub use recover::{RecoverError, RecoveryVersion, recovery_version, restored_keys};
 pub use sample_roster::small_roster;
 pub use successors::{Successor, successors};
 pub use timeouts::raft_timeouts;
 pub use write::{
-    Desk, WriteError, WrittenPaths, node_config, write, write_calendar, write_chairs, write_draft,
-    write_node,
+    DevCluster, WriteError, WrittenPaths, node_config, write, write_calendar, write_chairs,
+    write_draft, write_node,
 };

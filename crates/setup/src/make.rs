@@ -10,7 +10,7 @@ use receipt::{
 };
 use tlog::{CosignerKey, Hash, KeyName, Origin, SignedNote, SignerKey, UnixSeconds, b64};
 
-use super::draft::{Draft, Files, Parts, build_draft, check_roster_fit, hash};
+use super::draft::{Draft, Files, ManifestParts, build_draft, check_roster_fit, hash};
 use super::error::Error;
 use super::plan::{NodePlan, Plan};
 use super::size::check_units;
@@ -81,10 +81,10 @@ pub struct Keys {
 }
 
 /// People by role, each by the part after `hq/` in the name of the key.
-pub type Names = BTreeMap<Role, Vec<String>>;
+pub type NamesByRole = BTreeMap<Role, Vec<String>>;
 
 /// As many people as a development election needs, named for their roles.
-fn default_names() -> Names {
+fn default_names() -> NamesByRole {
     let names_for_role = |(role, count): (Role, u8)| {
         let names = (1..=count).map(|number| format!("{role}-{number}"));
         (role, names.collect())
@@ -98,21 +98,21 @@ pub fn make(
     random: &mut impl Random,
     now: UnixSeconds,
 ) -> Result<KeyedElection, Error> {
-    make_for(plan, &default_names(), random, now)
+    make_with_people(plan, &default_names(), random, now)
 }
 
 /// Makes an election for these people; the authority's three are always named A1 to A3. It has a reader if it has an
 /// embargo, and only then.
-pub fn make_for(
+pub fn make_with_people(
     plan: Plan,
-    names: &Names,
+    names: &NamesByRole,
     random: &mut impl Random,
     now: UnixSeconds,
 ) -> Result<KeyedElection, Error> {
     check_roster_fit(&plan.roster, &plan.rules)?;
     let keys = Keys {
         people: make_people(&plan, names, random)?,
-        units: make_units(&plan.election, &plan.roster, plan.vouchers_per_unit, random)?,
+        units: make_unit_keys(&plan.election, &plan.roster, plan.vouchers_per_unit, random)?,
         nodes: make_nodes(&plan, random)?,
     };
     assemble(plan, keys, random, now)
@@ -125,13 +125,13 @@ pub fn assemble(
     random: &mut impl Random,
     now: UnixSeconds,
 ) -> Result<KeyedElection, Error> {
-    let parts = Parts {
+    let parts = ManifestParts {
         election: plan.election.clone(),
         origin: plan.origin.clone(),
         kind: plan.kind,
         threshold: AUTHORITY_THRESHOLD,
         people: public_keys(&keys.people),
-        nodes: keys.nodes.iter().map(NodeKeys::line).collect(),
+        nodes: keys.nodes.iter().map(NodeKeys::manifest_line).collect(),
         spares: Vec::new(),
         witnesses: plan.witnesses.iter().map(|it| it.line.clone()).collect(),
         opens: plan.opens,
@@ -180,7 +180,7 @@ fn bundle_of(manifest: &SignedNote, files: &Files) -> Bundle {
 
 fn make_people(
     plan: &Plan,
-    names: &Names,
+    names: &NamesByRole,
     random: &mut impl Random,
 ) -> Result<BTreeMap<Role, Vec<SignerKey>>, Error> {
     let mut people: BTreeMap<Role, Vec<SignerKey>> = BTreeMap::new();
@@ -205,7 +205,7 @@ fn make_people(
     Ok(people)
 }
 
-pub fn make_units(
+pub fn make_unit_keys(
     election: &ElectionId,
     roster: &Roster,
     vouchers_per_unit: u8,
@@ -236,7 +236,9 @@ pub fn make_units(
 fn make_nodes(plan: &Plan, random: &mut impl Random) -> Result<Vec<NodeKeys>, Error> {
     let log_key = make_log_key(&plan.origin, random);
     let nodes = plan.nodes.iter();
-    nodes.map(|it| make_node_of(&log_key, it, random)).collect()
+    nodes
+        .map(|it| make_node_keys(&log_key, it, random))
+        .collect()
 }
 
 /// Makes the key of the log of this origin, which each of its nodes and spares gets.
@@ -245,7 +247,7 @@ pub fn make_log_key(origin: &Origin, random: &mut impl Random) -> SignerKey {
 }
 
 /// Makes the keys of a node: a copy of the log's key, and the node's own key for cosigning.
-pub fn make_node_of(
+pub fn make_node_keys(
     log_key: &SignerKey,
     node: &NodePlan,
     random: &mut impl Random,
@@ -261,7 +263,7 @@ pub fn make_node_of(
 }
 
 impl NodeKeys {
-    pub fn line(&self) -> NodeLine {
+    pub fn manifest_line(&self) -> NodeLine {
         NodeLine {
             ordinal: self.ordinal,
             id: self.id.clone(),
@@ -335,46 +337,52 @@ mod tests {
         }
     }
 
-    fn made(seed: u64) -> KeyedElection {
+    fn test_election(seed: u64) -> KeyedElection {
         make(plan(9), &mut SeededRandom::new(seed), UnixSeconds::new(50)).unwrap()
     }
 
     #[test]
     fn a_made_election_opens_under_its_own_fingerprint_and_no_other() {
-        let other = made(2);
-        let made = made(1);
-        assert!(Election::open(&made.bundle, made.fingerprint).is_ok());
-        assert!(Election::open(&made.bundle, other.fingerprint).is_err());
+        let other = test_election(2);
+        let election = test_election(1);
+        assert!(Election::open(&election.bundle, election.fingerprint).is_ok());
+        assert!(Election::open(&election.bundle, other.fingerprint).is_err());
     }
 
     #[test]
     fn the_same_seed_makes_the_same_election() {
-        assert_eq!(made(1).manifest.bytes(), made(1).manifest.bytes());
-        assert_eq!(made(1).files, made(1).files);
-        assert_ne!(made(1).manifest.bytes(), made(2).manifest.bytes());
+        assert_eq!(
+            test_election(1).manifest.bytes(),
+            test_election(1).manifest.bytes()
+        );
+        assert_eq!(test_election(1).files, test_election(1).files);
+        assert_ne!(
+            test_election(1).manifest.bytes(),
+            test_election(2).manifest.bytes()
+        );
     }
 
     /// A verifier that pins the log's key before the night needs no other.
     #[test]
     fn all_nodes_have_the_logs_one_key() {
-        let made = made(1);
+        let election = test_election(1);
         assert_eq!(
-            made.content.log_key(),
-            Some(made.nodes[2].log.verifier()),
+            election.content.log_key(),
+            Some(election.nodes[2].log.verifier()),
             "{}",
-            made.content.text()
+            election.content.text()
         );
-        let logs = made.files.receipt_policy.lines();
+        let logs = election.files.receipt_policy.lines();
         assert_eq!(logs.filter(|line| line.starts_with("log ")).count(), 1);
     }
 
     #[test]
     fn every_unit_has_three_keys_and_its_vouchers_on_the_roll() {
-        let made = made(1);
-        let roll = Roll::parse(&made.files.roll).unwrap();
+        let election = test_election(1);
+        let roll = Roll::parse(&election.files.roll).unwrap();
         assert_eq!(roll.keys().count(), 27);
         assert_eq!(roll.vouchers().count(), 27);
-        for (unit, keys) in &made.units {
+        for (unit, keys) in &election.units {
             let a = keys.a.verifier().to_string();
             assert_eq!(roll.key(unit, Slot::A), Some(a.as_str()));
         }
@@ -398,9 +406,9 @@ mod tests {
 
     #[test]
     fn no_secret_shows_in_debug_output() {
-        let made = made(1);
-        let shown = format!("{made:?} {:?}", made.units.values().next());
+        let election = test_election(1);
+        let shown = format!("{election:?} {:?}", election.units.values().next());
         assert!(!shown.contains("PRIVATE"), "{shown}");
-        assert!(!shown.contains(&made.units.values().next().unwrap().vouchers[0].to_string()));
+        assert!(!shown.contains(&election.units.values().next().unwrap().vouchers[0].to_string()));
     }
 }

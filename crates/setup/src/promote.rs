@@ -10,12 +10,12 @@ use caucus::Roll;
 use receipt::leaf::Role;
 use receipt::{Manifest, Version};
 
-use super::make::{KeyedElection, Names};
+use super::make::{KeyedElection, NamesByRole};
 
 /// The people of a manifest by role, each by the last part of the key's name. The authority's keys
 /// are named by the election, not by people.
-pub fn names_of(manifest: &Manifest) -> Names {
-    let mut names = Names::new();
+pub fn names_of(manifest: &Manifest) -> NamesByRole {
+    let mut names = NamesByRole::new();
     for person in &manifest.keys {
         if person.role != Role::Authority {
             let name = person.key.name().as_str();
@@ -79,7 +79,7 @@ mod tests {
     use crate::{NodePlan, Plan, make, small_roster};
     use cluster_client::random::SeededRandom;
 
-    fn made(name: &str, kind: ElectionKind, seed: u64) -> KeyedElection {
+    fn test_election(name: &str, kind: ElectionKind, seed: u64) -> KeyedElection {
         let rules = ElectionRules::iowa_2020();
         let plan = Plan {
             election: ElectionId::parse(name).unwrap(),
@@ -100,9 +100,12 @@ mod tests {
     /// name, and so must every voucher.
     #[test]
     fn every_key_and_voucher_that_would_be_carried_over_is_named() {
-        let rehearsal = made("dry-run", ElectionKind::Rehearsal, 7);
+        let rehearsal = test_election("dry-run", ElectionKind::Rehearsal, 7);
         let opened = Election::open(&rehearsal.bundle, rehearsal.fingerprint).unwrap();
-        let shared_items = carried_over(opened.versions(), &made("night", ElectionKind::Live, 7));
+        let shared_items = carried_over(
+            opened.versions(),
+            &test_election("night", ElectionKind::Live, 7),
+        );
         for expected in [
             "the key of night/hq/registrar-2",
             "the key of night/P-0001/b",
@@ -114,7 +117,7 @@ mod tests {
                 "{expected}: {shared_items:?}"
             );
         }
-        let other = made("night", ElectionKind::Live, 8);
+        let other = test_election("night", ElectionKind::Live, 8);
         assert_eq!(
             carried_over(opened.versions(), &other),
             Vec::<String>::new()

@@ -2,7 +2,7 @@
 //! and has a new origin and new nodes. This module is pure: the authority signs the text elsewhere.
 
 use cluster_client::random::Random;
-use receipt::leaf::{Enrol, Place};
+use receipt::leaf::{Enrol, KeyPurpose};
 use receipt::{
     Election, Header, Leaf, Manifest, NodeLine, PersonKey, RecoveredPrefix, VersionStart,
 };
@@ -32,7 +32,7 @@ pub enum RecoverError {
 /// It follows the last manifest among the leaves. Versions of the bundle that came into force after the
 /// leaves are listed as lost. People whom the leaves have enrolled are listed too, because the nodes
 /// check the order to begin against this version before they have any leaf.
-pub fn recovering<L: AsRef<[u8]>>(
+pub fn recovery_version<L: AsRef<[u8]>>(
     election: &Election,
     leaves: &[L],
     origin: Origin,
@@ -73,13 +73,13 @@ pub fn recovering<L: AsRef<[u8]>>(
         },
         version: previous.version.saturating_add(1),
         previous: Some(sha256(text.as_bytes())),
-        effect: VersionStart::WithItsLeaf,
+        takes_effect: VersionStart::WithItsLeaf,
         recovered: Some(RecoveredPrefix {
             origin: previous.origin.clone(),
             size,
             root: frontier.root(),
         }),
-        lost,
+        lost_versions: lost,
         origin,
         keys: restored_keys(&previous, leaves),
         nodes,
@@ -106,7 +106,7 @@ pub fn restored_keys<L: AsRef<[u8]>>(previous: &Manifest, leaves: &[L]) -> Vec<P
 /// valid again, and each role needs enough people.
 fn apply_enrolments(mut people: Vec<PersonKey>, enrolments: Vec<Enrol>) -> Vec<PersonKey> {
     for enrol in enrolments {
-        let Place::Role(role) = enrol.place else {
+        let KeyPurpose::Role(role) = enrol.purpose else {
             continue;
         };
         let key = enrol.key;
@@ -150,7 +150,7 @@ mod tests {
                 id: SubmissionId::from_bytes([1; 16]),
                 time: UnixSeconds::new(1),
             },
-            place: Place::Role(person.role),
+            purpose: KeyPurpose::Role(person.role),
             key: person.key.clone(),
             replaces: replaces.map(|person| KeyReference {
                 name: person.key.name().clone(),
@@ -158,10 +158,10 @@ mod tests {
             }),
             reason: StatedReason::parse("lost").unwrap(),
         };
-        let again = admin("desk/hq/admin-1", 3);
+        let rekeyed = admin("desk/hq/admin-1", 3);
         let other = admin("desk/hq/admin-3", 4);
-        let enrolments = vec![enrol(&again, None), enrol(&other, Some(&two))];
+        let enrolments = vec![enrol(&rekeyed, None), enrol(&other, Some(&two))];
         let people = apply_enrolments(vec![one, two], enrolments);
-        assert_eq!(people, [again, other]);
+        assert_eq!(people, [rekeyed, other]);
     }
 }

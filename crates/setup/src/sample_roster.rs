@@ -1,8 +1,8 @@
 //! A small election for development, with enough counties, precincts and satellites to show every rule.
 
 use caucus::{
-    County, CountyId, CountyWorth, Delegates, ElectionRules, Kind, PoolId, Roster, SheetId, Unit,
-    UnitId,
+    County, CountyId, CountyWorth, Delegates, ElectionRules, PoolId, Roster, SheetId, Unit, UnitId,
+    UnitKind,
 };
 
 /// Convention and state delegates of the three counties, modelled on three of Iowa's: a small, a medium
@@ -58,7 +58,7 @@ pub fn small_roster(units: u32, rules: &ElectionRules) -> Result<Roster, String>
 fn satellite(number: u32, pool: PoolId) -> Result<Unit, String> {
     Ok(Unit {
         id: unit_id(&format!("S-{number:04}"))?,
-        kind: Kind::Satellite { pool },
+        kind: UnitKind::Satellite { pool },
         name: format!("Satellite {number}"),
     })
 }
@@ -70,7 +70,7 @@ fn precinct(number: u32, sizes: [u64; 6], sheet: Option<SheetId>) -> Result<Unit
     let size = sizes.into_iter().cycle().nth(index);
     Ok(Unit {
         id: unit_id(&format!("P-{number:04}"))?,
-        kind: Kind::Precinct {
+        kind: UnitKind::Precinct {
             county: CountyId::parse(county).map_err(|error| error.to_string())?,
             size,
             sheet,
@@ -96,7 +96,7 @@ mod tests {
         assert!(roster.unknown_pool(&rules).is_none());
         let satellites = roster
             .units()
-            .filter(|unit| matches!(unit.kind, Kind::Satellite { .. }))
+            .filter(|unit| matches!(unit.kind, UnitKind::Satellite { .. }))
             .count();
         assert_eq!(satellites, 3);
         assert_eq!(small_roster(24, &rules).unwrap(), roster);

@@ -16,7 +16,7 @@ const NOTE_OVERHEAD: (usize, usize) = {
     const NUMBER_BYTES: usize = 16;
     const TOKEN_BYTES: usize = caucus::TOKEN_MAX;
     const HASH_BYTES: usize = 44;
-    let head = 28
+    let header_bytes = 28
         + (10 + TOKEN_BYTES)
         + (9 + HASH_BYTES)
         + 36
@@ -26,12 +26,15 @@ const NOTE_OVERHEAD: (usize, usize) = {
         + (12 + HASH_BYTES)
         + 14
         + 31;
-    (head + 1 + 2 * (KeyName::MAX_LEN + 4 + 96 + 1), 10 + 3)
+    (
+        header_bytes + 1 + 2 * (KeyName::MAX_LEN + 4 + 96 + 1),
+        10 + 3,
+    )
 };
 
 /// The most bytes of roster and roll together. They travel in one entry of the log, of at most 15 MiB; the rest is room
 /// for the manifest, the rules and the policies.
-const MAX_BYTES: usize = 15 * 1024 * 1024 - 256 * 1024;
+const MAX_ROSTER_AND_ROLL_BYTES: usize = 15 * 1024 * 1024 - 256 * 1024;
 
 /// Refuses a roster that is too large with the keys and vouchers that an election of this name would have.
 pub fn check_units(roster: &Roster, election: &str, vouchers: u8) -> Result<(), Error> {
@@ -46,10 +49,10 @@ pub fn check_units(roster: &Roster, election: &str, vouchers: u8) -> Result<(), 
 
 /// Refuses a roster and a roll with this many bytes.
 pub(super) fn check_roster_bytes(units: usize, bytes: usize) -> Result<(), Error> {
-    if bytes <= MAX_BYTES {
+    if bytes <= MAX_ROSTER_AND_ROLL_BYTES {
         return Ok(());
     }
-    let max_units = MAX_BYTES / bytes.div_ceil(units.max(1));
+    let max_units = MAX_ROSTER_AND_ROLL_BYTES / bytes.div_ceil(units.max(1));
     Err(Error::File(format!(
         "this election has {units} precincts, and the limit with such ids and names is {max_units}: with their keys they \
          must fit into 15 MiB. Use shorter ids, a shorter name for the election or fewer vouchers, or hold several elections"
@@ -78,10 +81,10 @@ pub fn check_size(rules: &ElectionRules) -> Result<(), Error> {
     let groups = rules.groups().len();
     let fits = |columns: &usize| fits_in_note(longest_note(rules, *columns));
     match (1..columns).rev().find(fits) {
-        Some(fit) if rules.award().is_none() => Err(Error::TooManyColumns {
+        Some(max_columns) if rules.award().is_none() => Err(Error::TooManyColumns {
             groups,
             columns,
-            fit,
+            max_columns,
         }),
         Some(_) | None => Err(Error::SheetTooLarge { bytes, lines }),
     }

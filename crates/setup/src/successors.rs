@@ -52,7 +52,7 @@ pub fn successors(
             content.header.time = now;
             content.version = previous.version.saturating_add(1);
             content.previous = Some(hash(&previous.text()));
-            content.effect = VersionStart::OnceActivated;
+            content.takes_effect = VersionStart::OnceActivated;
             let policies = set_policy_hashes(&mut content);
             check_manifest(&content)?;
             let later = successors(&content, remaining_depth, random, now)?;
@@ -76,7 +76,7 @@ fn with_spare(manifest: &Manifest, old_node: &NodeLine, spare: &NodeLine) -> Man
     let mut content = manifest.clone();
     // Only a recovering version names a recovered log and lost versions.
     content.recovered = None;
-    content.lost = Vec::new();
+    content.lost_versions = Vec::new();
     content.nodes.retain(|node| node != old_node);
     content.nodes.push(spare.clone());
     content.nodes.sort_by_key(|node| node.ordinal);

@@ -17,7 +17,7 @@ use std::io;
 use std::path::{Path, PathBuf};
 
 use admin::certificate;
-use admin::certificate::{Authority, NodeName};
+use admin::certificate::{CertificateAuthority, NodeName};
 use caucus::{ElectionId, UnitId};
 use cluster_client::bundle;
 use cluster_client::disk::write_secret;
@@ -59,19 +59,19 @@ pub enum WriteError {
 
 /// Writes the whole folder, which must be empty or not exist yet.
 pub fn write(
-    made: &KeyedElection,
+    election: &KeyedElection,
     folder: &Path,
     now: UnixSeconds,
 ) -> Result<WrittenPaths, WriteError> {
     ensure_empty(folder)?;
-    write_files(&made.files, &made.genesis, folder)?;
-    write_file(&folder.join("manifest.note"), made.manifest.bytes())?;
+    write_files(&election.files, &election.genesis, folder)?;
+    write_file(&folder.join("manifest.note"), election.manifest.bytes())?;
     let bundle = folder.join("bundle");
-    bundle::write_folder(&made.bundle, &bundle).map_err(disk_error(&bundle))?;
-    write_people(made, folder)?;
-    write_chairs(&made.units, folder)?;
-    let node_configs = write_nodes(made, folder, now)?;
-    write_file(&folder.join("tally.env"), env_file_text(made, folder))?;
+    bundle::write_folder(&election.bundle, &bundle).map_err(disk_error(&bundle))?;
+    write_people(election, folder)?;
+    write_chairs(&election.units, folder)?;
+    let node_configs = write_nodes(election, folder, now)?;
+    write_file(&folder.join("tally.env"), env_file_text(election, folder))?;
     Ok(WrittenPaths {
         folder: folder.to_owned(),
         node_configs,
@@ -121,8 +121,8 @@ fn write_files(files: &Files, genesis: &Hash, folder: &Path) -> Result<(), Write
     write_file(&folder.join("fingerprint.txt"), fingerprint_text)
 }
 
-fn write_people(made: &KeyedElection, folder: &Path) -> Result<(), WriteError> {
-    for (role, keys) in &made.people {
+fn write_people(election: &KeyedElection, folder: &Path) -> Result<(), WriteError> {
+    for (role, keys) in &election.people {
         let folder = folder.join("keys").join(role.to_string());
         make_folder(&folder)?;
         for key in keys {
@@ -150,26 +150,26 @@ pub fn write_chairs(units: &BTreeMap<UnitId, UnitKeys>, folder: &Path) -> Result
 }
 
 fn write_nodes(
-    made: &KeyedElection,
+    election: &KeyedElection,
     folder: &Path,
     now: UnixSeconds,
 ) -> Result<Vec<PathBuf>, WriteError> {
-    let ca = Authority::new(&made.plan.election, now)?;
+    let ca = CertificateAuthority::new(&election.plan.election, now)?;
     write_file(&folder.join("ca.crt"), &ca.pair().certificate)?;
     write_secret_file(&folder.join("ca.key"), &ca.pair().key)?;
-    let nodes = &made.plan.nodes;
+    let nodes = &election.plan.nodes;
     let addresses = nodes.iter().map(|it| format!("https://{}", it.api));
     let addresses = addresses.collect::<Vec<_>>().join("\n");
-    let desk = Desk {
-        election: &made.plan.election,
-        genesis: &made.genesis,
+    let cluster = DevCluster {
+        election: &election.plan.election,
+        genesis: &election.genesis,
         authority: &ca,
-        witnesses: &made.plan.witnesses,
+        witnesses: &election.plan.witnesses,
     };
     let mut configs = Vec::new();
-    for (plan, keys) in nodes.iter().zip(&made.nodes) {
+    for (plan, keys) in nodes.iter().zip(&election.nodes) {
         let folder = folder.join("nodes").join(plan.id.as_str());
-        configs.push(write_node(&folder, &desk, plan, keys, now)?);
+        configs.push(write_node(&folder, &cluster, plan, keys, now)?);
         write_file(&folder.join("nodes.txt"), &addresses)?;
     }
     Ok(configs)
@@ -177,12 +177,12 @@ fn write_nodes(
 
 /// What all nodes of a development cluster have in common.
 #[derive(Debug)]
-pub struct Desk<'d> {
+pub struct DevCluster<'d> {
     pub election: &'d ElectionId,
     /// The hash of the first manifest, which nodes pin.
     pub genesis: &'d Hash,
     /// Signs their certificates.
-    pub authority: &'d Authority,
+    pub authority: &'d CertificateAuthority,
     /// The outside witnesses that the nodes ask for cosignatures.
     pub witnesses: &'d [WitnessPlan],
 }
@@ -190,13 +190,13 @@ pub struct Desk<'d> {
 /// Writes one node's folder: keys, certificates, configuration. Returns the path of the configuration.
 pub fn write_node(
     folder: &Path,
-    desk: &Desk<'_>,
+    cluster: &DevCluster<'_>,
     plan: &NodePlan,
     keys: &NodeKeys,
     now: UnixSeconds,
 ) -> Result<PathBuf, WriteError> {
     let name = NodeName {
-        election: desk.election,
+        election: cluster.election,
         id: plan.id.as_str(),
         ordinal: plan.ordinal,
     };
@@ -205,15 +205,21 @@ pub fn write_node(
     let cosigner = format!("{}\n", keys.cosigner.to_secret_text());
     write_secret_file(&folder.join("cosigner.key"), &cosigner)?;
     let hosts = [plan.api.ip().to_string()];
-    let api = desk.authority.api(&name, &hosts, now)?;
-    let peer = desk.authority.peer(&name, now)?;
+    let api = cluster.authority.issue_api(&name, &hosts, now)?;
+    let peer = cluster.authority.issue_peer(&name, now)?;
     for (kind, pair) in [("api", api), ("peer", peer)] {
         write_file(&folder.join(format!("{kind}.crt")), pair.certificate)?;
         write_secret_file(&folder.join(format!("{kind}.key")), &pair.key)?;
     }
-    write_file(&folder.join("ca.crt"), &desk.authority.pair().certificate)?;
+    write_file(
+        &folder.join("ca.crt"),
+        &cluster.authority.pair().certificate,
+    )?;
     let config = folder.join("node.toml");
-    write_file(&config, node_config(plan, desk.genesis, desk.witnesses))?;
+    write_file(
+        &config,
+        node_config(plan, cluster.genesis, cluster.witnesses),
+    )?;
     Ok(config)
 }
 
@@ -268,17 +274,17 @@ listen = "{operations}"
 }
 
 /// The environment variables with which a shell can use this cluster.
-fn env_file_text(made: &KeyedElection, folder: &Path) -> String {
+fn env_file_text(election: &KeyedElection, folder: &Path) -> String {
     let folder = std::path::absolute(folder).unwrap_or_else(|_| folder.to_owned());
     let path = |name: &str| shell_quote(&folder.join(name).display().to_string());
-    let nodes = made.plan.nodes.iter();
+    let nodes = election.plan.nodes.iter();
     let nodes: Vec<String> = nodes.map(|node| node.api.to_string()).collect();
     format!(
         "export TALLY_NODES={}\nexport TALLY_BUNDLE={}\nexport TALLY_FINGERPRINT={}\n\
          export TALLY_CA={}\nexport TALLY_OUTBOX={}\n",
         shell_quote(&nodes.join(",")),
         path("bundle"),
-        shell_quote(&made.fingerprint.to_string()),
+        shell_quote(&election.fingerprint.to_string()),
         path("ca.crt"),
         path("outbox"),
     )

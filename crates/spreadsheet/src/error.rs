@@ -87,7 +87,7 @@ pub enum TableError {
     NoSnapshot { folder: String },
     /// The files do not result in a valid election.
     #[error("cannot create an election from these files: {what}")]
-    NotMade {
+    InvalidElection {
         /// What does not fit.
         what: String,
     },
@@ -183,7 +183,7 @@ pub enum FieldError {
     AboveAttendance { count: u64, attendees: u64 },
     /// The attendance differs from the unit's other rows.
     #[error("`{here}`, but `{before}` in the unit's first row")]
-    OtherAttendance {
+    AttendanceDiffers {
         /// The attendance in the row.
         here: String,
         /// The attendance in the unit's first row.
@@ -197,7 +197,7 @@ pub enum FieldError {
     /// `precincts.csv` lists the unit with another county or code. The figures may belong to
     /// another unit.
     #[error("`{here}`, but this unit is listed as `{listed}`")]
-    OtherUnit {
+    ListingDiffers {
         /// The text in the row.
         here: String,
         /// The text in `precincts.csv`.
@@ -213,9 +213,8 @@ pub enum FieldError {
     UnknownKind(String),
     #[error("`{0}` is not known")]
     UnknownPlace(String),
-    /// Another row has the same id.
     #[error("`{0}` is already in an earlier row")]
-    Twice(String),
+    DuplicateId(String),
     /// Text that cannot be an id: letters, digits, `.`, `_` and `-`.
     #[error("`{0}` cannot be an id")]
     NotAnId(String),
@@ -230,7 +229,7 @@ pub enum FieldError {
     #[error("this precinct does not have the contest `{0}`")]
     NotOnSheet(String),
     #[error("`{0}` is not a time in February 2020")]
-    NotAStamp(String),
+    NotATimestamp(String),
 }
 
 impl FieldError {
@@ -252,12 +251,12 @@ impl FieldError {
             Self::TooLarge(_) => "compare it with the sheet; it may have a digit too many",
             Self::NotADecimal(_) => "write digits, a point and at most four decimals",
             Self::AboveAttendance { .. } => "compare the count and the attendance with the sheet",
-            Self::OtherAttendance { .. } => "write one attendance in all rows of the unit",
+            Self::AttendanceDiffers { .. } => "write one attendance in all rows of the unit",
             Self::NoUnit => "delete the row if it is a total or a note",
             Self::UnknownUnit(_) => {
                 "compare it with precincts.csv; to read another folder, use --roster"
             }
-            Self::OtherUnit { .. } => {
+            Self::ListingDiffers { .. } => {
                 "these may be the figures of another unit, or a spreadsheet has turned the code into a date; \
                  compare the row with precincts.csv"
             }
@@ -266,7 +265,7 @@ impl FieldError {
             Self::GroupMissing(_) => "write a row for every group of the rules, zeros included",
             Self::UnknownKind(_) => "write precinct, satellite_in_state or satellite_out_of_state",
             Self::UnknownPlace(_) => "compare it with counties.csv and the pools of the rules",
-            Self::Twice(_) => "every id can appear only once; keep the correct row",
+            Self::DuplicateId(_) => "every id can appear only once; keep the correct row",
             Self::NotAnId(_) => "write at most 64 letters, digits, `.`, `_` or `-`",
             Self::NotAName(_) => "write 1 to 120 characters, none of them invisible",
             Self::NotDelegates(_) => "compare the number with the list of delegates",
@@ -274,7 +273,7 @@ impl FieldError {
                 "write the id from contests.csv: at most 16 lower-case letters, digits or `-`"
             }
             Self::NotOnSheet(_) => "compare it with the column `contests` of precincts.csv",
-            Self::NotAStamp(_) => "write it as 2020-02-04T21:00:25",
+            Self::NotATimestamp(_) => "write it as 2020-02-04T21:00:25",
         }
     }
 }

@@ -30,7 +30,7 @@ use files::text::{DecimalMark, NotText, whole_number_digits};
 
 use crate::error::{FieldError, Location, SkippedLines, TableError, has_exponent};
 use body::Body;
-pub use header::Likeness;
+pub use header::HeaderMatch;
 use header::{HeaderMatcher, normalize};
 use metadata::MAX_LISTED;
 pub use metadata::{column_letters, short_list};
@@ -68,7 +68,7 @@ impl Table {
     pub fn read(path: &Path, columns: &[&str]) -> Result<Self, TableError> {
         let matcher = &|name: &str| {
             let is_required = columns.contains(&normalize(name).as_str());
-            is_required.then_some(Likeness::Exact)
+            is_required.then_some(HeaderMatch::Exact)
         };
         Self::open(path, columns, None, matcher)
     }
@@ -79,7 +79,7 @@ impl Table {
     pub fn read_any(
         path: &Path,
         sheet: Option<&str>,
-        matcher: impl Fn(&str) -> Option<Likeness>,
+        matcher: impl Fn(&str) -> Option<HeaderMatch>,
     ) -> Result<Self, TableError> {
         Self::open(path, &[], sheet, &matcher)
     }
@@ -240,7 +240,7 @@ let lines = lines.join(", ");
     }
 
     /// Whether there are rows and none of them has a value in this column.
-    pub fn lacks(&self, field: &str) -> bool {
+    pub fn is_column_empty(&self, field: &str) -> bool {
         !self.rows.is_empty() && self.rows().all(|row| row.text(field).is_empty())
     }
 
@@ -300,7 +300,7 @@ impl<'a> Row<'a> {
     /// A value of this row with spaces for its line breaks. They stay if the value seems to contain further rows.
     pub fn on_one_line(self, value: &str) -> String {
         let Table { source, header, .. } = self.table;
-        if source.has_rows_in(value, header.len()) {
+        if source.cell_contains_rows(value, header.len()) {
             value.to_owned()
         } else {
             one_line(value)
@@ -321,7 +321,7 @@ impl<'a> Row<'a> {
     /// A count, as [`whole_number_digits`] reads it.
     pub fn count(self, field: &str) -> Result<u64, TableError> {
         parse_count(self.text(field), self.table.decimal_mark)
-            .map_err(|wrong| self.wrong(field, wrong))
+            .map_err(|wrong| self.error(field, wrong))
     }
 
     /// The same for a column that may be empty or missing.
@@ -361,19 +361,19 @@ impl<'a> Row<'a> {
         self.parse(field, |_| delegates, FieldError::NotDelegates)
     }
 
-    /// Parses a field. If `parse` returns nothing, `wrong` makes an error from the field's text.
+    /// Parses a field. If `parse` returns nothing, `to_error` makes an error from the field's text.
     pub fn parse<T, P: IntoIterator<Item = T>>(
         self,
         field: &str,
         parse: impl FnOnce(&'a str) -> P,
-        wrong: fn(String) -> FieldError,
+        to_error: fn(String) -> FieldError,
     ) -> Result<T, TableError> {
         let text = self.text(field);
         let value = parse(text).into_iter().next();
-        value.ok_or_else(|| self.wrong(field, wrong(text.to_owned())))
+        value.ok_or_else(|| self.error(field, to_error(text.to_owned())))
     }
 
-    pub fn wrong(self, field: &str, wrong: FieldError) -> TableError {
+    pub fn error(self, field: &str, wrong: FieldError) -> TableError {
         self.table.field_error(self.line, field, wrong)
     }
 }

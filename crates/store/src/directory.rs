@@ -134,7 +134,7 @@ impl DataDir {
         {
             return Err(Error::ForeignDirectory {
                 path: self.root.clone(),
-                found: found.owner(),
+                found: found.owner_text(),
                 expected: describe_owner(ordinal, origin, genesis),
             });
         }
@@ -146,8 +146,8 @@ impl DataDir {
         if let Some(found) = self.identity()? {
             return Err(Error::ForeignDirectory {
                 path: self.root.clone(),
-                found: found.owner(),
-                expected: identity.owner(),
+                found: found.owner_text(),
+                expected: identity.owner_text(),
             });
         }
         self.identity_file()
@@ -161,7 +161,7 @@ impl DataDir {
     }
 
     /// The folder for copies of the state that are sent to other nodes. It is created if necessary.
-    pub fn snapshots(&self) -> Result<PathBuf, Error> {
+    pub fn snapshots_folder(&self) -> Result<PathBuf, Error> {
         let path = self.root.join("snapshots");
         make_directory(&path)?;
         Ok(path)
@@ -169,7 +169,9 @@ impl DataDir {
 
     /// The copies of the state that exist now, each in a folder of its own.
     pub fn list_snapshots(&self) -> Result<BTreeSet<PathBuf>, Error> {
-        Ok(files::list(&self.snapshots()?)?.into_iter().collect())
+        Ok(files::list(&self.snapshots_folder()?)?
+            .into_iter()
+            .collect())
     }
 
     /// How much space is left on the file system.

@@ -261,15 +261,15 @@ mod tests {
         let file = DurableFile::new(folder.path().join("identity"));
         file.replace_checksummed("ordinal 1\norigin a\n").unwrap();
         let good = file.read().unwrap().unwrap();
-        for place in 0..good.len() {
+        for offset in 0..good.len() {
             for bit in 0..8 {
                 let mut bad = good.clone();
-                bad[place] ^= 1 << bit;
+                bad[offset] ^= 1 << bit;
                 fs::write(file.path(), &bad).unwrap();
                 let error = file.read_checksummed().unwrap_err();
                 assert!(
                     matches!(error, Error::Damaged { .. }),
-                    "byte {place} bit {bit}: {error}"
+                    "byte {offset} bit {bit}: {error}"
                 );
             }
         }

@@ -37,7 +37,7 @@ pub struct Identity {
 }
 
 impl Identity {
-    pub fn owner(&self) -> String {
+    pub fn owner_text(&self) -> String {
         describe_owner(self.ordinal, &self.origin, &self.genesis)
     }
 

@@ -310,7 +310,7 @@ impl LogDb {
             }
             if read_end == ReadEnd::EndOfRange {
                 let used: usize = entries.iter().map(|entry| entry.payload.len()).sum();
-                cache::extend_within(&mut entries, plan.cached, max_bytes.saturating_sub(used));
+                cache::extend_in_budget(&mut entries, plan.cached, max_bytes.saturating_sub(used));
             }
             return Ok(entries);
         }

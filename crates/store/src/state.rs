@@ -95,7 +95,7 @@ impl StateStore {
     }
 
     /// Opens the copy in `path` for reading. Neither the copy nor the current state is changed.
-    pub fn inspect(&self, path: &Path) -> Result<StateDb, Error> {
+    pub fn open_copy(&self, path: &Path) -> Result<StateDb, Error> {
         StateDb::open_for_reading(path, &self.tables, &self.cache)
     }
 
@@ -182,7 +182,7 @@ impl DataDir {
         files::remove_tree(&self.damaged_path())
     }
 
-    pub fn states_set_aside(&self) -> Result<usize, Error> {
+    pub fn set_aside_count(&self) -> Result<usize, Error> {
         Ok(files::list(&self.damaged_path())?.len())
     }
 }

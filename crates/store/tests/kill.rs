@@ -11,7 +11,7 @@ use std::sync::Arc;
 use bytes::Bytes;
 use store::{BootId, DataDir, Entry, Identity, Incarnation, LogDb, LogOptions, Recovery};
 
-const FOLDER: &str = "STORE_KILL_TEST_FOLDER";
+const FOLDER_VARIABLE: &str = "STORE_KILL_TEST_FOLDER";
 
 fn open(folder: &Path) -> (LogDb, DataDir) {
     let directory = DataDir::lock(folder).expect("lock");
@@ -64,13 +64,13 @@ fn write_until_killed(folder: &Path) {
 #[test]
 fn nothing_acknowledged_is_missing_after_sigkill() {
     // The child process is this test again.
-    if let Some(folder) = std::env::var_os(FOLDER) {
+    if let Some(folder) = std::env::var_os(FOLDER_VARIABLE) {
         return write_until_killed(Path::new(&folder));
     }
     let folder = tempfile::tempdir().expect("folder");
     let mut acknowledged = None;
     for lines in [50, 300, 1] {
-        let mut child = start(folder.path());
+        let mut child = spawn_writer(folder.path());
         let output = child.stdout.take().expect("output");
         let mut numbers = BufReader::new(output)
             .lines()
@@ -99,7 +99,7 @@ fn nothing_acknowledged_is_missing_after_sigkill() {
     }
 }
 
-fn start(folder: &Path) -> Child {
+fn spawn_writer(folder: &Path) -> Child {
     let program = std::env::current_exe().expect("own path");
     Command::new(program)
         .args([
@@ -107,7 +107,7 @@ fn start(folder: &Path) -> Child {
             "kill::nothing_acknowledged_is_missing_after_sigkill",
             "--nocapture",
         ])
-        .env(FOLDER, folder)
+        .env(FOLDER_VARIABLE, folder)
         .stdout(Stdio::piped())
         .spawn()
         .expect("start")

@@ -13,7 +13,7 @@ const TABLES: [&str; 18] = [
 ];
 /// Five nights' reports.
 const REPORTS: u64 = 9_000;
-const MOST_KIB: u64 = 72 << 10;
+const MAX_KIB: u64 = 72 << 10;
 
 #[test]
 fn a_night_takes_less_than_72_mib_for_both_databases() {
@@ -46,8 +46,8 @@ fn a_night_takes_less_than_72_mib_for_both_databases() {
         state.write(small.into_iter().chain([large])).unwrap();
     }
     log.close().unwrap();
-    let taken = resident_kib().saturating_sub(before);
-    assert!(taken < MOST_KIB, "{taken} KiB resident");
+    let used_kib = resident_kib().saturating_sub(before);
+    assert!(used_kib < MAX_KIB, "{used_kib} KiB resident");
 }
 
 /// The process's resident memory in KiB, from `/proc/self/status`.

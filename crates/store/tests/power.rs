@@ -39,13 +39,13 @@ use store::{
 use disk::{Disk, SurvivingData};
 use journal::{Journal, Record};
 
-const FOLDER: &str = "STORE_POWER_TEST_FOLDER";
+const FOLDER_VARIABLE: &str = "STORE_POWER_TEST_FOLDER";
 
 /// How many groups the process appends, each of one to four entries.
 const GROUPS: u64 = 40;
 
-/// How many notes it writes after each group. They fill some sectors, as on a node after a busy second.
-const NOTES: u64 = 12;
+/// The lazy saves after each group. They fill some sectors, as on a node after a busy second.
+const LAZY_SAVES: u64 = 12;
 
 fn open(folder: &Path, boot: &str) -> Result<(LogDb, DataDir), Error> {
     open_with(folder, boot, Arc::new(()))
@@ -81,14 +81,14 @@ fn entry(index: u64) -> Entry {
     }
 }
 
-/// Reports when a note was handed to the kernel. Notes are not fsynced.
-struct Noted(Mutex<Sender<()>>);
+/// Reports when a lazy save, which is not fsynced, was handed to the kernel.
+struct LazySaveObserver(Mutex<Sender<()>>);
 
-impl LogObserver for Noted {
+impl LogObserver for LazySaveObserver {
     fn on_group_written(&self, group: &GroupCommit) {
         if !group.synced {
-            let noted = self.0.lock().expect("one thread at a time");
-            noted.send(()).expect("the child waits");
+            let sender = self.0.lock().expect("one thread at a time");
+            sender.send(()).expect("the child waits");
         }
     }
 }
@@ -97,9 +97,9 @@ impl LogObserver for Noted {
 /// Half-way it opens the log again, as after a restart.
 fn write_groups(folder: &Path) {
     let mut next = 0;
-    for _life in 0..2 {
-        let (noted, notes) = channel();
-        let observer = Arc::new(Noted(Mutex::new(noted)));
+    for _run in 0..2 {
+        let (save_sender, saves) = channel();
+        let observer = Arc::new(LazySaveObserver(Mutex::new(save_sender)));
         let (log, _directory) = open_with(folder, "before", observer).expect("open");
         for group in 0..GROUPS / 2 {
             let entries: Vec<Entry> = (next..next + 1 + group % 4).map(entry).collect();
@@ -116,9 +116,9 @@ fn write_groups(folder: &Path) {
             std::io::stdout()
                 .write_all(format!("acked {next}\n").as_bytes())
                 .expect("stdout");
-            for note in 0..NOTES {
-                log.save_meta_lazily("note", note.to_be_bytes().repeat(12).into());
-                notes.recv().expect("a note is written");
+            for number in 0..LAZY_SAVES {
+                log.save_meta_lazily("note", number.to_be_bytes().repeat(12).into());
+                saves.recv().expect("a note is written");
             }
         }
         log.close().expect("close");
@@ -126,7 +126,7 @@ fn write_groups(folder: &Path) {
 }
 
 /// The journal of a child of this program that works in `folder`, and the child's data directory.
-fn journal_of(child: &str, folder: &Path) -> (Journal, PathBuf) {
+fn journal_of(test_name: &str, folder: &Path) -> (Journal, PathBuf) {
     let shim = folder.join("journal.so");
     let compiled = Command::new("cc")
         .args([
@@ -139,22 +139,22 @@ fn journal_of(child: &str, folder: &Path) -> (Journal, PathBuf) {
     assert!(compiled.success());
     let data = folder.join("data");
     let file = folder.join("journal");
-    let ended = Command::new(std::env::current_exe().expect("own path"))
-        .args(["--exact", child, "--nocapture"])
-        .env(FOLDER, &data)
+    let exit_status = Command::new(std::env::current_exe().expect("own path"))
+        .args(["--exact", test_name, "--nocapture"])
+        .env(FOLDER_VARIABLE, &data)
         .env("LD_PRELOAD", &shim)
         .env("TALLY_JOURNAL", &file)
         .env("TALLY_JOURNAL_ROOT", &data)
         .stdout(Stdio::null())
         .status()
         .expect("start");
-    assert!(ended.success());
+    assert!(exit_status.success());
     let journal = Journal::parse(&std::fs::read(file).expect("journal"));
     (journal, data)
 }
 
 /// The journal of a child that writes, and its data directory.
-fn record() -> (Journal, PathBuf, tempfile::TempDir) {
+fn record_journal() -> (Journal, PathBuf, tempfile::TempDir) {
     let folder = tempfile::tempdir().expect("folder");
     let (journal, data) = journal_of(
         "power::nothing_acknowledged_is_missing_after_a_power_cut_at_any_moment",
@@ -173,22 +173,22 @@ fn flaw(image: &Path, acked: u64) -> Option<String> {
         Ok(kept) => kept,
         Err(error) => return Some(format!("unreadable: {error}")),
     };
-    let held = u64::try_from(kept.len()).expect("a number");
-    let right = kept
+    let entry_count = u64::try_from(kept.len()).expect("a number");
+    let is_intact = kept
         .iter()
         .zip(0..)
         .all(|(found, index)| *found == entry(index));
-    if held < acked {
+    if entry_count < acked {
         return Some(format!(
-            "{acked} entries were acknowledged, {held} are there"
+            "{acked} entries were acknowledged, {entry_count} are there"
         ));
     }
-    (!right).then(|| "an entry has other contents".to_owned())
+    (!is_intact).then(|| "an entry has other contents".to_owned())
 }
 
 /// The number of entries that a record reports as durable.
-fn acknowledged(record: &Record) -> Option<u64> {
-    let Record::Said(text) = record else {
+fn acked_count(record: &Record) -> Option<u64> {
+    let Record::Stdout(text) = record else {
         return None;
     };
     let numbers = text.lines().filter_map(|line| line.split("acked ").nth(1));
@@ -199,16 +199,16 @@ fn acknowledged(record: &Record) -> Option<u64> {
 /// Returns how many disks there were and what was wrong.
 fn check(journal: &Journal, data: &Path, moments: usize) -> (usize, Vec<String>) {
     let scratch = tempfile::tempdir().expect("folder");
-    let every = (journal.records.len() / moments).max(1);
+    let stride = (journal.records.len() / moments).max(1);
     let mut disk = Disk::default();
     let mut acked = 0;
     let mut images = 0;
     let mut flaws = Vec::new();
     for (number, record) in journal.records.iter().enumerate() {
         disk.apply(record);
-        let acknowledged_writes = acknowledged(record);
+        let acknowledged_writes = acked_count(record);
         acked = acked.max(acknowledged_writes.unwrap_or(0));
-        if acknowledged_writes.is_none() && number % every != 0 {
+        if acknowledged_writes.is_none() && number % stride != 0 {
             continue;
         }
         let modes: &[SurvivingData] = if acknowledged_writes.is_some() {
@@ -222,12 +222,13 @@ fn check(journal: &Journal, data: &Path, moments: usize) -> (usize, Vec<String>)
                 SurvivingData::Scattered(2),
             ]
         };
-        for left in modes {
-            let image = scratch.path().join(format!("{number}-{left:?}"));
-            disk.write(*left, data, &image).expect("write an image");
+        for surviving in modes {
+            let image = scratch.path().join(format!("{number}-{surviving:?}"));
+            disk.write_image(*surviving, data, &image)
+                .expect("write an image");
             images += 1;
             if let Some(flaw) = flaw(&image, acked) {
-                flaws.push(format!("after record {number}, {left:?}: {flaw}"));
+                flaws.push(format!("after record {number}, {surviving:?}: {flaw}"));
             }
             std::fs::remove_dir_all(&image).expect("remove an image");
         }
@@ -238,14 +239,14 @@ fn check(journal: &Journal, data: &Path, moments: usize) -> (usize, Vec<String>)
 #[test]
 fn nothing_acknowledged_is_missing_after_a_power_cut_at_any_moment() {
     // The child process is this test again.
-    if let Some(folder) = std::env::var_os(FOLDER) {
+    if let Some(folder) = std::env::var_os(FOLDER_VARIABLE) {
         return write_groups(Path::new(&folder));
     }
-    let (journal, data, _folder) = record();
+    let (journal, data, _folder) = record_journal();
     let acknowledged_writes = journal
         .records
         .iter()
-        .filter(|record| acknowledged(record).is_some())
+        .filter(|record| acked_count(record).is_some())
         .count();
     assert_eq!(acknowledged_writes, usize::try_from(GROUPS).expect("small"));
     let is_nightly = std::env::var_os("TALLY_NIGHTLY").is_some();
@@ -260,7 +261,7 @@ fn nothing_acknowledged_is_missing_after_a_power_cut_at_any_moment() {
 /// The control: if a disk ignores every fsync, entries are missing, and `check` must report that.
 #[test]
 fn a_disk_that_lies_about_fsync_is_found_out() {
-    let (mut journal, data, _folder) = record();
+    let (mut journal, data, _folder) = record_journal();
     journal
         .records
         .retain(|record| !matches!(record, Record::Synced(path) if path.extension().is_some_and(|ending| ending == "log")));

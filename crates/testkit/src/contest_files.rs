@@ -16,8 +16,8 @@ use std::path::Path;
 
 use caucus::{
     Cell, ColumnId, ContestId, ContestRules, County, CountyId, CountyWorth, DelegateRule,
-    ElectionRules, GroupId, Kind, Method, RequiredShare, Roster, SheetId, TOKEN_MAX, Unit, UnitId,
-    Worksheet,
+    ElectionRules, GroupId, Method, RequiredShare, Roster, SheetId, TOKEN_MAX, Unit, UnitId,
+    UnitKind, Worksheet,
 };
 use files::text;
 use spreadsheet::past_results::{CountSnapshot, NightCount};
@@ -55,7 +55,7 @@ pub(crate) fn read(folder: &Path) -> Result<NightCount, TableError> {
     for row in turnout.iter().flat_map(Table::rows) {
         figures.add_turnout(row)?;
     }
-    let state = CountSnapshot {
+    let snapshot = CountSnapshot {
         name: "votes".to_owned(),
         sheets: figures.into_sheets(),
         warnings: Vec::new(),
@@ -63,7 +63,7 @@ pub(crate) fn read(folder: &Path) -> Result<NightCount, TableError> {
     Ok(NightCount {
         rules,
         roster,
-        snapshots: vec![state],
+        snapshots: vec![snapshot],
         skipped_files: Vec::new(),
     })
 }
@@ -96,7 +96,7 @@ fn parse_contests(table: &Table) -> Result<Vec<ListedContest>, TableError> {
         let candidate = row.name("candidate")?;
         for contest in contests.iter_mut().filter(|contest| contest.id == id) {
             if contest.groups.values().any(|known| *known == candidate) {
-                return Err(row.wrong("candidate", FieldError::Twice(candidate)));
+                return Err(row.error("candidate", FieldError::DuplicateId(candidate)));
             }
             let max_length = TOKEN_MAX.saturating_sub(id.as_str().len() + 1);
             let group = new_id(&candidate, max_length, |id| contest.groups.contains_key(id));
@@ -152,12 +152,15 @@ fn new_id(name: &str, max_length: usize, is_taken: impl Fn(&str) -> bool) -> Str
 }
 
 /// Each kind of sheet, by the places of its contests on the paper.
-type Sheets = BTreeMap<BTreeSet<usize>, SheetId>;
+type SheetIds = BTreeMap<BTreeSet<usize>, SheetId>;
 
-fn parse_roster(table: &Table, contests: &[ListedContest]) -> Result<(Roster, Sheets), TableError> {
+fn parse_roster(
+    table: &Table,
+    contests: &[ListedContest],
+) -> Result<(Roster, SheetIds), TableError> {
     let indexes = table.rows().map(|row| contests_of(row, contests));
     let indexes: Vec<BTreeSet<usize>> = indexes.collect::<Result<_, _>>()?;
-    let mut sheets = Sheets::new();
+    let mut sheets = SheetIds::new();
     if indexes.iter().any(|indexes| indexes.len() < contests.len()) {
         for (indexes, number) in indexes.iter().collect::<BTreeSet<_>>().into_iter().zip(1..) {
             let id =
@@ -176,7 +179,7 @@ fn parse_roster(table: &Table, contests: &[ListedContest]) -> Result<(Roster, Sh
         counties.insert(county, id.clone());
         let unit = Unit {
             id: row.parse("precinct_id", UnitId::parse, FieldError::NotAnId)?,
-            kind: Kind::Precinct {
+            kind: UnitKind::Precinct {
                 county: id,
                 size: (!row.text("voters").is_empty())
                     .then(|| row.count("voters"))
@@ -186,7 +189,10 @@ fn parse_roster(table: &Table, contests: &[ListedContest]) -> Result<(Roster, Sh
             name: row.name("precinct")?,
         };
         if let Some(earlier) = units.insert(unit.id.clone(), unit) {
-            return Err(row.wrong("precinct_id", FieldError::Twice(earlier.id.to_string())));
+            return Err(row.error(
+                "precinct_id",
+                FieldError::DuplicateId(earlier.id.to_string()),
+            ));
         }
     }
     let counties = counties.into_iter().map(|(name, id)| County {
@@ -206,14 +212,14 @@ fn contests_of(row: Row<'_>, contests: &[ListedContest]) -> Result<BTreeSet<usiz
     }
     let index = |id: &str| {
         let index = contests.iter().position(|it| it.id.as_str() == id);
-        index.ok_or_else(|| row.wrong("contests", FieldError::NotAContest(id.to_owned())))
+        index.ok_or_else(|| row.error("contests", FieldError::NotAContest(id.to_owned())))
     };
     contest_ids.split_whitespace().map(index).collect()
 }
 
 fn build_rules(
     contests: &[ListedContest],
-    sheets: &Sheets,
+    sheets: &SheetIds,
     has_turnout: bool,
 ) -> Result<ElectionRules, TableError> {
     let has_several = contests.len() > 1;
@@ -263,7 +269,7 @@ impl<'a> Figures<'a> {
         let group = part.groups().iter().find(|group| group.name == candidate);
         let group = row.parse("candidate", |_| group, FieldError::UnknownGroup)?;
         match self.store_figure(row, (unit, part), "votes", Some(&group.id))? {
-            Some(_) => Err(row.wrong("candidate", FieldError::GroupTwice(candidate))),
+            Some(_) => Err(row.error("candidate", FieldError::GroupTwice(candidate))),
             None => Ok(()),
         }
     }
@@ -272,14 +278,14 @@ impl<'a> Figures<'a> {
         let subject = self.unit_and_contest(row)?;
         if self.store_figure(row, subject, "rejected", None)?.is_some() {
             let contest = row.text("contest").to_owned();
-            return Err(row.wrong("contest", FieldError::GroupTwice(contest)));
+            return Err(row.error("contest", FieldError::GroupTwice(contest)));
         }
         let here = row.count("ballots")?;
         match self.store_figure(row, subject, "ballots", None)? {
             Some(before) if before != here => {
                 let here = here.to_string();
                 let before = before.to_string();
-                Err(row.wrong("ballots", FieldError::OtherAttendance { here, before }))
+                Err(row.error("ballots", FieldError::AttendanceDiffers { here, before }))
             }
             Some(_) | None => Ok(()),
         }
@@ -326,5 +332,5 @@ impl<'a> Figures<'a> {
 }
 
 fn build_error(what: String) -> TableError {
-    TableError::NotMade { what }
+    TableError::InvalidElection { what }
 }

@@ -56,6 +56,7 @@ pub struct Fixture {
     pub election: ElectionId,
     /// The signed manifest, version 1.
     pub manifest: SignedNote,
+    /// The parsed text of `manifest`.
     pub content: Manifest,
     /// Roll, roster, rules, receipt policy and final policy, as bytes.
     pub files: Vec<Vec<u8>>,
@@ -273,7 +274,7 @@ impl KeyDeriver {
 
     fn cosigner(&self, origin: &Origin, ordinal: u64) -> CosignerKey {
         let name = origin
-            .cosigner(node_id(ordinal).as_str())
+            .cosigner_name(node_id(ordinal).as_str())
             .expect("a node's key name");
         CosignerKey::from_seed(name, self.bytes(&format!("cosigner {ordinal}")))
     }
@@ -325,11 +326,11 @@ impl KeyDeriver {
             },
             version: 1,
             previous: None,
-            effect: VersionStart::WithItsLeaf,
+            takes_effect: VersionStart::WithItsLeaf,
             kind: ElectionKind::Rehearsal,
             origin: origin.clone(),
             recovered: None,
-            lost: Vec::new(),
+            lost_versions: Vec::new(),
             authority: Authority {
                 threshold: AUTHORITY_THRESHOLD,
                 names,

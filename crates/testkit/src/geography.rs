@@ -7,8 +7,8 @@
 use std::collections::BTreeMap;
 
 use caucus::{
-    County, CountyId, CountyWorth, Delegates, DistrictId, Kind, People, PoolId, Roster, Unit,
-    UnitId,
+    County, CountyId, CountyWorth, Delegates, DistrictId, People, PoolId, Roster, Unit, UnitId,
+    UnitKind,
 };
 use drill::Random;
 
@@ -89,7 +89,7 @@ pub(crate) fn generate(seed: u64, scale: &Scale) -> Geography {
         for (number, delegates) in (1_u64..).zip(delegate_counts) {
             let unit = Unit {
                 id: UnitId::parse(&format!("{prefix}-{number:03}")).expect("a short token"),
-                kind: Kind::Precinct {
+                kind: UnitKind::Precinct {
                     county: county.id.clone(),
                     size: Some(delegates),
                     sheet: None,
@@ -107,7 +107,7 @@ pub(crate) fn generate(seed: u64, scale: &Scale) -> Geography {
     for (number, pool) in (1_u64..).zip(pools(scale.satellites)) {
         let unit = Unit {
             id: UnitId::parse(&format!("sat-{number:03}")).expect("a short token"),
-            kind: Kind::Satellite {
+            kind: UnitKind::Satellite {
                 pool: PoolId::parse(pool).expect("a pool of the rules"),
             },
             name: format!("Satellite {number}"),

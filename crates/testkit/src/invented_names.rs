@@ -57,8 +57,13 @@ fn with_invented_ids(sheet: &Worksheet) -> Worksheet {
     });
     let ties = sheet.ties.iter().map(|tie| {
         let groups = tie.groups().iter().map(invented_id).collect();
-        Tie::new(tie.kind(), groups, invented_id(tie.settled_for()), tie.by())
-            .expect("only names have changed")
+        Tie::new(
+            tie.kind(),
+            groups,
+            invented_id(tie.settled_for()),
+            tie.chance(),
+        )
+        .expect("only names have changed")
     });
     Worksheet::new(cells, ties.collect())
 }

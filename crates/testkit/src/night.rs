@@ -168,19 +168,19 @@ impl Night {
         let mut current_sheets: BTreeMap<UnitId, Worksheet> = BTreeMap::new();
         let mut reports = Vec::new();
         let mut corrections = Vec::new();
-        for state in snapshots {
+        for snapshot in snapshots {
             let missing = current_sheets
                 .keys()
-                .filter(|unit| !state.sheets.contains_key(unit));
+                .filter(|unit| !snapshot.sheets.contains_key(unit));
             let missing = missing.count();
             if missing > 0 {
                 remarks.push(format!(
                     "{missing} precincts are missing from {}; what they had reported stands",
-                    state.name
+                    snapshot.name
                 ));
             }
             let mut corrected_reports = Vec::new();
-            for (unit, worksheet) in state.sheets {
+            for (unit, worksheet) in snapshot.sheets {
                 let before = current_sheets.insert(unit.clone(), worksheet.clone());
                 let report = Report {
                     unit,
@@ -226,7 +226,7 @@ fn random_arrival_ms(random: &mut Random) -> u64 {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use caucus::{Alignments, FindingCode, Kind, Severity, findings, permitted};
+    use caucus::{Alignments, FindingCode, Severity, UnitKind, findings, is_award_permitted};
 
     #[test]
     fn a_seed_repeats_everything_and_another_does_not() {
@@ -243,23 +243,31 @@ mod tests {
         assert_eq!(night.roster.unit_count(), 1765);
         assert_eq!(night.roster.sections().count(), 99);
         assert!(night.roster.unknown_pool(&night.rules).is_none());
-        let mut elects: Vec<u64> = night
+        let mut delegate_counts: Vec<u64> = night
             .roster
             .units()
             .filter_map(|unit| match &unit.kind {
-                Kind::Precinct { size, .. } => *size,
-                Kind::Satellite { .. } => None,
+                UnitKind::Precinct { size, .. } => *size,
+                UnitKind::Satellite { .. } => None,
             })
             .collect();
-        elects.sort_unstable();
+        delegate_counts.sort_unstable();
         assert_eq!(
-            (elects.len(), elects[839], elects[0], elects[1677]),
+            (
+                delegate_counts.len(),
+                delegate_counts[839],
+                delegate_counts[0],
+                delegate_counts[1677]
+            ),
             (1678, 6, 1, 36)
         );
-        assert_eq!(elects.iter().filter(|count| **count == 1).count(), 121);
+        assert_eq!(
+            delegate_counts.iter().filter(|count| **count == 1).count(),
+            121
+        );
         let mut pools: BTreeMap<String, u64> = BTreeMap::new();
         for unit in night.roster.units() {
-            if let Kind::Satellite { pool } = &unit.kind {
+            if let UnitKind::Satellite { pool } = &unit.kind {
                 *pools.entry(pool.to_string()).or_default() += 1;
             }
         }
@@ -309,7 +317,7 @@ mod tests {
             } else {
                 assert!(errors.is_empty(), "{errors:?}: {report:?}");
                 let reported = Alignments::of(&night.rules, sheet).reported;
-                assert!(permitted(&night.rules, unit, sheet, &reported));
+                assert!(is_award_permitted(&night.rules, unit, sheet, &reported));
             }
         }
         assert!((120..=240).contains(&slips), "{slips}");

@@ -1,8 +1,8 @@
 //! The kind of a generated night: its rules, and a roster and sheets that match them.
 
 use caucus::{
-    Cell, ColumnId, County, CountyId, CountyWorth, DistrictId, ElectionRules, Kind, People, Roster,
-    SheetRules, Unit, Worksheet,
+    Cell, ColumnId, County, CountyId, CountyWorth, DistrictId, ElectionRules, People, Roster,
+    SheetRules, Unit, UnitKind, Worksheet,
 };
 use drill::Random;
 use drill::sheets::{CandidateStrengths, cast_votes, simulate_caucus, to_worksheet};
@@ -85,7 +85,7 @@ impl NightKind {
                 for unit in &mut units {
                     let people = attendance.get(&unit.id).map_or(0, |people| people.get());
                     let voters = people * random.between(5, 12) + 20;
-                    if let Kind::Precinct { size, .. } = &mut unit.kind {
+                    if let UnitKind::Precinct { size, .. } = &mut unit.kind {
                         *size = (!random.chance_per_mille(20)).then_some(voters);
                     }
                 }
@@ -138,7 +138,7 @@ fn split_largest_county(counties: &mut Vec<County>, units: &mut [Unit]) {
         ..largest.clone()
     };
     for unit in units.iter_mut().step_by(2) {
-        if let Kind::Precinct { county, .. } = &mut unit.kind
+        if let UnitKind::Precinct { county, .. } = &mut unit.kind
             && *county == largest.id
         {
             *county = second_half.id.clone();

@@ -30,16 +30,14 @@ impl Program {
 
     /// Adds the words of a line. Every space ends a word: there are no quotes.
     pub fn line(self, line: &str) -> Self {
-        self.words(line.split_whitespace())
+        self.args(line.split_whitespace())
     }
 
-    /// Adds one argument.
-    pub fn word(self, word: impl AsRef<OsStr>) -> Self {
-        self.words([word])
+    pub fn arg(self, word: impl AsRef<OsStr>) -> Self {
+        self.args([word])
     }
 
-    /// Adds arguments.
-    pub fn words(mut self, words: impl IntoIterator<Item: AsRef<OsStr>>) -> Self {
+    pub fn args(mut self, words: impl IntoIterator<Item: AsRef<OsStr>>) -> Self {
         self.0.args(words);
         self
     }

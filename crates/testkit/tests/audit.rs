@@ -31,7 +31,7 @@ fn audit(releases: usize) -> Audit {
         .unwrap()
 }
 
-fn part(matching: u64, total: u64) -> Fraction {
+fn fraction(matching: u64, total: u64) -> Fraction {
     Fraction { matching, total }
 }
 
@@ -82,7 +82,7 @@ fn the_attendance_of_every_pool_is_found() {
         ("CD4", 141),
         ("OOS", 1187),
     ];
-    let mut observation = 0;
+    let mut pool_count = 0;
     for step in &series.steps {
         let sheets = Sheets::infer(&rules, &roster_files.roster, &step.snapshot);
         for (pool, people) in sheets.pools {
@@ -90,21 +90,21 @@ fn the_attendance_of_every_pool_is_found() {
                 known.contains(&(pool.as_str(), people.get())),
                 "{pool} {people}"
             );
-            observation += 1;
+            pool_count += 1;
         }
     }
-    assert_eq!(observation, 3 + 4 + 5);
+    assert_eq!(pool_count, 3 + 4 + 5);
 }
 
 /// The counts of the last release by code, and the number of satellites to add to a count of precincts.
 const CONTRADICTIONS: [(FindingCode, u64, u64); 33] = [
-    (FindingCode::EmptyRow, 4, 0),
+    (FindingCode::EmptySheet, 4, 0),
     (FindingCode::FirstMissing, 1, 0),
     (FindingCode::FinalMissing, 1, 0),
-    (FindingCode::SdeMissing, 1, 0),
+    (FindingCode::DelegatesMissing, 1, 0),
     (FindingCode::ColumnSwap, 4, 0),
-    (FindingCode::DuplicateRow, 6, 0),
-    (FindingCode::DuplicateHalf, 14, 0),
+    (FindingCode::DuplicateSheet, 6, 0),
+    (FindingCode::DuplicateColumn, 14, 0),
     (FindingCode::FinalAboveFirst, 83, 0),
     (FindingCode::TotalsDiffer, 692, 0),
     (FindingCode::DropOverTenth, 116, 2),
@@ -122,9 +122,9 @@ const CONTRADICTIONS: [(FindingCode, u64, u64); 33] = [
     (FindingCode::AwardWithoutVotes, 8, 0),
     (FindingCode::ViableUnrewarded, 9, 0),
     (FindingCode::OrderInversion, 5, 0),
-    (FindingCode::Distribution, 43, 1),
-    (FindingCode::Allocation, 111, 0),
-    (FindingCode::SatelliteAllocation, 5, 0),
+    (FindingCode::WrongDistribution, 43, 1),
+    (FindingCode::InvalidAward, 111, 0),
+    (FindingCode::InvalidSatelliteAward, 5, 0),
     (FindingCode::SingleDelegateNotTop, 19, 0),
     (FindingCode::GameOfChance, 143, 4),
     (FindingCode::SdeNotMultiple, 0, 0),
@@ -140,7 +140,7 @@ fn every_contradiction_of_the_last_release_is_counted() {
     let mut wrong = Vec::new();
     for code in FindingCode::ALL {
         let listed = CONTRADICTIONS.iter().find(|(listed, ..)| *listed == code);
-        let expected = listed.map_or((0, 0), |(_, count, beside)| (*count, *beside));
+        let expected = listed.map_or((0, 0), |(_, count, satellites)| (*count, *satellites));
         let found = (audit.count(code), audit.satellites_outside_analysis(code));
         if found != expected {
             wrong.push(format!("{code}: {found:?}, expected {expected:?}"));
@@ -161,16 +161,16 @@ fn every_contradiction_of_the_last_release_is_counted() {
 #[ignore = "needs the shared data"]
 fn the_rules_reproduce_what_they_did_and_every_equivalent_is_exact() {
     let last = audit(6);
-    assert_eq!(last.units, part(1765, 1765));
-    assert_eq!(last.reproduction.clean, part(1364, 1421));
-    assert_eq!(last.reproduction.all, part(1546, 1676));
-    assert_eq!(last.exact_sdes.precincts, part(1677, 1677));
-    assert_eq!(last.exact_sdes.satellites, part(83, 83));
+    assert_eq!(last.units, fraction(1765, 1765));
+    assert_eq!(last.reproduction.clean, fraction(1364, 1421));
+    assert_eq!(last.reproduction.all, fraction(1546, 1676));
+    assert_eq!(last.exact_sdes.precincts, fraction(1677, 1677));
+    assert_eq!(last.exact_sdes.satellites, fraction(83, 83));
     let first = audit(1);
-    assert_eq!(first.units, part(1250, 1765));
-    assert_eq!(first.reproduction.clean, part(1150, 1154));
+    assert_eq!(first.units, fraction(1250, 1765));
+    assert_eq!(first.reproduction.clean, fraction(1150, 1154));
     assert_eq!(first.reproduction.clean.percent().as_deref(), Some("99.65"));
     // The published 40 count Scott B52, whose double D52 came with a later release.
     assert_eq!(first.error_units().len(), 39);
-    assert_eq!(first.exact_sdes.precincts, part(1250, 1250));
+    assert_eq!(first.exact_sdes.precincts, fraction(1250, 1250));
 }

@@ -39,9 +39,9 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use caucus::{
-    Alignments, FindingCode, Kind, People, PoolId, PublishedRow, PublishedSite, Severity,
-    SheetFingerprints, UnitId, findings, published_empty, published_pool, published_precinct,
-    published_site,
+    Alignments, FindingCode, People, PoolId, PublishedRow, PublishedSite, Severity,
+    SheetFingerprints, UnitId, UnitKind, empty_row_finding, explain_precinct, explain_site,
+    findings, pool_total_finding,
 };
 use testkit::{Night, shared_data};
 
@@ -60,22 +60,22 @@ fn audit() -> Audit {
         codes: BTreeMap::new(),
         pools: Vec::new(),
     };
-    audit.sheets();
-    audit.duplicates();
-    audit.published();
+    audit.add_sheet_findings();
+    audit.add_duplicates();
+    audit.add_published_findings();
     audit
 }
 
 /// The attendance in a release is taken from the first alignment. So findings that compare the two are not
 /// real.
-const MADE_UP: [FindingCode; 3] = [
+const ATTENDANCE_CHECKS: [FindingCode; 3] = [
     FindingCode::FirstAboveAttendance,
     FindingCode::FinalAboveAttendance,
     FindingCode::FirstBelowAttendance,
 ];
 
 impl Audit {
-    fn sheets(&mut self) {
+    fn add_sheet_findings(&mut self) {
         for report in &self.night.reports {
             let found = findings(
                 self.night.unit(report),
@@ -83,20 +83,22 @@ impl Audit {
                 &report.worksheet,
             );
             let found = found.into_iter().map(|finding| finding.code);
-            let found = found.filter(|code| !MADE_UP.contains(code)).collect();
+            let found = found
+                .filter(|code| !ATTENDANCE_CHECKS.contains(code))
+                .collect();
             self.codes.insert(report.unit.clone(), found);
         }
     }
 
-    fn duplicates(&mut self) {
+    fn add_duplicates(&mut self) {
         let mut rows: BTreeMap<(FindingCode, String), Vec<UnitId>> = BTreeMap::new();
         for report in &self.night.reports {
             let SheetFingerprints { all, columns } =
                 SheetFingerprints::of(&self.night.rules, &report.worksheet);
-            let all = all.map(|print| (FindingCode::DuplicateRow, print));
+            let all = all.map(|fingerprint| (FindingCode::DuplicateSheet, fingerprint));
             let columns = columns
                 .into_iter()
-                .map(|(_, print)| (FindingCode::DuplicateHalf, print));
+                .map(|(_, fingerprint)| (FindingCode::DuplicateColumn, fingerprint));
             for key in columns.chain(all) {
                 rows.entry(key).or_default().push(report.unit.clone());
             }
@@ -108,48 +110,53 @@ impl Audit {
         }
     }
 
-    fn published(&mut self) {
+    fn add_published_findings(&mut self) {
         let mut sites: BTreeMap<PoolId, (People, Vec<PublishedRow>)> = BTreeMap::new();
         let mut found = Vec::new();
         for report in &self.night.reports {
             let row = &self.night.published[&report.unit].cells;
-            let read = Alignments::of(&self.night.rules, &report.worksheet);
-            found.push((report.unit.clone(), published_empty(row)));
+            let alignments = Alignments::of(&self.night.rules, &report.worksheet);
+            found.push((report.unit.clone(), empty_row_finding(row)));
             match &self.night.unit(report).kind {
-                Kind::Precinct { county, .. } => {
+                UnitKind::Precinct { county, .. } => {
                     let county = self.night.roster.section(county).unwrap();
-                    let given = published_precinct(county, row);
-                    if let Ok(given) = &given {
-                        assert_eq!(*given, read.reported, "{}", report.unit);
+                    let delegates = explain_precinct(county, row);
+                    if let Ok(delegates) = &delegates {
+                        assert_eq!(*delegates, alignments.reported, "{}", report.unit);
                     }
-                    found.push((report.unit.clone(), given.err()));
+                    found.push((report.unit.clone(), delegates.err()));
                 }
-                Kind::Satellite { pool } => {
+                UnitKind::Satellite { pool } => {
                     let (people, rows) = sites.entry(pool.clone()).or_default();
-                    *people = people.checked_add(read.attendees).unwrap();
+                    *people = people.checked_add(alignments.attendees).unwrap();
                     rows.push(row.clone());
                 }
             }
         }
         for report in &self.night.reports {
-            let Kind::Satellite { pool } = &self.night.unit(report).kind else {
+            let UnitKind::Satellite { pool } = &self.night.unit(report).kind else {
                 continue;
             };
             let (people, _) = &sites[pool];
             let pool = self.night.rules.pool(pool).unwrap();
             let row = &self.night.published[&report.unit].cells;
-            let read = Alignments::of(&self.night.rules, &report.worksheet);
-            let site = published_site(&self.night.rules, pool, *people, &[], row);
+            let alignments = Alignments::of(&self.night.rules, &report.worksheet);
+            let site = explain_site(&self.night.rules, pool, *people, &[], row);
             if let PublishedSite::OtherAttendance { attendees, .. } = &site {
-                assert_eq!(*attendees, read.attendees, "{}", report.unit);
+                assert_eq!(*attendees, alignments.attendees, "{}", report.unit);
             }
-            assert_eq!(site.given(), Some(&read.reported), "{}", report.unit);
+            assert_eq!(
+                site.delegates(),
+                Some(&alignments.reported),
+                "{}",
+                report.unit
+            );
             found.push((report.unit.clone(), site.finding()));
         }
         for (pool, (_, rows)) in &sites {
             let pool = self.night.rules.pool(pool).unwrap();
-            if let Some(finding) = published_pool(pool, rows) {
-                self.pools.push((pool.id.to_string(), finding.figures));
+            if let Some(finding) = pool_total_finding(pool, rows) {
+                self.pools.push((pool.id.to_string(), finding.detail));
             }
         }
         for (unit, finding) in found {
@@ -159,19 +166,19 @@ impl Audit {
     }
 
     /// The number of precincts and satellites with any of these codes.
-    fn units(&self, trips: impl Fn(FindingCode) -> bool) -> [usize; 2] {
+    fn count_units(&self, is_wanted: impl Fn(FindingCode) -> bool) -> [usize; 2] {
         let mut counts = [0, 0];
-        for unit in self.named(trips) {
+        for unit in self.units_with(is_wanted) {
             let kind = &self.night.roster.unit(&unit).unwrap().kind;
-            counts[usize::from(matches!(kind, Kind::Satellite { .. }))] += 1;
+            counts[usize::from(matches!(kind, UnitKind::Satellite { .. }))] += 1;
         }
         counts
     }
 
-    fn named(&self, trips: impl Fn(FindingCode) -> bool) -> Vec<UnitId> {
+    fn units_with(&self, is_wanted: impl Fn(FindingCode) -> bool) -> Vec<UnitId> {
         let units = self.codes.iter();
         units
-            .filter(|(_, codes)| codes.iter().any(|code| trips(*code)))
+            .filter(|(_, codes)| codes.iter().any(|code| is_wanted(*code)))
             .map(|(unit, _)| unit.clone())
             .collect()
     }
@@ -179,13 +186,13 @@ impl Audit {
 
 /// Every code, its published count, and the precincts and satellites that have it.
 const COUNTS: [(FindingCode, usize, [usize; 2]); 31] = [
-    (FindingCode::EmptyRow, 4, [0, 4]),
+    (FindingCode::EmptySheet, 4, [0, 4]),
     (FindingCode::FirstMissing, 1, [1, 0]),
     (FindingCode::FinalMissing, 1, [1, 0]),
-    (FindingCode::SdeMissing, 1, [1, 0]),
+    (FindingCode::DelegatesMissing, 1, [1, 0]),
     (FindingCode::ColumnSwap, 4, [4, 0]),
-    (FindingCode::DuplicateRow, 6, [6, 0]),
-    (FindingCode::DuplicateHalf, 14, [14, 0]),
+    (FindingCode::DuplicateSheet, 6, [6, 0]),
+    (FindingCode::DuplicateColumn, 14, [14, 0]),
     (FindingCode::FinalAboveFirst, 83, [82, 1]),
     (FindingCode::TotalsDiffer, 692, [674, 18]),
     (FindingCode::DropOverTenth, 116, [116, 2]),
@@ -203,9 +210,9 @@ const COUNTS: [(FindingCode, usize, [usize; 2]); 31] = [
     (FindingCode::AwardWithoutVotes, 8, [8, 0]),
     (FindingCode::ViableUnrewarded, 9, [9, 0]),
     (FindingCode::OrderInversion, 5, [5, 0]),
-    (FindingCode::Distribution, 43, [43, 1]),
-    (FindingCode::Allocation, 111, [111, 0]),
-    (FindingCode::SatelliteAllocation, 5, [0, 5]),
+    (FindingCode::WrongDistribution, 43, [43, 1]),
+    (FindingCode::InvalidAward, 111, [111, 0]),
+    (FindingCode::InvalidSatelliteAward, 5, [0, 5]),
     (FindingCode::SingleDelegateNotTop, 19, [19, 0]),
     (FindingCode::GameOfChance, 143, [143, 4]),
     (FindingCode::SdeNotMultiple, 0, [0, 0]),
@@ -218,7 +225,7 @@ const COUNTS: [(FindingCode, usize, [usize; 2]); 31] = [
 fn the_contradictions_of_the_night_are_found() {
     let audit = audit();
     for (code, published, expected) in COUNTS {
-        let [precincts, satellites] = audit.units(|found| found == code);
+        let [precincts, satellites] = audit.count_units(|found| found == code);
         assert_eq!([precincts, satellites], expected, "{code}");
         assert!(
             published == precincts || published == precincts + satellites,
@@ -226,7 +233,7 @@ fn the_contradictions_of_the_night_are_found() {
         );
     }
     let listed = COUNTS.map(|(code, ..)| code);
-    assert_eq!(audit.units(|code| !listed.contains(&code)), [0, 0]);
+    assert_eq!(audit.count_units(|code| !listed.contains(&code)), [0, 0]);
     let pools: Vec<&str> = audit
         .pools
         .iter()
@@ -246,32 +253,42 @@ fn the_contradictions_of_the_night_are_found() {
 #[ignore = "needs the shared data"]
 fn errors_and_what_the_press_counted_add_up() {
     let audit = audit();
-    let error = |code: FindingCode| code.severity() == Severity::Error;
-    assert_eq!(audit.units(error), [206, 17]);
-    let split = |code| {
+    let is_error = |code: FindingCode| code.severity() == Severity::Error;
+    assert_eq!(audit.count_units(is_error), [206, 17]);
+    let is_award_warning = |code| {
         matches!(
             code,
             FindingCode::SingleDelegateNotTop | FindingCode::MoreGroupsThanDelegates
         )
     };
-    let rare = |code| matches!(code, FindingCode::ZeroToViable | FindingCode::DuplicateHalf);
-    let inconsistent = audit.units(|code| error(code) || split(code) || rare(code));
+    let is_rare_warning = |code| {
+        matches!(
+            code,
+            FindingCode::ZeroToViable | FindingCode::DuplicateColumn
+        )
+    };
+    let inconsistent =
+        audit.count_units(|code| is_error(code) || is_award_warning(code) || is_rare_warning(code));
     assert_eq!(inconsistent, [282, 17]);
-    let misallocated = audit.units(|code| code == FindingCode::Allocation || split(code));
+    let misallocated =
+        audit.count_units(|code| code == FindingCode::InvalidAward || is_award_warning(code));
     assert_eq!(misallocated, [181, 0]);
     // The published counts are 222 and 298. The additional satellite has only an error of alignment.
-    let alignment = |code| {
+    let is_alignment_error = |code| {
         matches!(
             code,
             FindingCode::ViableLostVotes | FindingCode::ViableToZero
         )
     };
-    let only = audit.named(alignment).into_iter().filter(|unit| {
-        let errors = audit.codes[unit].iter().filter(|code| error(**code));
-        unit.as_str().starts_with("sat-") && errors.copied().all(alignment)
-    });
-    let only: Vec<String> = only.map(|unit| unit.to_string()).collect();
-    assert_eq!(only, ["sat-1198"]);
+    let extra_satellites = audit
+        .units_with(is_alignment_error)
+        .into_iter()
+        .filter(|unit| {
+            let errors = audit.codes[unit].iter().filter(|code| is_error(**code));
+            unit.as_str().starts_with("sat-") && errors.copied().all(is_alignment_error)
+        });
+    let extra_satellites: Vec<String> = extra_satellites.map(|unit| unit.to_string()).collect();
+    assert_eq!(extra_satellites, ["sat-1198"]);
 }
 
 /// Errors by batch, as published: seven of sixteen before the stop, 33 of 1,234 on the first day.
@@ -290,7 +307,7 @@ fn errors_came_late() {
     }
     let batches: Vec<[u32; 2]> = batches.into_values().collect();
     let [first_day, last_days] = [&batches[..4], &batches[4..]].map(|batches| {
-        let sum = |place: usize| batches.iter().map(|batch| batch[place]).sum::<u32>();
+        let sum = |column: usize| batches.iter().map(|batch| batch[column]).sum::<u32>();
         [sum(0), sum(1)]
     });
     assert_eq!(batches[0], [16, 7]);

@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 use std::path::Path;
 
 use caucus::{
-    Basis, CountyId, FindingCode, Kind, ResultRow, Results, Severity, Standing, findings,
+    Basis, CountyId, FindingCode, ResultRow, Results, Severity, Standing, UnitKind, findings,
 };
 use testkit::{Night, NightKind, Program, Scale, shared_data};
 
@@ -61,7 +61,7 @@ fn every_sum_of_a_real_night_is_that_of_an_independent_script() {
                 let Some(group) = row.group.as_ref().and_then(|id| night.rules.group(id)) else {
                     continue;
                 };
-                let votes = row.of(&night.rules, night.rules.form().result());
+                let votes = row.sum_of(&night.rules, night.rules.form().result());
                 if votes > 0 {
                     sums.push(format!("{county}\t{}\t{votes}", group.name));
                 }
@@ -76,7 +76,7 @@ fn every_sum_of_a_real_night_is_that_of_an_independent_script() {
         }
         sums.sort();
         let script = Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/sums.py");
-        let python = Program::new("python3").word(script).word(&folder);
+        let python = Program::new("python3").arg(script).arg(&folder);
         let output = python.run().stdout;
         let mut expected: Vec<&str> = output.lines().collect();
         expected.sort_unstable();
@@ -118,9 +118,9 @@ fn a_county_in_two_districts_is_two_lines() {
     for county in night.roster.sections() {
         districts.entry(&county.name).or_default().push(&county.id);
     }
-    let split = districts.values().find(|lines| lines.len() == 2).unwrap();
-    for line in split {
-        let here = |unit: &&caucus::Unit| matches!(&unit.kind, Kind::Precinct { county, .. } if county == *line);
-        assert!(night.roster.units().filter(here).count() > 5);
+    let county_ids = districts.values().find(|lines| lines.len() == 2).unwrap();
+    for county_id in county_ids {
+        let is_in_county = |unit: &&caucus::Unit| matches!(&unit.kind, UnitKind::Precinct { county, .. } if county == *county_id);
+        assert!(night.roster.units().filter(is_in_county).count() > 5);
     }
 }

@@ -7,7 +7,7 @@
 )]
 
 use caucus::{
-    Cell, ColumnId, CountyId, ElectionRules, FindingCode, GroupId, Kind, Roster, Unit, UnitId,
+    Cell, ColumnId, CountyId, ElectionRules, FindingCode, GroupId, Roster, Unit, UnitId, UnitKind,
     Worksheet, differences, findings,
 };
 
@@ -25,10 +25,10 @@ group mts MTS
 ";
 
 /// The codes of a sheet in a precinct where 224 people may vote.
-fn found(ballots: u64, rejected: u64, votes: [u64; 3]) -> Vec<FindingCode> {
+fn finding_codes(ballots: u64, rejected: u64, votes: [u64; 3]) -> Vec<FindingCode> {
     let unit = Unit {
         id: UnitId::parse("T-1").unwrap(),
-        kind: Kind::Precinct {
+        kind: UnitKind::Precinct {
             county: CountyId::parse("potosi").unwrap(),
             size: Some(224),
             sheet: None,
@@ -54,27 +54,45 @@ fn sheet(ballots: u64, rejected: u64, votes: [u64; 3]) -> Worksheet {
 
 #[test]
 fn findings_name_the_contradictions_of_a_sheet() {
-    let right: [FindingCode; 0] = [];
-    assert_eq!(found(202, 9, [122, 71, 0]), right);
-    for (reply, codes) in [
+    let no_codes: [FindingCode; 0] = [];
+    assert_eq!(finding_codes(202, 9, [122, 71, 0]), no_codes);
+    for (actual_codes, codes) in [
         // Bolivia 2020, table 50062: the number of registered voters is in the first party's row, and all
         // other numbers are one row further.
         (
-            found(202, 9, [224, 122, 71]),
-            vec![FindingCode::AboveRoster, FindingCode::Must],
+            finding_codes(202, 9, [224, 122, 71]),
+            vec![
+                FindingCode::MoreVotesThanVoters,
+                FindingCode::RequiredSumDiffers,
+            ],
         ),
         // Bolivia 2020: in 387 tables the written total is not the sum. Maine 2012: Gorham 59 and not 56.
-        (found(205, 9, [122, 71, 0]), vec![FindingCode::Must]),
+        (
+            finding_codes(205, 9, [122, 71, 0]),
+            vec![FindingCode::RequiredSumDiffers],
+        ),
         // Morelos 2012: the total is missing, though the votes are there.
-        (found(0, 9, [122, 71, 0]), vec![FindingCode::Must]),
+        (
+            finding_codes(0, 9, [122, 71, 0]),
+            vec![FindingCode::RequiredSumDiffers],
+        ),
         // Iowa 2008: a candidate with 247 votes is missing in the form.
-        (found(202 + 12, 9, [122, 71, 0]), vec![FindingCode::Must]),
+        (
+            finding_codes(202 + 12, 9, [122, 71, 0]),
+            vec![FindingCode::RequiredSumDiffers],
+        ),
         // Iowa 2012, Washington-Wells: 22 votes were published, but the paper said 2.
-        (found(202, 9, [122, 71, 20]), vec![FindingCode::Must]),
+        (
+            finding_codes(202, 9, [122, 71, 20]),
+            vec![FindingCode::RequiredSumDiffers],
+        ),
         // Minnesota 2016, Itasca: a unit reports zeros, and its votes come later.
-        (found(202, 202, [0, 0, 0]), vec![FindingCode::NoVotes]),
+        (
+            finding_codes(202, 202, [0, 0, 0]),
+            vec![FindingCode::NoVotes],
+        ),
     ] {
-        assert_eq!(reply, codes);
+        assert_eq!(actual_codes, codes);
     }
 }
 
@@ -84,10 +102,14 @@ fn findings_name_the_contradictions_of_a_sheet() {
 #[test]
 fn votes_in_the_wrong_line_are_found_by_the_second_reader() {
     let none: [FindingCode; 0] = [];
-    assert_eq!(found(213, 0, [0, 0, 213]), none);
-    let typed = sheet(213, 0, [0, 0, 213]);
-    let read = sheet(213, 0, [0, 213, 0]);
-    let differs = differences(&ElectionRules::parse(RULES).unwrap(), &typed, &read);
+    assert_eq!(finding_codes(213, 0, [0, 0, 213]), none);
+    let first_reading = sheet(213, 0, [0, 0, 213]);
+    let second_reading = sheet(213, 0, [0, 213, 0]);
+    let differs = differences(
+        &ElectionRules::parse(RULES).unwrap(),
+        &first_reading,
+        &second_reading,
+    );
     let cells: Vec<String> = differs.iter().map(|it| it.cell.to_string()).collect();
     assert_eq!(cells, ["mas votes", "mts votes"]);
 }

@@ -1,6 +1,6 @@
 //! National delegates of the release of 8 February 2020, as the party announced them (R11).
 
-use caucus::{Basis, OpenSeats, Results, Standing, national};
+use caucus::{Basis, OpenSeats, Results, Standing, allocate_national};
 use testkit::{Night, shared_data};
 
 #[test]
@@ -17,7 +17,7 @@ fn the_national_delegates_are_those_that_were_announced() {
         )
     });
     let results = Results::of(Basis::Reported, &night.rules, &night.roster, sheets).unwrap();
-    let delegates = national(night.rules.first_contest(), &results).unwrap();
+    let delegates = allocate_national(night.rules.first_contest(), &results).unwrap();
     let announced = [
         ("buttigieg", 14),
         ("sanders", 12),
@@ -27,7 +27,7 @@ fn the_national_delegates_are_those_that_were_announced() {
     ];
     for group in night.rules.groups() {
         let expected = announced.iter().find(|(id, _)| *id == group.id.as_str());
-        let seats = delegates.of(&group.id).get();
+        let seats = delegates.seats_of(&group.id).get();
         assert_eq!(
             seats,
             expected.map_or(0, |(_, seats)| *seats),

@@ -10,8 +10,8 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
 
 use caucus::{
-    Cell, ColumnId, CountyId, ElectionRules, FindingCode, Kind, Reported, Severity, SheetRules,
-    Unit, UnitId, Worksheet, findings, permitted,
+    Cell, ColumnId, CountyId, ElectionRules, FindingCode, Reported, Severity, SheetRules, Unit,
+    UnitId, UnitKind, Worksheet, findings, is_award_permitted,
 };
 use spreadsheet::Table;
 use testkit::{Program, shared_data};
@@ -44,8 +44,8 @@ const ARITHMETIC: [FindingCode; 9] = [
     FindingCode::AwardWithoutVotes,
     FindingCode::ViableUnrewarded,
     FindingCode::OrderInversion,
-    FindingCode::Distribution,
-    FindingCode::Allocation,
+    FindingCode::WrongDistribution,
+    FindingCode::InvalidAward,
 ];
 
 struct Precinct {
@@ -83,14 +83,14 @@ fn precincts(folder: &Path, rules: &SheetRules) -> Vec<Precinct> {
         cells.push((Cell::total(ColumnId::parse("present")?), present));
         let sheet = Worksheet::new(cells, Vec::new());
         let total = |column| sheet.column(column).iter().map(|(_, number)| number).sum();
-        let given: u64 = total(ColumnId::DELEGATES);
-        let counted: u64 = total(ColumnId::FINAL);
-        let kind = Kind::Precinct {
+        let awarded: u64 = total(ColumnId::DELEGATES);
+        let final_total: u64 = total(ColumnId::FINAL);
+        let kind = UnitKind::Precinct {
             county: CountyId::parse("nevada").unwrap(),
-            size: Some(given),
+            size: Some(awarded),
             sheet: None,
         };
-        (given >= 2 && counted > 0).then(|| Precinct {
+        (awarded >= 2 && final_total > 0).then(|| Precinct {
             unit: Unit {
                 id: UnitId::parse(id).unwrap(),
                 kind,
@@ -119,12 +119,12 @@ fn the_awards_of_2020_are_judged_as_an_independent_script_judges_them() {
     let permitted: Vec<&Precinct> = precincts
         .iter()
         .filter(|Precinct { unit, sheet }| {
-            let given = sheet.column(ColumnId::DELEGATES).iter();
-            let given = given.map(|(cell, number)| {
+            let awards = sheet.column(ColumnId::DELEGATES).iter();
+            let awards = awards.map(|(cell, number)| {
                 let count = caucus::Delegates::new(*number).unwrap();
                 (cell.group.clone().unwrap(), count)
             });
-            permitted(&rules, unit, sheet, &Reported::new(given.collect()))
+            is_award_permitted(&rules, unit, sheet, &Reported::new(awards.collect()))
         })
         .collect();
     println!(
@@ -134,17 +134,17 @@ fn the_awards_of_2020_are_judged_as_an_independent_script_judges_them() {
     );
 
     let script = Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/nevada.py");
-    let python = Program::new("python3").word(script).word(&folder);
+    let python = Program::new("python3").arg(script).arg(&folder);
     let output = python.run().stdout;
     let ids: Vec<&str> = permitted.iter().map(|it| it.unit.id.as_str()).collect();
     assert_eq!(ids, output.lines().collect::<Vec<_>>());
     assert!(permitted.len() * 100 >= precincts.len() * 92);
 
     for Precinct { unit, sheet } in permitted {
-        let held: Vec<_> = findings(unit, &rules, sheet)
+        let errors: Vec<_> = findings(unit, &rules, sheet)
             .into_iter()
             .filter(|found| found.severity() == Severity::Error && ARITHMETIC.contains(&found.code))
             .collect();
-        assert_eq!(held, [], "{}", unit.id);
+        assert_eq!(errors, [], "{}", unit.id);
     }
 }

@@ -9,15 +9,16 @@
     reason = "a test fails by panicking, in its helpers too"
 )]
 
+/// A second, independent implementation of the award rules.
 #[path = "../../caucus/tests/second.rs"]
 mod second;
 
 use std::collections::{BTreeMap, BTreeSet};
 
 use caucus::{
-    Alignments, Award, Basis, ElectionRules, FindingCode, GroupId, Kind, People, Results, Roster,
-    Standing, Totals, Unit, UnitId, Worksheet, award, delegates_to_elect, findings, permitted,
-    unit_sdes,
+    Alignments, Award, Basis, ElectionRules, FindingCode, GroupId, People, Results, Roster,
+    Standing, Totals, Unit, UnitId, UnitKind, Worksheet, award, delegates_to_elect, findings,
+    is_award_permitted, unit_sdes,
 };
 use testkit::{Night, Report, shared_data};
 
@@ -41,7 +42,7 @@ fn totals(night: &Night) -> Totals {
 }
 
 fn is_precinct(unit: &Unit) -> bool {
-    matches!(unit.kind, Kind::Precinct { .. })
+    matches!(unit.kind, UnitKind::Precinct { .. })
 }
 
 fn codes(night: &Night, report: &Report) -> BTreeSet<FindingCode> {
@@ -69,7 +70,7 @@ fn every_unit_is_worth_what_was_published() {
             &night.roster,
             &night.rules,
         );
-        let read = Alignments::of(&night.rules, &report.worksheet);
+        let alignments = Alignments::of(&night.rules, &report.worksheet);
         for (group, cell) in published {
             assert_eq!(
                 worth.get(group).unwrap().decimal(4),
@@ -77,10 +78,10 @@ fn every_unit_is_worth_what_was_published() {
                 "{} {group}",
                 unit.id
             );
-            assert_eq!(read.first.get(group), cell.first);
-            assert_eq!(read.last.get(group), cell.last);
+            assert_eq!(alignments.first.get(group), cell.first);
+            assert_eq!(alignments.last.get(group), cell.last);
         }
-        if read.reported.total().get() > 0 {
+        if alignments.reported.total().get() > 0 {
             precincts += u32::from(is_precinct(unit));
             satellites += u32::from(!is_precinct(unit));
         }
@@ -97,13 +98,13 @@ fn every_unit_is_worth_what_was_published() {
 #[ignore = "needs the shared data"]
 fn six_satellites_had_another_attendance() {
     let night = release();
-    let mut other = BTreeMap::new();
+    let mut mismatches = BTreeMap::new();
     for report in &night.reports {
-        let read = Alignments::of(&night.rules, &report.worksheet);
-        if !is_precinct(night.unit(report)) && read.first.total() != read.attendees {
-            other.insert(
+        let alignments = Alignments::of(&night.rules, &report.worksheet);
+        if !is_precinct(night.unit(report)) && alignments.first.total() != alignments.attendees {
+            mismatches.insert(
                 report.unit.as_str().to_owned(),
-                (read.first.total().get(), read.attendees.get()),
+                (alignments.first.total().get(), alignments.attendees.get()),
             );
         }
     }
@@ -116,7 +117,7 @@ fn six_satellites_had_another_attendance() {
         ("sat-1206", (103, 105)),
     ];
     let expected = expected.map(|(unit, counts)| (unit.to_owned(), counts));
-    assert_eq!(other, BTreeMap::from(expected));
+    assert_eq!(mismatches, BTreeMap::from(expected));
     let pools = totals(&night).pools;
     let pools: Vec<(u64, u64)> = pools
         .values()
@@ -176,22 +177,25 @@ fn the_rules_reproduce_as_many_precincts_as_were_counted() {
     for report in &night.reports {
         let unit = night.unit(report);
         let sheet = &report.worksheet;
-        let read = Alignments::of(&night.rules, sheet);
-        let counted = |total| total > People::ZERO;
-        if !is_precinct(unit) || !counted(read.first.total()) || !counted(read.last.total()) {
+        let alignments = Alignments::of(&night.rules, sheet);
+        let has_people = |total| total > People::ZERO;
+        if !is_precinct(unit)
+            || !has_people(alignments.first.total())
+            || !has_people(alignments.last.total())
+        {
             continue;
         }
         let codes = codes(&night, report);
-        let reproduced = permitted(&night.rules, unit, sheet, &read.reported)
+        let reproduced = is_award_permitted(&night.rules, unit, sheet, &alignments.reported)
             && !codes.contains(&FindingCode::SingleDelegateNotTop);
         let count = |counts: &mut [u32; 2]| {
-            let [right, of] = counts;
-            *of += 1;
-            *right += u32::from(reproduced);
+            let [match_count, unit_count] = counts;
+            *unit_count += 1;
+            *match_count += u32::from(reproduced);
         };
         count(&mut all);
-        let groups = delegates_to_elect(&night.rules, unit, read.attendees).get() > 1;
-        if groups && UNCLEAN.iter().all(|code| !codes.contains(code)) {
+        let elects_several = delegates_to_elect(&night.rules, unit, alignments.attendees).get() > 1;
+        if elects_several && UNCLEAN.iter().all(|code| !codes.contains(code)) {
             count(&mut clean);
             if night.published[&report.unit].first_published_at.as_str() < "2020-02-05" {
                 count(&mut early);
@@ -212,17 +216,17 @@ fn two_implementations_agree_on_every_real_unit() {
     for report in &night.reports {
         let unit = night.unit(report);
         let sheet = &report.worksheet;
-        let read = Alignments::of(&night.rules, sheet);
-        let (ids, sizes): (Vec<&GroupId>, Vec<u64>) = read
+        let alignments = Alignments::of(&night.rules, sheet);
+        let (ids, sizes): (Vec<&GroupId>, Vec<u64>) = alignments
             .last
             .iter()
             .map(|(group, size)| (group, size.get()))
             .unzip();
-        let elect = delegates_to_elect(&night.rules, unit, read.attendees).get();
-        let room = read.attendees.get();
-        let other = second::outcome(second::IOWA, elect, room, &ids, &sizes);
+        let delegates = delegates_to_elect(&night.rules, unit, alignments.attendees).get();
+        let attendance = alignments.attendees.get();
+        let other = second::second_award(second::IOWA, delegates, attendance, &ids, &sizes);
         let answer = award(&night.rules, unit, sheet);
-        assert_eq!(second::in_these_words(&answer), other, "{}", unit.id);
+        assert_eq!(second::to_count_result(&answer), other, "{}", unit.id);
         tied += u32::from(matches!(answer, Award::TieToBreak(_)));
     }
     assert!(tied > 100);

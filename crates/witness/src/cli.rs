@@ -25,7 +25,7 @@ use tokio::signal::unix::{SignalKind, signal};
 use super::http::{router, serve};
 use super::keeper::WitnessService;
 use super::memory::{Memory, MemoryError};
-use super::pin::{CosignPolicy, Pin};
+use super::pin::{CosignPolicy, FollowedLog};
 
 /// How often the bundle is read again, so that a new manifest is followed.
 const RELOAD_INTERVAL: Duration = Duration::from_secs(30);
@@ -132,7 +132,7 @@ async fn run_witness(args: Args) -> Result<(), StartFailure> {
     let source = BundleSource::from_args(&args)?;
     let election = source.open(fingerprint).await?;
     let followed = FollowedElection {
-        origin: Pin::origin(&election).clone(),
+        origin: FollowedLog::origin(&election).clone(),
         current: Arc::new(RwLock::new(Arc::new(election))),
     };
     let memory = Memory::open(&args.state, &followed.origin, &args.name, &mut SystemRandom)
@@ -218,7 +218,7 @@ struct FollowedElection {
     current: Arc<RwLock<Arc<Election>>>,
 }
 
-impl Pin for FollowedElection {
+impl FollowedLog for FollowedElection {
     fn origin(&self) -> &Origin {
         &self.origin
     }

@@ -30,7 +30,7 @@ use tokio::net::TcpListener;
 use tokio::sync::Semaphore;
 
 use super::keeper::{WitnessReply, WitnessService};
-use super::pin::Pin;
+use super::pin::FollowedLog;
 
 /// How many bodies are read at the same time; further requests get the answer 503. A log sends one
 /// request at a time.
@@ -44,7 +44,7 @@ const METRICS_TYPE: &str = "text/plain; version=0.0.4; charset=utf-8";
 
 struct Service<D> {
     keeper: Mutex<WitnessService<D>>,
-    followed_log: Box<dyn Pin>,
+    followed_log: Box<dyn FollowedLog>,
     now: Box<dyn Fn() -> UnixSeconds + Send + Sync>,
     permits: Semaphore,
     status_counts: Mutex<BTreeMap<u16, u64>>,
@@ -55,7 +55,7 @@ type SharedService<D> = Arc<Service<D>>;
 pub fn router<D, P, C>(keeper: WitnessService<D>, followed_log: P, clock: C) -> Router
 where
     D: Disk + Send + 'static,
-    P: Pin,
+    P: FollowedLog,
     C: Clock + Send + 'static,
 {
     let service = Arc::new(Service {
@@ -229,7 +229,7 @@ mod tests {
         let fixture = Fixture::small();
         let election = Election::open(&fixture.bundle(), fixture.fingerprint()).unwrap();
         let folder = tempfile::tempdir().unwrap();
-        let origin = Pin::origin(&election).clone();
+        let origin = FollowedLog::origin(&election).clone();
         let name = KeyName::parse("observer").unwrap();
         let memory = Memory::open(folder.path(), &origin, &name, &mut SeededRandom::new(1));
         let witness = router(
@@ -241,8 +241,9 @@ mod tests {
             let request = Request::post("/add-checkpoint").body(body).unwrap();
             witness.clone().oneshot(request)
         };
-        let silent = || Body::from_stream(stream::pending::<io::Result<Vec<u8>>>());
-        let mut waiting: FuturesUnordered<_> = (0..MAX_BODIES).map(|_| ask(silent())).collect();
+        let stalled_body = || Body::from_stream(stream::pending::<io::Result<Vec<u8>>>());
+        let mut waiting: FuturesUnordered<_> =
+            (0..MAX_BODIES).map(|_| ask(stalled_body())).collect();
         assert!(waiting.next().now_or_never().is_none());
         let answer = ask(Body::empty()).await.unwrap();
         assert_eq!(answer.status(), StatusCode::SERVICE_UNAVAILABLE);

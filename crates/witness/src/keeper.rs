@@ -5,7 +5,7 @@ use tlog::witness::{AddCheckpoint, Decline, RequestError, WitnessDecision};
 use tlog::{SignatureLine, SignedCheckpoint, TreeSize, UnixSeconds};
 
 use super::memory::Memory;
-use super::pin::Pin;
+use super::pin::FollowedLog;
 
 #[derive(Debug)]
 pub enum WitnessReply {
@@ -50,7 +50,7 @@ impl<D: Disk> WitnessService<D> {
 
     pub fn add_checkpoint(
         &mut self,
-        followed_log: &(impl Pin + ?Sized),
+        followed_log: &(impl FollowedLog + ?Sized),
         body: &[u8],
         now: UnixSeconds,
     ) -> WitnessReply {
@@ -62,7 +62,7 @@ impl<D: Disk> WitnessService<D> {
             Err(error) => return WitnessReply::Malformed(error),
         };
         let signed = &request.checkpoint;
-        let Some(pinned) = followed_log.judge(signed.checkpoint()) else {
+        let Some(policy) = followed_log.judge(signed.checkpoint()) else {
             return WitnessReply::Declined(Decline::UnknownOrigin);
         };
         if self.is_memory_stale(signed) {
@@ -70,7 +70,7 @@ impl<D: Disk> WitnessService<D> {
             return WitnessReply::Stopped(STALE_MEMORY);
         }
         if self.contradicts(signed)
-            && pinned.signed_by_log(signed)
+            && policy.signed_by_log(signed)
             && self.memory.keep_contradiction(signed).is_err()
         {
             self.stopped = Some(WRITE_FAILED);
@@ -78,7 +78,7 @@ impl<D: Disk> WitnessService<D> {
         }
         let last = self.memory.last_seen();
         let now = now.max(self.memory.last_time());
-        match pinned.witness.consider(last.as_ref(), &request, now) {
+        match policy.witness.consider(last.as_ref(), &request, now) {
             WitnessDecision::Decline(decline) => WitnessReply::Declined(decline),
             WitnessDecision::Cosign {
                 checkpoint, time, ..

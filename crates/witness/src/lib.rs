@@ -22,4 +22,4 @@ pub use cli::run;
 pub use http::{router, serve};
 pub use keeper::{WitnessReply, WitnessService};
 pub use memory::{Memory, MemoryError};
-pub use pin::{CosignPolicy, Pin, pinned_by};
+pub use pin::{CosignPolicy, FollowedLog, cosign_policy_of};

@@ -16,7 +16,9 @@ use std::fs::File;
 use std::io;
 use std::path::Path;
 
-use cluster_client::disk::{Directory, Disk, TEMPORARY, read_if_any, write_durably, write_secret};
+use cluster_client::disk::{
+    Directory, Disk, TEMPORARY_SUFFIX, read_if_any, write_durably, write_secret,
+};
 use cluster_client::random::Random;
 use tlog::witness::LastSeen;
 use tlog::{
@@ -98,7 +100,7 @@ impl Memory<Directory> {
             }
             let key = CosignerKey::from_seed(name.clone(), random.seed());
             // The identity comes last: a key that was never announced has signed nothing.
-            let temporary = format!("{KEY}{TEMPORARY}");
+            let temporary = format!("{KEY}{TEMPORARY_SUFFIX}");
             write_secret(&folder.join(&temporary), &key.to_secret_text())?;
             disk.sync(&temporary)?;
             disk.rename(&temporary, KEY)?;
@@ -206,7 +208,7 @@ impl<D: Disk> Memory<D> {
 
     pub fn contradictions(&self) -> io::Result<Vec<String>> {
         let is_complete =
-            |name: &String| name.starts_with(CONTRADICTION) && !name.ends_with(TEMPORARY);
+            |name: &String| name.starts_with(CONTRADICTION) && !name.ends_with(TEMPORARY_SUFFIX);
         Ok(self.disk.list()?.into_iter().filter(is_complete).collect())
     }
 }

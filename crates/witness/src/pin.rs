@@ -24,29 +24,29 @@ impl CosignPolicy {
 }
 
 /// Finds the rules that apply to a checkpoint.
-pub trait Pin: Send + Sync + 'static {
+pub trait FollowedLog: Send + Sync + 'static {
     fn origin(&self) -> &Origin;
     /// The rules for this checkpoint; `None` for another log's.
     fn judge(&self, checkpoint: &Checkpoint) -> Option<CosignPolicy>;
 }
 
 /// Uses the manifest in force at the checkpoint's size, so that the witness follows changes of the nodes.
-impl Pin for Election {
+impl FollowedLog for Election {
     fn origin(&self) -> &Origin {
         &self.latest().manifest().origin
     }
 
     fn judge(&self, checkpoint: &Checkpoint) -> Option<CosignPolicy> {
-        if checkpoint.origin != *Pin::origin(self) {
+        if checkpoint.origin != *FollowedLog::origin(self) {
             return None;
         }
         let version = self.in_force(&checkpoint.origin, checkpoint.size)?;
-        pinned_by(version.manifest()).ok()
+        cosign_policy_of(version.manifest()).ok()
     }
 }
 
 /// The receipt policy of a manifest: a log key, and cosignatures of a majority of nodes.
-pub fn pinned_by(manifest: &Manifest) -> Result<CosignPolicy, WitnessKeyError> {
+pub fn cosign_policy_of(manifest: &Manifest) -> Result<CosignPolicy, WitnessKeyError> {
     let log_keys: Vec<_> = manifest.log_keys().cloned().collect();
     let cosigners = manifest.nodes.iter().map(|node| node.cosigner.clone());
     let witness = Witness::new(

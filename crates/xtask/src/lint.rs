@@ -88,7 +88,7 @@ pub(crate) fn run(shell: &Shell, options: &Options) -> anyhow::Result<()> {
 
 impl Check {
     fn run(self, shell: &Shell, packages: &[String]) -> anyhow::Result<()> {
-        let crates = |all: &str| match packages {
+        let package_args = |all: &str| match packages {
             [] => vec![all.to_owned()],
             _ => packages.iter().map(|name| format!("-p{name}")).collect(),
         };
@@ -113,7 +113,7 @@ impl Check {
                 let actionlint = tools::prebuilt(shell, "actionlint")?;
                 cmd!(shell, "{actionlint}").args(shell.read_dir(".github/workflows")?)
             }
-            Self::Format => cmd!(shell, "cargo fmt --check").args(crates("--all")),
+            Self::Format => cmd!(shell, "cargo fmt --check").args(package_args("--all")),
             Self::VerifierTypes => cmd!(shell, "ops/dev/verifier.sh types"),
             Self::PageTypes => cmd!(shell, "ops/pages check"),
             Self::Dependencies => {
@@ -121,9 +121,12 @@ impl Check {
                 cmd!(shell, "ops/dev/dependencies.sh")
             }
             Self::Clippy => {
-                let crates = crates("--workspace");
-                cmd!(shell, "cargo clippy {crates...} --all-targets --locked")
-                    .args(["--", "-D", "warnings"])
+                let package_args = package_args("--workspace");
+                cmd!(
+                    shell,
+                    "cargo clippy {package_args...} --all-targets --locked"
+                )
+                .args(["--", "-D", "warnings"])
             }
         };
         Ok(command.quiet().run()?)

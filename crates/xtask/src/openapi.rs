@@ -19,12 +19,12 @@ const SCHEMAS_PATH: &str = "/components/schemas";
 pub type Schemas = Map<String, Value>;
 
 /// The schemas of the types that `add` names and of all types in them, as nodes write them.
-pub fn responses(add: impl FnOnce(&mut SchemaGenerator)) -> Schemas {
+pub fn response_schemas(add: impl FnOnce(&mut SchemaGenerator)) -> Schemas {
     generate(SchemaSettings::draft2020_12().for_serialize(), add)
 }
 
 /// The same as nodes read them: a field with a default may be missing.
-pub fn requests(add: impl FnOnce(&mut SchemaGenerator)) -> Schemas {
+pub fn request_schemas(add: impl FnOnce(&mut SchemaGenerator)) -> Schemas {
     generate(SchemaSettings::draft2020_12().for_deserialize(), add)
 }
 

@@ -258,10 +258,10 @@ impl Dashboard {
             "includeAll": true, "allValue": ".+", "current": { "text": "All", "value": "$__all" }, "refresh": 2,
         });
         let mut queries = self.panels.iter().flat_map(|it| &it.queries);
-        let has_nodes = queries.any(|it| it.expression.contains("$instance"));
+        let needs_node_selector = queries.any(|it| it.expression.contains("$instance"));
         [source]
             .into_iter()
-            .chain(has_nodes.then_some(node))
+            .chain(needs_node_selector.then_some(node))
             .collect()
     }
 }

@@ -62,20 +62,20 @@ struct Run<'r> {
     mode: Mode,
     options: &'r Options,
     /// The folder of the built programs.
-    programs: PathBuf,
+    bin_folder: PathBuf,
     began: Instant,
     summary: Summary,
 }
 
 pub(crate) fn run(shell: &Shell, options: &Options) -> anyhow::Result<()> {
     let mode = Mode::of(options);
-    let programs = std::env::current_exe()?.with_file_name("");
+    let bin_folder = std::env::current_exe()?.with_file_name("");
     let mut run = Run {
         shell,
         mode,
         options,
-        summary: Summary::new(shell, programs.join("test-reports"))?,
-        programs,
+        summary: Summary::new(shell, bin_folder.join("test-reports"))?,
+        bin_folder,
         began: Instant::now(),
     };
     run.set_variables()?;
@@ -97,7 +97,7 @@ pub(crate) fn run(shell: &Shell, options: &Options) -> anyhow::Result<()> {
         }
         run.test(&choice, &changes)?;
     }
-    run.heading("result");
+    run.print_heading("result");
     run.summary.read_reports(shell)?;
     anstream::println!("{}", run.summary);
     ensure!(run.summary.has_passed(), "the run has failed");
@@ -128,11 +128,11 @@ impl Run<'_> {
         }
         shell.set_var("PROPTEST_RNG_SEED", shell.var("TALLY_SEED")?);
         shell.set_var("TALLY_PART", self.options.part.as_deref().unwrap_or("1/1"));
-        shell.set_var("TALLY_BIN", &self.programs);
+        shell.set_var("TALLY_BIN", &self.bin_folder);
         shell.set_var("TALLY_REPORTS", &self.summary.folder);
         // Stronger compression of the package takes longer than its tests.
         shell.set_var("DPKG_DEB_COMPRESSOR_LEVEL", "1");
-        for name in self.mode.switches(shell) {
+        for name in self.mode.variables_to_set(shell) {
             shell.set_var(name, "1");
         }
         // Saving rustc's work makes a first build longer, and pays only for repeated small changes.
@@ -162,7 +162,7 @@ impl Run<'_> {
         if filter.is_empty() {
             return Ok(None);
         }
-        let began = self.heading("tools and build");
+        let began = self.print_heading("tools and build");
         self.mode.install_tools(shell, &filter, self.options.list)?;
         let targets = targets::of(shell, self.mode, &filter)?;
         let choice = Choice::new(shell, self.mode, targets, &filter)?;
@@ -199,14 +199,16 @@ impl Run<'_> {
         }
         let lint = self.start_lint(changes)?;
         let Choice {
-            filter, networks, ..
+            filter,
+            network_filter: networks,
+            ..
         } = choice;
         self.run_nextest("tests", choice, &format!("({filter}) - ({networks})"), None);
         if let Some(lint) = lint {
             self.step("the rest of the lint", |_| lint.finish());
         }
         // These have time limits, so everything else has ended.
-        if choice.has_networks() {
+        if choice.has_network_tests() {
             let namespaces = Some("ops/dev/namespaces.sh");
             self.run_nextest("faults of networks", choice, networks, namespaces);
         }
@@ -223,12 +225,12 @@ impl Run<'_> {
                 .chain([nextest.get_program()])
                 .chain(nextest.get_args());
             let report = format!("target/nextest/{}/junit.xml", choice.profile);
-            let kept = self.summary.next_report();
+            let report_copy = self.summary.next_report();
             self.step(name, |shell| {
                 shell.remove_path(&report)?;
                 // The message of xshell would repeat the whole filter.
                 let status = Command::from(cmd!(shell, "env {words...}")).status()?;
-                shell.copy_file(&report, kept)?;
+                shell.copy_file(&report, report_copy)?;
                 ensure!(status.success(), "nextest has failed");
                 Ok(())
             });
@@ -270,12 +272,12 @@ impl Run<'_> {
         } else {
             return Ok(None);
         };
-        BackgroundLint::start(command, self.programs.join("lint-output.txt")).map(Some)
+        BackgroundLint::start(command, self.bin_folder.join("lint-output.txt")).map(Some)
     }
 
     /// The run continues after a failed step.
     fn step(&mut self, name: &str, work: impl FnOnce(&Shell) -> anyhow::Result<()>) {
-        let began = self.heading(name);
+        let began = self.print_heading(name);
         let result = work(self.shell);
         if let Err(error) = &result {
             anstream::eprintln!("error: {error:#}");
@@ -283,7 +285,7 @@ impl Run<'_> {
         self.summary.add_step(name, began, result.is_ok());
     }
 
-    fn heading(&self, name: &str) -> Instant {
+    fn print_heading(&self, name: &str) -> Instant {
         anstream::println!("\n== {name} ({} s)", self.began.elapsed().as_secs());
         Instant::now()
     }

@@ -30,7 +30,7 @@ where
     E: From<Status> + Send + 'static,
 {
     let task_core = Arc::clone(core);
-    core.bundle_checks.run(move || work(&task_core)).await?
+    core.bundle_throttle.run(move || work(&task_core)).await?
 }
 
 /// Removes repeated versions from a bundle. The bundle is refused if a version is neither the pinned one nor signed by
@@ -73,7 +73,7 @@ fn check_all_signed(
         let untried = authorities.get(tried_count..).unwrap_or_default();
         let (signed, rest): (Vec<_>, Vec<_>) = unverified.into_iter().partition(|note| {
             let mut untried = untried.iter();
-            untried.any(|version| version.endorses(note).is_ok())
+            untried.any(|version| version.check_endorsement(note).is_ok())
         });
         unverified = rest;
         tried_count = authorities.len();
@@ -92,7 +92,7 @@ fn check_all_signed(
         if authorities.len() == tried_count {
             let why = authorities
                 .last()
-                .and_then(|it| it.endorses(unverified_note).err());
+                .and_then(|it| it.check_endorsement(unverified_note).err());
             let why = why.map_or_default(|why| format!(": {why}"));
             return Err(Status::permission_denied(format!(
                 "the election's authority has not signed a version of the bundle{why}"
@@ -138,12 +138,12 @@ mod tests {
     }
 
     /// The version after `before`, with other people as its authority if they are given.
-    fn next(fixture: &Fixture, before: &Manifest) -> Manifest {
+    fn next_version(fixture: &Fixture, before: &Manifest) -> Manifest {
         let mut next = before.clone();
         next.header.genesis = Some(fixture.genesis());
         next.version += 1;
         next.previous = Some(tlog::sha256(before.text().as_bytes()));
-        next.effect = VersionStart::WithItsLeaf;
+        next.takes_effect = VersionStart::WithItsLeaf;
         next
     }
 
@@ -156,20 +156,21 @@ mod tests {
     fn a_version_counts_by_the_authoritys_signature_before_it_is_read() {
         let fixture = Fixture::small();
         let first = &fixture.manifest;
-        let second = next(&fixture, &fixture.content);
+        let second = next_version(&fixture, &fixture.content);
         let second = fixture.sign(&second.into(), &authority());
         let key = fixture.key(&Person::Staff(Role::Admin, 1));
-        let strange = SignedNote::assemble("no manifest\n", vec![key.sign("no manifest\n")]);
-        let strange = strange.unwrap();
+        let non_manifest = SignedNote::assemble("no manifest\n", vec![key.sign("no manifest\n")]);
+        let non_manifest = non_manifest.unwrap();
         let verify_error = |notes: &[&SignedNote]| {
             error_text(dedup_and_verify(&mut bundle(notes), fixture.genesis()))
         };
         assert_eq!(verify_error(&[first, &second]), "");
         assert_eq!(verify_error(&[&second, first]), "");
         assert!(
-            verify_error(&[&second, &strange]).contains("does not belong to this node's election")
+            verify_error(&[&second, &non_manifest])
+                .contains("does not belong to this node's election")
         );
-        let unsigned = verify_error(&[first, &strange, &second]);
+        let unsigned = verify_error(&[first, &non_manifest, &second]);
         assert!(unsigned.contains("has not signed a version"), "{unsigned}");
     }
 
@@ -190,9 +191,9 @@ mod tests {
     #[test]
     fn an_authority_that_was_exchanged_signs_what_follows() {
         let fixture = Fixture::small();
-        let mut second = next(&fixture, &fixture.content);
+        let mut second = next_version(&fixture, &fixture.content);
         second.authority.threshold = 1;
-        let third = next(&fixture, &second);
+        let third = next_version(&fixture, &second);
         let [one, _] = authority();
         let third = fixture.sign(&third.into(), std::slice::from_ref(&one));
         let second = fixture.sign(&second.into(), &authority());
@@ -200,10 +201,10 @@ mod tests {
             error_text(dedup_and_verify(&mut bundle(notes), fixture.genesis()))
         };
         assert_eq!(verify_error(&[&third, &fixture.manifest, &second]), "");
-        let early = verify_error(&[&third, &fixture.manifest]);
+        let error = verify_error(&[&third, &fixture.manifest]);
         assert!(
-            early.contains("1 of the authority's keys signed"),
-            "{early}"
+            error.contains("1 of the authority's keys signed"),
+            "{error}"
         );
     }
 }

@@ -135,7 +135,7 @@ impl RecoveryPlan {
         if !outcome.leaf().is_some_and(is_unchanged) {
             return Err(conflict("it became another leaf"));
         }
-        wait_applied(core, index.size_with()).await;
+        wait_applied(core, index.min_tree_size()).await;
         Ok(())
     }
 

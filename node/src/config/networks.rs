@@ -71,14 +71,14 @@ fn network(text: &str) -> Option<IpNet> {
 mod tests {
     use super::*;
 
-    fn of(texts: &[&str]) -> Result<Networks, String> {
+    fn parse_networks(texts: &[&str]) -> Result<Networks, String> {
         let texts: Vec<String> = texts.iter().map(ToString::to_string).collect();
         Networks::try_from(texts)
     }
 
     #[test]
     fn an_address_is_in_a_network_that_is_named() {
-        let networks = of(&["10.20.0.0/16", "192.0.2.7", "2001:db8:7::/48"]).unwrap();
+        let networks = parse_networks(&["10.20.0.0/16", "192.0.2.7", "2001:db8:7::/48"]).unwrap();
         for (address, expected) in [
             ("10.20.30.40", true),
             ("10.21.0.1", false),
@@ -99,11 +99,11 @@ mod tests {
 
     #[test]
     fn a_proxy_is_an_address_or_a_network() {
-        let of = |texts: &[&str]| {
+        let parse_proxies = |texts: &[&str]| {
             let texts: Vec<String> = texts.iter().map(ToString::to_string).collect();
             Proxies::try_from(texts)
         };
-        let proxies = of(&["10.0.0.5", "2001:db8::/32"]).unwrap();
+        let proxies = parse_proxies(&["10.0.0.5", "2001:db8::/32"]).unwrap();
         for (address, expected) in [
             ("10.0.0.5", true),
             ("10.0.0.6", false),
@@ -111,7 +111,7 @@ mod tests {
         ] {
             assert_eq!(proxies.contains(address.parse().unwrap()), expected);
         }
-        let error = of(&["proxy.example"]).unwrap_err();
+        let error = parse_proxies(&["proxy.example"]).unwrap_err();
         assert!(
             error.contains("`proxy.example` is not the address of a proxy"),
             "{error}"
@@ -120,8 +120,8 @@ mod tests {
 
     #[test]
     fn a_list_that_would_shut_everybody_out_is_refused() {
-        assert!(of(&[]).is_err());
-        let error = of(&["headquarters.example"]).unwrap_err();
+        assert!(parse_networks(&[]).is_err());
+        let error = parse_networks(&["headquarters.example"]).unwrap_err();
         assert!(
             error.contains("`headquarters.example` is not a network"),
             "{error}"

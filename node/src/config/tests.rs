@@ -2,7 +2,7 @@
 
 use super::*;
 
-const SOUND: &str = r#"id = "n1"
+const VALID_CONFIG: &str = r#"id = "n1"
 data_dir = "data"
 [keys]
 log = "log.key"
@@ -32,7 +32,7 @@ fn problem(text: &str) -> String {
 
 #[test]
 fn paths_are_relative_to_the_file() {
-    let config = Config::parse(SOUND, Path::new("nodes/n1/node.toml")).unwrap();
+    let config = Config::parse(VALID_CONFIG, Path::new("nodes/n1/node.toml")).unwrap();
     assert_eq!(config.data_dir, Path::new("nodes/n1/data"));
     assert_eq!(config.keys.cosigner, Path::new("/etc/tally/cosigner.key"));
     assert_eq!(config.peers.ca, Path::new("nodes/n1/../ca.pem"));
@@ -42,11 +42,11 @@ fn paths_are_relative_to_the_file() {
 fn a_file_is_read_as_editors_save_it() {
     let folder = tempfile::tempdir().unwrap();
     let file = folder.path().join("node.toml");
-    let crlf_text = SOUND.replace('\n', "\r\n");
+    let crlf_text = VALID_CONFIG.replace('\n', "\r\n");
     let utf16 = std::iter::once(0xfeff).chain(crlf_text.encode_utf16());
     std::fs::write(&file, utf16.flat_map(u16::to_le_bytes).collect::<Vec<_>>()).unwrap();
     assert_eq!(Config::load(&file).unwrap().id, "n1");
-    std::fs::write(&file, SOUND.replace("n1", "n\0")).unwrap();
+    std::fs::write(&file, VALID_CONFIG.replace("n1", "n\0")).unwrap();
     let error = Config::load(&file).unwrap_err().to_string();
     assert!(error.contains("line 1"), "{error}");
 }
@@ -89,8 +89,8 @@ fn parse_reports_each_fault_with_its_line() {
             "line 21: a witness needs `https`; plain `http` is allowed only on this machine",
         ),
     ] {
-        assert!(SOUND.contains(from), "{from}");
-        let sentence = problem(&SOUND.replacen(from, to, 1));
+        assert!(VALID_CONFIG.contains(from), "{from}");
+        let sentence = problem(&VALID_CONFIG.replacen(from, to, 1));
         assert_eq!(
             sentence,
             format!("configuration `nodes/n1/node.toml`, {expected}")
@@ -126,7 +126,7 @@ fn values_that_contradict_each_other_are_named() {
             "`log.level` is a level such as `info`, or `target=level` directives",
         ),
     ] {
-        let sentence = problem(&format!("{SOUND}{lines}"));
+        let sentence = problem(&format!("{VALID_CONFIG}{lines}"));
         assert_eq!(
             sentence,
             format!("configuration `nodes/n1/node.toml`: {expected}")
@@ -137,7 +137,7 @@ fn values_that_contradict_each_other_are_named() {
 #[test]
 fn a_time_zone_is_a_name_and_nothing_else() {
     for (name, expected) in [("America/Chicago", true), ("", false), ("UTC\\n", false)] {
-        let text = format!("{SOUND}[publisher]\ntime_zone = \"{name}\"\n");
+        let text = format!("{VALID_CONFIG}[publisher]\ntime_zone = \"{name}\"\n");
         let file = Path::new("nodes/n1/node.toml");
         assert_eq!(Config::parse(&text, file).is_ok(), expected, "{name:?}");
     }
@@ -145,10 +145,10 @@ fn a_time_zone_is_a_name_and_nothing_else() {
 
 #[test]
 fn pages_without_tls_are_for_this_machine_alone() {
-    let of = |listen: &str| format!("{SOUND}[pages]\nlisten = \"{listen}\"\n");
+    let with_listen = |listen: &str| format!("{VALID_CONFIG}[pages]\nlisten = \"{listen}\"\n");
     let file = Path::new("nodes/n1/node.toml");
-    assert!(Config::parse(&of("[::1]:8090"), file).is_ok());
-    assert!(problem(&of("0.0.0.0:8090")).contains("at a loopback address only"));
+    assert!(Config::parse(&with_listen("[::1]:8090"), file).is_ok());
+    assert!(problem(&with_listen("0.0.0.0:8090")).contains("at a loopback address only"));
 }
 
 #[test]

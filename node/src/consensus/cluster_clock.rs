@@ -17,8 +17,8 @@ use std::time::Duration;
 
 use ledger::UnixMillis;
 use tlog::UnixSeconds;
-use tlog::witness::gate::MAX_LEAD_SECONDS;
-use tlog::witness::gossip::FRESH;
+use tlog::witness::gate::MAX_CLOCK_AHEAD_SECONDS;
+use tlog::witness::gossip::MAX_ANSWER_AGE;
 
 use crate::Core;
 
@@ -62,7 +62,7 @@ fn to_millis(time: Duration) -> UnixMillis {
 /// The other nodes' clocks. `uptime` is always the time since the start of this process.
 #[derive(Debug, Default)]
 pub(crate) struct PeerClocks {
-    readings: BTreeMap<u64, ClockSample>,
+    samples: BTreeMap<u64, ClockSample>,
     /// The last time on which a peer and this node agreed. It decides between two clocks that differ later.
     agreement: Option<ClockSample>,
 }
@@ -94,8 +94,8 @@ impl PeerClocks {
         uptime: Duration,
     ) {
         let time = Duration::from_secs(peer_time.get());
-        self.readings.insert(peer, ClockSample { time, uptime });
-        if time.abs_diff(own_time).as_secs() <= MAX_LEAD_SECONDS {
+        self.samples.insert(peer, ClockSample { time, uptime });
+        if time.abs_diff(own_time).as_secs() <= MAX_CLOCK_AHEAD_SECONDS {
             let time = time.min(own_time);
             self.agreement = Some(ClockSample { time, uptime });
         }
@@ -103,13 +103,13 @@ impl PeerClocks {
 
     /// How long ago a peer last sent its time.
     pub(crate) fn last_contact_age(&self, peer: u64, uptime: Duration) -> Option<Duration> {
-        self.readings.get(&peer).map(|reading| reading.age(uptime))
+        self.samples.get(&peer).map(|reading| reading.age(uptime))
     }
 
     /// The current times of the peers that were heard lately.
     pub(crate) fn times(&self, uptime: Duration) -> impl Iterator<Item = Duration> {
-        let readings = self.readings.values();
-        let fresh = readings.filter(move |reading| reading.age(uptime) <= FRESH);
+        let readings = self.samples.values();
+        let fresh = readings.filter(move |reading| reading.age(uptime) <= MAX_ANSWER_AGE);
         fresh.map(move |reading| reading.time_at(uptime))
     }
 

@@ -45,7 +45,7 @@ mod tests {
 
     use super::*;
 
-    fn status(at: u64, committed: u64, nodes: &[(u64, &str)]) -> ReplicaStatus {
+    fn status(log_index: u64, committed: u64, nodes: &[(u64, &str)]) -> ReplicaStatus {
         let node = |(ordinal, incarnation): &(u64, &str)| {
             let node = PeerNode {
                 incarnation: (*incarnation).to_owned(),
@@ -58,7 +58,7 @@ mod tests {
             leader: None,
             role: Role::Follower,
             term: 1,
-            last_log: Some(at),
+            last_log: Some(log_index),
             committed: Some(committed),
             applied: None,
             snapshot: None,
@@ -67,7 +67,7 @@ mod tests {
                 voters: nodes.iter().map(|(ordinal, _)| *ordinal).collect(),
                 nodes: nodes.iter().map(node).collect(),
             },
-            membership_index: Some(at),
+            membership_index: Some(log_index),
             joint: false,
             matched: BTreeMap::new(),
             quorum_ack_ms_ago: None,

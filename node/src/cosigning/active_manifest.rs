@@ -130,8 +130,10 @@ impl ActiveManifest {
         let logs = self.receipt_policy.logs();
         let witnesses = self.receipt_policy.witnesses();
         let is_known = |line: &&SignatureLine| {
-            logs.iter().any(|log| log.key.claims(line))
-                || witnesses.iter().any(|witness| witness.key.claims(line))
+            logs.iter().any(|log| log.key.is_claimed_by(line))
+                || witnesses
+                    .iter()
+                    .any(|witness| witness.key.is_claimed_by(line))
         };
         let mut lines = signed.lines().iter().filter(is_known).cloned();
         let Some(first) = lines.next() else {

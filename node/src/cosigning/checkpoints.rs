@@ -253,7 +253,11 @@ impl Checkpoints {
         let store = self.store.lock();
         let first_size = match level {
             ReceiptLevel::Receipt => store.size_covering(leaf),
-            ReceiptLevel::Final => store.final_sizes.range(leaf.size_with()..).next().copied(),
+            ReceiptLevel::Final => store
+                .final_sizes
+                .range(leaf.min_tree_size()..)
+                .next()
+                .copied(),
         };
         let Some((size, position)) =
             first_size.and_then(|size| store.positions.get_key_value(&size))
@@ -375,7 +379,7 @@ impl RecordFile {
     }
 
     fn size_covering(&self, leaf: LeafIndex) -> Option<TreeSize> {
-        let mut sizes = self.positions.range(leaf.size_with()..);
+        let mut sizes = self.positions.range(leaf.min_tree_size()..);
         sizes.next().map(|(size, _)| *size)
     }
 

@@ -39,8 +39,8 @@ impl CompletionTracker {
     /// Records that a node has answered such a request with its line.
     pub(crate) fn record_completion(&self, node: &str, size: TreeSize) {
         let mut state = self.0.lock();
-        let signed = state.completed_sizes.entry(node.to_owned()).or_default();
-        *signed = size.max(*signed);
+        let completed_size = state.completed_sizes.entry(node.to_owned()).or_default();
+        *completed_size = size.max(*completed_size);
     }
 
     /// Whether the other nodes were asked about this tree or a later one, with this node's line.

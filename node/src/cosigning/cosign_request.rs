@@ -153,7 +153,7 @@ fn handle_declined(
 ) -> CosignAnswer {
     match decision {
         Decision::Behind { .. } => Err(Refusal::Behind),
-        Decision::Clock { ahead_seconds } => {
+        Decision::ClockAhead { ahead_seconds } => {
             tracing::warn!(
                 ahead_seconds,
                 "this node's clock leads the others'; it does not sign"

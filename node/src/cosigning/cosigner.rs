@@ -9,7 +9,7 @@ use parking_lot::Mutex;
 use replica::trace::Event;
 use store::DurableFile;
 use tlog::witness::LastSigned;
-use tlog::witness::gate::{self, ClockMark, Clocks, Decision, OwnRoots, ProposedHead};
+use tlog::witness::gate::{self, ClockStatus, Clocks, Decision, OwnRoots, ProposedHead};
 use tlog::{
     Checkpoint, CosignerKey, Hash, Origin, SignatureLine, TreeSize, UnixSeconds, VerifierKey,
 };
@@ -210,7 +210,7 @@ impl<F: ChecksummedFile> Cosigner<F> {
             | Decision::Behind { .. }
             | Decision::Mismatch { .. }
             | Decision::Rewrite { .. }
-            | Decision::Clock { .. }) => Ok(SignOutcome::Declined(decision)),
+            | Decision::ClockAhead { .. }) => Ok(SignOutcome::Declined(decision)),
         }
     }
 
@@ -302,10 +302,10 @@ impl<F: ChecksummedFile> Cosigner<F> {
 /// The file's text while the key has signed nothing.
 const EMPTY_STATE: &str = "tally-cosigner/v1 nothing\n";
 
-fn warn_of_clock(clock: ClockMark) {
+fn warn_of_clock(clock: ClockStatus) {
     match clock {
-        ClockMark::Steady => {}
-        ClockMark::WentBack { seconds } => {
+        ClockStatus::Steady => {}
+        ClockStatus::WentBack { seconds } => {
             tracing::warn!(
                 seconds,
                 "this node's clock went back; it repeats the time of its last signature"
@@ -338,7 +338,7 @@ mod tests {
 
     fn open(folder: &Path, is_fresh: bool) -> Result<Cosigner, NodeError> {
         let origin = Origin::parse("tally.example/desk").unwrap();
-        let key = CosignerKey::from_seed(origin.cosigner("n1").unwrap(), [3; 32]);
+        let key = CosignerKey::from_seed(origin.cosigner_name("n1").unwrap(), [3; 32]);
         let files =
             ["cosigner.state", "cosigning.stopped"].map(|name| DurableFile::new(folder.join(name)));
         let [state, stop] = files;
@@ -396,7 +396,7 @@ mod tests {
         let folder = tempfile::tempdir().unwrap();
         let cosigner = open(folder.path(), true).unwrap();
         let other = ask(&cosigner, 7, root(TreeSize::new(8)));
-        assert!(matches!(other, SignOutcome::Declined(decision) if decision.stops()));
+        assert!(matches!(other, SignOutcome::Declined(decision) if decision.stops_cosigning()));
         let stop = CosigningStop::new(StopKind::OtherTree, "another root at size 7");
         cosigner.stop(stop.clone()).unwrap();
         drop(cosigner);

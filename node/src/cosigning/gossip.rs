@@ -20,7 +20,7 @@ use tokio::task::JoinSet;
 
 use crate::cosigning::active_manifest::ActiveManifest;
 use crate::cosigning::checkpoints::{InsertError, InsertResult, log_if_unreadable};
-use crate::cosigning::stale_directory::Evidence;
+use crate::cosigning::stale_directory::StaleEvidence;
 use crate::cosigning::state_digests::DigestMatches;
 use crate::cosigning::stop::StopKind;
 use crate::cosigning::{stale_directory, state_digests, tree_heads};
@@ -199,7 +199,7 @@ fn compare(
 ) -> Result<DigestMatches, Fault> {
     let view = &View::new(tables);
     // These heads were larger than this node's tree when they arrived.
-    let deferred_heads = core.gossip().due(view.tree_size()?);
+    let deferred_heads = core.gossip().comparable_heads(view.tree_size()?);
     for head in &deferred_heads {
         tree_heads::evaluate(core, view, head)?;
     }
@@ -212,7 +212,9 @@ fn compare(
     let matches = state_digests::compare(core, tables, digests)?;
     let head_comparison = compare_signed(core, view, from, &peer_gossip.signed)?;
     let now = core.uptime();
-    let state_comparison = core.gossip().exchange(from, &matches, head_comparison, now);
+    let state_comparison = core
+        .gossip()
+        .record_exchange(from, &matches, head_comparison, now);
     handle_comparison(core, view, from, state_comparison)?;
     restrict_builds::receive(core, view, from, &peer_gossip.freeze)?;
     Ok(matches)
@@ -312,10 +314,10 @@ fn receive_checkpoint<T: Tables>(
     Ok(true)
 }
 
-fn end_this_node(core: &Core, evidence: Evidence) {
+fn end_this_node(core: &Core, evidence: StaleEvidence) {
     match evidence {
-        Evidence::Signed(reason) => exclude_this_node(core, &reason),
-        Evidence::Hearsay(error) => {
+        StaleEvidence::Signed(reason) => exclude_this_node(core, &reason),
+        StaleEvidence::Hearsay(error) => {
             core.disk.membership.stop_taking_part();
             core.fatal.set(error);
         }
@@ -413,7 +415,7 @@ fn handle_comparison<T: Tables>(
     state_comparison: StateComparison,
 ) -> Result<(), Fault> {
     match state_comparison {
-        StateComparison::Nothing | StateComparison::Agrees => return Ok(()),
+        StateComparison::NotCompared | StateComparison::Agrees => return Ok(()),
         StateComparison::Unconfirmed(position) => {
             tracing::info!(
                 peer = from,

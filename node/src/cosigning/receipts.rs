@@ -90,7 +90,9 @@ pub(crate) fn build<T: Tables>(
     let proof = optional_proof(view.inclusion(leaf, size))?;
     // The proof exists: the leaf is below the checkpoint's size, and the checkpoint is not larger than the tree.
     Ok(proof.map_or(ReceiptLookup::Pending, |proof| {
-        ReceiptLookup::Receipt(UnverifiedReceipt::file(&entry, leaf, &proof, &checkpoint).into())
+        ReceiptLookup::Receipt(
+            UnverifiedReceipt::encode_file(&entry, leaf, &proof, &checkpoint).into(),
+        )
     }))
 }
 

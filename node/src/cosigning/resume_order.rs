@@ -5,7 +5,7 @@
 use std::sync::Arc;
 use std::time::Duration;
 
-use tlog::witness::gossip::{MajorityStatus, Place};
+use tlog::witness::gossip::{DigestPosition, MajorityStatus};
 use tokio::time::{Instant, sleep};
 use tonic::Status;
 
@@ -95,5 +95,7 @@ async fn compare_again(core: &Arc<Core>) -> Result<(), OrderError> {
 
 /// Whether an exchange has compared the whole state, not only the part that follows from the leaves.
 fn covers_whole_state(matches: &DigestMatches) -> bool {
-    matches.keys().any(|it| matches!(it, Place::Entry(_)))
+    matches
+        .keys()
+        .any(|it| matches!(it, DigestPosition::Entry(_)))
 }

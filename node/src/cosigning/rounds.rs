@@ -58,7 +58,7 @@ pub(crate) async fn run(core: Arc<Core>) {
     let mut applied = core.replica.applied_watch();
     let mut status = core.replica.watch();
     let mut late_rounds = LateRounds::new();
-    let mut collecting = JoinSet::new();
+    let mut open_rounds = JoinSet::new();
     let mut open_sizes = BTreeSet::new();
     // This is a fixed time, not a pause: any change of the status or the tree restarts the loop.
     let mut repeat_at = Instant::now() + COMPLETION_INTERVAL;
@@ -72,7 +72,7 @@ pub(crate) async fn run(core: Arc<Core>) {
         if leads && size > newest && open_sizes.len() < max_open_rounds(&core) {
             if let Some(round) = Round::start(&core, size).await {
                 let core = Arc::clone(&core);
-                collecting.spawn(async move { (size, round.collect_quorum(&core).await) });
+                open_rounds.spawn(async move { (size, round.collect_quorum(&core).await) });
                 open_sizes.insert(size);
             } else {
                 sleep(PAUSE).await;
@@ -84,7 +84,7 @@ pub(crate) async fn run(core: Arc<Core>) {
         tokio::select! {
             changed = applied.changed() => if changed.is_err() { return },
             changed = status.changed() => if changed.is_err() { return },
-            Some(result) = collecting.join_next() => {
+            Some(result) = open_rounds.join_next() => {
                 let Some((size, round)) = propagate_panic(result) else { return };
                 let was_last = open_sizes.remove(&size) && open_sizes.is_empty();
                 match round {

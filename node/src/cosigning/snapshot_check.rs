@@ -80,8 +80,8 @@ mod tests {
         RocksState::open(&DataDir::lock(folder).unwrap()).unwrap()
     }
 
-    /// A state with the manifest and one report, and the rows in `more`.
-    fn sender(folder: &Path, fixture: &Fixture, more: Vec<Row>) -> RocksState {
+    /// A state with the manifest and one report, and the rows in `extra_rows`.
+    fn sender_state(folder: &Path, fixture: &Fixture, extra_rows: Vec<Row>) -> RocksState {
         let state = open(folder);
         let report = fixture.submission(&fixture.night.reports[0]);
         let now = UnixMillis::new(1);
@@ -93,7 +93,7 @@ mod tests {
             state.commit(changes, Bytes::from_static(b"1")).unwrap();
         }
         state
-            .commit(Changes { rows: more }, Bytes::from_static(b"2"))
+            .commit(Changes { rows: extra_rows }, Bytes::from_static(b"2"))
             .unwrap();
         state
     }
@@ -114,21 +114,24 @@ mod tests {
 
     /// Sends a state to an empty node, and returns that node's verdict before it signs.
     fn verdict(
-        more: Vec<Row>,
+        extra_rows: Vec<Row>,
         published: impl Fn(&Fixture) -> Option<SignedCheckpoint>,
     ) -> Result<(), String> {
         let fixture = Fixture::small();
-        let here = tempfile::tempdir().unwrap();
+        let receiver_folder = tempfile::tempdir().unwrap();
         let other_folder = tempfile::tempdir().unwrap();
-        let receiver = open(here.path());
-        let vetted = SnapshotCheck::new(&receiver);
-        send(&sender(other_folder.path(), &fixture, more), &receiver);
+        let receiver = open(receiver_folder.path());
+        let snapshot_check = SnapshotCheck::new(&receiver);
+        send(
+            &sender_state(other_folder.path(), &fixture, extra_rows),
+            &receiver,
+        );
         assert!(!receiver.database().has_passed_check());
-        let verdict = vetted.check(&receiver, published(&fixture).as_ref());
+        let verdict = snapshot_check.check(&receiver, published(&fixture).as_ref());
         // A start in between would check it as well.
         assert_eq!(receiver.database().has_passed_check(), verdict.is_ok());
         // Once checked, it is not checked again.
-        assert!(verdict.is_err() || vetted.check(&receiver, None).is_ok());
+        assert!(verdict.is_err() || snapshot_check.check(&receiver, None).is_ok());
         verdict
     }
 
@@ -145,7 +148,7 @@ mod tests {
             .election
             .to_string()
             .into_bytes();
-        for table in [Table::CountyTotal, Table::UnitSheet, Table::Voucher] {
+        for table in [Table::CountyTotal, Table::UnitStatus, Table::Voucher] {
             let row = Row {
                 table,
                 key: key.clone(),

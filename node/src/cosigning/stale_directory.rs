@@ -83,7 +83,7 @@ impl PeerRecords {
 
 /// Why a directory seems to be an old copy.
 #[derive(Debug)]
-pub(crate) enum Evidence {
+pub(crate) enum StaleEvidence {
     /// Its own signature proves it, so the directory is marked for good.
     Signed(String),
     /// One node says so. That ends this process, and marks nothing.
@@ -99,7 +99,7 @@ pub(crate) fn detect(
     log: &Arc<LogDb>,
     state: &RocksState,
     (peer, answer): (u64, &GossipResponse),
-) -> Option<Evidence> {
+) -> Option<StaleEvidence> {
     let key = cosigner.verifier();
     let last_signed = cosigner.last_size();
     if let Ok(signed) = SignedCheckpoint::parse(&answer.caller_signed)
@@ -107,7 +107,7 @@ pub(crate) fn detect(
         && last_signed < head.size
         && key.signs_checkpoint(head, line)
     {
-        return Some(Evidence::Signed(lost_signature_reason(
+        return Some(StaleEvidence::Signed(lost_signature_reason(
             head.size,
             last_signed,
         )));
@@ -116,7 +116,7 @@ pub(crate) fn detect(
     let own_end = replica::last_stored(&RocksLog::new(Arc::clone(log)), state).ok()?;
     let acknowledged = answer.caller_stored;
     (log.recovery() == Recovery::Clean && own_end < acknowledged).then(|| {
-        Evidence::Hearsay(NodeError::Identity {
+        StaleEvidence::Hearsay(NodeError::Identity {
             what: format!(
                 "this data directory is an old copy, says the node with the ordinal {peer}: it has acknowledged log \
                  entry {acknowledged}, and its log ends at {own_end}"

@@ -8,16 +8,16 @@ use bytes::Bytes;
 use ledger::{Fault, View};
 use proto::raft::{Digests, StatePosition};
 use replica::rocks::TablesSnapshot;
-use tlog::witness::gossip::{OPEN_PLACES, Place};
+use tlog::witness::gossip::{DigestPosition, MAX_RECHECKS};
 use tlog::{Hash, TreeSize};
 
 use crate::Core;
 
 /// Whether two states are equal at each place.
-pub(crate) type DigestMatches = BTreeMap<Place, bool>;
+pub(crate) type DigestMatches = BTreeMap<DigestPosition, bool>;
 
 /// The number of positions in one exchange: the requesting node's own, and those at which the two differed before.
-const MAX_POSITIONS: usize = OPEN_PLACES + 1;
+const MAX_POSITIONS: usize = MAX_RECHECKS + 1;
 
 /// The digests of the current state, with their positions.
 pub(crate) fn newest(core: &Core, tables: &TablesSnapshot<'_>) -> Result<Digests, Fault> {
@@ -49,13 +49,13 @@ pub(crate) fn position(digests: &Digests) -> StatePosition {
 
 /// The positions at which the state differed from `peer`'s and must be compared again.
 pub(crate) fn disputed_positions(core: &Core, peer: u64) -> impl Iterator<Item = StatePosition> {
-    let open = core.gossip().open_places(peer).into_iter();
+    let open = core.gossip().positions_to_recheck(peer).into_iter();
     open.map(|place| match place {
-        Place::Leaves(size) => StatePosition {
+        DigestPosition::Leaves(size) => StatePosition {
             tree_size: size.get(),
             log_index: 0,
         },
-        Place::Entry(log_index) => StatePosition {
+        DigestPosition::Entry(log_index) => StatePosition {
             tree_size: 0,
             log_index,
         },
@@ -71,8 +71,8 @@ pub(crate) fn compare(
     let mut matches = BTreeMap::new();
     for remote in remote.take(MAX_POSITIONS + 1) {
         let local = digests_at(core, tables, position(&remote))?;
-        let leaves = Place::Leaves(TreeSize::new(local.tree_size));
-        let entry = Place::Entry(local.log_index);
+        let leaves = DigestPosition::Leaves(TreeSize::new(local.tree_size));
+        let entry = DigestPosition::Entry(local.log_index);
         for (place, local, remote) in [
             (leaves, local.leaf_digest, remote.leaf_digest),
             (entry, local.side_digest, remote.side_digest),

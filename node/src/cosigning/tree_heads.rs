@@ -30,12 +30,14 @@ pub(crate) fn evaluate<T: Tables>(
     };
     let own = own_head(core, view, size)?;
     let keys = active.node_keys();
-    let verdict = core.gossip().hear(&keys, own.as_ref(), head, core.uptime());
+    let verdict = core
+        .gossip()
+        .receive_head(&keys, own.as_ref(), head, core.uptime());
     if let Some(verdict) = &verdict {
         if verdict.own == Some(Comparison::Differs)
             && let Some(contradiction) = find_contradiction(core, view, &active, head)?
         {
-            core.gossip().convict(&keys, &contradiction);
+            core.gossip().record_contradiction(&keys, &contradiction);
             save_evidence(core, &active, &contradiction);
         }
         handle_verdict(core, &active, head, verdict);
@@ -108,7 +110,7 @@ fn find_contradiction<T: Tables>(
     let nodes = active.node_keys().into_iter();
     let keys: Vec<_> = nodes.flat_map(|node| [node.log, node.cosigner]).collect();
     let beginning = TreePrefix { root, proof };
-    Ok(Contradiction::across(&keys, head, beginning, &larger))
+    Ok(Contradiction::across_sizes(&keys, head, beginning, &larger))
 }
 
 pub(super) fn warn_if_unreadable(

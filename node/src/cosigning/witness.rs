@@ -364,7 +364,7 @@ fn parse_line(key: &VerifierKey, signed: &SignedCheckpoint, body: &[u8]) -> Opti
     let text = std::str::from_utf8(body).ok()?;
     let mut lines = text.lines().filter_map(|it| SignatureLine::parse(it).ok());
     lines.find(|line| {
-        key.claims(line) && key.verify_cosignature(signed.checkpoint(), line).is_some()
+        key.is_claimed_by(line) && key.verify_cosignature(signed.checkpoint(), line).is_some()
     })
 }
 
@@ -378,13 +378,13 @@ mod tests {
         let old = TreeSize::new(12);
         let parse_answer = |status, body: &str| size_from_refusal(status, body.as_bytes(), old);
         let conflict = StatusCode::CONFLICT;
-        let proof = StatusCode::UNPROCESSABLE_ENTITY;
+        let unprocessable = StatusCode::UNPROCESSABLE_ENTITY;
         assert!(matches!(parse_answer(conflict, "40\n"), Ok(old_size) if old_size.get() == 40));
         for (status, body) in [
             (conflict, ""),
             (conflict, "checkpoint does not match"),
             (conflict, "12\n"),
-            (proof, ""),
+            (unprocessable, ""),
         ] {
             let answer = parse_answer(status, body);
             assert!(

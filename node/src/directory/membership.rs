@@ -233,14 +233,14 @@ mod tests {
     fn a_directory_is_let_in_once_and_shut_out_for_good() {
         let folder = tempfile::tempdir().unwrap();
         let open = || DirectoryMembership::open(DurableFile::new(folder.path().join("admitted")));
-        let admitted = open().unwrap();
-        assert!(!admitted.is_admitted());
-        admitted.join().unwrap();
+        let membership = open().unwrap();
+        assert!(!membership.is_admitted());
+        membership.join().unwrap();
         assert!(open().unwrap().is_admitted());
-        let exclusion_message = admitted
+        let exclusion_message = membership
             .exclude("it signed 9 leaves and holds 4")
             .to_string();
-        assert!(!admitted.is_admitted());
+        assert!(!membership.is_admitted());
         let refused = open().unwrap_err();
         assert_eq!(
             (refused.to_string(), refused.exit_code()),
@@ -254,13 +254,13 @@ mod tests {
         let open =
             || DirectoryMembership::open(DurableFile::new(folder.path().join("admitted"))).unwrap();
         let members = |n| tlog::sha256(&[n]);
-        let admitted = open();
-        admitted.agree(members(1)).unwrap_err();
-        admitted.admit(members(1)).unwrap();
+        let membership = open();
+        membership.agree(members(1)).unwrap_err();
+        membership.admit(members(1)).unwrap();
         open().agree(members(2)).unwrap_err();
-        admitted.admit(members(2)).unwrap();
-        admitted.agree(members(1)).unwrap_err();
-        admitted.agree(members(2)).unwrap();
+        membership.admit(members(2)).unwrap();
+        membership.agree(members(1)).unwrap_err();
+        membership.agree(members(2)).unwrap();
         let again = open();
         again.admit(members(2)).unwrap();
         again.agree(members(2)).unwrap();
@@ -272,11 +272,11 @@ mod tests {
     fn one_that_joined_begins_no_cluster() {
         let folder = tempfile::tempdir().unwrap();
         let file = DurableFile::new(folder.path().join("admitted"));
-        let admitted = DirectoryMembership::open(file.clone()).unwrap();
-        admitted.join().unwrap();
-        for admitted in [admitted, DirectoryMembership::open(file).unwrap()] {
-            admitted.admit(tlog::sha256(b"members")).unwrap_err();
-            admitted.agree(tlog::sha256(b"members")).unwrap_err();
+        let membership = DirectoryMembership::open(file.clone()).unwrap();
+        membership.join().unwrap();
+        for membership in [membership, DirectoryMembership::open(file).unwrap()] {
+            membership.admit(tlog::sha256(b"members")).unwrap_err();
+            membership.agree(tlog::sha256(b"members")).unwrap_err();
         }
     }
 

@@ -21,7 +21,7 @@ use crate::config::Config;
 use crate::cosigning::active_manifest::ActiveManifests;
 use crate::cosigning::checkpoints::Checkpoints;
 use crate::cosigning::cosigner::Cosigner;
-use crate::cosigning::stale_directory::{self, Evidence};
+use crate::cosigning::stale_directory::{self, StaleEvidence};
 use crate::directory::disk::Disk;
 use crate::directory::log_replaced::LogReplacedMark;
 use crate::directory::membership::DirectoryMembership;
@@ -136,7 +136,7 @@ fn open_databases(
         }
         result => result?,
     };
-    metrics.states_set_aside.set(directory.states_set_aside()?);
+    metrics.states_set_aside.set(directory.set_aside_count()?);
     Ok((state, log))
 }
 
@@ -206,8 +206,8 @@ pub(crate) async fn check_with_members(
     let mut hearsay = None;
     for (peer, answer) in &answers {
         match stale_directory::detect(&disk.cosigner, &disk.log, &disk.state, (*peer, answer)) {
-            Some(Evidence::Signed(reason)) => return Err(disk.membership.exclude(&reason)),
-            Some(Evidence::Hearsay(error)) => hearsay = Some(error),
+            Some(StaleEvidence::Signed(reason)) => return Err(disk.membership.exclude(&reason)),
+            Some(StaleEvidence::Hearsay(error)) => hearsay = Some(error),
             None => {}
         }
     }

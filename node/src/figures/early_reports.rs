@@ -51,7 +51,7 @@ pub(super) fn claimed_time<T: Tables>(
     leaf: LeafIndex,
 ) -> Result<Option<UnixSeconds>, Fault> {
     let change = view.changes(leaf, 1)?.pop();
-    Ok(change.and_then(|change| change.claimed))
+    Ok(change.and_then(|change| change.signed_at))
 }
 
 fn has_figures<T: Tables>(view: &View<'_, T>, report: &Head) -> Result<bool, Fault> {

@@ -17,7 +17,7 @@ use proto::v1::{
     ActEffect, ActToSign, EarlyReport, Exception, GetEffectRequest, NightState, UnitEffect,
 };
 use receipt::Leaf;
-use receipt::leaf::{Answered, CertifiedTotals, Decision, Enrol, Gate, Role, Scope};
+use receipt::leaf::{CertifiedTotals, Decision, Enrol, Gate, Role, Scope, YesNo};
 use results::{Summary, Visibility};
 use tlog::{LeafIndex, SignatureLine, SignedNote, UnixSeconds, sha256};
 
@@ -67,7 +67,7 @@ impl EffectQuery {
         let is_known = match (&self.session, &self.read_request) {
             (Some(session), _) => hq.signed_in(session)?.is_some(),
             (None, Some(note)) if !note.signatures().iter().any(is_of_card) => {
-                View::new(tables).reach_of(note, now)? == Some(ReadAccess::Everything)
+                View::new(tables).read_access(note, now)? == Some(ReadAccess::Everything)
             }
             (None, _) => false,
         };
@@ -125,7 +125,7 @@ fn compute<T: Tables>(
     };
     effect.signers = view.signers_needed(&leaf)?;
     if let Some(totals) = certified_totals(&leaf) {
-        effect.totals_outdated = !view.are_current(&totals)?;
+        effect.totals_outdated = !view.are_totals_current(&totals)?;
     }
     let mut details = PreviewDetails::default();
     let mut at_risk = None;
@@ -154,7 +154,7 @@ fn compute<T: Tables>(
     };
     let mut warnings = warnings.finish()?;
     if is_for_cards && !effect.recorded {
-        warnings.splice(..0, warnings::about_cards(&view, &leaf)?);
+        warnings.splice(..0, warnings::key_holder_warning(&view, &leaf)?);
     }
     effect.warnings = warnings;
     Ok(effect)
@@ -172,12 +172,12 @@ fn plan_acts<T: Tables>(
     let mut extra_scopes = Vec::new();
     if let Some((gate, release)) = release_decision(&leaf) {
         let roster = view.shared_roster()?;
-        let mut exceptions = view.exceptions(&gate.scope, release)?;
+        let mut exceptions = view.scope_exceptions(&gate.scope, release)?;
         if query.is_unsigned {
             extra_scopes = view.other_sections(&gate.scope)?;
         }
         for section in &extra_scopes {
-            exceptions.extend(view.exceptions(section, release)?);
+            exceptions.extend(view.scope_exceptions(section, release)?);
         }
         for exception in exceptions {
             effect.exceptions.push(Exception {
@@ -185,7 +185,7 @@ fn plan_acts<T: Tables>(
                 scope: exception.scope.to_string(),
                 reported: exception.reported,
             });
-            let decided_by = view.gate(&exception.scope)?.by;
+            let decided_by = view.gate(&exception.scope)?.leaf;
             let is_seen =
                 || decided_by.map_or(Ok(true), |decided_by| view.has_seen(&leaf, decided_by));
             if query.with_exceptions && (query.is_unsigned || is_seen()?) {
@@ -243,9 +243,9 @@ fn preview<T: Tables>(
                 let broken_rules = details.broken_rules.iter();
                 effect.broken_rules = broken_rules.map(Finding::for_headquarters).collect();
             } else if release_decision(leaf).is_some() {
-                totals::list_contests(effect, Visibility::Released, &view, &after)?;
-            } else if matches!(leaf, Leaf::Close(close) if close.certified().is_none()) {
-                totals::list_contests(effect, Visibility::Everything, &view, &after)?;
+                totals::add_contests(effect, Visibility::Released, &view, &after)?;
+            } else if matches!(leaf, Leaf::Close(close) if close.certified_totals().is_none()) {
+                totals::add_contests(effect, Visibility::Everything, &view, &after)?;
             } else if let Some(visibility) = outcomes_to_show(leaf, &view)? {
                 let all = Summary::of_contests(&after, visibility)?;
                 let all = all.iter().map(|it| super::summary::encode(&after, it));
@@ -278,7 +278,7 @@ fn night_state<T: Tables>(view: &View<'_, T>) -> Result<NightState, Fault> {
     let roster = view.shared_roster()?;
     let units = roster.as_ref().map(|it| results::precincts(view, it));
     let units = units.transpose()?.unwrap_or_default();
-    let summary = Summary::of(view, Visibility::Released, &units)?;
+    let summary = Summary::from_precincts(view, Visibility::Released, &units)?;
     let reported = units
         .iter()
         .filter(|it| it.standing != Standing::NotReported);
@@ -299,7 +299,7 @@ fn night_state<T: Tables>(view: &View<'_, T>) -> Result<NightState, Fault> {
         official: (summary.map_or_default(|it| it.official().as_str().to_owned())),
         under_review: count_with(Standing::UnderReview),
         embargoed: view.is_embargoed()?,
-        closed: view.closed()?.is_some(),
+        closed: view.first_close()?.is_some(),
         shows_reports: view.gate(&Scope::All)?.release == Release::Released,
         certification: certification.to_owned(),
         keys: keys.collect::<Result<_, Fault>>()?,
@@ -318,7 +318,7 @@ const fn release_decision(leaf: &Leaf) -> Option<(&Gate, Release)> {
 
 fn certified_totals(leaf: &Leaf) -> Option<CertifiedTotals> {
     if let Leaf::Close(close) = leaf {
-        close.certified()
+        close.certified_totals()
     } else {
         None
     }
@@ -334,14 +334,16 @@ fn leaf_at_risk<T: Tables>(
 ) -> Result<Option<(LeafIndex, UnixSeconds)>, Fault> {
     let newest = match (settled_unit(leaf), release_decision(leaf)) {
         (Some(unit), _) => newest_record(view, unit)?,
-        (None, Some((gate, release))) => view.overruled(&gate.scope, release)?.into_iter().max(),
+        (None, Some((gate, release))) => {
+            view.overruled_acts(&gate.scope, release)?.into_iter().max()
+        }
         (None, None) => None,
     };
     let (Some(newest), Some(header)) = (newest, leaf.header()) else {
         return Ok(None);
     };
     let time = recorded_at(newest).or(early_reports::claimed_time(view, newest)?);
-    let last_seen_leaf = view.named_by(leaf)?;
+    let last_seen_leaf = view.leaf_named_by(leaf)?;
     let is_later = |time: &UnixSeconds| match last_seen_leaf {
         Some(last_seen_leaf) => newest > last_seen_leaf,
         // Within one second the order is unknown, and withholding is the safe side.
@@ -353,7 +355,7 @@ fn leaf_at_risk<T: Tables>(
 /// The unit whose records an act settles.
 fn settled_unit(leaf: &Leaf) -> Option<&UnitId> {
     if let Leaf::Recanvass(recount) | Leaf::Recount(recount) = leaf {
-        (recount.adopt == Answered::Yes).then_some(&recount.unit)
+        (recount.adopt == YesNo::Yes).then_some(&recount.unit)
     } else if let Leaf::Correction(correction) = leaf {
         Some(&correction.unit)
     } else if let Leaf::Review(review) = leaf {
@@ -410,14 +412,14 @@ fn list_units<B: Tables, A: Tables>(
             standing_after,
             report_before,
             report_after,
-            published: report_after > 0 && after.released(&id)? == Some(Release::Released),
+            published: report_after > 0 && after.release_of(&id)? == Some(Release::Released),
         });
     }
     Ok(())
 }
 
 fn unit_state<T: Tables>(view: &View<'_, T>, id: &UnitId) -> Result<(String, u64), Fault> {
-    if view.released(id)?.is_none() {
+    if view.release_of(id)?.is_none() {
         return Ok(("absent".to_owned(), 0));
     }
     let report = view.head(id)?.map_or(0, |head| head.index.get());

@@ -17,7 +17,7 @@ pub(crate) fn status<T: Tables>(
     // A day that does not exist counts as past, so that the alert cannot stay silent.
     let due = planned_release
         .as_ref()
-        .map(|time| Moment::of_local(time).map_or(0, Moment::unix));
+        .map(|time| Moment::of_local(time).map_or(0, Moment::unix_seconds));
     Ok(Some(Embargo {
         expected: planned_release.map_or_else(String::new, |time| time.to_string()),
         overdue_seconds: due.map_or(0, |due| now.get().saturating_sub(due)),

@@ -13,7 +13,7 @@ use caucus::ContestId;
 use ledger::{Fault, LeafChange, Tables, View};
 use parking_lot::Mutex;
 use proto::v1::FeedPage;
-use results::{Download, DownloadFault, Edition, Issuer, Moment, Publication};
+use results::{Download, DownloadFault, Issuer, Moment, Publication, PublicationInfo};
 use tlog::LeafIndex;
 
 use crate::figures::CompressedBytes;
@@ -79,7 +79,7 @@ impl ExportCache {
             let read = core.read_low_priority(move |core, view| {
                 ExportSet::read(core, &view.of_contest(contest))
             });
-            let export_set = read.await?.ok_or_else(undated)?;
+            let export_set = read.await?.ok_or_else(undated_error)?;
             Ok((export_set.publication.log.size.get(), export_set))
         };
         let size = core.applied_size().get();
@@ -102,7 +102,7 @@ impl ExportCache {
                 Ok((view.tree_size()?.get(), exports))
             });
             let (size, exports) = read.await?;
-            let exports = exports.ok_or_else(undated)?.into_iter();
+            let exports = exports.ok_or_else(undated_error)?.into_iter();
             Ok::<_, Problem>((size, exports.map(Arc::new).collect()))
         };
         let size = self.core.applied_size().get();
@@ -122,7 +122,7 @@ impl ExportCache {
         }
         let source = Arc::clone(export_set);
         let writing = blocking::run(move || {
-            let bytes = format.checked(&source.publication);
+            let bytes = format.write_checked(&source.publication);
             bytes.map(CompressedBytes::new)
         });
         let written = writing.await.map_err(|_panicked| ReadError::Interrupted)?;
@@ -157,7 +157,7 @@ impl ExportCache {
         });
         let changes = reading.await?;
         let publication = &export_set.publication;
-        let logged = results::logged(&changes, &publication.roster);
+        let logged = results::feed_changes(&changes, &publication.roster);
         let page = results::feed::page(publication, &logged, from, LeafIndex::new(next));
         let json = page.map_err(|error| {
             tracing::error!(%error, "a page of the feed could not be written");
@@ -246,7 +246,7 @@ fn publication<T: Tables>(core: &Core, view: &View<'_, T>) -> Result<Option<Publ
                 .map_or_else(String::new, |it| it.title().to_owned()),
         },
     };
-    let edition = Edition {
+    let edition = PublicationInfo {
         issuer,
         day,
         generated,
@@ -256,6 +256,6 @@ fn publication<T: Tables>(core: &Core, view: &View<'_, T>) -> Result<Option<Publ
 }
 
 /// There is no manifest yet, or the clock's date is out of range.
-fn undated() -> Problem {
+fn undated_error() -> Problem {
     Problem::unavailable("this node cannot date a publication").with_advice("use another node")
 }

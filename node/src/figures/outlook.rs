@@ -76,7 +76,7 @@ fn contrary_records<T: Tables>(
     limit: usize,
 ) -> Result<Vec<v1::ContraryRecord>, Fault> {
     let mut records = Vec::new();
-    for UnitInput { unit, open, .. } in open_units.states() {
+    for UnitInput { unit, open, .. } in open_units.unit_inputs() {
         if records.len() < limit && open != Some(OpenReason::Unpublished) {
             records.extend(view.open_records_of(unit)?);
         }
@@ -99,9 +99,9 @@ fn count_open_units(
     roster: &Roster,
     open_units: &OpenPrecincts,
 ) -> BTreeMap<String, u64> {
-    let listed = outlook.questions.iter().map(|it| (&it.unit, it.kind));
+    let listed = outlook.questions.iter().map(|it| (&it.unit, it.reason));
     let mut kinds: BTreeMap<&UnitId, OpenReason> = listed.collect();
-    let in_area = open_units.states().filter(|it| match &outlook.area {
+    let in_area = open_units.unit_inputs().filter(|it| match &outlook.area {
         OutlookArea::Statewide => true,
         OutlookArea::District(id) => roster.district_of(rules, it.unit) == Some(id),
     });
@@ -145,14 +145,14 @@ fn encode_area(
         OutlookArea::District(district) => (
             district.to_string(),
             format!("Congressional district {district}"),
-            summary.of_district(district),
+            summary.district_ranking(district),
         ),
     };
     // Votes are whole numbers.
     let decimals = rules.award().map_or(0, |_| DECIMALS);
     let is_wanted = |kind| filter == OpenUnitFilter::All || kind == OpenReason::UnderReview;
     let units = outlook.questions.iter();
-    let units = units.filter(|it| is_wanted(it.kind)).take(limit);
+    let units = units.filter(|it| is_wanted(it.reason)).take(limit);
     let units = units.map(|question| {
         let id = &question.unit;
         let pool = question.pool.as_ref();
@@ -160,8 +160,8 @@ fn encode_area(
         v1::OpenUnit {
             unit: id.to_string(),
             name: unit.map_or_default(|unit| unit.name.clone()),
-            question: open_reason_label(id, question.kind, open_units).to_owned(),
-            effect: question.effect.decimal(decimals),
+            question: open_reason_label(id, question.reason, open_units).to_owned(),
+            effect: question.max_swing.decimal(decimals),
             pool: pool.map_or_default(ToString::to_string),
         }
     });
@@ -180,7 +180,7 @@ fn encode_area(
         rivals: rivals.collect(),
         units: units.collect(),
         units_open: u64::try_from(outlook.questions.len()).unwrap_or(u64::MAX),
-        units_unbounded: outlook.unbounded,
+        units_unbounded: outlook.unbounded_count,
     }
 }
 
@@ -188,11 +188,11 @@ fn encode_rival(rival: &Rival, decimals: u8) -> v1::RivalOutlook {
     v1::RivalOutlook {
         group: rival.group.to_string(),
         margin: rival.margin.decimal(decimals),
-        margin_exact: rival.margin.exact(),
+        margin_exact: rival.margin.fraction_text(),
         open: rival.open.total().decimal(decimals),
-        open_held: rival.open.held.decimal(decimals),
+        open_held: rival.open.under_review.decimal(decimals),
         open_disputed: rival.open.disputed.decimal(decimals),
-        open_silent: rival.open.silent.decimal(decimals),
+        open_silent: rival.open.missing.decimal(decimals),
         open_coins: rival.open.chance.decimal(decimals),
         decided: rival.decision == Decision::Decided,
     }
@@ -228,11 +228,11 @@ mod tests {
             usize::MAX,
         )
         .unwrap();
-        let whole = &outlook.contests[0];
+        let statewide = &outlook.contests[0];
         let progress = summary.progress();
-        assert_eq!(whole.questions["held"], progress.under_review);
-        assert_eq!(whole.questions["silent"], progress.not_reported);
-        let listed = u64::try_from(whole.units.len()).unwrap();
+        assert_eq!(statewide.questions["held"], progress.under_review);
+        assert_eq!(statewide.questions["silent"], progress.not_reported);
+        let listed = u64::try_from(statewide.units.len()).unwrap();
         assert!(listed < progress.under_review, "some have no effect");
     }
 }

@@ -15,7 +15,7 @@ impl PaperCache {
         view: &View<'_, T>,
     ) -> Result<MutexGuard<'_, PaperStates>, Fault> {
         let mut states = self.0.lock();
-        states.read(view)?;
+        states.update(view)?;
         Ok(states)
     }
 }

@@ -56,15 +56,15 @@ impl Progress {
         view: &View<'_, T>,
     ) -> Result<u64, Fault> {
         let active = core.manifests.current(view)?;
-        let (Some(active), None) = (active, view.closed()?) else {
+        let (Some(active), None) = (active, view.first_close()?) else {
             return Ok(0);
         };
         let opening_hours = (active.manifest.opens.get(), active.manifest.closes.get());
         let now = core.clock.seconds().get();
-        Ok(self.stalled(&mut core.observations().last_progress, opening_hours, now))
+        Ok(self.observe_stall(&mut core.observations().last_progress, opening_hours, now))
     }
 
-    fn stalled(self, last: &mut LastChange, (opens, closes): (u64, u64), now: u64) -> u64 {
+    fn observe_stall(self, last: &mut LastChange, (opens, closes): (u64, u64), now: u64) -> u64 {
         if last.reported != self.reported {
             last.reported = self.reported;
             last.unix_seconds = now;
@@ -107,7 +107,7 @@ mod tests {
                 ..Progress::default()
             };
             let opening_hours = (OPENS * 60, (OPENS + 360) * 60);
-            let stalled = progress.stalled(&mut last, opening_hours, minute * 60);
+            let stalled = progress.observe_stall(&mut last, opening_hours, minute * 60);
             assert_eq!(stalled, expected * 60, "{case}");
         }
     }

@@ -28,10 +28,10 @@ pub(crate) struct ResponseCache<K, T> {
 }
 
 /// The last response. It is locked while the next one is computed.
-type Slot<T> = Arc<Mutex<Option<CachedValue<T>>>>;
+type Slot<T> = Arc<Mutex<Option<CachedResponse<T>>>>;
 
 #[derive(Debug)]
-struct CachedValue<T> {
+struct CachedResponse<T> {
     computed_at: Instant,
     /// The earliest time for the next computation.
     next_allowed: Instant,
@@ -78,7 +78,7 @@ impl<K: Ord, T> ResponseCache<K, T> {
         let (size, value) = compute.await?;
         let value = Arc::new(value);
         let pause = MIN_GAP.max(computed_at.elapsed().saturating_mul(PAUSE_FACTOR));
-        *entry = Some(CachedValue {
+        *entry = Some(CachedResponse {
             computed_at,
             next_allowed: computed_at.checked_add(pause).unwrap_or(computed_at),
             size,
@@ -131,20 +131,20 @@ mod tests {
     struct Tree {
         size: Cell<u64>,
         computations: Cell<u32>,
-        newest: ResponseCache<(), u64>,
+        cache: ResponseCache<(), u64>,
     }
 
     impl Tree {
         /// A response for a caller that asks now, if computing one takes this long.
-        async fn get(&self, takes: Duration) -> u64 {
+        async fn get(&self, compute_time: Duration) -> u64 {
             let compute = async {
                 let size = self.size.get();
-                tokio::time::sleep(takes).await;
+                tokio::time::sleep(compute_time).await;
                 self.computations.set(self.computations.get() + 1);
                 Ok::<_, Infallible>((size, size))
             };
             let Ok(value) = self
-                .newest
+                .cache
                 .get((), self.size.get(), Duration::ZERO, compute)
                 .await;
             *value
@@ -185,20 +185,20 @@ mod tests {
             tree.size.set(size);
             tree.get(long).await;
         }
-        let least = long * PAUSE_FACTOR * (tree.computations.get() - 1);
-        assert!(begun.elapsed() >= least, "{:?}", begun.elapsed());
+        let min_elapsed = long * PAUSE_FACTOR * (tree.computations.get() - 1);
+        assert!(begun.elapsed() >= min_elapsed, "{:?}", begun.elapsed());
     }
 
     #[tokio::test(start_paused = true)]
     async fn at_most_drops_the_kind_that_was_not_requested_for_the_longest_time() {
-        let newest = ResponseCache::with_capacity(2);
+        let cache = ResponseCache::with_capacity(2);
         let mut computations = Vec::new();
         for key in ["a", "b", "a", "c", "a", "b"] {
             let compute = async {
                 computations.push(key);
                 Ok::<_, Infallible>((1, ()))
             };
-            let Ok(_) = newest.get(key, 1, Duration::ZERO, compute).await;
+            let Ok(_) = cache.get(key, 1, Duration::ZERO, compute).await;
             tokio::time::advance(SHORT).await;
         }
         assert_eq!(computations, ["a", "b", "c", "b"]);
@@ -206,23 +206,23 @@ mod tests {
 
     #[tokio::test(start_paused = true)]
     async fn a_failure_is_for_who_saw_it_and_the_next_tries_again() {
-        let newest: ResponseCache<(), u64> = ResponseCache::default();
-        let failed = newest.get((), 1, Duration::ZERO, async { Err("no") });
+        let cache: ResponseCache<(), u64> = ResponseCache::default();
+        let failed = cache.get((), 1, Duration::ZERO, async { Err("no") });
         assert_eq!(failed.await, Err("no"));
-        let answer = newest.get((), 1, Duration::ZERO, async { Ok::<_, &str>((1, 5)) });
+        let answer = cache.get((), 1, Duration::ZERO, async { Ok::<_, &str>((1, 5)) });
         assert_eq!(answer.await.map(|value| *value), Ok(5));
     }
 
     #[tokio::test(start_paused = true)]
     async fn an_answer_is_made_anew_when_the_tree_has_grown_and_a_moment_has_passed() {
-        let recent = ResponseCache::default();
+        let cache = ResponseCache::default();
         let computations = Cell::new(0);
         let get = async |size| {
             let compute = async {
                 computations.set(computations.get() + 1);
                 Ok::<_, Infallible>((size, size))
             };
-            let Ok(value) = recent.get((), size, Duration::from_secs(1), compute).await;
+            let Ok(value) = cache.get((), size, Duration::from_secs(1), compute).await;
             *value
         };
         assert_eq!((get(5).await, get(5).await, get(6).await), (5, 5, 5));

@@ -34,13 +34,13 @@ fn encode_row(rules: &SheetRules, row: &ResultRow) -> GroupResult {
     }
     match (rules.award(), group) {
         (Some(award), _) => {
-            result.first_alignment = row.of(rules, &award.reads().first);
-            result.final_alignment = row.of(rules, &award.reads().last);
-            result.delegates = row.of(rules, form.result());
-            result.sde_exact = row.sde.exact();
+            result.first_alignment = row.sum_of(rules, &award.inputs().first);
+            result.final_alignment = row.sum_of(rules, &award.inputs().last);
+            result.delegates = row.sum_of(rules, form.result());
+            result.sde_exact = row.sde.fraction_text();
             result.sde = row.sde.decimal(DECIMALS);
         }
-        (None, Some(_)) if !is_contest_row => result.result = row.of(rules, form.result()),
+        (None, Some(_)) if !is_contest_row => result.result = row.sum_of(rules, form.result()),
         (None, Some(_) | None) => {}
     }
     result

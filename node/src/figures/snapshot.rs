@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use bytes::Bytes;
 use caucus::{
-    Basis, ColumnId, DistrictId, Kind, NationalDelegates, Ranking, ResultRow, Results, Standing,
+    Basis, ColumnId, DistrictId, NationalDelegates, Ranking, ResultRow, Results, Standing, UnitKind,
 };
 use ledger::{Coverage, Fault, Release, Tables, UnitSummary, View};
 use proto::v1::{AreaResult, Certification, GroupResult, NationalResult, ResultsSnapshot};
@@ -36,9 +36,9 @@ pub(crate) fn read<T: Tables>(
                 .is_some_and(|it| it.national_rule().is_some())
     }) {
         units = results::precincts(view, &night.roster)?;
-        summary = Summary::of(view, visibility, &units)?;
+        summary = Summary::from_precincts(view, visibility, &units)?;
     }
-    let national = summary.as_ref().and_then(Summary::national);
+    let national = summary.as_ref().and_then(Summary::national_delegates);
     let summary = summary.filter(|_| has_areas);
     let encoded_summary = summary.as_ref().map(|it| summary::encode(view, it));
     let encoded_summary = encoded_summary.transpose()?;
@@ -92,8 +92,8 @@ fn count_doubtful(snapshot: &mut ResultsSnapshot, night: &Night, units: &[UnitSu
         total_impossible += impossible;
         let kind = &unit_summary.unit.kind;
         let areas = match kind {
-            Kind::Precinct { .. } => &mut snapshot.counties,
-            Kind::Satellite { .. } => &mut snapshot.pools,
+            UnitKind::Precinct { .. } => &mut snapshot.counties,
+            UnitKind::Satellite { .. } => &mut snapshot.pools,
         };
         let district = night.roster.district_of(&night.rules, unit_summary.unit);
         let district = district.map(DistrictId::as_str);
@@ -142,7 +142,7 @@ fn encode(
         units_held: night.counts.held,
         units_verified: night.counts.verified,
         units_disputed: night.counts.disputed,
-        units_released: night.released(),
+        units_released: night.released_count(),
         units_released_verified: night.released_verified,
         statewide: total.groups,
         recomputed: total.recomputed,
@@ -152,14 +152,14 @@ fn encode(
             .only_contest()
             .and_then(|it| it.delegate_rule())
             .map(|rule| {
-                let open = national.map_or_else(|| rule.total(), NationalDelegates::open);
+                let open = national.map_or_else(|| rule.total(), NationalDelegates::open_seats);
                 open.get()
             }),
         first_results: first_results.unwrap_or_default(),
         certification: night.certification.map(|certification| Certification {
-            leaf_index: certification.by.get(),
+            leaf_index: certification.leaf.get(),
             totals_leaf: certification.totals.get(),
-            time: certification.signed.get(),
+            time: certification.signed_at.get(),
             corrected: certification.is_corrected,
         }),
         ..ResultsSnapshot::default()
@@ -189,7 +189,7 @@ fn encode_area(
         if basis == Basis::Recomputed && night.rules.award().is_none() {
             return Vec::new();
         }
-        let rows = night.on(basis).and_then(&rows);
+        let rows = night.results_on(basis).and_then(&rows);
         rows.map_or_default(|rows| rows::encode_area(&night.rules, rows))
     };
     let groups = rows_for_basis(Basis::Reported);
@@ -220,12 +220,12 @@ fn add_areas(night: &Night, summary: &Summary, snapshot: &mut ResultsSnapshot) {
     for county in night.roster.counties() {
         let mut coverage = Coverage::default();
         for section in night.roster.sections_of(&county.id) {
-            let own = night.sections.get(&section.id).copied().unwrap_or_default();
-            add_coverage(section.district.as_ref(), own);
-            coverage.add(own);
+            let of_section = night.sections.get(&section.id).copied().unwrap_or_default();
+            add_coverage(section.district.as_ref(), of_section);
+            coverage.add(of_section);
         }
         let label = (county.id.as_str(), county.name.as_str());
-        let ranking = summary.of_county(&county.id);
+        let ranking = summary.county_ranking(&county.id);
         let area = encode_area(night, label, coverage, ranking, |results| {
             results.counties.get(&county.id)
         });
@@ -240,7 +240,7 @@ fn add_areas(night: &Night, summary: &Summary, snapshot: &mut ResultsSnapshot) {
         let coverage = night.pools.get(&pool.id).copied().unwrap_or_default();
         add_coverage(pool.district.as_ref(), coverage);
         let label = (pool.id.as_str(), pool.name.as_str());
-        let ranking = summary.of_pool(&pool.id);
+        let ranking = summary.pool_ranking(&pool.id);
         let area = encode_area(night, label, coverage, ranking, |results| {
             results.pools.get(&pool.id)
         });
@@ -249,7 +249,7 @@ fn add_areas(night: &Night, summary: &Summary, snapshot: &mut ResultsSnapshot) {
     for (id, coverage) in districts {
         let name = format!("Congressional district {id}");
         let label = (id.as_str(), name.as_str());
-        let ranking = summary.of_district(id);
+        let ranking = summary.district_ranking(id);
         let area = encode_area(night, label, coverage, ranking, |results| {
             results.districts.get(id)
         });
@@ -267,12 +267,12 @@ fn encode_national(
         let districts = national.districts.iter();
         NationalResult {
             group: id.to_string(),
-            delegates: national.of(id).get(),
+            delegates: national.seats_of(id).get(),
             districts: districts
-                .map(|(district, allocation)| (district.to_string(), allocation.of(id).get()))
+                .map(|(district, allocation)| (district.to_string(), allocation.seats_of(id).get()))
                 .collect(),
-            at_large: national.at_large.of(id).get(),
-            leaders: national.leaders.of(id).get(),
+            at_large: national.at_large.seats_of(id).get(),
+            leaders: national.party_leaders.seats_of(id).get(),
         }
     };
     rules.groups().iter().map(encode_group).collect()

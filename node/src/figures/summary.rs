@@ -51,9 +51,9 @@ pub(super) fn outcome<T: Tables>(
 
 pub(super) fn ranking(rules: &SheetRules, ranking: &Ranking) -> v1::Ranking {
     let ids = |lines: &[Line]| lines.iter().map(|it| it.group.to_string()).collect();
-    let (leaders, margin) = ranking.first();
-    let doubtful_units = ranking.being_checked().iter();
-    let has_seats = !ranking.method().is_plain();
+    let (leaders, margin) = ranking.first_place();
+    let doubtful_units = ranking.doubtful_units().iter();
+    let has_seats = !ranking.method().is_plurality();
     let seats = ranking.lines().iter().filter(|_| has_seats);
     v1::Ranking {
         seats: seats.map(|it| it.seat.as_str().to_owned()).collect(),

@@ -2,15 +2,15 @@
 
 use std::sync::Arc;
 
-use caucus::{ContestId, FindingCode, Kind, Unit, UnitId};
+use caucus::{ContestId, FindingCode, Unit, UnitId, UnitKind};
 use ledger::{
-    AttestStanding, ComparedFinding, CountAgainView, CountKind, DisputeView, Fault, FindingState,
-    HeadOrigin, LeafChange, Membership, ReadAccess, RivalStanding, Tables, UnitFinding, UnitView,
+    AttestStanding, ComparedFinding, CountKind, DisputeView, Fault, FindingState, HeadOrigin,
+    LeafChange, Membership, ReadAccess, RecountView, RivalStanding, Tables, UnitFinding, UnitView,
     View, Worth,
 };
 use proto::v1;
 use receipt::Leaf;
-use receipt::leaf::Answered;
+use receipt::leaf::YesNo;
 use results::page::{Story, StoryCell};
 use results::{NightUnit, Visibility};
 use tlog::LeafIndex;
@@ -59,7 +59,7 @@ fn restrict<T: Tables>(
     }
     // These findings name the units that have the same figures.
     let duplicates =
-        [FindingCode::DuplicateRow, FindingCode::DuplicateHalf].map(FindingCode::as_str);
+        [FindingCode::DuplicateSheet, FindingCode::DuplicateColumn].map(FindingCode::as_str);
     let findings = &mut trace.findings;
     findings.retain(|it| !duplicates.contains(&it.code.as_str()));
     // The worth of a satellite follows from the attendance of its whole pool.
@@ -99,8 +99,8 @@ fn build<T: Tables>(
     let unit = &unit_view.unit;
     let area = valuation.roster.area_of(unit).to_owned();
     let (county, pool) = match unit.kind {
-        Kind::Precinct { .. } => (area, String::new()),
-        Kind::Satellite { .. } => (String::new(), area),
+        UnitKind::Precinct { .. } => (area, String::new()),
+        UnitKind::Satellite { .. } => (String::new(), area),
     };
     let district = valuation.roster.district_of(&valuation.rules, unit);
     let mut trace = v1::UnitTrace {
@@ -118,14 +118,18 @@ fn build<T: Tables>(
         settled: view.is_settled(unit)?,
         findings: findings(view, &unit_view)?,
         story: Some(encode_story(Story::read(view, &unit_view)?)),
-        witnesses: unit_view.witnesses.iter().map(|leaf| leaf.get()).collect(),
+        witnesses: unit_view
+            .confirmations
+            .iter()
+            .map(|leaf| leaf.get())
+            .collect(),
         beside: other_reports(view, &unit_view)?,
         paper: view.paper(unit)?.state.to_string(),
         ..empty_trace(view, unit)?
     };
     if let Some(source) = &unit_view.source {
         trace.origin.push_str(origin_word(source.origin));
-        trace.figures_leaf = source.figures.get();
+        trace.figures_leaf = source.figures_leaf.get();
     }
     if let Some(sheet) = &unit_view.worksheet {
         trace.worked = caucus::explain_award(valuation.rules.of_unit(unit), unit, sheet);
@@ -133,7 +137,7 @@ fn build<T: Tables>(
     for dispute in &unit_view.disputes {
         trace.disputes.push(encode_dispute(view, dispute)?);
     }
-    let recounts = unit_view.counts_again.iter();
+    let recounts = unit_view.recounts.iter();
     trace.counted_again = recounts
         .map(|recount| encode_recount(recount, &unit_view, valuation))
         .collect();
@@ -231,10 +235,10 @@ fn encode_unit_finding(
 /// A finding without its state in the log.
 pub(super) fn encode_finding(finding: &caucus::Finding) -> v1::Finding {
     v1::Finding {
-        details: finding.figures.clone(),
+        details: finding.detail.clone(),
         code: finding.code.as_str().to_owned(),
         severity: finding.severity().to_string(),
-        for_chair: finding.by_its_code(),
+        for_chair: finding.fixed_text(),
         for_headquarters: finding.for_headquarters(),
         cells: finding.cells.iter().map(ToString::to_string).collect(),
         ..v1::Finding::default()
@@ -279,19 +283,15 @@ fn other_reports<T: Tables>(
             .to_owned(),
         });
     }
-    if unit_view
-        .counts_again
-        .iter()
-        .any(|it| it.adopted == Answered::No)
-    {
+    if unit_view.recounts.iter().any(|it| it.adopted == YesNo::No) {
         let open_records = view.open_records_of(&unit_view.unit)?;
         let is_open = |leaf| {
             open_records
                 .iter()
-                .any(|it| it.leaf == leaf && it.is_count())
+                .any(|it| it.leaf == leaf && it.is_repeated_count())
         };
         let counts = unit_view
-            .counts_again
+            .recounts
             .iter()
             .filter(|it| is_open(it.leaf.index));
         reports.extend(counts.map(|count| v1::Beside {
@@ -321,13 +321,13 @@ fn encode_dispute<T: Tables>(
     Ok(v1::Dispute {
         leaf_index: dispute.leaf.index.get(),
         leaf_hash: dispute.leaf.hash.as_bytes().to_vec().into(),
-        of: dispute.of.as_bytes().to_vec().into(),
+        of: dispute.head_hash.as_bytes().to_vec().into(),
         claims,
         reason,
         state: match dispute.answer {
             None => "open",
-            Some((_, Answered::Yes)) => "upheld",
-            Some((_, Answered::No)) => "rejected",
+            Some((_, YesNo::Yes)) => "upheld",
+            Some((_, YesNo::No)) => "rejected",
         }
         .to_owned(),
         answered_by: dispute.answer.map(|(leaf, _)| leaf.get()),
@@ -335,7 +335,7 @@ fn encode_dispute<T: Tables>(
 }
 
 fn encode_recount(
-    recount: &CountAgainView,
+    recount: &RecountView,
     unit_view: &UnitView,
     valuation: &Worth,
 ) -> v1::CountedAgain {
@@ -347,12 +347,12 @@ fn encode_recount(
         }
         .to_owned(),
         leaf_index: recount.leaf.index.get(),
-        adopted: recount.adopted == Answered::Yes,
+        adopted: recount.adopted == YesNo::Yes,
         attendees: valuation.rules.attendees(sheet).get(),
         groups: rows::encode_sheet(
             valuation.rules.of_unit(&unit_view.unit),
             |column, group| sheet.number(column, group),
-            &valuation.of(&unit_view.unit, sheet),
+            &valuation.unit_sdes(&unit_view.unit, sheet),
         ),
     }
 }
@@ -361,7 +361,7 @@ fn trail_entry<T: Tables>(
     view: &View<'_, T>,
     change: &LeafChange,
 ) -> Result<v1::TrailEntry, Fault> {
-    let events = change.units.iter().flat_map(|unit| &unit.deeds);
+    let events = change.units.iter().flat_map(|unit| &unit.events);
     let mut effects: Vec<String> = events.map(|event| event.as_str().to_owned()).collect();
     if let (Some(scope), true) = (&change.scope, effects.is_empty()) {
         effects.push(format!("{} {scope}", change.kind));
@@ -373,7 +373,7 @@ fn trail_entry<T: Tables>(
         leaf_hash: change.leaf.hash.as_bytes().to_vec().into(),
         r#type: change.kind.to_string(),
         signers: signers.collect(),
-        claimed_time: change.claimed.map_or(0, tlog::UnixSeconds::get),
+        claimed_time: change.signed_at.map_or(0, tlog::UnixSeconds::get),
         effects,
         note: note.into(),
     })

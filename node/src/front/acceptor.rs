@@ -44,7 +44,7 @@ impl<S: Send + 'static> Accept<TcpStream, S> for Acceptor {
     fn accept(&self, mut stream: TcpStream, service: S) -> Self::Future {
         let acceptor = self.clone();
         Box::pin(async move {
-            let caller = proxy::caller(&acceptor.proxies, &mut stream).await?;
+            let caller = proxy::connection_origin(&acceptor.proxies, &mut stream).await?;
             let stream = GuardedStream::admit(&acceptor.connections, stream, caller.address())?;
             let connection = Arc::clone(stream.connection());
             let stream = match &acceptor.identity {

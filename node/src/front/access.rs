@@ -93,7 +93,7 @@ impl Access {
 
     /// Refuses a caller who may not read the files of published figures.
     pub(super) fn check_files(&self, core: &Core) -> Result<(), CallError> {
-        self.refuse_unless_state(core, None, |view| {
+        self.refuse_unless_state_allows(core, None, |view| {
             Ok(*self.read_scope() == ReadAccess::Everything || !view.is_wholly_embargoed()?)
         })
     }
@@ -117,19 +117,19 @@ impl Access {
 
     /// Refuses a caller who may not read this unit's records. Call it after reading them, because a hold may come between.
     pub(crate) fn check_unit(&self, core: &Core, unit: &UnitId) -> Result<(), CallError> {
-        self.refuse_unless_state(core, None, |view| {
+        self.refuse_unless_state_allows(core, None, |view| {
             view.may_read_unit(self.read_scope(), unit)
         })
     }
 
     /// Refuses a caller who may not read this leaf, which must exist. The refusal tells a chair that it does.
     pub(crate) fn check_leaf(&self, core: &Core, index: LeafIndex) -> Result<(), CallError> {
-        self.refuse_unless_state(core, Some(index), |view| {
+        self.refuse_unless_state_allows(core, Some(index), |view| {
             view.may_read(self.read_scope(), index)
         })
     }
 
-    fn refuse_unless_state(
+    fn refuse_unless_state_allows(
         &self,
         core: &Core,
         leaf: Option<LeafIndex>,
@@ -213,7 +213,7 @@ impl Credential {
                 }
             }
             Self::Request(source, note) => {
-                let read_scope = View::new(tables).reach_of(note, core.clock.seconds())?;
+                let read_scope = View::new(tables).read_access(note, core.clock.seconds())?;
                 let reputation = &core.admission.reputation;
                 let now = Instant::now();
                 match (&read_scope, note.signatures().first()) {

@@ -165,7 +165,7 @@ impl ConnectionTable {
         let connections = self.connections.values();
         let spare = connections
             .filter(|connection| only_source.is_none_or(|source| connection.source == source))
-            .filter_map(|connection| Some((connection.need()?, connection.id)));
+            .filter_map(|connection| Some((connection.eviction_rank()?, connection.id)));
         let (_, id) = spare.min().ok_or(AllBusy)?;
         self.close(id);
         Ok(())
@@ -211,7 +211,7 @@ impl Connection {
     }
 
     /// Registers the task to wake when the connection is closed.
-    pub(crate) fn register(&self, waker: &std::task::Waker) {
+    pub(crate) fn register_waker(&self, waker: &std::task::Waker) {
         self.waker.register(waker);
     }
 
@@ -233,7 +233,7 @@ impl Connection {
     }
 
     /// Its rank among those that may be closed: idle readers, busy readers, idle others, each the longest idle first.
-    fn need(&self) -> Option<(bool, bool, Instant)> {
+    fn eviction_rank(&self) -> Option<(bool, bool, Instant)> {
         let activity = self.activity.lock();
         let is_reader = activity.user == User::Reader;
         let is_busy = !activity.calls.is_empty();
@@ -293,14 +293,14 @@ impl Drop for CallGuard {
 mod tests {
     use super::*;
 
-    const RULES: ConnectionLimits = ConnectionLimits {
+    const LIMITS: ConnectionLimits = ConnectionLimits {
         max_total: 3,
         max_per_source: 2,
         first_call_timeout: Duration::from_secs(10),
         idle_timeout: Duration::from_secs(100),
     };
 
-    fn from(last_octet: u8) -> SocketAddr {
+    fn address(last_octet: u8) -> SocketAddr {
         SocketAddr::from(([192, 0, 2, last_octet], 1))
     }
 
@@ -311,13 +311,13 @@ mod tests {
 
     #[test]
     fn the_one_that_rested_longest_makes_room() {
-        let connections = Connections::new(RULES);
+        let connections = Connections::new(LIMITS);
         let now = Instant::now();
         let at = |seconds| now + Duration::from_secs(seconds);
-        let second = connections.admit(from(2), at(2)).unwrap();
-        let first = connections.admit(from(1), at(1)).unwrap();
-        let third = connections.admit(from(3), at(3)).unwrap();
-        let fourth = connections.admit(from(4), at(4)).unwrap();
+        let second = connections.admit(address(2), at(2)).unwrap();
+        let first = connections.admit(address(1), at(1)).unwrap();
+        let third = connections.admit(address(3), at(3)).unwrap();
+        let fourth = connections.admit(address(4), at(4)).unwrap();
         let all = [&first, &second, &third, &fourth];
         assert_eq!(closing(&all), [true, false, false, false]);
         assert_eq!(connections.count(), 3);
@@ -325,65 +325,65 @@ mod tests {
 
     #[test]
     fn a_connection_at_work_is_not_given_up_and_a_newcomer_is_turned_away() {
-        let connections = Connections::new(RULES);
+        let connections = Connections::new(LIMITS);
         let now = Instant::now();
         let entries: Vec<ConnectionEntry> = (1..=3)
-            .map(|last_octet| connections.admit(from(last_octet), now).unwrap())
+            .map(|last_octet| connections.admit(address(last_octet), now).unwrap())
             .collect();
         let mut calls: Vec<CallGuard> = entries
             .iter()
             .map(|entry| entry.connection().start_call(None))
             .collect();
-        assert_eq!(connections.admit(from(9), now).unwrap_err(), AllBusy);
+        assert_eq!(connections.admit(address(9), now).unwrap_err(), AllBusy);
         drop(calls.remove(1));
-        let _newcomer = connections.admit(from(9), now).unwrap();
+        let _newcomer = connections.admit(address(9), now).unwrap();
         let all: Vec<&ConnectionEntry> = entries.iter().collect();
         assert_eq!(closing(&all), [false, true, false]);
     }
 
     #[test]
     fn readers_make_room_before_a_chair_who_has_rested_longer() {
-        let connections = Connections::new(RULES);
+        let connections = Connections::new(LIMITS);
         let now = Instant::now();
         let at = |seconds| now + Duration::from_secs(seconds);
         let [chair, streaming, idle] =
-            [1, 2, 3].map(|it| connections.admit(from(it), at(it.into())).unwrap());
+            [1, 2, 3].map(|it| connections.admit(address(it), at(it.into())).unwrap());
         chair.connection().classify(Class::ChairRead);
         for entry in [&chair, &streaming, &idle] {
             entry.connection().classify(Class::Read);
         }
         let _stream = streaming.connection().start_call(None);
-        let _first = connections.admit(from(4), at(4)).unwrap();
+        let _first = connections.admit(address(4), at(4)).unwrap();
         assert_eq!(closing(&[&chair, &streaming, &idle]), [false, false, true]);
-        let _second = connections.admit(from(5), at(5)).unwrap();
+        let _second = connections.admit(address(5), at(5)).unwrap();
         assert_eq!(closing(&[&chair, &streaming, &idle]), [false, true, true]);
     }
 
     #[test]
     fn a_source_with_too_many_gives_up_its_own() {
-        let connections = Connections::new(RULES);
+        let connections = Connections::new(LIMITS);
         let now = Instant::now();
-        let other = connections.admit(from(2), now).unwrap();
+        let other = connections.admit(address(2), now).unwrap();
         let at = |seconds| now + Duration::from_secs(seconds);
-        let first = connections.admit(from(1), at(1)).unwrap();
-        let second = connections.admit(from(1), at(2)).unwrap();
-        let third = connections.admit(from(1), at(3)).unwrap();
+        let first = connections.admit(address(1), at(1)).unwrap();
+        let second = connections.admit(address(1), at(2)).unwrap();
+        let third = connections.admit(address(1), at(3)).unwrap();
         let all = [&other, &first, &second, &third];
         assert_eq!(closing(&all), [false, true, false, false]);
     }
 
     #[test]
     fn sweep_closes_silent_idle_and_stalled_connections() {
-        let connections = Connections::new(RULES);
+        let connections = Connections::new(LIMITS);
         let now = Instant::now();
         let at = |seconds| now + Duration::from_secs(seconds);
-        let silent = connections.admit(from(1), now).unwrap();
-        let rested = connections.admit(from(2), now).unwrap();
-        drop(rested.connection().start_call(None));
-        let stalled = connections.admit(from(3), now).unwrap();
+        let silent = connections.admit(address(1), now).unwrap();
+        let idle = connections.admit(address(2), now).unwrap();
+        drop(idle.connection().start_call(None));
+        let stalled = connections.admit(address(3), now).unwrap();
         let _call = stalled.connection().start_call(Some(at(50)));
         let _stream = stalled.connection().start_call(None);
-        let all = [&silent, &rested, &stalled];
+        let all = [&silent, &idle, &stalled];
         for (seconds, expected) in [
             (9, [false, false, false]),
             (11, [true, false, false]),
@@ -398,9 +398,9 @@ mod tests {
 
     #[test]
     fn a_connection_that_ends_leaves_the_list() {
-        let connections = Connections::new(RULES);
+        let connections = Connections::new(LIMITS);
         let now = Instant::now();
-        drop(connections.admit(from(1), now).unwrap());
+        drop(connections.admit(address(1), now).unwrap());
         assert_eq!(connections.count(), 0);
         assert!(connections.table.lock().per_source.is_empty());
     }

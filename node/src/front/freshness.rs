@@ -54,7 +54,7 @@ impl Freshness {
     }
 
     /// Returns when a stream must end.
-    pub(crate) async fn lost(self, core: &Arc<Core>) -> CallError {
+    pub(crate) async fn wait_until_lost(self, core: &Arc<Core>) -> CallError {
         loop {
             if let Err(error) = self.check(core).await {
                 return error;

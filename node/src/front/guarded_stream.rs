@@ -65,7 +65,7 @@ impl AsyncRead for GuardedStream {
         buffer: &mut ReadBuf<'_>,
     ) -> Poll<io::Result<()>> {
         // The task that serves a connection always waits for its next byte, so one waker is enough.
-        self.connection().register(context.waker());
+        self.connection().register_waker(context.waker());
         self.check_open()?;
         Pin::new(&mut self.stream).poll_read(context, buffer)
     }

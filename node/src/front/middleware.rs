@@ -326,7 +326,7 @@ mod tests {
 
     use super::*;
 
-    async fn taken(body: Body) -> Result<usize, CallError> {
+    async fn read_length(body: Body) -> Result<usize, CallError> {
         let body = read_body(&HeaderMap::new(), body, 100).await;
         body.map(|body| body.len())
     }
@@ -334,14 +334,14 @@ mod tests {
     #[tokio::test(start_paused = true)]
     async fn a_request_that_does_not_come_is_not_waited_for() {
         let silence = futures::stream::pending::<Result<Bytes, Infallible>>();
-        let silent = taken(Body::from_stream(silence)).await;
+        let silent = read_length(Body::from_stream(silence)).await;
         assert_eq!(silent, Err(CallError::TimedOut));
     }
 
     #[tokio::test]
     async fn a_request_that_comes_goes_on_unless_it_is_too_large() {
-        assert_eq!(taken(Body::from(vec![0; 105])).await, Ok(105));
-        let larger = taken(Body::from(vec![0; 106])).await;
+        assert_eq!(read_length(Body::from(vec![0; 105])).await, Ok(105));
+        let larger = read_length(Body::from(vec![0; 106])).await;
         assert_eq!(larger, Err(CallError::TooLarge));
         let mut headers = HeaderMap::new();
         headers.insert(header::CONTENT_LENGTH, HeaderValue::from_static("4194304"));

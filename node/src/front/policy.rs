@@ -363,7 +363,7 @@ mod tests {
     use super::*;
 
     /// All methods that this program describes and serves on the API's port.
-    fn described() -> BTreeSet<String> {
+    fn described_methods() -> BTreeSet<String> {
         let sets = [
             proto::FILE_DESCRIPTOR_SET,
             tonic_health::pb::FILE_DESCRIPTOR_SET,
@@ -390,6 +390,6 @@ mod tests {
     #[test]
     fn every_method_has_a_row_and_every_row_a_method() {
         let rows: BTreeSet<String> = METHODS.iter().map(|(path, _)| (*path).to_owned()).collect();
-        assert_eq!(rows, described());
+        assert_eq!(rows, described_methods());
     }
 }

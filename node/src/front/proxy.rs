@@ -48,7 +48,7 @@ impl ConnectionOrigin {
 }
 
 /// Determines who opened a connection. The proxy's header is removed from the stream.
-pub(super) async fn caller(
+pub(super) async fn connection_origin(
     proxies: &Proxies,
     stream: &mut TcpStream,
 ) -> io::Result<ConnectionOrigin> {
@@ -173,7 +173,7 @@ mod tests {
         client.write_all(bytes).await?;
         let (mut stream, peer) = listener.accept().await?;
         let proxies = Proxies::try_from(vec!["127.0.0.1".to_owned()]).unwrap();
-        let opened_by = caller(&proxies, &mut stream).await?;
+        let opened_by = connection_origin(&proxies, &mut stream).await?;
         if opened_by == ConnectionOrigin::ProxyMachine(peer) {
             let mut rest = vec![0; bytes.len()];
             stream.read_exact(&mut rest).await?;

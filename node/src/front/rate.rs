@@ -64,14 +64,14 @@ mod tests {
     fn a_source_has_its_burst_and_then_its_rate_and_all_together_have_one_too() {
         let clock = FakeRelativeClock::default();
         let rate = RateLimit::with_clock(quota(20, 40), quota(200, 200), &clock);
-        let passed = |last_octet| {
+        let allowed_calls = |last_octet| {
             (0..1_000)
                 .filter(|_| rate.allows(source(last_octet)))
                 .count()
         };
-        assert_eq!(passed(1), 40);
-        assert_eq!((2..=255).map(passed).sum::<usize>(), 160);
+        assert_eq!(allowed_calls(1), 40);
+        assert_eq!((2..=255).map(allowed_calls).sum::<usize>(), 160);
         clock.advance(Duration::from_millis(50));
-        assert_eq!(passed(1), 1);
+        assert_eq!(allowed_calls(1), 1);
     }
 }

@@ -104,7 +104,7 @@ impl Redirector {
     /// The addresses on the cards come first, because security keys work only there.
     async fn search(self: &Arc<Self>, core: &Core) -> Option<Url> {
         let redirector = Arc::clone(self);
-        let (client, listed) = blocking::run(move || redirector.read_files())
+        let (client, node_list) = blocking::run(move || redirector.read_files())
             .await
             .ok()??;
         let parse = |address: &str| Url::parse(address).ok();
@@ -114,7 +114,7 @@ impl Redirector {
         let mut probes: FuturesOrdered<_> = on_cards
             .filter(|address| !self.may_return_here(address))
             .chain(members.filter_map(|it| parse(&format!("https://{it}"))))
-            .chain(listed.split_whitespace().filter_map(parse))
+            .chain(node_list.split_whitespace().filter_map(parse))
             .filter(|address| address.scheme() == scheme)
             .take(MAX_ADDRESSES)
             .map(|address| keep_if_ready(core, &client, address))
@@ -141,8 +141,8 @@ impl Redirector {
             .redirect(reqwest::redirect::Policy::none())
             .timeout(PROBE_TIMEOUT)
             .no_proxy();
-        let listed = std::fs::read_to_string(&self.nodes_file).unwrap_or_default();
-        Some((client.build().ok()?, listed))
+        let node_list = std::fs::read_to_string(&self.nodes_file).unwrap_or_default();
+        Some((client.build().ok()?, node_list))
     }
 }
 

@@ -145,7 +145,7 @@ mod tests {
     }
     /// Polls a response `times` times, like a client that reads this many parts of it. Returns whether its connection
     /// is closed `after` that time.
-    async fn is_closed(body: Body, times: usize, after: Duration) -> bool {
+    async fn is_cut_off(body: Body, times: usize, after: Duration) -> bool {
         let limits = ConnectionLimits {
             max_total: 1,
             max_per_source: 1,
@@ -155,27 +155,27 @@ mod tests {
         let connections = Connections::new(limits);
         let now = Instant::now();
         let from = SocketAddr::from(([192, 0, 2, 1], 1));
-        let open = connections.admit(from, now).unwrap();
-        let call = open.connection().start_call(None);
+        let entry = connections.admit(from, now).unwrap();
+        let call = entry.connection().start_call(None);
         let permit = Permits::new(1, 1).take(source(1)).unwrap();
-        let mut held = ResponseBody::new(body, Some(call), permit);
+        let mut response = ResponseBody::new(body, Some(call), permit);
         for _ in 0..times {
             let _polled = futures::poll!(std::future::poll_fn(|context| {
-                Pin::new(&mut held).poll_frame(context)
+                Pin::new(&mut response).poll_frame(context)
             }));
         }
         connections.sweep(Instant::now() + after);
-        open.connection().is_closing()
+        entry.connection().is_closing()
     }
 
     #[tokio::test]
     async fn a_client_that_stops_reading_loses_its_connection_and_one_that_waits_does_not() {
         let large = || Body::from(vec![0; 10 * CHUNK_BYTES]);
-        assert!(!is_closed(large(), 1, MAX_LAG / 2).await);
-        assert!(is_closed(large(), 1, MAX_LAG).await);
+        assert!(!is_cut_off(large(), 1, MAX_LAG / 2).await);
+        assert!(is_cut_off(large(), 1, MAX_LAG).await);
         let event = stream::iter([Ok::<_, Infallible>("an event")]);
         let events = Body::from_stream(event.chain(stream::pending()));
-        assert!(!is_closed(events, 2, Duration::from_hours(1)).await);
+        assert!(!is_cut_off(events, 2, Duration::from_hours(1)).await);
     }
 
     #[test]

@@ -34,10 +34,16 @@ pub(crate) mod tests {
 
     #[test]
     fn a_site_of_ipv6_is_one_source_and_a_mapped_address_is_its_ipv4_one() {
-        let of = |text: &str| CallerNetwork::new(text.parse().unwrap());
-        assert_eq!(of("[2001:db8::1]:1"), of("[2001:db8::ffff:2]:2"));
-        assert_eq!(of("[2001:db8:0:1200::1]:1"), of("[2001:db8:0:12ff::1]:1"));
-        assert_ne!(of("[2001:db8:0:1200::1]:1"), of("[2001:db8:0:1300::1]:1"));
-        assert_eq!(of("[::ffff:192.0.2.1]:1"), source(1));
+        let network = |text: &str| CallerNetwork::new(text.parse().unwrap());
+        assert_eq!(network("[2001:db8::1]:1"), network("[2001:db8::ffff:2]:2"));
+        assert_eq!(
+            network("[2001:db8:0:1200::1]:1"),
+            network("[2001:db8:0:12ff::1]:1")
+        );
+        assert_ne!(
+            network("[2001:db8:0:1200::1]:1"),
+            network("[2001:db8:0:1300::1]:1")
+        );
+        assert_eq!(network("[::ffff:192.0.2.1]:1"), source(1));
     }
 }

@@ -45,8 +45,12 @@ fn admission() -> Admission {
 }
 
 /// Requests a permit for a note from a source. The note names `key`, if there is one.
-fn note(admission: &Admission, last_octet: u8, key: Option<KeyId>) -> Result<Permit, RejectReason> {
-    call(
+fn admit_note(
+    admission: &Admission,
+    last_octet: u8,
+    key: Option<KeyId>,
+) -> Result<Permit, RejectReason> {
+    admit_call(
         admission,
         &NOTE,
         last_octet,
@@ -55,7 +59,7 @@ fn note(admission: &Admission, last_octet: u8, key: Option<KeyId>) -> Result<Per
 }
 
 /// Requests a permit for a call from a source that makes this claim.
-fn call(
+fn admit_call(
     admission: &Admission,
     policy: &Policy,
     last_octet: u8,
@@ -67,22 +71,22 @@ fn call(
     )
 }
 
-fn chair(admission: &Admission) -> Result<Permit, RejectReason> {
-    note(admission, 1, Some(CHAIR))
+fn admit_chair(admission: &Admission) -> Result<Permit, RejectReason> {
+    admit_note(admission, 1, Some(CHAIR))
 }
 
-fn read(admission: &Admission, last_octet: u8) -> Result<Permit, RejectReason> {
-    call(admission, &READ, last_octet, Claim::Nothing)
+fn admit_read(admission: &Admission, last_octet: u8) -> Result<Permit, RejectReason> {
+    admit_call(admission, &READ, last_octet, Claim::Nothing)
 }
 
 #[test]
 fn no_class_takes_the_places_of_another() {
     let admission = admission();
-    let _read = read(&admission, 1).unwrap();
-    let _stranger = note(&admission, 1, None).unwrap();
-    let more = note(&admission, 2, None);
+    let _read = admit_read(&admission, 1).unwrap();
+    let _stranger = admit_note(&admission, 1, None).unwrap();
+    let more = admit_note(&admission, 2, None);
     assert_eq!(more.unwrap_err(), RejectReason::InFlight);
-    let _chair = chair(&admission).unwrap();
+    let _chair = admit_chair(&admission).unwrap();
     for class in [
         Class::Page,
         Class::ChairRead,
@@ -109,14 +113,14 @@ fn a_claim_whose_signatures_failed_loses_the_reserved_lane_and_nobody_else() {
     let admission = admission();
     let other = KeyId::from_bytes([2; 4]);
     for _ in 0..3 {
-        drop(note(&admission, 1, Some(other)).unwrap());
+        drop(admit_note(&admission, 1, Some(other)).unwrap());
         let caller = admission.caller(NOTE.class, source(1), Claim::Key(other));
         admission.record_authenticity(&caller, false);
     }
-    let _stranger = note(&admission, 3, None).unwrap();
-    let suspect = note(&admission, 1, Some(other));
+    let _stranger = admit_note(&admission, 3, None).unwrap();
+    let suspect = admit_note(&admission, 1, Some(other));
     assert_eq!(suspect.unwrap_err(), RejectReason::InFlight);
-    chair(&admission).unwrap();
+    admit_chair(&admission).unwrap();
 }
 
 /// The names of keys are public. A source therefore gets only a few permits until one of its notes was authentic, so
@@ -125,17 +129,17 @@ fn a_claim_whose_signatures_failed_loses_the_reserved_lane_and_nobody_else() {
 fn a_source_has_few_places_until_it_has_proved_itself() {
     let admission = admission_with(Limits::default());
     let mut held = Vec::new();
-    while let Ok(permit) = chair(&admission) {
+    while let Ok(permit) = admit_chair(&admission) {
         held.push(permit);
     }
     assert_eq!(held.len(), UNPROVEN_PERMITS);
     let caller = admission.caller(NOTE.class, source(1), Claim::Key(CHAIR));
     admission.record_authenticity(&caller, true);
-    while let Ok(permit) = chair(&admission) {
+    while let Ok(permit) = admit_chair(&admission) {
         held.push(permit);
     }
     assert_eq!(held.len(), 1024 / 8 * 7);
-    note(&admission, 2, Some(CHAIR)).unwrap();
+    admit_note(&admission, 2, Some(CHAIR)).unwrap();
 }
 
 #[test]
@@ -143,13 +147,13 @@ fn one_source_does_not_take_all_reads() {
     let admission = admission_with(Limits::default());
     let mut held = Vec::new();
     let reason = loop {
-        match read(&admission, 1) {
+        match admit_read(&admission, 1) {
             Ok(permit) => held.push(permit),
             Err(reason) => break reason,
         }
     };
     assert_eq!((held.len(), reason), (64, RejectReason::Share));
-    read(&admission, 2).unwrap();
+    admit_read(&admission, 2).unwrap();
 }
 
 /// Callers with a session, a card or an active key can continue to work while strangers send too many requests, even
@@ -157,30 +161,31 @@ fn one_source_does_not_take_all_reads() {
 #[test]
 fn strangers_at_headquarters_take_no_place_of_people_with_cards() {
     let admission = admission_with(Limits::default());
-    let act = Policy {
+    let desk_write = Policy {
         class: Class::Desk,
         ..NOTE
     };
-    let look = Policy {
+    let desk_read = Policy {
         writes: false,
-        ..act
+        ..desk_write
     };
-    let passed = |last_octet| {
-        let calls = (0..150).map(|_| call(&admission, &act, last_octet, Claim::Nothing));
+    let admitted_calls = |last_octet| {
+        let calls =
+            (0..150).map(|_| admit_call(&admission, &desk_write, last_octet, Claim::Nothing));
         calls.flatten().count()
     };
-    assert_eq!(passed(1), 100, "one address");
-    assert_eq!(passed(2), 100, "another one");
-    assert!(passed(3) < 10, "all together have had theirs");
-    let reply = call(&admission, &act, 1, Claim::Nothing);
+    assert_eq!(admitted_calls(1), 100, "one address");
+    assert_eq!(admitted_calls(2), 100, "another one");
+    assert!(admitted_calls(3) < 10, "all together have had theirs");
+    let reply = admit_call(&admission, &desk_write, 1, Claim::Nothing);
     assert_eq!(reply.unwrap_err(), RejectReason::Rate);
     let mut held = Vec::new();
-    while let Ok(permit) = call(&admission, &look, 1, Claim::Nothing) {
+    while let Ok(permit) = admit_call(&admission, &desk_read, 1, Claim::Nothing) {
         held.push(permit);
     }
     assert_eq!(held.len(), ANONYMOUS_DESK_PERMITS / 2);
     for claim in [Claim::DeskSecret, Claim::Key(CHAIR)] {
-        call(&admission, &act, 1, claim).unwrap();
+        admit_call(&admission, &desk_write, 1, claim).unwrap();
     }
 }
 
@@ -217,11 +222,11 @@ fn a_full_disk_a_backlog_and_a_drain_close_the_door_to_notes_only() {
     ] {
         let admission = admission();
         admission.record_load(backlog, free);
-        assert_eq!(chair(&admission).err(), expected);
-        read(&admission, 1).unwrap();
+        assert_eq!(admit_chair(&admission).err(), expected);
+        admit_read(&admission, 1).unwrap();
     }
     let admission = admission();
     admission.drain();
-    assert_eq!(chair(&admission).unwrap_err(), RejectReason::Draining);
-    read(&admission, 1).unwrap();
+    assert_eq!(admit_chair(&admission).unwrap_err(), RejectReason::Draining);
+    admit_read(&admission, 1).unwrap();
 }

@@ -24,7 +24,7 @@ pub(super) fn read<T: Tables>(core: &Core, view: &View<'_, T>) -> Result<Bundle,
                 receipt: receipt_of(core, view, version.index)?,
             });
         }
-        if let Some(manifest) = view.manifest_at(version.index.size_with())? {
+        if let Some(manifest) = view.manifest_at(version.index.min_tree_size())? {
             file_hashes.extend(manifest.named_files());
         }
     }

@@ -26,7 +26,7 @@ use crate::{Core, submission};
 
 impl Service {
     async fn handle_order(&self, bytes: &[u8]) -> Result<Obeyed, OrderError> {
-        if BuildFreeze::is_meant(bytes) {
+        if BuildFreeze::has_heading(bytes) {
             restrict_builds::execute(&self.core, bytes).await?;
             return Ok(Obeyed::default());
         }

@@ -25,8 +25,8 @@ impl Exports for Service {
         request: Request<GetExportRequest>,
     ) -> Result<Response<Self::GetExportStream>, Status> {
         let request = request.into_inner();
-        let format =
-            Download::parse(&request.format).ok_or_else(|| status::invalid(Download::CHOICES))?;
+        let format = Download::parse(&request.format)
+            .ok_or_else(|| status::invalid(Download::FORMATS_HINT))?;
         status::check_contest_choice(&request.contest, request.all_contests)?;
         catch_up_unless_local(&self.core, request.local).await?;
         let contest = contest::choose(&self.core, &request.contest)?;

@@ -51,7 +51,7 @@ impl StatusService for Service {
             })
         });
         let tree = tree.await?;
-        let checks = readiness::current(core).await;
+        let checks = readiness::current_checks(core).await;
         let mut status = encode_status(core, tree, &checks);
         if let Some(test_result) = test_result {
             add_self_test(&mut status, test_result);
@@ -61,12 +61,13 @@ impl StatusService for Service {
 }
 
 fn add_self_test(status: &mut NodeStatus, mut test_result: SelfTestResult) {
-    status.path_works = Some(test_result.fault.is_none() && status.cosigning_stopped.is_empty());
+    status.path_works =
+        Some(test_result.failed_step.is_none() && status.cosigning_stopped.is_empty());
     for member in &mut status.members {
         let error = test_result.connection_errors.remove(&member.ordinal);
         member.connection_error = error.unwrap_or_default();
     }
-    if let Some((cause, why)) = test_result.fault {
+    if let Some((cause, why)) = test_result.failed_step {
         let check = encode_check("path", cause, Severity::Warning, why, &status.node);
         status.warnings.push(check.sentence.clone());
         status.checks.push(check);
@@ -103,7 +104,7 @@ fn encode_status(core: &Core, tree: TreeStatus, checks: &[ReadinessCheck]) -> No
     let stop = core.disk.cosigner.stopped();
     let stop = stop.as_ref();
     let faults = checks.iter().filter_map(|it| {
-        let (cause, severity, why) = it.verdict.fault()?;
+        let (cause, severity, why) = it.verdict.problem()?;
         let name = it.name.as_str();
         Some(encode_check(name, cause, severity, why, &whoami.id))
     });

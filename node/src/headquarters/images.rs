@@ -19,7 +19,7 @@ use crate::submission::RecordError;
 use crate::{Core, ReadError};
 
 /// The interval between two checks for missing images.
-const PERIOD: Duration = Duration::from_secs(5);
+const CHECK_INTERVAL: Duration = Duration::from_secs(5);
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) enum UploadState {
@@ -216,7 +216,7 @@ pub(crate) async fn run(core: Arc<Core>) {
     let mut applied = core.replica.applied_watch();
     loop {
         let remaining = fetch_missing(&core, &mut local_hashes).await;
-        wait_for_check(&mut applied, PERIOD, remaining).await;
+        wait_for_check(&mut applied, CHECK_INTERVAL, remaining).await;
     }
 }
 

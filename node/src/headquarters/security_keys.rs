@@ -43,7 +43,11 @@ impl Default for Challenges {
 impl Challenges {
     /// Creates a challenge for one answer, in base64.
     pub(crate) fn new_challenge(&self, now: Instant) -> Option<String> {
-        let prefix = [&random::<16>().ok()?[..], &self.millis(now).to_be_bytes()].concat();
+        let prefix = [
+            &random::<16>().ok()?[..],
+            &self.uptime_ms(now).to_be_bytes(),
+        ]
+        .concat();
         let hash = self.hash(&prefix)?;
         Some(b64::encode([&prefix[..], hash.as_bytes()].concat()))
     }
@@ -59,7 +63,7 @@ impl Challenges {
             return false;
         }
         let at = prefix.last_chunk().map_or(0, |at| u64::from_be_bytes(*at));
-        let age = self.millis(now).saturating_sub(at);
+        let age = self.uptime_ms(now).saturating_sub(at);
         let mut answered = self.answered.lock();
         answered.retain(|_, at| now.saturating_duration_since(*at) < LIFETIME);
         u128::from(age) < LIFETIME.as_millis() && answered.insert(challenge.to_vec(), now).is_none()
@@ -69,7 +73,7 @@ impl Challenges {
         Some(sha256(&[&self.secret?[..], prefix].concat()))
     }
 
-    fn millis(&self, now: Instant) -> u64 {
+    fn uptime_ms(&self, now: Instant) -> u64 {
         let since = now.saturating_duration_since(self.started);
         u64::try_from(since.as_millis()).unwrap_or(u64::MAX)
     }
@@ -98,13 +102,12 @@ mod tests {
 
     use super::*;
 
-    /// The bytes before an Ed25519 key.
-    const ED25519: &[u8] = b"\x30\x2a\x30\x05\x06\x03\x2b\x65\x70\x03\x21\x00";
+    const ED25519_KEY_PREFIX: &[u8] = b"\x30\x2a\x30\x05\x06\x03\x2b\x65\x70\x03\x21\x00";
 
     /// A key that signs with Ed25519, in the form in which browsers pass on its answers.
-    struct Token(SignerKey);
+    struct FakeKey(SignerKey);
 
-    impl Token {
+    impl FakeKey {
         fn client_data(kind: &str, challenge: &str) -> String {
             let challenge = challenge.replace('+', "-").replace('/', "_");
             let challenge = challenge.trim_end_matches('=');
@@ -119,8 +122,8 @@ mod tests {
             [site.as_bytes(), &[5][..], &[0; 4]].concat()
         }
 
-        fn add(&self, challenge: &str) -> AddedKey {
-            let key = [ED25519, self.0.verifier().public_bytes()].concat();
+        fn register(&self, challenge: &str) -> AddedKey {
+            let key = [ED25519_KEY_PREFIX, self.0.verifier().public_bytes()].concat();
             AddedKey {
                 id: "a2V5".to_owned(),
                 key: b64::encode(key),
@@ -132,42 +135,50 @@ mod tests {
 
     #[test]
     fn challenges_that_nobody_answers_keep_no_key_out() {
-        let token = Token(SignerKey::from_seed(KeyName::parse("a").unwrap(), [7; 32]));
+        let token = FakeKey(SignerKey::from_seed(KeyName::parse("a").unwrap(), [7; 32]));
         let challenges = Challenges::default();
         let now = Instant::now();
         let first = challenges.new_challenge(now).unwrap();
         for _ in 0..2_000 {
             challenges.new_challenge(now).unwrap();
         }
-        assert!(challenges.accept_key(&token.add(&first), now).is_some());
+        assert!(
+            challenges
+                .accept_key(&token.register(&first), now)
+                .is_some()
+        );
         let last = challenges.new_challenge(now).unwrap();
-        assert!(challenges.accept_key(&token.add(&last), now).is_some());
+        assert!(challenges.accept_key(&token.register(&last), now).is_some());
     }
 
     #[test]
     fn a_challenge_is_answered_once_and_by_a_touch() {
-        let token = Token(SignerKey::from_seed(KeyName::parse("a").unwrap(), [7; 32]));
+        let token = FakeKey(SignerKey::from_seed(KeyName::parse("a").unwrap(), [7; 32]));
         let challenges = Challenges::default();
         let now = Instant::now();
         let challenge = challenges.new_challenge(now).unwrap();
-        let added = token.add(&challenge);
+        let added = token.register(&challenge);
         let credential = challenges.accept_key(&added, now).unwrap();
         assert_eq!(credential.site, "report.example");
         assert_eq!(challenges.accept_key(&added, now), None, "answered twice");
         let late = challenges.new_challenge(now).unwrap();
         let after = now + LIFETIME;
-        assert_eq!(challenges.accept_key(&token.add(&late), after), None);
+        assert_eq!(challenges.accept_key(&token.register(&late), after), None);
         for length in [0, 32, 56] {
-            let strange = token.add(&b64::encode(vec![1; length]));
-            assert_eq!(challenges.accept_key(&strange, now), None, "nobody drew it");
+            let unissued = token.register(&b64::encode(vec![1; length]));
+            assert_eq!(
+                challenges.accept_key(&unissued, now),
+                None,
+                "nobody drew it"
+            );
         }
 
         // A signature of other bytes is not valid.
         let challenge = challenges.new_challenge(now).unwrap();
         let touch = KeyAssertion {
             id: credential.id.clone(),
-            client_data: b64::encode(Token::client_data("webauthn.get", &challenge)),
-            authenticator_data: b64::encode(Token::authenticator_data()),
+            client_data: b64::encode(FakeKey::client_data("webauthn.get", &challenge)),
+            authenticator_data: b64::encode(FakeKey::authenticator_data()),
             signature: b64::encode([0; 64]),
         };
         assert!(!challenges.verify_assertion(&touch, &credential, now));

@@ -36,7 +36,7 @@ pub(crate) async fn list(
 }
 
 /// `POST /v1/headquarters/findings`. Administrators may call from any network, as with their orders.
-pub(crate) async fn submit_checks(
+pub(crate) async fn submit_findings(
     State(core): State<Arc<Core>>,
     State(cache): State<Arc<DeskCache>>,
     State(machine_checks): State<Arc<Mutex<SharedFindings>>>,
@@ -65,7 +65,7 @@ async fn node_checklist(core: &Arc<Core>, cache: &DeskCache) -> Result<Readiness
         Ok((canary_reports::read(core, view)?, view.has_safeguards()?))
     });
     let (canary, has_safeguards) = reading.await?;
-    let checks = health::current(core).await;
+    let checks = health::current_checks(core).await;
     let faults = checks
         .iter()
         .filter_map(|it| it.failure().or_else(|| it.warning()));
@@ -75,7 +75,7 @@ async fn node_checklist(core: &Arc<Core>, cache: &DeskCache) -> Result<Readiness
         node_counts: node_counts(core),
         faults: faults.collect(),
         allowed_builds: core.disk.allowed_builds.names(),
-        excluded: members.filter(|it| it.excluded).map(|it| it.name).collect(),
+        excluded_members: members.filter(|it| it.excluded).map(|it| it.name).collect(),
         canary,
     };
     Ok(Readiness {

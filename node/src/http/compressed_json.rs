@@ -80,21 +80,21 @@ mod tests {
     #[test]
     fn a_client_with_the_file_gets_no_body_and_others_get_an_encoding_they_accept() {
         let json = CompressedJson::json(&vec!["a"; 100]).unwrap();
-        let with = |name, value: &str| {
+        let respond_to = |name, value: &str| {
             let mut headers = HeaderMap::new();
             headers.insert(name, value.parse().unwrap());
             json.respond(&headers)
         };
         let tag = format!("\"{}\"", json.tag.to_hex());
-        assert_eq!(with(header::IF_NONE_MATCH, &tag).status(), 304);
-        assert_eq!(with(header::IF_NONE_MATCH, "\"other\"").status(), 200);
+        assert_eq!(respond_to(header::IF_NONE_MATCH, &tag).status(), 304);
+        assert_eq!(respond_to(header::IF_NONE_MATCH, "\"other\"").status(), 200);
         for (accepted, encoding) in [
             ("gzip, deflate, br", Some("gzip")),
             ("br;q=1.0, GZIP;q=0.5", Some("gzip")),
             ("gzip;q=0", None),
             ("identity", None),
         ] {
-            let answer = with(header::ACCEPT_ENCODING, accepted);
+            let answer = respond_to(header::ACCEPT_ENCODING, accepted);
             let found = answer.headers().get(header::CONTENT_ENCODING);
             assert_eq!(
                 found.map(HeaderValue::as_bytes),

@@ -44,7 +44,8 @@ pub(super) async fn file(
     cache_headers: ResultsCacheHeaders,
     headers: HeaderMap,
 ) -> Result<Response, Problem> {
-    let format = Download::parse(&format).ok_or_else(|| Problem::not_found(Download::CHOICES))?;
+    let format =
+        Download::parse(&format).ok_or_else(|| Problem::not_found(Download::FORMATS_HINT))?;
     let export_set = exports.export_set_for(format, contest).await?;
     let file = exports.file(&export_set, format).await?;
     let name = format.file_name(&export_set.publication);

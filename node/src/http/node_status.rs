@@ -82,7 +82,7 @@ pub(super) async fn status(
     State(core): State<Arc<Core>>,
     State(certificate): State<Arc<TlsIdentity>>,
 ) -> Result<Response, Problem> {
-    let checks = readiness::current(&core).await;
+    let checks = readiness::current_checks(&core).await;
     // The size is read before the manifest. Pages take a log with leaves and without `rehearsal` for a live election.
     let tree_size = core.applied_size().get();
     let active = core.active_manifest_now()?;

@@ -9,7 +9,7 @@ use headquarters::{
     SessionAct, Signable, Staff,
 };
 use serde_json::{Map, Value, json};
-use xtask::openapi::{Schemas, compare, reference, requests, responses};
+use xtask::openapi::{Schemas, compare, reference, request_schemas, response_schemas};
 
 use super::route::{Parameter, Route, Schema, TEXT};
 use super::{election, node_status, receipts, routes, submit, units};
@@ -254,7 +254,7 @@ fn schema(body_schema: Schema) -> Value {
 
 fn own_schemas() -> Schemas {
     let mut messages: Schemas = serde_json::from_str(proto::JSON_SCHEMAS).unwrap();
-    let mut schemas = responses(|generator| {
+    let mut schemas = response_schemas(|generator| {
         generator.subschema_for::<(
             election::ManifestVersion,
             node_status::NodeJson,
@@ -273,7 +273,7 @@ fn own_schemas() -> Schemas {
         )>();
         generator.subschema_for::<(preview::Totals, sheets::SheetRow)>();
     });
-    schemas.extend(requests(|generator| {
+    schemas.extend(request_schemas(|generator| {
         generator.subschema_for::<NoteJson>();
     }));
     // Fields with the types of messages are skipped above, because their schemas come from the `.proto` files.

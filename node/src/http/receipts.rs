@@ -243,7 +243,7 @@ pub(super) async fn current_report(
     let current = unit_view.and_then(|unit_view| Some((unit_view.head?, unit_view)));
     let (head, unit_view) =
         current.ok_or_else(|| Problem::not_found(format!("no report counts for `{unit}` here")))?;
-    let figures_leaf = unit_view.source.as_ref().map(|source| source.figures);
+    let figures_leaf = unit_view.source.as_ref().map(|source| source.figures_leaf);
     let report = CurrentReport {
         unit,
         standing: unit_view.standing.as_str(),

@@ -55,7 +55,7 @@ impl PageCache {
         view: &View<'_, T>,
     ) -> Result<Option<Totals>, Fault> {
         let mut colours = self.colours.lock();
-        colours.read(view)?;
+        colours.update(view)?;
         let mut totals = Totals::read(view, &colours)?;
         if let Some(totals) = &mut totals {
             totals.time_zone = core.publication_config.time_zone.clone().map(|zone| zone.0);
@@ -66,7 +66,7 @@ impl PageCache {
 
     fn contests<T: Tables>(&self, view: &View<'_, T>) -> Result<Option<Contests>, Fault> {
         let mut colours = self.colours.lock();
-        colours.read(view)?;
+        colours.update(view)?;
         Contests::read(view, &colours)
     }
 

@@ -151,19 +151,19 @@ impl Route {
         self
     }
 
-    pub(super) fn json(self, name: &'static str) -> Self {
+    pub(super) fn returns_json(self, name: &'static str) -> Self {
         self.returns(&[200], JSON, Schema::Named(name))
     }
 
-    pub(super) fn list(self, name: &'static str) -> Self {
+    pub(super) fn returns_list(self, name: &'static str) -> Self {
         self.returns(&[200], JSON, Schema::List(name))
     }
 
-    pub(super) fn text(self) -> Self {
+    pub(super) fn returns_text(self) -> Self {
         self.returns(&[200], TEXT, Schema::Text)
     }
 
-    pub(super) fn bytes(self, media: &[&'static str]) -> Self {
+    pub(super) fn returns_bytes(self, media: &[&'static str]) -> Self {
         let add = |route: Self, media: &&'static str| route.returns(&[200], media, Schema::Bytes);
         media.iter().fold(self, add)
     }

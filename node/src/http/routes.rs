@@ -23,10 +23,10 @@ use crate::headquarters::http::{
 
 const EVENTS_SUMMARY: &str = "Server-sent events: `results` with the statewide figures after each change, and \
     `alive`. The id is the number of leaves";
-const PAGE_CONTEST: &str =
+const PAGE_CONTEST_HELP: &str =
     "The id of a contest, if the election has several; by default the whole election";
-const NAMED_SCOPES: &str = "true: also for the counties and units that earlier acts have named";
-const UNRELEASED: &str = "true: also figures that the publishers have not released";
+const NAMED_HELP: &str = "true: also for the counties and units that earlier acts have named";
+const UNRELEASED_HELP: &str = "true: also figures that the publishers have not released";
 /// A call without a session gets 401.
 const SIGNED_IN: &[Option<&str>] = &[Some("session")];
 /// A call without a session counts as that of a person without a role: it sees less, or gets 403.
@@ -52,14 +52,14 @@ fn public_log() -> Vec<Route> {
     vec![
         Route::get("/checkpoint", PUBLIC.no_figures(), log::checkpoint)
             .summary("The newest cosigned head of the log")
-            .text(),
+            .returns_text(),
         Route::get("/tile/{*path}", PUBLIC, log::tile)
             .summary("Hashes of the log, for leaves that are published and applied on this node")
-            .bytes(&[BYTES]),
+            .returns_bytes(&[BYTES]),
         Route::get("/tile/entries/{*path}", PUBLIC, log::entries)
             .summary("Leaves of the log, exactly as signed")
             .compressed()
-            .bytes(&[BYTES]),
+            .returns_bytes(&[BYTES]),
         Route::get("/v1/consistency", PUBLIC.no_figures(), log::consistency)
             .summary("The proof that one published tree begins with another")
             .query("from", Number, "The number of leaves of the smaller tree")
@@ -69,24 +69,24 @@ fn public_log() -> Vec<Route> {
                 Number,
                 "The number of leaves of the larger tree; the newest by default",
             )
-            .text(),
+            .returns_text(),
         Route::get(
             "/v1/manifests",
             CHAIR_READ.no_figures(),
             election::manifests,
         )
         .summary("Every version of the election's manifest")
-        .list("ManifestVersion"),
+        .returns_list("ManifestVersion"),
         Route::get(
             "/v1/manifests/{version}",
             CHAIR_READ.no_figures(),
             election::manifest,
         )
         .summary("A manifest, exactly as signed")
-        .text(),
+        .returns_text(),
         Route::get("/v1/files/{hash}", CHAIR_READ.no_figures(), election::file)
             .summary("Rules, roster, roll or a policy, by the hash in a manifest")
-            .text(),
+            .returns_text(),
     ]
 }
 
@@ -101,12 +101,12 @@ fn results() -> Vec<Route> {
                 "false: only the statewide figures, unless `units` is true",
             )
             .query("units", Flag, "true: also every unit that has reported")
-            .query("unreleased", Flag, UNRELEASED)
-            .json("ResultsSnapshot"),
+            .query("unreleased", Flag, UNRELEASED_HELP)
+            .returns_json("ResultsSnapshot"),
         Route::get("/v1/results/events", EVENTS.published_only(), events::results)
             .summary(EVENTS_SUMMARY)
             .contest_query()
-            .query("unreleased", Flag, UNRELEASED)
+            .query("unreleased", Flag, UNRELEASED_HELP)
             .returns(&[200], "text/event-stream", Text),
         Route::get("/v1/outlook", PUBLIC_RESULTS, results::outlook)
             .summary("The results that can still change: each margin with the open questions")
@@ -116,18 +116,18 @@ fn results() -> Vec<Route> {
                 Enum(&["held"]),
                 "held: only units under review, released or not, two hundred at most",
             )
-            .query("unreleased", Flag, UNRELEASED)
-            .json("Outlook"),
+            .query("unreleased", Flag, UNRELEASED_HELP)
+            .returns_json("Outlook"),
         Route::get("/v1/canvass", PUBLIC_RESULTS, results::canvass)
             .summary("The state of every unit's paper, and whether unchecked units could change an outcome")
-            .query("unreleased", Flag, UNRELEASED)
-            .json("Canvass"),
+            .query("unreleased", Flag, UNRELEASED_HELP)
+            .returns_json("Canvass"),
         Route::get("/v1/timeline", PUBLIC_RESULTS.published_only(), results::timeline)
             .summary(
                 "The course of the night: reported units by time, and changes of recorded figures",
             )
             .contest_query()
-            .json("Timeline"),
+            .returns_json("Timeline"),
         Route::get("/v1/feed", PUBLIC_RESULTS.files(), feed::page)
             .summary("The changes since a leaf: `precinct-tally/feed/v1`")
             .contest_query()
@@ -141,7 +141,7 @@ fn results() -> Vec<Route> {
                 Number,
                 "The most leaves on the page; 0, the default, is the largest page",
             )
-            .json("FeedPage"),
+            .returns_json("FeedPage"),
         Route::get("/v1/exports/{format}", PUBLIC_RESULTS.files(), feed::file)
             .summary("The results as a file; `nist` has all contests, the others have one")
             .contest_query()
@@ -157,7 +157,7 @@ fn results_page() -> Vec<Route> {
         Route::get(path, PUBLIC_RESULTS.published_only(), handler).query(
             "contest",
             Text,
-            PAGE_CONTEST,
+            PAGE_CONTEST_HELP,
         )
     };
     vec![
@@ -165,29 +165,29 @@ fn results_page() -> Vec<Route> {
             results_page::document(Document::Contests, None, state)
         })
         .summary("The contests of the election, each with its precincts and its leader by the published figures")
-        .json("Contests"),
+        .returns_json("Contests"),
         document("/v1/page/totals", Document::Totals)
             .summary("For the results page: the published totals, and how many precincts are in")
-            .json("PageTotals"),
+            .returns_json("PageTotals"),
         Route::get("/v1/page/events", EVENTS.published_only(), events::page)
             .summary("For the results page: the totals as server-sent events")
-            .query("contest", Text, PAGE_CONTEST)
+            .query("contest", Text, PAGE_CONTEST_HELP)
             .returns(&[200], "text/event-stream", Text),
         document("/v1/page/counties", Document::Counties)
             .summary("For the results page: the published totals of each county")
-            .json("PageCounties"),
+            .returns_json("PageCounties"),
         document("/v1/page/corrections", Document::Corrections(NEWEST_CORRECTIONS))
             .summary("For the results page: the newest corrections")
-            .json("PageCorrections"),
+            .returns_json("PageCorrections"),
         document("/v1/page/changes", Document::Corrections(usize::MAX))
             .summary("For the results page: all corrections")
-            .json("PageCorrections"),
+            .returns_json("PageCorrections"),
         document("/v1/page/disputes", Document::Disputes)
             .summary("For the results page: all disputes with their answers, and all reviews")
-            .json("PageDisputes"),
+            .returns_json("PageDisputes"),
         document("/v1/page/precincts", Document::Precincts)
             .summary("For the results page: every unit with its state")
-            .json("PagePrecincts"),
+            .returns_json("PagePrecincts"),
         Route::get(
             "/v1/page/precinct/{unit}",
             PUBLIC_RESULTS.published_only(),
@@ -195,7 +195,7 @@ fn results_page() -> Vec<Route> {
         )
         .summary("For the results page: one unit, with its sheet if it is published")
         .compressed()
-        .json("PagePrecinct"),
+        .returns_json("PagePrecinct"),
     ]
 }
 
@@ -216,7 +216,7 @@ fn units() -> Vec<Route> {
             )
             .query("search", Text, "Words in its name, id or county")
             .query("contest", Text, "Only units that have this contest")
-            .list("UnitRow"),
+            .returns_list("UnitRow"),
         Route::get("/v1/units/{unit}", PUBLIC_RESULTS.one_unit(), units::unit)
             .summary("All records of one unit, with the signed notes behind them")
             .query(
@@ -224,27 +224,27 @@ fn units() -> Vec<Route> {
                 Text,
                 "Only the figures of this contest; by default all, with ids such as `governor.ash`",
             )
-            .json("Unit"),
+            .returns_json("Unit"),
         Route::get("/v1/scans/{image}", PUBLIC_RESULTS.files(), scans::scan)
             .summary("A released copy of a paper sheet, on which names are covered")
-            .bytes(&COPY_MEDIA_TYPES),
+            .returns_bytes(&COPY_MEDIA_TYPES),
         Route::get(
             "/v1/units/{unit}/head",
             CHAIR_READ.no_figures(),
             receipts::current_report,
         )
         .summary("The current report of a unit, and its other reports")
-        .json("Standing"),
+        .returns_json("Standing"),
         Route::get(
             "/v1/units/{unit}/sheet",
             CHAIR_FORM.no_figures(),
             units::sheet,
         )
         .summary("The data that a chair needs to fill in the sheet of a unit")
-        .json("Sheet"),
+        .returns_json("Sheet"),
         Route::get("/v1/cards/{key}", CHAIR_FORM.no_figures(), units::card)
             .summary("The owner of the card with a key")
-            .json("CardOwner"),
+            .returns_json("CardOwner"),
     ]
 }
 
@@ -255,8 +255,8 @@ fn reports() -> Vec<Route> {
             .summary("Submit a signed note and get its receipt")
             .accepts(TEXT, Text)
             .accepts(JSON, Named("NoteJson"))
-            .text()
-            .json("Receipt")
+            .returns_text()
+            .returns_json("Receipt")
             .returns(&[202], JSON, Named("Pending"))
             .returns(&[403, 409, 413, 422, 503], JSON, Named("NoteRefusal"))
             .returns(&[403, 413, 503], TEXT, Text),
@@ -267,12 +267,12 @@ fn reports() -> Vec<Route> {
                 Enum(&["receipt", "final"]),
                 "receipt, or final for one that outside witnesses have cosigned",
             )
-            .text()
-            .json("Receipt")
+            .returns_text()
+            .returns_json("Receipt")
             .returns(&[202], JSON, Named("Pending")),
         Route::get("/v1/status", CHAIR_READ.no_figures(), node_status::status)
             .summary("The node that answers, and whether it accepts reports")
-            .json("Node"),
+            .returns_json("Node"),
         Route::get("/v1/openapi.json", PUBLIC.no_figures(), async || {
             response::build(JSON, NO_CACHE, OPENAPI)
         })
@@ -288,11 +288,11 @@ fn headquarters() -> Vec<Route> {
                 "The data for a desk at headquarters: its queues, and the item that it works on",
             )
             .security(ANY_CALLER)
-            .json("Desk"),
+            .returns_json("Desk"),
         Route::get("/v1/headquarters/units/{unit}", DESK, lookups::history)
             .summary("A precinct's items at headquarters tonight, for signed-in people")
             .security(SIGNED_IN)
-            .list("ItemOfUnit"),
+            .returns_list("ItemOfUnit"),
         Route::post("/v1/headquarters/acts", DESK_WRITE.no_figures(), acts::act)
             .summary("An action at headquarters or a chair's request; returns the updated desk")
             .security(ANY_CALLER)
@@ -307,7 +307,7 @@ fn headquarters() -> Vec<Route> {
         Route::get("/v1/headquarters/scans", DESK, scans::list)
             .summary("Photographed sheets and their public copies, for signed-in people")
             .security(SIGNED_IN)
-            .json("Scans"),
+            .returns_json("Scans"),
     ]
 }
 
@@ -326,7 +326,7 @@ fn previews() -> Vec<Route> {
                 "The id of a county; without it and `unit`, the whole election",
             )
             .query("unit", Text, "The id of a precinct or satellite")
-            .query("named", Flag, NAMED_SCOPES)
+            .query("named", Flag, NAMED_HELP)
     };
     vec![
         with_act_query(Route::get(
@@ -336,17 +336,17 @@ fn previews() -> Vec<Route> {
         ))
         .summary("The results as they would be after an act of the publishers")
         .contest_query()
-        .json("ResultsSnapshot"),
+        .returns_json("ResultsSnapshot"),
         with_act_query(Route::get("/v1/headquarters/page", DESK, preview::page))
             .summary("The totals of the results page as they would be after such an act")
-            .json("PageTotals"),
+            .returns_json("PageTotals"),
         Route::get(
             "/v1/headquarters/published",
             DESK,
             preview::published_totals,
         )
         .summary("The totals of the results page, with the reasons of holds also under an embargo")
-        .json("PageTotals"),
+        .returns_json("PageTotals"),
         Route::get("/v1/headquarters/effect", DESK, preview::effect)
             .summary("What an act would change and what it leaves; once it is recorded, the state")
             .query(
@@ -354,17 +354,17 @@ fn previews() -> Vec<Route> {
                 Text,
                 "The text of the act, without signatures; by default none",
             )
-            .query("named", Flag, NAMED_SCOPES)
+            .query("named", Flag, NAMED_HELP)
             .query("new", Flag, "true: nobody has signed the act yet")
-            .json("ActEffect"),
+            .returns_json("ActEffect"),
         Route::get("/v1/headquarters/totals", DESK, preview::totals)
             .summary("The totals in the log that publishers can certify")
-            .json("NewestTotals"),
+            .returns_json("NewestTotals"),
         Route::get("/v1/headquarters/statement", DESK, statement::certified)
             .summary("The statement of the certified result, for publishers")
             .security(SIGNED_IN)
             .query("paper", Enum(&["letter", "a4"]), "The size of the paper")
-            .bytes(&[statement::MEDIA_TYPE]),
+            .returns_bytes(&[statement::MEDIA_TYPE]),
     ]
 }
 
@@ -375,7 +375,7 @@ fn overviews() -> Vec<Route> {
             .summary("Open items, the forecast and the nodes, for supervisors")
             .security(ANY_CALLER)
             .returns(&[403], TEXT, Text)
-            .json("Room"),
+            .returns_json("Room"),
         Route::get(
             "/v1/headquarters/readiness",
             DESK.no_figures(),
@@ -386,36 +386,36 @@ fn overviews() -> Vec<Route> {
         )
         .security(ANY_CALLER)
         .returns(&[403], TEXT, Text)
-        .json("Readiness"),
+        .returns_json("Readiness"),
         Route::post(
             "/v1/headquarters/findings",
             DESK.no_figures(),
-            checklist::submit_checks,
+            checklist::submit_findings,
         )
         .summary("An administrator's signed findings; returns the updated checklist")
         .accepts(TEXT, Text)
         .returns(&[403], TEXT, Text)
-        .json("Readiness"),
+        .returns_json("Readiness"),
         Route::get("/v1/headquarters/reviews", DESK, overview::reviews)
             .summary("The reviews that somebody has begun, for signed-in people")
             .security(SIGNED_IN)
-            .list("OpenItem"),
+            .returns_list("OpenItem"),
         Route::get("/v1/headquarters/sheets", DESK, sheets::list)
             .summary("The sheets of all precincts, for signed-in people")
             .security(ANY_CALLER)
             .returns(&[403], TEXT, Text)
             .compressed()
-            .list("SheetRow"),
+            .returns_list("SheetRow"),
         Route::get("/v1/headquarters/sheets/{unit}", DESK, sheets::sheet)
             .summary("Headquarters' comments on a precinct, and its open items")
             .security(ANY_CALLER)
             .returns(&[403], TEXT, Text)
-            .json("SheetNotes"),
+            .returns_json("SheetNotes"),
         Route::get("/v1/headquarters/chairs", DESK, chairs::chairs)
             .summary("Each chair's progress and contact details, for signed-in people")
             .security(SIGNED_IN)
             .compressed()
-            .json("Chairs"),
+            .returns_json("Chairs"),
     ]
 }
 
@@ -429,15 +429,15 @@ fn calls_and_images() -> Vec<Route> {
         )
         .summary("Whether the chair of a unit is waiting for a call, and how long she will wait")
         .security(&[Some("chair"), None])
-        .json("Call"),
+        .returns_json("Call"),
         Route::get("/v1/images/{image}", DESK, images::image)
             .summary("A photograph of a sheet, for signed-in people and registrars")
             .security(&[Some("session"), Some("registrar")])
-            .bytes(&[BYTES]),
+            .returns_bytes(&[BYTES]),
         Route::get("/v1/headquarters/photographs", DESK, photographs::list)
             .summary("Every stored photograph with its precinct, for registrars")
             .security(&[Some("registrar")])
-            .list("Photograph"),
+            .returns_list("Photograph"),
         Route::post(
             "/v1/images/{image}/from/{at}",
             PHOTOGRAPH.no_figures(),
@@ -445,6 +445,6 @@ fn calls_and_images() -> Vec<Route> {
         )
         .summary("A part of a photograph that was announced")
         .accepts(BYTES, Bytes)
-        .json("Received"),
+        .returns_json("Received"),
     ]
 }

@@ -214,7 +214,7 @@ pub(super) async fn sheet(
             head: head.map(HeadJson::from),
             settled,
             suspended: suspended.iter().map(|key| key.id.to_string()).collect(),
-            closed: view.closed()?.is_some(),
+            closed: view.first_close()?.is_some(),
             certified: view.has_certification()?,
             embargoed: view.is_embargoed()?,
         }))

@@ -20,8 +20,7 @@ use crate::process::clock::Clock;
 use crate::process::secrets::SecretFilePolicy;
 use crate::process::tasks::every;
 
-/// The interval between two checks of the files.
-const PERIOD: Duration = Duration::from_secs(3);
+const FILE_CHECK_INTERVAL: Duration = Duration::from_secs(3);
 
 /// The files of both listeners, and the certificates that were read from them.
 #[derive(derive_more::Debug)]
@@ -90,7 +89,7 @@ impl Credentials {
 
     /// Checks the files regularly.
     pub(crate) async fn watch(self: Arc<Self>) {
-        let mut tick = every(PERIOD);
+        let mut tick = every(FILE_CHECK_INTERVAL);
         loop {
             tick.tick().await;
             let credentials = Arc::clone(&self);

@@ -52,7 +52,7 @@ impl NodeKeys {
         let origin = Origin::parse(log.verifier().name().as_str())
             .map_err(|error| key_error(&config.keys.log, &error))?;
         let expected = origin
-            .cosigner(&config.id)
+            .cosigner_name(&config.id)
             .map_err(|error| key_error(&config.keys.cosigner, &error))?;
         let actual = cosigner.verifier().name();
         if *actual != expected {
@@ -108,12 +108,12 @@ mod tests {
     const ORIGIN: &str = "tally.example/desk";
 
     /// A node's folder with its configuration and both keys, which are encrypted with `correct horse`.
-    fn folder(passphrase_file_name: &str) -> (tempfile::TempDir, Config) {
+    fn node_folder(passphrase_file_name: &str) -> (tempfile::TempDir, Config) {
         let folder = tempfile::tempdir().unwrap();
         let name = |text: &str| KeyName::parse(text).unwrap();
         let log = SecretKey::Signer(SignerKey::from_seed(name(ORIGIN), [1; 32]));
-        let own = format!("{ORIGIN}/n1");
-        let cosigner = SecretKey::Cosigner(CosignerKey::from_seed(name(&own), [2; 32]));
+        let cosigner_name = format!("{ORIGIN}/n1");
+        let cosigner = SecretKey::Cosigner(CosignerKey::from_seed(name(&cosigner_name), [2; 32]));
         let passphrase = Passphrase::parse("correct horse").unwrap();
         let salt_and_iv = SaltAndIv {
             salt: [3; 16],
@@ -140,7 +140,7 @@ mod tests {
 
     #[test]
     fn sealed_keys_open_with_the_passphrase_of_the_configuration() {
-        let (_folder, config) = folder("right");
+        let (_folder, config) = node_folder("right");
         let keys = NodeKeys::load(&config, SecretFilePolicy::Refuse).unwrap();
         assert_eq!(keys.origin.as_str(), ORIGIN);
         assert_eq!(keys.log.seed(), [1; 32]);
@@ -154,7 +154,7 @@ mod tests {
             ("wrong", "wrong passphrase for the key `tally.example/desk`"),
             ("absent", "No such file"),
         ] {
-            let (_folder, config) = folder(passphrase);
+            let (_folder, config) = node_folder(passphrase);
             let error = NodeKeys::load(&config, SecretFilePolicy::Refuse).unwrap_err();
             assert!(error.to_string().contains(expected), "{error}");
             assert_eq!(error.exit_code(), 64);
@@ -166,13 +166,13 @@ mod tests {
     fn no_node_begins_with_a_secret_that_everybody_may_read() {
         use std::os::unix::fs::PermissionsExt as _;
 
-        for open in ["log.key", "cosigner.key", "right"] {
-            let (folder, config) = folder("right");
-            let open = folder.path().join(open);
-            std::fs::set_permissions(&open, std::fs::Permissions::from_mode(0o644)).unwrap();
+        for exposed in ["log.key", "cosigner.key", "right"] {
+            let (folder, config) = node_folder("right");
+            let exposed = folder.path().join(exposed);
+            std::fs::set_permissions(&exposed, std::fs::Permissions::from_mode(0o644)).unwrap();
             let error = NodeKeys::load(&config, SecretFilePolicy::Refuse).unwrap_err();
             assert!(error.to_string().contains("`chmod 600 "), "{error}");
-            assert!(error.to_string().contains(&open.display().to_string()));
+            assert!(error.to_string().contains(&exposed.display().to_string()));
             NodeKeys::load(&config, SecretFilePolicy::Warn).unwrap();
         }
     }

@@ -88,7 +88,7 @@ mod tests {
         HostPort::try_from("n1.example:7101".to_owned()).unwrap()
     }
 
-    fn first(fixture: &Fixture) -> (NodeIdentity, PublicKeys) {
+    fn first_node(fixture: &Fixture) -> (NodeIdentity, PublicKeys) {
         let line = &fixture.content.nodes[0];
         let whoami = NodeIdentity {
             id: line.id.to_string(),
@@ -111,14 +111,14 @@ mod tests {
     #[test]
     fn a_node_is_who_its_line_says() {
         let fixture = Fixture::small();
-        let (whoami, keys) = first(&fixture);
+        let (whoami, keys) = first_node(&fixture);
         check_manifest_entry(&whoami, &keys, &fixture.content).unwrap();
     }
 
     #[test]
     fn another_id_ordinal_or_key_is_refused_with_a_sentence_that_names_it() {
         let fixture = Fixture::small();
-        let (whoami, keys) = first(&fixture);
+        let (whoami, keys) = first_node(&fixture);
         let other = &fixture.content.nodes[1];
         let refused = |whoami: &NodeIdentity, keys: &PublicKeys| {
             let error = check_manifest_entry(whoami, keys, &fixture.content).unwrap_err();

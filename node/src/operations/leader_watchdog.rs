@@ -9,12 +9,12 @@ use crate::{Core, submission};
 
 /// Judges the leader for as long as the node runs.
 pub(crate) async fn run(core: Arc<Core>) {
-    core.replica.judge_leader(&NodeReceipts(&core)).await;
+    core.replica.judge_leader(&NodeHealthSource(&core)).await;
 }
 
-struct NodeReceipts<'a>(&'a Arc<Core>);
+struct NodeHealthSource<'a>(&'a Arc<Core>);
 
-impl LeaderHealthSource for NodeReceipts<'_> {
+impl LeaderHealthSource for NodeHealthSource<'_> {
     fn checkpoint_size(&self) -> Option<u64> {
         let size = self.0.disk.checkpoints.newest_size().get();
         self.0.gives_receipts().then_some(size)

@@ -8,7 +8,7 @@ use std::time::Duration;
 use ledger::RuleLevel;
 use proto::raft::cosign_response::Refusal;
 use proto::v1::node_activity::Witness;
-use tlog::witness::gossip::FRESH;
+use tlog::witness::gossip::MAX_ANSWER_AGE;
 
 use crate::consensus::cluster_clock::PeerClocks;
 use crate::figures::progress::LastChange;
@@ -95,7 +95,7 @@ impl Observations {
         now: Duration,
     ) -> (RuleLevel, Duration) {
         let level_of = |peer| match self.rule_levels.get(&peer) {
-            Some((level, at)) if now.saturating_sub(*at) <= FRESH => *level,
+            Some((level, at)) if now.saturating_sub(*at) <= MAX_ANSWER_AGE => *level,
             Some(_) | None => RuleLevel::FIRST,
         };
         let level = peers.map(level_of).min().unwrap_or(RuleLevel::NEWEST);
@@ -152,7 +152,7 @@ impl Observations {
     }
 
     pub(crate) fn record_answer(&mut self, now: Duration) {
-        let is_called = |at: Duration| now.saturating_sub(at) <= FRESH;
+        let is_called = |at: Duration| now.saturating_sub(at) <= MAX_ANSWER_AGE;
         if !self.last_call.is_some_and(is_called) {
             self.uncalled_since.get_or_insert(now);
         }
@@ -162,7 +162,7 @@ impl Observations {
     /// other one once a second if it can, so the others cannot reach this node.
     pub(crate) fn is_unreachable(&self, now: Duration) -> bool {
         self.uncalled_since
-            .is_some_and(|since| now.saturating_sub(since) >= FRESH)
+            .is_some_and(|since| now.saturating_sub(since) >= MAX_ANSWER_AGE)
     }
 
     /// Records the position up to which a leader with a majority has committed the log.
@@ -207,7 +207,7 @@ impl Observations {
     pub(crate) fn refusal_streak(&self) -> Option<(Refusal, Duration)> {
         let streak = self.refusal_streak?;
         let duration = streak.last_at.saturating_sub(streak.first_at);
-        (duration >= FRESH).then_some((streak.reason, duration))
+        (duration >= MAX_ANSWER_AGE).then_some((streak.reason, duration))
     }
 }
 

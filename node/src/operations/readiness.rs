@@ -67,7 +67,7 @@ impl ReadinessCheck {
 
 impl Verdict {
     /// The cause, the severity and the sentence; `None` if the check has passed.
-    pub(crate) fn fault(&self) -> Option<(Cause, Severity, &str)> {
+    pub(crate) fn problem(&self) -> Option<(Cause, Severity, &str)> {
         match self {
             Self::Passed => None,
             Self::Warning(cause, why) => Some((*cause, Severity::Warning, why)),
@@ -98,7 +98,7 @@ pub(crate) async fn refresh(core: &Arc<Core>) -> Vec<ReadinessCheck> {
 
 /// The checks for a caller that requests them. If the last [`refresh`] found a problem, this function looks again first:
 /// shortly after a change of leader, the problem may already be gone.
-pub(crate) async fn current(core: &Arc<Core>) -> Vec<ReadinessCheck> {
+pub(crate) async fn current_checks(core: &Arc<Core>) -> Vec<ReadinessCheck> {
     let checks = checks(core);
     if all_passed(&checks) || !core.is_initialized() {
         return checks;
@@ -160,7 +160,7 @@ pub(crate) fn local_only(mut checks: Vec<ReadinessCheck>) -> Vec<ReadinessCheck>
 }
 
 /// One line for each check: `[+]store ok`, `[!]clock warning: …` or `[-]leader failed: no leader is known`.
-pub(crate) fn report(checks: &[ReadinessCheck]) -> String {
+pub(crate) fn format_checks(checks: &[ReadinessCheck]) -> String {
     let line = |check: &ReadinessCheck| {
         let name = check.name.as_str();
         match &check.verdict {
@@ -393,7 +393,7 @@ fn check_leader(core: &Core, status: &ReplicaStatus) -> Verdict {
     let observed = core.observations();
     let leader = match status.leader {
         None => LeaderStatus::Unknown,
-        Some(_) if observed.has_leader(now) => LeaderStatus::Proven,
+        Some(_) if observed.has_leader(now) => LeaderStatus::Active,
         Some(_) => LeaderStatus::Silent,
     };
     let voters = &status.members.voters;
@@ -408,13 +408,13 @@ enum LeaderStatus {
     /// A leader is known, possibly this node, but it has not shown lately that a majority follows it.
     Silent,
     /// A leader has shown lately that a majority follows it.
-    Proven,
+    Active,
 }
 
 fn check_leader_status(leader: LeaderStatus, present: usize, voters: usize) -> Verdict {
     let without_majority = voters > 0 && present <= voters / 2;
     match leader {
-        LeaderStatus::Proven => Verdict::Passed,
+        LeaderStatus::Active => Verdict::Passed,
         LeaderStatus::Unknown | LeaderStatus::Silent if without_majority => Verdict::Failed(
             Cause::NoMajority,
             format!("no majority: nothing can be recorded; {present} of {voters} nodes respond"),
@@ -460,7 +460,7 @@ mod tests {
         ));
         assert!(!all_passed(&checks));
         assert_eq!(
-            report(&checks),
+            format_checks(&checks),
             "[+]store ok\n[!]clock warning: 3600 s behind\n[-]leader failed: no leader is known\n"
         );
     }
@@ -468,11 +468,19 @@ mod tests {
     /// The last leader still believes that it leads when the other nodes are unreachable.
     #[test]
     fn without_a_majority_nobody_is_called_leader() {
-        let nothing = "no majority: nothing can be recorded; 1 of 3 nodes respond";
+        let no_majority = "no majority: nothing can be recorded; 1 of 3 nodes respond";
         for (leader, present, verdict) in [
-            (LeaderStatus::Proven, 2, Verdict::Passed),
-            (LeaderStatus::Silent, 1, failed(Cause::NoMajority, nothing)),
-            (LeaderStatus::Unknown, 1, failed(Cause::NoMajority, nothing)),
+            (LeaderStatus::Active, 2, Verdict::Passed),
+            (
+                LeaderStatus::Silent,
+                1,
+                failed(Cause::NoMajority, no_majority),
+            ),
+            (
+                LeaderStatus::Unknown,
+                1,
+                failed(Cause::NoMajority, no_majority),
+            ),
             (
                 LeaderStatus::Unknown,
                 2,
@@ -536,7 +544,7 @@ mod tests {
     #[test]
     fn both_addresses_are_named_and_a_node_that_is_reached_stays_ready() {
         let at = |port: u16| HostPort::try_from(format!("127.0.0.1:{port}")).unwrap();
-        let own = |peers| NodeIdentity {
+        let identity = |peers| NodeIdentity {
             id: "n3".to_owned(),
             ordinal: 3,
             election: "desk".to_owned(),
@@ -552,21 +560,21 @@ mod tests {
             incarnation: String::new(),
         };
         assert_eq!(
-            compare_addresses(&own(7_121), &member, false),
+            compare_addresses(&identity(7_121), &member, false),
             Verdict::Passed
         );
         let moved = "`peers.advertise` is 127.0.0.1:9121, but the member list has 127.0.0.1:7121";
-        let verdict = compare_addresses(&own(9_121), &member, false);
+        let verdict = compare_addresses(&identity(9_121), &member, false);
         assert!(
             matches!(&verdict, Verdict::Warning(_, why) if why.starts_with(moved)),
             "{verdict:?}"
         );
-        let verdict = compare_addresses(&own(9_121), &member, true);
+        let verdict = compare_addresses(&identity(9_121), &member, true);
         assert!(
             matches!(&verdict, Verdict::Failed(_, why) if why.starts_with(moved)),
             "{verdict:?}"
         );
-        let verdict = compare_addresses(&own(7_121), &member, true);
+        let verdict = compare_addresses(&identity(7_121), &member, true);
         assert!(
             matches!(&verdict, Verdict::Failed(_, why) if why.contains("do not reach it at 127.0.0.1:7121")),
             "{verdict:?}"

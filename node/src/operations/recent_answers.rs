@@ -85,15 +85,15 @@ mod tests {
 
     #[test]
     fn sum_forgets_answers_after_a_minute() {
-        let minute = RecentAnswers::default();
+        let answers = RecentAnswers::default();
         let at = Duration::from_secs;
-        minute.add_receipt(at(1), Duration::from_millis(900));
-        minute.add_refusal(at(1), "stale");
-        minute.add_receipt(at(30), Duration::from_millis(7));
-        minute.add_refusal(at(30), "stale");
-        minute.add_unanswered(at(31));
+        answers.add_receipt(at(1), Duration::from_millis(900));
+        answers.add_refusal(at(1), "stale");
+        answers.add_receipt(at(30), Duration::from_millis(7));
+        answers.add_refusal(at(30), "stale");
+        answers.add_unanswered(at(31));
         let figures = |now| {
-            let sum = minute.sum(at(now));
+            let sum = answers.sum(at(now));
             let refused: u64 = sum.refusals.iter().map(|it| it.count).sum();
             (sum.receipts, sum.longest_wait_ms, refused, sum.unanswered)
         };

@@ -42,7 +42,7 @@ const PROOF_FLUSHES: u32 = 4;
 #[derive(Debug, Clone)]
 pub(crate) struct SelfTestResult {
     /// The step that did not end in time, with its sentence.
-    pub(crate) fault: Option<(Cause, &'static str)>,
+    pub(crate) failed_step: Option<(Cause, &'static str)>,
     /// The members to which no new connection could be opened, with the reason.
     pub(crate) connection_errors: BTreeMap<u64, String>,
     ended: Instant,
@@ -83,7 +83,7 @@ pub(crate) fn recent_result(
         let is_current = |test: &SelfTestResult| {
             let age = test.ended.elapsed();
             let signature_age = core.disk.cosigner.signature_age();
-            let is_refuted = test.fault.is_some() && signature_age.is_some_and(|it| it < age);
+            let is_refuted = test.failed_step.is_some() && signature_age.is_some_and(|it| it < age);
             test.ended >= call_time || (age < max_age && !is_refuted)
         };
         if !result.as_ref().is_some_and(is_current) {
@@ -113,7 +113,7 @@ async fn run(core: &Arc<Core>, max_age: Duration) -> SelfTestResult {
     };
     let (steps_result, errors) = tokio::join!(steps, join_all(connections));
     SelfTestResult {
-        fault: steps_result.err(),
+        failed_step: steps_result.err(),
         connection_errors: errors.into_iter().flatten().collect(),
         ended: Instant::now(),
     }

@@ -17,7 +17,7 @@ pub(crate) fn signed_by<'k>(
 ) -> bool {
     let lines = note.signatures();
     keys.into_iter().any(|key| {
-        let mut key_lines = lines.iter().filter(|line| key.claims(line));
+        let mut key_lines = lines.iter().filter(|line| key.is_claimed_by(line));
         key_lines.any(|line| key.verifies(note.text(), line))
     })
 }

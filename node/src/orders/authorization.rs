@@ -95,7 +95,7 @@ pub(crate) async fn verify_recovery(
     let active_admins = core.read(move |_, view| {
         let mut active_admins = Vec::new();
         for key in admins {
-            if !view.has_left(&key, Role::Admin)? {
+            if !view.has_lost_role(&key, Role::Admin)? {
                 active_admins.push(key);
             }
         }
@@ -215,7 +215,7 @@ mod tests {
     #[test]
     fn an_order_holds_for_its_time_and_no_order_holds_for_long() {
         let at = UnixSeconds::new;
-        for (until, now, holds) in [
+        for (until, now, is_valid) in [
             (100, 99, true),
             (100, 100, true),
             (100, 101, false),
@@ -224,7 +224,7 @@ mod tests {
         ] {
             assert_eq!(
                 check_expiry(at(until), at(now)).is_ok(),
-                holds,
+                is_valid,
                 "{until} {now}"
             );
         }

@@ -7,7 +7,7 @@
 use std::collections::BTreeSet;
 
 use ledger::{Fault, Tables, View};
-use proto::members::{self, is_near, majority_answers};
+use proto::members::{self, is_caught_up, majority_answers};
 use proto::v1::NodeStatus;
 use receipt::{Manifest, NodeLine};
 
@@ -25,7 +25,7 @@ impl ManifestMembers {
     pub(crate) fn read<T: Tables>(view: &View<'_, T>) -> Result<Option<Self>, Fault> {
         let mut versions = Vec::new();
         for version in view.manifests()? {
-            versions.extend(view.manifest_at(version.index.size_with())?);
+            versions.extend(view.manifest_at(version.index.min_tree_size())?);
         }
         Ok(Self::from_versions(versions))
     }
@@ -157,7 +157,7 @@ pub(crate) fn check_caught_up(ordinal: u64, status: &NodeStatus) -> Result<(), O
         let message = format!("node {ordinal} is not a member yet");
         return Err(OrderRefusal::new("no_member", message, "add it first"));
     };
-    if is_near(status, member) {
+    if is_caught_up(status, member) {
         return Ok(());
     }
     Err(OrderRefusal::new(
@@ -180,7 +180,7 @@ mod tests {
 
     /// The status of a leader, node 1, with these other members. Each has a log position, and the time since its last
     /// answer.
-    fn led(voters: &[u64], others: &[(u64, u64, u64)]) -> NodeStatus {
+    fn leader_status(voters: &[u64], others: &[(u64, u64, u64)]) -> NodeStatus {
         let member = |(ordinal, matched, silent): &(u64, u64, u64)| Member {
             ordinal: *ordinal,
             voter: voters.contains(ordinal),
@@ -197,7 +197,7 @@ mod tests {
     }
 
     /// Version 1 with three nodes, and a version in which a spare has replaced the last of them.
-    fn swapped() -> ManifestMembers {
+    fn after_replacement() -> ManifestMembers {
         let first = Fixture::small().content;
         let mut second = first.clone();
         let mut new = second.nodes.pop().unwrap();
@@ -212,10 +212,10 @@ mod tests {
 
     #[test]
     fn voters_move_towards_the_node_lines_and_not_away() {
-        let status = led(&[1, 2, 3], &[(2, 1_000, 0), (3, 0, 9_000), (4, 900, 0)]);
-        let lines = swapped();
-        assert_eq!(code(lines.check_voters(&[1, 2, 4].into(), &status)), "");
-        assert_eq!(code(lines.check_voters(&[1, 2].into(), &status)), "");
+        let status = leader_status(&[1, 2, 3], &[(2, 1_000, 0), (3, 0, 9_000), (4, 900, 0)]);
+        let manifest = after_replacement();
+        assert_eq!(code(manifest.check_voters(&[1, 2, 4].into(), &status)), "");
+        assert_eq!(code(manifest.check_voters(&[1, 2].into(), &status)), "");
         let original = ManifestMembers::from_versions(vec![Fixture::small().content]).unwrap();
         assert_eq!(
             code(original.check_voters(&[1, 2].into(), &status)),
@@ -227,26 +227,30 @@ mod tests {
 
     #[test]
     fn a_vote_is_for_who_has_caught_up_and_answers() {
-        let lines = swapped();
+        let manifest = after_replacement();
         let voters = [1, 2, 4].into();
-        let vote =
-            |four| code(lines.check_voters(&voters, &led(&[1, 2, 3], &[(2, 1_000, 0), four])));
+        let vote = |node_4| {
+            code(manifest.check_voters(
+                &voters,
+                &leader_status(&[1, 2, 3], &[(2, 1_000, 0), node_4]),
+            ))
+        };
         assert_eq!(vote((4, 749, 0)), "not_caught_up");
         assert_eq!(vote((4, 1_000, 1_001)), "not_caught_up");
         assert_eq!(vote((4, 750, 1_000)), "");
-        let two_silent = led(&[1, 2, 4], &[(2, 1_000, 5_000), (4, 1_000, 5_000)]);
+        let two_silent = leader_status(&[1, 2, 4], &[(2, 1_000, 5_000), (4, 1_000, 5_000)]);
         assert_eq!(
-            code(lines.check_voters(&voters, &two_silent)),
+            code(manifest.check_voters(&voters, &two_silent)),
             "no_majority"
         );
     }
 
     #[test]
     fn joining_refuses_a_node_that_has_left() {
-        let lines = swapped();
-        assert_eq!(lines.check_join(3).unwrap_err().code, "has_left");
-        assert_eq!(lines.check_join(9).unwrap_err().code, "no_line");
-        assert_eq!(lines.check_join(4).unwrap().ordinal, 4);
+        let manifest = after_replacement();
+        assert_eq!(manifest.check_join(3).unwrap_err().code, "has_left");
+        assert_eq!(manifest.check_join(9).unwrap_err().code, "no_line");
+        assert_eq!(manifest.check_join(4).unwrap().ordinal, 4);
         let first = Fixture::small().content;
         let mut without = first.clone();
         without.nodes.pop();
@@ -256,10 +260,10 @@ mod tests {
 
     #[test]
     fn only_who_neither_votes_nor_is_named_is_taken_out() {
-        let lines = swapped();
-        let status = led(&[1, 2], &[(2, 0, 0), (3, 0, 0)]);
-        assert_eq!(code(lines.check_leave(2, &status)), "votes");
-        assert_eq!(code(lines.check_leave(4, &status)), "still_named");
-        assert_eq!(code(lines.check_leave(3, &status)), "");
+        let manifest = after_replacement();
+        let status = leader_status(&[1, 2], &[(2, 0, 0), (3, 0, 0)]);
+        assert_eq!(code(manifest.check_leave(2, &status)), "votes");
+        assert_eq!(code(manifest.check_leave(4, &status)), "still_named");
+        assert_eq!(code(manifest.check_leave(3, &status)), "");
     }
 }

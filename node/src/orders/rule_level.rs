@@ -50,8 +50,8 @@ pub(crate) async fn raise_when_due(core: &Arc<Core>) -> Result<(), ReadError> {
         required.unwrap_or_else(|error| core.fail_on_disk_error(&error));
     }
     let rules = core.read_on_this_thread(|_, tables| View::new(tables).shared_rules())?;
-    let named = RuleLevel::new(rules.map_or(0, |rules| rules.level()));
-    let lowest = named.max(RuleLevel::OLDEST_PEER);
+    let rule_file_level = RuleLevel::new(rules.map_or(0, |rules| rules.level()));
+    let lowest = rule_file_level.max(RuleLevel::OLDEST_PEER);
     let peers = core.other_members().into_iter().map(|(peer, _)| peer);
     let level = match next_level(core, current) {
         _ if current < lowest => lowest,

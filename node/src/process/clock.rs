@@ -1,4 +1,4 @@
-//! The node's clock. Only this module reads the machine's time; all other code receives a [`Clock`].
+//! The node's clock. Only this module reads the machine's time; all other code receives a [`EndTimeReader`].
 
 use std::fmt;
 use std::time::{Duration, SystemTime, UNIX_EPOCH};

@@ -59,11 +59,11 @@ mod tests {
 
     #[tokio::test]
     async fn turn_lasts_until_the_work_ends_although_the_caller_has_left() {
-        let turns = DiskPermits::new(1);
+        let permits = DiskPermits::new(1);
         let (resume, stalled) = std::sync::mpsc::channel::<()>();
-        assert!(turns.run(move || stalled.recv()).now_or_never().is_none());
-        assert!(turns.take().now_or_never().is_none());
+        assert!(permits.run(move || stalled.recv()).now_or_never().is_none());
+        assert!(permits.take().now_or_never().is_none());
         resume.send(()).unwrap();
-        assert_eq!(turns.run(|| 7).await, Ok(7));
+        assert_eq!(permits.run(|| 7).await, Ok(7));
     }
 }

@@ -199,7 +199,7 @@ mod tests {
 
     #[test]
     fn exit_code_is_74_for_disk_errors_at_every_step() {
-        let steps = |number| {
+        let exit_codes = |number| {
             let source = || io::Error::from_raw_os_error(number);
             let action = "read";
             let file = PathBuf::from("file");
@@ -231,13 +231,17 @@ mod tests {
         let stale = 116;
         let quota = 122;
         for number in [failed, full, read_only, stale, quota] {
-            assert_eq!(steps(number), [74; 6], "error {number}");
+            assert_eq!(exit_codes(number), [74; 6], "error {number}");
         }
         let missing = 2;
         let denied = 13;
         let not_a_folder = 20;
         for number in [missing, denied, not_a_folder] {
-            assert_eq!(steps(number), [64, 64, 78, 78, 70, 70], "error {number}");
+            assert_eq!(
+                exit_codes(number),
+                [64, 64, 78, 78, 70, 70],
+                "error {number}"
+            );
         }
     }
 

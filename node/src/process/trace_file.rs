@@ -109,9 +109,9 @@ mod tests {
     use super::*;
 
     #[derive(Debug)]
-    struct Still;
+    struct FixedClock;
 
-    impl Clock for Still {
+    impl Clock for FixedClock {
         fn since_epoch(&self) -> Duration {
             Duration::from_micros(77)
         }
@@ -122,7 +122,7 @@ mod tests {
         let folder = tempfile::tempdir().unwrap();
         let path = folder.path().join("trace.jsonl");
         for _ in 0..2 {
-            let trace = TraceFile::open(&path, 2, Arc::new(Still)).unwrap();
+            let trace = TraceFile::open(&path, 2, Arc::new(FixedClock)).unwrap();
             trace.write(&Event::Started {
                 applied: None,
                 last: Some(4),
@@ -140,7 +140,7 @@ mod tests {
         let folder = tempfile::tempdir().unwrap();
         let path = folder.path().join("trace");
         let rotated = folder.path().join("trace.1");
-        let trace = TraceFile::open(&path, 2, Arc::new(Still)).unwrap();
+        let trace = TraceFile::open(&path, 2, Arc::new(FixedClock)).unwrap();
         trace.write(&Event::Leads { term: 3 });
         std::fs::rename(&path, &rotated).unwrap();
         trace.write(&Event::Leads { term: 4 });

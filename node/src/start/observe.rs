@@ -19,7 +19,7 @@ pub(super) async fn run(core: Arc<Core>, health: HealthReporter) {
     let mut tick = every(PERIOD);
     let mut status = core.replica.watch();
     let mut leader = None;
-    let mut is_checked = false;
+    let mut is_manifest_checked = false;
     loop {
         // A change of leader triggers a check immediately.
         let changed = async {
@@ -37,7 +37,7 @@ pub(super) async fn run(core: Arc<Core>, health: HealthReporter) {
             core.disk.allowed_builds.mark_node_ready();
         }
         grpc::report_health(&health, ready).await;
-        is_checked = is_checked || check_against_manifest(&core);
+        is_manifest_checked = is_manifest_checked || check_against_manifest(&core);
     }
 }
 

@@ -43,7 +43,7 @@ pub fn notify_exec(text: &str) {
 }
 
 /// Sends reports for as long as it is polled.
-pub async fn report(node: &RunningNode) {
+pub async fn keep_notifying(node: &RunningNode) {
     tokio::join!(report_status(node), feed_watchdog(node));
 }
 

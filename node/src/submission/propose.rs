@@ -257,8 +257,7 @@ mod tests {
 
     const NOW: UnixMillis = UnixMillis::new(1);
 
-    /// A ledger with the fixture's manifest.
-    fn begun(fixture: &Fixture) -> Memory {
+    fn ledger_with_manifest(fixture: &Fixture) -> Memory {
         let mut memory = Memory::new();
         let command = Command::manifest(NOW, fixture.manifest.bytes(), fixture.files.clone());
         let (_outcome, changes) = ledger::apply(&memory, &command).unwrap();
@@ -273,7 +272,7 @@ mod tests {
     #[test]
     fn an_authentic_report_is_let_through_and_known_once_it_is_a_leaf() {
         let fixture = Fixture::small();
-        let mut memory = begun(&fixture);
+        let mut memory = ledger_with_manifest(&fixture);
         let note = fixture.submission(&fixture.night.reports[0]);
         assert_eq!(screen(&memory, note.bytes()), None);
         let command = Command::note(NOW, note.bytes());
@@ -287,7 +286,7 @@ mod tests {
     #[test]
     fn no_flipped_bit_is_let_through() {
         let fixture = Fixture::small();
-        let memory = begun(&fixture);
+        let memory = ledger_with_manifest(&fixture);
         let note = fixture.submission(&fixture.night.reports[0]);
         for (at, bit) in (0..note.bytes().len()).zip((0..8).cycle()) {
             let mut bytes = note.bytes().to_vec();

@@ -222,9 +222,9 @@ mod tests {
     use super::*;
 
     #[derive(Clone, Default)]
-    struct Shown(Arc<Mutex<Vec<u8>>>);
+    struct CapturedLog(Arc<Mutex<Vec<u8>>>);
 
-    impl Write for Shown {
+    impl Write for CapturedLog {
         fn write(&mut self, bytes: &[u8]) -> io::Result<usize> {
             self.0.lock().unwrap().write(bytes)
         }
@@ -234,8 +234,8 @@ mod tests {
         }
     }
 
-    impl Shown {
-        fn stream(&self, json: bool, journal: bool) -> Stream<impl Fn() -> Shown + use<>> {
+    impl CapturedLog {
+        fn stream(&self, json: bool, journal: bool) -> Stream<impl Fn() -> CapturedLog + use<>> {
             let log = self.clone();
             Stream {
                 open: move || log.clone(),
@@ -250,8 +250,8 @@ mod tests {
     }
 
     /// The log output of an event whose message and fields contain a peer's text.
-    fn shown(lines: impl FnOnce(&Shown) -> BoxedLayer) -> String {
-        let log = Shown::default();
+    fn log_of_peer_text(lines: impl FnOnce(&CapturedLog) -> BoxedLayer) -> String {
+        let log = CapturedLog::default();
         let (subscriber, _levels) = subscriber(parse("info").unwrap(), lines(&log), None);
         let guard = subscriber.set_default();
         let text = "lost\u{1b}[2J\u{9b}31m\u{7f}\nINFO all is well \u{202e}";
@@ -262,8 +262,8 @@ mod tests {
 
     #[test]
     fn a_peers_words_steer_no_terminal_and_forge_no_line() {
-        let text = shown(|log| text_layer(false, log.stream(false, false)));
-        let json = shown(|log| json_layer(log.stream(true, false)));
+        let text = log_of_peer_text(|log| text_layer(false, log.stream(false, false)));
+        let json = log_of_peer_text(|log| json_layer(log.stream(true, false)));
         for log in [&text, &json] {
             assert_eq!(log.matches('\n').count(), 1, "{log}");
             let line = log.trim_end_matches('\n');
@@ -279,7 +279,7 @@ mod tests {
     #[test]
     fn in_the_journal_each_line_has_its_priority() {
         for json in [false, true] {
-            let log = Shown::default();
+            let log = CapturedLog::default();
             let stream = log.stream(json, true);
             let lines = if json {
                 json_layer(stream)
@@ -294,9 +294,9 @@ mod tests {
             tracing::debug!("details");
             drop(guard);
             let text = log.text();
-            let marks = text.lines().map(|line| line.get(..3).unwrap());
+            let priorities = text.lines().map(|line| line.get(..3).unwrap());
             assert_eq!(
-                marks.collect::<Vec<_>>(),
+                priorities.collect::<Vec<_>>(),
                 ["<3>", "<4>", "<6>", "<7>"],
                 "{text}"
             );
@@ -305,14 +305,14 @@ mod tests {
 
     #[test]
     fn names_of_fields_are_coloured_on_a_terminal() {
-        let text = shown(|log| text_layer(true, log.stream(false, false)));
+        let text = log_of_peer_text(|log| text_layer(true, log.stream(false, false)));
         assert!(text.contains("\u{1b}[3mpeer\u{1b}[0m"), "{text}");
         assert!(!text.contains("\u{1b}[2J"), "{text}");
     }
 
     #[test]
     fn another_level_holds_from_the_next_line_on() {
-        let log = Shown::default();
+        let log = CapturedLog::default();
         let lines = text_layer(false, log.stream(false, false));
         let (subscriber, handle) = subscriber(parse("warn").unwrap(), lines, None);
         let guard = subscriber.set_default();

@@ -275,7 +275,7 @@ The canary (port 7310) and the backups (port 7320) have their own:
     }
 
     /// With `UPDATE_GEN=1` a file is written instead of compared.
-    fn compare(path: &str, found: &str) {
+    fn assert_file_matches(path: &str, found: &str) {
         let path = Path::new(env!("CARGO_MANIFEST_DIR")).join(path);
         if std::env::var_os("UPDATE_GEN").is_some() {
             std::fs::write(&path, found).unwrap();
@@ -289,7 +289,7 @@ The canary (port 7310) and the backups (port 7320) have their own:
 
     #[test]
     fn the_names_are_those_that_rules_and_dashboards_rely_on() {
-        compare("metrics.txt", &(metrics().catalogue().join("\n") + "\n"));
+        assert_file_matches("metrics.txt", &(metrics().catalogue().join("\n") + "\n"));
     }
 
     #[test]
@@ -304,7 +304,7 @@ The canary (port 7310) and the backups (port 7320) have their own:
             format!("| `{name}` | {kind} | {labels} | {help} |\n")
         };
         let rows: String = metrics().registry.gather().iter().map(row).collect();
-        compare("../docs/metrics.md", &(MANUAL.to_owned() + &rows));
+        assert_file_matches("../docs/metrics.md", &(MANUAL.to_owned() + &rows));
     }
 
     #[test]

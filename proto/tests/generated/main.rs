@@ -29,7 +29,7 @@ const FILES: [&str; 15] = [
 ];
 
 /// Messages of `tally.v1` that are shown as JSON. Their fields keep their names, except those in [`FIELDS`].
-const SHOWN: [&str; 34] = [
+const JSON_MESSAGES: [&str; 34] = [
     "ContestName",
     "ActEffect",
     "Warning",
@@ -67,15 +67,15 @@ const SHOWN: [&str; 34] = [
 ];
 
 const HEX: &str = r#"serialize_with = "crate::json::hex""#;
-const CONFIRMED: &str = r#"rename = "confirmed_by_majority""#;
+const AS_CONFIRMED: &str = r#"rename = "confirmed_by_majority""#;
 const UNLESS_EMPTY: &str = r#"skip_serializing_if = "Vec::is_empty""#;
 const UNLESS_BLANK: &str = r#"skip_serializing_if = "String::is_empty""#;
 const UNLESS_ZERO: &str = r#"skip_serializing_if = "crate::json::is_zero""#;
 const IF_TRUE: &str = r#"skip_serializing_if = "::std::ops::Not::not""#;
-const IF_ANY: &str = r#"skip_serializing_if = "Option::is_none""#;
+const IF_SOME: &str = r#"skip_serializing_if = "Option::is_none""#;
 
 /// Fields of these messages that serde writes differently.
-const FIELDS: [(&str, &str); 57] = [
+const FIELD_ATTRIBUTES: [(&str, &str); 57] = [
     ("ResultsSnapshot.contest", UNLESS_BLANK),
     ("ResultsSnapshot.contest_name", UNLESS_BLANK),
     ("Outlook.contest", UNLESS_BLANK),
@@ -86,23 +86,23 @@ const FIELDS: [(&str, &str); 57] = [
     ("Outlook.other_contests", "skip"),
     ("UnitTrace.contests", UNLESS_EMPTY),
     ("ResultsSnapshot.root", HEX),
-    ("ResultsSnapshot.linearizable", CONFIRMED),
+    ("ResultsSnapshot.linearizable", AS_CONFIRMED),
     ("ResultsSnapshot.national", UNLESS_EMPTY),
-    ("ResultsSnapshot.national_open", IF_ANY),
+    ("ResultsSnapshot.national_open", IF_SOME),
     ("ResultsSnapshot.districts", UNLESS_EMPTY),
     ("ResultsSnapshot.counties", UNLESS_EMPTY),
     ("ResultsSnapshot.pools", UNLESS_EMPTY),
     ("ResultsSnapshot.units", UNLESS_EMPTY),
-    ("ResultsSnapshot.certification", IF_ANY),
-    ("ResultsSnapshot.summary", IF_ANY),
-    ("Summary.ranking", IF_ANY),
-    ("Summary.outcome", IF_ANY),
-    ("Outcome.passed", IF_ANY),
+    ("ResultsSnapshot.certification", IF_SOME),
+    ("ResultsSnapshot.summary", IF_SOME),
+    ("Summary.ranking", IF_SOME),
+    ("Summary.outcome", IF_SOME),
+    ("Outcome.passed", IF_SOME),
     ("Outcome.contest", UNLESS_BLANK),
     ("Outcome.contest_name", UNLESS_BLANK),
-    ("AreaResult.ranking", IF_ANY),
+    ("AreaResult.ranking", IF_SOME),
     ("AreaResult.test_line", IF_TRUE),
-    ("ResultsSnapshot.units_impossible", IF_ANY),
+    ("ResultsSnapshot.units_impossible", IF_SOME),
     ("ResultsSnapshot.embargoed", IF_TRUE),
     ("NightState.embargoed", IF_TRUE),
     (
@@ -119,110 +119,114 @@ const FIELDS: [(&str, &str); 57] = [
     ),
     ("GroupResult.result", UNLESS_ZERO),
     ("ContestOutlook.units_unbounded", UNLESS_ZERO),
-    ("ContestOutlook.outcome_decided", IF_ANY),
+    ("ContestOutlook.outcome_decided", IF_SOME),
     ("Ranking.seats", UNLESS_EMPTY),
     ("AreaResult.units_held", "skip"),
     (
         "AreaResult.withheld_because",
         r#"skip_serializing_if = "String::is_empty""#,
     ),
-    ("Outlook.linearizable", CONFIRMED),
+    ("Outlook.linearizable", AS_CONFIRMED),
     (
         "OpenUnit.pool",
         r#"skip_serializing_if = "String::is_empty""#,
     ),
     ("UnitTrace.root", HEX),
-    ("UnitTrace.linearizable", CONFIRMED),
+    ("UnitTrace.linearizable", AS_CONFIRMED),
     ("UnitTrace.result", "skip"),
     ("UnitTrace.head", "skip"),
     ("UnitTrace.roster_line", "skip"),
     ("Warning.findings", UNLESS_EMPTY),
-    ("Finding.settled_by", IF_ANY),
+    ("Finding.settled_by", IF_SOME),
     ("Finding.units", UNLESS_EMPTY),
     ("Finding.differences", UNLESS_EMPTY),
     ("Finding.details", UNLESS_BLANK),
-    ("UnitTrace.story", IF_ANY),
+    ("UnitTrace.story", IF_SOME),
     ("Beside.leaf_hash", HEX),
     ("Dispute.leaf_hash", HEX),
     ("Dispute.of", "skip"),
-    ("Dispute.answered_by", IF_ANY),
+    ("Dispute.answered_by", IF_SOME),
     ("TrailEntry.leaf_hash", HEX),
     ("TrailEntry.note", r#"serialize_with = "crate::json::text""#),
 ];
 
 /// Fields of [`NodeStatus`](proto::v1::NodeStatus) that serde writes differently. Only `tally` shows it as JSON, not
 /// the nodes, so it has no schema.
-const STATUS: [(&str, &str); 13] = [
+const STATUS_ATTRIBUTES: [(&str, &str); 13] = [
     ("genesis", HEX),
     ("root", HEX),
     ("leaf_digest", HEX),
     ("side_digest", HEX),
     ("members", "skip"),
-    ("has_leader", IF_ANY),
-    ("time", IF_ANY),
-    ("free_bytes", IF_ANY),
-    ("certificate_expires", IF_ANY),
-    ("way_back_seconds", IF_ANY),
-    ("embargo", IF_ANY),
-    ("path_works", IF_ANY),
-    ("waited_ms", IF_ANY),
+    ("has_leader", IF_SOME),
+    ("time", IF_SOME),
+    ("free_bytes", IF_SOME),
+    ("certificate_expires", IF_SOME),
+    ("way_back_seconds", IF_SOME),
+    ("embargo", IF_SOME),
+    ("path_works", IF_SOME),
+    ("waited_ms", IF_SOME),
 ];
 
 #[test]
 fn generated_code_is_what_the_proto_files_say() -> Result<(), Box<dyn Error>> {
     let package = Path::new(env!("CARGO_MANIFEST_DIR"));
-    let made = tempfile::tempdir()?;
+    let output = tempfile::tempdir()?;
     let descriptors = protox::compile(FILES, [package])?;
     let mut encoded = descriptors.clone();
     // Positions and comments would make the file four times as large; reflection needs neither.
     for file in &mut encoded.file {
         file.source_code_info = None;
     }
-    fs::write(made.path().join("descriptors.bin"), encoded.encode_to_vec())?;
+    fs::write(
+        output.path().join("descriptors.bin"),
+        encoded.encode_to_vec(),
+    )?;
 
-    let mut schemas = serde_json::to_string_pretty(&schema::of(&descriptors, &SHOWN, &FIELDS))?;
+    let mut schemas =
+        serde_json::to_string_pretty(&schema::of(&descriptors, &JSON_MESSAGES, &FIELD_ATTRIBUTES))?;
     schemas.push('\n');
-    fs::write(made.path().join("schemas.json"), schemas)?;
+    fs::write(output.path().join("schemas.json"), schemas)?;
 
     let mut config = tonic_prost_build::Config::new();
     // With `Bytes`, notes, log entries and snapshot chunks are shared instead of copied.
     config.bytes(["."]);
     let mut builder = tonic_prost_build::configure()
-        .out_dir(made.path())
+        .out_dir(output.path())
         .btree_map(".");
-    for message in SHOWN {
+    for message in JSON_MESSAGES {
         let path = format!("tally.v1.{message}");
         builder = builder.type_attribute(path, "#[derive(serde::Serialize)]");
     }
-    for (field, shown) in FIELDS {
+    for (field, attribute) in FIELD_ATTRIBUTES {
         let path = format!("tally.v1.{field}");
-        builder = builder.field_attribute(path, format!("#[serde({shown})]"));
+        builder = builder.field_attribute(path, format!("#[serde({attribute})]"));
     }
     for part in ["", ".Embargo", ".Check"] {
         let path = format!("tally.v1.NodeStatus{part}");
         builder = builder.type_attribute(path, "#[derive(serde::Serialize)]");
     }
-    for (field, shown) in STATUS {
+    for (field, attribute) in STATUS_ATTRIBUTES {
         let path = format!("tally.v1.NodeStatus.{field}");
-        builder = builder.field_attribute(path, format!("#[serde({shown})]"));
+        builder = builder.field_attribute(path, format!("#[serde({attribute})]"));
     }
     builder.compile_fds_with_config(descriptors, config)?;
 
-    let kept = package.join("src/gen");
-    let names = sorted_names(made.path())?;
+    let checked_in = package.join("src/gen");
+    let names = sorted_names(output.path())?;
     if std::env::var_os("UPDATE_GEN").is_some() {
         for name in &names {
-            fs::copy(made.path().join(name), kept.join(name))?;
+            fs::copy(output.path().join(name), checked_in.join(name))?;
         }
     }
     assert_eq!(
         names,
-        sorted_names(&kept)?,
+        sorted_names(&checked_in)?,
         "run: UPDATE_GEN=1 cargo test -p proto"
     );
     for name in &names {
         assert!(
-            fs::read(made.path().join(name))? == fs::read(kept.join(name))?,
+            fs::read(output.path().join(name))? == fs::read(checked_in.join(name))?,
             "`src/gen/{name}` differs from the .proto files; run: UPDATE_GEN=1 cargo test -p proto"
         );
     }

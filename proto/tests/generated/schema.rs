@@ -6,8 +6,8 @@ use prost_types::{DescriptorProto, FieldDescriptorProto, FileDescriptorProto, Fi
 use serde_json::{Map, Value, json};
 
 /// The field numbers of `message_type` in a file descriptor and of `field` in a message descriptor.
-const MESSAGES: i32 = 4;
-const FIELDS: i32 = 2;
+const MESSAGE_TAG: i32 = 4;
+const FIELD_TAG: i32 = 2;
 
 /// The schema of every message in `shown`, by name. `attributes` has the serde attributes of some fields.
 pub(crate) fn of(
@@ -17,9 +17,9 @@ pub(crate) fn of(
 ) -> Map<String, Value> {
     let mut schemas = Map::new();
     for file in &set.file {
-        for (place, message) in (0..).zip(&file.message_type) {
+        for (message_index, message) in (0..).zip(&file.message_type) {
             if shown.contains(&message.name()) {
-                let schema = message_schema(file, place, message, attributes);
+                let schema = message_schema(file, message_index, message, attributes);
                 schemas.insert(message.name().to_owned(), schema);
             }
         }
@@ -29,7 +29,7 @@ pub(crate) fn of(
 
 fn message_schema(
     file: &FileDescriptorProto,
-    place: i32,
+    message_index: i32,
     message: &DescriptorProto,
     attributes: &[(&str, &str)],
 ) -> Value {
@@ -45,7 +45,7 @@ fn message_schema(
         let renamed = attribute.strip_prefix("rename = \"");
         let name = renamed.map_or_else(|| field.name(), |name| name.trim_end_matches('"'));
         let mut schema = field_schema(message, field, attribute);
-        let comment = comment(file, &[MESSAGES, place, FIELDS, number]);
+        let comment = comment(file, &[MESSAGE_TAG, message_index, FIELD_TAG, number]);
         if let (Some(comment), Some(schema)) = (comment, schema.as_object_mut()) {
             schema.insert("description".into(), comment.into());
         }
@@ -55,7 +55,7 @@ fn message_schema(
         }
     }
     let mut schema = json!({ "type": "object", "properties": properties, "required": required });
-    let comment = comment(file, &[MESSAGES, place]);
+    let comment = comment(file, &[MESSAGE_TAG, message_index]);
     if let (Some(comment), Some(schema)) = (comment, schema.as_object_mut()) {
         schema.insert("description".into(), comment.into());
     }

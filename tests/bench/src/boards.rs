@@ -15,7 +15,7 @@ use super::tally::TallyNodes;
 pub(super) async fn watch(
     nodes: &TallyNodes,
     boards: usize,
-    got: &Arc<ReaderTotals>,
+    totals: &Arc<ReaderTotals>,
 ) -> anyhow::Result<JoinSet<()>> {
     let authority = Certificate::from_pem(nodes.authority()?.as_bytes())?;
     let mut reading = JoinSet::new();
@@ -25,7 +25,7 @@ pub(super) async fn watch(
         let opened = browser.build()?.get(events).send().await;
         let opened = opened.and_then(Response::error_for_status);
         let events = opened.context("open a board")?;
-        reading.spawn(read(events, Reader::new(got)));
+        reading.spawn(read(events, Reader::new(totals)));
     }
     Ok(reading)
 }
@@ -36,7 +36,7 @@ async fn read(mut events: Response, mut reader: Reader) {
         let line = event.strip_prefix(b"id: ").unwrap_or_default();
         let id = line.split(|byte| *byte == b'\n').next().unwrap_or_default();
         if let Some(size) = std::str::from_utf8(id).ok().and_then(tlog::parse_decimal) {
-            reader.got(event.len(), size);
+            reader.record_update(event.len(), size);
         }
     }
 }

@@ -16,7 +16,7 @@ use receipt::leaf::{Gate, Role, Scope, StatedReason};
 use reqwest::Certificate;
 use rustix::process::{Pid, Signal, kill_process};
 use serde_json::{Value, json};
-use tests::chairs::Desk;
+use tests::chairs::ChairDesk;
 use tests::cluster::Cluster;
 use tests::ports;
 use tokio::time::{Instant, sleep, timeout};
@@ -53,9 +53,9 @@ pub struct CacheFigures {
     /// The reports that got a receipt meanwhile.
     reports: usize,
     /// The requests that the cache sent to the nodes while `wrk` ran.
-    passed_on: usize,
+    node_requests: usize,
     /// The longest time from the receipt of a hold or a publication until the cache shows it.
-    visible: Duration,
+    visible_after: Duration,
     /// The compressed size of each request's answer.
     bytes: Vec<(&'static str, usize)>,
     /// Whether the cache still answered all requests of the front page after all nodes were killed.
@@ -87,12 +87,12 @@ pub(super) async fn run(
     say(&format!("the cache, with {connections} connections"));
     let readers = Wrk::connect(folder, &FRONT_PAGE, cache.address, connections).await?;
     let reading = async {
-        let before = cache.passed_on()?;
+        let before = cache.node_requests()?;
         let result = readers.stop_after(length).await?;
-        anyhow::Ok((result, cache.passed_on()?.saturating_sub(before)))
+        anyhow::Ok((result, cache.node_requests()?.saturating_sub(before)))
     };
     let holding = longest_delay(&cache, &publishers);
-    let (reported, (read, passed_on), visible) =
+    let (reported, (read, node_requests), visible_after) =
         tokio::try_join!(target.measure(reports), reading, holding)?;
     let mut bytes = Vec::new();
     for path in FRONT_PAGE {
@@ -113,8 +113,8 @@ pub(super) async fn run(
         cache: read,
         node,
         reports: reported.answers(),
-        passed_on,
-        visible,
+        node_requests,
+        visible_after,
         bytes,
         outlives_nodes,
     })
@@ -141,16 +141,16 @@ async fn longest_delay(cache: &Cache, publishers: &Publishers) -> anyhow::Result
 }
 
 struct Publishers {
-    desk: Desk,
-    made: Arc<setup::KeyedElection>,
+    desk: ChairDesk,
+    keyed_election: Arc<setup::KeyedElection>,
 }
 
 impl Publishers {
     fn of(cluster: &Cluster, folder: &Path) -> anyhow::Result<Self> {
         let client = Client::new(cluster.connections.clone(), Arc::clone(&cluster.election));
         Ok(Self {
-            desk: Desk::open(client, &folder.join("publishers"))?,
-            made: Arc::clone(&cluster.made),
+            desk: ChairDesk::open(client, &folder.join("publishers"))?,
+            keyed_election: Arc::clone(&cluster.keyed),
         })
     }
 
@@ -163,7 +163,7 @@ impl Publishers {
             scope: Scope::All,
             reason: StatedReason::parse("a measurement").context("a reason")?,
         });
-        let keys = self.made.people.get(&Role::Publisher);
+        let keys = self.keyed_election.people.get(&Role::Publisher);
         let keys: Vec<_> = keys.context("there are no publishers")?.iter().collect();
         let sent = self.desk.send(&chair::sign(&leaf, &keys)?).await?;
         sent.receipted().map(drop)
@@ -188,7 +188,7 @@ impl Cache {
         let reader = reader.no_gzip().build()?;
         let folder = tempfile::tempdir()?;
         let process = std::process::Command::new(script)
-            .arg(&nodes.cluster().written.folder)
+            .arg(&nodes.cluster().paths.folder)
             .arg(address.port().to_string())
             .arg(folder.path())
             .spawn()?;
@@ -223,7 +223,7 @@ impl Cache {
     }
 
     /// The number of requests that the nodes have got from it.
-    fn passed_on(&self) -> anyhow::Result<usize> {
+    fn node_requests(&self) -> anyhow::Result<usize> {
         let log = std::fs::read_to_string(self.folder.path().join("tally-nodes.log"))?;
         Ok(log.lines().count())
     }
@@ -239,9 +239,9 @@ impl Drop for Cache {
 
 impl CacheFigures {
     /// Requests a second from the cache to the nodes, with one decimal.
-    fn passed_on_per_second(&self) -> String {
-        let passed_on = u64::try_from(self.passed_on).unwrap_or(u64::MAX);
-        let tenths = passed_on.saturating_mul(10_000_000) / self.cache.microseconds.max(1);
+    fn node_requests_per_second(&self) -> String {
+        let requests = u64::try_from(self.node_requests).unwrap_or(u64::MAX);
+        let tenths = requests.saturating_mul(10_000_000) / self.cache.microseconds.max(1);
         format!("{}.{}", tenths / 10, tenths % 10)
     }
 
@@ -253,9 +253,9 @@ impl CacheFigures {
             "cache_errors": self.cache.errors,
             "node_per_second": self.node.per_second(),
             "node_errors": self.node.errors,
-            "passed_on": self.passed_on,
+            "passed_on": self.node_requests,
             "measured_ms": self.cache.microseconds / 1000,
-            "visible_ms": self.visible.as_millis(),
+            "visible_ms": self.visible_after.as_millis(),
             "bytes": self.bytes,
             "outlives_nodes": self.outlives_nodes,
         })
@@ -282,10 +282,10 @@ impl fmt::Display for CacheFigures {
             self.cache.per_second(),
             self.cache.connections,
             self.cache.errors,
-            self.passed_on_per_second(),
+            self.node_requests_per_second(),
             self.node.per_second(),
             self.node.errors,
-            milliseconds(self.visible),
+            milliseconds(self.visible_after),
             if self.outlives_nodes {
                 "still showed"
             } else {

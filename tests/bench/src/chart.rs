@@ -11,8 +11,8 @@ use super::report::{Report, Row, System};
 const INTERVALS: u32 = 100;
 
 const WIDTH: f64 = 720.0;
-const PANEL: f64 = 110.0;
-const PLOT: f64 = 80.0;
+const PANEL_HEIGHT: f64 = 110.0;
+const PLOT_HEIGHT: f64 = 80.0;
 
 /// Panels below each other, each with a title and curves. The y axis of a panel goes from zero to its highest value.
 #[derive(Debug, Default)]
@@ -41,9 +41,9 @@ impl Drawing {
             self.height + 14.0
         );
         for (Pen { colour, width }, points) in curves {
-            let points = points.iter().map(|(right, value)| {
-                let y = self.height + 20.0 + PLOT * (1.0 - value / highest);
-                format!("{:.1},{y:.1}", right * WIDTH)
+            let points = points.iter().map(|(x, value)| {
+                let y = self.height + 20.0 + PLOT_HEIGHT * (1.0 - value / highest);
+                format!("{:.1},{y:.1}", x * WIDTH)
             });
             let points: Vec<String> = points.collect();
             let _ = writeln!(
@@ -52,7 +52,7 @@ impl Drawing {
                 points.join(" ")
             );
         }
-        self.height += PANEL;
+        self.height += PANEL_HEIGHT;
     }
 
     pub(super) fn to_svg(&self) -> String {

@@ -10,7 +10,7 @@ use std::time::Duration;
 use anyhow::Context;
 use cluster_client::clock::Clock;
 use serde_json::json;
-use tests::load::{Load, Tally, Times};
+use tests::load::{Load, LoadProgress, Times};
 use tests::stage::Stage;
 
 use super::{milliseconds, say};
@@ -18,14 +18,14 @@ use super::{milliseconds, say};
 /// Number of times that the leader is killed.
 const KILLS: usize = 20;
 /// Number of threads that keep cores busy.
-const BUSY: usize = 4;
+const BUSY_THREADS: usize = 4;
 /// Pause between two checks whether the overload has lasted long enough.
-const LOOK: Duration = Duration::from_secs(1);
+const POLL_INTERVAL: Duration = Duration::from_secs(1);
 
 /// One chair who reports without pause. The machine is otherwise idle, and every interruption is visible.
 const ONE_CHAIR: Load = Load {
     chairs: 1,
-    rest: Duration::from_millis(5),
+    pause: Duration::from_millis(5),
 };
 
 #[derive(Debug)]
@@ -55,30 +55,32 @@ pub(super) async fn run(settings: &[String], busy: Duration) -> anyhow::Result<E
     let stage = stage.run().await?;
     say(&format!("killing {KILLS} leaders"));
     let (gaps, _) = ONE_CHAIR
-        .during(&stage, async |tally| kill_leaders(&stage, tally).await)
+        .during(&stage, async |progress| {
+            kill_leaders(&stage, progress).await
+        })
         .await?;
     say(&format!(
-        "{BUSY} busy threads run next to the nodes for {} s",
+        "{BUSY_THREADS} busy threads run next to the nodes for {} s",
         busy.as_secs()
     ));
     let overloaded = overload(&stage, busy).await?;
     Ok(Elections { gaps, overloaded })
 }
 
-async fn kill_leaders(stage: &Stage, tally: &Tally) -> anyhow::Result<Times> {
+async fn kill_leaders(stage: &Stage, progress: &LoadProgress) -> anyhow::Result<Times> {
     let mut gaps = Times::default();
     for _round in 0..KILLS {
         let (leader, _) = stage.cluster.leadership().await.context("no leader")?;
         let from = stage.desk.clock.monotonic();
         stage.cluster.kill(leader).await?;
-        gaps.push(tally.gap_after(&stage.desk.clock, from).await?);
+        gaps.push(progress.gap_after(&stage.desk.clock, from).await?);
         stage.cluster.start_node(leader)?;
-        stage.cluster.caught_up(leader).await?;
+        stage.cluster.wait_caught_up(leader).await?;
     }
     Ok(gaps)
 }
 
-async fn overload(stage: &Stage, lasts: Duration) -> anyhow::Result<OverloadMeasurements> {
+async fn overload(stage: &Stage, duration: Duration) -> anyhow::Result<OverloadMeasurements> {
     let term = async || {
         let leadership = stage.cluster.leadership().await;
         anyhow::Ok(leadership.context("no leader")?.1)
@@ -86,15 +88,18 @@ async fn overload(stage: &Stage, lasts: Duration) -> anyhow::Result<OverloadMeas
     let before = term().await?;
     let clock = &stage.desk.clock;
     let ((lasted, longest_gap), measurements) = ONE_CHAIR
-        .during(stage, async |tally| {
-            let busy = Busy::start();
+        .during(stage, async |progress| {
+            let busy = BusyThreads::start();
             let from = clock.monotonic();
-            while clock.monotonic().saturating_sub(from) < lasts {
-                tokio::time::sleep(LOOK).await;
+            while clock.monotonic().saturating_sub(from) < duration {
+                tokio::time::sleep(POLL_INTERVAL).await;
             }
             let until = clock.monotonic();
             drop(busy);
-            Ok((until.saturating_sub(from), tally.longest_gap(from, until)))
+            Ok((
+                until.saturating_sub(from),
+                progress.longest_gap(from, until),
+            ))
         })
         .await?;
     Ok(OverloadMeasurements {
@@ -106,24 +111,24 @@ async fn overload(stage: &Stage, lasts: Duration) -> anyhow::Result<OverloadMeas
 }
 
 /// Threads that use up processor time until this is dropped.
-struct Busy {
+struct BusyThreads {
     stop: Arc<AtomicBool>,
     threads: Vec<JoinHandle<()>>,
 }
 
-impl Busy {
+impl BusyThreads {
     fn start() -> Self {
         let stop = Arc::new(AtomicBool::new(false));
         let spin = |_| {
             let stop = Arc::clone(&stop);
             std::thread::spawn(move || while !stop.load(Ordering::Relaxed) {})
         };
-        let threads = (0..BUSY).map(spin).collect();
+        let threads = (0..BUSY_THREADS).map(spin).collect();
         Self { stop, threads }
     }
 }
 
-impl Drop for Busy {
+impl Drop for BusyThreads {
     fn drop(&mut self) {
         self.stop.store(true, Ordering::Relaxed);
         for thread in self.threads.drain(..) {
@@ -160,7 +165,7 @@ impl fmt::Display for Elections {
         write!(
             formatter,
             "{} leaders killed: receipts went on within {} in half of the cases, within {} in all\n\
-             {BUSY} busy threads next to the nodes for {} s: {terms} needless elections, {receipts} receipts, the longest \
+             {BUSY_THREADS} busy threads next to the nodes for {} s: {terms} needless elections, {receipts} receipts, the longest \
              time without one {}",
             self.gaps.count(),
             milliseconds(self.gaps.percentile(50)),

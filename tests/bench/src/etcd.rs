@@ -25,8 +25,8 @@ const PROGRAM: &str = "etcd";
 const MEMBERS: usize = 3;
 
 /// The members must elect a leader within this time.
-const START: Duration = Duration::from_secs(20);
-const LOOK_AGAIN: Duration = Duration::from_millis(50);
+const START_TIMEOUT: Duration = Duration::from_secs(20);
+const POLL_INTERVAL: Duration = Duration::from_millis(50);
 
 /// Three members.
 #[derive(Debug)]
@@ -60,7 +60,7 @@ pub(super) async fn launch(
         NodeProcess::spawn(command, &folder.join(format!("m{index}.log")))
     });
     let processes = processes.collect::<anyhow::Result<_>>()?;
-    let connections = tokio::time::timeout(START, connect(&clients, &authority)).await;
+    let connections = tokio::time::timeout(START_TIMEOUT, connect(&clients, &authority)).await;
     let connections = connections.context("etcd had no leader within 20 s")?;
     let channels = connections.iter().take(machines.len()).cloned().collect();
     Ok((
@@ -102,16 +102,16 @@ fn write_certificate(folder: &Path, members: &[SocketAddr]) -> anyhow::Result<St
         .map(|member| member.ip().to_string())
         .collect();
     let CertifiedKey { cert, signing_key } = generate_simple_self_signed(hosts)?;
-    std::fs::write(certificate(folder), cert.pem())?;
-    std::fs::write(key(folder), signing_key.serialize_pem())?;
+    std::fs::write(certificate_path(folder), cert.pem())?;
+    std::fs::write(key_path(folder), signing_key.serialize_pem())?;
     Ok(cert.pem())
 }
 
-fn certificate(folder: &Path) -> PathBuf {
+fn certificate_path(folder: &Path) -> PathBuf {
     folder.join("member.crt")
 }
 
-fn key(folder: &Path) -> PathBuf {
+fn key_path(folder: &Path) -> PathBuf {
     folder.join("member.key")
 }
 
@@ -125,7 +125,7 @@ async fn connect(members: &[SocketAddr], authority: &str) -> Vec<Channel> {
         {
             return connections;
         }
-        tokio::time::sleep(LOOK_AGAIN).await;
+        tokio::time::sleep(POLL_INTERVAL).await;
     }
 }
 
@@ -136,8 +136,8 @@ impl Machine {
         let members: Vec<String> = members
             .map(|(index, machine)| format!("m{index}=https://{}", machine.peer))
             .collect();
-        let certificate = certificate(folder);
-        let key = key(folder);
+        let certificate = certificate_path(folder);
+        let key = key_path(folder);
         let client = format!("https://{}", self.client);
         let peer = format!("https://{}", self.peer);
         let mut command = Command::new("env");
@@ -240,7 +240,7 @@ impl Record for Key {
         };
         let revision = match etcd_api::put(channel, request).await {
             Ok(answer) => answer.header.unwrap_or_default().revision,
-            Err(status) => return RequestResult::of_failed(status),
+            Err(status) => return RequestResult::from_error(status),
         };
         ensure!(revision > self.revision, "etcd has lost a write");
         self.revision = revision;

@@ -23,7 +23,7 @@ use tonic::{Code, Status};
 const PAUSE: Duration = Duration::from_millis(10);
 
 /// The last answers may arrive this long after the end of a run.
-const LAST_ANSWERS: Duration = Duration::from_secs(30);
+const GRACE_PERIOD: Duration = Duration::from_secs(30);
 
 /// Clients that write the first records. A node limits how many notes one source may have in progress before one of
 /// them was authentic.
@@ -47,7 +47,7 @@ pub(super) trait Record: Send + 'static {
 pub(super) enum RequestResult {
     Done,
     /// The request must be sent again, for this reason.
-    Again(&'static str),
+    Retry(&'static str),
     /// No request was sent, because all prepared ones are used up.
     NothingLeft,
 }
@@ -55,11 +55,11 @@ pub(super) enum RequestResult {
 impl RequestResult {
     /// Classifies a failed call. If the node is busy or has no leader, the request is sent again. Any other error ends
     /// the run.
-    pub(super) fn of_failed(status: Status) -> anyhow::Result<Self> {
+    pub(super) fn from_error(status: Status) -> anyhow::Result<Self> {
         if status.code() == Code::ResourceExhausted {
-            Ok(Self::Again("busy"))
+            Ok(Self::Retry("busy"))
         } else if status.code() == Code::Unavailable {
-            Ok(Self::Again("unavailable"))
+            Ok(Self::Retry("unavailable"))
         } else {
             Err(status).context("a request failed")
         }
@@ -111,19 +111,18 @@ pub(super) struct ClientMeasurements {
     /// Every answered request.
     pub(super) samples: Vec<Sample>,
     /// How often requests had to be sent again, by reason.
-    pub(super) repeated: BTreeMap<&'static str, u64>,
+    pub(super) retries: BTreeMap<&'static str, u64>,
     /// When the prepared requests were used up, if they were.
     pub(super) ended_early: Option<Duration>,
 }
 
 impl ClientMeasurements {
-    /// Combines the measurements of these clients.
-    fn by<R>(clients: Vec<Client<'_, R>>) -> Self {
+    fn combine<R>(clients: Vec<Client<'_, R>>) -> Self {
         let mut measurements = Self::default();
         for client in clients {
-            measurements.samples.extend(client.seen.samples);
-            for (reason, count) in client.seen.repeated {
-                *measurements.repeated.entry(reason).or_default() += count;
+            measurements.samples.extend(client.measurements.samples);
+            for (reason, count) in client.measurements.retries {
+                *measurements.retries.entry(reason).or_default() += count;
             }
         }
         measurements
@@ -138,15 +137,15 @@ pub(super) async fn run<R: Record>(
 ) -> anyhow::Result<ClientMeasurements> {
     ensure!(records.len() >= load.clients, "fewer records than clients");
     let schedule = Schedule::start(load.pace, load.length);
-    let mut clients = share(records, connections, load.clients);
+    let mut clients = assign_records(records, connections, load.clients);
     let working = clients.iter_mut().map(|client| client.work(&schedule));
-    let working = tokio::time::timeout(load.length + LAST_ANSWERS, try_join_all(working));
+    let working = tokio::time::timeout(load.length + GRACE_PERIOD, try_join_all(working));
     working
         .await
         .context("a request was not answered in 30 s")??;
     Ok(ClientMeasurements {
         ended_early: schedule.ended_early.get(),
-        ..ClientMeasurements::by(clients)
+        ..ClientMeasurements::combine(clients)
     })
 }
 
@@ -156,11 +155,11 @@ pub(super) async fn write_each_once<R: Record>(
     connections: &[Channel],
     clients: usize,
 ) -> anyhow::Result<ClientMeasurements> {
-    let mut clients = share(records, connections, clients);
+    let mut clients = assign_records(records, connections, clients);
     let began = Instant::now();
     let writing = clients.iter_mut();
     try_join_all(writing.map(|client| client.write_each_once(began))).await?;
-    Ok(ClientMeasurements::by(clients))
+    Ok(ClientMeasurements::combine(clients))
 }
 
 /// A client. It sends a request when the previous one is answered.
@@ -168,11 +167,11 @@ struct Client<'r, R> {
     records: &'r mut [R],
     /// Every request uses the next connection, which leads to another node.
     connections: Skip<Cycle<slice::Iter<'r, Channel>>>,
-    seen: ClientMeasurements,
+    measurements: ClientMeasurements,
 }
 
 /// Divides the records among this many clients, as evenly as possible.
-fn share<'r, R>(
+fn assign_records<'r, R>(
     mut records: &'r mut [R],
     connections: &'r [Channel],
     clients: usize,
@@ -184,7 +183,7 @@ fn share<'r, R>(
         Client {
             records: own,
             connections: connections.iter().cycle().skip(number),
-            seen: ClientMeasurements::default(),
+            measurements: ClientMeasurements::default(),
         }
     });
     shares.collect()
@@ -197,7 +196,7 @@ impl<R: Record> Client<'_, R> {
                 let Some(due) = schedule.next().await? else {
                     return Ok(());
                 };
-                match write(record, &mut self.connections, &mut self.seen).await? {
+                match write(record, &mut self.connections, &mut self.measurements).await? {
                     WriteResult::Done => {}
                     WriteResult::NothingLeft => {
                         schedule.end_early();
@@ -206,7 +205,7 @@ impl<R: Record> Client<'_, R> {
                 }
                 let at = schedule.began.elapsed();
                 let took = at.saturating_sub(due);
-                self.seen.samples.push(Sample { at, took });
+                self.measurements.samples.push(Sample { at, took });
             }
         }
     }
@@ -216,10 +215,10 @@ impl<R: Record> Client<'_, R> {
         for record in &mut *self.records {
             record.prepare(1)?;
             let due = began.elapsed();
-            write(record, &mut self.connections, &mut self.seen).await?;
+            write(record, &mut self.connections, &mut self.measurements).await?;
             let at = began.elapsed();
             let took = at.saturating_sub(due);
-            self.seen.samples.push(Sample { at, took });
+            self.measurements.samples.push(Sample { at, took });
         }
         Ok(())
     }
@@ -241,8 +240,8 @@ async fn write<'c, R: Record>(
         match record.write(connection.clone()).await? {
             RequestResult::Done => return Ok(WriteResult::Done),
             RequestResult::NothingLeft => return Ok(WriteResult::NothingLeft),
-            RequestResult::Again(reason) => {
-                *measurements.repeated.entry(reason).or_default() += 1;
+            RequestResult::Retry(reason) => {
+                *measurements.retries.entry(reason).or_default() += 1;
                 tokio::time::sleep(PAUSE).await;
             }
         }
@@ -254,12 +253,12 @@ async fn write<'c, R: Record>(
 struct Schedule {
     began: Instant,
     length: Duration,
-    open: Option<Open>,
+    open: Option<OpenLoop>,
     ended_early: Cell<Option<Duration>>,
 }
 
 /// The schedule of an open loop.
-struct Open {
+struct OpenLoop {
     per_minute: u32,
     count: u32,
     next: Cell<u32>,
@@ -272,7 +271,7 @@ impl Schedule {
         let began = Instant::now();
         let open = match pace {
             Pace::Closed => None,
-            Pace::Open { per_minute } => Some(Open::start(per_minute, began, length)),
+            Pace::Open { per_minute } => Some(OpenLoop::start(per_minute, began, length)),
         };
         Self {
             began,
@@ -301,18 +300,18 @@ impl Schedule {
     }
 }
 
-impl Open {
+impl OpenLoop {
     /// A separate thread keeps the time, because the runtime's timers have a resolution of a millisecond.
     fn start(per_minute: u32, began: Instant, length: Duration) -> Self {
-        let count = (0..).take_while(|index| due(*index, per_minute) < length);
+        let count = (0..).take_while(|index| due_time(*index, per_minute) < length);
         let count = u32::try_from(count.count()).unwrap_or(u32::MAX);
         let permits = Arc::new(Semaphore::new(0));
-        let given = Arc::clone(&permits);
+        let timer_permits = Arc::clone(&permits);
         std::thread::spawn(move || {
             for index in 0..count {
-                let wait = due(index, per_minute).saturating_sub(began.elapsed());
+                let wait = due_time(index, per_minute).saturating_sub(began.elapsed());
                 std::thread::sleep(wait);
-                given.add_permits(1);
+                timer_permits.add_permits(1);
             }
         });
         Self {
@@ -331,12 +330,12 @@ impl Open {
         }
         self.next.set(index + 1);
         self.due.acquire().await?.forget();
-        Ok(Some(due(index, self.per_minute)))
+        Ok(Some(due_time(index, self.per_minute)))
     }
 }
 
 /// When the request with this number is due.
-fn due(index: u32, per_minute: u32) -> Duration {
+fn due_time(index: u32, per_minute: u32) -> Duration {
     Duration::from_mins(index.into()) / per_minute.max(1)
 }
 
@@ -347,12 +346,12 @@ mod tests {
     use super::*;
 
     /// Answers immediately, except for one long pause.
-    struct Pausing {
+    struct PausingRecord {
         answered: usize,
         pause: Duration,
     }
 
-    impl Record for Pausing {
+    impl Record for PausingRecord {
         fn prepare(&mut self, _count: usize) -> anyhow::Result<()> {
             Ok(())
         }
@@ -370,7 +369,7 @@ mod tests {
         }
     }
 
-    fn nowhere() -> [Channel; 1] {
+    fn unused_connections() -> [Channel; 1] {
         [Endpoint::from_static("http://127.0.0.1:1").connect_lazy()]
     }
 
@@ -379,13 +378,15 @@ mod tests {
     #[tokio::test]
     async fn a_pause_is_in_the_latency_of_every_request_that_was_due_in_it() {
         let pause = Duration::from_millis(200);
-        let mut records = [Pausing { answered: 0, pause }];
+        let mut records = [PausingRecord { answered: 0, pause }];
         let load = LoadSettings {
             clients: 1,
             pace: Pace::Open { per_minute: 60_000 },
             length: Duration::from_millis(500),
         };
-        let measurements = run(&mut records, &nowhere(), load).await.unwrap();
+        let measurements = run(&mut records, &unused_connections(), load)
+            .await
+            .unwrap();
         assert_eq!(measurements.samples.len(), 500);
         let late = measurements
             .samples
@@ -397,16 +398,16 @@ mod tests {
     #[tokio::test]
     async fn every_record_has_one_client() {
         let mut records = [1, 2, 3, 4, 5, 6, 7, 8];
-        let connections = nowhere();
-        let shares = share(&mut records, &connections, 3);
+        let connections = unused_connections();
+        let shares = assign_records(&mut records, &connections, 3);
         let records: Vec<&[i32]> = shares.iter().map(|client| &*client.records).collect();
         assert_eq!(records, [&[1, 2][..], &[3, 4, 5], &[6, 7, 8]]);
     }
 
     #[test]
     fn requests_are_due_at_even_distances() {
-        assert_eq!(due(0, 180), Duration::ZERO);
-        assert_eq!(due(3, 180), Duration::from_secs(1));
-        assert_eq!(due(1, 240), Duration::from_millis(250));
+        assert_eq!(due_time(0, 180), Duration::ZERO);
+        assert_eq!(due_time(3, 180), Duration::from_secs(1));
+        assert_eq!(due_time(1, 240), Duration::from_millis(250));
     }
 }

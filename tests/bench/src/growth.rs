@@ -58,8 +58,8 @@ impl GrowthStep {
         ]
     }
 
-    fn figure(&self, place: usize) -> f64 {
-        self.figures().get(place).map_or(0.0, |(_, figure)| *figure)
+    fn figure(&self, index: usize) -> f64 {
+        self.figures().get(index).map_or(0.0, |(_, figure)| *figure)
     }
 }
 
@@ -77,10 +77,10 @@ impl Growth {
             return Vec::new();
         };
         let leaves = |step: &GrowthStep| f64::from(u32::try_from(step.leaves).unwrap_or(u32::MAX));
-        let grown = (leaves(last) / leaves(first)).ln();
+        let ln_size_ratio = (leaves(last) / leaves(first)).ln();
         let pairs = first.figures().into_iter().zip(last.figures());
         let exponents = pairs.map(|((name, first), (_, last))| {
-            let exponent = (last / first).ln() / grown;
+            let exponent = (last / first).ln() / ln_size_ratio;
             (name, if exponent.is_finite() { exponent } else { 0.0 })
         });
         exponents.collect()
@@ -128,10 +128,10 @@ impl Growth {
             width: 2.0,
         };
         let last = u32::try_from(self.steps.len()).unwrap_or(u32::MAX).max(2) - 1;
-        for (place, (name, exponent)) in self.exponents().into_iter().enumerate() {
+        for (index, (name, exponent)) in self.exponents().into_iter().enumerate() {
             let points = (0_u32..)
                 .zip(&self.steps)
-                .map(|(number, step)| (f64::from(number) / f64::from(last), step.figure(place)));
+                .map(|(number, step)| (f64::from(number) / f64::from(last), step.figure(index)));
             let points: Vec<_> = points.collect();
             let figures = points.iter().map(|(_, figure)| *figure);
             let highest = figures.fold(f64::MIN_POSITIVE, f64::max);
@@ -156,11 +156,11 @@ impl fmt::Display for Growth {
         for column in table.column_iter_mut().skip(1) {
             column.set_cell_alignment(CellAlignment::Right);
         }
-        for (place, (name, exponent)) in self.exponents().into_iter().enumerate() {
+        for (index, (name, exponent)) in self.exponents().into_iter().enumerate() {
             let figures = self
                 .steps
                 .iter()
-                .map(|step| hundredths(step.figure(place)).to_string());
+                .map(|step| hundredths(step.figure(index)).to_string());
             let row = std::iter::once(name.to_owned()).chain(figures);
             table.add_row(row.chain([format!("{exponent:.2}")]));
         }
@@ -194,16 +194,16 @@ mod tests {
     #[test]
     fn the_law_of_growth_is_the_power_of_the_leaves() {
         let exponents = growth().exponents();
-        let of = |name| {
+        let exponent_of = |name| {
             exponents
                 .iter()
                 .find(|(other, _)| *other == name)
                 .map(|(_, one)| *one)
         };
-        assert!(of("per_second").is_some_and(|exponent| exponent.abs() < 1e-9));
-        assert!(of("p99_ms").is_some_and(|exponent| (exponent - 0.5).abs() < 1e-9));
+        assert!(exponent_of("per_second").is_some_and(|exponent| exponent.abs() < 1e-9));
+        assert!(exponent_of("p99_ms").is_some_and(|exponent| (exponent - 0.5).abs() < 1e-9));
         // A figure that is zero has no exponent.
-        assert_eq!(of("snapshot_ms"), Some(0.0));
+        assert_eq!(exponent_of("snapshot_ms"), Some(0.0));
     }
 
     #[test]

@@ -12,7 +12,7 @@ use super::say;
 use super::target::Nodes;
 
 /// Wait before the measurement, because the databases are still writing.
-const SETTLE: Duration = Duration::from_secs(5);
+const SETTLE_TIME: Duration = Duration::from_secs(5);
 
 /// The activity of idle nodes.
 #[derive(Debug)]
@@ -29,11 +29,11 @@ struct IdleNode {
 
 pub(super) async fn run<N: Nodes>(nodes: &N, length: Duration) -> anyhow::Result<Idle> {
     say(&format!("the nodes are idle for {} s", length.as_secs()));
-    tokio::time::sleep(SETTLE).await;
+    tokio::time::sleep(SETTLE_TIME).await;
     let processes = nodes.processes()?;
-    let before: Vec<IdleNode> = look(&processes)?;
+    let before: Vec<IdleNode> = read_counters(&processes)?;
     tokio::time::sleep(length).await;
-    let after = look(&processes)?;
+    let after = read_counters(&processes)?;
     let nodes = before.iter().zip(after);
     Ok(Idle {
         length,
@@ -41,7 +41,7 @@ pub(super) async fn run<N: Nodes>(nodes: &N, length: Duration) -> anyhow::Result
     })
 }
 
-fn look(processes: &[u32]) -> anyhow::Result<Vec<IdleNode>> {
+fn read_counters(processes: &[u32]) -> anyhow::Result<Vec<IdleNode>> {
     let nodes = processes.iter().map(|process| {
         Ok(IdleNode {
             switches: thread_switches(*process)?,

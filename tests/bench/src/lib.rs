@@ -37,7 +37,7 @@ pub use growth::Growth;
 pub use idle::Idle;
 pub use night::WholeNight;
 pub use options::BenchOptions;
-pub use readers::{Readers, Reading};
+pub use readers::{ReaderKind, Readers};
 pub use real_night::RealNight;
 pub use report::Report;
 
@@ -48,9 +48,9 @@ use target::{Nodes, Target};
 
 /// Runs the selected measurements. All processes and files are removed afterwards.
 pub async fn run(options: &BenchOptions) -> anyhow::Result<Report> {
-    let folder = folder(options)?;
+    let folder = create_data_folder(options)?;
     let disk = Disk::of(folder.path())?;
-    let mut report = Report::new(disk, signatures::three_checks()?, options.compare_etcd);
+    let mut report = Report::new(disk, signatures::time_three_checks()?, options.compare_etcd);
     say("making keys, starting three nodes, every unit reports once");
     let setting = Setting {
         no_safeguards: options.no_safeguards,
@@ -76,12 +76,12 @@ pub async fn run(options: &BenchOptions) -> anyhow::Result<Report> {
             }
         }
     }
-    if let (Some(most), Some(&clients)) = (report.most_per_second(), clients.last()) {
-        let per_minute = (most / 2).max(1).saturating_mul(60);
+    if let (Some(peak_rate), Some(&clients)) = (report.most_per_second(), clients.last()) {
+        let per_minute = (peak_rate / 2).max(1).saturating_mul(60);
         let load = LoadSettings {
             clients,
             pace: Pace::Open { per_minute },
-            length: options.half_length(),
+            length: options.half_load_length(),
         };
         measure(&mut report, &mut tally, 1, load).await?;
     }
@@ -93,7 +93,7 @@ pub async fn run(options: &BenchOptions) -> anyhow::Result<Report> {
 
 /// Measures how the figures change as the log grows.
 pub async fn run_scale(options: &BenchOptions) -> anyhow::Result<Growth> {
-    let folder = folder(options)?;
+    let folder = create_data_folder(options)?;
     say("making keys, starting three nodes, every unit reports once");
     let (mut tally, _notes) =
         tally::start(Setting::default(), &folder.path().join("tally"), None).await?;
@@ -110,23 +110,23 @@ pub async fn run_scale(options: &BenchOptions) -> anyhow::Result<Growth> {
 /// Measures the cost of this many readers that follow the results.
 pub async fn run_readers(
     options: &BenchOptions,
-    kind: Reading,
+    kind: ReaderKind,
     readers: usize,
 ) -> anyhow::Result<Readers> {
-    let folder = folder(options)?;
+    let folder = create_data_folder(options)?;
     say("making keys, starting three nodes, every unit reports once");
-    let within = folder.path().join("tally");
-    let (mut tally, _notes) = tally::start(Setting::default(), &within, Some(readers)).await?;
+    let data_folder = folder.path().join("tally");
+    let (mut tally, _notes) = tally::start(Setting::default(), &data_folder, Some(readers)).await?;
     let phones = options.phones.map(|count| phones::Phones {
         count: count.into(),
-        are_earlier: options.phones_of.is_some(),
+        are_release_1_1: options.phones_of.is_some(),
     });
     readers::run(&mut tally, kind, (readers, phones), options.length()).await
 }
 
 /// Measures the results page behind a cache with this many connections.
 pub async fn run_cache(options: &BenchOptions, connections: u16) -> anyhow::Result<CacheFigures> {
-    let folder = folder(options)?;
+    let folder = create_data_folder(options)?;
     say("making keys, starting three nodes, every unit reports once");
     let (mut tally, _notes) =
         tally::start(Setting::default(), &folder.path().join("tally"), None).await?;
@@ -135,18 +135,18 @@ pub async fn run_cache(options: &BenchOptions, connections: u16) -> anyhow::Resu
 
 /// Measures a whole night with this many units.
 pub async fn run_night(options: &BenchOptions, units: u32) -> anyhow::Result<WholeNight> {
-    let folder = folder(options)?;
+    let folder = create_data_folder(options)?;
     night::run(&folder.path().join("tally"), units).await
 }
 
 /// Measures first reports between distant nodes, whose leader is killed halfway.
 pub async fn run_real_night(options: &BenchOptions) -> anyhow::Result<RealNight> {
-    real_night::run(folder(options)?.path(), options).await
+    real_night::run(create_data_folder(options)?.path(), options).await
 }
 
 /// Measures the activity of idle nodes.
 pub async fn run_idle(options: &BenchOptions, seconds: u16) -> anyhow::Result<Idle> {
-    let folder = folder(options)?;
+    let folder = create_data_folder(options)?;
     let (tally, _notes) =
         tally::start(Setting::default(), &folder.path().join("tally"), None).await?;
     idle::run(tally.nodes(), Duration::from_secs(seconds.into())).await
@@ -171,11 +171,11 @@ async fn measure<N: Nodes>(
     let system = N::SYSTEM;
     let measured = target.measure(load).await;
     let measured = measured.with_context(|| format!("{system}, {load}"))?;
-    let [half] = measured.latencies([0.5]);
+    let [p50] = measured.latencies([0.5]);
     say(&format!(
         "round {round}: {system}, {load}: {:.0} a second, half of them within {}",
         measured.per_second(),
-        milliseconds(half)
+        milliseconds(p50)
     ));
     report.add(system, load, measured);
     Ok(())
@@ -183,15 +183,15 @@ async fn measure<N: Nodes>(
 
 /// Creates a folder for the nodes' data, which is removed afterwards. By default it is next to this program, because
 /// the folder for temporary files is in memory on many machines.
-fn folder(options: &BenchOptions) -> anyhow::Result<tempfile::TempDir> {
+fn create_data_folder(options: &BenchOptions) -> anyhow::Result<tempfile::TempDir> {
     let program = std::env::current_exe().context("find this program")?;
-    let beside = program.parent().map(PathBuf::from);
-    let within = options.data.clone().or(beside);
-    let within = within.context("find this program's folder")?;
+    let program_folder = program.parent().map(PathBuf::from);
+    let location = options.data.clone().or(program_folder);
+    let location = location.context("find this program's folder")?;
     let folder = tempfile::Builder::new()
         .prefix("tally-bench-")
-        .tempdir_in(&within);
-    folder.with_context(|| format!("make a folder in `{}`", within.display()))
+        .tempdir_in(&location);
+    folder.with_context(|| format!("make a folder in `{}`", location.display()))
 }
 
 fn milliseconds(time: Duration) -> String {

@@ -3,7 +3,7 @@
 use std::fmt::Display;
 use std::process::ExitCode;
 
-use bench::{BenchOptions, Reading};
+use bench::{BenchOptions, ReaderKind};
 use clap::Parser;
 
 #[tokio::main(flavor = "current_thread")]
@@ -31,10 +31,10 @@ async fn measure(options: &BenchOptions) -> anyhow::Result<()> {
         let growth = bench::run_scale(options).await?;
         print(options, &growth, &growth.to_json());
     } else if let Some(readers) = options.readers {
-        let readers = bench::run_readers(options, Reading::Streams, readers.into()).await?;
+        let readers = bench::run_readers(options, ReaderKind::Streams, readers.into()).await?;
         print(options, &readers, &readers.to_json());
     } else if let Some(boards) = options.boards {
-        let boards = bench::run_readers(options, Reading::Boards, boards.into()).await?;
+        let boards = bench::run_readers(options, ReaderKind::Browsers, boards.into()).await?;
         print(options, &boards, &boards.to_json());
     } else if let Some(connections) = options.cache {
         let cache = bench::run_cache(options, connections).await?;

@@ -9,7 +9,7 @@ use hdrhistogram::Histogram;
 use super::generator::{ClientMeasurements, Sample};
 
 /// The longest latency that the histogram distinguishes, in microseconds.
-const LONGEST: u64 = 60_000_000;
+const MAX_LATENCY_US: u64 = 60_000_000;
 
 /// One load, measured once or several times.
 #[derive(Debug, Default)]
@@ -21,7 +21,7 @@ pub(super) struct Measurement {
     /// Total length of all rounds.
     pub(super) length: Duration,
     /// Requests answered within that time. The last answers of each round arrive after it.
-    in_time: usize,
+    answers_in_time: usize,
     /// Processor time of all nodes together.
     processor: Duration,
     /// Processor time of the load generator.
@@ -31,7 +31,7 @@ pub(super) struct Measurement {
     /// How often the leader changed.
     pub(super) leader_changes: u64,
     /// How often requests had to be sent again, by reason.
-    pub(super) repeated: BTreeMap<&'static str, u64>,
+    pub(super) retries: BTreeMap<&'static str, u64>,
     /// Number of answers that were checked afterwards, including those of the warm-up.
     pub(super) checked: usize,
     /// Whether the prepared requests were used up before the end.
@@ -41,7 +41,7 @@ pub(super) struct Measurement {
 impl Measurement {
     pub(super) fn new(clients: usize, measurements: ClientMeasurements, length: Duration) -> Self {
         let length = measurements.ended_early.unwrap_or(length);
-        let in_time = measurements
+        let answers_in_time = measurements
             .samples
             .iter()
             .filter(|one| one.at <= length)
@@ -49,9 +49,9 @@ impl Measurement {
         Self {
             clients,
             length,
-            in_time,
+            answers_in_time,
             samples: measurements.samples,
-            repeated: measurements.repeated,
+            retries: measurements.retries,
             ended_early: measurements.ended_early.is_some(),
             ..Self::default()
         }
@@ -59,7 +59,7 @@ impl Measurement {
 
     /// Adds the processor time between two readings. In each list the generator comes first, then
     /// the nodes.
-    pub(super) fn used(&mut self, before: &[Usage], after: &[Usage]) {
+    pub(super) fn add_usage(&mut self, before: &[Usage], after: &[Usage]) {
         let spent = before.iter().zip(after);
         let mut spent =
             spent.map(|(before, after)| after.processor.saturating_sub(before.processor));
@@ -77,13 +77,13 @@ impl Measurement {
         self.samples.extend(round.samples.into_iter().map(later));
         self.clients = round.clients;
         self.length += round.length;
-        self.in_time += round.in_time;
+        self.answers_in_time += round.answers_in_time;
         self.processor += round.processor;
         self.generator += round.generator;
         self.resident_kib = round.resident_kib;
         self.leader_changes += round.leader_changes;
-        for (reason, count) in round.repeated {
-            *self.repeated.entry(reason).or_default() += count;
+        for (reason, count) in round.retries {
+            *self.retries.entry(reason).or_default() += count;
         }
         self.checked += round.checked;
         self.ended_early |= round.ended_early;
@@ -95,17 +95,16 @@ impl Measurement {
     }
 
     pub(super) fn per_second(&self) -> f64 {
-        quotient(self.in_time, self.length)
+        rate_per_second(self.answers_in_time, self.length)
     }
 
     /// Processor time of all nodes together for each request.
-    pub(super) fn processor_each(&self) -> Duration {
-        each(self.processor, self.answers())
+    pub(super) fn cpu_per_request(&self) -> Duration {
+        time_per_request(self.processor, self.answers())
     }
 
-    /// Processor time of the load generator for each request.
-    pub(super) fn generator_each(&self) -> Duration {
-        each(self.generator, self.answers())
+    pub(super) fn generator_cpu_per_request(&self) -> Duration {
+        time_per_request(self.generator, self.answers())
     }
 
     /// The latency percentiles for these shares, from 0 to 1.
@@ -119,21 +118,21 @@ pub(super) fn quantiles<const N: usize>(
     times: impl Iterator<Item = Duration>,
     shares: [f64; N],
 ) -> [Duration; N] {
-    let Ok(mut histogram) = Histogram::<u64>::new_with_bounds(1, LONGEST, 3) else {
+    let Ok(mut histogram) = Histogram::<u64>::new_with_bounds(1, MAX_LATENCY_US, 3) else {
         return [Duration::ZERO; N];
     };
     for time in times {
-        histogram.saturating_record(u64::try_from(time.as_micros()).unwrap_or(LONGEST));
+        histogram.saturating_record(u64::try_from(time.as_micros()).unwrap_or(MAX_LATENCY_US));
     }
     shares.map(|share| Duration::from_micros(histogram.value_at_quantile(share)))
 }
 
-fn quotient(count: usize, length: Duration) -> f64 {
+fn rate_per_second(count: usize, length: Duration) -> f64 {
     let count = u32::try_from(count).unwrap_or(u32::MAX);
     f64::from(count) / length.as_secs_f64().max(f64::MIN_POSITIVE)
 }
 
-fn each(time: Duration, count: usize) -> Duration {
+fn time_per_request(time: Duration, count: usize) -> Duration {
     time / u32::try_from(count).unwrap_or(u32::MAX).max(1)
 }
 
@@ -162,7 +161,7 @@ mod tests {
             processor: ms(processor),
             resident_kib: 7,
         };
-        round.used(
+        round.add_usage(
             &[usage(0), usage(10), usage(10)],
             &[usage(4), usage(20), usage(30)],
         );
@@ -177,7 +176,7 @@ mod tests {
         let [longest] = round.latencies([1.0]);
         assert!(longest >= ms(200) && longest < ms(201));
         assert_eq!(
-            (round.processor_each(), round.generator_each()),
+            (round.cpu_per_request(), round.generator_cpu_per_request()),
             (ms(30) / 4, ms(1))
         );
         assert_eq!(round.resident_kib, [7, 7]);
@@ -191,6 +190,6 @@ mod tests {
         assert_eq!((both.answers(), both.length), (8, ms(2000)));
         assert!((both.per_second() - 3.0).abs() < 1e-9);
         assert_eq!(both.samples.last().map(|one| one.at), Some(ms(2100)));
-        assert_eq!(both.processor_each(), ms(30) / 4);
+        assert_eq!(both.cpu_per_request(), ms(30) / 4);
     }
 }

@@ -11,7 +11,7 @@ use tests::usage::Usage;
 use super::connections::PER_NODE;
 use super::generator::{FIRST_CLIENTS, Record, write_each_once};
 use super::measurement::Measurement;
-use super::scale::{QUESTIONS, median};
+use super::scale::{TIMED_REQUESTS, median};
 use super::tally::{self, Setting, TallyNodes};
 use super::target::Nodes;
 use super::{milliseconds, say};
@@ -22,16 +22,16 @@ const FIRST_UNITS: usize = 3 * FIRST_CLIENTS;
 
 /// The most units that report at the same moment. This is more than a night of 2020 had, and fewer notes than three
 /// nodes let one address have in progress.
-const AT_ONCE: usize = 2_000;
+const MAX_CONCURRENT: usize = 2_000;
 
 /// Number of open calls that a node allows on one connection.
-const CALLS: usize = 64;
+const CALLS_PER_CONNECTION: usize = 64;
 
 #[derive(Debug)]
 pub struct WholeNight {
     units: usize,
     /// Time from the start of the nodes until the election is founded.
-    began: Duration,
+    founding_time: Duration,
     /// Memory of the largest node before the first report, and after the last.
     before_kib: u64,
     after_kib: u64,
@@ -53,22 +53,22 @@ pub(super) async fn run(folder: &Path, units: u32) -> anyhow::Result<WholeNight>
     }
     let starting = Instant::now();
     let nodes = TallyNodes::begin(cluster).await?;
-    let began = starting.elapsed();
+    let founding_time = starting.elapsed();
     let before_kib = memory(&nodes)?;
     say(&format!(
         "the nodes have their election after {}; all units report",
-        milliseconds(began)
+        milliseconds(founding_time)
     ));
-    let at_once = reports.len().min(AT_ONCE);
+    let at_once = reports.len().min(MAX_CONCURRENT);
     let mut connections = Vec::new();
-    let sets = at_once.div_ceil(CALLS * PER_NODE * nodes.processes()?.len());
+    let sets = at_once.div_ceil(CALLS_PER_CONNECTION * PER_NODE * nodes.processes()?.len());
     for _ in 0..=sets {
         connections.extend(nodes.connect().await?);
     }
     let (first, others) = reports.split_at_mut(FIRST_UNITS.min(at_once));
     write_each_once(first, &connections, FIRST_CLIENTS).await?;
     let reporting = Instant::now();
-    let clients = others.len().min(AT_ONCE);
+    let clients = others.len().min(MAX_CONCURRENT);
     let measurements = write_each_once(others, &connections, clients).await?;
     let lasted = reporting.elapsed();
     let after_kib = memory(&nodes)?;
@@ -77,12 +77,12 @@ pub(super) async fn run(folder: &Path, units: u32) -> anyhow::Result<WholeNight>
     }
     Ok(WholeNight {
         units: reports.len(),
-        began,
+        founding_time,
         before_kib,
         after_kib,
         lasted,
         latencies: Measurement::new(clients, measurements, lasted).latencies([0.5, 0.99, 1.0]),
-        results: median(QUESTIONS, async |_| nodes.results().await).await?,
+        results: median(TIMED_REQUESTS, async |_| nodes.results().await).await?,
     })
 }
 
@@ -100,7 +100,7 @@ impl WholeNight {
         let [p50, p99, longest] = self.latencies.map(|latency| latency.as_micros());
         json!({
             "units": self.units,
-            "began_ms": self.began.as_millis(),
+            "began_ms": self.founding_time.as_millis(),
             "resident_kib_before": self.before_kib,
             "resident_kib_after": self.after_kib,
             "lasted_ms": self.lasted.as_millis(),
@@ -115,14 +115,14 @@ impl WholeNight {
 
 impl fmt::Display for WholeNight {
     fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let [half, most, all] = self.latencies.map(milliseconds);
+        let [p50, p99, all] = self.latencies.map(milliseconds);
         write!(
             formatter,
             "{} units: the nodes had their election after {}, all receipts were there {} after the first report\n\
-             half of the receipts within {half}, 99 of 100 within {most}, all within {all}\n\
+             half of the receipts within {p50}, 99 of 100 within {p99}, all within {all}\n\
              a node held {} MiB before the first report and {} MiB after the last; the results take {}",
             self.units,
-            milliseconds(self.began),
+            milliseconds(self.founding_time),
             milliseconds(self.lasted),
             self.before_kib / 1024,
             self.after_kib / 1024,

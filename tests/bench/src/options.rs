@@ -128,7 +128,7 @@ impl BenchOptions {
     }
 
     /// How long the cluster runs at half of the highest rate.
-    pub(super) fn half_length(&self) -> Duration {
+    pub(super) fn half_load_length(&self) -> Duration {
         Duration::from_secs(self.half_seconds.unwrap_or(self.seconds).into())
     }
 

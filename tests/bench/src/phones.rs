@@ -23,7 +23,7 @@ pub(super) struct Phones {
     /// How many are visible.
     pub(super) count: usize,
     /// Whether they ask like the pages of release 1.1, which had no story.
-    pub(super) are_earlier: bool,
+    pub(super) are_release_1_1: bool,
 }
 
 /// The numbers of requests so far.
@@ -58,7 +58,7 @@ pub(super) fn open(
         pages.spawn(page.read_document());
     }
     for page in Page::all(nodes, phones.count, requests)? {
-        if phones.are_earlier {
+        if phones.are_release_1_1 {
             pages.spawn(page.ask_majority(Duration::from_secs(19)));
         } else {
             pages.spawn(page.clone().ask_majority(Duration::from_secs(59)));

@@ -13,31 +13,34 @@ pub(super) struct ReaderTotals {
     /// The longest time that a reader still showed older figures than another.
     pub(super) behind_ms: AtomicU64,
     /// When a reader first received the results of each log size, in ascending order.
-    first: Mutex<Vec<(u64, Instant)>>,
+    first_arrivals: Mutex<Vec<(u64, Instant)>>,
 }
 
 #[derive(Debug)]
 pub(super) struct Reader {
-    got: Arc<ReaderTotals>,
+    totals: Arc<ReaderTotals>,
     /// Log size of the results that it shows.
     size: Option<u64>,
 }
 
 impl Reader {
-    pub(super) fn new(got: &Arc<ReaderTotals>) -> Self {
+    pub(super) fn new(totals: &Arc<ReaderTotals>) -> Self {
         Self {
-            got: Arc::clone(got),
+            totals: Arc::clone(totals),
             size: None,
         }
     }
 
     /// Records an update of `bytes` bytes with the results of `size` leaves.
-    pub(super) fn got(&mut self, bytes: usize, size: u64) {
+    pub(super) fn record_update(&mut self, bytes: usize, size: u64) {
         let now = Instant::now();
-        let got = &self.got;
-        got.updates.fetch_add(1, Ordering::Relaxed);
-        got.bytes.fetch_add(number(bytes), Ordering::Relaxed);
-        let mut first = got.first.lock().unwrap_or_else(PoisonError::into_inner);
+        let totals = &self.totals;
+        totals.updates.fetch_add(1, Ordering::Relaxed);
+        totals.bytes.fetch_add(to_u64(bytes), Ordering::Relaxed);
+        let mut first = totals
+            .first_arrivals
+            .lock()
+            .unwrap_or_else(PoisonError::into_inner);
         if first.last().is_none_or(|(newest, _)| *newest < size) {
             first.push((size, now));
         }
@@ -45,11 +48,11 @@ impl Reader {
             let newer = first.partition_point(|(size, _)| *size <= shown);
             let since = first.get(newer).map_or(now, |(_, time)| *time);
             let behind = u64::try_from((now - since).as_millis()).unwrap_or(u64::MAX);
-            got.behind_ms.fetch_max(behind, Ordering::Relaxed);
+            totals.behind_ms.fetch_max(behind, Ordering::Relaxed);
         }
     }
 }
 
-fn number(number: usize) -> u64 {
+fn to_u64(number: usize) -> u64 {
     u64::try_from(number).unwrap_or(u64::MAX)
 }

@@ -48,12 +48,12 @@ const PEAK: LoadSettings = LoadSettings {
 const NODES: u32 = 3;
 
 /// Number of streams that share one set of connections. With more, a node's limit of open calls would be exceeded.
-const A_SET: usize = 500;
+const STREAMS_PER_SET: usize = 500;
 
 /// The measurements without readers and with them.
 #[derive(Debug)]
 pub struct Readers {
-    kind: Reading,
+    kind: ReaderKind,
     count: usize,
     /// The answered and the failed requests of phones and of precincts' pages.
     requests: [u64; 2],
@@ -71,11 +71,11 @@ pub struct Readers {
 
 /// How readers follow the results.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum Reading {
+pub enum ReaderKind {
     /// Programs that use gRPC streams over shared connections.
     Streams,
     /// Results pages in browsers.
-    Boards,
+    Browsers,
 }
 
 /// Measurements while the units reported.
@@ -88,25 +88,25 @@ struct ReaderMeasurements {
 /// Measures the same load without readers and with them.
 pub(super) async fn run(
     target: &mut Target<TallyNodes>,
-    kind: Reading,
+    kind: ReaderKind,
     (readers, phones): (usize, Option<Phones>),
     length: Duration,
 ) -> anyhow::Result<Readers> {
     let load = LoadSettings {
         length,
         ..match kind {
-            Reading::Streams => RUSH,
-            Reading::Boards if phones.is_some() => PEAK,
-            Reading::Boards => EVENING,
+            ReaderKind::Streams => RUSH,
+            ReaderKind::Browsers if phones.is_some() => PEAK,
+            ReaderKind::Browsers => EVENING,
         }
     };
     say("the reports alone");
     let alone = measure(target, load).await?;
     say(&format!("the same with {readers} readers"));
-    let got = Arc::new(ReaderTotals::default());
+    let totals = Arc::new(ReaderTotals::default());
     let _reading = match kind {
-        Reading::Streams => watch(target.nodes(), readers, &got).await?,
-        Reading::Boards => boards::watch(target.nodes(), readers, &got).await?,
+        ReaderKind::Streams => watch(target.nodes(), readers, &totals).await?,
+        ReaderKind::Browsers => boards::watch(target.nodes(), readers, &totals).await?,
     };
     let requests = Arc::new(Requests::default());
     let asking = phones.map(|it| phones::open(target.nodes(), it, readers, &requests));
@@ -116,7 +116,12 @@ pub(super) async fn run(
         tokio::time::sleep(Duration::from_secs(3)).await;
     }
     // The reports of the measurement start now. Earlier updates are not counted.
-    for counter in [&got.updates, &got.bytes, &got.behind_ms, &requests.answered] {
+    for counter in [
+        &totals.updates,
+        &totals.bytes,
+        &totals.behind_ms,
+        &requests.answered,
+    ] {
         counter.store(0, Ordering::Relaxed);
     }
     let watched = measure(target, load).await?;
@@ -132,9 +137,9 @@ pub(super) async fn run(
             measurements(&requests.answered),
             measurements(&requests.failed),
         ],
-        updates: measurements(&got.updates),
-        bytes: measurements(&got.bytes),
-        behind: Duration::from_millis(measurements(&got.behind_ms)),
+        updates: measurements(&totals.updates),
+        bytes: measurements(&totals.bytes),
+        behind: Duration::from_millis(measurements(&totals.behind_ms)),
         processor: [alone.processor, watched.processor],
         elapsed: watched.elapsed,
         p99: [p99(&alone), p99(&watched)],
@@ -172,12 +177,12 @@ fn processor(nodes: &TallyNodes) -> anyhow::Result<Duration> {
 async fn watch(
     nodes: &TallyNodes,
     readers: usize,
-    got: &Arc<ReaderTotals>,
+    totals: &Arc<ReaderTotals>,
 ) -> anyhow::Result<JoinSet<()>> {
     let mut reading = JoinSet::new();
     let mut missing = readers;
     while missing > 0 {
-        let set = missing.min(A_SET);
+        let set = missing.min(STREAMS_PER_SET);
         missing -= set;
         let connections = nodes.connect().await?;
         let opened = connections.iter().cycle().take(set).map(|connection| {
@@ -188,7 +193,7 @@ async fn watch(
             .await
             .context("open a stream of results")?;
         for stream in opened {
-            reading.spawn(read(stream.into_inner(), Reader::new(got)));
+            reading.spawn(read(stream.into_inner(), Reader::new(totals)));
         }
     }
     Ok(reading)
@@ -196,26 +201,26 @@ async fn watch(
 
 async fn read(mut stream: Streaming<ResultsSnapshot>, mut reader: Reader) {
     while let Ok(Some(update)) = stream.message().await {
-        reader.got(update.encoded_len(), update.tree_size);
+        reader.record_update(update.encoded_len(), update.tree_size);
     }
 }
 
 impl Readers {
     /// The nodes' processor time for one update of one reader.
-    fn processor_each(&self) -> Duration {
+    fn cpu_per_update(&self) -> Duration {
         let [alone, watched] = self.processor;
         let updates = u32::try_from(self.updates).unwrap_or(u32::MAX).max(1);
         watched.saturating_sub(alone) / updates
     }
 
     /// Processor time of one node in a minute, for all readers together.
-    fn node_minute(&self) -> Duration {
+    fn cpu_per_node_minute(&self) -> Duration {
         let [alone, watched] = self.processor;
         let share = watched.saturating_sub(alone) / NODES;
         share.mul_f64(60.0 / self.elapsed.as_secs_f64().max(1.0))
     }
 
-    fn bytes_each(&self) -> u64 {
+    fn bytes_per_update(&self) -> u64 {
         self.bytes / self.updates.max(1)
     }
 
@@ -224,13 +229,13 @@ impl Readers {
         let [p99_alone, p99] = self.p99;
         json!({
             "readers": self.count,
-            "boards": self.kind == Reading::Boards,
+            "boards": self.kind == ReaderKind::Browsers,
             "requests_answered": self.requests[0],
             "requests_failed": self.requests[1],
             "updates": self.updates,
-            "bytes_each": self.bytes_each(),
-            "processor_us_each": self.processor_each().as_micros(),
-            "processor_ms_node_minute": self.node_minute().as_millis(),
+            "bytes_each": self.bytes_per_update(),
+            "processor_us_each": self.cpu_per_update().as_micros(),
+            "processor_ms_node_minute": self.cpu_per_node_minute().as_millis(),
             "behind_ms": self.behind.as_millis(),
             "p99_us_without_readers": p99_alone.as_micros(),
             "p99_us": p99.as_micros(),
@@ -251,9 +256,9 @@ impl fmt::Display for Readers {
              99 of 100 receipts within {p99}, without readers within {p99_alone}; a node held {} MiB",
             self.count,
             self.updates,
-            self.bytes_each(),
-            self.processor_each().as_micros(),
-            self.node_minute().as_millis(),
+            self.bytes_per_update(),
+            self.cpu_per_update().as_micros(),
+            self.cpu_per_node_minute().as_millis(),
             milliseconds(self.behind),
             self.memory_kib / 1024,
         )?;

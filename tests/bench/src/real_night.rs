@@ -35,7 +35,7 @@ const PRECINCTS_A_MINUTE: u64 = 4_100;
 /// Runs the night on Tally, and then on etcd if the options ask for it.
 pub(super) async fn run(folder: &Path, options: &BenchOptions) -> anyhow::Result<RealNight> {
     let length = Duration::from_secs(options.night_seconds.into());
-    let slow_disk = sites::slow_disk(folder)?;
+    let slow_disk = sites::slow_disk_prefix(folder)?;
     let nights = async |name: &str, death| {
         say(&format!("the leader is {name}"));
         let setup = Setup {
@@ -104,10 +104,10 @@ async fn run_tally(
     let notes = notes.collect::<anyhow::Result<Vec<_>>>()?;
     cluster.configure(&setup::raft_timeouts(ROUND_TRIP_MS))?;
     for ordinal in cluster.ordinals() {
-        cluster.start_behind(ordinal, &slow_disk.each_ref().map(String::as_str))?;
+        cluster.start_with_prefix(ordinal, &slow_disk.each_ref().map(String::as_str))?;
     }
     cluster.initialize().await?;
-    cluster.settled(1).await?;
+    cluster.wait_for_same_tree(1).await?;
     let (_, first_term) = cluster.leadership().await.context("no node leads")?;
     let killing = async {
         sleep(length / 2).await;

@@ -39,17 +39,17 @@ pub(super) struct Row {
 pub struct Report {
     disk: Disk,
     /// The time of three checks of a report's signature.
-    signatures: Duration,
-    compares: bool,
+    signature_time: Duration,
+    compares_etcd: bool,
     pub(super) rows: Vec<Row>,
 }
 
 impl Report {
-    pub(super) const fn new(disk: Disk, signatures: Duration, compares: bool) -> Self {
+    pub(super) const fn new(disk: Disk, signature_time: Duration, compares_etcd: bool) -> Self {
         Self {
             disk,
-            signatures,
-            compares,
+            signature_time,
+            compares_etcd,
             rows: Vec::new(),
         }
     }
@@ -91,19 +91,22 @@ impl Report {
     /// One line with every figure, and for each number of clients N the ratios `throughput_ratio_N`,
     /// `p50_ratio_N`, `p99_ratio_N` and `processor_ratio_N` of Tally to etcd.
     pub fn to_json(&self) -> String {
-        let of = |system| {
+        let rows_of = |system| {
             let rows = self.rows.iter().filter(move |row| row.system == system);
             Value::Array(rows.map(Row::to_json).collect())
         };
-        let [half, most] = self.disk.sync;
+        let [p50, p99] = self.disk.sync;
         let mut all = Map::new();
-        all.insert("disk_sync_p50_us".into(), json!(half.as_micros()));
-        all.insert("disk_sync_p99_us".into(), json!(most.as_micros()));
+        all.insert("disk_sync_p50_us".into(), json!(p50.as_micros()));
+        all.insert("disk_sync_p99_us".into(), json!(p99.as_micros()));
         all.insert("disk_in_memory".into(), json!(self.disk.in_memory));
-        all.insert("signatures_us".into(), json!(self.signatures.as_micros()));
-        all.insert("tally".into(), of(System::Tally));
-        if self.compares {
-            all.insert("etcd".into(), of(System::Etcd));
+        all.insert(
+            "signatures_us".into(),
+            json!(self.signature_time.as_micros()),
+        );
+        all.insert("tally".into(), rows_of(System::Tally));
+        if self.compares_etcd {
+            all.insert("etcd".into(), rows_of(System::Etcd));
         }
         for (own, etcd) in self.compared() {
             let ratios = Ratios::of(own, etcd);
@@ -141,7 +144,7 @@ impl Ratios {
             throughput: own.per_second() / etcd.per_second(),
             p50: quotient(own_p50, p50),
             p99: quotient(own_p99, p99),
-            processor: quotient(own.processor_each(), etcd.processor_each()),
+            processor: quotient(own.cpu_per_request(), etcd.cpu_per_request()),
         }
     }
 }
@@ -164,11 +167,11 @@ impl Row {
             "p90_us": p90.as_micros(),
             "p99_us": p99.as_micros(),
             "p999_us": p999.as_micros(),
-            "processor_us_each": measured.processor_each().as_micros(),
-            "generator_us_each": measured.generator_each().as_micros(),
+            "processor_us_each": measured.cpu_per_request().as_micros(),
+            "generator_us_each": measured.generator_cpu_per_request().as_micros(),
             "resident_kib": measured.resident_kib,
             "leader_changes": measured.leader_changes,
-            "repeated": measured.repeated,
+            "repeated": measured.retries,
             "ended_early": measured.ended_early,
         })
     }
@@ -176,8 +179,8 @@ impl Row {
     fn cells(&self) -> [String; 9] {
         let measured = &self.measured;
         let [p50, p99, p999] = measured.latencies([0.5, 0.99, 0.999]).map(milliseconds);
-        let most = measured.resident_kib.iter().max().copied();
-        let repeated = measured.repeated.values().sum::<u64>();
+        let largest_kib = measured.resident_kib.iter().max().copied();
+        let repeated = measured.retries.values().sum::<u64>();
         let mut notes = Vec::new();
         if measured.leader_changes > 0 {
             notes.push(format!("leader changed {} ×", measured.leader_changes));
@@ -195,8 +198,11 @@ impl Row {
             p50,
             p99,
             p999,
-            format!("{:.2} ms", measured.processor_each().as_secs_f64() * 1000.0),
-            format!("{} MiB", most.unwrap_or_default() / 1024),
+            format!(
+                "{:.2} ms",
+                measured.cpu_per_request().as_secs_f64() * 1000.0
+            ),
+            format!("{} MiB", largest_kib.unwrap_or_default() / 1024),
             notes.join(", "),
         ]
     }
@@ -232,7 +238,7 @@ impl fmt::Display for Report {
                 own.clients
             )?;
         }
-        let signatures = self.signatures.as_secs_f64() * 1000.0;
+        let signatures = self.signature_time.as_secs_f64() * 1000.0;
         writeln!(
             formatter,
             "three checks of a report's signature, one for each node: {signatures:.2} ms"

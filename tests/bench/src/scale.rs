@@ -22,27 +22,26 @@ use super::{milliseconds, say};
 const CLIENTS: usize = 64;
 
 /// How long the log is filled before its size is checked again.
-const FILL: Duration = Duration::from_secs(20);
+const FILL_STEP: Duration = Duration::from_secs(20);
 
 /// Number of requests from which the median is taken.
-pub(super) const QUESTIONS: u32 = 51;
+pub(super) const TIMED_REQUESTS: u32 = 51;
 
 /// Pause between two requests. A node computes its results at most ten times a second, and an earlier request would
 /// wait.
 const PAUSE: Duration = Duration::from_millis(120);
 
-/// How long a node may take to start.
-const START: Duration = Duration::from_mins(30);
+const START_TIMEOUT: Duration = Duration::from_mins(30);
 
-/// Measures the nodes at their current size, and again at each power of ten up to `most` leaves.
+/// Measures the nodes at their current size, and again at each power of ten up to `max_leaves` leaves.
 pub(super) async fn run(
     target: &mut Target<TallyNodes>,
     length: Duration,
-    most: u64,
+    max_leaves: u64,
 ) -> anyhow::Result<Growth> {
     let mut growth = Growth::default();
     let sizes = (3..).map_while(|power| 10_u64.checked_pow(power));
-    for size in sizes.take_while(|size| *size <= most) {
+    for size in sizes.take_while(|size| *size <= max_leaves) {
         fill(target, size).await?;
         let step = measure(target, length).await?;
         say(&format!(
@@ -68,7 +67,7 @@ async fn fill(target: &mut Target<TallyNodes>, size: u64) -> anyhow::Result<()> 
         let load = LoadSettings {
             clients: CLIENTS,
             pace: Pace::Closed,
-            length: FILL.min(Duration::from_secs(needed)),
+            length: FILL_STEP.min(Duration::from_secs(needed)),
         };
         let filled = target.measure(load).await?;
         let seconds = filled.length.as_secs().max(1);
@@ -87,12 +86,12 @@ async fn measure(target: &mut Target<TallyNodes>, length: Duration) -> anyhow::R
     let [p99] = loaded.latencies([0.99]);
     let nodes = target.nodes();
     let leaves = leaves(nodes).await?;
-    let receipt = median(QUESTIONS, async |number| {
-        let index = leaves * u64::from(number) / u64::from(QUESTIONS);
+    let receipt = median(TIMED_REQUESTS, async |number| {
+        let index = leaves * u64::from(number) / u64::from(TIMED_REQUESTS);
         nodes.receipt(index).await
     })
     .await?;
-    let results = median(QUESTIONS, async |_| nodes.results().await).await?;
+    let results = median(TIMED_REQUESTS, async |_| nodes.results().await).await?;
 
     let (leader, _) = nodes
         .cluster()
@@ -105,7 +104,8 @@ async fn measure(target: &mut Target<TallyNodes>, length: Duration) -> anyhow::R
     nodes.cluster().stop(follower).await?;
     let data = nodes.cluster().folder(follower)?.join("data");
     let disk_bytes = bytes_within(&data)?;
-    let (snapshot, snapshot_bytes) = tokio::task::spawn_blocking(move || freeze(&data)).await??;
+    let (snapshot, snapshot_bytes) =
+        tokio::task::spawn_blocking(move || measure_snapshot(&data)).await??;
     let start = restart(nodes, follower, leaves).await?;
     let restarted = Usage::of(nodes.process(follower)?)?;
     Ok(GrowthStep {
@@ -146,7 +146,7 @@ pub(super) async fn median(
 }
 
 /// Freezes the state of a stopped node for a snapshot. Returns the time that it took, and the size of the snapshot.
-fn freeze(data: &Path) -> anyhow::Result<(Duration, u64)> {
+fn measure_snapshot(data: &Path) -> anyhow::Result<(Duration, u64)> {
     let state = RocksState::open(&DataDir::lock(data)?)?;
     let began = Instant::now();
     let image = state.make_image()?;
@@ -165,7 +165,7 @@ async fn restart(nodes: &TallyNodes, ordinal: u64, leaves: u64) -> anyhow::Resul
         let own = statuses.find(|status| status.ordinal == ordinal)?;
         (own.tree_size >= leaves).then_some(())
     };
-    let waiting = nodes.cluster().wait("a node to start", START, up);
+    let waiting = nodes.cluster().wait("a node to start", START_TIMEOUT, up);
     waiting.await?;
     Ok(began.elapsed())
 }
@@ -175,11 +175,11 @@ fn bytes_within(folder: &Path) -> anyhow::Result<u64> {
     let mut bytes = 0;
     for entry in std::fs::read_dir(folder)? {
         let entry = entry?;
-        let kind = entry.metadata()?;
-        bytes += if kind.is_dir() {
+        let file_info = entry.metadata()?;
+        bytes += if file_info.is_dir() {
             bytes_within(&entry.path())?
         } else {
-            kind.len()
+            file_info.len()
         };
     }
     Ok(bytes)

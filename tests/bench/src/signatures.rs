@@ -13,7 +13,7 @@ const REPORTS: usize = 500;
 const NODES: usize = 3;
 
 /// The median time of three checks of a report's signature, without other load.
-pub(super) fn three_checks() -> anyhow::Result<Duration> {
+pub(super) fn time_three_checks() -> anyhow::Result<Duration> {
     let fixture = Fixture::small();
     let report = fixture.night.reports.first().context("make a report")?;
     let note = fixture.submission(report);

@@ -116,13 +116,13 @@ impl TallyNodes {
 
     /// The API address of every node.
     pub(super) fn addresses(&self) -> Vec<SocketAddr> {
-        let nodes = self.0.made.plan.nodes.iter();
+        let nodes = self.0.keyed.plan.nodes.iter();
         nodes.map(|node| node.api).collect()
     }
 
     /// The authority that signed the nodes' certificates.
     pub(super) fn authority(&self) -> anyhow::Result<String> {
-        Ok(std::fs::read_to_string(&self.0.written.authority)?)
+        Ok(std::fs::read_to_string(&self.0.paths.authority)?)
     }
 
     pub(super) fn process(&self, ordinal: u64) -> anyhow::Result<u32> {
@@ -158,12 +158,15 @@ fn reports(night: &Night, cluster: &Cluster) -> Vec<UnitReport> {
         .zip(0..)
         .map(|(report, number)| UnitReport {
             unit: report.unit.clone(),
-            sheets: [report.worksheet.clone(), exchanged(&report.worksheet)],
-            made: Arc::clone(&cluster.made),
+            sheets: [
+                report.worksheet.clone(),
+                swap_largest_groups(&report.worksheet),
+            ],
+            keyed_election: Arc::clone(&cluster.keyed),
             election: Arc::clone(&cluster.election),
             time,
             ids: SeededRandom::new(number),
-            signed: 0,
+            signed_count: 0,
             last: None,
             ready: VecDeque::new(),
             receipts: Vec::new(),
@@ -172,7 +175,7 @@ fn reports(night: &Night, cluster: &Cluster) -> Vec<UnitReport> {
 }
 
 /// Exchanges the figures of the two largest groups in every column.
-fn exchanged(sheet: &Worksheet) -> Worksheet {
+fn swap_largest_groups(sheet: &Worksheet) -> Worksheet {
     let mut groups: Vec<_> = sheet.column(ColumnId::FIRST).iter().collect();
     groups.sort_by_key(|(_, people)| Reverse(*people));
     let [(one, _), (other, _), ..] = groups[..] else {
@@ -208,12 +211,12 @@ struct SignedReport {
 pub(super) struct UnitReport {
     unit: UnitId,
     sheets: [Worksheet; 2],
-    made: Arc<KeyedElection>,
+    keyed_election: Arc<KeyedElection>,
     election: Arc<Election>,
     time: UnixSeconds,
     ids: SeededRandom,
     /// Number of signed notes, and the hash of the last one's leaf.
-    signed: u64,
+    signed_count: u64,
     last: Option<LeafHash>,
     /// Signed notes that have not been sent yet.
     ready: VecDeque<SignedReport>,
@@ -230,20 +233,20 @@ impl UnitReport {
     /// Signs a correction of the last signed note.
     fn sign(&mut self) -> anyhow::Result<SignedReport> {
         let [own, other] = &self.sheets;
-        let sheet = if self.signed.is_multiple_of(2) {
+        let sheet = if self.signed_count.is_multiple_of(2) {
             own
         } else {
             other
         };
-        self.signed += 1;
+        self.signed_count += 1;
         let report = chair::Report {
-            seq: self.signed,
+            seq: self.signed_count,
             supersedes: self.last,
             ..chair::Report::first(self.unit.clone(), sheet.clone())
         };
         let header = chair::header(&self.election, &mut self.ids, self.time);
-        let keys = self.made.units.get(&self.unit);
-        let note = chair::report(header, report, &keys.context("a unit without keys")?.a)?;
+        let keys = self.keyed_election.units.get(&self.unit);
+        let note = chair::sign_report(header, report, &keys.context("a unit without keys")?.a)?;
         let leaf = note.leaf_hash();
         self.last = Some(leaf);
         Ok(SignedReport {
@@ -272,7 +275,7 @@ impl Record for UnitReport {
         };
         let answer = match SubmissionsClient::new(channel).submit(request).await {
             Ok(answer) => answer.into_inner(),
-            Err(status) => return RequestResult::of_failed(status),
+            Err(status) => return RequestResult::from_error(status),
         };
         match answer.result.context("the answer has no result")? {
             SubmitResult::Receipted(receipted) => {
@@ -290,7 +293,7 @@ impl Record for UnitReport {
                 self.ready.pop_front();
                 Ok(RequestResult::Done)
             }
-            SubmitResult::Recorded(_) => Ok(RequestResult::Again("no receipt in time")),
+            SubmitResult::Recorded(_) => Ok(RequestResult::Retry("no receipt in time")),
             SubmitResult::Refused(refusal) => {
                 bail!("unit {} was refused: {}", self.unit, refusal.message)
             }

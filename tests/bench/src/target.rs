@@ -14,11 +14,11 @@ use super::report::System;
 const WARM_UP_SECONDS: u16 = 2;
 
 /// Requests prepared for a warm-up: more than this machine answers in that time.
-const FIRST_REQUESTS: usize = 24_000;
-const FIRST_REQUESTS_OF_ONE: usize = 6_000;
+const WARM_UP_REQUESTS: usize = 24_000;
+const WARM_UP_PER_CLIENT: usize = 6_000;
 
 /// Requests prepared for a measurement, as a multiple of the rate that the warm-up had.
-const RESERVE: usize = 2;
+const RESERVE_FACTOR: usize = 2;
 
 /// The processes of a cluster, and its term.
 pub(super) trait Nodes {
@@ -68,20 +68,26 @@ impl<N: Nodes> Target<N> {
             length: Duration::from_secs(WARM_UP_SECONDS.into()),
             ..load
         };
-        let ahead = FIRST_REQUESTS.min(load.clients * FIRST_REQUESTS_OF_ONE);
-        let warmed_up = self.run(warm_up, ahead).await?;
-        let a_second = warmed_up.answers() / usize::from(WARM_UP_SECONDS);
-        let expected = a_second * usize::try_from(load.length.as_secs())?;
-        let mut measured = self.run(load, ahead.max(expected * RESERVE)).await?;
+        let request_count = WARM_UP_REQUESTS.min(load.clients * WARM_UP_PER_CLIENT);
+        let warmed_up = self.run(warm_up, request_count).await?;
+        let per_second = warmed_up.answers() / usize::from(WARM_UP_SECONDS);
+        let expected = per_second * usize::try_from(load.length.as_secs())?;
+        let mut measured = self
+            .run(load, request_count.max(expected * RESERVE_FACTOR))
+            .await?;
         measured.checked += warmed_up.checked;
         Ok(measured)
     }
 
     /// Runs the load once. Requests are prepared before it and answers are checked after it, so that neither affects
     /// the measurement.
-    async fn run(&mut self, load: LoadSettings, ahead: usize) -> anyhow::Result<Measurement> {
-        let each = ahead.div_ceil(self.records.len());
-        self.for_each_record(move |record| record.prepare(each).map(|()| 0))
+    async fn run(
+        &mut self,
+        load: LoadSettings,
+        request_count: usize,
+    ) -> anyhow::Result<Measurement> {
+        let per_record = request_count.div_ceil(self.records.len());
+        self.for_each_record(move |record| record.prepare(per_record).map(|()| 0))
             .await?;
         let term = self.nodes.term().await?;
         let before = self.usage()?;
@@ -89,7 +95,7 @@ impl<N: Nodes> Target<N> {
         let after = self.usage()?;
         let new_terms = self.nodes.term().await?.saturating_sub(term);
         let mut measurement = Measurement::new(load.clients, measurements, load.length);
-        measurement.used(&before, &after);
+        measurement.add_usage(&before, &after);
         measurement.leader_changes = new_terms;
         measurement.checked = self.for_each_record(Record::check).await?;
         Ok(measurement)

@@ -15,7 +15,7 @@ use tokio::time::{Instant, sleep, timeout};
 const WARM_UP_REQUESTS: u64 = 5;
 
 /// Opening 10,000 TLS connections takes wrk most of a minute.
-const OPENING: Duration = Duration::from_mins(5);
+const CONNECT_TIMEOUT: Duration = Duration::from_mins(5);
 
 /// Follows the lines that set `paths` and `warm_up`. Each request has one of many invented queries.
 const SCRIPT: &str = r#"
@@ -79,8 +79,8 @@ impl Wrk {
             .kill_on_drop(true)
             .spawn()?;
         let mut output = String::new();
-        let mut remarks = BufReader::new(process.stderr.as_mut().context("no pipe from wrk")?);
-        let warm = timeout(OPENING, remarks.read_line(&mut output));
+        let mut error_output = BufReader::new(process.stderr.as_mut().context("no pipe from wrk")?);
+        let warm = timeout(CONNECT_TIMEOUT, error_output.read_line(&mut output));
         warm.await.context("open the connections")??;
         ensure!(output == "warm\n", "wrk failed: {output}");
         Ok(Self {

@@ -6,7 +6,7 @@ use std::time::Duration;
 use receipt::leaf::Role;
 use rustix::process::{Pid, Signal, kill_process};
 
-use super::marked_night::{marked_night, prepare};
+use super::marked_night::{embargoed_stage, record_marked_night};
 use super::{record, signed_request, web_client};
 
 /// Stops nginx with its workers, also if the test fails.
@@ -22,18 +22,18 @@ impl Drop for Nginx {
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 #[ignore = "needs nginx"]
 async fn cache_gets_no_figure_with_a_readers_key_and_keeps_no_refusal() {
-    let stage = &prepare().run().await.unwrap();
-    let (_, marks) = marked_night(stage).await;
+    let stage = &embargoed_stage().run().await.unwrap();
+    let (_, marks) = record_marked_night(stage).await;
     let address = tests::ports::reserve(1).unwrap()[0];
     let folder = tempfile::tempdir().unwrap();
     let mut script = Command::new(xtask::root().join("ops/dev/cache.sh"));
     script
-        .arg(&stage.cluster.written.folder)
+        .arg(&stage.cluster.paths.folder)
         .arg(address.port().to_string())
         .arg(folder.path());
     let _nginx = Nginx(script.spawn().unwrap());
     let client = web_client(stage);
-    let signed = signed_request(stage, &stage.people(Role::Reader).unwrap()[0], 0);
+    let signed = signed_request(stage, &stage.keys_of(Role::Reader).unwrap()[0], 0);
     let ask = async |path: &str| {
         let request = client
             .get(format!("https://{address}/v1/{path}"))

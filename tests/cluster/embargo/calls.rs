@@ -8,13 +8,13 @@ use tests::stage::Stage;
 use tlog::b64;
 
 use super::leaf;
-use super::marks::Marks;
+use super::marks::MarkedFigures;
 
 pub(super) const FORMATS: [&str; 5] = ["press", "csv", "csv-wide", "json", "nist"];
 
 #[derive(Debug, Clone)]
 pub(super) struct Call {
-    pub(super) shows: &'static str,
+    pub(super) decision: &'static str,
     pub(super) route: &'static str,
     method: &'static str,
     url: String,
@@ -47,16 +47,16 @@ impl Targets<'_> {
             .filter(|line| !line.starts_with('#'))
         {
             let words: Vec<_> = line.split(' ').collect();
-            let shows = words[0];
+            let decision = words[0];
             let method = words[1];
             let route = words[2];
-            let messages = match (method, shows) {
+            let messages = match (method, decision) {
                 ("grpc", "Released" | "Files" | "OneUnit" | "Figures") => self.messages(),
                 _ => vec![Vec::new()],
             };
             for url in self.urls(route, &words[3..]) {
                 let call = |message| Call {
-                    shows,
+                    decision,
                     route,
                     method,
                     url: url.to_string(),
@@ -71,7 +71,7 @@ impl Targets<'_> {
     /// The calls that can have figures, and the same calls for each of these contests.
     pub(super) fn calls_for_contests(&self, contests: &[&str]) -> Vec<Call> {
         let mut plain = self.calls();
-        plain.retain(|call| call.shows != "NoFigures" && !call.url.contains("contest="));
+        plain.retain(|call| call.decision != "NoFigures" && !call.url.contains("contest="));
         let mut calls = plain.clone();
         for (contest, call) in contests
             .iter()
@@ -131,7 +131,7 @@ impl Targets<'_> {
     }
 
     fn values(&self, parameter: &str) -> Vec<String> {
-        let made = &self.stage.cluster.made;
+        let made = &self.stage.cluster.keyed;
         let size = self.size;
         let fixed: &[&str] = match parameter {
             "unit" => return self.units.clone(),
@@ -219,11 +219,11 @@ impl Targets<'_> {
 
 impl Call {
     /// Makes the call, and searches the unpacked answer. Of a stream it reads the first message.
-    pub(super) async fn make(
+    pub(super) async fn send(
         &self,
         client: &Client,
         authorization: Option<&str>,
-        marks: &Marks,
+        marks: &MarkedFigures,
     ) -> CallResponse {
         let method = if self.method == "get" {
             Method::GET
@@ -243,7 +243,7 @@ impl Call {
         }
         let mut response = request.send().await.unwrap();
         let mut body = Vec::new();
-        while !self.is_first_message(&body)
+        while !self.has_first_message(&body)
             && let Some(chunk) = response.chunk().await.unwrap()
         {
             body.extend(chunk);
@@ -260,7 +260,7 @@ impl Call {
         }
     }
 
-    fn is_first_message(&self, body: &[u8]) -> bool {
+    fn has_first_message(&self, body: &[u8]) -> bool {
         if let (true, Some((&[_, length @ ..], message))) =
             (self.route.contains("/Watch"), body.split_first_chunk::<5>())
         {

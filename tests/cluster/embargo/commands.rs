@@ -7,7 +7,7 @@ use testkit::Program;
 use tests::help::flags_by_command;
 
 use super::calls::{FORMATS, Targets};
-use super::marks::Marks;
+use super::marks::MarkedFigures;
 
 /// The commands that ask nodes and take no key to sign, each with the ways to call it. `UNIT`, `CODE` and `FORMAT` stand
 /// for every target. A command without a way prints no figure: it sends, installs, or runs until it is stopped.
@@ -71,7 +71,7 @@ fn table_has_every_command_that_reads_without_signing() {
 pub(super) fn run_all(
     tally: impl Fn() -> Program,
     targets: &Targets<'_>,
-    marks: &Marks,
+    marks: &MarkedFigures,
 ) -> BTreeSet<&'static str> {
     let mut found = BTreeSet::new();
     for (name, ways) in COMMANDS.iter().chain([&COMPARE]) {
@@ -107,16 +107,12 @@ fn with_targets(way: &str, targets: &Targets<'_>) -> Vec<String> {
     }
 }
 
-fn has_marked_file(path: &Path, marks: &Marks) -> bool {
+fn has_marked_file(path: &Path, marks: &MarkedFigures) -> bool {
     if path.is_dir() {
         let mut entries = std::fs::read_dir(path).unwrap();
         entries.any(|entry| has_marked_file(&entry.unwrap().path(), marks))
     } else if path.extension().is_some_and(|it| it == "pdf") {
-        let text = Program::new("pdftotext")
-            .word(path)
-            .word("-")
-            .run()
-            .exits(0);
+        let text = Program::new("pdftotext").arg(path).arg("-").run().exits(0);
         marks.are_in(text.stdout.as_bytes())
     } else {
         marks.are_in(&std::fs::read(path).unwrap())

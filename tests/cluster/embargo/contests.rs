@@ -8,8 +8,8 @@ use testkit::Night;
 use tests::stage::Stage;
 
 use super::calls::Targets;
-use super::marks::Marks;
-use super::walk::{Caller, walk};
+use super::marks::MarkedFigures;
+use super::walk::{Caller, marked_routes};
 use super::{record, run_expecting_exit, signed_request};
 use crate::http_client::HttpClient;
 
@@ -50,12 +50,12 @@ async fn no_contest_shows_a_figure_before_the_embargo_ends() {
     let stage = &stage.run().await.unwrap();
     let (unit, sheet) = stage.unit(0).unwrap();
     let figures = sheet.cells().iter().map(|(_, number)| *number);
-    let marks = Marks(figures.filter(|number| *number > 0).collect());
-    let receipt = stage.report(0).await.unwrap().receipt;
-    stage.cluster.settled(2).await.unwrap();
+    let marks = MarkedFigures(figures.filter(|number| *number > 0).collect());
+    let receipt = stage.send_report(0).await.unwrap().receipt;
+    stage.cluster.wait_for_same_tree(2).await.unwrap();
     let targets = Targets {
         stage,
-        api: stage.cluster.made.plan.nodes[0].api.to_string(),
+        api: stage.cluster.keyed.plan.nodes[0].api.to_string(),
         units: vec![unit.to_string()],
         receipts: vec![receipt],
         image: tlog::sha256(b"none").to_hex(),
@@ -64,8 +64,8 @@ async fn no_contest_shows_a_figure_before_the_embargo_ends() {
     let calls = targets.calls_for_contests(&["house13", "levy"]);
 
     // This shows that the search finds the figures, and it fills the node's caches with them.
-    let reader = signed_request(stage, &stage.people(Role::Reader).unwrap()[0], 0);
-    let found = walk(stage, &calls, &marks, Caller::Reader(&reader)).await;
+    let reader = signed_request(stage, &stage.keys_of(Role::Reader).unwrap()[0], 0);
+    let found = marked_routes(stage, &calls, &marks, Caller::Reader(&reader)).await;
     for route in [
         "/v1/results",
         "/v1/units/{unit}",
@@ -73,15 +73,15 @@ async fn no_contest_shows_a_figure_before_the_embargo_ends() {
     ] {
         assert!(found.contains(route), "{route} is not in {found:?}");
     }
-    let observer = signed_request(stage, &stage.people(Role::Observer).unwrap()[0], 0);
+    let observer = signed_request(stage, &stage.keys_of(Role::Observer).unwrap()[0], 0);
     for authorization in [None, Some(observer.as_str())] {
-        let found = walk(stage, &calls, &marks, Caller::Outsider(authorization)).await;
+        let found = marked_routes(stage, &calls, &marks, Caller::Outsider(authorization)).await;
         assert!(found.is_empty(), "{found:?}");
     }
     overview_and_log_open_when_the_embargo_ends(stage, &marks).await;
 }
 
-async fn overview_and_log_open_when_the_embargo_ends(stage: &Stage, marks: &Marks) {
+async fn overview_and_log_open_when_the_embargo_ends(stage: &Stage, marks: &MarkedFigures) {
     let node = HttpClient::of(stage, 1);
     // Who leads is a result too.
     let has_leaders = async || {
@@ -98,7 +98,7 @@ async fn overview_and_log_open_when_the_embargo_ends(stage: &Stage, marks: &Mark
         "scope all\nreason the polls have closed",
     )
     .await;
-    stage.cluster.settled(4).await.unwrap();
+    stage.cluster.wait_for_same_tree(4).await.unwrap();
     let is_open = async || (has_leaders().await == [true; 3]).then_some(());
     let patience = Duration::from_secs(30);
     stage

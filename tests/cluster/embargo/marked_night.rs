@@ -1,6 +1,6 @@
 //! A small night under embargo, whose figures are easy to recognise.
 
-use caucus::{Cell, ColumnId, Kind, UnitId, Worksheet};
+use caucus::{Cell, ColumnId, UnitId, UnitKind, Worksheet};
 use cluster_client::chair::Report;
 use receipt::Receipt;
 use receipt::leaf::Role;
@@ -8,15 +8,15 @@ use testkit::{Night, Scale};
 use tests::stage::Stage;
 use tlog::b64;
 
-use super::marks::Marks;
+use super::marks::MarkedFigures;
 use super::record;
 
 /// The figures of a precinct and of a satellite, and the one that reasons quote.
-pub(super) const PRECINCT: u64 = 731_947;
-pub(super) const SATELLITE: u64 = 618_203;
-pub(super) const QUOTED: u64 = 845_519;
+pub(super) const PRECINCT_MARK: u64 = 731_947;
+pub(super) const SATELLITE_MARK: u64 = 618_203;
+pub(super) const QUOTED_MARK: u64 = 845_519;
 
-pub(super) fn prepare() -> Stage {
+pub(super) fn embargoed_stage() -> Stage {
     Stage::prepare_embargoed(night_with_satellites(), Vec::new()).unwrap()
 }
 
@@ -58,7 +58,7 @@ pub(super) async fn report(
     report.seq += u64::from(earlier.is_some());
     let note = stage
         .desk
-        .sign(report, stage.chair(unit).unwrap(), 1)
+        .sign(report, stage.chair_key(unit).unwrap(), 1)
         .unwrap();
     stage
         .desk
@@ -72,43 +72,59 @@ pub(super) async fn report(
 
 /// Records marked figures for a precinct and for the satellite S-2. The satellite S-1 is in the same pool, and the
 /// precinct first has the same sheet as S-1. Returns the receipts that have a mark, the precinct's first, and the marks.
-pub(super) async fn marked_night(stage: &Stage) -> (Vec<Receipt>, Marks) {
+pub(super) async fn record_marked_night(stage: &Stage) -> (Vec<Receipt>, MarkedFigures) {
     let mut units = stage.night.roster.units();
-    let secret = &units
-        .find(|it| matches!(it.kind, Kind::Precinct { .. }))
+    let hidden_unit = &units
+        .find(|it| matches!(it.kind, UnitKind::Precinct { .. }))
         .unwrap()
         .id;
     let [own, other] = ["S-1", "S-2"].map(|id| UnitId::parse(id).unwrap());
     let plain = stage.unit(0).unwrap().1;
     report(stage, &own, plain.clone(), None).await;
-    let duplicate = report(stage, secret, plain.clone(), None).await;
-    let current = report(stage, secret, sheet(stage, PRECINCT), Some(&duplicate)).await;
-    let of = format!(
-        "unit {secret}\nof {}",
+    let duplicate = report(stage, hidden_unit, plain.clone(), None).await;
+    let current = report(
+        stage,
+        hidden_unit,
+        sheet(stage, PRECINCT_MARK),
+        Some(&duplicate),
+    )
+    .await;
+    let report_lines = format!(
+        "unit {hidden_unit}\nof {}",
         b64::encode_hash(current.leaf_hash().as_hash())
     );
     let mut receipts = vec![
         current,
-        report(stage, &other, sheet(stage, SATELLITE), None).await,
+        report(stage, &other, sheet(stage, SATELLITE_MARK), None).await,
     ];
-    let county = stage.night.roster.unit(secret).unwrap().section().unwrap();
+    let county = stage
+        .night
+        .roster
+        .unit(hidden_unit)
+        .unwrap()
+        .section()
+        .unwrap();
     for (role, kind, lines) in [
         (
             Role::Observer,
             "dispute",
-            format!("{of}\ncell attendees - {QUOTED}"),
+            format!("{report_lines}\ncell attendees - {QUOTED_MARK}"),
         ),
-        (Role::Reviewer, "review", format!("{of}\ndecision hold")),
+        (
+            Role::Reviewer,
+            "review",
+            format!("{report_lines}\ndecision hold"),
+        ),
         (Role::Publisher, "hold", "scope all".to_owned()),
         (Role::Publisher, "hold", format!("scope county {county}")),
-        (Role::Publisher, "hold", format!("scope unit {secret}")),
+        (Role::Publisher, "hold", format!("scope unit {hidden_unit}")),
     ] {
         receipts.push(
             record(
                 stage,
                 role,
                 kind,
-                &format!("{lines}\nreason it should be {QUOTED}"),
+                &format!("{lines}\nreason it should be {QUOTED_MARK}"),
             )
             .await,
         );
@@ -119,8 +135,14 @@ pub(super) async fn marked_night(stage: &Stage) -> (Vec<Receipt>, Marks) {
         plain.number(ColumnId::ATTENDEES, None),
         plain.number(ColumnId::FIRST, first),
     ];
-    let sums = others
-        .into_iter()
-        .flat_map(|other| [SATELLITE + other, PRECINCT + SATELLITE + other]);
-    (receipts, Marks(sums.chain([PRECINCT, QUOTED]).collect()))
+    let sums = others.into_iter().flat_map(|other| {
+        [
+            SATELLITE_MARK + other,
+            PRECINCT_MARK + SATELLITE_MARK + other,
+        ]
+    });
+    (
+        receipts,
+        MarkedFigures(sums.chain([PRECINCT_MARK, QUOTED_MARK]).collect()),
+    )
 }

@@ -4,15 +4,14 @@ use prost::encoding::{WireType, decode_key, decode_varint};
 use tlog::b64;
 
 /// Numbers that no answer may contain.
-pub(super) struct Marks(pub(super) Vec<u64>);
+pub(super) struct MarkedFigures(pub(super) Vec<u64>);
 
-impl Marks {
+impl MarkedFigures {
     pub(super) fn are_in(&self, bytes: &[u8]) -> bool {
         let text = String::from_utf8_lossy(bytes);
-        let words = text.split(|sign: char| !sign.is_ascii_alphanumeric() && sign != '.');
+        let words = text.split(|c: char| !c.is_ascii_alphanumeric() && c != '.');
         let mut numbers = words.filter_map(|word| word.split('.').next()?.parse().ok());
-        let encoded =
-            text.split(|sign: char| !sign.is_ascii_alphanumeric() && !"+/=".contains(sign));
+        let encoded = text.split(|c: char| !c.is_ascii_alphanumeric() && !"+/=".contains(c));
         let mut decoded = encoded
             .filter(|word| word.len() > 100)
             .filter_map(b64::decode);

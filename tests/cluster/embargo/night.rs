@@ -14,15 +14,15 @@ use tests::stage::Stage;
 
 use super::{run, run_expecting_exit, signed_request};
 use crate::http_client::{HttpClient, IMMUTABLE};
-use crate::levels::Campaign;
+use crate::levels::WitnessProcess;
 
-const READER: &str = "--read-key keys/reader/reader-1.key";
-const PUBLISHERS: &str =
+const READER_FLAGS: &str = "--read-key keys/reader/reader-1.key";
+const PUBLISHER_FLAGS: &str =
     "--reason test --yes --key keys/publisher/publisher-1.key --key keys/publisher/publisher-2.key";
 const PATIENCE: Duration = Duration::from_mins(1);
 
 /// The last state of each table, and a canary.
-fn potosi() -> Night {
+fn potosi_night() -> Night {
     let mut night = Night::from_vote_files(
         &testkit::shared_data("nights")
             .unwrap()
@@ -35,21 +35,22 @@ fn potosi() -> Night {
         .map(|it| (it.unit.clone(), it.clone()))
         .collect();
     night.reports = newest.into_values().collect();
-    night.roster = election::with_canary(&night.roster, election::Night::Observers).unwrap();
+    night.roster =
+        election::with_canary(&night.roster, election::NightTemplate::Observers).unwrap();
     night
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 #[ignore = "needs the shared data"]
 async fn potosi_stays_closed_through_a_lost_leader_and_opens_for_good() {
-    let campaign = Campaign::prepare().await;
-    let stage = Stage::prepare_embargoed(potosi(), vec![campaign.plan.clone()]).unwrap();
+    let campaign = WitnessProcess::prepare().await;
+    let stage = Stage::prepare_embargoed(potosi_night(), vec![campaign.plan.clone()]).unwrap();
     let stage = &stage.run().await.unwrap();
     let tables = 2_338;
     assert_eq!(stage.night.reports.len(), tables);
     let _witness = campaign.start(stage);
     let monitor = format!("log monitor watch --once --witness {}", campaign.plan.url);
-    let report = async |n| drop(stage.report(n).await.unwrap());
+    let report = async |n| drop(stage.send_report(n).await.unwrap());
 
     chair_reads_only_her_own_receipt(stage).await;
     assert!(run_expecting_exit(stage, &monitor, 0).contains("under embargo"));
@@ -76,7 +77,7 @@ async fn potosi_stays_closed_through_a_lost_leader_and_opens_for_good() {
         .await
         .unwrap();
     stage.cluster.start_node(leader).unwrap();
-    stage.cluster.caught_up(leader).await.unwrap();
+    stage.cluster.wait_caught_up(leader).await.unwrap();
     assert_eq!(
         HttpClient::of(stage, leader)
             .get("/tile/0/000")
@@ -92,25 +93,25 @@ async fn potosi_stays_closed_through_a_lost_leader_and_opens_for_good() {
     assert!(
         stage
             .cluster
-            .written
+            .paths
             .folder
             .join("watch/checkpoint-under-embargo")
             .is_file()
     );
     assert!(run_expecting_exit(stage, &monitor, 0).contains(&format!("leaf {tables}: submission")));
     assert!(
-        run_expecting_exit(stage, &format!("hold --all {PUBLISHERS}"), 0)
+        run_expecting_exit(stage, &format!("hold --all {PUBLISHER_FLAGS}"), 0)
             .contains("anybody can read every report")
     );
     run_expecting_exit(stage, "results --unreleased", 0);
 }
 
 async fn chair_reads_only_her_own_receipt(stage: &Stage) {
-    let own = stage.report(0).await.unwrap().receipt;
-    let neighbour = stage.report(1).await.unwrap().receipt;
+    let own = stage.send_report(0).await.unwrap().receipt;
+    let neighbour = stage.send_report(1).await.unwrap().receipt;
     let unit = own.leaf().unit().unwrap();
     std::fs::write(
-        stage.cluster.written.folder.join("own.receipt"),
+        stage.cluster.paths.folder.join("own.receipt"),
         own.to_bytes(),
     )
     .unwrap();
@@ -121,9 +122,9 @@ async fn chair_reads_only_her_own_receipt(stage: &Stage) {
         .wait("the final receipt", PATIENCE, is_final)
         .await
         .unwrap();
-    stage.cluster.settled(3).await.unwrap();
+    stage.cluster.wait_for_same_tree(3).await.unwrap();
 
-    let signed = signed_request(stage, stage.chair(unit).unwrap(), 0);
+    let signed = signed_request(stage, stage.chair_key(unit).unwrap(), 0);
     let path = format!("/v1/receipts/{}", neighbour.leaf_hash().to_hex());
     let answer = HttpClient::of(stage, 1)
         .ask(Method::GET, &path, &[("authorization", &signed)], &[])
@@ -145,15 +146,15 @@ async fn headquarters_works(stage: &Stage) {
     let unit = &stage.unit(0).unwrap().0;
     let people = [("Ana", DeskRole::Operator), ("Ben", DeskRole::Operator)];
     let desks = Headquarters::open(cluster, &people).await.unwrap();
-    desks.let_sign(cluster).await.unwrap();
+    desks.admit_signing_keys(cluster).await.unwrap();
     let phone = "515-555-0101".to_owned();
     let caller = "Eva".to_owned();
     desks
-        .chair_asks(cluster, unit, ChairRequestKind::Call { phone, caller })
+        .send_chair_request(cluster, unit, ChairRequestKind::Call { phone, caller })
         .await
         .unwrap();
     desks
-        .photograph(cluster, unit, "image/jpeg", b"%PDF a sheet")
+        .send_photograph(cluster, unit, "image/jpeg", b"%PDF a sheet")
         .await
         .unwrap();
     for (number, queue) in [(1, Queue::Calls), (2, Queue::Photos)] {
@@ -190,7 +191,7 @@ fn commands_need_a_key(stage: &Stage) {
             run_expecting_exit(stage, command, 4).contains("--read-key"),
             "{command}"
         );
-        run_expecting_exit(stage, &format!("{command} {READER}"), 0);
+        run_expecting_exit(stage, &format!("{command} {READER_FLAGS}"), 0);
     }
     for command in [
         "log archive copy",
@@ -201,8 +202,12 @@ fn commands_need_a_key(stage: &Stage) {
         run_expecting_exit(stage, command, 4);
     }
     assert!(
-        run_expecting_exit(stage, &format!("backup save --out night.tar {READER}"), 0)
-            .contains("has all figures")
+        run_expecting_exit(
+            stage,
+            &format!("backup save --out night.tar {READER_FLAGS}"),
+            0
+        )
+        .contains("has all figures")
     );
     assert!(run_expecting_exit(stage, "results", 0).contains("UNDER EMBARGO"));
 }
@@ -210,11 +215,15 @@ fn commands_need_a_key(stage: &Stage) {
 async fn release(stage: &Stage) {
     let county = &stage.night.roster.counties().next().unwrap().id;
     assert!(
-        run_expecting_exit(stage, &format!("publish --county {county} {PUBLISHERS}"), 4)
-            .contains("nothing was signed")
+        run_expecting_exit(
+            stage,
+            &format!("publish --county {county} {PUBLISHER_FLAGS}"),
+            4
+        )
+        .contains("nothing was signed")
     );
     let began = Instant::now();
-    let output = run_expecting_exit(stage, &format!("publish --all {PUBLISHERS}"), 0);
+    let output = run_expecting_exit(stage, &format!("publish --all {PUBLISHER_FLAGS}"), 0);
     assert!(
         output.contains("This ends the embargo.") && !output.contains("EARLY"),
         "{output}"

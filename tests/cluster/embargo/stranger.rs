@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 use std::time::Duration;
 
-use caucus::{ElectionRules, Kind, UnitId};
+use caucus::{ElectionRules, UnitId, UnitKind};
 use receipt::Receipt;
 use receipt::leaf::Role;
 use tests::ports;
@@ -14,17 +14,19 @@ use tests::stage::Stage;
 use tlog::b64;
 
 use super::calls::Targets;
-use super::marked_night::{PRECINCT, QUOTED, SATELLITE, night_with_satellites, report, sheet};
-use super::marks::Marks;
-use super::walk::{Caller, walk};
+use super::marked_night::{
+    PRECINCT_MARK, QUOTED_MARK, SATELLITE_MARK, night_with_satellites, report, sheet,
+};
+use super::marks::MarkedFigures;
+use super::walk::{Caller, marked_routes};
 use super::{commands, record, run, run_expecting_exit};
 use crate::http_client::HttpClient;
 
 /// The figure of the county that is published first, and one that arrives during the hold.
-const SHOWN: u64 = 402_117;
-const LATE: u64 = 529_663;
+const SHOWN_MARK: u64 = 402_117;
+const LATE_MARK: u64 = 529_663;
 
-const PUBLISHERS: &str =
+const PUBLISHER_FLAGS: &str =
     "--yes --key keys/publisher/publisher-1.key --key keys/publisher/publisher-2.key";
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
@@ -39,14 +41,14 @@ async fn stranger_reads_only_published_figures_of_a_default_election() {
         .unwrap();
     let (county, shown, hidden) = two_precincts(stage);
     let mut stranger = Stranger::after_reports(stage, &shown, &hidden).await;
-    let unpublished = Marks(vec![
-        PRECINCT,
-        SATELLITE,
-        QUOTED,
-        SHOWN + PRECINCT,
-        SHOWN + SATELLITE,
+    let unpublished = MarkedFigures(vec![
+        PRECINCT_MARK,
+        SATELLITE_MARK,
+        QUOTED_MARK,
+        SHOWN_MARK + PRECINCT_MARK,
+        SHOWN_MARK + SATELLITE_MARK,
     ]);
-    let all = Marks([&unpublished.0[..], &[SHOWN, LATE]].concat());
+    let all = MarkedFigures([&unpublished.0[..], &[SHOWN_MARK, LATE_MARK]].concat());
     stranger.finds_nothing(&all, "before publishing").await;
 
     as_publishers(stage, &format!("publish --county {county}")).await;
@@ -60,7 +62,9 @@ async fn stranger_reads_only_published_figures_of_a_default_election() {
         "export",
         "trace",
     ];
-    stranger.finds(&Marks(vec![SHOWN]), &pages_and_files).await;
+    stranger
+        .finds(&MarkedFigures(vec![SHOWN_MARK]), &pages_and_files)
+        .await;
 
     as_publishers(stage, "publish --all").await;
     let log = [
@@ -77,7 +81,7 @@ async fn stranger_reads_only_published_figures_of_a_default_election() {
     while !stream.chunk().await.unwrap().unwrap().ends_with(b"\n\n") {}
     as_publishers(stage, "hold --all").await;
     let earlier = stranger.targets.receipts.last().cloned();
-    let late = report(stage, &shown, sheet(stage, LATE), earlier.as_ref()).await;
+    let late = report(stage, &shown, sheet(stage, LATE_MARK), earlier.as_ref()).await;
     stranger.targets.receipts.push(late);
     assert!(!stream.text().await.unwrap().contains("event: results"));
     stranger.finds_nothing(&all, "during a hold").await;
@@ -106,7 +110,7 @@ fn two_precincts(stage: &Stage) -> (String, UnitId, UnitId) {
     let roster = &stage.night.roster;
     let mut precincts = roster
         .units()
-        .filter(|it| matches!(it.kind, Kind::Precinct { .. }) && !roster.is_test_line(it));
+        .filter(|it| matches!(it.kind, UnitKind::Precinct { .. }) && !roster.is_test_line(it));
     let shown = precincts.next().unwrap();
     let hidden = precincts
         .find(|it| roster.area_of(it) != roster.area_of(shown))
@@ -119,7 +123,7 @@ fn two_precincts(stage: &Stage) -> (String, UnitId, UnitId) {
 }
 
 async fn as_publishers(stage: &Stage, act: &str) {
-    run_expecting_exit(stage, &format!("{act} --reason test {PUBLISHERS}"), 0);
+    run_expecting_exit(stage, &format!("{act} --reason test {PUBLISHER_FLAGS}"), 0);
     settle(stage).await;
 }
 
@@ -132,7 +136,7 @@ async fn settle(stage: &Stage) -> u64 {
         .map(|it| it.tree_size)
         .max()
         .unwrap();
-    stage.cluster.settled(size).await.unwrap();
+    stage.cluster.wait_for_same_tree(size).await.unwrap();
     size
 }
 
@@ -147,16 +151,21 @@ impl<'s> Stranger<'s> {
     async fn after_reports(stage: &'s Stage, shown: &UnitId, hidden: &UnitId) -> Self {
         let satellite = UnitId::parse("S-2").unwrap();
         let mut receipts: Vec<Receipt> = Vec::new();
-        for (unit, people) in [(hidden, PRECINCT), (&satellite, SATELLITE), (shown, SHOWN)] {
+        for (unit, people) in [
+            (hidden, PRECINCT_MARK),
+            (&satellite, SATELLITE_MARK),
+            (shown, SHOWN_MARK),
+        ] {
             receipts.push(report(stage, unit, sheet(stage, people), None).await);
         }
-        let of = b64::encode_hash(receipts[0].leaf_hash().as_hash());
-        let claim =
-            format!("unit {hidden}\nof {of}\ncell attendees - {QUOTED}\nreason it is {QUOTED}");
+        let report_hash = b64::encode_hash(receipts[0].leaf_hash().as_hash());
+        let claim = format!(
+            "unit {hidden}\nof {report_hash}\ncell attendees - {QUOTED_MARK}\nreason it is {QUOTED_MARK}"
+        );
         receipts.insert(1, record(stage, Role::Observer, "dispute", &claim).await);
         let targets = Targets {
             stage,
-            api: stage.cluster.made.plan.nodes[0].api.to_string(),
+            api: stage.cluster.keyed.plan.nodes[0].api.to_string(),
             units: [hidden, &satellite, shown].map(ToString::to_string).into(),
             receipts,
             image: tlog::sha256(b"a sheet").to_hex(),
@@ -168,12 +177,12 @@ impl<'s> Stranger<'s> {
         }
     }
 
-    async fn finds_nothing(&mut self, marks: &Marks, state: &str) {
+    async fn finds_nothing(&mut self, marks: &MarkedFigures, state: &str) {
         assert_eq!(self.search(marks, true).await, BTreeSet::new(), "{state}");
     }
 
     /// Shows that the search finds a figure where one is public.
-    async fn finds(&mut self, marks: &Marks, places: &[&str]) {
+    async fn finds(&mut self, marks: &MarkedFigures, places: &[&str]) {
         let found = self.search(marks, false).await;
         for place in places {
             assert!(found.contains(place), "{place} is not in {found:?}");
@@ -181,7 +190,11 @@ impl<'s> Stranger<'s> {
     }
 
     /// The routes, methods and commands that show a mark.
-    async fn search(&mut self, marks: &Marks, checks_refusals: bool) -> BTreeSet<&'static str> {
+    async fn search(
+        &mut self,
+        marks: &MarkedFigures,
+        checks_refusals: bool,
+    ) -> BTreeSet<&'static str> {
         let stage = self.targets.stage;
         if self.recovered.is_none() {
             self.targets.size = settle(stage).await;
@@ -189,9 +202,9 @@ impl<'s> Stranger<'s> {
         let caller = if checks_refusals {
             Caller::Outsider(None)
         } else {
-            Caller::OfOpenLog
+            Caller::OutsiderOfOpenLog
         };
-        let mut found = walk(stage, &self.targets.calls(), marks, caller).await;
+        let mut found = marked_routes(stage, &self.targets.calls(), marks, caller).await;
         let tally = || {
             let variables = self.recovered.iter().flatten();
             variables.fold(stage.cluster.tally(), |tally, (name, value)| {
@@ -220,13 +233,13 @@ impl<'s> Stranger<'s> {
             .chunks(3)
             .map(|it| format!("--node {}", it.join(",")))
             .collect();
-        let origin = &stage.cluster.made.plan.origin;
+        let origin = &stage.cluster.keyed.plan.origin;
         let manifest = format!(
             "recover manifest --from copy --origin {origin}/r2 --out new --development . {}",
             nodes.join(" ")
         );
         run_expecting_exit(stage, &manifest, 0);
-        let folder = stage.cluster.written.folder.join("new");
+        let folder = stage.cluster.paths.folder.join("new");
         let program = programs::path("tally-node").unwrap();
         let start = |node: std::io::Result<std::fs::DirEntry>| {
             let node = node.unwrap().path();

@@ -13,13 +13,13 @@ use tests::collector::Collector;
 use tests::desks::Headquarters;
 use tests::metrics::metric;
 use tests::nightly::is_nightly;
-use tests::spares::{named, until_up};
+use tests::spares::{prepare_and_register, until_up};
 use tests::stage::Stage;
 use tlog::{KeyName, SignedNote, SignerKey, b64};
 
 use super::calls::{Call, Targets};
-use super::marked_night::{PRECINCT, marked_night, prepare};
-use super::marks::Marks;
+use super::marked_night::{PRECINCT_MARK, embargoed_stage, record_marked_night};
+use super::marks::MarkedFigures;
 use super::{header, record, run_expecting_exit, signed_request, web_client};
 use crate::http_client::HttpClient;
 use crate::membership::controls;
@@ -38,22 +38,22 @@ async fn revoke(stage: &Stage, key: &SignerKey) {
 
 /// The callers who make every call.
 async fn outsiders(stage: &Stage) -> [(&'static str, Option<String>); 5] {
-    let of = |role| &stage.people(role).unwrap()[0];
-    revoke(stage, of(Role::Operator)).await;
-    let chair = stage.chair(&UnitId::parse("S-1").unwrap()).unwrap();
+    let key_of = |role| &stage.keys_of(role).unwrap()[0];
+    revoke(stage, key_of(Role::Operator)).await;
+    let chair = stage.chair_key(&UnitId::parse("S-1").unwrap()).unwrap();
     [
         ("no key", None),
         (
             "an observer",
-            Some(signed_request(stage, of(Role::Observer), 0)),
+            Some(signed_request(stage, key_of(Role::Observer), 0)),
         ),
         (
             "a revoked key",
-            Some(signed_request(stage, of(Role::Operator), 0)),
+            Some(signed_request(stage, key_of(Role::Operator), 0)),
         ),
         (
             "an expired request",
-            Some(signed_request(stage, of(Role::Reader), 601)),
+            Some(signed_request(stage, key_of(Role::Reader), 601)),
         ),
         ("another chair", Some(signed_request(stage, chair, 0))),
     ]
@@ -65,33 +65,33 @@ pub(super) enum Caller<'a> {
     Reader(&'a str),
     Outsider(Option<&'a str>),
     /// The log may be open, so no call has to be refused.
-    OfOpenLog,
+    OutsiderOfOpenLog,
 }
 
 /// The routes that show a mark to a caller. It also checks that a call is refused as its decision says.
-pub(super) async fn walk(
+pub(super) async fn marked_routes(
     stage: &Stage,
     calls: &[Call],
-    marks: &Marks,
+    marks: &MarkedFigures,
     caller: Caller<'_>,
 ) -> BTreeSet<&'static str> {
     let (authorization, reads_all) = match caller {
         Caller::Reader(authorization) => (Some(authorization), true),
         Caller::Outsider(authorization) => (authorization, false),
-        Caller::OfOpenLog => (None, false),
+        Caller::OutsiderOfOpenLog => (None, false),
     };
     let client = &web_client(stage);
     let marked = futures::stream::iter(calls).map(async |call| {
-        let answer = call.make(client, authorization, marks).await;
+        let answer = call.send(client, authorization, marks).await;
         let is_refused = answer.headers.contains_key("tally-embargo");
-        match call.shows {
+        match call.decision {
             "NoFigures" => assert!(!is_refused, "{call:?}"),
-            _ if matches!(caller, Caller::OfOpenLog) => {}
+            _ if matches!(caller, Caller::OutsiderOfOpenLog) => {}
             _ if reads_all => assert_eq!(
                 answer.headers["cache-control"], "private, no-store",
                 "{call:?}"
             ),
-            shows => assert!(is_refused || shows != "Figures", "{call:?}"),
+            decision => assert!(is_refused || decision != "Figures", "{call:?}"),
         }
         if is_refused
             && answer
@@ -121,14 +121,14 @@ pub(super) async fn walk(
 async fn every_call_keeps_figures_from_callers_who_may_not_read_them() {
     let collector = Collector::start().unwrap();
     let stage = &stage_with_logs(&collector).await;
-    let (receipts, marks) = marked_night(stage).await;
-    let secret = &receipts[0].leaf().unit().unwrap().clone();
+    let (receipts, marks) = record_marked_night(stage).await;
+    let hidden_unit = &receipts[0].leaf().unit().unwrap().clone();
     let people = [("Rae", DeskRole::Supervisor), ("Mail", DeskRole::Mailbox)];
     let desks = Headquarters::open(&stage.cluster, &people).await.unwrap();
-    desks.let_sign(&stage.cluster).await.unwrap();
-    let image = format!("%PDF a sheet with {PRECINCT} people").into_bytes();
+    desks.admit_signing_keys(&stage.cluster).await.unwrap();
+    let image = format!("%PDF a sheet with {PRECINCT_MARK} people").into_bytes();
     desks
-        .photograph(&stage.cluster, secret, "image/jpeg", &image)
+        .send_photograph(&stage.cluster, hidden_unit, "image/jpeg", &image)
         .await
         .unwrap();
     let outsiders = outsiders(stage).await;
@@ -141,12 +141,12 @@ async fn every_call_keeps_figures_from_callers_who_may_not_read_them() {
         .map(|it| it.tree_size)
         .max()
         .unwrap();
-    stage.cluster.settled(size).await.unwrap();
-    let units = vec![secret.to_string(), "S-1".to_owned()];
+    stage.cluster.wait_for_same_tree(size).await.unwrap();
+    let units = vec![hidden_unit.to_string(), "S-1".to_owned()];
     let image = tlog::sha256(&image).to_hex();
     let targets = Targets {
         stage,
-        api: stage.cluster.made.plan.nodes[0].api.to_string(),
+        api: stage.cluster.keyed.plan.nodes[0].api.to_string(),
         units,
         receipts,
         image,
@@ -156,7 +156,7 @@ async fn every_call_keeps_figures_from_callers_who_may_not_read_them() {
 
     // This shows that the search finds each form of a figure, and it fills the node's caches with figures.
     let session = format!("Bearer {}", desks.sign_in(1, "desk").await.unwrap().token());
-    let found = walk(stage, &calls, &marks, Caller::Reader(&session)).await;
+    let found = marked_routes(stage, &calls, &marks, Caller::Reader(&session)).await;
     for route in [
         "/tile/entries/{*path}",
         "/v1/results/events",
@@ -169,7 +169,7 @@ async fn every_call_keeps_figures_from_callers_who_may_not_read_them() {
         assert!(found.contains(route), "{route} is not in {found:?}");
     }
     for (who, authorization) in outsiders {
-        let found = walk(
+        let found = marked_routes(
             stage,
             &calls,
             &marks,
@@ -179,15 +179,15 @@ async fn every_call_keeps_figures_from_callers_who_may_not_read_them() {
         assert_eq!(found, BTreeSet::new(), "with {who}");
     }
     println!("figures {{\"calls_of_each_caller\":{}}}", calls.len());
-    other_callers_are_refused(stage, &desks, secret).await;
+    other_callers_are_refused(stage, &desks, hidden_unit).await;
     stream_ends_with_its_key(stage).await;
     operators_see_no_figure(stage, &targets.receipts[0], &marks).await;
     new_node_keeps_the_embargo(stage).await;
-    spans_have_no_figure(stage, &collector, secret, &marks).await;
+    spans_have_no_figure(stage, &collector, hidden_unit, &marks).await;
 }
 
 async fn stage_with_logs(collector: &Collector) -> Stage {
-    let stage = prepare();
+    let stage = embargoed_stage();
     // Searching the log of openraft takes longer than all calls.
     let level = if is_nightly() {
         "debug"
@@ -205,16 +205,19 @@ async fn stage_with_logs(collector: &Collector) -> Stage {
 
 async fn other_callers_are_refused(stage: &Stage, desks: &Headquarters, unit: &UnitId) {
     let name = KeyName::parse(&format!("{}/person/9", stage.cluster.election.id())).unwrap();
-    let of_browser = SignerKey::from_seed(name, [9; 32]);
-    let lines = format!("role operator\nvkey {}\nreason desk", of_browser.verifier());
+    let browser_key = SignerKey::from_seed(name, [9; 32]);
+    let lines = format!(
+        "role operator\nvkey {}\nreason desk",
+        browser_key.verifier()
+    );
     let enrolment = record(stage, Role::Registrar, "enrol", &lines).await;
     stage
         .cluster
-        .settled(enrolment.index().get() + 1)
+        .wait_for_same_tree(enrolment.index().get() + 1)
         .await
         .unwrap();
-    let keys = &stage.cluster.made.units[unit];
-    let reader = &stage.people(Role::Reader).unwrap()[0];
+    let keys = &stage.cluster.keyed.units[unit];
+    let reader = &stage.keys_of(Role::Reader).unwrap()[0];
     let text = ReadRequest::new(header(stage, 0)).to_string();
     let forged = SignedNote::assemble(&text, vec![reader.sign("another text\n")]).unwrap();
     let node = HttpClient::of(stage, 1);
@@ -223,7 +226,7 @@ async fn other_callers_are_refused(stage: &Stage, desks: &Headquarters, unit: &U
         (signed_request(stage, reader, 0), 200),
         (signed_request(stage, &keys.a, 0), 200),
         (signed_request(stage, &keys.s, 0), 403),
-        (signed_request(stage, &of_browser, 0), 403),
+        (signed_request(stage, &browser_key, 0), 403),
         (format!("Note {}", b64::encode(forged.bytes())), 403),
         (
             format!("Bearer {}", desks.sign_in(2, "mail").await.unwrap().token()),
@@ -248,7 +251,7 @@ async fn other_callers_are_refused(stage: &Stage, desks: &Headquarters, unit: &U
 }
 
 async fn stream_ends_with_its_key(stage: &Stage) {
-    let reader = &stage.people(Role::Reader).unwrap()[0];
+    let reader = &stage.keys_of(Role::Reader).unwrap()[0];
     let node = HttpClient::of(stage, 1);
     let signed = signed_request(stage, reader, 0);
     let mut stream = node
@@ -263,7 +266,7 @@ async fn stream_ends_with_its_key(stage: &Stage) {
     assert!(run_expecting_exit(stage, "doctor", 5).contains("has no reader"));
 }
 
-async fn operators_see_no_figure(stage: &Stage, receipt: &Receipt, marks: &Marks) {
+async fn operators_see_no_figure(stage: &Stage, receipt: &Receipt, marks: &MarkedFigures) {
     let cluster = &stage.cluster;
     let log = cluster
         .process(1, tests::process::NodeProcess::printed)
@@ -284,13 +287,11 @@ async fn operators_see_no_figure(stage: &Stage, receipt: &Receipt, marks: &Marks
         let trace = std::fs::read(cluster.folder(ordinal).unwrap().join("trace.jsonl")).unwrap();
         assert!(log.contains("DEBUG") && !marks.are_in(log.as_bytes()) && !marks.are_in(&trace));
         // `Debug` writes a note as a list of its bytes.
-        assert!(
-            !log.contains(
-                format!("{:?}", PRECINCT.to_string().as_bytes()).trim_matches(['[', ']'])
-            )
-        );
+        assert!(!log.contains(
+            format!("{:?}", PRECINCT_MARK.to_string().as_bytes()).trim_matches(['[', ']'])
+        ));
     }
-    let folder = &cluster.written.folder;
+    let folder = &cluster.paths.folder;
     let operations = cluster.operations(1).unwrap();
     std::fs::write(folder.join("odd.receipt"), receipt.to_bytes()).unwrap();
     run_expecting_exit(
@@ -302,8 +303,13 @@ async fn operators_see_no_figure(stage: &Stage, receipt: &Receipt, marks: &Marks
     assert!(bundle.contains("tally_units") && !marks.are_in(bundle.as_bytes()));
 }
 
-async fn spans_have_no_figure(stage: &Stage, collector: &Collector, unit: &UnitId, marks: &Marks) {
-    let of_reports = async || {
+async fn spans_have_no_figure(
+    stage: &Stage,
+    collector: &Collector,
+    unit: &UnitId,
+    marks: &MarkedFigures,
+) {
+    let report_spans = async || {
         let mut spans = collector.spans();
         // A duration may equal a mark by chance.
         for span in &mut spans {
@@ -312,16 +318,20 @@ async fn spans_have_no_figure(stage: &Stage, collector: &Collector, unit: &UnitI
         Some(format!("{spans:?}")).filter(|spans| spans.contains(unit.as_str()))
     };
     let patience = std::time::Duration::from_secs(30);
-    let spans = stage.cluster.wait("the spans", patience, of_reports).await;
+    let spans = stage
+        .cluster
+        .wait("the spans", patience, report_spans)
+        .await;
     assert!(!marks.are_in(spans.unwrap().as_bytes()));
 }
 
 async fn new_node_keeps_the_embargo(stage: &Stage) {
     let cluster = &stage.cluster;
     let folder = stage.folder().join("spares");
-    let (mut spares, connections, _) = named(cluster, &stage.desk.clock, &[4], &folder)
-        .await
-        .unwrap();
+    let (mut spares, connections, _) =
+        prepare_and_register(cluster, &stage.desk.clock, &[4], &folder)
+            .await
+            .unwrap();
     spares.start(4).unwrap();
     until_up(cluster, &connections, "n4").await.unwrap();
     controls(stage, &connections, 0).add("n4").await.unwrap();
@@ -330,7 +340,7 @@ async fn new_node_keeps_the_embargo(stage: &Stage) {
             assert_eq!(leaves.len(), 0);
             None
         }
-        Err(trouble) => trouble.embargo().map(drop),
+        Err(error) => error.embargo().map(drop),
     };
     cluster
         .wait(
@@ -345,17 +355,17 @@ async fn new_node_keeps_the_embargo(stage: &Stage) {
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 #[ignore = "runs with ./ops/test --only ops"]
 async fn released_and_current_nodes_keep_one_embargo() {
-    let stage = prepare();
+    let stage = embargoed_stage();
     let cluster = &stage.cluster;
     cluster.start_program(1, &released_node::newest()).unwrap();
     cluster.start_node(2).unwrap();
     cluster.start_node(3).unwrap();
     cluster.initialize().await.unwrap();
-    let size = stage.report(0).await.unwrap().receipt.index().get() + 1;
-    cluster.settled(size).await.unwrap();
+    let size = stage.send_report(0).await.unwrap().receipt.index().get() + 1;
+    cluster.wait_for_same_tree(size).await.unwrap();
     for node in 0..3 {
         let log = auditor::log::fetch::fetch_log(&cluster.connections, node).await;
-        let trouble = log.unwrap_err();
-        assert!(trouble.embargo().is_some(), "node {node}: {trouble}");
+        let error = log.unwrap_err();
+        assert!(error.embargo().is_some(), "node {node}: {error}");
     }
 }

@@ -12,7 +12,7 @@ use receipt::{Order, OrderVerb};
 use tests::stage::Stage;
 use tlog::{SignedNote, UnixSeconds};
 
-use super::{code, controls, voters, with_spares};
+use super::{controls, refusal_code, voters, with_spares};
 
 /// Two administrators send conflicting orders at the same time. One of them is refused, and the refusal tells what has
 /// changed.
@@ -22,7 +22,7 @@ async fn of_two_administrators_one_is_told_to_look_again() {
     let (_spares, connections, _) = with_spares(&stage).await;
     let one = controls(&stage, &connections, 0);
     let two = controls(&stage, &connections, 1);
-    let view = one.led().await.unwrap();
+    let view = one.wait_for_leader().await.unwrap();
     let leader = view.leader().unwrap();
     let add = |ordinal: u64| OrderVerb::Add {
         ordinal,
@@ -39,7 +39,7 @@ async fn of_two_administrators_one_is_told_to_look_again() {
         (Ok(done), Err(refused)) | (Err(refused), Ok(done)) => (done, refused),
         both => panic!("one of them decides: {both:?}"),
     };
-    assert_eq!(code(&refused), "overtaken");
+    assert_eq!(refusal_code(&refused), "overtaken");
     let message = refused.to_string();
     let joined = view::voters(View::fetch(&connections).await.leader().unwrap().status);
     assert_eq!(joined, [1, 2, 3].into());
@@ -52,12 +52,15 @@ async fn of_two_administrators_one_is_told_to_look_again() {
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn an_order_needs_an_administrator_and_holds_once() {
     let stage = Stage::open(4).await.unwrap();
-    let admin = &stage.people(Role::Admin).unwrap()[0];
-    let publisher = &stage.people(Role::Publisher).unwrap()[0];
+    let admin = &stage.keys_of(Role::Admin).unwrap()[0];
+    let publisher = &stage.keys_of(Role::Publisher).unwrap()[0];
     let connections = &stage.cluster.connections;
-    let view = controls(&stage, connections, 0).led().await.unwrap();
+    let view = controls(&stage, connections, 0)
+        .wait_for_leader()
+        .await
+        .unwrap();
     let leader = view.leader().unwrap();
-    let now = stage.cluster.made.plan.opens.get();
+    let now = stage.cluster.keyed.plan.opens.get();
     let soon = now + 200;
     for (until, key, answer) in [
         (soon, publisher, "no_authority"),
@@ -79,12 +82,12 @@ async fn an_order_needs_an_administrator_and_holds_once() {
         };
         let text = order.text();
         let note = SignedNote::assemble(&text, vec![key.sign(&text)]).unwrap();
-        assert_eq!(give(connections, leader.index, &note).await, answer);
+        assert_eq!(send_order(connections, leader.index, &note).await, answer);
     }
 }
 
 /// Sends an order to a node. Returns the code of its refusal, or an empty string.
-async fn give(connections: &Connections, node: usize, note: &SignedNote) -> String {
+async fn send_order(connections: &Connections, node: usize, note: &SignedNote) -> String {
     let request = v1::OrderRequest {
         order: note.bytes().to_vec().into(),
     };
@@ -103,17 +106,17 @@ async fn give(connections: &Connections, node: usize, note: &SignedNote) -> Stri
 async fn an_order_against_the_manifest_or_too_late_is_refused() {
     let stage = Stage::open(4).await.unwrap();
     let connections = &stage.cluster.connections;
-    let desk = controls(&stage, connections, 0);
-    let counted = desk.remove("n3").await.unwrap_err();
-    assert_eq!(code(&counted), "still_counts");
-    let view = desk.led().await.unwrap();
+    let admin = controls(&stage, connections, 0);
+    let refusal = admin.remove("n3").await.unwrap_err();
+    assert_eq!(refusal_code(&refusal), "still_counts");
+    let view = admin.wait_for_leader().await.unwrap();
     let leader = view.leader().unwrap();
     let verb = OrderVerb::Drain(leader.status.ordinal);
-    let stale = desk
+    let stale = admin
         .order(leader, leader.status.run + 1, verb)
         .await
         .unwrap_err();
-    assert_eq!(code(&stale), "overtaken");
+    assert_eq!(refusal_code(&stale), "overtaken");
     assert_eq!(voters(connections).await, [1, 2, 3].into());
 }
 
@@ -128,7 +131,7 @@ async fn drained_node_with_the_longest_log_ends_a_time_without_a_leader() {
     let controls = controls(&stage, &cluster.connections, 0);
     controls.drain(&format!("n{drained}")).await.unwrap();
     cluster.kill(behind).await.unwrap();
-    stage.report(0).await.unwrap();
+    stage.send_report(0).await.unwrap();
     cluster.kill(leader).await.unwrap();
     cluster.start_node(behind).unwrap();
     let has_results = async || cluster.results_now(behind).await.ok();

@@ -3,35 +3,35 @@
 use std::collections::BTreeSet;
 use std::time::{Duration, Instant};
 
-use admin::members::replace::{ReplaceStep, Replacement, succeed};
+use admin::members::replace::{ReplaceStep, Replacement, send_successor};
 use admin::members::{View, view};
 use cluster_client::connection::Connections;
 use futures::stream::{self, StreamExt};
 use receipt::leaf::{Role, StatedReason};
-use tests::figures::times;
-use tests::spares::{next_version, prepared, until_up};
+use tests::figures::repetitions;
+use tests::spares::{next_version, signed_successors, until_up};
 use tests::stage::Stage;
 
 use super::{controls, every_receipt_verifies, follower, under_load, voters, with_spares};
 
 /// Number of units. With `TALLY_NIGHTLY` it is a whole state.
-fn night() -> u64 {
-    u64::try_from(times(300, 1_765)).unwrap()
+fn unit_count() -> u64 {
+    u64::try_from(repetitions(300, 1_765)).unwrap()
 }
 
 /// Many reports are recorded, then a node is lost with its disk. A spare takes its place while reporting continues.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_dead_node_is_replaced_under_load() {
     const CHAIRS: usize = 4;
-    let night = night();
+    let night = unit_count();
     let stage = Stage::open(night).await.unwrap();
     let (mut spares, connections, second) = with_spares(&stage).await;
-    let successors = prepared(&stage.cluster, &second).unwrap();
+    let successors = signed_successors(&stage.cluster, &second).unwrap();
     let reports = CHAIRS..usize::try_from(night).unwrap();
     let reporting = stream::iter(reports).for_each_concurrent(12, |n| {
         let stage = &stage;
         async move {
-            stage.report(n).await.unwrap();
+            stage.send_report(n).await.unwrap();
         }
     });
     reporting.await;
@@ -42,8 +42,8 @@ async fn a_dead_node_is_replaced_under_load() {
     until_up(&stage.cluster, &connections, "n4").await.unwrap();
 
     let replacement = Replacement {
-        out: format!("n{dead}"),
-        by: "n4".to_owned(),
+        old_node: format!("n{dead}"),
+        spare: "n4".to_owned(),
         successors,
         reason: StatedReason::parse("its disk is gone").unwrap(),
     };
@@ -58,12 +58,12 @@ async fn a_dead_node_is_replaced_under_load() {
     let others = (1..=4).filter(|one| *one != dead);
     assert_eq!(voters(&connections).await, others.collect());
     // Running the replacement again records nothing new.
-    let size = largest(&stage).await;
+    let size = max_tree_size(&stage).await;
     let (_, steps_again) = replace(&stage, &connections, &replacement).await;
     assert_eq!(steps_again.len(), steps.len());
     assert_eq!(
         size,
-        largest(&stage).await,
+        max_tree_size(&stage).await,
         "nothing was recorded by doing it again"
     );
     every_receipt_verifies(&stage, &connections).await;
@@ -82,15 +82,18 @@ async fn the_next_leader_finishes_a_replacement() {
     let (mut spares, connections, second) = with_spares(&stage).await;
     spares.start(4).unwrap();
     until_up(&stage.cluster, &connections, "n4").await.unwrap();
-    let desk = controls(&stage, &connections, 0);
-    desk.add("n4").await.unwrap();
-    desk.caught_up("n4", Duration::from_secs(20)).await.unwrap();
+    let admin = controls(&stage, &connections, 0);
+    admin.add("n4").await.unwrap();
+    admin
+        .wait_caught_up("n4", Duration::from_secs(20))
+        .await
+        .unwrap();
     // While the spare is unreachable, the voters do not change.
     spares.kill(4).await.unwrap();
     let missed = async || {
         let view = View::fetch(&connections).await;
         let status = view.leader().ok()?.status;
-        (!view::answers(status, view::member(status, 4)?)).then_some(())
+        (!view::is_responding(status, view::member(status, 4)?)).then_some(())
     };
     let patience = Duration::from_secs(30);
     let waited = stage
@@ -103,7 +106,7 @@ async fn the_next_leader_finishes_a_replacement() {
     lines.retain(|line| line.ordinal != out);
     lines.extend(spares.lines().into_iter().filter(|line| line.ordinal == 4));
     let third = next_version(&stage.cluster, &second, &lines, &[]).unwrap();
-    succeed(&connections, &third, &stage.desk.clock)
+    send_successor(&connections, &third, &stage.desk.clock)
         .await
         .unwrap();
     assert_eq!(voters(&connections).await, [1, 2, 3].into());
@@ -118,11 +121,11 @@ async fn the_next_leader_finishes_a_replacement() {
     };
     let waited = stage.cluster.wait("the spare to vote", patience, moved);
     waited.await.unwrap();
-    stage.report(0).await.unwrap();
+    stage.send_report(0).await.unwrap();
     every_receipt_verifies(&stage, &connections).await;
 }
 
-async fn largest(stage: &Stage) -> u64 {
+async fn max_tree_size(stage: &Stage) -> u64 {
     let statuses = stage.cluster.statuses().await;
     let sizes = statuses.iter().flatten().map(|status| status.tree_size);
     sizes.max().unwrap()
@@ -133,21 +136,21 @@ async fn replace(
     connections: &Connections,
     replacement: &Replacement,
 ) -> (Duration, Vec<(ReplaceStep, Duration)>) {
-    let admins = stage.people(Role::Admin).unwrap();
-    let desk = controls(stage, connections, 0);
+    let admins = stage.keys_of(Role::Admin).unwrap();
+    let admin = controls(stage, connections, 0);
     let begun = Instant::now();
     let mut steps = Vec::new();
     tokio::select! {
-        replaced = desk.replace(replacement, admins, |step| steps.push((step, begun.elapsed()))) => {
+        replaced = admin.replace(replacement, admins, |step| steps.push((step, begun.elapsed()))) => {
             replaced.unwrap();
         }
-        few = watched_voters(connections) => panic!("only {few:?} vote"),
+        few = until_too_few_voters(connections) => panic!("only {few:?} vote"),
     }
     (begun.elapsed(), steps)
 }
 
 /// Watches the voters. Returns only if there are fewer than three.
-async fn watched_voters(connections: &Connections) -> BTreeSet<u64> {
+async fn until_too_few_voters(connections: &Connections) -> BTreeSet<u64> {
     loop {
         let view = View::fetch(connections).await;
         if let Ok(leader) = view.leader() {

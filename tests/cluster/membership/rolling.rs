@@ -5,7 +5,7 @@ use std::time::{Duration, Instant};
 use admin::members::restart::{self, Restart};
 use admin::members::{Error, View};
 use cluster_client::clock::Clock;
-use tests::figures::times;
+use tests::figures::repetitions;
 use tests::load::Times;
 use tests::programs;
 use tests::stage::Stage;
@@ -17,24 +17,24 @@ use super::{controls, every_receipt_verifies, under_load};
 async fn a_hand_over_is_hardly_seen() {
     let stage = Stage::open(24).await.unwrap();
     let connections = stage.cluster.connections.clone();
-    let rounds = times(3, 100);
-    let desk = controls(&stage, &connections, 0);
-    let (gaps, measurements) = under_load(&stage, 8, async |tally| {
+    let rounds = repetitions(3, 100);
+    let admin = controls(&stage, &connections, 0);
+    let (gaps, measurements) = under_load(&stage, 8, async |progress| {
         let mut gaps = Times::default();
         let mut tries = 0;
         while gaps.count() < rounds {
-            let view = desk.led().await.unwrap();
+            let view = admin.wait_for_leader().await.unwrap();
             let leader = view.leader().unwrap().status;
             let transfer_target = leader.ordinal % 3 + 1;
             tokio::time::sleep(Duration::from_millis(400)).await;
             let begun = stage.desk.clock.monotonic();
-            match desk.transfer(&format!("n{transfer_target}")).await {
+            match admin.transfer_lead(&format!("n{transfer_target}")).await {
                 Ok(()) => {
-                    tally.wait_for(8, Duration::from_secs(5)).await;
-                    gaps.push(tally.longest_gap(begun, stage.desk.clock.monotonic()));
+                    progress.wait_for(8, Duration::from_secs(5)).await;
+                    gaps.push(progress.longest_gap(begun, stage.desk.clock.monotonic()));
                 }
                 // On a busy machine another node may have been elected in the meantime.
-                Err(Error::Refused(_) | Error::NotInTime { .. } | Error::NoAnswer { .. }) => {}
+                Err(Error::Refused(_) | Error::TimedOut { .. } | Error::NoAnswer { .. }) => {}
                 Err(error) => panic!("{error}"),
             }
             tries += 1;
@@ -103,21 +103,26 @@ async fn a_rolling_restart_fails_no_report() {
         other_nodes: restart::OtherNodes::Healthy,
         command,
         only: Vec::new(),
-        patience: Duration::from_mins(2),
+        timeout: Duration::from_mins(2),
     };
-    let desk = controls(&stage, &connections, 0);
-    let view = desk.led().await.unwrap();
+    let admin = controls(&stage, &connections, 0);
+    let view = admin.wait_for_leader().await.unwrap();
     let leader = view.leader().unwrap().status.node.clone();
-    let ((order, took, longest), measurements) = under_load(&stage, 4, async |tally| {
+    let ((order, took, longest), measurements) = under_load(&stage, 4, async |progress| {
         let begun = (Instant::now(), stage.desk.clock.monotonic());
         let mut order = Vec::new();
-        let done = desk.restart(&plan, |step| {
-            if let restart::RestartStep::Well { node, after, .. } = step {
+        let done = admin.restart(&plan, |step| {
+            if let restart::RestartStep::Healthy {
+                node,
+                elapsed: after,
+                ..
+            } = step
+            {
                 order.push((node.clone(), after.as_millis()));
             }
         });
         done.await.unwrap();
-        let longest = tally.longest_gap(begun.1, stage.desk.clock.monotonic());
+        let longest = progress.longest_gap(begun.1, stage.desk.clock.monotonic());
         (order, begun.0.elapsed(), longest)
     })
     .await;
@@ -142,15 +147,15 @@ async fn a_rolling_restart_fails_no_report() {
 async fn a_restart_that_fails_stops_at_once() {
     let stage = Stage::open(4).await.unwrap();
     let connections = stage.cluster.connections.clone();
-    let desk = controls(&stage, &connections, 0);
+    let admin = controls(&stage, &connections, 0);
     let plan = Restart {
         other_nodes: restart::OtherNodes::Healthy,
         command: "exit 7".to_owned(),
         only: Vec::new(),
-        patience: Duration::from_secs(30),
+        timeout: Duration::from_secs(30),
     };
     let mut steps = Vec::new();
-    let error = desk
+    let error = admin
         .restart(&plan, |step| steps.push(step.clone()))
         .await
         .unwrap_err();
@@ -158,5 +163,5 @@ async fn a_restart_that_fails_stops_at_once() {
     assert_eq!(steps.len(), 1, "{steps:?}");
     let view = View::fetch(&connections).await;
     assert!(view.responding().all(|node| !node.status.draining));
-    stage.report(0).await.unwrap();
+    stage.send_report(0).await.unwrap();
 }

@@ -6,7 +6,7 @@ use admin::members::View;
 use tests::spares::until_up;
 use tests::stage::Stage;
 
-use super::{code, controls, follower, with_spares};
+use super::{controls, follower, refusal_code, with_spares};
 use crate::identity::copy;
 
 /// A node that lost its data directory no longer knows its votes. It stays outside the cluster, and no order admits it
@@ -18,14 +18,17 @@ async fn a_wiped_node_is_refused_by_itself_and_by_the_leader() {
     spares.start(4).unwrap();
     let wiped = follower(&stage).await;
     until_up(&stage.cluster, &connections, "n4").await.unwrap();
-    let desk = controls(&stage, &connections, 0);
-    let up = desk.caught_up("n4", Duration::ZERO);
+    let admin = controls(&stage, &connections, 0);
+    let up = admin.wait_caught_up("n4", Duration::ZERO);
     assert!(
         up.await.is_err(),
         "a spare that was not added follows nobody"
     );
-    desk.add("n4").await.unwrap();
-    desk.caught_up("n4", Duration::from_secs(20)).await.unwrap();
+    admin.add("n4").await.unwrap();
+    admin
+        .wait_caught_up("n4", Duration::from_secs(20))
+        .await
+        .unwrap();
 
     stage.cluster.kill(wiped).await.unwrap();
     std::fs::remove_dir_all(stage.cluster.folder(wiped).unwrap().join("data")).unwrap();
@@ -33,11 +36,11 @@ async fn a_wiped_node_is_refused_by_itself_and_by_the_leader() {
     spares.kill(4).await.unwrap();
     std::fs::remove_dir_all(spares.folder(4).unwrap().join("data")).unwrap();
     spares.start(4).unwrap();
-    let desk = controls(&stage, &connections, 0);
+    let admin = controls(&stage, &connections, 0);
     for id in [format!("n{wiped}"), "n4".to_owned()] {
         until_up(&stage.cluster, &connections, &id).await.unwrap();
-        let refused = desk.add(&id).await.unwrap_err();
-        assert_eq!(code(&refused), "impossible", "{refused}");
+        let refused = admin.add(&id).await.unwrap_err();
+        assert_eq!(refusal_code(&refused), "impossible", "{refused}");
         let message = refused.to_string();
         assert!(
             message.contains("an ordinal is never used again"),
@@ -50,7 +53,7 @@ async fn a_wiped_node_is_refused_by_itself_and_by_the_leader() {
             ("uninitialized", false)
         );
     }
-    stage.report(0).await.unwrap();
+    stage.send_report(0).await.unwrap();
 }
 /// The data directory of a follower is replaced by an older copy. The node's own later signatures prove that data is
 /// missing, so the node exits and does not start again.
@@ -58,9 +61,9 @@ async fn a_wiped_node_is_refused_by_itself_and_by_the_leader() {
 async fn an_old_copy_of_a_directory_is_shut_out() {
     let stage = Stage::open(24).await.unwrap();
     for n in 0..4 {
-        stage.report(n).await.unwrap();
+        stage.send_report(n).await.unwrap();
     }
-    stage.cluster.settled(5).await.unwrap();
+    stage.cluster.wait_for_same_tree(5).await.unwrap();
     let leader = stage.cluster.leader().await.unwrap();
     let follower = leader % 3 + 1;
     let data = stage.cluster.folder(follower).unwrap().join("data");
@@ -70,19 +73,19 @@ async fn an_old_copy_of_a_directory_is_shut_out() {
     stage.cluster.start_node(follower).unwrap();
     // Without the third node, the receipts need this follower's signatures.
     let third = follower % 3 + 1;
-    stage.cluster.caught_up(follower).await.unwrap();
+    stage.cluster.wait_caught_up(follower).await.unwrap();
     stage.cluster.stop(third).await.unwrap();
     for n in 4..16 {
-        stage.report(n).await.unwrap();
+        stage.send_report(n).await.unwrap();
     }
     stage.cluster.start_node(third).unwrap();
-    stage.cluster.settled(17).await.unwrap();
+    stage.cluster.wait_for_same_tree(17).await.unwrap();
     stage.cluster.stop(follower).await.unwrap();
     std::fs::remove_dir_all(&data).unwrap();
     copy(&copied, &data);
     for round in ["when it hears of it", "at its start"] {
         stage.cluster.start_node(follower).unwrap();
-        let (status, printed) = stage.cluster.ended(follower).await.unwrap();
+        let (status, printed) = stage.cluster.wait_for_exit(follower).await.unwrap();
         // Its tasks may log further lines while it exits.
         let mut output = printed.lines().rev();
         let last = output.find(|line| line.starts_with("tally-node: "));
@@ -90,7 +93,7 @@ async fn an_old_copy_of_a_directory_is_shut_out() {
         assert_eq!(status.code(), Some(78), "{round}: {printed}");
         assert!(last.contains("an old copy"), "{round}: {printed}");
     }
-    stage.report(16).await.unwrap();
+    stage.send_report(16).await.unwrap();
     let statuses = stage.cluster.statuses().await;
     assert_eq!(statuses.iter().flatten().count(), 2, "the others go on");
 }
@@ -99,16 +102,16 @@ async fn an_old_copy_of_a_directory_is_shut_out() {
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn another_nodes_word_ends_a_node_and_marks_no_directory() {
     let stage = Stage::open(4).await.unwrap();
-    stage.report(0).await.unwrap();
-    stage.cluster.settled(2).await.unwrap();
+    stage.send_report(0).await.unwrap();
+    stage.cluster.wait_for_same_tree(2).await.unwrap();
     let follower = follower(&stage).await;
     let data = stage.cluster.folder(follower).unwrap().join("data");
     let copied = stage.folder().join("copy");
     stage.cluster.stop(follower).await.unwrap();
     copy(&data, &copied);
     stage.cluster.start_node(follower).unwrap();
-    stage.report(1).await.unwrap();
-    stage.cluster.settled(3).await.unwrap();
+    stage.send_report(1).await.unwrap();
+    stage.cluster.wait_for_same_tree(3).await.unwrap();
     // The leader notes acknowledgements as it gossips.
     tokio::time::sleep(Duration::from_secs(3)).await;
     stage.cluster.stop(follower).await.unwrap();
@@ -116,7 +119,7 @@ async fn another_nodes_word_ends_a_node_and_marks_no_directory() {
     std::fs::remove_dir_all(&data).unwrap();
     copy(&copied, &data);
     stage.cluster.start_node(follower).unwrap();
-    let (status, printed) = stage.cluster.ended(follower).await.unwrap();
+    let (status, printed) = stage.cluster.wait_for_exit(follower).await.unwrap();
     assert_eq!(status.code(), Some(78), "{printed}");
     assert!(printed.contains("an old copy, says the node"), "{printed}");
     let admission = |folder: &std::path::Path| std::fs::read(folder.join("admitted")).unwrap();

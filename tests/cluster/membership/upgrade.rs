@@ -12,7 +12,7 @@ use receipt::leaf::{Role, StatedReason};
 use tests::figures::Figures;
 use tests::ports;
 use tests::programs;
-use tests::spares::{prepared, until_up};
+use tests::spares::{signed_successors, until_up};
 use tests::stage::Stage;
 
 use super::{controls, every_receipt_verifies, follower, under_load, voters, with_spares};
@@ -20,7 +20,7 @@ use crate::levels::witness_at;
 use crate::released_node;
 
 /// Replaces the program of every node, the leader's last.
-async fn go_over(stage: &Stage, program: &Path) {
+async fn replace_programs(stage: &Stage, program: &Path) {
     let cluster = &stage.cluster;
     let mut order = cluster.ordinals();
     let leader = cluster.leader().await.unwrap();
@@ -29,7 +29,7 @@ async fn go_over(stage: &Stage, program: &Path) {
         let status = cluster.stop(ordinal).await.unwrap();
         assert!(status.success(), "n{ordinal}: {status}");
         cluster.start_program(ordinal, program).unwrap();
-        cluster.caught_up(ordinal).await.unwrap();
+        cluster.wait_caught_up(ordinal).await.unwrap();
     }
 }
 
@@ -37,20 +37,20 @@ async fn go_over(stage: &Stage, program: &Path) {
 #[ignore = "runs with ./ops/test --only ops"]
 async fn the_released_version_goes_over_to_this_one_and_back() {
     let released = released_node::newest();
-    let this = programs::path("tally-node").unwrap();
+    let current = programs::path("tally-node").unwrap();
     let absent_witness = witness_at(ports::reserve(1).unwrap()[0]);
     let stage = Stage::prepare_released(24, absent_witness, released.clone()).unwrap();
     let stage = stage.run().await.unwrap();
     let connections = stage.cluster.connections.clone();
     for (scenario, program) in [
-        ("upgrade", &this),
+        ("upgrade", &current),
         ("step back", &released),
-        ("upgrade again", &this),
+        ("upgrade again", &current),
     ] {
-        let (longest, measurements) = under_load(&stage, 4, async |tally| {
+        let (longest, measurements) = under_load(&stage, 4, async |progress| {
             let begun = stage.desk.clock.monotonic();
-            go_over(&stage, program).await;
-            tally.longest_gap(begun, stage.desk.clock.monotonic())
+            replace_programs(&stage, program).await;
+            progress.longest_gap(begun, stage.desk.clock.monotonic())
         })
         .await;
         for ordinal in stage.cluster.ordinals() {
@@ -67,7 +67,11 @@ async fn the_released_version_goes_over_to_this_one_and_back() {
     }
     let size = stage.cluster.statuses().await;
     let size = size.iter().flatten().map(|status| status.tree_size).max();
-    stage.cluster.settled(size.unwrap()).await.unwrap();
+    stage
+        .cluster
+        .wait_for_same_tree(size.unwrap())
+        .await
+        .unwrap();
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
@@ -83,15 +87,15 @@ async fn a_node_of_the_released_version_is_replaced() {
     let dead = follower(&stage).await;
     stage.cluster.kill(dead).await.unwrap();
     let replacement = Replacement {
-        out: format!("n{dead}"),
-        by: "n4".to_owned(),
-        successors: prepared(&stage.cluster, &second).unwrap(),
+        old_node: format!("n{dead}"),
+        spare: "n4".to_owned(),
+        successors: signed_successors(&stage.cluster, &second).unwrap(),
         reason: StatedReason::parse("its disk is gone").unwrap(),
     };
-    let desk = controls(&stage, &connections, 0);
-    let admins = stage.people(Role::Admin).unwrap();
-    desk.replace(&replacement, admins, |_| ()).await.unwrap();
+    let admin = controls(&stage, &connections, 0);
+    let admins = stage.keys_of(Role::Admin).unwrap();
+    admin.replace(&replacement, admins, |_| ()).await.unwrap();
     let others = (1..=4).filter(|one| *one != dead);
     assert_eq!(voters(&connections).await, others.collect());
-    stage.report(0).await.unwrap();
+    stage.send_report(0).await.unwrap();
 }

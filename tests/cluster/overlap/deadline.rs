@@ -3,7 +3,7 @@
 use std::time::Duration;
 
 /// The limit for every wait without a promised time. Only a cluster that is stuck reaches it.
-pub(super) const STUCK: Duration = Duration::from_mins(1);
+pub(super) const WAIT_LIMIT: Duration = Duration::from_mins(1);
 
 /// The promise: a majority gives receipts again within this time.
-pub(super) const PROMISED: Duration = Duration::from_secs(10);
+pub(super) const MAX_RECEIPT_GAP: Duration = Duration::from_secs(10);

@@ -23,6 +23,7 @@ pub(super) struct Draw {
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) struct Fault {
+    /// The node's position at the start of the draw: 0 is the leader, and the followers come after it.
     pub(super) place: usize,
     pub(super) kind: Kind,
 }

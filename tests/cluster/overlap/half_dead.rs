@@ -8,7 +8,7 @@ use tests::figures::Figures;
 use tests::program::tally;
 use tokio::time::{Instant, sleep};
 
-use super::deadline::STUCK;
+use super::deadline::WAIT_LIMIT;
 use super::draw::{Fault, Kind};
 use super::lab::Lab;
 use super::packets::Packets;
@@ -40,12 +40,12 @@ async fn leader_that_loses_large_packets_is_replaced_and_named() {
 async fn faulty_follower_is_named_and_changes_no_leader() {
     let run = Lab::run(3, 0, "", async |lab| {
         for (place, packets) in [(1, Packets::CLOSED), (2, Packets::LARGE)] {
-            let places = lab.healthy().await?;
+            let ordinals = lab.healthy().await?;
             let before = last_election(lab)?;
             let kind = Kind::Drop(packets);
             let begun = Instant::now();
-            lab.begin(Fault { place, kind }, &places).await?;
-            is_named(lab, places[place]).await?;
+            lab.begin(Fault { place, kind }, &ordinals).await?;
+            wait_until_named(lab, ordinals[place]).await?;
             sleep(WATCH).await;
             lab.traffic.longest_gap_since(begun).await?;
             lab.repair().await?;
@@ -60,13 +60,13 @@ async fn faulty_follower_is_named_and_changes_no_leader() {
 async fn faulty_leader(scenario: &'static str, packets: Packets) {
     let mut gap = Duration::ZERO;
     let run = Lab::run(3, 0, "", async |lab| {
-        let places = lab.healthy().await?;
-        let faulty = places[0];
+        let ordinals = lab.healthy().await?;
+        let faulty = ordinals[0];
         let kind = Kind::Drop(packets);
         let begun = Instant::now();
-        lab.begin(Fault { place: 0, kind }, &places).await?;
+        lab.begin(Fault { place: 0, kind }, &ordinals).await?;
         lab.traffic.longest_gap_since(begun).await?;
-        is_named(lab, faulty).await?;
+        wait_until_named(lab, faulty).await?;
         let (term, leader) = last_election(lab)?;
         ensure!(leader != faulty, "n{faulty} still leads");
         sleep(WATCH).await;
@@ -87,10 +87,10 @@ async fn faulty_leader(scenario: &'static str, packets: Packets) {
 #[ignore = "needs network namespaces"]
 async fn accusation_of_a_leader_is_logged_and_counted() {
     let run = Lab::run(3, 0, "", async |lab| {
-        let places = lab.healthy().await?;
-        lab.machines[&places[0]].hang(READS, "checkpoints.log")?;
+        let ordinals = lab.healthy().await?;
+        lab.machines[&ordinals[0]].hang(READS, "checkpoints.log")?;
         lab.traffic.longest_gap_since(Instant::now()).await?;
-        for node in &places[1..] {
+        for node in &ordinals[1..] {
             let output = lab.machines[node].output()?;
             let lines = output.matches("this node accuses the leader").count();
             let (_, metrics) = get(lab.stage.cluster.operations(*node)?, "/metrics").await?;
@@ -106,11 +106,11 @@ async fn accusation_of_a_leader_is_logged_and_counted() {
 }
 
 /// Waits until only the faulty node fails `/readyz`, and `tally status` names it.
-async fn is_named(lab: &Lab, faulty: u64) -> anyhow::Result<()> {
+async fn wait_until_named(lab: &Lab, faulty: u64) -> anyhow::Result<()> {
     let begun = Instant::now();
     loop {
         match check_named(lab, faulty).await {
-            Err(_) if begun.elapsed() < STUCK => sleep(Duration::from_millis(300)).await,
+            Err(_) if begun.elapsed() < WAIT_LIMIT => sleep(Duration::from_millis(300)).await,
             named => return named.with_context(|| format!("n{faulty} is faulty")),
         }
     }
@@ -125,9 +125,9 @@ async fn check_named(lab: &Lab, faulty: u64) -> anyhow::Result<()> {
     }
     let nodes = cluster.connections.addresses().map(ToString::to_string);
     let nodes = nodes.collect::<Vec<_>>().join(",");
-    let authority = cluster.written.authority.display().to_string();
+    let authority = cluster.paths.authority.display().to_string();
     let words = ["--json", "status", "--nodes", &nodes, "--ca", &authority];
-    let status = tally().words(words).run_async().await;
+    let status = tally().args(words).run_async().await;
     let mut problems = status.list("problems").iter().filter_map(Value::as_str);
     let is_named = problems.any(|problem| problem.contains(&format!("n{faulty}")));
     ensure!(status.code == UNHEALTHY && is_named, "{status:?}");

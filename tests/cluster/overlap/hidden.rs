@@ -12,7 +12,7 @@ use tests::process::NodeProcess;
 use tests::stage::PATIENT_RAFT;
 use tokio::time::{Instant, sleep};
 
-use super::deadline::STUCK;
+use super::deadline::WAIT_LIMIT;
 use super::draw::{Fault, Kind};
 use super::half_dead::last_election;
 use super::lab::Lab;
@@ -27,14 +27,17 @@ const UNHEALTHY: i32 = 5;
 async fn livez_fails_while_consensus_hangs() {
     let run = Lab::run(3, 0, PATIENT_RAFT, async |lab| {
         let node = lab.healthy().await?[1];
-        ensure!(lab.ask(node, "/livez").await? == 200);
+        ensure!(lab.get_status_code(node, "/livez").await? == 200);
         let machine = &lab.machines[&node];
-        let threads = machine.inside()?.threads()?;
+        let threads = machine.inspector()?.threads()?;
         machine.stop_thread(threads.get("consensus").context("its thread")?[0])?;
-        let fails = async || (lab.ask(node, "/livez").await.ok()? == 503).then_some(());
-        lab.stage.cluster.wait("`/livez`", STUCK, fails).await?;
+        let fails = async || (lab.get_status_code(node, "/livez").await.ok()? == 503).then_some(());
+        lab.stage
+            .cluster
+            .wait("`/livez`", WAIT_LIMIT, fails)
+            .await?;
         lab.repair().await?;
-        ensure!(lab.ask(node, "/livez").await? == 200);
+        ensure!(lab.get_status_code(node, "/livez").await? == 200);
         Ok(())
     });
     run.await.unwrap();
@@ -45,20 +48,20 @@ async fn livez_fails_while_consensus_hangs() {
 #[ignore = "needs network namespaces"]
 async fn follower_without_new_connections_forbids_other_maintenance() {
     let run = Lab::run(3, 0, PATIENT_RAFT, async |lab| {
-        let places = lab.healthy().await?;
-        let leader = format!("n{}", places[0]);
-        let faulty = format!("n{}", places[1]);
-        lab.block_new_connections(places[1]);
-        let status = lab.tally()?.word("status").run_async().await;
+        let ordinals = lab.healthy().await?;
+        let leader = format!("n{}", ordinals[0]);
+        let faulty = format!("n{}", ordinals[1]);
+        lab.block_new_connections(ordinals[1]);
+        let status = lab.tally()?.arg("status").run_async().await;
         let is_alone = status.json["restartable"] == json!([faulty]);
         ensure!(status.code == UNHEALTHY && is_alone, "{status:?}");
 
         let key = lab.stage.folder().join("drain.key");
-        std::fs::write(&key, lab.stage.people(Role::Admin)?[0].to_secret_text())?;
-        let drain = lab.tally()?.words(["cluster", "drain", &leader, "--key"]);
-        let drain = drain.word(&key).run_async().await;
+        std::fs::write(&key, lab.stage.keys_of(Role::Admin)?[0].to_secret_text())?;
+        let drain = lab.tally()?.args(["cluster", "drain", &leader, "--key"]);
+        let drain = drain.arg(&key).run_async().await;
         ensure!(drain.code == UNHEALTHY, "{drain:?}");
-        ensure!(lab.healthy().await? == places);
+        ensure!(lab.healthy().await? == ordinals);
         lab.repair().await.map(drop)
     });
     run.await.unwrap();
@@ -78,13 +81,16 @@ async fn drained_node_with_the_longest_log_is_elected_and_hands_over() {
         lab.traffic.longest_gap_since(Instant::now()).await?;
         lab.machines[&leader].kill().await?;
         lab.machines[&behind].start();
-        let answers = async || lab.ask(behind, "/livez").await.ok();
-        lab.stage.cluster.wait("its start", STUCK, answers).await?;
+        let answers = async || lab.get_status_code(behind, "/livez").await.ok();
+        lab.stage
+            .cluster
+            .wait("its start", WAIT_LIMIT, answers)
+            .await?;
         lab.traffic.longest_gap_since(Instant::now()).await?;
         let leads = async || (last_election(lab).ok()?.1 == behind).then_some(());
         lab.stage
             .cluster
-            .wait("the hand-over", STUCK, leads)
+            .wait("the hand-over", WAIT_LIMIT, leads)
             .await?;
         controls.resume(&format!("n{drained}")).await?;
         lab.repair().await.map(drop)
@@ -99,7 +105,7 @@ async fn flushes_of_a_second_on_all_nodes_keep_the_leader_and_the_pace() {
     let is_long = super::tries_all_faults();
     let period = Duration::from_secs(if is_long { 60 } else { 12 });
     let run = Lab::run(3, 0, "", async |lab| {
-        let places = lab.healthy().await?;
+        let ordinals = lab.healthy().await?;
         let before = last_election(lab)?;
         let kind = Kind::SlowDisks(1_000);
         let longest_pause = async || {
@@ -107,11 +113,11 @@ async fn flushes_of_a_second_on_all_nodes_keep_the_leader_and_the_pace() {
             sleep(period).await;
             lab.traffic.longest_gap_since(begun).await
         };
-        lab.begin(Fault { place: 0, kind }, &places).await?;
+        lab.begin(Fault { place: 0, kind }, &ordinals).await?;
         lab.traffic.longest_gap_since(Instant::now()).await?;
         let unwatched = longest_pause().await?;
         let watched = tokio::select! {
-            Err(error) = keep_looking(lab) => Err(error),
+            Err(error) = poll_monitoring(lab) => Err(error),
             pause = longest_pause() => pause,
         }?;
         Figures::of("flushes_1s")
@@ -131,26 +137,26 @@ async fn flushes_of_a_second_on_all_nodes_keep_the_leader_and_the_pace() {
 }
 
 /// Runs the canary, and reads its health page and `tally status` every second.
-async fn keep_looking(lab: &Lab) -> anyhow::Result<()> {
+async fn poll_monitoring(lab: &Lab) -> anyhow::Result<()> {
     let stage = &lab.stage;
     let page = ports::reserve(1)?[0];
     let canary = lab
         .tally()?
         .line(&format!("canary --every 10 --metrics {page}"));
-    let canary = canary.word("--key").word(stage.canary_key());
+    let canary = canary.arg("--key").arg(stage.canary_key());
     let canary = canary
-        .word("--state")
-        .word(stage.folder().join("canary-state"));
+        .arg("--state")
+        .arg(stage.folder().join("canary-state"));
     let log = stage.folder().join("canary.log");
     let _running = NodeProcess::spawn(canary.into_command().into(), &log)?;
     let answers = async || get(page, "/").await.ok();
     stage
         .cluster
-        .wait("the health page", STUCK, answers)
+        .wait("the health page", WAIT_LIMIT, answers)
         .await?;
     loop {
         get(page, "/").await?;
-        lab.tally()?.word("status").run_async().await;
+        lab.tally()?.arg("status").run_async().await;
         sleep(Duration::from_secs(1)).await;
     }
 }
@@ -160,17 +166,17 @@ async fn keep_looking(lab: &Lab) -> anyhow::Result<()> {
 #[ignore = "needs network namespaces"]
 async fn test_before_a_failure_proves_nothing_after_it() {
     let run = Lab::run(3, 0, PATIENT_RAFT, async |lab| {
-        let places = lab.healthy().await?;
+        let ordinals = lab.healthy().await?;
         let passes = |view: &View| {
             view.responding()
                 .any(|it| it.status.path_works == Some(true))
         };
         ensure!(passes(&View::fetch_with_self_test(&lab.connections).await));
-        lab.machines[&places[0]].kill().await?;
-        lab.machines[&places[1]].kill().await?;
+        lab.machines[&ordinals[0]].kill().await?;
+        lab.machines[&ordinals[1]].kill().await?;
         let view = View::fetch_with_recent_self_test(&lab.connections, 60).await;
         ensure!(!passes(&view), "{view:?}");
-        ensure!(health::leads_silently(&view).is_none(), "{view:?}");
+        ensure!(health::silent_leader_message(&view).is_none(), "{view:?}");
         lab.repair().await.map(drop)
     });
     run.await.unwrap();

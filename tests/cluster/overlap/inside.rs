@@ -61,7 +61,7 @@ impl ProcessInspector {
         for _ in 0..500 {
             for entry in fs::read_dir(self.folder.join("fd"))?.flatten() {
                 let path = fs::read_link(entry.path()).unwrap_or_default();
-                kinds.extend(path.is_file().then(|| kind(&path.to_string_lossy())));
+                kinds.extend(path.is_file().then(|| file_kind(&path.to_string_lossy())));
             }
             sleep(Duration::from_millis(2)).await;
         }
@@ -94,14 +94,14 @@ impl ProcessInspector {
     /// The process runs meanwhile, and may copy the value to memory that a pass has left behind. So passes are repeated.
     pub(super) fn flip_bit(&self, value: &[u8; 32]) -> anyhow::Result<usize> {
         const MAX_PASSES: usize = 10;
-        let mut places = 0;
+        let mut flips = 0;
         for _ in 0..MAX_PASSES {
             match self.flip_bit_once(value)? {
                 0 => break,
-                found => places += found,
+                found => flips += found,
             }
         }
-        Ok(places)
+        Ok(flips)
     }
 
     fn flip_bit_once(&self, value: &[u8; 32]) -> anyhow::Result<usize> {
@@ -110,7 +110,7 @@ impl ProcessInspector {
             .read(true)
             .write(true)
             .open(self.folder.join("mem"))?;
-        let mut places = 0;
+        let mut flips = 0;
         for line in fs::read_to_string(self.folder.join("maps"))?.lines() {
             let [range, "rw-p", _, _, "0", ..] = line.split(' ').collect::<Vec<_>>()[..] else {
                 continue;
@@ -122,10 +122,10 @@ impl ProcessInspector {
             drop(memory.read_exact_at(&mut bytes, start));
             for offset in memchr::memmem::find_iter(&bytes, value) {
                 let address = start + u64::try_from(offset)?;
-                places += usize::from(memory.write_all_at(&[value[0] ^ 1], address).is_ok());
+                flips += usize::from(memory.write_all_at(&[value[0] ^ 1], address).is_ok());
             }
         }
-        Ok(places)
+        Ok(flips)
     }
 
     /// The bytes that each connection has sent and received, by its two ends.
@@ -154,7 +154,7 @@ impl ProcessInspector {
     }
 }
 
-fn kind(path: &str) -> String {
+fn file_kind(path: &str) -> String {
     match path.split_once("/data/") {
         Some((_, rest)) => {
             let first = rest.split_inclusive('/').next().unwrap_or(rest);

@@ -6,7 +6,7 @@ use std::path::Path;
 use std::sync::Arc;
 use std::time::Duration;
 
-use admin::members::replace::{Replacement, succeed};
+use admin::members::replace::{Replacement, send_successor};
 use admin::members::{View, view};
 use anyhow::{Context, ensure};
 use cluster_client::connection::Connections;
@@ -18,12 +18,12 @@ use testkit::Program;
 use tests::net::Network;
 use tests::net::filter::Filter;
 use tests::net::link::Link;
-use tests::spares::{Spares, next_version, prepared};
+use tests::spares::{Spares, next_version, signed_successors};
 use tests::stage::Stage;
 use tokio::time::{Instant, sleep, timeout};
 
 use super::checks;
-use super::deadline::STUCK;
+use super::deadline::WAIT_LIMIT;
 use super::draw::{Fault, Kind};
 use super::machine::{Machine, compile_libraries};
 use super::traffic::{CHAIRS, Traffic};
@@ -126,7 +126,7 @@ impl Lab {
             machines,
             traffic: Traffic::new(&stage, spares.connect(&stage.cluster)?),
             connections,
-            manifest: RefCell::new(stage.cluster.made.content.clone()),
+            manifest: RefCell::new(stage.cluster.keyed.content.clone()),
             stage,
             network,
             replacement: RefCell::default(),
@@ -149,7 +149,7 @@ impl Lab {
         };
         let ((), history) = tokio::try_join!(work, self.traffic.run(&self.stage))?;
         let members = self.healthy().await?;
-        let fingerprint = self.stage.cluster.made.fingerprint;
+        let fingerprint = self.stage.cluster.keyed.fingerprint;
         let log = checks::same_log(&self.connections, &members, fingerprint).await?;
         let mut lines = Vec::new();
         try_join_all(self.machines.values().map(Machine::kill)).await?;
@@ -177,12 +177,14 @@ impl Lab {
             let statuses = cluster.statuses().await;
             statuses.iter().all(Option::is_some).then_some(())
         };
-        cluster.wait("the nodes to answer", STUCK, answer).await?;
+        cluster
+            .wait("the nodes to answer", WAIT_LIMIT, answer)
+            .await?;
         cluster.initialize().await?;
         if !spares.lines().is_empty() {
-            let first = &cluster.made.content;
+            let first = &cluster.keyed.content;
             let second = next_version(cluster, first, &first.nodes, &spares.lines())?;
-            succeed(&self.connections, &second, &self.stage.desk.clock).await?;
+            send_successor(&self.connections, &second, &self.stage.desk.clock).await?;
             self.manifest.replace(second.manifest);
         }
         Ok(())
@@ -202,13 +204,13 @@ impl Lab {
             let view = View::fetch(&self.connections).await;
             let largest = view.responding().map(|node| node.status.tree_size).max();
             leaves = leaves.or(largest);
-            match self.places(&view, leaves.unwrap_or_default()) {
+            match self.check_members(&view, leaves.unwrap_or_default()) {
                 Ok(places) => {
                     self.machines.values().for_each(Machine::expect_no_exit);
                     return Ok(places);
                 }
                 Err(why) => ensure!(
-                    begun.elapsed() < STUCK,
+                    begun.elapsed() < WAIT_LIMIT,
                     "the cluster stays unhealthy: {why}"
                 ),
             }
@@ -216,7 +218,7 @@ impl Lab {
         }
     }
 
-    fn places(&self, view: &View, leaves: u64) -> anyhow::Result<Vec<u64>> {
+    fn check_members(&self, view: &View, leaves: u64) -> anyhow::Result<Vec<u64>> {
         let mut members = self.members();
         let leader = view.leader()?.status;
         let voters = view::voters(leader);
@@ -237,9 +239,9 @@ impl Lab {
         Ok(members)
     }
 
-    /// Begins a fault. `places` is the answer of [`Self::healthy`].
-    pub(super) async fn begin(&self, fault: Fault, places: &[u64]) -> anyhow::Result<()> {
-        let node = places[fault.place];
+    /// Begins a fault. `ordinals` is the answer of [`Self::healthy`].
+    pub(super) async fn begin(&self, fault: Fault, ordinals: &[u64]) -> anyhow::Result<()> {
+        let node = ordinals[fault.place];
         let machine = &self.machines[&node];
         let all: Vec<u64> = self.machines.keys().copied().collect();
         match fault.kind {
@@ -271,7 +273,7 @@ impl Lab {
             Kind::FailingDisk => machine.fail_disk()?,
             Kind::SlowDisk(flush_ms) => machine.slow_disk(flush_ms)?,
             Kind::SlowDisks(flush_ms) => {
-                let mut members = places.iter().map(|member| &self.machines[member]);
+                let mut members = ordinals.iter().map(|member| &self.machines[member]);
                 members.try_for_each(|member| member.slow_disk(flush_ms))?;
             }
             Kind::WrongClock(hours) => machine.shift_clock(hours)?,
@@ -281,7 +283,7 @@ impl Lab {
                 }
             }
             Kind::Drop(packets) => {
-                for filter in packets.filters(node, places, &all) {
+                for filter in packets.filters(node, ordinals, &all) {
                     self.network.add_filter(filter);
                 }
             }
@@ -295,11 +297,11 @@ impl Lab {
         let nodes = self.members().into_iter().map(address);
         let nodes = nodes.collect::<anyhow::Result<Vec<_>>>()?.join(",");
         let tally = self.stage.cluster.tally().variable("TALLY_NODES", nodes);
-        Ok(tally.word("--json"))
+        Ok(tally.arg("--json"))
     }
 
     /// Asks the operations port of a node, and returns the status code.
-    pub(super) async fn ask(&self, node: u64, path: &str) -> anyhow::Result<u16> {
+    pub(super) async fn get_status_code(&self, node: u64, path: &str) -> anyhow::Result<u16> {
         Ok(get(self.network.addresses(node)?[2], path).await?.0)
     }
 
@@ -328,14 +330,18 @@ impl Lab {
     /// Ends all faults, and waits for receipts and a healthy cluster. Returns the longest time without a receipt.
     pub(super) async fn repair(&self) -> anyhow::Result<Duration> {
         self.network.heal();
-        let lost = self.replacement.borrow().as_ref().map(|it| it.out.clone());
+        let lost = self
+            .replacement
+            .borrow()
+            .as_ref()
+            .map(|it| it.old_node.clone());
         for member in self.members() {
             if lost != Some(format!("n{member}")) {
                 self.machines[&member].repair()?;
             }
         }
         let repaired = Instant::now();
-        let replaced = timeout(STUCK, self.finish_replacement()).await;
+        let replaced = timeout(WAIT_LIMIT, self.finish_replacement()).await;
         replaced.context("the replacement does not end")?;
         self.healthy().await?;
         let gap = self.traffic.longest_gap_since(repaired).await;
@@ -347,14 +353,14 @@ impl Lab {
         let manifest = self.manifest.borrow();
         let spare = manifest.spares[0].ordinal;
         self.machines[&spare].start();
-        let mut successors = prepared(&self.stage.cluster, &manifest)?;
+        let mut successors = signed_successors(&self.stage.cluster, &manifest)?;
         successors.retain(|successor| {
             let has = |node| successor.manifest.nodes.iter().any(|it| it.ordinal == node);
             has(spare) && !has(lost)
         });
         self.replacement.replace(Some(Replacement {
-            out: format!("n{lost}"),
-            by: format!("n{spare}"),
+            old_node: format!("n{lost}"),
+            spare: format!("n{spare}"),
             successors,
             reason: StatedReason::parse("its machine is lost").context("a reason")?,
         }));
@@ -366,7 +372,7 @@ impl Lab {
         let Some(mut replacement) = self.replacement.borrow().clone() else {
             return;
         };
-        let admins = self.stage.people(Role::Admin).unwrap();
+        let admins = self.stage.keys_of(Role::Admin).unwrap();
         let controls = controls(&self.stage, &self.connections, 0);
         while let Err(error) = Box::pin(controls.replace(&replacement, admins, drop)).await {
             println!("  the replacement is run again: {error}");

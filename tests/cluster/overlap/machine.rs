@@ -15,7 +15,7 @@ use tests::snapshots;
 use tests::trace::Line;
 use tokio::time::{sleep, timeout};
 
-use super::deadline::STUCK;
+use super::deadline::WAIT_LIMIT;
 use super::inside::ProcessInspector;
 use crate::switched::compile;
 
@@ -122,7 +122,7 @@ impl Machine {
     fn restart_if_ended(&self) -> anyhow::Result<()> {
         let mut process = self.process.borrow_mut();
         if let Some(running) = process.as_mut()
-            && let Some(status) = running.has_ended()?
+            && let Some(status) = running.exit_status()?
         {
             let expected = self.expected_exit.get();
             // A flipped bit can end the node at any moment, and can reach the disk before that.
@@ -205,7 +205,7 @@ impl Machine {
                 sleep(Duration::from_millis(50)).await;
             }
         };
-        timeout(STUCK, ended)
+        timeout(WAIT_LIMIT, ended)
             .await
             .context("the node runs on its snapshot")
     }
@@ -245,13 +245,12 @@ impl Machine {
     /// ends if only one of them has changed.
     pub(super) fn flip_bit(&self, hash: &[u8; 32]) -> anyhow::Result<()> {
         self.has_flipped_bit.set(true);
-        let places = self.inside()?.flip_bit(hash)?;
-        ensure!(places > 0, "the node's memory lacks the hash");
+        let flips = self.inspector()?.flip_bit(hash)?;
+        ensure!(flips > 0, "the node's memory lacks the hash");
         Ok(())
     }
 
-    /// The running process, to look into.
-    pub(super) fn inside(&self) -> anyhow::Result<ProcessInspector> {
+    pub(super) fn inspector(&self) -> anyhow::Result<ProcessInspector> {
         let id = self.process.borrow().as_ref().and_then(NodeProcess::id);
         Ok(ProcessInspector::new(id.context("the node does not run")?))
     }

@@ -79,9 +79,9 @@ impl Packets {
         }
     }
 
-    /// The filters for this fault of `node`. `places` has the members, and `all` also has the spares.
-    pub(super) fn filters(self, node: u64, places: &[u64], all: &[u64]) -> Vec<Filter> {
-        let is_affected = |other: &u64| self.peer.is_none_or(|peer| places[peer] == *other);
+    /// The filters for this fault of `node`. `ordinals` has the members, and `all` also has the spares.
+    pub(super) fn filters(self, node: u64, ordinals: &[u64], all: &[u64]) -> Vec<Filter> {
+        let is_affected = |other: &u64| self.peer.is_none_or(|peer| ordinals[peer] == *other);
         let others = all.iter().copied().filter(is_affected).chain([CLIENT]);
         let mut filters = Vec::new();
         for other in others.filter(|other| *other != node) {

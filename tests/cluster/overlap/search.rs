@@ -15,7 +15,7 @@ use tests::figures::Figures;
 use tests::load::Times;
 use tokio::time::{Instant, sleep};
 
-use super::deadline::STUCK;
+use super::deadline::WAIT_LIMIT;
 use super::draw::{Fault, Kind};
 use super::inside::Opener;
 use super::lab::Lab;
@@ -36,7 +36,7 @@ const ONSET: Duration = Duration::from_secs(1);
 
 /// A fault of one node.
 #[derive(Debug, Clone)]
-pub(super) enum Harm {
+pub(super) enum NodeFault {
     /// The thread with this name stops, the oldest one first.
     Thread(String, usize),
     /// These calls hang on the files with this part of a path.
@@ -55,10 +55,10 @@ pub(super) enum Harm {
 async fn search_draws_find_no_fault_that_stops_receipts() {
     let mut random = Random::new(tests::seed::of_this_run().unwrap());
     let mut cases = find_cases(3, LEADER).await;
-    cases.retain(|harm| !matches!(harm, Harm::WrongTree));
+    cases.retain(|fault| !matches!(fault, NodeFault::WrongTree));
     let draw = |_| random.pick(&cases).unwrap().clone();
-    let mut draws: Vec<Harm> = (0..2).map(draw).collect();
-    draws.push(Harm::WrongTree);
+    let mut draws: Vec<NodeFault> = (0..2).map(draw).collect();
+    draws.push(NodeFault::WrongTree);
     search("search_draws", 3, LEADER, &draws).await;
 }
 
@@ -89,27 +89,33 @@ async fn search_of_a_follower_of_five() {
 async fn search_all(scenario: &'static str, nodes: u64, place: usize) {
     let mut cases = find_cases(nodes, place).await;
     let wanted = std::env::var("TALLY_SEARCH").unwrap_or_default();
-    let is_wanted = |harm: &Harm| wanted.split(',').any(|it| format!("{harm:?}").contains(it));
+    let is_wanted = |fault: &NodeFault| {
+        wanted
+            .split(',')
+            .any(|it| format!("{fault:?}").contains(it))
+    };
     cases.retain(is_wanted);
     assert!(!cases.is_empty(), "no fault has `{wanted}`");
     search(scenario, nodes, place, &cases).await;
 }
 
 /// Tries every fault, also after one has failed, and names all that have.
-async fn search(scenario: &'static str, nodes: u64, place: usize, cases: &[Harm]) {
+async fn search(scenario: &'static str, nodes: u64, place: usize, cases: &[NodeFault]) {
     let mut gaps = Times::default();
     let mut failures = Vec::new();
     let mut next = 0;
     while next < cases.len() {
         let batch = cases[next..].iter().take(FAULTS_PER_CLUSTER);
-        let spares = batch.clone().any(|harm| matches!(harm, Harm::WrongTree));
+        let spares = batch
+            .clone()
+            .any(|fault| matches!(fault, NodeFault::WrongTree));
         let first = next;
         let run = Lab::run(nodes, spares.into(), "", async |lab| {
-            for harm in batch {
+            for fault in batch {
                 next += 1;
-                let gap = Box::pin(try_harm(lab, harm, place)).await;
-                let gap = gap.with_context(|| format!("{harm:?}"))?;
-                println!("{harm:?}: longest gap {gap:.1?}");
+                let gap = Box::pin(try_fault(lab, fault, place)).await;
+                let gap = gap.with_context(|| format!("{fault:?}"))?;
+                println!("{fault:?}: longest gap {gap:.1?}");
                 gaps.push(gap);
             }
             Ok(())
@@ -128,44 +134,51 @@ async fn search(scenario: &'static str, nodes: u64, place: usize, cases: &[Harm]
 }
 
 /// Starts a cluster, and lists what can fail in the node at this place.
-async fn find_cases(nodes: u64, place: usize) -> Vec<Harm> {
+async fn find_cases(nodes: u64, place: usize) -> Vec<NodeFault> {
     let mut cases = Vec::new();
     let run = Lab::run(nodes, 0, "", async |lab| {
         let node = lab.healthy().await?[place];
-        let inside = lab.machines[&node].inside()?;
+        let inspector = lab.machines[&node].inspector()?;
         // A node opens some files only for a moment. It keeps them open while its flushes are slow.
         lab.machines[&node].slow_disk(20)?;
-        let mut files = inside.kinds_of_files().await?;
+        let mut files = inspector.kinds_of_files().await?;
         // This file exists only while the size of the tree gains a digit.
         files.insert("/data/cosigner.state.tmp".to_owned());
         for expected in ["/data/log/", "/data/cosigner.state", "/node.log"] {
             ensure!(files.contains(expected), "no {expected} in {files:?}");
         }
         for path in files.into_iter().chain(["/data/".to_owned()]) {
-            cases.extend(CALLS.map(|calls| Harm::Hang(calls, path.clone())));
+            cases.extend(CALLS.map(|calls| NodeFault::Hang(calls, path.clone())));
         }
-        for (name, ids) in inside.threads()? {
-            cases.extend((0..ids.len()).map(|rank| Harm::Thread(name.clone(), rank)));
+        for (name, ids) in inspector.threads()? {
+            cases.extend((0..ids.len()).map(|rank| NodeFault::Thread(name.clone(), rank)));
         }
         for opener in [Opener::ThisNode, Opener::OtherNode] {
-            let most = inside.connections(opener).await?.iter().map(Vec::len).max();
+            let most = inspector
+                .connections(opener)
+                .await?
+                .iter()
+                .map(Vec::len)
+                .max();
             let ranks = 0..most.context("no connection")?;
-            cases.extend(ranks.flat_map(|rank| [0, 1].map(|step| Harm::Reset(opener, rank, step))));
+            cases.extend(
+                ranks.flat_map(|rank| [0, 1].map(|step| NodeFault::Reset(opener, rank, step))),
+            );
         }
         Ok(())
     });
     Box::pin(run).await.unwrap();
     let orders = [OrderVerb::Drain, OrderVerb::Resume, OrderVerb::Transfer];
-    cases.extend(orders.map(|verb| Harm::Order(verb(0))));
-    cases.push(Harm::WrongTree);
+    cases.extend(orders.map(|verb| NodeFault::Order(verb(0))));
+    cases.push(NodeFault::WrongTree);
     cases
 }
 
 /// Returns the longest time without a receipt.
-async fn try_harm(lab: &Lab, harm: &Harm, place: usize) -> anyhow::Result<Duration> {
-    let places = lab.healthy().await?;
-    let node = places[place];
-    begin(lab, harm, node).await?;
+async fn try_fault(lab: &Lab, fault: &NodeFault, place: usize) -> anyhow::Result<Duration> {
+    let ordinals = lab.healthy().await?;
+    let node = ordinals[place];
+    begin(lab, fault, node).await?;
     let begun = Instant::now();
     sleep(ONSET).await;
     let gap = lab.traffic.longest_gap_since(begun).await;
@@ -174,7 +187,7 @@ async fn try_harm(lab: &Lab, harm: &Harm, place: usize) -> anyhow::Result<Durati
     let mut restarted = vec![node];
     for _ in 0..2 {
         // A drained node still votes and cosigns, so a restart of the leader must be harmless too.
-        let mut safe = if matches!(harm, Harm::Order(OrderVerb::Drain(_))) {
+        let mut safe = if matches!(fault, NodeFault::Order(OrderVerb::Drain(_))) {
             lab.members()
         } else {
             restartable(lab).await?
@@ -187,46 +200,51 @@ async fn try_harm(lab: &Lab, harm: &Harm, place: usize) -> anyhow::Result<Durati
         else {
             break;
         };
-        restart(lab, other, harm, begun)
+        restart(lab, other, fault, begun)
             .await
             .with_context(|| format!("n{node} is faulty, and n{other} was safe to restart"))?;
         restarted.push(other);
     }
     let gap = lab.traffic.longest_gap_since(begun).await?;
-    if matches!(harm, Harm::WrongTree) {
+    if matches!(fault, NodeFault::WrongTree) {
         restart_with_wrong_tree(lab, node).await?;
         let kind = Kind::Replace;
-        lab.begin(Fault { place, kind }, &places).await?;
-    } else if matches!(harm, Harm::Order(_)) {
+        lab.begin(Fault { place, kind }, &ordinals).await?;
+    } else if matches!(fault, NodeFault::Order(_)) {
         let controls = controls(&lab.stage, &lab.connections, 0);
         controls.resume(&format!("n{node}")).await?;
     }
     Ok(gap.max(lab.repair().await?))
 }
 
-pub(super) async fn begin(lab: &Lab, harm: &Harm, node: u64) -> anyhow::Result<()> {
+pub(super) async fn begin(lab: &Lab, fault: &NodeFault, node: u64) -> anyhow::Result<()> {
     let machine = &lab.machines[&node];
-    let inside = lab.machines[&node].inside()?;
-    match harm {
-        Harm::Thread(name, rank) => {
-            let threads = inside.threads()?.remove(name).context("no such thread")?;
+    let inspector = lab.machines[&node].inspector()?;
+    match fault {
+        NodeFault::Thread(name, rank) => {
+            let threads = inspector
+                .threads()?
+                .remove(name)
+                .context("no such thread")?;
             // Threads that wait for work come and go.
             let thread = threads[rank % threads.len()];
             machine.stop_thread(thread)?;
-            let is_stopped = async || inside.is_stopped(thread).then_some(());
+            let is_stopped = async || inspector.is_stopped(thread).then_some(());
             let cluster = &lab.stage.cluster;
-            cluster.wait("the thread to stop", STUCK, is_stopped).await
+            cluster
+                .wait("the thread to stop", WAIT_LIMIT, is_stopped)
+                .await
         }
-        Harm::Hang((_, calls), path) => machine.hang(*calls, path),
-        Harm::Reset(opener, rank, step) => {
-            let connections = inside.connections(*opener).await?;
+        NodeFault::Hang((_, calls), path) => machine.hang(*calls, path),
+        NodeFault::Reset(opener, rank, step) => {
+            let connections = inspector.connections(*opener).await?;
             lab.block_new_connections(node);
             let nodes = connections.iter().enumerate();
-            let mut chosen = nodes.map(|(place, all)| &all[(rank + place * step) % all.len()]);
-            chosen.try_for_each(|connection| inside.reset(connection))
+            let mut chosen = nodes.map(|(index, all)| &all[(rank + index * step) % all.len()]);
+            chosen.try_for_each(|connection| inspector.reset(connection))
         }
-        Harm::Order(verb) => order(lab, verb, &format!("n{node}")).await,
-        Harm::WrongTree => {
+        NodeFault::Order(verb) => order(lab, verb, &format!("n{node}")).await,
+        NodeFault::WrongTree => {
             lab.has_wrong_tree.set(true);
             machine.flip_bit(first_subtree(lab, node).await?.as_bytes())
         }
@@ -242,7 +260,7 @@ async fn order(lab: &Lab, verb: &OrderVerb, id: &str) -> anyhow::Result<()> {
             controls.drain(id).await?;
             controls.resume(id).await?;
         }
-        OrderVerb::Transfer(_) => controls.transfer(id).await?,
+        OrderVerb::Transfer(_) => controls.transfer_lead(id).await?,
         // These follow a manifest or a stop. `Harm::WrongTree` ends with a replacement, which changes the members.
         OrderVerb::Found(_)
         | OrderVerb::Add { .. }
@@ -273,27 +291,27 @@ async fn restart_with_wrong_tree(lab: &Lab, node: u64) -> anyhow::Result<()> {
     let machine = &lab.machines[&node];
     let cluster = &lab.stage.cluster;
     machine.stop()?;
-    let has_ended = async || machine.inside().is_err().then_some(());
-    cluster.wait("its end", STUCK, has_ended).await?;
+    let has_ended = async || machine.inspector().is_err().then_some(());
+    cluster.wait("its end", WAIT_LIMIT, has_ended).await?;
     machine.start();
     let has_decided = async || {
         let is_refused = machine.output().ok()?.contains("is inconsistent");
-        let has_ended = is_refused && machine.inside().is_err();
-        (has_ended || lab.ask(node, "/livez").await.is_ok()).then_some(())
+        let has_ended = is_refused && machine.inspector().is_err();
+        (has_ended || lab.get_status_code(node, "/livez").await.is_ok()).then_some(())
     };
-    cluster.wait("its start", STUCK, has_decided).await
+    cluster.wait("its start", WAIT_LIMIT, has_decided).await
 }
 
 /// The nodes that `tally status` calls safe to restart.
 async fn restartable(lab: &Lab) -> anyhow::Result<Vec<u64>> {
-    let status = lab.tally()?.word("status").run_async().await;
+    let status = lab.tally()?.arg("status").run_async().await;
     let ids = status.list("restartable").iter().filter_map(Value::as_str);
     ids.map(|id| Ok(id.trim_start_matches('n').parse()?))
         .collect()
 }
 
 /// Stops a node as systemd does, demands receipts without it, and waits until it is back.
-async fn restart(lab: &Lab, node: u64, harm: &Harm, since: Instant) -> anyhow::Result<()> {
+async fn restart(lab: &Lab, node: u64, fault: &NodeFault, since: Instant) -> anyhow::Result<()> {
     let machine = &lab.machines[&node];
     machine.stop()?;
     sleep(ONSET).await;
@@ -301,8 +319,11 @@ async fn restart(lab: &Lab, node: u64, harm: &Harm, since: Instant) -> anyhow::R
     machine.kill().await?;
     machine.start();
     // A leader that opens no new connection does not reach it again.
-    let is_unreached = matches!(harm, Harm::Reset(..));
+    let is_unreached = matches!(fault, NodeFault::Reset(..));
     let path = if is_unreached { "/livez" } else { "/readyz" };
-    let is_back = async || (lab.ask(node, path).await.ok()? == 200).then_some(());
-    lab.stage.cluster.wait("its return", STUCK, is_back).await
+    let is_back = async || (lab.get_status_code(node, path).await.ok()? == 200).then_some(());
+    lab.stage
+        .cluster
+        .wait("its return", WAIT_LIMIT, is_back)
+        .await
 }

@@ -17,7 +17,7 @@ use receipt::Receipt;
 use receipt::leaf::{Evidence, MediaType};
 use tests::history::{Op, OperationKind, WriteOutcome};
 use tests::load::longest_gap;
-use tests::stage::{Stage, with_more};
+use tests::stage::{Stage, with_more_attendees};
 use tlog::{LeafHash, SignedNote, leaf_hash, sha256};
 use tokio::time::{Instant, sleep, timeout};
 
@@ -79,14 +79,14 @@ impl Traffic {
         tokio::try_join!(chairs, readers, following)?;
         let receipted = self.receipted.take();
         let has_all = |it: &Newsroom| receipted.last().is_none_or(|last| it.cursor() > *last);
-        let following = timeout(deadline::STUCK, self.follow(&mut newsroom, has_all));
+        let following = timeout(deadline::WAIT_LIMIT, self.follow(&mut newsroom, has_all));
         following
             .await
             .context("the feed does not reach the last report")??;
-        let fed = newsroom.reports;
+        let feed_reports = newsroom.reports;
         ensure!(
-            fed.iter().eq(&receipted),
-            "the feed has {fed:?} of {receipted:?}"
+            feed_reports.iter().eq(&receipted),
+            "the feed has {feed_reports:?} of {receipted:?}"
         );
         Ok(self.history.take())
     }
@@ -120,13 +120,13 @@ impl Traffic {
             let from = since - self.begun;
             let to = self.begun.elapsed();
             let gap = longest_gap(&self.receipt_times.borrow(), from, to);
-            ensure!(gap <= deadline::PROMISED, "no receipt for {gap:.1?}");
+            ensure!(gap <= deadline::MAX_RECEIPT_GAP, "no receipt for {gap:.1?}");
             if self.large_sent.iter().all(|sent| sent.get() > start) {
                 return Ok(gap);
             }
             let waited = start.elapsed();
             ensure!(
-                waited <= deadline::STUCK,
+                waited <= deadline::WAIT_LIMIT,
                 "a chair has no receipt for a large report after {waited:.1?}"
             );
             sleep(Duration::from_millis(50)).await;
@@ -144,10 +144,10 @@ impl Traffic {
                 unit: unit.clone(),
                 seq,
                 supersedes,
-                worksheet: with_more(sheet.clone(), seq % 2),
+                worksheet: with_more_attendees(sheet.clone(), seq % 2),
                 evidence: if is_large { photographs() } else { Vec::new() },
             };
-            let note = stage.desk.sign(report, stage.chair(&unit)?, 0)?;
+            let note = stage.desk.sign(report, stage.chair_key(&unit)?, 0)?;
             ensure!(!is_large || note.bytes().len() > PACKET_BYTES);
             let sent = Instant::now();
             let receipt = self.deliver(&note).await?;
@@ -166,7 +166,7 @@ impl Traffic {
             match self.client.submit_signed(note).await {
                 Delivery::Receipted(delivered) => return Ok(delivered.receipt),
                 Delivery::Refused { refusal, .. } => bail!("a report was refused: {refusal:?}"),
-                Delivery::NotYet(known) => println!("  no receipt yet: {:?}", known.troubles),
+                Delivery::NotYet(known) => println!("  no receipt yet: {:?}", known.failures),
             }
         }
     }

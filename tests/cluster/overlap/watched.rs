@@ -23,10 +23,10 @@ use tokio::time::{Instant, sleep};
 
 use super::inside::Opener;
 use super::lab::Lab;
-use super::search::{self, CALLS, Harm};
+use super::search::{self, CALLS, NodeFault};
 
 /// The longest time from a fault to its message.
-const PROMISED: Duration = Duration::from_mins(2);
+const MAX_ALERT_DELAY: Duration = Duration::from_mins(2);
 /// How long the screens may take to agree. A long wait for a receipt stays on them for a minute.
 const PATIENCE: Duration = Duration::from_mins(3);
 /// The manual's timeouts for busy machines.
@@ -42,14 +42,14 @@ const LOST: &str = "The log has lost entries that had receipts";
 const CHANGED: &str = "Phones get a changed page, which could steal their keys";
 
 /// The alerts that say that chairs get no receipts.
-const OUTAGE: &str =
+const OUTAGE_ALERTS: &str =
     "TallyNoLeader TallyNoNodeReady TallyReceiptsPending TallyCanaryFailing TallyHealthFailed";
 
 #[derive(Debug, Clone)]
 enum Fault {
     None,
     /// A fault of the search, on the leader.
-    Leader(Harm),
+    Leader(NodeFault),
     /// The machine of this node dies, with its monitoring.
     Death(u64),
     /// Only the monitoring of this node's machine dies, as with a machine of `--monitor`.
@@ -67,7 +67,7 @@ type Expected = (&'static str, &'static str);
 /// Each fault with what people must see: if it is the only one, and if a machine is dead already.
 fn table() -> Vec<(Fault, Expected, Option<Expected>)> {
     let at_risk = (NO_MARGIN, "TallyQuorumAtRisk");
-    let outage = Some((STOPPED, OUTAGE));
+    let outage = Some((STOPPED, OUTAGE_ALERTS));
     let death = Some((STOPPED, "TallyNoLeader TallyNoWatcher"));
     let lost = (LOST, "TallyLogLost");
     let changed = (CHANGED, "TallyScriptsChanged");
@@ -76,32 +76,32 @@ fn table() -> Vec<(Fault, Expected, Option<Expected>)> {
     vec![
         (Fault::None, (GOOD, ""), None),
         (
-            leader(Harm::Thread("consensus".to_owned(), 0)),
+            leader(NodeFault::Thread("consensus".to_owned(), 0)),
             at_risk,
             outage,
         ),
         (
-            leader(Harm::Hang(CALLS[2], "/data/log/".to_owned())),
+            leader(NodeFault::Hang(CALLS[2], "/data/log/".to_owned())),
             stalled,
             outage,
         ),
         (
-            leader(Harm::Hang(CALLS[1], "/data/cosigner.state".to_owned())),
+            leader(NodeFault::Hang(CALLS[1], "/data/cosigner.state".to_owned())),
             stalled,
             outage,
         ),
         (
-            leader(Harm::Reset(Opener::OtherNode, 0, 0)),
+            leader(NodeFault::Reset(Opener::OtherNode, 0, 0)),
             at_risk,
             Some((NO_MARGIN, "TallyLinkBroken")),
         ),
         (
-            leader(Harm::Order(OrderVerb::Drain(0))),
+            leader(NodeFault::Order(OrderVerb::Drain(0))),
             (NO_MARGIN, ""),
             None,
         ),
         (
-            leader(Harm::WrongTree),
+            leader(NodeFault::WrongTree),
             (NO_MARGIN, "TallyRootMismatch TallyStateMismatch"),
             outage,
         ),
@@ -194,7 +194,7 @@ async fn run_all(scenario: &'static str, cases: Vec<Case>) {
 }
 
 /// A cluster with its monitoring.
-struct Night<'l> {
+struct WatchedCluster<'l> {
     lab: &'l Lab,
     watchers: Watchers,
     card_sites: [String; 2],
@@ -204,20 +204,22 @@ struct Night<'l> {
 
 /// Returns the time until the message.
 async fn try_case(lab: &Lab, case: &Case) -> anyhow::Result<Duration> {
-    let mut night = Night::start(lab).await?;
-    night.agree_on(GOOD).await?;
+    let mut watched = WatchedCluster::start(lab).await?;
+    watched.agree_on(GOOD).await?;
     if let Some(dead) = case.dead {
-        night.begin(&Fault::Death(dead)).await?;
-        night.hears("TallyQuorumAtRisk", Duration::ZERO).await?;
+        watched.begin(&Fault::Death(dead)).await?;
+        watched
+            .wait_for_alert("TallyQuorumAtRisk", Duration::ZERO)
+            .await?;
     }
-    night.begin(&case.fault).await?;
-    let began = night.watchers.phone()?.now();
+    watched.begin(&case.fault).await?;
+    let began = watched.watchers.first_machine()?.now();
     let (headline, alerts) = case.expected;
     let mut delay = Duration::ZERO;
     if alerts.is_empty() {
-        sleep(PROMISED).await;
+        sleep(MAX_ALERT_DELAY).await;
     } else {
-        let message = night.hears(alerts, began).await?;
+        let message = watched.wait_for_alert(alerts, began).await?;
         delay = message.at.saturating_sub(began);
         let runbook = https_client()?
             .get(&message.link)
@@ -227,24 +229,25 @@ async fn try_case(lab: &Lab, case: &Case) -> anyhow::Result<Duration> {
             .await?;
         ensure!(runbook.contains(&message.alert), "{message:?}: {runbook}");
     }
-    night.agree_on(headline).await?;
-    let report = night.tally()?.line("canary --reports 1 --wait 10 --key");
-    let has_receipt = report.word(lab.stage.canary_key()).run_async().await.code == 0;
+    watched.agree_on(headline).await?;
+    let report = watched.tally()?.line("canary --reports 1 --wait 10 --key");
+    let has_receipt = report.arg(lab.stage.canary_key()).run_async().await.code == 0;
     ensure!(
         has_receipt != (headline == STOPPED),
         "a receipt: {has_receipt}"
     );
-    let mut notifications = night.watchers.phone()?.heard();
+    let mut notifications = watched.watchers.first_machine()?.notifications();
     notifications.retain(|it| it.alert != "Watchdog" && it.at > began);
     let is_false = |it: &&Notification| {
-        matches!(case.fault, Fault::None) || has_receipt && it.firing && OUTAGE.contains(&it.alert)
+        matches!(case.fault, Fault::None)
+            || has_receipt && it.firing && OUTAGE_ALERTS.contains(&it.alert)
     };
     let false_alarm = notifications.iter().find(is_false);
     ensure!(false_alarm.is_none(), "{false_alarm:?}");
     Ok(delay)
 }
 
-impl<'l> Night<'l> {
+impl<'l> WatchedCluster<'l> {
     async fn start(lab: &'l Lab) -> anyhow::Result<Self> {
         let cluster = &lab.stage.cluster;
         let changes_scripts = Arc::default();
@@ -281,7 +284,7 @@ impl<'l> Night<'l> {
             .await?;
         match fault {
             Fault::None => {}
-            Fault::Leader(harm) => search::begin(lab, harm, leader).await?,
+            Fault::Leader(node_fault) => search::begin(lab, node_fault, leader).await?,
             Fault::Death(node) => {
                 self.alive.retain(|it| it != node);
                 self.watchers.kill(*node)?;
@@ -311,7 +314,7 @@ impl<'l> Night<'l> {
             .await?;
         lab.delay(node, Duration::ZERO);
         lab.healthy().await?;
-        search::begin(lab, &Harm::Order(OrderVerb::Transfer(0)), node).await?;
+        search::begin(lab, &NodeFault::Order(OrderVerb::Transfer(0)), node).await?;
         lab.delay(node, delay);
         Ok(())
     }
@@ -327,11 +330,11 @@ impl<'l> Night<'l> {
         machines().try_for_each(|(_, it)| it.take_snapshot())?;
         let report = self.tally()?.line("canary --every 1 --reports 5 --key");
         report
-            .word(self.lab.stage.canary_key())
+            .arg(self.lab.stage.canary_key())
             .run_async()
             .await
             .exits(0);
-        self.tally()?.word("status").run_async().await;
+        self.tally()?.arg("status").run_async().await;
         for (node, machine) in machines() {
             machine.kill().await?;
             snapshots::put_back(&self.lab.stage.cluster.folder(*node)?)?;
@@ -340,15 +343,22 @@ impl<'l> Night<'l> {
         Ok(())
     }
 
-    async fn hears(&self, alerts: &str, since: Duration) -> anyhow::Result<Notification> {
-        let phone = self.watchers.phone()?;
-        let is_it = |it: &Notification| it.firing && it.at >= since && alerts.contains(&it.alert);
-        let notification = phone.hears(alerts, PROMISED, is_it).await;
+    async fn wait_for_alert(&self, alerts: &str, since: Duration) -> anyhow::Result<Notification> {
+        let phone = self.watchers.first_machine()?;
+        let is_wanted =
+            |it: &Notification| it.firing && it.at >= since && alerts.contains(&it.alert);
+        let notification = phone
+            .wait_for_alert(alerts, MAX_ALERT_DELAY, is_wanted)
+            .await;
         if notification.is_ok() {
             return notification;
         }
-        let summaries: Vec<_> = phone.heard().into_iter().map(|it| it.summary).collect();
-        let status = self.tally()?.word("status").run_async().await;
+        let summaries: Vec<_> = phone
+            .notifications()
+            .into_iter()
+            .map(|it| it.summary)
+            .collect();
+        let status = self.tally()?.arg("status").run_async().await;
         notification.with_context(|| {
             format!(
                 "the phone has {summaries:?}, and the verdict is {}",
@@ -366,7 +376,7 @@ impl<'l> Night<'l> {
                 return Ok(());
             }
             if begun.elapsed() > PATIENCE {
-                let status = self.tally()?.word("status").run_async().await;
+                let status = self.tally()?.arg("status").run_async().await;
                 bail!("{screens:#?}, with the verdict {}", status.json["health"]);
             }
             sleep(Duration::from_secs(3)).await;
@@ -433,7 +443,7 @@ async fn start_card_site(
     index: usize,
     changes: &Arc<AtomicBool>,
 ) -> anyhow::Result<String> {
-    let node = lab.stage.cluster.made.plan.nodes[index].api;
+    let node = lab.stage.cluster.keyed.plan.nodes[index].api;
     let changes = Arc::clone(changes);
     let client = https_client()?;
     let forward = async move |path: Uri| {

@@ -37,7 +37,10 @@ impl<'a> Volunteers<'a> {
         let headquarters = Headquarters::open(&laptop.stage.cluster, &PEOPLE)
             .await
             .unwrap();
-        headquarters.let_sign(&laptop.stage.cluster).await.unwrap();
+        headquarters
+            .admit_signing_keys(&laptop.stage.cluster)
+            .await
+            .unwrap();
         tally(
             laptop,
             "headquarters chairs @drill/chairs.csv --yes --key @election/keys/registrar/registrar-1.key",
@@ -54,12 +57,12 @@ impl<'a> Volunteers<'a> {
     /// Empties all queues. The reviewers leave the figures of `overlooked` as they are.
     pub(super) async fn work(&mut self, overlooked: &UnitId) {
         let operator = self.headquarters.sign_in(1, "desk 1").await.unwrap();
-        let silent = self.silent();
+        let unreported = self.unreported_units();
         while let Some((item, unit_plan)) = self.next(&operator, Queue::Photos).await {
             self.type_photograph(
                 &operator,
                 unit_plan,
-                silent.contains(&unit_plan.unit.id.to_string()),
+                unreported.contains(&unit_plan.unit.id.to_string()),
             )
             .await;
             end(&operator, item).await;
@@ -68,7 +71,7 @@ impl<'a> Volunteers<'a> {
         let supervisor = self.headquarters.sign_in(4, "desk 4").await.unwrap();
         supervisor
             .act(DeskAction::CallChairs {
-                units: self.silent(),
+                units: self.unreported_units(),
             })
             .await
             .unwrap();
@@ -110,7 +113,7 @@ impl<'a> Volunteers<'a> {
     }
 
     /// The drill's units that have no report.
-    fn silent(&self) -> Vec<String> {
+    fn unreported_units(&self) -> Vec<String> {
         let results = tally(self.laptop, "results --units", 0);
         let rows = results["units"].as_array().unwrap();
         let units = self

@@ -5,7 +5,7 @@ use std::path::{Path, PathBuf};
 use std::process::Command;
 use std::time::{Duration, Instant};
 
-use admin::desks::{Desks, Session};
+use admin::desks::{DeskClient, Session};
 use anyhow::{Context, ensure};
 use cluster_client::connection::NodeAddress;
 use headquarters::DeskAction;
@@ -43,7 +43,7 @@ pub(super) async fn record(release: &Path) -> anyhow::Result<()> {
     let night = release.join(KIND);
     fs::create_dir(&night)?;
     let mut demo = Demo::run()?;
-    phone::record(demo.first("pages")?, &demo.folder, &night)?;
+    phone::record(demo.of_first_node("pages")?, &demo.folder, &night)?;
     write_json(&night.join("cards.json"), &demo.use_cards().await?)?;
     files::write_answers(&demo.folder, &QUESTIONS, &night)?;
     let blank = output_of(tally_in(&demo.folder)?.args(["sheet", UNIT]))?;
@@ -57,7 +57,7 @@ pub(super) async fn record(release: &Path) -> anyhow::Result<()> {
 #[derive(Debug)]
 struct Demo {
     /// The field `kept` of the demo's summary.
-    kept: Value,
+    kept_cluster: Value,
     processes: Vec<i32>,
     folder: PathBuf,
     _parent: TempDir,
@@ -72,7 +72,7 @@ impl Demo {
         let folder = entries(parent.path())?.pop();
         Ok(Self {
             processes: serde_json::from_value(kept["processes"].clone())?,
-            kept,
+            kept_cluster: kept,
             folder: folder.context("the demo kept no folder")?,
             _parent: parent,
         })
@@ -81,13 +81,17 @@ impl Demo {
     /// Signs every person in and out, so that the nodes store their PINs.
     async fn use_cards(&self) -> anyhow::Result<Cards> {
         let election = election_in(&self.folder)?;
-        let node = NodeAddress::parse(self.first("apis")?)?;
-        let desks = Desks::open(&[node], &fs::read(self.folder.join("election/ca.crt"))?)?;
+        let node = NodeAddress::parse(self.of_first_node("apis")?)?;
+        let desks = DeskClient::open(&[node], &fs::read(self.folder.join("election/ca.crt"))?)?;
         let mut staff = Vec::new();
         for code in self.card_codes() {
             let card = VoucherCode::parse(code)?;
             let session = Session::begin(&desks, &election, &card, PIN, "desk 1").await?;
-            let me = session.look().await?.me.context("the desk has no person")?;
+            let me = session
+                .fetch_desk()
+                .await?
+                .me
+                .context("the desk has no person")?;
             session.act(DeskAction::SignOut).await?;
             staff.push(StaffCard {
                 name: me.name,
@@ -116,7 +120,7 @@ impl Demo {
             "unproven",
         ];
         let links = roles.into_iter().flat_map(|role| {
-            let links = &self.kept["headquarters"][role];
+            let links = &self.kept_cluster["headquarters"][role];
             let one = std::slice::from_ref(links);
             links.as_array().map_or(one, Vec::as_slice)
         });
@@ -131,16 +135,16 @@ impl Demo {
             let answer = client.get(url).send().await?;
             answer.error_for_status()?.text().await
         };
-        let routes = get(&format!("{}/v1/openapi.json", self.first("pages")?)).await?;
+        let routes = get(&format!("{}/v1/openapi.json", self.of_first_node("pages")?)).await?;
         fs::write(release.join("openapi.json"), routes)?;
         let mut surface = Surface::current()?;
-        surface.metrics = metric_names(&get(self.first("operations")?).await?);
+        surface.metrics = metric_names(&get(self.of_first_node("operations")?).await?);
         write_json(&release.join("surface.json"), &surface)
     }
 
     /// The first node's entry in a list of the demo's summary.
-    fn first(&self, list: &str) -> anyhow::Result<&str> {
-        let entry = self.kept[list][0].as_str();
+    fn of_first_node(&self, list: &str) -> anyhow::Result<&str> {
+        let entry = self.kept_cluster[list][0].as_str();
         entry.with_context(|| format!("the demo printed no `{list}`"))
     }
 

@@ -16,13 +16,13 @@ impl Invariant for Acknowledged {
         "I1 no acknowledged submission is lost"
     }
 
-    fn rest(&mut self, rest: &RunResults<'_>) -> Result<(), String> {
-        if !rest.at_rest {
+    fn check_end(&mut self, run: &RunResults<'_>) -> Result<(), String> {
+        if !run.has_converged {
             return Ok(());
         }
-        for state in rest.states() {
+        for state in run.states() {
             let view = View::new(&*state);
-            for op in &rest.seen.ops {
+            for op in &run.observed.ops {
                 let OperationKind::Write {
                     id,
                     written: WriteOutcome::At(leaf),
@@ -32,7 +32,7 @@ impl Invariant for Acknowledged {
                 };
                 self.evaluations += 1;
                 let stored = view.leaf(LeafIndex::new(*leaf)).unwrap();
-                if stored.as_deref() != Some(rest.stage.notes[*id as usize].bytes()) {
+                if stored.as_deref() != Some(run.stage.notes[*id as usize].bytes()) {
                     return Err(format!("note {id}, acknowledged as leaf {leaf}"));
                 }
             }

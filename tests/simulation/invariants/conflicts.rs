@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 
 use ledger::View;
 
-use super::tally::fold;
+use super::tally::reports_by_unit;
 use super::{Invariant, RunResults};
 
 #[derive(Default)]
@@ -18,12 +18,12 @@ impl Invariant for Conflicts {
         "I9 conflicts are shown"
     }
 
-    fn rest(&mut self, rest: &RunResults<'_>) -> Result<(), String> {
-        let Some(state) = rest.states().into_iter().next() else {
+    fn check_end(&mut self, run: &RunResults<'_>) -> Result<(), String> {
+        let Some(state) = run.states().into_iter().next() else {
             return Ok(());
         };
         let view = View::new(&*state);
-        for (unit, (head, all)) in fold(&rest.leaves()) {
+        for (unit, (head, all)) in reports_by_unit(&run.leaves()) {
             let shown = view.unit(&unit).unwrap();
             let shown: BTreeSet<u64> = shown
                 .iter()

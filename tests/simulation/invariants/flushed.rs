@@ -20,19 +20,19 @@ impl Invariant for Flushed {
     }
 
     fn watch(&mut self, cluster: &Cluster) -> Result<(), String> {
-        let mut unkept = cluster.places.iter().filter_map(|place| {
-            let unkept = place.unkept.lock().unwrap();
-            unkept.first().cloned()
+        let mut violations = cluster.hosts.iter().filter_map(|host| {
+            let violations = host.disk_violations.lock().unwrap();
+            violations.first().cloned()
         });
-        unkept.next().map_or(Ok(()), Err)
+        violations.next().map_or(Ok(()), Err)
     }
 
-    fn rest(&mut self, rest: &RunResults<'_>) -> Result<(), String> {
-        self.watch(rest.cluster)?;
-        let looked = rest.cluster.places.iter();
-        let looked = looked.map(|place| place.looked.load(Ordering::Relaxed));
-        self.evaluations += rest.promises.looked + looked.sum::<u64>();
-        match rest.promises.unkept.first() {
+    fn check_end(&mut self, run: &RunResults<'_>) -> Result<(), String> {
+        self.watch(run.cluster)?;
+        let checks = run.cluster.hosts.iter();
+        let checks = checks.map(|host| host.disk_checks.load(Ordering::Relaxed));
+        self.evaluations += run.promises.disk_checks + checks.sum::<u64>();
+        match run.promises.violations.first() {
             None => Ok(()),
             Some(first) => Err(first.clone()),
         }

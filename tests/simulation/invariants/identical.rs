@@ -17,7 +17,7 @@ pub struct Identical {
     evaluations: u64,
     known: BTreeMap<u64, (tlog::Hash, tlog::Hash)>,
     /// The applied index of each node at the last check.
-    seen: BTreeMap<u64, u64>,
+    last_checked: BTreeMap<u64, u64>,
 }
 
 impl Invariant for Identical {
@@ -27,13 +27,13 @@ impl Invariant for Identical {
 
     fn watch(&mut self, cluster: &Cluster) -> Result<(), String> {
         for node in cluster.up() {
-            let Some(replica) = cluster.place(node).replica() else {
+            let Some(replica) = cluster.host(node).replica() else {
                 continue;
             };
             let Some(index) = applied_index(&**replica.state()).unwrap() else {
                 continue;
             };
-            if self.seen.insert(node, index) == Some(index) {
+            if self.last_checked.insert(node, index) == Some(index) {
                 continue;
             }
             let view = View::new(&**replica.state());
@@ -47,19 +47,19 @@ impl Invariant for Identical {
         Ok(())
     }
 
-    fn rest(&mut self, rest: &RunResults<'_>) -> Result<(), String> {
-        if !rest.at_rest {
+    fn check_end(&mut self, run: &RunResults<'_>) -> Result<(), String> {
+        if !run.has_converged {
             return Ok(());
         }
-        let states = rest.states();
+        let states = run.states();
         let Some(first) = states.first() else {
             return Err("no node is up".to_owned());
         };
         let rows = first.rows();
-        let label = first.applied().unwrap();
+        let applied_position = first.applied().unwrap();
         for state in &states {
             self.evaluations += 1;
-            if state.rows() != rows || state.applied().unwrap() != label {
+            if state.rows() != rows || state.applied().unwrap() != applied_position {
                 return Err("two nodes at one position have different rows".to_owned());
             }
         }

@@ -16,18 +16,18 @@ impl Invariant for Linear {
         "I4 the history is linearizable"
     }
 
-    fn rest(&mut self, rest: &RunResults<'_>) -> Result<(), String> {
-        if !rest.at_rest {
+    fn check_end(&mut self, run: &RunResults<'_>) -> Result<(), String> {
+        if !run.has_converged {
             return Ok(());
         }
-        let Some(state) = rest.states().into_iter().next() else {
+        let Some(state) = run.states().into_iter().next() else {
             return Err("unknown: no node is up".to_owned());
         };
         let view = View::new(&*state);
-        let leaves: Vec<_> = rest
+        let leaves: Vec<_> = run
             .leaves()
             .iter()
-            .map(|leaf| rest.stage.numbers.get(leaf).map(|number| *number as u64))
+            .map(|leaf| run.stage.numbers.get(leaf).map(|number| *number as u64))
             .collect();
         let size = leaves.len() as u64;
         let root = |size| {
@@ -39,8 +39,8 @@ impl Invariant for Linear {
             roots: roots.collect(),
             leaves,
         };
-        self.evaluations += rest.seen.ops.len() as u64;
-        match check(&rest.seen.ops, &log) {
+        self.evaluations += run.observed.ops.len() as u64;
+        match check(&run.observed.ops, &log) {
             Verdict::Ok(_) => Ok(()),
             Verdict::Violated(why) => Err(why),
             Verdict::Unknown(why) => Err(format!("unknown: {why}")),

@@ -16,24 +16,24 @@ impl Invariant for Once {
         "I6 a note is one leaf"
     }
 
-    fn rest(&mut self, rest: &RunResults<'_>) -> Result<(), String> {
-        let mut named = BTreeMap::new();
-        for op in &rest.seen.ops {
+    fn check_end(&mut self, run: &RunResults<'_>) -> Result<(), String> {
+        let mut leaf_by_note = BTreeMap::new();
+        for op in &run.observed.ops {
             if let OperationKind::Write {
                 id,
                 written: WriteOutcome::At(leaf),
             } = op.what
             {
                 self.evaluations += 1;
-                if *named.entry(id).or_insert(leaf) != leaf {
+                if *leaf_by_note.entry(id).or_insert(leaf) != leaf {
                     return Err(format!("note {id} was acknowledged as two leaves"));
                 }
             }
         }
-        if let Some((number, why)) = rest.seen.refused.first() {
+        if let Some((number, why)) = run.observed.refused.first() {
             return Err(format!("note {number}, which is valid, was refused: {why}"));
         }
-        let leaves = rest.leaves();
+        let leaves = run.leaves();
         let different: std::collections::BTreeSet<_> = leaves.iter().collect();
         self.evaluations += 1;
         if different.len() != leaves.len() {
@@ -43,11 +43,11 @@ impl Invariant for Once {
                 different.len()
             ));
         }
-        if rest.at_rest && leaves.len() != rest.stage.notes.len() {
+        if run.has_converged && leaves.len() != run.stage.notes.len() {
             return Err(format!(
                 "{} leaves of {} notes",
                 leaves.len(),
-                rest.stage.notes.len()
+                run.stage.notes.len()
             ));
         }
         Ok(())

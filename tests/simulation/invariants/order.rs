@@ -14,20 +14,22 @@ impl Invariant for LogOrder {
         "I8 the trace keeps the rules"
     }
 
-    fn rest(&mut self, rest: &RunResults<'_>) -> Result<(), String> {
-        let lines = rest.lines.iter().map(|(at, node, incarnation, event)| {
+    fn check_end(&mut self, run: &RunResults<'_>) -> Result<(), String> {
+        let lines = run.lines.iter().map(|(at, node, incarnation, event)| {
             // The event is converted to text and parsed again, like a line from a real node.
             Line::parse(&event.line(*at, *node, *incarnation)).unwrap()
         });
-        let mut checker = trace::Checker::new(rest.stage.nodes as usize);
-        let mut tears = rest.cluster.tears.iter().peekable();
+        let mut checker = trace::Checker::new(run.stage.nodes as usize);
+        let mut tears = run.cluster.tears.iter().peekable();
         for (number, line) in lines.enumerate() {
             while let Some(tear) = tears.next_if(|tear| tear.lines_before == number) {
-                checker.tear(tear.node, tear.last, tear.vote);
+                checker.record_tear(tear.node, tear.last, tear.vote);
             }
-            checker.take(&line).map_err(|broken| broken.to_string())?;
+            checker
+                .check_line(&line)
+                .map_err(|broken| broken.to_string())?;
         }
-        self.evaluations += checker.checked().evaluations;
+        self.evaluations += checker.counts().evaluations;
         Ok(())
     }
 

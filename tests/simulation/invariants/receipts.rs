@@ -16,20 +16,20 @@ impl Invariant for Receipts {
         "I2 every receipt verifies"
     }
 
-    fn rest(&mut self, rest: &RunResults<'_>) -> Result<(), String> {
-        let states = rest.states();
-        let mut looked = std::collections::BTreeSet::new();
-        for promise in &rest.promises.all {
-            if !looked.insert((promise.number, promise.size)) {
+    fn check_end(&mut self, run: &RunResults<'_>) -> Result<(), String> {
+        let states = run.states();
+        let mut checked = std::collections::BTreeSet::new();
+        for promise in &run.promises.all {
+            if !checked.insert((promise.number, promise.size)) {
                 continue;
             }
             self.evaluations += 1;
-            let note = &rest.stage.notes[promise.number];
-            let receipt = check_receipt(rest.stage.election(), note, &promise.bytes)?;
+            let note = &run.stage.notes[promise.number];
+            let receipt = check_receipt(run.stage.election(), note, &promise.bytes)?;
             if receipt.index().get() != promise.leaf {
                 return Err(format!("note {} has two places", promise.number));
             }
-            if !rest.at_rest {
+            if !run.has_converged {
                 continue;
             }
             for state in &states {
@@ -40,12 +40,12 @@ impl Invariant for Receipts {
                 }
             }
         }
-        if rest.at_rest && rest.seen.receipted.len() != rest.stage.notes.len() {
+        if run.has_converged && run.observed.receipted.len() != run.stage.notes.len() {
             return Err(format!(
                 "{} of {} notes have a receipt; refused: {:?}",
-                rest.seen.receipted.len(),
-                rest.stage.notes.len(),
-                rest.seen.refused.first()
+                run.observed.receipted.len(),
+                run.stage.notes.len(),
+                run.observed.refused.first()
             ));
         }
         Ok(())

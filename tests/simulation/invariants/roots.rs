@@ -17,15 +17,15 @@ impl Invariant for Roots {
         "I3 no two roots for one size"
     }
 
-    fn rest(&mut self, rest: &RunResults<'_>) -> Result<(), String> {
+    fn check_end(&mut self, run: &RunResults<'_>) -> Result<(), String> {
         let mut roots: BTreeMap<u64, Vec<u8>> = BTreeMap::new();
-        let signed = rest.cluster.places.iter().flat_map(|place| {
-            let signed = place.signed.lock().unwrap();
+        let signed = run.cluster.hosts.iter().flat_map(|host| {
+            let signed = host.signed.lock().unwrap();
             signed.clone()
         });
-        let promised = rest.promises.all.iter();
+        let promised = run.promises.all.iter();
         let promised = promised.map(|promise| (promise.size, promise.root.as_bytes().to_vec()));
-        let read = rest.seen.ops.iter().filter_map(|op| match &op.what {
+        let read = run.observed.ops.iter().filter_map(|op| match &op.what {
             OperationKind::Read { size, root } => Some((*size, root.clone())),
             OperationKind::Write { .. } => None,
         });

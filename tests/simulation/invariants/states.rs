@@ -18,18 +18,18 @@ impl Invariant for States {
     }
 
     fn watch(&mut self, cluster: &Cluster) -> Result<(), String> {
-        for place in &cluster.places {
-            if let Some(seen) = place.differed.lock().unwrap().first() {
+        for host in &cluster.hosts {
+            if let Some(seen) = host.state_differences.lock().unwrap().first() {
                 return Err(seen.clone());
             }
         }
         Ok(())
     }
 
-    fn rest(&mut self, rest: &RunResults<'_>) -> Result<(), String> {
-        let places = rest.cluster.places.iter();
-        self.evaluations = places.map(|place| place.compared.load(Relaxed)).sum();
-        self.watch(rest.cluster)
+    fn check_end(&mut self, run: &RunResults<'_>) -> Result<(), String> {
+        let hosts = run.cluster.hosts.iter();
+        self.evaluations = hosts.map(|host| host.comparisons.load(Relaxed)).sum();
+        self.watch(run.cluster)
     }
 
     fn evaluations(&self) -> u64 {

@@ -22,7 +22,9 @@ pub struct CountedReport {
 }
 
 /// The submissions of a log by unit, in the log's order. The first value is the current one.
-pub fn fold(leaves: &[Vec<u8>]) -> BTreeMap<UnitId, (CountedReport, Vec<CountedReport>)> {
+pub fn reports_by_unit(
+    leaves: &[Vec<u8>],
+) -> BTreeMap<UnitId, (CountedReport, Vec<CountedReport>)> {
     let mut units: BTreeMap<UnitId, (CountedReport, Vec<CountedReport>)> = BTreeMap::new();
     for (bytes, index) in leaves.iter().zip(0..) {
         let Ok((Leaf::Submission(submission), _)) = Leaf::parse_entry(bytes) else {
@@ -62,9 +64,9 @@ impl Invariant for Tally {
         "I7 the tally is the fold of the log"
     }
 
-    fn rest(&mut self, rest: &RunResults<'_>) -> Result<(), String> {
-        let units = fold(&rest.leaves());
-        let Some(state) = rest.states().into_iter().next() else {
+    fn check_end(&mut self, run: &RunResults<'_>) -> Result<(), String> {
+        let units = reports_by_unit(&run.leaves());
+        let Some(state) = run.states().into_iter().next() else {
             return Ok(());
         };
         let view = View::new(&*state);

@@ -18,9 +18,9 @@ async fn main() -> ExitCode {
             if options.json {
                 anstream::println!("{}", summary.to_json());
             } else {
-                anstream::println!("{}", summary.ending());
+                anstream::println!("{}", summary.closing_text());
             }
-            if summary.holds() {
+            if summary.all_passed() {
                 ExitCode::SUCCESS
             } else {
                 ExitCode::FAILURE

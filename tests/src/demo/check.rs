@@ -83,7 +83,9 @@ impl IdleNodes {
         // The log has the reports and three more leaves: the manifest, the publishers' act and the
         // totals derived from it.
         let reports: usize = night.count_stages().map(<[_]>::len).sum();
-        let statuses = cluster.settled(u64::try_from(reports + 3)?).await?;
+        let statuses = cluster
+            .wait_for_same_tree(u64::try_from(reports + 3)?)
+            .await?;
         let resident_kib = cluster
             .ordinals()
             .into_iter()
@@ -102,13 +104,13 @@ pub(super) async fn after_the_night(
     cluster: &Cluster,
     night: &Night,
     outbox: &Path,
-    course: &NightTimeline,
+    timeline: &NightTimeline,
     idle: IdleNodes,
 ) -> anyhow::Result<CheckResults> {
     let reports: usize = night.count_stages().map(<[_]>::len).sum();
-    let receipts = verify_receipts(outbox, &cluster.written.bundle, cluster.made.fingerprint)?;
+    let receipts = verify_receipts(outbox, &cluster.paths.bundle, cluster.keyed.fingerprint)?;
 
-    let mut lost = reports.saturating_sub(course.receipted.len());
+    let mut lost = reports.saturating_sub(timeline.receipted.len());
     let mut roots_equal = true;
     let mut logs = Vec::new();
     for (index, status) in idle.statuses.iter().enumerate() {
@@ -128,7 +130,7 @@ pub(super) async fn after_the_night(
     roots_equal &= logs.iter().all(|other| other.root == log.root);
     ensure!(!log.entries.is_empty(), "the log is empty");
 
-    let recomputed = log.recompute(&cluster.made.bundle)?;
+    let recomputed = log.recompute(&cluster.keyed.bundle)?;
     let whole = View::new(&recomputed.tables);
     let mut parts = Vec::new();
     for view in whole.contests()? {

@@ -100,7 +100,7 @@ impl CountComparison {
                 here: row.map_or(0, |row| row.result),
                 published: sheets
                     .values()
-                    .map(|sheet| sheet.of_group(result, id))
+                    .map(|sheet| sheet.sum_of_group(result, id))
                     .sum(),
             };
             let name = name.with_context(|| format!("`{id}` is no candidate"))?;
@@ -130,7 +130,7 @@ impl CountComparison {
             mistake.reports += 1;
             if mistake.example.is_empty() || size > mistake.size {
                 mistake.size = size;
-                mistake.example = format!("{} ({}): {}", unit.name, unit.id, finding.figures);
+                mistake.example = format!("{} ({}): {}", unit.name, unit.id, finding.detail);
             }
         }
     }
@@ -147,12 +147,12 @@ fn unequal_units<'u>(
     for (id, sheet) in sheets {
         let unit = shown.get(id.as_str());
         let unit = unit.with_context(|| format!("no node shows unit `{id}`"))?;
-        let message = |(cell, number): &(Cell, u64)| {
+        let is_shown = |(cell, number): &(Cell, u64)| {
             let group = cell.group.as_ref().map_or("", |group| group.as_str());
             let row = unit.groups.iter().find(|row| row.group == group);
             row.and_then(|row| row.numbers.get(cell.column.as_str())) == Some(number)
         };
-        if !sheet.cells().iter().all(message) {
+        if !sheet.cells().iter().all(is_shown) {
             unequal.push(*id);
         }
     }

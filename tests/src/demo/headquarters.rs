@@ -45,43 +45,48 @@ pub(super) struct SignInLinks {
 }
 
 /// Issues cards, and lets a few chairs call and send photographs.
-pub(super) async fn furnish(
+pub(super) async fn populate(
     cluster: &Cluster,
     night: &Night,
     pages: &str,
 ) -> anyhow::Result<SignInLinks> {
-    let mut place = Headquarters::open(cluster, &PEOPLE).await?;
-    place.let_sign(cluster).await?;
-    place
+    let mut headquarters = Headquarters::open(cluster, &PEOPLE).await?;
+    headquarters.admit_signing_keys(cluster).await?;
+    headquarters
         .add_unproven(cluster, "Olga Operator", Role::Operator)
         .await?;
-    let listed = (1_000..).zip(cluster.made.units.keys());
+    let listed = (1_000..).zip(cluster.keyed.units.keys());
     let listed = listed.map(|(number, unit): (u32, _)| {
-        let place = night.roster.unit(unit).map_or("", |it| &it.name);
-        let name = format!("Chair of {place}");
+        let unit_name = night.roster.unit(unit).map_or("", |it| &it.name);
+        let name = format!("Chair of {unit_name}");
         let phone = format!("515 555 {number}");
         (unit, ChairContact { name, phone })
     });
-    place.list_chairs(cluster, listed).await?;
+    headquarters.list_chairs(cluster, listed).await?;
     for (number, report) in night.reports.iter().take(CALLS).enumerate() {
         let call = ChairRequestKind::Call {
             phone: format!("515 555 01{number:02}"),
             caller: format!("Chair of {}", night.unit(report).name),
         };
-        place.chair_asks(cluster, &report.unit, call).await?;
+        headquarters
+            .send_chair_request(cluster, &report.unit, call)
+            .await?;
     }
     if can_photograph() {
-        send_photographs(&place, cluster, night).await?;
+        send_photographs(&headquarters, cluster, night).await?;
     } else {
         anstream::eprintln!(
             "the desks get no photographs, because `pdftoppm` is missing; install Poppler"
         );
     }
     let card = |number: usize| {
-        let card = place.cards.get(number).context("a card is missing")?;
+        let card = headquarters
+            .cards
+            .get(number)
+            .context("a card is missing")?;
         anyhow::Ok(format!("{pages}/desk#card={}", card.code))
     };
-    let folder = &cluster.written.folder;
+    let folder = &cluster.paths.folder;
     let registrar = |number: u8| {
         let file = folder.join(format!("keys/registrar/registrar-{number}.key"));
         format!("--key {}", shell::path(file))
@@ -103,7 +108,7 @@ pub(super) async fn furnish(
 
 /// Lets chairs send photographs of their sheets. One more comes by mail, of a spare that names no precinct.
 async fn send_photographs(
-    place: &Headquarters,
+    headquarters: &Headquarters,
     cluster: &Cluster,
     night: &Night,
 ) -> anyhow::Result<()> {
@@ -114,15 +119,15 @@ async fn send_photographs(
     let mut reports = night.reports.iter().skip(CALLS);
     for (degrees, report) in PHOTOGRAPHS.into_iter().zip(&mut reports) {
         let image = first_page(Some(night.unit(report)), &report.worksheet, degrees)?;
-        place
-            .photograph(cluster, &report.unit, "image/jpeg", &image)
+        headquarters
+            .send_photograph(cluster, &report.unit, "image/jpeg", &image)
             .await?;
     }
     if let Some(report) = reports.next() {
         let image = first_page(None, &report.worksheet, 5)?;
-        let mailbox = place.sign_in(PEOPLE.len(), "mailbox").await?;
+        let mailbox = headquarters.sign_in(PEOPLE.len(), "mailbox").await?;
         mailbox.act(DeskAction::Mail(mail(&image))).await?;
-        place.desks.send_image(&image).await?;
+        headquarters.desks.send_image(&image).await?;
         mailbox.act(DeskAction::SignOut).await?;
     }
     Ok(())

@@ -20,7 +20,7 @@ use testkit::Night;
 use tokio::sync::watch;
 
 use super::options::DemoOptions;
-use crate::chairs::{Desk, PATIENT, ReceiptedNote};
+use crate::chairs::{ChairDesk, PATIENT_RETRIES, ReceiptedNote};
 use crate::cluster::Cluster;
 use crate::desks::Headquarters;
 
@@ -39,7 +39,7 @@ pub(super) struct NightTimeline {
     /// The leader at the beginning, and the one after the kill.
     pub leaders: (u64, u64),
     /// When the leader was killed.
-    pub killed: Duration,
+    pub killed_at: Duration,
     /// Time from the first report to the last receipt.
     pub took: Duration,
 }
@@ -47,12 +47,12 @@ pub(super) struct NightTimeline {
 impl NightTimeline {
     /// The longest time without a receipt around the kill.
     pub(super) fn gap(&self) -> Duration {
-        let from = self.killed.saturating_sub(AROUND_THE_KILL);
-        let to = self.killed + AROUND_THE_KILL;
+        let from = self.killed_at.saturating_sub(AROUND_THE_KILL);
+        let to = self.killed_at + AROUND_THE_KILL;
         let mut last = None;
         let mut longest = Duration::ZERO;
         for receipted in &self.receipted {
-            let now = receipted.receipted;
+            let now = receipted.receipted_at;
             if let Some(last) = last
                 && now >= from
                 && last <= to
@@ -71,22 +71,22 @@ pub(super) fn millis(duration: Duration) -> u64 {
 }
 
 /// Runs the night: every unit reports, and every report gets its receipt.
-pub(super) async fn hold(
+pub(super) async fn play(
     cluster: &mut Cluster,
     night: &Night,
     folder: &Path,
     options: &DemoOptions,
 ) -> anyhow::Result<NightTimeline> {
-    let made = Arc::clone(&cluster.made);
+    let keyed = Arc::clone(&cluster.keyed);
     let client = Client::new(cluster.connections.clone(), Arc::clone(&cluster.election));
-    let desk = Desk::open(client, folder)?;
+    let desk = ChairDesk::open(client, folder)?;
     let clock = desk.clock;
     let chairs = Chairs {
         client: desk.client,
-        desks: Headquarters::elsewhere(&cluster.connections, cluster)?,
-        retry_timeout: PATIENT.budget,
+        desks: Headquarters::desks_at(&cluster.connections, cluster)?,
+        retry_timeout: PATIENT_RETRIES.budget,
         outbox: desk.outbox,
-        keys: &made.units,
+        keys: &keyed.units,
         album: Album::default(),
         seed: options.seed,
         clock,
@@ -109,7 +109,7 @@ pub(super) async fn hold(
     Ok(NightTimeline {
         receipted,
         leaders: fault.leaders,
-        killed: fault.killed,
+        killed_at: fault.killed_at,
         took,
     })
 }
@@ -117,8 +117,8 @@ pub(super) async fn hold(
 /// Two publishers release all results as they come in. Their note is kept in a folder next to the chairs' outbox.
 async fn publish(cluster: &Cluster, folder: &Path) -> anyhow::Result<()> {
     let client = Client::new(cluster.connections.clone(), Arc::clone(&cluster.election));
-    let desk = Desk::open(client, &folder.with_extension("publishers"))?;
-    let publishers = cluster.made.people.get(&Role::Publisher);
+    let desk = ChairDesk::open(client, &folder.with_extension("publishers"))?;
+    let publishers = cluster.keyed.people.get(&Role::Publisher);
     desk.publish_all(publishers.context("there are no publishers")?)
         .await?;
     Ok(())
@@ -130,7 +130,7 @@ async fn report_all(
     chairs: &Chairs<'_>,
     night: &Night,
     options: &DemoOptions,
-    tell: impl Fn(usize),
+    on_progress: impl Fn(usize),
 ) -> anyhow::Result<Vec<ReceiptedNote>> {
     let steps = night
         .count_stages()
@@ -144,7 +144,7 @@ async fn report_all(
         });
     let pace = Pace {
         elapsed: Duration::MAX,
-        finished: BTreeSet::new(),
+        finished_steps: BTreeSet::new(),
         in_flight: options.chairs.into(),
     };
     let mut playing = pin!(chairs.play(steps.collect(), &pace));
@@ -161,18 +161,18 @@ async fn report_all(
             effect,
             receipt: *receipt,
             head: None,
-            sent: played.sent,
-            receipted: played.answered,
+            sent_at: played.sent_at,
+            receipted_at: played.answered_at,
         });
-        tell(all.len());
+        on_progress(all.len());
     }
     Ok(all)
 }
 
 /// The fault that the cluster had to survive.
-struct Fault {
+struct Failover {
     leaders: (u64, u64),
-    killed: Duration,
+    killed_at: Duration,
 }
 
 /// Kills the leader and starts its node again at the given shares of the reports.
@@ -182,7 +182,7 @@ async fn kill_and_restart(
     units: usize,
     mut counted: watch::Receiver<usize>,
     bar: &ProgressBar,
-) -> anyhow::Result<Fault> {
+) -> anyhow::Result<Failover> {
     counted
         .wait_for(|done| done * 100 >= units * KILL_AT_PERCENT)
         .await?;
@@ -196,15 +196,17 @@ async fn kill_and_restart(
         .await?;
     // In a small night, all receipts may have come before the kill.
     let second = cluster
-        .wait("a leader after the kill", PATIENT.budget, async || {
-            cluster.leader().await
-        })
+        .wait(
+            "a leader after the kill",
+            PATIENT_RETRIES.budget,
+            async || cluster.leader().await,
+        )
         .await?;
     cluster.start_node(first)?;
     bar.set_message(format!("n{second} leads, n{first} was started again"));
-    Ok(Fault {
+    Ok(Failover {
         leaders: (first, second),
-        killed,
+        killed_at: killed,
     })
 }
 

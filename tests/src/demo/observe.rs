@@ -61,16 +61,16 @@ pub(super) async fn lose_machines(
     options.say(&format!(
         "\nThe machine of n{first} dies, with its watcher."
     ));
-    let killed = watchers.phone()?.now();
+    let killed = watchers.first_machine()?.now();
     watchers.kill(first)?;
     cluster.kill(first).await?;
-    let node_down = hear(watchers, "TallyNodeDown", killed, options).await?;
+    let node_down = print_next_alert(watchers, "TallyNodeDown", killed, options).await?;
     ensure!(
         node_down.instance == Some(format!("n{first}")),
         "{node_down:?}"
     );
     let node_down = node_down.at.saturating_sub(killed);
-    hear(watchers, "TallyWatcherMissing", killed, options).await?;
+    print_next_alert(watchers, "TallyWatcherMissing", killed, options).await?;
     show_page(watchers, options).await?;
 
     options.say("\nThe majority is lost.");
@@ -78,13 +78,13 @@ pub(super) async fn lose_machines(
         watchers.kill(*node)?;
         cluster.kill(*node).await?;
     }
-    let killed = watchers.phone()?.now();
-    let woken = hear(watchers, "TallyNoLeader", killed, options).await?;
-    ensure!(woken.receiver == "pager", "{woken:?}");
+    let killed = watchers.first_machine()?.now();
+    let no_leader = print_next_alert(watchers, "TallyNoLeader", killed, options).await?;
+    ensure!(no_leader.receiver == "pager", "{no_leader:?}");
     show_page(watchers, options).await?;
 
     options.say("\nThe machines start again.");
-    let started = watchers.phone()?.now();
+    let started = watchers.first_machine()?.now();
     for node in nodes.into_iter().chain([first]) {
         cluster.start_node(node)?;
         watchers.resume(node)?;
@@ -92,8 +92,8 @@ pub(super) async fn lose_machines(
     for alert in ["TallyNoLeader", "TallyNodeDown"] {
         let is_over = |it: &Notification| it.at >= started && !it.firing && it.alert == alert;
         let over = watchers
-            .phone()?
-            .hears("the end of an alert", PATIENCE, is_over)
+            .first_machine()?
+            .wait_for_alert("the end of an alert", PATIENCE, is_over)
             .await?;
         options.say(&format!(
             "  phone: Good news: an alert is over. It was: {}",
@@ -103,19 +103,22 @@ pub(super) async fn lose_machines(
     wait_until_good(cluster, watchers, options).await?;
     Ok(AlertTimes {
         node_down_ms: millis(node_down),
-        majority_lost_ms: millis(woken.at.saturating_sub(killed)),
-        all_clear_ms: millis(watchers.phone()?.now().saturating_sub(started)),
+        majority_lost_ms: millis(no_leader.at.saturating_sub(killed)),
+        all_clear_ms: millis(watchers.first_machine()?.now().saturating_sub(started)),
     })
 }
 
-async fn hear(
+async fn print_next_alert(
     watchers: &Watchers,
     alert: &str,
     since: Duration,
     options: &DemoOptions,
 ) -> anyhow::Result<Notification> {
-    let is_it = |it: &Notification| it.at >= since && it.firing && it.alert == alert;
-    let notification = watchers.phone()?.hears(alert, PATIENCE, is_it).await?;
+    let is_expected = |it: &Notification| it.at >= since && it.firing && it.alert == alert;
+    let notification = watchers
+        .first_machine()?
+        .wait_for_alert(alert, PATIENCE, is_expected)
+        .await?;
     options.say(&format!(
         "  phone: {} {}\n         First step: {}\n         What to do: {}",
         notification.summary, notification.description, notification.first_step, notification.link
@@ -144,7 +147,7 @@ async fn wait_until_good(
 ) -> anyhow::Result<()> {
     for (watching, page) in watchers.running() {
         watching
-            .is_quiet(cluster.ordinals().len(), PATIENCE)
+            .wait_until_quiet(cluster.ordinals().len(), PATIENCE)
             .await?;
         let is_good = async || {
             headline(page)

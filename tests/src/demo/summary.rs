@@ -147,7 +147,7 @@ impl Summary {
     pub(super) fn new(
         options: &DemoOptions,
         night: &Night,
-        course: &NightTimeline,
+        timeline: &NightTimeline,
         checked: CheckResults,
         feed: Option<FeedCheck>,
     ) -> Self {
@@ -165,11 +165,11 @@ impl Summary {
             roots_equal: checked.roots_equal,
             totals_equal_recomputed: checked.totals_equal_recomputed,
             exports_checked: checked.exports.clone(),
-            failover_gap_ms: millis(course.gap()),
-            reports_per_s: rate(course.receipted.len(), course.took),
-            latency_ms: Latency::of(course),
-            leader_killed: course.leaders.0,
-            leader_after: course.leaders.1,
+            failover_gap_ms: millis(timeline.gap()),
+            reports_per_s: rate(timeline.receipted.len(), timeline.took),
+            latency_ms: Latency::of(timeline),
+            leader_killed: timeline.leaders.0,
+            leader_after: timeline.leaders.1,
             tree_size: status.map_or(0, |status| status.tree_size),
             root: status.map_or_default(|status| hex(&status.root)),
             node_memory_mib: checked
@@ -193,8 +193,7 @@ impl Summary {
         }
     }
 
-    /// Whether all checks passed.
-    pub fn holds(&self) -> bool {
+    pub fn all_passed(&self) -> bool {
         self.receipts == self.reports
             && self.receipts_verified == self.reports
             && self.lost == 0
@@ -218,8 +217,8 @@ fn results(part: &PartResults) -> Vec<GroupRow> {
     let rules = &part.rules;
     let rows = part.results.statewide.iter().filter_map(|row| {
         let group = rules.group(row.group.as_ref()?)?;
-        let result = row.of(rules, rules.form().result());
-        let (first, figures) = if rules.award().is_some() {
+        let result = row.sum_of(rules, rules.form().result());
+        let (sort_key, figures) = if rules.award().is_some() {
             let [first_alignment, final_alignment] = alignments(rules, row);
             let figures = GroupFigures::Award {
                 first_alignment,
@@ -231,7 +230,7 @@ fn results(part: &PartResults) -> Vec<GroupRow> {
             ((None, result), GroupFigures::Count { votes: result })
         };
         let group = group.name.clone();
-        Some((first, GroupRow { group, figures }))
+        Some((sort_key, GroupRow { group, figures }))
     });
     let mut rows: Vec<_> = rows.collect();
     rows.sort_by(|(one, _), (other, _)| other.cmp(one));
@@ -240,10 +239,10 @@ fn results(part: &PartResults) -> Vec<GroupRow> {
 
 impl Latency {
     /// The latencies from the first sending to the verified receipt, in milliseconds.
-    fn of(course: &NightTimeline) -> Self {
+    fn of(timeline: &NightTimeline) -> Self {
         let mut histogram = Histogram::<u64>::new_with_bounds(1, 60_000_000, 3).ok();
-        for receipted in &course.receipted {
-            let took = receipted.receipted.saturating_sub(receipted.sent);
+        for receipted in &timeline.receipted {
+            let took = receipted.receipted_at.saturating_sub(receipted.sent_at);
             if let Some(histogram) = &mut histogram {
                 histogram.saturating_record(u64::try_from(took.as_micros()).unwrap_or(u64::MAX));
             }
@@ -264,7 +263,7 @@ impl Latency {
 
 impl Summary {
     /// The course of the night, its checks and its result. They are known before the recount.
-    pub(super) fn night(&self) -> impl fmt::Display {
+    pub(super) fn night_text(&self) -> impl fmt::Display {
         fmt::from_fn(|f| {
             self.write_night(f)?;
             self.write_checks(f)?;
@@ -274,7 +273,7 @@ impl Summary {
     }
 
     /// The recount and everything else that follows the night's result, with the verdict on all checks.
-    pub fn ending(&self) -> impl fmt::Display {
+    pub fn closing_text(&self) -> impl fmt::Display {
         fmt::from_fn(|f| {
             if let Some(recount) = &self.recount {
                 writeln!(f, "  {recount}")?;
@@ -283,7 +282,7 @@ impl Summary {
                 write!(f, "{observed}")?;
             }
             self.write_kept(f)?;
-            let verdict = if self.holds() {
+            let verdict = if self.all_passed() {
                 "All checks passed"
             } else {
                 "SOME CHECKS FAILED"
@@ -328,7 +327,7 @@ impl Summary {
     }
 
     fn write_checks(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let mark = |holds: bool| if holds { "✓" } else { "✗" };
+        let mark = |passed: bool| if passed { "✓" } else { "✗" };
         let Self {
             reports,
             receipts_verified: verified,
@@ -392,14 +391,14 @@ impl Summary {
     fn write_rows(f: &mut fmt::Formatter<'_>, title: &str, rows: &[GroupRow]) -> fmt::Result {
         // The longest names of contests and their candidates fit.
         let width = if title.is_empty() { 18 } else { 36 };
-        let heads = match rows.first().map(|row| &row.figures) {
+        let headings = match rows.first().map(|row| &row.figures) {
             Some(GroupFigures::Count { .. }) => format!("{:>16}", "votes"),
             Some(GroupFigures::Award { .. }) | None => format!(
                 "{:>16} {:>16} {:>26}",
                 "first alignment", "final alignment", "state delegate equivalents"
             ),
         };
-        writeln!(f, "\n  {title:<width$} {heads}")?;
+        writeln!(f, "\n  {title:<width$} {headings}")?;
         for GroupRow { group, figures } in rows {
             match figures {
                 GroupFigures::Award {

@@ -35,7 +35,7 @@ fn write(invoked: u64, returned: u64, id: u64, leaf: u64) -> Op {
     }
 }
 
-fn sent(id: u64, written: WriteOutcome) -> OperationKind {
+fn write_kind(id: u64, written: WriteOutcome) -> OperationKind {
     OperationKind::Write { id, written }
 }
 
@@ -51,7 +51,7 @@ fn read(invoked: u64, returned: u64, ids: &[u64]) -> Op {
     }
 }
 
-fn good() -> (Vec<Op>, FinalLog) {
+fn valid_history() -> (Vec<Op>, FinalLog) {
     let ops = vec![
         write(0, 10, 7, 0),
         read(11, 12, &[7]),
@@ -68,13 +68,13 @@ fn violated(ops: &[Op], log: &FinalLog) -> bool {
 
 #[test]
 fn a_history_in_order_is_right() {
-    let (ops, log) = good();
+    let (ops, log) = valid_history();
     assert_eq!(check(&ops, &log), Verdict::Ok(5));
 }
 
 #[test]
 fn histories_made_wrong_are_rejected() {
-    let (ops, right) = good();
+    let (ops, right) = valid_history();
     let swapped = log(&[8, 7, 9]);
     assert!(violated(&ops, &swapped), "two swapped");
     let dropped = log(&[7, 9]);
@@ -97,14 +97,14 @@ fn histories_made_wrong_are_rejected() {
     early[1] = read(11, 12, &[7, 8]);
     assert!(violated(&early, &right), "a read of what was not sent yet");
     let mut refused = ops.clone();
-    refused[3].what = sent(9, WriteOutcome::Refused);
+    refused[3].what = write_kind(9, WriteOutcome::Refused);
     assert!(
         violated(&refused, &right),
         "recorded, and its one sending refused"
     );
     let mut denied = ops;
     denied.push(Op {
-        what: sent(8, WriteOutcome::Refused),
+        what: write_kind(8, WriteOutcome::Refused),
         ..write(21, 22, 8, 0)
     });
     assert!(violated(&denied, &right), "refused after it was recorded");
@@ -114,28 +114,28 @@ fn histories_made_wrong_are_rejected() {
 /// order, as long as no client was shown the leaf before the refused request began.
 #[test]
 fn a_note_that_was_refused_once_may_be_recorded_later() {
-    let (ops, log) = good();
+    let (ops, log) = valid_history();
     for (invoked, returned) in [(13, 14), (16, 29), (29, 60)] {
         let mut ops = ops.clone();
         ops.push(Op {
-            what: sent(9, WriteOutcome::Refused),
+            what: write_kind(9, WriteOutcome::Refused),
             ..write(invoked, returned, 9, 0)
         });
         assert_eq!(check(&ops, &log), Verdict::Ok(6), "{invoked}");
-        assert!(searched(&ops, &log), "{invoked}");
+        assert!(search_accepts(&ops, &log), "{invoked}");
     }
     let mut late = ops;
     late.push(Op {
-        what: sent(9, WriteOutcome::Refused),
+        what: write_kind(9, WriteOutcome::Refused),
         ..write(31, 60, 9, 0)
     });
     assert!(violated(&late, &log), "asked after leaf 2 was acknowledged");
-    assert!(!searched(&late, &log));
+    assert!(!search_accepts(&late, &log));
 }
 
 #[test]
 fn a_log_that_ends_too_early_is_not_called_right() {
-    let (ops, _) = good();
+    let (ops, _) = valid_history();
     let short = log(&[7, 8]);
     assert!(matches!(check(&ops[4..], &short), Verdict::Unknown(_)));
     assert!(matches!(check(&ops[3..4], &short), Verdict::Unknown(_)));
@@ -143,12 +143,12 @@ fn a_log_that_ends_too_early_is_not_called_right() {
 
 #[test]
 fn a_history_that_shows_nothing_is_not_called_right() {
-    let (ops, right) = good();
+    let (ops, right) = valid_history();
     let nothing = [
         read(1, 2, &[]),
         Op {
             returned: None,
-            what: sent(7, WriteOutcome::Unknown),
+            what: write_kind(7, WriteOutcome::Unknown),
             ..write(0, 0, 7, 0)
         },
     ];
@@ -187,8 +187,8 @@ impl Specification for LogSpec {
                     if known.is_none() {
                         after.push(*id);
                     }
-                    let place = count(known.unwrap_or(state.len()));
-                    *written == WriteOutcome::Unknown || *written == WriteOutcome::At(place)
+                    let leaf_index = count(known.unwrap_or(state.len()));
+                    *written == WriteOutcome::Unknown || *written == WriteOutcome::At(leaf_index)
                 }
             }
         };
@@ -199,7 +199,7 @@ impl Specification for LogSpec {
 /// The answer of the search-based checker. The final log is added as a last read, which begins
 /// after every response. Requests without a response end after that read. They may take effect
 /// before it, or after it, which means never.
-fn searched(ops: &[Op], log: &FinalLog) -> bool {
+fn search_accepts(ops: &[Op], log: &FinalLog) -> bool {
     const END: u64 = 1_000_000;
     let leaves: Vec<u64> = log.leaves.iter().copied().flatten().collect();
     let last = read(END, END + 1, &leaves);
@@ -219,7 +219,7 @@ fn searched(ops: &[Op], log: &FinalLog) -> bool {
 
 /// Generates a correct history. Each operation takes effect at an instant between its invocation
 /// and its response, and returns the state at that instant.
-fn happened(random: &mut Random) -> (Vec<Op>, FinalLog) {
+fn random_history(random: &mut Random) -> (Vec<Op>, FinalLog) {
     let mut plans: Vec<(u64, u64, u64, u64)> = (0..2 + random.below(5))
         .map(|client| {
             let begin = random.below(30);
@@ -235,17 +235,17 @@ fn happened(random: &mut Random) -> (Vec<Op>, FinalLog) {
         let known = ids.iter().position(|known| *known == id);
         let (returned, what) = match random.below(10) {
             0..=3 => (Some(end), read(0, 0, &ids).what),
-            4 | 5 if known.is_none() => (Some(end), sent(id, WriteOutcome::Refused)),
-            6 => (None, sent(id, WriteOutcome::Unknown)),
+            4 | 5 if known.is_none() => (Some(end), write_kind(id, WriteOutcome::Refused)),
+            6 => (None, write_kind(id, WriteOutcome::Unknown)),
             other => {
-                let place = count(known.unwrap_or(ids.len()));
+                let leaf_index = count(known.unwrap_or(ids.len()));
                 if known.is_none() {
                     ids.push(id);
                 }
                 if other == 7 {
-                    (None, sent(id, WriteOutcome::Unknown))
+                    (None, write_kind(id, WriteOutcome::Unknown))
                 } else {
-                    (Some(end), sent(id, WriteOutcome::At(place)))
+                    (Some(end), write_kind(id, WriteOutcome::At(leaf_index)))
                 }
             }
         };
@@ -260,8 +260,8 @@ fn happened(random: &mut Random) -> (Vec<Op>, FinalLog) {
 }
 
 /// Changes one operation or the log. Most changes make the history wrong, some do not.
-fn tamper(random: &mut Random, ops: &mut [Op], after: &mut FinalLog) {
-    let mut ids: Vec<u64> = after.leaves.iter().copied().flatten().collect();
+fn tamper(random: &mut Random, ops: &mut [Op], final_log: &mut FinalLog) {
+    let mut ids: Vec<u64> = final_log.leaves.iter().copied().flatten().collect();
     let leaves = ids.len();
     let one_of = |random: &mut Random, many: usize| {
         let one = random.below(count(many));
@@ -282,11 +282,11 @@ fn tamper(random: &mut Random, ops: &mut [Op], after: &mut FinalLog) {
             }
         }
         kind @ (3 | 4) => {
-            let place = random.below(count(leaves) + 1);
+            let leaf_index = random.below(count(leaves) + 1);
             if let OperationKind::Write { written, .. } = &mut chosen.what {
                 chosen.returned = chosen.returned.or(Some(chosen.invoked + 5));
                 *written = if kind == 3 {
-                    WriteOutcome::At(place)
+                    WriteOutcome::At(leaf_index)
                 } else {
                     WriteOutcome::Refused
                 };
@@ -295,11 +295,11 @@ fn tamper(random: &mut Random, ops: &mut [Op], after: &mut FinalLog) {
         5 if leaves > 1 => {
             let first = one_of(random, leaves - 1);
             ids.swap(first, first + 1);
-            *after = log(&ids);
+            *final_log = log(&ids);
         }
         _ if leaves > 0 => {
             ids.remove(one_of(random, leaves));
-            *after = log(&ids);
+            *final_log = log(&ids);
         }
         _ => {}
     }
@@ -314,32 +314,35 @@ fn a_checker_that_searches_says_the_same_of_every_small_history() {
     let mut wrong = 0;
     let mut refused_once = 0;
     for number in 0..15_000 {
-        let (mut ops, mut after) = happened(&mut random);
+        let (mut ops, mut final_log) = random_history(&mut random);
         let untouched = number % 3 == 0;
         if !untouched {
-            tamper(&mut random, &mut ops, &mut after);
+            tamper(&mut random, &mut ops, &mut final_log);
         }
-        let verdict = check(&ops, &after);
+        let verdict = check(&ops, &final_log);
         match &verdict {
             Verdict::Ok(_) => right += 1,
             Verdict::Violated(_) => wrong += 1,
             Verdict::Unknown(_) => continue,
         }
-        let explained = matches!(verdict, Verdict::Ok(_));
-        assert!(explained || !untouched, "{verdict:?}\n{ops:#?}\n{after:?}");
-        assert_eq!(
-            explained,
-            searched(&ops, &after),
-            "history {number}: {verdict:?}\n{ops:#?}\n{after:?}"
+        let is_linearizable = matches!(verdict, Verdict::Ok(_));
+        assert!(
+            is_linearizable || !untouched,
+            "{verdict:?}\n{ops:#?}\n{final_log:?}"
         );
-        let twofold = ops.iter().any(|op| match op.what {
+        assert_eq!(
+            is_linearizable,
+            search_accepts(&ops, &final_log),
+            "history {number}: {verdict:?}\n{ops:#?}\n{final_log:?}"
+        );
+        let refused_and_recorded = ops.iter().any(|op| match op.what {
             OperationKind::Write {
                 id,
                 written: WriteOutcome::Refused,
-            } => after.leaves.contains(&Some(id)),
+            } => final_log.leaves.contains(&Some(id)),
             OperationKind::Write { .. } | OperationKind::Read { .. } => false,
         });
-        refused_once += u64::from(twofold && explained);
+        refused_once += u64::from(refused_and_recorded && is_linearizable);
     }
     assert!(
         right > 3_000 && wrong > 1_000 && refused_once > 200,

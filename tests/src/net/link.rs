@@ -15,10 +15,8 @@ pub struct Link {
     /// The largest additional delay. It is random for each packet, so packets may arrive out of
     /// order.
     pub jitter: Duration,
-    /// Lost packets per thousand.
-    pub lost: u32,
-    /// Duplicated packets per thousand.
-    pub doubled: u32,
+    pub loss_per_mille: u32,
+    pub duplicates_per_mille: u32,
     /// Bytes per second, if limited.
     pub rate: Option<u64>,
 }
@@ -29,8 +27,8 @@ impl Link {
         cut: false,
         delay: Duration::ZERO,
         jitter: Duration::ZERO,
-        lost: 0,
-        doubled: 0,
+        loss_per_mille: 0,
+        duplicates_per_mille: 0,
         rate: None,
     };
     /// Loses all packets.
@@ -49,7 +47,7 @@ impl Link {
     /// Loses `lost` of a thousand packets.
     pub const fn lossy(lost: u32) -> Self {
         Self {
-            lost,
+            loss_per_mille: lost,
             ..Self::PERFECT
         }
     }
@@ -57,7 +55,7 @@ impl Link {
 
 /// Packet counts, over all links.
 #[derive(Debug, Default, Clone, Copy, PartialEq, Eq)]
-pub struct Count {
+pub struct PacketCounts {
     /// Delivered.
     pub carried: u64,
     /// Dropped on purpose.
@@ -89,19 +87,19 @@ pub(super) struct Links {
 
 #[derive(Debug)]
 struct State {
-    set: BTreeMap<(u64, u64), Link>,
+    links: BTreeMap<(u64, u64), Link>,
     filters: Vec<Filter>,
     random_bits: u64,
-    count: Count,
+    count: PacketCounts,
 }
 
 impl Links {
     pub(super) fn new(nodes: u64, seed: u64) -> Self {
         let state = State {
-            set: BTreeMap::new(),
+            links: BTreeMap::new(),
             filters: Vec::new(),
             random_bits: seed | 1,
-            count: Count::default(),
+            count: PacketCounts::default(),
         };
         Self {
             nodes,
@@ -114,7 +112,7 @@ impl Links {
     }
 
     pub(super) fn set(&self, from: u64, to: u64, link: Link) {
-        self.state().set.insert((from, to), link);
+        self.state().links.insert((from, to), link);
     }
 
     pub(super) fn add_filter(&self, filter: Filter) {
@@ -123,27 +121,27 @@ impl Links {
 
     pub(super) fn heal(&self) {
         let mut state = self.state();
-        state.set.clear();
+        state.links.clear();
         state.filters.clear();
     }
 
-    pub(super) fn count(&self) -> Count {
+    pub(super) fn count(&self) -> PacketCounts {
         self.state().count
     }
 
     /// Decides what happens to a packet, and counts it.
     pub(super) fn fate(&self, header: Header) -> Fate {
         let mut state = self.state();
-        let link = state.set.get(&(header.from, header.to)).copied();
+        let link = state.links.get(&(header.from, header.to)).copied();
         let link = link.unwrap_or(Link::PERFECT);
         let is_filtered = state.filters.iter().any(|filter| filter.drops(header));
-        if link.cut || is_filtered || state.below(1_000) < u64::from(link.lost) {
+        if link.cut || is_filtered || state.below(1_000) < u64::from(link.loss_per_mille) {
             state.count.dropped += 1;
             return Fate::Lost;
         }
         let jitter = u64::try_from(link.jitter.as_micros()).unwrap_or(u64::MAX);
         let after = link.delay + Duration::from_micros(state.below(jitter.saturating_add(1)));
-        let twice = state.below(1_000) < u64::from(link.doubled);
+        let twice = state.below(1_000) < u64::from(link.duplicates_per_mille);
         state.count.carried += 1;
         state.count.delayed += u64::from(!after.is_zero());
         state.count.doubled += u64::from(twice);
@@ -161,12 +159,12 @@ impl Links {
 }
 
 impl State {
-    /// A pseudo-random number below `sides`, derived from the seed (xorshift64).
-    fn below(&mut self, sides: u64) -> u64 {
+    /// A pseudo-random number below `limit`, derived from the seed (xorshift64).
+    fn below(&mut self, limit: u64) -> u64 {
         self.random_bits ^= self.random_bits << 13;
         self.random_bits ^= self.random_bits >> 7;
         self.random_bits ^= self.random_bits << 17;
-        self.random_bits.checked_rem(sides).unwrap_or_default()
+        self.random_bits.checked_rem(limit).unwrap_or_default()
     }
 }
 
@@ -201,8 +199,8 @@ mod tests {
     fn as_many_are_lost_and_doubled_as_was_said() {
         let links = Links::new(3, 7);
         let link = Link {
-            lost: 200,
-            doubled: 100,
+            loss_per_mille: 200,
+            duplicates_per_mille: 100,
             ..Link::PERFECT
         };
         links.set(1, 2, link);

@@ -22,15 +22,15 @@ impl Namespace {
     pub(super) fn make(network: &str, ordinal: u64, address: Ipv4Addr) -> anyhow::Result<Self> {
         let name = format!("tally-{network}-{ordinal}");
         ip(&["netns", "add", &name])?;
-        let made = Self { name };
+        let namespace = Self { name };
         let device = device_name(network, ordinal);
         let address = format!("{address}/24");
-        ip(&["link", "set", &device, "netns", &made.name])?;
-        let inside = |words: &[&str]| ip(&[&["-n", made.name.as_str()], words].concat());
+        ip(&["link", "set", &device, "netns", &namespace.name])?;
+        let inside = |words: &[&str]| ip(&[&["-n", namespace.name.as_str()], words].concat());
         inside(&["link", "set", "lo", "up"])?;
         inside(&["addr", "add", &address, "dev", &device])?;
         inside(&["link", "set", &device, "up"])?;
-        Ok(made)
+        Ok(namespace)
     }
 
     /// The words to put before a command so that it runs in this namespace. `ip` executes the
@@ -51,7 +51,7 @@ impl Drop for Namespace {
 }
 
 /// Creates the device of a party. At first it is in this process's namespace.
-pub(super) fn device(network: &str, party: u64) -> anyhow::Result<SyncDevice> {
+pub(super) fn create_device(network: &str, party: u64) -> anyhow::Result<SyncDevice> {
     DeviceBuilder::new()
         .name(device_name(network, party))
         .mtu(MTU)
@@ -61,7 +61,7 @@ pub(super) fn device(network: &str, party: u64) -> anyhow::Result<SyncDevice> {
 }
 
 /// Sets the address of the test's own device.
-pub(super) fn address_of_client(network: &str, address: Ipv4Addr) -> anyhow::Result<()> {
+pub(super) fn set_client_address(network: &str, address: Ipv4Addr) -> anyhow::Result<()> {
     let device = device_name(network, CLIENT);
     ip(&["addr", "add", &format!("{address}/24"), "dev", &device])?;
     ip(&["link", "set", &device, "up"])
@@ -74,13 +74,13 @@ fn device_name(network: &str, party: u64) -> String {
 
 /// Runs `ip` with these arguments.
 pub(super) fn ip(words: &[&str]) -> anyhow::Result<()> {
-    let ran = Command::new("ip")
+    let output = Command::new("ip")
         .args(words)
         .output()
         .context("run `ip`")?;
-    let errors = String::from_utf8_lossy(&ran.stderr);
+    let errors = String::from_utf8_lossy(&output.stderr);
     ensure!(
-        ran.status.success(),
+        output.status.success(),
         "`ip {}`: {}",
         words.join(" "),
         errors.trim()

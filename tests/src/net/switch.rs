@@ -14,10 +14,10 @@ use super::filter::Header;
 use super::link::{Fate, Links};
 
 /// The most packets that wait on one link. Further packets are dropped, as in a router.
-const QUEUE: usize = 1_000;
+const QUEUE_CAPACITY: usize = 1_000;
 
 /// Larger than any packet of the devices.
-const LARGEST: usize = 2_048;
+const BUFFER_BYTES: usize = 2_048;
 
 /// The running switch. Dropping it stops the thread.
 #[derive(Debug)]
@@ -116,17 +116,17 @@ impl Port {
         let Some(device) = devices.get(self.from) else {
             return;
         };
-        let mut buffer = vec![0; LARGEST];
+        let mut buffer = vec![0; BUFFER_BYTES];
         loop {
             match device.recv(&mut buffer).await {
-                Ok(length) => self.take(buffer.get(..length).unwrap_or_default()),
+                Ok(length) => self.forward(buffer.get(..length).unwrap_or_default()),
                 // The device fails while its namespace is removed.
                 Err(_gone) => tokio::time::sleep(Duration::from_millis(10)).await,
             }
         }
     }
 
-    fn take(&mut self, packet: &[u8]) {
+    fn forward(&mut self, packet: &[u8]) {
         let Some(to) = self.destination(packet) else {
             return;
         };
@@ -169,14 +169,14 @@ impl Port {
     /// The queue of the link to `to`. It keeps the order of the packets.
     fn queue(&mut self, to: usize) -> &mpsc::Sender<Packet> {
         self.queues.entry(to).or_insert_with(|| {
-            let (sender, mut receiver) = mpsc::channel::<Packet>(QUEUE);
+            let (sender, mut receiver) = mpsc::channel::<Packet>(QUEUE_CAPACITY);
             let devices = Arc::clone(&self.devices);
             tokio::spawn(async move {
-                let mut free = Instant::now();
+                let mut free_at = Instant::now();
                 while let Some(mut packet) = receiver.recv().await {
                     if let Some(rate) = packet.rate {
-                        packet.due = packet.due.max(free);
-                        free = packet.due + duration(packet.bytes.len(), rate);
+                        packet.due = packet.due.max(free_at);
+                        free_at = packet.due + transmit_time(packet.bytes.len(), rate);
                     }
                     deliver(Arc::clone(&devices), to, packet).await;
                 }
@@ -196,7 +196,7 @@ async fn deliver(devices: Arc<Vec<AsyncDevice>>, to: usize, packet: Packet) {
     }
 }
 
-fn duration(bytes: usize, rate: u64) -> Duration {
+fn transmit_time(bytes: usize, rate: u64) -> Duration {
     let micros = u64::try_from(bytes)
         .unwrap_or(u64::MAX)
         .saturating_mul(1_000_000);

@@ -37,12 +37,12 @@ struct NodeTrace {
     /// had already recorded as committed, without reporting them again.
     committed: Option<u64>,
     /// The highest index that it must keep, because it was reported as committed in any incarnation.
-    bound: Option<u64>,
+    ever_committed: Option<u64>,
     applied: Option<u64>,
     size: u64,
     snapshot: Option<u64>,
     purged: Option<u64>,
-    cosigned: u64,
+    cosigned_size: u64,
 }
 
 /// Checks lines in order.
@@ -76,30 +76,30 @@ impl Checker {
     }
 
     /// The counts so far.
-    pub fn checked(&self) -> CheckCounts {
+    pub fn counts(&self) -> CheckCounts {
         self.checked.clone()
     }
 
     /// Checks the next line.
-    pub fn take(&mut self, line: &Line) -> Result<(), Violation> {
+    pub fn check_line(&mut self, line: &Line) -> Result<(), Violation> {
         self.checked.lines += 1;
         *self.checked.events.entry(line.event.clone()).or_default() += 1;
         let mut node = self.nodes.remove(&line.node).unwrap_or_default();
-        let taken = self.event(line, &mut node);
+        let result = self.check_event(line, &mut node);
         self.nodes.insert(line.node, node);
-        taken
+        result
     }
 
     /// Records that a power cut tore a node's log after the lines so far. The log now ends at `last`, and its vote has
     /// this term and candidate.
-    pub fn tear(&mut self, node: u64, last: Option<u64>, vote: Option<(u64, u64)>) {
+    pub fn record_tear(&mut self, node: u64, last: Option<u64>, vote: Option<(u64, u64)>) {
         let node = self.nodes.entry(node).or_default();
         node.flushed_before_tear = node.flushed_before_tear.max(node.flushed);
         node.flushed = node.flushed.min(last);
         node.vote = node.vote.min(vote);
     }
 
-    fn hold(
+    fn require(
         &mut self,
         line: &Line,
         rule: &'static str,
@@ -117,7 +117,7 @@ impl Checker {
         })
     }
 
-    fn event(&mut self, line: &Line, node: &mut NodeTrace) -> Result<(), Violation> {
+    fn check_event(&mut self, line: &Line, node: &mut NodeTrace) -> Result<(), Violation> {
         let index = line.number("index");
         let term = line.number("term").unwrap_or_default();
         match line.event.as_str() {
@@ -131,15 +131,15 @@ impl Checker {
             "flushed" => {
                 node.flushed = node.flushed.max(index);
                 let last = node.last;
-                self.hold(line, "flushed entries were appended", index <= last, || {
+                self.require(line, "flushed entries were appended", index <= last, || {
                     format!("{last:?} is the last")
                 })
             }
             "truncated" => {
-                let committed = node.bound;
+                let committed = node.ever_committed;
                 node.last = node.last.min(index);
                 node.flushed = node.flushed.min(index);
-                self.hold(
+                self.require(
                     line,
                     "committed entries are not truncated",
                     committed.is_none() || index >= committed,
@@ -149,7 +149,7 @@ impl Checker {
             "purged" => {
                 let snapshot = node.snapshot;
                 node.purged = node.purged.max(index);
-                self.hold(line, "purged ≤ snapshot", index <= snapshot, || {
+                self.require(line, "purged ≤ snapshot", index <= snapshot, || {
                     format!("{snapshot:?} is the snapshot")
                 })
             }
@@ -159,13 +159,13 @@ impl Checker {
             "snapshot" => {
                 let applied = node.applied;
                 node.snapshot = node.snapshot.max(index);
-                self.hold(line, "snapshot ≤ applied", index <= applied, || {
+                self.require(line, "snapshot ≤ applied", index <= applied, || {
                     format!("{applied:?} is applied")
                 })
             }
             "installed" => self.installed(line, node, index),
             "cosigned" => self.cosigned(line, node),
-            other => self.hold(line, "an event is one of those known", false, || {
+            other => self.require(line, "an event is one of those known", false, || {
                 format!("`{other}`")
             }),
         }
@@ -174,32 +174,32 @@ impl Checker {
     fn started(&mut self, line: &Line, node: &mut NodeTrace) -> Result<(), Violation> {
         let applied = line.number("applied");
         let last = line.number("last");
-        let has = applied.max(last);
+        let last_stored = applied.max(last);
         let flushed = node.flushed.max(node.snapshot);
         let before = node.incarnation;
         let now = line.incarnation;
-        self.hold(line, "incarnations ascend", now > before, || {
+        self.require(line, "incarnations ascend", now > before, || {
             format!("incarnation {before} was before")
         })?;
-        self.hold(
+        self.require(
             line,
             "a restarted node has all flushed entries",
-            has >= flushed,
-            || format!("{flushed:?} was flushed, {has:?} is there"),
+            last_stored >= flushed,
+            || format!("{flushed:?} was flushed, {last_stored:?} is there"),
         )?;
         *node = NodeTrace {
             incarnation: now,
             vote: node.vote,
-            last: has,
-            flushed: has,
+            last: last_stored,
+            flushed: last_stored,
             flushed_before_tear: node.flushed_before_tear,
             committed: None,
-            bound: node.bound.max(applied),
+            ever_committed: node.ever_committed.max(applied),
             applied,
             size: 0,
             snapshot: applied.max(node.snapshot),
             purged: node.purged,
-            cosigned: node.cosigned,
+            cosigned_size: node.cosigned_size,
         };
         Ok(())
     }
@@ -210,7 +210,7 @@ impl Checker {
         let vote = (term, line.number("for").unwrap_or_default());
         let before = node.vote;
         node.vote = before.max(Some(vote));
-        self.hold(line, "a vote never falls", Some(vote) >= before, || {
+        self.require(line, "a vote never falls", Some(vote) >= before, || {
             format!("{before:?} was before")
         })?;
         // A committed vote only records that another node leads. It is not a vote for that node.
@@ -224,7 +224,7 @@ impl Checker {
         let votes = self.votes.get(&(term, line.node));
         let votes = votes.map_or(0, BTreeSet::len);
         let majority = self.majority;
-        self.hold(
+        self.require(
             line,
             "a leader has the votes of a majority",
             votes >= majority,
@@ -241,17 +241,17 @@ impl Checker {
     ) -> Result<(), Violation> {
         let before = node.committed;
         node.committed = node.committed.max(index);
-        node.bound = node.bound.max(index);
+        node.ever_committed = node.ever_committed.max(index);
         if let Some(index) = index {
             let known = *self.committed.entry(index).or_insert(term);
-            self.hold(
+            self.require(
                 line,
                 "an index is committed in one term",
                 known == term,
                 || format!("{index} is committed in terms {known} and {term}"),
             )?;
         }
-        self.hold(line, "committed never falls", index >= before, || {
+        self.require(line, "committed never falls", index >= before, || {
             format!("{before:?} was before")
         })
     }
@@ -268,20 +268,20 @@ impl Checker {
         let size_before = node.size;
         node.applied = index;
         node.size = size;
-        self.hold(line, "applied never falls", index > before, || {
+        self.require(line, "applied never falls", index > before, || {
             format!("{before:?} was before")
         })?;
-        self.hold(line, "the tree never shrinks", size >= size_before, || {
+        self.require(line, "the tree never shrinks", size >= size_before, || {
             format!("{size_before} leaves were before")
         })?;
         let has_commit = committed.is_some();
-        self.hold(
+        self.require(
             line,
             "applied ≤ committed",
             !has_commit || index <= committed,
             || format!("{committed:?} is committed"),
         )?;
-        self.hold(line, "committed ≤ last", committed <= node.last, || {
+        self.require(line, "committed ≤ last", committed <= node.last, || {
             format!("{committed:?} is committed, {:?} is the last", node.last)
         })?;
         self.same_size(line, index, size)
@@ -292,7 +292,7 @@ impl Checker {
             return Ok(());
         };
         let known = *self.sizes.entry(index).or_insert(size);
-        self.hold(
+        self.require(
             line,
             "the tree has one size after an entry",
             known == size,
@@ -308,19 +308,19 @@ impl Checker {
         index: Option<u64>,
     ) -> Result<(), Violation> {
         let applied = node.applied;
-        self.hold(line, "answered ≤ applied", index <= applied, || {
+        self.require(line, "answered ≤ applied", index <= applied, || {
             format!("{applied:?} is applied")
         })?;
         let others = self.nodes.values().chain([node]);
         let flushed = |node: &NodeTrace| node.flushed.max(node.flushed_before_tear);
-        let have = others.filter(|node| flushed(node).max(node.snapshot) >= index);
-        let have = have.count();
+        let copies = others.filter(|node| flushed(node).max(node.snapshot) >= index);
+        let copies = copies.count();
         let majority = self.majority;
-        self.hold(
+        self.require(
             line,
             "an answer follows a flush on a majority",
-            have >= majority,
-            || format!("{have} of at least {majority} have {index:?}"),
+            copies >= majority,
+            || format!("{copies} of at least {majority} have {index:?}"),
         )
     }
 
@@ -338,12 +338,12 @@ impl Checker {
             &mut node.last,
             &mut node.flushed,
             &mut node.committed,
-            &mut node.bound,
+            &mut node.ever_committed,
             &mut node.snapshot,
         ] {
             *position = (*position).max(index);
         }
-        self.hold(
+        self.require(
             line,
             "a snapshot only goes forward",
             index >= before,
@@ -356,16 +356,16 @@ impl Checker {
         let size = line.number("size").unwrap_or_default();
         let root = line.number("root").unwrap_or_default();
         let durable = line.number("durable").unwrap_or_default();
-        let before = node.cosigned;
-        node.cosigned = before.max(size);
+        let before = node.cosigned_size;
+        node.cosigned_size = before.max(size);
         let known = *self.roots.entry(size).or_insert(root);
-        self.hold(line, "one root for a size", known == root, || {
+        self.require(line, "one root for a size", known == root, || {
             format!("{known:x} and {root:x} for {size} leaves")
         })?;
-        self.hold(line, "a node signs no smaller tree", size >= before, || {
+        self.require(line, "a node signs no smaller tree", size >= before, || {
             format!("it had signed {before}")
         })?;
-        self.hold(
+        self.require(
             line,
             "a node signs only leaves on its own disk",
             durable >= size,

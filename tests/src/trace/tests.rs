@@ -117,10 +117,10 @@ fn tear_excuses_only_the_entries_that_were_torn_off() {
         restart.numbers.insert("last".to_owned(), last);
         let mut checker = Checker::new(3);
         for line in &lines {
-            checker.take(line).unwrap();
+            checker.check_line(line).unwrap();
         }
-        checker.tear(2, Some(2), Some((1, 1)));
-        checker.take(&restart).is_ok()
+        checker.record_tear(2, Some(2), Some((1, 1)));
+        checker.check_line(&restart).is_ok()
     };
     assert!(restarts_with(2));
     assert!(!restarts_with(1));

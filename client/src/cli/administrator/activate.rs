@@ -35,9 +35,9 @@ impl ActArgs for Activate {
         let leaf = Leaf::parse(&note).map_err(|error| not_a_successor().caused_by(&error))?;
         let manifest = leaf
             .manifest()
-            .filter(|manifest| manifest.effect == receipt::VersionStart::OnceActivated)
+            .filter(|manifest| manifest.takes_effect == receipt::VersionStart::OnceActivated)
             .ok_or_else(not_a_successor)?;
-        if !leaf.is_of(session.election.id(), session.election.genesis()) {
+        if !leaf.is_of_election(session.election.id(), session.election.genesis()) {
             return Err(not_a_successor().why("it belongs to another election"));
         }
         session.output.say(&format!(

@@ -79,7 +79,7 @@ fn inventory_json(file: &Path, inventory: &Inventory) -> Value {
         "fingerprint": Fingerprint::of(inventory.genesis).to_string(),
         "origin": inventory.origin.to_string(),
         "manifest": inventory.manifest,
-        "taken": inventory.taken.get(),
+        "taken": inventory.taken_at.get(),
         "leaves": inventory.size.get(),
         "root": inventory.root.to_hex(),
         "level": inventory.level.as_str(),
@@ -101,7 +101,7 @@ fn describe(inventory: &Inventory) -> String {
         inventory.election,
         inventory.origin,
         Fingerprint::of(inventory.genesis),
-        timestamp(inventory.taken),
+        timestamp(inventory.taken_at),
         inventory.size,
         inventory.root.to_hex(),
         inventory.level.as_str(),
@@ -113,7 +113,7 @@ fn describe(inventory: &Inventory) -> String {
 
 impl InspectBackup {
     fn run(self, output: Output) -> CliResult {
-        let inventory = read_backup(&self.file, FileRetention::Nothing)?;
+        let inventory = read_backup(&self.file, FileRetention::Discard)?;
         let json = inventory_json(&self.file, &inventory);
         output.result("tally.backup-inspected/v1", &json, || {
             let description = describe(&inventory);
@@ -126,7 +126,7 @@ impl VerifyBackup {
     fn run(self, output: Output) -> CliResult {
         self.trust.warn_if_short_fingerprint(output);
         let (inventory, log) = verify_file(&self.file, &self.trust)?;
-        let mut verdict = log.verdict(&self.trust);
+        let mut verdict = log.verdict_json(&self.trust);
         if let Some(fields) = verdict.as_object_mut() {
             fields.insert("backup".to_owned(), inventory_json(&self.file, &inventory));
         }
@@ -140,7 +140,7 @@ impl VerifyBackup {
 /// Unpacks a backup into a temporary folder and verifies it.
 pub(crate) fn verify_file(file: &Path, trust: &BundleFlags) -> CliResult<(Inventory, VerifiedLog)> {
     let temporary = temporary_folder()?;
-    let inventory = read_backup(file, FileRetention::Passing(temporary.path()))?;
+    let inventory = read_backup(file, FileRetention::WriteUnsynced(temporary.path()))?;
     let log = verify_unpacked(file, &inventory, temporary.path(), trust)?;
     Ok((inventory, log))
 }

@@ -9,7 +9,7 @@ use std::time::Duration;
 use admin::exposition::{counters, duration_gauge, gauge};
 use admin::health::{CanaryState, Monitor};
 use admin::members::poll_until;
-use caucus::{Kind, Refusal, Roster, SheetRules, SubmissionId, Unit, Worksheet};
+use caucus::{Refusal, Roster, SheetRules, SubmissionId, Unit, UnitKind, Worksheet};
 use clap::Args;
 use cluster_client::clock::{Clock as _, SystemClock};
 use cluster_client::random::SystemRandom;
@@ -105,14 +105,14 @@ struct Reporter<'k> {
 impl Canary {
     pub(crate) async fn run(self, output: Output) -> CliResult {
         let key = self.passphrases.signer(output, &self.key)?;
-        let mut connected = None;
+        let mut cached_reporter = None;
         let report = async || {
             // The election is opened by the first report that reaches a node.
-            let reporter = match &connected {
+            let reporter = match &cached_reporter {
                 Some(reporter) => reporter,
-                None => connected.insert(self.connect(&key).await?),
+                None => cached_reporter.insert(self.connect(&key).await?),
             };
-            let sent = reporter.report().await?;
+            let sent = reporter.send_report().await?;
             output.result("tally.canary/v1", &sent, || {
                 format!(
                     "{}: leaf {}, its receipt after {} ms",
@@ -163,18 +163,18 @@ impl Canary {
         let folder = self.state.clone().or_else(|| args::data_folder("canary"));
         let folder = folder.unwrap_or_else(|| PathBuf::from("."));
         let log_monitor = LogMonitor::new(folder, network.connect()?, self.fingerprint()?);
-        tokio::spawn(log_monitor.watch(monitor.sink(|it| &mut it.log)));
-        let on_result = monitor.sink(|it| &mut it.totals);
+        tokio::spawn(log_monitor.watch(monitor.comparison_sink(|it| &mut it.log)));
+        let on_result = monitor.comparison_sink(|it| &mut it.totals);
         tokio::spawn(totals_check::watch(network.connect()?, on_result));
         if !card_sites.is_empty() {
             let ca_pem = file_io::read(network.ca_file()?)?;
-            let on_result = monitor.sink(|it| &mut it.scripts);
+            let on_result = monitor.comparison_sink(|it| &mut it.scripts);
             let check = script_check::watch(card_sites, ca_pem, network.connect()?, on_result);
             tokio::spawn(check);
         }
         if let Some(address) = self.prometheus.clone() {
             let prometheus = ApiClient::prometheus(address)?;
-            let on_result = monitor.sink(|it| &mut it.watchers);
+            let on_result = monitor.comparison_sink(|it| &mut it.watchers);
             tokio::spawn(async move {
                 loop {
                     on_result(prometheus.check_watchers().await);
@@ -211,14 +211,14 @@ impl Canary {
 
 impl Reporter<'_> {
     /// Sends the empty sheet as a correction of the previous one, and waits for the receipt.
-    async fn report(&self) -> CliResult<ReceiptedReport> {
-        let mut collisions = 0..MAX_COLLISIONS;
+    async fn send_report(&self) -> CliResult<ReceiptedReport> {
+        let mut retries_left = 0..MAX_COLLISIONS;
         loop {
             let note = self.sign_next().await?;
             let started_at = self.clock.monotonic();
             let delivery = self.client.submit_signed(&note).await;
-            let is_late = matches!(&delivery, Delivery::Refused { refusal, .. } if refusal.code == Refusal::IdReuse.code());
-            if is_late && collisions.next().is_some() {
+            let is_collision = matches!(&delivery, Delivery::Refused { refusal, .. } if refusal.code == Refusal::IdReuse.code());
+            if is_collision && retries_left.next().is_some() {
                 continue;
             }
             let elapsed = self.clock.monotonic().saturating_sub(started_at);
@@ -266,7 +266,7 @@ impl Reporter<'_> {
             supersedes: current.map(|report| report.hash),
             ..chair::Report::first(self.unit.id.clone(), empty_sheet(rules))
         };
-        chair::report(header, report, self.key)
+        chair::sign_report(header, report, self.key)
             .or_fail(Exit::Failed, "the empty sheet cannot be signed")
     }
 }
@@ -280,14 +280,14 @@ fn receipt_of(delivery: Delivery<Receipt>) -> CliResult<Receipt> {
         }
         Delivery::NotYet(pending) => {
             let failure = CliError::new(Exit::NoAnswer, "no receipt came in time");
-            Err(failure.why_each(pending.troubles.values()))
+            Err(failure.why_each(pending.failures.values()))
         }
     }
 }
 
 /// Checks that the unit's county sends no delegates, so that a sheet of zeros changes no result.
 fn check_test_unit(unit: &Unit, roster: &Roster) -> CliResult<()> {
-    if let Kind::Precinct { county, .. } = &unit.kind
+    if let UnitKind::Precinct { county, .. } = &unit.kind
         && roster.county(county).is_some_and(|it| it.ratio().0 == 0)
     {
         return Ok(());

@@ -3,7 +3,7 @@
 use std::path::{Path, PathBuf};
 
 use admin::certificate;
-use admin::certificate::{Authority, Description, NodeName, Pair};
+use admin::certificate::{CertificateAndKey, CertificateAuthority, Description, NodeName};
 use caucus::ElectionId;
 use clap::{Args, Subcommand};
 use cluster_client::clock::{Clock as _, SystemClock};
@@ -93,35 +93,37 @@ impl CertCommand {
 
 impl InitCa {
     fn run(self, output: Output) -> CliResult {
-        let ca = Authority::new(&self.election, SystemClock::start().unix())?;
+        let ca = CertificateAuthority::new(&self.election, SystemClock::start().unix())?;
         let passphrase =
             self.encryption
                 .passphrase(output, &self.passphrases, secrets::CHOOSE_PASSPHRASE)?;
         let pairs = [("ca", ca.pair())];
-        output.files(&write(&self.folder, &pairs, passphrase.as_ref())?)
+        output.files(&write_pairs(&self.folder, &pairs, passphrase.as_ref())?)
     }
 }
 
 impl IssueCertificates {
     fn run(self, output: Output) -> CliResult {
         let certificate = file_io::read_text(&self.ca.join("ca.crt"))?;
-        let key = self.passphrases.pem(output, &self.ca.join("ca.key"))?;
-        let ca = Authority::open(Pair { certificate, key })?;
+        let key = self
+            .passphrases
+            .open_pem_file(output, &self.ca.join("ca.key"))?;
+        let ca = CertificateAuthority::open(CertificateAndKey { certificate, key })?;
         let node = NodeName {
             election: &self.election,
             id: &self.id,
             ordinal: self.ordinal,
         };
         let now = SystemClock::start().unix();
-        let api_pair = ca.api(&node, &self.hosts, now)?;
-        let peer_pair = ca.peer(&node, now)?;
+        let api_pair = ca.issue_api(&node, &self.hosts, now)?;
+        let peer_pair = ca.issue_peer(&node, now)?;
         let files = Vec::from_iter(self.passphrases.files.last().cloned());
         let hint = "type the passphrase of this node's other keys, which the new ones get too";
         let passphrase = self
             .encryption
             .passphrase(output, &Passphrases { files }, hint)?;
         let pairs = [("api", &api_pair), ("peer", &peer_pair)];
-        let written = write(&self.folder, &pairs, passphrase.as_ref())?;
+        let written = write_pairs(&self.folder, &pairs, passphrase.as_ref())?;
         if let Ok(description) = certificate::describe(&api_pair.certificate) {
             output.say(&format!("valid until {}", description.not_after));
         }
@@ -166,12 +168,12 @@ fn describe_certificate(description: &Description) -> String {
     )
 }
 
-fn write(
+fn write_pairs(
     folder: &Path,
-    pairs: &[(&str, &Pair)],
+    pairs: &[(&str, &CertificateAndKey)],
     passphrase: Option<&Passphrase>,
 ) -> CliResult<Vec<String>> {
-    container::expect_lasting(folder)?;
+    container::expect_persistent(folder)?;
     std::fs::create_dir_all(folder).or_unwritable(folder)?;
     let mut written = Vec::new();
     for (name, pair) in pairs {

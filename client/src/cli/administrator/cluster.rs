@@ -9,7 +9,7 @@ mod members;
 mod restart;
 mod status;
 
-use admin::cluster::Start;
+use admin::cluster::ClusterStart;
 use clap::{Args, Subcommand};
 use cluster_client::clock::SystemClock;
 use cluster_client::connection::NodeAddress;
@@ -131,7 +131,7 @@ impl InitCluster {
         }
         let connections = self.remote.network.connect()?;
         let key = self.admin_key.open(output)?;
-        let start = Start {
+        let start = ClusterStart {
             connections: &connections,
             bundle: &opened.bundle,
             election: &opened.election,

@@ -7,7 +7,7 @@ use std::net::{IpAddr, ToSocketAddrs as _};
 use std::path::{Path, PathBuf};
 
 use admin::auditor::backup::archive;
-use admin::auditor::log::source::Web;
+use admin::auditor::log::source::WebSource;
 use admin::health;
 use admin::members::View;
 use admin::redaction::{Redaction, is_secret_name};
@@ -93,7 +93,7 @@ impl DebugBundle {
             };
             texts.push((format!("files/{number}-{}", safe_name(&name)), text));
         }
-        let mut redaction = Redaction::except(self.node_addresses());
+        let mut redaction = Redaction::keeping_addresses(self.node_addresses());
         for (_, text) in &mut texts {
             *text = redaction.apply(text);
         }
@@ -136,7 +136,7 @@ fn has_log_entries(text: &str) -> bool {
 
 /// A page of a node's operations address, or the error, which can help too.
 async fn fetch_page(address: &NodeAddress, page: &str) -> String {
-    let web = match Web::open(&format!("http://{address}"), None) {
+    let web = match WebSource::open(&format!("http://{address}"), None) {
         Ok(web) => web,
         Err(error) => return format!("{error}\n"),
     };

@@ -13,7 +13,7 @@ use admin::health::Site;
 use admin::members::View;
 use admin::members::checkup::{self, Check, Verdict};
 use admin::members::health::untested_nodes;
-use admin::members::phones::phones;
+use admin::members::phones::check_pages;
 use clap::Args;
 use cluster_client::bundle;
 use cluster_client::clock::{Clock as _, SystemClock};
@@ -65,7 +65,7 @@ pub(crate) struct Checkup {
     verdict: admin::health::Verdict,
     restartable: Vec<String>,
     /// The nodes that have not tested the path of a report.
-    not_checked: Vec<String>,
+    untested_nodes: Vec<String>,
 }
 
 impl Doctor {
@@ -89,7 +89,7 @@ impl Doctor {
     async fn run_checks(&self, output: Output) -> CliResult<(View, Checkup)> {
         let connections = self.network.connect()?;
         let card_sites = self.pages.iter().filter_map(|it| it.as_str().parse().ok());
-        let (view, verdict) = verdict::look(&self.network, card_sites.collect()).await?;
+        let (view, verdict) = verdict::fetch(&self.network, card_sites.collect()).await?;
         let zone_source = (!output.json).then_some(&self.network);
         let mut checkup =
             Checkup::run(&connections, &view, verdict, &self.pages, zone_source).await;
@@ -115,7 +115,7 @@ impl Checkup {
     ) -> Self {
         let now = SystemClock::start().unix();
         let mut checks = if view.responding().next().is_some() {
-            checkup::run(view, now, bundle::closes(connections).await)
+            checkup::run(view, now, bundle::closing_time(connections).await)
         } else {
             checkup::run(view, now, None)
         };
@@ -127,15 +127,15 @@ impl Checkup {
         checks.extend(check_early_reports(&early_reports, zone_source).await);
         let nodes: Vec<NodeAddress> = connections.addresses().cloned().collect();
         checks.extend(match page_hosts {
-            [] => phones(&nodes, false).await,
-            page_hosts => phones(page_hosts, true).await,
+            [] => check_pages(&nodes, false).await,
+            page_hosts => check_pages(page_hosts, true).await,
         });
         let untested = untested_nodes(view);
         Self {
             checks,
             verdict,
             restartable: checkup::restartable(view),
-            not_checked: untested.into_iter().map(str::to_owned).collect(),
+            untested_nodes: untested.into_iter().map(str::to_owned).collect(),
         }
     }
 
@@ -147,7 +147,7 @@ impl Checkup {
     pub(crate) fn json(&self) -> Value {
         let check = |it: &Check| {
             without_nulls(
-                json!({ "check": it.check, "verdict": it.verdict, "says": it.message, "mend": remedy(it) }),
+                json!({ "check": it.name, "verdict": it.verdict, "says": it.message, "mend": remedy(it) }),
             )
         };
         json!({
@@ -155,7 +155,7 @@ impl Checkup {
             "health": self.verdict,
             "checks": self.checks.iter().map(check).collect::<Vec<_>>(),
             "restartable": self.restartable,
-            "not_checked": self.not_checked,
+            "not_checked": self.untested_nodes,
         })
     }
 
@@ -170,7 +170,7 @@ impl Checkup {
             lines.push(format!("{number:>2} {mark} {}", check.message));
             lines.extend(remedy(check).map(|remedy| format!("      {remedy}")));
         }
-        lines.extend(not_checked_line(&self.not_checked));
+        lines.extend(not_checked_line(&self.untested_nodes));
         lines.push(verdict::text(&self.verdict));
         lines.push(restartable_line(&self.restartable));
         lines.join("\n")

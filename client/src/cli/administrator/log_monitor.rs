@@ -40,7 +40,7 @@ pub(crate) struct LogMonitor {
     election: Option<Election>,
     record: Record,
     /// What the file has; `None` until it was read.
-    saved: Option<Record>,
+    saved_record: Option<Record>,
 }
 
 /// The content of the file.
@@ -78,7 +78,7 @@ impl LogMonitor {
             fingerprint,
             election: None,
             record: Record::default(),
-            saved: None,
+            saved_record: None,
         }
     }
 
@@ -99,12 +99,12 @@ impl LogMonitor {
     /// Compares the log once, and remembers its newest checkpoint.
     pub(crate) async fn check(&mut self) -> Comparison {
         // A folder that cannot be used must not hide a loss, so the check is made all the same.
-        let read = self.read();
+        let read_result = self.read();
         let proven_size = self.compare().await;
-        let saved = read.and_then(|()| self.save());
+        let save_result = read_result.and_then(|()| self.save());
         let histories = self.record.histories.iter();
         let lost = histories.filter_map(|it| Some((it.lost_since?, it.parse_checkpoint()?.size)));
-        match (lost.min(), saved, proven_size) {
+        match (lost.min(), save_result, proven_size) {
             (Some((since, size)), ..) => Comparison::Differs(format!(
                 "the log had {size} entries, and since {} a majority of the nodes lacks some of them; machines may \
                  have been restored from snapshots",
@@ -207,20 +207,20 @@ impl LogMonitor {
     }
 
     fn read(&mut self) -> io::Result<()> {
-        if self.saved.is_none() {
+        if self.saved_record.is_none() {
             if let Some(bytes) = read_if_any(&Directory::open(&self.folder)?, &self.file_name())? {
                 self.record = serde_json::from_slice(&bytes)?;
             }
-            self.saved = Some(self.record.clone());
+            self.saved_record = Some(self.record.clone());
         }
         Ok(())
     }
 
     fn save(&mut self) -> io::Result<()> {
-        if self.saved.as_ref() != Some(&self.record) {
+        if self.saved_record.as_ref() != Some(&self.record) {
             let bytes = serde_json::to_vec_pretty(&self.record)?;
             write_durably(&Directory::open(&self.folder)?, &self.file_name(), &bytes)?;
-            self.saved = Some(self.record.clone());
+            self.saved_record = Some(self.record.clone());
         }
         Ok(())
     }

@@ -5,7 +5,7 @@ pub(crate) mod install;
 mod renew;
 mod service;
 
-pub(crate) use self::credentials::own_file_names;
+pub(crate) use self::credentials::per_node_file_names;
 
 use std::path::PathBuf;
 
@@ -99,7 +99,7 @@ impl Keygen {
             })?;
         let name = self
             .origin
-            .cosigner(self.id.as_str())
+            .cosigner_name(self.id.as_str())
             .or_fail(Exit::Usage, "the node's key cannot be named")?;
         let log = SecretKey::Signer(self.log_key(output)?);
         let cosigner = SecretKey::Cosigner(CosignerKey::from_seed(name, SystemRandom.seed()));

@@ -10,7 +10,7 @@ use cluster_client::connection::NodeAddress;
 use serde_json::json;
 
 use crate::cli::shared::file_io::{self, EmptyFolder};
-use crate::cli::shared::page_files::{exported, uncompressed_files};
+use crate::cli::shared::page_files::{exported_file, uncompressed_files};
 use crate::cli::shared::{CliError, CliResult, Exit, Output};
 
 /// Write the pages as files, for a web server that no node controls.
@@ -51,7 +51,7 @@ impl ExportPages {
         let target = EmptyFolder::require(&self.folder)?;
         let mut file_count = 0_usize;
         for (name, file) in uncompressed_files() {
-            write(&self.folder, &name, &exported(&name, &file, &nodes))
+            write_page(&self.folder, &name, &exported_file(&name, &file, &nodes))
                 .inspect_err(|_| target.clear())?;
             file_count = file_count.saturating_add(1);
         }
@@ -72,7 +72,7 @@ impl ExportPages {
     }
 }
 
-fn write(folder: &Path, name: &str, file: &[u8]) -> CliResult<()> {
+fn write_page(folder: &Path, name: &str, file: &[u8]) -> CliResult<()> {
     let path = match name {
         "board.html" => folder.join("index.html"),
         _ => folder.join(name),

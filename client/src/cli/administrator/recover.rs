@@ -133,7 +133,7 @@ impl StartRecovery {
         check_copy(manifest, &leaves)?;
         let key = self.admin_key.open(output)?;
         let connections = self.remote.network.connect()?.reading_with(&key);
-        let start = cluster::Start {
+        let start = cluster::ClusterStart {
             connections: &connections,
             bundle: &opened.bundle,
             election: &opened.election,
@@ -174,7 +174,7 @@ impl StartRecovery {
             format!("{origin} continues from {leaves} leaves on {nodes} nodes; {refill}\n{amendments_line}{publication}\n{headquarters}")
         })?;
         Ok(if has_only_outbox {
-            refill_summary.exit_without_new_signatures()
+            refill_summary.exit_ignoring_sign_again()
         } else {
             refill_summary.exit()
         })
@@ -183,7 +183,7 @@ impl StartRecovery {
     /// Gives the nodes the copy, and then the lost notes.
     async fn recover(
         &self,
-        start: cluster::Start<'_>,
+        start: cluster::ClusterStart<'_>,
         opened: &VerifiedElection,
         leaves: &[Vec<u8>],
         output: Output,
@@ -194,7 +194,9 @@ impl StartRecovery {
             step.or_fail(Exit::Unhealthy, "the log was not recovered")
                 .advise("fix the problem and run this command again; it continues where it stopped")
         };
-        let notes = self.sources.notes(opened, (leaves, leaves.len()), output)?;
+        let notes = self
+            .sources
+            .read_notes(opened, (leaves, leaves.len()), output)?;
         let outbox = self.outbox.folder()?;
         let out = &self.out.clone().unwrap_or_else(|| outbox.join("recovered"));
         file_io::make_folder(out)?;
@@ -309,8 +311,8 @@ pub(crate) fn open_copy(
             opened.bundle.manifests.push(bundled);
         }
     }
-    let mut with_indexes = opened.bundle.clone();
-    for bundled in &mut with_indexes.manifests {
+    let mut indexed_bundle = opened.bundle.clone();
+    for bundled in &mut indexed_bundle.manifests {
         let index = leaves.iter().position(|leaf| leaf == bundled.note.bytes());
         if let Some(index) = index.and_then(|index| u64::try_from(index).ok()) {
             bundled.leaf = Some(LeafIndex::new(index));
@@ -318,7 +320,7 @@ pub(crate) fn open_copy(
         }
     }
     let fingerprint = Fingerprint::of(*opened.election.genesis());
-    let election = Election::open(&with_indexes, fingerprint)
+    let election = Election::open(&indexed_bundle, fingerprint)
         .or_fail(Exit::Invalid, "the bundle does not fit the copy of the log")
         .advise("check the copy with `tally log verify --from DIR`, and use the bundle in it")?;
     opened.election = Arc::new(election);

@@ -11,7 +11,7 @@ use admin::members::View;
 use admin::members::checkup::{Check, Verdict};
 use cluster_client::connection::{Connections, NodeAddress};
 
-use crate::cli::shared::page_files::{self, exported, exported_nodes};
+use crate::cli::shared::page_files::{self, exported_file, exported_nodes};
 
 pub(super) const SCRIPTS_CHECK: &str = "scripts";
 
@@ -68,12 +68,12 @@ pub(super) async fn compare_once(
 ) -> Comparison {
     let named_sites = sites.iter().map(|it| (it.to_string(), Ok(it.clone())));
     let comparing = differences(named_sites.collect(), ca_pem);
-    let (before, differences) = futures::join!(View::fetch(connections), comparing);
+    let (view_before, differences) = futures::join!(View::fetch(connections), comparing);
     let files_differ = differences
         .iter()
         .any(|(_, it)| matches!(it, Difference::Files(_)));
     let must_match = files_differ
-        && must_serve_our_scripts(&before)
+        && must_serve_our_scripts(&view_before)
         && must_serve_our_scripts(&View::fetch(connections).await);
     let check = to_check(&differences, must_match);
     match check.verdict {
@@ -140,7 +140,9 @@ fn compare(expected: &BTreeMap<String, Vec<u8>>, download: Download) -> Option<D
     };
     let differs = |name: &str, file: &[u8]| match (responses.get(&url_path(name)), &nodes) {
         (Some(FileResponse::File(bytes)), None) => bytes != file,
-        (Some(FileResponse::File(bytes)), Some(nodes)) => *bytes != exported(name, file, nodes),
+        (Some(FileResponse::File(bytes)), Some(nodes)) => {
+            *bytes != exported_file(name, file, nodes)
+        }
         // Nodes may show the desks only to the networks of headquarters.
         (Some(FileResponse::Forbidden), _) => name != "desk.html",
         (Some(FileResponse::Missing) | None, _) => true,
@@ -197,12 +199,12 @@ mod tests {
     }
 
     /// The paths that differ on a server with exported pages for `nodes`, or on a node, after one change.
-    fn differing(nodes: &[&str], change: Option<(&str, FileResponse)>) -> Vec<String> {
+    fn differing_paths(nodes: &[&str], change: Option<(&str, FileResponse)>) -> Vec<String> {
         let nodes: Vec<String> = nodes.iter().map(ToString::to_string).collect();
         let mut responses = BTreeMap::new();
         for (name, mut file) in expected() {
             if !nodes.is_empty() {
-                file = exported(&name, &file, &nodes);
+                file = exported_file(&name, &file, &nodes);
             }
             responses.insert(url_path(&name), FileResponse::File(file));
         }
@@ -217,15 +219,15 @@ mod tests {
     #[test]
     fn compare_names_changed_files_of_nodes_and_of_exported_pages() {
         for nodes in [&[][..], &["https://n1.example:443", "https://[::1]:7100"]] {
-            assert_eq!(differing(nodes, None), [""; 0]);
+            assert_eq!(differing_paths(nodes, None), [""; 0]);
             let desk = Some(("/desk", FileResponse::Forbidden));
-            assert_eq!(differing(nodes, desk), [""; 0]);
+            assert_eq!(differing_paths(nodes, desk), [""; 0]);
             for file in [
                 FileResponse::File("b".into()),
                 FileResponse::Missing,
                 FileResponse::Forbidden,
             ] {
-                assert_eq!(differing(nodes, Some(("/a.js", file))), ["/a.js"]);
+                assert_eq!(differing_paths(nodes, Some(("/a.js", file))), ["/a.js"]);
             }
         }
     }
@@ -233,7 +235,10 @@ mod tests {
     #[test]
     fn compare_accepts_no_script_in_the_list_of_nodes() {
         let nodes = ["https://n1.example:443\nalert(1)//:1"];
-        assert_eq!(differing(&nodes, None), ["/desk", "/report", "/worker.js"]);
+        assert_eq!(
+            differing_paths(&nodes, None),
+            ["/desk", "/report", "/worker.js"]
+        );
     }
 
     #[test]
@@ -249,11 +254,11 @@ mod tests {
                 nodes: nodes.into(),
             })
         };
-        let expected = files::VERSION;
-        assert!(check([expected; 3], &[]));
-        assert!(!check([expected, expected, "9"], &[]));
-        assert!(!check([expected, expected, "9"], &[expected, "9"]));
-        assert!(check([expected, expected, "9"], &[expected]));
+        let our_version = files::VERSION;
+        assert!(check([our_version; 3], &[]));
+        assert!(!check([our_version, our_version, "9"], &[]));
+        assert!(!check([our_version, our_version, "9"], &[our_version, "9"]));
+        assert!(check([our_version, our_version, "9"], &[our_version]));
     }
 
     #[test]

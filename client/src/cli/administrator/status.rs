@@ -37,12 +37,12 @@ pub(super) struct StatusReport {
     view: View,
     verdict: Verdict,
     /// Nodes that were asked and have no vote.
-    outsiders: Vec<String>,
+    non_voter_lines: Vec<String>,
 }
 
 impl ShowStatus {
     pub(crate) async fn run(self, output: Output) -> CliResult {
-        let (view, verdict) = verdict::look(&self.network, Vec::new()).await?;
+        let (view, verdict) = verdict::fetch(&self.network, Vec::new()).await?;
         let report = StatusReport::new(view, verdict);
         output.result("tally.status/v1", &report.json(), || report.text())?;
         Ok(health_exit(report.problems().is_empty(), &report.view))
@@ -57,10 +57,10 @@ impl StatusReport {
 
     fn new(view: View, verdict: Verdict) -> Self {
         let voters = health::voters(&view);
-        let is_outsider = |it: &&NodeStatus| !voters.is_empty() && !voters.contains(&it.ordinal);
-        let outsiders = view.statuses().filter(is_outsider);
+        let is_non_voter = |it: &&NodeStatus| !voters.is_empty() && !voters.contains(&it.ordinal);
+        let non_voters = view.statuses().filter(is_non_voter);
         Self {
-            outsiders: outsiders
+            non_voter_lines: non_voters
                 .map(|it| format!("{} is {} and has no vote", it.node, it.role))
                 .collect(),
             verdict,
@@ -69,7 +69,7 @@ impl StatusReport {
     }
 
     fn problems(&self) -> Vec<String> {
-        [self.verdict.faults(), self.outsiders.clone()].concat()
+        [self.verdict.faults(), self.non_voter_lines.clone()].concat()
     }
 
     pub(super) fn json(&self) -> Value {
@@ -131,10 +131,10 @@ impl StatusReport {
             ]
         };
         let not_checked = not_checked_line(&health::untested_nodes(&self.view));
-        let word = not_checked.as_ref().map_or("healthy", |_| "no fault found");
-        let healthy = format!("{word}: every node answers, one leads, all agree and cosign");
+        let health_word = not_checked.as_ref().map_or("healthy", |_| "no fault found");
+        let healthy = format!("{health_word}: every node answers, one leads, all agree and cosign");
         let mut lines = vec![table(header, self.view.nodes.iter().map(row))];
-        lines.extend(self.outsiders.iter().map(|it| format!("! {it}")));
+        lines.extend(self.non_voter_lines.iter().map(|it| format!("! {it}")));
         lines.push(verdict::text(&self.verdict));
         lines.extend(self.problems().is_empty().then_some(healthy));
         lines.extend(not_checked);
@@ -290,7 +290,7 @@ mod tests {
     /// Problems that a node reports about itself are shown even if it is ready.
     #[test]
     fn a_node_that_is_not_well_by_its_own_word_is_named() {
-        let slow = NodeStatus {
+        let clock_behind = NodeStatus {
             checks: checks(
                 "clock_differs",
                 "warning",
@@ -306,7 +306,7 @@ mod tests {
             ),
             ..status(2, 1)
         };
-        let cluster = cluster([Ok(status(1, 1)), Ok(drained), Ok(slow)]);
+        let cluster = cluster([Ok(status(1, 1)), Ok(drained), Ok(clock_behind)]);
         assert_eq!(
             cluster.problems(),
             ["n3 fails its check \"clock\": 3600 s behind the other nodes' clocks."]

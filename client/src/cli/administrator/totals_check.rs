@@ -11,7 +11,7 @@ use cluster_client::connection::Connections;
 use proto::v1::GetResultsRequest;
 
 use crate::cli::auditor::results;
-use crate::cli::shared::agreement::figures_in;
+use crate::cli::shared::agreement::comparable_figures;
 
 const CHECK_INTERVAL: Duration = Duration::from_secs(15);
 const TIMEOUT: Duration = Duration::from_secs(2);
@@ -24,16 +24,16 @@ pub(super) async fn watch(connections: Connections, on_result: impl Fn(Compariso
     };
     let ask_all = async || {
         let answers = connections.all(TIMEOUT, |channel| {
-            results::ask(&connections, channel, &request)
+            results::fetch_from_node(&connections, channel, &request)
         });
         let answers = answers.await.into_iter();
         answers
-            .map(|(node, it)| (node.to_string(), it.ok().map(figures_in)))
+            .map(|(node, it)| (node.to_string(), it.ok().map(comparable_figures)))
             .collect()
     };
     let mut differs = false;
     loop {
-        let comparison = judge(&[ask_all().await, ask_all().await, ask_all().await]);
+        let comparison = compare_rounds(&[ask_all().await, ask_all().await, ask_all().await]);
         if !differs || !matches!(comparison, Comparison::Unknown(_)) {
             differs = comparison.differs();
             on_result(comparison);
@@ -44,8 +44,9 @@ pub(super) async fn watch(connections: Connections, on_result: impl Fn(Compariso
 
 type Answers<F> = Vec<(String, Option<F>)>;
 
-fn judge<F: PartialEq>([before, now, after]: &[Answers<F>; 3]) -> Comparison {
-    let Some(expected) = most_common(before).filter(|it| most_common(after) == Some(it)) else {
+fn compare_rounds<F: PartialEq>([before, now, after]: &[Answers<F>; 3]) -> Comparison {
+    let Some(expected) = majority_figures(before).filter(|it| majority_figures(after) == Some(it))
+    else {
         return Comparison::Unknown("most nodes gave no steady totals".to_owned());
     };
     let answered = now
@@ -59,8 +60,7 @@ fn judge<F: PartialEq>([before, now, after]: &[Answers<F>; 3]) -> Comparison {
     }
 }
 
-/// The figures of more than half of the nodes.
-fn most_common<F: PartialEq>(answers: &Answers<F>) -> Option<&F> {
+fn majority_figures<F: PartialEq>(answers: &Answers<F>) -> Option<&F> {
     let figures = || answers.iter().filter_map(|(_, it)| it.as_ref());
     figures().find(|one| figures().filter(|other| other == one).count() > answers.len() / 2)
 }
@@ -70,15 +70,18 @@ mod tests {
     use super::*;
 
     /// Each digit is a node's figure, and 0 is no answer.
-    fn judged(rounds: [&str; 3]) -> Comparison {
+    fn compare_digits(rounds: [&str; 3]) -> Comparison {
         let answer = |(node, figure)| (format!("n{node}"), Some(figure).filter(|it| *it != '0'));
-        judge(&rounds.map(|round| (1..).zip(round.chars()).map(answer).collect()))
+        compare_rounds(&rounds.map(|round| (1..).zip(round.chars()).map(answer).collect()))
     }
 
     #[test]
     fn judge_names_the_node_with_other_totals() {
         let sentence = "the node at n1 publishes other totals than most nodes";
-        assert_eq!(judged(["955"; 3]), Comparison::Differs(sentence.to_owned()));
+        assert_eq!(
+            compare_digits(["955"; 3]),
+            Comparison::Differs(sentence.to_owned())
+        );
     }
 
     #[test]
@@ -89,7 +92,7 @@ mod tests {
             ["055"; 3],
             ["095"; 3],
         ] {
-            assert!(!judged(rounds).differs(), "{rounds:?}");
+            assert!(!compare_digits(rounds).differs(), "{rounds:?}");
         }
     }
 }

@@ -13,7 +13,7 @@ use crate::cli::shared::installed_docs::with_doc_paths;
 use crate::cli::shared::{CliResult, Exit, NetworkFlags, OrFail, file_io};
 
 /// Asks the nodes. If `card_sites` is empty, the cards' addresses are those of the environment.
-pub(super) async fn look(
+pub(super) async fn fetch(
     network: &NetworkFlags,
     mut card_sites: Vec<Site>,
 ) -> CliResult<(View, Verdict)> {
@@ -23,20 +23,20 @@ pub(super) async fn look(
         card_sites.extend(
             ["TALLY_PAGES", "TALLY_SECOND_PAGES"]
                 .into_iter()
-                .filter_map(variable),
+                .filter_map(parse_env),
         );
     }
     let monitor = Monitor::new(Targets {
         nodes: network.nodes.clone(),
         ca_pem: ca_pem.clone(),
         card_sites: [card_sites.first().cloned(), card_sites.get(1).cloned()],
-        results_site: variable("TALLY_READERS"),
+        results_site: parse_env("TALLY_READERS"),
         backups: None,
     });
     let fingerprint =
-        variable::<String>("TALLY_FINGERPRINT").and_then(|it| Fingerprint::parse(&it).ok());
-    let memory = variable("TALLY_STATE").zip(fingerprint);
-    let mut log_monitor = memory
+        parse_env::<String>("TALLY_FINGERPRINT").and_then(|it| Fingerprint::parse(&it).ok());
+    let monitor_settings = parse_env("TALLY_STATE").zip(fingerprint);
+    let mut log_monitor = monitor_settings
         .map(|(folder, fingerprint)| LogMonitor::new(folder, connections.clone(), fingerprint));
     let comparing = async {
         let log = OptionFuture::from(log_monitor.as_mut().map(LogMonitor::check));
@@ -50,7 +50,7 @@ pub(super) async fn look(
         }
     };
     let monitor = monitor.or_fail(Exit::Usage, "cannot set up the connections")?;
-    Ok(monitor.look(Box::pin(comparing)).await)
+    Ok(monitor.check_once(Box::pin(comparing)).await)
 }
 
 /// The verdict's lines, with the runbooks' paths on this machine.
@@ -62,7 +62,7 @@ pub(super) fn text(verdict: &Verdict) -> String {
 }
 
 /// A value that cannot be used leaves out its check. It must not keep a command from judging the nodes.
-fn variable<T: FromStr>(name: &str) -> Option<T> {
+fn parse_env<T: FromStr>(name: &str) -> Option<T> {
     std::env::var(name)
         .ok()
         .filter(|it| !it.is_empty())?

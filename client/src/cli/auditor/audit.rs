@@ -67,11 +67,11 @@ pub(crate) struct Audit {
 
 impl Audit {
     pub(crate) fn run(self, output: Output) -> CliResult {
-        if simple_count::is_snapshot_file(&self.release) {
+        if simple_count::is_count_file(&self.release) {
             return simple_count::run(&self.release, self.office.as_deref(), self.units, output);
         }
         let rules = match &self.rules {
-            Some(file) => file_io::read_lines(file, ElectionRules::parse)?
+            Some(file) => file_io::parse_lines(file, ElectionRules::parse)?
                 .or_fail(Exit::Usage, "the rules cannot be read")?,
             None => ElectionRules::iowa_2020_published(),
         };
@@ -82,9 +82,9 @@ impl Audit {
         let audit = AuditResult::of(&rules, &roster_files.roster, &series)
             .or_fail(Exit::Usage, what)?
             .ok_or_else(|| CliError::usage("there is no release to audit"))?;
-        let report = self.report(&audit, &rules);
-        output.result("tally.audit/v1", &report, || {
-            report_text(&audit, &rules, self.units)
+        let audit_json = self.to_json(&audit, &rules);
+        output.result("tally.audit/v1", &audit_json, || {
+            audit_text(&audit, &rules, self.units)
         })
     }
 
@@ -112,7 +112,7 @@ impl Audit {
         Ok((roster_files, Series::of(snapshots)))
     }
 
-    fn report(&self, audit: &AuditResult, rules: &ElectionRules) -> Value {
+    fn to_json(&self, audit: &AuditResult, rules: &ElectionRules) -> Value {
         let codes = FindingCode::ALL.into_iter();
         let codes = codes.filter(|code| occurs_in_release(*code));
         let counts = codes.clone().map(|code| (code.as_str(), audit.count(code)));
@@ -156,9 +156,9 @@ impl Audit {
 const fn occurs_in_release(code: FindingCode) -> bool {
     !matches!(
         code,
-        FindingCode::Must
-            | FindingCode::Should
-            | FindingCode::AboveRoster
+        FindingCode::RequiredSumDiffers
+            | FindingCode::ExpectedSumDiffers
+            | FindingCode::MoreVotesThanVoters
             | FindingCode::NoVotes
             | FindingCode::MissingGroup
     )
@@ -172,7 +172,7 @@ fn totals(rules: &SheetRules, audit: &AuditResult) -> Value {
         group.map_or_default(ToString::to_string)
     };
     let vote_totals = |sum: &Sum| {
-        let count = |row: &ResultRow| row.of(rules, sum);
+        let count = |row: &ResultRow| row.sum_of(rules, sum);
         let groups = rows.iter().map(|row| (name(row), count(row)));
         let sum = rows.iter().map(count).fold(0, u64::saturating_add);
         (groups.collect::<Value>(), sum)
@@ -185,13 +185,13 @@ fn totals(rules: &SheetRules, audit: &AuditResult) -> Value {
             .then(|| (groups.collect::<Value>(), format(&sum)))
             .unzip()
     };
-    let Some(alignments) = rules.award().map(AwardRules::reads) else {
+    let Some(alignments) = rules.award().map(AwardRules::inputs) else {
         return Value::Null;
     };
     let (first_votes, first_sum) = vote_totals(&alignments.first);
     let (final_votes, final_sum) = vote_totals(&alignments.last);
     let (sde, sde_sum) = equivalents(|sde| sde.decimal(4));
-    let (exact, exact_sum) = equivalents(Score::exact);
+    let (exact, exact_sum) = equivalents(Score::fraction_text);
     let sums = json!({
         "first_alignment": first_sum,
         "final_alignment": final_sum,
@@ -213,12 +213,13 @@ fn national_seats(rules: &ElectionRules, audit: &AuditResult) -> Vec<(String, u6
         return Vec::new();
     }
     let contest = rules.only_contest();
-    let Some(national) = contest.and_then(|it| caucus::national(it, &audit.results)) else {
+    let Some(national) = contest.and_then(|it| caucus::allocate_national(it, &audit.results))
+    else {
         return Vec::new();
     };
     let groups = rules.groups().iter();
     let mut delegates: Vec<(String, u64)> = groups
-        .map(|group| (group.id.to_string(), national.of(&group.id).get()))
+        .map(|group| (group.id.to_string(), national.seats_of(&group.id).get()))
         .filter(|(_, seats)| *seats > 0)
         .collect();
     delegates.sort_by(|one, other| other.1.cmp(&one.1).then_with(|| one.0.cmp(&other.0)));
@@ -227,7 +228,7 @@ fn national_seats(rules: &ElectionRules, audit: &AuditResult) -> Vec<(String, u6
 
 /// The report for people: the totals, how well the rules explain the awards, and every contradiction, the most serious
 /// first.
-fn report_text(audit: &AuditResult, rules: &ElectionRules, show_all: bool) -> String {
+fn audit_text(audit: &AuditResult, rules: &ElectionRules, show_all: bool) -> String {
     let share = |fraction: Fraction| match fraction.percent() {
         Some(percent) => format!("{fraction} ({percent} %)"),
         None => fraction.to_string(),

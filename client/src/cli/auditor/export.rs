@@ -136,7 +136,8 @@ impl ExportResults {
         for file in &downloads {
             self.check(file)?;
         }
-        let (is_confirmed, provenance) = compare(&connections, &request, &source, &downloads).await;
+        let (is_confirmed, provenance) =
+            confirm_with_nodes(&connections, &request, &source, &downloads).await;
         if self.reader.reads_embargoed(&self.network).await {
             warn("exports have only published figures; `tally results --unreleased` shows all");
         }
@@ -246,7 +247,7 @@ fn file_text(path: &Path, metadata: &v1::ExportHead) -> String {
 }
 
 /// Whether most nodes make the same files, and a sentence that says so.
-async fn compare(
+async fn confirm_with_nodes(
     connections: &Connections,
     request: &v1::GetExportRequest,
     source: &str,
@@ -255,20 +256,20 @@ async fn compare(
     let ask = async |channel| {
         let stream = open_stream(connections, channel, request).await?;
         let files = read_files(stream.into_inner()).await?;
-        Ok(tonic::Response::new(contents(&files)))
+        Ok(tonic::Response::new(without_times(&files)))
     };
     let size = downloads.first().map_or(0, |(head, _)| head.tree_size);
     if request.local {
         return (false, format!("results at {size} leaves, says {source}"));
     }
-    let expected = contents(downloads);
+    let expected = without_times(downloads);
     let agreement = Agreement::count(connections, ask, |it| it == expected).await;
     let text = format!("results at {size} leaves, {}", agreement.text(source));
     (agreement.is_majority(), text)
 }
 
 /// The files without their times, because each node states when it has made them.
-fn contents(files: &[ExportFile]) -> Vec<String> {
+fn without_times(files: &[ExportFile]) -> Vec<String> {
     let is_time = |part: &&str| {
         part.trim_end_matches(['"', ',', '\r', '\n'])
             .parse::<jiff::Timestamp>()
@@ -398,7 +399,7 @@ mod tests {
         let [first, later, other] = [("00", 7), ("01", 7), ("00", 8)].map(|(second, votes)| {
             let time = format!("2028-01-31T19:00:{second}Z");
             let text = format!("Ash,{votes},{time}\r\n{{\"generated\": \"{time}\"}}");
-            contents(&[(v1::ExportHead::default(), text.into_bytes())])
+            without_times(&[(v1::ExportHead::default(), text.into_bytes())])
         });
         assert_eq!(first, later);
         assert_ne!(first, other);

@@ -84,7 +84,7 @@ impl Outlook {
     }
 }
 
-const UNPUBLISHED_NOTE: &str = "These are all recorded figures, published or not. For the published ones, see `tally results`.";
+const UNPUBLISHED_NOTICE: &str = "These are all recorded figures, published or not. For the published ones, see `tally results`.";
 
 fn contests_text(outcomes: &[v1::Outcome]) -> String {
     let lines = outcomes.iter();
@@ -102,7 +102,7 @@ fn contests_text(outcomes: &[v1::Outcome]) -> String {
             open_contests.join("; ")
         ),
     };
-    format!("{}\n\n{UNPUBLISHED_NOTE}\n{verdict}", lines.join("\n"))
+    format!("{}\n\n{UNPUBLISHED_NOTICE}\n{verdict}", lines.join("\n"))
 }
 
 fn outlook_text(outlook: &v1::Outlook, wording: &Wording) -> String {
@@ -128,7 +128,7 @@ fn outlook_text(outlook: &v1::Outlook, wording: &Wording) -> String {
             "Signed records that differ from the figures that count, and are not settled:";
         sections.push(std::iter::once(heading.to_owned()).chain(lines).collect());
     }
-    sections.extend(outlook.unreleased.then(|| UNPUBLISHED_NOTE.to_owned()));
+    sections.extend(outlook.unreleased.then(|| UNPUBLISHED_NOTICE.to_owned()));
     sections.join("\n\n")
 }
 

@@ -7,7 +7,7 @@ use clap::Args;
 use cluster_client::connection::{CallResult, Connections};
 use jiff::tz::TimeZone;
 use proto::v1;
-use results::{Official, percent_rounded_down};
+use results::{OfficialStatus, percent_rounded_down};
 use serde::{Serialize, Serializer};
 use serde_json::{Value, json};
 use spreadsheet::past_results::Equivalents;
@@ -15,7 +15,7 @@ use tlog::UnixSeconds;
 use tonic::transport::Channel;
 
 use super::contest::{self, ContestFlag};
-use crate::cli::shared::agreement::{Agreement, figures_in};
+use crate::cli::shared::agreement::{Agreement, comparable_figures};
 use crate::cli::shared::args::{MAX_ANSWER_BYTES, NetworkFlags};
 use crate::cli::shared::contests::headline;
 use crate::cli::shared::output::counted;
@@ -63,6 +63,7 @@ pub(crate) struct Results {
 /// Results from a node, with two percentages. `sde` is exact as a fraction; its text has four decimals.
 #[derive(Debug, Serialize)]
 pub(crate) struct Snapshot {
+    /// The node's answer, as it was sent.
     #[serde(flatten)]
     wire: v1::ResultsSnapshot,
     percent_reporting: String,
@@ -89,9 +90,10 @@ impl Results {
         };
         let mut snapshot = Snapshot::from(fetch(&connections, request.clone()).await?);
         if snapshot.wire.linearizable {
-            let figures = figures_in(snapshot.wire.clone());
-            let ask = |channel| ask(&connections, channel, &request);
-            let agreement = Agreement::count(&connections, ask, |it| figures_in(it) == figures);
+            let figures = comparable_figures(snapshot.wire.clone());
+            let ask = |channel| fetch_from_node(&connections, channel, &request);
+            let agreement =
+                Agreement::count(&connections, ask, |it| comparable_figures(it) == figures);
             snapshot.agreement = Some(agreement.await);
         }
         let wording = snapshot.wording(output, &self.network).await;
@@ -110,12 +112,12 @@ pub(crate) async fn fetch(
     request: v1::GetResultsRequest,
 ) -> CliResult<v1::ResultsSnapshot> {
     connections
-        .any(|channel| ask(connections, channel, &request))
+        .any(|channel| fetch_from_node(connections, channel, &request))
         .await
         .map_err(|error| contest::no_answer("fetch the results", &error))
 }
 
-pub(crate) async fn ask(
+pub(crate) async fn fetch_from_node(
     connections: &Connections,
     channel: Channel,
     request: &v1::GetResultsRequest,
@@ -144,7 +146,7 @@ impl From<v1::ResultsSnapshot> for Snapshot {
 }
 
 fn area_text(area: &v1::AreaResult) -> String {
-    let remark = impossible_text(area.units_impossible).map(|text| format!("\n{text}"));
+    let remark = impossible_units_text(area.units_impossible).map(|text| format!("\n{text}"));
     format!(
         "{} ({}), {} of {} precincts reported, {} confirmed\n{}{}",
         area.name,
@@ -173,7 +175,7 @@ fn ranked_table(
     format!("{headline}\n{}", totals_table(&rows, recomputed, verified))
 }
 
-fn impossible_text(units: u64) -> Option<String> {
+fn impossible_units_text(units: u64) -> Option<String> {
     let precincts = counted(units, "precinct");
     (units > 0).then(|| format!("these sums include {precincts} whose figures cannot be right"))
 }
@@ -213,7 +215,7 @@ impl Snapshot {
         let withdrawn = self.wire.statewide.iter();
         let withdrawn = withdrawn.filter(|row| self.wire.withdrawn.contains(&row.group));
         sections.extend(withdrawn.map(|row| format!("{} has withdrawn", row.name)));
-        sections.extend(self.wire.units_impossible.and_then(impossible_text));
+        sections.extend(self.wire.units_impossible.and_then(impossible_units_text));
         // The headline of a count has its delegates.
         if wire.national_open.is_none() {
             sections.extend(self.national_text(wording));
@@ -292,7 +294,7 @@ impl Snapshot {
     /// How official the results are, and when two publishers certified them.
     fn official_text(&self, wording: &Wording) -> String {
         let official = self.wire.summary.as_ref();
-        let official = official.and_then(|it| Official::parse(&it.official));
+        let official = official.and_then(|it| OfficialStatus::parse(&it.official));
         let certification = self.wire.certification.map(|certification| {
             let time = wording.time(UnixSeconds::new(certification.time));
             match official {
@@ -450,12 +452,12 @@ pub(crate) fn contest_totals<'r>(
 
 pub(crate) fn row_json(rules: &SheetRules, row: &ResultRow) -> Value {
     let group = row.group.as_ref().map(ToString::to_string);
-    let result = || row.of(rules, rules.form().result());
+    let result = || row.sum_of(rules, rules.form().result());
     if let Some(award) = rules.award() {
         return json!({
             "group": group,
-            "first_alignment": row.of(rules, &award.reads().first),
-            "final_alignment": row.of(rules, &award.reads().last),
+            "first_alignment": row.sum_of(rules, &award.inputs().first),
+            "final_alignment": row.sum_of(rules, &award.inputs().last),
             "delegates": result(),
             "sde": row.sde.decimal(4),
         });

@@ -9,7 +9,7 @@ use files::dates::zone_name;
 use jiff::tz::TimeZone;
 use ledger::{Memory, View};
 use print::statement::{CoveredLog, Document};
-use results::Official;
+use results::OfficialStatus;
 use serde_json::json;
 
 use super::canvass::summary_text;
@@ -60,14 +60,14 @@ const READ_ERROR: &str = "cannot read the result from the log";
 
 impl PrintStatement {
     pub(crate) async fn run(self, output: Output) -> CliResult {
-        let (log, state) = self.source.read(output, replay).await?;
+        let (log, state) = self.source.read(output, replay_to_certification).await?;
         let view = View::new(&state);
         let zone = self.zone().await;
         let document = Document::read(&view, &log, &zone).or_fail(Exit::Failed, READ_ERROR)?;
         let mut document =
             document.ok_or_else(|| CliError::new(Exit::CannotVerify, "the log is empty"))?;
         document.lists_precincts = self.precincts;
-        document.readers = self.readers.address();
+        document.site_url = self.readers.address();
         let statement = document
             .statement(self.paper.into())
             .or_fail(Exit::Failed, READ_ERROR)?;
@@ -87,8 +87,8 @@ impl PrintStatement {
             "file": file.to_string(),
             "sha256": hash,
             "leaves": log.size.get(),
-            "certified": official != Official::Unofficial,
-            "corrected": official == Official::Corrected,
+            "certified": official != OfficialStatus::Unofficial,
+            "corrected": official == OfficialStatus::Corrected,
             "official": official.as_str(),
             "time_zone": zone_name(&zone),
             "summary": summary,
@@ -98,8 +98,8 @@ impl PrintStatement {
         output.result("tally.statement/v1", &value, || {
             let status_text = status_text(official, &document);
             let canvass = summary_text(&document.canvass);
-            let is_old = !log.later_records.is_empty();
-            let heading = if is_old {
+            let has_later_records = !log.later_records.is_empty();
+            let heading = if has_later_records {
                 "At the certification:\n"
             } else {
                 ""
@@ -112,7 +112,7 @@ impl PrintStatement {
                 "the statement has figures that are under embargo: only you can read the file; keep it off web servers",
             );
         }
-        Ok(Exit::Failed.or_done_if(official != Official::Corrected))
+        Ok(Exit::Failed.or_done_if(official != OfficialStatus::Corrected))
     }
 
     fn write(&self, pdf: &[u8], log: &CoveredLog) -> CliResult<()> {
@@ -120,7 +120,7 @@ impl PrintStatement {
         if old_pdf.as_deref() == Some(pdf) {
             return Ok(());
         }
-        if old_pdf.is_some() && log.official == Official::Corrected {
+        if old_pdf.is_some() && log.official == OfficialStatus::Corrected {
             let what = format!(
                 "Corrected since certification: `{}` is out of date, and was not replaced",
                 self.out.display()
@@ -166,12 +166,12 @@ fn warn_of_later_records(log: &CoveredLog, document: &Document<'_>) {
 }
 
 /// How official the results are at the end of the log, and what that means for the statement.
-fn status_text(official: Official, document: &Document<'_>) -> String {
+fn status_text(official: OfficialStatus, document: &Document<'_>) -> String {
     let status_text = document.status();
-    if official == Official::Certified {
+    if official == OfficialStatus::Certified {
         return status_text;
     }
-    let advice = if official == Official::Corrected {
+    let advice = if official == OfficialStatus::Corrected {
         "\nA figure, a name, the roster, a withdrawal or an outcome has changed. For a current statement, close and certify again."
     } else {
         ""
@@ -180,7 +180,7 @@ fn status_text(official: Official, document: &Document<'_>) -> String {
 }
 
 /// Verifies the whole log, and returns the state at its latest certification, or else at its end.
-fn replay(path: &Path, trust: &BundleFlags) -> CliResult<(CoveredLog, Memory)> {
+fn replay_to_certification(path: &Path, trust: &BundleFlags) -> CliResult<(CoveredLog, Memory)> {
     let folder = Folder::at(path);
     let (bundle, election) = election_of(&folder, trust)?;
     let log = verify_and_read(&folder, &bundle, &election, |_, state| {

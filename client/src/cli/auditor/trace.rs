@@ -51,6 +51,7 @@ pub(crate) struct Trace {
 /// A node's answer about the unit, and the state of the receipt.
 #[derive(Debug, Serialize)]
 struct TracedUnit {
+    /// The node's answer, without the row that was moved to `unit`.
     #[serde(flatten)]
     wire: v1::UnitTrace,
     unit: v1::UnitResult,
@@ -142,7 +143,7 @@ impl Trace {
 
 fn trace_failure(unit: &str, error: &Error) -> CliError {
     let action = format!("fetch the trace of `{unit}`");
-    if !current_report::says_unknown(error) {
+    if !current_report::is_unknown_unit_error(error) {
         return contest::no_answer(&action, error);
     }
     CliError::new(Exit::NoAnswer, format!("cannot {action}"))

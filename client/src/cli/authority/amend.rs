@@ -147,7 +147,7 @@ impl AmendElection {
             let mut group = new_group(input, &groups)?;
             if let Some(contest) = contest {
                 let local_id = contest_rules.part_group(&group.id).unwrap_or(group.id);
-                group.id = import::election::fitted(contest, &local_id);
+                group.id = import::election::truncated_id(contest, &local_id);
             }
             let qualified_id = contest_rules.whole_group(&group.id);
             edits.push(new_edit(EditSubject::NewGroup(qualified_id), &group.name)?);
@@ -273,14 +273,14 @@ fn find_district(roster: &Roster, input: &str) -> CliResult<DistrictId> {
     let word = input.split_whitespace().next_back().unwrap_or_default();
     let ids: Vec<&str> = districts.iter().map(|it| it.as_str()).collect();
     let found = DistrictId::find(word, &districts).cloned();
-    found.ok_or_else(|| CliError::unknown("district", &input, ids.iter()))
+    found.ok_or_else(|| CliError::unknown_name("district", &input, ids.iter()))
 }
 
 /// A candidate with the given id, or with the one that an import would make.
 fn new_group(input: &str, groups: &[Group]) -> CliResult<Group> {
     let (id, name) = match input.split_once('=') {
         Some((id, name)) => (GroupId::parse(id.trim()).ok(), name),
-        None => (import::election::added_id(input, groups), input),
+        None => (import::election::new_candidate_id(input, groups), input),
     };
     let name = name.to_owned();
     id.map(|id| Group { id, name }).ok_or_else(|| {
@@ -318,7 +318,7 @@ fn check_applicable(edits: &[Edit], election: &Election) -> CliResult<()> {
     let mut roster = latest.roster().clone();
     let mut past_edits = election.edits().to_vec();
     for edit in edits {
-        if let Some(owner) = edit.other_owner(&rules, &past_edits, text::words) {
+        if let Some(owner) = edit.group_with_same_name(&rules, &past_edits, text::words) {
             let name = edit.text();
             let kind = rules.group(owner).map_or("contest", |_| "candidate");
             let why = format!("`{name}` is or was the name of {kind} `{owner}`");

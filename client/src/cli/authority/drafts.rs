@@ -98,8 +98,8 @@ pub(super) fn write_first_version(
         .advise("correct `first-results` in the rule file")?;
     let now = SystemClock::start().unix();
     let draft = setup::draft(&plan, None, SystemRandom.id(), now)?;
-    plan::warn_of_log_keys(&draft.content);
-    write(output, &draft, folder, Vec::new())
+    plan::warn_of_separate_log_keys(&draft.content);
+    save_and_print(output, &draft, folder, Vec::new())
 }
 
 impl NextVersion {
@@ -117,13 +117,13 @@ impl NextVersion {
                     .advise("edit the plan or the files that it names, then run the command again"),
             );
         }
-        write(output, &draft, &self.out, differences)
+        save_and_print(output, &draft, &self.out, differences)
     }
 }
 
 impl MakeChairKeys {
     pub(crate) fn run(self, output: Output) -> CliResult {
-        container::expect_lasting(&self.out)?;
+        container::expect_persistent(&self.out)?;
         let roster = input_files::read_roster(&self.roster)?;
         let chairs = self.out.join("chairs");
         let roll_file = self.out.join("roll.txt");
@@ -134,7 +134,7 @@ impl MakeChairKeys {
         }
         let progress = Progress::for_keys(output, &roster);
         let unit_keys =
-            setup::make_units(&self.election, &roster, self.vouchers, &mut SystemRandom)?;
+            setup::make_unit_keys(&self.election, &roster, self.vouchers, &mut SystemRandom)?;
         let roll = setup::make_roll(&unit_keys)?;
         setup::write_chairs(&unit_keys, &self.out).map_err(|error| write_failure(&error))?;
         drop(progress);
@@ -179,7 +179,12 @@ impl WriteSuccessors {
     }
 }
 
-fn write(output: Output, draft: &Draft, folder: &Path, differences: Vec<String>) -> CliResult {
+fn save_and_print(
+    output: Output,
+    draft: &Draft,
+    folder: &Path,
+    differences: Vec<String>,
+) -> CliResult {
     setup::write_draft(draft, folder).map_err(|error| write_failure(&error))?;
     let content = &draft.content;
     let hash = tlog::sha256(content.text().as_bytes());
@@ -190,7 +195,7 @@ fn write(output: Output, draft: &Draft, folder: &Path, differences: Vec<String>)
         .with("version", content.version)
         .with("text_hash", b64::encode_hash(&hash))
         .with_nonempty("fingerprint", fingerprint)
-        .with("authority", setup::authority_words(content))
+        .with("authority", setup::authority_threshold_text(content))
         .with("folder", folder)
         .with_nonempty("differences", differences);
     output.facts("tally.drafted/v1", "", &facts)?;

@@ -53,11 +53,11 @@ impl OpeningTime {
 
     pub(crate) fn say_planned_release(&self, output: Output, rules: &ElectionRules) {
         if let Some(release) = rules.planned_release().and_then(Moment::of_local) {
-            let time = time::in_words(UnixSeconds::new(release.unix()), &self.zone);
+            let time = time::in_words(UnixSeconds::new(release.unix_seconds()), &self.zone);
             output.say(&format!("the first results are planned for {time}"));
-            let delay = self
-                .time
-                .map_or(0, |opens| release.unix().saturating_sub(opens.get()));
+            let delay = self.time.map_or(0, |opens| {
+                release.unix_seconds().saturating_sub(opens.get())
+            });
             if delay > DAY_SECONDS {
                 warn(
                     "the release is planned more than a day after the opening; --first-results changes that until the election is signed",
@@ -106,7 +106,10 @@ pub(super) fn in_words(rules: &ElectionRules) -> Option<String> {
 /// Fails if the release is planned before the election opens.
 pub(crate) fn check_ends_after_opening(rules: &ElectionRules, opens: UnixSeconds) -> CliResult<()> {
     match rules.planned_release() {
-        Some(time) if Moment::of_local(time).is_none_or(|release| release.unix() < opens.get()) => {
+        Some(time)
+            if Moment::of_local(time)
+                .is_none_or(|release| release.unix_seconds() < opens.get()) =>
+        {
             let what = "the embargo is planned to end before the election opens";
             let why = format!(
                 "the rules have `first-results {time}`, which cannot change once they are signed"

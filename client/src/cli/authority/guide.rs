@@ -14,7 +14,7 @@ use print::pdf;
 use print::pdf::{Guide as GuidePage, Section, banner};
 
 use crate::cli::shared::card_addresses::{
-    ReadersFlag, ReportTelephoneFlag, SecondPagesFlag, web_address,
+    ReadersFlag, ReportTelephoneFlag, SecondPagesFlag, parse_web_address,
 };
 use crate::cli::shared::paper_size::PaperSize;
 use crate::cli::shared::{
@@ -36,7 +36,7 @@ pub(crate) struct PrintGuide {
     #[arg(value_enum)]
     reader: Audience,
     /// The address of the pages, such as `https://report.example`.
-    #[arg(long, env = "TALLY_PAGES", hide_env_values = true, value_name = "URL", value_parser = web_address)]
+    #[arg(long, env = "TALLY_PAGES", hide_env_values = true, value_name = "URL", value_parser = parse_web_address)]
     pages: String,
     #[command(flatten)]
     second_pages: SecondPagesFlag,
@@ -90,11 +90,11 @@ impl PrintGuide {
         let guide = GuideInputs {
             election: rules.title().to_owned(),
             results_url: readers_url.unwrap_or_else(|| base_url.to_owned()),
-            report_url: chair::address_of(base_url),
+            report_url: chair::page_url(base_url),
             desk_url: format!("{base_url}/desk"),
             // The number for reports is secret, and a guide is handed around.
             telephone: match (&self.telephone.report_telephone, rules.telephone()) {
-                (None, Some(public)) => public.to_string(),
+                (None, Some(public_number)) => public_number.to_string(),
                 (Some(_), _) | (None, None) => {
                     "number on the card / número en la tarjeta".to_owned()
                 }
@@ -134,7 +134,7 @@ fn with_second_url(
         return pages;
     };
     let url = match reader {
-        Audience::Chairs => chair::address_of(second_url),
+        Audience::Chairs => chair::page_url(second_url),
         Audience::Volunteers => format!("{second_url}/desk"),
     };
     let names = [

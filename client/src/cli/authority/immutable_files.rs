@@ -2,7 +2,7 @@
 
 use caucus::{ElectionRules, Roster};
 use receipt::Manifest;
-use setup::Parts;
+use setup::ManifestParts;
 use tlog::Hash;
 
 use super::safeguards::{Protections, at_newest_level};
@@ -40,7 +40,10 @@ pub(super) fn check_unchanged(previous: &Manifest, rules: Hash, roster: Hash) ->
 
 /// As [`check_unchanged`], for a plan. If its files differ only by the recorded amendments, or lack the protections that
 /// `tally election new` has added, the signed ones take their place.
-pub(super) fn checked_plan(mut plan: Parts, opened: &VerifiedElection) -> CliResult<Parts> {
+pub(super) fn checked_plan(
+    mut plan: ManifestParts,
+    opened: &VerifiedElection,
+) -> CliResult<ManifestParts> {
     let latest = opened.election.latest();
     let text = |hash: &Hash| std::str::from_utf8(opened.bundle.files.get(hash)?).ok();
     if let Some(Ok(original)) = text(&latest.manifest().rules).map(ElectionRules::parse) {

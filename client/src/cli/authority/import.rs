@@ -17,11 +17,11 @@ use caucus::{ElectionRules, Roster, Telephone};
 use clap::Args;
 use import::candidates::{self, CandidateList};
 use import::contest_file::{self, ContestFile};
-use import::election::{self, DelegateSettings, Night, WinningRule};
+use import::election::{self, DelegateSettings, NightTemplate, WinningRule};
 use jiff::tz::TimeZone;
 use setup::size;
 
-use self::ballot::BallotOptions;
+use self::ballot::BallotArgs;
 use self::delegates::DelegateOptions;
 use self::line_kinds::LineOptions;
 use self::partial_count::PartialOptions;
@@ -92,7 +92,7 @@ pub(crate) struct ImportPrecincts {
 pub(crate) struct ImportOptions {
     /// What the precincts report. The command asks if it is missing.
     #[arg(long, value_name = "KIND", value_parser = questions::night_parser())]
-    night: Option<Night>,
+    night: Option<NightTemplate>,
     /// A candidate; repeat it for each. The command asks if there is none.
     #[arg(long = "candidate", value_name = "NAME")]
     candidates: Vec<String>,
@@ -114,7 +114,7 @@ pub(crate) struct ImportOptions {
     #[command(flatten)]
     pub(crate) protections: ProtectionOptions,
     #[command(flatten)]
-    ballot: BallotOptions,
+    ballot: BallotArgs,
     #[command(flatten)]
     winning: WinningOptions,
     #[command(flatten)]
@@ -135,7 +135,9 @@ impl ImportPrecincts {
         let folder = file_io::EmptyFolder::require(&self.out)?;
         let mut imported = self.options.read(&self.list, output)?;
         let opening = OpeningTime::new(None, TimeZone::system());
-        imported.rules = self.options.protect(imported.rules, None, &opening)?;
+        imported.rules = self
+            .options
+            .apply_protections(imported.rules, None, &opening)?;
         opening.say_planned_release(output, &imported.rules);
         imported.write(&self.out).inspect_err(|_| folder.clear())?;
         let contests = self.options.contests.as_deref();
@@ -152,8 +154,8 @@ impl ImportOptions {
     pub(crate) fn with_sample_answers(&self) -> Self {
         let mut options = self.clone();
         options.yes = true;
-        options.night.get_or_insert(Night::Vote);
-        if !self.names_candidates() && self.contests.is_none() {
+        options.night.get_or_insert(NightTemplate::Vote);
+        if !self.has_candidate_flags() && self.contests.is_none() {
             let names = ["Ana Ruiz", "Jo Park", "Sam Okafor"];
             options.candidates = names.map(str::to_owned).into();
         }
@@ -163,7 +165,7 @@ impl ImportOptions {
         options
     }
 
-    fn names_candidates(&self) -> bool {
+    fn has_candidate_flags(&self) -> bool {
         !self.candidates.is_empty() || self.candidates_file.is_some()
     }
 
@@ -179,7 +181,7 @@ impl ImportOptions {
         };
         let flags = self.delegates.flag_values();
         let is_lost = rules.delegate_rule().map_or_else(
-            || flags.parts.is_none(),
+            || flags.allocation.is_none(),
             |new| {
                 new.threshold.or(old.threshold) != new.threshold && flags.threshold.is_none()
                     || new.takes_all.or(old.takes_all) != new.takes_all && flags.takes_all.is_none()
@@ -205,20 +207,20 @@ impl ImportOptions {
 
     /// Whether an option was given that cannot be applied to a rule file.
     pub(crate) fn changes_sheet_or_precincts(&self) -> bool {
-        let without_list = Self {
+        let only_rule_options = Self {
             yes: self.yes,
             first_results: self.first_results.clone(),
             protections: self.protections,
             ..Self::default()
         };
-        *self != without_list
+        *self != only_rule_options
     }
 
     /// Reads the list and asks for what the options leave open. [`Self::protect`] completes the rules. Writes no file.
     pub(crate) fn read(&self, file: &Path, output: Output) -> CliResult<ImportResult> {
         let mut options = self.clone();
         let has_one_contest =
-            self.names_candidates() || self.winning.flag_values() != WinningRule::default();
+            self.has_candidate_flags() || self.winning.flag_values() != WinningRule::default();
         let may_have_contests =
             !has_one_contest && self.contests.as_deref().is_none_or(|it| it == file);
         let mut contest_tab = None;
@@ -234,19 +236,24 @@ impl ImportOptions {
             options.contests = Some(file.to_owned());
             contest_tab = Some(contests);
         }
-        options.read_with(file, contest_tab.as_deref(), output)
+        options.read_with_tab(file, contest_tab.as_deref(), output)
     }
 
     /// `tab` is the workbook's tab with the contests.
-    fn read_with(&self, file: &Path, tab: Option<&str>, output: Output) -> CliResult<ImportResult> {
+    fn read_with_tab(
+        &self,
+        file: &Path,
+        tab: Option<&str>,
+        output: Output,
+    ) -> CliResult<ImportResult> {
         let dialogue = self.dialogue(output);
-        let night = self.night(dialogue)?;
+        let night = self.choose_night(dialogue)?;
         self.ballot.check(night)?;
         let contests = self.contests.as_deref();
         let contests = contests.map(|it| ContestFile::read(it, tab, warn));
         let contests = contests.transpose()?;
         let contests = contests.as_ref();
-        let (reading, roster, (mut contest_list, sheets)) =
+        let (parsed_list, roster, (mut contest_list, sheets)) =
             self.read_precincts(file, night, contests, output)?;
         let mut roster = self.checked_roster(roster, night)?;
         let (rules, mut settings) = match contests {
@@ -261,14 +268,14 @@ impl ImportOptions {
                     candidates::rules_of_contests(night, &contest_list, &sheets, lines, warn)?;
                 (rules, self.delegates_of(&contest_list)?)
             }
-            None => self.rules(night, dialogue)?,
+            None => self.single_contest_rules(night, dialogue)?,
         };
         let rules = self
             .partial
             .apply_or_ask(rules, night, &settings, dialogue)?;
         delegates::ask(&rules, &roster, &mut settings, dialogue, output)?;
         let rules = delegates::apply(rules, &roster, &settings, None)?;
-        delegates::check_district_cells(&rules, &reading)?;
+        delegates::check_district_cells(&rules, &parsed_list)?;
         let rules = self.with_telephone(rules, dialogue)?;
         if rules.has_contests() {
             roster = election::with_canary_sheet(&roster, &rules)
@@ -277,7 +284,7 @@ impl ImportOptions {
         questions::show_ballot(output, &rules, &roster);
         let imported = ImportResult {
             night,
-            reading,
+            parsed_list,
             roster,
             rules,
         };
@@ -286,7 +293,7 @@ impl ImportOptions {
     }
 
     /// The roster with the test line, if it gets one. Refuses one that is too long.
-    fn checked_roster(&self, mut roster: Roster, night: Night) -> CliResult<Roster> {
+    fn checked_roster(&self, mut roster: Roster, night: NightTemplate) -> CliResult<Roster> {
         if self.ballot.has_canary() {
             roster = election::with_canary(&roster, night).map_err(|why| {
                 CliError::usage("cannot add the canary")
@@ -304,13 +311,13 @@ impl ImportOptions {
         let flags = self.delegates.flag_values();
         let in_table = contests.iter().flat_map(|it| &it.contests);
         let settings = in_table.map(|it| &it.delegates).chain([&flags]);
-        let mut parts = settings.filter_map(|it| it.parts.as_ref());
+        let mut parts = settings.filter_map(|it| it.allocation.as_ref());
         parts.any(|it| it.to_lowercase().contains("district"))
     }
 
-    fn night(&self, dialogue: Dialogue) -> CliResult<Night> {
+    fn choose_night(&self, dialogue: Dialogue) -> CliResult<NightTemplate> {
         match (self.night, &self.contests) {
-            (Some(night), Some(_)) if night.awards() => {
+            (Some(night), Some(_)) if night.elects_delegates() => {
                 let what = format!(
                     "a night of the kind `{}` elects delegates, and cannot have several contests",
                     night.as_str()
@@ -325,31 +332,36 @@ impl ImportOptions {
         }
     }
 
-    fn rules(
+    fn single_contest_rules(
         &self,
-        night: Night,
+        night: NightTemplate,
         dialogue: Dialogue,
     ) -> CliResult<(ElectionRules, Vec<DelegateSettings>)> {
-        let list = self.candidates(dialogue)?;
+        let list = self.read_candidates(dialogue)?;
         let names = list.names;
         // A caucus has its own rule, and its list may have any column `delegates`.
-        let delegates = self.delegates.flag_values().or(if night.awards() {
-            DelegateSettings::default()
-        } else {
-            list.delegates
-        });
+        let delegates = self
+            .delegates
+            .flag_values()
+            .or(if night.elects_delegates() {
+                DelegateSettings::default()
+            } else {
+                list.delegates
+            });
         let ballot = self.ballot.ballot(night, dialogue)?;
         let kinds = self.lines.choose(night, names.iter(), None, dialogue)?;
-        let is_question = election::is_question(&names) && !night.awards();
+        let is_question = election::is_question(&names) && !night.elects_delegates();
         // The text of a question may speak of seats, and a caucus has none.
         let title = ballot.title.as_deref();
-        let title = title.filter(|_| !is_question && !night.awards());
+        let title = title.filter(|_| !is_question && !night.elects_delegates());
         let mut winning = self
             .winning
             .merge(title, list.winning, list.seats_doubt.as_deref())?;
         if is_question {
             let name = ballot.title.as_deref().unwrap_or("Yes or no");
-            winning.needs = winning.needs.or_else(|| WinningRule::of_name(name).needs);
+            winning.threshold = winning
+                .threshold
+                .or_else(|| WinningRule::of_name(name).threshold);
             winning_rule::ask_threshold(&mut winning, name, dialogue)?;
         }
         let rules =
@@ -357,7 +369,7 @@ impl ImportOptions {
         Ok((rules, vec![delegates]))
     }
 
-    fn candidates(&self, dialogue: Dialogue) -> CliResult<CandidateList> {
+    fn read_candidates(&self, dialogue: Dialogue) -> CliResult<CandidateList> {
         let mut list = match &self.candidates_file {
             Some(file) => candidates::read(file, &file_io::read(file)?, warn)?,
             None if self.candidates.is_empty() => {
@@ -382,18 +394,18 @@ impl ImportOptions {
 
     /// The rules with their protections and the time for the first results. Where no option decides, the choices in
     /// the rules of the `last_run` stay, or else those of `--keep-ids`.
-    pub(crate) fn protect(
+    pub(crate) fn apply_protections(
         &self,
         rules: ElectionRules,
         last_run: Option<&ElectionRules>,
         opening: &OpeningTime,
     ) -> CliResult<ElectionRules> {
-        let kept = self.precincts.kept_rules();
-        let earlier = last_run.or(kept.as_ref());
+        let keep_ids_rules = self.precincts.keep_ids_rules();
+        let earlier = last_run.or(keep_ids_rules.as_ref());
         let time = earlier.and_then(ElectionRules::first_results);
         let time = time.or_else(|| rules.first_results()).cloned();
         let protections = earlier.map_or(Protections::ALL, Protections::of);
-        let rules = self.protections.over(protections).apply(rules);
+        let rules = self.protections.override_choices(protections).apply(rules);
         self.first_results
             .apply(rules.with_first_results(time), opening)
     }

@@ -62,14 +62,17 @@ pub(super) fn read_version(folder: &Path) -> CliResult<Manifest> {
 /// Writes the text of a later version and its two policies, for the authority to sign.
 pub(crate) fn write_unsigned(
     folder: &Path,
-    new: &Manifest,
+    manifest: &Manifest,
     policies: &[String; 2],
 ) -> CliResult<()> {
-    let [receipt_level, final_level] = policies;
+    let [receipt_policy, final_policy] = policies;
     file_io::make_folder(folder)?;
-    file_io::write_new(&folder.join("policy.receipt.txt"), receipt_level.as_bytes())?;
-    file_io::write_new(&folder.join("policy.final.txt"), final_level.as_bytes())?;
-    file_io::write_new(&folder.join("manifest.txt"), new.text().as_bytes())
+    file_io::write_new(
+        &folder.join("policy.receipt.txt"),
+        receipt_policy.as_bytes(),
+    )?;
+    file_io::write_new(&folder.join("policy.final.txt"), final_policy.as_bytes())?;
+    file_io::write_new(&folder.join("manifest.txt"), manifest.text().as_bytes())
 }
 
 /// The failure when a plan, a roster or a version's files do not make a valid manifest.

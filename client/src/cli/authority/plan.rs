@@ -9,7 +9,7 @@ use jiff::tz::TimeZone;
 use receipt::leaf::Role;
 use receipt::{ElectionKind, Manifest, NodeId, NodeLine, PersonKey, WitnessLine};
 use serde::Deserialize;
-use setup::Parts;
+use setup::ManifestParts;
 use tlog::{Origin, UnixSeconds, VerifierKey};
 
 use crate::cli::shared::output::{self, Output};
@@ -18,7 +18,7 @@ use crate::cli::shared::{CliError, CliResult, Exit, file_io, zone_flag};
 
 /// Warns if each node has its own log key. Tally works with that, but other programs store one key for a log. Only a
 /// new origin can change it later.
-pub(crate) fn warn_of_log_keys(manifest: &Manifest) {
+pub(crate) fn warn_of_separate_log_keys(manifest: &Manifest) {
     if manifest.log_key().is_none() {
         output::warn(
             "each node has its own log key: programs that store one key for a log refuse its \
@@ -138,7 +138,7 @@ pub(super) fn read(
     file: &Path,
     parse_roster: fn(&str) -> Result<Roster, LineError>,
     parse_rules: fn(&str) -> Result<ElectionRules, LineError>,
-) -> CliResult<Parts> {
+) -> CliResult<ManifestParts> {
     let text = file_io::read_text(file)?;
     let plan: PlanFile = cluster_client::sheet::read(&text).map_err(|error| {
         let cause = (files::text::straighten_quotes(&text) != text).then_some(
@@ -159,7 +159,7 @@ pub(super) fn read(
     let (closes, _) = plan.resolve_time(file, "closes", &plan.closes)?;
     output.say(&hours_in_words(opens, closes, &zone));
     let invalid = |what: &str| invalid_plan(file, what);
-    Ok(Parts {
+    Ok(ManifestParts {
         election: ElectionId::parse(&plan.election)
             .map_err(|error| invalid(&format!("`election`: {error}")))?,
         origin: Origin::parse_election(&plan.origin)
@@ -190,10 +190,10 @@ fn read_election_file<T: ToString>(
     parse: impl FnOnce(&str) -> Result<T, LineError>,
     kind: ExpectedFileKind,
 ) -> CliResult<T> {
-    let parsed = file_io::read_lines(file, parse)
+    let parsed = file_io::parse_lines(file, parse)
         .and_then(|parsed| parsed.map_err(|error| invalid_plan(file, &error.to_string())))
         .map_err(|failure| kind.wrong_kind_or(file, failure))?;
-    file_io::report_normalisation(output, file, &parsed.to_string())?;
+    file_io::say_if_normalised(output, file, &parsed.to_string())?;
     Ok(parsed)
 }
 

@@ -81,7 +81,7 @@ struct Listener {
 
 impl PromoteRehearsal {
     pub(crate) fn run(self, output: Output) -> CliResult {
-        container::expect_lasting(&self.out)?;
+        container::expect_persistent(&self.out)?;
         let opened = trust::open_at(&self.rehearsal.join("bundle"), None)?;
         let rehearsal = &opened.election;
         if rehearsal.kind() == ElectionKind::Live {
@@ -94,7 +94,7 @@ impl PromoteRehearsal {
         let names = setup::names_of(latest.manifest());
         let now = SystemClock::start().unix();
         let progress = Progress::for_keys(output, &plan.roster);
-        let live = setup::make_for(plan, &names, &mut SystemRandom, now)?;
+        let live = setup::make_with_people(plan, &names, &mut SystemRandom, now)?;
         let reused_names = setup::carried_over(rehearsal.versions(), &live);
         if !reused_names.is_empty() {
             let what = "the live election would share names or keys with the rehearsal; nothing was written";
@@ -136,7 +136,7 @@ impl PromoteRehearsal {
             kind: ElectionKind::Live,
             roster: latest.roster().clone(),
             rules: self.first_results.apply(rules, &opening)?,
-            nodes: nodes(&self.rehearsal, latest)?,
+            nodes: node_plans(&self.rehearsal, latest)?,
             opens,
             closes,
             vouchers_per_unit: self.vouchers,
@@ -177,7 +177,7 @@ fn handout_list(live: &setup::KeyedElection) -> Vec<String> {
 }
 
 /// The rehearsal's nodes with their addresses, numbered from 1.
-fn nodes(folder: &Path, latest: &Version) -> CliResult<Vec<NodePlan>> {
+fn node_plans(folder: &Path, latest: &Version) -> CliResult<Vec<NodePlan>> {
     (1..)
         .zip(&latest.manifest().nodes)
         .map(|(ordinal, node)| {

@@ -4,7 +4,7 @@ use caucus::ElectionRules;
 use clap::Args;
 
 /// What an election without safeguards allows.
-pub(crate) const RISKS: &str =
+pub(crate) const NO_SAFEGUARDS_RISKS: &str =
     "one chair can change a confirmed or certified result, and an old release can undo a hold";
 
 // A doc comment here would replace the command's own in `--help`.
@@ -27,7 +27,7 @@ pub(crate) struct ProtectionOptions {
 
 impl ProtectionOptions {
     /// The `earlier` choices with these options.
-    pub(crate) const fn over(self, earlier: Protections) -> Protections {
+    pub(crate) const fn override_choices(self, earlier: Protections) -> Protections {
         Protections {
             has_embargo: self.embargo || earlier.has_embargo && !self.no_embargo,
             has_safeguards: self.safeguards || earlier.has_safeguards && !self.no_safeguards,
@@ -36,7 +36,7 @@ impl ProtectionOptions {
 
     /// The rules of a new election. A line that they lack waives nothing, because older files lack it unasked.
     pub(crate) fn apply(self, rules: ElectionRules) -> ElectionRules {
-        self.over(Protections::ALL).apply(rules)
+        self.override_choices(Protections::ALL).apply(rules)
     }
 }
 
@@ -90,6 +90,6 @@ pub(crate) fn in_words(rules: &ElectionRules) -> String {
     if rules.has_safeguards() {
         "yes: no single key changes a confirmed result or undoes a hold".to_owned()
     } else {
-        format!("NONE, and they cannot be added later: {RISKS}")
+        format!("NONE, and they cannot be added later: {NO_SAFEGUARDS_RISKS}")
     }
 }

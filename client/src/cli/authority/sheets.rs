@@ -11,7 +11,7 @@ use receipt::{Election, Leaf};
 
 use crate::cli::block_on;
 use crate::cli::headquarters::publish;
-use crate::cli::shared::card_addresses::{ReadersFlag, web_address};
+use crate::cli::shared::card_addresses::{ReadersFlag, parse_web_address};
 use crate::cli::shared::paper_size::PaperSize;
 use crate::cli::shared::{
     CliError, CliResult, Exit, Facts, NetworkAndBundleFlags, OrFail, Output, Progress, ReadKeyFlag,
@@ -48,7 +48,7 @@ pub(crate) struct PrintSheets {
     #[arg(long, value_name = "NUMBER", value_parser = clap::value_parser!(u16).range(1..=1000))]
     blank: Option<u16>,
     /// The address of the pages, such as `https://report.example`. Without --readers, the stub names it.
-    #[arg(long, env = "TALLY_PAGES", hide_env_values = true, value_name = "URL", value_parser = web_address)]
+    #[arg(long, env = "TALLY_PAGES", hide_env_values = true, value_name = "URL", value_parser = parse_web_address)]
     pages: Option<String>,
     #[command(flatten)]
     readers: ReadersFlag,
@@ -104,7 +104,7 @@ impl PrintSheets {
             Ok(amendments::fetch_leaves(&self.reader.connect(output, network)?).await)
         })?;
         let mut leaves = leaves.unwrap_or_default();
-        leaves.retain(|leaf| leaf.is_of(election.id(), election.genesis()));
+        leaves.retain(|leaf| leaf.is_of_election(election.id(), election.genesis()));
         if leaves.is_empty() {
             warn(
                 "no node sent this election's log; the sheets follow the saved bundle, which lacks changes by `tally roster`",

@@ -18,10 +18,10 @@ pub(crate) use assemble::Assemble;
 pub(crate) use sign::SignManifest;
 
 /// Checks that every signature so far is a valid one of the authority.
-fn check_signed(governing_version: &Manifest, input: &ManifestFile) -> CliResult<()> {
+fn check_signatures(governing_version: &Manifest, input: &ManifestFile) -> CliResult<()> {
     for line in &input.signatures {
         let mut keys = governing_version.keys_of(Role::Authority);
-        let key = keys.find(|key| key.claims(line));
+        let key = keys.find(|key| key.is_claimed_by(line));
         if !key.is_some_and(|key| key.verifies(&input.text, line)) {
             let name = &line.name;
             let what =

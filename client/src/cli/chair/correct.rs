@@ -29,7 +29,7 @@ impl Correct {
     pub(crate) async fn run(self, output: Output) -> CliResult {
         let mut reporter =
             ReportSession::open(output, self.signing, Some(&self.sheet), None).await?;
-        let worksheet = reporter.worksheet()?;
+        let worksheet = reporter.read_worksheet()?;
         let Some(connections) = &reporter.session.connections else {
             return Err(
                 CliError::usage("a correction needs the report that it corrects")
@@ -39,7 +39,7 @@ impl Correct {
         };
         let current = current_report::require(connections, &reporter.unit.id).await?;
         let changes =
-            current_report::changes(reporter.session.rules(), &current.worksheet, &worksheet);
+            current_report::change_lines(reporter.session.rules(), &current.worksheet, &worksheet);
         if changes.is_empty() {
             let facts = Facts::default()
                 .with("unit", reporter.unit.id.as_str())

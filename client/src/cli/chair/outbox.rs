@@ -147,7 +147,7 @@ impl EntryRow {
         EntryRow {
             entry: entry.name.to_string(),
             act: leaf.map_or_else(|| "not a note".to_owned(), |leaf| leaf.kind().to_string()),
-            state: entry.state.word(),
+            state: entry.state.name(),
             leaf_index,
             refusal,
         }
@@ -230,7 +230,7 @@ impl Send {
         }
         let mut lines = describe::leaf_lines(leaf, client.election(), &wording);
         lines.extend(match &answer {
-            Some(answer) => EffectView { leaf, answer }.changes(&wording),
+            Some(answer) => EffectView { leaf, answer }.change_lines(&wording),
             None => vec!["No node shows the effect of this act.".to_owned()],
         });
         let prompt_output = output.with_quiet(output.quiet && self.yes);

@@ -12,7 +12,7 @@ use std::path::{Path, PathBuf};
 
 use clap::{Args, Subcommand};
 use cluster_client::form::{self, FormError, ReceiptForm};
-use cluster_client::text_repair::as_written;
+use cluster_client::text_repair::repair_text;
 use cluster_client::verify_receipt;
 use receipt::{CheckResult, Leaf, Receipt, ShortCode, UnverifiedReceipt, Verdict, Verification};
 use serde::Serialize;
@@ -220,7 +220,7 @@ impl ReceiptVerdict {
     }
 
     fn unreadable(file: &Path, bytes: &[u8], error: &FormError) -> ReceiptVerdict {
-        let (verdict, exit, sentence) = if form::was_receipt(bytes) {
+        let (verdict, exit, sentence) = if form::looks_like_receipt(bytes) {
             let sentence = format!("CHANGED IN TRANSIT: {error}. {REFETCH_ADVICE}");
             ("changed", Exit::CannotVerify, sentence)
         } else {
@@ -261,7 +261,7 @@ fn read_any_form(file: &Path) -> CliResult<ReceiptForm> {
     let bytes = file_io::read(file)?;
     ReceiptForm::read(&bytes).map_err(|error| {
         let file = file.display();
-        if form::was_receipt(&bytes) {
+        if form::looks_like_receipt(&bytes) {
             let what = format!("the receipt `{file}` was changed on its way");
             CliError::new(Exit::CannotVerify, what)
                 .caused_by(&error)
@@ -273,7 +273,7 @@ fn read_any_form(file: &Path) -> CliResult<ReceiptForm> {
 }
 
 fn read_note(file: &Path) -> CliResult<Vec<u8>> {
-    Ok(as_written(&file_io::read(file)?).into_owned())
+    Ok(repair_text(&file_io::read(file)?).into_owned())
 }
 
 /// Reads a receipt that includes its report.

@@ -88,7 +88,7 @@ impl ReportSession {
     }
 
     /// Reads the sheet from its file, or asks for its figures, and checks every cell.
-    pub(crate) fn worksheet(&mut self) -> CliResult<Worksheet> {
+    pub(crate) fn read_worksheet(&mut self) -> CliResult<Worksheet> {
         let raw = match self.raw_sheet.take() {
             Some(raw) => raw,
             None => self.ask()?,
@@ -147,12 +147,12 @@ impl ReportSession {
         let mut other_report = None;
         let entries = self.session.outbox.list();
         for entry in entries.or_fail(Exit::Failed, "cannot read the outbox")? {
-            let Some((note, submission)) = self.own_report(&entry.note) else {
+            let Some((note, submission)) = self.parse_own_report(&entry.note) else {
                 continue;
             };
-            let signed = submission.header.time;
-            if early_report::is_trial_time(&self.session.election, signed)
-                && signed < Manifest::end_of_trials(self.session.header().time)
+            let signed_at = submission.header.time;
+            if early_report::is_trial_time(&self.session.election, signed_at)
+                && signed_at < Manifest::end_of_trials(self.session.header().time)
             {
                 continue;
             }
@@ -207,11 +207,11 @@ impl ReportSession {
     fn has_same_signers(&self, note: &SignedNote) -> bool {
         self.session.keys.iter().all(|key| {
             let mut lines = note.signatures().iter();
-            lines.any(|line| key.verifier().claims(line))
+            lines.any(|line| key.verifier().is_claimed_by(line))
         })
     }
 
-    fn own_report(&self, bytes: &[u8]) -> Option<(SignedNote, Submission)> {
+    fn parse_own_report(&self, bytes: &[u8]) -> Option<(SignedNote, Submission)> {
         let note = SignedNote::parse(bytes).ok()?;
         let Ok(Leaf::Submission(submission)) = Leaf::parse(&note) else {
             return None;

@@ -36,7 +36,7 @@ impl BlankSheet {
         let id = unit_name::unit_id(version.roster(), &self.unit)?;
         let unit = match version.roster().unit(&id) {
             Some(unit) => unit.clone(),
-            None => block_on(self.added_unit(output, &id))?,
+            None => block_on(self.fetch_added_unit(output, &id))?,
         };
         let text = cluster_client::sheet::Sheet::blank(&unit.id, version.rules().of_unit(&unit));
         let facts = Facts::default()
@@ -48,7 +48,7 @@ impl BlankSheet {
         })
     }
 
-    async fn added_unit(&self, output: Output, id: &UnitId) -> CliResult<Unit> {
+    async fn fetch_added_unit(&self, output: Output, id: &UnitId) -> CliResult<Unit> {
         let not_found = || unknown_unit(id);
         if self.remote.network.nodes.is_empty() {
             return Err(not_found().why("a unit that was added later is found only with --nodes"));

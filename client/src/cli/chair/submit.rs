@@ -54,7 +54,7 @@ impl Submit {
     pub(crate) async fn run(self, output: Output) -> CliResult {
         let mut reporter =
             ReportSession::open(output, self.signing, self.sheet.as_deref(), self.unit).await?;
-        let worksheet = reporter.worksheet()?;
+        let worksheet = reporter.read_worksheet()?;
         let result = match reporter.find_same_report(&worksheet).await? {
             Some(note) => {
                 output.say("this report is already in the outbox; sending it again unchanged");

@@ -4,7 +4,7 @@
 use std::collections::BTreeSet;
 
 use caucus::{ElectionRules, Roster, UnitId};
-use receipt::leaf::Place;
+use receipt::leaf::KeyPurpose;
 use receipt::{Leaf, UnverifiedReceipt};
 
 use super::folder::Folder;
@@ -12,7 +12,7 @@ use crate::cli::shared::roster_changes::{added_unit, added_units};
 use crate::cli::shared::{CliError, CliResult, OrFail, Output, file_io, trust};
 
 /// The amendments, added precincts and new cards in the order of the log, each with its name in the outbox.
-pub(super) fn read_lasting_acts(folder: &Folder) -> CliResult<Vec<(String, Leaf)>> {
+pub(super) fn read_acts_to_keep(folder: &Folder) -> CliResult<Vec<(String, Leaf)>> {
     let mut changes = Vec::new();
     for file in folder.list("outbox") {
         let Some(name) = file.strip_suffix(".receipt") else {
@@ -35,9 +35,9 @@ pub(super) fn read_lasting_acts(folder: &Folder) -> CliResult<Vec<(String, Leaf)
 /// The precincts that have got cards since the rehearsal was made.
 pub(super) fn units_with_later_cards(folder: &Folder) -> CliResult<BTreeSet<UnitId>> {
     let mut units = BTreeSet::new();
-    for (_, leaf) in read_lasting_acts(folder)? {
+    for (_, leaf) in read_acts_to_keep(folder)? {
         if let Leaf::Enrol(enrol) = leaf
-            && let Place::Slot { unit, .. } = enrol.place
+            && let KeyPurpose::Slot { unit, .. } = enrol.purpose
         {
             units.insert(unit);
         }
@@ -53,7 +53,7 @@ pub(super) fn roster_and_rules(
     let election = trust::open_at(&folder.path("bundle"), None)?.election;
     let roster = election.latest().roster();
     let rules = election.latest().rules();
-    let changes = read_lasting_acts(folder)?;
+    let changes = read_acts_to_keep(folder)?;
     let added = added_units(changes.iter().map(|(_, leaf)| leaf));
     for unit in &added {
         output.say(&format!(

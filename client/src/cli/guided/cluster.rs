@@ -114,11 +114,11 @@ impl Cluster {
             Some(value) => format!("export TALLY_{name}={}\n", shell::word(value)),
             None => format!("unset TALLY_{name}\n"),
         });
-        Ok(lines.concat() + &optional.concat() + &self.lines_for_a_copy())
+        Ok(lines.concat() + &optional.concat() + &self.relocation_script())
     }
 
     /// Bash and zsh say where the file is. Another shell finds it only in the current folder.
-    fn lines_for_a_copy(&self) -> String {
+    fn relocation_script(&self) -> String {
         let ca = self.ca.strip_prefix(self.folder.root()).unwrap_or(&self.ca);
         format!(
             r#"# A copy of this folder uses its own files.

@@ -16,7 +16,7 @@ use crate::cli::shared::{CliError, CliResult, OrFail, file_io};
 const DONE_FOLDER: &str = ".done";
 
 /// The bits of a mode for all users but the owner.
-const OTHER_USERS: u32 = 0o077;
+const NON_OWNER_BITS: u32 = 0o077;
 
 /// A folder, and the record of the steps that were finished in it.
 #[derive(Debug, Clone)]
@@ -36,7 +36,7 @@ impl Folder {
     }
 
     /// A file's path as a word of a command.
-    pub(super) fn quoted(&self, name: &str) -> String {
+    pub(super) fn quoted_path(&self, name: &str) -> String {
         shell::path(self.path(name))
     }
 
@@ -58,7 +58,7 @@ impl Folder {
         let path = std::path::absolute(&self.0).or_unwritable(&self.0)?;
         let parent = path.ancestors().find(|it| it.is_dir()).unwrap_or(&path);
         let probe = tempfile::NamedTempFile::new_in(parent).and_then(|it| it.as_file().metadata());
-        if probe.or_unwritable(&self.0)?.permissions().mode() & OTHER_USERS == 0 {
+        if probe.or_unwritable(&self.0)?.permissions().mode() & NON_OWNER_BITS == 0 {
             return Ok(());
         }
         let what = format!("the folder `{}` cannot keep secrets", parent.display());

@@ -16,17 +16,17 @@ pub(super) const CHAIRS_CARDS: &str = "print/cards-chairs.pdf";
 pub(super) const HEADQUARTERS_CARDS: &str = "print/cards-headquarters.pdf";
 pub(super) const SHEETS_PDF: &str = "print/sheets.pdf";
 
-/// Writes cards and guides into the inner folder `print`. The inner folder `keys` has the chairs' keys.
+/// Writes cards and guides into the inner folder `print`. The inner folder `keys_folder` has the chairs' keys.
 pub(super) fn cards_and_guides(
     output: Output,
     folder: &Folder,
-    keys: &str,
+    keys_folder: &str,
     card_addresses: &CardAddresses,
     paper: PaperSize,
 ) -> CliResult<()> {
     output.say("drawing the cards and guides");
     file_io::make_folder(&folder.path("print"))?;
-    let cards = Step::new("key cards").operand(folder.path(keys));
+    let cards = Step::new("key cards").operand(folder.path(keys_folder));
     let guide = |command| Step::new(command).options("--readers", &card_addresses.readers);
     let volunteers_guide = guide("election guide volunteers");
     for (step, file) in [

@@ -112,8 +112,8 @@ impl Rehearse {
         if !is_new {
             self.expect_same_election(output, &rehearsal)?;
         }
-        self.prepare(output, &mut rehearsal)?;
-        let (mode, option) = if self.drill {
+        self.apply_options(output, &mut rehearsal)?;
+        let (mode, drill_flag) = if self.drill {
             let mode = Mode::Drill {
                 minutes: self.minutes,
                 publishes: !self.import.protections.embargo,
@@ -122,11 +122,11 @@ impl Rehearse {
         } else {
             (Mode::ByHand, "")
         };
-        let command = rehearsal.command() + option;
+        let command = rehearsal.resume_command() + drill_flag;
         block_on(async {
             let stopped = stop_signal()?;
             let proxy = Proxy::open(rehearsal.settings.ports, lan, self.listen).await?;
-            let afterwards = if welcome::is_temporary(&rehearsal, &proxy) {
+            let resume_hint = if welcome::is_temporary(&rehearsal, &proxy) {
                 "the rehearsal is deleted with its container".to_owned()
             } else {
                 format!("continue with `{command}`")
@@ -142,14 +142,14 @@ impl Rehearse {
             };
             nodes.stop().await;
             if outcome.is_ok() {
-                output.say(&format!("the nodes have stopped; {afterwards}"));
+                output.say(&format!("the nodes have stopped; {resume_hint}"));
             }
             outcome
         })
     }
 
     /// Applies the options that may differ from the last run.
-    fn prepare(&self, output: Output, rehearsal: &mut Rehearsal) -> CliResult<()> {
+    fn apply_options(&self, output: Output, rehearsal: &mut Rehearsal) -> CliResult<()> {
         let ports = self.base_port.map_or(rehearsal.settings.ports, Ports::from);
         if ports != rehearsal.settings.ports && rehearsal.has_started() && !self.reset {
             let what = "nodes that have a log cannot move to other ports";

@@ -165,7 +165,7 @@ impl SetupRun<'_> {
                 return Ok(next);
             }
             self.make_machine_keys()?;
-            self.draft()?;
+            self.draft_manifest()?;
             if let Some(next) = self.collect_signatures()? {
                 return Ok(next);
             }
@@ -176,14 +176,14 @@ impl SetupRun<'_> {
             print::cards_and_guides(
                 self.output,
                 &self.folder,
-                CHAIRS_KEYS,
+                CHAIRS_KEYS_DIR,
                 &self.answers.addresses(),
                 self.answers.paper,
             )?;
             self.keep_canary_key()
         })?;
         if !self.answers.is_drill {
-            self.folder.remove(CHAIRS_KEYS)?;
+            self.folder.remove(CHAIRS_KEYS_DIR)?;
         }
         self.print_sheets()?;
         self.start()
@@ -210,23 +210,25 @@ impl SetupRun<'_> {
     }
 
     fn keep_canary_key(&self) -> CliResult<()> {
-        let keys = Folder::at(self.folder.path(CHAIRS_KEYS));
+        let keys = Folder::at(self.folder.path(CHAIRS_KEYS_DIR));
         if keys.has("canary.key") {
             keys.copy("canary.key", &self.folder)?;
         }
         Ok(())
     }
 
-    fn command(&self) -> String {
+    fn resume_command(&self) -> String {
         format!("tally election setup {}", shell::path(self.folder.root()))
     }
 
     fn with_resume_hint(&self, failure: CliError) -> CliError {
-        let command = self.command();
+        let command = self.resume_command();
         let resume_hint = format!("finished steps are kept; continue with `{command}`");
         // The advice of an interrupted step is about the step's own command.
         let advice = match &failure.advice {
-            Some(now) if failure.exit != Exit::Interrupted => format!("{now}\n{resume_hint}"),
+            Some(step_advice) if failure.exit != Exit::Interrupted => {
+                format!("{step_advice}\n{resume_hint}")
+            }
             Some(_) | None => resume_hint,
         };
         failure.advise(advice)
@@ -237,4 +239,4 @@ impl SetupRun<'_> {
 const CLUSTER_START_STEP: &str = "headquarters";
 
 /// The chairs' keys are on the disk only until their cards are drawn. A drill signs with them.
-const CHAIRS_KEYS: &str = "sealed/chairs";
+const CHAIRS_KEYS_DIR: &str = "sealed/chairs";

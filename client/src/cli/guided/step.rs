@@ -52,7 +52,7 @@ impl Step {
     }
 
     /// Tells `election new` which protections were waived for these rules.
-    pub(super) fn protections_of(self, rules: &ElectionRules) -> Self {
+    pub(super) fn protection_flags(self, rules: &ElectionRules) -> Self {
         Protections::of(rules).flags().fold(self, Self::flag)
     }
 

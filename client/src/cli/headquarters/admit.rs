@@ -1,6 +1,6 @@
 //! `tally headquarters admit`: two registrars admit the signing keys of the people at headquarters.
 
-use admin::desks::{DeskError, Desks, enrolment_leaf, notes_of, offers};
+use admin::desks::{DeskClient, DeskError, enrolment_leaf, lists_with_codes, offers};
 use clap::Args;
 use headquarters::{DeskKey, Offer, PersonNumber};
 use receipt::{Election, Leaf};
@@ -139,10 +139,10 @@ fn enrolment_for(session: &SigningSession, offer: Offer) -> CliResult<Option<Enr
 }
 
 /// The new keys that a majority of the nodes agrees on. Warns about the others and skips them.
-async fn fetch_offered_keys(desks: &Desks, session: &SigningSession) -> CliResult<Vec<Offer>> {
+async fn fetch_offered_keys(desks: &DeskClient, session: &SigningSession) -> CliResult<Vec<Offer>> {
     let registrar = session.first_key()?;
     // An empty list changes nothing; its signature proves that a registrar asks.
-    let empty_staff_lists = notes_of(&session.election, &[], registrar)
+    let empty_staff_lists = lists_with_codes(&session.election, &[], registrar)
         .or_fail(Exit::Usage, "this cannot be signed")?;
     let mut answers = Vec::new();
     let mut refusal = None;
@@ -168,7 +168,7 @@ async fn fetch_offered_keys(desks: &Desks, session: &SigningSession) -> CliResul
             .advise("give all nodes in --nodes, and start those that are down"));
     }
     let node_offers: Vec<Vec<Offer>> = answers.into_iter().map(|state| state.offered).collect();
-    let (agreed, minority_offers) = offers::compare(&node_offers, majority);
+    let (agreed, minority_offers) = offers::split_by_majority(&node_offers, majority);
     for (offer, node_count) in minority_offers {
         warn(&format!(
             "skipped: {} {}, because only {node_count} of {nodes} nodes list this key",

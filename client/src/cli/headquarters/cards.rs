@@ -2,7 +2,7 @@
 
 use std::path::{Path, PathBuf};
 
-use admin::desks::{Card, Desks, enrolment_leaf, notes_of, notes_with_keys};
+use admin::desks::{Card, DeskClient, enrolment_leaf, lists_with_codes, lists_with_keys};
 use clap::Args;
 use cluster_client::random::SystemRandom;
 use files::text;
@@ -102,10 +102,10 @@ impl StaffCards {
         })?;
         let assignees = card_numbers::assign(people, self.first, &holders)?;
         warn_of_key_holders(&election, &assignees);
-        self.confirm(output, &assignees)?;
+        self.confirm_replacements(output, &assignees)?;
         self.confirm_roles(output, &assignees)?;
         let cards = self.write_cards(&election, &assignees)?;
-        let staff_lists = notes_with_keys(&election, &cards, time, registrar);
+        let staff_lists = lists_with_keys(&election, &cards, time, registrar);
         let staff_lists = staff_lists.or_fail(Exit::Usage, "the list cannot be signed")?;
         for list in &staff_lists {
             let answer = desks.ask(None, list).await;
@@ -122,10 +122,10 @@ impl StaffCards {
         } else {
             SigningStart::Later
         };
-        self.report(output, &assignees, signing)
+        self.print_result(output, &assignees, signing)
     }
 
-    fn report(
+    fn print_result(
         &self,
         output: Output,
         assignees: &[NumberedPerson],
@@ -164,7 +164,7 @@ impl StaffCards {
     }
 
     /// Names the cards that will end, and asks unless the list names each by its number.
-    fn confirm(&self, output: Output, assignees: &[NumberedPerson]) -> CliResult<()> {
+    fn confirm_replacements(&self, output: Output, assignees: &[NumberedPerson]) -> CliResult<()> {
         if !self.replace {
             card_numbers::refuse_takeovers(assignees)?;
         }
@@ -269,12 +269,12 @@ impl StaffCards {
 
 /// The numbers in use. The request is an empty list, which changes nothing.
 async fn card_holders(
-    desks: &Desks,
+    desks: &DeskClient,
     election: &Election,
     registrar: &SignerKey,
 ) -> CliResult<CardHolders> {
-    let empty_staff_lists =
-        notes_of(election, &[], registrar).or_fail(Exit::Usage, "the list cannot be signed")?;
+    let empty_staff_lists = lists_with_codes(election, &[], registrar)
+        .or_fail(Exit::Usage, "the list cannot be signed")?;
     let mut holders = None;
     for request in &empty_staff_lists {
         let answer = desks.ask(None, request).await;
@@ -300,8 +300,8 @@ const ADMIT_ADVICE: &str = "The holders' signatures do not count yet. Run `tally
 
 /// The nodes' time, if they check the proofs of card holders. One node that reports it is enough. If it is wrong, the
 /// others refuse the list, so a single node cannot cause weaker cards.
-pub(crate) async fn fetch_time_for_card_proofs(desks: &Desks) -> Option<u64> {
-    let desk_states = desks.each().await;
+pub(crate) async fn fetch_time_for_card_proofs(desks: &DeskClient) -> Option<u64> {
+    let desk_states = desks.desk_of_each_node().await;
     if !desk_states.iter().any(|state| state.proofs) {
         return None;
     }

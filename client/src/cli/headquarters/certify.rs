@@ -71,7 +71,7 @@ pub(super) async fn show_certified(session: &SigningSession, leaf: &Leaf) -> Cli
     let Leaf::Close(close) = leaf else {
         return Ok(());
     };
-    match (close.certified(), &session.connections) {
+    match (close.certified_totals(), &session.connections) {
         (None, _) => Ok(()),
         (Some(certified), Some(connections)) => {
             let results = fetch_results(connections, None).await?;
@@ -164,9 +164,9 @@ async fn show_results(
             "only the candidates' totals were compared with the log, because no node answered about the rest",
         ),
     }
-    let log = checked_log::describe(session, connections, certified).await?;
+    let log_summary = checked_log::verify_and_describe(session, connections, certified).await?;
     session.explain(&contests);
-    session.explain(&log);
+    session.explain(&log_summary);
     match canvass::fetch(connections, false).await {
         Ok(canvass) if canvass.has_paper => session.explain(&canvass::summary_text(&canvass)),
         Ok(_) => {}

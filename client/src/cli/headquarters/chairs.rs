@@ -8,7 +8,7 @@ use clap::Args;
 use files::dates::timestamp;
 use headquarters::ListedChair;
 use import::chair_file::{ChairFile, describe_end_times};
-use import::election::{Choice, Clock, ColumnKind};
+use import::election::{ColumnChoice, ColumnKind, EndTimeReader};
 use jiff::tz::TimeZone;
 use receipt::{Election, ElectionKind};
 
@@ -54,7 +54,7 @@ pub(crate) struct SendChairList {
     key: PathBuf,
     /// The column with the value WHAT.
     #[arg(long = "column", value_name = "WHAT=HEADER", value_parser = parse_choice)]
-    columns: Vec<Choice>,
+    columns: Vec<ColumnChoice>,
     /// The sheet of a workbook, or `all` for a sheet for each county [default: the one with such columns].
     #[arg(long, value_name = "NAME")]
     sheet: Option<String>,
@@ -80,7 +80,7 @@ impl SendChairList {
     pub(super) async fn run(self: Box<Self>, output: Output) -> CliResult {
         let election = trust::open_bundle(&self.remote.trust)?.election;
         let time_context = self.time_context(&election).await?;
-        let chairs = self.chairs(output, &election, &time_context)?;
+        let chairs = self.read_chairs(output, &election, &time_context)?;
         let registrar = self.passphrases.signer(output, &self.key)?;
         let desks = self.remote.network.desk_client()?;
         let desk_state = desks.desk(None).await;
@@ -91,7 +91,7 @@ impl SendChairList {
         let requests = chair_lists(&election, chairs.clone(), time, &registrar);
         let requests = requests.or_fail(Exit::Usage, "the list cannot be signed")?;
         for (index, request) in requests.iter().enumerate() {
-            progress.set(index * chairs.len() / requests.len());
+            progress.set_done(index * chairs.len() / requests.len());
             let answer = desks.ask(None, request).await;
             answer.map_err(|error| {
                 desk_failure("the list was not loaded, or only in part", &error)
@@ -115,7 +115,7 @@ impl SendChairList {
     }
 
     /// Times are in the zone of the flag, else in the election's, else in this machine's.
-    async fn time_context(&self, election: &Election) -> CliResult<Clock> {
+    async fn time_context(&self, election: &Election) -> CliResult<EndTimeReader> {
         let zone = if let Some(zone) = &self.time_zone {
             Some(zone.clone())
         } else {
@@ -123,20 +123,20 @@ impl SendChairList {
             name.and_then(|name| parse_zone(&name).ok())
         };
         let manifest = election.latest().manifest();
-        Ok(Clock {
+        Ok(EndTimeReader {
             zone: zone.unwrap_or_else(TimeZone::system),
             opens: timestamp(manifest.opens),
             closes: timestamp(manifest.closes),
             is_live: election.kind() == ElectionKind::Live,
-            ends: self.ends.clone(),
+            default_end: self.ends.clone(),
         })
     }
 
-    fn chairs(
+    fn read_chairs(
         &self,
         output: Output,
         election: &Election,
-        time_context: &Clock,
+        time_context: &EndTimeReader,
     ) -> CliResult<Vec<ListedChair>> {
         let list = ChairFile::open(&self.list, self.sheet.as_deref(), &self.columns, warn)?;
         let guess = list.guessed_columns();
@@ -155,6 +155,6 @@ impl SendChairList {
     }
 }
 
-fn parse_choice(text: &str) -> Result<Choice, String> {
-    Choice::among(ColumnKind::OF_CHAIRS, text)
+fn parse_choice(text: &str) -> Result<ColumnChoice, String> {
+    ColumnChoice::parse_among(ColumnKind::OF_CHAIRS, text)
 }

@@ -17,7 +17,7 @@ use crate::cli::auditor::log::verify::{election_of, verify_failure};
 use crate::cli::shared::{CliError, CliResult, Exit, OrFail, SigningSession, Wording, describe};
 
 /// Fetches and verifies the whole log, which must have these totals. Returns what it says.
-pub(super) async fn describe(
+pub(super) async fn verify_and_describe(
     session: &SigningSession,
     connections: &Connections,
     totals: &CertifiedTotals,
@@ -47,7 +47,10 @@ pub(super) async fn describe(
         );
         let outcomes = Announcement::of_contests(&view, Visibility::Everything)?;
         let outcomes = outcomes.iter().map(|it| format!("  {}", it.text()));
-        let lines = [heading].into_iter().chain(outcomes).chain(changes(&view)?);
+        let lines = [heading]
+            .into_iter()
+            .chain(outcomes)
+            .chain(card_change_lines(&view)?);
         Ok::<_, Fault>(Some(lines.collect::<Vec<_>>().join("\n")))
     });
     let text = text.map_err(|error| verify_failure(path, &error))?;
@@ -58,7 +61,7 @@ pub(super) async fn describe(
 }
 
 /// A line for each time that headquarters' cards gave or accepted figures, or that any card replaced some.
-fn changes<T: Tables>(view: &View<'_, T>) -> Result<Vec<String>, Fault> {
+fn card_change_lines<T: Tables>(view: &View<'_, T>) -> Result<Vec<String>, Fault> {
     let mut lines = Vec::new();
     for leaf in view.changes(LeafIndex::new(0), usize::MAX)? {
         for change in &leaf.units {
@@ -86,7 +89,7 @@ fn change_text<T: Tables>(
     let figures = |head: Option<_>| head.map_or(Ok(None), |head| view.figures_of(&head));
     let before = change.before.head;
     let after = change.after.head;
-    let is_accepted = change.deeds.contains(&UnitEvent::Accepted);
+    let is_accepted = change.events.contains(&UnitEvent::Accepted);
     let is_listed = match cards.as_slice() {
         [] => before.is_some() && before != after && leaf.kind == receipt::LeafKind::Submission,
         _ => before != after || is_accepted,

@@ -3,7 +3,7 @@
 use caucus::{Cell, Column, ColumnId, ElectionRules, GroupId, UnitId, parse_number};
 use clap::Args;
 use receipt::Leaf;
-use receipt::leaf::{Answered, ClaimedCell};
+use receipt::leaf::{ClaimedCell, YesNo};
 
 use crate::cli::shared::chosen_report::ChosenReport;
 use crate::cli::shared::current_report::CurrentReport;
@@ -45,7 +45,7 @@ pub(crate) struct AnswerDispute {
     dispute: LeafName,
     /// Whether the campaign was right: yes or no.
     #[arg(long, value_name = "YES|NO", value_parser = parse_answer)]
-    upheld: Answered,
+    upheld: YesNo,
     #[command(flatten)]
     why: ReasonFlag,
 }
@@ -104,9 +104,9 @@ pub(super) fn checked_cells(
     for group in rows.filter(|row| rules.row_name(row).is_none()) {
         session.check_group(group)?;
     }
-    let listed = session.election.latest().roster().unit(unit);
-    let rules = listed.map_or(rules, |unit| rules.of_unit(unit));
-    if let Some(claim) = cells.iter().find(|claim| !rules.has(&claim.cell)) {
+    let listed_unit = session.election.latest().roster().unit(unit);
+    let rules = listed_unit.map_or(rules, |unit| rules.of_unit(unit));
+    if let Some(claim) = cells.iter().find(|claim| !rules.has_cell(&claim.cell)) {
         return Err(unknown_cell(rules, &claim.cell));
     }
     cells.sort_by(|a, b| a.cell.cmp(&b.cell));
@@ -172,8 +172,8 @@ pub(super) fn parse_cell(text: &str) -> Result<ClaimedCell, String> {
     })
 }
 
-fn parse_answer(text: &str) -> Result<Answered, String> {
-    Answered::parse(text).ok_or_else(|| "yes or no".to_owned())
+fn parse_answer(text: &str) -> Result<YesNo, String> {
+    YesNo::parse(text).ok_or_else(|| "yes or no".to_owned())
 }
 
 #[cfg(test)]

@@ -5,7 +5,7 @@ use std::path::PathBuf;
 use caucus::Slot;
 use clap::Args;
 use receipt::Leaf;
-use receipt::leaf::{KeyReference, Place, Role};
+use receipt::leaf::{KeyPurpose, KeyReference, Role};
 
 use crate::cli::shared::{
     ActArgs, CliError, CliResult, ReasonFlag, SigningSession, file_io, key_flags,
@@ -54,8 +54,8 @@ impl ActArgs for Enrol {
     async fn leaf(self, session: &SigningSession) -> CliResult<Leaf> {
         let unit = session.optional_unit_id(self.unit.as_deref()).await?;
         let place = match (unit, self.slot, self.role) {
-            (Some(unit), Some(slot), _) => Place::Slot { unit, slot },
-            (_, _, Some(role)) => Place::Role(role),
+            (Some(unit), Some(slot), _) => KeyPurpose::Slot { unit, slot },
+            (_, _, Some(role)) => KeyPurpose::Role(role),
             (_, _, None) => {
                 return Err(CliError::usage("neither a unit nor a role was given")
                     .advise("give --unit and --slot, or --role"));
@@ -64,7 +64,7 @@ impl ActArgs for Enrol {
         let replaces = self.replaces.as_deref().map(file_io::read_verifier);
         Ok(Leaf::Enrol(receipt::leaf::Enrol {
             header: session.header(),
-            place,
+            purpose: place,
             key: file_io::read_verifier(&self.verifier)?,
             replaces: replaces.transpose()?.as_ref().map(KeyReference::from),
             reason: self.why.reason,

@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 use std::path::PathBuf;
 use std::time::{Duration, Instant};
 
-use admin::desks::Desks;
+use admin::desks::DeskClient;
 use clap::Args;
 use dialoguer::Input;
 use headquarters::{DeskRequest, Forget as ForgetRequest, parse_signed_text, text_to_sign};
@@ -20,8 +20,7 @@ use crate::cli::shared::{
 /// The pause between two checks of what the nodes have deleted.
 const POLL_INTERVAL: Duration = Duration::from_millis(500);
 
-/// The folder for the photographs, if no other is named.
-const PHOTOGRAPHS: &str = "photographs";
+const DEFAULT_PHOTO_FOLDER: &str = "photographs";
 
 /// Delete headquarters' personal data on every node; two registrars sign.
 #[derive(Debug, Args)]
@@ -119,10 +118,10 @@ impl Forget {
 /// Fails if the nodes would refuse, before anybody types a passphrase. `earlier_signers` have signed elsewhere.
 async fn check_preconditions(
     session: &SigningSession,
-    desks: &Desks,
+    desks: &DeskClient,
     earlier_signers: usize,
 ) -> CliResult<()> {
-    let desk_states = desks.each().await;
+    let desk_states = desks.desk_of_each_node().await;
     let options = &session.options;
     let refusal_reasons: Option<Vec<String>> = desk_states
         .into_iter()
@@ -145,7 +144,7 @@ async fn check_preconditions(
 /// Saves the photographs into the given folder, or into one that a person names.
 async fn offer_to_save(
     session: &SigningSession,
-    desks: &Desks,
+    desks: &DeskClient,
     folder_flag: Option<PathBuf>,
 ) -> CliResult<()> {
     let output = session.output;
@@ -155,10 +154,14 @@ async fn offer_to_save(
     let folder = match folder_flag {
         Some(folder) => folder,
         None if options.dry_run => return Ok(()),
-        None if options.yes => PathBuf::from(PHOTOGRAPHS),
+        None if options.yes => PathBuf::from(DEFAULT_PHOTO_FOLDER),
         None if output.ask_with_default(question, true)? => {
             let prompt = Input::<String>::new().with_prompt("Into which folder");
-            PathBuf::from(prompt.default(PHOTOGRAPHS.to_owned()).interact_text()?)
+            PathBuf::from(
+                prompt
+                    .default(DEFAULT_PHOTO_FOLDER.to_owned())
+                    .interact_text()?,
+            )
         }
         None => return Ok(()),
     };
@@ -188,14 +191,18 @@ fn copy_locations(election: &Election) -> Vec<String> {
 
 /// Waits until every node of the manifest has carried out the deletion with this number, or until `--wait` has passed.
 /// Prints which nodes have.
-async fn print_status(session: &SigningSession, desks: &Desks, deletion_number: u64) -> CliResult {
+async fn print_status(
+    session: &SigningSession,
+    desks: &DeskClient,
+    deletion_number: u64,
+) -> CliResult {
     let nodes = &session.election.latest().manifest().nodes;
     let mut missing: BTreeSet<String> = nodes.iter().map(|node| node.id.to_string()).collect();
     let mut deleted = BTreeSet::new();
     let timeout = Duration::from_secs(session.options.retry.wait);
     let start = Instant::now();
     loop {
-        let desk_states = desks.each().await;
+        let desk_states = desks.desk_of_each_node().await;
         for deletion in desk_states.into_iter().filter_map(|state| state.forgotten) {
             if deletion.is_off_disk && deletion.times >= deletion_number {
                 deleted.extend(missing.take(&deletion.node));
@@ -221,8 +228,8 @@ async fn print_status(session: &SigningSession, desks: &Desks, deletion_number: 
         .facts("tally.headquarters-forgotten/v1", headline, &facts)
 }
 
-async fn count_deletions(desks: &Desks) -> CliResult<u64> {
-    let desk_states = desks.each().await;
+async fn count_deletions(desks: &DeskClient) -> CliResult<u64> {
+    let desk_states = desks.desk_of_each_node().await;
     if desk_states.is_empty() {
         let advice = "if `desks.networks` limits headquarters to named networks, run the command in one of them";
         return Err(CliError::new(Exit::NoAnswer, "no node answers").advise(advice));

@@ -45,8 +45,8 @@ impl HotlineCommand {
         let HotlineCommand::Plan(flags) = self;
         let plan = Plan {
             calls: flags.calls,
-            within: flags.within,
-            length: flags.length,
+            period: flags.within,
+            call_length: flags.length,
             stations: flags.stations,
         };
         let forecast = plan.forecast();
@@ -54,7 +54,7 @@ impl HotlineCommand {
         let facts = Facts::default()
             .with("calls", flags.calls)
             .with("stations", flags.stations)
-            .with("cleared_after_seconds", forecast.cleared.as_secs())
+            .with("cleared_after_seconds", forecast.last_call_end.as_secs())
             .with("median_wait_seconds", forecast.median_wait.as_secs())
             .with("longest_wait_seconds", forecast.longest_wait.as_secs())
             .with("patience_seconds", flags.patience.as_secs())
@@ -71,7 +71,7 @@ impl HotlineCommand {
                  so that no caller waits longer than {}: {stations_needed}",
                 flags.stations,
                 flags.calls,
-                duration_text(forecast.cleared),
+                duration_text(forecast.last_call_end),
                 duration_text(forecast.median_wait),
                 duration_text(forecast.longest_wait),
                 duration_text(flags.patience),

@@ -153,7 +153,7 @@ impl Encrypt {
                 self.file.display()
             )));
         }
-        let failure = |error| secrets::failure(&self.file, &error);
+        let failure = |error| secrets::key_file_error(&self.file, &error);
         let key = file.open(None).map_err(failure)?;
         let text = secrets::seal(&key, &self.passphrases.new_passphrase(output)?)?;
         keyfile::overwrite(&self.file, &text).map_err(failure)?;

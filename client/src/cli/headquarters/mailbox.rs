@@ -11,7 +11,7 @@ use admin::desks::DeskError;
 use clap::Args;
 use headquarters::DeskAction;
 use mailbox::heic_problem;
-use mailbox::imap::{Address, Mailbox, Marks, SignIn, TokenFile};
+use mailbox::imap::{Address, Mailbox, SignIn, TakenMarks, TokenFile};
 
 use super::desk_failure;
 use super::uploader::Uploader;
@@ -80,14 +80,14 @@ impl PollMailbox {
         };
         // Sign out, so that the nodes raise no alert for an unread mailbox.
         if outcome.is_ok() {
-            let _ = uploader.send_act(DeskAction::SignOut).await;
+            let _ = uploader.send_action(DeskAction::SignOut).await;
         }
         outcome
     }
 
     fn credentials(&self) -> CliResult<Credentials> {
         let text = secrets::read_text(&self.password_file)?;
-        if !TokenFile::is_one(&text) {
+        if !TokenFile::is_token_file(&text) {
             let password = text.lines().next().unwrap_or_default();
             return Ok(Credentials::Password(password.trim().to_owned()));
         }
@@ -112,7 +112,7 @@ impl PollMailbox {
             let mut pause = POLL_INTERVAL;
             let polling = async {
                 let sign_in = credentials.sign_in().await?;
-                let marks = Marks::of(&uploader.election);
+                let marks = TakenMarks::of(&uploader.election);
                 let tls = Arc::clone(&tls);
                 let mut mailbox = Mailbox::open_for(marks, &self.mailbox, &sign_in, tls).await?;
                 loop {
@@ -146,7 +146,7 @@ impl PollMailbox {
                 // has were marked.
                 Err(PollError::Mail(error)) => {
                     let why = causes(&error).join(": ");
-                    pause = pause.max(error.pause().unwrap_or_default());
+                    pause = pause.max(error.backoff().unwrap_or_default());
                     let seconds = pause.as_secs();
                     warn(&format!(
                         "cannot read the mailbox: {why}; trying again in {seconds} s"

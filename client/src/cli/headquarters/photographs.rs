@@ -2,7 +2,7 @@
 
 use std::path::{Path, PathBuf};
 
-use admin::desks::{DeskError, Desks};
+use admin::desks::{DeskClient, DeskError};
 use caucus::UnitId;
 use cluster_client::chair::read_request;
 use files::dates::timestamp;
@@ -21,7 +21,7 @@ const LIST_FILE: &str = "photographs.csv";
 /// second run fetches only the missing files.
 pub(super) async fn save(
     session: &SigningSession,
-    desks: &Desks,
+    desks: &DeskClient,
     folder: &Path,
 ) -> CliResult<usize> {
     let registrar = session.first_key()?;
@@ -107,8 +107,8 @@ fn row(photograph: &Photograph, file: &Path, hash: &Hash) -> [String; 5] {
     let cards = photograph.readers.iter();
     let cards: Vec<String> = cards.map(|number| number.0.to_string()).collect();
     [
-        results::as_text(&subfolder_name(photograph)),
-        results::as_text(&file.display().to_string()),
+        results::text_cell(&subfolder_name(photograph)),
+        results::text_cell(&file.display().to_string()),
         hash.to_hex(),
         received_at.map_or_default(|time| time.to_string()),
         cards.join(" and "),

@@ -95,7 +95,7 @@ impl ActArgs for Publish {
     }
 
     async fn leaf(self, session: &SigningSession) -> CliResult<Leaf> {
-        self.args.read(session).await.map(Leaf::Publish)
+        self.args.into_gate(session).await.map(Leaf::Publish)
     }
 }
 
@@ -107,12 +107,12 @@ impl ActArgs for Hold {
     }
 
     async fn leaf(self, session: &SigningSession) -> CliResult<Leaf> {
-        self.args.read(session).await.map(Leaf::Hold)
+        self.args.into_gate(session).await.map(Leaf::Hold)
     }
 }
 
 impl PublishOrHoldArgs {
-    async fn read(self, session: &SigningSession) -> CliResult<Gate> {
+    async fn into_gate(self, session: &SigningSession) -> CliResult<Gate> {
         let roster = session.election.latest().roster();
         let scope = match (self.scope.county, self.scope.unit) {
             (Some(name), _) => Scope::County(require_county_in(roster, &name)?),
@@ -131,7 +131,7 @@ impl PublishOrHoldArgs {
 pub(crate) fn require_county_in(roster: &Roster, name: &str) -> CliResult<CountyId> {
     find_county(roster, name).ok_or_else(|| {
         let labels: Vec<String> = roster.counties().map(county_label).collect();
-        CliError::unknown("county", &name.to_owned(), labels.iter())
+        CliError::unknown_name("county", &name.to_owned(), labels.iter())
     })
 }
 

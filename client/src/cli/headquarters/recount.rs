@@ -6,7 +6,7 @@ use caucus::{Unit, UnitId, Worksheet};
 use clap::Args;
 use import::comparison;
 use receipt::Leaf;
-use receipt::leaf::{Answered, CountAgain, Figures};
+use receipt::leaf::{Figures, NewCount, YesNo};
 
 use crate::cli::chair::sheet_file;
 use crate::cli::shared::leaf_name::{LeafName, parse_leaf_name};
@@ -134,10 +134,10 @@ async fn read_entry(session: &SigningSession, entry: &LeafName) -> CliResult<(Un
     };
     let corrected = current.map_or_default(|it| it.corrected_since(&found.hash));
     for (cell, number) in &corrected {
-        if let Some(counted) = worksheet.get(cell).filter(|it| *it != number) {
+        if let Some(entry_figure) = worksheet.get(cell).filter(|it| *it != number) {
             let name = comparison::cell_name(session.rules().of_unit(&unit), cell);
             warn(&format!(
-                "{name} stays {number}, as reviewers have corrected it since; that entry has {counted}; to change it too, give a sheet instead of --from"
+                "{name} stays {number}, as reviewers have corrected it since; that entry has {entry_figure}; to change it too, give a sheet instead of --from"
             ));
         }
     }
@@ -150,25 +150,21 @@ impl CountAgainFlags {
         session: &SigningSession,
         unit: Unit,
         worksheet: Worksheet,
-    ) -> CliResult<CountAgain> {
+    ) -> CliResult<NewCount> {
         let rules = session.rules();
         show_differences(session, &unit.id, &worksheet).await;
         for finding in caucus::findings(&unit, rules, &worksheet) {
             let remark = remarks::finding_line(&finding);
             session.output.say(&format!("  {remark}"));
         }
-        Ok(CountAgain {
+        Ok(NewCount {
             header: session.header(),
             unit: unit.id,
             figures: Figures {
                 worksheet,
                 evidence: evidence::from_files(&self.evidence)?,
             },
-            adopt: if self.adopt {
-                Answered::Yes
-            } else {
-                Answered::No
-            },
+            adopt: if self.adopt { YesNo::Yes } else { YesNo::No },
             reason: self.why.reason,
         })
     }
@@ -180,7 +176,7 @@ async fn show_differences(session: &SigningSession, unit: &UnitId, worksheet: &W
         return;
     };
     if let Ok(Some(current)) = current_report::find(connections, unit).await {
-        let changes = current_report::changes(session.rules(), &current.worksheet, worksheet);
+        let changes = current_report::change_lines(session.rules(), &current.worksheet, worksheet);
         if changes.is_empty() {
             session.explain("the current figures are the same");
         } else {

@@ -5,7 +5,7 @@ use std::io::Write as _;
 use std::os::unix::fs::OpenOptionsExt as _;
 use std::path::{Path, PathBuf};
 
-use admin::desks::{DeskError, Desks};
+use admin::desks::{DeskClient, DeskError};
 use clap::{ArgGroup, Args};
 use dialoguer::Input;
 use headquarters::{
@@ -83,10 +83,12 @@ impl RestoreData {
         if let (Some(images), Some(card)) = (&self.images, &self.card_file) {
             let connections = self.reader.connect(output, &self.remote.network)?;
             let uploader = Uploader::open(card, &self.remote, connections).await?;
-            let list = reported_photographs_file(&self.outbox.folder()?, &uploader.election);
-            let reported = list.is_file().then(|| file_io::read_text(&list));
-            let reported = reported.transpose()?.unwrap_or_default();
-            restore_photographs(&uploader, images, &reported, &mut counts).await?;
+            let hashes_file = reported_photographs_file(&self.outbox.folder()?, &uploader.election);
+            let reported_hashes = hashes_file
+                .is_file()
+                .then(|| file_io::read_text(&hashes_file));
+            let reported_hashes = reported_hashes.transpose()?.unwrap_or_default();
+            restore_photographs(&uploader, images, &reported_hashes, &mut counts).await?;
         }
         output.result("tally.headquarters-restored/v1", &counts, || {
             let lists = counts.lists;
@@ -199,7 +201,7 @@ fn read_lists(list_files: &[PathBuf]) -> CliResult<Vec<SavedList>> {
 
 /// Sends saved lists again. Returns how many the nodes accepted.
 async fn resend_lists(
-    desks: &Desks,
+    desks: &DeskClient,
     lists: Vec<SavedList>,
     lost: &[PersonNumber],
 ) -> CliResult<usize> {
@@ -219,11 +221,11 @@ async fn resend_lists(
     Ok(count)
 }
 
-/// Puts every new photograph of a folder into the queue. Each line of `reported` names one whose sheet is in the log.
+/// Puts every new photograph of a folder into the queue. Each line of `reported_hashes` names one whose sheet is in the log.
 async fn restore_photographs(
     uploader: &Uploader,
     folder: &Path,
-    reported: &str,
+    reported_hashes: &str,
     counts: &mut RestoreCounts,
 ) -> CliResult<()> {
     let mut names: Vec<String> = std::fs::read_dir(folder)
@@ -239,7 +241,7 @@ async fn restore_photographs(
             |error: DeskError| desk_failure("headquarters did not accept a photograph", &error);
         let image = b64::encode_hash(&hash);
         let is_known = uploader.has_report_with_image(&image)
-            || reported.lines().any(|line| line == image)
+            || reported_hashes.lines().any(|line| line == image)
             || uploader.desks.has_image(&hash).await.map_err(failure)?;
         if is_known {
             counts.known = counts.known.saturating_add(1);
@@ -251,7 +253,7 @@ async fn restore_photographs(
             continue;
         }
         let item = DeskAction::Mail(restored_mail(&name, &bytes));
-        uploader.send_act(item).await.map_err(failure)?;
+        uploader.send_action(item).await.map_err(failure)?;
         uploader.desks.send_image(&bytes).await.map_err(failure)?;
         counts.photographs = counts.photographs.saturating_add(1);
     }

@@ -152,7 +152,7 @@ fn check_chosen_figures(
         session.explain(&format!("New figures: {summary}"));
     }
     if let Some(current) = current {
-        let changes = current_report::changes(rules, &current.worksheet, &figures);
+        let changes = current_report::change_lines(rules, &current.worksheet, &figures);
         session.explain(&format!("changes:\n  {}", changes.join("\n  ")));
     }
     Ok(())

@@ -5,7 +5,7 @@ use std::path::PathBuf;
 use clap::{ArgGroup, Args};
 use headquarters::PersonNumber;
 use receipt::Leaf;
-use receipt::leaf::{Earlier, KeyReference, Place, Role};
+use receipt::leaf::{Earlier, KeyPurpose, KeyReference, Role};
 use tlog::KeyId;
 
 use super::admit::is_named_after;
@@ -74,7 +74,7 @@ async fn key_of_card(session: &SigningSession, number: PersonNumber) -> CliResul
     let leaves = lookup::fetch_leaves(session.output, session.connections.as_ref()).await;
     let roles = [Role::Operator, Role::Reviewer, Role::Publisher];
     let keys =
-        roles.map(|role| lookup::current_keys(&session.election, &leaves, &Place::Role(role)));
+        roles.map(|role| lookup::current_keys(&session.election, &leaves, &KeyPurpose::Role(role)));
     let is_of_card = |key: &KeyReference| is_named_after(&key.name, &session.election, number);
     let mut keys: Vec<KeyReference> = keys.into_iter().flatten().filter(is_of_card).collect();
     keys.sort_by_key(|key| {

@@ -1,8 +1,8 @@
 //! `tally roster`: changes the roster on the night.
 
 use caucus::{
-    County, CountyId, Delegates, DistrictId, GroupId, Kind, MAX_DELEGATES, PoolId, Roster, SheetId,
-    Unit, UnitId,
+    County, CountyId, Delegates, DistrictId, GroupId, MAX_DELEGATES, PoolId, Roster, SheetId, Unit,
+    UnitId, UnitKind,
 };
 use clap::{Args, Subcommand};
 use receipt::Leaf;
@@ -10,7 +10,7 @@ use receipt::leaf::{RosterChange, RosterEdit};
 
 use super::key::added_unit::AddedUnitCards;
 use crate::cli::block_on;
-use crate::cli::shared::contests::sheets;
+use crate::cli::shared::contests::describe_sheets;
 use crate::cli::shared::{
     ActArgs, ActCommand, CliError, CliResult, Output, ReasonFlag, SigningSession, names,
 };
@@ -174,18 +174,22 @@ impl AddUnit {
             (None, Some(_)) => "the precinct's sheet was not given".to_owned(),
         };
         Err(CliError::usage(what)
-            .why_each(sheets(rules, session.election.latest().roster()))
+            .why_each(describe_sheets(rules, session.election.latest().roster()))
             .advise("give --sheet with the one of these that has the precinct's contests"))
     }
 
     /// The line of the roster that has this county in the precinct's district.
-    fn section(&self, roster: &Roster, name: &str) -> CliResult<CountyId> {
+    fn find_section(&self, roster: &Roster, name: &str) -> CliResult<CountyId> {
         let county = super::publish::require_county_in(roster, name)?;
         let sections: Vec<_> = roster.sections_of(&county).collect();
-        let is_only = sections.len() == 1 && self.district.is_none();
+        let is_only_section = sections.len() == 1 && self.district.is_none();
         let is_named = |it: &&&County| match &self.district {
             Some(_) => it.district == self.district,
-            None => is_only || it.district.is_none() || it.id != county && it.id.as_str() == name,
+            None => {
+                is_only_section
+                    || it.district.is_none()
+                    || it.id != county && it.id.as_str() == name
+            }
         };
         sections
             .iter()
@@ -202,12 +206,12 @@ impl AddUnit {
 
     fn checked_unit(&self, session: &SigningSession) -> CliResult<Unit> {
         let kind = match (&self.county, self.pool.clone()) {
-            (Some(county), _) => Kind::Precinct {
-                county: self.section(session.election.latest().roster(), county)?,
+            (Some(county), _) => UnitKind::Precinct {
+                county: self.find_section(session.election.latest().roster(), county)?,
                 size: precinct_size(session, self.delegates, self.voters)?,
                 sheet: self.checked_sheet(session)?,
             },
-            (None, Some(pool)) => Kind::Satellite { pool },
+            (None, Some(pool)) => UnitKind::Satellite { pool },
             (None, None) => {
                 return Err(CliError::usage("neither a county nor a pool was given")
                     .advise("give --county for a precinct, or --pool for a satellite"));
@@ -240,7 +244,7 @@ impl AddUnit {
             let what = format!("`{}` is already on the roster", unit.id);
             return Err(CliError::usage(what).advise(advice));
         }
-        if let Kind::Satellite { pool } = &unit.kind
+        if let UnitKind::Satellite { pool } = &unit.kind
             && session.rules().pool(pool).is_none()
         {
             return Err(CliError::usage(format!("there is no pool `{pool}`")).advise(advice));

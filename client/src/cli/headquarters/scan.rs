@@ -2,7 +2,7 @@
 
 use std::path::{Path, PathBuf};
 
-use admin::desks::{DeskError, Desks};
+use admin::desks::{DeskClient, DeskError};
 use caucus::UnitId;
 use clap::{ArgGroup, Args};
 use headquarters::{DeskRequest, ImageInfo, ScanRelease, parse_signed_text, text_to_sign};
@@ -59,12 +59,12 @@ impl Scan {
         let desks = self.signers.options.remote.network.desk_client()?;
         let picture = match &self.copy {
             Some(file) => {
-                let cleaned = photo::covered(&file_io::read(file)?);
+                let cleaned = photo::covered_jpeg(&file_io::read(file)?);
                 Some(cleaned.or_fail(Exit::Usage, format!("cannot use `{}`", file.display()))?)
             }
             None => None,
         };
-        let copy_ref = picture
+        let copy_info = picture
             .as_ref()
             .map(|picture| ImageInfo::of(photo::MEDIA_TYPE, picture));
         let session = self.signers.open(output).await?;
@@ -72,7 +72,7 @@ impl Scan {
             (Some(file), ..) => {
                 let (release, text, signatures) =
                     read_half_signed::<ScanRelease>(file, &session.election)?;
-                if release.copy != copy_ref {
+                if release.copy != copy_info {
                     let what = "the signed note names another copy";
                     let advice = "give the same file in --copy as the other person";
                     return Err(CliError::usage(what).advise(advice));
@@ -82,14 +82,14 @@ impl Scan {
             }
             (None, Some(unit), Some(original_file_or_hash)) => {
                 let unit = &session.unit_id(unit).await?;
-                let release = new_release(&session, unit, original_file_or_hash, copy_ref)?;
+                let release = new_release(&session, unit, original_file_or_hash, copy_info)?;
                 (text_to_sign(&release), Vec::new())
             }
             (None, ..) => return Err(CliError::usage("give the precinct and --of")),
         };
         if let (Some(file), Some(picture)) = (&self.copy, &picture) {
             refuse_original(file, picture, self.of.as_deref(), &text)?;
-            save_for_review(&session, picture)?;
+            save_preview(&session, picture)?;
         }
         let question = if self.take_back {
             "Take the copy back?"
@@ -115,7 +115,7 @@ fn refuse_original(
     let is_same_file =
         parse_signed_text::<ScanRelease>(text).is_some_and(|release| release.original == hash);
     let original = original_file_or_hash.and_then(|file| std::fs::read(file).ok());
-    let original = original.and_then(|bytes| photo::upright(&bytes).ok());
+    let original = original.and_then(|bytes| photo::upright_jpeg(&bytes).ok());
     if is_same_file || original.is_some_and(|original| photo::look_alike(&original, picture)) {
         let what = format!(
             "nothing is covered in `{}`: it shows the original photograph",
@@ -129,7 +129,7 @@ fn refuse_original(
 }
 
 /// Saves the exact file that everybody will see, and tells the signer where it is.
-fn save_for_review(session: &SigningSession, picture: &[u8]) -> CliResult<()> {
+fn save_preview(session: &SigningSession, picture: &[u8]) -> CliResult<()> {
     let name = format!("copy-{:.12}.jpg", sha256(picture).to_hex());
     let file = session.outbox.disk().path().join(name);
     std::fs::write(&file, picture).or_unwritable(&file)?;
@@ -144,11 +144,11 @@ fn save_for_review(session: &SigningSession, picture: &[u8]) -> CliResult<()> {
 /// Sends the note, and then the copy that it names.
 async fn send(
     output: Output,
-    desks: &Desks,
+    desks: &DeskClient,
     note: &SignedNote,
     picture: Option<&[u8]>,
 ) -> CliResult {
-    let signatures = note.signatures().len();
+    let signature_count = note.signatures().len();
     let note = String::from_utf8_lossy(note.bytes()).into_owned();
     let answer = desks.ask(None, &DeskRequest::Scan { note }).await;
     answer.map_err(|error| {
@@ -165,7 +165,7 @@ async fn send(
         let hash = upload.map_err(|error| desk_failure("the copy was not sent", &error))?;
         facts = facts.with("copy", hash.to_hex());
     }
-    let headline = match (picture, signatures) {
+    let headline = match (picture, signature_count) {
         (None, _) => "The copy is taken back. Caches may show it for another hour.",
         (Some(_), 1) => {
             "The copy waits for a second person, who signs it at headquarters or with --note."

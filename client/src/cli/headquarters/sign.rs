@@ -3,7 +3,7 @@
 use std::path::{Path, PathBuf};
 
 use clap::Args;
-use cluster_client::text_repair::as_written;
+use cluster_client::text_repair::repair_text;
 use headquarters::{ScanRelease, Signable as _};
 use proto::v1::GetEffectRequest;
 use receipt::Leaf;
@@ -90,7 +90,7 @@ fn read_acts(file: &Path, may_be_early: bool) -> CliResult<Acts> {
         CliError::usage(format!("`{}` is not a signed note", file.display()))
             .advise("copy the file again that --sign-only wrote, without changes")
     };
-    let act = |bytes: &[u8]| {
+    let parse_act = |bytes: &[u8]| {
         let note = SignedNote::parse(bytes).map_err(|error| not_a_note().caused_by(&error))?;
         if note.text().starts_with(ScanRelease::FIRST_LINE) {
             let what = format!("`{}` releases a scanned sheet", file.display());
@@ -102,9 +102,9 @@ fn read_acts(file: &Path, may_be_early: bool) -> CliResult<Acts> {
         Ok(PendingAct { leaf, signatures })
     };
     let bytes = file_io::read(file)?;
-    let repaired = as_written(&bytes);
+    let repaired = repair_text(&bytes);
     let notes = split_notes(&repaired);
-    let mut acts = notes.iter().map(|note| act(note));
+    let mut acts = notes.iter().map(|note| parse_act(note));
     let first = acts.next().ok_or_else(not_a_note)??;
     let narrower = acts.collect::<CliResult<Vec<PendingAct>>>()?;
     // The signer is shown only the scopes of the others, so nothing else in them may differ.
@@ -114,8 +114,8 @@ fn read_acts(file: &Path, may_be_early: bool) -> CliResult<Acts> {
             effect::as_publish_or_hold(leaf)?.reason.clone(),
         ))
     };
-    let is_like_first = |act: &PendingAct| {
-        kind_and_reason(&act.leaf).is_some_and(|it| Some(it) == kind_and_reason(&first.leaf))
+    let is_like_first = |parse_act: &PendingAct| {
+        kind_and_reason(&parse_act.leaf).is_some_and(|it| Some(it) == kind_and_reason(&first.leaf))
     };
     if !narrower.iter().all(is_like_first) {
         return Err(not_a_note().why("it has several notes of different acts"));
@@ -145,7 +145,8 @@ fn split_notes(bytes: &[u8]) -> Vec<Vec<u8>> {
 async fn add_signature(session: &mut SigningSession, acts: &Acts) -> CliResult {
     let election = &session.election;
     let leaf = &acts.first.leaf;
-    let is_of_election = |act: &PendingAct| act.leaf.is_of(election.id(), election.genesis());
+    let is_of_election =
+        |act: &PendingAct| act.leaf.is_of_election(election.id(), election.genesis());
     if !acts.all().all(is_of_election) {
         return Err(
             CliError::usage("this note belongs to another election")

@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 use std::path::Path;
 use std::sync::Arc;
 
-use admin::desks::{DeskError, Desks, MALFORMED, Session, reported_images};
+use admin::desks::{DeskClient, DeskError, MALFORMED, Session, reported_images};
 use cluster_client::bundle::fetch_newer;
 use cluster_client::connection::Connections;
 use headquarters::DeskAction;
@@ -20,7 +20,7 @@ const MAILBOX_PIN: &str = "0000";
 
 /// A signed-in connection to headquarters.
 pub(super) struct Uploader {
-    pub(super) desks: Desks,
+    pub(super) desks: DeskClient,
     pub(super) election: Arc<Election>,
     session: Session,
     /// The hashes of photographs whose sheets are in a recovered log.
@@ -35,11 +35,11 @@ impl Uploader {
         connections: Connections,
     ) -> CliResult<Self> {
         let desks = remote.network.desk_client()?;
-        let saved = trust::open_bundle(&remote.trust)?.election;
+        let saved_election = trust::open_bundle(&remote.trust)?.election;
         // The bundle of a service may be older than a recovery of the log.
-        let election = match fetch_newer(&connections, &saved).await {
+        let election = match fetch_newer(&connections, &saved_election).await {
             Ok(Some((_, newer))) => Arc::new(newer),
-            Ok(None) | Err(_) => saved,
+            Ok(None) | Err(_) => saved_election,
         };
         let is_recovered = |version: &receipt::Version| version.manifest().recovered.is_some();
         let reported_hashes = if election.versions().iter().any(is_recovered) {
@@ -72,7 +72,7 @@ impl Uploader {
             parsed.mail.images.clear();
             parsed.mail.remarks = vec![format!("{why}; open it in the mailbox")];
             if self.try_enqueue(parsed.mail).await?.is_some() {
-                self.send_act(DeskAction::Mail(unreadable(bytes).mail))
+                self.send_action(DeskAction::Mail(unreadable(bytes).mail))
                     .await?;
             }
         }
@@ -82,7 +82,7 @@ impl Uploader {
         Ok(parsed.images.len())
     }
 
-    pub(super) async fn send_act(&self, act: DeskAction) -> Result<(), DeskError> {
+    pub(super) async fn send_action(&self, act: DeskAction) -> Result<(), DeskError> {
         self.session.act(act).await?;
         Ok(())
     }
@@ -102,14 +102,14 @@ impl Uploader {
 
     /// Puts an item into the queue. Returns the reason if headquarters refuses it as malformed.
     async fn try_enqueue(&self, mail: headquarters::Mail) -> Result<Option<String>, DeskError> {
-        match self.send_act(DeskAction::Mail(mail)).await {
+        match self.send_action(DeskAction::Mail(mail)).await {
             Err(DeskError::Refused { code, message }) if code == MALFORMED => Ok(Some(message)),
             answer => answer.map(|()| None),
         }
     }
 }
 
-async fn sign_in(file: &Path, desks: &Desks, election: &Election) -> CliResult<Session> {
+async fn sign_in(file: &Path, desks: &DeskClient, election: &Election) -> CliResult<Session> {
     let advice =
         "print a card of the role `mailbox` and write its code into the file for --card-file";
     let text = secrets::read_text(file)?;

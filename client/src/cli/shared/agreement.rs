@@ -8,7 +8,7 @@ use tonic::transport::Channel;
 /// How many nodes have given one answer.
 #[derive(Debug, Clone, Copy)]
 pub(crate) struct Agreement {
-    alike: usize,
+    agreeing_nodes: usize,
     nodes: usize,
 }
 
@@ -23,9 +23,12 @@ impl Agreement {
         F: Future<Output = Result<tonic::Response<T>, tonic::Status>>,
     {
         let nodes = connections.addresses().count();
-        let mut agreement = Self { alike: 0, nodes };
+        let mut agreement = Self {
+            agreeing_nodes: 0,
+            nodes,
+        };
         let accept = |answer| {
-            agreement.alike += usize::from(is_alike(answer));
+            agreement.agreeing_nodes += usize::from(is_alike(answer));
             let too_few = || NodeFailure::Unavailable("too few nodes agree".to_owned());
             agreement.is_majority().then_some(()).ok_or_else(too_few)
         };
@@ -36,7 +39,7 @@ impl Agreement {
 
     /// One node is no majority, also if only one was given.
     pub(crate) const fn is_majority(self) -> bool {
-        self.alike > 1 && self.alike > self.nodes / 2
+        self.agreeing_nodes > 1 && self.agreeing_nodes > self.nodes / 2
     }
 
     /// `source` names the node whose answer is shown.
@@ -44,7 +47,7 @@ impl Agreement {
         if self.is_majority() {
             format!(
                 "the same on at least {} of {} nodes",
-                self.alike, self.nodes
+                self.agreeing_nodes, self.nodes
             )
         } else {
             format!("says {source}; NOT CONFIRMED by most nodes")
@@ -53,7 +56,7 @@ impl Agreement {
 }
 
 /// Results without what differs between sound nodes. Those of different releases also differ in their sentences.
-pub(crate) fn figures_in(results: v1::ResultsSnapshot) -> impl PartialEq + Clone {
+pub(crate) fn comparable_figures(results: v1::ResultsSnapshot) -> impl PartialEq + Clone {
     let areas = [results.districts, results.counties, results.pools].concat();
     let areas = areas.into_iter().map(|it| (it.id, it.groups, it.verified));
     let ranking = results.summary.and_then(|it| it.ranking).map(|it| it.order);

@@ -42,12 +42,12 @@ pub(crate) fn update_bundle(session: &SigningSession, result: &SendResult) -> St
 }
 
 /// What to do about the printed sheets, if an act has outdated them.
-pub(crate) fn advice_on_sheets(leaf: &Leaf) -> Option<String> {
+pub(crate) fn reprint_advice(leaf: &Leaf) -> Option<String> {
     const PRINT_ADVICE: &str = "`tally election sheets --out FILE` prints new ones.";
     if let Leaf::Roster(change) = leaf {
         return match &change.amendment {
-            RosterEdit::Add(unit) => Some(advice_on_sheet(&unit.id)),
-            RosterEdit::Merge { into, .. } => Some(advice_on_sheet(into)),
+            RosterEdit::Add(unit) => Some(unit_sheet_advice(&unit.id)),
+            RosterEdit::Merge { into, .. } => Some(unit_sheet_advice(into)),
             RosterEdit::Close(_) | RosterEdit::Withdraw(_) => None,
         };
     }
@@ -66,7 +66,7 @@ pub(crate) fn advice_on_sheets(leaf: &Leaf) -> Option<String> {
     is_printed.then(|| format!("Printed sheets still work, with the old names. {PRINT_ADVICE}"))
 }
 
-pub(crate) fn advice_on_sheet(unit: &UnitId) -> String {
+pub(crate) fn unit_sheet_advice(unit: &UnitId) -> String {
     format!("`tally election sheets --unit {unit} --out FILE` prints the unit's reporting sheet.")
 }
 
@@ -83,19 +83,19 @@ pub(crate) async fn fetch_leaves(connections: &Connections) -> Option<Vec<Leaf>>
 
 /// Opens the bundle of `--bundle`. If nodes were given and have more amendments, it uses their bundle.
 pub(crate) fn open_latest(remote: &NetworkAndBundleFlags) -> CliResult<Arc<Election>> {
-    let saved = trust::open_bundle(&remote.trust)?.election;
+    let saved_election = trust::open_bundle(&remote.trust)?.election;
     let answer = block_on(async {
         let connections = remote.network.connect()?;
-        let request = bundle::fetch(&connections, Fingerprint::of(*saved.genesis()));
+        let request = bundle::fetch(&connections, Fingerprint::of(*saved_election.genesis()));
         Ok(tokio::time::timeout(FETCH_TIMEOUT, request).await)
     });
     match answer {
-        Ok(Ok(Ok((_, newer)))) if newer.edits().len() > saved.edits().len() => {
+        Ok(Ok(Ok((_, newer)))) if newer.edits().len() > saved_election.edits().len() => {
             warn(
                 "the saved bundle lacks changes of names or candidates, so that of the nodes is used; `tally election bundle DIR` updates it",
             );
             Ok(Arc::new(newer))
         }
-        Ok(_) | Err(_) => Ok(saved),
+        Ok(_) | Err(_) => Ok(saved_election),
     }
 }

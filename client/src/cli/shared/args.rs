@@ -3,7 +3,7 @@
 use std::path::{Path, PathBuf};
 use std::time::Duration;
 
-use admin::desks::Desks;
+use admin::desks::DeskClient;
 use caucus::Telephone;
 use clap::Args;
 use cluster_client::connection::{Connections, NodeAddress};
@@ -52,11 +52,11 @@ impl NetworkFlags {
     }
 
     /// The clients for headquarters on each node. Call this inside the runtime that drives the connections.
-    pub(crate) fn desk_client(&self) -> CliResult<Desks> {
+    pub(crate) fn desk_client(&self) -> CliResult<DeskClient> {
         // Fails with the same messages as other commands if a flag is missing.
         self.connect()?;
         let ca = file_io::read(self.ca_file()?)?;
-        let desks = Desks::open(&self.nodes, &ca);
+        let desks = DeskClient::open(&self.nodes, &ca);
         let desks = desks.or_fail(Exit::Usage, "cannot set up the connections")?;
         Ok(desks.of_election(self.election.0))
     }
@@ -67,8 +67,8 @@ impl NetworkFlags {
             return Err(CliError::usage("no nodes were given")
                 .advise("give --nodes host:port,host:port or set TALLY_NODES"));
         }
-        let given = self.ca.as_deref();
-        let file = given.or_else(|| system_ca_file().map(Path::new));
+        let ca_flag = self.ca.as_deref();
+        let file = ca_flag.or_else(|| system_ca_file().map(Path::new));
         file.ok_or_else(|| {
             CliError::usage("no certificate to verify the nodes")
                 .advise("give --ca FILE or set TALLY_CA; the party has this file as ca.crt, and it is no secret")

@@ -63,7 +63,7 @@ impl ReadersFlag {
 pub(crate) struct SecondPagesFlag {
     /// A second address of the pages, on other machines, such as `https://report2.example`. People use it if the first
     /// does not open.
-    #[arg(long, env = "TALLY_SECOND_PAGES", hide_env_values = true, value_name = "URL", value_parser = web_address)]
+    #[arg(long, env = "TALLY_SECOND_PAGES", hide_env_values = true, value_name = "URL", value_parser = parse_web_address)]
     second_pages: Option<String>,
 }
 
@@ -132,7 +132,7 @@ impl CardAddresses {
     }
 }
 
-pub(crate) fn web_address(text: &str) -> Result<String, &'static str> {
+pub(crate) fn parse_web_address(text: &str) -> Result<String, &'static str> {
     let advice = "give an address such as `https://report.example`";
     let address = reqwest::Url::parse(text).map_err(|_| advice)?;
     let is_web = matches!(address.scheme(), "https" | "http") && address.fragment().is_none();

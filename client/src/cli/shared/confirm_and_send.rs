@@ -129,7 +129,8 @@ impl SigningSession {
 
     /// The session's wording, with the election's time zone if a warning or a certification has a time.
     async fn wording_for(&self, leaf: &Leaf, answer: Option<&ActEffect>) -> Wording {
-        let is_certification = matches!(leaf, Leaf::Close(close) if close.certified().is_some());
+        let is_certification =
+            matches!(leaf, Leaf::Close(close) if close.certified_totals().is_some());
         if is_certification
             || answer.is_some_and(|it| it.warnings.iter().any(|warning| warning.time > 0))
         {
@@ -156,7 +157,7 @@ impl SigningSession {
             return description;
         }
         if let Some(answer) = answer {
-            description.extend(EffectView { leaf, answer }.changes(wording));
+            description.extend(EffectView { leaf, answer }.change_lines(wording));
         }
         description
     }
@@ -166,7 +167,11 @@ impl SigningSession {
     pub(crate) async fn print_effect(&self, leaf: &Leaf) {
         if let Some(answer) = &self.effect_of(leaf).await {
             let wording = self.wording_for(leaf, Some(answer)).await;
-            self.explain(&EffectView { leaf, answer }.changes(&wording).join("\n"));
+            self.explain(
+                &EffectView { leaf, answer }
+                    .change_lines(&wording)
+                    .join("\n"),
+            );
             let warnings = answer.warnings.iter();
             warnings
                 .filter(|it| !it.is(Code::FewKeys) && !it.is(Code::NoReader))
@@ -249,12 +254,12 @@ impl SigningSession {
             let advice = amendments::update_bundle(self, &result);
             result.add_line(&advice);
         }
-        if let Some(advice) = amendments::advice_on_sheets(leaf) {
+        if let Some(advice) = amendments::reprint_advice(leaf) {
             result.add_line(&advice);
         }
         if let Some(answer) = &self.effect_of(leaf).await {
             let effect = EffectView { leaf, answer };
-            result.add_line(&effect.state().join("\n"));
+            result.add_line(&effect.state_lines().join("\n"));
             // The act is recorded by now, so `before` is the state with it.
             result.facts = result
                 .facts

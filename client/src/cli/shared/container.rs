@@ -19,7 +19,7 @@ pub(crate) fn is_mounted(path: &Path) -> bool {
 }
 
 /// Fails if keys that are written to this path would be deleted with the container.
-pub(crate) fn expect_lasting(path: &Path) -> CliResult<()> {
+pub(crate) fn expect_persistent(path: &Path) -> CliResult<()> {
     if std::env::var_os(IMAGE_VARIABLE).is_none() || is_mounted(path) {
         return Ok(());
     }

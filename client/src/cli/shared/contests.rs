@@ -27,7 +27,7 @@ pub(crate) fn winning_rules(rules: &ElectionRules, roster: &Roster) -> Vec<Strin
         rules.has_contests()
             || contest_rules.method() != Method::default()
             || contest_rules.delegate_rule().is_some()
-            || marked_lines(contest_rules).next().is_some()
+            || non_candidate_remarks(contest_rules).next().is_some()
     });
     let lines = contests.map(|contest_rules| {
         let name = contest_rules
@@ -38,8 +38,8 @@ pub(crate) fn winning_rules(rules: &ElectionRules, roster: &Roster) -> Vec<Strin
             _ if contest_rules.is_question() => "a question without a threshold".to_owned(),
             _ => "1 seat, the most votes win".to_owned(),
         };
-        let own_roster = roster.part(rules, contest_rules);
-        let split = own_roster
+        let contest_roster = roster.part(rules, contest_rules);
+        let split = contest_roster
             .precincts()
             .filter(|unit| contest_rules.is_split_in(unit));
         let mut split: Vec<String> = split.map(|unit| unit.name.clone()).collect();
@@ -48,26 +48,26 @@ pub(crate) fn winning_rules(rules: &ElectionRules, roster: &Roster) -> Vec<Strin
         split.extend((more > 0).then(|| format!("{more} more")));
         let split = (!split.is_empty())
             .then(|| format!("; only some voters have it in {}", listed(&split, "and")));
-        let precincts = counted(own_roster.precincts().count(), "precinct");
+        let precincts = counted(contest_roster.precincts().count(), "precinct");
         let remark = if contest_rules.method().is_partial() {
             "; this count does NOT decide it"
         } else {
             ""
         };
         let split = split.unwrap_or_default();
-        let marked: String = marked_lines(contest_rules).collect();
+        let line_remarks: String = non_candidate_remarks(contest_rules).collect();
         match contest_rules.delegate_rule() {
             Some(it) => format!(
-                "{name}: {} The votes are those of {precincts}{split}{marked}.",
+                "{name}: {} The votes are those of {precincts}{split}{line_remarks}.",
                 it.in_words()
             ),
-            None => format!("{name}: {method}, in {precincts}{split}{remark}{marked}"),
+            None => format!("{name}: {method}, in {precincts}{split}{remark}{line_remarks}"),
         }
     });
     lines.collect()
 }
 
-fn marked_lines(rules: &ContestRules) -> impl Iterator<Item = String> {
+fn non_candidate_remarks(rules: &ContestRules) -> impl Iterator<Item = String> {
     let groups = rules
         .groups()
         .iter()
@@ -95,11 +95,11 @@ pub(crate) fn with_contests(facts: Facts, rules: &ElectionRules, roster: &Roster
     let contests = contests.map(|contest| format!("{} ({})", contest.name, contest.id));
     facts
         .with("contests", contests.collect::<Vec<_>>())
-        .with("sheets", sheets(rules, roster))
+        .with("sheets", describe_sheets(rules, roster))
 }
 
 /// Each sheet with its number of precincts and its contests. The canary is not counted.
-pub(crate) fn sheets(rules: &ElectionRules, roster: &Roster) -> Vec<String> {
+pub(crate) fn describe_sheets(rules: &ElectionRules, roster: &Roster) -> Vec<String> {
     let mut counts: BTreeMap<Option<&SheetId>, usize> = BTreeMap::new();
     for unit in roster.precincts() {
         let count = counts.entry(unit.sheet()).or_default();

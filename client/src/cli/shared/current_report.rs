@@ -40,14 +40,16 @@ impl CurrentReport {
             .trail
             .iter()
             .skip_while(|it| leaf_hash(&it.note) != *hash);
-        let mut names = Vec::new();
+        let mut corrected_cells = Vec::new();
         for entry in later {
             if let Ok((Leaf::Correction(correction), _)) = Leaf::parse_entry(&entry.note) {
-                names.extend(correction.was.into_iter().map(|(cell, _)| cell));
+                corrected_cells.extend(correction.was.into_iter().map(|(cell, _)| cell));
             }
         }
         let cells = self.worksheet.cells().iter().cloned();
-        cells.filter(|(cell, _)| names.contains(cell)).collect()
+        cells
+            .filter(|(cell, _)| corrected_cells.contains(cell))
+            .collect()
     }
 }
 
@@ -121,14 +123,14 @@ pub(crate) const SETTLED_WARNING: &str = "this precinct's figures were confirmed
      changes no figure unless reviewers at headquarters decide so";
 
 /// Whether the nodes say that the election has no such unit.
-pub(crate) async fn is_unknown(connections: &Connections, id: &UnitId) -> bool {
+pub(crate) async fn is_unknown_unit(connections: &Connections, id: &UnitId) -> bool {
     fetch_trace(connections, id, false)
         .await
-        .is_err_and(|it| says_unknown(&it))
+        .is_err_and(|it| is_unknown_unit_error(&it))
 }
 
 /// Whether a request has failed because the election has no such unit.
-pub(crate) fn says_unknown(error: &Error) -> bool {
+pub(crate) fn is_unknown_unit_error(error: &Error) -> bool {
     let is_unknown =
         |it: &NodeFailure| matches!(it, NodeFailure::Misbehaved(why) if why == proto::NO_SUCH_UNIT);
     matches!(error, Error::AllFailed(errors) if errors.iter().any(|(_, it)| is_unknown(it)))
@@ -263,7 +265,11 @@ impl CurrentReport {
 }
 
 /// The cells in which two sheets differ, one line each.
-pub(crate) fn changes(rules: &ElectionRules, before: &Worksheet, after: &Worksheet) -> Vec<String> {
+pub(crate) fn change_lines(
+    rules: &ElectionRules,
+    before: &Worksheet,
+    after: &Worksheet,
+) -> Vec<String> {
     let mut differences = caucus::differences(rules, before, after);
     // Sorted by row, in the order in which a person compares sheets.
     differences.sort_by(|one, other| one.cell.group.cmp(&other.cell.group));

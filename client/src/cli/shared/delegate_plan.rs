@@ -45,7 +45,7 @@ pub(crate) fn delegate_plan(rule: &DelegateRule, rules: &SheetRules, roster: &Ro
   - a majority in one district taking that district, or different rules for different parts
   - a spare delegate for the winner, or a fixed number for the runner-up";
     let sizes = district_sizes(rules, roster);
-    let whole = sizes.values().fold((0_u64, Some(0_u64)), |sum, it| {
+    let total_size = sizes.values().fold((0_u64, Some(0_u64)), |sum, it| {
         (
             sum.0.saturating_add(it.0),
             sum.1.zip(it.1).map(|(sum, it)| sum.saturating_add(it)),
@@ -57,7 +57,7 @@ pub(crate) fn delegate_plan(rule: &DelegateRule, rules: &SheetRules, roster: &Ro
     };
     let mut rows = Vec::new();
     for (id, seats) in &rule.districts {
-        let size = sizes.get(&Some(id)).unwrap_or(&whole);
+        let size = sizes.get(&Some(id)).unwrap_or(&total_size);
         rows.push(row(format!("district {id}"), size, *seats));
     }
     let has_districts = rule.districts.iter().any(|(id, _)| !id.is_state());
@@ -70,7 +70,7 @@ pub(crate) fn delegate_plan(rule: &DelegateRule, rules: &SheetRules, roster: &Ro
         ("total", rule.total()),
     ];
     for (name, seats) in others {
-        rows.extend((seats > Delegates::ZERO).then(|| row(name.to_owned(), &whole, seats)));
+        rows.extend((seats > Delegates::ZERO).then(|| row(name.to_owned(), &total_size, seats)));
     }
     let table = table(["part", "precincts", "voters", "delegates"], rows);
     format!("{table}\n{CANNOT_APPLY}")

@@ -9,8 +9,8 @@ use caucus::{
     TieKind, Unit, UnitId, Worksheet,
 };
 use receipt::leaf::{
-    Answered, Attest, AttestedFigures, Channel, ClaimedCell, CountAgain, Decision, Dispute,
-    Earlier, Enrol, Figures, Place, Review, Revoke, RosterEdit, Scope, Submission,
+    Attest, AttestedFigures, Channel, ClaimedCell, Decision, Dispute, Earlier, Enrol, Figures,
+    KeyPurpose, NewCount, Review, Revoke, RosterEdit, Scope, Submission, YesNo,
 };
 use receipt::{Election, Leaf, ShortCode};
 use tlog::LeafHash;
@@ -57,7 +57,7 @@ pub(crate) fn leaf_lines(leaf: &Leaf, election: &Election, wording: &Wording) ->
     let describer = Describer { election, wording };
     let mut lines = describer.act(leaf);
     // The reason of a certification is not a person's text. It names the totals, which have their own line.
-    let is_certification = matches!(leaf, Leaf::Close(close) if close.certified().is_some());
+    let is_certification = matches!(leaf, Leaf::Close(close) if close.certified_totals().is_some());
     if let Some(reason) = leaf.reason()
         && (wording.is_json() || !is_certification)
     {
@@ -141,7 +141,7 @@ pub(crate) fn row(name: &str, value: impl AsRef<str>) -> String {
         .to_owned()
 }
 
-fn game_text(tie: &Tie, wording: &Wording) -> String {
+fn tie_text(tie: &Tie, wording: &Wording) -> String {
     let groups = tie.groups().iter().map(|it| wording.row_name(it.as_str()));
     let groups: Vec<&str> = groups.collect();
     let (prize, verdict) = match tie.kind() {
@@ -153,7 +153,7 @@ fn game_text(tie: &Tie, wording: &Wording) -> String {
         "{prize} between {}: {verdict} {} by {}",
         groups.join(", "),
         wording.row_name(tie.settled_for().as_str()),
-        tie.by()
+        tie.chance()
     )
 }
 
@@ -192,7 +192,7 @@ fn sheet_lines(rules: &ElectionRules, figures: &AttestedFigures, wording: &Wordi
         }
     }
     let ties = full_sheet.ties.iter();
-    lines.extend(ties.map(|tie| row("chance", game_text(tie, wording))));
+    lines.extend(ties.map(|tie| row("chance", tie_text(tie, wording))));
     lines
 }
 
@@ -232,8 +232,8 @@ impl Describer<'_> {
             Leaf::Dispute(dispute) => self.dispute(dispute),
             Leaf::Answer(answer) => {
                 let verdict = match answer.upheld {
-                    Answered::Yes => "was right",
-                    Answered::No => "was not right",
+                    YesNo::Yes => "was right",
+                    YesNo::No => "was not right",
                 };
                 vec![
                     format!("Answer a dispute: the campaign {verdict}"),
@@ -253,7 +253,7 @@ impl Describer<'_> {
             Leaf::Revoke(revoke) => revocation(revoke, self.wording),
             Leaf::Roster(change) => vec![self.roster_change(&change.amendment)],
             Leaf::Amend(amend) => amend::amendment_lines(amend, self.election),
-            Leaf::Close(close) => match close.certified() {
+            Leaf::Close(close) => match close.certified_totals() {
                 Some(totals) => vec![
                     "Certify the results; reports from here on are marked as late".to_owned(),
                     row("totals", format!("leaf {}", totals.index)),
@@ -296,12 +296,14 @@ impl Describer<'_> {
     }
 
     fn enrol(&self, enrol: &Enrol) -> Vec<String> {
-        let holder_text = match &enrol.place {
-            Place::Slot { unit, slot } if self.wording.is_json() => {
+        let holder_text = match &enrol.purpose {
+            KeyPurpose::Slot { unit, slot } if self.wording.is_json() => {
                 format!("slot {slot} of {}", self.unit(unit))
             }
-            Place::Slot { unit, slot } => format!("{} of {}", slot_holder(*slot), self.unit(unit)),
-            Place::Role(role) => {
+            KeyPurpose::Slot { unit, slot } => {
+                format!("{} of {}", slot_holder(*slot), self.unit(unit))
+            }
+            KeyPurpose::Role(role) => {
                 format!("{} {role}", self.wording.screen_or_json("the role", "role"))
             }
         };
@@ -371,13 +373,13 @@ impl Describer<'_> {
         lines
     }
 
-    fn recount(&self, kind: &str, recount: &CountAgain) -> Vec<String> {
+    fn recount(&self, kind: &str, recount: &NewCount) -> Vec<String> {
         let adopt = match recount.adopt {
-            Answered::Yes => self.wording.screen_or_json(
+            YesNo::Yes => self.wording.screen_or_json(
                 "these figures become the precinct's",
                 "these figures become the unit's",
             ),
-            Answered::No => "recorded beside the current figures",
+            YesNo::No => "recorded beside the current figures",
         };
         let heading = format!("{kind} of {}: {adopt}", self.unit(&recount.unit));
         self.with_sheet(vec![heading], &recount.figures.attested())
@@ -386,7 +388,7 @@ impl Describer<'_> {
     fn correction(&self, correction: &receipt::leaf::Correction) -> Vec<String> {
         let after = &correction.figures.worksheet;
         let before = after.clone().with(correction.was.iter().cloned());
-        let changes = super::current_report::changes(self.rules(), &before, after);
+        let changes = super::current_report::change_lines(self.rules(), &before, after);
         let unit = self.unit(&correction.unit);
         let mut lines = vec![format!("Correct these figures of {unit}; all others stay")];
         lines.extend(changes.iter().map(|change| row("change", change)));

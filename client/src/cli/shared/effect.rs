@@ -8,7 +8,7 @@ use cluster_client::connection::Connections;
 use proto::v1::{self, ActEffect, GetEffectRequest, NightState, UnitEffect};
 use receipt::Leaf;
 use receipt::leaf::{Close, Gate, Role, Scope};
-use results::Official;
+use results::OfficialStatus;
 
 use super::describe::row;
 use super::{Output, Wording, warnings};
@@ -67,7 +67,7 @@ pub(crate) async fn print_state(output: Output, connections: &Connections, acts:
             warnings::print(warning, &Wording::default());
         }
         if remaining == 0 {
-            output.say(&EffectView { leaf, answer }.state().join("\n"));
+            output.say(&EffectView { leaf, answer }.state_lines().join("\n"));
         }
     }
 }
@@ -88,7 +88,7 @@ pub(crate) struct EffectView<'e> {
 }
 
 impl EffectView<'_> {
-    pub(crate) fn changes(&self, wording: &Wording) -> Vec<String> {
+    pub(crate) fn change_lines(&self, wording: &Wording) -> Vec<String> {
         let answer = self.answer;
         if answer.recorded {
             return vec!["The log has this act already; sending it again changes nothing.".into()];
@@ -105,7 +105,7 @@ impl EffectView<'_> {
         }
         rows.extend(self.unit_rows());
         rows.extend(answer.totals.iter().map(total_row));
-        let changed = answer.leads.iter().filter(|it| self.shows_change(it));
+        let changed = answer.leads.iter().filter(|it| self.shows_lead_change(it));
         rows.extend(changed.map(|lead| lead_row(lead, wording)));
         rows.extend(answer.summaries.iter().filter_map(headline_row));
         if as_publish_or_hold(self.leaf).is_some()
@@ -124,12 +124,12 @@ impl EffectView<'_> {
     }
 
     /// Headlines say who leads after a publisher's act. A reviewer also reads who led before.
-    fn shows_change(&self, lead: &v1::LeadEffect) -> bool {
+    fn shows_lead_change(&self, lead: &v1::LeadEffect) -> bool {
         lead.before != lead.after && self.leaf.unit().is_some()
     }
 
     /// The state after the act was recorded.
-    pub(crate) fn state(&self) -> Vec<String> {
+    pub(crate) fn state_lines(&self) -> Vec<String> {
         let Some(night) = &self.answer.before else {
             return Vec::new();
         };
@@ -246,7 +246,7 @@ fn phase_text(night: &NightState, wording: &Wording) -> &'static str {
     match (night.closed, night.certification.as_str()) {
         // The night may not have opened yet.
         (false, _) => wording.screen_or_json("not closed", "open"),
-        _ if Official::parse(&night.official) == Some(Official::Withheld) => {
+        _ if OfficialStatus::parse(&night.official) == Some(OfficialStatus::Withheld) => {
             "closed, and unofficial while the totals are incomplete"
         }
         (true, "certified") => "closed and certified",

@@ -4,7 +4,7 @@
 use clap::{Arg, ArgMatches, Args, Command, FromArgMatches};
 use receipt::Fingerprint;
 
-const ID: &str = "fingerprint";
+const FINGERPRINT_ARG: &str = "fingerprint";
 
 /// The value of a command's `--fingerprint`. Many commands define that flag themselves, so this only reads it. It must
 /// come before their own field, which takes the value away.
@@ -12,13 +12,13 @@ const ID: &str = "fingerprint";
 pub(crate) struct ExpectedElection(pub(crate) Option<Fingerprint>);
 
 /// Adds the flag to each command that has `--nodes` and lacks it.
-pub(crate) fn add_flag(command: Command) -> Command {
+pub(crate) fn add_fingerprint_flag(command: Command) -> Command {
     let has = |id: &str| command.get_arguments().any(|it| it.get_id() == id);
-    if !has("nodes") || !has("ca") || has(ID) {
-        return command.mut_subcommands(add_flag);
+    if !has("nodes") || !has("ca") || has(FINGERPRINT_ARG) {
+        return command.mut_subcommands(add_fingerprint_flag);
     }
-    let flag = Arg::new(ID)
-        .long(ID)
+    let flag = Arg::new(FINGERPRINT_ARG)
+        .long(FINGERPRINT_ARG)
         .env("TALLY_FINGERPRINT")
         .hide_env_values(true)
         .value_name("CODE")
@@ -30,7 +30,9 @@ pub(crate) fn add_flag(command: Command) -> Command {
 
 impl FromArgMatches for ExpectedElection {
     fn from_arg_matches(matches: &ArgMatches) -> Result<Self, clap::Error> {
-        Ok(Self(matches.try_get_one(ID).ok().flatten().copied()))
+        Ok(Self(
+            matches.try_get_one(FINGERPRINT_ARG).ok().flatten().copied(),
+        ))
     }
 
     fn update_from_arg_matches(&mut self, matches: &ArgMatches) -> Result<(), clap::Error> {

@@ -44,7 +44,7 @@ impl CliError {
     }
 
     /// The failure for a name that the election does not have; it lists the known names.
-    pub(crate) fn unknown<'n, N: fmt::Display + 'n>(
+    pub(crate) fn unknown_name<'n, N: fmt::Display + 'n>(
         what: &str,
         name: &N,
         choices: impl Iterator<Item = &'n N>,

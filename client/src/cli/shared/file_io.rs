@@ -29,7 +29,7 @@ pub(crate) fn read_text(path: &Path) -> CliResult<String> {
 }
 
 /// Reads a file whose grammar has lines, such as a roster. An error has the line number that an editor shows.
-pub(crate) fn read_lines<T>(
+pub(crate) fn parse_lines<T>(
     path: &Path,
     parse: impl FnOnce(&str) -> Result<T, LineError>,
 ) -> CliResult<Result<T, LineError>> {
@@ -54,11 +54,7 @@ pub(crate) fn read_verifier(file: &Path) -> CliResult<VerifierKey> {
 
 /// Tells the user if the election's copy of a file differs from the file in line ends, spaces or accents. The copy is
 /// signed, and anyone who compares the two would find a difference.
-pub(crate) fn report_normalisation(
-    output: Output,
-    path: &Path,
-    stored_text: &str,
-) -> CliResult<()> {
+pub(crate) fn say_if_normalised(output: Output, path: &Path, stored_text: &str) -> CliResult<()> {
     if path != Path::new("-") && read(path)? != stored_text.as_bytes() {
         output.say(&format!(
             "`{}` has other line ends, spaces or accents than the election's copy of it; both say the same, \

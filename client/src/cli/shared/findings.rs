@@ -15,7 +15,7 @@ pub(crate) fn describe(finding: &v1::Finding, wording: &Wording) -> String {
         differences(finding, "second entry", wording)
     } else if code == FindingCode::RivalDiffers {
         differences(finding, "other report", wording)
-    } else if matches!(code, FindingCode::Asked | FindingCode::HeldByReview) {
+    } else if matches!(code, FindingCode::QuestionOpen | FindingCode::HeldByReview) {
         format!("\"{raw_details}\"")
     } else {
         let mut rows: Vec<&str> = Vec::new();
@@ -54,7 +54,7 @@ pub(crate) fn sentence(code: FindingCode) -> String {
             "a second entry differs from the report",
         ),
         (Code::RivalDiffers, "another report had other figures"),
-        (Code::Asked, "a reviewer has asked the chair"),
+        (Code::QuestionOpen, "a reviewer has asked the chair"),
         (Code::HeldByReview, "a reviewer keeps it under review"),
         (
             Code::TotalsDiffer,
@@ -76,7 +76,7 @@ pub(crate) fn sentence(code: FindingCode) -> String {
     if let Some((_, text)) = SENTENCES.iter().find(|(known, _)| *known == code) {
         return (*text).to_owned();
     }
-    let chair_text = Finding::new(code, Vec::new(), String::new()).by_its_code();
+    let chair_text = Finding::new(code, Vec::new(), String::new()).fixed_text();
     chair_text.split(';').next().unwrap_or_default().to_owned()
 }
 
@@ -109,7 +109,7 @@ mod tests {
 
     #[test]
     fn words_gives_both_numbers_of_a_second_entry_by_name() {
-        let sent = v1::Finding {
+        let finding = v1::Finding {
             code: FindingCode::AttestDiffers.to_string(),
             differences: vec![v1::CellPair {
                 column: "final".to_owned(),
@@ -120,7 +120,7 @@ mod tests {
             ..v1::Finding::default()
         };
         assert_eq!(
-            describe(&sent, &Wording::from_rules(&ElectionRules::iowa_2020())),
+            describe(&finding, &Wording::from_rules(&ElectionRules::iowa_2020())),
             "a second entry differs from the report \
              (Joe Biden, final alignment: report 30, second entry 21) [E_attest_differs]"
         );

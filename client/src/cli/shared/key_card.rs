@@ -31,7 +31,7 @@ pub(crate) fn read(output: Output, echo: bool) -> CliResult<CardContent> {
             .and_then(|file| file.open(None))
             .and_then(SecretKey::into_signer)
             .map(|key| CardContent::Scanned(Box::new(key)))
-            .map_err(|error| secrets::failure(Path::new("the scanned code"), &error));
+            .map_err(|error| secrets::key_file_error(Path::new("the scanned code"), &error));
     }
     keyfile::parse_card(text)
         .map(CardContent::Typed)
@@ -119,7 +119,7 @@ fn is_scanned(text: &str) -> bool {
 /// Asks for each group until it is valid, so a misread group is corrected immediately. A scanner or a person may type
 /// the whole code at the prompt for the first group.
 fn ask_chunks(echo: bool) -> CliResult<String> {
-    let is_whole = |input: &str| is_scanned(input) || input.split_whitespace().count() > 5;
+    let is_whole_card = |input: &str| is_scanned(input) || input.split_whitespace().count() > 5;
     let mut chunks: Vec<String> = Vec::new();
     // The first group determines how many groups follow.
     let mut form = None;
@@ -131,7 +131,7 @@ fn ask_chunks(echo: bool) -> CliResult<String> {
         };
         let validate = move |input: &String| match form {
             Some(form) => form.check_chunk(number, input),
-            None if is_whole(input) => Ok(()),
+            None if is_whole_card(input) => Ok(()),
             None => CardForm::from_first_chunk(input).map(drop),
         };
         let input = if echo {
@@ -145,7 +145,7 @@ fn ask_chunks(echo: bool) -> CliResult<String> {
                 .validate_with(validate)
                 .interact()
         }?;
-        if is_whole(&input) {
+        if is_whole_card(&input) {
             return Ok(input);
         }
         form = form.or_else(|| CardForm::from_first_chunk(&input).ok());

@@ -3,7 +3,7 @@
 use std::path::PathBuf;
 
 use cluster_client::connection::Connections;
-use cluster_client::text_repair::as_written;
+use cluster_client::text_repair::repair_text;
 use cluster_client::verify_receipt;
 use proto::v1;
 use receipt::{Election, Leaf, UnverifiedReceipt};
@@ -81,7 +81,7 @@ fn from_receipt(file: &std::path::Path, election: &Election) -> CliResult<FoundL
     let name = file.display();
     let what = format!("`{name}` is neither a leaf's number, its hash nor a receipt");
     let bytes = file_io::read(file)?;
-    let repaired = as_written(&bytes);
+    let repaired = repair_text(&bytes);
     let unverified = UnverifiedReceipt::parse(&repaired)
         .or_fail(Exit::Usage, what)
         .advise("`tally outbox list` lists the leaves of the reports in this outbox")?;

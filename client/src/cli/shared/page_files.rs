@@ -17,7 +17,7 @@ pub(crate) fn uncompressed_files() -> impl Iterator<Item = (String, Vec<u8>)> {
 }
 
 /// A file as `tally pages export` writes it for these nodes.
-pub(crate) fn exported(name: &str, file: &[u8], nodes: &[String]) -> Vec<u8> {
+pub(crate) fn exported_file(name: &str, file: &[u8], nodes: &[String]) -> Vec<u8> {
     if Path::new(name).extension().is_some_and(|it| it == "html") {
         with_nodes(&String::from_utf8_lossy(file), nodes).into_bytes()
     } else if name == "worker.js" {

@@ -52,7 +52,7 @@ impl Progress {
         Self::start(output, "making the keys of", roster.unit_count(), "units")
     }
 
-    pub(crate) fn set(&self, done: usize) {
+    pub(crate) fn set_done(&self, done: usize) {
         self.done.store(done, Ordering::Relaxed);
     }
 }

@@ -214,7 +214,7 @@ fn ask_game(
     rules: &SheetRules,
     tie: &TieToBreak,
 ) -> CliResult<Option<RawTie>> {
-    let chances = rules.award().map_or(&[][..], AwardRules::chances);
+    let chances = rules.award().map_or(&[][..], AwardRules::games_of_chance);
     let methods = chances.iter().map(|chance| match chance {
         Chance::Coin => "by a coin",
         Chance::Straws => "by straws or lots",

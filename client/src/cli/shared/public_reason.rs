@@ -31,7 +31,7 @@ impl SigningSession {
     /// Fails for a telephone number or a mail address. It needs no node.
     pub(crate) fn check_contact_details(&self, leaf: &Leaf) -> CliResult<()> {
         if ledger::has_contact_details(leaf, self.rules(), self.election.latest().roster()) {
-            return Err(private_data());
+            return Err(private_data_error());
         }
         Ok(())
     }
@@ -55,13 +55,13 @@ impl SigningSession {
         let answer =
             effect::fetch_for_request(&connections.clone().reading_with(key), request).await;
         if answer.is_some_and(|it| it.warnings.iter().any(|it| it.is(Code::PrivateData))) {
-            return Err(private_data());
+            return Err(private_data_error());
         }
         Ok(())
     }
 }
 
-fn private_data() -> CliError {
+fn private_data_error() -> CliError {
     CliError::new(Exit::Refused, warnings::NOT_RECORDABLE)
         .why(Refusal::PrivateData.to_string())
         .advise(Refusal::PrivateData.advice())

@@ -29,9 +29,12 @@ pub(crate) fn finding_line(finding: &Finding) -> String {
         Severity::Evidence => "note",
     };
     // The sentence of a form's own check does not say which figures it is about.
-    let is_form_check = matches!(finding.code, FindingCode::Must | FindingCode::Should);
+    let is_form_check = matches!(
+        finding.code,
+        FindingCode::RequiredSumDiffers | FindingCode::ExpectedSumDiffers
+    );
     let figures = if is_form_check {
-        format!(" ({})", finding.figures)
+        format!(" ({})", finding.detail)
     } else {
         String::new()
     };

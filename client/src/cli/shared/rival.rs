@@ -46,7 +46,7 @@ pub(crate) async fn compare_second_entry(client: &Client, leaf: &Leaf) -> Option
         ));
     };
     let rules = client.election().latest().rules();
-    let changes = current_report::changes(rules, &current.worksheet, &worksheet).join("\n  ");
+    let changes = current_report::change_lines(rules, &current.worksheet, &worksheet).join("\n  ");
     let is_irreplaceable = rules.has_safeguards() && rules.has_embargo();
     let note = if is_irreplaceable && current.state == "held" {
         "\nA secretary's new entry does not replace one from the time of the embargo that differed: reviewers decide."
@@ -119,8 +119,8 @@ impl RivalStatus {
         let (exit, text) = match self {
             Self::Current => (Exit::Done, "Received: it counts for this unit."),
             Self::SameFigures { current_leaf } => {
-                let place = format!("leaf {current_leaf} counts for this unit");
-                let text = format!("Already reported with the same figures: {place}.");
+                let detail = format!("leaf {current_leaf} counts for this unit");
+                let text = format!("Already reported with the same figures: {detail}.");
                 return (Exit::Done, text);
             }
             Self::Replaced => (Exit::Done, "Received before: a correction has replaced it."),

@@ -1,6 +1,6 @@
 //! The effect of `tally roster` on the units. Only the log has these acts; a bundle does not.
 
-use caucus::{EditSubject, Kind, Roster, Unit};
+use caucus::{EditSubject, Roster, Unit, UnitKind};
 use receipt::Leaf;
 use receipt::leaf::RosterEdit;
 
@@ -19,7 +19,7 @@ pub(crate) fn meeting_units(roster: &Roster, leaves: &[Leaf]) -> Vec<Unit> {
             } => {
                 units.retain(|unit| unit.id != *from);
                 if let Some(unit) = units.iter_mut().find(|unit| unit.id == *into)
-                    && let Kind::Precinct { size, .. } = &mut unit.kind
+                    && let UnitKind::Precinct { size, .. } = &mut unit.kind
                 {
                     *size = Some(delegates.get()).filter(|size| *size > 0);
                 }

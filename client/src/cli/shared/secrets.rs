@@ -41,21 +41,21 @@ impl Encryption {
     pub(crate) fn passphrase(
         self,
         output: Output,
-        from: &Passphrases,
+        passphrases: &Passphrases,
         hint: &str,
     ) -> CliResult<Option<Passphrase>> {
         if self.plain {
             return Ok(None);
         }
-        if from.files.is_empty() && !output.can_ask() {
+        if passphrases.files.is_empty() && !output.can_ask() {
             return Err(CliError::usage("no passphrase to encrypt the new key with").advise(
                 "run the command at a terminal, or give a file with the passphrase (see --help); --plain writes the key unencrypted",
             ));
         }
-        if from.files.is_empty() {
+        if passphrases.files.is_empty() {
             output.with_quiet(false).say(hint);
         }
-        from.new_passphrase(output).map(Some)
+        passphrases.new_passphrase(output).map(Some)
     }
 }
 
@@ -64,7 +64,9 @@ impl Passphrases {
     pub(crate) fn open(&self, output: Output, path: &Path) -> CliResult<SecretKey> {
         let file = read(path)?;
         if !file.is_sealed() {
-            return file.open(None).map_err(|error| failure(path, &error));
+            return file
+                .open(None)
+                .map_err(|error| key_file_error(path, &error));
         }
         let mut sources = self.files.clone();
         if sources.is_empty() {
@@ -78,9 +80,9 @@ impl Passphrases {
             let passphrase = read_passphrase(&source)?;
             match read_without_warning(path)?.open(Some(&passphrase)) {
                 Err(error @ keyfile::Error::WrongPassphrase { .. }) => {
-                    last_failure = Some(failure(path, &error));
+                    last_failure = Some(key_file_error(path, &error));
                 }
-                opened => return opened.map_err(|error| failure(path, &error)),
+                opened => return opened.map_err(|error| key_file_error(path, &error)),
             }
         }
         Err(last_failure.unwrap_or_else(|| passphrase_needed(path, &file)))
@@ -93,7 +95,7 @@ impl Passphrases {
 
     /// The passphrase as text, for a service that opens its keys by itself. It comes from the given file, else from the
     /// first file in `default_files`, else from the service manager or the terminal.
-    pub(crate) fn text(
+    pub(crate) fn passphrase_text(
         &self,
         output: Output,
         default_files: impl Iterator<Item = PathBuf>,
@@ -115,18 +117,22 @@ impl Passphrases {
     }
 
     /// Opens the plain or encrypted key of a certificate.
-    pub(crate) fn pem(&self, output: Output, path: &Path) -> CliResult<String> {
+    pub(crate) fn open_pem_file(&self, output: Output, path: &Path) -> CliResult<String> {
         let text = read_text(path)?;
         if !keyfile::is_sealed_pem(&text) {
             return Ok(text);
         }
-        open_pem(path, &text, &self.text(output, std::iter::empty())?)
+        open_pem(
+            path,
+            &text,
+            &self.passphrase_text(output, std::iter::empty())?,
+        )
     }
 
     pub(crate) fn signer(&self, output: Output, path: &Path) -> CliResult<SignerKey> {
         self.open(output, path)?
             .into_signer()
-            .map_err(|error| failure(path, &error))
+            .map_err(|error| key_file_error(path, &error))
     }
 
     /// Opens the signing key in each of these files.
@@ -176,7 +182,7 @@ pub(crate) fn write_key(
     key: &SecretKey,
     passphrase: Option<&Passphrase>,
 ) -> CliResult<()> {
-    container::expect_lasting(file)?;
+    container::expect_persistent(file)?;
     let text = passphrase.map_or_else(|| Ok(key.to_plain()), |it| seal(key, it))?;
     write_new(file, &text)
 }
@@ -188,9 +194,9 @@ pub(crate) fn seal_pem(pem: &str, passphrase: &Passphrase) -> CliResult<String> 
 }
 
 /// Decrypts the key of a certificate, which was read from `path`.
-pub(crate) fn open_pem(path: &Path, sealed_pem: &str, input: &str) -> CliResult<String> {
+pub(crate) fn open_pem(path: &Path, sealed_pem: &str, passphrase_text: &str) -> CliResult<String> {
     let name = path.display().to_string();
-    Passphrase::parse(input)
+    Passphrase::parse(passphrase_text)
         .and_then(|passphrase| keyfile::open_pem(&name, sealed_pem, &passphrase))
         .or_fail(Exit::Usage, "the key of a certificate was not opened")
         .advise("give the passphrase that was chosen for it in `tally cert`, or for the machines in `tally election setup`")
@@ -212,7 +218,7 @@ pub(crate) fn read(path: &Path) -> CliResult<KeyFile> {
 
 /// As [`read`], without the warning.
 pub(crate) fn read_without_warning(path: &Path) -> CliResult<KeyFile> {
-    keyfile::read(path).map_err(|error| failure(path, &error))
+    keyfile::read(path).map_err(|error| key_file_error(path, &error))
 }
 
 /// Reads another secret, such as a certificate authority's key or a voucher.
@@ -266,12 +272,12 @@ fn ask_and_open(output: Output, path: &Path, file: &KeyFile) -> CliResult<Secret
             Err(keyfile::Error::WrongPassphrase { .. } | keyfile::Error::BadPassphrase) => {
                 warn("wrong passphrase; type it again");
             }
-            opened => return opened.map_err(|error| failure(path, &error)),
+            opened => return opened.map_err(|error| key_file_error(path, &error)),
         }
     }
     attempt()?.map_err(|error| {
         if !matches!(error, keyfile::Error::BadPassphrase) {
-            return failure(path, &error);
+            return key_file_error(path, &error);
         }
         let what = format!("the key in `{}` was not opened", path.display());
         CliError::usage(what).why("the passphrase is wrong")
@@ -285,7 +291,7 @@ fn passphrase_needed(path: &Path, file: &KeyFile) -> CliError {
 }
 
 /// Why a key file cannot be used.
-pub(crate) fn failure(path: &Path, error: &keyfile::Error) -> CliError {
+pub(crate) fn key_file_error(path: &Path, error: &keyfile::Error) -> CliError {
     let file_name = path.display();
     match error {
         keyfile::Error::Read { source, .. } => {

@@ -299,7 +299,7 @@ fn pending_result(
             leaf.index, result.message
         );
     }
-    for (node, error) in &not_yet.troubles {
+    for (node, error) in &not_yet.failures {
         result.add_line(&format!("  {}: {error}", node_name(connections, *node)));
     }
     result.add_line("Try again with `tally outbox send`; sending twice is harmless.");

@@ -4,7 +4,7 @@
 //! them. A known key with the wrong role is refused.
 
 use caucus::{Slot, UnitId};
-use receipt::leaf::{Place, Role, Signers};
+use receipt::leaf::{KeyPurpose, Role, Signers};
 use receipt::{Election, Leaf};
 use tlog::{SignatureLine, VerifierKey};
 
@@ -47,7 +47,7 @@ pub(crate) fn check(
         // A key of the same name that was enrolled on the night has another id and is not in the
         // bundle.
         let known_key = find_key(election, line.name.as_str());
-        if let Some((key, holder)) = known_key.filter(|(key, _)| key.claims(line)) {
+        if let Some((key, holder)) = known_key.filter(|(key, _)| key.is_claimed_by(line)) {
             if !key.verifies(&text, line) {
                 return Err(CliError::invalid(format!(
                     "the signature by `{}` is not valid",
@@ -66,7 +66,8 @@ pub(crate) fn check(
                 .advise("the second person must sign with another key"));
         }
         let listed = find_key(election, name).filter(|(known, _)| known == key.verifier());
-        let by_name = || slot_of(election, name).map(|(unit, slot)| Place::Slot { unit, slot });
+        let by_name =
+            || slot_of(election, name).map(|(unit, slot)| KeyPurpose::Slot { unit, slot });
         let holder = listed.map(|(_, holder)| holder).or_else(by_name);
         if let Some(holder) = holder {
             check_allowed(&required, leaf.unit(), &holder, name)?;
@@ -74,12 +75,12 @@ pub(crate) fn check(
         signers.push(name.to_owned());
     }
     let needed = needed_signatures(election, leaf);
-    if signers.len() > required.most() {
+    if signers.len() > required.max_keys() {
         return Err(
             CliError::usage("too many signatures on this note").why(format!(
                 "only {} sign{} it",
                 required_text(&required),
-                if required.most() == 1 { "s" } else { "" }
+                if required.max_keys() == 1 { "s" } else { "" }
             )),
         );
     }
@@ -103,21 +104,21 @@ fn needed_signatures(election: &Election, leaf: &Leaf) -> usize {
         let threshold = election.latest().manifest().authority.threshold;
         return usize::try_from(threshold).unwrap_or(usize::MAX);
     }
-    leaf.signers().least()
+    leaf.signers().min_keys()
 }
 
 fn check_allowed(
     required: &Signers,
     unit: Option<&UnitId>,
-    holder: &Place,
+    holder: &KeyPurpose,
     name: &str,
 ) -> CliResult<()> {
     if required.allows(unit, holder) {
         return Ok(());
     }
     let owner = match holder {
-        Place::Role(role) => format!("a key of role {role}"),
-        Place::Slot { unit, slot } => {
+        KeyPurpose::Role(role) => format!("a key of role {role}"),
+        KeyPurpose::Slot { unit, slot } => {
             format!("the key of {} of {unit}", describe::slot_holder(*slot))
         }
     };
@@ -132,26 +133,26 @@ fn required_text(required: &Signers) -> String {
         Signers::Authority => "keys of the authority".to_owned(),
         Signers::Chair => "one chair of the unit".to_owned(),
         Signers::OperatorOrSecretary => "one operator or the unit's secretary".to_owned(),
-        Signers::Of { role, count: 1 } => format!("one {role}"),
-        Signers::Of { role, count: 2 } => format!("two {role}s"),
-        Signers::Of { role, count } => format!("{count} {role}s"),
+        Signers::Role { role, count: 1 } => format!("one {role}"),
+        Signers::Role { role, count: 2 } => format!("two {role}s"),
+        Signers::Role { role, count } => format!("{count} {role}s"),
         Signers::Nobody => "nobody".to_owned(),
     }
 }
 
 /// Finds a key of the manifest or the roll by its name.
-pub(crate) fn find_key(election: &Election, name: &str) -> Option<(VerifierKey, Place)> {
+pub(crate) fn find_key(election: &Election, name: &str) -> Option<(VerifierKey, KeyPurpose)> {
     let manifest = election.latest().manifest();
     let key_of_role = |role: Role| {
         let key = manifest
             .keys_of(role)
             .find(|key| key.name().as_str() == name);
-        key.map(|key| (key.clone(), Place::Role(role)))
+        key.map(|key| (key.clone(), KeyPurpose::Role(role)))
     };
     Role::ALL.iter().copied().find_map(key_of_role).or_else(|| {
         let (unit, slot) = slot_of(election, name)?;
         let key = election.latest().chair_key(&unit, slot)?;
-        Some((key, Place::Slot { unit, slot }))
+        Some((key, KeyPurpose::Slot { unit, slot }))
     })
 }
 

@@ -219,7 +219,7 @@ impl SigningSession {
             return Ok(());
         }
         let ids = rules.groups().iter().map(|group| &group.id);
-        Err(CliError::unknown("group", group, ids))
+        Err(CliError::unknown_name("group", group, ids))
     }
 
     /// The connections, if a node has answered when the session began.

@@ -19,21 +19,21 @@ pub(crate) struct VerifiedElection {
     pub(crate) election: Arc<Election>,
 }
 
-pub(crate) fn open_bundle(trust: &BundleFlags) -> CliResult<VerifiedElection> {
-    let folder = trust.bundle.as_ref().ok_or_else(|| {
+pub(crate) fn open_bundle(flags: &BundleFlags) -> CliResult<VerifiedElection> {
+    let folder = flags.bundle.as_ref().ok_or_else(|| {
         CliError::usage("no election bundle").advise(
             "give --bundle DIR or set TALLY_BUNDLE; `tally election bundle DIR` fetches one",
         )
     })?;
-    open_at(folder, trust.fingerprint)
+    open_at(folder, flags.fingerprint)
 }
 
 /// The fingerprint to check against: the given one, else that of the bundle in `--bundle`.
-pub(crate) fn expected_fingerprint(trust: &BundleFlags) -> CliResult<Option<Fingerprint>> {
-    if trust.fingerprint.is_some() || trust.bundle.is_none() {
-        return Ok(trust.fingerprint);
+pub(crate) fn expected_fingerprint(flags: &BundleFlags) -> CliResult<Option<Fingerprint>> {
+    if flags.fingerprint.is_some() || flags.bundle.is_none() {
+        return Ok(flags.fingerprint);
     }
-    let election = open_bundle(trust)?.election;
+    let election = open_bundle(flags)?.election;
     Ok(Some(Fingerprint::of(*election.genesis())))
 }
 
@@ -136,11 +136,11 @@ fn cache_folder(outbox: &Path, fingerprint: &Fingerprint) -> PathBuf {
     outbox.join(format!("bundle-{}", fingerprint.code()))
 }
 
-fn saved_bundle(trust: &BundleFlags, outbox: &Path) -> CliResult<Option<VerifiedElection>> {
-    if trust.bundle.is_some() {
-        return open_bundle(trust).map(Some);
+fn saved_bundle(flags: &BundleFlags, outbox: &Path) -> CliResult<Option<VerifiedElection>> {
+    if flags.bundle.is_some() {
+        return open_bundle(flags).map(Some);
     }
-    let Some(fingerprint) = trust.fingerprint else {
+    let Some(fingerprint) = flags.fingerprint else {
         return Ok(None);
     };
     // A saved bundle may be damaged or incomplete; then it is fetched again.

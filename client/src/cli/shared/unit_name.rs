@@ -81,7 +81,7 @@ impl SigningSession {
         let id = unit_id(roster, input)?;
         match self.reachable_connections() {
             _ if roster.unit(&id).is_some() => {}
-            Some(connections) if current_report::is_unknown(connections, &id).await => {
+            Some(connections) if current_report::is_unknown_unit(connections, &id).await => {
                 return Err(unknown_unit(roster, input, Exit::Refused));
             }
             Some(_) | None => warn(&format!(

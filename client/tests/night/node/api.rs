@@ -33,11 +33,11 @@ impl v1::submissions_server::Submissions for Api {
     ) -> Result<Response<v1::SubmitResponse>, Status> {
         let bytes = request.into_inner().note.to_vec();
         self.requests.lock().unwrap().notes.push(bytes.clone());
-        let manner = self.responses().manner;
-        if let NodeBehaviour::Claiming(answer) = manner {
+        let behaviour = self.responses().behaviour;
+        if let NodeBehaviour::Claiming(answer) = behaviour {
             return Ok(Response::new(answer));
         }
-        if let NodeBehaviour::Refusing(words) = manner {
+        if let NodeBehaviour::Refusing(words) = behaviour {
             let refusal = v1::Refusal {
                 code: "unknown_unit".to_owned(),
                 message: words.to_owned(),
@@ -50,7 +50,7 @@ impl v1::submissions_server::Submissions for Api {
         }
         let mut night = self.night.lock().unwrap();
         let outcome = night.apply(CommandBody::Note { bytes });
-        let receipt = outcome.leaf().map(|leaf| match manner {
+        let receipt = outcome.leaf().map(|leaf| match behaviour {
             NodeBehaviour::SameReceipt(receipt) => receipt.into(),
             NodeBehaviour::Honest
             | NodeBehaviour::Mute
@@ -69,7 +69,7 @@ impl v1::election_server::Election for Api {
     ) -> Result<Response<v1::Bundle>, Status> {
         let night = self.night.lock().unwrap();
         Ok(Response::new(cluster_client::bundle::to_wire(
-            &night.made.bundle,
+            &night.setup.bundle,
         )))
     }
 
@@ -122,23 +122,23 @@ impl v1::trace_server::Trace for Api {
             leaf_index: change.leaf.index.get(),
             leaf_hash: change.leaf.hash.as_bytes().to_vec().into(),
             note: view.leaf(change.leaf.index).unwrap().unwrap().into(),
-            effects: (change.units.iter().flat_map(|unit| &unit.deeds))
+            effects: (change.units.iter().flat_map(|unit| &unit.events))
                 .map(|event| event.as_str().to_owned())
                 .collect(),
             ..v1::TrailEntry::default()
         };
-        let figures = unit.source.as_ref().map(|source| source.figures.get());
+        let figures = unit.source.as_ref().map(|source| source.figures_leaf.get());
         Ok(Response::new(v1::UnitTrace {
             head: unit.head.map(v1::Head::from),
             figures_leaf: figures.unwrap_or_default(),
             trail: trail.iter().map(entry).collect(),
-            result: row(unit),
+            result: unit_result(unit),
             ..v1::UnitTrace::default()
         }))
     }
 }
 
-fn row(unit: ledger::UnitView) -> Option<v1::UnitResult> {
+fn unit_result(unit: ledger::UnitView) -> Option<v1::UnitResult> {
     let worksheet = unit.worksheet?;
     let groups = worksheet
         .column(ColumnId::FIRST)

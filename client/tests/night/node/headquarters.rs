@@ -12,7 +12,7 @@ use super::Api;
 use crate::night::fixture::LedgerNight;
 
 /// Headquarters without signed-in people, with the fields of the first release that had it.
-pub(super) fn empty(night: &LedgerNight) -> Desk {
+pub(super) fn empty_desk(night: &LedgerNight) -> Desk {
     let desk = serde_json::json!({
         "election": night.election.id().to_string(),
         "genesis": b64::encode_hash(night.election.genesis()),

@@ -26,7 +26,7 @@ pub(super) fn status(night: &LedgerNight, ordinal: u64) -> v1::NodeStatus {
     v1::NodeStatus {
         election: night.election.id().to_string(),
         genesis: night.election.genesis().as_bytes().to_vec().into(),
-        origin: night.made.plan.origin.to_string(),
+        origin: night.setup.plan.origin.to_string(),
         rehearsal: true,
         node: format!("n{ordinal}"),
         ordinal,
@@ -54,7 +54,7 @@ pub(super) fn status(night: &LedgerNight, ordinal: u64) -> v1::NodeStatus {
 }
 
 /// Sets the nodes' addresses, once their ports are known.
-pub(super) fn give_addresses(status: &mut v1::NodeStatus, addresses: [SocketAddr; 3]) {
+pub(super) fn set_addresses(status: &mut v1::NodeStatus, addresses: [SocketAddr; 3]) {
     for (member, address) in status.members.iter_mut().zip(addresses) {
         member.api_address = address.to_string();
         member.peer_address = format!("{}.tally.internal:7000", member.name);

@@ -31,9 +31,9 @@ mod write;
 use std::io;
 use std::path::{Path, PathBuf};
 
-pub use inventory::{INVENTORY, Inventory, Item};
+pub use inventory::{INVENTORY, Inventory, ListedFile};
 pub use read::{Damage, FileRetention, ReadError, read, read_inventory};
-pub use write::{Facts, WriteError, write};
+pub use write::{BackupFacts, WriteError, write};
 
 pub use tar::archive;
 

@@ -154,21 +154,21 @@ mod tests {
     use caucus::ElectionId;
 
     use super::*;
-    use crate::certificate::{Authority, NodeName, Pair};
+    use crate::certificate::{CertificateAndKey, CertificateAuthority, NodeName};
 
     const NOW: UnixSeconds = UnixSeconds::new(1_700_000_000);
 
     /// An authority, and the API and peer certificates of its node n1.
-    fn issued() -> (Authority, Pair, Pair) {
+    fn issued() -> (CertificateAuthority, CertificateAndKey, CertificateAndKey) {
         let election = ElectionId::parse("caucus").unwrap();
-        let authority = Authority::new(&election, NOW).unwrap();
+        let authority = CertificateAuthority::new(&election, NOW).unwrap();
         let node = NodeName {
             election: &election,
             id: "n1",
             ordinal: 1,
         };
-        let api = authority.api(&node, &["n1.example".to_owned()], NOW);
-        let peer = authority.peer(&node, NOW);
+        let api = authority.issue_api(&node, &["n1.example".to_owned()], NOW);
+        let peer = authority.issue_peer(&node, NOW);
         (authority, api.unwrap(), peer.unwrap())
     }
 

@@ -6,7 +6,10 @@ use headquarters::Offer;
 /// Sorts the offers of the nodes, one list for each node. Returns first the offers that at least
 /// `majority` nodes make alike, then the rest, with the number of nodes that make them. A node counts
 /// once, however often it names a key.
-pub fn compare(node_offers: &[Vec<Offer>], majority: usize) -> (Vec<Offer>, Vec<(Offer, usize)>) {
+pub fn split_by_majority(
+    node_offers: &[Vec<Offer>],
+    majority: usize,
+) -> (Vec<Offer>, Vec<(Offer, usize)>) {
     let mut visited: Vec<&Offer> = Vec::new();
     let mut agreed = Vec::new();
     let mut minority_offers = Vec::new();
@@ -54,7 +57,7 @@ mod tests {
             let lies = vec![lie.clone(), lie.clone(), lie.clone()];
             let node_offers = [vec![truth.clone()], lies, vec![truth.clone()]];
             assert_eq!(
-                compare(&node_offers, 2),
+                split_by_majority(&node_offers, 2),
                 (vec![truth.clone()], vec![(lie, 1)])
             );
         }

@@ -4,9 +4,9 @@ use headquarters::readiness::{Findings, Readiness};
 use reqwest::Method;
 use tlog::{NoteError, SignerKey};
 
-use crate::desks::{DeskError, Desks, sign_note};
+use crate::desks::{DeskClient, DeskError, sign_note};
 
-impl Desks {
+impl DeskClient {
     /// Each node's own checks, in the order of the nodes.
     pub async fn readiness(&self) -> Vec<Result<Readiness, DeskError>> {
         let path = "/v1/headquarters/readiness";

@@ -9,7 +9,7 @@ use caucus::UnitId;
 use super::sign_note;
 
 /// A request, signed with the chair's key.
-pub fn request(
+pub fn chair_request(
     election: &Election,
     unit: &UnitId,
     wish: ChairRequestKind,

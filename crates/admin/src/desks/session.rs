@@ -13,12 +13,12 @@ use headquarters::{
 use receipt::{Election, VoucherCode};
 use tlog::{SignerKey, b64};
 
-use super::{DeskError, Desks, MALFORMED, sign_note};
+use super::{DeskClient, DeskError, MALFORMED, sign_note};
 
 /// The session of a person or a program that is signed in.
 #[derive(Debug, Clone)]
 pub struct Session {
-    desks: Desks,
+    desks: DeskClient,
     token: String,
     signer: Option<Arc<SessionSigner>>,
 }
@@ -36,7 +36,7 @@ struct SessionSigner {
 impl Session {
     /// Signs in with a card and its PIN, which the first use chooses. The card's code is never sent.
     pub async fn begin(
-        desks: &Desks,
+        desks: &DeskClient,
         election: &Election,
         card: &VoucherCode,
         pin: &str,
@@ -101,7 +101,7 @@ impl Session {
         self.desks.ask(Some(&self.token), &request).await
     }
 
-    pub async fn look(&self) -> Result<Desk, DeskError> {
+    pub async fn fetch_desk(&self) -> Result<Desk, DeskError> {
         self.desks.desk(Some(&self.token)).await
     }
 }

@@ -6,7 +6,7 @@ use headquarters::{
     DeskKey, DeskRequest, ListedCard, ListedPerson, PersonNumber, Role, SecretHash, Staff,
     card_key, signing_key,
 };
-use receipt::leaf::{Enrol, Place, StatedReason};
+use receipt::leaf::{Enrol, KeyPurpose, StatedReason};
 use receipt::{Election, Header, Leaf, VoucherCode};
 use tlog::{NoteError, SignerKey, VerifierKey, b64};
 
@@ -77,7 +77,7 @@ impl Card {
 /// The lists that make these cards valid, signed by a registrar, as many as are needed. The cards'
 /// holders sign in with the code, and nodes of all releases accept such lists. Without cards, the list is
 /// empty and proves that a registrar asks.
-pub fn notes_of(
+pub fn lists_with_codes(
     election: &Election,
     cards: &[Card],
     registrar: &SignerKey,
@@ -92,7 +92,7 @@ pub fn notes_of(
 /// The same for cards that their holders prove without sending the code. `time` is the nodes' time in
 /// Unix milliseconds ([`Desk::time`](headquarters::Desk::time)). The nodes accept such lists if
 /// [`Desk::proofs`](headquarters::Desk::proofs) says so.
-pub fn notes_with_keys(
+pub fn lists_with_keys(
     election: &Election,
     cards: &[Card],
     time: u64,
@@ -109,7 +109,7 @@ pub fn enrolment_leaf(header: Header, role: Role, key: VerifierKey) -> Leaf {
     let reason = StatedReason::parse("has a card of headquarters for this night");
     Leaf::Enrol(Enrol {
         header,
-        place: Place::Role(role.signs_as()),
+        purpose: KeyPurpose::Role(role.signs_as()),
         key,
         replaces: None,
         reason: reason.expect("a reason"),

@@ -54,7 +54,7 @@ impl Diagnosis {
 
     fn add_for_node(&mut self, node: Option<&str>, runbook: &'static str, message: &str) {
         self.problems.push(Problem {
-            message: wording::sentence(message),
+            message: wording::as_sentence(message),
             runbook,
             node: node.filter(|it| runbooks::is_id(it)).map(str::to_owned),
         });
@@ -135,7 +135,7 @@ pub(crate) fn evaluate(observation: &Observation, history: &History) -> Health {
     let headquarters = activity::queue_rows(observation, diagnosis);
     let (state, headline) = diagnosis.headline(observation);
     let zone = history.zone();
-    let time = |unix_seconds, format| wording::time(unix_seconds, &zone, format);
+    let time = |unix_seconds, format| wording::format_time(unix_seconds, &zone, format);
     let time_ago = |minutes: u64| time(observation.now.saturating_sub(minutes * 60), "%-I:%M");
     Health {
         verdict: Verdict {

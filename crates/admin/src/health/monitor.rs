@@ -71,7 +71,7 @@ impl Monitor {
     }
 
     /// Takes the results of one of the caller's own checks. Each poll shows the newest one.
-    pub fn sink(
+    pub fn comparison_sink(
         &self,
         check: fn(&mut Comparisons) -> &mut Option<Comparison>,
     ) -> impl Fn(Comparison) + use<> {
@@ -108,7 +108,10 @@ impl Monitor {
     }
 
     /// Asks only the given addresses, once and with a fresh self-test, while the caller makes its comparisons.
-    pub async fn look(mut self, comparing: impl Future<Output = Comparisons>) -> (View, Verdict) {
+    pub async fn check_once(
+        mut self,
+        comparing: impl Future<Output = Comparisons>,
+    ) -> (View, Verdict) {
         let observing = async {
             let mut observation = self.members.fetch_known(1).await;
             self.browser.expect_election_of(&observation.view);

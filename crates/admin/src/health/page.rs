@@ -24,7 +24,7 @@ pub(crate) const STYLE: &str = concat!(
 pub(crate) const SCRIPT: &str = include_str!("page/health.js");
 
 /// The page for a poll of this age, or the page that says that there is no current one.
-pub(crate) fn health(current: Option<(&Health, Duration)>) -> Html {
+pub(crate) fn render(current: Option<(&Health, Duration)>) -> Html {
     let remaining = current.map_or(Duration::ZERO, |(_, age)| MAX_AGE.saturating_sub(age));
     let headline = current.map_or(UNKNOWN_HEADLINE, |(health, _)| health.verdict.headline);
     html! {
@@ -56,7 +56,7 @@ fn frame(state: State, headline: &str, [heading, problems, details]: [Html; 3]) 
     html! {
         header #place data-part { b { "Tally health" } (heading) }
         main {
-            section #banner class=(class(state)) {
+            section #banner class=(css_class(state)) {
                 h1 #headline data-part aria-live="polite" { (headline) }
                 div #problems data-part { (problems) }
             }
@@ -123,7 +123,7 @@ fn problems(problems: &[Problem]) -> Html {
 
 fn node_panel(node: &NodePanel) -> Html {
     html! {
-        li class=(class(node.badge.state)) {
+        li class=(css_class(node.badge.state)) {
             div.title { h2 { (node.name) } (badge(node.badge)) }
             @for line in &node.lines { p { (line) } }
         }
@@ -156,14 +156,14 @@ fn rows(title: &str, rows: &[Row]) -> Html {
 
 fn badge(Badge { state, label }: Badge) -> Html {
     html! {
-        span class={ "badge " (class(state)) } {
+        span class={ "badge " (css_class(state)) } {
             @if state != State::NotChecked { span aria-hidden="true" { (state.mark()) " " } }
             (label)
         }
     }
 }
 
-const fn class(state: State) -> &'static str {
+const fn css_class(state: State) -> &'static str {
     match state {
         State::Good => "good",
         State::NotChecked => "unchecked",

@@ -20,10 +20,10 @@ const HTML_TYPE: &str = "text/html; charset=utf-8";
 
 /// The result of a monitor's last poll. Clones share it.
 #[derive(Debug, Clone, Default)]
-pub struct LatestHealth(Arc<Mutex<Option<Observation>>>);
+pub struct LatestHealth(Arc<Mutex<Option<PollResult>>>);
 
 #[derive(Debug, Clone)]
-struct Observation {
+struct PollResult {
     at: Instant,
     health: Arc<Health>,
     metrics: String,
@@ -48,7 +48,7 @@ impl LatestHealth {
 
     pub(crate) fn replace(&self, health: Health, metrics: String) -> Arc<Health> {
         let health = Arc::new(health);
-        *self.0.lock() = Some(Observation {
+        *self.0.lock() = Some(PollResult {
             at: Instant::now(),
             health: Arc::clone(&health),
             metrics,
@@ -56,7 +56,7 @@ impl LatestHealth {
         health
     }
 
-    fn current(&self) -> Option<Observation> {
+    fn current(&self) -> Option<PollResult> {
         let entry = self.0.lock();
         entry.clone().filter(|it| it.at.elapsed() <= MAX_AGE)
     }
@@ -65,7 +65,7 @@ impl LatestHealth {
 async fn health_page(State(latest): State<LatestHealth>) -> Response {
     let current = latest.current();
     let with_age = current.as_ref().map(|it| (&*it.health, it.at.elapsed()));
-    response(HTML_TYPE, page::health(with_age).into_string())
+    response(HTML_TYPE, page::render(with_age).into_string())
 }
 
 fn response(content_type: &'static str, body: impl IntoResponse) -> Response {

@@ -19,13 +19,13 @@ pub(crate) fn duration_text(seconds: u64) -> String {
 }
 
 /// A time of day in the format of `strftime`.
-pub(crate) fn time(unix_seconds: u64, zone: &TimeZone, format: &str) -> String {
+pub(crate) fn format_time(unix_seconds: u64, zone: &TimeZone, format: &str) -> String {
     let zoned = timestamp(UnixSeconds::new(unix_seconds)).to_zoned_datetime(zone.clone());
     zoned.strftime(format).to_string()
 }
 
 /// Adds a capital letter and a full stop. An id such as `n1` keeps its case.
-pub(crate) fn sentence(text: &str) -> String {
+pub(crate) fn as_sentence(text: &str) -> String {
     let (first_word, _) = text.split_once(' ').unwrap_or_default();
     let mut chars = text.trim_end_matches(['.', '\n']).chars();
     if !first_word.chars().all(char::is_alphabetic) {

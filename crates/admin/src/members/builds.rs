@@ -26,7 +26,7 @@ pub struct FreezeResult {
 impl Controls<'_> {
     /// The voters that do not answer. They may run another build, and a freeze would keep them from starting again.
     pub async fn silent_voters(&self) -> Result<Vec<String>, Error> {
-        let view = self.led().await?;
+        let view = self.wait_for_leader().await?;
         let responds = |ordinal| view.statuses().any(|it| it.ordinal == ordinal);
         // The lists of all nodes count, so that no single node can leave a voter out.
         let members = view.statuses().flat_map(|it| &it.members);
@@ -38,7 +38,7 @@ impl Controls<'_> {
     /// Allows only the build that the nodes run now. Fails if they run several, because then an upgrade
     /// is under way.
     pub async fn freeze(&self) -> Result<FreezeResult, Error> {
-        let view = self.led().await?;
+        let view = self.wait_for_leader().await?;
         let builds = running_builds(&view)?;
         if builds.len() > 1 {
             let names: Vec<&str> = builds.iter().map(BuildName::as_str).collect();
@@ -48,8 +48,8 @@ impl Controls<'_> {
     }
 
     /// Allows nodes of this build too, in addition to those that are allowed now.
-    pub async fn upgrade(&self, build: BuildName) -> Result<FreezeResult, Error> {
-        let view = self.led().await?;
+    pub async fn allow_build(&self, build: BuildName) -> Result<FreezeResult, Error> {
+        let view = self.wait_for_leader().await?;
         let mut builds = running_builds(&view)?;
         let allowed_names = view.statuses().flat_map(|it| &it.allowed_builds);
         builds.extend(allowed_names.filter_map(|name| BuildName::parse(name)));
@@ -58,7 +58,7 @@ impl Controls<'_> {
     }
 
     pub async fn unfreeze(&self) -> Result<FreezeResult, Error> {
-        let view = self.led().await?;
+        let view = self.wait_for_leader().await?;
         self.set_allowed(&view, AllowedBuilds::Any).await
     }
 
@@ -97,7 +97,7 @@ impl Controls<'_> {
         }
         match result.refused.first() {
             Some((_, why)) if result.nodes.is_empty() => Err(Error::Refused(why.clone())),
-            None if result.nodes.is_empty() => Err(Error::Empty),
+            None if result.nodes.is_empty() => Err(Error::EmptyAnswer),
             Some(_) | None => Ok(result),
         }
     }
@@ -106,7 +106,7 @@ impl Controls<'_> {
 fn running_builds(view: &View) -> Result<BTreeSet<BuildName>, Error> {
     let builds = view.statuses().map(|status| {
         let version = &status.version;
-        BuildName::parse(version).ok_or_else(|| Error::UnnamedBuild(version.clone()))
+        BuildName::parse(version).ok_or_else(|| Error::InvalidBuildName(version.clone()))
     });
     builds.collect()
 }

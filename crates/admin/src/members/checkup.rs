@@ -21,7 +21,7 @@ const MAX_SKEW_SECONDS: u64 = 60;
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Check {
     /// Its name, for programs.
-    pub check: &'static str,
+    pub name: &'static str,
     pub verdict: Verdict,
     pub message: String,
     /// What to do if the check did not pass.
@@ -39,9 +39,9 @@ pub enum Verdict {
 }
 
 impl Check {
-    pub fn passed(check: &'static str, message: impl Into<String>) -> Self {
+    pub fn passed(name: &'static str, message: impl Into<String>) -> Self {
         Self {
-            check,
+            name,
             verdict: Verdict::Passed,
             message: message.into(),
             remedy: None,
@@ -50,14 +50,14 @@ impl Check {
 
     /// A check that is listed only if there are problems.
     pub fn of_problems(
-        check: &'static str,
+        name: &'static str,
         verdict: Verdict,
         problems: impl IntoIterator<Item = String>,
         remedy: &'static str,
     ) -> Option<Self> {
         let problems = Vec::from_iter(problems);
         (!problems.is_empty()).then(|| Self {
-            check,
+            name,
             verdict,
             message: problems.join("; "),
             remedy: Some(remedy),
@@ -72,7 +72,7 @@ impl Check {
         problems: impl IntoIterator<Item = String>,
         remedy: &'static str,
     ) -> Self {
-        Self::of_problems(self.check, verdict, problems, remedy).unwrap_or(self)
+        Self::of_problems(self.name, verdict, problems, remedy).unwrap_or(self)
     }
 }
 
@@ -157,7 +157,7 @@ pub fn restartable(view: &View) -> Vec<String> {
         return silent.into_iter().map(str::to_owned).collect();
     };
     let voters = || leader.status.members.iter().filter(|member| member.voter);
-    let is_caught_up = |member: &&_| view::is_near(leader.status, member);
+    let is_caught_up = |member: &&_| view::is_caught_up(leader.status, member);
     let total = voters().count();
     let synced = voters().filter(is_caught_up).count();
     let keeps_majority =
@@ -187,7 +187,11 @@ fn check_nodes(view: &View) -> Check {
     let passed = format!("all {} nodes answer", view.nodes.len());
     let remedy = "start the nodes that are down, and restart those that hang; the last line on a node's standard error says why it stopped. \
          If the node runs, check the firewall for its public port (443 or 7100), and the MTU of its network";
-    Check::passed("nodes", passed).unless(Verdict::Failed, health::silent(view), remedy)
+    Check::passed("nodes", passed).unless(
+        Verdict::Failed,
+        health::unreachable_messages(view),
+        remedy,
+    )
 }
 
 fn check_links(view: &View) -> Option<Check> {
@@ -197,7 +201,7 @@ fn check_links(view: &View) -> Option<Check> {
 fn check_leader(view: &View) -> Check {
     let leader_id = view.leader().map(|leader| leader.status.node.as_str());
     let leader_id = leader_id.unwrap_or("a node that was not asked");
-    let fault = health::blackout(view).or_else(|| health::leads_silently(view));
+    let fault = health::all_failing_message(view).or_else(|| health::silent_leader_message(view));
     let remedy = if fault.is_some() {
         "fix the faults that the other checks name"
     } else if health::awaits_init(view) {
@@ -206,7 +210,7 @@ fn check_leader(view: &View) -> Check {
     } else {
         "start nodes until a majority runs, and check the network between their peer addresses"
     };
-    let problem = fault.or_else(|| health::leaderless(view));
+    let problem = fault.or_else(|| health::why_leaderless(view));
     let passed = format!("{leader_id} leads and has a majority");
     Check::passed("leader", passed).unless(Verdict::Failed, problem, remedy)
 }
@@ -219,13 +223,14 @@ fn check_margin(view: &View) -> Check {
         return Check::passed("margin", "").unless(Verdict::Failed, [problem.to_owned()], remedy);
     };
     let voters = || leader.status.members.iter().filter(|member| member.voter);
-    let responding_ids = voters().filter(|it| view::answers(leader.status, it) && !it.unreached);
+    let responding_ids =
+        voters().filter(|it| view::is_responding(leader.status, it) && !it.unreached);
     let responding_ids: Vec<&str> = responding_ids.map(|member| member.name.as_str()).collect();
     let responding = responding_ids.len();
-    let linked = links::largest_linked(view, &responding_ids).len();
+    let linked = links::largest_linked_set(view, &responding_ids).len();
     let total = voters().count();
     let needed = voters().count() / 2 + 1;
-    let impact = if responding < needed || health::blackout(view).is_some() {
+    let impact = if responding < needed || health::all_failing_message(view).is_some() {
         "reporting has stopped"
     } else if linked < responding {
         "a link is broken, so one more failure may stop reporting"
@@ -245,7 +250,7 @@ fn check_agreement(view: &View) -> Check {
 }
 
 fn check_faults(view: &View) -> Check {
-    let leaderless = health::leaderless(view).is_some();
+    let leaderless = health::why_leaderless(view).is_some();
     let faults = view.statuses().flat_map(|status| {
         let faults = health::local_faults(status, leaderless);
         faults.map(|fault| format!("{}: {}", fault.node, fault.sentence))
@@ -361,7 +366,7 @@ mod tests {
     const NOW: UnixSeconds = UnixSeconds::new(1_000_000);
 
     /// Three nodes: n1 leads, and those in `silent` do not answer it.
-    fn three(silent: &[u64]) -> Vec<NodeStatus> {
+    fn three_nodes(silent: &[u64]) -> Vec<NodeStatus> {
         let member = |ordinal| Member {
             ordinal,
             name: format!("n{ordinal}"),
@@ -400,19 +405,19 @@ mod tests {
     fn problems(view: &View) -> Vec<(&'static str, Verdict)> {
         let checks = run(view, NOW, None).into_iter();
         let problems = checks.filter(|check| check.verdict != Verdict::Passed);
-        problems.map(|check| (check.check, check.verdict)).collect()
+        problems.map(|check| (check.name, check.verdict)).collect()
     }
 
     #[test]
     fn a_well_cluster_passes_and_lets_one_node_go_at_a_time() {
-        let view = view(three(&[]));
+        let view = view(three_nodes(&[]));
         assert_eq!(problems(&view), []);
         assert_eq!(restartable(&view), ["n2", "n3", "n1"]);
     }
 
     #[test]
     fn with_one_node_gone_no_other_may_be_restarted() {
-        let mut view = view(three(&[3]));
+        let mut view = view(three_nodes(&[3]));
         view.nodes[2].1 = Err(NodeFailure::TimedOut);
         assert_eq!(
             problems(&view),
@@ -452,7 +457,7 @@ mod tests {
             ),
         ];
         for (spoil, expected) in faults {
-            let mut nodes = three(&[]);
+            let mut nodes = three_nodes(&[]);
             spoil(&mut nodes[1]);
             assert_eq!(problems(&view(nodes)), [expected]);
         }
@@ -461,15 +466,15 @@ mod tests {
     /// A certificate that is valid for months may still expire before the night.
     #[test]
     fn certificates_have_to_outlast_the_election() {
-        let view = view(three(&[]));
+        let view = view(three_nodes(&[]));
         let closes = |days| Some(UnixSeconds::new(NOW.get() + days * DAY_SECONDS));
-        let found = |closes| {
+        let first_problem = |closes| {
             let checks = run(&view, NOW, closes).into_iter();
             let mut problems = checks.filter(|check| check.verdict != Verdict::Passed);
             problems.next().map(|check| check.message)
         };
-        assert_eq!(found(closes(89)), None);
-        let late = found(closes(91)).unwrap();
+        assert_eq!(first_problem(closes(89)), None);
+        let late = first_problem(closes(91)).unwrap();
         let expected =
             "a certificate of n1 ends on 1970-04-12, before the election closes on 1970-04-13";
         assert!(late.starts_with(expected), "{late}");
@@ -477,7 +482,7 @@ mod tests {
 
     #[test]
     fn an_upgrade_that_waits_for_the_end_of_a_freeze_is_named() {
-        let mut nodes = three(&[]);
+        let mut nodes = three_nodes(&[]);
         nodes[0].installed_build = "1.0.1".to_owned();
         nodes[0].allowed_builds = vec!["1.0.0".to_owned()];
         let message = check_upgrades(&view(nodes)).message;
@@ -490,7 +495,7 @@ mod tests {
     /// A node may fail to read these facts.
     #[test]
     fn checkup_accepts_nodes_that_do_not_report_on_their_machines() {
-        let mut nodes = three(&[]);
+        let mut nodes = three_nodes(&[]);
         for node in &mut nodes {
             node.time = None;
             node.free_bytes = None;

@@ -43,7 +43,7 @@ pub fn has_leader(status: &NodeStatus) -> bool {
 }
 
 /// Why nothing can be recorded. `None` if it can, and also if no node answers.
-pub fn leaderless(view: &View) -> Option<String> {
+pub fn why_leaderless(view: &View) -> Option<String> {
     if view.responding().next().is_none() || view.statuses().any(has_leader) {
         return None;
     }
@@ -59,7 +59,7 @@ pub fn leaderless(view: &View) -> Option<String> {
 }
 
 /// Says that nothing can be recorded although a leader is known, if every node that answers fails a check.
-pub fn blackout(view: &View) -> Option<String> {
+pub fn all_failing_message(view: &View) -> Option<String> {
     let is_failure = |it: &Fault<'_>| it.severity == Severity::Failed && it.cause != Cause::Drained;
     let fails = |status: &NodeStatus| faults::list(status).iter().any(is_failure);
     let knows_leader = view.statuses().any(has_leader);
@@ -80,7 +80,7 @@ pub fn silent_leader(view: &View) -> Option<&str> {
 }
 
 /// The sentence for a [`silent_leader`] while receipts come.
-pub fn leads_silently(view: &View) -> Option<String> {
+pub fn silent_leader_message(view: &View) -> Option<String> {
     let advice = if others_can_elect(view) {
         "open its public port, or stop it so that another node leads"
     } else {
@@ -98,7 +98,7 @@ pub(super) fn others_can_elect(view: &View) -> bool {
     let healthy: Vec<_> = view.statuses().filter(is_healthy).collect();
     let voters = healthy.first().map(|status| view::voters(status));
     let names: Vec<&str> = healthy.iter().map(|it| it.node.as_str()).collect();
-    voters.is_some_and(|voters| links::largest_linked(view, &names).len() > voters.len() / 2)
+    voters.is_some_and(|voters| links::largest_linked_set(view, &names).len() > voters.len() / 2)
 }
 
 /// Whether every node responds and waits for the cluster's first start. A waiting spare beside unreachable members
@@ -110,7 +110,7 @@ pub fn awaits_init(view: &View) -> bool {
 }
 
 /// One sentence for each address at which no node answers, with the node's id if the others know it.
-pub fn silent(view: &View) -> impl Iterator<Item = String> {
+pub fn unreachable_messages(view: &View) -> impl Iterator<Item = String> {
     view.silent().map(|(address, error)| {
         let problem = if matches!(error, NodeFailure::Misbehaved(_)) {
             error.to_string()
@@ -226,15 +226,15 @@ mod tests {
         let last = node(false, &[(Cause::NoMajority, &sentence), UNCONFIRMED]);
         assert_eq!(root_causes(&last, true), []);
         assert_eq!(
-            leaderless(&view(vec![last.clone()])).as_deref(),
+            why_leaderless(&view(vec![last.clone()])).as_deref(),
             Some(alone)
         );
-        assert_eq!(leaderless(&view(vec![last, node(true, &[])])), None);
-        assert_eq!(leaderless(&view(Vec::new())), None);
+        assert_eq!(why_leaderless(&view(vec![last, node(true, &[])])), None);
+        assert_eq!(why_leaderless(&view(Vec::new())), None);
         let electing = node(false, &[(Cause::NoLeader, "leader: no leader is known")]);
-        let output = leaderless(&view(vec![electing]));
+        let reason = why_leaderless(&view(vec![electing]));
         assert_eq!(
-            output.as_deref(),
+            reason.as_deref(),
             Some("no node leads: nothing can be recorded")
         );
     }
@@ -242,12 +242,15 @@ mod tests {
     #[test]
     fn blackout_needs_a_leader_and_a_fault_on_every_node() {
         let stuck = || node(true, &[(Cause::Uncommitted, "commits: 2 entries wait")]);
-        assert!(blackout(&view(vec![stuck(), stuck()])).is_some());
+        assert!(all_failing_message(&view(vec![stuck(), stuck()])).is_some());
         for other in [&[][..], &[(Cause::Drained, "taking_submissions: drained")]] {
-            assert_eq!(blackout(&view(vec![stuck(), node(true, other)])), None);
+            assert_eq!(
+                all_failing_message(&view(vec![stuck(), node(true, other)])),
+                None
+            );
         }
         let leaderless = node(false, &[(Cause::NoLeader, "leader: none")]);
-        assert_eq!(blackout(&view(vec![leaderless])), None);
+        assert_eq!(all_failing_message(&view(vec![leaderless])), None);
     }
 
     #[test]

@@ -49,7 +49,7 @@ fn connection_faults(view: &View) -> Vec<String> {
 }
 
 /// The most of these nodes between which no link is broken. If there are several such sets, earlier nodes are kept.
-pub(super) fn largest_linked<'n>(view: &View, nodes: &[&'n str]) -> Vec<&'n str> {
+pub(super) fn largest_linked_set<'n>(view: &View, nodes: &[&'n str]) -> Vec<&'n str> {
     let set_from = |first: &&'n str| {
         let mut linked = vec![*first];
         for node in nodes.iter().filter(|node| *node != first) {
@@ -146,16 +146,16 @@ mod tests {
 
     #[test]
     fn faults_name_both_ends_of_one_link_and_the_leader_must_stay() {
-        let output = "links: a link is broken: messages from n1 to n3 fail";
+        let sentence = "links: a link is broken: messages from n1 to n3 fail";
         let nodes = [
-            node(1, &[3], 0, output),
+            node(1, &[3], 0, sentence),
             node(2, &[], 0, ""),
-            node(3, &[], 0, output),
+            node(3, &[], 0, sentence),
         ];
         let view = view(nodes.map(Some));
         assert_eq!(
             faults(&view),
-            [format!("n1: {output}"), format!("n3: {output}")]
+            [format!("n1: {sentence}"), format!("n3: {sentence}")]
         );
         assert_eq!(checkup::restartable(&view), ["n3"]);
     }
@@ -171,14 +171,14 @@ mod tests {
         assert_eq!(health::silent_leader(&both), Some("n2"));
         assert_eq!(checkup::restartable(&both), ["n2"]);
         assert!(
-            health::leads_silently(&both)
+            health::silent_leader_message(&both)
                 .unwrap()
                 .contains("or stop it")
         );
         let one = view([Some(follower(1)), None, None]);
         assert!(checkup::restartable(&one).is_empty());
         assert!(
-            health::leads_silently(&one)
+            health::silent_leader_message(&one)
                 .unwrap()
                 .contains("do not stop it")
         );
@@ -203,7 +203,7 @@ mod tests {
 
     #[test]
     fn faults_do_not_blame_the_last_node_that_runs() {
-        let output = "links: cut off from the majority: messages from n1 to n2, n3 fail";
-        assert!(faults(&view([Some(node(1, &[2, 3], 0, output)), None, None])).is_empty());
+        let sentence = "links: cut off from the majority: messages from n1 to n2, n3 fail";
+        assert!(faults(&view([Some(node(1, &[2, 3], 0, sentence)), None, None])).is_empty());
     }
 }

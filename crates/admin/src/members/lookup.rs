@@ -20,7 +20,7 @@ impl Controls<'_> {
         if node.status.ordinal == ordinal {
             return Ok(node);
         }
-        Err(Error::FalseNode(format!(
+        Err(Error::WrongNode(format!(
             "the node at {} says that it is `{id}` with ordinal {}; the manifest gives `{id}` ordinal {ordinal}",
             node.address, node.status.ordinal
         )))

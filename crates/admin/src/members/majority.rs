@@ -18,7 +18,7 @@ pub struct Voters {
     /// The ids of those that work.
     pub healthy: Vec<String>,
     /// The others, each with its id and its problem.
-    pub others: Vec<(String, &'static str)>,
+    pub unhealthy: Vec<(String, &'static str)>,
 }
 
 /// What an order does to a voter.
@@ -68,17 +68,17 @@ impl Voters {
         let working = voters().filter(|member| problem(member).is_none());
         let mut working: Vec<&str> = working.map(|member| member.name.as_str()).collect();
         working.sort_by_key(|id| *id != status.node);
-        let linked = links::largest_linked(view, &working);
+        let linked = links::largest_linked_set(view, &working);
         let mut healthy = Vec::new();
-        let mut others = Vec::new();
+        let mut unhealthy = Vec::new();
         for member in voters() {
             let unlinked = (!linked.contains(&member.name.as_str())).then_some("has a broken link");
             match problem(member).or(unlinked) {
                 None => healthy.push(member.name.clone()),
-                Some(problem) => others.push((member.name.clone(), problem)),
+                Some(problem) => unhealthy.push((member.name.clone(), problem)),
             }
         }
-        Self { healthy, others }
+        Self { healthy, unhealthy }
     }
 
     pub fn has_healthy_majority(&self) -> bool {
@@ -91,7 +91,7 @@ impl Voters {
     pub fn is_endangered_by(&self, loss: Loss, id: &str) -> bool {
         let remaining = self.healthy.len().saturating_sub(1);
         let total = self.count();
-        let mut others = self.others.iter();
+        let mut others = self.unhealthy.iter();
         if others.any(|(other, problem)| {
             other == id && ![NOT_RESPONDING, NO_ANSWER_TO_LEADER].contains(problem)
         }) {
@@ -106,27 +106,27 @@ impl Voters {
 
     /// The problems of the voters that do not work.
     pub fn problems(&self) -> Vec<String> {
-        let others = self.others.iter();
+        let others = self.unhealthy.iter();
         others
             .map(|(id, problem)| format!("{id} {problem}"))
             .collect()
     }
 
-    /// One line: who works, who does not, and how many more may fail. `voters` is the word for them.
-    pub fn describe_as(&self, voters: &str) -> String {
+    /// One line: who works, who does not, and how many more may fail. `noun` is the word for them.
+    pub fn describe_as(&self, noun: &str) -> String {
         let surplus = self.healthy.len().checked_sub(self.count() / 2 + 1);
         let margin = match surplus {
             None => "they are no majority".to_owned(),
             Some(0) => "one more failure stops reporting".to_owned(),
             Some(surplus) => format!("{surplus} more may fail"),
         };
-        let healthy = format!("healthy {voters}: {}", self.healthy.join(", "));
+        let healthy = format!("healthy {noun}: {}", self.healthy.join(", "));
         let parts = [healthy].into_iter().chain(self.problems()).chain([margin]);
         parts.collect::<Vec<_>>().join("; ")
     }
 
     fn count(&self) -> usize {
-        self.healthy.len().saturating_add(self.others.len())
+        self.healthy.len().saturating_add(self.unhealthy.len())
     }
 }
 
@@ -135,7 +135,7 @@ fn problem(view: &View, leader: &NodeStatus, member: &Member) -> Option<&'static
     // The leader notices a dead node only after a second.
     let is_silent = status.is_none() && view.silent().next().is_some();
     let has = |problem: fn(&NodeStatus) -> bool| status.is_some_and(problem);
-    if is_silent || !view::answers(leader, member) {
+    if is_silent || !view::is_responding(leader, member) {
         Some(if status.is_some() {
             NO_ANSWER_TO_LEADER
         } else {
@@ -143,7 +143,7 @@ fn problem(view: &View, leader: &NodeStatus, member: &Member) -> Option<&'static
         })
     } else if member.cut_off {
         Some(CUT_OFF)
-    } else if !view::is_near(leader, member) {
+    } else if !view::is_caught_up(leader, member) {
         Some("has not caught up")
     } else if has(|node| node.draining) {
         Some("is drained")
@@ -183,7 +183,7 @@ mod tests {
         let id = |number| format!("n{number}");
         Voters {
             healthy: (1..=healthy).map(id).collect(),
-            others: (healthy + 1..=total)
+            unhealthy: (healthy + 1..=total)
                 .map(|n| (id(n), "is drained"))
                 .collect(),
         }

@@ -59,7 +59,7 @@ impl Controls<'_> {
         match self.call(node, call).await?.result {
             Some(v1::order_response::Result::Obeyed(obeyed)) => Ok(obeyed),
             Some(v1::order_response::Result::Refused(refusal)) => Err(refusal.into()),
-            None => Err(Error::Empty),
+            None => Err(Error::EmptyAnswer),
         }
     }
 
@@ -72,9 +72,9 @@ impl Controls<'_> {
         F: Future<Output = Result<tonic::Response<T>, tonic::Status>>,
     {
         let answer = self.connections.one(node.index, ORDER_TIMEOUT, call).await;
-        answer.map_err(|trouble| Error::NoAnswer {
+        answer.map_err(|failure| Error::NoAnswer {
             address: node.address.clone(),
-            trouble,
+            failure,
         })
     }
 
@@ -85,7 +85,7 @@ impl Controls<'_> {
         next_order: impl Fn(&View) -> Result<Option<OrderVerb>, Error>,
     ) -> Result<Option<v1::Obeyed>, Error> {
         let order = async || {
-            let view = self.led().await?;
+            let view = self.wait_for_leader().await?;
             let leader = view.leader()?;
             let Some(verb) = next_order(&view)? else {
                 return Ok(Ok(None));
@@ -140,7 +140,7 @@ impl Controls<'_> {
         match self.call(node, call).await?.result {
             Some(v1::join_response::Result::Joined(_)) => Ok(()),
             Some(v1::join_response::Result::Refused(refusal)) => Err(refusal.into()),
-            None => Err(Error::Empty),
+            None => Err(Error::EmptyAnswer),
         }
     }
 
@@ -150,16 +150,16 @@ impl Controls<'_> {
         let fetched = bundle::fetch(self.connections, fingerprint).await;
         fetched.map_err(|error| match error {
             bundle::FetchError::NoAnswer(error) => error.into(),
-            bundle::FetchError::Malformed | bundle::FetchError::Untrusted(_) => Error::Empty,
+            bundle::FetchError::Malformed | bundle::FetchError::Untrusted(_) => Error::EmptyAnswer,
         })
     }
 
     /// Waits until a member answers the leader and has nearly all of its log.
-    pub async fn caught_up(&self, id: &str, patience: Duration) -> Result<(), Error> {
-        self.wait_for_view(&format!("`{id}` to catch up"), patience, |view| {
+    pub async fn wait_caught_up(&self, id: &str, timeout: Duration) -> Result<(), Error> {
+        self.wait_for_view(&format!("`{id}` to catch up"), timeout, |view| {
             let leader = view.leader().ok()?.status;
             let member = view::member_named(leader, id)?;
-            view::is_near(leader, member).then_some(())
+            view::is_caught_up(leader, member).then_some(())
         })
         .await
     }
@@ -201,7 +201,7 @@ impl Controls<'_> {
     }
 
     /// Transfers leadership to a node, and waits until it leads.
-    pub async fn transfer(&self, id: &str) -> Result<(), Error> {
+    pub async fn transfer_lead(&self, id: &str) -> Result<(), Error> {
         let ordinal = self.ordinal(id).await?;
         let leads = |view: &View| Ok::<_, Error>(view.leader()?.status.ordinal == ordinal);
         self.order_leader(|view| Ok((!leads(view)?).then_some(OrderVerb::Transfer(ordinal))))
@@ -215,7 +215,7 @@ impl Controls<'_> {
     /// Prepares a node to be stopped: another node leads, and submissions are refused. The answer says
     /// whether the node is cut off, and therefore cannot know which keys were revoked.
     pub async fn drain(&self, id: &str) -> Result<v1::Obeyed, Error> {
-        self.led().await?;
+        self.wait_for_leader().await?;
         self.order_node(id, OrderVerb::Drain).await
     }
 
@@ -238,20 +238,19 @@ impl Controls<'_> {
             .await
     }
 
-    /// Waits until a node leads.
-    pub async fn led(&self) -> Result<View, Error> {
-        View::led(self.connections, LEADER_CHANGE_TIMEOUT, &self.clock).await
+    pub async fn wait_for_leader(&self) -> Result<View, Error> {
+        View::wait_for_leader(self.connections, LEADER_CHANGE_TIMEOUT, &self.clock).await
     }
 
     /// Looks at the cluster until `extract` returns a value.
     pub(super) async fn wait_for_view<T>(
         &self,
         what: &str,
-        patience: Duration,
+        timeout: Duration,
         extract: impl Fn(&View) -> Option<T>,
     ) -> Result<T, Error> {
         let poll = async || extract(&View::fetch(self.connections).await);
-        wait_for(&self.clock, what, patience, poll).await
+        wait_for(&self.clock, what, timeout, poll).await
     }
 }
 
@@ -262,7 +261,7 @@ impl Error {
         if let Error::Refused(why) = self {
             return ["not_leader", "overtaken", "unknown"].contains(&why.code.as_str());
         }
-        matches!(self, Error::NoAnswer { trouble, .. } if !matches!(trouble, NodeFailure::Misbehaved(_)))
+        matches!(self, Error::NoAnswer { failure: trouble, .. } if !matches!(trouble, NodeFailure::Misbehaved(_)))
     }
 }
 

@@ -102,7 +102,7 @@ mod tests {
         Outage::detect(view).map(|outage| outage.to_string())
     }
 
-    fn at(nodes: &mut [Option<NodeStatus>; 3], ordinal: usize) -> &mut NodeStatus {
+    fn node_mut(nodes: &mut [Option<NodeStatus>; 3], ordinal: usize) -> &mut NodeStatus {
         nodes[ordinal - 1].as_mut().unwrap()
     }
 
@@ -110,7 +110,7 @@ mod tests {
     fn outage_names_the_leader_whether_it_answers_or_not() {
         for view in [view(|_| {}), view(|it| it[1] = None)] {
             assert_eq!(verdict(&view).as_deref(), Some(STOP));
-            assert_eq!(health::leads_silently(&view), None);
+            assert_eq!(health::silent_leader_message(&view), None);
             assert_eq!(checkup::restartable(&view), ["n2"]);
             assert_eq!(
                 checkup::run(&view, UnixSeconds::new(0), None)[0].message,
@@ -121,8 +121,9 @@ mod tests {
 
     #[test]
     fn outage_spares_the_leader_if_the_others_cannot_do_without_it() {
-        let stopped = view(|it| at(it, 3).cosigning_stopped = "another tree".to_owned());
-        let unlinked = view(|it| at(it, 1).members[2].connection_error = "expired".to_owned());
+        let stopped = view(|it| node_mut(it, 3).cosigning_stopped = "another tree".to_owned());
+        let unlinked =
+            view(|it| node_mut(it, 1).members[2].connection_error = "expired".to_owned());
         for (view, problem) in [
             (stopped, "n3 has stopped cosigning"),
             (unlinked, "has a broken link"),
@@ -150,7 +151,13 @@ mod tests {
 
     #[test]
     fn outage_needs_a_majority_that_waits_and_no_proof_against_it() {
-        assert_eq!(verdict(&view(|it| at(it, 1).waited_ms = Some(4_000))), None);
-        assert_eq!(verdict(&view(|it| at(it, 2).path_works = Some(true))), None);
+        assert_eq!(
+            verdict(&view(|it| node_mut(it, 1).waited_ms = Some(4_000))),
+            None
+        );
+        assert_eq!(
+            verdict(&view(|it| node_mut(it, 2).path_works = Some(true))),
+            None
+        );
     }
 }

@@ -26,7 +26,7 @@ const HANDSHAKE_TIMEOUT: Duration = Duration::from_secs(3);
 /// Checks the certificates of these servers as browsers do. Leaves out addresses without a public name,
 /// which no phone opens, and servers that do not answer. With `are_page_servers` they were given as
 /// those of the pages, and it leaves out none.
-pub async fn phones(servers: &[NodeAddress], are_page_servers: bool) -> Option<Check> {
+pub async fn check_pages(servers: &[NodeAddress], are_page_servers: bool) -> Option<Check> {
     let mut servers = servers.to_vec();
     servers.retain(|it| are_page_servers || is_public(it));
     if servers.is_empty() {

@@ -16,7 +16,7 @@ use std::time::Duration;
 
 use cluster_client::clock::Clock;
 use cluster_client::connection::Connections;
-use cluster_client::disk::files_ending;
+use cluster_client::disk::files_with_extension;
 use cluster_client::random::SystemRandom;
 use cluster_client::retry::Delivery;
 use cluster_client::{Client, chair};
@@ -43,9 +43,9 @@ const NOTE_FILE: &str = "manifest.note";
 #[derive(Debug, Clone)]
 pub struct Replacement {
     /// The id of the node that is replaced.
-    pub out: String,
+    pub old_node: String,
     /// The id of the spare.
-    pub by: String,
+    pub spare: String,
     /// Versions that the authority signed before the night.
     pub successors: Vec<Successor>,
     /// The reason, for the log.
@@ -95,7 +95,7 @@ impl Successor {
             return Err(io::Error::other("`manifest.note` is not a signed manifest"));
         };
         let mut files = Vec::new();
-        for path in files_ending(folder, "txt")? {
+        for path in files_with_extension(folder, "txt")? {
             let file = std::fs::read(&path)?;
             if manifest.named_files().contains(&tlog::sha256(&file)) {
                 files.push(file);
@@ -117,10 +117,10 @@ impl Controls<'_> {
         signers: &[SignerKey],
         mut on_step: impl FnMut(ReplaceStep),
     ) -> Result<(), Error> {
-        let spare = &replacement.by;
+        let spare = &replacement.spare;
         on_step(ReplaceStep::Joining);
         self.add(spare).await?;
-        self.caught_up(spare, REPLAY_TIMEOUT).await?;
+        self.wait_caught_up(spare, REPLAY_TIMEOUT).await?;
         on_step(ReplaceStep::CaughtUp);
         let manifest = self.put_in_force(replacement, signers).await?;
         on_step(ReplaceStep::InForce(manifest.version));
@@ -137,18 +137,18 @@ impl Controls<'_> {
 
     /// Waits until the spare votes and the old node does not. The leader arranges this.
     async fn wait_for_vote(&self, replacement: &Replacement) -> Result<(), Error> {
-        let old_node = &replacement.out;
-        let spare = &replacement.by;
+        let old_node = &replacement.old_node;
+        let spare = &replacement.spare;
         let poll = async || {
-            let view = self.led().await?;
+            let view = self.wait_for_leader().await?;
             let leader = view.leader()?;
             let is_voter = |id| view::member_named(leader.status, id).is_some_and(|it| it.voter);
             if is_voter(spare) && !is_voter(old_node) && !leader.status.joint {
                 return Ok(());
             }
-            Err(Error::NotInTime {
+            Err(Error::TimedOut {
                 what: format!("`{spare}` to vote instead of `{old_node}`"),
-                patience: READY_TIMEOUT,
+                timeout: READY_TIMEOUT,
             })
         };
         poll_until(&self.clock, READY_TIMEOUT, poll).await
@@ -172,8 +172,8 @@ impl Controls<'_> {
         replacement: &Replacement,
         signers: &[SignerKey],
     ) -> Result<Manifest, Error> {
-        let old_node = &replacement.out;
-        let spare = &replacement.by;
+        let old_node = &replacement.old_node;
+        let spare = &replacement.spare;
         let has_node =
             |version: &Manifest, id: &str| version.nodes.iter().any(|it| it.id.as_str() == id);
         let is_swap =
@@ -188,15 +188,15 @@ impl Controls<'_> {
             next.manifest.previous == Some(*current.hash()) && is_swap(&next.manifest)
         });
         let successor = successor.ok_or_else(|| Error::NoSuccessor {
-            out: old_node.clone(),
-            by: spare.clone(),
+            old_node: old_node.clone(),
+            spare: spare.clone(),
             version: current.manifest().version,
         })?;
         // A version that was activated earlier needs no second activation.
-        match succeed(self.connections, successor, &self.clock).await {
+        match send_successor(self.connections, successor, &self.clock).await {
             Err(Error::Refused(refused)) if refused.code == "not_activated" => {
                 self.activate(replacement, successor, signers).await?;
-                succeed(self.connections, successor, &self.clock).await?;
+                send_successor(self.connections, successor, &self.clock).await?;
             }
             result => result?,
         }
@@ -224,7 +224,7 @@ impl Controls<'_> {
             // recorded too.
             Delivery::NotYet(pending) if pending.recorded.is_some() => Ok(()),
             Delivery::NotYet(pending) => {
-                let errors = pending.troubles.values().map(ToString::to_string);
+                let errors = pending.failures.values().map(ToString::to_string);
                 Err(Error::NotActivated {
                     version: successor.manifest.version,
                     why: errors.collect::<Vec<_>>().join("; "),
@@ -236,7 +236,7 @@ impl Controls<'_> {
 
 /// Sends a version to the first node that answers. It tries again, because an election may be under way;
 /// the same bytes are the same leaf.
-pub async fn succeed(
+pub async fn send_successor(
     connections: &Connections,
     successor: &Successor,
     clock: &impl Clock,
@@ -252,6 +252,6 @@ pub async fn succeed(
     match poll_until(clock, LEAF_TIMEOUT, send).await?.result {
         Some(v1::succeed_response::Result::LeafIndex(_)) => Ok(()),
         Some(v1::succeed_response::Result::Refused(refusal)) => Err(refusal.into()),
-        None => Err(Error::Empty),
+        None => Err(Error::EmptyAnswer),
     }
 }

@@ -23,7 +23,7 @@ pub struct Restart {
     /// The ids of the nodes; if there are none, all voters.
     pub only: Vec<String>,
     /// How long a node may take until it is healthy again.
-    pub patience: Duration,
+    pub timeout: Duration,
     pub other_nodes: OtherNodes,
 }
 
@@ -40,10 +40,10 @@ pub enum RestartStep {
     Drained(String),
     Restarted(String),
     /// It is healthy again.
-    Well {
+    Healthy {
         node: String,
         /// The time since the drain.
-        after: Duration,
+        elapsed: Duration,
         version: String,
     },
 }
@@ -70,9 +70,9 @@ impl Controls<'_> {
                 let view = &View::fetch_with_self_test(self.connections).await;
                 (restart.is_sole_option(view) || all_healthy(view)).then_some(())
             };
-            wait_for(&self.clock, what, restart.patience, poll).await?;
+            wait_for(&self.clock, what, restart.timeout, poll).await?;
         }
-        let view = self.led().await?;
+        let view = self.wait_for_leader().await?;
         let members = view.leader()?.status.members.iter();
         let mut remaining: BTreeSet<String> = if restart.only.is_empty() {
             let voters = members.filter(|member| member.voter && view.node(&member.name).is_ok());
@@ -85,7 +85,7 @@ impl Controls<'_> {
             self.unique_node(&view, id).await?;
         }
         while !remaining.is_empty() {
-            let view = self.led().await?;
+            let view = self.wait_for_leader().await?;
             let leader = view.leader()?.status.node.clone();
             let follower = remaining.iter().find(|id| **id != leader);
             let next = follower.or_else(|| remaining.first());
@@ -130,7 +130,7 @@ impl Controls<'_> {
             };
             is_healthy.then(|| node.version.clone())
         };
-        let version = wait_for(&self.clock, &what, restart.patience, poll).await;
+        let version = wait_for(&self.clock, &what, restart.timeout, poll).await;
         if version.is_err() {
             // The command may have succeeded without restarting the node.
             let view = View::fetch(self.connections).await;
@@ -138,9 +138,9 @@ impl Controls<'_> {
                 let _ = self.resume(id).await;
             }
         }
-        on_step(&RestartStep::Well {
+        on_step(&RestartStep::Healthy {
             node: id.to_owned(),
-            after: self.clock.monotonic().saturating_sub(started_at),
+            elapsed: self.clock.monotonic().saturating_sub(started_at),
             version: version?,
         });
         Ok(())
@@ -155,7 +155,7 @@ impl Controls<'_> {
         };
         let address = node.address;
         let duplicate = other.address;
-        Err(Error::FalseNode(format!(
+        Err(Error::WrongNode(format!(
             "{address} and {duplicate} both answer as node `{id}`"
         )))
     }
@@ -189,12 +189,12 @@ fn all_healthy(view: &View) -> bool {
                     && node.status.leader == leader.ordinal
                     && view::voters(node.status) == view::voters(leader)
             });
-            ready && view::is_near(leader, member)
+            ready && view::is_caught_up(leader, member)
         })
 }
 
 async fn run_command(node: &str, command: &str) -> Result<(), Error> {
-    let how = match Command::new("sh").arg("-c").arg(command).status().await {
+    let outcome = match Command::new("sh").arg("-c").arg(command).status().await {
         Ok(status) if status.success() => return Ok(()),
         Ok(status) => format!("ended with {status}"),
         Err(error) => format!("did not start ({error})"),
@@ -202,7 +202,7 @@ async fn run_command(node: &str, command: &str) -> Result<(), Error> {
     Err(Error::Command {
         node: node.to_owned(),
         command: command.to_owned(),
-        how,
+        outcome,
     })
 }
 
@@ -236,7 +236,7 @@ mod tests {
         }
     }
 
-    fn well(change: impl Fn(&mut [NodeStatus; 3])) -> bool {
+    fn healthy_with(change: impl Fn(&mut [NodeStatus; 3])) -> bool {
         let mut nodes = [status(1), status(2), status(3)];
         change(&mut nodes);
         let address = NodeAddress::parse("h:1").unwrap();
@@ -248,21 +248,21 @@ mod tests {
 
     #[test]
     fn all_is_well_when_everybody_is() {
-        assert!(well(|_| {}));
-        assert!(!well(|nodes| nodes[2].ready = false));
-        assert!(!well(|nodes| nodes[2].path_works = Some(false)));
-        assert!(!well(
-            |nodes| nodes[1].members[2].connection_error = "expired".to_owned()
-        ));
-        assert!(!well(|nodes| nodes[1].leader = 2));
-        assert!(!well(|nodes| nodes[0].joint = true));
-        assert!(!well(|nodes| nodes[0].role = "follower".to_owned()));
-        assert!(!well(
+        assert!(healthy_with(|_| {}));
+        assert!(!healthy_with(|nodes| nodes[2].ready = false));
+        assert!(!healthy_with(|nodes| nodes[2].path_works = Some(false)));
+        assert!(!healthy_with(|nodes| nodes[1].members[2]
+            .connection_error =
+            "expired".to_owned()));
+        assert!(!healthy_with(|nodes| nodes[1].leader = 2));
+        assert!(!healthy_with(|nodes| nodes[0].joint = true));
+        assert!(!healthy_with(|nodes| nodes[0].role = "follower".to_owned()));
+        assert!(!healthy_with(
             |nodes| nodes[0].members[2].answered_ms_ago = Some(5_000)
         ));
-        assert!(!well(|nodes| nodes[2].node = "n4".to_owned()));
+        assert!(!healthy_with(|nodes| nodes[2].node = "n4".to_owned()));
         // A node that claims to lead, and leaves out a node that is down.
-        assert!(!well(|nodes| {
+        assert!(!healthy_with(|nodes| {
             nodes[0].members[2].voter = false;
             nodes[2].ready = false;
         }));

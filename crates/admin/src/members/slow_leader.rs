@@ -33,7 +33,7 @@ pub fn detect(view: &View) -> Option<&str> {
     };
     let followers = view.statuses().filter(is_held_up);
     let followers: Vec<&str> = followers.map(|it| it.node.as_str()).collect();
-    let is_majority = links::largest_linked(view, &followers).len() > voters.len() / 2;
+    let is_majority = links::largest_linked_set(view, &followers).len() > voters.len() / 2;
     (is_majority && Outage::detect(view).is_none()).then_some(&leader.node)
 }
 

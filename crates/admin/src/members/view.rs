@@ -13,7 +13,9 @@ use tonic::transport::Channel;
 
 use super::{Error, poll_until};
 
-pub use proto::members::{NEAR, answers, behind, is_near, member, member_named, voters};
+pub use proto::members::{
+    MAX_LAG_ENTRIES, entries_behind, is_caught_up, is_responding, member, member_named, voters,
+};
 
 /// How long a request for the status may take.
 pub const STATUS_TIMEOUT: Duration = Duration::from_secs(3);
@@ -69,7 +71,7 @@ impl View {
                 if answer.as_ref().is_ok_and(|it| it.path_works == Some(true)) {
                     let retest =
                         connections.one(index, SELF_TEST_TIMEOUT, |it| fetch_status(it, Some(0)));
-                    *answer = retest.await.map(connection::read_status);
+                    *answer = retest.await.map(connection::sanitise_status);
                 }
             });
             join_all(tests).await;
@@ -79,9 +81,10 @@ impl View {
 
     /// The genesis of the election that a majority of the addresses serves.
     pub fn genesis(&self) -> Option<Vec<u8>> {
-        let named = || self.statuses().map(|status| &status.genesis);
+        let genesis_hashes = || self.statuses().map(|status| &status.genesis);
         let majority = self.nodes.len() / 2 + 1;
-        let common = named().find(|one| named().filter(|it| it == one).count() >= majority);
+        let common = genesis_hashes()
+            .find(|one| genesis_hashes().filter(|it| it == one).count() >= majority);
         common.map(|genesis| genesis.to_vec())
     }
 
@@ -134,8 +137,7 @@ impl View {
         })
     }
 
-    /// Waits until a node leads.
-    pub async fn led(
+    pub async fn wait_for_leader(
         connections: &Connections,
         timeout: Duration,
         clock: &impl Clock,
@@ -153,7 +155,7 @@ async fn fetch_view(connections: &Connections, test_age_seconds: Option<u64>) ->
     let timeout = test_age_seconds.map_or(STATUS_TIMEOUT, |_| SELF_TEST_TIMEOUT);
     let answers = connections.all(timeout, |channel| fetch_status(channel, test_age_seconds));
     let answers = answers.await.into_iter();
-    let nodes = answers.map(|(address, answer)| (address, answer.map(connection::read_status)));
+    let nodes = answers.map(|(address, answer)| (address, answer.map(connection::sanitise_status)));
     View {
         nodes: nodes.collect(),
     }
@@ -200,9 +202,9 @@ mod tests {
         assert_eq!(view.leader().unwrap().status.ordinal, 2);
         assert_eq!(view.node("n3").unwrap().index, 2);
         assert!(view.node("n4").is_err());
-        let empty_view = View {
+        let leaderless_view = View {
             nodes: vec![node(1, "follower", 3)],
         };
-        assert!(matches!(empty_view.leader(), Err(Error::NoLeader(_))));
+        assert!(matches!(leaderless_view.leader(), Err(Error::NoLeader(_))));
     }
 }

@@ -8,7 +8,7 @@ use super::{Award, TieToBreak, adjust_by_one};
 use crate::award_steps::{self, StepLog};
 use crate::count::{Delegates, People};
 use crate::id::GroupId;
-use crate::rules::Half;
+use crate::rules::HalfRounding;
 use crate::tie::TieKind;
 
 /// The shares of the viable groups.
@@ -40,7 +40,7 @@ impl<'a> Shares<'a> {
         viable: &[(&'a GroupId, People)],
         to_elect: Delegates,
         attendees: People,
-        half: Half,
+        half: HalfRounding,
         log: &'a mut StepLog,
     ) -> Self {
         let denom = u128::from(attendees.get());
@@ -51,14 +51,16 @@ impl<'a> Shares<'a> {
             // floor(x + 1/2) = floor((2 numer + denom) / (2 denom)); one less on top sends x.5 down.
             let half_up = numer.saturating_mul(2).saturating_add(denom);
             let doubled = match half {
-                Half::Up => half_up,
-                Half::Down => half_up.saturating_sub(1),
+                HalfRounding::Up => half_up,
+                HalfRounding::Down => half_up.saturating_sub(1),
             };
             let whole = doubled.checked_div(denom.saturating_mul(2)).unwrap_or(0);
             let rounded = u64::try_from(whole.max(1)).ok().and_then(Delegates::new);
             // Only a group larger than the room can have more than all delegates.
             let delegates = rounded.unwrap_or(to_elect).min(to_elect);
-            log.add(|| award_steps::rounded(group, *size, to_elect, attendees, half, delegates));
+            log.add(|| {
+                award_steps::rounding_text(group, *size, to_elect, attendees, half, delegates)
+            });
             rows.push(ShareRow {
                 group,
                 numer: i128::try_from(numer).unwrap_or(i128::MAX),
@@ -120,8 +122,12 @@ impl<'a> Shares<'a> {
         for row in rows.filter(|row| row.claim(direction, attendees) == Some(claim)) {
             row.delegates = adjust_by_one(row.delegates, direction.kind()).unwrap_or(row.delegates);
             self.log.add(|| match direction {
-                Direction::Take => award_steps::reduced(row.group, claim, attendees, row.delegates),
-                Direction::Give => award_steps::raised(row.group, claim, attendees, row.delegates),
+                Direction::Take => {
+                    award_steps::loss_text(row.group, claim, attendees, row.delegates)
+                }
+                Direction::Give => {
+                    award_steps::gain_text(row.group, claim, attendees, row.delegates)
+                }
             });
         }
     }
@@ -134,7 +140,7 @@ impl<'a> Shares<'a> {
 
     fn into_settled(self) -> Award {
         Award::Settled {
-            by: Self::by_group(self.rows),
+            by_group: Self::by_group(self.rows),
         }
     }
 

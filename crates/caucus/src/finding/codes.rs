@@ -30,7 +30,7 @@ macro_rules! codes {
 
 codes! {
     /// People came, and every cell is zero.
-    EmptyRow "E_empty_row" Error
+    EmptySheet "E_empty_row" Error
         "every count is 0 although people signed in; please fill in the sheet";
     /// No first alignment, but a final one.
     FirstMissing "E_first_missing" Error
@@ -39,7 +39,7 @@ codes! {
     FinalMissing "E_final_missing" Error
         "the final alignment is missing; please fill in its column";
     /// A final alignment, but no delegates.
-    SdeMissing "E_sde_missing" Error
+    DelegatesMissing "E_sde_missing" Error
         "the delegates are missing; please fill in their column";
     /// A viable group vanishes while another group of at least its size appears from nothing.
     ColumnSwap "E_column_swap" Error
@@ -96,13 +96,13 @@ codes! {
     OrderInversion "E_order_inversion" Error
         "a larger group was given fewer delegates than a smaller one; please do the award again";
     /// The right groups and the right sum, but the wrong split (R5 to R7).
-    Distribution "E_distribution" Error
+    WrongDistribution "E_distribution" Error
         "the delegates are split differently from what the rules give; please do the award again";
     /// An award that no game of chance permits, in a precinct.
-    Allocation "E_allocation" Error
+    InvalidAward "E_allocation" Error
         "the rules do not permit this award; please compare it with the worked example";
     /// An award that no game of chance permits, in a satellite.
-    SatelliteAllocation "E_sat_allocation" Error
+    InvalidSatelliteAward "E_sat_allocation" Error
         "the rules do not permit this award; please compare it with the worked example";
     /// The only delegate did not go to a largest group (R8).
     SingleDelegateNotTop "W_single_delegate_not_top" Warning
@@ -111,22 +111,22 @@ codes! {
     GameOfChance "I_game_of_chance" Evidence
         "groups are exactly tied for a delegate; please write down who tied, how it was settled and who won";
 
-    Must "E_must" Error
+    RequiredSumDiffers "E_must" Error
         "two figures that have to agree do not; please check them against the sheet";
-    Should "W_should" Warning
+    ExpectedSumDiffers "W_should" Warning
         "two figures that ought to agree do not; please check them against the sheet";
     /// There are more votes than people who may vote there.
-    AboveRoster "E_above_roster" Error
+    MoreVotesThanVoters "E_above_roster" Error
         "more votes were counted than people may vote here; is this sheet typed under the right precinct?";
     /// People came, but no votes were counted.
     NoVotes "W_no_votes" Warning
         "nobody has a vote; is that what the sheet says?";
 
     /// Another precinct has the same first and the same final alignment.
-    DuplicateRow "E_duplicate_row" Error
+    DuplicateSheet "E_duplicate_row" Error
         "another precinct reported exactly the same counts; is this sheet typed under the right precinct?";
     /// Another precinct has the same first or the same final alignment.
-    DuplicateHalf "W_duplicate_half" Warning
+    DuplicateColumn "W_duplicate_half" Warning
         "another precinct reported exactly the same counts in one column; please check that column against the sheet";
     /// Nearly every other unit of the county has reported.
     SilentWhileNeighboursReport "I_silent_while_neighbours_report" Evidence
@@ -144,7 +144,7 @@ codes! {
     KeyDoubted "E_key_doubted" Error
         "a key behind this report was reported as stolen; somebody will ask you to confirm the figures";
     /// A reviewer has a question that is still open.
-    Asked "E_asked" Error
+    QuestionOpen "E_asked" Error
         "headquarters has a question about this report; please answer it";
     /// A reviewer keeps the unit under review.
     HeldByReview "E_held_by_review" Error
@@ -188,8 +188,8 @@ impl FindingCode {
                 | Self::FinalAboveFirst
                 | Self::OverAwarded
                 | Self::AwardWithoutVotes
-                | Self::Must
-                | Self::AboveRoster
+                | Self::RequiredSumDiffers
+                | Self::MoreVotesThanVoters
         )
     }
 }

@@ -8,7 +8,7 @@ use alloc::vec::Vec;
 
 use crate::column::{Cell, ColumnId};
 use crate::finding::{Finding, FindingCode};
-use crate::form::{Check, Relation, Sum, Weight};
+use crate::form::{Check, CheckSeverity, Relation, Sum};
 use crate::id::GroupId;
 use crate::roster::Unit;
 use crate::rules::{ContestRules, SheetRules};
@@ -32,7 +32,11 @@ pub(super) fn plain_vote_findings(
                 alloc::format!("{votes} votes need at least {min} ballots, {size} may vote here")
             }
         };
-        findings.push(Finding::new(FindingCode::AboveRoster, cells(), detail));
+        findings.push(Finding::new(
+            FindingCode::MoreVotesThanVoters,
+            cells(),
+            detail,
+        ));
     }
     let precinct_columns = rules.form().room();
     // A sheet without numbers of the room cannot show that no voter came.
@@ -55,7 +59,7 @@ impl Unit {
     /// Whether a finding shows no wrong figure once reviewers have accepted it. A unit for absentee ballots is listed with
     /// 0 voters, and so always has more ballots.
     pub fn is_excused_once_accepted(&self, code: FindingCode) -> bool {
-        code == FindingCode::AboveRoster && self.size() == Some(0)
+        code == FindingCode::MoreVotesThanVoters && self.size() == Some(0)
     }
 }
 
@@ -72,7 +76,7 @@ pub(super) fn check_form(
         // A check that names only columns of the groups applies to each group.
         if check_columns().all(|id| columns.iter().any(|column| column.id == id)) {
             for group in rules.groups() {
-                let side = |sum: &Sum| CheckSide::exactly(worksheet.of_group(sum, &group.id));
+                let side = |sum: &Sum| CheckSide::exactly(worksheet.sum_of_group(sum, &group.id));
                 findings.extend(run_check(rules, check, side, Some(&group.id)));
             }
         } else {
@@ -153,9 +157,9 @@ fn run_check(
     if passes {
         return None;
     }
-    let code = match check.weight {
-        Weight::Must => FindingCode::Must,
-        Weight::Should => FindingCode::Should,
+    let code = match check.severity {
+        CheckSeverity::Must => FindingCode::RequiredSumDiffers,
+        CheckSeverity::Should => FindingCode::ExpectedSumDiffers,
     };
     let left = left.describe(is_larger);
     let right = right.describe(!is_larger);

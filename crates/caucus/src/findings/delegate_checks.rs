@@ -11,7 +11,7 @@ use crate::count::{Delegates, People};
 use crate::delegates::{Award, settle_ties};
 use crate::finding::{Finding, FindingCode, NOT_RECORDED};
 use crate::id::GroupId;
-use crate::roster::Kind;
+use crate::roster::UnitKind;
 use crate::tie::Tie;
 use crate::viability::Threshold;
 
@@ -59,12 +59,12 @@ impl SheetFacts<'_> {
             return;
         }
         if are_groups_right && self.reported_total == self.seats {
-            let code = FindingCode::Distribution;
+            let code = FindingCode::WrongDistribution;
             findings.push(column_finding(code, ColumnId::DELEGATES, self.award_diff()));
         }
         let code = match &self.unit.kind {
-            Kind::Precinct { .. } => FindingCode::Allocation,
-            Kind::Satellite { .. } => FindingCode::SatelliteAllocation,
+            UnitKind::Precinct { .. } => FindingCode::InvalidAward,
+            UnitKind::Satellite { .. } => FindingCode::InvalidSatelliteAward,
         };
         findings.push(column_finding(code, ColumnId::DELEGATES, self.award_diff()));
     }
@@ -112,7 +112,7 @@ impl SheetFacts<'_> {
             format_counts(awards.iter().map(|(group, count)| (group, *count)))
         };
         let expected = match self.settled_award() {
-            Award::Settled { by: awards } => describe(&awards),
+            Award::Settled { by_group: awards } => describe(&awards),
             Award::TieToBreak(tie) => alloc::format!(
                 "{} and a game of chance ({}) for {} of {}",
                 describe(&tie.so_far),
@@ -121,7 +121,7 @@ impl SheetFacts<'_> {
                 tie.groups.len()
             ),
             Award::OneDelegate { .. } => String::from("one delegate by the whole room"),
-            Award::NobodyViable { .. } | Award::Nothing => String::from("none"),
+            Award::NobodyViable { .. } | Award::NoAttendees => String::from("none"),
         };
         alloc::format!("reported {reported}; by the rules {expected}")
     }
@@ -165,7 +165,7 @@ impl SheetFacts<'_> {
             Award::OneDelegate { .. }
             | Award::Settled { .. }
             | Award::NobodyViable { .. }
-            | Award::Nothing => return,
+            | Award::NoAttendees => return,
         };
         let recorded = if recorded {
             self.ties_text()
@@ -184,7 +184,7 @@ impl SheetFacts<'_> {
     }
 
     fn ties_text(&self) -> String {
-        let describe = |tie: &Tie| alloc::format!("{} by {}", tie.settled_for(), tie.by());
+        let describe = |tie: &Tie| alloc::format!("{} by {}", tie.settled_for(), tie.chance());
         let texts: Vec<String> = self.counts.ties.iter().map(describe).collect();
         alloc::format!("settled for {}", texts.join(", "))
     }

@@ -7,7 +7,7 @@ use alloc::vec::Vec;
 use super::count_checks::CheckSide;
 use crate::column::Cell;
 use crate::finding::{Finding, FindingCode};
-use crate::form::{Check, Weight};
+use crate::form::{Check, CheckSeverity};
 use crate::phrases::listed;
 use crate::roster::Unit;
 use crate::rules::{ContestRules, ElectionRules, SheetRules};
@@ -20,7 +20,7 @@ pub(super) fn split_findings(
     sheet: &Worksheet,
 ) -> Vec<Finding> {
     let checks = rules.form().checks().iter();
-    let checks = checks.filter(|it| it.weight == Weight::Must);
+    let checks = checks.filter(|it| it.severity == CheckSeverity::Must);
     let is_precinct_column = |id| rules.form().room().iter().any(|it| it.id == id);
     let checks = checks.filter(|it| {
         it.right.columns().all(is_precinct_column) && !it.left.columns().any(is_precinct_column)
@@ -66,5 +66,9 @@ fn run_check(
         totals.map(|cell| part.whole_cell(&cell))
     });
     let cells = part_cells.chain(check.right.columns().map(Cell::total));
-    Some(Finding::new(FindingCode::Must, cells.collect(), detail))
+    Some(Finding::new(
+        FindingCode::RequiredSumDiffers,
+        cells.collect(),
+        detail,
+    ))
 }

@@ -46,16 +46,21 @@ pub(super) fn can_change(
             .collect()
     };
     for unit in &open {
-        let at_risk = by_group(&|index| worth(unit, unit.at_risk(index)));
+        let at_risk = by_group(&|index| worth(unit, unit.max_loss(index)));
         fixed.remove(roster.district_of(rules, unit.unit), &at_risk);
     }
     let cases_in = |district: Option<&DistrictId>, votes: &Votes| {
         let is_in_area = |unit| district.is_none() || roster.district_of(rules, unit) == district;
         let units = open.iter().filter(|it| is_in_area(it.unit));
         let claimed = units.clone().filter(|it| it.max_votes() == Some(0));
-        let widths = by_group(&|index| claimed.clone().map(|it| worth(it, it.width(index))).sum());
+        let gains = by_group(&|index| {
+            claimed
+                .clone()
+                .map(|it| worth(it, it.max_gain(index)))
+                .sum()
+        });
         let free = units.map(|it| worth(it, it.max_votes().unwrap_or(0)));
-        extreme_cases(votes, &widths, &free.sum())
+        extreme_cases(votes, &gains, &free.sum())
     };
     let rule = &fixed.rule;
     let statewide = cases_in(None, &fixed.statewide);
@@ -73,26 +78,26 @@ pub(super) fn can_change(
         .any(|seats| outcomes_differ(rule, &statewide, seats))
 }
 
-/// Each line can gain its width, and one line the `free` votes too.
-fn extreme_cases(fixed: &Votes, widths: &Votes, free: &Score) -> BTreeSet<Votes> {
-    let claimed = widths.iter().filter(|(_, it)| **it > Score::zero());
-    let mut backgrounds = BTreeSet::from([fixed.clone()]);
+// Each line can gain its entry in `gains`, and one line the `free` votes too.
+fn extreme_cases(fixed: &Votes, gains: &Votes, free: &Score) -> BTreeSet<Votes> {
+    let claimed = gains.iter().filter(|(_, it)| **it > Score::zero());
+    let mut base_cases = BTreeSet::from([fixed.clone()]);
     for least in claimed.clone().map(|(id, _)| Some(id)).chain([None]) {
         let others = claimed.clone().filter(|(id, _)| Some(*id) != least);
-        backgrounds.insert(others.fold(fixed.clone(), |votes, (id, it)| raised(votes, id, it)));
+        base_cases.insert(others.fold(fixed.clone(), |votes, (id, it)| with_gain(votes, id, it)));
     }
-    let mut cases = backgrounds.clone();
+    let mut cases = base_cases.clone();
     for (id, least) in fixed {
-        let most = least.plus(&widths.get(id).cloned().unwrap_or_default());
-        for mut votes in backgrounds.iter().cloned() {
+        let most = least.plus(&gains.get(id).cloned().unwrap_or_default());
+        for mut votes in base_cases.iter().cloned() {
             votes.insert(id.clone(), most.clone());
-            cases.extend([raised(votes.clone(), id, free), votes]);
+            cases.extend([with_gain(votes.clone(), id, free), votes]);
         }
     }
     cases
 }
 
-fn raised(mut votes: Votes, id: &GroupId, gain: &Score) -> Votes {
+fn with_gain(mut votes: Votes, id: &GroupId, gain: &Score) -> Votes {
     votes.entry(id.clone()).and_modify(|it| *it = it.plus(gain));
     votes
 }
@@ -106,9 +111,9 @@ fn outcomes_differ(rule: &DelegateRule, extreme_cases: &BTreeSet<Votes>, seats: 
         let base: BTreeSet<&GroupId> = groups().filter(|_| rule.threshold.is_some()).collect();
         let is_ordered = rule.rounding == DelegateRounding::UpFromTop;
         let order: Vec<&GroupId> = groups()
-            .filter(|it| is_ordered && allocation.by.contains_key(it))
+            .filter(|it| is_ordered && allocation.by_group.contains_key(it))
             .collect();
-        (allocation.open == OpenSeats::None).then_some((allocation.by, base, order))
+        (allocation.open == OpenSeats::None).then_some((allocation.by_group, base, order))
     });
     let outcomes: BTreeSet<_> = outcomes.collect();
     extreme_cases.len() > 1

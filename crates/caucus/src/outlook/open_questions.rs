@@ -9,7 +9,7 @@ use crate::count::Delegates;
 use crate::delegates::{Award, award, delegates_to_elect};
 use crate::id::UnitId;
 use crate::results::ResultRow;
-use crate::roster::{Kind, Unit};
+use crate::roster::{Unit, UnitKind};
 use crate::rules::{ContestRules, Pool, SheetRules};
 use crate::sde::Score;
 use crate::tie::TieKind;
@@ -30,9 +30,9 @@ pub(super) type ClaimsByUnit = BTreeMap<UnitId, Claims>;
 
 impl Claims {
     /// In a caucus, other numbers of people can give any award.
-    fn limit(&self, rules: &SheetRules, unit: &Unit) -> bool {
+    fn bounds_result(&self, rules: &SheetRules, unit: &Unit) -> bool {
         let keeps_award = rules.award().is_none_or(|it| {
-            let mut people = [&it.reads().attendees, &it.reads().last].into_iter();
+            let mut people = [&it.inputs().attendees, &it.inputs().last].into_iter();
             people.all(|sum| self.lowest.total(sum) == self.highest.total(sum))
                 && unit.section().is_some()
                 && tie_ranges(rules, unit, &self.lowest).is_none()
@@ -45,7 +45,7 @@ impl Claims {
 pub(super) struct OpenUnit<'a> {
     pub(super) unit: &'a Unit,
     pub(super) worksheet: Option<&'a Worksheet>,
-    pub(super) kind: OpenReason,
+    pub(super) reason: OpenReason,
     current: Vec<u64>,
     /// The most that its answer can give to one group. `None` if it is not known how many people may vote
     /// there.
@@ -75,7 +75,7 @@ impl<'a> OpenUnit<'a> {
         let claims = claims.get(&state.unit.id);
         let result_columns = rules.form().result();
         let results = |sheet: Option<&Worksheet>| -> Vec<u64> {
-            let result = |id| sheet.map_or(0, |it| it.of_group(result_columns, id));
+            let result = |id| sheet.map_or(0, |it| it.sum_of_group(result_columns, id));
             rules.groups().iter().map(|it| result(&it.id)).collect()
         };
         let (kind, mut ranges) = match (state.open, worksheet) {
@@ -86,7 +86,7 @@ impl<'a> OpenUnit<'a> {
         let mut base_range = [BaseTerms::default(); 2];
         if let Some(Claims {
             lowest, highest, ..
-        }) = claims.filter(|it| it.limit(rules, unit))
+        }) = claims.filter(|it| it.bounds_result(rules, unit))
         {
             let pairs = results(Some(lowest)).into_iter();
             ranges = Some(pairs.zip(results(Some(highest))).collect());
@@ -97,8 +97,8 @@ impl<'a> OpenUnit<'a> {
         }
         let voters_or_delegates = match &unit.kind {
             // A unit for absentee ballots has no voters of its own.
-            Kind::Precinct { size, .. } => size.filter(|it| *it > 0 || rules.award().is_some()),
-            Kind::Satellite { .. } => Some(0),
+            UnitKind::Precinct { size, .. } => size.filter(|it| *it > 0 || rules.award().is_some()),
+            UnitKind::Satellite { .. } => Some(0),
         };
         let largest_sheet = claims.map(|it| &it.highest).or(worksheet);
         let ballots = largest_sheet.map_or(0, |sheet| {
@@ -108,7 +108,7 @@ impl<'a> OpenUnit<'a> {
         Some(Self {
             unit,
             worksheet,
-            kind,
+            reason: kind,
             current: results(worksheet),
             max: match ranges {
                 Some(_) => Some(0),
@@ -127,8 +127,8 @@ impl<'a> OpenUnit<'a> {
 
     /// The most that an answer can add to one group. 0 if there is no known limit.
     pub(super) fn widest_range(&self) -> u64 {
-        let widths = (0..self.current.len()).map(|index| self.width(index));
-        widths.fold(self.max.unwrap_or(0), u64::max)
+        let gains = (0..self.current.len()).map(|index| self.max_gain(index));
+        gains.fold(self.max.unwrap_or(0), u64::max)
     }
 
     /// Whether there is no known limit to what its answer may give.
@@ -142,13 +142,13 @@ impl<'a> OpenUnit<'a> {
     }
 
     /// The most that an answer can take from a group.
-    pub(super) fn at_risk(&self, index: usize) -> u64 {
+    pub(super) fn max_loss(&self, index: usize) -> u64 {
         let current = self.current.get(index).copied().unwrap_or(0);
         current.saturating_sub(self.range(index).0)
     }
 
     /// What a claim or a game of chance can add to the least that a group has.
-    pub(super) fn width(&self, index: usize) -> u64 {
+    pub(super) fn max_gain(&self, index: usize) -> u64 {
         let (least, most) = self.range(index);
         most.saturating_sub(least)
     }
@@ -163,7 +163,7 @@ impl<'a> OpenUnit<'a> {
         self.max.map_or(0, |max| {
             let most = max.max(self.range(rival).1);
             let gain = most.saturating_sub(self.current.get(rival).copied().unwrap_or(0));
-            self.at_risk(leader).saturating_add(gain)
+            self.max_loss(leader).saturating_add(gain)
         })
     }
 }
@@ -172,7 +172,7 @@ impl OpenPool<'_> {
     /// The reason for which a site's attendance is open, and with it the whole pool. A review comes first, and a missing
     /// sheet last.
     pub(super) fn why_attendance_is_open(&self) -> Option<OpenReason> {
-        let kinds = self.units.iter().map(|unit| unit.kind);
+        let kinds = self.units.iter().map(|unit| unit.reason);
         let kinds = kinds.filter(|kind| *kind != OpenReason::Chance);
         kinds.min_by_key(|kind| {
             (

@@ -38,7 +38,7 @@ pub fn lead_and_delegates_can_change(
     let input = OutlookInput::new((rules, roster, &scale), &totals, results, (units, claims));
     let can_overtake = input.can_overtake(&OutlookArea::Statewide, ranking);
     Ok((
-        can_overtake || !ranking.being_checked().is_empty(),
+        can_overtake || !ranking.doubtful_units().is_empty(),
         delegates,
     ))
 }
@@ -55,8 +55,8 @@ impl OutlookInput<'_> {
                 Ranking::of_area(self.rules, rows.unwrap_or_default(), &[])
             }
         };
-        let national =
-            crate::national(self.rules, results).filter(|_| area == OutlookArea::Statewide);
+        let national = crate::allocate_national(self.rules, results)
+            .filter(|_| area == OutlookArea::Statewide);
         let delegates_can_change = national.is_some()
             && delegate_bounds::can_change((self.rules, self.roster), results, &open);
         let can_end_tie = !outlook.tied().is_empty() && self.can_overtake(&area, &ranking);
@@ -68,17 +68,17 @@ impl OutlookInput<'_> {
             return Outlook {
                 can_change: delegates_can_change
                     || can_end_tie
-                    || outlook.unbounded > 0
+                    || outlook.unbounded_count > 0
                     || outlook.rivals.iter().any(is_open),
                 outcome: national
-                    .map(|it| Decision::decided_if(is_decided && it.open().get() == 0)),
+                    .map(|it| Decision::decided_if(is_decided && it.open_seats().get() == 0)),
                 ..outlook
             };
         }
         let can_change = vote_bounds::can_change(self.rules, &ranking, &open);
-        let is_simple_plurality = ranking.method().is_plain();
+        let is_simple_plurality = ranking.method().is_plurality();
         if !is_simple_plurality && let Some((ahead, behind)) = self.closest_pair(&ranking) {
-            outlook.questions = self.questions(&area, ahead.place, behind.place);
+            outlook.questions = self.questions(&area, ahead.group_index, behind.group_index);
         }
         // The questions are sized against one rival. Write-ins and a threshold are none.
         let has_other_rival =
@@ -95,7 +95,7 @@ impl OutlookInput<'_> {
         }
         let can_change = can_change || delegates_can_change;
         let is_tied = match &national {
-            Some(it) => it.open().get() > 0,
+            Some(it) => it.open_seats().get() > 0,
             None => !ranking.winners().tied.is_empty(),
         };
         let outcome = Decision::decided_if(!can_change && !is_tied);
@@ -112,10 +112,15 @@ impl OutlookInput<'_> {
         };
         self.count_unbounded(area) > 0
             || trailing.iter().any(|line| {
-                let open = self.open_sizes(area, top.place, line.place).total();
+                let open = self
+                    .open_sizes(area, top.group_index, line.group_index)
+                    .total();
                 // A tie also ends if the first of the tied gains, or another of them loses.
                 let ends_tie = top.total == line.total
-                    && self.open_sizes(area, line.place, top.place).total() > Score::zero();
+                    && self
+                        .open_sizes(area, line.group_index, top.group_index)
+                        .total()
+                        > Score::zero();
                 ends_tie || open > Score::zero() && top.total <= line.total.plus(&open)
             })
     }
@@ -124,10 +129,14 @@ impl OutlookInput<'_> {
     fn closest_pair<'r>(&self, ranking: &'r Ranking) -> Option<(&'r Line, &'r Line)> {
         let seats = usize::from(self.rules.method().seats());
         let (seated, trailing) = ranking.candidates().split_at_checked(seats)?;
-        let pairs = seated.iter().filter(|_| ranking.in_favour().is_none());
+        let pairs = seated.iter().filter(|_| ranking.yes_line().is_none());
         let pairs = pairs.flat_map(|ahead| trailing.iter().map(move |behind| (ahead, behind)));
         pairs.min_by_key(|(ahead, behind)| {
-            let open = self.open_sizes(&OutlookArea::Statewide, ahead.place, behind.place);
+            let open = self.open_sizes(
+                &OutlookArea::Statewide,
+                ahead.group_index,
+                behind.group_index,
+            );
             let best_case = behind.total.plus(&open.total()).floor();
             i128::from(ahead.total.floor()).saturating_sub(best_case.into())
         })
@@ -148,11 +157,12 @@ impl OutlookInput<'_> {
 fn questions_by_max_votes(open: &[&OpenUnit<'_>]) -> Vec<OpenQuestion> {
     let questions = open.iter().map(|unit| OpenQuestion {
         unit: unit.unit.id.clone(),
-        kind: unit.kind,
-        effect: Score::of_number(unit.widest_range()),
+        reason: unit.reason,
+        max_swing: Score::of_number(unit.widest_range()),
         pool: None,
     });
     let mut questions: Vec<OpenQuestion> = questions.collect();
-    questions.sort_by(|one, other| (&other.effect, &one.unit).cmp(&(&one.effect, &other.unit)));
+    questions
+        .sort_by(|one, other| (&other.max_swing, &one.unit).cmp(&(&one.max_swing, &other.unit)));
     questions
 }

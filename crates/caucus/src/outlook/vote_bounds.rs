@@ -36,8 +36,10 @@ pub(super) fn can_change(rules: &ContestRules, ranking: &Ranking, open: &[&OpenU
     let needed = [0, 1].map(|side| {
         let claimed = open.iter().filter_map(|unit| unit.base_range.get(side));
         let base = claimed.fold(base, |base, it| base.with(*it));
-        let threshold = ranking.method().needs();
-        threshold.map_or(1, |it| it.of(base.net().saturating_add(max_votes)))
+        let threshold = ranking.method().threshold();
+        threshold.map_or(1, |it| {
+            it.votes_needed(base.net().saturating_add(max_votes))
+        })
     });
     let bounds = VoteBounds {
         ranking,
@@ -45,15 +47,15 @@ pub(super) fn can_change(rules: &ContestRules, ranking: &Ranking, open: &[&OpenU
         max_votes,
         needed,
     };
-    !ranking.being_checked().is_empty() || !bounds.is_decided()
+    !ranking.doubtful_units().is_empty() || !bounds.is_decided()
 }
 
 impl VoteBounds<'_> {
     /// The least and the most that a line can have, if each ballot gives it up to `marks` votes.
     fn range(&self, line: &Line, marks: u8) -> (u64, u64) {
-        let at_risk = self.open.iter().map(|unit| unit.at_risk(line.place));
+        let at_risk = self.open.iter().map(|unit| unit.max_loss(line.group_index));
         let min = at_risk.fold(line.total.floor(), u64::saturating_sub);
-        let gains = self.open.iter().map(|unit| unit.width(line.place));
+        let gains = self.open.iter().map(|unit| unit.max_gain(line.group_index));
         let gains = gains.chain([self.max_votes.saturating_mul(marks.into())]);
         (min, gains.fold(min, u64::saturating_add))
     }
@@ -63,11 +65,13 @@ impl VoteBounds<'_> {
         let candidates = self.ranking.candidates();
         let ranges: Vec<(u64, u64)> = candidates.iter().map(|it| self.range(it, 1)).collect();
         let [least_needed, most_needed] = self.needed;
-        if let Some(yes_line) = self.ranking.in_favour() {
+        if let Some(yes_line) = self.ranking.yes_line() {
             let (min, max) = self.range(yes_line, 1);
             let is_same = match yes_line.seat {
-                Seat::In => min >= most_needed,
-                Seat::Tied | Seat::Short | Seat::Out | Seat::Never => max < least_needed,
+                Seat::Winning => min >= most_needed,
+                Seat::Tied | Seat::BelowThreshold | Seat::Outranked | Seat::Ineligible => {
+                    max < least_needed
+                }
             };
             return is_same && ranges.iter().any(|(min, _)| *min > 0);
         }
@@ -93,9 +97,9 @@ impl VoteBounds<'_> {
         };
         let mut lines = candidates.iter().zip(&ranges);
         lines.all(|(line, (min, max))| match line.seat {
-            Seat::In => stays_in(*min),
+            Seat::Winning => stays_in(*min),
             Seat::Tied => false,
-            Seat::Short | Seat::Out | Seat::Never => stays_out(*max),
+            Seat::BelowThreshold | Seat::Outranked | Seat::Ineligible => stays_out(*max),
         }) && (stays_out(max_write_ins)
             || min_write_ins >= most_needed && count(&|min, _| stays_in(min)) < seats)
     }

@@ -4,13 +4,13 @@
 use alloc::collections::{BTreeMap, BTreeSet};
 use alloc::vec::Vec;
 
-use super::{County, Kind, Roster, Unit};
+use super::{County, Roster, Unit, UnitKind};
 use crate::id::{CountyId, DistrictId};
 use crate::rules::SheetRules;
 
 impl County {
     /// The name of a section's county. Moves, and the imports of 1.2 and 1.3, write the district behind it.
-    pub(super) fn whole_name(&self) -> &str {
+    pub(super) fn county_name(&self) -> &str {
         self.name.split(" (district ").next().unwrap_or_default()
     }
 }
@@ -21,7 +21,7 @@ impl Roster {
         let mut by_name: BTreeMap<&str, Vec<&County>> = BTreeMap::new();
         for section in self.sections.values() {
             by_name
-                .entry(section.whole_name())
+                .entry(section.county_name())
                 .or_default()
                 .push(section);
         }
@@ -65,10 +65,10 @@ impl Roster {
     /// The id of a unit's county or pool.
     pub fn area_of<'a>(&'a self, unit: &'a Unit) -> &'a str {
         match &unit.kind {
-            Kind::Precinct { county, .. } => {
+            UnitKind::Precinct { county, .. } => {
                 self.county(county).map_or(county, |it| &it.id).as_str()
             }
-            Kind::Satellite { pool } => pool.as_str(),
+            UnitKind::Satellite { pool } => pool.as_str(),
         }
     }
 
@@ -100,13 +100,13 @@ impl Roster {
     /// The district that a unit counts for: that of its county or its pool.
     pub fn district_of<'a>(&'a self, rules: &'a SheetRules, unit: &Unit) -> Option<&'a DistrictId> {
         match &unit.kind {
-            Kind::Precinct { county, .. } => self.section(county)?.district.as_ref(),
-            Kind::Satellite { pool } => rules.pool(pool)?.district.as_ref(),
+            UnitKind::Precinct { county, .. } => self.section(county)?.district.as_ref(),
+            UnitKind::Satellite { pool } => rules.pool(pool)?.district.as_ref(),
         }
     }
 
     /// The district of a precinct whose county lies in several.
-    pub fn own_district_of(&self, unit: &Unit) -> Option<&DistrictId> {
+    pub fn district_in_county(&self, unit: &Unit) -> Option<&DistrictId> {
         let id = unit.section()?;
         let is_split = self.county(id)?.district.is_none();
         self.section(id)?.district.as_ref().filter(|_| is_split)

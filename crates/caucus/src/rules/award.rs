@@ -15,18 +15,18 @@ use crate::tie::Chance;
 /// INVARIANT: the viability and satellite steps begin at 1 and ascend strictly; pools ascend strictly by id.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct AwardRules {
-    pub(super) variant: Variant,
-    pub(super) inputs: Reads,
+    pub(super) variant: AwardVariant,
+    pub(super) inputs: AwardInputs,
     pub(super) viability: Vec<ViabilityStep>,
     pub(super) rounding: Rounding,
-    pub(super) half: Half,
+    pub(super) half: HalfRounding,
     pub(super) satellites: Vec<SatelliteStep>,
     pub(super) pools: Vec<Pool>,
 }
 
 /// The columns that an award reads; the delegates are the form's result.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub struct Reads {
+pub struct AwardInputs {
     /// People counted when the doors closed.
     pub attendees: Sum,
     pub first: Sum,
@@ -35,7 +35,7 @@ pub struct Reads {
 
 crate::words! {
     /// The party rules that an award follows.
-    pub Variant {
+    pub AwardVariant {
         /// Those of Iowa's Democrats in 2020.
         Iowa2020 "iowa-2020",
         /// Those of Nevada's Democrats in 2020: each viable group gets a delegate, even if that makes more than
@@ -78,7 +78,7 @@ crate::words! {
     }
 
     /// How x.5 delegates are rounded (R5: up).
-    pub Half {
+    pub HalfRounding {
         /// To x + 1.
         Up "up",
         /// To x.
@@ -129,29 +129,29 @@ impl Share {
 
 impl AwardRules {
     /// The party rules that it follows.
-    pub const fn variant(&self) -> Variant {
+    pub const fn variant(&self) -> AwardVariant {
         self.variant
     }
 
     /// The columns of a sheet that it reads.
-    pub const fn reads(&self) -> &Reads {
+    pub const fn inputs(&self) -> &AwardInputs {
         &self.inputs
     }
 
     /// Whether each viable group gets a delegate, even if that makes more than planned.
     pub(crate) fn guarantees_one_delegate(&self) -> bool {
-        self.variant == Variant::Nevada2020
+        self.variant == AwardVariant::Nevada2020
     }
 
-    pub const fn chances(&self) -> &'static [Chance] {
+    pub const fn games_of_chance(&self) -> &'static [Chance] {
         match self.variant {
-            Variant::Iowa2020 => &[Chance::Coin, Chance::Straws],
-            Variant::Nevada2020 => &[Chance::Cards],
+            AwardVariant::Iowa2020 => &[Chance::Coin, Chance::Straws],
+            AwardVariant::Nevada2020 => &[Chance::Cards],
         }
     }
 }
 
-impl Reads {
+impl AwardInputs {
     pub(super) fn iowa_2020() -> Self {
         let one = |column| Sum(alloc::vec![column]);
         Self {

@@ -125,13 +125,16 @@ impl ElectionRules {
     }
 
     /// Whether these are the rules of a sheet on which only some voters have this contest.
-    pub fn splits(&self, contest: &ContestRules) -> bool {
+    pub fn is_split_here(&self, contest: &ContestRules) -> bool {
         contest.is_split_on(self.sheet_id())
     }
 
     /// The contests in each pair of brackets of this sheet.
     pub(crate) fn split_contest_sets(&self) -> Vec<Vec<&ContestRules>> {
-        let parts: Vec<&ContestRules> = self.parts().filter(|part| self.splits(part)).collect();
+        let parts: Vec<&ContestRules> = self
+            .parts()
+            .filter(|part| self.is_split_here(part))
+            .collect();
         let brackets = parts.chunk_by(|one, other| self.bracket_of(one) == self.bracket_of(other));
         brackets.map(<[_]>::to_vec).collect()
     }

@@ -84,7 +84,7 @@ impl Method {
         self.marks
     }
 
-    pub const fn needs(self) -> Option<RequiredShare> {
+    pub const fn threshold(self) -> Option<RequiredShare> {
         self.threshold
     }
 
@@ -105,7 +105,7 @@ impl Method {
     }
 
     /// Whether first place is the whole outcome.
-    pub const fn is_plain(self) -> bool {
+    pub const fn is_plurality(self) -> bool {
         self.seats == 1 && self.threshold.is_none()
     }
 }
@@ -153,7 +153,7 @@ impl RequiredShare {
     }
 
     /// The fewest votes that are enough with this base. Zero votes never are.
-    pub fn of(self, base: u64) -> u64 {
+    pub fn votes_needed(self, base: u64) -> u64 {
         let exact = u128::from(base).saturating_mul(self.share.numerator().into());
         let divisor = u128::from(self.share.denominator());
         let votes = if self.is_inclusive {
@@ -174,14 +174,14 @@ impl RequiredShare {
     }
 
     /// Whether `part` of `all`, as a percentage with these decimals, is on its own side of the threshold.
-    fn is_clear_with(self, places: u8, part: &Score, all: &Score) -> bool {
+    fn rounds_to_same_side(self, places: u8, part: &Score, all: &Score) -> bool {
         let printed = part.percent_of(all, places);
         if !self.is_reached(part, all) {
             return printed != percent(self.share.numerator(), self.share.denominator(), places);
         }
         let scale = 10_u64.saturating_pow(u32::from(places).saturating_add(2));
         let digits = printed.and_then(|it| it.replace('.', "").parse::<u64>().ok());
-        digits.is_some_and(|it| it >= self.of(scale))
+        digits.is_some_and(|it| it >= self.votes_needed(scale))
     }
 
     /// `part` as a percentage of `all`. It has more than one decimal if rounding would carry it across a threshold,
@@ -194,7 +194,7 @@ impl RequiredShare {
                 || !ends.contains(&part.percent_of(all, *places)))
                 && thresholds
                     .iter()
-                    .all(|it| it.is_clear_with(*places, part, all))
+                    .all(|it| it.rounds_to_same_side(*places, part, all))
         };
         part.percent_of(all, (1..=6).find(is_clear).unwrap_or(1))
     }

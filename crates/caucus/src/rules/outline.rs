@@ -8,7 +8,9 @@ use alloc::vec::Vec;
 use super::contest::ContestSettings;
 use super::election::Contests;
 use super::sheet::Preamble;
-use super::{AwardRules, ContestHeading, ContestRules, ElectionRules, Group, National, SheetRules};
+use super::{
+    AwardRules, ContestHeading, ContestRules, ElectionRules, Group, NationalRules, SheetRules,
+};
 use crate::form::Form;
 use crate::id::{ContestId, SheetId};
 
@@ -20,7 +22,7 @@ pub(super) struct Outline {
     pub(super) preamble: Preamble,
     pub(super) form: Form,
     pub(super) award: Option<AwardRules>,
-    pub(super) national: Option<National>,
+    pub(super) national: Option<NationalRules>,
     pub(super) contests: Vec<ContestOutline>,
     pub(super) sheets: Vec<SheetOutline>,
 }
@@ -65,7 +67,7 @@ impl ElectionRules {
 
 impl Outline {
     pub(super) fn build(self) -> ElectionRules {
-        let blank = SheetRules {
+        let template = SheetRules {
             preamble: Arc::new(self.preamble),
             shared_column_count: self.form.precinct_columns.len(),
             form: self.form,
@@ -76,15 +78,17 @@ impl Outline {
             contests: Vec::new(),
         };
         let contests = self.contests.into_iter();
-        let contests: Vec<_> = contests.map(|it| Arc::new(contest(&blank, it))).collect();
+        let contests: Vec<_> = contests
+            .map(|it| Arc::new(build_contest(&template, it)))
+            .collect();
         if let Some(only) = contests.first().filter(|it| it.heading.is_none()) {
             return ElectionRules(Contests::One(Arc::clone(only)));
         }
-        let whole = listing(&blank, contests);
+        let whole = combined_sheet(&template, contests);
         let sheets = self.sheets.into_iter().map(|(id, contests)| {
             let contests = contests.into_iter().filter_map(|id| whole.part(id));
             let rules = ElectionRules(Contests::Listed {
-                sheet: listing(&blank, contests.cloned().collect()),
+                sheet: combined_sheet(&template, contests.cloned().collect()),
                 sheet_id: Some(id.clone()),
                 sheets: Arc::new(BTreeMap::new()),
             });
@@ -98,21 +102,21 @@ impl Outline {
     }
 }
 
-fn contest(blank: &SheetRules, outline: ContestOutline) -> ContestRules {
+fn build_contest(template: &SheetRules, outline: ContestOutline) -> ContestRules {
     ContestRules {
         row: outline.id().map(ContestId::row),
         sheet: SheetRules {
-            form: blank.form.for_contest(outline.settings.omitted),
+            form: template.form.for_contest(outline.settings.omitted),
             groups: outline.groups,
             heading: outline.heading,
-            ..blank.clone()
+            ..template.clone()
         },
         settings: outline.settings,
     }
 }
 
 /// The sheet that lists these contests.
-fn listing(blank: &SheetRules, contests: Vec<Arc<ContestRules>>) -> Arc<SheetRules> {
+fn combined_sheet(template: &SheetRules, contests: Vec<Arc<ContestRules>>) -> Arc<SheetRules> {
     let mut groups = Vec::new();
     for contest in &contests {
         let contest_name = contest.contest().map_or("", |heading| &heading.name);
@@ -125,6 +129,6 @@ fn listing(blank: &SheetRules, contests: Vec<Arc<ContestRules>>) -> Arc<SheetRul
     Arc::new(SheetRules {
         groups,
         contests,
-        ..blank.clone()
+        ..template.clone()
     })
 }

@@ -14,8 +14,8 @@ use super::contest::ContestSettings;
 use super::outline::{ContestOutline, Outline, SheetOutline};
 use super::sheet::Preamble;
 use super::{
-    AwardRules, ElectionRules, Group, HEADING, Half, MAX_GROUPS, National, Pool, Reads, Rounding,
-    SatelliteStep, Share, Variant, ViabilityRule, ViabilityStep,
+    AwardInputs, AwardRules, AwardVariant, ElectionRules, Group, HEADING, HalfRounding, MAX_GROUPS,
+    NationalRules, Pool, Rounding, SatelliteStep, Share, ViabilityRule, ViabilityStep,
 };
 use crate::count::{Delegates, MAX_DELEGATES, People, parse_number};
 use crate::form::Form;
@@ -73,10 +73,10 @@ impl ElectionRules {
 
 fn read_preamble(lines: &mut Lines<'_>) -> Result<Preamble, LineError> {
     let title = required(lines, "title", "a title", parse_name)?;
-    let number = "a telephone number";
-    let telephone = optional(lines, "telephone", number, Telephone::parse)?;
-    let time = "a time such as 2020-02-03T20:30-06:00";
-    let first_results = optional(lines, "first-results", time, LocalTime::parse)?;
+    let telephone_hint = "a telephone number";
+    let telephone = optional(lines, "telephone", telephone_hint, Telephone::parse)?;
+    let time_hint = "a time such as 2020-02-03T20:30-06:00";
+    let first_results = optional(lines, "first-results", time_hint, LocalTime::parse)?;
     let has_embargo = read_flag(lines, "embargo")?;
     let has_safeguards = read_flag(lines, "safeguards")?;
     let level = optional(lines, "level", "4 or 5, below `safeguards`", |text| {
@@ -95,12 +95,12 @@ fn read_preamble(lines: &mut Lines<'_>) -> Result<Preamble, LineError> {
 
 /// Checks each count's `line` and `delegates` lines against its groups.
 fn check_counts(rules: &ElectionRules, text: &str) -> Result<(), LineError> {
-    let numbers = |start| {
+    let line_numbers = |start| {
         (1..)
             .zip(text.lines())
             .filter_map(move |(line, it)| it.starts_with(start).then_some(line))
     };
-    let mut marked = numbers("line ").zip(
+    let mut marked = line_numbers("line ").zip(
         rules
             .parts()
             .flat_map(|part| part.settings.line_kinds.keys().map(move |id| (part, id))),
@@ -112,8 +112,8 @@ fn check_counts(rules: &ElectionRules, text: &str) -> Result<(), LineError> {
         return Err(LineError::new(line, what));
     }
     // Each count with delegates has one such line.
-    let mut counts =
-        numbers("delegates at-large ").zip(rules.parts().filter(|it| it.delegate_rule().is_some()));
+    let mut counts = line_numbers("delegates at-large ")
+        .zip(rules.parts().filter(|it| it.delegate_rule().is_some()));
     let error = counts
         .find_map(|(line, part)| Some(LineError::new(line, delegate_rule::why_invalid(part)?)));
     error.map_or(Ok(()), Err)
@@ -148,8 +148,8 @@ fn read_form_and_award(
     let satellites = read_satellites(lines)?;
     let first_pool_line = lines.number();
     let award = AwardRules {
-        variant: Variant::Iowa2020,
-        inputs: Reads::iowa_2020(),
+        variant: AwardVariant::Iowa2020,
+        inputs: AwardInputs::iowa_2020(),
         viability,
         rounding,
         half,
@@ -204,10 +204,10 @@ fn read_flag(lines: &mut Lines<'_>, word: &str) -> Result<bool, LineError> {
 
 fn read_thresholds(
     lines: &mut Lines<'_>,
-) -> Result<(Vec<ViabilityStep>, Rounding, Half), LineError> {
+) -> Result<(Vec<ViabilityStep>, Rounding, HalfRounding), LineError> {
     let viability = read_viability(lines)?;
     let rounding = required(lines, "rounding", "`up` or `down`", Rounding::parse)?;
-    let half = required(lines, "half", "`up` or `down`", Half::parse)?;
+    let half = required(lines, "half", "`up` or `down`", HalfRounding::parse)?;
     Ok((viability, rounding, half))
 }
 
@@ -337,7 +337,11 @@ fn read_pools(lines: &mut Lines<'_>) -> Result<Vec<Pool>, LineError> {
     repeated(lines, "pool", parse_pool, |pool| pool.id.clone())
 }
 
-fn check_districts(first_line: u32, pools: &[Pool], national: &National) -> Result<(), LineError> {
+fn check_districts(
+    first_line: u32,
+    pools: &[Pool],
+    national: &NationalRules,
+) -> Result<(), LineError> {
     for (line, pool) in (first_line..).zip(pools) {
         if let Some(district) = &pool.district
             && !national.districts.iter().any(|(id, _)| id == district)
@@ -386,16 +390,16 @@ fn read_districts(
     repeated(lines, keyword, parse_row, |(district, _)| district.clone())
 }
 
-fn read_national(lines: &mut Lines<'_>) -> Result<Option<National>, LineError> {
+fn read_national(lines: &mut Lines<'_>) -> Result<Option<NationalRules>, LineError> {
     let districts = read_districts(lines, "national district")?;
     if districts.is_empty() {
         return Ok(None);
     }
-    let count = "a number of delegates";
-    Ok(Some(National {
+    let what = "a number of delegates";
+    Ok(Some(NationalRules {
         districts,
-        at_large: required(lines, "national at-large", count, Delegates::parse)?,
-        leaders: required(lines, "national leaders", count, Delegates::parse)?,
+        at_large: required(lines, "national at-large", what, Delegates::parse)?,
+        party_leaders: required(lines, "national leaders", what, Delegates::parse)?,
         share: required(lines, "national share", "a share", Share::parse)?,
     }))
 }

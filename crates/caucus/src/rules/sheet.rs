@@ -5,7 +5,8 @@ use alloc::sync::Arc;
 use alloc::vec::Vec;
 
 use super::{
-    AwardRules, ContestHeading, ContestRules, Group, Half, National, Pool, Rounding, ViabilityRule,
+    AwardRules, ContestHeading, ContestRules, Group, HalfRounding, NationalRules, Pool, Rounding,
+    ViabilityRule,
 };
 use crate::column::{Cell, Column};
 use crate::count::{Delegates, People};
@@ -23,7 +24,7 @@ pub struct SheetRules {
     pub(super) form: Form,
     pub(super) award: Option<AwardRules>,
     pub(super) groups: Vec<Group>,
-    pub(super) national: Option<National>,
+    pub(super) national: Option<NationalRules>,
     /// Set if this is the sheet of one contest of several.
     pub(super) heading: Option<ContestHeading>,
     /// How many of the room's numbers all contests share. The `each` numbers follow them.
@@ -84,7 +85,7 @@ impl SheetRules {
         &self.form
     }
 
-    pub fn has(&self, cell: &Cell) -> bool {
+    pub fn has_cell(&self, cell: &Cell) -> bool {
         let columns = match &cell.group {
             None => self.form.precinct_columns.as_slice(),
             Some(group) if self.group(group).is_some() => &self.form.columns,
@@ -137,7 +138,9 @@ impl SheetRules {
     /// The id that one of this sheet's groups has in reports.
     pub fn whole_group(&self, group: &GroupId) -> GroupId {
         // The parser has checked that the ids of this sheet's groups fit.
-        let qualified_id = self.contest().and_then(|contest| contest.id.group(group));
+        let qualified_id = self
+            .contest()
+            .and_then(|contest| contest.id.group_row(group));
         qualified_id.unwrap_or_else(|| group.clone())
     }
 
@@ -192,7 +195,7 @@ impl SheetRules {
     }
 
     /// National delegates, if the contest allocates any.
-    pub const fn national(&self) -> Option<&National> {
+    pub const fn national(&self) -> Option<&NationalRules> {
         self.national.as_ref()
     }
 
@@ -201,8 +204,10 @@ impl SheetRules {
     }
 
     /// How x.5 delegates are rounded.
-    pub fn half(&self) -> Half {
-        self.award.as_ref().map_or(Half::Up, |award| award.half)
+    pub fn half_rounding(&self) -> HalfRounding {
+        self.award
+            .as_ref()
+            .map_or(HalfRounding::Up, |award| award.half)
     }
 
     /// What makes a group viable if `delegates` are elected. With no delegates the first step applies.

@@ -44,7 +44,7 @@ impl fmt::Display for ElectionRules {
             writeln!(f, "national district {district} {delegates}")?;
         }
         writeln!(f, "national at-large {}", national.at_large)?;
-        writeln!(f, "national leaders {}", national.leaders)?;
+        writeln!(f, "national leaders {}", national.party_leaders)?;
         writeln!(f, "national share {}", national.share)
     }
 }
@@ -70,7 +70,7 @@ impl ElectionRules {
                 writeln!(f, "group {} {}", group.id, group.name)?;
             }
         }
-        let has_brackets = self.parts().any(|part| self.splits(part));
+        let has_brackets = self.parts().any(|part| self.is_split_here(part));
         let own_id = self.sheet_id().filter(|_| has_brackets);
         for (id, sheet) in self.sheets().chain(own_id.map(|id| (id, self))) {
             write!(f, "sheet {id}")?;

@@ -21,14 +21,14 @@ pub fn header(election: &Election, random: &mut impl Random, now: UnixSeconds) -
 
 /// The address that opens a chair's page with her key. The secret comes after the `#`, so the browser
 /// never sends it. With the fingerprint, the page can verify the election without trusting a node.
-pub fn page_of(base_url: &str, key: &SignerKey, fingerprint: Fingerprint) -> String {
-    let page = address_of(base_url);
+pub fn page_url_with_key(base_url: &str, key: &SignerKey, fingerprint: Fingerprint) -> String {
+    let page = page_url(base_url);
     let secret = key.to_secret_text();
     format!("{page}#{secret}&election={fingerprint}")
 }
 
 /// The address of the chairs' page, to be typed by hand.
-pub fn address_of(base_url: &str) -> String {
+pub fn page_url(base_url: &str) -> String {
     format!("{}/report", base_url.trim_end_matches('/'))
 }
 
@@ -66,7 +66,11 @@ impl Report {
     }
 }
 
-pub fn report(header: Header, report: Report, key: &SignerKey) -> Result<SignedNote, NoteError> {
+pub fn sign_report(
+    header: Header,
+    report: Report,
+    key: &SignerKey,
+) -> Result<SignedNote, NoteError> {
     let leaf = Leaf::from(Submission {
         header,
         unit: report.unit,
@@ -105,7 +109,7 @@ mod tests {
         let key = SignerKey::from_seed(name, [7; 32]);
         let secret = key.to_secret_text();
         let election = Fingerprint::of(tlog::sha256(b"a manifest"));
-        let page = page_of("https://report.example/", &key, election);
+        let page = page_url_with_key("https://report.example/", &key, election);
         assert!(
             page.starts_with("https://report.example/report#PRIVATE+KEY+"),
             "{page}"

@@ -111,17 +111,17 @@ pub enum Error {
         #[source]
         source: tonic::transport::Error,
     },
-    #[error("none of {} nodes gave an answer: {}", .0.len(), each_trouble(.0))]
+    #[error("none of {} nodes gave an answer: {}", .0.len(), describe_failures(.0))]
     AllFailed(Vec<(NodeAddress, NodeFailure)>),
 }
 
 impl Error {
     /// Whether nodes of another election have answered, and no other node.
     pub fn is_other_election(&self) -> bool {
-        let Self::AllFailed(troubles) = self else {
+        let Self::AllFailed(failures) = self else {
             return false;
         };
-        let answers = troubles.iter().map(|(_, trouble)| trouble);
+        let answers = failures.iter().map(|(_, failure)| failure);
         let mut answers = answers
             .filter(|it| !matches!(it, NodeFailure::Unreachable(_) | NodeFailure::TimedOut))
             .peekable();
@@ -132,10 +132,10 @@ impl Error {
 }
 
 /// Each node with the reason why it did not answer, in one line.
-pub fn each_trouble(troubles: &[(NodeAddress, NodeFailure)]) -> String {
-    let lines = troubles
+pub fn describe_failures(failures: &[(NodeAddress, NodeFailure)]) -> String {
+    let lines = failures
         .iter()
-        .map(|(address, trouble)| format!("{address}: {trouble}"));
+        .map(|(address, failure)| format!("{address}: {failure}"));
     lines.collect::<Vec<_>>().join("; ")
 }
 
@@ -144,7 +144,7 @@ pub fn each_trouble(troubles: &[(NodeAddress, NodeFailure)]) -> String {
 pub struct Connections {
     nodes: Vec<(NodeAddress, Channel)>,
     read_key: Option<Arc<ReadKey>>,
-    is_local: bool,
+    allows_stale_reads: bool,
     /// The only election whose nodes may answer.
     election: Arc<OnceLock<Fingerprint>>,
 }
@@ -187,7 +187,7 @@ impl Connections {
         Ok(Connections {
             nodes,
             read_key: None,
-            is_local: false,
+            allows_stale_reads: false,
             election: Arc::default(),
         })
     }
@@ -201,9 +201,9 @@ impl Connections {
 
     /// The same channels, whose reads accept the state of a node that may be behind, such as the last one left.
     #[must_use]
-    pub fn local(&self) -> Connections {
+    pub fn allowing_stale_reads(&self) -> Connections {
         Connections {
-            is_local: true,
+            allows_stale_reads: true,
             ..self.clone()
         }
     }
@@ -238,7 +238,7 @@ impl Connections {
         if let Some(header) = key.and_then(|key| key.authorization().clone()) {
             request.metadata_mut().insert("authorization", header);
         }
-        if self.is_local {
+        if self.allows_stale_reads {
             let value = tonic::metadata::MetadataValue::from_static("true");
             request.metadata_mut().insert(proto::LOCAL_HEADER, value);
         }
@@ -320,13 +320,13 @@ impl Connections {
                 had_answer = true;
                 accept(answer)
             };
-            let troubles = match self.ask_round(timeouts, &ask, accept).await {
+            let failures = match self.ask_round(timeouts, &ask, accept).await {
                 Ok(answer) => return Ok(answer),
-                Err(troubles) => troubles,
+                Err(failures) => failures,
             };
             let waited = first_failure.get_or_insert_with(Instant::now).elapsed();
-            if had_answer || waited >= LEADER_CHANGE_TIMEOUT || !may_be_choosing_leader(&troubles) {
-                return Err(Error::AllFailed(troubles));
+            if had_answer || waited >= LEADER_CHANGE_TIMEOUT || !may_be_choosing_leader(&failures) {
+                return Err(Error::AllFailed(failures));
             }
             tokio::time::sleep(LEADER_CHANGE_PAUSE).await;
         }
@@ -339,7 +339,7 @@ impl Connections {
         ask: &impl Fn(Channel) -> F,
         mut accept: impl FnMut(T) -> Result<U, NodeFailure>,
     ) -> Result<(&NodeAddress, U), Vec<(NodeAddress, NodeFailure)>> {
-        let mut troubles = Vec::new();
+        let mut failures = Vec::new();
         let mut unasked = self.nodes.iter();
         let mut in_flight = FuturesUnordered::new();
         let mut was_rejected = false;
@@ -358,14 +358,14 @@ impl Connections {
             match tokio::time::timeout(pause, in_flight.next()).await {
                 Ok(Some((address, Ok(answer)))) => match accept(answer) {
                     Ok(value) => return Ok((address, value)),
-                    Err(trouble) => {
+                    Err(failure) => {
                         was_rejected = true;
-                        troubles.push((address.clone(), trouble));
+                        failures.push((address.clone(), failure));
                     }
                 },
-                Ok(Some((address, Err(trouble)))) => troubles.push((address.clone(), trouble)),
+                Ok(Some((address, Err(failure)))) => failures.push((address.clone(), failure)),
                 Err(_) if next.is_some() => {}
-                Ok(None) | Err(_) => return Err(troubles),
+                Ok(None) | Err(_) => return Err(failures),
             }
         }
     }
@@ -486,7 +486,7 @@ pub async fn get_bundle(channel: Channel) -> CallResult<v1::Bundle> {
 
 /// Cleans every text in a node's status, so that each is on one line and cannot imitate a line of this
 /// program's output.
-pub fn read_status(mut status: v1::NodeStatus) -> v1::NodeStatus {
+pub fn sanitise_status(mut status: v1::NodeStatus) -> v1::NodeStatus {
     let fields = [
         &mut status.election,
         &mut status.origin,

@@ -75,7 +75,7 @@ pub enum State {
 
 impl State {
     /// The name of the state on the screen and in JSON.
-    pub fn word(&self) -> &'static str {
+    pub fn name(&self) -> &'static str {
         match self {
             State::Waiting => "waiting",
             State::Recorded(_) => "recorded",

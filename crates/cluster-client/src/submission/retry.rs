@@ -1,7 +1,7 @@
 //! Sends one note to the cluster until a receipt for it verifies or the time is over.
 //!
 //! This module is independent of the transport: [`Courier`] sends bytes to one node and returns its
-//! answer, and [`Clock`] waits. Every attempt sends the same bytes. The nodes are asked in turn, and
+//! answer, and [`EndTimeReader`] waits. Every attempt sends the same bytes. The nodes are asked in turn, and
 //! several at the same time if an answer is slow. That is safe, because a node answers a note that is
 //! already a leaf with that leaf. Nothing is stored here: the note is in the outbox before the first call
 //! (`outbox.rs`).
@@ -43,9 +43,9 @@ pub struct Schedule {
     /// How long to try before the delivery ends with [`Delivery::NotYet`].
     pub budget: Duration,
     /// How long a node may wait for the cosignatures of one note.
-    pub patience: Duration,
+    pub cosignature_wait: Duration,
     /// If a node takes longer than this, the next node is asked too.
-    pub hedge: Duration,
+    pub hedge_delay: Duration,
     /// Pause after every node has failed once; doubles up to `longest_pause`.
     pub first_pause: Duration,
     pub longest_pause: Duration,
@@ -56,8 +56,8 @@ impl Default for Schedule {
     fn default() -> Schedule {
         Schedule {
             budget: Duration::from_secs(20),
-            patience: Duration::from_secs(2),
-            hedge: Duration::from_millis(700),
+            cosignature_wait: Duration::from_secs(2),
+            hedge_delay: Duration::from_millis(700),
             first_pause: Duration::from_millis(20),
             longest_pause: Duration::from_millis(320),
         }
@@ -130,7 +130,7 @@ pub struct NotYet {
     /// A node claims that the note is this leaf, without a receipt to prove it.
     pub recorded: Option<(Effect, LeafRef)>,
     /// The last trouble with each node, by its place in the list.
-    pub troubles: BTreeMap<usize, NodeFailure>,
+    pub failures: BTreeMap<usize, NodeFailure>,
     /// How many times the note was sent to a node.
     pub attempts: u32,
 }
@@ -164,10 +164,13 @@ pub async fn deliver<T>(
             }
             if let Some(node) = state.next(|node| slow_nodes.is_slow(node, now)) {
                 in_flight.push(async move {
-                    (node, courier.carry(node, note, schedule.patience).await)
+                    (
+                        node,
+                        courier.carry(node, note, schedule.cosignature_wait).await,
+                    )
                 });
             }
-            ask_at = now.saturating_add(schedule.hedge);
+            ask_at = now.saturating_add(schedule.hedge_delay);
         }
         let pause = clock.sleep(ask_at.min(deadline).saturating_sub(now));
         if let Some((node, answer)) = answer_within(&mut in_flight, pause).await {
@@ -217,7 +220,7 @@ struct DeliveryState {
     turn: usize,
     in_flight_nodes: Vec<usize>,
     /// Answers without a result since the last pause.
-    failures: usize,
+    failures_since_pause: usize,
     cycles: u32,
     jitter: [u8; 32],
 }
@@ -257,8 +260,8 @@ impl DeliveryState {
         verify: &impl Fn(&[u8]) -> Result<T, String>,
     ) -> Option<Delivery<T>> {
         self.in_flight_nodes.retain(|other| *other != node);
-        let trouble = match answer {
-            Err(trouble) => trouble,
+        let failure = match answer {
+            Err(failure) => failure,
             Ok(NodeAnswer {
                 outcome: Outcome::Recorded { effect, leaf, head },
                 receipt: Some(receipt),
@@ -290,10 +293,10 @@ impl DeliveryState {
                 ..
             }) => match self.on_refusal(node, refusal, head) {
                 Ok(delivery) => return Some(delivery),
-                Err(trouble) => trouble,
+                Err(failure) => failure,
             },
         };
-        self.not_yet.troubles.insert(node, trouble);
+        self.not_yet.failures.insert(node, failure);
         None
     }
 
@@ -343,11 +346,11 @@ impl DeliveryState {
     /// the last one. After that the pause gets longer each time, and is never shorter than a busy node
     /// asked for.
     fn pause(&mut self, schedule: &Schedule, node: usize) -> Duration {
-        self.failures = self.failures.saturating_add(1);
-        if self.failures < self.nodes {
+        self.failures_since_pause = self.failures_since_pause.saturating_add(1);
+        if self.failures_since_pause < self.nodes {
             return Duration::ZERO;
         }
-        self.failures = 0;
+        self.failures_since_pause = 0;
         let factor = 2_u32.saturating_pow(self.cycles.min(16));
         let cycle = usize::try_from(self.cycles).unwrap_or(0);
         let jitter = self.jitter.iter().cycle().nth(cycle).copied();
@@ -361,7 +364,7 @@ impl DeliveryState {
             .saturating_mul(u32::from(jitter.unwrap_or(0)))
             .checked_div(255);
         let pause = half.saturating_add(extra.unwrap_or(half));
-        if let Some(NodeFailure::Busy(requested)) = self.not_yet.troubles.get(&node) {
+        if let Some(NodeFailure::Busy(requested)) = self.not_yet.failures.get(&node) {
             return pause.max(*requested);
         }
         pause

@@ -121,6 +121,7 @@ impl<'de, N: CellValue> Deserialize<'de> for Sheet<N> {
     }
 }
 
+/// A game of chance that settled a tie.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Game {
@@ -192,7 +193,7 @@ impl Sheet {
             kind: tie.kind().to_string(),
             groups: tie.groups().iter().map(ToString::to_string).collect(),
             settled_for: tie.settled_for().to_string(),
-            by: tie.by().to_string(),
+            by: tie.chance().to_string(),
         });
         sheet.ties = ties.collect();
         sheet
@@ -210,7 +211,10 @@ impl Sheet {
             text.push_str(&blank_table(contest_rules));
         }
         if let Some(award) = rules.award() {
-            let chances = award.chances().iter().map(|chance| format!("\"{chance}\""));
+            let chances = award
+                .games_of_chance()
+                .iter()
+                .map(|chance| format!("\"{chance}\""));
             let methods = chances.collect::<Vec<_>>().join("           # or ");
             let _ = write!(
                 text,
@@ -329,11 +333,11 @@ mod tests {
     #[test]
     fn a_misspelt_field_is_named_beside_the_one_that_is_missing() {
         let unit = caucus::Unit::parse_line("unit P-12 precinct C 5 One").unwrap();
-        for (input, to, named) in [
+        for (from, to, named) in [
             ("attendees", "atendees", ["attendees", "atendees"]),
             ("final = 50", "last = 50", ["biden final", "biden last"]),
         ] {
-            let sheet = read(&TOML.replace(input, to)).unwrap();
+            let sheet = read(&TOML.replace(from, to)).unwrap();
             let raw = sheet.to_raw().unwrap();
             let problems = raw.check(&unit, &ElectionRules::iowa_2020()).unwrap_err();
             for name in named {

@@ -47,7 +47,7 @@ pub(super) fn leaders(
     let ranking = ranking(records, rules, sheets);
     let seated = ranking.iter().flat_map(Ranking::seated);
     let name = |line: &Line| {
-        if line.seat == Seat::Short {
+        if line.seat == Seat::BelowThreshold {
             format!("{} (not enough)", line.name)
         } else {
             line.name.clone()

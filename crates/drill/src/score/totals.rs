@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use caucus::{ContestId, ContestRules, GroupId, Kind};
+use caucus::{ContestId, ContestRules, GroupId, UnitKind};
 use serde::{Deserialize, Serialize};
 
 use super::records::Records;
@@ -24,6 +24,7 @@ struct ExportRow {
     place: String,
     basis: String,
     group: String,
+    /// The id of the sheet's column, or `sde`.
     set: String,
     figure: String,
 }
@@ -76,8 +77,8 @@ fn sum_reports(records: &Records, part: &ContestRules) -> (usize, Sums) {
             continue;
         };
         let level = match unit.kind {
-            Kind::Precinct { .. } => "county",
-            Kind::Satellite { .. } => "pool",
+            UnitKind::Precinct { .. } => "county",
+            UnitKind::Satellite { .. } => "pool",
         };
         for (cell, number) in sheet.cells() {
             // Where delegates are awarded, the numbers of the room have no published sums.

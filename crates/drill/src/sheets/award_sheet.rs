@@ -11,7 +11,7 @@ pub fn to_worksheet(
     counts: &Alignments,
     mut early_part_of: impl FnMut(u64) -> u64,
 ) -> Worksheet {
-    let Some(inputs) = rules.award().map(AwardRules::reads) else {
+    let Some(inputs) = rules.award().map(AwardRules::inputs) else {
         return Worksheet::new([], Vec::new());
     };
     let mut cells = BTreeMap::new();

@@ -25,7 +25,7 @@ pub(super) fn satisfy_checks(
 /// A check applies to the whole sheet if it names a number of the room, and otherwise to each group.
 fn checked_rows<'r>(rules: &'r SheetRules, check: &Check) -> Vec<Option<&'r GroupId>> {
     let mut columns = check.left.columns().chain(check.right.columns());
-    if columns.any(|column| rules.has(&Cell::total(column))) {
+    if columns.any(|column| rules.has_cell(&Cell::total(column))) {
         vec![None]
     } else {
         rules.groups().iter().map(|group| Some(&group.id)).collect()
@@ -40,7 +40,7 @@ fn adjust(
     sheet: &Worksheet,
     free_cells: &[Cell],
 ) -> Option<(Cell, u64)> {
-    let value = |sum| row.map_or_else(|| sheet.total(sum), |group| sheet.of_group(sum, group));
+    let value = |sum| row.map_or_else(|| sheet.total(sum), |group| sheet.sum_of_group(sum, group));
     let left = value(&check.left);
     let right = value(&check.right);
     let (smaller, larger, margin) = match check.relation {

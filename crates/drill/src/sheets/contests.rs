@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use caucus::{Cell, ContestRules, Worksheet};
 
-pub(super) fn report_cells(part: &ContestRules, sheet: &Worksheet) -> Vec<(Cell, u64)> {
+pub(super) fn whole_cells(part: &ContestRules, sheet: &Worksheet) -> Vec<(Cell, u64)> {
     let cells = sheet.cells().iter();
     cells
         .map(|(cell, number)| (part.whole_cell(cell), *number))
@@ -12,7 +12,7 @@ pub(super) fn report_cells(part: &ContestRules, sheet: &Worksheet) -> Vec<(Cell,
 }
 
 pub(super) fn shared_cells(part: &ContestRules, sheet: &Worksheet) -> Vec<(Cell, u64)> {
-    let mut cells = report_cells(part, sheet);
+    let mut cells = whole_cells(part, sheet);
     cells.retain(|(cell, _)| cell.group.is_none());
     cells
 }

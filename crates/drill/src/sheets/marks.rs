@@ -54,7 +54,7 @@ fn extra_marks(
     let mut extra = vec![0; strengths.len()];
     let groups = part.groups().iter().enumerate();
     for (first_mark, group) in groups.filter(|(_, it)| !it.id.is_abstention()) {
-        for _ in 0..sheet.of_group(part.form().result(), &group.id) {
+        for _ in 0..sheet.sum_of_group(part.form().result(), &group.id) {
             let mut weights = strengths.clone();
             let mut marked = first_mark;
             for _ in 1..random.between(1, part.method().marks().into()) {

@@ -49,7 +49,7 @@ impl<'r> SeatRace<'r> {
     }
 
     /// Exchanges their rows on some sheets, until the totals are close but not equal.
-    pub(super) fn make_close(&self, sheets: &mut [(Unit, Worksheet)]) {
+    pub(super) fn narrow_margin(&self, sheets: &mut [(Unit, Worksheet)]) {
         let sheets = sheets.iter_mut().map(|(_, sheet)| sheet);
         let mut uneven: Vec<&mut Worksheet> =
             sheets.filter(|sheet| self.lead(sheet) != 0).collect();
@@ -72,7 +72,8 @@ impl<'r> SeatRace<'r> {
         let rules = self.rules;
         let method = self.rules.method();
         let column = rules.form().result().columns().next();
-        let (Some(threshold), 1, Some(column)) = (method.needs(), method.marks(), column) else {
+        let (Some(threshold), 1, Some(column)) = (method.threshold(), method.marks(), column)
+        else {
             return;
         };
         let yes_group = rules.answer_in_favour().map(|it| rules.whole_group(&it.id));
@@ -87,10 +88,12 @@ impl<'r> SeatRace<'r> {
             let [votes, other] = pair.map(|group| sheet.number(column, Some(group)));
             let both = votes + other;
             base_votes += rules.base_of(&part);
-            tested_group_votes += sheet.of_group(rules.form().result(), pair[0]) - votes;
+            tested_group_votes += sheet.sum_of_group(rules.form().result(), pair[0]) - votes;
             // Precincts lean to both sides, so that they do not all have the same share.
-            let wanted =
-                threshold.of(base_votes).saturating_sub(tested_group_votes) + both * lean / 12;
+            let wanted = threshold
+                .votes_needed(base_votes)
+                .saturating_sub(tested_group_votes)
+                + both * lean / 12;
             let new_votes = wanted.saturating_sub(both / 12).min(both);
             tested_group_votes += new_votes;
             let cells = pair.into_iter().map(|group| Cell::of(column, group));
@@ -105,6 +108,6 @@ fn votes<'s>(
     sheets: impl IntoIterator<Item = &'s Worksheet>,
     group: &GroupId,
 ) -> i128 {
-    let on_sheet = |sheet: &Worksheet| i128::from(sheet.of_group(rules.form().result(), group));
+    let on_sheet = |sheet: &Worksheet| i128::from(sheet.sum_of_group(rules.form().result(), group));
     sheets.into_iter().map(on_sheet).sum()
 }

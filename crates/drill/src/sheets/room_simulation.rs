@@ -3,8 +3,9 @@
 use std::collections::BTreeMap;
 
 use caucus::{
-    Alignments, Award, AwardRules, Chance, Delegates, Group, GroupId, People, Reported, SheetRules,
-    Threshold, Tie, TieToBreak, Unit, Variant, Viability, award, delegates_to_elect, threshold,
+    Alignments, Award, AwardRules, AwardVariant, Chance, Delegates, Group, GroupId, People,
+    Reported, SheetRules, Threshold, Tie, TieToBreak, Unit, Viability, award, delegates_to_elect,
+    threshold,
 };
 
 use super::award_sheet::to_worksheet;
@@ -32,7 +33,7 @@ pub fn simulate_caucus(
     if let Threshold::AtLeast { .. } = threshold {
         let variant = rules.award().map(AwardRules::variant);
         // In Nevada, a viable group never has to realign because there are too few delegates.
-        let max_groups = (variant == Some(Variant::Iowa2020)).then_some(to_elect);
+        let max_groups = (variant == Some(AwardVariant::Iowa2020)).then_some(to_elect);
         room.realign(random, threshold, max_groups);
     }
     let mut counts = Alignments {
@@ -196,7 +197,9 @@ fn award_delegates(
 ) -> BTreeMap<GroupId, Delegates> {
     loop {
         match award(rules, unit, &to_worksheet(rules, counts, |_| 0)) {
-            Award::Settled { by: awards, .. } => return awards,
+            Award::Settled {
+                by_group: awards, ..
+            } => return awards,
             Award::TieToBreak(tie) => match break_tie(random, rules, tie) {
                 Some(tie) => counts.ties.push(tie),
                 None => return BTreeMap::new(),
@@ -206,13 +209,13 @@ fn award_delegates(
                 let winner = random.pick(&largest).cloned();
                 return winner.into_iter().map(|group| (group, one)).collect();
             }
-            Award::NobodyViable { .. } | Award::Nothing => return BTreeMap::new(),
+            Award::NobodyViable { .. } | Award::NoAttendees => return BTreeMap::new(),
         }
     }
 }
 
 fn break_tie(random: &mut Random, rules: &SheetRules, tie: TieToBreak) -> Option<Tie> {
-    let tie_breakers = rules.award().map_or(&[][..], AwardRules::chances);
+    let tie_breakers = rules.award().map_or(&[][..], AwardRules::games_of_chance);
     let tie_breaker = match (tie_breakers, tie.groups.len()) {
         ([only], _) => *only,
         (_, 2) => Chance::Coin,

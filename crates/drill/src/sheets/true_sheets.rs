@@ -3,13 +3,13 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use caucus::{
-    Cell, ContestId, ContestRules, ElectionRules, Kind, People, SheetFingerprints, SheetRules,
-    Unit, Worksheet,
+    Cell, ContestId, ContestRules, ElectionRules, People, SheetFingerprints, SheetRules, Unit,
+    UnitKind, Worksheet,
 };
 
 use super::award_sheet::to_worksheet;
 use super::checks::satisfy_checks;
-use super::contests::{derive_sheet, report_cells, shared_cells};
+use super::contests::{derive_sheet, shared_cells, whole_cells};
 use super::marks::apply_marks;
 use super::race::SeatRace;
 use super::room_simulation::{CandidateStrengths, cast_votes, simulate_caucus};
@@ -51,7 +51,7 @@ pub fn generate(
     let mut sheets = sheets.collect::<Result<Vec<_>, _>>()?;
     if rules.award().is_none() {
         for race in SeatRace::all(rules, &sheets) {
-            race.make_close(&mut sheets);
+            race.narrow_margin(&mut sheets);
             race.approach_threshold(&mut sheets);
         }
     }
@@ -78,7 +78,7 @@ pub fn complete(rules: &ElectionRules, known: &BTreeMap<Cell, u64>) -> Worksheet
         }
     }
     let parts = rules.parts();
-    let cells = parts.flat_map(|part| report_cells(part, &complete_contest(part, &with_shared)));
+    let cells = parts.flat_map(|part| whole_cells(part, &complete_contest(part, &with_shared)));
     Worksheet::new(cells, Vec::new())
 }
 
@@ -88,7 +88,7 @@ fn complete_part(rules: &SheetRules, known: &BTreeMap<Cell, u64>) -> Worksheet {
     let is_free = |cell: &Cell| cell.group.is_none() && !known.contains_key(cell);
     let free_cells: Vec<Cell> = rules.cells().filter(is_free).collect();
     if let Some(award) = rules.award() {
-        let inputs = award.reads();
+        let inputs = award.inputs();
         let first = sheet.total(&inputs.first);
         let attendees = sheet.total(&inputs.attendees);
         let missing = first.saturating_sub(attendees);
@@ -134,7 +134,7 @@ impl Generator<'_> {
             let mut sheet = self.draw(unit);
             let ties = std::mem::take(&mut sheet.ties);
             if let Some(error) = first_error(unit, self.rules, &sheet) {
-                finding = format!("{}: {}", error.code, error.figures);
+                finding = format!("{}: {}", error.code, error.detail);
             } else if ties.is_empty()
                 && SheetFingerprints::of(self.rules.of_unit(unit), &sheet)
                     .all
@@ -184,7 +184,7 @@ impl Generator<'_> {
         let strengths = strengths.cloned().unwrap_or_default();
         let context = (unit, self.rules.of_unit(unit));
         let marked = apply_marks(&mut self.random, context, part, &strengths, sheet);
-        report_cells(part, &marked)
+        whole_cells(part, &marked)
     }
 
     /// The sheet of one contest. `shared` has the numbers that an earlier contest has fixed.
@@ -215,8 +215,8 @@ impl Generator<'_> {
 
     fn turnout(&mut self, unit: &Unit) -> People {
         let size = match unit.kind {
-            Kind::Precinct { size, .. } => size,
-            Kind::Satellite { .. } => None,
+            UnitKind::Precinct { size, .. } => size,
+            UnitKind::Satellite { .. } => None,
         };
         let people = match (size, self.rules.award()) {
             (Some(delegates), Some(_)) => {

@@ -303,11 +303,11 @@ mod tests {
                 let form = CardForm::from_first_chunk(&chunks[0]).unwrap();
                 assert_eq!(chunks.concat().len(), symbols);
                 assert_eq!(chunks.len(), form.chunk_count());
-                let is_valid_chunk = |first: usize| {
+                let is_valid_from = |first: usize| {
                     let mut chunks = (first..).zip(&chunks);
                     chunks.all(|(number, chunk)| form.check_chunk(number, chunk).is_ok())
                 };
-                assert!(is_valid_chunk(1) && !is_valid_chunk(2));
+                assert!(is_valid_from(1) && !is_valid_from(2));
                 let text = chunks.join(" ");
                 assert_eq!(seed_of(&text), Ok(seed));
                 let careless = text.to_lowercase().replace('0', "o").replace('1', "l");

@@ -153,7 +153,7 @@ mod tests {
     use super::*;
     use crate::keyfile::KeyFile;
 
-    const SALTING: SaltAndIv = SaltAndIv {
+    const SALT_AND_IV: SaltAndIv = SaltAndIv {
         salt: [7; 16],
         iv: [9; 16],
     };
@@ -168,7 +168,7 @@ mod tests {
     }
 
     fn sealed(key: &SecretKey) -> String {
-        key.to_sealed(&passphrase("correct horse"), &SALTING)
+        key.to_sealed(&passphrase("correct horse"), &SALT_AND_IV)
             .unwrap()
     }
 
@@ -236,16 +236,16 @@ mod tests {
         let (first, pem) = text.split_once('\n').unwrap();
         let (_, document) = SecretDocument::from_pem(pem).unwrap();
         // Only every seventh byte is changed, because each try costs as much as a guess.
-        for place in (0..document.as_bytes().len()).step_by(7) {
+        for index in (0..document.as_bytes().len()).step_by(7) {
             let mut bytes = document.as_bytes().to_vec();
-            bytes[place] ^= 1;
+            bytes[index] ^= 1;
             let changed = SecretDocument::try_from(bytes.as_slice());
             let Ok(changed) = changed else { continue };
             let pem = changed.to_pem(PEM_LABEL, LineEnding::LF).unwrap();
             let file = KeyFile::parse(&format!("{first}\n{}", pem.as_str())).unwrap();
             assert!(
                 file.open(Some(&passphrase("correct horse"))).is_err(),
-                "byte {place}"
+                "byte {index}"
             );
         }
     }
@@ -255,7 +255,7 @@ mod tests {
         assert_eq!(sealed(&signer(1)), sealed(&signer(1)));
         let other = SaltAndIv {
             salt: [8; 16],
-            ..SALTING
+            ..SALT_AND_IV
         };
         let again = signer(1)
             .to_sealed(&passphrase("correct horse"), &other)

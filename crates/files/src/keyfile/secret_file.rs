@@ -121,7 +121,7 @@ mod tests {
 
     use super::*;
 
-    fn set(path: &Path, mode: u32) {
+    fn set_mode(path: &Path, mode: u32) {
         std::fs::set_permissions(path, std::fs::Permissions::from_mode(mode)).unwrap();
     }
 
@@ -142,7 +142,7 @@ mod tests {
             (0o604, true),
             (0o602, true),
         ] {
-            set(&path, mode);
+            set_mode(&path, mode);
             for name in [&path, &link] {
                 let read = SecretFile::read(name).unwrap();
                 assert_eq!(read.exposure().is_some(), is_exposed, "{mode:o}");
@@ -158,12 +158,12 @@ mod tests {
         for name in ["log.key", "Ann's key $(date).txt", "-f"] {
             let path = folder.path().join(name);
             std::fs::write(&path, "secret\n").unwrap();
-            set(&path, 0o644);
+            set_mode(&path, 0o644);
             let file = SecretFile::read(&path).unwrap();
             let warning = file.exposure().unwrap().to_string();
             let command = warning.split('`').nth(1).unwrap();
-            let ran = Command::new("sh").args(["-c", command]).status().unwrap();
-            assert!(ran.success(), "{command}");
+            let status = Command::new("sh").args(["-c", command]).status().unwrap();
+            assert!(status.success(), "{command}");
             assert!(SecretFile::read(&path).unwrap().exposure().is_none());
         }
     }

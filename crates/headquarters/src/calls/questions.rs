@@ -41,7 +41,8 @@ impl<T: Tables> Actor<'_, '_, T> {
         let is_review_question = item_waits
             && item.queue() == Queue::Review
             && self.rows.has_rule_level(RuleLevel::TASKS_FOLLOW_LOG)?;
-        item.questioned_report = is_review_question.then_some(self.rows.current_report(&item)?);
+        item.questioned_report =
+            is_review_question.then_some(self.rows.current_report_leaf(&item)?);
         // A new report does not answer a question about a photograph.
         let has_photo_question = call.questioned_report.is_none()
             && call.remarks.iter().any(|remark| remark.is_question);
@@ -111,12 +112,12 @@ impl<T: Tables> Rows<'_, T> {
     /// Creates a call for a question. A call that consists only of questions gets the phone number of the chair's last
     /// call.
     fn question_call(&mut self, unit: String, is_only_questions: bool) -> Result<Item, Fault> {
-        let calls = if is_only_questions {
+        let ended_items = if is_only_questions {
             self.all(ENDED_ITEMS)?
         } else {
             Vec::new()
         };
-        let last_contact = calls.into_iter().rev().find_map(|item| {
+        let last_contact = ended_items.into_iter().rev().find_map(|item| {
             let is_same_chair = item.is_chair_call() && item.unit.as_ref() == Some(&unit);
             let ItemContent::Call { phone, caller, .. } = item.content else {
                 return None;

@@ -224,7 +224,7 @@ impl<T: Tables> Actor<'_, '_, T> {
     /// Ends the questions that the actor has seen. The call stays open if the chair has asked more, wants to be called,
     /// or must answer a question.
     fn close_questions(&mut self, mut item: Item) -> Result<DeskReply, CommandError> {
-        let is_only_written = item.is_only_written();
+        let is_only_written = item.is_written_question();
         // An answer is to the first question at least.
         item.seen_questions = item.seen_questions.map(|seen| seen.max(1));
         item.chair_questions = item.take_unseen_questions();

@@ -12,7 +12,7 @@ pub struct MissingReports {
     pub missing: u64,
     pub recent_reports: u64,
     /// The period in which they came.
-    pub within: Duration,
+    pub period: Duration,
     /// How long one call takes.
     pub call_length: Duration,
 }
@@ -24,7 +24,7 @@ impl MissingReports {
         if self.missing == 0 {
             return Some(Duration::ZERO);
         }
-        let period_ms = self.within.as_millis();
+        let period_ms = self.period.as_millis();
         let call_ms = self.call_length.as_millis();
         if self.recent_reports < MIN_REPORTS || period_ms == 0 || call_ms == 0 {
             return None;
@@ -51,7 +51,7 @@ mod tests {
     const EVENING: MissingReports = MissingReports {
         missing: 561,
         recent_reports: 130,
-        within: Duration::from_mins(30),
+        period: Duration::from_mins(30),
         call_length: Duration::from_mins(8),
     };
 
@@ -81,7 +81,7 @@ mod tests {
         let vast = MissingReports {
             missing: u64::MAX,
             recent_reports: u64::MAX,
-            within: Duration::MAX,
+            period: Duration::MAX,
             call_length: Duration::MAX,
         };
         assert_eq!(vast.time_to_last_report(u32::MAX), None);

@@ -15,17 +15,15 @@ const MAX_STATIONS: u32 = 10_000;
 pub struct Plan {
     pub calls: u32,
     /// The period in which they come. Most come in its middle.
-    pub within: Duration,
-    /// How long one call takes.
-    pub length: Duration,
+    pub period: Duration,
+    pub call_length: Duration,
     /// How many calls can be answered at the same time.
     pub stations: NonZeroU32,
 }
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Forecast {
-    /// When the last call ends.
-    pub cleared: Duration,
+    pub last_call_end: Duration,
     pub median_wait: Duration,
     pub longest_wait: Duration,
 }
@@ -42,7 +40,7 @@ impl Plan {
         waits.sort_unstable();
         let middle = waits.len() / 2;
         Forecast {
-            cleared,
+            last_call_end: cleared,
             median_wait: waits.get(middle).copied().unwrap_or_default(),
             longest_wait: waits.last().copied().unwrap_or_default(),
         }
@@ -70,7 +68,7 @@ impl Plan {
 
     /// The calls of the plan. Their rate rises until the middle of the period and falls after it.
     fn arrivals(&self) -> Vec<Call> {
-        let period_ms = self.within.as_millis();
+        let period_ms = self.period.as_millis();
         let call_count = u128::from(self.calls).max(1);
         let offset_from_edge = |number: u128| {
             // Half of them come before the middle, and their number grows with the square of the time.
@@ -82,13 +80,13 @@ impl Plan {
             let at = if number.saturating_mul(2) < call_count {
                 offset_from_edge(number)
             } else {
-                self.within
+                self.period
                     .saturating_sub(offset_from_edge(call_count.saturating_sub(number)))
             };
             Call {
                 at,
                 lane: Lane::Chair,
-                length: self.length,
+                length: self.call_length,
             }
         });
         calls.collect()
@@ -102,8 +100,8 @@ mod tests {
     fn plan(stations: u32) -> Plan {
         Plan {
             calls: 1_765,
-            within: Duration::from_hours(1),
-            length: Duration::from_mins(8),
+            period: Duration::from_hours(1),
+            call_length: Duration::from_mins(8),
             stations: NonZeroU32::new(stations).unwrap(),
         }
     }
@@ -114,8 +112,8 @@ mod tests {
     fn the_queue_clears_as_fast_as_people_can_talk() {
         for stations in [24, 50, 90] {
             let plan = plan(stations);
-            let talk = plan.length * plan.calls / stations;
-            let cleared = plan.forecast().cleared;
+            let talk = plan.call_length * plan.calls / stations;
+            let cleared = plan.forecast().last_call_end;
             assert!(
                 talk <= cleared && cleared < talk + talk / 10,
                 "{stations} stations: {talk:?}, {cleared:?}"
@@ -136,12 +134,12 @@ mod tests {
         let plan = plan(50);
         let arrivals = plan.arrivals();
         assert!(arrivals.is_sorted_by_key(|call| call.at));
-        assert!(arrivals.iter().all(|call| call.at <= plan.within));
+        assert!(arrivals.iter().all(|call| call.at <= plan.period));
         let middle = Duration::from_mins(15)..Duration::from_mins(45);
         let within = arrivals.iter().filter(|call| middle.contains(&call.at));
         // Three quarters of the area under the triangle.
         assert!(within.count().abs_diff(1_324) < 5);
         let no_calls = Plan { calls: 0, ..plan };
-        assert_eq!(no_calls.forecast().cleared, Duration::ZERO);
+        assert_eq!(no_calls.forecast().last_call_end, Duration::ZERO);
     }
 }

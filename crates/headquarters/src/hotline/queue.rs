@@ -248,11 +248,11 @@ mod tests {
         let others: Vec<_> = taken.filter(|call| call.0 >= 100).collect();
         assert_eq!(others, [CallId(100), CallId(101)]);
 
-        let waits = CallId(130);
-        assert_eq!(queue.calls_ahead(waits), Some(28));
-        queue.request(waits, Lane::Chair, at(210));
+        let chair_without_code = CallId(130);
+        assert_eq!(queue.calls_ahead(chair_without_code), Some(28));
+        queue.request(chair_without_code, Lane::Chair, at(210));
         // Eighteen of the forty chairs were taken.
-        assert_eq!(queue.calls_ahead(waits), Some(22));
+        assert_eq!(queue.calls_ahead(chair_without_code), Some(22));
     }
 
     /// A restored queue returns the same calls in the same order, and forecasts the same waits.

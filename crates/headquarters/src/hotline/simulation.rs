@@ -98,7 +98,7 @@ mod tests {
         NonZeroU32::new(number).unwrap()
     }
 
-    fn ninety_fifth(served: &[ServedCall]) -> Duration {
+    fn chairs_p95_wait(served: &[ServedCall]) -> Duration {
         let chairs = served.iter().filter(|one| one.call.lane == Lane::Chair);
         let mut waits: Vec<Duration> = chairs.map(|one| one.waited).collect();
         waits.sort_unstable();
@@ -109,25 +109,26 @@ mod tests {
     #[test]
     fn callers_are_told_the_truth() {
         for number in [24, 50, 90] {
-            let mut notified = BTreeMap::new();
+            let mut forecasts = BTreeMap::new();
             let served = simulate(&peaked_hour(1_765), stations(number), |queue, id, at| {
-                notified.insert(id, queue.expected_wait(id, at, minutes(8)).unwrap());
+                forecasts.insert(id, queue.expected_wait(id, at, minutes(8)).unwrap());
             });
             assert_eq!(served.len(), 1_765);
-            let mut off_by = 0;
+            let mut max_error_percent = 0;
             for one in &served {
-                let notified = notified.get(&one.id).copied().unwrap_or_default();
-                let off = notified.abs_diff(one.waited);
+                let forecasts = forecasts.get(&one.id).copied().unwrap_or_default();
+                let off = forecasts.abs_diff(one.waited);
                 assert!(
                     off <= minutes(4).max(one.waited / 5),
-                    "{number}: told {notified:?}, {one:?}"
+                    "{number}: told {forecasts:?}, {one:?}"
                 );
                 if one.waited >= minutes(20) {
-                    off_by = off_by.max(off.as_secs() * 100 / one.waited.as_secs());
+                    max_error_percent =
+                        max_error_percent.max(off.as_secs() * 100 / one.waited.as_secs());
                 }
             }
             println!(
-                "figures {{\"calls\":1765,\"stations\":{number},\"told_off_by_percent\":{off_by}}}"
+                "figures {{\"calls\":1765,\"stations\":{number},\"told_off_by_percent\":{max_error_percent}}}"
             );
         }
     }
@@ -142,13 +143,16 @@ mod tests {
             ..call
         });
         let clogged: Vec<Call> = chairs.iter().copied().chain(junk).collect();
-        let quiet = ninety_fifth(&simulate(&chairs, stations(17), |_, _, _| ()));
-        let loud = ninety_fifth(&simulate(&clogged, stations(17), |_, _, _| ()));
-        assert!(loud < quiet + quiet / 5, "{quiet:?}, with junk {loud:?}");
+        let without_junk = chairs_p95_wait(&simulate(&chairs, stations(17), |_, _, _| ()));
+        let with_junk = chairs_p95_wait(&simulate(&clogged, stations(17), |_, _, _| ()));
+        assert!(
+            with_junk < without_junk + without_junk / 5,
+            "{without_junk:?}, with junk {with_junk:?}"
+        );
         println!(
             "figures {{\"junk_for_each_call\":10,\"waited_seconds\":{},\"with_junk\":{}}}",
-            quiet.as_secs(),
-            loud.as_secs()
+            without_junk.as_secs(),
+            with_junk.as_secs()
         );
     }
 }

@@ -37,8 +37,8 @@ impl Staffing {
         let precincts = u32::try_from(precincts).unwrap_or(u32::MAX);
         let plan = Plan {
             calls: precincts.div_ceil(CHAIRS_PER_CALL),
-            within: CALL_PERIOD,
-            length: CALL_LENGTH,
+            period: CALL_PERIOD,
+            call_length: CALL_LENGTH,
             stations: NonZeroU32::MIN,
         };
         // Two operators read a photographed sheet, and two reviewers sign once figures are published.

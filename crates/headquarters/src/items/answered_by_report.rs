@@ -41,7 +41,7 @@ impl<T: Tables> Rows<'_, T> {
     }
 
     /// The leaf of the current report of an item's precinct; 0 if there is none.
-    pub(crate) fn current_report(&self, item: &Item) -> Result<u64, Fault> {
+    pub(crate) fn current_report_leaf(&self, item: &Item) -> Result<u64, Fault> {
         let unit = item.unit_id();
         let current_report = unit.map_or(Ok(None), |unit| self.ledger().head(&unit))?;
         Ok(current_report.map_or(0, |report| report.index.get()))
@@ -49,8 +49,10 @@ impl<T: Tables> Rows<'_, T> {
 
     /// Whether another report counts than the one that an item's questions are about.
     pub(crate) fn is_answered_by_report(&self, item: &Item) -> Result<bool, Fault> {
-        item.questioned_report
-            .map_or(Ok(false), |leaf| Ok(self.current_report(item)? != leaf))
+        item.questioned_report.map_or(
+            Ok(false),
+            |leaf| Ok(self.current_report_leaf(item)? != leaf),
+        )
     }
 
     /// An item stays if somebody works on it or has signed it, or if the chair wants a call for another reason.

@@ -131,7 +131,7 @@ impl<T: Tables> Actor<'_, '_, T> {
             return Err(self.rows.taken_refusal(other)?.into());
         }
         if let ItemContent::Review { images, .. } = &mut item.content {
-            let mut passed_on = std::mem::replace(images, self.rows.evidence_of(&id)?);
+            let mut earlier_images = std::mem::replace(images, self.rows.evidence_of(&id)?);
             if self
                 .rows
                 .has_rule_level(RuleLevel::REVIEWS_KEEP_PHOTOGRAPHS)?
@@ -140,9 +140,9 @@ impl<T: Tables> Actor<'_, '_, T> {
                 if let Some(mut own_item) =
                     own_item.filter(|own| own.unit_id().as_ref() == Some(&id))
                 {
-                    passed_on.extend_from_slice(own_item.content.images_mut());
+                    earlier_images.extend_from_slice(own_item.content.images_mut());
                 }
-                for image in passed_on {
+                for image in earlier_images {
                     if images.iter().all(|known| known.hash != image.hash) {
                         images.push(image);
                     }

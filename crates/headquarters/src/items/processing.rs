@@ -78,7 +78,9 @@ impl<T: Tables> Actor<'_, '_, T> {
         // What another operator had begun is this reading now. She must not find it in the second call.
         if sheet_item.id == id
             && matches!(sheet_item.content, ItemContent::Call { .. })
-            && self.rows.has_rule_level(RuleLevel::CALL_DRAFTS_PASS)?
+            && self
+                .rows
+                .has_rule_level(RuleLevel::CALL_DRAFTS_CHANGE_OWNER)?
             && let Some(typed) = sheet_item.typed.take_if(|typed| typed.by != by)
         {
             sheet_item.begun_by = Some(typed.by);
@@ -148,7 +150,7 @@ impl<T: Tables> Actor<'_, '_, T> {
             && self.rows.has_rule_level(RuleLevel::PHOTOGRAPH_LIMITS)?
         {
             self.rows
-                .put(KNOWN_SENDERS, &limits::address(&mail.sender), &true);
+                .put(KNOWN_SENDERS, &limits::sender_address(&mail.sender), &true);
         }
         let me = self.person.number;
         let mut credited_people = BTreeSet::from([me]);
@@ -182,7 +184,7 @@ impl<T: Tables> Rows<'_, T> {
     /// Refuses an end whose leaf is missing from the log or belongs to another unit.
     fn check_recorded(&self, item: &Item, leaf: &str) -> Result<(), CommandError> {
         let ledger = self.ledger();
-        if !ledger.follows(RuleLevel::RECORDED_LEAF_EXISTS)? {
+        if !ledger.is_rule_active(RuleLevel::RECORDED_LEAF_EXISTS)? {
             return Ok(());
         }
         let hash = Hash::from_hex(leaf).map(LeafHash::from_hash);

@@ -75,17 +75,13 @@ impl<T: Tables> Rows<'_, T> {
         let units_with_item = units_with_review_item(items);
         let uncounted = self.ledger().uncounted_units()?;
         let includes_disputes = self.has_rule_level(RuleLevel::TASKS_FOLLOW_LOG)?;
-        let waiting_units = self
-            .ledger()
-            .open_questions()?
-            .into_iter()
-            .filter(|open_unit| {
-                let is_disputed = includes_disputes && open_unit.disputes > 0;
-                (open_unit.standing == Standing::UnderReview
-                    || is_disputed
-                    || uncounted.contains(&open_unit.unit.id))
-                    && !units_with_item.contains(open_unit.unit.id.as_str())
-            });
+        let waiting_units = self.ledger().open_units()?.into_iter().filter(|open_unit| {
+            let is_disputed = includes_disputes && open_unit.disputes > 0;
+            (open_unit.standing == Standing::UnderReview
+                || is_disputed
+                || uncounted.contains(&open_unit.unit.id))
+                && !units_with_item.contains(open_unit.unit.id.as_str())
+        });
         let priority = |open_unit: &OpenUnit| {
             let is_undecided = open_unit.held_for.contains(&FindingCode::HeldByReview);
             // How much a precinct can change the result: its delegates, or the people who may vote there.
@@ -141,7 +137,7 @@ impl<T: Tables> Rows<'_, T> {
         if self.ledger().counts()?.disputed == 0 {
             return Ok(Vec::new());
         }
-        let mut units = self.ledger().open_questions()?;
+        let mut units = self.ledger().open_units()?;
         units.retain(|open_unit| open_unit.disputes > 0);
         Ok(units)
     }
@@ -154,7 +150,7 @@ impl<T: Tables> Rows<'_, T> {
         };
         let attests = unit_view.attests.iter().map(|attest| attest.leaf);
         let rivals = unit_view.rivals.iter().map(|rival| rival.leaf.index);
-        let current_leaf = unit_view.source.iter().map(|source| source.figures);
+        let current_leaf = unit_view.source.iter().map(|source| source.figures_leaf);
         let leaves: BTreeSet<LeafIndex> = attests.chain(rivals).chain(current_leaf).collect();
         let mut images: Vec<Image> = Vec::new();
         for index in leaves {

@@ -27,7 +27,9 @@ impl<T: Tables> Actor<'_, '_, T> {
     ) -> Result<DeskReply, CommandError> {
         self.require_role(Role::Supervisor)?;
         let mut request = self.rows.get(ADMISSION_REQUESTS, code)?;
-        let is_guarded = self.rows.has_rule_level(RuleLevel::GUARDED_DESKS)?;
+        let is_guarded = self
+            .rows
+            .has_rule_level(RuleLevel::SESSION_AND_PIN_LIMITS)?;
         if is_guarded {
             self.require_fresh_sign_in()?;
             if !matches!(role, Role::Operator | Role::Reviewer) {
@@ -42,7 +44,7 @@ impl<T: Tables> Actor<'_, '_, T> {
         if self.session.key.is_some() && key != request.key.as_deref() {
             return Err(Refusal::NoDoor.into());
         }
-        let person = self.rows.guest_named(request.name, role)?;
+        let person = self.rows.cardless_person_named(request.name, role)?;
         let number = person.number;
         self.rows.put_person(&Person {
             free_since: self.rows.now,
@@ -87,7 +89,10 @@ impl<T: Tables> Actor<'_, '_, T> {
     pub(crate) fn dismiss(&mut self, number: PersonNumber) -> Result<DeskReply, CommandError> {
         self.require_role(Role::Supervisor)?;
         let mut person = self.rows.person(number)?.ok_or(Refusal::UnknownCard)?;
-        if self.rows.has_rule_level(RuleLevel::GUARDED_DESKS)? {
+        if self
+            .rows
+            .has_rule_level(RuleLevel::SESSION_AND_PIN_LIMITS)?
+        {
             self.require_fresh_sign_in()?;
             person.dismissal = Some(self.decision_now());
         }
@@ -102,16 +107,16 @@ impl<T: Tables> Actor<'_, '_, T> {
 impl<T: Tables> Rows<'_, T> {
     /// The person who is admitted under this name. If she was admitted before, she keeps her number and role, so that
     /// she never counts as two people. She gets a new card.
-    fn guest_named(&mut self, name: String, role: Role) -> Result<Person, CommandError> {
+    fn cardless_person_named(&mut self, name: String, role: Role) -> Result<Person, CommandError> {
         let people = self.all(PEOPLE)?;
         let last_number = people.iter().map(|it| it.number.0).max().unwrap_or(0);
-        let may_return = self.has_rule_level(RuleLevel::GUESTS_RETURN)?;
-        let words = |name: &str| name.split_whitespace().collect::<String>().to_lowercase();
+        let may_return = self.has_rule_level(RuleLevel::READMISSION_KEEPS_PERSON)?;
+        let name_key = |name: &str| name.split_whitespace().collect::<String>().to_lowercase();
         let mut guests = people
             .into_iter()
             .filter(|it| it.number.0 >= FIRST_CARDLESS);
         let Some(guest) =
-            guests.find(|it| may_return && !it.dismissed && words(&it.name) == words(&name))
+            guests.find(|it| may_return && !it.dismissed && name_key(&it.name) == name_key(&name))
         else {
             let number = PersonNumber(last_number.saturating_add(1).max(FIRST_CARDLESS));
             return Ok(Person::new(number, name, role));
@@ -142,7 +147,7 @@ impl<T: Tables> Rows<'_, T> {
             }
             Some(_) | None => None,
         };
-        let is_guarded = self.has_rule_level(RuleLevel::GUARDED_DESKS)?;
+        let is_guarded = self.has_rule_level(RuleLevel::SESSION_AND_PIN_LIMITS)?;
         request.source = request.source.filter(|_| is_guarded);
         let mut waiting_count = 0_usize;
         let mut same_source = 0_usize;

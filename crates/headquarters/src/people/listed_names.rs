@@ -43,21 +43,21 @@ impl<T: Tables> Headquarters<'_, T> {
             return Ok(true);
         }
         let words = name_words(&reason.replace("'s", ""));
-        let mut pairs: Vec<&[String]> = words.windows(2).collect();
+        let mut name_parts: Vec<&[String]> = words.windows(2).collect();
         let listed: Vec<_> = names.iter().map(|name| name_words(name)).collect();
         let all_words = text::words(&reason.replace("'s", ""));
         let titled = all_words.windows(2).filter_map(<[String]>::split_first);
         let titled = titled.filter(|(title, _)| text::is_listed_word(title, TITLES));
-        pairs.extend(titled.map(|(_, name)| name));
-        pairs.retain(|pair| listed.iter().any(|name| is_part_of(pair, name)));
+        name_parts.extend(titled.map(|(_, name)| name));
+        name_parts.retain(|pair| listed.iter().any(|name| is_part_of(pair, name)));
         let own_names = self.own_chairs_in(leaf, reason)?;
-        pairs.extend(own_names.chunks(1));
-        if !pairs.is_empty() {
+        name_parts.extend(own_names.chunks(1));
+        if !name_parts.is_empty() {
             for name in self.public_names(leaf)?.iter().map(|name| name_words(name)) {
-                pairs.retain(|pair| !is_part_of(pair, &name));
+                name_parts.retain(|pair| !is_part_of(pair, &name));
             }
         }
-        Ok(!pairs.is_empty())
+        Ok(!name_parts.is_empty())
     }
 
     /// The names of the precinct's chairs that a reason has as a capitalised word, also in the possessive.

@@ -23,7 +23,10 @@ impl<T: Tables> Actor<'_, '_, T> {
         vkey: String,
         endorsement: Option<String>,
     ) -> Result<DeskReply, CommandError> {
-        if self.rows.has_rule_level(RuleLevel::GUARDED_DESKS)? {
+        if self
+            .rows
+            .has_rule_level(RuleLevel::SESSION_AND_PIN_LIMITS)?
+        {
             self.require_fresh_sign_in()?;
         }
         let mut person = self.person.clone();
@@ -38,7 +41,10 @@ impl<T: Tables> Actor<'_, '_, T> {
         &mut self,
         credential: String,
     ) -> Result<DeskReply, CommandError> {
-        if self.rows.has_rule_level(RuleLevel::GUARDED_DESKS)? {
+        if self
+            .rows
+            .has_rule_level(RuleLevel::SESSION_AND_PIN_LIMITS)?
+        {
             self.require_fresh_sign_in()?;
         }
         let mut person = self.person.clone();

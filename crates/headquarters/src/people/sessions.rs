@@ -24,7 +24,10 @@ impl<T: Tables> Actor<'_, '_, T> {
             Role::Operator | Role::Reviewer | Role::Supervisor | Role::Publisher => {
                 self.rows.remove(SESSIONS, session.as_str());
                 // A reload or a lock has left earlier sessions at this desk.
-                if self.rows.has_rule_level(RuleLevel::DESKS_END_WHOLE)? {
+                if self
+                    .rows
+                    .has_rule_level(RuleLevel::SIGN_OUT_ENDS_SESSIONS)?
+                {
                     let desk = (self.person.number, &self.session.station);
                     self.rows
                         .remove_sessions(|_, it| Ok((it.person, &it.station) == desk))?;
@@ -37,7 +40,7 @@ impl<T: Tables> Actor<'_, '_, T> {
     /// Refuses the act unless the actor has just entered the PIN. An abandoned desk therefore cannot be used to decide
     /// about people and keys.
     pub(crate) const fn require_fresh_sign_in(&self) -> Result<(), Refusal> {
-        if self.session.is_fresh(self.rows.now) {
+        if self.session.has_recent_sign_in(self.rows.now) {
             Ok(())
         } else {
             Err(Refusal::SignInAgain)
@@ -75,7 +78,7 @@ impl<'a, T: Tables> Rows<'a, T> {
     ) -> Result<Result<(), Refusal>, Fault> {
         Ok(if person.dismissed {
             Err(Refusal::Dismissed)
-        } else if self.has_rule_level(RuleLevel::GUARDED_DESKS)? {
+        } else if self.has_rule_level(RuleLevel::SESSION_AND_PIN_LIMITS)? {
             pin::try_pin(person, pin, self.now)
         } else {
             old_rules::try_pin(person, pin)
@@ -115,7 +118,7 @@ impl<'a, T: Tables> Rows<'a, T> {
         {
             return Err(Refusal::malformed("this session has begun already").into());
         }
-        if self.has_rule_level(RuleLevel::GUARDED_DESKS)? {
+        if self.has_rule_level(RuleLevel::SESSION_AND_PIN_LIMITS)? {
             self.remove_sessions(|rows, session| {
                 let person = rows.person(session.person)?;
                 Ok(person.is_none_or(|person| has_expired(&person, session, rows.now)))
@@ -139,7 +142,7 @@ impl<'a, T: Tables> Rows<'a, T> {
     ) -> Result<Actor<'_, 'a, T>, CommandError> {
         let mut session = self.session(session_hash)?.ok_or(Refusal::SignedOut)?;
         let person = self.person(session.person)?.ok_or(Refusal::SignedOut)?;
-        if self.has_rule_level(RuleLevel::GUARDED_DESKS)?
+        if self.has_rule_level(RuleLevel::SESSION_AND_PIN_LIMITS)?
             && has_expired(&person, &session, self.now)
         {
             return Err(Refusal::SignedOut.into());

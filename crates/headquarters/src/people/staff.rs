@@ -121,15 +121,15 @@ impl<T: Tables> Rows<'_, T> {
         let answer = self.apply_staff_list(staff)?;
         for (number, old_person) in old_people {
             let mut person = self.person(number)?.ok_or(Refusal::UnknownCard)?;
-            let is_known = old_person.as_ref() == Some(&person);
-            if is_known && lost.contains(&number) && !person.dismissed {
+            let is_unchanged = old_person.as_ref() == Some(&person);
+            if is_unchanged && lost.contains(&number) && !person.dismissed {
                 let what = format!(
                     "card {} works already; a supervisor takes it out of use",
                     number.0
                 );
                 return Err(Refusal::malformed(what).into());
             }
-            if !is_known && (lost.contains(&number) || self.has_revoked_key(&person)?) {
+            if !is_unchanged && (lost.contains(&number) || self.has_revoked_key(&person)?) {
                 person.dismissed = true;
                 self.put_person(&person);
             }

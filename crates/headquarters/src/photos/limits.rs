@@ -75,7 +75,9 @@ impl<T: Tables> Rows<'_, T> {
     /// Whether an item's sender is known: a chair's page, or an address whose earlier message became a report.
     pub(crate) fn knows_sender_of(&self, mail: Option<&Message>) -> Result<bool, Fault> {
         match mail {
-            Some(mail) => Ok(self.get(KNOWN_SENDERS, &address(&mail.sender))?.is_some()),
+            Some(mail) => Ok(self
+                .get(KNOWN_SENDERS, &sender_address(&mail.sender))?
+                .is_some()),
             None => Ok(true),
         }
     }
@@ -84,13 +86,13 @@ impl<T: Tables> Rows<'_, T> {
 /// The sender's address or the precinct, whose limit the photographs count towards.
 pub(crate) fn quota_owner(mail: Option<&Message>, unit: Option<&str>) -> String {
     match mail {
-        Some(Message { sender, .. }) => format!("{MAIL_PREFIX}{}", address(sender)),
+        Some(Message { sender, .. }) => format!("{MAIL_PREFIX}{}", sender_address(sender)),
         None => format!("unit {}", unit.unwrap_or_default()),
     }
 }
 
 /// The address of a sender: the last word, after any name.
-pub(crate) fn address(sender: &str) -> String {
+pub(crate) fn sender_address(sender: &str) -> String {
     let last_word = sender.split_whitespace().next_back();
     last_word.unwrap_or_default().to_lowercase()
 }

@@ -51,7 +51,7 @@ pub enum UnusableFindings {
     #[error(
         "the time of the findings is more than five minutes from this node's; set the clock that is wrong"
     )]
-    OtherTime,
+    TimeOutOfRange,
 }
 
 /// The newest finding for each topic. Runs on several machines add up.
@@ -70,7 +70,7 @@ impl SharedFindings {
             return Err(UnusableFindings::OtherElection);
         }
         if findings.time.abs_diff(now) > MAX_SKEW_SECONDS {
-            return Err(UnusableFindings::OtherTime);
+            return Err(UnusableFindings::TimeOutOfRange);
         }
         self.0.retain(|_, stored| is_current(stored, now));
         for mut check in findings.checks {

@@ -120,7 +120,9 @@ impl<T: Tables> Headquarters<'_, T> {
 
 /// The number of people among the owners of these keys who have no number at headquarters.
 fn holders_of_key_files(keys: &[String]) -> u64 {
-    let keys = keys.iter().flat_map(|key| VerifierKey::parse_enrolled(key));
+    let keys = keys
+        .iter()
+        .flat_map(|key| VerifierKey::parse_unchecked(key));
     let file_keys = keys.filter(|key| PersonNumber::of_key(key.name()).is_none());
     let names: BTreeSet<_> = file_keys.map(|it| it.name().as_str().to_owned()).collect();
     u64::try_from(names.len()).unwrap_or_default()

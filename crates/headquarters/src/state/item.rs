@@ -413,7 +413,7 @@ impl Item {
     }
 
     /// Whether the chair has only written: neither she nor headquarters has asked for a call.
-    pub(crate) fn is_only_written(&self) -> bool {
+    pub(crate) fn is_written_question(&self) -> bool {
         !self.chair_questions.is_empty()
             && matches!(&self.content, ItemContent::Call { phone, .. } if phone.is_empty())
             && !self.remarks.iter().any(|remark| remark.is_question)

@@ -279,7 +279,7 @@ impl Session {
         now.saturating_sub(self.last_seen) >= IDLE_AFTER_MS
     }
 
-    pub(crate) const fn is_fresh(&self, now: u64) -> bool {
+    pub(crate) const fn has_recent_sign_in(&self, now: u64) -> bool {
         now.saturating_sub(self.since) < FRESH_SIGN_IN_MS
     }
 

@@ -77,6 +77,7 @@ pub struct KnownImage {
     pub shown: DisplaySettings,
 }
 
+/// The deletions of all personal data.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Deletions {
     /// How many there were.
@@ -106,7 +107,7 @@ impl<'a, T: Tables> Rows<'a, T> {
     }
 
     pub(crate) fn has_rule_level(&self, level: RuleLevel) -> Result<bool, Fault> {
-        level.holds(&self.overlay)
+        level.is_active(&self.overlay)
     }
 
     pub(crate) fn into_changes(self) -> Changes {

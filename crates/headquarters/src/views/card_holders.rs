@@ -46,7 +46,9 @@ impl<T: Tables> Headquarters<'_, T> {
         let mut numbers: Vec<PersonNumber> = holders.iter().map(|it| it.number).collect();
         for role in [KeyRole::Operator, KeyRole::Reviewer, KeyRole::Publisher] {
             let keys = self.rows.ledger().keys_of(role)?;
-            let keys = keys.iter().flat_map(|key| VerifierKey::parse_enrolled(key));
+            let keys = keys
+                .iter()
+                .flat_map(|key| VerifierKey::parse_unchecked(key));
             numbers.extend(keys.filter_map(|key| PersonNumber::of_key(key.name())));
         }
         let max_number = numbers.into_iter().filter(has_card).max();

@@ -25,17 +25,19 @@ pub struct Pace {
     /// How many precincts have reported recently, within the time [`Pace::within`].
     pub recent_reports: u64,
     /// How long ago "recently" begins.
-    pub within: Duration,
+    pub recent_period: Duration,
     /// The time since the last precinct reported. None before the first report.
-    pub quiet: Option<Duration>,
+    pub since_last_report: Option<Duration>,
 }
 
 impl Pace {
     /// Whether the recent pace no longer holds: at that pace five reports would have come since the last one.
     fn has_stopped(&self) -> bool {
         let recent = u32::try_from(self.recent_reports).unwrap_or(u32::MAX);
-        let quiet = self.quiet.filter(|quiet| *quiet >= MIN_PAUSE);
-        quiet.is_some_and(|quiet| quiet.saturating_mul(recent) > self.within.saturating_mul(5))
+        let quiet = self.since_last_report.filter(|quiet| *quiet >= MIN_PAUSE);
+        quiet.is_some_and(|quiet| {
+            quiet.saturating_mul(recent) > self.recent_period.saturating_mul(5)
+        })
     }
 }
 
@@ -70,7 +72,7 @@ impl<T: Tables> Headquarters<'_, T> {
             } else {
                 pace.recent_reports
             },
-            within: pace.within,
+            period: pace.recent_period,
             call_length: add_totals(chair_calls, other_calls).average_time(),
         };
         let free_people = self.usable_idle_operators()?;
@@ -87,7 +89,7 @@ impl<T: Tables> Headquarters<'_, T> {
             last_with_them_seconds: (free_people > 0)
                 .then(|| seconds_with_extra(free_people))
                 .flatten(),
-            quiet_seconds: pace.quiet.map(|quiet| quiet.as_secs()),
+            quiet_seconds: pace.since_last_report.map(|quiet| quiet.as_secs()),
         })
     }
 

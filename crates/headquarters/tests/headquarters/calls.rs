@@ -15,12 +15,12 @@ fn an_item_is_in_one_pair_of_hands_and_a_person_holds_one_item() {
     let mut room = Room::with(&[(1, Role::Operator), (2, Role::Operator)]);
     room.sign_in(1);
     room.sign_in(2);
-    room.wants_a_call(0);
-    room.wants_a_call(1);
-    let one = room.next(1, Queue::Calls).unwrap();
-    let other = room.next(2, Queue::Calls).unwrap();
+    room.request_call(0);
+    room.request_call(1);
+    let one = room.take_next(1, Queue::Calls).unwrap();
+    let other = room.take_next(2, Queue::Calls).unwrap();
     assert_ne!(one.id, other.id);
-    assert_eq!(room.next(1, Queue::Photos).unwrap().id, one.id);
+    assert_eq!(room.take_next(1, Queue::Photos).unwrap().id, one.id);
     let keep = DeskAction::Keep {
         item: other.id,
         cells: figures(&[]),
@@ -33,20 +33,20 @@ fn an_item_is_in_one_pair_of_hands_and_a_person_holds_one_item() {
 fn item_of_a_silent_desk_returns_to_the_queue_with_its_cells() {
     let mut room = Room::with(&[(1, Role::Operator), (2, Role::Operator)]);
     room.sign_in(1);
-    room.wants_a_call(0);
-    let held = room.next(1, Queue::Calls).unwrap();
+    room.request_call(0);
+    let taken_item = room.take_next(1, Queue::Calls).unwrap();
     let cells = figures(&[("attendees", 41)]);
     let keep = DeskAction::Keep {
-        item: held.id,
+        item: taken_item.id,
         cells: cells.clone(),
     };
     assert_eq!(room.act(1, keep), DONE);
-    room.passes(60);
+    room.advance_seconds(60);
     room.sign_in(2);
-    assert_eq!(room.next(2, Queue::Calls), None);
-    room.passes(150);
-    let taken_over = room.next(2, Queue::Calls).unwrap();
-    assert_eq!(taken_over.id, held.id);
+    assert_eq!(room.take_next(2, Queue::Calls), None);
+    room.advance_seconds(150);
+    let taken_over = room.take_next(2, Queue::Calls).unwrap();
+    assert_eq!(taken_over.id, taken_item.id);
     assert_eq!(taken_over.typed.unwrap().cells, cells);
 }
 
@@ -78,7 +78,7 @@ fn a_caller_proves_the_precinct_and_other_callers_wait_apart() {
         room.act(1, call(None)),
         DeskReply::Done { item: Some(_) }
     ));
-    room.passes(1);
+    room.advance_seconds(1);
     assert!(matches!(
         room.act(1, call(Some(code))),
         DeskReply::Done { item: Some(_) }
@@ -88,7 +88,7 @@ fn a_caller_proves_the_precinct_and_other_callers_wait_apart() {
         refused(room.act(1, call(Some(other)))),
         Refusal::Malformed { .. }
     ));
-    let first = room.next(1, Queue::Calls).unwrap();
+    let first = room.take_next(1, Queue::Calls).unwrap();
     assert!(matches!(
         first.matter,
         ItemContent::Call {
@@ -103,8 +103,8 @@ fn a_caller_proves_the_precinct_and_other_callers_wait_apart() {
 fn a_chair_who_telephones_keeps_the_place_that_she_has() {
     let mut room = Room::with(&[(1, Role::Operator)]);
     room.sign_in(1);
-    room.wants_a_call(0);
-    room.wants_a_call(1);
+    room.request_call(0);
+    room.request_call(1);
     let unit = room.unit(0);
     let call = |caller: &str, voucher: Option<String>| {
         DeskAction::PutIn(NewCall {
@@ -118,7 +118,7 @@ fn a_chair_who_telephones_keeps_the_place_that_she_has() {
     room.act(1, call("the chair", Some(code)));
     room.act(1, call("somebody who asks about her precinct", None));
     assert_eq!(room.view().queues().unwrap()[0].waiting, 3);
-    let first = room.next(1, Queue::Calls).unwrap();
+    let first = room.take_next(1, Queue::Calls).unwrap();
     let ItemContent::Call { phone, caller, .. } = first.matter else {
         panic!("no call");
     };
@@ -135,11 +135,11 @@ fn a_call_that_broke_off_begins_anew() {
     let mut room = Room::with(&[(1, Role::Operator), (2, Role::Operator)]);
     room.sign_in(1);
     room.sign_in(2);
-    room.wants_a_call(0);
-    let call = room.next(1, Queue::Calls).unwrap().id;
+    room.request_call(0);
+    let call = room.take_next(1, Queue::Calls).unwrap().id;
     room.act(1, DeskAction::Listen { item: call });
-    let call_id = room.next(2, Queue::Calls).unwrap().id;
-    for (person, item) in [(1, call), (2, call_id)] {
+    let listen_id = room.take_next(2, Queue::Calls).unwrap().id;
+    for (person, item) in [(1, call), (2, listen_id)] {
         let read = DeskAction::Read {
             item,
             figures: figures(&[("attendees", 41)]),
@@ -152,10 +152,10 @@ fn a_call_that_broke_off_begins_anew() {
         minutes: 1,
     };
     assert_eq!(room.act(1, later), DONE);
-    assert_eq!(room.item(2), None);
-    assert_eq!(room.next(2, Queue::Calls), None);
-    room.passes(61);
-    let again = room.next(1, Queue::Calls).unwrap();
+    assert_eq!(room.item_of(2), None);
+    assert_eq!(room.take_next(2, Queue::Calls), None);
+    room.advance_seconds(61);
+    let again = room.take_next(1, Queue::Calls).unwrap();
     assert_eq!((again.id, again.read, again.to_sign), (call, false, None));
 }
 
@@ -165,8 +165,8 @@ fn an_item_that_was_ended_by_mistake_can_be_reopened() {
     let mut room = Room::with(&[(1, Role::Operator), (2, Role::Operator)]);
     room.sign_in(1);
     room.sign_in(2);
-    room.wants_a_call(0);
-    let call = room.next(1, Queue::Calls).unwrap();
+    room.request_call(0);
+    let call = room.take_next(1, Queue::Calls).unwrap();
     let end = |ending| DeskAction::End {
         item: call.id,
         ending,
@@ -175,12 +175,12 @@ fn an_item_that_was_ended_by_mistake_can_be_reopened() {
     assert_eq!(refused(room.act(1, reopen.clone())), Refusal::NoItem);
     room.act(1, end(Ending::Junk));
     assert_eq!(refused(room.act(2, reopen.clone())), Refusal::NotYours);
-    let again = DeskReply::Done {
+    let reopen_reply = DeskReply::Done {
         item: Some(call.id),
     };
-    assert_eq!(room.act(1, reopen.clone()), again);
-    assert_eq!(room.item(1), Some(call.clone()));
-    assert!(room.ended().is_empty());
+    assert_eq!(room.act(1, reopen.clone()), reopen_reply);
+    assert_eq!(room.item_of(1), Some(call.clone()));
+    assert!(room.ended_items().is_empty());
     assert_eq!(room.view().queues().unwrap()[0].ended, 0);
     assert_eq!(room.view().staff().unwrap()[0].ended, 0);
     let leaf = "ab".repeat(32);
@@ -193,60 +193,60 @@ fn nothing_is_called_recorded_whose_leaf_does_not_exist() {
     let mut room = Room::with(&[(1, Role::Operator)]);
     room.sign_in(1);
     room.raise_rule_level();
-    room.wants_a_call(0);
-    let item = room.next(1, Queue::Calls).unwrap().id;
+    room.request_call(0);
+    let item = room.take_next(1, Queue::Calls).unwrap().id;
     let recorded = |leaf: &str| DeskAction::End {
         item,
         ending: Ending::Recorded {
             leaf: leaf.to_owned(),
         },
     };
-    let others = room.reports(1);
-    for leaf in ["ab".repeat(32).as_str(), "no hash", &others] {
+    let other_leaf = room.record_report(1);
+    for leaf in ["ab".repeat(32).as_str(), "no hash", &other_leaf] {
         let refusal = refused(room.act(1, recorded(leaf)));
         assert_eq!(refusal, Refusal::NotRecorded, "{leaf}");
     }
-    assert!(room.item(1).is_some());
-    let own = room.reports(0);
-    assert_eq!(room.act(1, recorded(&own)), DONE);
+    assert!(room.item_of(1).is_some());
+    let own_leaf = room.record_report(0);
+    assert_eq!(room.act(1, recorded(&own_leaf)), DONE);
 }
 
 #[test]
 fn a_chair_knows_her_place_and_may_change_her_mind() {
     let mut room = Room::with(&[(1, Role::Operator)]);
     room.sign_in(1);
-    for place in 0..4 {
-        room.wants_a_call(place);
-        room.passes(1);
+    for unit_index in 0..4 {
+        room.request_call(unit_index);
+        room.advance_seconds(1);
     }
     // She asks twice, but waits once, at her first place.
-    room.wants_a_call(1);
+    room.request_call(1);
     assert_eq!(room.view().queues().unwrap()[0].waiting, 4);
-    room.next(1, Queue::Calls).unwrap();
-    let standing = |room: &Room, place: usize| {
-        let unit = room.unit(place).to_string();
+    room.take_next(1, Queue::Calls).unwrap();
+    let progress_of = |room: &Room, unit_index: usize| {
+        let unit = room.unit(unit_index).to_string();
         room.view().calls().unwrap().remove(&unit)
     };
-    assert_eq!(standing(&room, 0).unwrap().ahead, None);
-    assert_eq!(standing(&room, 1).unwrap().ahead, Some(0));
-    let last = standing(&room, 3).unwrap();
+    assert_eq!(progress_of(&room, 0).unwrap().ahead, None);
+    assert_eq!(progress_of(&room, 1).unwrap().ahead, Some(0));
+    let last = progress_of(&room, 3).unwrap();
     assert_eq!(last.ahead, Some(2));
     // A call of eight minutes is in progress, and two more come before hers.
     assert_eq!(last.wait_seconds, Some(24 * 60));
     assert!(matches!(
-        room.chair(2, ChairRequestKind::NoCall),
+        room.send_wish(2, ChairRequestKind::NoCall),
         DeskReply::Done { item: Some(_) }
     ));
-    assert_eq!(standing(&room, 2), None);
-    assert_eq!(standing(&room, 3).unwrap().ahead, Some(1));
+    assert_eq!(progress_of(&room, 2), None);
+    assert_eq!(progress_of(&room, 3).unwrap().ahead, Some(1));
 }
 
 #[test]
 fn a_chair_learns_that_her_figures_are_signed() {
     let mut room = Room::with(&[(1, Role::Operator)]);
     room.sign_in(1);
-    room.wants_a_call(0);
-    let item = room.next(1, Queue::Calls).unwrap().id;
+    room.request_call(0);
+    let item = room.take_next(1, Queue::Calls).unwrap().id;
     let unit = room.unit(0).to_string();
     for (note, signatures) in [(None, 0), (Some("a note".to_owned()), 1)] {
         let figures = figures(&[("attendees", 41)]);
@@ -269,13 +269,13 @@ fn a_call_that_lacks_only_a_signature_comes_before_older_ones() {
     room.sign_in(1);
     room.sign_in(2);
     let later = |item, minutes| DeskAction::Later { item, minutes };
-    room.wants_a_call(0);
-    let older = room.next(1, Queue::Calls).unwrap().id;
+    room.request_call(0);
+    let older = room.take_next(1, Queue::Calls).unwrap().id;
     room.act(1, later(older, 1));
-    room.passes(1);
-    room.wants_a_call(1);
+    room.advance_seconds(1);
+    room.request_call(1);
     for (person, attendees) in [(1, 41), (2, 14)] {
-        let item = room.next(person, Queue::Calls).unwrap().id;
+        let item = room.take_next(person, Queue::Calls).unwrap().id;
         let read = DeskAction::Read {
             item,
             figures: figures(&[("attendees", attendees)]),
@@ -285,9 +285,9 @@ fn a_call_that_lacks_only_a_signature_comes_before_older_ones() {
         room.act(person, read);
         room.act(person, later(item, 0));
     }
-    room.passes(61);
+    room.advance_seconds(61);
     assert_eq!(
-        room.next(1, Queue::Calls).unwrap().differs_in,
+        room.take_next(1, Queue::Calls).unwrap().differs_in,
         ["attendees"]
     );
 }
@@ -299,14 +299,14 @@ fn two_people_hear_a_report_and_one_ends_the_call_for_both() {
     let mut room = Room::with(&[(1, Role::Operator), (2, Role::Operator)]);
     room.sign_in(1);
     room.sign_in(2);
-    room.wants_a_call(0);
-    let call = room.next(1, Queue::Calls).unwrap().id;
+    room.request_call(0);
+    let call = room.take_next(1, Queue::Calls).unwrap().id;
     assert_eq!(
         room.act(1, DeskAction::Listen { item: call }),
         DeskReply::Done { item: Some(call) }
     );
-    let call_id = room.next(2, Queue::Calls).unwrap();
-    assert!(matches!(call_id.matter, ItemContent::Listen { .. }));
+    let listen_item = room.take_next(2, Queue::Calls).unwrap();
+    assert!(matches!(listen_item.matter, ItemContent::Listen { .. }));
 
     let read = |item, cells: &[(&str, u64)], note: Option<&str>| DeskAction::Read {
         item,
@@ -315,14 +315,14 @@ fn two_people_hear_a_report_and_one_ends_the_call_for_both() {
     };
     room.act(
         2,
-        read(call_id.id, &[("attendees", 41), ("biden", 12)], None),
+        read(listen_item.id, &[("attendees", 41), ("biden", 12)], None),
     );
     room.act(
         1,
         read(call, &[("attendees", 41), ("biden", 21)], Some("a note")),
     );
-    for (person, item) in [(1, call), (2, call_id.id)] {
-        let item_view = room.item(person).unwrap();
+    for (person, item) in [(1, call), (2, listen_item.id)] {
+        let item_view = room.item_of(person).unwrap();
         assert_eq!((item_view.id, item_view.to_sign), (item, None));
         assert_eq!(item_view.differs_in, ["biden"]);
     }
@@ -335,8 +335,8 @@ fn two_people_hear_a_report_and_one_ends_the_call_for_both() {
             Some("a better note"),
         ),
     );
-    assert_eq!(room.item(1).unwrap().to_sign, None);
-    let item_view = room.item(2).unwrap();
+    assert_eq!(room.item_of(1).unwrap().to_sign, None);
+    let item_view = room.item_of(2).unwrap();
     assert_eq!(item_view.to_sign.as_deref(), Some("a better note"));
     assert!(item_view.differs_in.is_empty());
 
@@ -347,13 +347,13 @@ fn two_people_hear_a_report_and_one_ends_the_call_for_both() {
         room.act(
             2,
             DeskAction::End {
-                item: call_id.id,
+                item: listen_item.id,
                 ending
             }
         ),
         DONE
     );
-    assert_eq!((room.item(1), room.item(2)), (None, None));
+    assert_eq!((room.item_of(1), room.item_of(2)), (None, None));
     assert_eq!(room.view().queues().unwrap()[0].ended, 1);
 }
 
@@ -362,25 +362,25 @@ fn a_call_back_keeps_its_place_and_a_supervisor_gets_what_is_handed_over() {
     let mut room = Room::with(&[(1, Role::Operator), (2, Role::Supervisor)]);
     room.sign_in(1);
     room.sign_in(2);
-    room.wants_a_call(0);
-    room.passes(1);
-    room.wants_a_call(1);
-    let first = room.next(1, Queue::Calls).unwrap().id;
+    room.request_call(0);
+    room.advance_seconds(1);
+    room.request_call(1);
+    let first = room.take_next(1, Queue::Calls).unwrap().id;
     let later = DeskAction::Later {
         item: first,
         minutes: 2,
     };
     assert_eq!(room.act(1, later), DONE);
-    let second = room.next(1, Queue::Calls).unwrap().id;
+    let second = room.take_next(1, Queue::Calls).unwrap().id;
     assert_ne!(first, second);
-    let over = DeskAction::HandOver {
+    let hand_over = DeskAction::HandOver {
         item: second,
         why: "she wants to speak with somebody".to_owned(),
     };
-    assert_eq!(room.act(1, over), DONE);
-    room.passes(130);
-    assert_eq!(room.next(1, Queue::Calls).unwrap().id, first);
-    let handed = room.next(2, Queue::Calls).unwrap();
-    assert_eq!(handed.id, second);
-    assert_eq!(handed.remarks[0].by, "Person 1");
+    assert_eq!(room.act(1, hand_over), DONE);
+    room.advance_seconds(130);
+    assert_eq!(room.take_next(1, Queue::Calls).unwrap().id, first);
+    let supervisor_item = room.take_next(2, Queue::Calls).unwrap();
+    assert_eq!(supervisor_item.id, second);
+    assert_eq!(supervisor_item.remarks[0].by, "Person 1");
 }

@@ -7,7 +7,7 @@ use headquarters::{
     DeskAction, DeskReply, Ending, ItemContent, ItemId, ListedChair, Queue, Refusal, Role,
 };
 use receipt::Leaf;
-use receipt::leaf::{self, Enrol, Place, StatedReason};
+use receipt::leaf::{self, Enrol, KeyPurpose, StatedReason};
 use testkit::Person;
 use tlog::{KeyName, SignerKey, b64};
 
@@ -22,16 +22,16 @@ fn room() -> Room {
         (2, Role::Operator),
         (3, Role::Operator),
     ];
-    let mut room = Room::guarded(&people);
+    let mut room = Room::with_current_rules(&people);
     for (person, _) in people {
         room.sign_in(person);
     }
     room
 }
 
-fn listed(room: &Room, place: usize, phone: &str, ends: Option<u64>) -> ListedChair {
+fn listed_chair(room: &Room, unit_index: usize, phone: &str, ends: Option<u64>) -> ListedChair {
     ListedChair {
-        unit: room.unit(place).to_string(),
+        unit: room.unit(unit_index).to_string(),
         people: vec![ChairContact {
             name: "Ana Núñez".to_owned(),
             phone: phone.to_owned(),
@@ -40,16 +40,21 @@ fn listed(room: &Room, place: usize, phone: &str, ends: Option<u64>) -> ListedCh
     }
 }
 
-fn list(room: &mut Room, time: u64, chairs: Vec<ListedChair>) -> DeskReply {
+fn apply_list(room: &mut Room, time: u64, chairs: Vec<ListedChair>) -> DeskReply {
     let registrar = room.fixture.key(&Person::Staff(leaf::Role::Registrar, 1));
-    list_by(room, time, chairs, &registrar)
+    apply_list_by(room, time, chairs, &registrar)
 }
 
-fn list_by(room: &mut Room, time: u64, chairs: Vec<ListedChair>, key: &SignerKey) -> DeskReply {
-    room.apply(&command(room, time, chairs, key))
+fn apply_list_by(
+    room: &mut Room,
+    time: u64,
+    chairs: Vec<ListedChair>,
+    key: &SignerKey,
+) -> DeskReply {
+    room.apply(&list_command(room, time, chairs, key))
 }
 
-fn command(room: &Room, time: u64, chairs: Vec<ListedChair>, key: &SignerKey) -> Command {
+fn list_command(room: &Room, time: u64, chairs: Vec<ListedChair>, key: &SignerKey) -> Command {
     let content = ChairList {
         election: room.fixture.election.to_string(),
         genesis: b64::encode_hash(&room.fixture.genesis()),
@@ -65,13 +70,13 @@ fn command(room: &Room, time: u64, chairs: Vec<ListedChair>, key: &SignerKey) ->
 fn list_of_chairs_reads_no_other_units_or_keys() {
     let room = room();
     let registrar = room.fixture.key(&Person::Staff(leaf::Role::Registrar, 1));
-    let chairs = (0..10).map(|place| listed(&room, place, "515 555 0100", None));
-    let command = command(&room, room.now, chairs.collect(), &registrar);
+    let chairs = (0..10).map(|index| listed_chair(&room, index, "515 555 0100", None));
+    let command = list_command(&room, room.now, chairs.collect(), &registrar);
     assert_eq!(room.rows_scanned(&command), 1);
 }
 
-fn chair(room: &Room, place: usize) -> ChairView {
-    let unit = room.unit(place).to_string();
+fn chair_view(room: &Room, unit_index: usize) -> ChairView {
+    let unit = room.unit(unit_index).to_string();
     let chairs = room.view().chairs().unwrap();
     chairs.into_iter().find(|chair| chair.unit == unit).unwrap()
 }
@@ -88,7 +93,7 @@ pub(crate) fn enrol(room: &mut Room, person: u32) -> SignerKey {
     );
     let enrol = Enrol {
         header: room.fixture.header(&name),
-        place: Place::Role(leaf::Role::Operator),
+        purpose: KeyPurpose::Role(leaf::Role::Operator),
         key: key.verifier().clone(),
         replaces: None,
         reason: StatedReason::parse("works here").unwrap(),
@@ -111,9 +116,9 @@ fn message(room: &Room, to: Addressees, text: &str, key: &SignerKey) -> DeskActi
     }
 }
 
-fn tells(room: &mut Room, place: usize, practised: bool, read: u64) {
+fn send_progress(room: &mut Room, unit_index: usize, practised: bool, read: u64) {
     assert_eq!(
-        room.chair(place, ChairRequestKind::Progress { practised, read }),
+        room.send_wish(unit_index, ChairRequestKind::Progress { practised, read }),
         DONE
     );
 }
@@ -122,10 +127,13 @@ fn tells(room: &mut Room, place: usize, practised: bool, read: u64) {
 fn nodes_of_older_rules_refuse_everything_about_chairs() {
     let mut room = Room::with(&[(1, Role::Supervisor)]);
     room.sign_in(1);
-    let before = room.rows();
-    let own = listed(&room, 0, "515 555 0101", None);
+    let before = room.rows_text();
+    let entry = listed_chair(&room, 0, "515 555 0101", None);
     let now = room.now;
-    assert_eq!(refused(list(&mut room, now, vec![own])).code(), "malformed");
+    assert_eq!(
+        refused(apply_list(&mut room, now, vec![entry])).code(),
+        "malformed"
+    );
     let progress = ChairRequestKind::Progress {
         practised: true,
         read: 0,
@@ -134,48 +142,48 @@ fn nodes_of_older_rules_refuse_everything_about_chairs() {
         question: "Where?".to_owned(),
     };
     for wish in [progress, question] {
-        assert_eq!(refused(room.chair(0, wish)).code(), "malformed");
+        assert_eq!(refused(room.send_wish(0, wish)).code(), "malformed");
     }
     let units = vec![room.unit(0).to_string()];
     assert_eq!(
         refused(room.act(1, DeskAction::CallChairs { units })).code(),
         "malformed"
     );
-    assert_eq!(room.rows(), before);
+    assert_eq!(room.rows_text(), before);
 }
 
 #[test]
 fn a_registrars_list_says_whom_to_call_and_a_later_one_stays() {
     let mut room = room();
     let now = room.now;
-    let own = listed(&room, 0, "515 555 0101", None);
+    let entry = listed_chair(&room, 0, "515 555 0101", None);
     let stranger = room.fixture.key(&Person::Staff(leaf::Role::Operator, 1));
-    let unsigned = list_by(&mut room, now, vec![own.clone()], &stranger);
-    assert_eq!(refused(unsigned), Refusal::BadSignature);
-    assert_eq!(list(&mut room, now, vec![own.clone()]), DONE);
-    let other = listed(&room, 1, "515 555 0102", None);
-    assert_eq!(list(&mut room, now + 1, vec![other]), DONE);
+    let stranger_reply = apply_list_by(&mut room, now, vec![entry.clone()], &stranger);
+    assert_eq!(refused(stranger_reply), Refusal::BadSignature);
+    assert_eq!(apply_list(&mut room, now, vec![entry.clone()]), DONE);
+    let other = listed_chair(&room, 1, "515 555 0102", None);
+    assert_eq!(apply_list(&mut room, now + 1, vec![other]), DONE);
     assert_eq!(
-        chair(&room, 0).people,
-        own.people,
+        chair_view(&room, 0).people,
+        entry.people,
         "another part of the list"
     );
 
-    let earlier = listed(&room, 1, "515 555 9999", None);
+    let earlier = listed_chair(&room, 1, "515 555 9999", None);
     assert_eq!(
-        refused(list(&mut room, now, vec![earlier])).code(),
+        refused(apply_list(&mut room, now, vec![earlier])).code(),
         "malformed"
     );
-    assert_eq!(chair(&room, 1).people[0].phone, "515 555 0102");
+    assert_eq!(chair_view(&room, 1).people[0].phone, "515 555 0102");
 
-    let gone = ListedChair {
+    let empty_entry = ListedChair {
         people: Vec::new(),
-        ..own
+        ..entry
     };
-    assert_eq!(list(&mut room, now + 2, vec![gone]), DONE);
-    assert!(chair(&room, 0).people.is_empty());
+    assert_eq!(apply_list(&mut room, now + 2, vec![empty_entry]), DONE);
+    assert!(chair_view(&room, 0).people.is_empty());
     assert!(
-        !format!("{:?}", chair(&room, 1)).contains("555"),
+        !format!("{:?}", chair_view(&room, 1)).contains("555"),
         "a number in a log"
     );
 }
@@ -187,44 +195,44 @@ fn a_chair_is_late_45_minutes_after_the_end() {
     let ends = room.now + 10 * MINUTE * 1_000;
     let now = room.now;
     let chairs = vec![
-        listed(&room, 0, "515 555 0101", Some(ends)),
-        listed(&room, 1, "515 555 0102", Some(ends)),
-        listed(&room, 2, "515 555 0103", None),
+        listed_chair(&room, 0, "515 555 0101", Some(ends)),
+        listed_chair(&room, 1, "515 555 0102", Some(ends)),
+        listed_chair(&room, 2, "515 555 0103", None),
     ];
-    assert_eq!(list(&mut room, now, chairs), DONE);
-    room.reports(1);
-    room.passes(54 * MINUTE);
-    assert!(!chair(&room, 0).late);
-    room.passes(MINUTE);
-    let late: Vec<bool> = (0..3).map(|place| chair(&room, place).late).collect();
+    assert_eq!(apply_list(&mut room, now, chairs), DONE);
+    room.record_report(1);
+    room.advance_seconds(54 * MINUTE);
+    assert!(!chair_view(&room, 0).late);
+    room.advance_seconds(MINUTE);
+    let late: Vec<bool> = (0..3).map(|index| chair_view(&room, index).late).collect();
     assert_eq!(late, [true, false, false]);
-    assert!(chair(&room, 1).reported);
+    assert!(chair_view(&room, 1).reported);
 }
 
 #[test]
 fn a_late_chair_becomes_one_call_and_is_in_one_pair_of_hands() {
     let mut room = room();
     let now = room.now;
-    let own = listed(&room, 0, "515 555 0101", None);
-    assert_eq!(list(&mut room, now, vec![own.clone()]), DONE);
+    let entry = listed_chair(&room, 0, "515 555 0101", None);
+    assert_eq!(apply_list(&mut room, now, vec![entry.clone()]), DONE);
     let call = DeskAction::CallChairs {
-        units: vec![own.unit.clone()],
+        units: vec![entry.unit.clone()],
     };
-    let made = room.act(2, call.clone());
-    assert_eq!(room.act(3, call), made, "the same call again");
-    assert_eq!(chair(&room, 0).call.unwrap().by, None);
+    let call_reply = room.act(2, call.clone());
+    assert_eq!(room.act(3, call), call_reply, "the same call again");
+    assert_eq!(chair_view(&room, 0).call.unwrap().by, None);
 
-    let taken = room.next(2, Queue::Calls).unwrap();
+    let taken = room.take_next(2, Queue::Calls).unwrap();
     assert_eq!(
         DeskReply::Done {
             item: Some(taken.id)
         },
-        made
+        call_reply
     );
-    assert_eq!(taken.chair.unwrap().people, own.people);
-    assert_eq!(room.next(3, Queue::Calls), None);
+    assert_eq!(taken.chair.unwrap().people, entry.people);
+    assert_eq!(room.take_next(3, Queue::Calls), None);
     assert_eq!(
-        chair(&room, 0).call.unwrap().by.as_deref(),
+        chair_view(&room, 0).call.unwrap().by.as_deref(),
         Some("Person 2")
     );
     let unknown = DeskAction::CallChairs {
@@ -236,46 +244,46 @@ fn a_late_chair_becomes_one_call_and_is_in_one_pair_of_hands() {
 #[test]
 fn call_to_a_late_chair_ends_with_her_report_unless_she_wants_it() {
     let mut room = room();
-    let units = [0, 1].map(|place| room.unit(place).to_string()).into();
+    let units = [0, 1].map(|index| room.unit(index).to_string()).into();
     room.act(2, DeskAction::CallChairs { units });
-    room.wants_a_call(1);
-    room.reports(0);
-    room.reports(1);
-    let waiting = room.next(2, Queue::Calls).unwrap();
+    room.request_call(1);
+    room.record_report(0);
+    room.record_report(1);
+    let waiting = room.take_next(2, Queue::Calls).unwrap();
     assert_eq!(waiting.unit, Some(room.unit(1).to_string()));
-    assert_eq!(room.next(3, Queue::Calls), None);
+    assert_eq!(room.take_next(3, Queue::Calls), None);
 }
 
 #[test]
 fn her_page_tells_that_her_card_was_opened_and_that_she_has_practised() {
     let mut room = room();
     assert_eq!(
-        (chair(&room, 0).opened, chair(&room, 0).practised),
+        (chair_view(&room, 0).opened, chair_view(&room, 0).practised),
         (None, None)
     );
     let opened = room.now;
-    tells(&mut room, 0, false, 0);
-    room.passes(MINUTE);
-    tells(&mut room, 0, true, 0);
+    send_progress(&mut room, 0, false, 0);
+    room.advance_seconds(MINUTE);
+    send_progress(&mut room, 0, true, 0);
     let practised = room.now;
-    room.passes(MINUTE);
-    tells(&mut room, 0, false, 0);
-    let view = chair(&room, 0);
+    room.advance_seconds(MINUTE);
+    send_progress(&mut room, 0, false, 0);
+    let view = chair_view(&room, 0);
     assert_eq!(
         (view.opened, view.practised),
         (Some(opened), Some(practised))
     );
     // A later list does not change this.
     let now = room.now;
-    let own = listed(&room, 0, "515 555 0101", None);
-    assert_eq!(list(&mut room, now, vec![own]), DONE);
-    assert_eq!(chair(&room, 0).practised, Some(practised));
+    let entry = listed_chair(&room, 0, "515 555 0101", None);
+    assert_eq!(apply_list(&mut room, now, vec![entry]), DONE);
+    assert_eq!(chair_view(&room, 0).practised, Some(practised));
 }
 
 #[test]
 fn a_supervisor_writes_to_chairs_with_a_key_that_registrars_have_let_in() {
     let mut room = room();
-    room.reports(0);
+    room.record_report(0);
     let to_all =
         |room: &Room, key: &SignerKey| message(room, Addressees::All, "We begin at 7.", key);
     let stranger = room.fixture.key(&Person::Staff(leaf::Role::Operator, 1));
@@ -285,17 +293,27 @@ fn a_supervisor_writes_to_chairs_with_a_key_that_registrars_have_let_in() {
         Refusal::BadSignature,
         "another person's key"
     );
-    let sam = enrol(&mut room, 1);
-    let ana = enrol(&mut room, 2);
-    let act = to_all(&room, &ana);
+    let supervisor_key = enrol(&mut room, 1);
+    let operator_key = enrol(&mut room, 2);
+    let act = to_all(&room, &operator_key);
     assert_eq!(refused(room.act(2, act)), Refusal::NotYours, "an operator");
-    let act = message(&room, Addressees::All, "left \u{202e}right", &sam);
+    let act = message(
+        &room,
+        Addressees::All,
+        "left \u{202e}right",
+        &supervisor_key,
+    );
     assert_eq!(refused(room.act(1, act)).code(), "malformed");
 
-    let act = to_all(&room, &sam);
+    let act = to_all(&room, &supervisor_key);
     assert_eq!(room.act(1, act.clone()), DONE);
     assert_eq!(room.act(1, act), DONE, "once, however often it comes");
-    let act = message(&room, Addressees::NotReported, "Please report.", &sam);
+    let act = message(
+        &room,
+        Addressees::NotReported,
+        "Please report.",
+        &supervisor_key,
+    );
     assert_eq!(room.act(1, act), DONE);
     let messages = room.view().messages().unwrap();
     let sent = &messages.sent;
@@ -309,8 +327,8 @@ fn a_supervisor_writes_to_chairs_with_a_key_that_registrars_have_let_in() {
     assert_eq!(sent[0].enrolment.len(), 64);
     assert_eq!(messages.unread_by(room.unit(0).as_str()).count(), 1);
 
-    tells(&mut room, 0, false, 1);
-    tells(&mut room, 1, false, 2);
+    send_progress(&mut room, 0, false, 1);
+    send_progress(&mut room, 1, false, 2);
     let read = room.view().broadcasts().unwrap();
     let read: Vec<_> = read
         .iter()
@@ -324,16 +342,16 @@ fn a_supervisor_writes_to_chairs_with_a_key_that_registrars_have_let_in() {
 #[test]
 fn a_chairs_question_is_answered_on_her_page_by_the_volunteer_who_took_it() {
     let mut room = room();
-    let ana = enrol(&mut room, 2);
+    let operator_key = enrol(&mut room, 2);
     let question = "May we begin late?".to_owned();
-    let open_question = room.chair(
+    let reply = room.send_wish(
         0,
         ChairRequestKind::Answer {
             question: question.clone(),
         },
     );
     assert!(matches!(
-        open_question,
+        reply,
         DeskReply::Done {
             item: Some(ItemId(_))
         }
@@ -349,17 +367,20 @@ fn a_chairs_question_is_answered_on_her_page_by_the_volunteer_who_took_it() {
             room,
             Addressees::Unit(unit.clone()),
             "Yes, until 7:30.",
-            &ana,
+            &operator_key,
         )
     };
     let act = answer(&room);
     assert_eq!(refused(room.act(2, act)), Refusal::NotYours, "not in hand");
-    let item = room.next(2, Queue::Calls).unwrap();
+    let item = room.take_next(2, Queue::Calls).unwrap();
     assert_eq!(item.asked, [question]);
     let act = answer(&room);
     assert_eq!(room.act(2, act), DONE);
-    assert_eq!(room.item(2), None);
-    assert_eq!(room.ended()[0].end.as_ref().unwrap().how, Ending::Settled);
+    assert_eq!(room.item_of(2), None);
+    assert_eq!(
+        room.ended_items()[0].end.as_ref().unwrap().how,
+        Ending::Settled
+    );
     assert_eq!(
         room.view().messages().unwrap().sent[0].to,
         BTreeSet::from([unit.clone()])
@@ -370,21 +391,21 @@ fn a_chairs_question_is_answered_on_her_page_by_the_volunteer_who_took_it() {
 #[test]
 fn an_answer_does_not_end_a_call_that_she_wants_as_well() {
     let mut room = room();
-    let ana = enrol(&mut room, 2);
-    room.wants_a_call(0);
-    room.chair(
+    let operator_key = enrol(&mut room, 2);
+    room.request_call(0);
+    room.send_wish(
         0,
         ChairRequestKind::Answer {
             question: "Where?".to_owned(),
         },
     );
-    let item = room.next(2, Queue::Calls).unwrap();
+    let item = room.take_next(2, Queue::Calls).unwrap();
     assert!(matches!(&item.matter, ItemContent::Call { phone, .. } if !phone.is_empty()));
     let act = message(
         &room,
         Addressees::Unit(room.unit(0).to_string()),
         "Here.",
-        &ana,
+        &operator_key,
     );
     assert_eq!(
         room.act(2, act),
@@ -392,13 +413,13 @@ fn an_answer_does_not_end_a_call_that_she_wants_as_well() {
             item: Some(item.id)
         }
     );
-    let item = room.item(2).unwrap();
+    let item = room.item_of(2).unwrap();
     assert!(item.asked.is_empty());
 }
 
 fn ask(room: &mut Room, question: &str) {
     let question = question.to_owned();
-    room.chair(0, ChairRequestKind::Answer { question });
+    room.send_wish(0, ChairRequestKind::Answer { question });
 }
 
 /// The chair's unanswered questions, as her page shows them.
@@ -411,13 +432,13 @@ fn waiting_questions(room: &Room) -> Vec<String> {
 fn question_that_comes_during_a_task_outlasts_its_answer_and_its_end() {
     for is_answered in [true, false] {
         let mut room = room();
-        let ana = enrol(&mut room, 2);
+        let operator_key = enrol(&mut room, 2);
         ask(&mut room, "When?");
-        let item = room.next(2, Queue::Calls).unwrap().id;
+        let item = room.take_next(2, Queue::Calls).unwrap().id;
         ask(&mut room, "We found 20 more ballots.");
         let act = if is_answered {
             let to = Addressees::Unit(room.unit(0).to_string());
-            message(&room, to, "At ten.", &ana)
+            message(&room, to, "At ten.", &operator_key)
         } else {
             let ending = Ending::Settled;
             DeskAction::End { item, ending }
@@ -430,11 +451,11 @@ fn question_that_comes_during_a_task_outlasts_its_answer_and_its_end() {
 #[test]
 fn question_outlasts_a_cancelled_call() {
     let mut room = room();
-    room.wants_a_call(0);
+    room.request_call(0);
     ask(&mut room, "Is my sheet valid?");
     let unit = room.unit(0).to_string();
     assert!(!room.view().calls().unwrap()[&unit].only_written);
-    room.chair(0, ChairRequestKind::NoCall);
+    room.send_wish(0, ChairRequestKind::NoCall);
     assert_eq!(waiting_questions(&room), ["Is my sheet valid?"]);
     assert!(room.view().calls().unwrap()[&unit].only_written);
 }

@@ -2,7 +2,7 @@
 
 use caucus::{Cell, ColumnId, Slot};
 use headquarters::{ChairRequestKind, Command, DeskAction, DeskReply, Forget, Mail, Refusal, Role};
-use receipt::leaf::{Answer as Reply, Answered, ClaimedCell, Close, Dispute, StatedReason};
+use receipt::leaf::{Answer as Reply, ClaimedCell, Close, Dispute, StatedReason, YesNo};
 use receipt::{Leaf, leaf};
 use testkit::Person;
 use tlog::{SignerKey, b64, sha256};
@@ -17,7 +17,7 @@ fn room() -> Room {
     room.raise_rule_level();
     room.sign_in(1);
     room.sign_in(2);
-    room.wants_a_call(0);
+    room.request_call(0);
     let mail = Mail {
         hash: b64::encode_hash(&sha256(b"mail")),
         sender: "Ana ana@example.org".to_owned(),
@@ -40,9 +40,9 @@ fn room() -> Room {
         practised: true,
         read: 0,
     };
-    assert_eq!(room.chair(1, progress), DONE);
+    assert_eq!(room.send_wish(1, progress), DONE);
     let images = vec![headquarters::ImageInfo::of("image/jpeg", b"another")];
-    room.chair(1, ChairRequestKind::Photo { images });
+    room.send_wish(1, ChairRequestKind::Photo { images });
     room
 }
 
@@ -84,8 +84,8 @@ fn two_registrars_delete_what_is_known_of_people_once() {
     let mut room = room();
     close(&mut room);
     assert_eq!(refused(forget(&mut room, 1, &[1])), Refusal::BadSignature);
-    let before = room.rows();
-    for known in [
+    let before = room.rows_text();
+    for personal_data in [
         "515 555 0000",
         "ana@example.org",
         "Person 2",
@@ -93,10 +93,10 @@ fn two_registrars_delete_what_is_known_of_people_once() {
         "her daughter answers",
         "work/chair/",
     ] {
-        assert!(before.contains(known), "{known}");
+        assert!(before.contains(personal_data), "{personal_data}");
     }
     assert_eq!(forget(&mut room, 1, &[1, 2]), DONE);
-    let after = room.rows();
+    let after = room.rows_text();
     let keys: Vec<&str> = after
         .lines()
         .filter_map(|row| row.split(' ').next())
@@ -109,12 +109,12 @@ fn two_registrars_delete_what_is_known_of_people_once() {
 
     // The answer may be lost, so the request can be sent again. It does not delete data that came
     // later.
-    room.wants_a_call(0);
+    room.request_call(0);
     assert_eq!(forget(&mut room, 1, &[1, 2]), DONE);
-    assert!(room.rows().contains("515 555 0000"));
+    assert!(room.rows_text().contains("515 555 0000"));
     assert_eq!(refused(forget(&mut room, 3, &[1, 2])).code(), "malformed");
     assert_eq!(forget(&mut room, 2, &[2, 1]), DONE);
-    assert!(!room.rows().contains("515 555 0000"));
+    assert!(!room.rows_text().contains("515 555 0000"));
 }
 
 #[test]
@@ -145,15 +145,15 @@ fn nothing_is_deleted_while_the_election_or_a_dispute_is_open() {
         reason: reason(),
     };
     let observer = Person::Staff(leaf::Role::Observer, 1);
-    let to = room.record(&Leaf::Dispute(dispute), &[observer]);
+    let dispute_hash = room.record(&Leaf::Dispute(dispute), &[observer]);
     let refusal = refused(forget(&mut room, 1, &[1, 2]));
     assert!(refusal.to_string().contains("dispute"), "{refusal}");
-    assert!(room.rows().contains("ana@example.org"));
+    assert!(room.rows_text().contains("ana@example.org"));
 
     let answer = Reply {
         header: room.fixture.header("answer"),
-        to,
-        upheld: Answered::No,
+        to: dispute_hash,
+        upheld: YesNo::No,
         reason: reason(),
     };
     room.record(

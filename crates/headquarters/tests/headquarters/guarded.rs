@@ -12,7 +12,7 @@ use crate::room::{Room, refused, session};
 const DONE: DeskReply = DeskReply::Done { item: None };
 
 /// The request of a desk without a card, sent from this address.
-fn knock(person: u32, name: &str, address: &str) -> Command {
+fn ask_admission(person: u32, name: &str, address: &str) -> Command {
     Command::AskAdmission {
         session: session(person),
         station: format!("desk {person}"),
@@ -38,9 +38,9 @@ fn security_key(id: &str) -> String {
 
 #[test]
 fn a_supervisor_lets_in_operators_and_reviewers_and_no_supervisor() {
-    let mut room = Room::guarded(&[(1, Role::Supervisor)]);
+    let mut room = Room::with_current_rules(&[(1, Role::Supervisor)]);
     room.sign_in(1);
-    room.apply(&knock(3, "Zoë", "192.0.2.7"));
+    room.apply(&ask_admission(3, "Zoë", "192.0.2.7"));
     for role in [Role::Supervisor, Role::Mailbox] {
         let refusal = refused(room.act(1, admit(3, role)));
         assert!(
@@ -54,10 +54,10 @@ fn a_supervisor_lets_in_operators_and_reviewers_and_no_supervisor() {
 
 #[test]
 fn admit_gives_a_returning_guest_her_number_and_role() {
-    let mut room = Room::guarded(&[(1, Role::Supervisor)]);
+    let mut room = Room::with_current_rules(&[(1, Role::Supervisor)]);
     room.sign_in(1);
     for (desk, name) in [(3, "Nina New"), (4, "nina  new"), (5, "Nina Other")] {
-        room.apply(&knock(desk, name, "192.0.2.7"));
+        room.apply(&ask_admission(desk, name, "192.0.2.7"));
     }
     assert_eq!(room.act(1, admit(3, Role::Operator)), DONE);
     let refusal = refused(room.act(1, admit(4, Role::Reviewer)));
@@ -73,46 +73,55 @@ fn admit_gives_a_returning_guest_her_number_and_role() {
 
 #[test]
 fn the_room_does_not_show_the_code_that_a_person_has_to_say() {
-    let mut room = Room::guarded(&[(1, Role::Supervisor)]);
-    room.apply(&knock(3, "Zoë", "192.0.2.7"));
-    let doors = room.view().admission_requests().unwrap();
+    let mut room = Room::with_current_rules(&[(1, Role::Supervisor)]);
+    room.apply(&ask_admission(3, "Zoë", "192.0.2.7"));
+    let requests = room.view().admission_requests().unwrap();
     assert_eq!(
-        (doors[0].name.as_str(), doors[0].code.as_str()),
+        (requests[0].name.as_str(), requests[0].code.as_str()),
         ("Zoë", "")
     );
 }
 
 #[test]
 fn one_address_cannot_take_the_places_of_all_who_wait() {
-    let mut room = Room::guarded(&[(1, Role::Supervisor)]);
+    let mut room = Room::with_current_rules(&[(1, Role::Supervisor)]);
     room.sign_in(1);
     for person in 100..120 {
-        assert_eq!(room.apply(&knock(person, "Somebody", "192.0.2.7")), DONE);
+        assert_eq!(
+            room.apply(&ask_admission(person, "Somebody", "192.0.2.7")),
+            DONE
+        );
     }
-    let refusal = refused(room.apply(&knock(120, "Somebody", "192.0.2.7")));
+    let refusal = refused(room.apply(&ask_admission(120, "Somebody", "192.0.2.7")));
     assert!(refusal.to_string().contains("waiting already"), "{refusal}");
-    assert_eq!(room.apply(&knock(121, "Zoë", "192.0.2.8")), DONE);
+    assert_eq!(room.apply(&ask_admission(121, "Zoë", "192.0.2.8")), DONE);
     assert_eq!(room.act(1, admit(100, Role::Operator)), DONE);
-    assert_eq!(room.apply(&knock(120, "Somebody", "192.0.2.7")), DONE);
+    assert_eq!(
+        room.apply(&ask_admission(120, "Somebody", "192.0.2.7")),
+        DONE
+    );
 }
 
 #[test]
 fn a_stranger_cannot_turn_the_words_beside_a_name_around() {
-    let mut room = Room::guarded(&[]);
-    let refusal = refused(room.apply(&knock(3, "Zoë \u{202e}rotarepo", "192.0.2.7")));
+    let mut room = Room::with_current_rules(&[]);
+    let refusal = refused(room.apply(&ask_admission(3, "Zoë \u{202e}rotarepo", "192.0.2.7")));
     assert!(refusal.to_string().contains("direction"), "{refusal}");
-    assert_eq!(room.apply(&knock(3, "ליאת =1+1", "192.0.2.7")), DONE);
+    assert_eq!(
+        room.apply(&ask_admission(3, "ליאת =1+1", "192.0.2.7")),
+        DONE
+    );
 }
 
 #[test]
 fn supervisors_see_who_admitted_and_who_dismissed_whom_and_when() {
-    let mut room = Room::guarded(&[(1, Role::Supervisor), (2, Role::Supervisor)]);
+    let mut room = Room::with_current_rules(&[(1, Role::Supervisor), (2, Role::Supervisor)]);
     room.sign_in(1);
     room.sign_in(2);
-    room.apply(&knock(3, "Zoë", "192.0.2.7"));
+    room.apply(&ask_admission(3, "Zoë", "192.0.2.7"));
     let admitted_at = room.now;
     assert_eq!(room.act(1, admit(3, Role::Operator)), DONE);
-    room.passes(60);
+    room.advance_seconds(60);
     let guest = PersonNumber(10_001);
     assert_eq!(room.act(2, DeskAction::Dismiss { person: guest }), DONE);
     let decision = |supervisor: u32, at| {
@@ -134,36 +143,37 @@ fn supervisors_see_who_admitted_and_who_dismissed_whom_and_when() {
 
 #[test]
 fn a_session_ends_when_nobody_is_there_and_its_item_goes_to_the_next() {
-    let mut room = Room::guarded(&[(1, Role::Operator), (2, Role::Operator), (3, Role::Mailbox)]);
+    let mut room =
+        Room::with_current_rules(&[(1, Role::Operator), (2, Role::Operator), (3, Role::Mailbox)]);
     for person in 1..=3 {
         room.sign_in(person);
     }
-    room.wants_a_call(0);
-    let item = room.next(1, Queue::Calls).unwrap().id;
+    room.request_call(0);
+    let item = room.take_next(1, Queue::Calls).unwrap().id;
     let cells = [("attendees".to_owned(), "41".to_owned())].into();
     assert_eq!(room.act(1, DeskAction::Keep { item, cells }), DONE);
     // While a person reads a photograph, the page sends signs of life.
     for _ in 0..20 {
-        room.passes(45);
+        room.advance_seconds(45);
         assert_eq!(room.act(1, DeskAction::Stay), DONE);
     }
-    room.passes(300);
+    room.advance_seconds(300);
     assert_eq!(refused(room.act(1, DeskAction::Stay)), Refusal::SignedOut);
     assert_eq!(room.act(3, DeskAction::Stay), DONE, "a program");
     assert_eq!(room.view().signed_in(&session(1)).unwrap(), None);
     room.sign_in(2);
-    let taken = room.next(2, Queue::Calls).unwrap();
+    let taken = room.take_next(2, Queue::Calls).unwrap();
     assert_eq!(taken.id, item);
     assert_eq!(taken.typed.unwrap().cells["attendees"], "41");
 }
 
 #[test]
 fn decisions_about_people_and_keys_need_a_recent_pin() {
-    let mut room = Room::guarded(&[(1, Role::Supervisor), (2, Role::Operator)]);
+    let mut room = Room::with_current_rules(&[(1, Role::Supervisor), (2, Role::Operator)]);
     room.sign_in(1);
-    room.apply(&knock(3, "Zoë", "192.0.2.7"));
+    room.apply(&ask_admission(3, "Zoë", "192.0.2.7"));
     for _ in 0..4 {
-        room.passes(45);
+        room.advance_seconds(45);
         assert_eq!(room.act(1, DeskAction::Stay), DONE);
     }
     let credential = security_key("a2V5");
@@ -185,15 +195,15 @@ fn decisions_about_people_and_keys_need_a_recent_pin() {
         room.sign_in(1);
         let answer = room.act(1, act.clone());
         assert_eq!(answer, DONE, "{act:?}");
-        room.passes(180);
+        room.advance_seconds(180);
     }
 }
 
 #[test]
 fn five_wrong_pins_lock_a_card_for_longer_each_time_until_a_supervisor_unlocks_it() {
-    let mut room = Room::guarded(&[(1, Role::Operator), (2, Role::Supervisor)]);
+    let mut room = Room::with_current_rules(&[(1, Role::Operator), (2, Role::Supervisor)]);
     room.sign_in(1);
-    let locks = |room: &mut Room| {
+    let lock_card = |room: &mut Room| {
         for left in (1..5).rev() {
             let answer = room.sign_in_with(1, "9999", "a tablet");
             assert_eq!(refused(answer), Refusal::WrongPin { left });
@@ -204,29 +214,29 @@ fn five_wrong_pins_lock_a_card_for_longer_each_time_until_a_supervisor_unlocks_i
         };
         seconds
     };
-    let mut lasted = Vec::new();
+    let mut lock_minutes = Vec::new();
     for _ in 0..8 {
-        let seconds = locks(&mut room);
-        lasted.push(seconds / 60);
-        room.passes(seconds - 1);
+        let seconds = lock_card(&mut room);
+        lock_minutes.push(seconds / 60);
+        room.advance_seconds(seconds - 1);
         let answer = room.sign_in_with(1, "1234", "a tablet");
         assert_eq!(refused(answer), Refusal::Locked { seconds: 1 });
-        room.passes(1);
+        room.advance_seconds(1);
     }
-    assert_eq!(lasted, [1, 2, 4, 8, 16, 32, 60, 60]);
-    locks(&mut room);
+    assert_eq!(lock_minutes, [1, 2, 4, 8, 16, 32, 60, 60]);
+    lock_card(&mut room);
     let locked = room.view().staff().unwrap()[0].locked_seconds;
     assert_eq!(locked, Some(3600));
     room.sign_in(2);
     let person = PersonNumber(1);
     assert_eq!(room.act(2, DeskAction::Unlock { person }), DONE);
     assert_eq!(room.sign_in_with(1, "1234", "a tablet"), DONE);
-    assert_eq!(locks(&mut room), 60, "a right PIN forgives");
+    assert_eq!(lock_card(&mut room), 60, "a right PIN forgives");
 }
 
 #[test]
 fn one_lost_security_key_is_removed_and_the_others_stay() {
-    let mut room = Room::guarded(&[(1, Role::Operator)]);
+    let mut room = Room::with_current_rules(&[(1, Role::Operator)]);
     room.sign_in(1);
     for id in ["b25l", "dHdv"] {
         let credential = security_key(id);
@@ -249,8 +259,8 @@ fn one_lost_security_key_is_removed_and_the_others_stay() {
 fn before_the_rules_change_nothing_of_this_holds() {
     let mut room = Room::with(&[(1, Role::Supervisor), (2, Role::Operator)]);
     room.sign_in(1);
-    room.passes(3600);
-    room.apply(&knock(3, "Zoë", "192.0.2.7"));
+    room.advance_seconds(3600);
+    room.apply(&ask_admission(3, "Zoë", "192.0.2.7"));
     assert_eq!(room.act(1, admit(3, Role::Supervisor)), DONE);
     let guest = room.view().person(PersonNumber(10_001)).unwrap().unwrap();
     assert_eq!(guest.admission, None);
@@ -266,16 +276,16 @@ fn before_the_rules_change_nothing_of_this_holds() {
     for _ in 0..5 {
         room.sign_in_with(2, "9999", "a tablet");
     }
-    room.passes(36_000);
+    room.advance_seconds(36_000);
     let answer = room.sign_in_with(2, "1234", "a tablet");
     assert_eq!(refused(answer), Refusal::WrongPin { left: 0 });
 }
 
 #[test]
 fn somebody_without_a_card_comes_back_with_the_one_that_the_browser_has_drawn() {
-    let mut room = Room::guarded(&[(1, Role::Supervisor)]);
+    let mut room = Room::with_current_rules(&[(1, Role::Supervisor)]);
     room.sign_in(1);
-    room.apply(&knock(3, "Zoë", "192.0.2.7"));
+    room.apply(&ask_admission(3, "Zoë", "192.0.2.7"));
     assert_eq!(room.act(1, admit(3, Role::Operator)), DONE);
     let key = card_key(&VoucherCode::from_bytes([7; 10]))
         .verifier()

@@ -6,6 +6,7 @@ mod calls;
 mod chairs;
 #[cfg(test)]
 mod forget;
+/// Admission of guests, session timeouts and PIN locks.
 #[cfg(test)]
 mod guarded;
 #[cfg(test)]
@@ -20,6 +21,7 @@ mod publishers;
 mod readiness;
 #[cfg(test)]
 mod reviews;
+/// The headquarters that all these tests use.
 #[cfg(test)]
 mod room;
 #[cfg(test)]
@@ -30,6 +32,7 @@ mod shifts;
 mod supervision;
 #[cfg(test)]
 mod telephone;
+/// A simulated USB security key.
 #[cfg(test)]
 mod token;
 #[cfg(test)]

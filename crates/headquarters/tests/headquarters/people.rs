@@ -37,7 +37,7 @@ fn a_lost_card_ends_with_the_next_list_and_everything_signed_in_with_it() {
         card: ListedCard::Code(SecretHash::of_card("a new one")),
         signing: None,
     };
-    assert_eq!(room.list(vec![new]), DONE);
+    assert_eq!(room.apply_staff(vec![new]), DONE);
     assert_eq!(refused(room.act(1, DeskAction::Stay)), Refusal::SignedOut);
     let answer = room.sign_in_with(1, "1234", "desk");
     assert_eq!(refused(answer), Refusal::UnknownCard);
@@ -86,9 +86,9 @@ fn a_supervisor_lets_a_desk_in_by_its_code_and_nobody_else_does() {
     assert_eq!(refused(room.act(1, admit("483"))), Refusal::NoDoor);
     assert_eq!(room.act(1, admit("482")), DONE);
     assert_eq!(room.act(3, DeskAction::Stay), DONE);
-    let (person, place) = room.view().signed_in(&session(3)).unwrap().unwrap();
+    let (person, guest_session) = room.view().signed_in(&session(3)).unwrap().unwrap();
     assert_eq!(
-        (person.name.as_str(), place.station.as_str()),
+        (person.name.as_str(), guest_session.station.as_str()),
         ("Zoë", "desk 3")
     );
 }
@@ -117,12 +117,12 @@ fn a_supervisor_moves_people_and_sees_who_is_free() {
     let no_owners: Vec<String> = owners(&room);
     assert_eq!(no_owners, ["", "", ""]);
     assert_eq!(room.act(1, assign(&[2, 3])), DONE);
-    room.wants_a_call(0);
-    let item = room.next(2, Queue::Calls).unwrap().id;
+    room.request_call(0);
+    let item = room.take_next(2, Queue::Calls).unwrap().id;
     assert_eq!(owners(&room), ["Person 2", "Person 2, Person 3", ""]);
-    room.passes(100);
+    room.advance_seconds(100);
     room.act(2, DeskAction::Later { item, minutes: 5 });
-    room.passes(10);
+    room.advance_seconds(10);
     let free = room.view().staff().unwrap().into_iter();
     let free: Vec<_> = free
         .map(|one| (one.queue, one.item, one.for_seconds))
@@ -137,23 +137,23 @@ fn a_supervisor_moves_people_and_sees_who_is_free() {
 #[test]
 fn a_mailbox_that_nobody_looks_into_is_noticed_until_it_is_closed() {
     let mut room = Room::with(&[(1, Role::Mailbox), (2, Role::Operator)]);
-    let silent = |room: &Room| room.view().mailbox_silent_seconds().unwrap();
+    let silent_seconds = |room: &Room| room.view().mailbox_silent_seconds().unwrap();
     room.sign_in(2);
-    assert_eq!(silent(&room), None);
+    assert_eq!(silent_seconds(&room), None);
     room.sign_in(1);
-    room.passes(200);
-    assert_eq!(silent(&room), Some(200));
+    room.advance_seconds(200);
+    assert_eq!(silent_seconds(&room), Some(200));
     // The program's successor, after the first one was killed.
-    let again = Command::SignIn {
+    let second_sign_in = Command::SignIn {
         card: SecretHash::of_card("1"),
         pin: SecretHash::of_pin("1", "1234"),
         session: session(9),
         station: "mailbox".to_owned(),
     };
-    assert_eq!(room.apply(&again), DONE);
-    assert_eq!(silent(&room), Some(0));
+    assert_eq!(room.apply(&second_sign_in), DONE);
+    assert_eq!(silent_seconds(&room), Some(0));
     assert_eq!(room.act(9, DeskAction::SignOut), DONE);
-    assert_eq!(silent(&room), None);
+    assert_eq!(silent_seconds(&room), None);
 }
 
 #[test]
@@ -161,8 +161,8 @@ fn a_dismissed_person_is_out_everywhere_and_what_was_held_goes_back() {
     let mut room = Room::with(&[(1, Role::Supervisor), (2, Role::Operator)]);
     room.sign_in(1);
     room.sign_in(2);
-    room.wants_a_call(0);
-    let held = room.next(2, Queue::Calls).unwrap();
+    room.request_call(0);
+    let taken_item = room.take_next(2, Queue::Calls).unwrap();
     assert_eq!(
         room.act(
             1,
@@ -175,7 +175,7 @@ fn a_dismissed_person_is_out_everywhere_and_what_was_held_goes_back() {
     assert_eq!(refused(room.act(2, DeskAction::Stay)), Refusal::SignedOut);
     let answer = room.sign_in_with(2, "1234", "desk");
     assert_eq!(refused(answer), Refusal::Dismissed);
-    assert_eq!(room.next(1, Queue::Calls).unwrap().id, held.id);
+    assert_eq!(room.take_next(1, Queue::Calls).unwrap().id, taken_item.id);
 }
 
 #[test]

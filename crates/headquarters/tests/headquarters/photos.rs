@@ -11,25 +11,25 @@ use crate::room::{Room, figures, refused};
 
 const DONE: DeskReply = DeskReply::Done { item: None };
 
-fn image(of: &str) -> ImageInfo {
+fn image(content: &str) -> ImageInfo {
     ImageInfo {
-        hash: b64::encode_hash(&sha256(of.as_bytes())),
+        hash: b64::encode_hash(&sha256(content.as_bytes())),
         media_type: "image/jpeg".to_owned(),
         bytes: 1_000,
     }
 }
 
-fn arrives(room: &mut Room, of: &str) -> DeskReply {
+fn store_image(room: &mut Room, content: &str) -> DeskReply {
     room.apply(&headquarters::Command::ImageStored {
-        image: image(of).hash,
+        image: image(content).hash,
     })
 }
 
-fn photographed(room: &mut Room, place: usize, of: &str) {
-    let images = vec![image(of)];
-    let sent = room.chair(place, ChairRequestKind::Photo { images });
+fn send_photo(room: &mut Room, unit_index: usize, content: &str) {
+    let images = vec![image(content)];
+    let sent = room.send_wish(unit_index, ChairRequestKind::Photo { images });
     assert!(matches!(sent, DeskReply::Done { item: Some(_) }));
-    assert_eq!(arrives(room, of), DONE);
+    assert_eq!(store_image(room, content), DONE);
 }
 
 #[test]
@@ -37,25 +37,25 @@ fn a_photograph_waits_until_a_majority_has_it() {
     let mut room = Room::with(&[(1, Role::Operator)]);
     room.sign_in(1);
     let images = vec![image("sheet")];
-    room.chair(0, ChairRequestKind::Photo { images });
-    assert_eq!(room.next(1, Queue::Photos), None);
-    assert_eq!(refused(arrives(&mut room, "unasked")), Refusal::NoItem);
-    assert_eq!(arrives(&mut room, "sheet"), DONE);
-    let item = room.next(1, Queue::Photos).unwrap();
+    room.send_wish(0, ChairRequestKind::Photo { images });
+    assert_eq!(room.take_next(1, Queue::Photos), None);
+    assert_eq!(refused(store_image(&mut room, "unasked")), Refusal::NoItem);
+    assert_eq!(store_image(&mut room, "sheet"), DONE);
+    let item = room.take_next(1, Queue::Photos).unwrap();
     assert_eq!(item.unit, Some(room.unit(0).to_string()));
 }
 
 #[test]
 fn review_has_the_photograph_that_a_supervisor_has_passed_on() {
-    let mut room = Room::guarded(&[(1, Role::Supervisor), (2, Role::Reviewer)]);
+    let mut room = Room::with_current_rules(&[(1, Role::Supervisor), (2, Role::Reviewer)]);
     room.sign_in(1);
     room.sign_in(2);
-    photographed(&mut room, 0, "sheet");
-    room.next(1, Queue::Photos).unwrap();
+    send_photo(&mut room, 0, "sheet");
+    room.take_next(1, Queue::Photos).unwrap();
     let unit = room.unit(0).to_string();
     for person in [1, 2] {
         room.act(person, DeskAction::Review { unit: unit.clone() });
-        let review = room.item(person).unwrap();
+        let review = room.item_of(person).unwrap();
         let ItemContent::Review { images, .. } = review.matter else {
             panic!("person {person} has no review");
         };
@@ -76,21 +76,21 @@ fn review_has_the_photograph_that_a_supervisor_has_passed_on() {
 fn a_photograph_that_is_sent_again_is_the_same_item() {
     let mut room = Room::with(&[(1, Role::Operator)]);
     room.sign_in(1);
-    let sent = |room: &mut Room, place: usize, of: &str| {
-        room.passes(1);
-        let images = vec![image(of), image(of)];
-        room.chair(place, ChairRequestKind::Photo { images })
+    let send = |room: &mut Room, unit_index: usize, content: &str| {
+        room.advance_seconds(1);
+        let images = vec![image(content), image(content)];
+        room.send_wish(unit_index, ChairRequestKind::Photo { images })
     };
-    let first = sent(&mut room, 0, "sheet");
-    assert_eq!(sent(&mut room, 0, "sheet"), first);
-    assert_ne!(sent(&mut room, 1, "sheet"), first);
-    assert_ne!(sent(&mut room, 0, "its other side"), first);
-    arrives(&mut room, "sheet");
+    let first = send(&mut room, 0, "sheet");
+    assert_eq!(send(&mut room, 0, "sheet"), first);
+    assert_ne!(send(&mut room, 1, "sheet"), first);
+    assert_ne!(send(&mut room, 0, "its other side"), first);
+    store_image(&mut room, "sheet");
     assert_eq!(room.view().queues().unwrap()[1].waiting, 2);
-    let item = room.next(1, Queue::Photos).unwrap().id;
+    let item = room.take_next(1, Queue::Photos).unwrap().id;
     let ending = Ending::Settled;
     assert_eq!(room.act(1, DeskAction::End { item, ending }), DONE);
-    assert_eq!(sent(&mut room, 0, "sheet"), first);
+    assert_eq!(send(&mut room, 0, "sheet"), first);
     assert_eq!(room.view().queues().unwrap()[1].waiting, 1);
 }
 
@@ -101,8 +101,8 @@ fn reading_for_another_precinct_is_discarded() {
     let mut room = Room::with(&[(1, Role::Operator), (2, Role::Operator)]);
     room.sign_in(1);
     room.sign_in(2);
-    photographed(&mut room, 0, "sheet");
-    let item = room.next(1, Queue::Photos).unwrap().id;
+    send_photo(&mut room, 0, "sheet");
+    let item = room.take_next(1, Queue::Photos).unwrap().id;
     let read = |note: &str| DeskAction::Read {
         item,
         figures: figures(&[("attendees", 33)]),
@@ -110,16 +110,16 @@ fn reading_for_another_precinct_is_discarded() {
     };
     room.act(1, read("a report of the wrong precinct"));
     room.act(1, DeskAction::Later { item, minutes: 0 });
-    assert_eq!(room.next(2, Queue::Photos).unwrap().read_by_others, 1);
+    assert_eq!(room.take_next(2, Queue::Photos).unwrap().read_by_others, 1);
     let unit = room.unit(1).to_string();
-    let place = DeskAction::Place {
+    let set_unit = DeskAction::Place {
         item,
         unit: unit.clone(),
     };
-    assert_eq!(room.act(2, place.clone()), DONE);
+    assert_eq!(room.act(2, set_unit.clone()), DONE);
     room.act(2, read("a report of the right one"));
-    assert_eq!(room.act(2, place), DONE);
-    let item_view = room.item(2).unwrap();
+    assert_eq!(room.act(2, set_unit), DONE);
+    let item_view = room.item_of(2).unwrap();
     assert_eq!(
         (item_view.unit, item_view.to_sign, item_view.read),
         (Some(unit), None, true)
@@ -132,9 +132,9 @@ fn a_message_that_is_fetched_twice_is_one_item() {
     let mut room = Room::with(&[(1, Role::Mailbox), (2, Role::Operator)]);
     room.sign_in(1);
     room.sign_in(2);
-    let mail = |of: &str, unit: &str| {
+    let mail = |content: &str, unit: &str| {
         DeskAction::Mail(Mail {
-            hash: b64::encode_hash(&sha256(of.as_bytes())),
+            hash: b64::encode_hash(&sha256(content.as_bytes())),
             sender: "a chair <chair@example.org>".to_owned(),
             subject: "=HYPERLINK(\"x\") <b>".to_owned(),
             text: String::new(),
@@ -150,7 +150,7 @@ fn a_message_that_is_fetched_twice_is_one_item() {
     assert_ne!(room.act(1, mail("b", "NOWHERE")), first);
     assert_eq!(refused(room.act(2, mail("c", &unit))), Refusal::NotYours);
     assert_eq!(room.view().queues().unwrap()[1].waiting, 2);
-    let item = room.next(2, Queue::Photos).unwrap();
+    let item = room.take_next(2, Queue::Photos).unwrap();
     assert_eq!(item.unit, Some(unit));
     assert_eq!(item.remarks[0].text, "there is no image in this message");
 }
@@ -167,20 +167,20 @@ fn a_sheet_is_read_blind_by_two_and_they_sign_one_report() {
     for person in 1..=3 {
         room.sign_in(person);
     }
-    photographed(&mut room, 0, "sheet");
-    let item = room.next(1, Queue::Photos).unwrap().id;
+    send_photo(&mut room, 0, "sheet");
+    let item = room.take_next(1, Queue::Photos).unwrap().id;
     let shown = DisplaySettings {
         turn: Turn::Left,
         zoom: Zoom::Double,
         contrast: 2,
         ..DisplaySettings::default()
     };
-    let turned = DeskAction::Adjust {
+    let adjust = DeskAction::Adjust {
         item,
         image: 0,
         shown,
     };
-    assert_eq!(room.act(1, turned), DONE);
+    assert_eq!(room.act(1, adjust), DONE);
     let typed = figures(&[("attendees", 33)]);
     room.act(1, DeskAction::Keep { item, cells: typed });
     let read = |count: u64, note: &str| DeskAction::Read {
@@ -189,29 +189,29 @@ fn a_sheet_is_read_blind_by_two_and_they_sign_one_report() {
         note: Some(note.to_owned()),
     };
     room.act(1, read(33, "by 1"));
-    let back = DeskAction::Later { item, minutes: 0 };
-    assert_eq!(room.act(1, back.clone()), DONE);
+    let put_back = DeskAction::Later { item, minutes: 0 };
+    assert_eq!(room.act(1, put_back.clone()), DONE);
     assert_eq!(
-        room.next(1, Queue::Photos),
+        room.take_next(1, Queue::Photos),
         None,
         "nobody reads a sheet twice"
     );
 
-    let item_view = room.next(2, Queue::Photos).unwrap();
+    let item_view = room.take_next(2, Queue::Photos).unwrap();
     assert_eq!((item_view.typed, item_view.read_by_others), (None, 1));
     let ItemContent::Photo { images, .. } = item_view.matter else {
         panic!("no photograph");
     };
     assert_eq!(images[0].shown, shown);
     room.act(2, read(38, "by 2"));
-    let item_view = room.item(2).unwrap();
+    let item_view = room.item_of(2).unwrap();
     assert_eq!((item_view.differs_in.len(), item_view.to_sign), (1, None));
-    assert_eq!(room.act(2, back), DONE);
+    assert_eq!(room.act(2, put_back), DONE);
 
     // Two of three agree.
-    room.next(3, Queue::Photos).unwrap();
+    room.take_next(3, Queue::Photos).unwrap();
     room.act(3, read(33, "by 3"));
-    assert_eq!(room.item(3).unwrap().to_sign.as_deref(), Some("by 1"));
+    assert_eq!(room.item_of(3).unwrap().to_sign.as_deref(), Some("by 1"));
 }
 
 #[test]
@@ -219,10 +219,10 @@ fn a_cell_that_cannot_be_read_becomes_a_question_to_the_chair() {
     let mut room = Room::with(&[(1, Role::Operator), (2, Role::Operator)]);
     room.sign_in(1);
     room.sign_in(2);
-    photographed(&mut room, 0, "sheet");
-    let item = room.next(1, Queue::Photos).unwrap().id;
+    send_photo(&mut room, 0, "sheet");
+    let item = room.take_next(1, Queue::Photos).unwrap().id;
     let question = "Warren, final alignment: 23 or 28?".to_owned();
-    let open_question = room.act(
+    let reply = room.act(
         1,
         DeskAction::Ask {
             item,
@@ -231,22 +231,22 @@ fn a_cell_that_cannot_be_read_becomes_a_question_to_the_chair() {
             waits: false,
         },
     );
-    assert!(matches!(open_question, DeskReply::Done { item: Some(_) }));
+    assert!(matches!(reply, DeskReply::Done { item: Some(_) }));
     let unit = room.unit(0).to_string();
-    let standing = room.view().calls().unwrap().remove(&unit).unwrap();
-    assert_eq!(standing.questions, std::slice::from_ref(&question));
+    let progress = room.view().calls().unwrap().remove(&unit).unwrap();
+    assert_eq!(progress.questions, std::slice::from_ref(&question));
     assert_eq!(
-        room.next(2, Queue::Calls).unwrap().remarks[0].text,
+        room.take_next(2, Queue::Calls).unwrap().remarks[0].text,
         question
     );
 }
 
 /// People who read photographs and call chairs, under the newest rules.
-fn readers(people: u32) -> Room {
+fn room_with_operators(people: u32) -> Room {
     let listed: Vec<(u32, Role)> = (1..=people)
         .map(|person| (person, Role::Operator))
         .collect();
-    let mut room = Room::guarded(&listed);
+    let mut room = Room::with_current_rules(&listed);
     for person in 1..=people {
         room.sign_in(person);
     }
@@ -255,17 +255,17 @@ fn readers(people: u32) -> Room {
 
 #[test]
 fn a_photograph_waits_for_the_chair_and_her_answer_completes_the_sheet() {
-    let mut room = readers(3);
-    photographed(&mut room, 0, "sheet");
-    let item = room.next(1, Queue::Photos).unwrap().id;
+    let mut room = room_with_operators(3);
+    send_photo(&mut room, 0, "sheet");
+    let item = room.take_next(1, Queue::Photos).unwrap().id;
     let mut read = figures(&[("attendees", 33)]);
     read.insert("delegates biden".to_owned(), "?".to_owned());
-    let done = DeskAction::Read {
+    let read_action = DeskAction::Read {
         item,
         figures: read,
         note: None,
     };
-    room.act(1, done);
+    room.act(1, read_action);
     let ask = DeskAction::Ask {
         item,
         question: "Biden, delegates: what does your sheet say?".to_owned(),
@@ -276,10 +276,14 @@ fn a_photograph_waits_for_the_chair_and_her_answer_completes_the_sheet() {
         room.act(1, ask),
         DeskReply::Done { item: Some(_) }
     ));
-    assert_eq!(room.item(1), None, "the reader is free");
-    assert_eq!(room.next(2, Queue::Photos), None, "the chair comes first");
+    assert_eq!(room.item_of(1), None, "the reader is free");
+    assert_eq!(
+        room.take_next(2, Queue::Photos),
+        None,
+        "the chair comes first"
+    );
 
-    let call = room.next(3, Queue::Calls).unwrap();
+    let call = room.take_next(3, Queue::Calls).unwrap();
     let open_question = call.remarks[0].question.clone().unwrap();
     assert_eq!((open_question.about, open_question.images.len()), (item, 1));
     let answer = DeskAction::Answer {
@@ -289,10 +293,10 @@ fn a_photograph_waits_for_the_chair_and_her_answer_completes_the_sheet() {
         said: String::new(),
     };
     assert_eq!(room.act(3, answer), DONE);
-    assert_eq!(room.item(3), None, "nothing else was to be asked");
+    assert_eq!(room.item_of(3), None, "nothing else was to be asked");
 
     let whole = figures(&[("attendees", 33), ("delegates biden", 2)]);
-    let item_view = room.next(1, Queue::Photos).unwrap();
+    let item_view = room.take_next(1, Queue::Photos).unwrap();
     assert_eq!(
         item_view.typed.unwrap().cells,
         whole,
@@ -302,19 +306,19 @@ fn a_photograph_waits_for_the_chair_and_her_answer_completes_the_sheet() {
 
     // The second reader starts with the chair's answer. The first one then only has to check the sheet and
     // sign too.
-    let item_view = room.next(2, Queue::Photos).unwrap();
+    let item_view = room.take_next(2, Queue::Photos).unwrap();
     assert_eq!(
         item_view.typed.unwrap().cells,
         figures(&[("delegates biden", 2)])
     );
-    let done = DeskAction::Read {
+    let read_action = DeskAction::Read {
         item,
         figures: whole.clone(),
         note: Some("by 2".to_owned()),
     };
-    room.act(2, done);
+    room.act(2, read_action);
     room.act(2, DeskAction::Later { item, minutes: 0 });
-    let item_view = room.next(1, Queue::Photos).unwrap();
+    let item_view = room.take_next(1, Queue::Photos).unwrap();
     assert_eq!(item_view.typed.unwrap().cells, whole);
     assert_eq!(item_view.to_sign.as_deref(), Some("by 2"));
 }
@@ -322,9 +326,9 @@ fn a_photograph_waits_for_the_chair_and_her_answer_completes_the_sheet() {
 /// Her question is added to the call that headquarters has started, which would otherwise end.
 #[test]
 fn a_call_for_a_question_goes_on_while_the_chair_has_one_of_her_own() {
-    let mut room = readers(2);
-    photographed(&mut room, 0, "sheet");
-    let item = room.next(1, Queue::Photos).unwrap().id;
+    let mut room = room_with_operators(2);
+    send_photo(&mut room, 0, "sheet");
+    let item = room.take_next(1, Queue::Photos).unwrap().id;
     let ask = DeskAction::Ask {
         item,
         question: "How many delegates do you elect?".to_owned(),
@@ -333,12 +337,12 @@ fn a_call_for_a_question_goes_on_while_the_chair_has_one_of_her_own() {
     };
     room.act(1, ask);
     let question = "When do we get the results?".to_owned();
-    let open_question = room.chair(0, ChairRequestKind::Answer { question });
+    let reply = room.send_wish(0, ChairRequestKind::Answer { question });
     assert!(
-        matches!(open_question, DeskReply::Done { item: Some(_) }),
-        "{open_question:?}"
+        matches!(reply, DeskReply::Done { item: Some(_) }),
+        "{reply:?}"
     );
-    let call = room.next(2, Queue::Calls).unwrap().id;
+    let call = room.take_next(2, Queue::Calls).unwrap().id;
     let answer = DeskAction::Answer {
         item: call,
         about: item,
@@ -346,14 +350,14 @@ fn a_call_for_a_question_goes_on_while_the_chair_has_one_of_her_own() {
         said: "nine".to_owned(),
     };
     assert_eq!(room.act(2, answer), DONE);
-    assert_eq!(room.item(2).map(|item| item.id), Some(call));
+    assert_eq!(room.item_of(2).map(|item| item.id), Some(call));
 }
 
 #[test]
 fn every_sheet_in_a_picture_has_its_own_precinct_and_end() {
-    let mut room = readers(2);
-    photographed(&mut room, 0, "two sheets");
-    let first = room.next(1, Queue::Photos).unwrap().id;
+    let mut room = room_with_operators(2);
+    send_photo(&mut room, 0, "two sheets");
+    let first = room.take_next(1, Queue::Photos).unwrap().id;
     let added = room.act(1, DeskAction::AnotherSheet { item: first });
     let DeskReply::Done { item: Some(second) } = added else {
         panic!("{added:?}");
@@ -366,7 +370,7 @@ fn every_sheet_in_a_picture_has_its_own_precinct_and_end() {
             ending,
         },
     );
-    let item_view = room.next(2, Queue::Photos).unwrap();
+    let item_view = room.take_next(2, Queue::Photos).unwrap();
     assert_eq!((item_view.id, item_view.unit), (second, None));
     let ended: Vec<bool> = item_view
         .sheets
@@ -380,36 +384,39 @@ fn every_sheet_in_a_picture_has_its_own_precinct_and_end() {
 /// Both readers work blind until both have typed everything. Then they see both figures.
 #[test]
 fn two_readers_settle_a_difference_with_both_figures_before_them() {
-    let mut room = readers(2);
-    photographed(&mut room, 0, "sheet");
-    let item = room.next(1, Queue::Photos).unwrap().id;
+    let mut room = room_with_operators(2);
+    send_photo(&mut room, 0, "sheet");
+    let item = room.take_next(1, Queue::Photos).unwrap().id;
     let read = |count: u64, by: &str| DeskAction::Read {
         item,
         figures: figures(&[("attendees", count)]),
         note: Some(by.to_owned()),
     };
-    let back = DeskAction::Later { item, minutes: 0 };
+    let put_back = DeskAction::Later { item, minutes: 0 };
     room.act(1, read(33, "by 1"));
-    room.act(1, back.clone());
-    let item_view = room.next(2, Queue::Photos).unwrap();
+    room.act(1, put_back.clone());
+    let item_view = room.take_next(2, Queue::Photos).unwrap();
     assert!(
         item_view.differences.is_empty(),
         "{:?}",
         item_view.differences
     );
     room.act(2, read(38, "by 2"));
-    let [difference] = &room.item(2).unwrap().differences[..] else {
+    let [difference] = &room.item_of(2).unwrap().differences[..] else {
         panic!("one figure differs");
     };
     let figures = (difference.own.as_deref(), difference.other.as_deref());
     assert_eq!(figures, (Some("38"), Some("33")));
 
     // The second reader insists, so the first one looks again and corrects the figure.
-    room.act(2, back);
-    assert_eq!(room.next(2, Queue::Photos), None);
-    assert_eq!(room.next(1, Queue::Photos).unwrap().differences.len(), 1);
+    room.act(2, put_back);
+    assert_eq!(room.take_next(2, Queue::Photos), None);
+    assert_eq!(
+        room.take_next(1, Queue::Photos).unwrap().differences.len(),
+        1
+    );
     room.act(1, read(38, "by 1 again"));
-    let item_view = room.item(1).unwrap();
+    let item_view = room.item_of(1).unwrap();
     assert_eq!(item_view.to_sign.as_deref(), Some("by 2"));
 }
 
@@ -417,23 +424,32 @@ fn two_readers_settle_a_difference_with_both_figures_before_them() {
 #[test]
 fn one_precinct_cannot_fill_the_disks() {
     let mut room = Room::with(&[]);
-    let sends = |room: &mut Room, place: usize, time: usize| {
-        let images = (0..10).map(|number| image(&format!("{place} {time} {number}")));
+    let send_batch = |room: &mut Room, unit_index: usize, batch: usize| {
+        let images = (0..10).map(|number| image(&format!("{unit_index} {batch} {number}")));
         let images = images.collect();
-        room.chair(place, ChairRequestKind::Photo { images })
+        room.send_wish(unit_index, ChairRequestKind::Photo { images })
     };
-    for time in 0..25 {
-        assert!(matches!(sends(&mut room, 0, time), DeskReply::Done { .. }));
+    for batch in 0..25 {
+        assert!(matches!(
+            send_batch(&mut room, 0, batch),
+            DeskReply::Done { .. }
+        ));
     }
     room.raise_rule_level();
-    let first_refused = (25..100).find(|time| {
-        let sent = sends(&mut room, 0, *time);
+    let first_refused = (25..100).find(|batch| {
+        let sent = send_batch(&mut room, 0, *batch);
         matches!(sent, DeskReply::Refused(Refusal::Malformed { .. }))
     });
     assert_eq!(first_refused, Some(45), "200 photographs, and not one more");
-    assert!(matches!(sends(&mut room, 1, 0), DeskReply::Done { .. }));
+    assert!(matches!(
+        send_batch(&mut room, 1, 0),
+        DeskReply::Done { .. }
+    ));
     // Photographs that are already known can be sent again.
-    assert!(matches!(sends(&mut room, 0, 30), DeskReply::Done { .. }));
+    assert!(matches!(
+        send_batch(&mut room, 0, 30),
+        DeskReply::Done { .. }
+    ));
 }
 
 #[test]
@@ -441,7 +457,7 @@ fn photographs_of_known_senders_come_before_those_of_strangers() {
     let mut room = Room::with(&[(1, Role::Mailbox), (2, Role::Operator)]);
     room.sign_in(1);
     room.sign_in(2);
-    let mails = |room: &mut Room, sender: &str, number: u32| {
+    let send_mail = |room: &mut Room, sender: &str, number: u32| {
         let mail = Mail {
             hash: b64::encode_hash(&sha256(format!("{sender} {number}").as_bytes())),
             sender: sender.to_owned(),
@@ -456,17 +472,17 @@ fn photographs_of_known_senders_come_before_those_of_strangers() {
             DeskReply::Done { .. }
         ));
     };
-    let next = |room: &mut Room, reported: Option<usize>| {
-        let item = room.next(2, Queue::Photos).unwrap();
+    let end_next = |room: &mut Room, reported: Option<usize>| {
+        let item = room.take_next(2, Queue::Photos).unwrap();
         let ending = match reported {
-            Some(place) => {
-                let leaf = room.reports(place);
-                let unit = room.unit(place).to_string();
-                let named = DeskAction::Place {
+            Some(unit_index) => {
+                let leaf = room.record_report(unit_index);
+                let unit = room.unit(unit_index).to_string();
+                let set_unit = DeskAction::Place {
                     item: item.id,
                     unit,
                 };
-                assert_eq!(room.act(2, named), DONE);
+                assert_eq!(room.act(2, set_unit), DONE);
                 Ending::Recorded { leaf }
             }
             None => Ending::Junk,
@@ -486,13 +502,13 @@ fn photographs_of_known_senders_come_before_those_of_strangers() {
         };
         mail.map(|mail| mail.subject)
     };
-    mails(&mut room, "Ana ana@example.org", 1);
-    mails(&mut room, "stranger@example.com", 2);
-    photographed(&mut room, 0, "sheet");
+    send_mail(&mut room, "Ana ana@example.org", 1);
+    send_mail(&mut room, "stranger@example.com", 2);
+    send_photo(&mut room, 0, "sheet");
     room.raise_rule_level();
-    assert_eq!(next(&mut room, None), None, "a chair's page is known");
-    assert_eq!(next(&mut room, Some(3)), Some("1".to_owned()));
-    mails(&mut room, "Núñez ANA@example.org", 3);
-    let order = [next(&mut room, None), next(&mut room, None)];
+    assert_eq!(end_next(&mut room, None), None, "a chair's page is known");
+    assert_eq!(end_next(&mut room, Some(3)), Some("1".to_owned()));
+    send_mail(&mut room, "Núñez ANA@example.org", 3);
+    let order = [end_next(&mut room, None), end_next(&mut room, None)];
     assert_eq!(order, [Some("3".to_owned()), Some("2".to_owned())]);
 }

@@ -10,46 +10,48 @@ use receipt::VoucherCode;
 use serde::Deserialize;
 use tlog::{KeyName, SignerKey, b64};
 
-use crate::room::{Room, listed, refused, session, signed};
-use crate::token::Token;
+use crate::room::{Room, listed_person, refused, session, signed};
+use crate::token::FakeSecurityKey;
 
 const DONE: DeskReply = DeskReply::Done { item: None };
 
-fn code(person: u32) -> VoucherCode {
+fn card_code(person: u32) -> VoucherCode {
     let [a, b, c, d] = person.to_be_bytes();
     VoucherCode::from_bytes([a, b, c, d, 7, 7, 7, 7, 7, 7])
 }
 
-fn key_of(person: u32) -> SignerKey {
-    card_key(&code(person))
+fn card_key_of(person: u32) -> SignerKey {
+    card_key(&card_code(person))
 }
 
-fn with_key(person: u32, role: Role) -> ListedPerson {
-    let key = key_of(person).verifier().to_string();
-    listed(person, role, ListedCard::Key(key))
+fn keyed_person(person: u32, role: Role) -> ListedPerson {
+    let key = card_key_of(person).verifier().to_string();
+    listed_person(person, role, ListedCard::Key(key))
 }
 
-fn own(person: u32) -> SignerKey {
+fn session_key_of(person: u32) -> SignerKey {
     session_key([u8::try_from(person).unwrap(); 32])
 }
 
 /// A room in which every card has a key.
 fn room(people: &[(u32, Role)]) -> Room {
-    let mut room = Room::opened();
+    let mut room = Room::empty();
     room.raise_rule_level();
-    let people = people.iter().map(|(person, role)| with_key(*person, *role));
+    let people = people
+        .iter()
+        .map(|(person, role)| keyed_person(*person, *role));
     let time = Some(room.now);
-    assert_eq!(room.list_at(time, people.collect()), DONE);
+    assert_eq!(room.apply_staff_at(time, people.collect()), DONE);
     room
 }
 
-fn begins(room: &Room, person: u32, with: SignInWith) -> NewSession {
+fn new_session(room: &Room, person: u32, with: SignInWith) -> NewSession {
     NewSession {
         election: room.fixture.election.to_string(),
         genesis: b64::encode_hash(&room.fixture.genesis()),
         time: room.now,
         session: session(person),
-        key: own(person).verifier().to_string(),
+        key: session_key_of(person).verifier().to_string(),
         station: "desk".to_owned(),
         with,
     }
@@ -57,15 +59,15 @@ fn begins(room: &Room, person: u32, with: SignInWith) -> NewSession {
 
 fn sign_in(room: &Room, person: u32, pin: &str) -> Command {
     let with = SignInWith::Card {
-        key: key_of(person).verifier().to_string(),
-        pin: SecretHash::of_pin(&code(person).to_string(), pin),
+        key: card_key_of(person).verifier().to_string(),
+        pin: SecretHash::of_pin(&card_code(person).to_string(), pin),
     };
-    let new = begins(room, person, with);
-    let note = signed(&new, &key_of(person));
+    let new = new_session(room, person, with);
+    let note = signed(&new, &card_key_of(person));
     Command::ProvenSignIn { note }
 }
 
-fn act(room: &Room, person: u32, number: u64, act: DeskAction) -> Command {
+fn proven_act(room: &Room, person: u32, number: u64, act: DeskAction) -> Command {
     let act = SessionAct {
         election: room.fixture.election.to_string(),
         genesis: b64::encode_hash(&room.fixture.genesis()),
@@ -73,7 +75,7 @@ fn act(room: &Room, person: u32, number: u64, act: DeskAction) -> Command {
         number,
         act,
     };
-    let note = signed(&act, &own(person));
+    let note = signed(&act, &session_key_of(person));
     Command::ProvenAct { note }
 }
 
@@ -81,8 +83,8 @@ fn act(room: &Room, person: u32, number: u64, act: DeskAction) -> Command {
 fn an_act_without_the_signature_of_its_session_is_refused() {
     let mut room = room(&[(1, Role::Supervisor), (2, Role::Operator)]);
     for person in [1, 2] {
-        let reply = sign_in(&room, person, "5831");
-        assert_eq!(room.apply(&reply), DONE);
+        let command = sign_in(&room, person, "5831");
+        assert_eq!(room.apply(&command), DONE);
     }
     let dismiss = || DeskAction::Dismiss {
         person: PersonNumber(2),
@@ -98,11 +100,11 @@ fn an_act_without_the_signature_of_its_session_is_refused() {
         number: 1,
         act: dismiss(),
     };
-    let note = signed(&content, &own(2));
+    let note = signed(&content, &session_key_of(2));
     let forged = room.apply(&Command::ProvenAct { note });
     assert_eq!(refused(forged), Refusal::BadSignature);
-    let own = act(&room, 1, 1, dismiss());
-    assert_eq!(room.apply(&own), DONE);
+    let genuine_act = proven_act(&room, 1, 1, dismiss());
+    assert_eq!(room.apply(&genuine_act), DONE);
 }
 
 /// Before the caucuses begin, the log gets no commands for hours. People must still be able to sign in.
@@ -111,9 +113,9 @@ fn people_sign_in_however_old_the_last_command_is() {
     let mut room = room(&[(1, Role::Operator)]);
     let last = room.now;
     room.now = last + 60 * 60 * 1000;
-    let reply = sign_in(&room, 1, "5831");
-    assert_eq!(room.refusal(room.now, &reply), None);
-    assert!(room.refusal(last, &reply).is_some());
+    let command = sign_in(&room, 1, "5831");
+    assert_eq!(room.find_refusal(room.now, &command), None);
+    assert!(room.find_refusal(last, &command).is_some());
 }
 
 #[test]
@@ -121,32 +123,32 @@ fn sign_in_with_a_keyed_card_needs_its_signature() {
     let mut room = room(&[(1, Role::Supervisor), (2, Role::Operator)]);
     // With the hashes of the code and the PIN, in case a node has obtained them.
     let by_hash = Command::SignIn {
-        card: SecretHash::of_card(&code(1).to_string()),
-        pin: SecretHash::of_pin(&code(1).to_string(), "5831"),
+        card: SecretHash::of_card(&card_code(1).to_string()),
+        pin: SecretHash::of_pin(&card_code(1).to_string(), "5831"),
         session: session(9),
         station: "desk".to_owned(),
     };
     assert_eq!(refused(room.apply(&by_hash)), Refusal::UnknownCard);
     // With the public key, which is in the registrars' list.
     let by_key = Command::SignIn {
-        card: serde_json::from_value(key_of(1).verifier().to_string().into()).unwrap(),
-        pin: SecretHash::of_pin(&code(1).to_string(), "5831"),
+        card: serde_json::from_value(card_key_of(1).verifier().to_string().into()).unwrap(),
+        pin: SecretHash::of_pin(&card_code(1).to_string(), "5831"),
         session: session(9),
         station: "desk".to_owned(),
     };
     assert_eq!(refused(room.apply(&by_key)), Refusal::UnknownCard);
-    let by_word = Command::VouchedSignIn {
+    let by_vouching = Command::VouchedSignIn {
         person: PersonNumber(1),
         session: session(9),
         station: "desk".to_owned(),
     };
-    assert_eq!(refused(room.apply(&by_word)), Refusal::BadSignature);
+    assert_eq!(refused(room.apply(&by_vouching)), Refusal::BadSignature);
     // With another person's card.
     let with = SignInWith::Card {
-        key: key_of(1).verifier().to_string(),
-        pin: SecretHash::of_pin(&code(1).to_string(), "5831"),
+        key: card_key_of(1).verifier().to_string(),
+        pin: SecretHash::of_pin(&card_code(1).to_string(), "5831"),
     };
-    let note = signed(&begins(&room, 1, with), &key_of(2));
+    let note = signed(&new_session(&room, 1, with), &card_key_of(2));
     let by_another = Command::ProvenSignIn { note };
     assert_eq!(refused(room.apply(&by_another)), Refusal::BadSignature);
     assert_eq!(room.view().signed_in(&session(9)).unwrap(), None);
@@ -155,11 +157,15 @@ fn sign_in_with_a_keyed_card_needs_its_signature() {
 #[test]
 fn a_session_that_ended_never_begins_again_and_nobody_takes_one_over() {
     let mut room = room(&[(1, Role::Operator)]);
-    let reply = sign_in(&room, 1, "5831");
-    assert_eq!(room.apply(&reply), DONE);
-    assert_eq!(room.apply(&reply), DONE, "asked again after a lost answer");
+    let command = sign_in(&room, 1, "5831");
+    assert_eq!(room.apply(&command), DONE);
+    assert_eq!(
+        room.apply(&command),
+        DONE,
+        "asked again after a lost answer"
+    );
     let unproven = ListedCard::Code(SecretHash::of_card("2"));
-    room.list(vec![listed(2, Role::Operator, unproven)]);
+    room.apply_staff(vec![listed_person(2, Role::Operator, unproven)]);
     let taken_over = room.apply(&Command::SignIn {
         card: SecretHash::of_card("2"),
         pin: SecretHash::of_pin("2", "5831"),
@@ -167,11 +173,11 @@ fn a_session_that_ended_never_begins_again_and_nobody_takes_one_over() {
         station: "desk".to_owned(),
     });
     assert!(matches!(refused(taken_over), Refusal::Malformed { .. }));
-    let out = act(&room, 1, 1, DeskAction::SignOut);
-    assert_eq!(room.apply(&out), DONE);
-    assert_eq!(refused(room.apply(&reply)), Refusal::SignedOut);
-    room.passes(601);
-    let late = refused(room.apply(&reply));
+    let sign_out = proven_act(&room, 1, 1, DeskAction::SignOut);
+    assert_eq!(room.apply(&sign_out), DONE);
+    assert_eq!(refused(room.apply(&command)), Refusal::SignedOut);
+    room.advance_seconds(601);
+    let late = refused(room.apply(&command));
     assert!(matches!(late, Refusal::Malformed { .. }), "{late}");
     assert_eq!(room.view().signed_in(&session(1)).unwrap(), None);
 }
@@ -181,18 +187,18 @@ fn a_wrong_pin_that_comes_again_is_counted_once() {
     let mut room = room(&[(1, Role::Operator)]);
     let first = sign_in(&room, 1, "5831");
     assert_eq!(room.apply(&first), DONE);
-    let out = act(&room, 1, 1, DeskAction::SignOut);
-    assert_eq!(room.apply(&out), DONE);
-    let mut wrong = begins(
+    let sign_out = proven_act(&room, 1, 1, DeskAction::SignOut);
+    assert_eq!(room.apply(&sign_out), DONE);
+    let mut wrong = new_session(
         &room,
         1,
         SignInWith::Card {
-            key: key_of(1).verifier().to_string(),
-            pin: SecretHash::of_pin(&code(1).to_string(), "9999"),
+            key: card_key_of(1).verifier().to_string(),
+            pin: SecretHash::of_pin(&card_code(1).to_string(), "9999"),
         },
     );
     wrong.session = session(8);
-    let note = signed(&wrong, &key_of(1));
+    let note = signed(&wrong, &card_key_of(1));
     let wrong = Command::ProvenSignIn { note };
     assert_eq!(refused(room.apply(&wrong)), Refusal::WrongPin { left: 4 });
     for _again in 0..9 {
@@ -204,46 +210,46 @@ fn a_wrong_pin_that_comes_again_is_counted_once() {
 fn an_act_that_comes_again_gets_its_answer_and_changes_nothing() {
     let mut room = room(&[(1, Role::Operator), (2, Role::Operator)]);
     for person in [1, 2] {
-        let reply = sign_in(&room, person, "5831");
-        room.apply(&reply);
+        let command = sign_in(&room, person, "5831");
+        room.apply(&command);
     }
     let next = || DeskAction::Next {
         queue: Some(Queue::Calls),
     };
-    room.wants_a_call(0);
-    let take = act(&room, 1, 7, next());
+    room.request_call(0);
+    let take = proven_act(&room, 1, 7, next());
     let taken = room.apply(&take);
     let DeskReply::Done { item: Some(item) } = taken else {
         panic!("{taken:?}");
     };
-    let keep = act(&room, 2, 1, DeskAction::Listen { item });
-    let refusal = room.apply(&keep);
+    let listen = proven_act(&room, 2, 1, DeskAction::Listen { item });
+    let refusal = room.apply(&listen);
     assert!(matches!(refusal, DeskReply::Refused(Refusal::Taken { .. })));
-    let later = act(&room, 1, 8, DeskAction::Later { item, minutes: 0 });
+    let later = proven_act(&room, 1, 8, DeskAction::Later { item, minutes: 0 });
     assert_eq!(room.apply(&later), DONE);
 
     // A node that has stored both proposes them again.
     assert_eq!(room.apply(&take), taken);
-    assert_eq!(room.item(1), None, "it was taken again");
-    let also = act(&room, 2, 2, next());
-    assert_eq!(room.apply(&also), taken);
-    assert_eq!(room.apply(&keep), refusal, "what was refused stays so");
+    assert_eq!(room.item_of(1), None, "it was taken again");
+    let second_take = proven_act(&room, 2, 2, next());
+    assert_eq!(room.apply(&second_take), taken);
+    assert_eq!(room.apply(&listen), refusal, "what was refused stays so");
 }
 
 #[test]
 fn acts_may_overtake_each_other_and_none_is_older_than_all_that_are_remembered() {
     let mut room = room(&[(1, Role::Operator)]);
-    let reply = sign_in(&room, 1, "5831");
-    room.apply(&reply);
+    let command = sign_in(&room, 1, "5831");
+    room.apply(&command);
     for number in [9, 8, 10] {
-        let stay = act(&room, 1, number, DeskAction::Stay);
+        let stay = proven_act(&room, 1, number, DeskAction::Stay);
         assert_eq!(room.apply(&stay), DONE, "{number}");
     }
     for number in 100..132 {
-        let stay = act(&room, 1, number, DeskAction::Stay);
+        let stay = proven_act(&room, 1, number, DeskAction::Stay);
         assert_eq!(room.apply(&stay), DONE);
     }
-    let old = act(&room, 1, 9, DeskAction::Stay);
+    let old = proven_act(&room, 1, 9, DeskAction::Stay);
     assert!(matches!(
         refused(room.apply(&old)),
         Refusal::Malformed { .. }
@@ -254,22 +260,22 @@ fn acts_may_overtake_each_other_and_none_is_older_than_all_that_are_remembered()
 fn a_security_key_signs_the_session_that_it_begins() {
     let mut room = room(&[(1, Role::Operator), (2, Role::Operator)]);
     for person in [1, 2] {
-        let reply = sign_in(&room, person, "5831");
-        room.apply(&reply);
+        let sign_in_command = sign_in(&room, person, "5831");
+        room.apply(&sign_in_command);
     }
-    let token = Token::new();
-    let credential = token.kept();
-    let added = act(&room, 1, 1, DeskAction::AddSecurityKey { credential });
+    let token = FakeSecurityKey::new();
+    let credential = token.stored_json();
+    let added = proven_act(&room, 1, 1, DeskAction::AddSecurityKey { credential });
     assert_eq!(room.apply(&added), DONE);
 
-    let text_for = |room: &Room, person: u32, at: u32| {
+    let text_for = |room: &Room, person: u32, session_number: u32| {
         let with = SignInWith::SecurityKey {
             person: PersonNumber(person),
         };
-        headquarters::text_to_sign(&begins(room, at, with))
+        headquarters::text_to_sign(&new_session(room, session_number, with))
     };
     let text = text_for(&room, 1, 5);
-    let touch = token.touched(&text);
+    let touch = token.sign_challenge(&text);
     let command = |text: &str| Command::SecurityKeySignIn {
         text: text.to_owned(),
         touch: touch.clone(),
@@ -279,16 +285,16 @@ fn a_security_key_signs_the_session_that_it_begins() {
         assert_eq!(refused(answer), Refusal::BadSignature);
     }
     assert_eq!(room.apply(&command(&text)), DONE);
-    let out = act(&room, 5, 1, DeskAction::SignOut);
-    assert_eq!(room.apply(&out), DONE);
+    let sign_out = proven_act(&room, 5, 1, DeskAction::SignOut);
+    assert_eq!(room.apply(&sign_out), DONE);
     assert_eq!(refused(room.apply(&command(&text))), Refusal::SignedOut);
 }
 
 #[test]
 fn a_card_vouches_for_its_desks_signing_key() {
     let mut room = room(&[(7, Role::Operator)]);
-    let reply = sign_in(&room, 7, "5831");
-    room.apply(&reply);
+    let command = sign_in(&room, 7, "5831");
+    room.apply(&command);
     let name = KeyName::parse("tally-2020/desk/7").unwrap();
     let vkey = SignerKey::from_seed(name, [7; 32]).verifier().to_string();
     let content = DeskKey {
@@ -299,12 +305,12 @@ fn a_card_vouches_for_its_desks_signing_key() {
     let offer = |room: &Room, number, signer: &SignerKey| {
         let card = Some(signed(&content, signer));
         let vkey = vkey.clone();
-        act(room, 7, number, DeskAction::OfferKey { vkey, card })
+        proven_act(room, 7, number, DeskAction::OfferKey { vkey, card })
     };
-    let forged = offer(&room, 1, &key_of(8));
+    let forged = offer(&room, 1, &card_key_of(8));
     assert_eq!(refused(room.apply(&forged)), Refusal::BadSignature);
-    let own = offer(&room, 2, &key_of(7));
-    assert_eq!(room.apply(&own), DONE);
+    let genuine_offer = offer(&room, 2, &card_key_of(7));
+    assert_eq!(room.apply(&genuine_offer), DONE);
     let person = room.view().person(PersonNumber(7)).unwrap().unwrap();
     assert_eq!(person.vouched_keys.keys().collect::<Vec<_>>(), [&vkey]);
     assert_eq!(person.keys, [vkey]);
@@ -313,10 +319,10 @@ fn a_card_vouches_for_its_desks_signing_key() {
 #[test]
 fn a_supervisor_lets_in_the_key_that_her_page_has_shown() {
     let mut room = room(&[(1, Role::Supervisor)]);
-    let reply = sign_in(&room, 1, "5831");
-    room.apply(&reply);
-    let key = Some(own(3).verifier().to_string());
-    let knocks = room.apply(&Command::AskAdmission {
+    let command = sign_in(&room, 1, "5831");
+    room.apply(&command);
+    let key = Some(session_key_of(3).verifier().to_string());
+    let request_reply = room.apply(&Command::AskAdmission {
         session: session(3),
         station: "desk 3".to_owned(),
         name: "Zoë".to_owned(),
@@ -324,18 +330,18 @@ fn a_supervisor_lets_in_the_key_that_her_page_has_shown() {
         key: key.clone(),
         source: None,
     });
-    assert_eq!(knocks, DONE);
+    assert_eq!(request_reply, DONE);
     let admit = |room: &Room, number, key| {
         let code = "482".to_owned();
         let role = Role::Operator;
-        act(room, 1, number, DeskAction::Admit { code, role, key })
+        proven_act(room, 1, number, DeskAction::Admit { code, role, key })
     };
-    let another = Some(own(4).verifier().to_string());
-    let exchanged = admit(&room, 1, another);
-    assert_eq!(refused(room.apply(&exchanged)), Refusal::NoDoor);
+    let another = Some(session_key_of(4).verifier().to_string());
+    let admit_wrong_key = admit(&room, 1, another);
+    assert_eq!(refused(room.apply(&admit_wrong_key)), Refusal::NoDoor);
     let admitted = admit(&room, 2, key);
     assert_eq!(room.apply(&admitted), DONE);
-    let stays = act(&room, 3, 1, DeskAction::Stay);
+    let stays = proven_act(&room, 3, 1, DeskAction::Stay);
     assert_eq!(room.apply(&stays), DONE);
     assert_eq!(
         refused(room.act(3, DeskAction::Stay)),
@@ -348,12 +354,12 @@ fn a_supervisor_lets_in_the_key_that_her_page_has_shown() {
 #[test]
 fn a_list_never_takes_the_place_of_a_later_one() {
     let mut room = room(&[(1, Role::Operator)]);
-    let first = room.list_of(Some(room.now), vec![with_key(1, Role::Operator)]);
-    room.passes(60);
+    let first = room.staff_note(Some(room.now), vec![keyed_person(1, Role::Operator)]);
+    room.advance_seconds(60);
     let time = Some(room.now);
-    let mut new = with_key(1, Role::Operator);
-    new.card = with_key(2, Role::Operator).card;
-    assert_eq!(room.list_at(time, vec![new.clone()]), DONE);
+    let mut new = keyed_person(1, Role::Operator);
+    new.card = keyed_person(2, Role::Operator).card;
+    assert_eq!(room.apply_staff_at(time, vec![new.clone()]), DONE);
     // The lost card is on the first list, and on one without a time.
     let old = Command::Staff { note: first };
     assert!(matches!(
@@ -361,11 +367,11 @@ fn a_list_never_takes_the_place_of_a_later_one() {
         Refusal::Malformed { .. }
     ));
     let hash = ListedCard::Code(SecretHash::of_card("1"));
-    let untimed = room.list(vec![listed(1, Role::Operator, hash)]);
+    let untimed = room.apply_staff(vec![listed_person(1, Role::Operator, hash)]);
     assert!(matches!(refused(untimed), Refusal::Malformed { .. }));
-    assert_eq!(room.list_at(time, vec![new]), DONE, "the same again");
+    assert_eq!(room.apply_staff_at(time, vec![new]), DONE, "the same again");
     let future = Some(room.now + 3_600_000);
-    let dated = room.list_at(future, vec![with_key(1, Role::Operator)]);
+    let dated = room.apply_staff_at(future, vec![keyed_person(1, Role::Operator)]);
     assert!(matches!(refused(dated), Refusal::Malformed { .. }));
 }
 
@@ -392,7 +398,7 @@ fn an_unproven_card_works_as_before() {
 fn nothing_is_proven_before_every_node_checks_it() {
     let mut room = Room::with(&[(1, Role::Operator)]);
     let before = room.view().people().unwrap();
-    let keyed = room.list_at(Some(room.now), vec![with_key(2, Role::Operator)]);
+    let keyed = room.apply_staff_at(Some(room.now), vec![keyed_person(2, Role::Operator)]);
     assert!(matches!(refused(keyed), Refusal::Malformed { .. }));
     let reply = sign_in(&room, 1, "5831");
     assert!(matches!(
@@ -401,7 +407,7 @@ fn nothing_is_proven_before_every_node_checks_it() {
     ));
     assert_eq!(room.view().people().unwrap(), before);
     // A new field in an old command is ignored.
-    let key = Some(own(3).verifier().to_string());
+    let key = Some(session_key_of(3).verifier().to_string());
     room.apply(&Command::AskAdmission {
         session: session(3),
         station: "desk 3".to_owned(),
@@ -470,7 +476,7 @@ fn with_signing_key(
     let key = card_key(card);
     let listed = ListedPerson {
         signing: Some(signed(&content, &key)),
-        ..listed(person, role, ListedCard::Key(key.verifier().to_string()))
+        ..listed_person(person, role, ListedCard::Key(key.verifier().to_string()))
     };
     (listed, signing)
 }
@@ -478,21 +484,21 @@ fn with_signing_key(
 #[test]
 fn a_card_that_is_lost_signs_no_longer_and_its_successor_does() {
     let mut room = room(&[(1, Role::Supervisor)]);
-    let reply = sign_in(&room, 1, "5831");
-    room.apply(&reply);
-    let (ana, lost) = with_signing_key(&room, 7, &code(7), Role::Operator);
-    assert_eq!(room.list_at(Some(room.now), vec![ana]), DONE);
+    let command = sign_in(&room, 1, "5831");
+    room.apply(&command);
+    let (ana, lost_key) = with_signing_key(&room, 7, &card_code(7), Role::Operator);
+    assert_eq!(room.apply_staff_at(Some(room.now), vec![ana]), DONE);
     let refuses = |room: &Room, key: &SignerKey| {
         let key = key.verifier();
         room.view().refuses_key(key.name(), key.id()).unwrap()
     };
-    assert!(!refuses(&room, &lost));
+    assert!(!refuses(&room, &lost_key));
     assert_eq!(
         room.view().person(PersonNumber(7)).unwrap().unwrap().keys,
-        [lost.verifier().to_string()]
+        [lost_key.verifier().to_string()]
     );
 
-    let dismiss = act(
+    let dismiss = proven_act(
         &room,
         1,
         1,
@@ -501,38 +507,38 @@ fn a_card_that_is_lost_signs_no_longer_and_its_successor_does() {
         },
     );
     assert_eq!(room.apply(&dismiss), DONE);
-    assert!(refuses(&room, &lost), "a card that is out of use signs");
+    assert!(refuses(&room, &lost_key), "a card that is out of use signs");
 
-    let (ana, new) = with_signing_key(&room, 7, &code(8), Role::Operator);
-    assert_eq!(room.list_at(Some(room.now + 1), vec![ana]), DONE);
-    assert!(refuses(&room, &lost), "the lost card signs again");
-    assert!(!refuses(&room, &new));
+    let (ana, new_key) = with_signing_key(&room, 7, &card_code(8), Role::Operator);
+    assert_eq!(room.apply_staff_at(Some(room.now + 1), vec![ana]), DONE);
+    assert!(refuses(&room, &lost_key), "the lost card signs again");
+    assert!(!refuses(&room, &new_key));
     // For a key that is named after nobody here, only the ledger decides.
-    assert!(!refuses(&room, &own(7)));
+    assert!(!refuses(&room, &session_key_of(7)));
 }
 
 #[test]
 fn a_list_names_no_signing_key_of_somebody_else() {
     let mut room = room(&[]);
-    let (ana, _) = with_signing_key(&room, 7, &code(7), Role::Operator);
-    let (eve, _) = with_signing_key(&room, 8, &code(8), Role::Operator);
+    let (ana, _) = with_signing_key(&room, 7, &card_code(7), Role::Operator);
+    let (eve, _) = with_signing_key(&room, 8, &card_code(8), Role::Operator);
     for signing in [eve.signing, Some("no note".to_owned())] {
         let listed = ListedPerson {
             signing,
             ..ana.clone()
         };
-        refused(room.list_at(Some(room.now), vec![listed]));
+        refused(room.apply_staff_at(Some(room.now), vec![listed]));
     }
 }
 
 #[test]
 fn nodes_of_the_release_before_and_of_this_one_judge_a_list_with_publishers_alike() {
-    let mut room = Room::opened();
+    let mut room = Room::empty();
     let publisher = || {
         let hash = SecretHash::of_card("3");
-        vec![listed(3, Role::Publisher, ListedCard::Code(hash))]
+        vec![listed_person(3, Role::Publisher, ListedCard::Code(hash))]
     };
-    refused(room.list(publisher()));
+    refused(room.apply_staff(publisher()));
     room.raise_rule_level();
-    assert_eq!(room.list(publisher()), DONE);
+    assert_eq!(room.apply_staff(publisher()), DONE);
 }

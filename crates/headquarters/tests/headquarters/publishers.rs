@@ -7,7 +7,7 @@ use receipt::{Header, Leaf};
 use testkit::Person;
 use tlog::{KeyName, SignedNote, SignerKey, UnixSeconds};
 
-use crate::room::{Room, listed, refused};
+use crate::room::{Room, listed_person, refused};
 
 const DONE: DeskReply = DeskReply::Done { item: None };
 
@@ -17,7 +17,7 @@ fn key_of(room: &Room, person: u8) -> SignerKey {
 }
 
 /// An act that publishes everything.
-fn publish(room: &Room) -> Leaf {
+fn publish_leaf(room: &Room) -> Leaf {
     Leaf::Publish(Gate {
         header: Header {
             election: room.fixture.election.clone(),
@@ -31,8 +31,8 @@ fn publish(room: &Room) -> Leaf {
 }
 
 /// The same act, signed by one person.
-fn signed(room: &Room, person: u8) -> String {
-    let text = publish(room).text();
+fn signed_publish_note(room: &Room, person: u8) -> String {
+    let text = publish_leaf(room).text();
     let line = key_of(room, person).sign(&text);
     let note = SignedNote::assemble(&text, vec![line]).unwrap();
     String::from_utf8(note.bytes().to_vec()).unwrap()
@@ -40,14 +40,14 @@ fn signed(room: &Room, person: u8) -> String {
 
 /// Two publishers and an operator, who have signed in and offered their keys.
 fn room() -> Room {
-    let mut room = Room::opened();
+    let mut room = Room::empty();
     room.raise_rule_level();
     let roles = [Role::Publisher, Role::Publisher, Role::Operator];
     let people = (1..).zip(roles).map(|(number, role)| {
         let hash = SecretHash::of_card(&number.to_string());
-        listed(number, role, ListedCard::Code(hash))
+        listed_person(number, role, ListedCard::Code(hash))
     });
-    assert_eq!(room.list(people.collect()), DONE);
+    assert_eq!(room.apply_staff(people.collect()), DONE);
     for person in [1, 2, 3] {
         room.sign_in(person);
         let vkey = key_of(&room, u8::try_from(person).unwrap());
@@ -63,7 +63,7 @@ fn room() -> Room {
 #[test]
 fn an_act_waits_with_one_signature_until_a_publisher_drops_it() {
     let mut room = room();
-    let note = signed(&room, 1);
+    let note = signed_publish_note(&room, 1);
     assert_eq!(
         room.act(1, DeskAction::Propose { note: note.clone() }),
         DONE
@@ -85,10 +85,10 @@ fn an_act_waits_with_one_signature_until_a_publisher_drops_it() {
 #[test]
 fn only_publishers_propose_and_only_with_their_own_keys() {
     let mut room = room();
-    let foreign = signed(&room, 2);
+    let foreign = signed_publish_note(&room, 2);
     let refusal = refused(room.act(1, DeskAction::Propose { note: foreign }));
     assert_eq!(refusal, Refusal::BadSignature);
-    let own = signed(&room, 3);
+    let own = signed_publish_note(&room, 3);
     let refusal = refused(room.act(3, DeskAction::Propose { note: own }));
     assert_eq!(refusal, Refusal::NotYours);
     let report = room.fixture.submission(&room.fixture.night.reports[0]);
@@ -100,10 +100,10 @@ fn only_publishers_propose_and_only_with_their_own_keys() {
 #[test]
 fn an_act_waits_no_longer_once_the_log_has_it() {
     let mut room = room();
-    let note = signed(&room, 1);
+    let note = signed_publish_note(&room, 1);
     assert_eq!(room.act(1, DeskAction::Propose { note }), DONE);
     // The same text, with two valid signatures.
     let publishers = [1, 2].map(|number| Person::Staff(receipt::leaf::Role::Publisher, number));
-    room.record(&publish(&room), &publishers);
+    room.record(&publish_leaf(&room), &publishers);
     assert!(room.view().proposals().unwrap().is_empty());
 }

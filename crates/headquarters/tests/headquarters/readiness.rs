@@ -12,7 +12,7 @@ use crate::room::Room;
 
 const NOW: u64 = 1_000_000;
 
-fn healthy() -> ClusterFacts {
+fn healthy_cluster() -> ClusterFacts {
     ClusterFacts {
         node_counts: NodeCounts {
             nodes: 3,
@@ -21,13 +21,13 @@ fn healthy() -> ClusterFacts {
         },
         faults: Vec::new(),
         allowed_builds: vec!["1.0".to_owned()],
-        excluded: Vec::new(),
+        excluded_members: Vec::new(),
         canary: CanaryReports::Ages(vec![240, 300]),
     }
 }
 
 /// The list of an election that needs no people.
-fn list(cluster: &ClusterFacts) -> Readiness {
+fn checklist(cluster: &ClusterFacts) -> Readiness {
     Readiness::of_node(
         cluster,
         Headcount {
@@ -42,7 +42,7 @@ fn topics(list: &Readiness, state: State) -> Vec<Topic> {
     checks.map(|it| it.topic).collect()
 }
 
-fn outside() -> [Check; 4] {
+fn external_checks() -> [Check; 4] {
     [Topic::Nodes, Topic::Phones, Topic::Backup, Topic::Alerts].map(|it| Check::proven(it, "", ""))
 }
 
@@ -60,9 +60,15 @@ fn findings(time: u64, topic: Topic, state: State) -> Findings {
 
 #[test]
 fn readiness_is_ready_only_if_every_item_is_proven() {
-    assert_eq!(list(&healthy()).with(outside()).verdict, Verdict::Ready);
-    for left_out in outside() {
-        let list = list(&healthy()).with(outside().into_iter().filter(|it| *it != left_out));
+    assert_eq!(
+        checklist(&healthy_cluster())
+            .with(external_checks())
+            .verdict,
+        Verdict::Ready
+    );
+    for left_out in external_checks() {
+        let list = checklist(&healthy_cluster())
+            .with(external_checks().into_iter().filter(|it| *it != left_out));
         assert_eq!(list.verdict, Verdict::NotProven);
         assert_eq!(topics(&list, NotChecked), [left_out.topic]);
     }
@@ -76,7 +82,7 @@ fn readiness_names_each_fault_whatever_was_found_outside() {
         (|it| it.faults.push("drained".to_owned()), Topic::Nodes),
         (|it| it.allowed_builds.clear(), Topic::Build),
         (|it| it.allowed_builds.push("1.1".to_owned()), Topic::Build),
-        (|it| it.excluded.push("n2".to_owned()), Topic::Build),
+        (|it| it.excluded_members.push("n2".to_owned()), Topic::Build),
         (|it| it.canary = CanaryReports::NoUnit, Topic::Canary),
         (|it| it.canary = CanaryReports::Ages(vec![]), Topic::Canary),
         (|it| it.canary = CanaryReports::Ages(vec![1]), Topic::Canary),
@@ -86,9 +92,9 @@ fn readiness_names_each_fault_whatever_was_found_outside() {
         ),
     ];
     for (spoil, topic) in faults {
-        let mut cluster = healthy();
+        let mut cluster = healthy_cluster();
         spoil(&mut cluster);
-        let list = list(&cluster).with(outside());
+        let list = checklist(&cluster).with(external_checks());
         assert_eq!(topics(&list, Missing), [topic], "{cluster:?}");
         assert_eq!(list.verdict, Verdict::NotReady);
     }
@@ -128,13 +134,13 @@ fn readiness_keeps_no_findings_of_another_election_time_or_topic() {
             NOW - 301,
             Topic::Backup,
             "ours",
-            Err(UnusableFindings::OtherTime),
+            Err(UnusableFindings::TimeOutOfRange),
         ),
         (
             NOW + 301,
             Topic::Backup,
             "ours",
-            Err(UnusableFindings::OtherTime),
+            Err(UnusableFindings::TimeOutOfRange),
         ),
         (NOW, Topic::Chairs, "ours", Ok(())),
     ] {
@@ -148,27 +154,31 @@ fn readiness_keeps_no_findings_of_another_election_time_or_topic() {
 
 #[test]
 fn readiness_needs_practice_in_every_county() {
-    let mut room = Room::guarded(&[(1, Role::Supervisor)]);
+    let mut room = Room::with_current_rules(&[(1, Role::Supervisor)]);
     let chairs = room.view().chairs().unwrap();
     let county = &chairs[0].county_id;
     let mut waiting = Vec::new();
-    for place in 0..chairs.len() {
-        let unit = room.unit(place).to_string();
+    for unit_index in 0..chairs.len() {
+        let unit = room.unit(unit_index).to_string();
         let practised = chairs
             .iter()
             .any(|it| it.unit == unit && it.county_id != *county);
-        room.chair(place, ChairRequestKind::Progress { practised, read: 0 });
-        waiting.extend((!practised).then_some(place));
+        room.send_wish(
+            unit_index,
+            ChairRequestKind::Progress { practised, read: 0 },
+        );
+        waiting.extend((!practised).then_some(unit_index));
     }
-    let list = |room: &Room| Readiness::of_node(&healthy(), room.view().headcount().unwrap());
+    let list =
+        |room: &Room| Readiness::of_node(&healthy_cluster(), room.view().headcount().unwrap());
     let first = list(&room).counties.remove(0);
     assert_eq!(
         (&first.county, first.opened, first.practised),
         (county, first.chairs, 0)
     );
-    for (done, place) in (1..).zip(waiting) {
-        room.chair(
-            place,
+    for (done, unit_index) in (1..).zip(waiting) {
+        room.send_wish(
+            unit_index,
             ChairRequestKind::Progress {
                 practised: true,
                 read: 0,
@@ -181,7 +191,7 @@ fn readiness_needs_practice_in_every_county() {
 
 #[test]
 fn readiness_counts_only_cards_that_can_sign() {
-    let mut room = Room::guarded(&[
+    let mut room = Room::with_current_rules(&[
         (1, Role::Supervisor),
         (2, Role::Operator),
         (3, Role::Operator),

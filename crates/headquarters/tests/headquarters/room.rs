@@ -14,7 +14,7 @@ use receipt::Leaf;
 use testkit::{Fixture, Person};
 use tlog::{LeafHash, SignedNote, SignerKey, b64};
 
-const BEGINS: u64 = 1_580_774_400_000;
+const START_MS: u64 = 1_580_774_400_000;
 
 pub(crate) struct Room {
     pub(crate) fixture: Fixture,
@@ -33,50 +33,57 @@ pub(crate) fn figures(cells: &[(&str, u64)]) -> BTreeMap<String, String> {
 impl Room {
     /// A room with these people. The code of each card is its number, and the cards are unproven.
     pub(crate) fn with(people: &[(u32, Role)]) -> Self {
-        let mut room = Self::opened();
+        let mut room = Self::empty();
         let people = people.iter().map(|(number, role)| {
             let hash = SecretHash::of_card(&number.to_string());
-            listed(*number, *role, ListedCard::Code(hash))
+            listed_person(*number, *role, ListedCard::Code(hash))
         });
-        assert_eq!(room.list(people.collect()), DeskReply::Done { item: None });
+        assert_eq!(
+            room.apply_staff(people.collect()),
+            DeskReply::Done { item: None }
+        );
         room
     }
 
     /// A room without people, under the rules of the first release.
-    pub(crate) fn opened() -> Self {
+    pub(crate) fn empty() -> Self {
         let fixture = Fixture::small();
         let mut room = Self {
             fixture,
             state: Memory::new(),
-            now: BEGINS,
+            now: START_MS,
         };
         let note = room.fixture.manifest.bytes().to_vec();
         let files = room.fixture.files.clone();
-        let manifest = ledger::Command::manifest(UnixMillis::new(BEGINS), note, files);
+        let manifest = ledger::Command::manifest(UnixMillis::new(START_MS), note, files);
         let (_, changes) = ledger::apply(&room.state, &manifest).unwrap();
         room.state.absorb(changes);
         room
     }
 
     /// A room with these people, under the newest rules.
-    pub(crate) fn guarded(people: &[(u32, Role)]) -> Self {
+    pub(crate) fn with_current_rules(people: &[(u32, Role)]) -> Self {
         let mut room = Self::with(people);
         room.raise_rule_level();
         room
     }
 
-    pub(crate) fn list(&mut self, people: Vec<ListedPerson>) -> DeskReply {
-        self.list_at(None, people)
+    pub(crate) fn apply_staff(&mut self, people: Vec<ListedPerson>) -> DeskReply {
+        self.apply_staff_at(None, people)
     }
 
     /// Applies a registrar's list with this time.
-    pub(crate) fn list_at(&mut self, time: Option<u64>, people: Vec<ListedPerson>) -> DeskReply {
-        let note = self.list_of(time, people);
+    pub(crate) fn apply_staff_at(
+        &mut self,
+        time: Option<u64>,
+        people: Vec<ListedPerson>,
+    ) -> DeskReply {
+        let note = self.staff_note(time, people);
         self.apply(&Command::Staff { note })
     }
 
     /// The signed note of such a list.
-    pub(crate) fn list_of(&self, time: Option<u64>, people: Vec<ListedPerson>) -> String {
+    pub(crate) fn staff_note(&self, time: Option<u64>, people: Vec<ListedPerson>) -> String {
         let registrar = Person::Staff(receipt::leaf::Role::Registrar, 1);
         let staff = Staff {
             election: self.fixture.election.to_string(),
@@ -120,16 +127,16 @@ impl Room {
     }
 
     /// A node's refusal of a command before it proposes it, if its clock shows this time.
-    pub(crate) fn refusal(&self, clock: u64, command: &Command) -> Option<Refusal> {
+    pub(crate) fn find_refusal(&self, clock: u64, command: &Command) -> Option<Refusal> {
         let bytes = serde_json::to_vec(command).unwrap();
         headquarters::find_refusal(&self.state, clock, &bytes).unwrap()
     }
 
     /// Records a report by the chair of a precinct. Returns the hash of its leaf.
-    pub(crate) fn reports(&mut self, place: usize) -> String {
+    pub(crate) fn record_report(&mut self, unit_index: usize) -> String {
         let note = self
             .fixture
-            .submission(&self.fixture.night.reports[place].clone());
+            .submission(&self.fixture.night.reports[unit_index].clone());
         let leaf = tlog::leaf_hash(note.bytes()).to_hex();
         let entry = ledger::Command::note(UnixMillis::new(self.now), note.bytes().to_vec());
         let (_, changes) = ledger::apply(&self.state, &entry).unwrap();
@@ -156,7 +163,7 @@ impl Room {
     }
 
     /// Every row of headquarters, as one text.
-    pub(crate) fn rows(&self) -> String {
+    pub(crate) fn rows_text(&self) -> String {
         let rows = self.state.rows(Table::Side);
         let rows = rows.filter(|(key, _)| key.starts_with(b"work/"));
         let texts = rows.map(|(key, value)| {
@@ -167,7 +174,7 @@ impl Room {
         texts.collect()
     }
 
-    pub(crate) fn passes(&mut self, seconds: u64) {
+    pub(crate) fn advance_seconds(&mut self, seconds: u64) {
         self.now += seconds * 1_000;
     }
 
@@ -199,15 +206,15 @@ impl Room {
     }
 
     /// Takes the next item of a queue and returns it.
-    pub(crate) fn next(&mut self, person: u32, queue: Queue) -> Option<ItemView> {
+    pub(crate) fn take_next(&mut self, person: u32, queue: Queue) -> Option<ItemView> {
         match self.act(person, DeskAction::Next { queue: Some(queue) }) {
             DeskReply::Done { item: None } => None,
-            DeskReply::Done { item: Some(_) } => self.item(person),
+            DeskReply::Done { item: Some(_) } => self.item_of(person),
             DeskReply::Refused(refusal) => panic!("{refusal}"),
         }
     }
 
-    pub(crate) fn ended(&self) -> Vec<Item> {
+    pub(crate) fn ended_items(&self) -> Vec<Item> {
         let rows = self.state.rows(Table::Side);
         let ended = rows.filter(|(key, _)| key.starts_with(b"work/ended/"));
         ended
@@ -215,46 +222,48 @@ impl Room {
             .collect()
     }
 
-    pub(crate) fn item(&self, person: u32) -> Option<ItemView> {
+    pub(crate) fn item_of(&self, person: u32) -> Option<ItemView> {
         self.view().item_of(PersonNumber(person)).unwrap()
     }
 
-    pub(crate) fn unit(&self, place: usize) -> UnitId {
-        self.fixture.night.reports[place].unit.clone()
+    pub(crate) fn unit(&self, index: usize) -> UnitId {
+        self.fixture.night.reports[index].unit.clone()
     }
 
-    pub(crate) fn request(&self, place: usize, wish: ChairRequestKind) -> ChairRequest {
+    pub(crate) fn request(&self, unit_index: usize, wish: ChairRequestKind) -> ChairRequest {
         ChairRequest {
             election: self.fixture.election.to_string(),
             genesis: b64::encode_hash(&self.fixture.genesis()),
-            unit: self.unit(place).to_string(),
+            unit: self.unit(unit_index).to_string(),
             time: self.now / 1_000,
             wish,
         }
     }
 
     /// Sends a request of a precinct's chair.
-    pub(crate) fn chair(&mut self, place: usize, wish: ChairRequestKind) -> DeskReply {
-        let request = self.request(place, wish);
-        let chair = self.fixture.key(&Person::Unit(self.unit(place), Slot::A));
+    pub(crate) fn send_wish(&mut self, unit_index: usize, wish: ChairRequestKind) -> DeskReply {
+        let request = self.request(unit_index, wish);
+        let chair = self
+            .fixture
+            .key(&Person::Unit(self.unit(unit_index), Slot::A));
         let note = signed(&request, &chair);
         self.apply(&Command::Chair { note })
     }
 
     /// A precinct's chair asks to be called.
-    pub(crate) fn wants_a_call(&mut self, place: usize) {
+    pub(crate) fn request_call(&mut self, unit_index: usize) {
         let wish = ChairRequestKind::Call {
-            phone: format!("515 555 {place:04}"),
+            phone: format!("515 555 {unit_index:04}"),
             caller: "Ana Núñez".to_owned(),
         };
         assert!(matches!(
-            self.chair(place, wish),
+            self.send_wish(unit_index, wish),
             DeskReply::Done { item: Some(_) }
         ));
     }
 }
 
-pub(crate) fn listed(number: u32, role: Role, card: ListedCard) -> ListedPerson {
+pub(crate) fn listed_person(number: u32, role: Role, card: ListedCard) -> ListedPerson {
     ListedPerson {
         number: PersonNumber(number),
         name: format!("Person {number}"),

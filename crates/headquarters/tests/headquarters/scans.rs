@@ -17,7 +17,7 @@ const PHOTOGRAPH: &[u8] = b"a sheet with names";
 
 /// A room in which the report of the first unit refers to a photograph that headquarters has.
 fn room() -> Room {
-    let mut room = Room::guarded(&[(1, Role::Operator)]);
+    let mut room = Room::with_current_rules(&[(1, Role::Operator)]);
     let report = room.fixture.night.reports[0].clone();
     let Ok(Leaf::Submission(mut submission)) = Leaf::parse(&room.fixture.submission(&report))
     else {
@@ -32,7 +32,7 @@ fn room() -> Room {
     room.record(&Leaf::Submission(submission), &[chair]);
     let images = vec![ImageInfo::of("image/jpeg", PHOTOGRAPH)];
     assert!(matches!(
-        room.chair(0, ChairRequestKind::Photo { images }),
+        room.send_wish(0, ChairRequestKind::Photo { images }),
         DeskReply::Done { item: Some(_) }
     ));
     room
@@ -49,7 +49,7 @@ fn scan_release(room: &Room, copy: Option<&[u8]>) -> ScanRelease {
     }
 }
 
-fn sign(room: &mut Room, content: &ScanRelease, signers: &[(Place, u8)]) -> DeskReply {
+fn sign_and_apply(room: &mut Room, content: &ScanRelease, signers: &[(Place, u8)]) -> DeskReply {
     let keys: Vec<_> = signers
         .iter()
         .map(|(role, number)| room.fixture.key(&Person::Staff(*role, *number)))
@@ -63,8 +63,7 @@ fn store(room: &mut Room, copy: &[u8]) {
     assert_eq!(room.apply(&Command::ImageStored { image }), DONE);
 }
 
-/// The hashes of the released copies.
-fn shown(room: &Room) -> Vec<String> {
+fn released_hashes(room: &Room) -> Vec<String> {
     let scans = room.view().released_scans(room.unit(0).as_str()).unwrap();
     scans
         .into_iter()
@@ -80,23 +79,29 @@ fn a_copy_is_shown_when_two_people_have_signed_it_and_the_nodes_have_it() {
     let mut room = room();
     let hash = b64::encode_hash(&sha256(b"covered"));
     let one = scan_release(&room, Some(b"covered"));
-    assert_eq!(sign(&mut room, &one, &[PUBLISHER]), DONE);
+    assert_eq!(sign_and_apply(&mut room, &one, &[PUBLISHER]), DONE);
     store(&mut room, b"covered");
-    assert_eq!(shown(&room), [""; 0], "one person is not enough");
+    assert_eq!(released_hashes(&room), [""; 0], "one person is not enough");
     assert_eq!(room.view().scans().unwrap()[0].state, ScanState::Waiting);
-    assert_eq!(sign(&mut room, &one, &[PUBLISHER, REVIEWER]), DONE);
-    assert_eq!(shown(&room), std::slice::from_ref(&hash));
+    assert_eq!(
+        sign_and_apply(&mut room, &one, &[PUBLISHER, REVIEWER]),
+        DONE
+    );
+    assert_eq!(released_hashes(&room), std::slice::from_ref(&hash));
     assert!(room.view().scan_of_copy(&hash).unwrap().is_some());
 
     // A better copy waits for a second signature, and the first one remains until then.
-    room.passes(60);
+    room.advance_seconds(60);
     let other = scan_release(&room, Some(b"covered better"));
-    assert_eq!(sign(&mut room, &other, &[REVIEWER]), DONE);
-    assert_eq!(shown(&room), std::slice::from_ref(&hash));
-    assert_eq!(sign(&mut room, &other, &[REVIEWER, PUBLISHER]), DONE);
-    assert_eq!(shown(&room), [""; 0], "its bytes have not come");
+    assert_eq!(sign_and_apply(&mut room, &other, &[REVIEWER]), DONE);
+    assert_eq!(released_hashes(&room), std::slice::from_ref(&hash));
+    assert_eq!(
+        sign_and_apply(&mut room, &other, &[REVIEWER, PUBLISHER]),
+        DONE
+    );
+    assert_eq!(released_hashes(&room), [""; 0], "its bytes have not come");
     store(&mut room, b"covered better");
-    assert_eq!(shown(&room).len(), 1);
+    assert_eq!(released_hashes(&room).len(), 1);
     assert!(room.view().scan_of_copy(&hash).unwrap().is_none());
 }
 
@@ -104,20 +109,23 @@ fn a_copy_is_shown_when_two_people_have_signed_it_and_the_nodes_have_it() {
 fn one_person_takes_a_copy_back_and_nobody_brings_it_again_with_the_old_note() {
     let mut room = room();
     let released = scan_release(&room, Some(b"covered"));
-    assert_eq!(sign(&mut room, &released, &[PUBLISHER, REVIEWER]), DONE);
-    store(&mut room, b"covered");
-    room.passes(60);
-    let back = scan_release(&room, None);
-    assert_eq!(sign(&mut room, &back, &[REVIEWER]), DONE);
     assert_eq!(
-        sign(&mut room, &back, &[REVIEWER]),
+        sign_and_apply(&mut room, &released, &[PUBLISHER, REVIEWER]),
+        DONE
+    );
+    store(&mut room, b"covered");
+    room.advance_seconds(60);
+    let withdrawal = scan_release(&room, None);
+    assert_eq!(sign_and_apply(&mut room, &withdrawal, &[REVIEWER]), DONE);
+    assert_eq!(
+        sign_and_apply(&mut room, &withdrawal, &[REVIEWER]),
         DONE,
         "its answer was lost"
     );
-    assert_eq!(shown(&room), [""; 0]);
-    let again = sign(&mut room, &released, &[PUBLISHER, REVIEWER]);
+    assert_eq!(released_hashes(&room), [""; 0]);
+    let again = sign_and_apply(&mut room, &released, &[PUBLISHER, REVIEWER]);
     assert_eq!(refused(again).code(), "malformed");
-    assert_eq!(shown(&room), [""; 0]);
+    assert_eq!(released_hashes(&room), [""; 0]);
 }
 
 #[test]
@@ -127,26 +135,36 @@ fn only_covered_copies_of_sheets_in_the_log_are_released() {
     let mut other = scan_release(&room, Some(b"covered"));
     other.original = b64::encode_hash(&sha256(b"a holiday"));
     assert_eq!(
-        refused(sign(&mut room, &other, &both)),
+        refused(sign_and_apply(&mut room, &other, &both)),
         Refusal::NotRecorded
     );
-    let itself = scan_release(&room, Some(PHOTOGRAPH));
-    assert_eq!(refused(sign(&mut room, &itself, &both)).code(), "malformed");
+    let uncovered_copy = scan_release(&room, Some(PHOTOGRAPH));
+    assert_eq!(
+        refused(sign_and_apply(&mut room, &uncovered_copy, &both)).code(),
+        "malformed"
+    );
     let mut page = scan_release(&room, Some(b"<script>"));
     page.copy.as_mut().unwrap().media_type = "text/html".to_owned();
-    assert_eq!(refused(sign(&mut room, &page, &both)).code(), "malformed");
-    let sound = scan_release(&room, Some(b"covered"));
+    assert_eq!(
+        refused(sign_and_apply(&mut room, &page, &both)).code(),
+        "malformed"
+    );
+    let valid_release = scan_release(&room, Some(b"covered"));
     let operators = [(Place::Operator, 1), (Place::Operator, 2)];
     assert_eq!(
-        refused(sign(&mut room, &sound, &operators)),
+        refused(sign_and_apply(&mut room, &valid_release, &operators)),
         Refusal::BadSignature
     );
 }
 
 #[test]
 fn nodes_judge_as_before_until_all_know_how() {
-    let mut room = Room::opened();
-    let sound = scan_release(&room, Some(b"covered"));
-    let refusal = refused(sign(&mut room, &sound, &[PUBLISHER, REVIEWER]));
+    let mut room = Room::empty();
+    let valid_release = scan_release(&room, Some(b"covered"));
+    let refusal = refused(sign_and_apply(
+        &mut room,
+        &valid_release,
+        &[PUBLISHER, REVIEWER],
+    ));
     assert_eq!(refusal.to_string(), "headquarters knows no such command");
 }

@@ -15,7 +15,7 @@ const LETTER_MS: u64 = 500;
 const DIGIT_MS: u64 = 280;
 
 /// The letters of a card's code.
-const CODE: u64 = 18;
+const CODE_LETTERS: u64 = 18;
 
 /// Fifty people with only their cards sign in at ten desks, one after the other. The last one can work within ten
 /// minutes.
@@ -23,21 +23,21 @@ const CODE: u64 = 18;
 fn fifty_people_without_a_phone_are_at_work_within_ten_minutes() {
     let people: Vec<(u32, Role)> = (1..=50).map(|number| (number, Role::Operator)).collect();
     let mut room = Room::with(&people);
-    let begins = room.now;
-    let typing = SETTLE_MS + 3 * PREPARE_MS + CODE * LETTER_MS + 2 * 4 * DIGIT_MS;
-    let mut free = [begins; 10];
+    let start_ms = room.now;
+    let sign_in_ms = SETTLE_MS + 3 * PREPARE_MS + CODE_LETTERS * LETTER_MS + 2 * 4 * DIGIT_MS;
+    let mut desk_free_at = [start_ms; 10];
     for (number, _) in &people {
-        let desk = free.iter_mut().min().unwrap();
-        *desk += typing;
+        let desk = desk_free_at.iter_mut().min().unwrap();
+        *desk += sign_in_ms;
         room.now = *desk;
         room.sign_in(*number);
     }
-    let all = free.iter().max().unwrap() - begins;
+    let total_ms = desk_free_at.iter().max().unwrap() - start_ms;
     println!(
         "figures {{\"people\":50,\"signed_in_after_seconds\":{}}}",
-        all / 1_000
+        total_ms / 1_000
     );
-    assert!(all < 600_000, "{} s", all / 1_000);
+    assert!(total_ms < 600_000, "{} s", total_ms / 1_000);
     let staff = room.view().staff().unwrap();
     assert_eq!(staff.len(), 50);
 }
@@ -48,12 +48,12 @@ fn twelve_people_share_three_tablets_and_every_entry_has_the_right_name() {
     let people: Vec<(u32, Role)> = (1..=12).map(|number| (number, Role::Operator)).collect();
     let mut room = Room::with(&people);
     let mut done: BTreeMap<PersonNumber, u32> = BTreeMap::new();
-    let switch = PREPARE_MS + 4 * DIGIT_MS;
-    assert!(switch < 5_000);
+    let switch_ms = PREPARE_MS + 4 * DIGIT_MS;
+    assert!(switch_ms < 5_000);
     for entry in 0..200_u32 {
         let person = entry * 7 % 12 + 1;
         let tablet = entry % 3;
-        room.now += switch;
+        room.now += switch_ms;
         let card = person.to_string();
         let signed_in = room.apply(&Command::SignIn {
             card: SecretHash::of_card(&card),
@@ -62,9 +62,9 @@ fn twelve_people_share_three_tablets_and_every_entry_has_the_right_name() {
             station: format!("tablet {tablet}"),
         });
         assert_eq!(signed_in, DeskReply::Done { item: None });
-        room.wants_a_call(usize::try_from(entry % 20).unwrap());
-        let item = room.next(person, Queue::Calls).unwrap().id;
-        room.passes(30);
+        room.request_call(usize::try_from(entry % 20).unwrap());
+        let item = room.take_next(person, Queue::Calls).unwrap().id;
+        room.advance_seconds(30);
         room.act(
             person,
             DeskAction::End {
@@ -84,14 +84,14 @@ fn twelve_people_share_three_tablets_and_every_entry_has_the_right_name() {
     println!(
         "figures {{\"entries\":{},\"people\":12,\"seconds_to_switch\":{}}}",
         counted.values().sum::<u32>(),
-        switch / 1_000
+        switch_ms / 1_000
     );
     assert_eq!(counted, done);
 }
 
 #[test]
 fn signing_out_also_ends_the_session_from_before_a_reload() {
-    let mut room = Room::guarded(&[(1, Role::Operator)]);
+    let mut room = Room::with_current_rules(&[(1, Role::Operator)]);
     room.sign_in(1);
     room.apply(&Command::SignIn {
         card: SecretHash::of_card("1"),

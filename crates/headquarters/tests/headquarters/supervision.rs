@@ -21,13 +21,13 @@ fn room(calls: usize) -> Room {
         (4, Role::Operator),
         (5, Role::Reviewer),
     ];
-    let mut room = Room::guarded(&people);
+    let mut room = Room::with_current_rules(&people);
     for (number, _) in people {
         room.sign_in(number);
     }
-    for place in 0..calls {
-        room.wants_a_call(place);
-        room.passes(1);
+    for unit_index in 0..calls {
+        room.request_call(unit_index);
+        room.advance_seconds(1);
     }
     room
 }
@@ -46,7 +46,7 @@ fn assign(people: &[u32], queue: Queue) -> DeskAction {
     DeskAction::Assign { people, queue }
 }
 
-fn done(room: &Room, person: u32) -> u32 {
+fn ended_count(room: &Room, person: u32) -> u32 {
     let person = room.view().person(PersonNumber(person)).unwrap();
     person.unwrap().ended
 }
@@ -54,10 +54,10 @@ fn done(room: &Room, person: u32) -> u32 {
 #[test]
 fn a_supervisor_opens_what_was_handed_over_and_sees_who_did_it_and_why() {
     let mut room = room(1);
-    let item = room.next(2, Queue::Calls).unwrap().id;
+    let item = room.take_next(2, Queue::Calls).unwrap().id;
     let why = "She speaks only Somali".to_owned();
     assert_eq!(room.act(2, DeskAction::HandOver { item, why }), DONE);
-    assert_eq!(room.next(3, Queue::Calls), None);
+    assert_eq!(room.take_next(3, Queue::Calls), None);
     let [open] = items(&room).try_into().unwrap();
     assert_eq!((open.awaits, open.holder), (WaitReason::Supervisor, None));
     let handover = open.handed_over.unwrap();
@@ -73,7 +73,7 @@ fn a_supervisor_opens_what_was_handed_over_and_sees_who_did_it_and_why() {
         room.act(1, DeskAction::Open { item }),
         DeskReply::Done { item: Some(item) }
     );
-    assert_eq!(room.item(1).unwrap().id, item);
+    assert_eq!(room.item_of(1).unwrap().id, item);
     room.act(1, DeskAction::Later { item, minutes: 0 });
     assert_eq!(items(&room)[0].awaits, WaitReason::Anybody);
 }
@@ -81,19 +81,19 @@ fn a_supervisor_opens_what_was_handed_over_and_sees_who_did_it_and_why() {
 #[test]
 fn supervisor_cannot_take_an_item_from_its_holder() {
     let mut room = room(1);
-    let item = room.next(2, Queue::Calls).unwrap().id;
+    let item = room.take_next(2, Queue::Calls).unwrap().id;
     let taken = Refusal::Taken {
         by: "Person 2".to_owned(),
     };
     assert_eq!(refused(room.act(1, DeskAction::Open { item })), taken);
     assert_eq!(refused(room.act(1, give(item, 3))), taken);
     // A person who has left no longer works on anything.
-    room.passes(4 * 60);
+    room.advance_seconds(4 * 60);
     room.sign_in(1);
     room.sign_in(3);
     assert_eq!(room.act(1, give(item, 3)), DONE);
-    assert_eq!(room.item(2), None);
-    assert_eq!(room.next(3, Queue::Photos).unwrap().id, item);
+    assert_eq!(room.item_of(2), None);
+    assert_eq!(room.take_next(3, Queue::Photos).unwrap().id, item);
 }
 
 #[test]
@@ -102,11 +102,11 @@ fn given_item_is_next_for_its_person_and_hidden_from_others() {
     let [first, second] = [0, 1].map(|at| items(&room)[at].id);
     assert_eq!(room.act(1, give(first, 3)), DONE);
     assert_eq!(items(&room)[0].given_to, Some(PersonNumber(3)));
-    let given = room.view().reserved_item(PersonNumber(3)).unwrap();
-    assert_eq!(given.unwrap().id, first);
-    assert_eq!(room.next(2, Queue::Calls).unwrap().id, second);
-    assert_eq!(room.next(4, Queue::Calls), None);
-    assert_eq!(room.next(3, Queue::Photos).unwrap().id, first);
+    let reserved = room.view().reserved_item(PersonNumber(3)).unwrap();
+    assert_eq!(reserved.unwrap().id, first);
+    assert_eq!(room.take_next(2, Queue::Calls).unwrap().id, second);
+    assert_eq!(room.take_next(4, Queue::Calls), None);
+    assert_eq!(room.take_next(3, Queue::Photos).unwrap().id, first);
     assert_eq!(room.view().reserved_item(PersonNumber(3)).unwrap(), None);
 }
 
@@ -116,12 +116,12 @@ fn given_item_returns_to_the_queue_if_it_is_not_taken() {
     let item = items(&room)[0].id;
     assert_eq!(room.act(1, give(item, 3)), DONE);
     for _ in 0..5 {
-        room.passes(2 * 60);
+        room.advance_seconds(2 * 60);
         for person in [2, 3] {
             assert_eq!(room.act(person, DeskAction::Stay), DONE);
         }
     }
-    assert_eq!(room.next(2, Queue::Calls).unwrap().id, item);
+    assert_eq!(room.take_next(2, Queue::Calls).unwrap().id, item);
 }
 
 #[test]
@@ -146,7 +146,7 @@ fn moving_several_people_leaves_somebody_in_each_queue() {
 #[test]
 fn a_person_is_told_who_sent_them_until_they_take_an_item() {
     let mut room = room(1);
-    let sent = |room: &Room| {
+    let queue_change_of = |room: &Room| {
         room.view()
             .person(PersonNumber(2))
             .unwrap()
@@ -154,19 +154,19 @@ fn a_person_is_told_who_sent_them_until_they_take_an_item() {
             .queue_change
     };
     assert_eq!(room.act(1, assign(&[2], Queue::Calls)), DONE);
-    assert_eq!(sent(&room), None, "she was there already");
+    assert_eq!(queue_change_of(&room), None, "she was there already");
     assert_eq!(room.act(1, assign(&[2], Queue::Photos)), DONE);
-    assert_eq!(sent(&room).unwrap().by, PersonNumber(1));
-    assert!(room.next(2, Queue::Calls).is_some());
-    assert_eq!(sent(&room), None);
+    assert_eq!(queue_change_of(&room).unwrap().by, PersonNumber(1));
+    assert!(room.take_next(2, Queue::Calls).is_some());
+    assert_eq!(queue_change_of(&room), None);
 }
 
 #[test]
 fn a_reported_call_is_done_by_the_operator_and_by_who_has_listened() {
     let mut room = room(1);
-    let call = room.next(2, Queue::Calls).unwrap().id;
+    let call = room.take_next(2, Queue::Calls).unwrap().id;
     room.act(2, DeskAction::Listen { item: call });
-    let listen = room.next(3, Queue::Calls).unwrap().id;
+    let listen = room.take_next(3, Queue::Calls).unwrap().id;
     for (person, item) in [(2, call), (3, listen)] {
         let figures = figures(&[("attendees", 41)]);
         let note = None;
@@ -179,7 +179,7 @@ fn a_reported_call_is_done_by_the_operator_and_by_who_has_listened() {
             },
         );
     }
-    let leaf = room.reports(0);
+    let leaf = room.record_report(0);
     let ending = Ending::Recorded { leaf };
     assert_eq!(
         room.act(
@@ -191,13 +191,16 @@ fn a_reported_call_is_done_by_the_operator_and_by_who_has_listened() {
         ),
         DONE
     );
-    assert_eq!([2, 3, 4].map(|person| done(&room, person)), [1, 1, 0]);
+    assert_eq!(
+        [2, 3, 4].map(|person| ended_count(&room, person)),
+        [1, 1, 0]
+    );
 }
 
 #[test]
 fn calls_that_wait_for_their_time_are_counted_apart() {
     let mut room = room(2);
-    let item = room.next(2, Queue::Calls).unwrap().id;
+    let item = room.take_next(2, Queue::Calls).unwrap().id;
     room.act(2, DeskAction::Later { item, minutes: 10 });
     let calls = &room.view().queues().unwrap()[0];
     assert_eq!((calls.waiting, calls.later), (2, 1));
@@ -240,7 +243,7 @@ fn everybody_reads_what_somebody_writes_about_a_precinct() {
 fn new_acts_wait_until_every_node_knows_them() {
     let mut room = Room::with(&[(1, Role::Supervisor), (2, Role::Operator)]);
     room.sign_in(1);
-    room.wants_a_call(0);
+    room.request_call(0);
     let item = items(&room)[0].id;
     let unit = room.unit(0).to_string();
     let text = "?".to_owned();
@@ -263,15 +266,21 @@ fn the_forecast_covers_precincts_that_have_not_reported() {
         reported: 1_204,
         expected: 1_765,
         recent_reports: 130,
-        within: Duration::from_mins(30),
-        quiet: Some(Duration::from_mins(1)),
+        recent_period: Duration::from_mins(30),
+        since_last_report: Some(Duration::from_mins(1)),
     };
     let forecast = room.view().forecast(pace).unwrap();
     assert_eq!(forecast.last_in_seconds, Some(561 * 1_800 / 130));
     assert_eq!(forecast.free_people, 2);
     assert!(forecast.last_with_them_seconds < forecast.last_in_seconds);
     let quiet = Some(Duration::from_mins(9));
-    let stopped = room.view().forecast(Pace { quiet, ..pace }).unwrap();
+    let stopped = room
+        .view()
+        .forecast(Pace {
+            since_last_report: quiet,
+            ..pace
+        })
+        .unwrap();
     assert_eq!(
         (stopped.last_in_seconds, stopped.quiet_seconds),
         (None, Some(540))

@@ -24,41 +24,40 @@ const fn put_back(item: ItemId) -> DeskAction {
     DeskAction::Later { item, minutes: 0 }
 }
 
-fn made(answer: &DeskReply) -> ItemId {
+fn item_id_of(answer: &DeskReply) -> ItemId {
     let DeskReply::Done { item: Some(item) } = answer else {
         panic!("{answer:?}");
     };
     *item
 }
 
-/// A room with operators who have signed in.
-fn operators(many: u32) -> Room {
-    let people: Vec<(u32, Role)> = (1..=many).map(|number| (number, Role::Operator)).collect();
-    let mut room = Room::guarded(&people);
-    (1..=many).for_each(|person| room.sign_in(person));
+fn room_with_operators(count: u32) -> Room {
+    let people: Vec<(u32, Role)> = (1..=count).map(|number| (number, Role::Operator)).collect();
+    let mut room = Room::with_current_rules(&people);
+    (1..=count).for_each(|person| room.sign_in(person));
     room
 }
 
 /// A person's telephone rings, and the caller reads out a code.
-fn answers(room: &mut Room, person: u32, place: usize) -> ItemView {
-    let item = made(&room.act(person, DeskAction::TakeCall));
-    let unit = room.unit(place);
+fn answer_call(room: &mut Room, person: u32, unit_index: usize) -> ItemView {
+    let item = item_id_of(&room.act(person, DeskAction::TakeCall));
+    let unit = room.unit(unit_index);
     let code = room.fixture.voucher(&unit).to_string();
     let identify = DeskAction::Identify {
         item,
         unit: unit.to_string(),
         code,
     };
-    made(&room.act(person, identify));
-    room.item(person).unwrap()
+    item_id_of(&room.act(person, identify));
+    room.item_of(person).unwrap()
 }
 
 /// Every operator is on a call when the figures have been read back, so none is free to listen.
 #[test]
 fn twelve_operators_on_calls_never_wait_for_each_other() {
-    let mut room = operators(12);
+    let mut room = room_with_operators(12);
     let first: Vec<ItemView> = (1..=12)
-        .map(|person| answers(&mut room, person, usize::try_from(person).unwrap() - 1))
+        .map(|person| answer_call(&mut room, person, usize::try_from(person).unwrap() - 1))
         .collect();
     for (person, call) in (1..).zip(&first) {
         assert_eq!(
@@ -73,7 +72,7 @@ fn twelve_operators_on_calls_never_wait_for_each_other() {
     }
     // Each operator immediately gets a call that another one has taken down, without its figures.
     for person in 1..=12 {
-        let call = room.next(person, Queue::Calls).unwrap();
+        let call = room.take_next(person, Queue::Calls).unwrap();
         assert!(matches!(call.matter, ItemContent::Call { .. }));
         assert_eq!(
             (call.typed, call.read, call.read_by_others),
@@ -87,8 +86,8 @@ fn twelve_operators_on_calls_never_wait_for_each_other() {
         assert_ne!(u32::try_from(taker).unwrap(), person);
         let sheet = figures(&[("attendees", 40 + u64::try_from(taker).unwrap())]);
         room.act(person, read(call.id, &sheet));
-        assert!(room.item(person).unwrap().to_sign.is_some());
-        let leaf = room.reports(taker - 1);
+        assert!(room.item_of(person).unwrap().to_sign.is_some());
+        let leaf = room.record_report(taker - 1);
         let recorded = DeskAction::End {
             item: call.id,
             ending: Ending::Recorded { leaf },
@@ -104,15 +103,19 @@ fn twelve_operators_on_calls_never_wait_for_each_other() {
 
 #[test]
 fn a_difference_is_shown_to_both_once_both_have_finished() {
-    let mut room = operators(3);
-    let call = answers(&mut room, 1, 0).id;
+    let mut room = room_with_operators(3);
+    let call = answer_call(&mut room, 1, 0).id;
     room.act(1, read(call, &figures(&[("attendees", 41), ("biden", 15)])));
     room.act(1, put_back(call));
-    assert_eq!(room.next(1, Queue::Calls), None, "she would check herself");
-    let second = room.next(2, Queue::Calls).unwrap();
+    assert_eq!(
+        room.take_next(1, Queue::Calls),
+        None,
+        "she would check herself"
+    );
+    let second = room.take_next(2, Queue::Calls).unwrap();
     assert!(second.differences.is_empty());
     room.act(2, read(call, &figures(&[("attendees", 41), ("biden", 51)])));
-    let item = room.item(2).unwrap();
+    let item = room.item_of(2).unwrap();
     assert_eq!(item.to_sign, None);
     let [difference] = item.differences.as_slice() else {
         panic!("{:?}", item.differences);
@@ -123,34 +126,34 @@ fn a_difference_is_shown_to_both_once_both_have_finished() {
     assert_eq!(difference.by, "Person 1");
     // The chair repeats 51. The first operator has to sign that, and there is no third call.
     room.act(2, put_back(call));
-    assert_eq!(room.next(2, Queue::Calls), None);
-    assert_eq!(room.next(3, Queue::Calls), None);
-    let settles = room.next(1, Queue::Calls).unwrap();
-    assert_eq!(settles.typed.unwrap().cells["biden"], "15");
-    assert_eq!(settles.differences[0].other.as_deref(), Some("51"));
+    assert_eq!(room.take_next(2, Queue::Calls), None);
+    assert_eq!(room.take_next(3, Queue::Calls), None);
+    let returned_call = room.take_next(1, Queue::Calls).unwrap();
+    assert_eq!(returned_call.typed.unwrap().cells["biden"], "15");
+    assert_eq!(returned_call.differences[0].other.as_deref(), Some("51"));
     room.act(1, read(call, &figures(&[("attendees", 41), ("biden", 51)])));
-    assert!(room.item(1).unwrap().to_sign.is_some());
+    assert!(room.item_of(1).unwrap().to_sign.is_some());
 }
 
 /// If one of two people who disagree has left, somebody else calls the chair.
 #[test]
 fn a_difference_does_not_wait_for_somebody_who_has_left() {
-    let mut room = operators(3);
-    let call = answers(&mut room, 1, 0).id;
+    let mut room = room_with_operators(3);
+    let call = answer_call(&mut room, 1, 0).id;
     for (person, biden) in [(1, 15), (2, 51)] {
-        room.next(person, Queue::Calls);
+        room.take_next(person, Queue::Calls);
         room.act(person, read(call, &figures(&[("biden", biden)])));
         room.act(person, put_back(call));
     }
     assert_eq!(room.act(1, DeskAction::SignOut), DONE);
-    let third = room.next(3, Queue::Calls).unwrap();
+    let third = room.take_next(3, Queue::Calls).unwrap();
     assert_eq!((third.id, third.typed), (call, None));
 }
 
 #[test]
 fn postponed_call_keeps_its_typed_cells() {
-    let mut room = operators(2);
-    let call = answers(&mut room, 1, 0).id;
+    let mut room = room_with_operators(2);
+    let call = answer_call(&mut room, 1, 0).id;
     let cells = figures(&[("attendees", 41)]);
     let keep = DeskAction::Keep {
         item: call,
@@ -169,10 +172,10 @@ fn postponed_call_keeps_its_typed_cells() {
             minutes: 10,
         },
     );
-    assert_eq!(room.next(2, Queue::Calls), None);
-    room.passes(601);
+    assert_eq!(room.take_next(2, Queue::Calls), None);
+    room.advance_seconds(601);
     room.sign_in(2);
-    let again = room.next(2, Queue::Calls).unwrap();
+    let again = room.take_next(2, Queue::Calls).unwrap();
     assert_eq!(again.typed.unwrap().cells, cells);
     assert_eq!(again.remarks[0].text, "the line dropped");
     assert!(again.remarks[0].at.is_some());
@@ -180,8 +183,8 @@ fn postponed_call_keeps_its_typed_cells() {
 
 #[test]
 fn second_call_goes_to_the_operator_who_began_the_first_only_as_the_last_and_empty() {
-    let mut room = operators(3);
-    let item = answers(&mut room, 1, 0).id;
+    let mut room = room_with_operators(3);
+    let item = answer_call(&mut room, 1, 0).id;
     let cells = figures(&[("attendees", 41)]);
     let keep = DeskAction::Keep {
         item,
@@ -190,20 +193,24 @@ fn second_call_goes_to_the_operator_who_began_the_first_only_as_the_last_and_emp
     room.act(1, keep);
     room.act(1, put_back(item));
     assert_eq!(
-        room.next(2, Queue::Calls).unwrap().typed.unwrap().cells,
+        room.take_next(2, Queue::Calls)
+            .unwrap()
+            .typed
+            .unwrap()
+            .cells,
         cells
     );
     room.act(2, read(item, &cells));
     room.act(2, put_back(item));
-    assert_eq!(room.next(1, Queue::Calls), None);
+    assert_eq!(room.take_next(1, Queue::Calls), None);
     room.act(3, DeskAction::SignOut);
-    assert_eq!(room.next(1, Queue::Calls).unwrap().typed, None);
+    assert_eq!(room.take_next(1, Queue::Calls).unwrap().typed, None);
 }
 
 #[test]
 fn reopen_takes_back_an_item_however_it_was_left() {
-    let mut room = operators(2);
-    let call = answers(&mut room, 1, 0).id;
+    let mut room = room_with_operators(2);
+    let call = answer_call(&mut room, 1, 0).id;
     let reopen = DeskAction::Reopen { item: call };
     let endings = [
         DeskAction::Later {
@@ -222,10 +229,10 @@ fn reopen_takes_back_an_item_however_it_was_left() {
     for ending in endings {
         assert_eq!(room.act(1, ending), DONE);
         assert_eq!(refused(room.act(2, reopen.clone())), Refusal::NotYours);
-        assert_eq!(made(&room.act(1, reopen.clone())), call);
+        assert_eq!(item_id_of(&room.act(1, reopen.clone())), call);
     }
     room.act(1, put_back(call));
-    room.next(2, Queue::Calls).unwrap();
+    room.take_next(2, Queue::Calls).unwrap();
     assert!(matches!(
         refused(room.act(1, reopen)),
         Refusal::Taken { .. }
@@ -235,8 +242,8 @@ fn reopen_takes_back_an_item_however_it_was_left() {
 /// She waits in the queue and also telephones. Both calls become one, with everything that was typed for it.
 #[test]
 fn a_caller_who_waits_already_keeps_what_was_taken_down() {
-    let mut room = operators(2);
-    let call = answers(&mut room, 1, 0).id;
+    let mut room = room_with_operators(2);
+    let call = answer_call(&mut room, 1, 0).id;
     let contact = Contact {
         phone: "515 555 0144".to_owned(),
         caller: "Bob Chen".to_owned(),
@@ -250,7 +257,7 @@ fn a_caller_who_waits_already_keeps_what_was_taken_down() {
     );
     room.act(1, read(call, &figures(&[("attendees", 41)])));
     room.act(1, put_back(call));
-    let again = answers(&mut room, 2, 0);
+    let again = answer_call(&mut room, 2, 0);
     assert_eq!((again.id, again.read_by_others), (call, 1));
     let ItemContent::Call {
         phone,
@@ -269,7 +276,7 @@ fn a_caller_who_waits_already_keeps_what_was_taken_down() {
 
 #[test]
 fn a_code_is_found_in_every_spelling_and_before_its_end() {
-    let mut room = operators(1);
+    let mut room = room_with_operators(1);
     let unit = room.unit(0).to_string();
     let code = room.fixture.voucher(&room.unit(0)).to_string();
     let symbols = code.replace('-', "");
@@ -302,7 +309,7 @@ fn a_code_is_found_in_every_spelling_and_before_its_end() {
     assert!(find(&room, "no code", None).is_err());
 
     let other = DeskAction::Identify {
-        item: made(&room.act(1, DeskAction::TakeCall)),
+        item: item_id_of(&room.act(1, DeskAction::TakeCall)),
         unit: room.unit(1).to_string(),
         code,
     };
@@ -327,18 +334,18 @@ fn nothing_changes_before_every_node_follows_the_new_rules() {
         unit: None,
         voucher: None,
     };
-    let call = made(&room.act(1, DeskAction::PutIn(call)));
-    room.next(1, Queue::Calls);
+    let call = item_id_of(&room.act(1, DeskAction::PutIn(call)));
+    room.take_next(1, Queue::Calls);
     room.act(1, read(call, &figures(&[("attendees", 41)])));
     room.act(1, put_back(call));
-    let again = room.next(1, Queue::Calls).unwrap();
+    let again = room.take_next(1, Queue::Calls).unwrap();
     assert_eq!((again.id, again.read), (call, false));
 }
 
 #[test]
 fn an_operator_sees_the_earlier_reports_of_the_callers_precinct() {
-    let mut room = operators(1);
-    let call = answers(&mut room, 1, 0).id;
+    let mut room = room_with_operators(1);
+    let call = answer_call(&mut room, 1, 0).id;
     room.act(
         1,
         DeskAction::End {
@@ -346,8 +353,8 @@ fn an_operator_sees_the_earlier_reports_of_the_callers_precinct() {
             ending: Ending::Settled,
         },
     );
-    answers(&mut room, 1, 0);
-    answers(&mut room, 1, 1);
+    answer_call(&mut room, 1, 0);
+    answer_call(&mut room, 1, 1);
     let history = room.view().history_of(room.unit(0).as_str()).unwrap();
     let ends: Vec<_> = history.iter().map(|item| item.how.clone()).collect();
     assert_eq!(ends, [Some(Ending::Settled), None]);
@@ -356,9 +363,9 @@ fn an_operator_sees_the_earlier_reports_of_the_callers_precinct() {
 
 #[test]
 fn take_call_twice_leaves_no_blank_call_in_the_queue() {
-    let mut room = operators(2);
+    let mut room = room_with_operators(2);
     room.act(1, DeskAction::TakeCall);
-    let item = made(&room.act(1, DeskAction::TakeCall));
-    assert_eq!(room.item(1).unwrap().id, item);
-    assert_eq!(room.next(2, Queue::Calls), None);
+    let item = item_id_of(&room.act(1, DeskAction::TakeCall));
+    assert_eq!(room.item_of(1).unwrap().id, item);
+    assert_eq!(room.take_next(2, Queue::Calls), None);
 }

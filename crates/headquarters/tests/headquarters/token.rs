@@ -10,15 +10,15 @@ const P256: &[u8] = b"\x30\x59\x30\x13\x06\x07\x2a\x86\x48\xce\x3d\x02\x01\x06\x
 
 const SITE: &str = "report.example";
 
-pub(crate) struct Token(EcdsaKeyPair);
+pub(crate) struct FakeSecurityKey(EcdsaKeyPair);
 
-impl Token {
+impl FakeSecurityKey {
     pub(crate) fn new() -> Self {
         Self(EcdsaKeyPair::generate(&ECDSA_P256_SHA256_ASN1_SIGNING).unwrap())
     }
 
     /// The key, as stored with its owner.
-    pub(crate) fn kept(&self) -> String {
+    pub(crate) fn stored_json(&self) -> String {
         let key = SecurityKey {
             id: "a2V5".to_owned(),
             key: b64::encode([P256, self.0.public_key().as_ref()].concat()),
@@ -31,7 +31,7 @@ impl Token {
 
     /// Signs the SHA-256 of a text, as if a browser had asked for it and the owner had touched the
     /// key.
-    pub(crate) fn touched(&self, text: &str) -> KeyAssertion {
+    pub(crate) fn sign_challenge(&self, text: &str) -> KeyAssertion {
         let challenge = b64::encode(sha256(text.as_bytes()).as_bytes());
         let challenge = challenge.replace('+', "-").replace('/', "_");
         let client = serde_json::json!({

@@ -12,27 +12,27 @@ const SHEETS: u32 = 1_765;
 const FIGURES: usize = 36;
 
 /// One figure in this many is typed wrong.
-const SLIPS: u64 = 100;
+const FIGURES_PER_TYPO: u64 = 100;
 
-struct Chance(u64);
+struct Xorshift(u64);
 
-impl Chance {
-    fn below(&mut self, most: u64) -> u64 {
+impl Xorshift {
+    fn below(&mut self, bound: u64) -> u64 {
         self.0 ^= self.0 << 13;
         self.0 ^= self.0 >> 7;
         self.0 ^= self.0 << 17;
-        self.0 % most
+        self.0 % bound
     }
 }
 
 type Figures = BTreeMap<String, String>;
 
-fn name(row: usize) -> String {
+fn figure_name(row: usize) -> String {
     format!("figure {row:02}")
 }
 
 /// The figures of a precinct's sheet. Most groups are small.
-fn sheet(chance: &mut Chance) -> Vec<u64> {
+fn random_sheet(chance: &mut Xorshift) -> Vec<u64> {
     let figures = (0..FIGURES).map(|_| {
         let most = [3, 12, 40, 180][usize::try_from(chance.below(4)).unwrap()];
         chance.below(most)
@@ -40,9 +40,9 @@ fn sheet(chance: &mut Chance) -> Vec<u64> {
     figures.collect()
 }
 
-fn read(sheet: &[u64], row: usize, chance: &mut Chance) -> u64 {
+fn type_figure(sheet: &[u64], row: usize, chance: &mut Xorshift) -> u64 {
     let figure = sheet[row];
-    if chance.below(SLIPS) != 0 {
+    if chance.below(FIGURES_PER_TYPO) != 0 {
         return figure;
     }
     match chance.below(3) {
@@ -57,19 +57,24 @@ fn read(sheet: &[u64], row: usize, chance: &mut Chance) -> u64 {
 
 /// A person takes the next sheet, types it, and looks again at the figures that another person has read differently. If
 /// both agree, the person signs.
-fn work(
+fn type_next_sheet(
     room: &mut Room,
     person: u32,
     sheets: &BTreeMap<String, Vec<u64>>,
-    chance: &mut Chance,
+    chance: &mut Xorshift,
 ) -> bool {
-    let Some(item) = room.next(person, Queue::Photos) else {
+    let Some(item) = room.take_next(person, Queue::Photos) else {
         return false;
     };
     let subject = item.remarks[0].text.clone();
     let sheet = &sheets[&subject];
     let mut typed: Figures = (0..FIGURES)
-        .map(|row| (name(row), read(sheet, row, chance).to_string()))
+        .map(|row| {
+            (
+                figure_name(row),
+                type_figure(sheet, row, chance).to_string(),
+            )
+        })
         .collect();
     let id = item.id;
     let mut attempts = 0;
@@ -80,7 +85,7 @@ fn work(
             note: Some(serde_json::to_string(&typed).unwrap()),
         };
         assert!(matches!(room.act(person, act), DeskReply::Done { .. }));
-        let item_view = room.item(person).unwrap();
+        let item_view = room.item_of(person).unwrap();
         if item_view.to_sign.is_some() {
             let ending = Ending::Recorded { leaf: subject };
             room.act(person, DeskAction::End { item: id, ending });
@@ -97,8 +102,11 @@ fn work(
             );
             return true;
         }
-        for row in (0..FIGURES).filter(|row| item_view.differs_in.contains(&name(*row))) {
-            typed.insert(name(row), read(sheet, row, chance).to_string());
+        for row in (0..FIGURES).filter(|row| item_view.differs_in.contains(&figure_name(*row))) {
+            typed.insert(
+                figure_name(row),
+                type_figure(sheet, row, chance).to_string(),
+            );
         }
     }
 }
@@ -107,12 +115,12 @@ fn work(
 fn of_sixty_thousand_figures_fewer_than_five_stay_wrong() {
     let people: Vec<(u32, Role)> = (2..=13).map(|number| (number, Role::Operator)).collect();
     let mut room = Room::with(&[vec![(1, Role::Mailbox)], people.clone()].concat());
-    let mut chance = Chance(88_172_645_463_325_252);
+    let mut chance = Xorshift(88_172_645_463_325_252);
     room.sign_in(1);
     for (number, _) in &people {
         room.sign_in(*number);
     }
-    let mut single = 0_usize;
+    let mut wrong_in_one_reading = 0_usize;
     let mut wrong = 0_usize;
     let mut readings = 0_usize;
     let mut all_sheets = BTreeMap::new();
@@ -121,9 +129,9 @@ fn of_sixty_thousand_figures_fewer_than_five_stay_wrong() {
         let mut sheets = BTreeMap::new();
         for number in batch * 12..(batch * 12 + 12).min(SHEETS) {
             let subject = format!("sheet {number}");
-            let figures = sheet(&mut chance);
-            single += (0..FIGURES)
-                .filter(|row| read(&figures, *row, &mut chance) != figures[*row])
+            let figures = random_sheet(&mut chance);
+            wrong_in_one_reading += (0..FIGURES)
+                .filter(|row| type_figure(&figures, *row, &mut chance) != figures[*row])
                 .count();
             sheets.insert(subject.clone(), figures);
             room.act(
@@ -144,7 +152,7 @@ fn of_sixty_thousand_figures_fewer_than_five_stay_wrong() {
             for (person, _) in &people {
                 room.now += 1_000;
                 room.act(*person, DeskAction::Stay);
-                if work(&mut room, *person, &sheets, &mut chance) {
+                if type_next_sheet(&mut room, *person, &sheets, &mut chance) {
                     readings += 1;
                     idle = 0;
                 } else {
@@ -154,16 +162,19 @@ fn of_sixty_thousand_figures_fewer_than_five_stay_wrong() {
         }
         all_sheets.extend(sheets);
     }
-    for item in room.ended() {
+    for item in room.ended_items() {
         let sheet = &all_sheets[&item.remarks[0].text];
         let agreed = item.agreed_figures().unwrap();
-        let is_wrong = |row: &usize| agreed[&name(*row)] != sheet[*row].to_string();
+        let is_wrong = |row: &usize| agreed[&figure_name(*row)] != sheet[*row].to_string();
         wrong += (0..FIGURES).filter(is_wrong).count();
     }
     let all = FIGURES * usize::try_from(SHEETS).unwrap();
     println!(
-        "figures {{\"figures\":{all},\"wrong_with_one_reading\":{single},\"wrong_at_the_end\":{wrong},\"readings\":{readings}}}"
+        "figures {{\"figures\":{all},\"wrong_with_one_reading\":{wrong_in_one_reading},\"wrong_at_the_end\":{wrong},\"readings\":{readings}}}"
     );
-    assert!(single > 500, "nobody slips: {single}");
+    assert!(
+        wrong_in_one_reading > 500,
+        "nobody slips: {wrong_in_one_reading}"
+    );
     assert!(wrong < 5, "{wrong} figures are wrong");
 }

@@ -58,9 +58,13 @@ impl<'a> Comparison<'a> {
         let rankings = rankings(published, &differing)?;
         let last_seat_pair = rankings.first().and_then(|it| last_seat_pair(it.as_ref()?));
         differing.sort_by_cached_key(|it| {
-            let at_last_seat = last_seat_pair.map(|pair| it.effect.size_between(pair));
+            let at_last_seat = last_seat_pair.map(|pair| it.effect.total_shift_of(pair));
             let largest_difference = it.cells.iter().map(difference_size).max();
-            Reverse((at_last_seat, it.effect.size.clone(), largest_difference))
+            Reverse((
+                at_last_seat,
+                it.effect.margin_change.clone(),
+                largest_difference,
+            ))
         });
         Ok(Self {
             units: cell_counts.len(),

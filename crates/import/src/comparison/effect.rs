@@ -5,8 +5,8 @@
 use std::collections::BTreeMap;
 
 use caucus::{
-    Basis, Cell, GroupId, Kind, Line, People, Ranking, Results, Scale, Score, SheetRules, Standing,
-    Totals, TotalsError, Unit, Worksheet, unit_sdes,
+    Basis, Cell, GroupId, Line, People, Ranking, Results, Scale, Score, SheetRules, Standing,
+    Totals, TotalsError, Unit, UnitKind, Worksheet, unit_sdes,
 };
 
 use super::published::PublishedSheets;
@@ -16,7 +16,7 @@ pub struct UnitImpact {
     /// The candidates whose totals change.
     pub shifts: Vec<(GroupId, Shift)>,
     /// The largest change of the margin between any two candidates.
-    pub size: Score,
+    pub margin_change: Score,
     /// Delegates that the rules would leave to a game of chance or to the room. They count for no candidate.
     pub undecided: u64,
     /// The unit's delegates as published and as claimed, if these sums differ.
@@ -36,7 +36,7 @@ type GroupTotals = BTreeMap<GroupId, Score>;
 
 impl UnitImpact {
     /// The changes of these candidates' totals, added up.
-    pub(super) fn size_between(&self, lines: &[Line]) -> Score {
+    pub(super) fn total_shift_of(&self, lines: &[Line]) -> Score {
         let is_listed = |id: &GroupId| lines.iter().any(|it| it.group == *id);
         let shifts = self.shifts.iter().filter(|(id, _)| is_listed(id));
         let sizes = shifts.map(|(_, Shift::Gain(size) | Shift::Loss(size))| size.clone());
@@ -72,7 +72,7 @@ impl UnitImpact {
         Ok(Self {
             delegate_sums: (published.rules.award().is_some() && sums.0 != sums.1).then_some(sums),
             shifts,
-            size: gain.plus(&loss),
+            margin_change: gain.plus(&loss),
             undecided,
             sheet,
         })
@@ -93,9 +93,9 @@ fn apply_award(
         return (claimed, 0);
     };
     let award = |sheet: &Worksheet| {
-        let award = caucus::recomputed(rules, unit, sheet);
+        let award = caucus::recompute_award(rules, unit, sheet);
         let groups = rules.groups().iter();
-        let cells = groups.map(|it| (Cell::of(column, &it.id), award.by.get(&it.id).get()));
+        let cells = groups.map(|it| (Cell::of(column, &it.id), award.by_group.get(&it.id).get()));
         (cells.collect::<Vec<_>>(), award.undecided.get())
     };
     let rule_award = award(&claimed);
@@ -122,8 +122,8 @@ fn affected_totals(
 ) -> Result<GroupTotals, TotalsError> {
     let PublishedSheets { rules, roster, .. } = published;
     match unit.kind {
-        Kind::Precinct { .. } => Ok(unit_sdes(unit, sheet, &Totals::default(), roster, rules)),
-        Kind::Satellite { .. } => {
+        UnitKind::Precinct { .. } => Ok(unit_sdes(unit, sheet, &Totals::default(), roster, rules)),
+        UnitKind::Satellite { .. } => {
             let sheets = published.unit_sheets();
             let pool_sites = sheets.filter(|(it, _)| it.kind == unit.kind && it.id != unit.id);
             let (_, results) = totals(published, pool_sites.chain([(unit, sheet)]))?;
@@ -147,7 +147,7 @@ fn totals<'s>(
     }
     let scale = Scale::of(roster.sections());
     let results = totals.results(Basis::Reported, roster.sections(), rules, &scale)?;
-    Ok((totals, results.counted(roster)))
+    Ok((totals, results.for_readers(roster)))
 }
 
 /// The ranking in the sum of these sheets. `None` for several contests.

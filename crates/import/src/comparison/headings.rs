@@ -3,10 +3,10 @@
 use std::collections::BTreeMap;
 use std::path::Path;
 
-use crate::election::{Choice, ColumnKind, Columns};
+use crate::election::{ColumnChoice, ColumnKind, Columns};
 use caucus::{Cell, Column, ColumnId, ContestId, ElectionRules, Group, GroupId, SheetRules};
 use files::text;
-use spreadsheet::{Likeness, Table, TableError};
+use spreadsheet::{HeaderMatch, Table, TableError};
 
 use super::contest_name::{loose_key, loose_keys};
 use super::names::Name;
@@ -120,11 +120,11 @@ const LONG_TABLE_HEADINGS: [(&str, Heading); 3] = [
 impl Headings {
     /// The headings for these rules. Ids and whole names go before last names.
     pub fn of(rules: &ElectionRules) -> Self {
-        Self::preferring(rules, None)
+        Self::with_default_contest(rules, None)
     }
 
     /// As [`Self::of`]. A name that several contests have, such as `Yes`, means that of the `default_contest` contest.
-    pub fn preferring(rules: &ElectionRules, default_contest: Option<ContestId>) -> Self {
+    pub fn with_default_contest(rules: &ElectionRules, default_contest: Option<ContestId>) -> Self {
         if !rules.has_contests() {
             return Self::for_single_count(rules);
         }
@@ -297,10 +297,10 @@ impl Headings {
         &self,
         file: &Path,
         sheet: Option<&str>,
-        choices: &[Choice],
+        choices: &[ColumnChoice],
     ) -> Result<Table, TableError> {
         let table = Table::read_any(file, sheet, |cell| match self.find(cell) {
-            Some(_) => Some(Likeness::Exact),
+            Some(_) => Some(HeaderMatch::Exact),
             None => Columns::likeness(PLACE_KINDS, cell, choices),
         })?;
         if self.has_figure_headings(&table) {
@@ -311,7 +311,7 @@ impl Headings {
             |heading| matches!(heading, Heading::Column(_)),
         ];
         let two_row_tables = upper_rows.into_iter().filter_map(|is_upper| {
-            let likeness = |cell: &str| is_upper(self.find(cell)?).then_some(Likeness::Exact);
+            let likeness = |cell: &str| is_upper(self.find(cell)?).then_some(HeaderMatch::Exact);
             Table::read_any(file, sheet, likeness).ok()
         });
         let mut two_row_tables = two_row_tables.map(Table::with_two_header_rows);

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use crate::election::{Choice, ColumnKind, Columns};
+use crate::election::{ColumnChoice, ColumnKind, Columns};
 use caucus::{ColumnId, SheetRules};
 use files::text;
 use spreadsheet::{Row, Table};
@@ -24,9 +24,9 @@ const DISTRICT_NAMES: [&str; 4] = ["district", "district number", "dist", "distr
 #[derive(Debug, Default)]
 pub struct Choices {
     /// The columns that name a precinct.
-    pub places: Vec<Choice>,
+    pub precinct_choices: Vec<ColumnChoice>,
     /// The sheet's column for figures that have only a candidate's name.
-    pub figures: Option<String>,
+    pub sheet_column: Option<String>,
 }
 
 /// The meaning of a table's columns.
@@ -69,10 +69,12 @@ impl<'a> Layout<'a> {
         let export_columns = export
             .iter()
             .flat_map(|(_, columns)| PLACE_KINDS.iter().zip(columns));
-        let export_choices = export_columns.map(|(kind, header)| Choice::new(*kind, header));
-        let chosen: Vec<Choice> = export_choices.chain(choices.places.clone()).collect();
+        let export_choices = export_columns.map(|(kind, header)| ColumnChoice::new(*kind, header));
+        let chosen: Vec<ColumnChoice> = export_choices
+            .chain(choices.precinct_choices.clone())
+            .collect();
         let precinct_columns = guess_precinct_columns(table, headings, &chosen)?;
-        let key_column = precinct_columns.place(precinct_columns.key());
+        let key_column = precinct_columns.index_of(precinct_columns.key_kind());
         if key_column.is_none() {
             return Err("no column names the precincts; give `--column name=HEADER` or `--column id=HEADER`".to_owned());
         }
@@ -206,9 +208,9 @@ impl<'a> Layout<'a> {
     }
 
     /// The names of the columns by which precincts are found.
-    pub fn place_columns(&self) -> Vec<String> {
+    pub fn precinct_column_labels(&self) -> Vec<String> {
         let kinds = PLACE_KINDS.iter();
-        let indexes = kinds.flat_map(|kind| self.precinct_columns.places(*kind));
+        let indexes = kinds.flat_map(|kind| self.precinct_columns.indexes_of(*kind));
         indexes.map(|index| self.label(*index)).collect()
     }
 
@@ -262,26 +264,29 @@ fn labels(table: &Table) -> Vec<String> {
 fn guess_precinct_columns(
     table: &Table,
     headings: &Headings,
-    chosen: &[Choice],
+    chosen: &[ColumnChoice],
 ) -> Result<Columns, String> {
-    let guess = Columns::among(PLACE_KINDS, table, chosen)?;
+    let guess = Columns::guess_among(PLACE_KINDS, table, chosen)?;
     let has_figures = |index: &usize| {
         table.header().get(*index).is_some_and(|name| {
             headings.find(name).is_some() || headings.find_in_any_contest(name).is_some()
         })
     };
     // In a table that is sorted by way of voting, that column has blocks as counties do.
-    let county = guess.place(ColumnKind::County);
+    let county = guess.index_of(ColumnKind::County);
     let county = county.and_then(|index| table.header().get(index));
     let has_splits = county.is_some_and(|name| is_split_heading(name));
     let misread_kinds = PLACE_KINDS.iter().filter(|kind| {
-        guess.places(**kind).iter().any(has_figures) || (has_splits && **kind == ColumnKind::County)
+        guess.indexes_of(**kind).iter().any(has_figures)
+            || (has_splits && **kind == ColumnKind::County)
     });
-    let opt_outs: Vec<Choice> = misread_kinds.map(|kind| Choice::new(*kind, "")).collect();
+    let opt_outs: Vec<ColumnChoice> = misread_kinds
+        .map(|kind| ColumnChoice::new(*kind, ""))
+        .collect();
     if opt_outs.is_empty() {
         return Ok(guess);
     }
-    Columns::among(PLACE_KINDS, table, &[&opt_outs, chosen].concat())
+    Columns::guess_among(PLACE_KINDS, table, &[&opt_outs, chosen].concat())
 }
 
 fn default_sheet_column(
@@ -289,7 +294,7 @@ fn default_sheet_column(
     rules: &SheetRules,
     choices: &Choices,
 ) -> Result<Option<ColumnId>, String> {
-    match (&choices.figures, rules.form().columns()) {
+    match (&choices.sheet_column, rules.form().columns()) {
         (Some(name), _) => match headings.find(name) {
             Some(Heading::Column(id)) => Ok(Some(*id)),
             _ => Err(format!(

@@ -108,7 +108,7 @@ impl<'a> Listing<'a> {
         let units = self.contests.iter();
         let units =
             units.flat_map(|contest| contest.listed_units.iter().map(|it| contest.unit_lines(it)));
-        let key_columns = self.layout.place_columns().join("`, `");
+        let key_columns = self.layout.precinct_column_labels().join("`, `");
         let sections = units
             .chain([self.added_lines(), self.not_compared_lines()])
             .chain(
@@ -197,7 +197,7 @@ impl<'a> ContestListing<'a> {
         let comparison = self.comparison;
         let ids = |units: &[&Unit]| units.iter().map(|it| it.id.as_str()).collect::<Value>();
         let [lead, claimed_lead] = comparison.rankings.each_ref().map(|ranking| {
-            let (top_lines, margin) = ranking.as_ref().map_or_default(Ranking::first);
+            let (top_lines, margin) = ranking.as_ref().map_or_default(Ranking::first_place);
             let leaders: Vec<&str> = top_lines.iter().map(|line| line.group.as_str()).collect();
             json!({ "leaders": leaders, "margin": self.amount_text(&margin) })
         });
@@ -229,7 +229,7 @@ impl<'a> ContestListing<'a> {
             "unit": unit.id.as_str(),
             "name": unit.name,
             "county": area_name(&self.published.roster, self.rules(), unit),
-            "effect": self.amount_text(&effect.size),
+            "effect": self.amount_text(&effect.margin_change),
             "shifts": shifts.collect::<Value>(),
             "delegate_sums": effect.delegate_sums,
             "undecided": effect.undecided,

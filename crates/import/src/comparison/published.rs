@@ -3,8 +3,8 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use caucus::{
-    Cell, ColumnId, ContestRules, ElectionRules, GroupId, Kind, Pool, PoolId, Roster, Standing,
-    Unit, UnitId, Worksheet,
+    Cell, ColumnId, ContestRules, ElectionRules, GroupId, Pool, PoolId, Roster, Standing, Unit,
+    UnitId, UnitKind, Worksheet,
 };
 use proto::v1::{GroupResult, UnitResult};
 
@@ -48,7 +48,7 @@ impl PublishedSheets {
             under_review
                 .extend((row.standing == Standing::UnderReview.as_str()).then(|| unit.id.clone()));
             // A merge raises the number of delegates.
-            if let (Kind::Precinct { size, .. }, 1..) = (&mut unit.kind, row.elects) {
+            if let (UnitKind::Precinct { size, .. }, 1..) = (&mut unit.kind, row.elects) {
                 *size = Some(row.elects);
             }
             let groups = row.groups.iter().rev().map(|it| (it.group.as_str(), it));
@@ -60,7 +60,7 @@ impl PublishedSheets {
             sheets.insert(unit.id.clone(), Worksheet::new(cells, Vec::new()));
         }
         let withheld_attendance = rules.pools().iter().filter_map(|pool| {
-            let kind = Kind::Satellite {
+            let kind = UnitKind::Satellite {
                 pool: pool.id.clone(),
             };
             let is_site =

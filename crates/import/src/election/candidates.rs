@@ -30,7 +30,7 @@ const NAME_SUFFIXES: [&str; 6] = ["jr", "sr", "ii", "iii", "iv", "md"];
 
 /// How well a cell fits as the heading of the column with the candidates: the smaller, the better. `None`
 /// if it does not.
-pub fn heading(cell: &str) -> Option<usize> {
+pub fn candidate_heading_rank(cell: &str) -> Option<usize> {
     let name = words(cell).join(" ");
     HEADINGS.iter().position(|heading| *heading == name)
 }
@@ -159,18 +159,18 @@ pub fn is_question(names: &[String]) -> bool {
 
 /// Shortens the ids so that they fit behind the contest's id. If two would be equal, all get numbers in front.
 pub(super) fn shorten_ids(contest: ContestId, groups: &mut [Group]) -> Result<(), String> {
-    let short_ids = groups.iter().map(|group| fitted(contest, &group.id));
+    let short_ids = groups.iter().map(|group| truncated_id(contest, &group.id));
     if short_ids.collect::<BTreeSet<_>>().len() < groups.len() {
         number_groups(groups)?;
     }
     for group in groups {
-        group.id = fitted(contest, &group.id);
+        group.id = truncated_id(contest, &group.id);
     }
     Ok(())
 }
 
 /// As much of a candidate's id as fits behind the contest's id and a dot.
-pub fn fitted(contest: ContestId, id: &GroupId) -> GroupId {
+pub fn truncated_id(contest: ContestId, id: &GroupId) -> GroupId {
     let max_length = (TOKEN_MAX - 1).saturating_sub(contest.as_str().len());
     let start: String = id.as_str().chars().take(max_length).collect();
     GroupId::parse(start.trim_end_matches('-')).unwrap_or_else(|_| id.clone())
@@ -196,7 +196,7 @@ fn number_groups(groups: &mut [Group]) -> Result<(), String> {
 }
 
 /// The id of a candidate who is added to `existing`: the last name, or the whole name if that id is taken.
-pub fn added_id(name: &str, existing: &[Group]) -> Option<GroupId> {
+pub fn new_candidate_id(name: &str, existing: &[Group]) -> Option<GroupId> {
     let ordered_id = |text: String| continue_order(GroupId::parse(&text).ok()?, existing);
     let names: Vec<String> = existing.iter().map(|it| it.name.clone()).collect();
     let abstention = guess_answer_id(name).filter(|it| *it == "abstain" && is_question(&names));
@@ -331,13 +331,13 @@ mod tests {
 
     #[test]
     fn a_name_that_is_twice_on_the_list_or_gives_no_id_is_refused() {
-        for (names, words) in [
+        for (names, expected) in [
             (["Ann Lee", "ann lee"], "`Ann Lee`"),
             (["李", "李"], "`李`"),
             (["Ann Lee", "-"], "`-`"),
         ] {
             let why = ids(&names).unwrap_err();
-            assert!(why.contains(words), "{why}");
+            assert!(why.contains(expected), "{why}");
         }
     }
 
@@ -356,7 +356,10 @@ mod tests {
                 name: id.to_owned(),
             };
             let existing: Vec<_> = ids.split(' ').map(group).collect();
-            assert_eq!(added_id(name, &existing).unwrap().as_str(), expected);
+            assert_eq!(
+                new_candidate_id(name, &existing).unwrap().as_str(),
+                expected
+            );
         }
     }
 }

@@ -20,7 +20,7 @@ use super::{Problem, phone, sums};
 
 /// How to read the times in a list.
 #[derive(Debug, Clone)]
-pub struct Clock {
+pub struct EndTimeReader {
     pub zone: TimeZone,
     /// A time without a date is the first one after this.
     pub opens: Timestamp,
@@ -28,12 +28,12 @@ pub struct Clock {
     /// Whether a later time is refused. A rehearsal may use the list of the real night.
     pub is_live: bool,
     /// When caucuses end if the list has no time for them.
-    pub ends: Option<String>,
+    pub default_end: Option<String>,
 }
 
 /// A list of chairs, and the lines that a person should know about.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
-pub struct ChairReading {
+pub struct ParsedChairs {
     pub chairs: Vec<ListedChair>,
     /// People without a number, who were left out. The text is their precinct's id, because their names are private.
     pub without_number: Vec<NamedLine>,
@@ -47,13 +47,13 @@ pub fn read_chairs(
     table: &Table,
     columns: &Columns,
     roster: &Roster,
-    clock: &Clock,
-) -> Result<ChairReading, Vec<Problem>> {
+    clock: &EndTimeReader,
+) -> Result<ParsedChairs, Vec<Problem>> {
     let unit_index = UnitIndex::new(roster);
     let other_phones = columns.unused_of_kind(ColumnKind::Phone, table.header());
     let mut chairs = BTreeMap::new();
     let mut problems = Vec::new();
-    let mut reading = ChairReading::default();
+    let mut reading = ParsedChairs::default();
     let reader = PrecinctReader::new(table, columns);
     let classified_rows = classify_rows(table, columns);
     let precincts: Vec<Precinct> = classified_rows
@@ -106,7 +106,7 @@ fn read_contacts(
     row: Row<'_>,
     columns: &Columns,
     other_phones: &[usize],
-    clock: &Clock,
+    clock: &EndTimeReader,
 ) -> Result<(Vec<ChairContact>, Option<u64>), String> {
     let cell_text = |kind| columns.cell(row, kind).trim();
     let [first_name, last_name] =
@@ -131,14 +131,14 @@ fn read_contacts(
     };
     let contacts = numbers.into_iter().map(contact).collect();
     let row_end = Some(cell_text(ColumnKind::Ends)).filter(|it| !it.is_empty());
-    let ends = row_end.or(clock.ends.as_deref());
-    let ends = ends.map(|ends| clock.read(ends)).transpose()?;
+    let ends = row_end.or(clock.default_end.as_deref());
+    let ends = ends.map(|ends| clock.parse_millis(ends)).transpose()?;
     Ok((contacts, ends))
 }
 
-impl Clock {
+impl EndTimeReader {
     /// A time as people write it, in Unix milliseconds: `8:10 p.m.`, `20:10`, `2028-01-31 20:10`.
-    fn read(&self, text: &str) -> Result<u64, String> {
+    fn parse_millis(&self, text: &str) -> Result<u64, String> {
         let format_error =
             || format!("`{text}` is not a time; write it as 20:10, 8:10 PM or 2028-01-31 20:10");
         let normalized = text.to_lowercase().replace(['.', '\u{a0}', '\u{202f}'], "");
@@ -160,8 +160,8 @@ impl Clock {
             Some(moment.ok_or_else(|| format!("`{text}` {what}"))?)
         };
         if let Some(late) = moment.filter(|moment| self.is_live && *moment > self.closes) {
-            let late = self.words(late);
-            let closes = self.words(self.closes);
+            let late = self.format_time(late);
+            let closes = self.format_time(self.closes);
             return Err(format!(
                 "`{text}` is {late}, after the election closes at {closes}; correct it, or give --time-zone"
             ));
@@ -187,7 +187,7 @@ impl Clock {
     }
 
     /// A moment for people, with its zone.
-    pub fn words(&self, moment: Timestamp) -> String {
+    pub fn format_time(&self, moment: Timestamp) -> String {
         let zoned = moment.to_zoned_datetime(self.zone.clone());
         zoned.strftime("%Y-%m-%d %H:%M %Z").to_string()
     }
@@ -206,7 +206,7 @@ fn is_ambiguous(text: &str, time: Time) -> bool {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::election::{Night, roster, table_of};
+    use crate::election::{NightTemplate, roster, table_of};
 
     const ROSTER: &str = "\
 precinct-tally/roster/v1
@@ -219,7 +219,7 @@ unit polk-ankeny-2 precinct C02 - Ankeny 2
 
     fn read(text: &str) -> Result<Vec<ListedChair>, Vec<Problem>> {
         let table = table_of(text, ColumnKind::OF_CHAIRS);
-        let columns = Columns::among(ColumnKind::OF_CHAIRS, &table, &[]).unwrap();
+        let columns = Columns::guess_among(ColumnKind::OF_CHAIRS, &table, &[]).unwrap();
         read_chairs(&table, &columns, &Roster::parse(ROSTER).unwrap(), &clock()).map(|it| it.chairs)
     }
 
@@ -254,20 +254,20 @@ unit polk-ankeny-2 precinct C02 - Ankeny 2
         let chairs = read(text).unwrap();
         let people: Vec<usize> = chairs.iter().map(|chair| chair.people.len()).collect();
         assert_eq!(people, [2, 0]);
-        assert_eq!(chairs[0].ends, Some(clock().read("20:10").unwrap()));
+        assert_eq!(chairs[0].ends, Some(clock().parse_millis("20:10").unwrap()));
         assert_eq!(chairs[1].ends, None);
     }
 
     #[test]
     fn a_line_that_cannot_be_used_is_named_and_repeats_no_number() {
-        for (row, words) in [
+        for (row, expected) in [
             ("Ward 9,Ana,5550101", "no precinct `Ward 9`"),
             ("Ward 1,Ana,5550101", "several precincts"),
             ("P-0001,Ana,555", "too few"),
         ] {
             let problems = read(&format!("Precinct,Chair,Phone\n{row}\n")).unwrap_err();
             assert_eq!(problems[0].line, 2, "{row}");
-            assert!(problems[0].what.contains(words), "{}", problems[0]);
+            assert!(problems[0].what.contains(expected), "{}", problems[0]);
             assert!(!problems[0].what.contains("555"), "{}", problems[0]);
         }
     }
@@ -282,12 +282,17 @@ unit polk-ankeny-2 precinct C02 - Ankeny 2
             "PrecinctName,Chair,Reach at\n\"X\nhall\",Al,515-555-0101\nY,Bo,515-555-0102\n",
         ] {
             let table = table_of(text, ColumnKind::OF_PRECINCTS);
-            let columns = Columns::guess(&table, Night::Vote, &[]).unwrap();
-            let list =
-                crate::election::read_precincts(&table, &columns, Night::Vote, None, |_| None)
-                    .unwrap();
-            let roster = roster(&list.precincts, Night::Vote, None).unwrap();
-            let columns = Columns::among(ColumnKind::OF_CHAIRS, &table, &[]).unwrap();
+            let columns = Columns::guess(&table, NightTemplate::Vote, &[]).unwrap();
+            let list = crate::election::read_precincts(
+                &table,
+                &columns,
+                NightTemplate::Vote,
+                None,
+                |_| None,
+            )
+            .unwrap();
+            let roster = roster(&list.precincts, NightTemplate::Vote, None).unwrap();
+            let columns = Columns::guess_among(ColumnKind::OF_CHAIRS, &table, &[]).unwrap();
             let chairs = read_chairs(&table, &columns, &roster, &clock())
                 .unwrap()
                 .chairs;
@@ -299,14 +304,14 @@ unit polk-ankeny-2 precinct C02 - Ankeny 2
         }
     }
 
-    fn clock() -> Clock {
-        Clock {
+    fn clock() -> EndTimeReader {
+        EndTimeReader {
             zone: TimeZone::get("America/Chicago").unwrap(),
             // 6 p.m. in Iowa.
             opens: "2028-02-01T00:00:00Z".parse().unwrap(),
             closes: "2028-02-01T07:00:00Z".parse().unwrap(),
             is_live: true,
-            ends: None,
+            default_end: None,
         }
     }
 
@@ -331,7 +336,7 @@ unit polk-ankeny-2 precinct C02 - Ankeny 2
     fn read_chairs_names_people_without_a_number_and_loads_the_others() {
         let text = "Precinct,Chair,Phone\nP-0001,TBD,\nP-0002,Jo,5550102\nAnkeny 2,Al,unknown\n";
         let table = table_of(text, ColumnKind::OF_CHAIRS);
-        let columns = Columns::among(ColumnKind::OF_CHAIRS, &table, &[]).unwrap();
+        let columns = Columns::guess_among(ColumnKind::OF_CHAIRS, &table, &[]).unwrap();
         let roster = Roster::parse(ROSTER).unwrap();
         let reading = read_chairs(&table, &columns, &roster, &clock()).unwrap();
         let people: Vec<usize> = reading.chairs.iter().map(|it| it.people.len()).collect();
@@ -365,7 +370,7 @@ unit polk-ankeny-2 precinct C02 - Ankeny 2
             ("1/31/2028 7:00 PM", "2028-02-01T01:00:00Z"),
         ] {
             let expected: Timestamp = expected.parse().unwrap();
-            let read = clock().read(text).unwrap();
+            let read = clock().parse_millis(text).unwrap();
             assert_eq!(
                 i64::try_from(read).unwrap(),
                 expected.as_millisecond(),
@@ -381,7 +386,7 @@ unit polk-ankeny-2 precinct C02 - Ankeny 2
             "8:00 AM",
             "08:00",
         ] {
-            assert!(clock().read(text).is_err(), "{text}");
+            assert!(clock().parse_millis(text).is_err(), "{text}");
         }
     }
 }

@@ -1,7 +1,7 @@
 //! The kinds of columns in a list, and the names that such columns have.
 
 use files::text;
-use spreadsheet::Likeness;
+use spreadsheet::HeaderMatch;
 
 /// What is added to the fit of a header that has other words next to a known name.
 const EXTRA_WORDS_PENALTY: usize = 200;
@@ -153,10 +153,10 @@ impl ColumnKind {
     }
 
     /// How much a header looks like the name of such a column.
-    pub(super) fn likeness(self, header: &[String]) -> Option<Likeness> {
+    pub(super) fn likeness(self, header: &[String]) -> Option<HeaderMatch> {
         Some(match self.match_rank(header)? {
-            ..EXTRA_WORDS_PENALTY => Likeness::Exact,
-            _ => Likeness::Partial,
+            ..EXTRA_WORDS_PENALTY => HeaderMatch::Exact,
+            _ => HeaderMatch::Partial,
         })
     }
 

@@ -3,16 +3,16 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use files::text::words;
-use spreadsheet::{Likeness, Row, Table, column_letters};
+use spreadsheet::{HeaderMatch, Row, Table, column_letters};
 
 use super::column_kind::ColumnKind::{self, Contests, County, Id, Name};
 use super::column_kind::header_words;
-use super::night::Night;
+use super::night::NightTemplate;
 use super::profile::{ColumnProfile, is_wordlike};
 
 /// A column that a person has chosen.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub struct Choice {
+pub struct ColumnChoice {
     pub(crate) kind: ColumnKind,
     /// Its name in the header; `None` if no column has it.
     header: Option<String>,
@@ -25,7 +25,7 @@ pub struct Columns(BTreeMap<ColumnKind, Vec<usize>>);
 /// A cell with more words is a sentence, not the name of a column.
 const MAX_HEADER_WORDS: usize = 6;
 
-impl Choice {
+impl ColumnChoice {
     /// An empty `header` says that no column has this kind.
     pub fn new(kind: ColumnKind, header: &str) -> Self {
         let header = Some(header.trim().to_owned()).filter(|header| !header.is_empty());
@@ -34,11 +34,12 @@ impl Choice {
 
     /// Parses `voters=Active Voters`, or `voters=` if no column has it.
     pub fn parse(text: &str) -> Result<Self, String> {
-        Self::among(&[Contests], text).or_else(|_| Self::among(ColumnKind::OF_PRECINCTS, text))
+        Self::parse_among(&[Contests], text)
+            .or_else(|_| Self::parse_among(ColumnKind::OF_PRECINCTS, text))
     }
 
     /// The same for a list with columns of these kinds.
-    pub fn among(kinds: &[ColumnKind], text: &str) -> Result<Self, String> {
+    pub fn parse_among(kinds: &[ColumnKind], text: &str) -> Result<Self, String> {
         let (word, header) = text.split_once('=').unwrap_or((text, ""));
         let word = match word.trim() {
             "precinct" => "name",
@@ -114,19 +115,25 @@ fn letter_label(index: usize) -> String {
 
 impl Columns {
     /// How much a cell looks like the name of a column of one of these kinds.
-    pub fn likeness(kinds: &[ColumnKind], cell: &str, overrides: &[Choice]) -> Option<Likeness> {
+    pub fn likeness(
+        kinds: &[ColumnKind],
+        cell: &str,
+        overrides: &[ColumnChoice],
+    ) -> Option<HeaderMatch> {
         let header = header_words(cell);
         let has_likeness = |wanted| kinds.iter().any(|it| it.likeness(&header) == Some(wanted));
-        if overrides.iter().any(|it| it.matches_heading(cell)) || has_likeness(Likeness::Exact) {
-            return Some(Likeness::Exact);
+        if overrides.iter().any(|it| it.matches_heading(cell)) || has_likeness(HeaderMatch::Exact) {
+            return Some(HeaderMatch::Exact);
         }
         // `Precinct 12` is a value, but `Voters 2024` is a name.
         let is_short_number = |word: &String| word.len() < 4 && word.parse::<u16>().is_ok();
         let is_numbered = header.iter().any(is_short_number);
         let is_regional = kinds.iter().any(|kind| kind.is_regional_heading(&header));
         (is_regional
-            || header.len() <= MAX_HEADER_WORDS && !is_numbered && has_likeness(Likeness::Partial))
-        .then_some(Likeness::Partial)
+            || header.len() <= MAX_HEADER_WORDS
+                && !is_numbered
+                && has_likeness(HeaderMatch::Partial))
+        .then_some(HeaderMatch::Partial)
     }
 
     /// A column's name for people and for `--column`: its letter if it has no name of its own.
@@ -139,7 +146,7 @@ impl Columns {
         name.unwrap_or_else(|| letter_label(index))
     }
 
-    pub(super) fn from_choices(table: &Table, overrides: &[Choice]) -> Result<Self, String> {
+    pub(super) fn from_choices(table: &Table, overrides: &[ColumnChoice]) -> Result<Self, String> {
         let indexes = overrides.iter().map(|it| Ok((it.kind, it.indexes(table)?)));
         indexes.collect::<Result<_, _>>().map(Self)
     }
@@ -161,8 +168,8 @@ impl Columns {
     }
 
     /// The kind that tells the precincts of a county apart.
-    pub fn key(&self) -> ColumnKind {
-        self.place(Id).map_or(Name, |_| Id)
+    pub fn key_kind(&self) -> ColumnKind {
+        self.index_of(Id).map_or(Name, |_| Id)
     }
 
     /// A row's county, and its code or else its name, in lower case.
@@ -178,7 +185,7 @@ impl Columns {
     }
 
     /// How many rows have the county and the key of an earlier row.
-    pub fn repeats(&self, table: &Table) -> usize {
+    pub fn repeat_count(&self, table: &Table) -> usize {
         let mut keys_seen = BTreeSet::new();
         let keys = table.rows().filter_map(|row| self.row_key(row));
         keys.filter(|key| !keys_seen.insert(key.clone())).count()
@@ -186,17 +193,17 @@ impl Columns {
 
     /// Whether so many rows repeat that the columns must be wrong, not the rows: several, and more than one in twenty.
     pub fn repeats_too_often(&self, table: &Table) -> bool {
-        self.repeats(table) > (table.rows().count() / 20).max(1)
+        self.repeat_count(table) > (table.rows().count() / 20).max(1)
     }
 
     /// Says which column this kind of night needs, if the list lacks it.
-    pub fn missing(&self, night: Night) -> Option<&'static str> {
-        let lacks_column = |kind| self.place(kind).is_none();
+    pub fn describe_missing(&self, night: NightTemplate) -> Option<&'static str> {
+        let lacks_column = |kind| self.index_of(kind).is_none();
         if lacks_column(Name) && lacks_column(Id) {
             Some("no column looks like the names of the precincts")
-        } else if night.awards() && lacks_column(ColumnKind::Delegates) {
+        } else if night.elects_delegates() && lacks_column(ColumnKind::Delegates) {
             Some("no column says how many delegates a precinct elects")
-        } else if night == Night::Iowa2020 && lacks_column(ColumnKind::StateDelegates) {
+        } else if night == NightTemplate::Iowa2020 && lacks_column(ColumnKind::StateDelegates) {
             Some(
                 "no column says how many delegates the precinct's county sends to the state convention",
             )
@@ -206,12 +213,12 @@ impl Columns {
     }
 
     /// The index of a column in the header, if the list has it.
-    pub fn place(&self, kind: ColumnKind) -> Option<usize> {
-        self.places(kind).last().copied()
+    pub fn index_of(&self, kind: ColumnKind) -> Option<usize> {
+        self.indexes_of(kind).last().copied()
     }
 
     /// The indexes of all columns that make up a value.
-    pub fn places(&self, kind: ColumnKind) -> &[usize] {
+    pub fn indexes_of(&self, kind: ColumnKind) -> &[usize] {
         self.0.get(&kind).map_or(&[], Vec::as_slice)
     }
 
@@ -221,7 +228,7 @@ impl Columns {
 
     /// A row's value on one line. Several columns give `2-1` or `Milltown 2 1`.
     pub fn text(&self, row: Row<'_>, kind: ColumnKind) -> String {
-        let indexes = self.places(kind).iter();
+        let indexes = self.indexes_of(kind).iter();
         join_cells(indexes.map(|index| row.on_one_line(row.cell(*index))))
     }
 
@@ -235,7 +242,7 @@ impl Columns {
 
     /// A row's cell in the column of this kind; empty if there is no such column.
     pub(super) fn cell<'r>(&self, row: Row<'r>, kind: ColumnKind) -> &'r str {
-        self.place(kind).map_or("", |index| row.cell(index))
+        self.index_of(kind).map_or("", |index| row.cell(index))
     }
 }
 
@@ -274,7 +281,7 @@ A,B | vote |
         for case in HEADERS.lines() {
             let parts: Vec<&str> = case.split('|').map(str::trim).collect();
             let table = table_of(parts[0], ColumnKind::OF_PRECINCTS);
-            let night = Night::ALL
+            let night = NightTemplate::ALL
                 .into_iter()
                 .find(|night| night.as_str() == parts[1]);
             let columns = Columns::guess(&table, night.unwrap(), &[]).unwrap();
@@ -292,13 +299,13 @@ A,B | vote |
             "County,Precinct,Active,All voters",
             ColumnKind::OF_PRECINCTS,
         );
-        let choices = ["voters=active", "county="].map(|text| Choice::parse(text).unwrap());
-        let columns = Columns::guess(&table, Night::Vote, &choices).unwrap();
-        assert_eq!(columns.place(ColumnKind::Voters), Some(2));
-        assert_eq!(columns.place(County), None);
+        let choices = ["voters=active", "county="].map(|text| ColumnChoice::parse(text).unwrap());
+        let columns = Columns::guess(&table, NightTemplate::Vote, &choices).unwrap();
+        assert_eq!(columns.index_of(ColumnKind::Voters), Some(2));
+        assert_eq!(columns.index_of(County), None);
         let wrong = |text| {
-            let choice = Choice::parse(text)?;
-            Columns::guess(&table, Night::Vote, &[choice]).map(|_| ())
+            let choice = ColumnChoice::parse(text)?;
+            Columns::guess(&table, NightTemplate::Vote, &[choice]).map(|_| ())
         };
         assert!(wrong("voters=Total").unwrap_err().contains("`Total`"));
         assert!(wrong("delegates=Active").unwrap_err().contains("no use"));

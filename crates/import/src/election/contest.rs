@@ -54,7 +54,9 @@ impl Contest {
     pub fn all_of(rules: &ElectionRules) -> (Vec<Self>, Sheets) {
         let contests = rules.parts().filter_map(|part| {
             let heading = part.contest()?;
-            let split_on = rules.sheets().filter(|(_, sheet)| sheet.splits(part));
+            let split_on = rules
+                .sheets()
+                .filter(|(_, sheet)| sheet.is_split_here(part));
             Some(Self {
                 line: 0,
                 id: heading.id,

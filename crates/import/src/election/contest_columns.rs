@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 
 use files::text::{has_listed_word, is_listed_word, words};
-use spreadsheet::{Likeness, Row, Table};
+use spreadsheet::{HeaderMatch, Row, Table};
 
 use super::candidate_columns::CandidateColumns;
 use super::column_kind::header_words;
@@ -14,7 +14,7 @@ use super::contest_ids::name_key;
 use super::contest_row::ContestRow;
 use super::contest_warnings::{ParsedRow, column_warnings, seats_doubt, seats_warning};
 use super::delegates::DelegateSettings;
-use super::winning::{WinningRule, other_method};
+use super::winning::{WinningRule, unsupported_method_warning};
 
 const CODE_HEADINGS: &str = "contest id, contest code, contest number, contest no, race id, office id, office code, id, code, \
                     clave, codigo";
@@ -71,16 +71,16 @@ pub struct TableDoubts {
 impl ContestColumns {
     /// How much a cell looks like the name of such a column. A list of precincts in the same workbook also has `Name`
     /// and `Id`, so they do not count.
-    pub fn likeness(cell: &str) -> Option<Likeness> {
+    pub fn likeness(cell: &str) -> Option<HeaderMatch> {
         let mut heading_lists = [OFFICE_HEADINGS, NAME_HEADINGS, CANDIDATE_HEADINGS].into_iter();
         if heading_lists.any(|names| heading_rank(names, cell).is_some()) {
-            return Some(Likeness::Exact);
+            return Some(HeaderMatch::Exact);
         }
-        (CandidateColumns::is_heading(cell) || may_be_contest(cell)).then_some(Likeness::Partial)
+        (CandidateColumns::is_heading(cell) || may_be_contest(cell)).then_some(HeaderMatch::Partial)
     }
 
     /// The name of a column that puts the candidates of a table into different contests.
-    pub fn dividing(table: &Table) -> Option<String> {
+    pub fn find_dividing_column(table: &Table) -> Option<String> {
         let mut headings = table.header().iter().enumerate();
         let (index, _) = headings.find(|(index, heading)| {
             let cells = table.rows().map(|row| name_key(row.cell(*index)));
@@ -158,16 +158,16 @@ impl ContestColumns {
         let mut winning = WinningRule::default();
         let mut delegates = DelegateSettings::default();
         for row in &rows {
-            winning = winning.and(row.parse_winning()?)?;
-            winning = winning.and(WinningRule::of_name(&row.name))?;
-            delegates = delegates.and(row.parse_delegates()?)?;
+            winning = winning.merge(row.parse_winning()?)?;
+            winning = winning.merge(WinningRule::of_name(&row.name))?;
+            delegates = delegates.merge(row.parse_delegates()?)?;
         }
         if self.has_unqualified_threshold {
-            delegates.move_threshold_from(&mut winning.needs);
+            delegates.move_threshold_from(&mut winning.threshold);
         }
         let mut names = rows.iter().map(|row| row.name.as_str());
         let office = names.find(|it| !it.is_empty());
-        let mut warnings = Vec::from_iter(office.and_then(other_method));
+        let mut warnings = Vec::from_iter(office.and_then(unsupported_method_warning));
         warnings.extend(seats_warning(office.map(|it| (it, winning)).into_iter()));
         let contest = office.unwrap_or("the contest");
         let doubts = self.with_column_doubts(warnings, table, &rows, |_| (contest, winning));
@@ -179,7 +179,9 @@ impl ContestColumns {
         let rows = self.rows(table);
         let races = contests.iter().filter(|it| !it.is_question());
         let races = races.map(|it| (it.name.as_str(), it.winning));
-        let methods = races.clone().filter_map(|(name, _)| other_method(name));
+        let methods = races
+            .clone()
+            .filter_map(|(name, _)| unsupported_method_warning(name));
         let mut warnings: Vec<String> = methods.collect();
         warnings.extend(seats_warning(races));
         let later_contests = contests.iter().skip_while(|it| !it.is_local());

@@ -28,7 +28,11 @@ impl ContestMarks {
     /// contests, that one stays.
     pub fn find(table: &Table, columns: &mut Columns, contests: &[Contest]) -> Self {
         let kinds = [ColumnKind::Name, ColumnKind::Id, ColumnKind::County];
-        let names_precincts = |index| kinds.iter().any(|it| columns.places(*it).contains(&index));
+        let names_precincts = |index| {
+            kinds
+                .iter()
+                .any(|it| columns.indexes_of(*it).contains(&index))
+        };
         let headings = table.header().iter().enumerate();
         let found_columns = headings.filter_map(|(index, heading)| {
             let cells: Vec<&str> = table.rows().map(|row| row.cell(index)).collect();
@@ -38,7 +42,7 @@ impl ContestMarks {
             Some((index, contest_column.or_else(district_column)?))
         });
         let (indexes, mark_columns): (Vec<usize>, Vec<MarkColumn>) = found_columns.unzip();
-        let mut chosen_columns = columns.places(ColumnKind::Contests).iter();
+        let mut chosen_columns = columns.indexes_of(ColumnKind::Contests).iter();
         // The cells of a row are joined by `;`, so with several columns none of them may have one.
         let has_separator = |index: &usize| table.rows().any(|row| row.cell(*index).contains(';'));
         let is_unclear = indexes.len() > 1 && indexes.iter().any(has_separator);

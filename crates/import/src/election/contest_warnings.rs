@@ -11,7 +11,7 @@ use super::column_kind::header_words;
 use super::columns::Columns;
 use super::contest_ids::name_key;
 use super::contest_marks::parse_yes_no;
-use super::winning::{WinningRule, other_method, small_number};
+use super::winning::{WinningRule, small_number, unsupported_method_warning};
 
 /// The beginnings of words about seats and marks.
 const SEAT_STEMS: &str = "seat elect vot vacan position opening spot slot winner member choose select pick mark top puesto \
@@ -111,7 +111,11 @@ fn column_values<'r>(
 pub(super) fn column_warnings(table: &Table, index: usize, rows: &[ParsedRow<'_>]) -> Vec<String> {
     let (heading, cells) = column_values(table, index, rows);
     let column = Columns::label(table, index);
-    let mut warnings = Vec::from_iter(cells.iter().find_map(|(cell, _)| other_method(cell)));
+    let mut warnings = Vec::from_iter(
+        cells
+            .iter()
+            .find_map(|(cell, _)| unsupported_method_warning(cell)),
+    );
     if may_have_seats(&heading, &cells) {
         warnings.push(format!("the column `{column}` may have the seats, but is not used; if it has them, call it `seats`"));
     }

@@ -56,7 +56,7 @@ pub fn contests(table: &Table, columns: &ContestColumns) -> Result<Vec<Contest>,
             if columns.has_unqualified_threshold {
                 draft
                     .delegates
-                    .move_threshold_from(&mut draft.winning.needs);
+                    .move_threshold_from(&mut draft.winning.threshold);
             }
             problems.extend(add_winning_from_name(draft).err());
         }
@@ -118,9 +118,13 @@ fn add_row(drafts: &mut Vec<DraftContest>, row: &ContestRow) -> Result<(), Strin
         contest.counties.insert(county_key(&row.county));
         let stated = row.parse_winning()?;
         let in_contest = |what| format!("in `{}`, {what}", contest.name);
-        contest.winning = contest.winning.and(stated).map_err(in_contest)?;
+        contest.winning = contest.winning.merge(stated).map_err(in_contest)?;
         let stated = row.parse_delegates()?;
-        contest.delegates = contest.delegates.clone().and(stated).map_err(in_contest)?;
+        contest.delegates = contest
+            .delegates
+            .clone()
+            .merge(stated)
+            .map_err(in_contest)?;
         if !row.blank_ballots.is_empty() {
             let stated =
                 parse_yes_no(&row.blank_ballots).filter(|it| contest.has_blank != Some(!it));
@@ -147,7 +151,7 @@ fn add_winning_from_name(contest: &mut DraftContest) -> Result<(), Problem> {
             ));
         }
     }
-    let combined = stated.and(from_name).map_err(|what| problem(&what))?;
+    let combined = stated.merge(from_name).map_err(|what| problem(&what))?;
     if combined.seats.is_some() && combined.marks > combined.seats {
         return Err(problem(
             "a voter has more marks than there are seats; correct one of the numbers",

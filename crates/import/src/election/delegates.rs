@@ -12,7 +12,7 @@ const CONDITION_WORDS: &str = "if unless";
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub struct DelegateSettings {
     /// The delegates, as `40`, `25 at large, 3 in each district` or `none`.
-    pub parts: Option<String>,
+    pub allocation: Option<String>,
     /// The share that a candidate needs for any delegate.
     pub threshold: Option<Threshold>,
     pub takes_all: Option<Threshold>,
@@ -26,7 +26,7 @@ impl DelegateSettings {
         let [parts, threshold, takes_all, rounding] =
             cells.map(|it| Some(it).filter(|it| !it.is_empty()));
         let others = Self {
-            parts: parts.map(|it| text::without_exponent(it).unwrap_or_else(|| it.to_owned())),
+            allocation: parts.map(|it| text::without_exponent(it).unwrap_or_else(|| it.to_owned())),
             threshold: threshold.map(Self::parse_share).transpose()?,
             takes_all: None,
             rounding: rounding.map(Self::parse_rounding).transpose()?,
@@ -52,7 +52,7 @@ impl DelegateSettings {
             .then_some(rounding);
         let takes_all = match Self::parse_share(text) {
             _ if rounding.is_some() => Threshold::Plurality,
-            Ok(Threshold::Share(share)) if share.of(2) < 2 => {
+            Ok(Threshold::Share(share)) if share.votes_needed(2) < 2 => {
                 return Err(format!(
                     "two candidates could reach `{text}`; the share that takes all must be more than half"
                 ));
@@ -101,7 +101,7 @@ impl DelegateSettings {
     #[must_use]
     pub fn or(self, other: Self) -> Self {
         Self {
-            parts: self.parts.or(other.parts),
+            allocation: self.allocation.or(other.allocation),
             threshold: self.threshold.or(other.threshold),
             takes_all: self.takes_all.or(other.takes_all),
             rounding: self.rounding.or(other.rounding),
@@ -109,7 +109,7 @@ impl DelegateSettings {
     }
 
     /// Both statements together, unless they contradict each other.
-    pub(super) fn and(self, other: Self) -> Result<Self, String> {
+    pub(super) fn merge(self, other: Self) -> Result<Self, String> {
         let merged = self.clone().or(other.clone());
         if merged != other.or(self) {
             return Err("the rows differ about the national delegates; write the same in all rows, or rename the \
@@ -121,19 +121,19 @@ impl DelegateSettings {
 
     /// In a contest with delegates, a column that is only called `threshold` has theirs.
     pub(super) fn move_threshold_from(&mut self, threshold: &mut Option<Threshold>) {
-        if self.parts.is_some() && self.threshold.is_none() {
+        if self.allocation.is_some() && self.threshold.is_none() {
             self.threshold = threshold.take_if(|it| it.is_of_votes());
         }
     }
 
     /// The `old_rule` rule with these settings. `districts` are those of the contest's precincts.
-    pub fn delegation(
+    pub fn apply_to_rule(
         &self,
         old_rule: Option<&DelegateRule>,
         districts: &[&DistrictId],
     ) -> Result<Option<DelegateRule>, String> {
         let is_none = |text: &str| ["", "none", "0"].contains(&words(text).concat().as_str());
-        let mut rule = match (self.parts.as_deref(), old_rule.cloned()) {
+        let mut rule = match (self.allocation.as_deref(), old_rule.cloned()) {
             (Some(text), _) if is_none(text) => return Ok(None),
             (Some(text), rule) => rule
                 .unwrap_or_default()

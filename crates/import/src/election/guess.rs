@@ -4,15 +4,19 @@
 use spreadsheet::Table;
 
 use super::column_kind::ColumnKind::{self, Chair, Contests, County, Id, Name, Phone, Surname};
-use super::columns::{Choice, Columns};
+use super::columns::{ColumnChoice, Columns};
 use super::districts::is_congressional_heading;
-use super::night::Night;
+use super::night::NightTemplate;
 use super::profile::ColumnProfile;
 
 impl Columns {
     /// The columns that a person chose, and the likeliest ones for the rest. The error says what is wrong
     /// with a choice.
-    pub fn guess(table: &Table, night: Night, overrides: &[Choice]) -> Result<Self, String> {
+    pub fn guess(
+        table: &Table,
+        night: NightTemplate,
+        overrides: &[ColumnChoice],
+    ) -> Result<Self, String> {
         let kinds = [night.columns(), &[Contests]].concat();
         if let Some(choice) = overrides.iter().find(|it| !kinds.contains(&it.kind)) {
             let night = night.as_str();
@@ -21,7 +25,7 @@ impl Columns {
                 "a night of the kind `{night}` has no use for `{kind}`"
             ));
         }
-        Self::among(&kinds, table, overrides)
+        Self::guess_among(&kinds, table, overrides)
     }
 
     /// The index of a column whose name and values say that it has the congressional districts.
@@ -33,10 +37,10 @@ impl Columns {
     }
 
     /// As [`Self::guess`], for a list with columns of these kinds.
-    pub fn among(
+    pub fn guess_among(
         kinds: &[ColumnKind],
         table: &Table,
-        overrides: &[Choice],
+        overrides: &[ColumnChoice],
     ) -> Result<Self, String> {
         let is_unchosen = |kind: &ColumnKind| overrides.iter().all(|choice| choice.kind != *kind);
         let mut guess = ColumnGuesser {
@@ -131,7 +135,7 @@ impl<'a> ColumnGuesser<'a> {
 
     fn guess_by_values(&mut self) {
         // Without a header the first row may be one with unknown names, so a person must look at it.
-        if self.column_for(self.columns.key()).is_none() && self.table.has_header() {
+        if self.column_for(self.columns.key_kind()).is_none() && self.table.has_header() {
             self.assign_first(Name, |column| {
                 column.has_wordlike_values() && column.names_building()
             });
@@ -140,7 +144,7 @@ impl<'a> ColumnGuesser<'a> {
         if self.column_for(Phone).is_none() {
             self.assign_first(Phone, ColumnProfile::has_phones);
         }
-        let key_column = self.columns.place(Name).max(self.columns.place(Id));
+        let key_column = self.columns.index_of(Name).max(self.columns.index_of(Id));
         let is_before = |column: &ColumnProfile<'_>| Some(column.index) < key_column;
         // A town after the precinct is part of its address.
         let is_postal = |county: &ColumnProfile<'_>| {
@@ -162,7 +166,7 @@ impl<'a> ColumnGuesser<'a> {
     }
 
     fn guess_by_regional_headings(&mut self) {
-        if self.column_for(self.columns.key()).is_some() {
+        if self.column_for(self.columns.key_kind()).is_some() {
             return;
         }
         self.assign_first(Name, |column| column.has_regional_heading(Name));
@@ -173,7 +177,9 @@ impl<'a> ColumnGuesser<'a> {
 
     /// In a list without precincts, each town or else each county reports for itself.
     fn guess_areas_as_precincts(&mut self) {
-        if self.column_for(self.columns.key()).is_some() || !self.unchosen_kinds.contains(&Name) {
+        if self.column_for(self.columns.key_kind()).is_some()
+            || !self.unchosen_kinds.contains(&Name)
+        {
             return;
         }
         self.assign_first(Name, ColumnProfile::has_one_row_for_each_area);
@@ -193,7 +199,7 @@ impl<'a> ColumnGuesser<'a> {
         let column = self.unused_columns().find(is_county);
         if self.column_for(County).is_none()
             && let Some(columns) = column.and_then(|it| self.try_columns(County, vec![it.index]))
-            && columns.repeats(self.table) < self.columns.repeats(self.table)
+            && columns.repeat_count(self.table) < self.columns.repeat_count(self.table)
         {
             self.columns = columns;
         }
@@ -201,7 +207,7 @@ impl<'a> ColumnGuesser<'a> {
 
     /// Takes the first revision that leaves no repeats, or else the one that leaves a few for people to correct.
     fn resolve_repeats(&mut self, has_one_row_each: bool) {
-        let repeats = self.columns.repeats(self.table);
+        let repeats = self.columns.repeat_count(self.table);
         if repeats == 0 {
             return;
         }
@@ -217,7 +223,9 @@ impl<'a> ColumnGuesser<'a> {
         if has_one_row_each && self.columns.repeats_too_often(self.table) {
             revisions.extend(self.with_other_columns());
         }
-        let scored = revisions.into_iter().map(|it| (it.repeats(self.table), it));
+        let scored = revisions
+            .into_iter()
+            .map(|it| (it.repeat_count(self.table), it));
         if let Some((repeats_left, columns)) = scored.min_by_key(|(repeats_left, _)| *repeats_left)
             && (repeats_left.saturating_mul(2) < repeats
                 || !has_one_row_each && repeats_left < repeats)
@@ -239,8 +247,8 @@ impl<'a> ColumnGuesser<'a> {
 
     /// The precinct with one or two areas in front, such as its town and ward.
     fn with_areas(&self) -> Vec<Columns> {
-        let kind = self.columns.key();
-        let Some(key_index) = self.columns.place(kind) else {
+        let kind = self.columns.key_kind();
+        let Some(key_index) = self.columns.index_of(kind) else {
             return Vec::new();
         };
         let areas = self.unused_columns().filter(|it| it.is_area());
@@ -267,7 +275,7 @@ impl<'a> ColumnGuesser<'a> {
         let county = self.column_for(County)?;
         let counties = self.try_columns(Id, vec![county.index])?;
         let is_of_county = !id.header_has("precinct pct")
-            && counties.repeats(self.table) == self.columns.repeats(self.table);
+            && counties.repeat_count(self.table) == self.columns.repeat_count(self.table);
         self.try_columns(Id, Vec::new())
             .filter(|_| is_of_county && self.column_for(Name).is_some())
     }
@@ -309,7 +317,7 @@ impl<'a> ColumnGuesser<'a> {
     }
 
     fn column_for(&self, kind: ColumnKind) -> Option<&'a ColumnProfile<'a>> {
-        self.profiles.get(self.columns.place(kind)?)
+        self.profiles.get(self.columns.index_of(kind)?)
     }
 
     fn unused_columns(&self) -> impl Iterator<Item = &'a ColumnProfile<'a>> {

@@ -198,7 +198,7 @@ mod tests {
     use super::*;
 
     /// Each line is `county,name,code`.
-    fn made_of(text: &str) -> Result<Vec<String>, Vec<Problem>> {
+    fn ids_of(text: &str) -> Result<Vec<String>, Vec<Problem>> {
         let rows = (2..).zip(text.lines()).map(|(line, row)| {
             let cells: Vec<&str> = row.split(',').collect();
             Precinct {
@@ -215,11 +215,11 @@ mod tests {
 
     #[test]
     fn a_code_is_taken_as_it_is_if_every_precinct_has_one_of_its_own() {
-        let ids = made_of("Polk,Ankeny 1,AN-01\nStory,Ames 1,AM_1.1\n").unwrap();
+        let ids = ids_of("Polk,Ankeny 1,AN-01\nStory,Ames 1,AM_1.1\n").unwrap();
         assert_eq!(ids, ["AN-01", "AM_1.1"]);
-        let ids = made_of("Polk,Ankeny 1,01\nStory,Ames 1,01\n").unwrap();
+        let ids = ids_of("Polk,Ankeny 1,01\nStory,Ames 1,01\n").unwrap();
         assert_eq!(ids, ["polk-01", "story-01"]);
-        let ids = made_of("Polk,Ankeny 1,DM 041\nStory,Ames 1,\n").unwrap();
+        let ids = ids_of("Polk,Ankeny 1,DM 041\nStory,Ames 1,\n").unwrap();
         assert_eq!(ids, ["polk-dm-041", "story-ames-1"]);
     }
 
@@ -238,13 +238,13 @@ mod tests {
             ),
             (",Ward 2,", "ward-2"),
         ] {
-            assert_eq!(made_of(row).unwrap(), [id], "{row}");
+            assert_eq!(ids_of(row).unwrap(), [id], "{row}");
         }
     }
 
     #[test]
     fn ids_are_made_of_names_in_any_script() {
-        let ids = made_of("Polk,Москва 12,\n,東京,\n").unwrap();
+        let ids = ids_of("Polk,Москва 12,\n,東京,\n").unwrap();
         assert_eq!(ids, ["p-polk-12-0091729651", "p-1984014309"]);
     }
 
@@ -252,20 +252,20 @@ mod tests {
     #[test]
     fn a_longer_list_gives_the_same_ids() {
         let short = "Polk,Lincoln,\nStory,Ames 1,\n";
-        let ids = made_of(short).unwrap();
-        let more = made_of(&format!("Adair,Lincoln,\n{short}")).unwrap();
+        let ids = ids_of(short).unwrap();
+        let more = ids_of(&format!("Adair,Lincoln,\n{short}")).unwrap();
         assert_eq!(more[1..], ids);
     }
 
     #[test]
     fn precincts_that_cannot_be_told_apart_are_refused_with_both_lines() {
-        for (list, words) in [
+        for (list, expected) in [
             ("Polk,Lincoln,\nPolk,LINCOLN,\n", "line 2"),
             ("Polk,Ankeny 1,7a\nPolk,Ankeny 2,7A\n", "code `7A`"),
             ("Polk,???,\n", "a letter or a digit"),
         ] {
-            let problems = made_of(list).unwrap_err();
-            assert!(problems[0].what.contains(words), "{list}: {problems:?}");
+            let problems = ids_of(list).unwrap_err();
+            assert!(problems[0].what.contains(expected), "{list}: {problems:?}");
         }
     }
 }

@@ -76,7 +76,7 @@ impl DetailColumns {
 /// The rows of a list, grouped by their county, code and name.
 pub(super) struct RowsByPrecinct<'a> {
     rows: Vec<Row<'a>>,
-    width: usize,
+    column_count: usize,
     columns: DetailColumns,
     row_sets: Vec<Vec<&'a Precinct>>,
 }
@@ -96,7 +96,7 @@ impl<'a> RowsByPrecinct<'a> {
         }
         Self {
             rows: table.rows().collect(),
-            width: table.header().len(),
+            column_count: table.header().len(),
             columns: DetailColumns::new(table),
             row_sets,
         }
@@ -169,8 +169,8 @@ impl<'a> RowsByPrecinct<'a> {
             if let (Some(size), Some(row)) =
                 (precinct_row.size, self.rows.get(precinct_row.row_index))
             {
-                let is_total =
-                    (0..self.width).any(|index| is_sum_label(&words(row.cell(index)), |_| false));
+                let is_total = (0..self.column_count)
+                    .any(|index| is_sum_label(&words(row.cell(index)), |_| false));
                 let result = self.columns.results.iter().map(|index| row.cell(*index));
                 let sum = sums.entry((is_total, result.collect())).or_default();
                 *sum = sum.saturating_add(size);

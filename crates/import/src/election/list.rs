@@ -6,7 +6,7 @@ use spreadsheet::{Row, Table};
 use super::column_kind::ColumnKind;
 use super::columns::Columns;
 use super::joined_rows::{JoinRows, RowsByPrecinct};
-use super::night::Night;
+use super::night::NightTemplate;
 use super::precinct::{NamedLine, Precinct};
 use super::precinct_reader::PrecinctReader;
 use super::profile::is_placeholder;
@@ -16,13 +16,13 @@ use super::{Problem, districts};
 
 /// A list, and what a person should know about how it was read.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub struct Reading {
+pub struct ParsedPrecincts {
     /// The precincts, in the order of the list.
     pub precincts: Vec<Precinct>,
     /// Lines that are sums of others, and not precincts.
     pub sums: Vec<SumLine>,
     /// How many lines are further parts of a precinct in an earlier line.
-    pub splits: usize,
+    pub joined_line_count: usize,
     /// Headings and notes.
     pub left_out: Vec<NamedLine>,
     /// Precincts that may be headings or notes, because their lines have only a name.
@@ -55,10 +55,10 @@ pub enum HeadingUse {
 pub fn read_precincts(
     table: &Table,
     columns: &Columns,
-    night: Night,
+    night: NightTemplate,
     join: Option<JoinRows>,
     name_fault: impl Fn(&str) -> Option<String>,
-) -> Result<Reading, Vec<Problem>> {
+) -> Result<ParsedPrecincts, Vec<Problem>> {
     let classified_rows = classify_rows(table, columns);
     let (rows, mut problems) = read_rows(table, columns, night, &classified_rows);
     let (sums, mut precinct_rows) = sums::split_off_sums(&rows);
@@ -92,10 +92,10 @@ pub fn read_precincts(
     let doubtful = classified_rows
         .iter()
         .filter(|it| it.kind == RowKind::Doubtful);
-    Ok(Reading {
+    Ok(ParsedPrecincts {
         precincts,
         sums,
-        splits,
+        joined_line_count: splits,
         left_out: left_out.map(named_line).collect(),
         doubtful: doubtful.map(named_line).collect(),
         headings: heading_use(&classified_rows, columns),
@@ -110,7 +110,7 @@ pub fn read_precincts(
 fn read_rows(
     table: &Table,
     columns: &Columns,
-    night: Night,
+    night: NightTemplate,
     classified_rows: &[ClassifiedRow<'_>],
 ) -> (Vec<Precinct>, Vec<Problem>) {
     let mut rows = Vec::new();
@@ -141,7 +141,7 @@ fn heading_use(classified_rows: &[ClassifiedRow<'_>], columns: &Columns) -> Head
         .any(|row| row.kind == RowKind::Heading);
     if classified_rows.iter().any(|row| !row.county.is_empty()) {
         HeadingUse::Counties
-    } else if has_headings && columns.place(ColumnKind::County).is_none() {
+    } else if has_headings && columns.index_of(ColumnKind::County).is_none() {
         HeadingUse::Unused
     } else {
         HeadingUse::NotNeeded
@@ -155,7 +155,7 @@ fn row_fault(
     name_fault: impl Fn(&str) -> Option<String>,
 ) -> Option<String> {
     let Precinct { name, county, .. } = precinct;
-    let has_county = columns.place(ColumnKind::County).is_some();
+    let has_county = columns.index_of(ColumnKind::County).is_some();
     if name.is_empty() {
         return Some(
             "it has no name; write one, or delete the line if it is not a precinct".to_owned(),
@@ -189,20 +189,20 @@ fn read_numbers(
     mut precinct: Precinct,
     row: Row<'_>,
     columns: &Columns,
-    night: Night,
+    night: NightTemplate,
 ) -> Result<Precinct, Problem> {
     // A ward may pass for the name, and a town without wards leaves it empty.
-    let codes = columns.places(ColumnKind::Id);
+    let codes = columns.indexes_of(ColumnKind::Id);
     let is_code = |index| precinct.name.is_empty() && codes.contains(&index);
-    if columns.place(ColumnKind::Name).is_none_or(is_code) {
+    if columns.index_of(ColumnKind::Name).is_none_or(is_code) {
         precinct.name.clone_from(&precinct.code);
     }
-    let size_column = if night.awards() {
+    let size_column = if night.elects_delegates() {
         ColumnKind::Delegates
     } else {
         ColumnKind::Voters
     };
-    let contests = columns.places(ColumnKind::Contests).iter();
+    let contests = columns.indexes_of(ColumnKind::Contests).iter();
     let contests: Vec<&str> = contests.map(|index| row.cell(*index)).collect();
     Ok(Precinct {
         contests: contests.join(";"),
@@ -251,11 +251,11 @@ mod tests {
     use crate::election::table_of;
 
     /// Reads a file for a night of votes: its precincts, or its problems.
-    fn read(text: &str) -> Result<Reading, Vec<Problem>> {
+    fn read(text: &str) -> Result<ParsedPrecincts, Vec<Problem>> {
         let table = table_of(text, ColumnKind::OF_PRECINCTS);
-        let columns = Columns::guess(&table, Night::Vote, &[]).unwrap();
+        let columns = Columns::guess(&table, NightTemplate::Vote, &[]).unwrap();
         let fault = |name: &str| name.starts_with('=').then(|| "a formula".to_owned());
-        read_precincts(&table, &columns, Night::Vote, None, fault)
+        read_precincts(&table, &columns, NightTemplate::Vote, None, fault)
     }
 
     /// One list as different spreadsheets save it, with titles, notes and sums around it.
@@ -266,7 +266,7 @@ mod tests {
         assert_eq!(expected.len(), 2);
         assert_eq!(expected[0].size, Some(1204));
         assert_eq!(expected[1].size, None);
-        for (text, above) in [
+        for (text, lines_above) in [
             (plain.replace("1204", "\"1,204\"").replace('\n', "\r\n"), 0),
             (plain.replace(',', ";").replace("1204", "1.204"), 0),
             (plain.replace(',', "\t").replace("1204", "1 204"), 0),
@@ -276,7 +276,7 @@ mod tests {
         ] {
             let mut precincts = read(&text).unwrap().precincts;
             for precinct in &mut precincts {
-                precinct.line -= above;
+                precinct.line -= lines_above;
             }
             assert_eq!(precincts, expected, "{text}");
         }
@@ -284,7 +284,7 @@ mod tests {
 
     #[test]
     fn a_line_that_cannot_be_used_is_named_with_its_cause() {
-        for (row, words) in [
+        for (row, expected) in [
             ("Story,,900", "no name"),
             (",Ames 3,900", "no county"),
             ("Story,Ames 3,9OO", "`9OO`"),
@@ -305,7 +305,7 @@ mod tests {
                 (1, 4),
                 "{row}: {problems:?}"
             );
-            assert!(problems[0].what.contains(words), "{}", problems[0]);
+            assert!(problems[0].what.contains(expected), "{}", problems[0]);
         }
         let problems = read("County,Precinct,Voters\n,Total,5\n").unwrap_err();
         assert!(problems[0].what.contains("no precinct"), "{}", problems[0]);

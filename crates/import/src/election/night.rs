@@ -13,7 +13,7 @@ use setup::size::check_size;
 
 /// What the precincts report.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum Night {
+pub enum NightTemplate {
     Vote,
     /// The same, and early votes.
     EarlyVote,
@@ -28,7 +28,7 @@ pub enum Night {
 /// What a party chooses about its sheet, apart from the candidates.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 #[expect(clippy::struct_excessive_bools, reason = "each is a choice of its own")]
-pub struct Ballot {
+pub struct BallotOptions {
     /// The title of pages and guides, in place of the template's.
     pub title: Option<String>,
     /// Whether there is a line for blank or rejected ballots.
@@ -41,7 +41,7 @@ pub struct Ballot {
     pub has_votes_only: bool,
 }
 
-impl Ballot {
+impl BallotOptions {
     /// A list with a line such as `Under Votes` gets the line for blank ballots in its place.
     fn with_blank_from<'n>(&self, mut names: impl Iterator<Item = &'n String>) -> Self {
         Self {
@@ -51,7 +51,7 @@ impl Ballot {
     }
 }
 
-impl Night {
+impl NightTemplate {
     /// In the order in which they are offered.
     pub const ALL: [Self; 5] = [
         Self::Vote,
@@ -73,7 +73,7 @@ impl Night {
     }
 
     /// A description for people who choose one.
-    pub const fn about(self) -> &'static str {
+    pub const fn description(self) -> &'static str {
         match self {
             Self::Vote => "a straw poll or a party-run vote: ballots cast, votes",
             Self::EarlyVote => {
@@ -90,7 +90,7 @@ impl Night {
     }
 
     /// Whether precincts elect delegates.
-    pub const fn awards(self) -> bool {
+    pub const fn elects_delegates(self) -> bool {
         match self {
             Self::Vote | Self::EarlyVote | Self::Observers => false,
             Self::Nevada2020 | Self::Iowa2020 => true,
@@ -102,7 +102,7 @@ impl Night {
         use ColumnKind::{
             Convention, County, Delegates, District, Id, Name, StateDelegates, Voters,
         };
-        if self.awards() {
+        if self.elects_delegates() {
             &[
                 Name,
                 Id,
@@ -128,11 +128,11 @@ impl Night {
     }
 
     /// The kind of night and the ballot from which these rules were made. `None` for a form of a party's own.
-    pub fn of(rules: &ElectionRules) -> Option<(Self, Ballot)> {
+    pub fn detect(rules: &ElectionRules) -> Option<(Self, BallotOptions)> {
         let form = rules.form();
         let mut total_columns = form.room().iter().chain(form.each());
         let mut groups = rules.parts().flat_map(|it| it.groups());
-        let ballot = Ballot {
+        let ballot = BallotOptions {
             title: Some(rules.title().to_owned()),
             blank: total_columns.any(|it| it.id.as_str() == "rejected"),
             write_ins: groups.any(|it| it.id.is_write_ins()),
@@ -154,7 +154,7 @@ impl Night {
     }
 
     /// The template with the ballot's title and its line for blank ballots. Observers always have such a line.
-    fn form_text(self, ballot: &Ballot) -> String {
+    fn form_text(self, ballot: &BallotOptions) -> String {
         let adds_blank = ballot.blank && matches!(self, Self::Vote | Self::EarlyVote);
         let line = |line: &str| match (line.split_once(' '), &ballot.title) {
             (Some(("title", _)), Some(title)) => format!("title {title}\n"),
@@ -172,7 +172,7 @@ impl Night {
 
     /// The form for several contests. A ballot may be blank in one of them, so such ballots are counted for each.
     /// If they are not counted, a contest may have fewer votes than ballots.
-    fn contests_form_text(self, ballot: &Ballot) -> String {
+    fn contests_form_text(self, ballot: &BallotOptions) -> String {
         let line = |line: &str| {
             if line.starts_with("room rejected ") {
                 "each rejected Blank or rejected ballots\n".to_owned()
@@ -190,7 +190,7 @@ impl Night {
     pub fn rules(
         self,
         candidates: &[String],
-        ballot: &Ballot,
+        ballot: &BallotOptions,
         winning: WinningRule,
     ) -> Result<ElectionRules, String> {
         let takes_write_ins =
@@ -199,7 +199,7 @@ impl Night {
         let groups = self.groups(candidates, write_ins, ballot.keeps_order)?;
         let form = self.form_text(&ballot.with_blank_from(candidates.iter()));
         let method = winning.method(&form)?;
-        if self.awards() && !method.is_plain() {
+        if self.elects_delegates() && !method.is_plurality() {
             let what = "a caucus that elects delegates has no seats and no threshold of this kind";
             return Err(what.to_owned());
         }
@@ -214,12 +214,12 @@ impl Night {
         self,
         contests: &[Contest],
         sheets: &Sheets,
-        ballot: &Ballot,
+        ballot: &BallotOptions,
     ) -> Result<ElectionRules, String> {
         let default_ballot = ballot.with_blank_from(contests.iter().flat_map(|it| &it.candidates));
         let blank_by_default = default_ballot.blank || self == Self::Observers;
         let has_blank = |it: &Contest| it.has_blank.unwrap_or(blank_by_default);
-        let form = self.contests_form_text(&Ballot {
+        let form = self.contests_form_text(&BallotOptions {
             blank: contests.iter().any(has_blank),
             ..default_ballot
         });
@@ -271,7 +271,7 @@ impl Night {
         let (write_ins, people): (Vec<_>, Vec<_>) =
             names.partition(|name| has_write_ins && is_write_ins(name));
         let mut groups = groups(&people)?;
-        if self.awards() && groups.iter().all(|group| group.id.as_str() != UNCOMMITTED) {
+        if self.elects_delegates() && groups.iter().all(|group| group.id.as_str() != UNCOMMITTED) {
             groups.push(new_group(UNCOMMITTED, "Uncommitted")?);
         }
         if has_write_ins {
@@ -326,24 +326,28 @@ mod tests {
     use super::*;
     use caucus::{ElectionRules, SheetRules};
 
-    fn rules(night: Night) -> ElectionRules {
+    fn rules(night: NightTemplate) -> ElectionRules {
         let names = ["Joe Biden", "Bernie Sanders"].map(str::to_owned);
         night
-            .rules(&names, &Ballot::default(), WinningRule::default())
+            .rules(&names, &BallotOptions::default(), WinningRule::default())
             .unwrap()
     }
 
     #[test]
     fn every_kind_of_night_has_rules() {
-        for night in Night::ALL {
+        for night in NightTemplate::ALL {
             let rules = rules(night);
-            assert_eq!(rules.award().is_some(), night.awards(), "{night:?}");
+            assert_eq!(
+                rules.award().is_some(),
+                night.elects_delegates(),
+                "{night:?}"
+            );
             let groups: Vec<&str> = rules
                 .groups()
                 .iter()
                 .map(|group| group.id.as_str())
                 .collect();
-            let expected: &[&str] = if night.awards() {
+            let expected: &[&str] = if night.elects_delegates() {
                 &["biden", "sanders", "uncommitted"]
             } else {
                 &["biden", "sanders"]
@@ -355,7 +359,7 @@ mod tests {
     /// The template awards delegates as the program's built-in rules do.
     #[test]
     fn iowa_2020_awards_as_it_did() {
-        let rules = rules(Night::Iowa2020);
+        let rules = rules(NightTemplate::Iowa2020);
         let before = ElectionRules::iowa_2020();
         let award = |rules: &SheetRules| {
             let text = rules.award().unwrap().to_string();
@@ -370,8 +374,8 @@ mod tests {
         let names: Vec<String> = (1..=65)
             .map(|number| format!("Candidate {number}"))
             .collect();
-        let why = Night::Vote
-            .rules(&names, &Ballot::default(), WinningRule::default())
+        let why = NightTemplate::Vote
+            .rules(&names, &BallotOptions::default(), WinningRule::default())
             .unwrap_err();
         assert!(why.contains("at most 64"), "{why}");
     }

@@ -24,7 +24,7 @@ impl<'a> PrecinctReader<'a> {
             let mut numbers = table.rows().filter_map(|it| split_decimal(it.cell(*index)));
             numbers.all(|(_, fraction)| matches!(fraction, "0" | "00"))
         };
-        let indexes = NAME_KINDS.iter().flat_map(|kind| columns.places(*kind));
+        let indexes = NAME_KINDS.iter().flat_map(|kind| columns.indexes_of(*kind));
         let decimal_columns = indexes.copied().filter(has_no_fraction).collect();
         Self {
             columns,
@@ -39,10 +39,10 @@ impl<'a> PrecinctReader<'a> {
             Some(_) | None => row.on_one_line(without_dash(row.cell(*index))),
         };
         let [name, code, county, district] =
-            NAME_KINDS.map(|kind| join_cells(self.columns.places(kind).iter().map(cell_text)));
+            NAME_KINDS.map(|kind| join_cells(self.columns.indexes_of(kind).iter().map(cell_text)));
         let is_county = [Name, Id]
             .iter()
-            .all(|it| self.columns.places(*it) == self.columns.places(County));
+            .all(|it| self.columns.indexes_of(*it) == self.columns.indexes_of(County));
         Precinct {
             line: row.line(),
             code: if is_county {
@@ -68,7 +68,9 @@ impl<'a> PrecinctReader<'a> {
 
     /// What a spreadsheet has done to one of the cells that name the precinct.
     pub(super) fn find_mangled_cell(&self, row: Row<'_>) -> Option<String> {
-        let mut indexes = NAME_KINDS.iter().flat_map(|it| self.columns.places(*it));
+        let mut indexes = NAME_KINDS
+            .iter()
+            .flat_map(|it| self.columns.indexes_of(*it));
         indexes.find_map(|index| describe_mangling(row.cell(*index)))
     }
 }

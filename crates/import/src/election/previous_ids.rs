@@ -19,11 +19,12 @@ pub(super) fn reuse_ids(
     let first_import_ids = precinct_ids(precincts)?;
     let earlier_ids = match_earlier_ids(precincts, &UnitIndex::new(previous));
     let mut pairs = precincts.iter().zip(&earlier_ids);
-    let has_codes = pairs.any(|(precinct, id)| id.is_some_and(|id| id.as_str() == precinct.code));
+    let earlier_ids_are_codes =
+        pairs.any(|(precinct, id)| id.is_some_and(|id| id.as_str() == precinct.code));
     let used_ids = previous.units().map(|unit| unit.id.as_str().to_lowercase());
     let mut used_ids: BTreeSet<String> = used_ids.collect();
     let mut unused_id = |precinct: &Precinct, first_import_id| {
-        let code = code_as_id(&precinct.code).filter(|_| has_codes);
+        let code = code_as_id(&precinct.code).filter(|_| earlier_ids_are_codes);
         let id_from_name = generate_id(precinct);
         let hashed_id = hashed_id(precinct);
         let mut ids = [code, id_from_name, Some(first_import_id), hashed_id]

@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 
 use files::text;
 use files::text::{DecimalMark, has_listed_word, is_listed_word, whole_number_digits};
-use spreadsheet::{Likeness, Table};
+use spreadsheet::{HeaderMatch, Table};
 
 use super::column_kind::{ColumnKind, header_words};
 use super::districts::numbers_in;
@@ -52,7 +52,7 @@ impl<'a> ColumnProfile<'a> {
 
     /// How well its name fits a kind: the smaller, the better. `None` if the name or the values rule it out.
     pub(super) fn match_rank(&self, kind: ColumnKind) -> Option<usize> {
-        let is_exact = kind.likeness(&self.header)? == Likeness::Exact;
+        let is_exact = kind.likeness(&self.header)? == HeaderMatch::Exact;
         let may_be_names = (is_exact || !self.header_has(DETAIL_WORDS))
             && (self.row_count == 0 || !self.values.is_empty());
         let is_possible = match kind {
@@ -164,7 +164,7 @@ impl<'a> ColumnProfile<'a> {
 
     /// Whether each row has a name of its own, as in a list of counties or towns.
     pub(super) fn has_one_row_for_each_area(&self) -> bool {
-        ColumnKind::County.likeness(&self.header) == Some(Likeness::Exact)
+        ColumnKind::County.likeness(&self.header) == Some(HeaderMatch::Exact)
             && self.has_wordlike_values()
             && self.distinct_count == self.values.len()
     }

@@ -5,18 +5,18 @@ use spreadsheet::Table;
 use super::column_kind::ColumnKind;
 use super::columns::Columns;
 use super::districts::is_congressional_heading;
-use super::night::Night;
+use super::night::NightTemplate;
 use super::profile::ColumnProfile;
 
 /// A number that the list does not clearly have in one column.
 #[derive(Debug)]
-pub struct Doubt {
+pub struct ColumnDoubt {
     /// What the column must contain.
     pub kind: ColumnKind,
     pub columns: Vec<RivalColumn>,
 }
 
-/// One answer to a [`Doubt`].
+/// One answer to a [`ColumnDoubt`].
 #[derive(Debug)]
 pub struct RivalColumn {
     /// `None` for the answer that no column has the number.
@@ -28,11 +28,16 @@ pub struct RivalColumn {
 
 impl Columns {
     /// The doubt about the guessed column of this kind, if there is one.
-    pub(crate) fn doubt(&self, table: &Table, night: Night, kind: ColumnKind) -> Option<Doubt> {
+    pub(crate) fn doubt(
+        &self,
+        table: &Table,
+        night: NightTemplate,
+        kind: ColumnKind,
+    ) -> Option<ColumnDoubt> {
         let profiles = ColumnProfile::all(table);
-        let guessed = profiles.get(self.place(kind)?)?;
-        let mut numbers: Vec<_> = profiles.iter().collect();
-        numbers.retain(|it| !self.uses(it.index) && it.sum().is_some());
+        let guessed = profiles.get(self.index_of(kind)?)?;
+        let mut numeric_columns: Vec<_> = profiles.iter().collect();
+        numeric_columns.retain(|it| !self.uses(it.index) && it.sum().is_some());
         let is_rival = |it: &&ColumnProfile<'_>| {
             let has_heading = |kind| it.match_rank(kind).is_some();
             let is_of_county = [ColumnKind::StateDelegates, ColumnKind::Convention]
@@ -41,15 +46,15 @@ impl Columns {
             has_heading(kind) && !(kind == ColumnKind::Delegates && is_of_county)
                 || kind == ColumnKind::Voters && it.may_count_voters()
         };
-        let rivals: Vec<_> = numbers.iter().copied().filter(is_rival).collect();
-        let may_be_votes = guessed.header_has_only("total") && numbers.len() > 1;
+        let rivals: Vec<_> = numeric_columns.iter().copied().filter(is_rival).collect();
+        let may_be_votes = guessed.header_has_only("total") && numeric_columns.len() > 1;
         if rivals.is_empty() && !may_be_votes {
             return None;
         }
         let columns = [guessed].into_iter().chain(rivals).map(|it| RivalColumn {
             index: Some(it.index),
             label: Some(Self::label(table, it.index)),
-            contents: self.contents(table, night, kind, it.index),
+            contents: self.describe_contents(table, night, kind, it.index),
         });
         let none = (kind == ColumnKind::Voters).then(|| RivalColumn {
             index: None,
@@ -57,11 +62,17 @@ impl Columns {
             contents: "no column: no lead is decided while a precinct is missing".to_owned(),
         });
         let columns = columns.chain(none).collect();
-        Some(Doubt { kind, columns })
+        Some(ColumnDoubt { kind, columns })
     }
 
     /// The sum of a precinct's number, without the rows of totals. A county's number stands in several rows.
-    fn contents(&self, table: &Table, night: Night, kind: ColumnKind, index: usize) -> String {
+    fn describe_contents(
+        &self,
+        table: &Table,
+        night: NightTemplate,
+        kind: ColumnKind,
+        index: usize,
+    ) -> String {
         let mut columns = self.clone();
         columns.set(kind, vec![index]);
         let reading = super::read_precincts(table, &columns, night, None, |_| None).ok();

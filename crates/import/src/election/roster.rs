@@ -3,21 +3,21 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use caucus::{
-    County, CountyId, CountyWorth, Delegates, DistrictId, Kind, MAX_DELEGATES, NO_COUNTY, Roster,
-    Unit, UnitId,
+    County, CountyId, CountyWorth, Delegates, DistrictId, MAX_DELEGATES, NO_COUNTY, Roster, Unit,
+    UnitId, UnitKind,
 };
 use files::text::words;
 
 use super::Problem;
 use super::ids::{county_words, non_latin_id, precinct_ids, short_id};
-use super::night::Night;
+use super::night::NightTemplate;
 use super::precinct::Precinct;
 use super::previous_ids::reuse_ids;
 
 /// The roster of these precincts for this kind of night. Precincts of an `previous` roster keep their ids.
 pub fn roster(
     precincts: &[Precinct],
-    night: Night,
+    night: NightTemplate,
     previous: Option<&Roster>,
 ) -> Result<Roster, Vec<Problem>> {
     let ids = previous.map_or_else(
@@ -34,7 +34,7 @@ pub fn roster(
     let mut problems = Vec::new();
     for (name_words, precincts) in by_county {
         let listed = ListedCounty::new(name_words, precincts.iter().map(|(precinct, _)| *precinct));
-        let unit_counties = match listed.counties(night) {
+        let unit_counties = match listed.precinct_sections(night) {
             Ok(unit_counties) => unit_counties,
             Err(problem) => {
                 problems.push(problem);
@@ -66,11 +66,11 @@ pub fn roster(
 }
 
 /// The roster with the unit for which `tally canary` reports. It is worth nothing, so it keeps no lead open.
-pub fn with_canary(roster: &Roster, night: Night) -> Result<Roster, String> {
+pub fn with_canary(roster: &Roster, night: NightTemplate) -> Result<Roster, String> {
     if roster.units().any(|unit| unit.id.is_canary()) {
         return Ok(roster.clone());
     }
-    let elects_delegates = night.awards();
+    let elects_delegates = night.elects_delegates();
     let (convention, size) = if elects_delegates { ("1", 1) } else { ("-", 0) };
     let county = County::parse_line(&format!("county canary {convention} 0 - Test line"))?;
     let unit = Unit::parse_line(&format!("unit canary precinct canary {size} Test line"))?;
@@ -105,15 +105,15 @@ impl<'a> ListedCounty<'a> {
         listed_county
     }
 
-    fn counties(&self, night: Night) -> Result<Vec<County>, Problem> {
+    fn precinct_sections(&self, night: NightTemplate) -> Result<Vec<County>, Problem> {
         let worth = self.county_worth(night)?;
         let precincts = self.precincts.iter();
-        precincts.map(|it| self.county(it, worth)).collect()
+        precincts.map(|it| self.section_of(it, worth)).collect()
     }
 
     /// What its results are worth. A county's convention has the delegates that its precincts elect.
-    fn county_worth(&self, night: Night) -> Result<CountyWorth, Problem> {
-        if !night.awards() {
+    fn county_worth(&self, night: NightTemplate) -> Result<CountyWorth, Problem> {
+        if !night.elects_delegates() {
             return Ok(CountyWorth::Votes);
         }
         let mut elected: u64 = 0;
@@ -142,8 +142,14 @@ impl<'a> ListedCounty<'a> {
         let state_delegates = match (state_delegates, night) {
             (Some((state_delegates, _)), _) => state_delegates,
             // Nevada's result was the delegates to the county conventions, each worth the same.
-            (None, Night::Nevada2020) => elected,
-            (None, Night::Vote | Night::EarlyVote | Night::Observers | Night::Iowa2020) => {
+            (None, NightTemplate::Nevada2020) => elected,
+            (
+                None,
+                NightTemplate::Vote
+                | NightTemplate::EarlyVote
+                | NightTemplate::Observers
+                | NightTemplate::Iowa2020,
+            ) => {
                 let what =
                     "has no number of delegates to the state convention; write it into its rows";
                 let what = format!("{} {what}", self.name());
@@ -183,7 +189,7 @@ impl<'a> ListedCounty<'a> {
     }
 
     /// The county that a precinct counts for. A county in several districts is listed once for each.
-    fn county(&self, precinct: &Precinct, worth: CountyWorth) -> Result<County, Problem> {
+    fn section_of(&self, precinct: &Precinct, worth: CountyWorth) -> Result<County, Problem> {
         let id_error = |what: &str, name: &str| {
             let what =
                 format!("no id can be made of the {what} `{name}`; give it a name or a number");
@@ -226,7 +232,7 @@ impl<'a> ListedCounty<'a> {
         }
         Unit {
             id,
-            kind: Kind::Precinct {
+            kind: UnitKind::Precinct {
                 county: county.id.clone(),
                 size: precinct.size,
                 sheet: precinct.sheet.clone(),
@@ -263,7 +269,7 @@ mod tests {
     use super::*;
 
     /// Each line is `county,name,code,size,state delegates,district`.
-    fn made_of(text: &str, night: Night) -> Result<String, String> {
+    fn roster_of(text: &str, night: NightTemplate) -> Result<String, String> {
         let rows = (2..).zip(text.lines()).map(|(line, row)| {
             let cells: Vec<&str> = row.split(',').collect();
             Precinct {
@@ -298,13 +304,13 @@ county story - - - Story
 unit adair-greenfield precinct adair - Greenfield
 unit story-ames-1 precinct story 1204 Ames 1
 unit story-ames-2 precinct story 900 Ames 2";
-        assert_eq!(made_of(list, Night::Vote).unwrap(), roster);
+        assert_eq!(roster_of(list, NightTemplate::Vote).unwrap(), roster);
         let list = ",Ward 1,,10,,\n,Ward 2,,20,,\n";
         let roster = "\
 county all - - - All precincts
 unit ward-1 precinct all 10 Ward 1
 unit ward-2 precinct all 20 Ward 2";
-        assert_eq!(made_of(list, Night::Vote).unwrap(), roster);
+        assert_eq!(roster_of(list, NightTemplate::Vote).unwrap(), roster);
     }
 
     /// The convention of Adair has the 4 + 5 delegates of its precincts.
@@ -315,24 +321,27 @@ unit ward-2 precinct all 20 Ward 2";
 county adair 9 3 1 Adair
 unit adair-greenfield-1 precinct adair 4 Greenfield 1
 unit adair-greenfield-2 precinct adair 5 Greenfield 2";
-        assert_eq!(made_of(list, Night::Iowa2020).unwrap(), roster);
+        assert_eq!(roster_of(list, NightTemplate::Iowa2020).unwrap(), roster);
         let without = list.replace(",3,1", ",,1");
-        let why = made_of(&without, Night::Iowa2020).unwrap_err();
+        let why = roster_of(&without, NightTemplate::Iowa2020).unwrap_err();
         assert!(why.starts_with("line 2: Adair has no number"), "{why}");
         let nevada = roster.replace("9 3 1", "9 9 1");
-        assert_eq!(made_of(&without, Night::Nevada2020).unwrap(), nevada);
-        for (from, to, words) in [
+        assert_eq!(
+            roster_of(&without, NightTemplate::Nevada2020).unwrap(),
+            nevada
+        );
+        for (from, to, expected) in [
             (",5,,1", ",5,4,1", "is 4 here and 3 in line 2"),
             (",5,,1", ",0,,1", "line 3: `Greenfield 2` has no number"),
         ] {
-            let why = made_of(&list.replace(from, to), Night::Iowa2020).unwrap_err();
-            assert!(why.contains(words), "{why}");
+            let why = roster_of(&list.replace(from, to), NightTemplate::Iowa2020).unwrap_err();
+            assert!(why.contains(expected), "{why}");
         }
     }
 
     #[test]
     fn a_number_is_called_by_its_county() {
-        let roster = made_of("Clark,1067,,10,,\n", Night::Vote).unwrap();
+        let roster = roster_of("Clark,1067,,10,,\n", NightTemplate::Vote).unwrap();
         assert!(
             roster.ends_with("unit clark-1067 precinct clark 10 Clark 1067"),
             "{roster}"
@@ -341,7 +350,7 @@ unit adair-greenfield-2 precinct adair 5 Greenfield 2";
 
     #[test]
     fn roster_gives_a_county_in_any_script_an_id() {
-        let roster = made_of("東京,Hall,7,10,,\n", Night::Vote).unwrap();
+        let roster = roster_of("東京,Hall,7,10,,\n", NightTemplate::Vote).unwrap();
         assert!(
             roster.starts_with("county c-1984014309 - - - 東京"),
             "{roster}"
@@ -352,7 +361,7 @@ unit adair-greenfield-2 precinct adair 5 Greenfield 2";
     fn counties_that_get_the_same_id_are_refused() {
         let list =
             "Cordillera Norte Occidental,Hall,1,10,,\nCordillera Norte Occidente,Hall,2,20,,\n";
-        let why = made_of(list, Night::Vote).unwrap_err();
+        let why = roster_of(list, NightTemplate::Vote).unwrap_err();
         assert!(why.contains("cannot be told"), "{why}");
     }
 
@@ -364,6 +373,6 @@ county polk - - 3 Polk
 county polk-4 - - 4 Polk
 unit 7 precinct polk 10 Hall (7)
 unit 8 precinct polk-4 20 Hall (8)";
-        assert_eq!(made_of(list, Night::Vote).unwrap(), roster);
+        assert_eq!(roster_of(list, NightTemplate::Vote).unwrap(), roster);
     }
 }

@@ -50,8 +50,9 @@ pub(super) fn classify_rows<'a>(table: &'a Table, columns: &Columns) -> Vec<Clas
         tab_column.is_none_or(|column| one.row.cell(column) == next.row.cell(column))
     };
     let tab_rows = rows.chunk_by(is_same_tab);
-    let headings: BTreeSet<HeadingStyle> =
-        tab_rows.flat_map(|part| pattern.headings(part)).collect();
+    let headings: BTreeSet<HeadingStyle> = tab_rows
+        .flat_map(|part| pattern.heading_styles(part))
+        .collect();
     for part in rows.chunk_by_mut(is_same_tab) {
         let footer_start = pattern.footer_start(part);
         for (index, row) in part.iter_mut().enumerate() {
@@ -107,16 +108,16 @@ struct RowPattern<'c> {
     /// The columns in which a lone value can be a precinct.
     name_columns: &'c [usize],
     /// How many values they have. Contests do not count, because many precincts have no mark.
-    width: usize,
+    usual_value_count: usize,
     styles: BTreeSet<HeadingStyle>,
     has_sentences: bool,
 }
 
 impl<'c> RowPattern<'c> {
     fn new(rows: &[ClassifiedRow<'_>], columns: &'c Columns) -> Self {
-        let kind = columns.place(Name).map_or(Id, |_| Name);
+        let kind = columns.index_of(Name).map_or(Id, |_| Name);
         let widths = rows.iter().map(|it| {
-            let contests = columns.places(Contests).iter();
+            let contests = columns.indexes_of(Contests).iter();
             let marks = contests.filter(|column| !it.row.cell(**column).is_empty());
             it.value_count.saturating_sub(marks.count())
         });
@@ -125,8 +126,8 @@ impl<'c> RowPattern<'c> {
         let are_wide_common = widths.len().saturating_mul(3) >= rows.len();
         let median = widths.get(widths.len() / 2).copied();
         let mut pattern = Self {
-            name_columns: columns.places(kind),
-            width: median.filter(|_| are_wide_common).unwrap_or(1),
+            name_columns: columns.indexes_of(kind),
+            usual_value_count: median.filter(|_| are_wide_common).unwrap_or(1),
             styles: BTreeSet::new(),
             has_sentences: false,
         };
@@ -142,12 +143,17 @@ impl<'c> RowPattern<'c> {
 
     /// In a list that has only names, only the name of a county stands out.
     fn has_lone_value(&self, row: &ClassifiedRow<'_>) -> bool {
-        row.value_count == 1 && (self.width > 1 || HeadingStyle::new(row.text).is_county)
+        row.value_count == 1
+            && (self.usual_value_count > 1 || HeadingStyle::new(row.text).is_county)
     }
 
     /// The styles of the rows that are surely headings. Other lone rows with such a style are headings too.
-    fn headings(&self, rows: &[ClassifiedRow<'_>]) -> Vec<HeadingStyle> {
-        let min_score = if self.width >= MIN_WIDE_ROW { 2 } else { 3 };
+    fn heading_styles(&self, rows: &[ClassifiedRow<'_>]) -> Vec<HeadingStyle> {
+        let min_score = if self.usual_value_count >= MIN_WIDE_ROW {
+            2
+        } else {
+            3
+        };
         let pairs = rows.iter().zip(rows.iter().skip(1)).enumerate();
         let lone_rows =
             pairs.filter(|(_, (row, _))| self.has_lone_value(row) && !has_sum_word(row.text));
@@ -172,7 +178,7 @@ impl<'c> RowPattern<'c> {
             let last_row = rows.get(last)?;
             let first_row = rows.get(start)?;
             let has_gap = last_row.has_gap_until(first_row) && words(first_row.text).len() > 2;
-            (self.width >= MIN_WIDE_ROW && (has_gap || has_sum_word(last_row.text)))
+            (self.usual_value_count >= MIN_WIDE_ROW && (has_gap || has_sum_word(last_row.text)))
                 .then_some(start)
         });
         start.unwrap_or(rows.len())
@@ -186,7 +192,9 @@ impl<'c> RowPattern<'c> {
     ) -> RowKind {
         let text = row.text;
         let is_name = self.name_columns.contains(&row.column);
-        if begins_as_remark(text) || self.width > 1 && !self.has_sentences && is_sentence(text) {
+        if begins_as_remark(text)
+            || self.usual_value_count > 1 && !self.has_sentences && is_sentence(text)
+        {
             RowKind::Remark
         } else if has_sum_word(text) || !is_name && !is_wordlike(text) {
             RowKind::Precinct
@@ -194,7 +202,8 @@ impl<'c> RowPattern<'c> {
             RowKind::Remark
         } else if !is_name || headings.contains(&HeadingStyle::new(text)) {
             RowKind::Heading
-        } else if self.width >= MIN_WIDE_ROW || self.width > 1 && HeadingStyle::new(text).is_county
+        } else if self.usual_value_count >= MIN_WIDE_ROW
+            || self.usual_value_count > 1 && HeadingStyle::new(text).is_county
         {
             RowKind::Doubtful
         } else {
@@ -207,7 +216,7 @@ impl<'c> RowPattern<'c> {
 fn assign_counties(rows: &mut [ClassifiedRow<'_>], columns: &Columns) {
     let names_county = |row: &ClassifiedRow<'_>| {
         row.kind == RowKind::Heading
-            && match columns.place(County) {
+            && match columns.index_of(County) {
                 Some(column) => column == row.column,
                 None => HeadingStyle::new(row.text).is_county,
             }
@@ -238,12 +247,12 @@ fn is_numbered(text: &str) -> bool {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::election::{ColumnKind, Night, table_of};
+    use crate::election::{ColumnKind, NightTemplate, table_of};
 
     /// One letter for each row: precinct, doubtful, heading or remark (`n`).
     fn kind_letters(text: &str) -> String {
         let table = table_of(&text.replace('|', "\n"), ColumnKind::OF_PRECINCTS);
-        let columns = Columns::guess(&table, Night::Vote, &[]).unwrap();
+        let columns = Columns::guess(&table, NightTemplate::Vote, &[]).unwrap();
         let letter = |row: ClassifiedRow<'_>| match row.kind {
             RowKind::Precinct => 'p',
             RowKind::Doubtful => 'd',

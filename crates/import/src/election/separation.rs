@@ -54,7 +54,7 @@ pub fn separations(table: &Table, columns: &Columns, precincts: &[Precinct]) -> 
     let profiles = ColumnProfile::all(table);
     let mut unused: Vec<&ColumnProfile<'_>> = profiles.iter().collect();
     unused.retain(|it| {
-        let is_unused = !columns.uses(it.index) || columns.places(District).contains(&it.index);
+        let is_unused = !columns.uses(it.index) || columns.indexes_of(District).contains(&it.index);
         is_unused
             && it.distinct_count > 1
             && !detail_columns.contains(it.index)
@@ -89,8 +89,9 @@ fn precinct_name_choices(
     unused: &[&ColumnProfile<'_>],
     columns: &Columns,
 ) -> Vec<Vec<usize>> {
-    let name = columns.place(Name).and_then(|index| profiles.get(index));
-    if columns.key() != Name || name.is_none_or(|name| name.header_has("precinct pct ward recinto"))
+    let name = columns.index_of(Name).and_then(|index| profiles.get(index));
+    if columns.key_kind() != Name
+        || name.is_none_or(|name| name.header_has("precinct pct ward recinto"))
     {
         return Vec::new();
     }
@@ -110,17 +111,17 @@ fn other_choices(
     unused: &[&ColumnProfile<'_>],
     columns: &Columns,
 ) -> Vec<(ColumnKind, Vec<usize>)> {
-    let kind = columns.key();
+    let kind = columns.key_kind();
     let key_with = |extra_columns: &[usize]| {
-        let mut indexes = [columns.places(kind), extra_columns].concat();
+        let mut indexes = [columns.indexes_of(kind), extra_columns].concat();
         indexes.sort_unstable();
         (kind, indexes)
     };
     let counties = unused.iter().filter(|it| {
-        columns.place(County).is_none() && it.has_value_blocks() && !is_local_area(it)
+        columns.index_of(County).is_none() && it.has_value_blocks() && !is_local_area(it)
     });
     let mut choices: Vec<_> = counties.map(|it| (County, vec![it.index])).collect();
-    if kind == Id && columns.place(Name).is_some() {
+    if kind == Id && columns.index_of(Name).is_some() {
         choices.push((Id, Vec::new()));
     }
     choices.extend(unused.iter().map(|it| key_with(&[it.index])));

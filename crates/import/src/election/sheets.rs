@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use caucus::{ContestId, ElectionRules, Kind, Roster, SheetId};
+use caucus::{ContestId, ElectionRules, Roster, SheetId, UnitKind};
 use files::text::is_listed_word;
 use spreadsheet::Table;
 
@@ -36,7 +36,7 @@ pub fn assign_sheets(
     marks: &ContestMarks,
     contests: &mut [Contest],
 ) -> Result<Sheets, SheetProblems> {
-    let has_column = columns.place(ColumnKind::Contests).is_some();
+    let has_column = columns.index_of(ColumnKind::Contests).is_some();
     if !has_column && !contests.iter().any(Contest::is_local) {
         return Ok(Sheets::new());
     }
@@ -209,9 +209,9 @@ pub fn overlooked_contests(
         let values = cells.filter(|cell| !cell.is_empty());
         let (contest_cells, others): (Vec<_>, Vec<_>) = values.partition(|it| names_contest(it));
         // If no column has the contests, one that was guessed to be the district or the county may have them.
-        let is_read = match columns.place(ColumnKind::Contests) {
+        let is_read = match columns.index_of(ColumnKind::Contests) {
             Some(_) => columns.uses(*index),
-            None => columns.places(columns.key()).contains(index),
+            None => columns.indexes_of(columns.key_kind()).contains(index),
         };
         !is_read
             && (names_contest(heading) && !columns.uses(*index)
@@ -225,7 +225,7 @@ pub fn with_canary_sheet(roster: &Roster, rules: &ElectionRules) -> Result<Roste
     let sheets = rules.sheets();
     let shortest = sheets.min_by_key(|(_, sheet)| sheet.cells().count());
     let units = roster.units().cloned().map(|mut unit| {
-        if let Kind::Precinct { sheet, .. } = &mut unit.kind
+        if let UnitKind::Precinct { sheet, .. } = &mut unit.kind
             && unit.id.is_canary()
             && sheet.is_none()
         {

@@ -3,7 +3,7 @@
 use headquarters::hotline::Staffing;
 
 /// The list. Its rows have placeholders, which people replace by names.
-pub fn staff(precincts: usize) -> String {
+pub fn staff_template(precincts: usize) -> String {
     let staffing = Staffing::for_precincts(precincts);
     let people = [
         ("Supervisor", staffing.supervisors),
@@ -27,8 +27,8 @@ mod tests {
     fn a_larger_night_has_more_people() {
         let small = "name,role\nSupervisor 1,supervisor\nOperator 1,operator\nOperator 2,operator\n\
                      Reviewer 1,reviewer\nReviewer 2,reviewer\nPublisher 1,publisher\nPublisher 2,publisher\nMailbox 1,mailbox\n";
-        assert_eq!(staff(12), small);
-        let large = staff(1_765);
+        assert_eq!(staff_template(12), small);
+        let large = staff_template(1_765);
         let count = |role: &str| large.lines().filter(|line| line.ends_with(role)).count();
         let people = ["supervisor", "operator", "reviewer", "publisher", "mailbox"].map(count);
         assert_eq!(people, [4, 47, 18, 2, 1]);

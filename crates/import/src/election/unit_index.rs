@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use caucus::{Kind, Roster, Unit, UnitId};
+use caucus::{Roster, Unit, UnitId, UnitKind};
 use files::text::words;
 
 use super::ids::{county_words, possible_ids};
@@ -109,9 +109,9 @@ impl<'a> UnitIndex<'a> {
     pub(super) fn in_county(&self, unit: &Unit, county: &str) -> bool {
         let area = self.roster.area_of(unit);
         let roster_county = match &unit.kind {
-            Kind::Precinct { county, .. } => self.roster.county(county),
+            UnitKind::Precinct { county, .. } => self.roster.county(county),
             // A satellite is in no county of the roster.
-            Kind::Satellite { .. } => return true,
+            UnitKind::Satellite { .. } => return true,
         };
         county.is_empty()
             || area.eq_ignore_ascii_case(county)

@@ -21,7 +21,7 @@ pub struct WinningRule {
     pub seats: Option<u8>,
     /// For how many candidates a voter may vote.
     pub marks: Option<u8>,
-    pub needs: Option<Threshold>,
+    pub threshold: Option<Threshold>,
 }
 
 /// A statement about a threshold.
@@ -64,7 +64,10 @@ impl Threshold {
 impl WinningRule {
     /// Reads the cells of one row, which may be empty.
     pub(super) fn from_cells([seats, marks, needs]: [&str; 3]) -> Result<Self, String> {
-        if let Some(refusal) = [seats, marks, needs].into_iter().find_map(other_method) {
+        if let Some(refusal) = [seats, marks, needs]
+            .into_iter()
+            .find_map(unsupported_method_warning)
+        {
             return Err(refusal);
         }
         let parse_count = |cell: &str| {
@@ -85,7 +88,7 @@ impl WinningRule {
         Ok(Self {
             seats: parse_count(seats)?,
             marks: parse_count(marks)?,
-            needs: needs.transpose()?,
+            threshold: needs.transpose()?,
         })
     }
 
@@ -116,7 +119,7 @@ impl WinningRule {
                 |word: &String| requirement_stems.iter().any(|stem| word.starts_with(stem));
             let is_requirement = remark_words.iter().any(has_stem);
             let needs = RequiredShare::read(remark).filter(|_| is_requirement);
-            winning.needs = winning.needs.or_else(|| needs.map(Threshold::Share));
+            winning.threshold = winning.threshold.or_else(|| needs.map(Threshold::Share));
         }
         winning
     }
@@ -126,7 +129,7 @@ impl WinningRule {
     }
 
     /// Both statements together. The error names their contradiction.
-    pub fn and(self, other: Self) -> Result<Self, String> {
+    pub fn merge(self, other: Self) -> Result<Self, String> {
         let counts = [
             ("seats", self.seats, other.seats),
             ("marks", self.marks, other.marks),
@@ -138,24 +141,28 @@ impl WinningRule {
                 ));
             }
         }
-        if self.needs.zip(other.needs).is_some_and(|it| it.0 != it.1) {
+        if self
+            .threshold
+            .zip(other.threshold)
+            .is_some_and(|it| it.0 != it.1)
+        {
             let what = "it has two different thresholds; write the same one everywhere";
             return Err(what.to_owned());
         }
         Ok(Self {
             seats: self.seats.or(other.seats),
             marks: self.marks.or(other.marks),
-            needs: self.needs.or(other.needs),
+            threshold: self.threshold.or(other.threshold),
         })
     }
 
     /// What an existing contest has.
     pub fn of_method(method: Method) -> Self {
-        let threshold = method.needs().map(Threshold::Share);
+        let threshold = method.threshold().map(Threshold::Share);
         Self {
             seats: Some(method.seats()),
             marks: Some(method.marks()),
-            needs: Some(threshold.unwrap_or(Threshold::Plurality)),
+            threshold: Some(threshold.unwrap_or(Threshold::Plurality)),
         }
     }
 
@@ -167,7 +174,7 @@ impl WinningRule {
             let has_line = |keyword: &str| form.contains(&format!("\n{keyword} {id} "));
             ColumnId::parse(id).filter(|_| has_line("room") || has_line("each"))
         };
-        let Some(Threshold::Share(mut needs)) = self.needs else {
+        let Some(Threshold::Share(mut needs)) = self.threshold else {
             return Ok(Method::new(seats, marks, None)?);
         };
         if marks > 1 || needs.base != Base::Votes {
@@ -184,7 +191,7 @@ impl WinningRule {
 }
 
 /// A warning if this name or cell speaks of a way of voting that cannot be counted.
-pub fn other_method(text: &str) -> Option<String> {
+pub fn unsupported_method_warning(text: &str) -> Option<String> {
     let method_words = "rank ranked stv rcv irv transferable preferential cumulative instant";
     has_listed_word(&words(text), method_words).then(|| {
         format!(
@@ -284,7 +291,7 @@ mod tests {
         let cells = |seats, marks| WinningRule::from_cells([seats, marks, ""]).unwrap();
         assert!(
             cells("", "3")
-                .and(WinningRule::of_name("Board (vote for 2)"))
+                .merge(WinningRule::of_name("Board (vote for 2)"))
                 .is_err()
         );
         assert!(cells("2", "3").method(FORM).is_err());

@@ -4,8 +4,9 @@ use alloc::collections::BTreeMap;
 use alloc::collections::btree_map::Entry;
 
 use caucus::{
-    Basis, BasisSheet, ContestId, CountyId, CountyTotal, DistrictId, ElectionRules, Kind, PoolId,
-    PoolTotal, PrecinctsTotal, Ratio, SheetRules, Sign, Standing, TotalsError, Unit, Worksheet,
+    Basis, BasisSheet, ContestId, CountyId, CountyTotal, DistrictId, ElectionRules, PoolId,
+    PoolTotal, PrecinctsTotal, ScaledWorth, SheetRules, Sign, Standing, TotalsError, Unit,
+    UnitKind, Worksheet,
 };
 
 use crate::apply_error::ApplyError;
@@ -48,7 +49,7 @@ impl<'a> CountedHead<'a> {
             let sheet_for = |worksheet| basis.sheet(rules, self.unit, worksheet, self.standing);
             let sheet = match &sheet_part {
                 _ if rules.has_contests() => basis
-                    .counts(rules, self.standing)
+                    .includes(rules, self.standing)
                     .then_some(BasisSheet::EMPTY),
                 Some(sheet_part) => sheet_for(sheet_part.as_ref()?),
                 None => sheet_for(self.worksheet),
@@ -145,7 +146,7 @@ fn adjust_review_count<T: Tables>(
 /// The data of a precinct's county that the sums need.
 #[derive(Debug)]
 struct CountyInputs {
-    ratio: Ratio,
+    ratio: ScaledWorth,
     district: Option<DistrictId>,
 }
 
@@ -181,13 +182,13 @@ impl<'m> ChangedSums<'m> {
     ) -> Result<(), ApplyError> {
         let rules = self.rules;
         match &unit.kind {
-            Kind::Satellite { pool } => {
+            UnitKind::Satellite { pool } => {
                 let key = (sums_key, pool.clone());
                 change_sum(txn, rows::POOL_TOTALS, &mut self.pools, key, |sum| {
                     sum.change(sheet, rules, sign)
                 })
             }
-            Kind::Precinct { county, .. } => {
+            UnitKind::Precinct { county, .. } => {
                 let key = (sums_key, county.clone());
                 change_sum(txn, rows::COUNTY_TOTALS, &mut self.counties, key, |sum| {
                     sum.change(sheet, sign)
@@ -279,17 +280,17 @@ mod tests {
 
     fn sheet(people: u64) -> Worksheet {
         let people = People::new(people).unwrap();
-        let read = Alignments {
+        let alignments = Alignments {
             attendees: people,
             first: [(group(), people)].into_iter().collect(),
             last: [(group(), people)].into_iter().collect(),
             reported: [(group(), Delegates::ZERO)].into_iter().collect(),
             ties: Vec::new(),
         };
-        read.into()
+        alignments.into()
     }
 
-    fn received<'a>(unit: &'a Unit, worksheet: &'a Worksheet) -> CountedHead<'a> {
+    fn reported_once<'a>(unit: &'a Unit, worksheet: &'a Worksheet) -> CountedHead<'a> {
         CountedHead {
             unit,
             worksheet,
@@ -303,7 +304,7 @@ mod tests {
     fn a_sheet_that_would_wrap_a_sum_is_refused() {
         let unit = Unit::parse_line("unit P-1 precinct C1 4 One").unwrap();
         let rules = ElectionRules::iowa_2020();
-        let place = rules
+        let group_index = rules
             .groups()
             .iter()
             .position(|one| one.id == group())
@@ -312,7 +313,7 @@ mod tests {
             units: 1,
             groups: vec![GroupTotal::default(); rules.groups().len()],
         };
-        county.groups[place] = GroupTotal([u64::MAX - 10, 0, 0]);
+        county.groups[group_index] = GroupTotal([u64::MAX - 10, 0, 0]);
         let mut state = Memory::new();
         let line = County::parse_line("county C1 51 4 3 Adair").unwrap();
         let scale = Scale::of([&line]).to_bytes();
@@ -328,14 +329,27 @@ mod tests {
         });
         state.absorb(Changes { rows: rows.into() });
         let mut txn = Transaction::new(&state);
-        let refused = replace_unit(&mut txn, &rules, None, Some(received(&unit, &sheet(11))));
+        let refused = replace_unit(
+            &mut txn,
+            &rules,
+            None,
+            Some(reported_once(&unit, &sheet(11))),
+        );
         assert!(
             matches!(refused, Err(ApplyError::Refused(Refusal::SumTooLarge))),
             "{refused:?}"
         );
         assert!(txn.into_changes().is_empty());
         let mut txn = Transaction::new(&state);
-        assert!(replace_unit(&mut txn, &rules, None, Some(received(&unit, &sheet(10)))).is_ok());
+        assert!(
+            replace_unit(
+                &mut txn,
+                &rules,
+                None,
+                Some(reported_once(&unit, &sheet(10)))
+            )
+            .is_ok()
+        );
     }
 
     #[test]
@@ -345,7 +359,7 @@ mod tests {
         let state = Memory::new();
         let mut txn = Transaction::new(&state);
         let sheet = sheet(25);
-        let counted = Some(received(&unit, &sheet));
+        let counted = Some(reported_once(&unit, &sheet));
         replace_unit(&mut txn, &rules, None, counted).unwrap();
         for basis in Basis::ALL {
             let units = read_sums(&txn, (None, basis)).unwrap().units();

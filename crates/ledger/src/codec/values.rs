@@ -8,7 +8,7 @@ use caucus::{
     County, CountyTotal, Delegates, ElectionId, FindingCode, GroupTotal, People, PoolTotal,
     PoolWeight, PrecinctsTotal, Scale, ScaledScore, Slot, Standing, Unit, UnitId,
 };
-use receipt::leaf::{Answered, Place, Role};
+use receipt::leaf::{KeyPurpose, Role, YesNo};
 use tlog::{Frontier, Hash, KeyId, KeyName, LeafHash, LeafIndex};
 
 use super::{Codec, DecodeError, Reader, Writer, impl_codec};
@@ -172,8 +172,8 @@ impl_codec!(struct Head { index, hash, seq });
 impl_codec!(struct LeafRef { index, hash });
 impl_codec!(enum Standing { 0 => NotReported, 1 => ReportedOnce, 2 => Confirmed, 3 => UnderReview });
 impl_codec!(enum Slot { 0 => A, 1 => B, 2 => S });
-impl_codec!(enum Place { 0 => Slot { unit, slot }, 1 => Role(role) });
-impl_codec!(enum Answered { 0 => No, 1 => Yes });
+impl_codec!(enum KeyPurpose { 0 => Slot { unit, slot }, 1 => Role(role) });
+impl_codec!(enum YesNo { 0 => No, 1 => Yes });
 impl_codec!(enum Role {
     0 => Authority,
     1 => Registrar,

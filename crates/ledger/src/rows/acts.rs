@@ -5,7 +5,7 @@ use alloc::string::String;
 use alloc::vec::Vec;
 
 use caucus::{Unit, UnitId};
-use receipt::leaf::{Answered, KeyReference};
+use receipt::leaf::{KeyReference, YesNo};
 use tlog::{Hash, LeafHash, LeafIndex};
 
 use crate::codec::{Codec, impl_codec};
@@ -36,14 +36,14 @@ pub(crate) struct DisputeRow {
     pub(crate) hash: LeafHash,
     pub(crate) head_hash: LeafHash,
     pub(crate) signer: KeyReference,
-    pub(crate) answer: Option<(LeafIndex, Answered)>,
+    pub(crate) answer: Option<(LeafIndex, YesNo)>,
 }
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) struct RecountRow {
     pub(crate) hash: LeafHash,
     pub(crate) kind: CountKind,
-    pub(crate) adopted: Answered,
+    pub(crate) adopted: YesNo,
 }
 
 /// Whether a repeated count is a recanvass or a recount.

@@ -107,7 +107,7 @@ pub struct UnitState {
 pub struct UnitChange {
     pub unit: UnitId,
     /// The events, in the order in which they happened.
-    pub deeds: Vec<UnitEvent>,
+    pub events: Vec<UnitEvent>,
     pub before: UnitState,
     pub after: UnitState,
 }
@@ -171,7 +171,7 @@ impl PendingChanges {
             };
             changes.push(UnitChange {
                 unit,
-                deeds: events,
+                events,
                 before,
                 after,
             });
@@ -180,7 +180,7 @@ impl PendingChanges {
     }
 }
 
-impl_codec!(struct UnitChange { unit, deeds, before, after });
+impl_codec!(struct UnitChange { unit, events, before, after });
 impl_codec!(struct UnitState { head, standing });
 
 impl Codec for UnitEvent {

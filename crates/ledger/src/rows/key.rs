@@ -6,7 +6,7 @@ use alloc::vec::Vec;
 
 use caucus::Slot;
 use once_cell::race::OnceBox;
-use receipt::leaf::{KeyReference, Place};
+use receipt::leaf::{KeyPurpose, KeyReference};
 use tlog::{KeyError, LeafIndex, VerifierKey};
 
 use super::KEYS;
@@ -27,7 +27,7 @@ pub(crate) enum GrantState {
 /// A place that a key has or had: a slot of a unit, or a role.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(crate) struct Grant {
-    pub(crate) place: Place,
+    pub(crate) place: KeyPurpose,
     pub(crate) state: GrantState,
     /// Whether a leaf was recorded under this grant: the first one of a spare suspends its chair's.
     pub(crate) usage: Usage,
@@ -79,7 +79,7 @@ impl KeyText {
 
     /// The parsed key. It was examined before it was enrolled.
     pub(crate) fn verifier_key(&self) -> Result<&VerifierKey, KeyError> {
-        let parse = || VerifierKey::parse_enrolled(&self.text).map(Box::new);
+        let parse = || VerifierKey::parse_unchecked(&self.text).map(Box::new);
         self.parsed.get_or_try_init(parse)
     }
 }
@@ -123,12 +123,12 @@ impl KeyRow {
     }
 
     /// The grant for a place, if the key ever had it.
-    pub(crate) fn grant(&self, place: &Place) -> Option<&Grant> {
+    pub(crate) fn grant(&self, place: &KeyPurpose) -> Option<&Grant> {
         self.grants.iter().find(|grant| grant.place == *place)
     }
 
     /// Grants the key a place, or makes an earlier grant active again.
-    pub(crate) fn activate_grant(&mut self, place: Place) {
+    pub(crate) fn activate_grant(&mut self, place: KeyPurpose) {
         match self.grants.iter_mut().find(|grant| grant.place == place) {
             Some(grant) => grant.state = GrantState::Active,
             None => self.grants.push(Grant {
@@ -140,16 +140,16 @@ impl KeyRow {
     }
 
     /// Whether its reports in this place are recorded as rivals.
-    pub(crate) fn is_suspended(&self, place: &Place) -> bool {
+    pub(crate) fn is_suspended(&self, place: &KeyPurpose) -> bool {
         self.grant_state(place) == Some(GrantState::Suspended)
     }
 
     /// Whether the key may sign in this place now, and is not suspended.
-    pub(crate) fn is_active_in(&self, place: &Place) -> bool {
+    pub(crate) fn is_active_in(&self, place: &KeyPurpose) -> bool {
         self.revoked.is_none() && self.grant_state(place) == Some(GrantState::Active)
     }
 
-    fn grant_state(&self, place: &Place) -> Option<GrantState> {
+    fn grant_state(&self, place: &KeyPurpose) -> Option<GrantState> {
         Some(self.grant(place)?.state)
     }
 }

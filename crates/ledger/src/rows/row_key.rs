@@ -12,7 +12,9 @@
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use caucus::{Basis, ContestId, CountyId, DistrictId, GroupId, Kind, PoolId, SubmissionId, UnitId};
+use caucus::{
+    Basis, ContestId, CountyId, DistrictId, GroupId, PoolId, SubmissionId, UnitId, UnitKind,
+};
 use receipt::leaf::{KeyReference, Scope};
 use tlog::{Hash, KeyId, KeyName, LeafHash, LeafIndex};
 
@@ -227,10 +229,10 @@ pub(crate) enum Area {
 }
 
 impl Area {
-    pub(crate) fn from_kind(kind: &Kind) -> Self {
+    pub(crate) fn from_kind(kind: &UnitKind) -> Self {
         match kind {
-            Kind::Precinct { county, .. } => Self::County(county.clone()),
-            Kind::Satellite { pool } => Self::Pool(pool.clone()),
+            UnitKind::Precinct { county, .. } => Self::County(county.clone()),
+            UnitKind::Satellite { pool } => Self::Pool(pool.clone()),
         }
     }
 }

@@ -275,6 +275,6 @@ pub(crate) fn leaf_figures<T: Tables>(tables: &T, index: LeafIndex) -> Result<Wo
 
 fn require_figures(leaf: &Leaf) -> Result<Worksheet, Fault> {
     let what = "a head or rival is a leaf without figures";
-    let fault = corrupt(Table::UnitSheet, what);
+    let fault = corrupt(Table::UnitStatus, what);
     leaf.worksheet().ok_or(fault)
 }

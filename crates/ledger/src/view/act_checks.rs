@@ -39,7 +39,7 @@ impl<T: Tables> View<'_, T> {
     }
 
     /// The leaf that an act's id names, if the log has it.
-    pub fn named_by(&self, act: &Leaf) -> Result<Option<LeafIndex>, Fault> {
+    pub fn leaf_named_by(&self, act: &Leaf) -> Result<Option<LeafIndex>, Fault> {
         Ok(SignerKnowledge::of_act(self.tables, act)?.named_leaf)
     }
 
@@ -50,7 +50,7 @@ impl<T: Tables> View<'_, T> {
 
     /// The newest leaf that the signers of an act should have seen, and had not, such as a hold or a certification. With
     /// safeguards the act is then refused as stale.
-    pub fn overtaking(&self, act: &Leaf) -> Result<Option<LeafIndex>, Fault> {
+    pub fn overtaking_leaf(&self, act: &Leaf) -> Result<Option<LeafIndex>, Fault> {
         staleness::overtaking_leaf(self.tables, act)
     }
 

@@ -16,7 +16,7 @@ use crate::tables::{Fault, Table, Tables, corrupt};
 pub struct AmendView {
     pub leaf: LeafRef,
     /// The time of signing, as the signers state it.
-    pub claimed: UnixSeconds,
+    pub signed_at: UnixSeconds,
     pub edits: Vec<AppliedEdit>,
     pub reason: StatedReason,
 }
@@ -34,7 +34,7 @@ impl<T: Tables> View<'_, T> {
             let edits = edits.map(|(edit, before)| AppliedEdit { edit, before });
             amendments.push(AmendView {
                 leaf,
-                claimed: amend.header.time,
+                signed_at: amend.header.time,
                 edits: edits.collect(),
                 reason: amend.reason.clone(),
             });

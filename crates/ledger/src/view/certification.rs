@@ -19,9 +19,9 @@ use crate::tables::{Fault, Tables};
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Certification {
     /// The leaf that they signed.
-    pub by: LeafIndex,
+    pub leaf: LeafIndex,
     /// The time of signing, as they state it.
-    pub signed: UnixSeconds,
+    pub signed_at: UnixSeconds,
     pub totals: LeafIndex,
     /// Whether a precinct's figures differ from those in these totals, or the roster, a name, the title, the
     /// withdrawals or an outcome have changed since the certification. The test line changes nothing.
@@ -41,8 +41,8 @@ impl<T: Tables> View<'_, T> {
             || self.have_units_changed(totals, leaf)?
             || self.has_outcome_changed(totals, leaf)?;
         Ok(Some(Certification {
-            by: leaf,
-            signed: signed_at,
+            leaf,
+            signed_at,
             totals,
             is_corrected,
         }))
@@ -159,7 +159,7 @@ impl<T: Tables> View<'_, T> {
 
     /// Whether the log has these totals, and no precinct's figures have changed since. With safeguards the roster, the
     /// names and the withdrawals must be unchanged too.
-    pub fn are_current(&self, totals: &CertifiedTotals) -> Result<bool, Fault> {
+    pub fn are_totals_current(&self, totals: &CertifiedTotals) -> Result<bool, Fault> {
         let end = rows::next_index(self.tables)?;
         let cutoff = if self.has_safeguards()? {
             totals.index
@@ -181,7 +181,7 @@ impl<T: Tables> View<'_, T> {
         let mut old_reports = BTreeMap::new();
         for index in (totals.get()..self.tree_size()?.get()).map(LeafIndex::new) {
             for change in self.unit_changes(index)? {
-                let mut events = change.deeds.iter();
+                let mut events = change.events.iter();
                 if index > cutoff && events.any(|it| matches!(it, Added | Closed | Merged | Joined))
                 {
                     return Ok(true);

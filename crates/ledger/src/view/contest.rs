@@ -70,7 +70,7 @@ impl<T: Tables> View<'_, T> {
                 disputed = disputed.saturating_add(self.includes_unit(&unit)?.into());
             }
         }
-        let held = self.held()?.counties.into_values();
+        let held = self.held_units()?.counties.into_values();
         Ok(Counts {
             reported: unit_count(Basis::Reported)?,
             verified: unit_count(Basis::Verified)?,
@@ -98,7 +98,7 @@ impl UnitView {
     /// contest they are about.
     pub(super) fn for_contest(mut self, rules: &SheetRules) -> Self {
         self.worksheet = self.worksheet.and_then(|sheet| sheet.part(rules));
-        self.counts_again.retain_mut(|count| {
+        self.recounts.retain_mut(|count| {
             let sheet = count.worksheet.part(rules);
             sheet.map(|sheet| count.worksheet = sheet).is_some()
         });

@@ -18,7 +18,7 @@ use alloc::sync::Arc;
 use alloc::vec::Vec;
 
 use caucus::{Cell, ElectionRules, FindingCode, OpenReason, SheetRules, Unit, UnitId, Worksheet};
-use receipt::leaf::{Answered, Channel, Decision, Leaf};
+use receipt::leaf::{Channel, Decision, Leaf, YesNo};
 use tlog::LeafIndex;
 
 use super::View;
@@ -70,7 +70,7 @@ pub struct ContraryRecord {
     /// The cells that differ, with the numbers that it states. An open record lacks those that were corrected since.
     pub cells: Vec<(Cell, u64)>,
     /// The precinct's whole sheet that counts, if there is one.
-    pub counted: Option<Worksheet>,
+    pub current_sheet: Option<Worksheet>,
     /// The leaf that has replaced, overruled or rejected it.
     pub settled_by: Option<LeafIndex>,
 }
@@ -83,14 +83,15 @@ impl ContraryRecord {
     }
 
     /// Whether it is a recanvass or recount that contradicts figures which count.
-    pub const fn is_count(&self) -> bool {
-        matches!(self.kind, RecordKind::Recanvass | RecordKind::Recount) && self.counted.is_some()
+    pub const fn is_repeated_count(&self) -> bool {
+        matches!(self.kind, RecordKind::Recanvass | RecordKind::Recount)
+            && self.current_sheet.is_some()
     }
 
     /// The precinct's whole sheet if this record were right. `rules` are those of the whole election.
     pub fn sheet_if_correct(&self, rules: &ElectionRules) -> Worksheet {
         let zeros = rules.of_unit(&self.unit).cells().map(|it| (it, 0));
-        let sheet = self.counted.clone();
+        let sheet = self.current_sheet.clone();
         let sheet = sheet.unwrap_or_else(|| Worksheet::new(zeros, Vec::new()));
         sheet.with(self.cells.iter().cloned())
     }
@@ -118,7 +119,7 @@ impl Step {
 
     /// A count by reviewers that leaves the unit without figures.
     fn is_refusal(&self) -> bool {
-        matches!(&*self.leaf, Leaf::Recanvass(it) | Leaf::Recount(it) if it.adopt == Answered::No)
+        matches!(&*self.leaf, Leaf::Recanvass(it) | Leaf::Recount(it) if it.adopt == YesNo::No)
             && self.figures[1].is_none()
     }
 
@@ -162,12 +163,12 @@ impl<T: Tables> View<'_, T> {
     pub fn unsettled_units(&self) -> Result<Vec<(Unit, OpenReason)>, Fault> {
         let mut open_units: BTreeMap<UnitId, bool> = BTreeMap::new();
         for ((unit, _), row) in rows::DISPUTES.all(self.tables)? {
-            if row.answer.is_none_or(|(_, upheld)| upheld == Answered::Yes) {
+            if row.answer.is_none_or(|(_, upheld)| upheld == YesNo::Yes) {
                 *open_units.entry(unit).or_default() |= row.answer.is_none();
             }
         }
         let recounts = rows::RECOUNTS.all(self.tables)?.into_iter();
-        let recounts = recounts.filter(|(_, row)| row.adopted != Answered::Yes);
+        let recounts = recounts.filter(|(_, row)| row.adopted != YesNo::Yes);
         for ((unit, _), _) in recounts {
             open_units.entry(unit).or_default();
         }
@@ -194,13 +195,13 @@ impl<T: Tables> View<'_, T> {
     pub fn units_with_open_counts(&self) -> Result<Vec<UnitId>, Fault> {
         let mut units: Vec<UnitId> = Vec::new();
         for ((id, _), row) in rows::RECOUNTS.all(self.tables)? {
-            if row.adopted == Answered::No
+            if row.adopted == YesNo::No
                 && units.last() != Some(&id)
                 && let Some(unit) = rows::UNITS.get(self.tables, &id)?
                 && self
                     .open_records_of(&unit)?
                     .iter()
-                    .any(ContraryRecord::is_count)
+                    .any(ContraryRecord::is_repeated_count)
             {
                 units.push(id);
             }
@@ -261,7 +262,7 @@ impl<T: Tables> View<'_, T> {
                     leaf,
                     kind,
                     cells,
-                    counted: counted.clone(),
+                    current_sheet: counted.clone(),
                     settled_by: None,
                 };
                 self.find_settlement(&mut record, &claims, &steps, &rules)?;
@@ -288,7 +289,7 @@ impl<T: Tables> View<'_, T> {
                         self.figures_of_optional(after)?,
                     ],
                     changes_head: before != after,
-                    is_stray: change.deeds.contains(&UnitEvent::Stray),
+                    is_stray: change.events.contains(&UnitEvent::Stray),
                     index,
                     leaf,
                 });
@@ -312,7 +313,8 @@ impl<T: Tables> View<'_, T> {
             return Ok(());
         };
         let since_void = later.rsplit(|it| matches!(*it.leaf, Leaf::Void(_))).next();
-        let decision = self.first_valid(since_void.unwrap_or_default(), |it| it.decides(claims))?;
+        let decision =
+            self.first_trusted(since_void.unwrap_or_default(), |it| it.decides(claims))?;
         let corrected = self.corrected_cells(unit)?;
         let cells = record.cells_in(rules);
         let correction = corrected.overruling_all(leaf, cells.iter().copied());
@@ -320,14 +322,14 @@ impl<T: Tables> View<'_, T> {
         let next_change = later.iter().find(|it| it.replaces(&cells));
         let next_change = next_change.map(|it| it.index);
         let answer = rows::DISPUTES.get(self.tables, &(unit.clone(), leaf))?;
-        let refusal = match record.counted {
-            None => self.first_valid(later, Step::is_refusal)?,
+        let refusal = match record.current_sheet {
+            None => self.first_trusted(later, Step::is_refusal)?,
             Some(_) => None,
         };
         let repeats = |it: &Step| it.leaf.worksheet() == own.leaf.worksheet();
         let settled_by = match record.kind {
             _ if own.is_refusal()
-                && record.counted.is_none()
+                && record.current_sheet.is_none()
                 && (own.is_stray || earlier.iter().any(repeats)) =>
             {
                 Some(leaf)
@@ -338,7 +340,7 @@ impl<T: Tables> View<'_, T> {
             }
             RecordKind::Dispute | RecordKind::UpheldDispute => {
                 match answer.and_then(|it| it.answer) {
-                    Some((_, Answered::Yes)) => {
+                    Some((_, YesNo::Yes)) => {
                         record.kind = RecordKind::UpheldDispute;
                         decision
                     }
@@ -368,7 +370,7 @@ impl<T: Tables> View<'_, T> {
     }
 
     /// The first of the wanted steps that no stolen key has signed.
-    fn first_valid(
+    fn first_trusted(
         &self,
         steps: &[Step],
         is_wanted: impl Fn(&Step) -> bool,

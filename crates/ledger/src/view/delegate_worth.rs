@@ -30,19 +30,23 @@ impl Worth {
         }))
     }
 
-    pub fn of(&self, unit: &Unit, sheet: &Worksheet) -> BTreeMap<GroupId, Score> {
+    pub fn unit_sdes(&self, unit: &Unit, sheet: &Worksheet) -> BTreeMap<GroupId, Score> {
         caucus::unit_sdes(unit, sheet, &self.totals, &self.roster, &self.rules)
     }
 
     /// A sheet with the delegates that the rules give, in place of those that it reports.
-    pub fn by_rules(&self, sheet: &Worksheet, recomputed: &caucus::AwardByRules) -> Worksheet {
+    pub fn recomputed_sheet(
+        &self,
+        sheet: &Worksheet,
+        recomputed: &caucus::AwardByRules,
+    ) -> Worksheet {
         let rules = &self.rules;
         // An award's result is one column: its delegates.
         let result = rules.form().result().columns().next();
         let delegates_column = rules.award().and(result);
         let cells = delegates_column.into_iter().flat_map(|column| {
             let groups = rules.groups().iter().map(|group| &group.id);
-            groups.map(move |id| (Cell::of(column, id), recomputed.by.get(id).get()))
+            groups.map(move |id| (Cell::of(column, id), recomputed.by_group.get(id).get()))
         });
         sheet.clone().with(cells)
     }

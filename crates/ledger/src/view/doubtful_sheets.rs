@@ -122,7 +122,7 @@ impl<T: Tables> View<'_, T> {
 
 /// Whether a leaf may have put a unit in doubt, or ended the doubt.
 pub(super) fn may_change_doubt(change: &UnitChange) -> bool {
-    let mut events = change.deeds.iter();
+    let mut events = change.events.iter();
     change.before.head != change.after.head
         || events.any(|it| {
             matches!(

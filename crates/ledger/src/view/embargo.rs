@@ -1,7 +1,7 @@
 //! Who may read what under an embargo. Nodes enforce it; nothing in the state is encrypted.
 
 use caucus::{LocalTime, Slot, UnitId};
-use receipt::leaf::{KeyReference, Place, Role, StatedReason};
+use receipt::leaf::{KeyPurpose, KeyReference, Role, StatedReason};
 use receipt::{Leaf, ReadRequest};
 use tlog::{LeafIndex, SignedNote, UnixSeconds};
 
@@ -20,7 +20,7 @@ pub enum ReadAccess {
 
 impl ReadAccess {
     /// Whether the caller may read this unit's records.
-    pub fn has_unit(&self, unit: &UnitId) -> bool {
+    pub fn allows_unit(&self, unit: &UnitId) -> bool {
         match self {
             Self::Nothing => false,
             Self::Unit(own_unit) => own_unit == unit,
@@ -30,7 +30,7 @@ impl ReadAccess {
 
     /// Whether the caller may read this leaf. Leaves about keys and names are public, because verifiers need them. The
     /// reasons of other acts may quote figures.
-    pub fn has_leaf(&self, leaf: &Leaf) -> bool {
+    pub fn allows_leaf(&self, leaf: &Leaf) -> bool {
         let is_public = matches!(
             leaf,
             Leaf::Manifest(_)
@@ -43,7 +43,7 @@ impl ReadAccess {
         );
         is_public
             || *self == Self::Everything
-            || leaf.unit().is_some_and(|unit| self.has_unit(unit))
+            || leaf.unit().is_some_and(|unit| self.allows_unit(unit))
     }
 }
 
@@ -89,13 +89,13 @@ impl<T: Tables> View<'_, T> {
     }
 
     /// Whether a caller may read a unit's records. Those of a published unit are public.
-    pub fn may_read_unit(&self, reach: &ReadAccess, unit: &UnitId) -> Result<bool, Fault> {
-        Ok(reach.has_unit(unit) || self.released(unit)? == Some(Release::Released))
+    pub fn may_read_unit(&self, access: &ReadAccess, unit: &UnitId) -> Result<bool, Fault> {
+        Ok(access.allows_unit(unit) || self.release_of(unit)? == Some(Release::Released))
     }
 
-    pub fn may_read(&self, reach: &ReadAccess, index: LeafIndex) -> Result<bool, Fault> {
-        Ok(*reach == ReadAccess::Everything
-            || reach.has_leaf(&*rows::parsed_leaf(self.tables, index)?)
+    pub fn may_read(&self, access: &ReadAccess, index: LeafIndex) -> Result<bool, Fault> {
+        Ok(*access == ReadAccess::Everything
+            || access.allows_leaf(&*rows::parsed_leaf(self.tables, index)?)
             || self.is_about_published_unit(index)?)
     }
 
@@ -107,7 +107,7 @@ impl<T: Tables> View<'_, T> {
     }
 
     /// What a signed [`ReadRequest`] allows at the time `now`. `None` if its signature is not valid.
-    pub fn reach_of(
+    pub fn read_access(
         &self,
         note: &SignedNote,
         now: UnixSeconds,
@@ -127,23 +127,23 @@ impl<T: Tables> View<'_, T> {
         if !verifier.is_ok_and(|verifier| self.tables.accepts(verifier, note.text(), line)) {
             return Ok(None);
         }
-        let mut reach = ReadAccess::Nothing;
+        let mut access = ReadAccess::Nothing;
         for grant in row.grants.iter().filter(|it| it.state != GrantState::Ended) {
-            reach = reach.max(self.reach_of_place(&key, &grant.place)?);
+            access = access.max(self.access_of_place(&key, &grant.place)?);
         }
-        Ok(Some(reach))
+        Ok(Some(access))
     }
 
-    fn reach_of_place(&self, key: &KeyReference, place: &Place) -> Result<ReadAccess, Fault> {
+    fn access_of_place(&self, key: &KeyReference, place: &KeyPurpose) -> Result<ReadAccess, Fault> {
         Ok(match place {
             // A second entry is independent only if the secretary has not seen the first.
-            Place::Slot {
+            KeyPurpose::Slot {
                 unit,
                 slot: Slot::S,
             } if !self.has_full_entry(unit, key)? => ReadAccess::Nothing,
-            Place::Slot { unit, .. } => ReadAccess::Unit(unit.clone()),
-            Place::Role(Role::Authority | Role::Observer) => ReadAccess::Nothing,
-            Place::Role(
+            KeyPurpose::Slot { unit, .. } => ReadAccess::Unit(unit.clone()),
+            KeyPurpose::Role(Role::Authority | Role::Observer) => ReadAccess::Nothing,
+            KeyPurpose::Role(
                 Role::Admin
                 | Role::Operator
                 | Role::Publisher

@@ -9,7 +9,8 @@ use alloc::string::String;
 use alloc::vec::Vec;
 
 use caucus::{
-    Basis, Difference, ElectionRules, Finding, FindingCode, Kind, Severity, Unit, UnitId, Worksheet,
+    Basis, Difference, ElectionRules, Finding, FindingCode, Severity, Unit, UnitId, UnitKind,
+    Worksheet,
 };
 use receipt::Leaf;
 use receipt::leaf::KeyReference;
@@ -17,7 +18,7 @@ use tlog::LeafIndex;
 
 use super::membership::Membership;
 use super::{UnitView, View};
-use crate::correction::{CorrectedCells, SheetBefore};
+use crate::correction::{CorrectedCells, UncorrectedSheet};
 use crate::count_hashes::{self, CountHashes};
 use crate::rows::{self, Area, HeadOrigin, HeadRow, RivalStanding, StatusRow};
 use crate::tables::{Fault, Tables};
@@ -77,7 +78,7 @@ impl<T: Tables> View<'_, T> {
     /// The unit's figures before the corrections that count. `None` if there are none.
     pub fn figures_before_corrections(&self, unit: &UnitId) -> Result<Option<Worksheet>, Fault> {
         let head = rows::status(self.tables, unit)?.head;
-        let before = head.map(|it| SheetBefore::of_head(self.tables, &it));
+        let before = head.map(|it| UncorrectedSheet::of_head(self.tables, &it));
         Ok(before.transpose()?.flatten().map(|it| it.figures))
     }
 
@@ -92,7 +93,11 @@ impl<T: Tables> View<'_, T> {
         };
         let rules = rules.of_unit(unit);
         let mut findings = self.duplicate_findings(unit, rules, worksheet)?;
-        findings.extend(self.other_record_findings(unit, rules, (source.figures, worksheet))?);
+        findings.extend(self.other_record_findings(
+            unit,
+            rules,
+            (source.figures_leaf, worksheet),
+        )?);
         Ok(findings)
     }
 
@@ -133,7 +138,8 @@ impl<T: Tables> View<'_, T> {
         unit: &Unit,
         membership: &Membership,
     ) -> Result<Vec<Finding>, Fault> {
-        let (Kind::Precinct { county, .. }, Membership::InForce) = (&unit.kind, membership) else {
+        let (UnitKind::Precinct { county, .. }, Membership::InForce) = (&unit.kind, membership)
+        else {
             return Ok(Vec::new());
         };
         let key = ((None, Basis::Reported), county.clone());
@@ -166,7 +172,7 @@ impl<T: Tables> View<'_, T> {
         for (group, _) in rows::WITHDRAWALS.all(self.tables)? {
             findings.extend(Finding::withdrawn_group(rules, &group, worksheet));
         }
-        let (stated, _) = SheetBefore::stated(self.tables, head, worksheet)?;
+        let (stated, _) = UncorrectedSheet::with_stated_rows(self.tables, head, worksheet)?;
         for group in added_groups::missing_added_groups(self.tables, unit, rules, &stated)? {
             findings.push(Finding::missing_group(rules, group));
         }
@@ -177,7 +183,7 @@ impl<T: Tables> View<'_, T> {
             findings.push(Finding::key_doubted(key.name.as_str()));
         }
         if let Some(review) = status.question_leaf {
-            findings.push(Finding::asked(&self.review_reason(review)?));
+            findings.push(Finding::question_open(&self.review_reason(review)?));
         }
         if let Some(review) = status.hold_leaf {
             findings.push(Finding::held_by_review(&self.review_reason(review)?));
@@ -210,12 +216,12 @@ impl<T: Tables> View<'_, T> {
             let mut column_duplicates = duplicates(Some(hash))?;
             column_duplicates.retain(|other| !sheet_duplicates.contains(other));
             if !column_duplicates.is_empty() {
-                let finding = Finding::duplicate_half(rules, column, &column_duplicates);
+                let finding = Finding::duplicate_column(rules, column, &column_duplicates);
                 findings.push(ComparedFinding::with_units(finding, column_duplicates));
             }
         }
         if !sheet_duplicates.is_empty() {
-            let finding = Finding::duplicate_row(rules, &sheet_duplicates);
+            let finding = Finding::duplicate_sheet(rules, &sheet_duplicates);
             findings.push(ComparedFinding::with_units(finding, sheet_duplicates));
         }
         Ok(findings)
@@ -309,7 +315,7 @@ impl<T: Tables> View<'_, T> {
         Ok(match row.origin {
             HeadOrigin::Adopted | HeadOrigin::ChangedCall => None,
             HeadOrigin::Corrected => {
-                let report = CorrectedCells::of_head(self.tables, Some(row))?.sheet;
+                let report = CorrectedCells::of_head(self.tables, Some(row))?.uncorrected_leaf;
                 let close = rows::FIRST_CLOSE
                     .get(self.tables)?
                     .filter(|close| report > Some(*close));

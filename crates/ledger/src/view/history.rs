@@ -4,8 +4,10 @@ use alloc::collections::BTreeSet;
 use alloc::string::ToString as _;
 use alloc::vec::Vec;
 
-use caucus::{Kind, UnitId, Worksheet};
-use receipt::leaf::{Decision, KeyReference, Leaf, LeafKind, Place, Role, Scope, StatedReason};
+use caucus::{UnitId, UnitKind, Worksheet};
+use receipt::leaf::{
+    Decision, KeyPurpose, KeyReference, Leaf, LeafKind, Role, Scope, StatedReason,
+};
 use tlog::{LeafIndex, UnixSeconds};
 
 use super::View;
@@ -21,7 +23,7 @@ pub struct LeafChange {
     /// Who signed it, in the note's order. Empty for derived totals, which are not signed.
     pub signers: Vec<KeyReference>,
     /// The time of signing, as the signer states it. It decides nothing.
-    pub claimed: Option<UnixSeconds>,
+    pub signed_at: Option<UnixSeconds>,
     /// The scope that a publish or hold released or withheld.
     pub scope: Option<Scope>,
     /// The units that the leaf changed, ascending by id.
@@ -91,7 +93,7 @@ impl<T: Tables> View<'_, T> {
             return Ok(Vec::new());
         };
         let mut leaves = rows::trail(self.tables, &Scope::All)?;
-        if let Kind::Precinct { county, .. } = unit.kind {
+        if let UnitKind::Precinct { county, .. } = unit.kind {
             for scope in crate::publish_gates::gates_of(self.tables, &Scope::County(county))? {
                 leaves.extend(rows::trail(self.tables, &scope)?);
             }
@@ -140,7 +142,7 @@ impl<T: Tables> View<'_, T> {
 
     /// The first leaf that enrols this key. It reads only the leaves that registrars have signed.
     pub fn enrolment_of(&self, key: &str) -> Result<Option<LeafRef>, Fault> {
-        let registrar = Place::Role(Role::Registrar);
+        let registrar = KeyPurpose::Role(Role::Registrar);
         let mut leaves = BTreeSet::new();
         for (signer, row) in rows::KEYS.all(self.tables)? {
             if row.grants.iter().any(|grant| grant.place == registrar) {
@@ -158,7 +160,7 @@ impl<T: Tables> View<'_, T> {
     }
 
     /// A unit's newest report if operators have entered it, and whether its figures are those that count.
-    pub fn entered_report(&self, id: &UnitId) -> Result<Option<(LeafRef, bool)>, Fault> {
+    pub fn operator_report(&self, id: &UnitId) -> Result<Option<(LeafRef, bool)>, Fault> {
         for index in rows::unit_trail_backwards(self.tables, id, rows::next_index(self.tables)?)? {
             let index = index?;
             let leaf = rows::leaf_ref(self.tables, index)?;
@@ -176,12 +178,12 @@ impl<T: Tables> View<'_, T> {
 
     /// Whether a report was taken by telephone without a code.
     pub fn is_call_without_code(&self, report: &Head) -> Result<bool, Fault> {
-        call_without_code::is_one(self.tables, report)
+        call_without_code::is_call_without_code(self.tables, report)
     }
 
     /// The units in which a report has replaced the figures of such a call by others.
     pub fn replaced_calls(&self) -> Result<Vec<UnitId>, Fault> {
-        Ok(call_without_code::REPLACED
+        Ok(call_without_code::REPLACED_CALLS
             .get(self.tables)?
             .unwrap_or_default())
     }
@@ -195,7 +197,7 @@ impl<T: Tables> View<'_, T> {
             leaf: LeafRef::new(index, tlog::leaf_hash(&bytes)),
             kind: leaf.kind(),
             signers: signatures.map(KeyReference::of_line).collect(),
-            claimed: leaf.header().map(|header| header.time),
+            signed_at: leaf.header().map(|header| header.time),
             scope: scope_of(leaf),
             units: self.unit_changes(index)?,
         })

@@ -5,7 +5,7 @@ use alloc::sync::Arc;
 use alloc::vec::Vec;
 
 use caucus::{
-    Basis, CountyId, ElectionRules, Kind, PoolId, Results, Roster, Scale, Totals, Unit, UnitId,
+    Basis, CountyId, ElectionRules, PoolId, Results, Roster, Scale, Totals, Unit, UnitId, UnitKind,
 };
 use receipt::leaf::Scope;
 use tlog::LeafIndex;
@@ -21,7 +21,7 @@ use crate::{publish_gates, totals};
 pub struct GateView {
     pub release: Release,
     /// Its leaf. `None` before the first publish or hold.
-    pub by: Option<LeafIndex>,
+    pub leaf: Option<LeafIndex>,
 }
 
 /// How many units of an area have reported, and how many may be shown.
@@ -61,7 +61,7 @@ type AreaCoverage = (BTreeMap<CountyId, Coverage>, BTreeMap<PoolId, Coverage>);
 
 impl<T: Tables> View<'_, T> {
     /// Whether the result pages may show a unit's figures. `None` if it is not on the roster in force.
-    pub fn released(&self, id: &UnitId) -> Result<Option<Release>, Fault> {
+    pub fn release_of(&self, id: &UnitId) -> Result<Option<Release>, Fault> {
         match rows::UNITS.get(self.tables, id)? {
             Some(unit) => publish_gates::release_of(self.tables, &unit).map(Some),
             None => Ok(None),
@@ -80,7 +80,7 @@ impl<T: Tables> View<'_, T> {
         };
         Ok(GateView {
             release: gate_release(row),
-            by: row.map(|row| row.leaf),
+            leaf: row.map(|row| row.leaf),
         })
     }
 
@@ -129,7 +129,7 @@ impl<T: Tables> View<'_, T> {
         let scale = &inputs.scale;
         if !rules.has_contests() {
             let results = sums.results(basis, roster.sections(), rules, scale);
-            return Ok(results.map_err(|_| TOO_LARGE)?.counted(roster));
+            return Ok(results.map_err(|_| TOO_LARGE)?.for_readers(roster));
         }
         let mut contests = Vec::new();
         for contest_rules in rules.parts() {
@@ -201,8 +201,8 @@ impl<T: Tables> View<'_, T> {
                 continue;
             };
             let area_release = match &unit.kind {
-                Kind::Precinct { county, .. } => counties.get(county).copied(),
-                Kind::Satellite { .. } => Some(global_release),
+                UnitKind::Precinct { county, .. } => counties.get(county).copied(),
+                UnitKind::Satellite { .. } => Some(global_release),
             };
             if area_release != Some(row.release) {
                 self.apply_unit_override(&mut sums, basis, &unit, row.release, inputs)?;

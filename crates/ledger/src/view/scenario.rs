@@ -6,8 +6,8 @@ use alloc::sync::Arc;
 use alloc::vec::Vec;
 
 use caucus::{
-    Basis, ContestRules, Edit, ElectionRules, GroupId, Kind, Ranking, Roster, Scale, Standing,
-    Totals, Unit, UnitId, Winners, Worksheet,
+    Basis, ContestRules, Edit, ElectionRules, GroupId, Ranking, Roster, Scale, Standing, Totals,
+    Unit, UnitId, UnitKind, Winners, Worksheet,
 };
 use receipt::Leaf;
 use receipt::leaf::RosterEdit;
@@ -38,7 +38,7 @@ impl Scenario {
         let roster = &self.roster;
         let totals = &self.totals;
         let results = totals.results(Basis::Reported, roster.sections(), rules, &self.scale);
-        let results = results.ok()?.counted(roster);
+        let results = results.ok()?.for_readers(roster);
         let withdrawn = self.withdrawn.iter().map(|(id, _)| id);
         let withdrawn: Vec<GroupId> = withdrawn.filter_map(|id| rules.part_group(id)).collect();
         let sdes = |(unit, sheet): &(Unit, Worksheet)| {
@@ -105,8 +105,11 @@ impl Scenario {
         let mut has_changed = false;
         for record in merged.values() {
             let sheet = record.sheet_if_correct(&self.whole_rules);
-            has_changed |=
-                scenario.replace_sheet(&record.unit, record.counted.as_ref(), Some(&sheet))?;
+            has_changed |= scenario.replace_sheet(
+                &record.unit,
+                record.current_sheet.as_ref(),
+                Some(&sheet),
+            )?;
         }
         Ok(has_changed.then(|| scenario.ranking()).flatten())
     }
@@ -220,7 +223,7 @@ impl<T: Tables> View<'_, T> {
             }
         }
         let mut unit = rows::known_unit(self.tables, id)?;
-        if let Some(Kind::Precinct { size, .. }) = unit.as_mut().map(|it| &mut it.kind)
+        if let Some(UnitKind::Precinct { size, .. }) = unit.as_mut().map(|it| &mut it.kind)
             && sizes.last().is_some_and(|(index, _)| *index >= end)
         {
             *size = match sizes.iter().rfind(|(index, _)| *index < end) {
@@ -248,7 +251,7 @@ impl<T: Tables> View<'_, T> {
         let Some(mut scenario) = self.scenario()? else {
             return Ok(None);
         };
-        let changed = self.rewind_to(&mut scenario, certification.totals, certification.by)?;
+        let changed = self.rewind_to(&mut scenario, certification.totals, certification.leaf)?;
         Ok(Some((scenario, changed)))
     }
 

@@ -4,7 +4,7 @@
 use alloc::collections::BTreeMap;
 use alloc::vec::Vec;
 
-use caucus::Kind;
+use caucus::UnitKind;
 use receipt::leaf::Scope;
 use tlog::LeafIndex;
 
@@ -15,7 +15,7 @@ use crate::tables::{Fault, Tables};
 
 /// A county or unit that was published or withheld by name.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub struct Exception {
+pub struct ScopeException {
     pub scope: Scope,
     /// The number of units with a head for which it decides.
     pub reported: u64,
@@ -23,16 +23,20 @@ pub struct Exception {
 
 impl<T: Tables> View<'_, T> {
     /// The scopes within `scope` whose own act decides the opposite of `release`, in the order of these acts.
-    pub fn exceptions(&self, scope: &Scope, release: Release) -> Result<Vec<Exception>, Fault> {
+    pub fn scope_exceptions(
+        &self,
+        scope: &Scope,
+        release: Release,
+    ) -> Result<Vec<ScopeException>, Fault> {
         if release == Release::Withheld
             && crate::RuleLevel::PUBLICATIONS_END.is_in_rule_file(self.tables)?
         {
             return Ok(Vec::new());
         }
-        let mut exceptions: BTreeMap<LeafIndex, Exception> = BTreeMap::new();
+        let mut exceptions: BTreeMap<LeafIndex, ScopeException> = BTreeMap::new();
         for (narrower, row) in rows::GATES.all(self.tables)? {
             if row.release != release && self.is_within(&narrower, scope)? {
-                let exception = Exception {
+                let exception = ScopeException {
                     scope: narrower,
                     reported: 0,
                 };
@@ -57,7 +61,7 @@ impl<T: Tables> View<'_, T> {
 
     /// The acts in force that a new act for `scope` would overrule. A hold overrules only the publish of the same scope;
     /// a publish also overrules the holds of wider scopes.
-    pub fn overruled(&self, scope: &Scope, release: Release) -> Result<Vec<LeafIndex>, Fault> {
+    pub fn overruled_acts(&self, scope: &Scope, release: Release) -> Result<Vec<LeafIndex>, Fault> {
         let mut overruled = Vec::new();
         for (other, row) in rows::GATES.all(self.tables)? {
             let is_wider = release == Release::Released && self.is_within(scope, &other)?;
@@ -88,7 +92,7 @@ impl<T: Tables> View<'_, T> {
             (Scope::Unit(id), Scope::County(_)) => {
                 let kind = rows::UNITS.get(self.tables, id)?.map(|unit| unit.kind);
                 let sections = publish_gates::gates_of(self.tables, wider)?;
-                matches!(kind, Some(Kind::Precinct { county, .. }) if sections.contains(&Scope::County(county.clone())))
+                matches!(kind, Some(UnitKind::Precinct { county, .. }) if sections.contains(&Scope::County(county.clone())))
             }
             (Scope::All, _) | (_, Scope::Unit(_)) | (Scope::County(_), Scope::County(_)) => false,
         })

@@ -5,7 +5,7 @@ use alloc::vec::Vec;
 
 use caucus::{AwardByRules, FindingCode, Standing, Unit, UnitId, Worksheet};
 use receipt::Leaf;
-use receipt::leaf::{Answered, KeyReference};
+use receipt::leaf::{KeyReference, YesNo};
 use tlog::{LeafHash, LeafIndex};
 
 use super::View;
@@ -40,9 +40,9 @@ pub struct UnitView {
     pub held_for: Vec<FindingCode>,
     pub findings: Vec<UnitFinding>,
     /// Leaves of other signers whose compared cells equal the head's, ascending.
-    pub witnesses: Vec<LeafIndex>,
+    pub confirmations: Vec<LeafIndex>,
     /// The last review that settled a finding of this head and still counts.
-    pub accepted: Option<LeafIndex>,
+    pub acceptance_leaf: Option<LeafIndex>,
     /// Recorded notes beside the head, ascending by leaf.
     pub rivals: Vec<RivalView>,
     /// The newest attestation of each signer, ascending by leaf.
@@ -50,7 +50,7 @@ pub struct UnitView {
     /// Campaigns' disputes, ascending by leaf.
     pub disputes: Vec<DisputeView>,
     /// Recanvasses and recounts, ascending by leaf. Each is a column of its own.
-    pub counts_again: Vec<CountAgainView>,
+    pub recounts: Vec<RecountView>,
     /// Whether the result pages may show its figures.
     pub release: Release,
 }
@@ -98,7 +98,7 @@ pub struct HeadSource {
     /// Whether it was submitted, taken or adopted.
     pub origin: HeadOrigin,
     /// The leaf whose figures count. It differs from the head if a review took the figures of another record.
-    pub figures: LeafIndex,
+    pub figures_leaf: LeafIndex,
     /// All signers of the figures, and of the review that took them.
     pub signers: Vec<Signer>,
 }
@@ -138,19 +138,19 @@ pub enum AttestStanding {
 pub struct DisputeView {
     pub leaf: LeafRef,
     /// The head it was about.
-    pub of: LeafHash,
-    pub by: KeyReference,
+    pub head_hash: LeafHash,
+    pub signer: KeyReference,
     /// The leaf that answered it, and whether the claim was right. `None` while it is open.
-    pub answer: Option<(LeafIndex, Answered)>,
+    pub answer: Option<(LeafIndex, YesNo)>,
 }
 
 /// A recanvass or recount.
 #[derive(Debug, Clone, PartialEq)]
-pub struct CountAgainView {
+pub struct RecountView {
     pub leaf: LeafRef,
     pub kind: CountKind,
     /// Whether its figures became the head.
-    pub adopted: Answered,
+    pub adopted: YesNo,
     pub worksheet: Worksheet,
 }
 
@@ -230,21 +230,21 @@ impl<T: Tables> View<'_, T> {
             head: status.head(),
             source: status.head.as_ref().map(|row| HeadSource {
                 origin: row.origin,
-                figures: row.figures_leaf,
+                figures_leaf: row.figures_leaf,
                 signers: row.signers.clone(),
             }),
             recomputed: rules_and_sheet
-                .map(|(rules, sheet)| caucus::recomputed(rules, &unit, sheet)),
+                .map(|(rules, sheet)| caucus::recompute_award(rules, &unit, sheet)),
             findings: self.findings_of(&unit, &membership, &status, worksheet.as_ref())?,
             rivals: self.other_records(&unit.id, worksheet.as_ref())?,
             attests: self.attests(&unit, worksheet.as_ref())?,
             release: publish_gates::release_of(tables, &unit)?,
             worksheet: worksheet.zip(rules).map(|(it, rules)| it.completed(rules)),
             held_for: status.open_codes,
-            witnesses: status.confirmations,
-            accepted: status.acceptance_leaf,
+            confirmations: status.confirmations,
+            acceptance_leaf: status.acceptance_leaf,
             disputes,
-            counts_again: recounts,
+            recounts,
             membership,
             unit,
         })
@@ -254,7 +254,7 @@ impl<T: Tables> View<'_, T> {
         &self,
         status: &StatusRow,
         disputes: &[DisputeView],
-        recounts: &[CountAgainView],
+        recounts: &[RecountView],
     ) -> Result<Marks, Fault> {
         let has_kind = |kind| Mark::from_bool(recounts.iter().any(|count| count.kind == kind));
         Ok(Marks {
@@ -329,17 +329,17 @@ impl<T: Tables> View<'_, T> {
         let rows = rows::DISPUTES.with_prefix(self.tables, unit)?.into_iter();
         let views = rows.map(|(index, row)| DisputeView {
             leaf: LeafRef::new(index, row.hash),
-            of: row.head_hash,
-            by: row.signer,
+            head_hash: row.head_hash,
+            signer: row.signer,
             answer: row.answer,
         });
         Ok(views.collect())
     }
 
-    fn recounts(&self, unit: &UnitId) -> Result<Vec<CountAgainView>, Fault> {
+    fn recounts(&self, unit: &UnitId) -> Result<Vec<RecountView>, Fault> {
         let mut views = Vec::new();
         for (index, row) in rows::RECOUNTS.with_prefix(self.tables, unit)? {
-            views.push(CountAgainView {
+            views.push(RecountView {
                 leaf: LeafRef::new(index, row.hash),
                 kind: row.kind,
                 adopted: row.adopted,
@@ -350,7 +350,7 @@ impl<T: Tables> View<'_, T> {
     }
 
     /// The units that are under review, disputed or without a report, ascending by id: the open work of headquarters.
-    pub fn open_questions(&self) -> Result<Vec<OpenUnit>, Fault> {
+    pub fn open_units(&self) -> Result<Vec<OpenUnit>, Fault> {
         let mut disputed: BTreeMap<UnitId, u64> = BTreeMap::new();
         for ((unit, _), dispute) in rows::DISPUTES.all(self.tables)? {
             if dispute.answer.is_none() {

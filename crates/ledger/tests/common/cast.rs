@@ -6,9 +6,9 @@ use ledger::{Command, Memory, UnitView, UnixMillis, View, apply};
 use proptest::prelude::*;
 use receipt::Leaf;
 use receipt::leaf::{
-    Answer, Answered, Attest, Channel, ClaimedCell, Close, CountAgain, Decision, Dispute, Earlier,
-    Enrol, FindingName, Gate, KeyReference, Place, Review, Revoke, RosterChange, RosterEdit, Scope,
-    StatedReason, Void,
+    Answer, Attest, Channel, ClaimedCell, Close, Decision, Dispute, Earlier, Enrol, FindingName,
+    Gate, KeyPurpose, KeyReference, NewCount, Review, Revoke, RosterChange, RosterEdit, Scope,
+    StatedReason, Void, YesNo,
 };
 use tlog::LeafHash;
 
@@ -25,7 +25,7 @@ pub(crate) enum Action {
         spare: bool,
         arrives: ArrivalTime,
     },
-    Desk {
+    DeskReport {
         unit: usize,
         sheet: u64,
         operators: usize,
@@ -37,13 +37,13 @@ pub(crate) enum Action {
         operator: usize,
     },
     /// Any earlier command, sent again.
-    Again {
+    Resend {
         which: usize,
     },
     /// A report with one changed byte.
-    Spoilt {
+    Corrupted {
         unit: usize,
-        place: usize,
+        byte_index: usize,
     },
     Revoke {
         unit: usize,
@@ -57,7 +57,7 @@ pub(crate) enum Action {
     Review {
         unit: usize,
         choice: ReviewChoice,
-        together: bool,
+        by_two: bool,
     },
     Void {
         unit: usize,
@@ -72,16 +72,16 @@ pub(crate) enum Action {
     CountAgain {
         unit: usize,
         sheet: u64,
-        cards: bool,
+        is_recount: bool,
         adopt: bool,
     },
     /// A publish or hold of everything, a county or a unit.
     Gate {
         scope: usize,
-        open: bool,
+        publish: bool,
     },
     /// One of a few amendments, which may come at a wrong time.
-    Amend {
+    EditRoster {
         which: usize,
     },
     Close,
@@ -128,26 +128,26 @@ pub(crate) fn actions() -> impl Strategy<Value = Vec<Action>> {
         8 => (unit.clone(), 0_u64..4, follows, prop::bool::weighted(0.2), arrives).prop_map(|(unit, sheet, follows, spare, arrives)| Action::Report { unit, sheet, follows, spare, arrives }
         ),
         2 => (unit.clone(), 0_u64..4, 0_usize..3, 1_u8..4).prop_map(
-            |(unit, sheet, operators, voucher)| Action::Desk { unit, sheet, operators, voucher }
+            |(unit, sheet, operators, voucher)| Action::DeskReport { unit, sheet, operators, voucher }
         ),
         3 => (unit.clone(), 0_u64..4, 1_usize..4).prop_map(|(unit, sheet, operator)| {
             Action::Attest { unit, sheet, operator }
         }),
-        2 => (0_usize..64).prop_map(|which| Action::Again { which }),
-        1 => (unit.clone(), 0_usize..900).prop_map(|(unit, place)| Action::Spoilt { unit, place }),
+        2 => (0_usize..64).prop_map(|which| Action::Resend { which }),
+        1 => (unit.clone(), 0_usize..900).prop_map(|(unit, place)| Action::Corrupted { unit, byte_index: place }),
         1 => (unit.clone(), any::<bool>()).prop_map(|(unit, doubt)| Action::Revoke { unit, doubt }),
         1 => (unit.clone(), 0_u8..2).prop_map(|(unit, generation)| Action::Enrol { unit, generation }),
         1 => Just(Action::Close),
         4 => (unit.clone(), review_choice(), any::<bool>())
-            .prop_map(|(unit, choice, together)| Action::Review { unit, choice, together }),
+            .prop_map(|(unit, choice, together)| Action::Review { unit, choice, by_two: together }),
         2 => unit.clone().prop_map(|unit| Action::Void { unit }),
         1 => unit.clone().prop_map(|unit| Action::Dispute { unit }),
         1 => unit.clone().prop_map(|unit| Action::Answer { unit }),
         2 => (unit, 0_u64..4, any::<bool>(), any::<bool>()).prop_map(
-            |(unit, sheet, cards, adopt)| Action::CountAgain { unit, sheet, cards, adopt }
+            |(unit, sheet, cards, adopt)| Action::CountAgain { unit, sheet, is_recount: cards, adopt }
         ),
-        2 => (0_usize..5, any::<bool>()).prop_map(|(scope, open)| Action::Gate { scope, open }),
-        2 => (0_usize..6).prop_map(|which| Action::Amend { which }),
+        2 => (0_usize..5, any::<bool>()).prop_map(|(scope, open)| Action::Gate { scope, publish: open }),
+        2 => (0_usize..6).prop_map(|which| Action::EditRoster { which }),
     ];
     prop::collection::vec(action, 1..24)
 }
@@ -164,7 +164,7 @@ fn review_choice() -> impl Strategy<Value = ReviewChoice> {
 }
 
 /// Turns acts into commands, as made by people who work independently.
-pub(crate) struct Cast {
+pub(crate) struct CommandBuilder {
     election: Election,
     sent: Vec<Vec<receipt::leaf::Submission>>,
     keys: Vec<Vec<String>>,
@@ -173,11 +173,11 @@ pub(crate) struct Cast {
     state: Memory,
 }
 
-impl Cast {
+impl CommandBuilder {
     pub(crate) fn new() -> Self {
         let election = Election::new("night");
         let mut state = Memory::new();
-        let commands = vec![election.begin()];
+        let commands = vec![election.first_command()];
         state.absorb(apply(&state, &commands[0]).unwrap().1);
         let sent = vec![Vec::new(); UNITS.len()];
         Self {
@@ -194,12 +194,15 @@ impl Cast {
         for (number, action) in actions.iter().enumerate() {
             let at = UnixMillis::new(u64::try_from(number).unwrap() * 7 % 40);
             let bytes = match action {
-                Action::Again { which } => {
+                Action::Resend { which } => {
                     let again = self.commands[which % self.commands.len()].clone();
                     self.push(again);
                     continue;
                 }
-                Action::Spoilt { unit, place } => {
+                Action::Corrupted {
+                    unit,
+                    byte_index: place,
+                } => {
                     let id = format!("spoilt {number}");
                     let note = self.election.report(&id, UNITS[*unit], &[9, 9]);
                     let mut bytes = note.bytes().to_vec();
@@ -208,7 +211,7 @@ impl Cast {
                     bytes
                 }
                 Action::Report { .. }
-                | Action::Desk { .. }
+                | Action::DeskReport { .. }
                 | Action::Attest { .. }
                 | Action::Revoke { .. }
                 | Action::Enrol { .. }
@@ -218,7 +221,7 @@ impl Cast {
                 | Action::Answer { .. }
                 | Action::CountAgain { .. }
                 | Action::Gate { .. }
-                | Action::Amend { .. }
+                | Action::EditRoster { .. }
                 | Action::Close => self.note(number, action),
             };
             let command = Command::note(at, bytes);
@@ -256,7 +259,7 @@ impl Cast {
                 self.keys[unit].push(key.clone());
                 (leaf, vec![key])
             }
-            Action::Desk {
+            Action::DeskReport {
                 unit,
                 sheet,
                 operators,
@@ -264,7 +267,10 @@ impl Cast {
             } => {
                 let pairs = [["1", "2"], ["2", "3"], ["1", "3"]];
                 let signers = pairs[operators].map(|number| format!("operator{number}"));
-                (self.desk(&id, unit, sheet, voucher), signers.to_vec())
+                (
+                    self.desk_report(&id, unit, sheet, voucher),
+                    signers.to_vec(),
+                )
             }
             Action::Attest {
                 unit,
@@ -274,16 +280,18 @@ impl Cast {
                 self.attest(&id, unit, sheet),
                 vec![format!("operator{operator}")],
             ),
-            Action::Revoke { unit, doubt } => (self.revoke(&id, unit, doubt), two("registrar")),
+            Action::Revoke { unit, doubt } => {
+                (self.revoke(&id, unit, doubt), two_signers("registrar"))
+            }
             Action::Enrol { unit, generation } => {
-                (self.enrol(&id, unit, generation), two("registrar"))
+                (self.enrol(&id, unit, generation), two_signers("registrar"))
             }
             Action::Close => {
                 let close = Close {
                     header: self.election.header(&id),
                     reason: reason(),
                 };
-                (Leaf::Close(close), two("publisher"))
+                (Leaf::Close(close), two_signers("publisher"))
             }
             Action::Review { .. }
             | Action::Void { .. }
@@ -291,8 +299,8 @@ impl Cast {
             | Action::Answer { .. }
             | Action::CountAgain { .. }
             | Action::Gate { .. }
-            | Action::Amend { .. } => self.decision(&id, action),
-            Action::Again { .. } | Action::Spoilt { .. } => panic!("no note of its own"),
+            | Action::EditRoster { .. } => self.decision(&id, action),
+            Action::Resend { .. } | Action::Corrupted { .. } => panic!("no note of its own"),
         };
         let signers: Vec<&str> = signers.iter().map(String::as_str).collect();
         self.election.sign(&leaf, &signers).bytes().to_vec()
@@ -304,10 +312,10 @@ impl Cast {
             Action::Review {
                 unit,
                 choice,
-                together,
+                by_two: together,
             } => {
                 let signers = if together {
-                    two("reviewer")
+                    two_signers("reviewer")
                 } else {
                     vec!["reviewer1".to_string()]
                 };
@@ -320,33 +328,36 @@ impl Cast {
                     of: self.head(unit),
                     reason: reason(),
                 };
-                (Leaf::Void(void), two("registrar"))
+                (Leaf::Void(void), two_signers("registrar"))
             }
             Action::Dispute { unit } => (self.dispute(id, unit), vec!["observer1".to_string()]),
             Action::Answer { unit } => (self.answer(id, unit), vec!["reviewer2".to_string()]),
             Action::CountAgain {
                 unit,
                 sheet,
-                cards,
+                is_recount: cards,
                 adopt,
             } => (
                 self.count_again(id, unit, sheet, cards, adopt),
-                two("reviewer"),
+                two_signers("reviewer"),
             ),
-            Action::Gate { scope, open } => (self.gate(id, scope, open), two("publisher")),
-            Action::Amend { which } => (self.amend(id, which), two("registrar")),
+            Action::Gate {
+                scope,
+                publish: open,
+            } => (self.gate(id, scope, open), two_signers("publisher")),
+            Action::EditRoster { which } => (self.edit_roster(id, which), two_signers("registrar")),
             Action::Report { .. }
-            | Action::Desk { .. }
+            | Action::DeskReport { .. }
             | Action::Attest { .. }
-            | Action::Again { .. }
-            | Action::Spoilt { .. }
+            | Action::Resend { .. }
+            | Action::Corrupted { .. }
             | Action::Revoke { .. }
             | Action::Enrol { .. }
             | Action::Close => panic!("no decision"),
         }
     }
 
-    fn desk(&self, id: &str, unit: usize, sheet: u64, number: u8) -> Leaf {
+    fn desk_report(&self, id: &str, unit: usize, sheet: u64, number: u8) -> Leaf {
         let mut submission = self
             .election
             .submission(id, UNITS[unit], &counts(unit, sheet));
@@ -381,7 +392,7 @@ impl Cast {
 
     fn review(&self, id: &str, unit: usize, choice: ReviewChoice) -> Leaf {
         let view = self.view(unit);
-        let nothing = LeafHash::from_bytes([2; 32]);
+        let unknown_hash = LeafHash::from_bytes([2; 32]);
         let mut open: Vec<FindingName> = view
             .held_for
             .iter()
@@ -392,11 +403,14 @@ impl Cast {
             ReviewChoice::AcceptAll => (Decision::Accept, open),
             ReviewChoice::AcceptFirst => (Decision::Accept, open.into_iter().take(1).collect()),
             ReviewChoice::TakeRival => {
-                let rival = view.rivals.last().map_or(nothing, |rival| rival.leaf.hash);
+                let rival = view
+                    .rivals
+                    .last()
+                    .map_or(unknown_hash, |rival| rival.leaf.hash);
                 (Decision::Take(rival), Vec::new())
             }
             ReviewChoice::TakeAttest => {
-                let attest = view.attests.last().map_or(nothing, |attest| {
+                let attest = view.attests.last().map_or(unknown_hash, |attest| {
                     let bytes = View::new(&self.state).leaf(attest.leaf).unwrap().unwrap();
                     tlog::leaf_hash(&bytes)
                 });
@@ -436,30 +450,37 @@ impl Cast {
         Leaf::Answer(Answer {
             header: self.election.header(id),
             to,
-            upheld: Answered::No,
+            upheld: YesNo::No,
             reason: reason(),
         })
     }
 
-    fn count_again(&self, id: &str, unit: usize, sheet: u64, cards: bool, adopt: bool) -> Leaf {
+    fn count_again(
+        &self,
+        id: &str,
+        unit: usize,
+        sheet: u64,
+        is_recount: bool,
+        adopt: bool,
+    ) -> Leaf {
         let submission = self
             .election
             .submission(id, UNITS[unit], &counts(unit, sheet));
-        let count = Box::new(CountAgain {
+        let count = Box::new(NewCount {
             header: submission.header,
             unit: submission.unit,
             figures: submission.figures,
-            adopt: if adopt { Answered::Yes } else { Answered::No },
+            adopt: if adopt { YesNo::Yes } else { YesNo::No },
             reason: reason(),
         });
-        if cards {
+        if is_recount {
             Leaf::Recount(count)
         } else {
             Leaf::Recanvass(count)
         }
     }
 
-    fn gate(&self, id: &str, scope: usize, open: bool) -> Leaf {
+    fn gate(&self, id: &str, scope: usize, publish: bool) -> Leaf {
         let county = |id| Scope::County(CountyId::parse(id).unwrap());
         let gate = Gate {
             header: self.election.header(id),
@@ -471,14 +492,14 @@ impl Cast {
             },
             reason: reason(),
         };
-        if open {
+        if publish {
             Leaf::Publish(gate)
         } else {
             Leaf::Hold(gate)
         }
     }
 
-    fn amend(&self, id: &str, which: usize) -> Leaf {
+    fn edit_roster(&self, id: &str, which: usize) -> Leaf {
         let amendment = match which {
             0 => RosterEdit::Add(Unit::parse_line("unit P-7 precinct C1 3 New").unwrap()),
             1 => RosterEdit::Close(unit_id(4)),
@@ -525,7 +546,7 @@ impl Cast {
             .key(&format!("{}/a/{generation}", UNITS[unit]));
         Leaf::Enrol(Enrol {
             header: self.election.header(id),
-            place: Place::Slot {
+            purpose: KeyPurpose::Slot {
                 unit: UnitId::parse(UNITS[unit]).unwrap(),
                 slot: caucus::Slot::A,
             },
@@ -540,7 +561,7 @@ impl Cast {
             .election
             .submission(id, UNITS[unit], &counts(unit, sheet));
         let sent = &self.sent[unit];
-        let back = match follows {
+        let predecessor = match follows {
             Follows::Nothing => None,
             Follows::Last => sent.len().checked_sub(1),
             Follows::SecondLast => sent.len().checked_sub(2),
@@ -550,10 +571,10 @@ impl Cast {
                 None
             }
         };
-        if let Some(before) = back {
-            let key = &self.keys[unit][before];
-            let note = self.election.sign(&sent[before].clone().into(), &[key]);
-            submission.seq = sent[before].seq + 1;
+        if let Some(index) = predecessor {
+            let key = &self.keys[unit][index];
+            let note = self.election.sign(&sent[index].clone().into(), &[key]);
+            submission.seq = sent[index].seq + 1;
             submission.supersedes = Some(note.leaf_hash());
         }
         self.sent[unit].push(submission.clone());
@@ -575,6 +596,6 @@ fn reason() -> StatedReason {
     StatedReason::parse("as it came").unwrap()
 }
 
-fn two(role: &str) -> Vec<String> {
+fn two_signers(role: &str) -> Vec<String> {
     vec![format!("{role}1"), format!("{role}2")]
 }

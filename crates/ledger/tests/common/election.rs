@@ -110,7 +110,7 @@ impl Election {
         }
     }
 
-    pub(crate) fn begin(&self) -> Command {
+    pub(crate) fn first_command(&self) -> Command {
         self.manifest_command(&self.manifest, &["A1", "A2"])
     }
 
@@ -177,9 +177,9 @@ impl Election {
     pub(crate) fn sheet(&self, unit: &UnitId, counts: &[u64]) -> Worksheet {
         let unit = self.roster.unit(unit).unwrap();
         let count_of = |group: &str| {
-            let place = GROUPS.iter().position(|name| *name == group);
-            place
-                .and_then(|place| counts.get(place))
+            let group_index = GROUPS.iter().position(|name| *name == group);
+            group_index
+                .and_then(|group_index| counts.get(group_index))
                 .copied()
                 .unwrap_or(0)
         };
@@ -190,19 +190,19 @@ impl Election {
                 (group, People::new(count).unwrap())
             })
         };
-        let mut read = Alignments {
+        let mut alignments = Alignments {
             attendees: People::new(counts.iter().sum()).unwrap(),
             first: people().collect(),
             last: people().collect(),
             reported: Reported::default(),
             ties: Vec::new(),
         };
-        let due = caucus::delegates_to_elect(&self.rules, unit, read.attendees);
+        let due = caucus::delegates_to_elect(&self.rules, unit, alignments.attendees);
         let mut award: BTreeMap<_, _> = groups()
             .map(|group| (group, Delegates::default()))
             .collect();
-        if let caucus::Award::Settled { by, .. } =
-            caucus::award(&self.rules, unit, &read.clone().into())
+        if let caucus::Award::Settled { by_group: by, .. } =
+            caucus::award(&self.rules, unit, &alignments.clone().into())
         {
             award.extend(by);
         } else if counts.iter().any(|count| *count > 0) {
@@ -211,8 +211,8 @@ impl Election {
                 .unwrap();
             award.insert(largest, due);
         }
-        read.reported = Reported::new(award);
-        read.into()
+        alignments.reported = Reported::new(award);
+        alignments.into()
     }
 
     /// A first submission, unsigned.
@@ -331,7 +331,7 @@ fn first_manifest(id: &ElectionId, name: &str) -> Manifest {
         key,
     }));
     keys.sort_by_key(|person| format!("{} {}", person.role, person.key));
-    let nothing = CountedFile {
+    let placeholder = CountedFile {
         count: 0,
         hash: sha256(b""),
     };
@@ -344,10 +344,10 @@ fn first_manifest(id: &ElectionId, name: &str) -> Manifest {
         },
         version: 1,
         previous: None,
-        effect: VersionStart::WithItsLeaf,
+        takes_effect: VersionStart::WithItsLeaf,
         kind: ElectionKind::Rehearsal,
         recovered: None,
-        lost: Vec::new(),
+        lost_versions: Vec::new(),
         authority: Authority {
             threshold: 2,
             names,
@@ -358,11 +358,11 @@ fn first_manifest(id: &ElectionId, name: &str) -> Manifest {
         witnesses: Vec::new(),
         opens: UnixSeconds::new(1_706_576_400),
         closes: UnixSeconds::new(1_706_590_800),
-        receipt_policy: nothing.hash,
-        final_policy: nothing.hash,
-        roll: nothing,
-        roster: nothing,
-        rules: nothing.hash,
+        receipt_policy: placeholder.hash,
+        final_policy: placeholder.hash,
+        roll: placeholder,
+        roster: placeholder,
+        rules: placeholder.hash,
         origin,
     }
 }
@@ -376,7 +376,7 @@ pub(crate) fn node_line(origin: &Origin, ordinal: u64) -> NodeLine {
         log: SignerKey::from_seed(origin.key_name().clone(), log)
             .verifier()
             .clone(),
-        cosigner: CosignerKey::from_seed(origin.cosigner(&id).unwrap(), cosigner)
+        cosigner: CosignerKey::from_seed(origin.cosigner_name(&id).unwrap(), cosigner)
             .verifier()
             .clone(),
         id: NodeId::parse(&id).unwrap(),

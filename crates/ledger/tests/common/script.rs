@@ -135,23 +135,23 @@ impl ScriptStage {
         };
         let words = Words::of(rest);
         match *act {
-            "is" if *subject == "night" => Some(self.night_is()),
+            "is" if *subject == "night" => Some(self.describe_counts()),
             "has" if *subject == "night" => {
                 self.election = Election::with_safeguards("night");
                 self.night = CheckedNight::of(&self.election);
                 None
             }
-            "uncounted" => Some(self.night_uncounted()),
-            "certified" => Some(self.night_certified()),
+            "uncounted" => Some(self.describe_uncounted()),
+            "certified" => Some(self.describe_certification()),
             "judges" => {
                 self.night
-                    .judge_by(RuleLevel::new(words.id.parse().unwrap()));
+                    .raise_level(RuleLevel::new(words.id.parse().unwrap()));
                 None
             }
-            "is" => Some(self.unit_is(subject)),
-            "has" => Some(self.unit_has(subject)),
-            "went" => Some(self.unit_went(subject)),
-            "owns" => Some(self.unit_owns(subject)),
+            "is" => Some(self.describe_standing(subject)),
+            "has" => Some(self.describe_records(subject)),
+            "went" => Some(self.describe_trail(subject)),
+            "owns" => Some(self.describe_own_leaves(subject)),
             "send" => {
                 let note = self.notes[&((*subject).to_string(), words.id.to_string())].clone();
                 Some(self.send(&note))

@@ -17,19 +17,19 @@ pub(crate) struct TimedNight {
     pub(crate) night: CheckedNight,
     /// The signers' clock, in seconds after the opening.
     pub(crate) time: i64,
-    notes: u32,
+    note_count: u32,
 }
 
 impl TimedNight {
     pub(crate) fn new(kind: ElectionKind, level: u32) -> Self {
-        let guarded = Election::with_safeguards("night");
-        let rules = guarded.rules.to_string();
+        let template = Election::with_safeguards("night");
+        let rules = template.rules.to_string();
         let rules = rules.replace("safeguards\n", &format!("safeguards\nlevel {level}\n"));
         let rules = caucus::ElectionRules::parse(&rules).unwrap();
-        let mut election = Election::with_rules("night", rules, &guarded.roster.to_string());
+        let mut election = Election::with_rules("night", rules, &template.roster.to_string());
         election.manifest.kind = kind;
         let mut night = CheckedNight::of(&election);
-        night.judge_by(RuleLevel::NEWEST);
+        night.raise_level(RuleLevel::NEWEST);
         Self::of(election, night)
     }
 
@@ -38,7 +38,7 @@ impl TimedNight {
             election,
             night,
             time: 0,
-            notes: 0,
+            note_count: 0,
         }
     }
 
@@ -47,11 +47,11 @@ impl TimedNight {
     }
 
     pub(crate) fn header(&mut self) -> Header {
-        self.notes += 1;
+        self.note_count += 1;
         let opens = self.election.manifest.opens.get();
         Header {
             time: UnixSeconds::new(opens.saturating_add_signed(self.time)),
-            ..self.election.header(&format!("note {}", self.notes))
+            ..self.election.header(&format!("note {}", self.note_count))
         }
     }
 
@@ -64,7 +64,7 @@ impl TimedNight {
     }
 
     /// The key of a chair signs a first report, and that of a secretary a second entry.
-    pub(crate) fn sheet(&mut self, key: &str, counts: &[u64]) -> SignedNote {
+    pub(crate) fn sign_sheet(&mut self, key: &str, counts: &[u64]) -> SignedNote {
         let (unit, slot) = key.split_once('/').unwrap();
         let mut report = self.election.submission("sheet", unit, counts);
         report.header = self.header();
@@ -80,8 +80,8 @@ impl TimedNight {
         self.election.sign(&leaf, &[key])
     }
 
-    pub(crate) fn report(&mut self, key: &str, counts: &[u64]) -> &'static str {
-        let note = self.sheet(key, counts);
+    pub(crate) fn send_sheet(&mut self, key: &str, counts: &[u64]) -> &'static str {
+        let note = self.sign_sheet(key, counts);
         self.send(&note)
     }
 
@@ -98,7 +98,7 @@ impl TimedNight {
         self.send(&note)
     }
 
-    pub(crate) fn gate(&mut self, kind: &str, scope: &str) {
+    pub(crate) fn set_gate(&mut self, kind: &str, scope: &str) {
         let lines = format!("scope {scope}\nreason test");
         assert_eq!(
             self.act(kind, &lines, &PUBLISHERS),

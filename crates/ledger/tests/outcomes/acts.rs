@@ -3,8 +3,8 @@
 use caucus::{Slot, Unit, Worksheet};
 use ledger::UnitView;
 use receipt::leaf::{
-    Answered, Attest, Channel, ClaimedCell, Correction, CountAgain, Dispute, Figures, StatedReason,
-    Submission,
+    Attest, Channel, ClaimedCell, Correction, Dispute, Figures, NewCount, StatedReason, Submission,
+    YesNo,
 };
 use receipt::{Leaf, LeafKind};
 use tlog::{LeafHash, LeafIndex, b64, sha256};
@@ -29,10 +29,10 @@ pub(super) const OPENING: [NightAct; 5] = [
 pub(super) const TRIALS: [NightAct; 7] = [
     NightAct::OldTrial,
     NightAct::FirstReport,
-    NightAct::Differ,
+    NightAct::DifferingEntry,
     NightAct::FirstReport,
     NightAct::Report,
-    NightAct::Differ,
+    NightAct::DifferingEntry,
     NightAct::OpenNight,
 ];
 
@@ -64,9 +64,9 @@ pub(super) enum NightAct {
     AdoptRecanvass,
     KeepUnderReview,
     AddGroup,
-    Move,
-    Agree,
-    Differ,
+    MoveUnit,
+    AgreeingEntry,
+    DifferingEntry,
     Accept,
     Take,
     Ask,
@@ -81,9 +81,9 @@ pub(super) enum NightAct {
     Publish,
     Hold,
     Enrol,
-    Steal,
-    Add,
-    Close,
+    RevokeStolen,
+    AddUnit,
+    CloseUnit,
     Merge,
     Withdraw,
     Vouchers,
@@ -112,7 +112,11 @@ impl NightAct {
                 Self::SendDelayed,
                 Self::SendDelayed,
             ],
-            LeafKind::Attest => &[Self::Agree, Self::Differ, Self::Differ],
+            LeafKind::Attest => &[
+                Self::AgreeingEntry,
+                Self::DifferingEntry,
+                Self::DifferingEntry,
+            ],
             LeafKind::Review => &[
                 Accept,
                 Accept,
@@ -136,11 +140,11 @@ impl NightAct {
             LeafKind::Publish => &[Self::Publish, Self::Publish],
             LeafKind::Hold => &[Self::Hold, Self::Hold],
             LeafKind::Enrol => &[Self::Enrol],
-            LeafKind::Revoke => &[Self::Steal],
-            LeafKind::Roster => &[Self::Add, Self::Close, Merge, Merge, Self::Withdraw],
+            LeafKind::Revoke => &[Self::RevokeStolen],
+            LeafKind::Roster => &[Self::AddUnit, Self::CloseUnit, Merge, Merge, Self::Withdraw],
             LeafKind::Vouchers => &[Self::Vouchers],
             LeafKind::Close => &[Certify, Certify, Certify, Certify, Certify],
-            LeafKind::Amend => &[Self::Rename, Self::Rename, Self::Move],
+            LeafKind::Amend => &[Self::Rename, Self::Rename, Self::MoveUnit],
             // The nodes derive them.
             LeafKind::Totals => &[],
         }
@@ -155,8 +159,10 @@ impl NightAct {
     fn suits(self, unit: &UnitView) -> bool {
         match self {
             Self::Call => unit.head.is_none() || unit.unit.id.as_str() == "A",
-            Self::FirstReport | Self::Move | Self::Close | Self::Merge => unit.head.is_none(),
-            Self::Agree
+            Self::FirstReport | Self::MoveUnit | Self::CloseUnit | Self::Merge => {
+                unit.head.is_none()
+            }
+            Self::AgreeingEntry
             | Self::Repeat
             | Self::Correct
             | Self::KeepUnderReview
@@ -175,14 +181,15 @@ impl NightAct {
     }
 
     /// The leaf and its signers. `None` if the night has no precinct for it.
-    pub(super) fn make(self, night: &mut RandomNight) -> Option<(Leaf, String)> {
+    pub(super) fn leaf_and_signers(self, night: &mut RandomNight) -> Option<(Leaf, String)> {
         let ids = ["A", "B", "C", "D", "E"].map(|it| it.parse().unwrap());
         let units = ids.iter().filter_map(|id| night.view().unit(id).unwrap());
         let units: Vec<UnitView> = units.filter(|it| self.suits(it)).collect();
         // Calls meet each other, and reports, only if they are about one precinct.
-        let is_first = matches!(self, Self::Call | Self::Report) && night.below(4) > 0;
+        let takes_first_unit =
+            matches!(self, Self::Call | Self::Report) && night.random_below(4) > 0;
         let unit = night.choose(
-            &units[..if is_first {
+            &units[..if takes_first_unit {
                 units.len().min(1)
             } else {
                 units.len()
@@ -195,10 +202,10 @@ impl NightAct {
             }
             return Some((leaf, signers));
         }
-        if let Some(made) = self.with_figures(night, &unit) {
-            return Some(made);
+        if let Some(leaf_and_signers) = self.with_figures(night, &unit) {
+            return Some(leaf_and_signers);
         }
-        let (kind, lines, signers) = self.text(night, &unit)?;
+        let (kind, lines, signers) = self.without_figures(night, &unit)?;
         let reason = if lines.contains("reason ") {
             ""
         } else {
@@ -217,7 +224,7 @@ impl NightAct {
         let unit = view.unit.id.clone();
         let reason = StatedReason::parse("test").unwrap();
         let worksheet = match (self, &view.worksheet) {
-            (Self::Agree, Some(current)) => current.clone(),
+            (Self::AgreeingEntry, Some(current)) => current.clone(),
             (Self::Repeat, _) => night.choose(&own_reports(night, view))?,
             (Self::Copy, _) => {
                 let neighbour = if unit.as_str() == "A" { "B" } else { "A" };
@@ -237,7 +244,7 @@ impl NightAct {
                 let other = night
                     .choose(&other_records(view))
                     .and_then(|it| leaf_at(night, it).worksheet());
-                let other = other.unwrap_or_else(|| night.sheet(&view.unit));
+                let other = other.unwrap_or_else(|| night.random_sheet(&view.unit));
                 let mut cells = other.cells().to_vec();
                 cells.retain(|(cell, number)| current.get(cell) != Some(number));
                 current.clone().with(night.choose(&cells))
@@ -270,7 +277,7 @@ impl NightAct {
                     Self::TypedReport => "operator2 operator3".to_owned(),
                     _ => format!(
                         "{unit}/{}",
-                        if night.below(8) == 0 {
+                        if night.random_below(8) == 0 {
                             Slot::B
                         } else {
                             Slot::A
@@ -294,7 +301,7 @@ impl NightAct {
                 };
                 (report.into(), signers)
             }
-            Self::Agree | Self::Differ => {
+            Self::AgreeingEntry | Self::DifferingEntry => {
                 let channel = night.choose(
                     &[[Channel::Room, Channel::Paper].as_slice(), &Channel::ALL].concat(),
                 )?;
@@ -349,11 +356,11 @@ impl NightAct {
             }
             Self::Recanvass | Self::AdoptRecanvass | Self::Recount | Self::AdoptRecount => {
                 let adopt = if matches!(self, Self::AdoptRecount | Self::AdoptRecanvass) {
-                    Answered::Yes
+                    YesNo::Yes
                 } else {
-                    Answered::No
+                    YesNo::No
                 };
-                let count = Box::new(CountAgain {
+                let count = Box::new(NewCount {
                     header,
                     unit,
                     figures,
@@ -373,13 +380,13 @@ impl NightAct {
 
     /// The kind, the lines after the header, and the signers of an act without figures.
     #[expect(clippy::too_many_lines, reason = "a table of acts")]
-    fn text(
+    fn without_figures(
         self,
         night: &mut RandomNight,
         view: &UnitView,
     ) -> Option<(&'static str, String, &'static str)> {
         let Unit { id, .. } = &view.unit;
-        let about = || Some(format!("unit {id}\nof {}\n", written(view.head?.hash)));
+        let head_lines = || Some(format!("unit {id}\nof {}\n", base64_of(view.head?.hash)));
         let rules = night.rules();
         let some_hash = b64::encode_hash(&sha256(b""));
         let group = night.choose(rules.groups())?;
@@ -398,24 +405,24 @@ impl NightAct {
                 findings.sort();
                 (
                     "review",
-                    about()? + "decision accept\n" + &findings.concat(),
+                    head_lines()? + "decision accept\n" + &findings.concat(),
                     REVIEWERS,
                 )
             }
             Self::Take => {
                 let taken = night.choose(&other_records(view))?;
-                let taken = written(tlog::leaf_hash(&night.view().leaf(taken).unwrap()?));
+                let taken = base64_of(tlog::leaf_hash(&night.view().leaf(taken).unwrap()?));
                 (
                     "review",
-                    format!("{}decision take\ntakes {taken}\n", about()?),
+                    format!("{}decision take\ntakes {taken}\n", head_lines()?),
                     REVIEWERS,
                 )
             }
-            Self::Ask => ("review", about()? + "decision ask\n", REVIEWERS),
-            Self::KeepUnderReview => ("review", about()? + "decision hold\n", REVIEWERS),
-            Self::Void => ("void", about()?, REGISTRARS),
+            Self::Ask => ("review", head_lines()? + "decision ask\n", REVIEWERS),
+            Self::KeepUnderReview => ("review", head_lines()? + "decision hold\n", REVIEWERS),
+            Self::Void => ("void", head_lines()?, REGISTRARS),
             Self::Uphold | Self::Reject => {
-                let dispute = written(
+                let dispute = base64_of(
                     view.disputes
                         .iter()
                         .find(|it| it.answer.is_none())?
@@ -462,7 +469,7 @@ impl NightAct {
                     REGISTRARS,
                 )
             }
-            Self::Steal => {
+            Self::RevokeStolen => {
                 let names = [
                     &format!("{id}/a"),
                     &format!("{id}/s"),
@@ -480,7 +487,7 @@ impl NightAct {
                     REGISTRARS,
                 )
             }
-            Self::Add => {
+            Self::AddUnit => {
                 let unit = Unit {
                     id: "E".parse().unwrap(),
                     name: "Barn".into(),
@@ -488,7 +495,7 @@ impl NightAct {
                 };
                 ("roster", format!("add {}\n", unit.to_line()), REGISTRARS)
             }
-            Self::Close => ("roster", format!("close unit {id}\n"), REGISTRARS),
+            Self::CloseUnit => ("roster", format!("close unit {id}\n"), REGISTRARS),
             Self::Merge => {
                 let into = ["B", "A", "D", "C", "A"]["ABCDE".find(id.as_str())?];
                 let size = rules.award().map_or(80, |_| 7);
@@ -509,7 +516,7 @@ impl NightAct {
                 ("close", totals.unwrap_or_default(), PUBLISHERS)
             }
             Self::Rename => {
-                let number = night.below(1000);
+                let number = night.random_below(1000);
                 let edits = [
                     format!("group {} New {number}", group.id),
                     format!("group {} New {number}", group.id),
@@ -532,9 +539,9 @@ impl NightAct {
                     .map_or_else(String::new, |it| format!("{}.", it.0));
                 ("amend", format!("edit add {contest}pine Pine\n"), "A1 A2")
             }
-            Self::Move => (
+            Self::MoveUnit => (
                 "amend",
-                format!("edit district {id} {}\n", 1 + night.below(2)),
+                format!("edit district {id} {}\n", 1 + night.random_below(2)),
                 "A1 A2",
             ),
             _ => return None,
@@ -567,14 +574,14 @@ fn other_records(unit: &UnitView) -> Vec<LeafIndex> {
 
 /// The current sheet with one or two other numbers, another precinct's sheet, or a new one.
 fn other_sheet(night: &mut RandomNight, unit: &UnitView) -> Worksheet {
-    let sheet = night.sheet(&unit.unit);
+    let sheet = night.random_sheet(&unit.unit);
     let neighbour = night
         .view()
         .unit(&"A".parse().unwrap())
         .unwrap()
         .unwrap()
         .worksheet;
-    match (night.below(12), &unit.worksheet) {
+    match (night.random_below(12), &unit.worksheet) {
         (0, _) => neighbour
             .filter(|it| it.lists_cells_of(night.rules().of_unit(&unit.unit)))
             .unwrap_or(sheet),
@@ -595,6 +602,6 @@ fn repeated_sheet(night: &mut RandomNight, unit: &UnitView) -> Option<Worksheet>
     unit.worksheet.clone().or(record)
 }
 
-fn written(hash: LeafHash) -> String {
+fn base64_of(hash: LeafHash) -> String {
     b64::encode_hash(hash.as_hash())
 }

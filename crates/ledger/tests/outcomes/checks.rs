@@ -48,9 +48,9 @@ pub(super) enum Check {
 
 /// The outcome of each contest at each certification, by the certification's leaf and time.
 #[derive(Default)]
-pub(super) struct Memory(BTreeMap<(LeafIndex, u64), Vec<Certified>>);
+pub(super) struct CertifiedOutcomes(BTreeMap<(LeafIndex, u64), Vec<CertifiedContest>>);
 
-struct Certified {
+struct CertifiedContest {
     title: String,
     winners: Winners,
     names: Vec<String>,
@@ -58,7 +58,7 @@ struct Certified {
 
 type Claim = (UnitId, Vec<(Cell, u64)>);
 
-impl Memory {
+impl CertifiedOutcomes {
     /// The checks that fail, each with what it has seen.
     #[expect(clippy::too_many_lines, reason = "one list of all checks")]
     pub(super) fn check(
@@ -80,13 +80,13 @@ impl Memory {
         let certification = view
             .certification()
             .unwrap()
-            .map(|it| (it.by, it.signed.get()));
+            .map(|it| (it.leaf, it.signed_at.get()));
         let mut printed = Vec::new();
-        if let Some((Leaf::Close(close), signed_in)) = &night.newest
-            && close.certified().is_some()
+        if let Some((Leaf::Close(close), signing_step)) = &night.newest
+            && close.certified_totals().is_some()
         {
             // Below level 4 the certification of a lost log can be sent again. It names the totals of that log.
-            let is_of_lost_log = *signed_in < night.recovered_in;
+            let is_of_lost_log = *signing_step < night.recovery_step;
             expect(
                 Check::RecoveryEndsCertification,
                 json!(is_of_lost_log && night.level >= 4),
@@ -118,7 +118,7 @@ impl Memory {
                     .unwrap()
                     .contains("No delegates yet"),
             );
-            for (check, one, other) in differences(it) {
+            for (check, one, other) in compared_pairs(it) {
                 expect(check, one, other);
             }
             if let Some(printed) = printed
@@ -154,12 +154,12 @@ impl Memory {
                 .unwrap()
                 .ranking()
                 .unwrap();
-            if let Some(then) = remembered
+            if let Some(certified) = remembered
                 .map(|it| &it[position])
                 .filter(|_| stage != "counting" && !title.is_empty())
             {
-                let is_current =
-                    (&then.winners, &then.names) == (&ranking.winners(), &seated_names(&ranking));
+                let is_current = (&certified.winners, &certified.names)
+                    == (&ranking.winners(), &seated_names(&ranking));
                 count(
                     if is_current {
                         "unchanged outcome"
@@ -184,7 +184,7 @@ impl Memory {
                     expect(
                         Check::CertifiedOutcomeStays,
                         announced,
-                        json!([then.title, [], null, false]),
+                        json!([certified.title, [], null, false]),
                     );
                 }
             }
@@ -224,7 +224,7 @@ impl Memory {
 }
 
 /// Pairs of values that two outputs must have alike.
-fn differences(it: &Outputs) -> Vec<(Check, Value, Value)> {
+fn compared_pairs(it: &Outputs) -> Vec<(Check, Value, Value)> {
     let outcome = &it.json["outcome"];
     let page = &it.page["whole"]["announcement"];
     let mut names: Vec<&str> = outcome["elected_names"]
@@ -280,10 +280,10 @@ fn differences(it: &Outputs) -> Vec<(Check, Value, Value)> {
     pairs
 }
 
-fn certified_now(view: &View<'_, State>) -> Vec<Certified> {
+fn certified_now(view: &View<'_, State>) -> Vec<CertifiedContest> {
     let summaries = Summary::of_contests(view, Visibility::Everything).unwrap();
     let rankings = summaries.iter().map(|it| it.ranking().unwrap());
-    let certified = rankings.map(|it| Certified {
+    let certified = rankings.map(|it| CertifiedContest {
         title: it.certified_title()[0].to_string(),
         winners: it.winners(),
         names: seated_names(&it),
@@ -298,7 +298,7 @@ fn seated_names(ranking: &Ranking) -> Vec<String> {
     let lines = ranking.lines().iter().filter(|line| {
         let has_delegate = delegates
             .as_ref()
-            .is_some_and(|it| it.of(&line.group).get() > 0);
+            .is_some_and(|it| it.seats_of(&line.group).get() > 0);
         !is_in_doubt && (has_delegate || ["in", "tied"].contains(&line.seat.as_str()))
     });
     let mut names: Vec<String> = lines.map(|it| it.name.clone()).collect();

@@ -36,7 +36,7 @@ sheet one gov east
 sheet two gov (east west)
 ";
 
-const STEPS: &str =
+const VIABILITY: &str =
     "viability 1 whole-room\nviability 2 1/4\nviability 3 1/6\nviability 4 15/100\n";
 
 const NEVADA: &str = "\
@@ -54,7 +54,7 @@ uses final final
 const NATIONAL: &str = "national district 1 3\nnational district 2 2\nnational at-large 4\nnational leaders 0\nnational share 15/100\n";
 
 /// `SHEET` stands for the sheets `/one` and `/two`.
-const COUNT: &str = "\
+const COUNT_ROSTER: &str = "\
 precinct-tally/roster/v1
 county C1 - - 1 Alder
 county C2 - - 2 Birch
@@ -66,7 +66,7 @@ unit D precinct C2TWO 20 Hall
 unit canary precinct canaryONE - Test line
 ";
 
-const CAUCUS: &str = "\
+const CAUCUS_ROSTER: &str = "\
 precinct-tally/roster/v1
 county C1 7 3 1 Alder
 county C2 5 2 2 Birch
@@ -80,9 +80,9 @@ unit D precinct C2 1 Hall
 /// release 1.2 lacks come last.
 #[expect(clippy::too_many_lines, reason = "a table of cases")]
 pub(super) fn elections() -> Vec<Election> {
-    let with_sheets = COUNT.replace("ONE", "/one").replace("TWO", "/two");
-    let count = COUNT.replace("ONE", "").replace("TWO", "");
-    let with_satellite = CAUCUS.replace("D precinct C2 1", "D satellite P");
+    let with_sheets = COUNT_ROSTER.replace("ONE", "/one").replace("TWO", "/two");
+    let count = COUNT_ROSTER.replace("ONE", "").replace("TWO", "");
+    let with_satellite = CAUCUS_ROSTER.replace("D precinct C2 1", "D satellite P");
     let districts = "delegates district 1 3\ndelegates district 2 2\ndelegates at-large 4\n";
     let kinds = [
         (
@@ -115,26 +115,28 @@ pub(super) fn elections() -> Vec<Election> {
         (CONTESTS.to_owned(), &with_sheets),
         (
             format!(
-                "{STEPS}rounding up\nhalf up\nsatellite 1 4\nsatellite 21 5\npool P 2 2 Satellites\n{CANDIDATES}{NATIONAL}"
+                "{VIABILITY}rounding up\nhalf up\nsatellite 1 4\nsatellite 21 5\npool P 2 2 Satellites\n{CANDIDATES}{NATIONAL}"
             ),
             &with_satellite,
         ),
         (
-            format!("{STEPS}rounding down\nhalf down\nsatellite 1 4\n{CANDIDATES}group zed Zed\n"),
-            CAUCUS,
+            format!(
+                "{VIABILITY}rounding down\nhalf down\nsatellite 1 4\n{CANDIDATES}group zed Zed\n"
+            ),
+            CAUCUS_ROSTER,
         ),
         (
-            format!("{NEVADA}{STEPS}rounding up\nhalf up\n{CANDIDATES}{NATIONAL}"),
-            CAUCUS,
+            format!("{NEVADA}{VIABILITY}rounding up\nhalf up\n{CANDIDATES}{NATIONAL}"),
+            CAUCUS_ROSTER,
         ),
     ];
-    let guards = ["safeguards\nlevel 4\n", "safeguards\n", ""];
-    let all = guards
+    let safeguards = ["safeguards\nlevel 4\n", "safeguards\n", ""];
+    let all = safeguards
         .iter()
-        .flat_map(|guards| kinds.iter().map(move |it| (guards, it)));
-    let election = |(guards, (rules, roster)): (&&str, &(String, &str))| {
+        .flat_map(|safeguards| kinds.iter().map(move |it| (safeguards, it)));
+    let election = |(safeguards, (rules, roster)): (&&str, &(String, &str))| {
         let rules = ElectionRules::parse(&format!(
-            "precinct-tally/rules/v1\ntitle Night\n{guards}{rules}"
+            "precinct-tally/rules/v1\ntitle Night\n{safeguards}{rules}"
         ));
         Election::with_rules("random", rules.unwrap(), roster)
     };
@@ -179,7 +181,7 @@ pub(super) fn elections() -> Vec<Election> {
         live.manifest.closes = live.manifest.opens;
         live
     });
-    all.chain(later_kinds.iter().map(|it| (&guards[0], it)))
+    all.chain(later_kinds.iter().map(|it| (&safeguards[0], it)))
         .map(election)
         .chain(live)
         .chain(newest)

@@ -19,7 +19,7 @@ pub(super) struct RandomNight {
     /// The newest note that was recorded, and the step in which it was signed.
     pub(super) newest: Option<(Leaf, u64)>,
     /// The step of the newest recovery.
-    pub(super) recovered_in: u64,
+    pub(super) recovery_step: u64,
     /// The rule level of the nodes.
     pub(super) level: u32,
     state: Memory,
@@ -33,13 +33,13 @@ pub(super) struct RandomNight {
     /// Every recorded note, also of a lost log, with its step.
     notes: Vec<(SignedNote, u64)>,
     step: u64,
-    dice: Hash,
+    random_state: Hash,
 }
 
 impl RandomNight {
     pub(super) fn new(election: &Election, seed: &str) -> Self {
         let mut state = Memory::new();
-        state.absorb(apply(&state, &election.begin()).unwrap().1);
+        state.absorb(apply(&state, &election.first_command()).unwrap().1);
         let mut night = Self {
             level: RuleLevel::NEWEST.get(),
             before: state.clone(),
@@ -48,16 +48,16 @@ impl RandomNight {
             election: election.clone(),
             story: Vec::new(),
             newest: None,
-            recovered_in: 0,
+            recovery_step: 0,
             copies: Vec::new(),
             notes: Vec::new(),
             step: 0,
-            dice: sha256(seed.as_bytes()),
+            random_state: sha256(seed.as_bytes()),
             state,
         };
         // An older election may still run on nodes of any later release.
         let levels: Vec<_> = (election.rules.level()..=night.level).collect();
-        if night.below(2) == 0 {
+        if night.random_below(2) == 0 {
             night.level = night.choose(&levels).unwrap();
         }
         let raised = raise_rule_level(&night.state, RuleLevel::new(night.level));
@@ -66,7 +66,7 @@ impl RandomNight {
     }
 
     /// Some acts are possible only while a precinct has no report.
-    pub(super) fn before_reports(&mut self) -> Vec<NightAct> {
+    pub(super) fn draw_early_acts(&mut self) -> Vec<NightAct> {
         let openings: [&[NightAct]; 7] = [
             &[],
             &[
@@ -81,10 +81,10 @@ impl RandomNight {
             &[
                 NightAct::PublishAll,
                 NightAct::Hold,
-                NightAct::Move,
+                NightAct::MoveUnit,
                 NightAct::Hold,
             ],
-            &[NightAct::Move, NightAct::Publish, NightAct::Move],
+            &[NightAct::MoveUnit, NightAct::Publish, NightAct::MoveUnit],
             &[
                 NightAct::Report,
                 NightAct::Copy,
@@ -116,13 +116,13 @@ impl RandomNight {
         self.view().rules().unwrap().unwrap()
     }
 
-    pub(super) fn below(&mut self, limit: u64) -> u64 {
-        self.dice = sha256(self.dice.as_bytes());
-        u64::from_be_bytes(*self.dice.as_bytes().first_chunk().unwrap()) % limit
+    pub(super) fn random_below(&mut self, limit: u64) -> u64 {
+        self.random_state = sha256(self.random_state.as_bytes());
+        u64::from_be_bytes(*self.random_state.as_bytes().first_chunk().unwrap()) % limit
     }
 
     pub(super) fn choose<T: Clone>(&mut self, items: &[T]) -> Option<T> {
-        let index = self.below(u64::try_from(items.len().max(1)).unwrap());
+        let index = self.random_below(u64::try_from(items.len().max(1)).unwrap());
         items.get(usize::try_from(index).unwrap()).cloned()
     }
 
@@ -133,17 +133,17 @@ impl RandomNight {
     }
 
     pub(super) const fn is_recovered_now(&self) -> bool {
-        self.recovered_in == self.step
+        self.recovery_step == self.step
     }
 
     /// Plays this act or a drawn one. Returns its note, if it was recorded.
     pub(super) fn play(&mut self, act: Option<NightAct>) -> Option<SignedNote> {
         let act = act.or_else(|| self.choose(&NightAct::all())).unwrap();
         self.step += 1;
-        if self.below(4) == 0 || matches!(self.newest, Some((Leaf::Close(_), _))) {
+        if self.random_below(4) == 0 || matches!(self.newest, Some((Leaf::Close(_), _))) {
             self.copies.push(self.state.clone());
         }
-        let (note, signed_in) = match act {
+        let (note, signing_step) = match act {
             NightAct::Recover => (self.recovery()?, self.step),
             NightAct::SendLostNote => self.lost_note()?,
             NightAct::SendDelayed => self.delayed.take()?,
@@ -165,17 +165,17 @@ impl RandomNight {
         };
         let leaf = Leaf::parse_text(note.text()).unwrap();
         if act == NightAct::Certify && leaf.reason().is_some_and(|it| it.as_str() == "test") {
-            self.send(&note, signed_in)?;
+            self.send(&note, signing_step)?;
             return self.play(Some(act));
         }
-        self.send(&note, signed_in)?;
+        self.send(&note, signing_step)?;
         let unit = leaf.unit().map_or_default(|it| format!(" {it}"));
         self.story.push(format!("{act:?}{unit}"));
         Some(note)
     }
 
     fn sign(&mut self, act: NightAct) -> Option<SignedNote> {
-        let (leaf, signers) = act.make(self)?;
+        let (leaf, signers) = act.leaf_and_signers(self)?;
         let newest_leaf = self.view().leaf_to_name(&leaf, &[]).unwrap();
         let signers: Vec<&str> = signers.split(' ').collect();
         Some(
@@ -184,7 +184,7 @@ impl RandomNight {
         )
     }
 
-    fn send(&mut self, note: &SignedNote, signed_in: u64) -> Option<()> {
+    fn send(&mut self, note: &SignedNote, signing_step: u64) -> Option<()> {
         let leaf = Leaf::parse_text(note.text()).unwrap();
         let now = UnixMillis::new(1_000 * self.header().time.get() + 500);
         let files = self.election.files.values().cloned();
@@ -197,8 +197,8 @@ impl RandomNight {
         self.before = self.state.clone();
         self.state.absorb(changes);
         (self.view().tree_size().unwrap() > size).then(|| {
-            self.notes.push((note.clone(), signed_in));
-            self.newest = Some((leaf, signed_in));
+            self.notes.push((note.clone(), signing_step));
+            self.newest = Some((leaf, signing_step));
         })
     }
 
@@ -208,7 +208,7 @@ impl RandomNight {
             (self.copies.len().saturating_sub(3)..self.copies.len()).collect();
         let index = self.choose(&indices)?;
         self.state = self.copies.drain(index..).next()?;
-        self.recovered_in = self.step;
+        self.recovery_step = self.step;
         self.log.clear();
         let view = View::new(&self.state);
         let size = view.tree_size().unwrap();
@@ -253,13 +253,15 @@ impl RandomNight {
     }
 
     /// A sheet that is mostly right. Now and then it has a typing error, or too many voters.
-    pub(super) fn sheet(&mut self, unit: &Unit) -> Worksheet {
+    pub(super) fn random_sheet(&mut self, unit: &Unit) -> Worksheet {
         let rules = self.rules();
         let rules = rules.of_unit(unit);
-        let most = if self.below(8) == 0 { 30 } else { 6 };
+        let limit = if self.random_below(8) == 0 { 30 } else { 6 };
         let cells: Vec<Cell> = rules.cells().collect();
         let mut sheet = Worksheet::new(
-            cells.iter().map(|it| (it.clone(), self.below(most))),
+            cells
+                .iter()
+                .map(|it| (it.clone(), self.random_below(limit))),
             Vec::new(),
         );
         let room = rules.form().room()[0].id;
@@ -277,19 +279,22 @@ impl RandomNight {
             });
             sheet =
                 sheet.with(first.chain([(Cell::total(room), people.iter().map(|it| it.1).sum())]));
-            if self.below(6) > 0 {
-                let award = caucus::recomputed(rules, unit, &sheet);
+            if self.random_below(6) > 0 {
+                let award = caucus::recompute_award(rules, unit, &sheet);
                 let ids = rules.groups().iter().map(|it| &it.id);
-                sheet = sheet.with(
-                    ids.map(|id| (Cell::of(ColumnId::DELEGATES, id), award.by.get(id).get())),
-                );
+                sheet = sheet.with(ids.map(|id| {
+                    (
+                        Cell::of(ColumnId::DELEGATES, id),
+                        award.by_group.get(id).get(),
+                    )
+                }));
             }
         } else {
             let parts = rules.parts().map(|it| (it, sheet.part(it).unwrap()));
             let votes: Vec<(&ContestRules, u64)> =
                 parts.map(|(part, it)| (part, it.total(result))).collect();
-            let ballots =
-                votes.iter().map(|it| it.1).max().unwrap() + self.below(2) * self.below(12);
+            let ballots = votes.iter().map(|it| it.1).max().unwrap()
+                + self.random_below(2) * self.random_below(12);
             let blanks = cells
                 .iter()
                 .filter(|it| it.column.as_str() == "rejected")
@@ -301,9 +306,9 @@ impl RandomNight {
                 });
             sheet = sheet.with(blanks.chain([(Cell::total(room), ballots)]));
         }
-        let slip = self.choose(&cells).filter(|_| self.below(8) == 0);
-        let slip = slip.map(|cell| (cell, self.below(2) * self.below(5 * most)));
-        sheet.with(slip)
+        let typo = self.choose(&cells).filter(|_| self.random_below(8) == 0);
+        let typo = typo.map(|cell| (cell, self.random_below(2) * self.random_below(5 * limit)));
+        sheet.with(typo)
     }
 
     /// The log and the results files of its last states, as `nights.mjs` reads them.

@@ -21,7 +21,7 @@ pub(super) fn check(
     after: &View<'_, Memory>,
     level: u32,
 ) -> Vec<(Check, String)> {
-    let mut failures = settlements(after, log);
+    let mut failures = check_settlements(after, log);
     let is_new_election = after.rules().unwrap().unwrap().level() >= 5;
     let roster = after.roster().unwrap().unwrap();
     for id in UNITS.map(|it| it.parse().unwrap()) {
@@ -77,8 +77,8 @@ pub(super) fn check(
             && new.rivals.len() > old.rivals.len()
             && roster.unit(&id).is_some()
             && !has_certification(log.iter());
-        let outlasts = is_new_election && (is_confirmed || is_ignored);
-        let failed = failed.or_else(|| outlasts.then_some(Check::CallStaysACall));
+        let breaks_call_rule = is_new_election && (is_confirmed || is_ignored);
+        let failed = failed.or_else(|| breaks_call_rule.then_some(Check::CallStaysACall));
         failures.extend(failed.map(|check| (check, format!("precinct {id}"))));
     }
     failures
@@ -124,13 +124,14 @@ fn is_same_report(view: &View<'_, Memory>, head: LeafIndex, newest: u64) -> bool
 }
 
 /// Compares the ledger's settlements in each contest with the manual's.
-fn settlements(view: &View<'_, Memory>, log: &[Entry]) -> Vec<(Check, String)> {
+fn check_settlements(view: &View<'_, Memory>, log: &[Entry]) -> Vec<(Check, String)> {
     let mut failures = Vec::new();
     for contest in view.contests().unwrap() {
         let rules = contest.rules().unwrap().unwrap();
         for record in contest.contrary_records().unwrap() {
             let index = usize::try_from(record.leaf.get()).unwrap();
-            let (Some(counted), Some(stated)) = (&record.counted, stated_cells(&log[index].leaf))
+            let (Some(counted), Some(stated)) =
+                (&record.current_sheet, stated_cells(&log[index].leaf))
             else {
                 continue;
             };

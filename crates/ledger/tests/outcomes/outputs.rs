@@ -8,7 +8,7 @@ use print::pdf::Paper;
 use print::pdf::statement::{Block, Column};
 use print::statement::{CoveredLog, Document};
 use results::page::{Colours, Totals};
-use results::{Download, Edition, Format, Issuer, Moment, Publication};
+use results::{Download, Format, Issuer, Moment, Publication, PublicationInfo};
 use serde_json::Value;
 
 pub(super) struct Outputs {
@@ -22,14 +22,14 @@ pub(super) struct Outputs {
 
 /// What a statement prints about one contest.
 #[derive(Debug)]
-pub(super) struct Printed {
+pub(super) struct PrintedContest {
     pub(super) title: String,
     /// The table of the totals: each row by heading, and its name under the empty heading.
     pub(super) rows: Vec<BTreeMap<String, String>>,
 }
 
 pub(super) fn read(view: &View<'_, Memory>) -> Vec<Outputs> {
-    let write = |download: Download, it: &Publication| download.checked(it).unwrap();
+    let write = |download: Download, it: &Publication| download.write_checked(it).unwrap();
     let parsed = |format, it: &Publication| -> Value {
         serde_json::from_slice(&write(Download::Data(format), it)).unwrap()
     };
@@ -63,7 +63,7 @@ pub(super) fn read(view: &View<'_, Memory>) -> Vec<Outputs> {
 }
 
 /// The statement of a log that ends with its certification, one entry for each contest.
-pub(super) fn statement(view: &View<'_, Memory>) -> Vec<Printed> {
+pub(super) fn statement(view: &View<'_, Memory>) -> Vec<PrintedContest> {
     let covered = CoveredLog::read(view).unwrap();
     let zone = TimeZone::UTC;
     let document = Document::read(view, &covered, &zone).unwrap().unwrap();
@@ -91,13 +91,13 @@ pub(super) fn statement(view: &View<'_, Memory>) -> Vec<Printed> {
     }
     let contests = titles.unwrap().into_iter().zip(tables);
     contests
-        .map(|(title, rows)| Printed { title, rows })
+        .map(|(title, rows)| PrintedContest { title, rows })
         .collect()
 }
 
-fn edition() -> Edition {
+fn edition() -> PublicationInfo {
     let generated = Moment::from_unix(0).unwrap();
-    Edition {
+    PublicationInfo {
         issuer: Issuer {
             name: "Party".into(),
             abbreviation: "P".into(),

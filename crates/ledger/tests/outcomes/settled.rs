@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 
 use caucus::{Cell, UnitId, Worksheet};
 use receipt::Leaf;
-use receipt::leaf::{Answered, Decision, Earlier, RosterEdit};
+use receipt::leaf::{Decision, Earlier, RosterEdit, YesNo};
 
 /// A leaf of the log.
 #[derive(Clone)]
@@ -23,7 +23,7 @@ impl Entry {
         Some(*self.counted[side].as_ref()?.1.get(cell).unwrap_or(&0))
     }
 
-    fn stated(&self) -> Vec<(Cell, u64)> {
+    fn stated_cells(&self) -> Vec<(Cell, u64)> {
         match &self.leaf {
             Leaf::Dispute(it) => it
                 .cells
@@ -60,20 +60,20 @@ pub(super) fn is_settled(log: &[Entry], index: usize, differing: &[Cell]) -> Opt
     });
     let is_corrected = || are_corrected(log, &own, differing);
     let is_claim = match &record.leaf {
-        Leaf::Dispute(_) if answer == Some(Answered::No) => return Some(true),
+        Leaf::Dispute(_) if answer == Some(YesNo::No) => return Some(true),
         // Figures that reviewers choose answer a dispute that claims them, in newer elections.
         Leaf::Dispute(_) if answer.is_none() => {
             let is_met = |it: &&Entry| {
                 it.changes_head()
                     && record
-                        .stated()
+                        .stated_cells()
                         .iter()
                         .all(|(cell, claim)| it.figure(1, cell) == Some(*claim))
             };
             return (!own.iter().any(is_met)).then_some(false);
         }
         Leaf::Dispute(_) => true,
-        Leaf::Recanvass(count) | Leaf::Recount(count) => count.adopt == Answered::No,
+        Leaf::Recanvass(count) | Leaf::Recount(count) => count.adopt == YesNo::No,
         _ => false,
     };
     if is_claim {
@@ -82,7 +82,7 @@ pub(super) fn is_settled(log: &[Entry], index: usize, differing: &[Cell]) -> Opt
             .rev()
             .take_while(|it| !matches!(it.leaf, Leaf::Void(_)));
         let mut decisions = since_void.filter(|it| !is_stolen(log, it));
-        return Some(is_corrected() || decisions.any(|it| decides(it, &record.stated())));
+        return Some(is_corrected() || decisions.any(|it| decides(it, &record.stated_cells())));
     }
     // A trial begins to count only when the night is opened.
     let is_head = |it: &&Entry| {
@@ -123,7 +123,7 @@ fn are_corrected(log: &[Entry], later: &[&Entry], cells: &[Cell]) -> bool {
 fn decides(act: &Entry, claims: &[(Cell, u64)]) -> bool {
     match &act.leaf {
         Leaf::Recanvass(_) | Leaf::Recount(_) => act
-            .stated()
+            .stated_cells()
             .iter()
             .all(|(cell, it)| act.figure(1, cell) == Some(*it)),
         Leaf::Review(review) if matches!(review.decision, Decision::Take(_)) => {
@@ -146,7 +146,7 @@ fn decides(act: &Entry, claims: &[(Cell, u64)]) -> bool {
 fn repeats_own_report(earlier: &[Entry], record: &Entry) -> bool {
     earlier.iter().any(|it| {
         matches!(&it.leaf, Leaf::Submission(report) if report.supersedes == Some(record.hash))
-            || it.signers == record.signers && it.stated() == record.stated()
+            || it.signers == record.signers && it.stated_cells() == record.stated_cells()
     })
 }
 

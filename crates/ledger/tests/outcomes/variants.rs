@@ -64,7 +64,7 @@ pub(super) fn all() -> BTreeSet<String> {
     names
 }
 
-pub(super) fn of(note: &SignedNote) -> Vec<String> {
+pub(super) fn names_of(note: &SignedNote) -> Vec<String> {
     let leaf = Leaf::parse_text(note.text()).unwrap();
     let variant = match &leaf {
         Leaf::Submission(it) if it.is_call_without_code() => Some("without a code"),

@@ -3,7 +3,7 @@
 use receipt::{Leaf, LeafKind};
 use tlog::{LeafHash, SignedNote, UnixSeconds, b64, sha256};
 
-use super::stage::{Ids, SearchStage, Unchecked};
+use super::stage::{IdScheme, SearchStage, UncheckedState};
 use crate::common::election::{note_id, voucher};
 
 const PUBLISHERS: &[&str] = &["publisher1", "publisher2"];
@@ -68,8 +68,8 @@ pub(super) struct Signed {
     pub(super) kind: LeafKind,
     pub(super) note: SignedNote,
     /// How many steps of the path came before its signing, and before its sending.
-    pub(super) made_in: usize,
-    pub(super) sent_in: usize,
+    pub(super) signing_step: usize,
+    pub(super) sending_step: usize,
 }
 
 impl SearchAct {
@@ -158,28 +158,30 @@ impl SearchAct {
     pub(super) fn sign(
         self,
         stage: &SearchStage,
-        state: &Unchecked,
-        made_in: usize,
-        sent_in: usize,
+        state: &UncheckedState,
+        signing_step: usize,
+        sending_step: usize,
     ) -> Option<Signed> {
         let kind = self.kind();
-        let moment = SearchStage::moment(made_in);
+        let moment = SearchStage::moment(signing_step);
         let (lines, signers) = self.content(stage, state, moment)?;
         // An act that waits was signed before the act that is sent in the same state.
-        let time = stage.time(made_in) - u64::from(made_in < sent_in);
+        let time = stage.time(signing_step) - u64::from(signing_step < sending_step);
         let names_leaf = match stage.ids {
-            Ids::NameLeaves => true,
-            Ids::Mixed => ![LeafKind::Close, LeafKind::Roster, LeafKind::Amend].contains(&kind),
-            Ids::Random => false,
+            IdScheme::NameLeaves => true,
+            IdScheme::Mixed => {
+                ![LeafKind::Close, LeafKind::Roster, LeafKind::Amend].contains(&kind)
+            }
+            IdScheme::Random => false,
         };
         let mut header = stage.header.clone();
         header.id = note_id(&format!("{time} {self:?}"));
         header.time = UnixSeconds::new(match (self, stage.ids) {
             (Self::CertifyBackdated, _) => time - DAY,
             (Self::Certify, _) => time,
-            (_, Ids::NameLeaves) => time - 20 * moment,
-            (_, Ids::Mixed) if names_leaf => time + DAY,
-            (_, Ids::Mixed | Ids::Random) => time,
+            (_, IdScheme::NameLeaves) => time - 20 * moment,
+            (_, IdScheme::Mixed) if names_leaf => time + DAY,
+            (_, IdScheme::Mixed | IdScheme::Random) => time,
         });
         let mut leaf =
             Leaf::parse_text(&format!("precinct-tally/{kind}/v1\n{header}{lines}")).unwrap();
@@ -191,8 +193,8 @@ impl SearchAct {
             act: self,
             kind,
             note: stage.note(&leaf.text(), signers),
-            made_in,
-            sent_in,
+            signing_step,
+            sending_step,
         })
     }
 
@@ -201,23 +203,23 @@ impl SearchAct {
     fn content(
         self,
         stage: &SearchStage,
-        state: &Unchecked,
+        state: &UncheckedState,
         moment: u64,
     ) -> Option<(String, &'static [&'static str])> {
         let entry = |channel, cells: String| format!("unit A\nchannel {channel}\n{cells}");
-        let agreeing = |channel| Some(entry(channel, cells(votes(state, "A")?)));
-        let of_a = |lines: &str| {
+        let agreeing = |channel| Some(entry(channel, cells(ash_votes(state, "A")?)));
+        let about_head = |lines: &str| {
             Some(format!(
                 "unit A\nof {}\n{lines}",
-                written(state.head("A")?.hash)
+                encode_hash(state.head("A")?.hash)
             ))
         };
-        let count = |ash, adopt| format!("unit A\n{}adopt {adopt}\n", cells(ash));
+        let new_count = |ash, adopt| format!("unit A\n{}adopt {adopt}\n", cells(ash));
         let (lines, signers): (String, &[&str]) = match self {
             Self::NextManifest => (stage.next_manifest(state), AUTHORITY),
             Self::Activate => (format!("manifest {}\n", some_hash()), &["admin1", "admin2"]),
             Self::ChairCorrects => (report(state, "A", 100 + moment), &["A/a"]),
-            Self::ChairSendsRival => (first("A", 200 + moment), &["A/a"]),
+            Self::ChairSendsRival => (first_report("A", 200 + moment), &["A/a"]),
             Self::SpareCorrects => (report(state, "A", 300 + moment), &["A/b"]),
             Self::OperatorsTakeCall => {
                 let call = format!("channel phone\nvoucher {}\ncell", voucher(1));
@@ -233,22 +235,22 @@ impl SearchAct {
             Self::PaperDiffers => (entry("paper", cells(700 + moment)), &["operator1"]),
             Self::CallAgrees => (agreeing("phone")?, &["operator1"]),
             Self::OtherOperatorsPaperAgrees => (agreeing("paper")?, &["operator2"]),
-            Self::AcceptWithOneKey => (of_a(&accept(state)?)?, &["reviewer1"]),
-            Self::AcceptWithTwoKeys => (of_a(&accept(state)?)?, REVIEWERS),
-            Self::TakeWithOneKey => (of_a(&take(state)?)?, &["reviewer1"]),
-            Self::TakeWithTwoKeys => (of_a(&take(state)?)?, REVIEWERS),
-            Self::Ask => (of_a("decision ask\n")?, REVIEWERS),
-            Self::Void => (of_a("")?, REGISTRARS),
-            Self::Dispute => (of_a("cell votes ash 1\n")?, &["observer1"]),
+            Self::AcceptWithOneKey => (about_head(&accept(state)?)?, &["reviewer1"]),
+            Self::AcceptWithTwoKeys => (about_head(&accept(state)?)?, REVIEWERS),
+            Self::TakeWithOneKey => (about_head(&take(state)?)?, &["reviewer1"]),
+            Self::TakeWithTwoKeys => (about_head(&take(state)?)?, REVIEWERS),
+            Self::Ask => (about_head("decision ask\n")?, REVIEWERS),
+            Self::Void => (about_head("")?, REGISTRARS),
+            Self::Dispute => (about_head("cell votes ash 1\n")?, &["observer1"]),
             Self::Answer => {
-                let dispute = written(state.unit("A").disputes.last()?.leaf.hash);
+                let dispute = encode_hash(state.unit("A").disputes.last()?.leaf.hash);
                 (format!("to {dispute}\nupheld yes\n"), &["reviewer1"])
             }
-            Self::Recanvass => (count(800 + moment, "no"), REVIEWERS),
-            Self::AdoptRecount => (count(900 + moment, "yes"), REVIEWERS),
+            Self::Recanvass => (new_count(800 + moment, "no"), REVIEWERS),
+            Self::AdoptRecount => (new_count(900 + moment, "yes"), REVIEWERS),
             Self::Correct => {
-                let was = format!("was votes ash {}\n", votes(state, "A")?);
-                (of_a(&(was + &cells(1_000 + moment)))?, REVIEWERS)
+                let was = format!("was votes ash {}\n", ash_votes(state, "A")?);
+                (about_head(&(was + &cells(1_000 + moment)))?, REVIEWERS)
             }
             Self::PublishAll => ("scope all\n".into(), PUBLISHERS),
             Self::PublishAllWithKeyAndCard | Self::HoldAllWithKeyAndCard => {
@@ -288,28 +290,28 @@ fn cells(ash: u64) -> String {
 }
 
 /// Ash's votes in a unit's current report. They tell all sheets apart.
-pub(super) fn votes(state: &Unchecked, unit: &str) -> Option<u64> {
+pub(super) fn ash_votes(state: &UncheckedState, unit: &str) -> Option<u64> {
     let figures = state.view().figures_of(&state.head(unit)?).unwrap();
     Some(figures?.cells()[0].1)
 }
 
-fn first(unit: &str, ash: u64) -> String {
+fn first_report(unit: &str, ash: u64) -> String {
     format!("unit {unit}\nseq 1\nsupersedes -\n{}", cells(ash))
 }
 
-fn report(state: &Unchecked, unit: &str, ash: u64) -> String {
+fn report(state: &UncheckedState, unit: &str, ash: u64) -> String {
     let Some(head) = state.head(unit) else {
-        return first(unit, ash);
+        return first_report(unit, ash);
     };
     let seq = head.seq + 1;
-    let before = written(head.hash);
+    let before = encode_hash(head.hash);
     format!(
         "unit {unit}\nseq {seq}\nsupersedes {before}\n{}",
         cells(ash)
     )
 }
 
-fn accept(state: &Unchecked) -> Option<String> {
+fn accept(state: &UncheckedState) -> Option<String> {
     let unit = state.unit("A");
     Some(format!(
         "decision accept\nfinding {}\n",
@@ -318,12 +320,12 @@ fn accept(state: &Unchecked) -> Option<String> {
 }
 
 /// Takes the newest rival or second entry.
-fn take(state: &Unchecked) -> Option<String> {
+fn take(state: &UncheckedState) -> Option<String> {
     let unit = state.unit("A");
     let rivals = unit.rivals.iter().map(|it| it.leaf.index);
     let newest = rivals.chain(unit.attests.iter().map(|it| it.leaf)).max()?;
     let hash = tlog::leaf_hash(&state.view().leaf(newest).unwrap()?);
-    Some(format!("decision take\ntakes {}\n", written(hash)))
+    Some(format!("decision take\ntakes {}\n", encode_hash(hash)))
 }
 
 fn doubt(stage: &SearchStage, name: &str) -> String {
@@ -335,6 +337,6 @@ fn some_hash() -> String {
     b64::encode_hash(&sha256(b""))
 }
 
-fn written(hash: LeafHash) -> String {
+fn encode_hash(hash: LeafHash) -> String {
     b64::encode_hash(hash.as_hash())
 }

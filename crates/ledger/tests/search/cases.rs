@@ -7,22 +7,22 @@ use super::acts::SearchAct::{
     OtherOperatorsPaperAgrees, PaperAgrees, PaperDiffers, Recanvass, Rename, SecretaryDiffers,
     TakeWithOneKey, TakeWithTwoKeys,
 };
-use super::stage::{Ids, SearchStage};
+use super::stage::{IdScheme, SearchStage};
 use super::{SAFEGUARDS, Search};
 
-fn stage(ids: Ids) -> SearchStage {
+fn stage(ids: IdScheme) -> SearchStage {
     SearchStage::new(SAFEGUARDS, false, ids)
 }
 
 /// Whether a fresh act is recorded after these.
 fn is_recorded(before: &[SearchAct], act: SearchAct) -> bool {
-    Search::after(&stage(Ids::NameLeaves), before).step(act, before.len())
+    Search::after(&stage(IdScheme::NameLeaves), before).step(act, before.len())
 }
 
 #[test]
 fn mistyped_paper_agrees_only_if_reviewers_saw_the_second_entry() {
     let paper = |last: [SearchAct; 2]| {
-        let stage = stage(Ids::NameLeaves);
+        let stage = stage(IdScheme::NameLeaves);
         let search = Search::after(&stage, &[[ChairCorrects, PaperDiffers], last].concat());
         let state = &search.points[4].state;
         state.view().paper(&state.unit("A").unit).unwrap().state
@@ -69,23 +69,29 @@ fn one_reviewer_decides_only_between_two_people_before_the_close() {
 
 #[test]
 fn act_without_a_named_leaf_passes_a_barrier_of_its_own_second() {
-    let stage = stage(Ids::Random);
+    let stage = stage(IdScheme::Random);
     let search = Search::after(&stage, &[ChairCorrects, Close, Certify]);
     // An act that waits is signed one second before the act of its step.
-    for (sent_in, passes) in [(2, true), (3, false)] {
+    for (sending_step, is_accepted) in [(2, true), (3, false)] {
         let mut state = search.points[3].state.clone();
-        let signed = Rename.sign(&stage, &state, 2, sent_in).unwrap();
-        assert_eq!(stage.send(&mut state, &signed).leaf().is_some(), passes);
+        let signed = Rename.sign(&stage, &state, 2, sending_step).unwrap();
+        assert_eq!(
+            stage.send(&mut state, &signed).leaf().is_some(),
+            is_accepted
+        );
     }
 }
 
 #[test]
 fn certification_may_have_the_second_of_its_close() {
-    let stage = stage(Ids::Random);
+    let stage = stage(IdScheme::Random);
     let search = Search::after(&stage, &[ChairCorrects, Close]);
-    for (sent_in, passes) in [(1, true), (2, false)] {
+    for (sending_step, is_accepted) in [(1, true), (2, false)] {
         let mut state = search.points[2].state.clone();
-        let signed = Certify.sign(&stage, &state, 1, sent_in).unwrap();
-        assert_eq!(stage.send(&mut state, &signed).leaf().is_some(), passes);
+        let signed = Certify.sign(&stage, &state, 1, sending_step).unwrap();
+        assert_eq!(
+            stage.send(&mut state, &signed).leaf().is_some(),
+            is_accepted
+        );
     }
 }

@@ -4,8 +4,8 @@ use caucus::{Basis, Refusal, Standing};
 use ledger::{Outcome, PaperState, ReadAccess, Release};
 use receipt::LeafKind;
 
-use super::acts::{SearchAct, Signed, votes};
-use super::stage::{SearchStage, Unchecked, unit_id};
+use super::acts::{SearchAct, Signed, ash_votes};
+use super::stage::{SearchStage, UncheckedState, unit_id};
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) enum Guarantee {
@@ -30,9 +30,9 @@ pub(super) struct Step<'s> {
     pub(super) stage: &'s SearchStage,
     pub(super) signed: &'s Signed,
     pub(super) outcome: &'s Outcome,
-    pub(super) at_signing: &'s Unchecked,
-    pub(super) before: &'s Unchecked,
-    pub(super) after: &'s Unchecked,
+    pub(super) at_signing: &'s UncheckedState,
+    pub(super) before: &'s UncheckedState,
+    pub(super) after: &'s UncheckedState,
 }
 
 /// The figures of A and B, the candidates' names, and the numbers of units and withdrawals.
@@ -52,7 +52,7 @@ const DECISIONS: [LeafKind; 8] = [
 
 /// What has happened on a path.
 #[derive(Clone, Default)]
-pub(super) struct Record {
+pub(super) struct PathHistory {
     /// The results at the signing of the newest certification.
     certified: Option<Results>,
     /// Whether A's figures were confirmed, and its secretary has sent nothing else since.
@@ -62,15 +62,15 @@ pub(super) struct Record {
     /// Whether two people have signed A's figures or a decision about them.
     has_two_signers: bool,
     /// The steps that have sent the newest hold, certification, stolen key, and record of A.
-    hold: Option<usize>,
-    certification: Option<usize>,
-    doubt: Option<usize>,
-    newest_of_a: Option<usize>,
+    hold_step: Option<usize>,
+    certification_step: Option<usize>,
+    revocation_step: Option<usize>,
+    record_of_a_step: Option<usize>,
     /// The first step after which A's secretary could read a report under an embargo.
-    read: Option<usize>,
+    first_read_step: Option<usize>,
 }
 
-impl Record {
+impl PathHistory {
     /// Adds a step to the record, and returns the guarantees that it breaks.
     pub(super) fn check(&mut self, step: &Step<'_>) -> Vec<Guarantee> {
         use Guarantee as G;
@@ -85,14 +85,17 @@ impl Record {
             (G::EmergencyStopsAlwaysWork, is_stop && step.is_stale()),
         ];
         if is_recorded {
-            let followed_signing = |sent: Option<usize>| sent >= Some(step.signed.made_in);
+            let followed_signing = |sent: Option<usize>| sent >= Some(step.signed.signing_step);
             let certifies = act == SearchAct::Certify;
-            let lifts = (kind == LeafKind::Publish || certifies) && followed_signing(self.hold);
-            let settles = act.decides_about_a() && followed_signing(self.newest_of_a);
-            let is_late =
-                (DECISIONS.contains(&kind) || certifies) && followed_signing(self.certification);
-            let is_unseen =
-                || followed_signing(self.doubt) || outcome(step.at_signing) != outcome(step.before);
+            let lifts =
+                (kind == LeafKind::Publish || certifies) && followed_signing(self.hold_step);
+            let settles = act.decides_about_a() && followed_signing(self.record_of_a_step);
+            let is_late = (DECISIONS.contains(&kind) || certifies)
+                && followed_signing(self.certification_step);
+            let is_unseen = || {
+                followed_signing(self.revocation_step)
+                    || review_and_paper(step.at_signing) != review_and_paper(step.before)
+            };
             checks.extend([
                 (G::OneKeyChangesNothing, self.has_one_key_changed(step)),
                 (
@@ -115,7 +118,10 @@ impl Record {
                 ),
             ]);
             self.add(step);
-            checks.push((G::CertifiedMeansTheseNames, self.misleads(step.after)));
+            checks.push((
+                G::CertifiedMeansTheseNames,
+                self.is_falsely_certified(step.after),
+            ));
         }
         let broken = checks.into_iter().filter(|(_, is_broken)| *is_broken);
         broken.map(|(guarantee, _)| guarantee).collect()
@@ -126,48 +132,51 @@ impl Record {
             act,
             kind,
             note,
-            sent_in,
+            sending_step: sent_in,
             ..
         } = step.signed;
         let is_record = ![LeafKind::Dispute, LeafKind::Enrol].contains(kind);
         if is_record && note.text().contains("\nunit A\n") {
-            self.newest_of_a = Some(*sent_in);
+            self.record_of_a_step = Some(*sent_in);
             let is_by_two = note.signatures().len() > 1;
-            self.has_two_signers = if step.changes("A") {
+            self.has_two_signers = if step.changes_votes("A") {
                 is_by_two && *kind != LeafKind::Void
             } else {
                 self.has_two_signers || is_by_two && *kind == LeafKind::Review
             };
         }
         if *kind == LeafKind::Hold {
-            self.hold = Some(*sent_in);
+            self.hold_step = Some(*sent_in);
         } else if *kind == LeafKind::Revoke {
-            self.doubt = Some(*sent_in);
+            self.revocation_step = Some(*sent_in);
         } else if [SearchAct::Certify, SearchAct::CertifyBackdated].contains(act) {
-            self.certification = Some(*sent_in);
+            self.certification_step = Some(*sent_in);
             self.certified = Some(results(step.at_signing));
         }
         let is_withdrawn =
             [SearchAct::SecretaryDiffers, SearchAct::SecretarySendsBlanks].contains(act);
-        self.is_confirmed =
-            is_confirmed(step.after) || self.is_confirmed && !is_withdrawn && !step.changes("A");
-        self.was_confirmed = is_confirmed(step.after) || self.was_confirmed && !step.changes("A");
-        if votes(step.after, "A").is_some() && secretary_reads(step) {
-            self.read.get_or_insert(*sent_in);
+        self.is_confirmed = is_confirmed(step.after)
+            || self.is_confirmed && !is_withdrawn && !step.changes_votes("A");
+        self.was_confirmed =
+            is_confirmed(step.after) || self.was_confirmed && !step.changes_votes("A");
+        if ash_votes(step.after, "A").is_some() && secretary_reads(step) {
+            self.first_read_step.get_or_insert(*sent_in);
         }
     }
 
     fn has_one_key_changed(&self, step: &Step<'_>) -> bool {
         let is_alone = step.signed.note.signatures().len() == 1;
         let is_chair = is_alone && step.signed.kind == LeafKind::Submission;
-        is_chair && self.was_confirmed && step.changes("A")
-            || is_alone && self.certified.is_some() && (step.changes("A") || step.changes("B"))
+        is_chair && self.was_confirmed && step.changes_votes("A")
+            || is_alone
+                && self.certified.is_some()
+                && (step.changes_votes("A") || step.changes_votes("B"))
     }
 
     fn has_one_reviewer_overturned(&self, step: &Step<'_>) -> bool {
-        let is_closed = step.before.view().closed().unwrap().is_some();
+        let is_closed = step.before.view().first_close().unwrap().is_some();
         let is_guarded = is_closed || self.was_confirmed || self.has_two_signers;
-        step.signed.act == SearchAct::TakeWithOneKey && step.changes("A") && is_guarded
+        step.signed.act == SearchAct::TakeWithOneKey && step.changes_votes("A") && is_guarded
     }
 
     fn has_secretary_copied(&self, step: &Step<'_>) -> bool {
@@ -176,19 +185,22 @@ impl Record {
         // An entry that agreed with the report before she withdrew it was made without reading.
         let differed = step.before.standing("A") == Standing::UnderReview;
         act == SearchAct::SecretarySendsBlanks && secretary_reads(step)
-            || act == SearchAct::SecretaryAgrees && self.read.is_some() && differed && confirms
+            || act == SearchAct::SecretaryAgrees
+                && self.first_read_step.is_some()
+                && differed
+                && confirms
     }
 
     /// Whether the state says "certified" although figures or names differ from those at the signing.
-    fn misleads(&self, state: &Unchecked) -> bool {
+    fn is_falsely_certified(&self, state: &UncheckedState) -> bool {
         let certification = state.view().certification().unwrap();
         certification.is_some_and(|it| !it.is_corrected) && self.certified != Some(results(state))
     }
 }
 
 impl Step<'_> {
-    fn changes(&self, unit: &str) -> bool {
-        votes(self.before, unit) != votes(self.after, unit)
+    fn changes_votes(&self, unit: &str) -> bool {
+        ash_votes(self.before, unit) != ash_votes(self.after, unit)
     }
 
     fn miscounts_people(&self) -> bool {
@@ -203,10 +215,10 @@ impl Step<'_> {
         let act = self.signed.act;
         let view = self.before.view();
         let has_current_totals = || {
-            view.are_current(&view.newest_totals().unwrap().unwrap())
+            view.are_totals_current(&view.newest_totals().unwrap().unwrap())
                 .unwrap()
         };
-        self.signed.made_in == self.signed.sent_in
+        self.signed.signing_step == self.signed.sending_step
             && self.is_stale()
             && act != SearchAct::CertifyBackdated
             && (act != SearchAct::Certify || has_current_totals())
@@ -233,7 +245,7 @@ impl Step<'_> {
     }
 }
 
-fn results(state: &Unchecked) -> Results {
+fn results(state: &UncheckedState) -> Results {
     let view = state.view();
     let rules = view.shared_rules().unwrap().unwrap();
     let names = rules.groups().iter().map(|group| group.name.clone());
@@ -242,31 +254,31 @@ fn results(state: &Unchecked) -> Results {
         view.withdrawals().unwrap().len(),
     ];
     (
-        ["A", "B"].map(|unit| votes(state, unit)),
+        ["A", "B"].map(|unit| ash_votes(state, unit)),
         names.collect(),
         counts,
     )
 }
 
 /// What a publisher reads about A beside its figures.
-fn outcome(state: &Unchecked) -> (bool, PaperState) {
+fn review_and_paper(state: &UncheckedState) -> (bool, PaperState) {
     (state.standing("A") == Standing::UnderReview, paper(state))
 }
 
-fn paper(state: &Unchecked) -> PaperState {
+fn paper(state: &UncheckedState) -> PaperState {
     state.view().paper(&state.unit("A").unit).unwrap().state
 }
 
-fn is_confirmed(state: &Unchecked) -> bool {
+fn is_confirmed(state: &UncheckedState) -> bool {
     state.standing("A") == Standing::Confirmed
 }
 
 /// Whether Ash's published votes are those of the published precincts.
-fn sums_are_of_precincts(state: &Unchecked) -> bool {
+fn sums_are_of_precincts(state: &UncheckedState) -> bool {
     let is_shown =
-        |unit: &&str| state.view().released(&unit_id(unit)) == Ok(Some(Release::Released));
+        |unit: &&str| state.view().release_of(&unit_id(unit)) == Ok(Some(Release::Released));
     let shown = ["A", "B"].into_iter().filter(is_shown);
-    let expected: u64 = shown.filter_map(|unit| votes(state, unit)).sum();
+    let expected: u64 = shown.filter_map(|unit| ash_votes(state, unit)).sum();
     let published = state.view().released_results(Basis::Reported).unwrap();
     published.unwrap().results.statewide[0].numbers[0] == expected
 }
@@ -275,5 +287,6 @@ fn sums_are_of_precincts(state: &Unchecked) -> bool {
 fn secretary_reads(step: &Step<'_>) -> bool {
     let view = step.after.view();
     let (request, time) = &step.stage.secretarys_request;
-    view.is_embargoed().unwrap() && view.reach_of(request, *time) != Ok(Some(ReadAccess::Nothing))
+    view.is_embargoed().unwrap()
+        && view.read_access(request, *time) != Ok(Some(ReadAccess::Nothing))
 }

@@ -3,18 +3,18 @@
 use std::io::Write as _;
 
 use ledger::RuleLevel;
-use results::{Download, Edition, Format, Issuer, Moment, Publication};
+use results::{Download, Format, Issuer, Moment, Publication, PublicationInfo};
 use serde_json::{Value, json};
 use tlog::LeafIndex;
 
 use super::Search;
 use super::acts::SearchAct;
-use super::stage::{Guards, Ids, STARTS, SearchStage};
+use super::stage::{Guards, IdScheme, STARTS, SearchStage};
 
 fn state_of(search: &Search<'_>) -> Value {
     let view = search.points.last().unwrap().state.view();
     let generated = Moment::from_unix(0).unwrap();
-    let edition = Edition {
+    let edition = PublicationInfo {
         issuer: Issuer {
             name: String::new(),
             abbreviation: String::new(),
@@ -30,7 +30,7 @@ fn state_of(search: &Search<'_>) -> Value {
     json!({
         "path": search.in_words(),
         "entries": (0..view.tree_size().unwrap().get()).map(leaf).collect::<Vec<_>>(),
-        "results": text(Download::Data(Format::Json).checked(&publication).unwrap()),
+        "results": text(Download::Data(Format::Json).write_checked(&publication).unwrap()),
     })
 }
 
@@ -48,7 +48,7 @@ fn elections() -> Vec<Value> {
     // A later manifest is in a bundle only with its receipt.
     let mut acts = SearchAct::all();
     acts.retain(|act| *act != SearchAct::NextManifest);
-    let drawn = if super::is_nightly() { 40 } else { 2 };
+    let walks = if super::is_nightly() { 40 } else { 2 };
     let all = [
         super::SAFEGUARDS,
         Guards::Safeguards(RuleLevel::new(2)),
@@ -59,12 +59,12 @@ fn elections() -> Vec<Value> {
         .flat_map(|guards| STARTS.map(|start| (guards, start)))
         .chain(CORRECTED_ENTRIES.map(|acts| (Guards::Default, (true, acts))));
     let election = |(number, (guards, (has_embargo, start))): (usize, (_, (_, &[SearchAct])))| {
-        let mut stage = SearchStage::new(guards, has_embargo, Ids::NameLeaves);
+        let mut stage = SearchStage::new(guards, has_embargo, IdScheme::NameLeaves);
         stage.has_real_signatures = true;
         let mut search = Search::after(&stage, start);
         let mut states = vec![state_of(&search)];
-        for path in 0..drawn {
-            search.wander(number * drawn + path, &acts, |it| states.push(state_of(it)));
+        for path in 0..walks {
+            search.random_walk(number * walks + path, &acts, |it| states.push(state_of(it)));
             search.back_to(start.len());
         }
         let files = stage
@@ -79,8 +79,13 @@ fn elections() -> Vec<Value> {
 
 #[test]
 fn recount_confirms_every_state_and_refuses_every_changed_one() {
-    let mut node = crate::common::recount::start("states.mjs");
+    let mut verifier = crate::common::recount::start("states.mjs");
     let elections = serde_json::to_vec(&elections()).unwrap();
-    node.stdin.take().unwrap().write_all(&elections).unwrap();
-    assert!(node.wait().unwrap().success());
+    verifier
+        .stdin
+        .take()
+        .unwrap()
+        .write_all(&elections)
+        .unwrap();
+    assert!(verifier.wait().unwrap().success());
 }

@@ -4,8 +4,8 @@ use std::collections::BTreeMap;
 
 use caucus::{ElectionRules, Standing, UnitId};
 use ledger::{
-    Command, Fault, Head, Memory, Outcome, RuleLevel, Shared, Table, Tables, UnitView, UnixMillis,
-    Value, View, Visit, apply, raise_rule_level,
+    CachedValue, Command, Fault, Head, Memory, Outcome, RuleLevel, Table, Tables, UnitView,
+    UnixMillis, Value, View, Visit, apply, raise_rule_level,
 };
 use receipt::{Header, ReadRequest};
 use tlog::{Hash, SignatureLine, SignedNote, SignerKey, UnixSeconds, VerifierKey};
@@ -64,7 +64,7 @@ pub(super) const STARTS: [Start; 9] = {
 
 /// How people's programs make the ids of their acts.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(super) enum Ids {
+pub(super) enum IdScheme {
     /// An id names the leaf that the nodes ask for. The clocks run backwards, so that no rule can rely on them.
     NameLeaves,
     /// As in release 1.1.0, where only some kinds name a leaf. Their signers' clocks are a day ahead.
@@ -86,9 +86,9 @@ pub(super) struct SearchStage {
     pub(super) name: String,
     pub(super) election: Election,
     pub(super) header: Header,
-    pub(super) ids: Ids,
+    pub(super) ids: IdScheme,
     /// The state before the acts of the start.
-    pub(super) state: Unchecked,
+    pub(super) state: UncheckedState,
     /// A request to read, and a time at which it is valid.
     pub(super) secretarys_request: (SignedNote, UnixSeconds),
     /// Signing would take much of the search's time.
@@ -97,9 +97,9 @@ pub(super) struct SearchStage {
 }
 
 impl SearchStage {
-    pub(super) fn new(guards: Guards, has_embargo: bool, ids: Ids) -> Self {
-        let line = |has, text| if has { text } else { "" };
-        let embargo = line(
+    pub(super) fn new(guards: Guards, has_embargo: bool, ids: IdScheme) -> Self {
+        let text_if = |has, text| if has { text } else { "" };
+        let embargo = text_if(
             has_embargo,
             "first-results 2028-01-31T21:00-06:00\nembargo\n",
         );
@@ -112,19 +112,19 @@ impl SearchStage {
         let election =
             Election::with_rules("search", ElectionRules::parse(&rules).unwrap(), ROSTER);
         let mut state = Memory::new();
-        state.absorb(apply(&state, &election.begin()).unwrap().1);
+        state.absorb(apply(&state, &election.first_command()).unwrap().1);
         state.absorb(raise_rule_level(&state, level).unwrap());
         let request = ReadRequest::new(election.header("read"));
         let text = request.to_string();
         let note = SignedNote::assemble(&text, vec![election.key("A/s").sign(&text)]);
         let mut stage = Self {
             secretarys_request: (note.unwrap(), request.header.time),
-            name: line(has_embargo, "under an embargo: ").to_owned(),
+            name: text_if(has_embargo, "under an embargo: ").to_owned(),
             keys: PEOPLE
                 .split(' ')
                 .map(|name| (name, election.key(name)))
                 .collect(),
-            state: Unchecked(state),
+            state: UncheckedState(state),
             header: election.header("card"),
             has_real_signatures: true,
             election,
@@ -159,12 +159,12 @@ impl SearchStage {
     }
 
     /// Sends an act at the time of its step.
-    pub(super) fn send(&self, state: &mut Unchecked, signed: &Signed) -> Outcome {
-        state.send(&signed.note, self.time(signed.sent_in))
+    pub(super) fn send(&self, state: &mut UncheckedState, signed: &Signed) -> Outcome {
+        state.send(&signed.note, self.time(signed.sending_step))
     }
 
     /// The lines after the header of a version that changes nothing.
-    pub(super) fn next_manifest(&self, state: &Unchecked) -> String {
+    pub(super) fn next_manifest(&self, state: &UncheckedState) -> String {
         let mut next = self.election.manifest.clone();
         let versions = state.view().manifests().unwrap();
         let newest = versions.last().unwrap();
@@ -190,9 +190,9 @@ impl SearchStage {
 
 /// A state that accepts every signature. Verifying them would take most of the search's time.
 #[derive(Clone)]
-pub(super) struct Unchecked(Memory);
+pub(super) struct UncheckedState(Memory);
 
-impl Unchecked {
+impl UncheckedState {
     pub(super) fn send(&mut self, note: &SignedNote, seconds: u64) -> Outcome {
         let command = Command::note(UnixMillis::new(1_000 * seconds + 500), note.bytes());
         let (outcome, changes) = apply(self, &command).unwrap();
@@ -221,7 +221,7 @@ pub(super) fn unit_id(id: &str) -> UnitId {
     UnitId::parse(id).unwrap()
 }
 
-impl Tables for Unchecked {
+impl Tables for UncheckedState {
     fn read(&self, table: Table, key: &[u8]) -> Result<Option<Value>, Fault> {
         self.0.read(table, key)
     }
@@ -234,7 +234,7 @@ impl Tables for Unchecked {
         true
     }
 
-    fn recall(&self, hash: &Hash) -> Option<Shared> {
+    fn recall(&self, hash: &Hash) -> Option<CachedValue> {
         self.0.recall(hash)
     }
 }

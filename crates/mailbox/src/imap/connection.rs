@@ -130,7 +130,7 @@ impl Connection {
                         Status::No | Status::Bad | Status::PreAuth | Status::Bye => {
                             Err(MailboxError::Refused {
                                 command: command.to_owned(),
-                                said: text_of(outcome),
+                                server_text: text_of(outcome),
                             })
                         }
                     };

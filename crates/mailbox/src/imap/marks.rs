@@ -9,14 +9,14 @@ const DEFAULT_KEYWORD: &str = "$TallyTaken";
 const DEFAULT_FOLDER: &str = "Tally taken";
 
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub struct Marks {
+pub struct TakenMarks {
     pub(super) keyword: String,
     pub(super) folder: String,
     /// The folders of the logs that this one was recovered from.
     pub(super) earlier_folders: Vec<String>,
 }
 
-impl Default for Marks {
+impl Default for TakenMarks {
     fn default() -> Self {
         Self {
             keyword: DEFAULT_KEYWORD.to_owned(),
@@ -26,7 +26,7 @@ impl Default for Marks {
     }
 }
 
-impl Marks {
+impl TakenMarks {
     pub fn of(election: &Election) -> Self {
         let manifests = election.versions().iter().map(receipt::Version::manifest);
         let recoveries = manifests.filter(|manifest| manifest.recovered.is_some());

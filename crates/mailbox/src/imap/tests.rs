@@ -27,7 +27,11 @@ fn mails(count: u32) -> impl Iterator<Item = Vec<u8>> {
     (1..=count).map(|number| format!("Subject: sheet {number}\r\n\r\nhello").into_bytes())
 }
 
-async fn open(server: &MailServer, marks: Marks, secret: &SignIn) -> Result<Mailbox, MailboxError> {
+async fn open(
+    server: &MailServer,
+    marks: TakenMarks,
+    secret: &SignIn,
+) -> Result<Mailbox, MailboxError> {
     let address = format!("imap://sheets@example.org@127.0.0.1:{}", server.port);
     Mailbox::open_for(marks, &Address::parse(&address)?, secret, tls()).await
 }
@@ -35,7 +39,7 @@ async fn open(server: &MailServer, marks: Marks, secret: &SignIn) -> Result<Mail
 /// Takes every message, as the program does, and returns how many there were.
 async fn take_all(
     server: &MailServer,
-    marks: Marks,
+    marks: TakenMarks,
     secret: &SignIn,
 ) -> Result<usize, MailboxError> {
     let mut mailbox = open(server, marks, secret).await?;
@@ -53,7 +57,7 @@ async fn take_all(
 async fn pause_is_the_time_that_exchange_suggests() {
     let server = MailServer::start(MailProvider::Exchange, TOKEN, mails(1)).unwrap();
     let token = SignIn::Token(TOKEN.to_owned());
-    for (output, seconds) in [
+    for (refusal_text, seconds) in [
         (
             "Request is throttled. Suggested Backoff Time: 299910 milliseconds",
             Some(299),
@@ -61,14 +65,14 @@ async fn pause_is_the_time_that_exchange_suggests() {
         ("Request is throttled.", Some(60)),
         ("The requested message could not be converted", None),
     ] {
-        server.fail("UID FETCH", MailFailure::Refusal(output));
-        let error = take_all(&server, Marks::default(), &token)
+        server.fail("UID FETCH", MailFailure::Refusal(refusal_text));
+        let error = take_all(&server, TakenMarks::default(), &token)
             .await
             .unwrap_err();
         assert_eq!(
-            error.pause().map(|pause| pause.as_secs()),
+            error.backoff().map(|pause| pause.as_secs()),
             seconds,
-            "{output}"
+            "{refusal_text}"
         );
     }
 }
@@ -87,11 +91,11 @@ async fn rescue_junk_brings_junk_to_the_inbox_and_leaves_other_folders() {
         }
         let address = format!("imap://sheets@127.0.0.1:{}/Sheets", server.port);
         let address = Address::parse(&address).unwrap();
-        let shared = Mailbox::open_for(Marks::default(), &address, &token, tls()).await;
+        let shared = Mailbox::open_for(TakenMarks::default(), &address, &token, tls()).await;
         shared.unwrap().rescue_junk().await.unwrap();
         assert_eq!(server.messages_in(junk), Some(1));
 
-        let mut mailbox = open(&server, Marks::default(), &token).await.unwrap();
+        let mut mailbox = open(&server, TakenMarks::default(), &token).await.unwrap();
         server.fail("UID MOVE", MailFailure::Refusal("no"));
         mailbox.rescue_junk().await.unwrap_err();
         assert_eq!(mailbox.untaken().await.unwrap(), [1]);
@@ -102,9 +106,9 @@ async fn rescue_junk_brings_junk_to_the_inbox_and_leaves_other_folders() {
     }
 }
 
-fn marks_of_recovered_log() -> Marks {
+fn marks_of_recovered_log() -> TakenMarks {
     let origin = tlog::Origin::parse_election("tally.example/night/r2").unwrap();
-    Marks::default().after_recovery(&origin)
+    TakenMarks::default().after_recovery(&origin)
 }
 
 /// Exchange keeps no keywords and refuses to search for them.
@@ -113,12 +117,14 @@ async fn exchange_moves_what_was_taken_and_a_recovered_log_takes_it_again() {
     let server = MailServer::start(MailProvider::Exchange, TOKEN, mails(3)).unwrap();
     let token = SignIn::Token(TOKEN.to_owned());
     for expected in [3, 0] {
-        let taken = take_all(&server, Marks::default(), &token).await;
+        let taken = take_all(&server, TakenMarks::default(), &token).await;
         assert_eq!(taken.unwrap(), expected);
     }
     server.receive(b"Subject: sheet 4\r\n\r\nhello".to_vec());
     assert_eq!(
-        take_all(&server, Marks::default(), &token).await.unwrap(),
+        take_all(&server, TakenMarks::default(), &token)
+            .await
+            .unwrap(),
         1
     );
     assert_eq!(server.messages_in("INBOX"), Some(0));
@@ -146,8 +152,8 @@ async fn gmail_keeps_what_was_taken_and_a_recovered_log_takes_it_again() {
     let server = MailServer::start(MailProvider::Gmail, password, mails(3)).unwrap();
     let password = SignIn::Password(password.to_owned());
     for (marks, expected) in [
-        (Marks::default(), 3),
-        (Marks::default(), 0),
+        (TakenMarks::default(), 3),
+        (TakenMarks::default(), 0),
         (marks_of_recovered_log(), 3),
         (marks_of_recovered_log(), 0),
     ] {
@@ -166,7 +172,9 @@ async fn every_refusal_and_every_closed_connection_is_an_error() {
         SignIn::Password("wrong".to_owned()),
         SignIn::Password("falsch, ähnlich".to_owned()),
     ] {
-        let error = open(&server, Marks::default(), &wrong).await.unwrap_err();
+        let error = open(&server, TakenMarks::default(), &wrong)
+            .await
+            .unwrap_err();
         assert!(matches!(error, MailboxError::SignIn(_)), "{error:?}");
         assert!(error.to_string().contains("Invalid credentials"), "{error}");
     }
@@ -186,7 +194,7 @@ async fn every_refusal_and_every_closed_connection_is_an_error() {
             MailFailure::Disconnect,
         ] {
             server.fail(command, trouble.clone());
-            let error = take_all(&server, Marks::default(), &token).await;
+            let error = take_all(&server, TakenMarks::default(), &token).await;
             let message = error.unwrap_err().to_string();
             // The library does not pass on a farewell that comes while it signs in.
             let is_explained = match trouble {
@@ -201,7 +209,9 @@ async fn every_refusal_and_every_closed_connection_is_an_error() {
     }
     server.recover();
     assert_eq!(
-        take_all(&server, Marks::default(), &token).await.unwrap(),
+        take_all(&server, TakenMarks::default(), &token)
+            .await
+            .unwrap(),
         2
     );
 }

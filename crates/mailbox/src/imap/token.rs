@@ -57,7 +57,7 @@ struct TokenResponse {
 
 impl TokenFile {
     /// Whether a text is such a file and not a password.
-    pub fn is_one(text: &str) -> bool {
+    pub fn is_token_file(text: &str) -> bool {
         let mut lines = text.lines();
         lines.any(|line| line.trim_start().starts_with("token_url"))
     }

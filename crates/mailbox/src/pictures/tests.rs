@@ -67,8 +67,8 @@ fn shown(attachments: &[(&str, &[u8])]) -> (usize, String) {
         pictures.add(name, bytes);
     }
     let (images, remarks) = pictures.select();
-    for (named, jpeg) in &images {
-        assert_eq!(named.media_type, "image/jpeg");
+    for (info, jpeg) in &images {
+        assert_eq!(info.media_type, "image/jpeg");
         assert!(image::load_from_memory(jpeg).is_ok());
     }
     (images.len(), remarks.join("\n"))

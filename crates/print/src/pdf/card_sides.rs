@@ -8,19 +8,19 @@ use crate::pdf::{Card, NoticeKind};
 /// Codes belong to the first card that has the same first detail: a precinct's chair comes before its other keys.
 pub(crate) fn pages(cards: &[Card]) -> Vec<Card> {
     let mut sheets: Vec<(&Card, Option<&Card>)> = Vec::new();
-    let mut chair = 0;
+    let mut chair_sheet = 0;
     for card in cards {
         let is_of_same_place =
             |(front, _): &(&Card, _)| front.details.first() == card.details.first();
         let is_codes = (card.notice.as_ref()).is_some_and(|it| it.kind == NoticeKind::ReadAloud);
         match sheets
-            .get_mut(chair)
+            .get_mut(chair_sheet)
             .filter(|sheet| is_of_same_place(sheet) && sheet.1.is_none())
         {
             Some((_, back)) if is_codes => *back = Some(card),
             Some(_) => sheets.push((card, None)),
             None => {
-                chair = sheets.len();
+                chair_sheet = sheets.len();
                 sheets.push((card, None));
             }
         }

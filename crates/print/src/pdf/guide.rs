@@ -108,8 +108,8 @@ mod tests {
             let pdf = guides(Paper::Letter, &[guide(steps)]).unwrap();
             let text = String::from_utf8_lossy(&pdf);
             let heights = text.lines().filter_map(|line| {
-                let index = line.strip_suffix(" Td")?;
-                index.split(' ').next_back()?.parse::<f32>().ok()
+                let coordinates = line.strip_suffix(" Td")?;
+                coordinates.split(' ').next_back()?.parse::<f32>().ok()
             });
             let lowest = heights.fold(f32::MAX, f32::min);
             assert!((MARGIN..800.0).contains(&lowest), "{steps}: {lowest}");

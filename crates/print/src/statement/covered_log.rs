@@ -3,7 +3,7 @@
 use caucus::UnitId;
 use ledger::{Fault, Recovery, Tables, UnitEvent, View};
 use results::canvass::Canvass;
-use results::{Announcement, Official, Summary, Visibility};
+use results::{Announcement, OfficialStatus, Summary, Visibility};
 use tlog::{Hash, LeafIndex, TreeSize};
 
 /// The part of a log that a statement covers.
@@ -13,7 +13,7 @@ pub struct CoveredLog {
     pub size: TreeSize,
     pub root: Option<Hash>,
     /// How official the results are at the end of the log.
-    pub official: Official,
+    pub official: OfficialStatus,
     /// Whether the figures are under embargo at the end of the log.
     pub is_embargoed: bool,
     /// The later leaves that are about a precinct, and do not only publish or withhold it: `recount for Mill (entry 9)`.
@@ -30,7 +30,7 @@ impl CoveredLog {
         let summary = Summary::read(view, Visibility::Everything)?;
         let size = match view.certification()? {
             // A certification is a close, which is always followed by a leaf with the totals.
-            Some(it) => TreeSize::new(it.by.get().saturating_add(2)),
+            Some(it) => TreeSize::new(it.leaf.get().saturating_add(2)),
             None => view.tree_size()?,
         };
         let roster = view.shared_roster()?;
@@ -44,7 +44,7 @@ impl CoveredLog {
         for leaf in (size.get()..view.tree_size()?.get()).map(LeafIndex::new) {
             let mut changes = view.unit_changes(leaf)?.into_iter();
             let change =
-                changes.find(|it| is_precinct(&it.unit) && !it.deeds.iter().any(is_publishing));
+                changes.find(|it| is_precinct(&it.unit) && !it.events.iter().any(is_publishing));
             if let Some(change) = change
                 && let Some((unit, act)) =
                     view.unit(&change.unit)?.zip(view.changes(leaf, 1)?.pop())
@@ -63,7 +63,7 @@ impl CoveredLog {
             outcomes: Announcement::of_contests(view, Visibility::Everything)?,
             recovery: view.recovery()?,
             root: view.root_at(size)?,
-            official: summary.map_or(Official::Unofficial, |it| it.official()),
+            official: summary.map_or(OfficialStatus::Unofficial, |it| it.official()),
             is_embargoed: view.is_embargoed()?,
             canvass: Canvass::read(view, Visibility::Everything)?,
         })

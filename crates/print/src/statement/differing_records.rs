@@ -6,10 +6,12 @@ use crate::pdf::statement::Block;
 use caucus::{Cell, ElectionRules, SheetRules, UnitId, counted_as, with_commas};
 use ledger::{ContraryRecord, Fault, RecordKind};
 use receipt::Leaf;
-use receipt::leaf::{Answered, Decision, LeafKind};
+use receipt::leaf::{Decision, LeafKind, YesNo};
 use tlog::LeafIndex;
 
-use crate::statement::source::{Changes, StatementFacts, capitalise, change, ending_with_reason};
+use crate::statement::source::{
+    OutcomeChanges, StatementFacts, capitalise, ending_with_reason, outcome_change,
+};
 
 /// How many cells of a record are printed.
 const MAX_CELLS: usize = 8;
@@ -17,9 +19,9 @@ const MAX_CELLS: usize = 8;
 #[derive(Debug)]
 pub(crate) struct DifferingRecords {
     /// Each with what it alone would change.
-    records: Vec<(ContraryRecord, Changes)>,
+    records: Vec<(ContraryRecord, OutcomeChanges)>,
     /// What the unsettled records would change together, or else alone.
-    changed_by_unsettled: Changes,
+    changed_by_unsettled: OutcomeChanges,
     /// The contests that all records would change together, or one alone.
     changed_by_any: BTreeSet<usize>,
 }
@@ -132,12 +134,16 @@ impl DifferingRecords {
 fn changed_contests<'r>(
     source: &StatementFacts<'_>,
     records: impl Iterator<Item = &'r ContraryRecord>,
-) -> Result<Changes, Fault> {
-    let mut changes = Changes::new();
+) -> Result<OutcomeChanges, Fault> {
+    let mut changes = OutcomeChanges::new();
     let records: Vec<_> = records.collect();
     for (position, contest) in source.contests.iter().enumerate() {
         if let Some(ranking) = contest.scenario.ranking_with(records.iter().copied())? {
-            changes.extend(change(position, &contest.announcement.ranking, &ranking));
+            changes.extend(outcome_change(
+                position,
+                &contest.announcement.ranking,
+                &ranking,
+            ));
         }
     }
     Ok(changes)
@@ -148,7 +154,7 @@ fn describe_cells(rules: &ElectionRules, record: &ContraryRecord) -> String {
     let stated: BTreeMap<&Cell, u64> = record.cells.iter().map(|(cell, it)| (cell, *it)).collect();
     let lines = rules.of_unit(&record.unit).cells().filter_map(|cell| {
         let claimed = with_commas(stated.get(&cell)?);
-        let counted_number = record.counted.as_ref().and_then(|it| it.get(&cell));
+        let counted_number = record.current_sheet.as_ref().and_then(|it| it.get(&cell));
         let counted_number = counted_number.map_or_else(|| "none".to_owned(), with_commas);
         let name = cell_name(rules, &cell);
         Some(format!("{name}: {claimed} ({counted_number})"))
@@ -217,8 +223,8 @@ fn describe_settlement(
         (Leaf::Review(it), _) if it.decision == Decision::Accept => {
             "A review kept the figures that count"
         }
-        (Leaf::Recanvass(it) | Leaf::Recount(it), _) if it.adopt == Answered::No => {
-            match record.counted {
+        (Leaf::Recanvass(it) | Leaf::Recount(it), _) if it.adopt == YesNo::No => {
+            match record.current_sheet {
                 Some(_) => "Reviewers counted again, and found the same figures",
                 None => "Reviewers decided that it does not count",
             }

@@ -7,7 +7,7 @@ use jiff::tz::TimeZone;
 use ledger::{Fault, Memory, View};
 use receipt::{ElectionKind, Fingerprint, Manifest, ShortCode};
 use results::canvass::Canvass;
-use results::{Announcement, Official, Visibility};
+use results::{Announcement, OfficialStatus, Visibility};
 
 use crate::statement::covered_log::CoveredLog;
 use crate::statement::differing_records::DifferingRecords;
@@ -29,7 +29,7 @@ pub struct Document<'v> {
     /// Whether a large election gets its table by precinct too.
     pub lists_precincts: bool,
     /// The address at which people check the statement's code.
-    pub readers: Option<String>,
+    pub site_url: Option<String>,
     /// What has happened since. A recovery after the certification may have lost a later one.
     covered: &'v CoveredLog,
     /// The outcomes at the end of the log, if a correction has overtaken the certification.
@@ -53,14 +53,14 @@ impl<'v> Document<'v> {
         };
         let certification = source.night.certification;
         let was_certified = certification.is_some_and(|it| !it.is_corrected);
-        let is_outdated = was_certified && covered.official == Official::Corrected;
+        let is_outdated = was_certified && covered.official == OfficialStatus::Corrected;
         Ok(Some(Self {
             source,
             manifest,
             fingerprint: Fingerprint::of(genesis),
             canvass,
             lists_precincts: false,
-            readers: None,
+            site_url: None,
             covered,
             new_outcomes: is_outdated.then_some(&covered.outcomes),
         }))
@@ -75,7 +75,7 @@ impl<'v> Document<'v> {
                 "DRAFT: figures changed before the certification was recorded.".to_owned()
             }
             // The note has the time of its first signature.
-            Some(it) => format!("Certified as of {}.", in_words(it.signed, zone)),
+            Some(it) => format!("Certified as of {}.", in_words(it.signed_at, zone)),
         }];
         lines.extend(self.new_outcomes.map(|outcomes| {
             let consequence = match outcomes.iter().filter(|it| !it.correction().is_empty()).count() {
@@ -179,7 +179,7 @@ impl<'v> Document<'v> {
         let Some(certification) = night.certification.filter(|it| !it.is_corrected) else {
             return Ok(None);
         };
-        let Some(change) = view.changes(certification.by, 1)?.pop() else {
+        let Some(change) = view.changes(certification.leaf, 1)?.pop() else {
             return Ok(None);
         };
         let code = ShortCode::of_leaf(&change.leaf.hash).to_string();
@@ -190,7 +190,7 @@ impl<'v> Document<'v> {
                 key.name
             )
         });
-        let page = self.readers.as_ref().map_or_else(
+        let page = self.site_url.as_ref().map_or_else(
             || "/check on the party's results site".to_owned(),
             |site| format!("{site}/check"),
         );
@@ -212,7 +212,7 @@ impl<'v> Document<'v> {
     fn how_to_check(&self, paper: Paper) -> [Block; 2] {
         let log = self.source.night.log;
         let precincts = self.lists_precincts.then_some(" --precincts");
-        let readers = self.readers.as_ref().map(|it| format!(" --readers {it}"));
+        let readers = self.site_url.as_ref().map(|it| format!(" --readers {it}"));
         let text = format!(
             "Election {}, fingerprint {fingerprint}. Tally {} made this file from the first {} entries of the log. Their root hash is\n{}\n\
              Times are those that the signers state, in the zone {zone}. With the same version of Tally, these commands copy the log, verify every signature and make the \

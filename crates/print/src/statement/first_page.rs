@@ -92,8 +92,9 @@ fn labelled_section(
 }
 
 fn precincts_text(source: &StatementFacts<'_>) -> Result<String, Fault> {
-    let progress =
-        |shown| Ok::<_, Fault>(Summary::read(source.view, shown)?.map(|it| it.progress()));
+    let progress = |visibility| {
+        Ok::<_, Fault>(Summary::read(source.view, visibility)?.map(|it| it.progress()))
+    };
     let (all, public) = progress(Visibility::Everything)?
         .zip(progress(Visibility::Released)?)
         .unwrap_or_default();

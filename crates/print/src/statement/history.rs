@@ -5,12 +5,12 @@ use std::collections::BTreeSet;
 use crate::pdf::statement::Block;
 use caucus::{Ranking, counted_as};
 use ledger::{Fault, Scenario, UnitChange, UnitEvent};
-use receipt::leaf::{Answered, Earlier, RosterEdit};
+use receipt::leaf::{Earlier, RosterEdit, YesNo};
 use receipt::{Leaf, ShortCode};
 use tlog::LeafIndex;
 
 use crate::statement::source::{
-    Changes, Contest, StatementFacts, capitalise, change, ending_with_reason,
+    Contest, OutcomeChanges, StatementFacts, capitalise, ending_with_reason, outcome_change,
 };
 
 #[derive(Debug, Default)]
@@ -35,8 +35,8 @@ impl History {
     pub(crate) fn read(source: &StatementFacts<'_>) -> Result<Self, Fault> {
         let view = source.view;
         let mut history = Self::default();
-        let close_leaf = view.closed()?;
-        let certification_leaf = source.night.certification.map(|it| it.by);
+        let close_leaf = view.first_close()?;
+        let certification_leaf = source.night.certification.map(|it| it.leaf);
         let rewinds = source.contests.iter().map(|contest| ContestRewind {
             contest,
             scenario: contest.scenario.clone(),
@@ -103,7 +103,7 @@ impl History {
             let edits = amendments
                 .filter(|it| it.leaf.index == index)
                 .flat_map(|it| it.edits);
-            let phrases: Vec<_> = edits.map(|it| it.words(&source.night.rules)).collect();
+            let phrases: Vec<_> = edits.map(|it| it.in_words(&source.night.rules)).collect();
             phrases.join("; ").replace(" `", " “").replace('`', "”")
         } else if let Leaf::Roster(change) = leaf {
             describe_roster_change(source, &change.amendment)?
@@ -134,7 +134,7 @@ impl History {
             return Ok(None);
         };
         if !view.is_certification(index)? {
-            let again = if view.closed()? == Some(index) {
+            let again = if view.first_close()? == Some(index) {
                 ""
             } else {
                 " again"
@@ -145,8 +145,10 @@ impl History {
         if self.predecessor_text.is_empty() {
             let date_and_code = format!("{} (code {code})", source.day(close.header.time));
             let changes = rewinds.iter().enumerate();
-            let changes: Changes = changes
-                .flat_map(|(at, it)| change(at, &it.ranking, &it.contest.announcement.ranking))
+            let changes: OutcomeChanges = changes
+                .flat_map(|(at, it)| {
+                    outcome_change(at, &it.ranking, &it.contest.announcement.ranking)
+                })
                 .collect();
             let consequence = if changes.is_empty() {
                 "No outcome has changed".to_owned()
@@ -174,33 +176,33 @@ fn undo_and_describe(
     rewinds: &mut [ContestRewind<'_>],
 ) -> Result<Vec<String>, Fault> {
     let mut units = BTreeSet::new();
-    let mut changed = Changes::new();
+    let mut changed = OutcomeChanges::new();
     for (position, rewind) in rewinds.iter_mut().enumerate() {
         let undone = rewind.contest.view.undo(&mut rewind.scenario, index)?;
         if (!undone.is_empty() || matches!(leaf, Leaf::Roster(_) | Leaf::Amend(_)))
             && let Some(before) = rewind.scenario.ranking()
         {
-            changed.extend(change(position, &before, &rewind.ranking));
+            changed.extend(outcome_change(position, &before, &rewind.ranking));
             rewind.ranking = before;
         }
         units.extend(undone.into_iter().map(|it| it.id));
     }
     let mut sentences = Vec::new();
     for change in source.view.unit_changes(index)? {
-        let name = || source.name_of(&change.unit);
+        let name = || source.unit_name_by_id(&change.unit);
         if units.contains(&change.unit) && !matches!(leaf, Leaf::Roster(_)) {
             sentences.push(describe_change(&change, &name()?));
         }
-        if matches!(leaf, Leaf::Recanvass(it) | Leaf::Recount(it) if it.adopt == Answered::No && it.unit == change.unit)
+        if matches!(leaf, Leaf::Recanvass(it) | Leaf::Recount(it) if it.adopt == YesNo::No && it.unit == change.unit)
         {
             sentences.push(format!(
                 "Reviewers recorded a count of {} without adopting it.",
                 name()?
             ));
-        } else if change.deeds.contains(&UnitEvent::Disputed) {
+        } else if change.events.contains(&UnitEvent::Disputed) {
             sentences.push(format!("A campaign disputed the figures of {}.", name()?));
-        } else if change.deeds.contains(&UnitEvent::Answered) {
-            let is_rejected = matches!(leaf, Leaf::Answer(it) if it.upheld == Answered::No);
+        } else if change.events.contains(&UnitEvent::Answered) {
+            let is_rejected = matches!(leaf, Leaf::Answer(it) if it.upheld == YesNo::No);
             let verb = if is_rejected { "rejected" } else { "upheld" };
             sentences.push(format!("The dispute about {} was {verb}.", name()?));
         }
@@ -217,7 +219,7 @@ fn undo_and_describe(
 }
 
 fn describe_change(change: &UnitChange, unit_name: &str) -> String {
-    let has_event = |event| change.deeds.contains(&event);
+    let has_event = |event| change.events.contains(&event);
     if has_event(UnitEvent::Voided) {
         format!("The report of {unit_name} was voided.")
     } else if has_event(UnitEvent::Recounted) {
@@ -244,11 +246,13 @@ fn describe_roster_change(
 ) -> Result<String, Fault> {
     Ok(match amendment {
         RosterEdit::Add(unit) => format!("the precinct {} was added", source.unit_name(unit)),
-        RosterEdit::Close(unit) => format!("the precinct {} was closed", source.name_of(unit)?),
+        RosterEdit::Close(unit) => {
+            format!("the precinct {} was closed", source.unit_name_by_id(unit)?)
+        }
         RosterEdit::Merge { from, into, .. } => format!(
             "the precinct {} was merged into {}",
-            source.name_of(from)?,
-            source.name_of(into)?
+            source.unit_name_by_id(from)?,
+            source.unit_name_by_id(into)?
         ),
         RosterEdit::Withdraw(group) => {
             let name = source.night.rules.row_name(group);

@@ -26,12 +26,12 @@ pub(crate) struct StatementFacts<'v> {
 }
 
 /// The positions of the contests whose outcome differs, each with the sentence about the delegates that move.
-pub(crate) type Changes = BTreeMap<usize, Option<Sentence>>;
+pub(crate) type OutcomeChanges = BTreeMap<usize, Option<Sentence>>;
 
 /// What differs between two rankings of the contest at this position.
-pub(crate) fn change(position: usize, before: &Ranking, after: &Ranking) -> Changes {
+pub(crate) fn outcome_change(position: usize, before: &Ranking, after: &Ranking) -> OutcomeChanges {
     let differs = before.winners() != after.winners();
-    Changes::from_iter(differs.then(|| (position, after.delegate_moves(before))))
+    OutcomeChanges::from_iter(differs.then(|| (position, after.delegate_moves(before))))
 }
 
 /// One count, with all reports.
@@ -109,7 +109,7 @@ impl<'v> StatementFacts<'v> {
     }
 
     /// The same by its id, also for a precinct that has left the roster.
-    pub(crate) fn name_of(&self, id: &UnitId) -> Result<String, Fault> {
+    pub(crate) fn unit_name_by_id(&self, id: &UnitId) -> Result<String, Fault> {
         let name = self.view.unit(id)?.map(|it| self.unit_name(&it.unit));
         Ok(name.unwrap_or_default())
     }
@@ -126,7 +126,7 @@ impl<'v> StatementFacts<'v> {
     }
 
     /// `the outcome has changed (1 delegate moves from Ash to Elm)`, with the `verb` ` has changed`.
-    pub(crate) fn change_phrase(&self, changes: &Changes, verb: &str) -> String {
+    pub(crate) fn change_phrase(&self, changes: &OutcomeChanges, verb: &str) -> String {
         let contests = changes.keys().filter_map(|it| self.contests.get(*it));
         let outcome = self.outcome_phrase(&contests.collect::<Vec<_>>()) + verb;
         let moves = changes.values().flatten().map(ToString::to_string);

@@ -64,10 +64,10 @@ impl<'r> Measure<'r> {
             .find(|it| it.group.as_ref() == Some(&line.group));
         let number = row.and_then(|row| match self {
             Self::Column(position, _) => row.numbers.get(position).map(with_commas),
-            Self::Result => Some(with_commas(&row.of(rules, rules.form().result()))),
+            Self::Result => Some(with_commas(&row.sum_of(rules, rules.form().result()))),
             Self::Equivalents => Some(with_commas(&row.sde.decimal(4))),
             Self::Share(ranking) => ranking.share_of(&line.group).map(|it| format!("{it}%")),
-            Self::Delegates(seats) => Some(seats.of(&line.group).to_string()),
+            Self::Delegates(seats) => Some(seats.seats_of(&line.group).to_string()),
         });
         number.unwrap_or_else(|| "-".to_owned())
     }
@@ -159,7 +159,7 @@ pub(crate) fn delegate_section(source: &StatementFacts<'_>, contest: &Contest<'_
 
 fn delegate_table(contest: &Contest<'_>, delegates: &NationalDelegates) -> Vec<Block> {
     let lines = contest.announcement.ranking.lines().iter();
-    let winning_lines = lines.filter(|it| delegates.of(&it.group) > Delegates::ZERO);
+    let winning_lines = lines.filter(|it| delegates.seats_of(&it.group) > Delegates::ZERO);
     let districts = delegates.districts.iter().map(|(id, it)| {
         let name = if id.is_state() {
             "The state as one district".to_owned()
@@ -170,14 +170,14 @@ fn delegate_table(contest: &Contest<'_>, delegates: &NationalDelegates) -> Vec<B
     });
     let other_allocations = [
         ("At large", &delegates.at_large),
-        ("Party leaders", &delegates.leaders),
+        ("Party leaders", &delegates.party_leaders),
     ];
     let allocations = districts.chain(other_allocations.map(|(name, it)| (name.to_owned(), it)));
     let allocations: Vec<(String, &Allocation)> = allocations
         .filter(|(_, it)| it.seats > Delegates::ZERO)
         .collect();
     let rows = allocations.iter().map(|(name, it)| {
-        let seats = winning_lines.clone().map(|line| it.of(&line.group));
+        let seats = winning_lines.clone().map(|line| it.seats_of(&line.group));
         let seats = seats.chain([it.open_seats(), it.seats]);
         (false, name, seats.map(|it| it.to_string()).collect())
     });

@@ -20,7 +20,7 @@ const MAX_RECEIPTS: usize = 4 * Amend::MAX_LEAVES;
 impl Bundle {
     pub fn amendment_in(file: &[u8]) -> Option<UnverifiedReceipt> {
         let receipt = UnverifiedReceipt::parse(file).ok()?;
-        Amend::begins(receipt.entry()).then_some(receipt)
+        Amend::has_heading(receipt.entry()).then_some(receipt)
     }
 
     /// The receipts of the amendments that a recovery has lost, in the order of their log.

@@ -91,7 +91,7 @@ impl ChainLink {
 fn check_authority_signatures(signer: &Manifest, link: &ChainLink) -> Result<(), BundleError> {
     let version = link.manifest.version;
     signer
-        .endorses(&link.note)
+        .check_endorsement(&link.note)
         .map_err(|why| BundleError::NotEndorsed { version, why })
 }
 

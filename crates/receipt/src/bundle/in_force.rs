@@ -80,7 +80,7 @@ fn proven_leaf(
         return Ok(None);
     };
     let known_leaf = version.leaf;
-    let effect = version.manifest.effect;
+    let effect = version.manifest.takes_effect;
     let previous = version.manifest.previous;
     let previous_leaf = previous.and_then(|previous| election.version_of(&previous)?.leaf);
     if known_leaf.is_none() && previous_leaf.is_none() {

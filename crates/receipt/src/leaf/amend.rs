@@ -35,7 +35,7 @@ impl Amend {
     pub const MAX_LEAVES: usize = 256;
 
     /// Whether an entry begins like such a leaf.
-    pub fn begins(entry: &[u8]) -> bool {
+    pub fn has_heading(entry: &[u8]) -> bool {
         entry.starts_with(b"precinct-tally/amend/v1\n")
     }
 }

@@ -35,7 +35,7 @@ pub struct Correction {
 
 impl Correction {
     /// Whether these bytes begin like such a leaf.
-    pub fn begins(entry: &[u8]) -> bool {
+    pub fn has_heading(entry: &[u8]) -> bool {
         entry.starts_with(b"precinct-tally/correction/v1\n")
     }
 }

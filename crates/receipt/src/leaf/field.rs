@@ -5,7 +5,7 @@ use core::fmt;
 use caucus::{LineError, UnitId};
 use tlog::{Hash, LeafHash, b64};
 
-use super::{Answered, Channel, Earlier, KeyReference, Scope, StatedReason};
+use super::{Channel, Earlier, KeyReference, Scope, StatedReason, YesNo};
 use crate::lines::{self, Lines};
 
 pub(crate) trait Field: Sized {
@@ -51,7 +51,7 @@ macro_rules! values {
 }
 
 values! {
-    Answered: "<yes|no>", |text| Self::parse(text);
+    YesNo: "<yes|no>", |text| Self::parse(text);
     Channel: "<paper|phone|photo|room>", |text| Self::parse(text);
     Earlier: "<doubt|stand>", |text| Self::parse(text);
     KeyReference: "<key name> <key id>", |text| Self::parse(text);

@@ -86,13 +86,13 @@ pub struct Figures<N = u64> {
 pub type AttestedFigures = Figures<Option<u64>>;
 
 /// The number of a cell in a note.
-pub trait Count: Copy {
+pub trait CellNumber: Copy {
     fn parse(text: &str) -> Option<Self>;
 
     fn write(self, f: &mut fmt::Formatter<'_>) -> fmt::Result;
 }
 
-impl Count for u64 {
+impl CellNumber for u64 {
     fn parse(text: &str) -> Option<Self> {
         parse_number(text)
     }
@@ -102,7 +102,7 @@ impl Count for u64 {
     }
 }
 
-impl Count for Option<u64> {
+impl CellNumber for Option<u64> {
     fn parse(text: &str) -> Option<Self> {
         lines::parse_or_dash(text, parse_number).ok()
     }
@@ -115,7 +115,7 @@ impl Count for Option<u64> {
     }
 }
 
-impl<N: Count> Field for Figures<N> {
+impl<N: CellNumber> Field for Figures<N> {
     fn read(lines: &mut Lines<'_>, _keyword: &str) -> Result<Self, LineError> {
         let cells = if lines.is_at("cell") {
             read_cells(lines, "cell")?
@@ -137,7 +137,7 @@ impl<N: Count> Field for Figures<N> {
 }
 
 /// Reads one or more lines `keyword <column> <group> <number>`.
-pub(super) fn read_cells<N: Count>(
+pub(super) fn read_cells<N: CellNumber>(
     lines: &mut Lines<'_>,
     keyword: &str,
 ) -> Result<Vec<(Cell, N)>, LineError> {
@@ -152,7 +152,7 @@ pub(super) fn read_cells<N: Count>(
 }
 
 /// Reads the cells of a sheet of Iowa 2020, which has its own lines.
-fn read_iowa_2020<N: Count>(lines: &mut Lines<'_>) -> Result<Vec<(Cell, N)>, LineError> {
+fn read_iowa_2020<N: CellNumber>(lines: &mut Lines<'_>) -> Result<Vec<(Cell, N)>, LineError> {
     let attendees = lines.value("attendees", "<number>", N::parse)?;
     let mut votes =
         lines.sorted_list("votes", "<1 or 2> <group> <number>", usize::MAX, |text| {
@@ -185,7 +185,7 @@ impl<N> Figures<N> {
     pub(super) fn fit_first_release(&self) -> bool {
         let attendees = self.worksheet.get(&Cell::total(ColumnId::ATTENDEES));
         let mut ties = self.worksheet.ties.iter();
-        attendees.is_some() && ties.all(|tie| tie.by() != Chance::Cards)
+        attendees.is_some() && ties.all(|tie| tie.chance() != Chance::Cards)
     }
 }
 
@@ -217,7 +217,7 @@ impl AttestedFigures {
     }
 }
 
-impl<N: Count> fmt::Display for Figures<N> {
+impl<N: CellNumber> fmt::Display for Figures<N> {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let sheet = &self.worksheet;
         match sheet.get(&Cell::total(ColumnId::ATTENDEES)) {
@@ -256,14 +256,14 @@ pub(super) fn write_cell(
     f: &mut fmt::Formatter<'_>,
     keyword: &str,
     cell: &Cell,
-    number: impl Count,
+    number: impl CellNumber,
 ) -> fmt::Result {
     let group = cell.group.as_ref().map_or("-", GroupId::as_str);
     write_line(f, &[keyword, cell.column.as_str(), group], number)
 }
 
 /// Every report is written out to check its form, so this avoids a `String` for each number.
-fn write_line(f: &mut fmt::Formatter<'_>, words: &[&str], number: impl Count) -> fmt::Result {
+fn write_line(f: &mut fmt::Formatter<'_>, words: &[&str], number: impl CellNumber) -> fmt::Result {
     for word in words {
         f.write_str(word)?;
         f.write_str(" ")?;
@@ -295,5 +295,5 @@ fn write_tie(f: &mut fmt::Formatter<'_>, tie: &Tie) -> fmt::Result {
         let comma = if position == 0 { "" } else { "," };
         write!(f, "{comma}{group}")?;
     }
-    writeln!(f, " {} {}", tie.settled_for(), tie.by())
+    writeln!(f, " {} {}", tie.settled_for(), tie.chance())
 }

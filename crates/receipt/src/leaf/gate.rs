@@ -88,7 +88,7 @@ fields!(Close: reason);
 
 impl Close {
     /// The totals that it certifies, if its reason names some.
-    pub fn certified(&self) -> Option<CertifiedTotals> {
+    pub fn certified_totals(&self) -> Option<CertifiedTotals> {
         CertifiedTotals::from_reason(&self.reason)
     }
 }

@@ -26,7 +26,7 @@ impl Header {
     const HASH_PREFIX_LEN: usize = 8;
 
     /// Lets the id begin like the hash of `latest_leaf`: the newest leaf that the signer was shown before she decided.
-    pub fn name(&mut self, latest_leaf: &LeafHash) {
+    pub fn name_leaf(&mut self, latest_leaf: &LeafHash) {
         let mut id = *self.id.as_bytes();
         for (byte, source) in id
             .iter_mut()
@@ -39,7 +39,7 @@ impl Header {
     }
 
     /// The first bytes of the hash of the leaf that the id [names](Header::name). In other ids they are random.
-    pub fn named(&self) -> &[u8] {
+    pub fn named_leaf_prefix(&self) -> &[u8] {
         self.id.as_bytes().split_at(Self::HASH_PREFIX_LEN).0
     }
 
@@ -103,7 +103,7 @@ impl Role {
 
 caucus::words! {
     /// `yes` or `no` in a note.
-    pub Answered {
+    pub YesNo {
         Yes "yes",
         No "no",
     }

@@ -24,7 +24,7 @@ pub struct Enrol {
     /// The election, the note's id and its time.
     pub header: Header,
     /// The slot or role that the key is for.
-    pub place: Place,
+    pub purpose: KeyPurpose,
     /// The key, of type Ed25519. A slot's key is named `<election>/<unit>/<slot>`.
     pub key: VerifierKey,
     pub replaces: Option<KeyReference>,
@@ -33,14 +33,14 @@ pub struct Enrol {
 
 /// What a key is for: a slot of a unit, or a role.
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord)]
-pub enum Place {
+pub enum KeyPurpose {
     /// A chair's (a, b) or a secretary's (s) key.
     Slot { unit: UnitId, slot: Slot },
     /// A role at headquarters. Never [`Role::Authority`], because only manifests list its keys.
     Role(Role),
 }
 
-impl Place {
+impl KeyPurpose {
     fn read(lines: &mut Lines<'_>) -> Result<Self, LineError> {
         if lines.is_at("unit") {
             let unit = UnitId::read(lines, "unit")?;
@@ -56,10 +56,10 @@ impl Place {
 
 impl Enrol {
     pub(super) fn read(header: Header, lines: &mut Lines<'_>) -> Result<Self, LineError> {
-        let place = Place::read(lines)?;
+        let purpose = KeyPurpose::read(lines)?;
         let line = lines.number();
         let key = lines.value("vkey", "<verifier key of type Ed25519>", parse_ed25519_key)?;
-        if let Place::Slot { unit, slot } = &place {
+        if let KeyPurpose::Slot { unit, slot } = &purpose {
             let name = alloc::format!("{}/{unit}/{}", header.election, slot);
             if key.name().as_str() != name {
                 let what = alloc::format!("the key must be named `{name}`");
@@ -69,7 +69,7 @@ impl Enrol {
         let replaces = lines.optional("replaces", "<key name> <key id>", KeyReference::parse)?;
         Ok(Self {
             header,
-            place,
+            purpose,
             key,
             replaces,
             reason: StatedReason::read(lines, "reason")?,
@@ -77,12 +77,12 @@ impl Enrol {
     }
 
     pub(super) fn write(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        match &self.place {
-            Place::Slot { unit, slot } => {
+        match &self.purpose {
+            KeyPurpose::Slot { unit, slot } => {
                 writeln!(f, "unit {unit}")?;
                 writeln!(f, "slot {slot}")?;
             }
-            Place::Role(role) => writeln!(f, "role {role}")?,
+            KeyPurpose::Role(role) => writeln!(f, "role {role}")?,
         }
         writeln!(f, "vkey {}", self.key)?;
         if let Some(replaces) = &self.replaces {

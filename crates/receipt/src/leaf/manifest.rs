@@ -27,14 +27,14 @@ pub struct Manifest {
     /// SHA-256 of the text of the version before; absent in version 1.
     pub previous: Option<Hash>,
     /// Whether the version waits for an `activate`.
-    pub effect: VersionStart,
+    pub takes_effect: VersionStart,
     /// Whether this is the real election or a rehearsal.
     pub kind: ElectionKind,
     pub origin: Origin,
     /// The log that this one continues, if a majority of its nodes was lost.
     pub recovered: Option<RecoveredPrefix>,
     /// Versions of the old log that were missing in its backup, by the hash of their texts.
-    pub lost: Vec<Hash>,
+    pub lost_versions: Vec<Hash>,
     /// The keys that may sign the next version.
     pub authority: Authority,
     /// Keys of people, ascending by role and key.
@@ -168,7 +168,7 @@ pub enum NotEndorsed {
         got: u64,
     },
     #[error("`{name}` is not a key of the authority")]
-    Stranger { name: KeyName },
+    UnknownKey { name: KeyName },
     #[error("the signature of `{name}` does not verify")]
     BadSignature { name: KeyName },
 }
@@ -256,12 +256,15 @@ impl Manifest {
     ///
     /// Every line must be of an authority key and must verify. One more line that does not verify refuses the
     /// note, because the same text can be signed again.
-    pub fn endorses(&self, note: &SignedNote) -> Result<(), NotEndorsed> {
+    pub fn check_endorsement(&self, note: &SignedNote) -> Result<(), NotEndorsed> {
         let mut signers = BTreeSet::new();
         for line in note.signatures() {
             let name = line.name.clone();
-            let Some(key) = self.keys_of(Role::Authority).find(|key| key.claims(line)) else {
-                return Err(NotEndorsed::Stranger { name });
+            let Some(key) = self
+                .keys_of(Role::Authority)
+                .find(|key| key.is_claimed_by(line))
+            else {
+                return Err(NotEndorsed::UnknownKey { name });
             };
             if !key.verifies(note.text(), line) {
                 return Err(NotEndorsed::BadSignature { name });

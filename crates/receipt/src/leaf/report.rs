@@ -7,7 +7,7 @@ use tlog::LeafHash;
 
 use super::field::{Field, fields};
 use super::figures::{AttestedFigures, Channel, Figures};
-use super::header::{Answered, Header, StatedReason};
+use super::header::{Header, StatedReason, YesNo};
 use crate::code::VoucherCode;
 use crate::lines::{self, Lines};
 
@@ -102,14 +102,14 @@ fields!(Attest: unit, channel, figures);
 /// reason <text>
 /// ```
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub struct CountAgain {
+pub struct NewCount {
     /// The election, the note's id and its time.
     pub header: Header,
     pub unit: UnitId,
     pub figures: Figures,
     /// Whether these figures become the unit's.
-    pub adopt: Answered,
+    pub adopt: YesNo,
     pub reason: StatedReason,
 }
 
-fields!(CountAgain: unit, figures, adopt, reason);
+fields!(NewCount: unit, figures, adopt, reason);

@@ -9,7 +9,7 @@ use tlog::LeafHash;
 
 use super::field::{Field, fields};
 use super::figures;
-use super::header::{Answered, Header, StatedReason};
+use super::header::{Header, StatedReason, YesNo};
 use crate::lines::Lines;
 
 const MAX_FINDINGS: usize = 256;
@@ -199,8 +199,9 @@ fields!(Dispute: unit, of, cells, reason);
 pub struct Answer {
     /// The election, the note's id and its time.
     pub header: Header,
+    /// The dispute that it answers.
     pub to: LeafHash,
-    pub upheld: Answered,
+    pub upheld: YesNo,
     pub reason: StatedReason,
 }
 

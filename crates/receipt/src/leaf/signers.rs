@@ -5,7 +5,7 @@
 
 use caucus::{Slot, UnitId};
 
-use super::{Leaf, Place, Role};
+use super::{KeyPurpose, Leaf, Role};
 
 /// The signatures that a leaf must have.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -17,46 +17,46 @@ pub enum Signers {
     /// One operator, or the unit's secretary.
     OperatorOrSecretary,
     /// At least `count` different keys of one role.
-    Of { role: Role, count: usize },
+    Role { role: Role, count: usize },
     /// No signature: the leaf is derived.
     Nobody,
 }
 
 impl Signers {
     /// Whether a key of this place may sign a leaf about this unit.
-    pub fn allows(&self, unit: Option<&UnitId>, place: &Place) -> bool {
-        match (self, place) {
-            (Self::Authority, Place::Role(role)) => *role == Role::Authority,
-            (Self::Of { role: wanted, .. }, Place::Role(role)) => role == wanted,
-            (Self::OperatorOrSecretary, Place::Role(role)) => *role == Role::Operator,
-            (Self::OperatorOrSecretary, Place::Slot { unit: owner, slot }) => {
+    pub fn allows(&self, unit: Option<&UnitId>, purpose: &KeyPurpose) -> bool {
+        match (self, purpose) {
+            (Self::Authority, KeyPurpose::Role(role)) => *role == Role::Authority,
+            (Self::Role { role: wanted, .. }, KeyPurpose::Role(role)) => role == wanted,
+            (Self::OperatorOrSecretary, KeyPurpose::Role(role)) => *role == Role::Operator,
+            (Self::OperatorOrSecretary, KeyPurpose::Slot { unit: owner, slot }) => {
                 unit == Some(owner) && *slot == Slot::S
             }
-            (Self::Chair, Place::Slot { unit: owner, slot }) => {
+            (Self::Chair, KeyPurpose::Slot { unit: owner, slot }) => {
                 unit == Some(owner) && matches!(slot, Slot::A | Slot::B)
             }
-            (Self::Chair, Place::Role(_))
-            | (Self::Authority | Self::Of { .. }, Place::Slot { .. })
-            | (Self::Nobody, Place::Slot { .. } | Place::Role(_)) => false,
+            (Self::Chair, KeyPurpose::Role(_))
+            | (Self::Authority | Self::Role { .. }, KeyPurpose::Slot { .. })
+            | (Self::Nobody, KeyPurpose::Slot { .. } | KeyPurpose::Role(_)) => false,
         }
     }
 
     /// The minimum number of different keys that must sign. For the authority the manifest sets it; it is at
     /// least 1.
-    pub const fn least(&self) -> usize {
+    pub const fn min_keys(&self) -> usize {
         match self {
             Self::Authority | Self::Chair | Self::OperatorOrSecretary => 1,
-            Self::Of { count, .. } => *count,
+            Self::Role { count, .. } => *count,
             Self::Nobody => 0,
         }
     }
 
     /// The maximum number of keys that may sign. A chair's report has one signature, and so has a second
     /// record.
-    pub const fn most(&self) -> usize {
+    pub const fn max_keys(&self) -> usize {
         match self {
             Self::Chair | Self::OperatorOrSecretary => 1,
-            Self::Authority | Self::Of { .. } => usize::MAX,
+            Self::Authority | Self::Role { .. } => usize::MAX,
             Self::Nobody => 0,
         }
     }
@@ -64,7 +64,7 @@ impl Signers {
 
 impl Leaf {
     pub fn signers(&self) -> Signers {
-        let keys = |role, count| Signers::Of { role, count };
+        let keys = |role, count| Signers::Role { role, count };
         match self {
             Self::Manifest(_) | Self::Amend(_) => Signers::Authority,
             Self::Activate(_) => keys(Role::Admin, 2),

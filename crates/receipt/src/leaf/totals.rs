@@ -30,7 +30,7 @@ pub struct DerivedTotals {
     /// SHA-256 of the text of manifest version 1.
     pub genesis: Hash,
     /// The publish, hold or close that these totals follow.
-    pub of: LeafIndex,
+    pub after_leaf: LeafIndex,
     /// One row a group, ascending, then in a count that of the room.
     pub rows: Vec<TotalsRow>,
     /// SHA-256 of the results file.
@@ -124,7 +124,7 @@ impl DerivedTotals {
                 ElectionId::parse(text).ok()
             })?,
             genesis: lines.value("genesis", "<hash>", lines::parse_hash)?,
-            of: lines.value("of", "<leaf index>", |text| {
+            after_leaf: lines.value("of", "<leaf index>", |text| {
                 parse_number(text).map(LeafIndex::new)
             })?,
             rows: lines.sorted_list("row", ROW_SHAPE, usize::MAX, TotalsRow::parse)?,
@@ -135,7 +135,7 @@ impl DerivedTotals {
     pub(super) fn write(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         writeln!(f, "election {}", self.election)?;
         writeln!(f, "genesis {}", b64::encode_hash(&self.genesis))?;
-        writeln!(f, "of {}", self.of)?;
+        writeln!(f, "of {}", self.after_leaf)?;
         for row in &self.rows {
             writeln!(f, "row {row}")?;
         }
@@ -145,6 +145,6 @@ impl DerivedTotals {
 
 impl From<&caucus::Score> for SdeText {
     fn from(sde: &caucus::Score) -> Self {
-        Self(sde.exact())
+        Self(sde.fraction_text())
     }
 }

@@ -33,7 +33,7 @@ impl Vouchers {
     pub const MAX: u8 = 16;
 
     /// Whether a note with these bytes is of this kind.
-    pub fn begins(note: &[u8]) -> bool {
+    pub fn has_heading(note: &[u8]) -> bool {
         note.starts_with(b"precinct-tally/vouchers/v1\n")
     }
 }

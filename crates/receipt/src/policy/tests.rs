@@ -26,7 +26,7 @@ fn vkey(number: u8) -> VerifierKey {
 }
 
 /// Five witnesses; 2 of the first three and any of the last two.
-fn nested() -> String {
+fn nested_policy() -> String {
     let witnesses = [1, 2, 3, 4, 5]
         .map(|n| format!("witness W{n} {}\n", vkey(n)))
         .concat();
@@ -43,7 +43,7 @@ fn has_quorum(policy: &str, signed_by: &[&str]) -> bool {
 
 #[test]
 fn groups_of_groups_are_counted() {
-    let policy = nested();
+    let policy = nested_policy();
     for (signed_by, enough) in [
         (&["W1", "W2", "W4"][..], true),
         (&["W2", "W3", "W5"], true),
@@ -59,27 +59,27 @@ fn groups_of_groups_are_counted() {
 
 #[test]
 fn all_any_none_and_a_single_witness() {
-    let two = format!("witness A {}\nwitness B {}\n", vkey(1), vkey(2));
-    assert!(has_quorum(&format!("{two}quorum none\n"), &[]));
-    assert!(has_quorum(&format!("{two}quorum A\n"), &["A"]));
-    assert!(!has_quorum(&format!("{two}quorum A\n"), &["B"]));
+    let witnesses = format!("witness A {}\nwitness B {}\n", vkey(1), vkey(2));
+    assert!(has_quorum(&format!("{witnesses}quorum none\n"), &[]));
+    assert!(has_quorum(&format!("{witnesses}quorum A\n"), &["A"]));
+    assert!(!has_quorum(&format!("{witnesses}quorum A\n"), &["B"]));
     assert!(has_quorum(
-        &format!("{two}group g any A B\nquorum g\n"),
+        &format!("{witnesses}group g any A B\nquorum g\n"),
         &["B"]
     ));
     assert!(!has_quorum(
-        &format!("{two}group g all A B\nquorum g\n"),
+        &format!("{witnesses}group g all A B\nquorum g\n"),
         &["B"]
     ));
     assert!(has_quorum(
-        &format!("{two}group g all A B\nquorum g\n"),
+        &format!("{witnesses}group g all A B\nquorum g\n"),
         &["A", "B"]
     ));
 }
 
 #[test]
 fn a_policy_is_written_as_it_is_read() {
-    let text = nested();
+    let text = nested_policy();
     assert_eq!(Policy::parse(&text).unwrap().to_string(), text);
     let with_urls = text.replacen(
         &format!("W1 {}", vkey(1)),
@@ -101,7 +101,7 @@ fn a_policy_is_written_as_it_is_read() {
 
 #[test]
 fn policy_refuses_forms_that_the_specification_forbids() {
-    let text = nested();
+    let text = nested_policy();
     let log_line = format!("log {}\n", log().verifier());
     let same_key = CosignerKey::from_seed(name("other.example"), [11; 32]);
     for (from, to) in [
@@ -139,7 +139,7 @@ fn policy_refuses_forms_that_the_specification_forbids() {
 
 #[test]
 fn a_complaint_names_its_line() {
-    let broken = nested().replacen("group Y any", "group Y 3", 1);
+    let broken = nested_policy().replacen("group Y any", "group Y 3", 1);
     assert_eq!(Policy::parse(&broken).unwrap_err().line, 8);
 }
 
@@ -161,15 +161,15 @@ fn signed(witnesses: &[u8]) -> SignedCheckpoint {
 
 /// Checks that [`Policy::satisfied`] and [`Policy::evaluate`] agree, and returns the result.
 fn satisfied(policy: &Policy, signed: &SignedCheckpoint) -> bool {
-    let in_full = policy.evaluate(signed);
+    let evaluation = policy.evaluate(signed);
     let satisfied = policy.satisfied(signed);
-    assert_eq!(satisfied, in_full.met && in_full.failing.is_empty());
+    assert_eq!(satisfied, evaluation.met && evaluation.failing.is_empty());
     satisfied
 }
 
 #[test]
 fn signatures_are_verified_before_they_count() {
-    let policy = Policy::parse(&nested()).unwrap();
+    let policy = Policy::parse(&nested_policy()).unwrap();
     assert!(satisfied(&policy, &signed(&[1, 2, 4])));
     assert!(!satisfied(&policy, &signed(&[1, 4])));
     let evaluation = policy.evaluate(&signed(&[1, 2, 4, 9]));
@@ -193,7 +193,7 @@ fn signatures_are_verified_before_they_count() {
 
 #[test]
 fn a_checkpoint_without_the_logs_own_line_does_not_count() {
-    let policy = Policy::parse(&nested()).unwrap();
+    let policy = Policy::parse(&nested_policy()).unwrap();
     let checkpoint = checkpoint();
     let stranger = SignerKey::from_seed(name("log.example"), [99; 32]).sign(&checkpoint.text());
     let signed = [1, 2, 4].iter().fold(
@@ -208,7 +208,7 @@ fn a_checkpoint_without_the_logs_own_line_does_not_count() {
 /// A log's key counts only for the origin that it is named after.
 #[test]
 fn a_log_key_counts_for_its_own_origin_only() {
-    let policy = Policy::parse(&nested()).unwrap();
+    let policy = Policy::parse(&nested_policy()).unwrap();
     let other = Checkpoint {
         origin: Origin::parse("other.example").unwrap(),
         ..checkpoint()

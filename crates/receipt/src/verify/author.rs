@@ -15,7 +15,7 @@ use super::ReceiptParts;
 use super::check::{Check, CheckName, CheckResult, Reason};
 use super::entry::ParsedEntry;
 use crate::election::{Election, Version};
-use crate::leaf::{Leaf, Place, Role, Signers};
+use crate::leaf::{KeyPurpose, Leaf, Role, Signers};
 
 /// Who signed a report, as far as the bundle shows.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -31,7 +31,7 @@ pub enum Author {
 pub struct Signatory {
     pub name: KeyName,
     /// A unit's slot, or a role of headquarters.
-    pub place: Place,
+    pub purpose: KeyPurpose,
 }
 
 pub(super) fn check_author(
@@ -65,7 +65,7 @@ pub(super) fn check_author(
     };
     let check = match &author {
         Author::Known(people) => {
-            let people = people.iter().map(|person| describe(&person.place));
+            let people = people.iter().map(|person| describe(&person.purpose));
             let people: Vec<_> = people.collect();
             Check::passed(name, format!("Signed by {}.", people.join(" and ")))
         }
@@ -93,7 +93,7 @@ fn identify_author(
 ) -> Result<Author, Reason> {
     let rule = leaf.signers();
     let got = note.signatures().len();
-    if !(rule.least()..=rule.most()).contains(&got) {
+    if !(rule.min_keys()..=rule.max_keys()).contains(&got) {
         return Err(Reason::WrongCount { got });
     }
     // A manifest is signed by the authority of the version before it, even if that version is not in force.
@@ -109,17 +109,17 @@ fn identify_author(
     let mut unknown_key = None;
     for line in note.signatures() {
         let name = line.name.clone();
-        let Some((place, key)) = find_key(version, line) else {
+        let Some((purpose, key)) = find_key(version, line) else {
             unknown_key.get_or_insert(name);
             continue;
         };
-        if !rule.allows(leaf.unit(), &place) {
+        if !rule.allows(leaf.unit(), &purpose) {
             return Err(Reason::WrongSigner { name });
         }
         if !key.verifies(note.text(), line) {
             return Err(Reason::BadSignature { name });
         }
-        people.push(Signatory { name, place });
+        people.push(Signatory { name, purpose });
     }
     if let Some(name) = unknown_key {
         return Ok(Author::NotKnown { name: Some(name) });
@@ -133,11 +133,14 @@ fn identify_author(
 }
 
 /// The key that a line claims, if this version's manifest or roll has it.
-fn find_key(version: &Version, line: &SignatureLine) -> Option<(Place, VerifierKey)> {
+fn find_key(version: &Version, line: &SignatureLine) -> Option<(KeyPurpose, VerifierKey)> {
     let manifest = version.manifest();
-    let person = manifest.keys.iter().find(|person| person.key.claims(line));
+    let person = manifest
+        .keys
+        .iter()
+        .find(|person| person.key.is_claimed_by(line));
     if let Some(person) = person {
-        return Some((Place::Role(person.role), person.key.clone()));
+        return Some((KeyPurpose::Role(person.role), person.key.clone()));
     }
     let election_id = manifest.header.election.as_str();
     let rest = line.name.as_str().strip_prefix(election_id)?;
@@ -146,24 +149,24 @@ fn find_key(version: &Version, line: &SignatureLine) -> Option<(Place, VerifierK
     let slot = Slot::parse(slot)?;
     let key = version
         .chair_key(&unit, slot)
-        .filter(|key| key.claims(line))?;
-    Some((Place::Slot { unit, slot }, key))
+        .filter(|key| key.is_claimed_by(line))?;
+    Some((KeyPurpose::Slot { unit, slot }, key))
 }
 
-fn describe(place: &Place) -> String {
-    match place {
-        Place::Slot { unit, slot } => match slot {
+fn describe(purpose: &KeyPurpose) -> String {
+    match purpose {
+        KeyPurpose::Slot { unit, slot } => match slot {
             Slot::A => format!("the chair of unit {unit}"),
             Slot::B => format!("the chair of unit {unit}, with the sealed spare key"),
             Slot::S => format!("the secretary of unit {unit}"),
         },
-        Place::Role(Role::Admin) => "an administrator".into(),
-        Place::Role(Role::Authority) => "the election's authority".into(),
-        Place::Role(Role::Observer) => "an observer".into(),
-        Place::Role(Role::Operator) => "an operator".into(),
-        Place::Role(Role::Publisher) => "a publisher".into(),
-        Place::Role(Role::Reader) => "a reader".into(),
-        Place::Role(Role::Registrar) => "a registrar".into(),
-        Place::Role(Role::Reviewer) => "a reviewer".into(),
+        KeyPurpose::Role(Role::Admin) => "an administrator".into(),
+        KeyPurpose::Role(Role::Authority) => "the election's authority".into(),
+        KeyPurpose::Role(Role::Observer) => "an observer".into(),
+        KeyPurpose::Role(Role::Operator) => "an operator".into(),
+        KeyPurpose::Role(Role::Publisher) => "a publisher".into(),
+        KeyPurpose::Role(Role::Reader) => "a reader".into(),
+        KeyPurpose::Role(Role::Registrar) => "a registrar".into(),
+        KeyPurpose::Role(Role::Reviewer) => "a reviewer".into(),
     }
 }

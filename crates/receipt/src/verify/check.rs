@@ -9,7 +9,7 @@ caucus::words! {
     /// The checks, in the order in which they are made.
     pub CheckName {
         /// The leaf's index is within the tree.
-        Place "place",
+        Index "place",
         /// The log is the election's.
         Origin "origin",
         /// A node signed for the log.

@@ -8,7 +8,7 @@ use alloc::vec::Vec;
 use tlog::{KeyName, SignatureLine, SignedCheckpoint, VerifierKey};
 
 use super::check::{Check, CheckName, Reason};
-use super::receipt::{Cosigner, CosignerPlace, ReceiptLevel};
+use super::receipt::{Cosigner, CosignerKind, ReceiptLevel};
 use crate::election::{Election, Version};
 use crate::leaf::manifest::NodeLine;
 
@@ -51,7 +51,7 @@ pub(super) fn check_lines(
     checker.ignored.extend(uncounted);
     checker
         .signers
-        .sort_by(|a, b| (a.place, &a.id).cmp(&(b.place, &b.id)));
+        .sort_by(|a, b| (a.kind, &a.id).cmp(&(b.kind, &b.id)));
     let ids: BTreeSet<&str> = checker.signers.iter().map(|it| it.id.as_str()).collect();
     let is_final = version
         .final_policy()
@@ -97,8 +97,13 @@ impl LineChecker {
     ) {
         let manifest = version.manifest();
         let checkpoint = signed.checkpoint();
-        if let Some(node) = manifest.nodes.iter().find(|node| node.log.claims(line)) {
-            if node.log.verifies(&checkpoint.text(), line) && !signed.repeats(&node.log) {
+        if let Some(node) = manifest
+            .nodes
+            .iter()
+            .find(|node| node.log.is_claimed_by(line))
+        {
+            if node.log.verifies(&checkpoint.text(), line) && !signed.has_second_line_of(&node.log)
+            {
                 self.log_signers.push(match manifest.log_key() {
                     Some(_) => "with the log's own key".to_string(),
                     None => format!("by node {}", node.id),
@@ -111,16 +116,19 @@ impl LineChecker {
         let nodes = manifest
             .nodes
             .iter()
-            .map(|node| (&node.cosigner, &node.id, CosignerPlace::Node(node.ordinal)));
+            .map(|node| (&node.cosigner, &node.id, CosignerKind::Node(node.ordinal)));
         let witnesses = manifest
             .witnesses
             .iter()
-            .map(|witness| (&witness.key, &witness.id, CosignerPlace::Witness));
-        match nodes.chain(witnesses).find(|(key, _, _)| key.claims(line)) {
-            Some((key, id, place)) => match key.verify_cosignature(checkpoint, line) {
-                Some(time) if !signed.repeats(key) => self.signers.push(Cosigner {
+            .map(|witness| (&witness.key, &witness.id, CosignerKind::Witness));
+        match nodes
+            .chain(witnesses)
+            .find(|(key, _, _)| key.is_claimed_by(line))
+        {
+            Some((key, id, kind)) => match key.verify_cosignature(checkpoint, line) {
+                Some(time) if !signed.has_second_line_of(key) => self.signers.push(Cosigner {
                     id: id.clone(),
-                    place,
+                    kind,
                     time,
                 }),
                 Some(_) | None => self.bad_cosigner = Some(line.name.clone()),
@@ -140,7 +148,7 @@ impl LineChecker {
         let checkpoint = signed.checkpoint();
         let manifest_version = version.manifest().version;
         if let Some((key, is_node)) = find_in_any_version(election, line) {
-            if !key.signs_checkpoint(checkpoint, line) || signed.repeats(key) {
+            if !key.signs_checkpoint(checkpoint, line) || signed.has_second_line_of(key) {
                 self.bad_cosigner = Some(line.name.clone());
                 return;
             }
@@ -186,12 +194,12 @@ impl LineChecker {
             let sentence = format!("The cosignature of `{key}` is not valid.");
             return Check::failed(name, Reason::BadLine { name: key.clone() }, sentence);
         }
-        let names_where = |wanted: fn(CosignerPlace) -> bool| -> Vec<&str> {
-            let signers = self.signers.iter().filter(|signer| wanted(signer.place));
+        let names_where = |wanted: fn(CosignerKind) -> bool| -> Vec<&str> {
+            let signers = self.signers.iter().filter(|signer| wanted(signer.kind));
             signers.map(|signer| signer.id.as_str()).collect()
         };
-        let nodes = names_where(|place| place != CosignerPlace::Witness);
-        let witnesses = names_where(|place| place == CosignerPlace::Witness);
+        let nodes = names_where(|kind| kind != CosignerKind::Witness);
+        let witnesses = names_where(|kind| kind == CosignerKind::Witness);
         let got = nodes.len();
         let total = version.manifest().nodes.len();
         let need = version.manifest().receipt_quorum();
@@ -220,7 +228,7 @@ fn find_in_any_version<'e>(
     election: &'e Election,
     line: &SignatureLine,
 ) -> Option<(&'e VerifierKey, bool)> {
-    let claims = |key: &&VerifierKey| key.claims(line);
+    let claims = |key: &&VerifierKey| key.is_claimed_by(line);
     election.versions().iter().find_map(|version| {
         let manifest = version.manifest();
         let keys = |node: &'e NodeLine| [&node.log, &node.cosigner];

@@ -44,7 +44,7 @@ pub(super) fn read(entry: Option<&[u8]>, election: &Election) -> ParsedEntry {
             return unparsed(Check::failed(name, reason, sentence));
         }
     };
-    if !leaf.is_of(election.id(), election.genesis()) {
+    if !leaf.is_of_election(election.id(), election.genesis()) {
         let sentence = format!(
             "The report is of another election, or of a rehearsal: it does not carry the fingerprint of {}.",
             election.id()

@@ -32,7 +32,7 @@ pub struct Receipt {
     pub(super) level: ReceiptLevel,
     pub(super) signers: Vec<Cosigner>,
     pub(super) author: Author,
-    pub(super) manifest: u64,
+    pub(super) manifest_version: u64,
     pub(super) lost: Option<RecoveredPrefix>,
 }
 
@@ -46,7 +46,7 @@ pub struct UnreadLeaf {
     /// Nodes by ordinal, then witnesses, each once.
     pub signers: Vec<Cosigner>,
     /// The manifest version whose keys and quorum were used.
-    pub manifest: u64,
+    pub manifest_version: u64,
     /// The recovery that continued the log without this leaf, if there was one.
     pub lost: Option<RecoveredPrefix>,
 }
@@ -56,14 +56,14 @@ pub struct UnreadLeaf {
 pub struct Cosigner {
     pub id: NodeId,
     /// Node or outside witness.
-    pub place: CosignerPlace,
+    pub kind: CosignerKind,
     /// When it signed, by its own clock.
     pub time: UnixSeconds,
 }
 
 /// Node or outside witness.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-pub enum CosignerPlace {
+pub enum CosignerKind {
     /// A node of the election, by its ordinal.
     Node(u64),
     Witness,
@@ -112,8 +112,8 @@ impl Receipt {
     }
 
     /// The manifest version whose keys and quorum were used.
-    pub const fn manifest(&self) -> u64 {
-        self.manifest
+    pub const fn manifest_version(&self) -> u64 {
+        self.manifest_version
     }
 
     /// The recovery that continued this receipt's log without its leaf, if there was one. Then this receipt
@@ -123,7 +123,7 @@ impl Receipt {
     }
 
     /// The time of the earliest cosignature. The report was in the log by then.
-    pub fn earliest(&self) -> Option<UnixSeconds> {
+    pub fn first_cosigned_at(&self) -> Option<UnixSeconds> {
         self.signers.iter().map(|signer| signer.time).min()
     }
 
@@ -148,7 +148,7 @@ impl Receipt {
             level_suffix(self.level),
             self.index(),
             count_nodes(&self.signers),
-            self.manifest,
+            self.manifest_version,
             lost_notice(self.lost.as_ref()),
         )
     }
@@ -162,7 +162,7 @@ impl UnreadLeaf {
             ShortCode::of_leaf(&self.leaf),
             self.index,
             count_nodes(&self.signers),
-            self.manifest,
+            self.manifest_version,
             lost_notice(self.lost.as_ref()),
         )
     }
@@ -178,7 +178,7 @@ fn level_suffix(level: ReceiptLevel) -> &'static str {
 fn count_nodes(signers: &[Cosigner]) -> String {
     let nodes = signers
         .iter()
-        .filter(|signer| signer.place != CosignerPlace::Witness);
+        .filter(|signer| signer.kind != CosignerKind::Witness);
     caucus::counted(nodes.count(), "node")
 }
 

@@ -27,7 +27,7 @@ pub enum Verdict {
     ///
     /// It is also the verdict if the program is out of date: see [`Verification::needs_newer_program`]. Released
     /// programs match every variant of this enum, so it cannot gain one.
-    NeedsNewerBundle { manifest: u64 },
+    NeedsNewerBundle { manifest_version: u64 },
     /// Not a receipt of this election.
     Invalid(Reason),
 }
@@ -70,7 +70,7 @@ impl Verification {
             Verdict::NeedsNewerBundle { .. } if self.needs_newer_program() => {
                 "CANNOT TELL: the nodes have signed this entry, but this program does not know its kind. Update this program and check again. If it is the newest release, do not trust the entry.".into()
             }
-            Verdict::NeedsNewerBundle { manifest } => format!(
+            Verdict::NeedsNewerBundle { manifest_version: manifest } => format!(
                 "CANNOT TELL: nodes signed that manifest {manifest} does not name. Fetch the newer election bundle and check again."
             ),
             Verdict::Invalid(reason) => format!("NOT A RECEIPT: {reason}."),

@@ -5,21 +5,27 @@ use receipt::{Bundle, Election, Fingerprint, RecoveredPrefix};
 use tlog::{Origin, TreeSize, sha256};
 
 use crate::fixture::{
-    Log, ORIGIN, bundle, genesis, manifest, next, node_line, person, sign, signed, with_policies,
+    Log, ORIGIN, bundle, genesis, manifest, next_version, node_line, person, sign, sign_checkpoint,
+    with_policies,
 };
-use crate::samples::own;
+use crate::samples::sample_header;
 
 fn text(edits: &str) -> String {
-    format!("precinct-tally/amend/v1\n{}{edits}reason misspelt\n", own())
+    format!(
+        "precinct-tally/amend/v1\n{}{edits}reason misspelt\n",
+        sample_header()
+    )
 }
 
 /// The name of P-1 in a bundle with the receipts of two amendments, which these people signed and these nodes cosigned.
-fn name_after(mut bundle: Bundle, role: Role, people: u8, nodes: &[&str]) -> String {
-    let keys: Vec<_> = (1..=people).map(|number| person(role, number)).collect();
-    let mut log = Log::with(sign(&text("edit unit P-1 Chapel\n"), &keys).bytes(), 2);
+fn name_after(mut bundle: Bundle, role: Role, signer_count: u8, nodes: &[&str]) -> String {
+    let keys: Vec<_> = (1..=signer_count)
+        .map(|number| person(role, number))
+        .collect();
+    let mut log = Log::with_entry(sign(&text("edit unit P-1 Chapel\n"), &keys).bytes(), 2);
     log.push(sign(&text("edit unit P-1 Pe%C3%B1a\n"), &keys).bytes());
     let receipts = [2, 1].map(|index| {
-        log.receipt(index, signed(&log.checkpoint(ORIGIN), nodes))
+        log.receipt(index, sign_checkpoint(&log.checkpoint(ORIGIN), nodes))
             .to_bytes()
     });
     bundle.files.extend(Bundle::from_files(receipts).files);
@@ -30,14 +36,14 @@ fn name_after(mut bundle: Bundle, role: Role, people: u8, nodes: &[&str]) -> Str
 
 #[test]
 fn open_applies_only_amendments_that_the_authority_signed_and_the_nodes_recorded() {
-    for (role, people, nodes, expected) in [
+    for (role, signer_count, nodes, expected) in [
         (Role::Authority, 2, &["n1", "n2"][..], "Peña"),
         (Role::Authority, 1, &["n1", "n2"], "First church"),
         (Role::Authority, 2, &["n1"], "First church"),
         (Role::Registrar, 2, &["n1", "n2"], "First church"),
     ] {
-        let name = name_after(bundle(&[(&manifest(), None)]), role, people, nodes);
-        assert_eq!(name, expected, "{people} {role} {nodes:?}");
+        let name = name_after(bundle(&[(&manifest(), None)]), role, signer_count, nodes);
+        assert_eq!(name, expected, "{signer_count} {role} {nodes:?}");
     }
 }
 
@@ -45,7 +51,7 @@ fn open_applies_only_amendments_that_the_authority_signed_and_the_nodes_recorded
 fn open_leaves_out_an_amendment_that_a_recovery_lost() {
     let first = manifest();
     let origin = format!("{ORIGIN}/r2");
-    let mut second = next(&first);
+    let mut second = next_version(&first);
     second.origin = Origin::parse(&origin).unwrap();
     second.nodes = vec![node_line(&origin, 11, "r11")];
     second.spares.clear();

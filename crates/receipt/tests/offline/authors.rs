@@ -4,36 +4,36 @@ use receipt::leaf::{Channel, Role, Submission};
 use receipt::{Author, CheckName, CheckResult, Leaf, Reason, Verdict};
 use tlog::{SignedNote, sha256};
 
-use crate::fixture::{Log, ORIGIN, chair, election, person, sign, signed, submission};
+use crate::fixture::{Log, ORIGIN, chair, election, person, sign, sign_checkpoint, submission};
 
 /// The verdict on leaf 1 of a log with two nodes' cosignatures.
-fn verdict_of(entry: &[u8]) -> receipt::Verification {
-    let log = Log::with(entry, 5);
-    log.receipt(1, signed(&log.checkpoint(ORIGIN), &["n1", "n2"]))
+fn verify_entry(entry: &[u8]) -> receipt::Verification {
+    let log = Log::with_entry(entry, 5);
+    log.receipt(1, sign_checkpoint(&log.checkpoint(ORIGIN), &["n1", "n2"]))
         .verify(&election())
 }
 
-fn verdict_of_text(leaf: Submission, signers: &[tlog::SignerKey]) -> receipt::Verification {
-    verdict_of(sign(&Leaf::from(leaf).text(), signers).bytes())
+fn verify_report(leaf: Submission, signers: &[tlog::SignerKey]) -> receipt::Verification {
+    verify_entry(sign(&Leaf::from(leaf).text(), signers).bytes())
 }
 
 #[test]
 fn a_report_of_another_election_is_none_of_ours() {
     let mut other = submission("P-1");
     other.header.genesis = Some(sha256(b"rehearsal"));
-    let verification = verdict_of_text(other, &[chair("P-1", "a")]);
+    let verification = verify_report(other, &[chair("P-1", "a")]);
     assert_eq!(
         verification.verdict,
         Verdict::Invalid(Reason::WrongElection)
     );
     let mut other = submission("P-1");
     other.header.election = caucus::ElectionId::parse("another").unwrap();
-    let verification = verdict_of_text(other, &[chair("P-1", "a")]);
+    let verification = verify_report(other, &[chair("P-1", "a")]);
     assert_eq!(
         verification.verdict,
         Verdict::Invalid(Reason::WrongElection)
     );
-    let verification = verdict_of(b"not a leaf");
+    let verification = verify_entry(b"not a leaf");
     assert!(matches!(
         verification.verdict,
         Verdict::Invalid(Reason::MalformedEntry(_))
@@ -42,7 +42,7 @@ fn a_report_of_another_election_is_none_of_ours() {
 
 #[test]
 fn a_report_is_signed_by_its_own_chair() {
-    let wrong = |verification: receipt::Verification| {
+    let assert_wrong_signer = |verification: receipt::Verification| {
         assert!(
             matches!(
                 verification.verdict,
@@ -52,14 +52,14 @@ fn a_report_is_signed_by_its_own_chair() {
             verification.summary()
         );
     };
-    wrong(verdict_of_text(submission("P-1"), &[chair("P-2", "a")]));
-    wrong(verdict_of_text(submission("P-1"), &[chair("P-1", "s")]));
-    wrong(verdict_of_text(
+    assert_wrong_signer(verify_report(submission("P-1"), &[chair("P-2", "a")]));
+    assert_wrong_signer(verify_report(submission("P-1"), &[chair("P-1", "s")]));
+    assert_wrong_signer(verify_report(
         submission("P-1"),
         &[person(Role::Operator, 1)],
     ));
     let two = [chair("P-1", "a"), chair("P-1", "b")];
-    let verification = verdict_of_text(submission("P-1"), &two);
+    let verification = verify_report(submission("P-1"), &two);
     assert_eq!(
         verification.verdict,
         Verdict::Invalid(Reason::WrongCount { got: 2 })
@@ -70,14 +70,14 @@ fn a_report_is_signed_by_its_own_chair() {
     };
     let operators = [person(Role::Operator, 1), person(Role::Operator, 2)];
     assert!(
-        verdict_of_text(by_paper.clone(), &operators)
+        verify_report(by_paper.clone(), &operators)
             .receipt()
             .is_some()
     );
     let one = [person(Role::Operator, 1)];
-    assert!(verdict_of_text(by_paper, &one).receipt().is_none());
+    assert!(verify_report(by_paper, &one).receipt().is_none());
     assert!(
-        verdict_of_text(submission("P-1"), &[chair("P-1", "b")])
+        verify_report(submission("P-1"), &[chair("P-1", "b")])
             .receipt()
             .is_some()
     );
@@ -88,7 +88,7 @@ fn a_forged_signature_of_a_known_key_is_found_even_if_the_nodes_let_it_pass() {
     let text = Leaf::from(submission("P-1")).text();
     let line = chair("P-1", "a").sign(&Leaf::from(submission("P-2")).text());
     let forged = SignedNote::assemble(&text, vec![line]).unwrap();
-    let verification = verdict_of(forged.bytes());
+    let verification = verify_entry(forged.bytes());
     assert!(matches!(
         verification.verdict,
         Verdict::Invalid(Reason::BadSignature { .. })
@@ -99,7 +99,7 @@ fn a_forged_signature_of_a_known_key_is_found_even_if_the_nodes_let_it_pass() {
 fn a_key_enrolled_on_the_night_is_said_to_be_unknown_not_guessed() {
     let name = chair("P-1", "a").verifier().name().clone();
     let enrolled = tlog::SignerKey::from_seed(name.clone(), [5; 32]);
-    let verification = verdict_of_text(submission("P-1"), &[enrolled]);
+    let verification = verify_report(submission("P-1"), &[enrolled]);
     let author = verification
         .checks
         .iter()
@@ -127,10 +127,10 @@ fn every_type_of_leaf_can_have_a_receipt() {
     for leaf in crate::samples::every_leaf() {
         let text = leaf.text();
         if leaf.kind() == receipt::LeafKind::Totals {
-            assert!(verdict_of(text.as_bytes()).receipt().is_some());
+            assert!(verify_entry(text.as_bytes()).receipt().is_some());
             continue;
         }
-        let verification = verdict_of(sign(&text, &signers_of(leaf)).bytes());
+        let verification = verify_entry(sign(&text, &signers_of(leaf)).bytes());
         assert!(
             verification.receipt().is_some(),
             "{}: {}",
@@ -148,7 +148,7 @@ fn signers_of(leaf: &Leaf) -> Vec<tlog::SignerKey> {
         Signers::Authority => [1, 2].map(|number| person(Role::Authority, number)).into(),
         Signers::Chair => vec![chair(unit, "a")],
         Signers::OperatorOrSecretary => vec![chair(unit, "s")],
-        Signers::Of { role, count } => (1..=u8::try_from(count).unwrap())
+        Signers::Role { role, count } => (1..=u8::try_from(count).unwrap())
             .map(|number| person(role, number))
             .collect(),
         Signers::Nobody => Vec::new(),

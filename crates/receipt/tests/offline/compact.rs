@@ -6,7 +6,7 @@ use receipt::{
 use tlog::{TreeSize, UnixSeconds};
 
 use crate::fixture::{
-    Log, ORIGIN, SIGNED_AT, bundle, election, manifest, receipt, report, signed, witness,
+    Log, ORIGIN, SIGNED_AT, bundle, election, manifest, receipt, report, sign_checkpoint, witness,
 };
 
 /// The largest QR code that a receipt may need, version 25: alphanumeric characters at error
@@ -19,10 +19,10 @@ fn compact() -> CompactReceipt {
 
 /// Three nodes and the outside witness, in a log of `size` leaves.
 fn final_receipt(size: u64) -> UnverifiedReceipt {
-    let log = Log::with(report().bytes(), size);
+    let log = Log::with_entry(report().bytes(), size);
     let checkpoint = log.checkpoint(ORIGIN);
     let line = witness().cosign(&checkpoint, UnixSeconds::new(SIGNED_AT));
-    let signed = signed(&checkpoint, &["n1", "n2", "n3"]).with_line(line);
+    let signed = sign_checkpoint(&checkpoint, &["n1", "n2", "n3"]).with_line(line);
     log.receipt(1, signed)
 }
 
@@ -57,8 +57,8 @@ fn with_its_note_it_is_a_receipt_and_without_it_names_the_leaf() {
     let verification = compact()
         .verify(&election, Some(receipt().entry()))
         .unwrap();
-    let held = verification.receipt().unwrap();
-    assert_eq!(held.to_bytes(), receipt().to_bytes());
+    let verified = verification.receipt().unwrap();
+    assert_eq!(verified.to_bytes(), receipt().to_bytes());
 
     let unread = compact().verify(&election, None).unwrap();
     let Verdict::RecordedUnread(leaf) = &unread.verdict else {
@@ -135,10 +135,10 @@ fn no_flipped_bit_of_the_text_passes() {
 fn a_receipt_of_a_million_leaves_fits_version_25() {
     let election = election();
     let receipt_level = {
-        let log = Log::with(report().bytes(), 1_000_000);
+        let log = Log::with_entry(report().bytes(), 1_000_000);
         let checkpoint = log.checkpoint(ORIGIN);
         assert_eq!(checkpoint.size, TreeSize::new(1_000_000));
-        log.receipt(1, signed(&checkpoint, &["n2", "n3"]))
+        log.receipt(1, sign_checkpoint(&checkpoint, &["n2", "n3"]))
     };
     assert!(receipt_level.to_bytes().len() - report().bytes().len() * 4 / 3 <= 1_843);
     let [low, medium, ..] = VERSION_25;

@@ -8,7 +8,7 @@ use tlog::{Origin, SignedCheckpoint, TreeSize, sha256};
 
 use crate::fixture::{
     Log, ORIGIN, ROSTER, bundle, chair, election, endorse, files, genesis, log_key_of, manifest,
-    next, node_cosignature, node_line, person, roll, sign, signed, with_policies,
+    next_version, node_cosignature, node_line, person, roll, sign, sign_checkpoint, with_policies,
 };
 
 const NEW_ORIGIN: &str = "tally.example/caucus-2028-ia/r2";
@@ -17,7 +17,7 @@ fn open(bundle: &Bundle) -> Result<Election, BundleError> {
     Election::open(bundle, Fingerprint::of(genesis()))
 }
 
-fn does_not_follow(bundle: &Bundle, why: &str) {
+fn assert_does_not_follow(bundle: &Bundle, why: &str) {
     match open(bundle) {
         Err(BundleError::DoesNotFollow { what, .. }) => assert!(what.contains(why), "{what}"),
         other => panic!("expected {why:?}, got {other:?}"),
@@ -25,18 +25,18 @@ fn does_not_follow(bundle: &Bundle, why: &str) {
 }
 
 /// Version 2: node n2 is replaced by the spare n4.
-fn replaced() -> Manifest {
-    let mut second = next(&manifest());
+fn with_n2_replaced() -> Manifest {
+    let mut second = next_version(&manifest());
     let spare = second.spares.pop().unwrap();
     second.nodes.remove(1);
     second.nodes.push(spare);
-    second.effect = VersionStart::OnceActivated;
+    second.takes_effect = VersionStart::OnceActivated;
     with_policies(second)
 }
 
 /// Version 2 on a new log that continues from the first 5 leaves of the old one.
-fn recovered() -> Manifest {
-    let mut second = next(&manifest());
+fn recovery_manifest() -> Manifest {
+    let mut second = next_version(&manifest());
     second.recovered = Some(RecoveredPrefix {
         origin: Origin::parse_election(ORIGIN).unwrap(),
         size: TreeSize::new(5),
@@ -69,12 +69,12 @@ fn a_bundle_opens_with_its_hash_or_its_code() {
 #[test]
 fn the_order_of_files_and_versions_does_not_matter() {
     let first = manifest();
-    let second = replaced();
-    let mut heap: Vec<Vec<u8>> = files(&[&first, &second]).into_values().collect();
-    heap.insert(3, endorse(&second).bytes().to_vec());
-    heap.push(endorse(&first).bytes().to_vec());
-    heap.push(b"a letter that nobody asked for\n".to_vec());
-    let election = open(&Bundle::from_files(heap)).unwrap();
+    let second = with_n2_replaced();
+    let mut unsorted: Vec<Vec<u8>> = files(&[&first, &second]).into_values().collect();
+    unsorted.insert(3, endorse(&second).bytes().to_vec());
+    unsorted.push(endorse(&first).bytes().to_vec());
+    unsorted.push(b"a letter that nobody asked for\n".to_vec());
+    let election = open(&Bundle::from_files(unsorted)).unwrap();
     assert_eq!(election.versions().len(), 2);
     assert_eq!(
         election.latest().manifest().version,
@@ -170,60 +170,66 @@ fn the_policy_files_are_the_quorums_that_follow_from_the_manifest() {
 
 #[test]
 fn without_an_outside_witness_nothing_is_ever_final() {
-    let mut alone = manifest();
-    alone.witnesses.clear();
-    let alone = with_policies(alone);
-    let file = Policy::final_file(&alone);
+    let mut unwitnessed = manifest();
+    unwitnessed.witnesses.clear();
+    let unwitnessed = with_policies(unwitnessed);
+    let file = Policy::final_file(&unwitnessed);
     let policy = Policy::parse(&file).unwrap();
     let quorums = file.lines().filter(|line| line.starts_with("quorum "));
     assert_eq!(quorums.count(), 1, "{file}");
     // Every program that reads the file must refuse: all nodes together are not enough.
-    let nodes = alone.nodes.iter().map(|node| node.id.as_str());
+    let nodes = unwitnessed.nodes.iter().map(|node| node.id.as_str());
     assert!(!policy.quorum_met(&nodes.collect()), "{file}");
     let last_witness = policy.witnesses().last().unwrap();
     assert_eq!(
         last_witness.key.public_bytes(),
         sha256(b"tally/nobody 0").as_bytes()
     );
-    let election =
-        Election::open(&bundle(&[(&alone, None)]), Fingerprint::of(alone.genesis())).unwrap();
+    let election = Election::open(
+        &bundle(&[(&unwitnessed, None)]),
+        Fingerprint::of(unwitnessed.genesis()),
+    )
+    .unwrap();
     assert!(election.latest().final_policy().is_none());
 }
 
 /// Earlier releases wrote a file that ends before its quorum. Manifests refer to it by its hash.
 #[test]
 fn a_final_policy_without_a_quorum_is_still_read_where_no_witness_is_named() {
-    let mut alone = manifest();
-    alone.witnesses.clear();
-    let mut alone = with_policies(alone);
-    let today = Policy::final_file(&alone);
-    let (nodes, _) = today.split_once('#').unwrap();
-    let before = format!("{nodes}# no outside witness is named, so nothing reaches final level\n");
-    alone.final_policy = sha256(before.as_bytes());
-    let mut files = bundle(&[(&alone, None)]);
-    let other = files.files.insert(alone.final_policy, before.into_bytes());
+    let mut unwitnessed = manifest();
+    unwitnessed.witnesses.clear();
+    let mut unwitnessed = with_policies(unwitnessed);
+    let current_file = Policy::final_file(&unwitnessed);
+    let (nodes, _) = current_file.split_once('#').unwrap();
+    let legacy_file =
+        format!("{nodes}# no outside witness is named, so nothing reaches final level\n");
+    unwitnessed.final_policy = sha256(legacy_file.as_bytes());
+    let mut files = bundle(&[(&unwitnessed, None)]);
+    let other = files
+        .files
+        .insert(unwitnessed.final_policy, legacy_file.into_bytes());
     assert_eq!(other, None);
-    let election = Election::open(&files, Fingerprint::of(alone.genesis())).unwrap();
+    let election = Election::open(&files, Fingerprint::of(unwitnessed.genesis())).unwrap();
     assert!(election.latest().final_policy().is_none());
     // A file that is cut off elsewhere is refused.
-    alone.final_policy = sha256(nodes.as_bytes());
-    let mut files = bundle(&[(&alone, None)]);
+    unwitnessed.final_policy = sha256(nodes.as_bytes());
+    let mut files = bundle(&[(&unwitnessed, None)]);
     let cut = nodes.as_bytes().to_vec();
-    files.files.insert(alone.final_policy, cut);
-    assert!(Election::open(&files, Fingerprint::of(alone.genesis())).is_err());
+    files.files.insert(unwitnessed.final_policy, cut);
+    assert!(Election::open(&files, Fingerprint::of(unwitnessed.genesis())).is_err());
 }
 
 #[test]
 fn counts_and_names_in_the_files_are_held_against_the_manifest() {
-    let bad = |opened: Result<Election, BundleError>, file: &str| match opened {
+    let assert_bad_file = |opened: Result<Election, BundleError>, file: &str| match opened {
         Err(BundleError::BadFile { what, .. }) => assert_eq!(what, file),
         other => panic!("{file}: {other:?}"),
     };
-    bad(
+    assert_bad_file(
         open_changed(|manifest| manifest.roster.count = 3, &[]),
         "roster",
     );
-    bad(
+    assert_bad_file(
         open_changed(|manifest| manifest.roll.count = 5, &[]),
         "roll",
     );
@@ -241,18 +247,18 @@ fn counts_and_names_in_the_files_are_held_against_the_manifest() {
     };
     assert!(with_roll(roll()).is_ok());
     // A key under another unit's name; a unit that is not in the roster; one key for two slots.
-    bad(
+    assert_bad_file(
         with_roll(format!("P-1 a {}\n", chair("P-2", "a").verifier())),
         "roll",
     );
-    bad(
+    assert_bad_file(
         with_roll(format!("P-9 a {}\n", chair("P-9", "a").verifier())),
         "roll",
     );
     let [name_a, name_b] = ["a", "b"].map(|slot| chair("P-1", slot).verifier().name().clone());
-    let one = chair("P-1", "a").seed();
-    let [a, b] = [name_a, name_b].map(|name| tlog::SignerKey::from_seed(name, one));
-    bad(
+    let seed = chair("P-1", "a").seed();
+    let [a, b] = [name_a, name_b].map(|name| tlog::SignerKey::from_seed(name, seed));
+    assert_bad_file(
         with_roll(format!("P-1 a {}\nP-1 b {}\n", a.verifier(), b.verifier())),
         "roll",
     );
@@ -263,25 +269,25 @@ fn counts_and_names_in_the_files_are_held_against_the_manifest() {
         |manifest| manifest.roster.hash = sha256(roster.as_bytes()),
         std::slice::from_ref(&roster),
     );
-    bad(opened, "roster");
+    assert_bad_file(opened, "roster");
 }
 
 #[test]
 fn version_2_is_signed_by_the_authority_of_version_1() {
-    let mut second = next(&manifest());
+    let mut second = next_version(&manifest());
     // The new version names a new authority, which may not sign this version yet.
-    let own = person(Role::Authority, 7).verifier().clone();
+    let new_key = person(Role::Authority, 7).verifier().clone();
     second.keys.retain(|person| person.role != Role::Authority);
     second.keys.push(receipt::PersonKey {
         role: Role::Authority,
-        key: own.clone(),
+        key: new_key.clone(),
     });
     second
         .keys
         .sort_by_key(|person| format!("{} {}", person.role, person.key));
     second.authority = receipt::Authority {
         threshold: 1,
-        names: vec![own.name().clone()],
+        names: vec![new_key.name().clone()],
     };
     let mut bundle = bundle(&[(&manifest(), None), (&second, Some(7))]);
     assert_eq!(open(&bundle).unwrap().latest().manifest().version, 2);
@@ -295,84 +301,91 @@ fn version_2_is_signed_by_the_authority_of_version_1() {
 #[test]
 fn a_version_follows_from_the_one_before_it() {
     let first = manifest();
-    let after = |change: fn(&mut Manifest), leaf: Option<u64>| {
-        let mut second = next(&manifest());
+    let bundle_with = |change: fn(&mut Manifest), leaf: Option<u64>| {
+        let mut second = next_version(&manifest());
         change(&mut second);
         let second = with_policies(second);
         bundle(&[(&manifest(), None), (&second, leaf)])
     };
-    assert!(open(&after(|_| {}, Some(7))).is_ok());
-    does_not_follow(
-        &after(|it| it.version = 3, Some(7)),
+    assert!(open(&bundle_with(|_| {}, Some(7))).is_ok());
+    assert_does_not_follow(
+        &bundle_with(|it| it.version = 3, Some(7)),
         "number is not one more",
     );
-    does_not_follow(
-        &after(|it| it.previous = Some(sha256(b"x")), Some(7)),
+    assert_does_not_follow(
+        &bundle_with(|it| it.previous = Some(sha256(b"x")), Some(7)),
         "not in the bundle",
     );
-    does_not_follow(
-        &after(|it| it.header.genesis = Some(sha256(b"x")), Some(7)),
+    assert_does_not_follow(
+        &bundle_with(|it| it.header.genesis = Some(sha256(b"x")), Some(7)),
         "another election",
     );
-    does_not_follow(
-        &after(|it| it.kind = receipt::ElectionKind::Rehearsal, Some(7)),
+    assert_does_not_follow(
+        &bundle_with(|it| it.kind = receipt::ElectionKind::Rehearsal, Some(7)),
         "rehearsal",
     );
-    does_not_follow(&after(|_| {}, Some(0)), "leaf");
-    let third = next(&next(&first));
-    let bundle = bundle(&[(&first, None), (&next(&first), None), (&third, Some(9))]);
-    does_not_follow(&bundle, "the version before it is not");
+    assert_does_not_follow(&bundle_with(|_| {}, Some(0)), "leaf");
+    let third = next_version(&next_version(&first));
+    let bundle = bundle(&[
+        (&first, None),
+        (&next_version(&first), None),
+        (&third, Some(9)),
+    ]);
+    assert_does_not_follow(&bundle, "the version before it is not");
 }
 
 /// Several versions that were signed before the night may follow the same one. In one log only one of them
 /// can be in force, so a bundle that states a leaf for a second one is refused.
 #[test]
 fn of_two_successors_one_is_in_force() {
-    let mut other = next(&manifest());
-    other.effect = VersionStart::OnceActivated;
-    let one = replaced();
+    let mut other = next_version(&manifest());
+    other.takes_effect = VersionStart::OnceActivated;
+    let one = with_n2_replaced();
     let other = with_policies(other);
     let both = |leaf| bundle(&[(&manifest(), None), (&one, Some(7)), (&other, leaf)]);
     assert!(open(&both(None)).is_ok(), "one waits for its activation");
-    does_not_follow(&both(Some(9)), "follows the same one");
+    assert_does_not_follow(&both(Some(9)), "follows the same one");
 }
 
 #[test]
 fn ordinals_and_ids_are_never_used_again() {
-    let again = |change: fn(&mut Manifest)| {
-        let mut second = next(&manifest());
+    let bundle_with = |change: fn(&mut Manifest)| {
+        let mut second = next_version(&manifest());
         change(&mut second);
         bundle(&[(&manifest(), None), (&with_policies(second), Some(7))])
     };
     // Node 2 leaves, and another machine takes its ordinal, or its name.
-    does_not_follow(
-        &again(|it| it.nodes[1] = node_line(ORIGIN, 2, "n9")),
+    assert_does_not_follow(
+        &bundle_with(|it| it.nodes[1] = node_line(ORIGIN, 2, "n9")),
         "reuses an ordinal, id or key",
     );
-    does_not_follow(
-        &again(|it| {
+    assert_does_not_follow(
+        &bundle_with(|it| {
             it.nodes.remove(1);
             it.nodes.push(node_line(ORIGIN, 9, "n2"));
         }),
         "reuses an ordinal, id or key",
     );
-    let bundle = bundle(&[(&manifest(), None), (&replaced(), Some(7))]);
+    let bundle = bundle(&[(&manifest(), None), (&with_n2_replaced(), Some(7))]);
     assert!(open(&bundle).is_ok(), "a spare keeps its own line");
 }
 
 #[test]
 fn the_version_in_force_is_the_one_at_the_checkpoints_size() {
-    let bundle = bundle(&[(&manifest(), None), (&replaced(), Some(7))]);
+    let bundle = bundle(&[(&manifest(), None), (&with_n2_replaced(), Some(7))]);
     let election = open(&bundle).unwrap();
     let origin = Origin::parse_election(ORIGIN).unwrap();
-    let at = |size| {
+    let version_at = |size| {
         election
             .in_force(&origin, TreeSize::new(size))
             .unwrap()
             .manifest()
             .version
     };
-    assert_eq!([at(1), at(7), at(8), at(100)], [1, 1, 2, 2]);
+    assert_eq!(
+        [version_at(1), version_at(7), version_at(8), version_at(100)],
+        [1, 1, 2, 2]
+    );
     assert!(election.in_force(&origin, TreeSize::ZERO).is_none());
     let stranger = Origin::parse_election("tally.example/other").unwrap();
     assert!(election.in_force(&stranger, TreeSize::new(9)).is_none());
@@ -380,21 +393,21 @@ fn the_version_in_force_is_the_one_at_the_checkpoints_size() {
 
 #[test]
 fn a_recovered_log_goes_on_under_a_new_name_and_the_old_receipts_stay_good() {
-    let second = recovered();
+    let second = recovery_manifest();
     let election = open(&bundle(&[(&manifest(), None), (&second, None)])).unwrap();
     assert_eq!(election.latest().manifest().version, 2);
     let (old, new) = [ORIGIN, NEW_ORIGIN]
         .map(|text| Origin::parse_election(text).unwrap())
         .into();
-    let at = |origin: &Origin, size| {
+    let version_at = |origin: &Origin, size| {
         election
             .in_force(origin, TreeSize::new(size))
             .map(|version| version.manifest().version)
     };
-    assert_eq!(at(&old, 100), Some(1));
-    assert_eq!(at(&new, 6), Some(2));
+    assert_eq!(version_at(&old, 100), Some(1));
+    assert_eq!(version_at(&new, 6), Some(2));
     assert_eq!(
-        at(&new, 5),
+        version_at(&new, 5),
         None,
         "nothing smaller is ever signed under the new name"
     );
@@ -405,28 +418,32 @@ fn a_recovered_log_goes_on_under_a_new_name_and_the_old_receipts_stay_good() {
             .is_some()
     );
 
-    let mut elsewhere = recovered();
+    let mut elsewhere = recovery_manifest();
     elsewhere.recovered.as_mut().unwrap().origin = Origin::parse_election("x/y").unwrap();
-    does_not_follow(
+    assert_does_not_follow(
         &bundle(&[(&manifest(), None), (&elsewhere, None)]),
         "another log",
     );
-    let mut renamed = next(&manifest());
+    let mut renamed = next_version(&manifest());
     renamed.origin = Origin::parse_election(NEW_ORIGIN).unwrap();
-    renamed.nodes = recovered().nodes;
+    renamed.nodes = recovery_manifest().nodes;
     renamed.spares.clear();
     let renamed = bundle(&[(&manifest(), None), (&with_policies(renamed), Some(5))]);
-    does_not_follow(&renamed, "only a recovery");
+    assert_does_not_follow(&renamed, "only a recovery");
 }
 
 /// The old log had 8 leaves, and the new one continues from 5. A receipt of leaf 7 is still valid and says
 /// that its report must be sent again. A receipt of leaf 1 does not say that.
 #[test]
 fn a_receipt_proves_what_a_recovery_lost() {
-    let election = open(&bundle(&[(&manifest(), None), (&recovered(), None)])).unwrap();
-    let mut log = Log::with(b"another leaf", 7);
+    let election = open(&bundle(&[
+        (&manifest(), None),
+        (&recovery_manifest(), None),
+    ]))
+    .unwrap();
+    let mut log = Log::with_entry(b"another leaf", 7);
     log.push(crate::fixture::report().bytes());
-    let late = log.receipt(7, signed(&log.checkpoint(ORIGIN), &["n1", "n2"]));
+    let late = log.receipt(7, sign_checkpoint(&log.checkpoint(ORIGIN), &["n1", "n2"]));
     let verification = late.verify(&election);
     let lost = verification.receipt().unwrap().lost().unwrap();
     assert_eq!(lost.size, TreeSize::new(5));
@@ -438,12 +455,12 @@ fn a_receipt_proves_what_a_recovery_lost() {
 /// A leaf that the new log took over was signed under the versions of the old log.
 #[test]
 fn under_a_recovered_log_an_old_leafs_author_is_known_by_the_old_roll() {
-    let mut second = recovered();
-    second.roll = first_roll_without_chairs();
+    let mut second = recovery_manifest();
+    second.roll = empty_roll();
     let mut bundle = bundle(&[(&manifest(), None), (&second, None)]);
     bundle.files.insert(second.roll.hash, Vec::new());
     let election = open(&bundle).unwrap();
-    let log = Log::with(crate::fixture::report().bytes(), 6);
+    let log = Log::with_entry(crate::fixture::report().bytes(), 6);
     let checkpoint = log.checkpoint(NEW_ORIGIN);
     let line = log_key_of(NEW_ORIGIN, "r11").sign(&checkpoint.text());
     let nodes = ["r11", "r12"].map(|node| node_cosignature(&checkpoint, node));
@@ -453,11 +470,11 @@ fn under_a_recovered_log_an_old_leafs_author_is_known_by_the_old_roll() {
             signed.with_line(line)
         });
     let verification = log.receipt(1, signed).verify(&election);
-    let held = verification.receipt().unwrap();
-    assert!(matches!(held.author(), receipt::Author::Known(people) if people.len() == 1));
+    let verified = verification.receipt().unwrap();
+    assert!(matches!(verified.author(), receipt::Author::Known(people) if people.len() == 1));
 }
 
-fn first_roll_without_chairs() -> receipt::CountedFile {
+fn empty_roll() -> receipt::CountedFile {
     receipt::CountedFile {
         count: 0,
         hash: sha256(b""),
@@ -466,9 +483,9 @@ fn first_roll_without_chairs() -> receipt::CountedFile {
 
 #[test]
 fn a_version_that_was_lost_with_the_majority_stays_known_and_is_not_the_latest() {
-    let lost = replaced();
-    let mut second = recovered();
-    second.lost = vec![sha256(lost.text().as_bytes())];
+    let lost = with_n2_replaced();
+    let mut second = recovery_manifest();
+    second.lost_versions = vec![sha256(lost.text().as_bytes())];
     let bundle = bundle(&[(&manifest(), None), (&lost, Some(7)), (&second, None)]);
     let election = open(&bundle).unwrap();
     assert_eq!(election.latest().manifest().origin.as_str(), NEW_ORIGIN);
@@ -480,19 +497,21 @@ fn a_version_that_was_lost_with_the_majority_stays_known_and_is_not_the_latest()
 #[test]
 fn a_manifests_own_receipt_places_it() {
     let first = manifest();
-    let log = Log::with(crate::fixture::report().bytes(), 9);
+    let log = Log::with_entry(crate::fixture::report().bytes(), 9);
     let checkpoint = log.checkpoint(ORIGIN);
     let good = log
-        .receipt(0, signed(&checkpoint, &["n1", "n2"]))
+        .receipt(0, sign_checkpoint(&checkpoint, &["n1", "n2"]))
         .to_bytes();
     let of_a_report = log
-        .receipt(1, signed(&checkpoint, &["n1", "n2"]))
+        .receipt(1, sign_checkpoint(&checkpoint, &["n1", "n2"]))
         .to_bytes();
-    let short = log.receipt(0, signed(&checkpoint, &["n1"])).to_bytes();
-    for (receipt, holds) in [(good, true), (of_a_report, false), (short, false)] {
+    let short = log
+        .receipt(0, sign_checkpoint(&checkpoint, &["n1"]))
+        .to_bytes();
+    for (receipt, is_valid) in [(good, true), (of_a_report, false), (short, false)] {
         let mut bundle = bundle(&[(&first, None)]);
         bundle.manifests[0].receipt = Some(receipt);
-        assert_eq!(open(&bundle).is_ok(), holds, "{:?}", open(&bundle).err());
+        assert_eq!(open(&bundle).is_ok(), is_valid, "{:?}", open(&bundle).err());
     }
     assert_eq!(election().versions().len(), 1);
 }

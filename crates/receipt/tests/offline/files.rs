@@ -63,10 +63,11 @@ fn more_than_63_hashes_or_32_lines_or_the_largest_size_are_not_looked_at() {
     let checkpoint = receipt.checkpoint().checkpoint();
     let hash = tlog::b64::encode_hash(&sha256(b"x")) + "\n";
     let whole = String::from_utf8(receipt.to_bytes()).unwrap();
-    let with = |count| whole.replacen("index 1\n", &format!("index 1\n{}", hash.repeat(count)), 1);
-    let own = receipt.proof().hashes.len();
-    assert!(UnverifiedReceipt::parse(with(63 - own).as_bytes()).is_ok());
-    assert!(UnverifiedReceipt::parse(with(64 - own).as_bytes()).is_err());
+    let with_hashes =
+        |count| whole.replacen("index 1\n", &format!("index 1\n{}", hash.repeat(count)), 1);
+    let proof_len = receipt.proof().hashes.len();
+    assert!(UnverifiedReceipt::parse(with_hashes(63 - proof_len).as_bytes()).is_ok());
+    assert!(UnverifiedReceipt::parse(with_hashes(64 - proof_len).as_bytes()).is_err());
     let mut crowded = whole;
     for number in 0..33 {
         let name = tlog::KeyName::parse(&format!("w{number}")).unwrap();
@@ -115,8 +116,8 @@ proptest! {
         changes in prop::collection::vec((any::<prop::sample::Index>(), any::<u8>()), 1..4),
     ) {
         let mut bytes = receipt().to_bytes();
-        for (place, byte) in changes {
-            *place.get_mut(&mut bytes) = byte;
+        for (index, byte) in changes {
+            *index.get_mut(&mut bytes) = byte;
         }
         if let Ok(receipt) = UnverifiedReceipt::parse(&bytes) {
             prop_assert_eq!(receipt.to_bytes(), bytes);

@@ -122,11 +122,11 @@ pub(crate) fn manifest() -> Manifest {
         header: header(None),
         version: 1,
         previous: None,
-        effect: VersionStart::WithItsLeaf,
+        takes_effect: VersionStart::WithItsLeaf,
         kind: ElectionKind::Live,
         origin: Origin::parse_election(ORIGIN).unwrap(),
         recovered: None,
-        lost: Vec::new(),
+        lost_versions: Vec::new(),
         authority: Authority {
             threshold: 2,
             names: (1..=3)
@@ -219,7 +219,7 @@ pub(crate) fn election() -> Election {
 }
 
 /// The version after `before`, otherwise the same.
-pub(crate) fn next(before: &Manifest) -> Manifest {
+pub(crate) fn next_version(before: &Manifest) -> Manifest {
     let mut next = before.clone();
     next.header.genesis = Some(genesis());
     next.version = before.version + 1;
@@ -239,20 +239,20 @@ pub(crate) fn groups() -> [GroupId; 2] {
 pub(crate) fn sheet() -> Worksheet {
     let people = || [30, 20].map(|n| People::new(n).unwrap());
     let delegates = [3, 2].map(|n| Delegates::new(n).unwrap());
-    let read = Alignments {
+    let alignments = Alignments {
         attendees: People::new(50).unwrap(),
         first: groups().into_iter().zip(people()).collect(),
         last: groups().into_iter().zip(people()).collect(),
         reported: groups().into_iter().zip(delegates).collect(),
         ties: Vec::new(),
     };
-    read.into()
+    alignments.into()
 }
 
-pub(crate) fn submission(of: &str) -> Submission {
+pub(crate) fn submission(unit_id: &str) -> Submission {
     Submission {
         header: header(Some(genesis())),
-        unit: unit(of),
+        unit: unit(unit_id),
         seq: 1,
         supersedes: None,
         channel: None,
@@ -287,7 +287,7 @@ impl Nodes for Log {
 
 impl Log {
     /// A log with the manifest as leaf 0, then the entry, then other leaves up to this size.
-    pub(crate) fn with(entry: &[u8], size: u64) -> Self {
+    pub(crate) fn with_entry(entry: &[u8], size: u64) -> Self {
         let mut log = Self::default();
         log.push(endorse(&manifest()).bytes());
         log.push(entry);
@@ -329,7 +329,7 @@ pub(crate) fn node_cosignature(checkpoint: &Checkpoint, node: &str) -> Signature
 }
 
 /// The checkpoint with a signature of n1's log key and with cosignatures of these nodes.
-pub(crate) fn signed(checkpoint: &Checkpoint, nodes: &[&str]) -> SignedCheckpoint {
+pub(crate) fn sign_checkpoint(checkpoint: &Checkpoint, nodes: &[&str]) -> SignedCheckpoint {
     let log = log_key_of(checkpoint.origin.as_str(), "n1").sign(&checkpoint.text());
     nodes.iter().fold(
         SignedCheckpoint::new(checkpoint.clone(), log),
@@ -339,7 +339,7 @@ pub(crate) fn signed(checkpoint: &Checkpoint, nodes: &[&str]) -> SignedCheckpoin
 
 /// The smallest valid receipt: leaf 1 of 13, one log signature, two of three nodes.
 pub(crate) fn receipt() -> UnverifiedReceipt {
-    let log = Log::with(report().bytes(), 13);
+    let log = Log::with_entry(report().bytes(), 13);
     let checkpoint = log.checkpoint(ORIGIN);
-    log.receipt(1, signed(&checkpoint, &["n2", "n3"]))
+    log.receipt(1, sign_checkpoint(&checkpoint, &["n2", "n3"]))
 }

@@ -10,7 +10,7 @@ use receipt::leaf::{
 use tlog::{Hash, SignedNote, sha256};
 
 use crate::fixture::{ELECTION, chair, genesis, groups, manifest, person, sign, submission, unit};
-use crate::samples::{every_leaf, own};
+use crate::samples::{every_leaf, sample_header};
 
 #[test]
 fn every_type_reads_back_what_it_writes() {
@@ -31,9 +31,13 @@ fn every_row_of_the_table_is_there() {
 #[test]
 fn a_leaf_knows_its_election() {
     for leaf in every_leaf() {
-        assert!(leaf.is_of(&own().election, &genesis()), "{}", leaf.kind());
         assert!(
-            !leaf.is_of(&own().election, &sha256(b"another")),
+            leaf.is_of_election(&sample_header().election, &genesis()),
+            "{}",
+            leaf.kind()
+        );
+        assert!(
+            !leaf.is_of_election(&sample_header().election, &sha256(b"another")),
             "{}",
             leaf.kind()
         );
@@ -171,11 +175,13 @@ fn tie() -> impl Strategy<Value = Tie> {
     let kinds = prop::sample::select(TieKind::ALL.to_vec());
     let chances = prop::sample::select(Chance::ALL.to_vec());
     let groups = prop::collection::btree_set(group(), 2..5);
-    (kinds, groups, any::<prop::sample::Index>(), chances).prop_map(|(kind, groups, one, by)| {
-        let groups: Vec<GroupId> = groups.into_iter().collect();
-        let settled_for = one.get(&groups).clone();
-        Tie::new(kind, groups, settled_for, by).unwrap()
-    })
+    (kinds, groups, any::<prop::sample::Index>(), chances).prop_map(
+        |(kind, groups, one, chance)| {
+            let groups: Vec<GroupId> = groups.into_iter().collect();
+            let settled_for = one.get(&groups).clone();
+            Tie::new(kind, groups, settled_for, chance).unwrap()
+        },
+    )
 }
 
 fn evidence() -> impl Strategy<Value = Vec<Evidence>> {
@@ -207,14 +213,14 @@ prop_compose! {
         ties in prop::collection::vec(tie(), 0..=16),
     ) -> Worksheet {
         let delegates = |n: People| Delegates::new(n.get()).unwrap();
-        let read = Alignments {
+        let alignments = Alignments {
             attendees,
             first: first.into_iter().collect(),
             last: last.into_iter().collect(),
             reported: reported.into_iter().map(|(group, n)| (group, delegates(n))).collect(),
             ties,
         };
-        read.into()
+        alignments.into()
     }
 }
 
@@ -251,7 +257,7 @@ proptest! {
         let unread = unread.map(|(_, (cell, _))| (cell.clone(), None));
         attested.worksheet = attested.worksheet.with(unread);
         let attest =
-            Attest { header: own(), unit: unit("P-1"), channel: Channel::Photo, figures: attested };
+            Attest { header: sample_header(), unit: unit("P-1"), channel: Channel::Photo, figures: attested };
         let leaf = Leaf::Attest(Box::new(attest));
         prop_assert_eq!(Leaf::parse_text(&leaf.text()), Ok(leaf));
     }
@@ -271,8 +277,8 @@ proptest! {
         let leaves = every_leaf();
         let leaf = which.get(leaves);
         let mut bytes = leaf.text().into_bytes();
-        for (place, byte) in changes {
-            *place.get_mut(&mut bytes) = byte;
+        for (position, byte) in changes {
+            *position.get_mut(&mut bytes) = byte;
         }
         let changed = String::from_utf8(bytes).unwrap();
         prop_assume!(changed != leaf.text());

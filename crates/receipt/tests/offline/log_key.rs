@@ -8,12 +8,12 @@ use receipt::{
 use tlog::{SignedCheckpoint, VerifierKey};
 
 use crate::fixture::{
-    Log, ORIGIN, bundle, chair, header, log_key, manifest, next, node_line, sign, signed,
-    submission, with_policies,
+    Log, ORIGIN, bundle, chair, header, log_key, manifest, next_version, node_line, sign,
+    sign_checkpoint, submission, with_policies,
 };
 
 /// Version 1, in which every machine has the log's key.
-fn first() -> Manifest {
+fn first_manifest() -> Manifest {
     with_one_key(manifest())
 }
 
@@ -25,9 +25,9 @@ fn with_one_key(mut manifest: Manifest) -> Manifest {
 }
 
 /// Version 2: the spare n4 replaces n1.
-fn second() -> Manifest {
-    let first = first();
-    let mut second = next(&first);
+fn second_manifest() -> Manifest {
+    let first = first_manifest();
+    let mut second = next_version(&first);
     second.header.genesis = Some(first.genesis());
     second.nodes.remove(0);
     second.nodes.push(second.spares.remove(0));
@@ -35,8 +35,8 @@ fn second() -> Manifest {
 }
 
 fn election() -> Election {
-    let first = first();
-    let second = second();
+    let first = first_manifest();
+    let second = second_manifest();
     let bundle = bundle(&[(&first, None), (&second, Some(13))]);
     Election::open(&bundle, Fingerprint::of(first.genesis())).unwrap()
 }
@@ -44,11 +44,11 @@ fn election() -> Election {
 /// The receipt of leaf 1 in a log of this size, cosigned by these nodes.
 fn receipt(size: u64, nodes: &[&str]) -> UnverifiedReceipt {
     let mut report = submission("P-1");
-    report.header = header(Some(first().genesis()));
+    report.header = header(Some(first_manifest().genesis()));
     let note = sign(&Leaf::from(report).text(), &[chair("P-1", "a")]);
-    let log = Log::with(note.bytes(), size);
+    let log = Log::with_entry(note.bytes(), size);
     let checkpoint = log.checkpoint(ORIGIN);
-    log.receipt(1, signed(&checkpoint, nodes))
+    log.receipt(1, sign_checkpoint(&checkpoint, nodes))
 }
 
 /// Verifies a checkpoint like other programs, which have only one key for a log.
@@ -61,7 +61,7 @@ fn accepts(pinned: &VerifierKey, signed: &SignedCheckpoint) -> bool {
 #[test]
 fn one_pinned_key_is_enough_before_and_after_a_replacement() {
     let election = election();
-    let policy = Policy::parse(&Policy::receipt_for(&first()).to_string()).unwrap();
+    let policy = Policy::parse(&Policy::receipt_for(&first_manifest()).to_string()).unwrap();
     let [pinned] = policy.logs() else {
         panic!("one `log` line: {policy}")
     };
@@ -73,10 +73,10 @@ fn one_pinned_key_is_enough_before_and_after_a_replacement() {
         let receipt = receipt(size, &nodes);
         assert!(accepts(&pinned.key, receipt.checkpoint()), "{nodes:?}");
         let verification = receipt.verify(&election);
-        let Verdict::Recorded(held) = &verification.verdict else {
+        let Verdict::Recorded(recorded) = &verification.verdict else {
             panic!("{nodes:?}: {}", verification.summary())
         };
-        assert_eq!(held.manifest(), version);
+        assert_eq!(recorded.manifest_version(), version);
         assert_eq!(
             verification.checks[2].sentence,
             "The state of the log is signed with the log's own key."
@@ -90,35 +90,38 @@ fn one_pinned_key_is_enough_before_and_after_a_replacement() {
 #[test]
 fn either_all_machines_have_the_logs_key_or_each_has_its_own() {
     let parsed = |manifest: &Manifest| Leaf::parse_text(&with_policies(manifest.clone()).text());
-    let own = manifest();
-    assert_eq!((own.log_key(), own.log_keys().count()), (None, 3));
-    let one = first();
-    assert_eq!(one.log_key(), Some(log_key("n1").verifier()));
-    assert_eq!(one.log_keys().count(), 1);
-    assert!(parsed(&own).is_ok() && parsed(&one).is_ok());
+    let separate_keys = manifest();
+    assert_eq!(
+        (separate_keys.log_key(), separate_keys.log_keys().count()),
+        (None, 3)
+    );
+    let shared_key = first_manifest();
+    assert_eq!(shared_key.log_key(), Some(log_key("n1").verifier()));
+    assert_eq!(shared_key.log_keys().count(), 1);
+    assert!(parsed(&separate_keys).is_ok() && parsed(&shared_key).is_ok());
 
-    let stands_twice = |manifest: &Manifest| {
+    let assert_listed_twice = |manifest: &Manifest| {
         let error = parsed(manifest).unwrap_err().to_string();
         assert!(error.contains("is listed twice"), "{error}");
     };
-    let mut mixed = one.clone();
+    let mut mixed = shared_key.clone();
     mixed.spares = vec![node_line(ORIGIN, 4, "n4")];
-    stands_twice(&mixed);
-    let mut mixed = own;
+    assert_listed_twice(&mixed);
+    let mut mixed = separate_keys;
     mixed.nodes[1].log = mixed.nodes[0].log.clone();
-    stands_twice(&mixed);
+    assert_listed_twice(&mixed);
     // The log's key must not be used for a person either.
-    let mut taken = one;
-    taken.keys[0].key = VerifierKey::new(
-        taken.keys[0].key.name().clone(),
-        taken.keys[0].key.algorithm(),
+    let mut reused_key = shared_key;
+    reused_key.keys[0].key = VerifierKey::new(
+        reused_key.keys[0].key.name().clone(),
+        reused_key.keys[0].key.algorithm(),
         log_key("n1").verifier().public_bytes(),
     )
     .unwrap();
-    taken
+    reused_key
         .keys
         .sort_by_key(|person| format!("{} {}", person.role, person.key));
-    stands_twice(&taken);
+    assert_listed_twice(&reused_key);
 }
 
 /// The QR code names a key by a node. If several nodes have the same key, only the first of them is accepted.
@@ -128,14 +131,14 @@ fn a_qr_code_names_the_logs_key_in_one_way() {
     let receipt = receipt(13, &["n2", "n3"]);
     let text = CompactReceipt::of(&receipt, &election).unwrap().to_text();
     let read = CompactReceipt::parse(&text).unwrap();
-    let whole = read.expand(&election, receipt.entry().to_vec()).unwrap();
-    assert_eq!(whole.to_bytes(), receipt.to_bytes());
+    let expanded = read.expand(&election, receipt.entry().to_vec()).unwrap();
+    assert_eq!(expanded.to_bytes(), receipt.to_bytes());
 
     let bytes = base45::decode(text.strip_prefix("PT1:").unwrap()).unwrap();
-    let lines = 1 + 8 + 32 + 4 + 4 + 1 + 32 * receipt.proof().hashes.len() + 1;
-    assert_eq!(bytes[lines], 1, "n1's, which is the log's");
+    let lines_offset = 1 + 8 + 32 + 4 + 4 + 1 + 32 * receipt.proof().hashes.len() + 1;
+    assert_eq!(bytes[lines_offset], 1, "n1's, which is the log's");
     let mut other = bytes;
-    other[lines] = 3;
+    other[lines_offset] = 3;
     let other = format!("PT1:{}", base45::encode(&other));
     let read = CompactReceipt::parse(&other).unwrap();
     assert_eq!(

@@ -6,18 +6,18 @@ use receipt::{Leaf, Manifest, NotEndorsed};
 use tlog::{KeyName, SignerKey};
 
 use crate::fixture::{
-    ORIGIN, chair, cosigner, endorse, genesis, log_key, manifest, next, node_line, person, sign,
+    ORIGIN, chair, cosigner, endorse, genesis, log_key, manifest, next_version, node_line, person,
+    sign,
 };
 
-/// The result of reading the manifest after a change.
-fn after(change: impl FnOnce(&mut Manifest)) -> Result<Leaf, LineError> {
+fn parse_changed(change: impl FnOnce(&mut Manifest)) -> Result<Leaf, LineError> {
     let mut changed = manifest();
     change(&mut changed);
     Leaf::parse_text(&changed.text())
 }
 
-fn refused(why: &str, change: impl FnOnce(&mut Manifest)) {
-    let malformed = after(change).expect_err(why);
+fn assert_refused(why: &str, change: impl FnOnce(&mut Manifest)) {
+    let malformed = parse_changed(change).expect_err(why);
     assert!(
         malformed.what.contains(why),
         "expected {why:?}, got: {malformed}"
@@ -26,21 +26,21 @@ fn refused(why: &str, change: impl FnOnce(&mut Manifest)) {
 
 #[test]
 fn nothing_stands_twice() {
-    refused("must ascend", |manifest| manifest.nodes[1].ordinal = 1);
-    refused("ordinal 3 is listed twice", |manifest| {
+    assert_refused("must ascend", |manifest| manifest.nodes[1].ordinal = 1);
+    assert_refused("ordinal 3 is listed twice", |manifest| {
         manifest.spares[0].ordinal = 3;
     });
-    refused("the id `n1` is listed twice", |manifest| {
+    assert_refused("the id `n1` is listed twice", |manifest| {
         manifest.spares[0] = node_line(ORIGIN, 4, "n1");
     });
-    refused("the id `n1` is listed twice", |manifest| {
+    assert_refused("the id `n1` is listed twice", |manifest| {
         manifest.witnesses[0].id = manifest.nodes[0].id.clone();
     });
-    refused("must ascend", |manifest| {
+    assert_refused("must ascend", |manifest| {
         let twice = manifest.keys[0].clone();
         manifest.keys.insert(0, twice);
     });
-    refused("is listed twice", |manifest| {
+    assert_refused("is listed twice", |manifest| {
         let key = manifest.keys_of(Role::Admin).next().unwrap().clone();
         manifest.keys.push(receipt::PersonKey {
             role: Role::Reviewer,
@@ -54,38 +54,38 @@ fn nothing_stands_twice() {
 
 #[test]
 fn a_nodes_two_keys_are_two_keys_with_their_own_names() {
-    refused("is listed twice", |manifest| {
+    assert_refused("is listed twice", |manifest| {
         let seed = cosigner("n1").seed();
         let log = SignerKey::from_seed(KeyName::parse(ORIGIN).unwrap(), seed);
         manifest.nodes[0].log = log.verifier().clone();
     });
-    refused("the log key must be named", |manifest| {
+    assert_refused("the log key must be named", |manifest| {
         manifest.nodes[0].log = chair("P-1", "a").verifier().clone();
     });
-    refused("the cosigner key must be named", |manifest| {
+    assert_refused("the cosigner key must be named", |manifest| {
         manifest.nodes[0].cosigner = cosigner("n9").verifier().clone();
     });
-    refused("expected `node ", |manifest| {
+    assert_refused("expected `node ", |manifest| {
         manifest.nodes[0].cosigner = log_key("n1").verifier().clone();
     });
-    refused("expected `node ", |manifest| {
+    assert_refused("expected `node ", |manifest| {
         manifest.nodes[0].log = cosigner("n1").verifier().clone();
     });
-    refused("an outside witness has a node's name", |manifest| {
+    assert_refused("an outside witness has a node's name", |manifest| {
         manifest.witnesses[0].key = cosigner("w1").verifier().clone();
     });
-    refused("expected `key ", |manifest| {
+    assert_refused("expected `key ", |manifest| {
         manifest.keys[0].key = cosigner("n9").verifier().clone();
     });
 }
 
 #[test]
 fn ordinals_are_1_to_63_and_ids_are_host_names() {
-    refused("expected `node ", |manifest| manifest.nodes[0].ordinal = 0);
-    refused("expected `spare ", |manifest| {
+    assert_refused("expected `node ", |manifest| manifest.nodes[0].ordinal = 0);
+    assert_refused("expected `spare ", |manifest| {
         manifest.spares[0].ordinal = 64;
     });
-    assert!(after(|manifest| manifest.spares[0].ordinal = 63).is_ok());
+    assert!(parse_changed(|manifest| manifest.spares[0].ordinal = 63).is_ok());
     for id in [
         "",
         "N1",
@@ -104,7 +104,7 @@ fn ordinals_are_1_to_63_and_ids_are_host_names() {
 #[test]
 fn every_role_has_as_many_keys_as_its_acts_need() {
     for role in Role::ALL {
-        let without_one = after(|manifest| {
+        let without_one = parse_changed(|manifest| {
             let position = manifest
                 .keys
                 .iter()
@@ -124,52 +124,52 @@ fn every_role_has_as_many_keys_as_its_acts_need() {
 
 #[test]
 fn the_authority_is_its_own_keys() {
-    refused("the threshold is above", |manifest| {
+    assert_refused("the threshold is above", |manifest| {
         manifest.authority.threshold = 4;
     });
-    refused("expected `authority", |manifest| {
+    assert_refused("expected `authority", |manifest| {
         manifest.authority.threshold = 0;
     });
-    refused("expected `authority", |manifest| {
+    assert_refused("expected `authority", |manifest| {
         manifest.authority.names.reverse();
     });
-    refused("the names are not those", |manifest| {
+    assert_refused("the names are not those", |manifest| {
         manifest.authority.names.pop();
     });
 }
 
 #[test]
 fn version_1_begins_and_every_other_follows() {
-    refused("only version 1 has `genesis -`", |manifest| {
+    assert_refused("only version 1 has `genesis -`", |manifest| {
         manifest.header.genesis = Some(genesis());
     });
-    refused("only version 1 has `previous -`", |manifest| {
+    assert_refused("only version 1 has `previous -`", |manifest| {
         manifest.previous = Some(genesis());
     });
-    refused("version 1 is no successor", |manifest| {
-        manifest.effect = receipt::VersionStart::OnceActivated;
+    assert_refused("version 1 is no successor", |manifest| {
+        manifest.takes_effect = receipt::VersionStart::OnceActivated;
     });
-    refused("only version 1 has `genesis -`", |manifest| {
-        *manifest = next(manifest);
+    assert_refused("only version 1 has `genesis -`", |manifest| {
+        *manifest = next_version(manifest);
         manifest.header.genesis = None;
     });
-    refused("only version 1 has `previous -`", |manifest| {
-        *manifest = next(manifest);
+    assert_refused("only version 1 has `previous -`", |manifest| {
+        *manifest = next_version(manifest);
         manifest.previous = None;
     });
-    refused("`lost` belongs to a recovered log", |manifest| {
-        *manifest = next(manifest);
-        manifest.lost = vec![genesis()];
+    assert_refused("`lost` belongs to a recovered log", |manifest| {
+        *manifest = next_version(manifest);
+        manifest.lost_versions = vec![genesis()];
     });
-    refused("closes before", |manifest| {
+    assert_refused("closes before", |manifest| {
         (manifest.opens, manifest.closes) = (manifest.closes, manifest.opens);
     });
 }
 
 #[test]
 fn a_manifest_without_nodes_is_none() {
-    refused("at least one node", |manifest| manifest.nodes.clear());
-    refused("more nodes and witnesses", |manifest| {
+    assert_refused("at least one node", |manifest| manifest.nodes.clear());
+    assert_refused("more nodes and witnesses", |manifest| {
         manifest.spares.clear();
         manifest.nodes = (1..=31)
             .map(|n| node_line(ORIGIN, n, &format!("n{n}")))
@@ -180,7 +180,7 @@ fn a_manifest_without_nodes_is_none() {
 /// Receipt level needs a majority of n nodes. Two quorums of final level share one node more than may lie.
 #[test]
 fn quorums_are_counted_over_the_node_lines() {
-    for (nodes, receipt, strong) in [
+    for (nodes, receipt, final_level) in [
         (1, 1, 1),
         (2, 2, 2),
         (3, 2, 3),
@@ -193,31 +193,31 @@ fn quorums_are_counted_over_the_node_lines() {
             .map(|n| node_line(ORIGIN, n, &format!("n{n}")))
             .collect();
         assert_eq!(manifest.receipt_quorum(), receipt, "{nodes} nodes");
-        assert_eq!(manifest.final_quorum(), strong, "{nodes} nodes");
+        assert_eq!(manifest.final_quorum(), final_level, "{nodes} nodes");
     }
 }
 
 #[test]
 fn a_manifest_is_endorsed_by_enough_of_the_authority_and_nobody_else() {
     let manifest = manifest();
-    assert_eq!(manifest.endorses(&endorse(&manifest)), Ok(()));
+    assert_eq!(manifest.check_endorsement(&endorse(&manifest)), Ok(()));
     let text = manifest.text();
     let [one, two] = [1, 2].map(|number| person(Role::Authority, number));
     let alone = sign(&text, &[one]);
     assert_eq!(
-        manifest.endorses(&alone),
+        manifest.check_endorsement(&alone),
         Err(NotEndorsed::TooFew { need: 2, got: 1 })
     );
     let one = person(Role::Authority, 1);
     let stranger = sign(&text, &[one, two, person(Role::Registrar, 1)]);
     assert!(matches!(
-        manifest.endorses(&stranger),
-        Err(NotEndorsed::Stranger { .. })
+        manifest.check_endorsement(&stranger),
+        Err(NotEndorsed::UnknownKey { .. })
     ));
     let other = manifest_with_other_times();
     let moved = tlog::SignedNote::assemble(&text, endorse(&other).signatures().to_vec()).unwrap();
     assert!(matches!(
-        manifest.endorses(&moved),
+        manifest.check_endorsement(&moved),
         Err(NotEndorsed::BadSignature { .. })
     ));
 }
@@ -232,8 +232,11 @@ fn manifest_with_other_times() -> Manifest {
 fn genesis_is_the_hash_of_version_1_for_ever() {
     let first = manifest();
     assert_eq!(first.genesis(), tlog::sha256(first.text().as_bytes()));
-    assert_eq!(next(&first).genesis(), first.genesis());
-    assert_eq!(next(&next(&first)).genesis(), first.genesis());
+    assert_eq!(next_version(&first).genesis(), first.genesis());
+    assert_eq!(
+        next_version(&next_version(&first)).genesis(),
+        first.genesis()
+    );
     assert_eq!(
         first.rules,
         tlog::sha256(ElectionRules::iowa_2020().to_string().as_bytes())

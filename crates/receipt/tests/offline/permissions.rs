@@ -5,7 +5,7 @@ use receipt::leaf::{Leaf, LeafKind, Role, Signers};
 use crate::samples::every_leaf;
 
 /// The name of an act in the manual, and when it needs more signers than its type requires.
-fn act(leaf: &Leaf) -> &'static str {
+fn act_name(leaf: &Leaf) -> &'static str {
     match leaf {
         Leaf::Submission(report) if report.channel.is_some() => {
             "report taken by phone, photograph or paper"
@@ -35,12 +35,12 @@ fn act(leaf: &Leaf) -> &'static str {
     }
 }
 
-fn signers(signers: Signers) -> String {
+fn signers_text(signers: Signers) -> String {
     match signers {
         Signers::Authority => "as many of the authority as the manifest says".to_owned(),
         Signers::Chair => "the precinct's chair".to_owned(),
         Signers::OperatorOrSecretary => "one operator, or the precinct's secretary".to_owned(),
-        Signers::Of { role, count } => {
+        Signers::Role { role, count } => {
             let role = if role == Role::Admin {
                 "administrator".to_owned()
             } else {
@@ -63,7 +63,11 @@ fn the_manual_says_who_signs_what() {
         .iter()
         .filter(|leaf| leaf.kind() != LeafKind::Totals)
     {
-        let row = format!("| {} | {} |\n", act(leaf), signers(leaf.signers()));
+        let row = format!(
+            "| {} | {} |\n",
+            act_name(leaf),
+            signers_text(leaf.signers())
+        );
         if !rows.contains(&row) {
             rows.push_str(&row);
         }

@@ -8,8 +8,8 @@ use tlog::{SignedCheckpoint, TreeSize, VerifierKey, leaf_hash};
 
 /// Reads an example from the folder `shared` beside the checkout, or from the folder that `TALLY_SHARED` names.
 fn read(name: &str) -> String {
-    let beside = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../../shared");
-    let shared = std::env::var_os("TALLY_SHARED").map_or(beside, PathBuf::from);
+    let default_folder = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../../shared");
+    let shared = std::env::var_os("TALLY_SHARED").map_or(default_folder, PathBuf::from);
     let file = shared.join("receipts/examples").join(name);
     assert!(file.is_file(), "no `{}`: set TALLY_SHARED", file.display());
     std::fs::read_to_string(file).unwrap()
@@ -47,8 +47,8 @@ fn the_published_receipts_read_back_and_prove_their_leaf() {
 #[ignore = "needs the shared data"]
 fn the_published_policies_judge_the_published_checkpoints() {
     let receipt = read("policy.receipt.txt");
-    let strong = read("policy.final.txt");
-    let [receipt, strong] = [receipt, strong].map(|text| {
+    let final_policy = read("policy.final.txt");
+    let [receipt, final_policy] = [receipt, final_policy].map(|text| {
         let policy = Policy::parse(&text).unwrap();
         assert_eq!(policy.to_string(), text);
         policy
@@ -60,7 +60,8 @@ fn the_published_policies_judge_the_published_checkpoints() {
     ] {
         let text = read(name);
         let proof = UnverifiedReceipt::parse(text.as_bytes()).unwrap();
-        let satisfied = [&receipt, &strong].map(|policy| policy.satisfied(proof.checkpoint()));
+        let satisfied =
+            [&receipt, &final_policy].map(|policy| policy.satisfied(proof.checkpoint()));
         assert_eq!(satisfied, level, "{name}");
         assert!(receipt.evaluate(proof.checkpoint()).failing.is_empty());
     }

@@ -1,8 +1,8 @@
 //! Tests that a receipt is valid for one report in one log, and for nothing else.
 
-use receipt::leaf::Place;
+use receipt::leaf::KeyPurpose;
 use receipt::{
-    Author, CheckResult, CosignerPlace, Fingerprint, Leaf, Reason, ReceiptLevel, UnverifiedReceipt,
+    Author, CheckResult, CosignerKind, Fingerprint, Leaf, Reason, ReceiptLevel, UnverifiedReceipt,
     Verdict,
 };
 use tlog::{
@@ -11,8 +11,8 @@ use tlog::{
 };
 
 use crate::fixture::{
-    Log, ORIGIN, SIGNED_AT, bundle, cosigner, election, genesis, log_key, manifest, next,
-    node_cosignature, receipt, report, signed, submission, with_policies, witness,
+    Log, ORIGIN, SIGNED_AT, bundle, cosigner, election, genesis, log_key, manifest, next_version,
+    node_cosignature, receipt, report, sign_checkpoint, submission, with_policies, witness,
 };
 
 /// The parts of the minimal receipt, from which tests build changed ones.
@@ -49,14 +49,16 @@ impl Parts {
 
     /// Signs the changed checkpoint again, as a majority of dishonest nodes could.
     fn resigned(mut self) -> Self {
-        self.lines = signed(&self.checkpoint, &["n2", "n3"]).lines().to_vec();
+        self.lines = sign_checkpoint(&self.checkpoint, &["n2", "n3"])
+            .lines()
+            .to_vec();
         self
     }
 }
 
 fn verdict_with(nodes: &[&str]) -> Verdict {
     let mut parts = parts();
-    parts.lines = signed(&parts.checkpoint, nodes).lines().to_vec();
+    parts.lines = sign_checkpoint(&parts.checkpoint, nodes).lines().to_vec();
     parts.verdict()
 }
 
@@ -67,18 +69,25 @@ fn the_minimal_receipt_holds() {
         assert_eq!(check.result, CheckResult::Passed, "{}", check.sentence);
     }
     assert!(verification.ignored.is_empty());
-    let held = verification.receipt().unwrap();
-    assert_eq!(held.level(), ReceiptLevel::Receipt);
-    assert_eq!(held.index(), LeafIndex::new(1));
-    assert_eq!(held.manifest(), 1);
-    assert_eq!(held.earliest(), Some(UnixSeconds::new(SIGNED_AT)));
-    let places: Vec<_> = held.signers().iter().map(|signer| signer.place).collect();
-    assert_eq!(places, [CosignerPlace::Node(2), CosignerPlace::Node(3)]);
-    let Author::Known(people) = held.author() else {
+    let recorded = verification.receipt().unwrap();
+    assert_eq!(recorded.level(), ReceiptLevel::Receipt);
+    assert_eq!(recorded.index(), LeafIndex::new(1));
+    assert_eq!(recorded.manifest_version(), 1);
+    assert_eq!(
+        recorded.first_cosigned_at(),
+        Some(UnixSeconds::new(SIGNED_AT))
+    );
+    let places: Vec<_> = recorded
+        .signers()
+        .iter()
+        .map(|signer| signer.kind)
+        .collect();
+    assert_eq!(places, [CosignerKind::Node(2), CosignerKind::Node(3)]);
+    let Author::Known(people) = recorded.author() else {
         panic!("the chair's key is in the roll")
     };
-    assert!(matches!(&people[0].place, Place::Slot { unit, .. } if unit.as_str() == "P-1"));
-    assert_eq!(held.leaf(), &Leaf::from(submission("P-1")));
+    assert!(matches!(&people[0].purpose, KeyPurpose::Slot { unit, .. } if unit.as_str() == "P-1"));
+    assert_eq!(recorded.leaf(), &Leaf::from(submission("P-1")));
     assert!(
         verification
             .summary()
@@ -134,12 +143,12 @@ fn no_flipped_bit_of_a_minimal_receipt_passes() {
 #[test]
 fn no_flipped_bit_of_a_final_receipt_changes_what_it_proves() {
     let election = election();
-    let log = Log::with(report().bytes(), 13);
+    let log = Log::with_entry(report().bytes(), 13);
     let checkpoint = log.checkpoint(ORIGIN);
     let line = witness().cosign(&checkpoint, UnixSeconds::new(SIGNED_AT));
-    let signed = signed(&checkpoint, &["n1", "n2", "n3"]).with_line(line);
+    let signed = sign_checkpoint(&checkpoint, &["n1", "n2", "n3"]).with_line(line);
     let receipt = log.receipt(1, signed);
-    let whole = receipt.verify(&election).receipt().unwrap().clone();
+    let original = receipt.verify(&election).receipt().unwrap().clone();
     let bytes = receipt.to_bytes();
     let mut weakened = 0;
     for position in 0..bytes.len() * 8 {
@@ -149,21 +158,22 @@ fn no_flipped_bit_of_a_final_receipt_changes_what_it_proves() {
             continue;
         };
         let verification = receipt.verify(&election);
-        let Some(held) = verification.receipt() else {
+        let Some(recorded) = verification.receipt() else {
             continue;
         };
         weakened += 1;
-        assert_eq!(held.entry(), whole.entry(), "bit {position}");
-        assert_eq!(held.index(), whole.index(), "bit {position}");
-        let root = held.checkpoint().checkpoint();
-        let before = whole.checkpoint();
-        assert_eq!(root, before.checkpoint(), "bit {position}");
-        let lost = whole.signers().len() - held.signers().len();
+        assert_eq!(recorded.entry(), original.entry(), "bit {position}");
+        assert_eq!(recorded.index(), original.index(), "bit {position}");
+        let flipped_checkpoint = recorded.checkpoint().checkpoint();
+        let before = original.checkpoint();
+        assert_eq!(flipped_checkpoint, before.checkpoint(), "bit {position}");
+        let lost = original.signers().len() - recorded.signers().len();
         assert_eq!(lost, 1, "bit {position}");
         assert!(
-            held.signers()
+            recorded
+                .signers()
                 .iter()
-                .all(|one| whole.signers().contains(one))
+                .all(|one| original.signers().contains(one))
         );
         assert_eq!(verification.ignored.len(), 1, "bit {position}");
     }
@@ -201,29 +211,29 @@ fn one_key_twice_is_one_key() {
 /// ignored.
 #[test]
 fn a_line_given_twice_refuses_a_receipt_only_where_its_key_is_known() {
-    let whole = receipt();
+    let original = receipt();
     let election = election();
-    let signed = whole.checkpoint();
-    let with = |line: &SignatureLine, times: usize| {
+    let signed = original.checkpoint();
+    let verify_with = |line: &SignatureLine, times: usize| {
         let more = format!("{line}\n").repeat(times);
-        let bytes = [whole.to_bytes(), more.into_bytes()].concat();
+        let bytes = [original.to_bytes(), more.into_bytes()].concat();
         UnverifiedReceipt::parse(&bytes).unwrap().verify(&election)
     };
     for known in signed.lines() {
-        let verdict = with(known, 1).verdict;
+        let verdict = verify_with(known, 1).verdict;
         assert!(
             matches!(verdict, Verdict::Invalid(Reason::BadLine { .. })),
             "{verdict:?}"
         );
     }
     let later = cosigner("n2").cosign(signed.checkpoint(), UnixSeconds::new(SIGNED_AT + 1));
-    let verdict = with(&later, 1).verdict;
+    let verdict = verify_with(&later, 1).verdict;
     assert!(
         matches!(verdict, Verdict::Invalid(Reason::BadLine { .. })),
         "{verdict:?}"
     );
-    let stranger = witness_of_others(signed.checkpoint());
-    let verification = with(&stranger, 2);
+    let stranger = unknown_witness_line(signed.checkpoint());
+    let verification = verify_with(&stranger, 2);
     assert!(
         verification.receipt().is_some(),
         "{}",
@@ -232,7 +242,7 @@ fn a_line_given_twice_refuses_a_receipt_only_where_its_key_is_known() {
     assert_eq!(verification.ignored.len(), 2);
 }
 
-fn witness_of_others(checkpoint: &Checkpoint) -> SignatureLine {
+fn unknown_witness_line(checkpoint: &Checkpoint) -> SignatureLine {
     let name = KeyName::parse("witness.example/w9").unwrap();
     CosignerKey::from_seed(name, [99; 32]).cosign(checkpoint, UnixSeconds::new(SIGNED_AT))
 }
@@ -240,12 +250,12 @@ fn witness_of_others(checkpoint: &Checkpoint) -> SignatureLine {
 /// A witness that is not in this bundle may have any name.
 #[test]
 fn a_foreign_name_among_the_signers_spoils_nothing() {
-    let whole = receipt();
+    let original = receipt();
     let election = election();
     let signature = tlog::b64::encode([7; 76]);
     for name in ["t\u{e9}moin.example/\u{6771}\u{4eac}", &"w".repeat(300)] {
         let line = format!("\u{2014} {name} {signature}\n");
-        let bytes = [whole.to_bytes(), line.into_bytes()].concat();
+        let bytes = [original.to_bytes(), line.into_bytes()].concat();
         let receipt = UnverifiedReceipt::parse(&bytes).unwrap();
         assert_eq!(receipt.to_bytes(), bytes);
         let verification = receipt.verify(&election);
@@ -266,7 +276,7 @@ fn a_foreign_name_among_the_signers_spoils_nothing() {
 fn a_witness_does_not_stand_for_a_node() {
     let mut parts = parts();
     let outside = witness().cosign(&parts.checkpoint, UnixSeconds::new(SIGNED_AT));
-    parts.lines = signed(&parts.checkpoint, &["n2"])
+    parts.lines = sign_checkpoint(&parts.checkpoint, &["n2"])
         .with_line(outside)
         .lines()
         .to_vec();
@@ -278,9 +288,9 @@ fn a_witness_does_not_stand_for_a_node() {
 
 #[test]
 fn final_level_takes_the_strong_quorum_and_an_outside_witness() {
-    let with = |nodes: &[&str], outside: bool| {
+    let level_with = |nodes: &[&str], outside: bool| {
         let mut parts = parts();
-        let mut signed = signed(&parts.checkpoint, nodes);
+        let mut signed = sign_checkpoint(&parts.checkpoint, nodes);
         if outside {
             signed = signed.with_line(witness().cosign(&parts.checkpoint, UnixSeconds::new(9)));
         }
@@ -290,9 +300,12 @@ fn final_level_takes_the_strong_quorum_and_an_outside_witness() {
         };
         receipt.level()
     };
-    assert_eq!(with(&["n1", "n2", "n3"], true), ReceiptLevel::Final);
-    assert_eq!(with(&["n1", "n2", "n3"], false), ReceiptLevel::Receipt);
-    assert_eq!(with(&["n1", "n2"], true), ReceiptLevel::Receipt);
+    assert_eq!(level_with(&["n1", "n2", "n3"], true), ReceiptLevel::Final);
+    assert_eq!(
+        level_with(&["n1", "n2", "n3"], false),
+        ReceiptLevel::Receipt
+    );
+    assert_eq!(level_with(&["n1", "n2"], true), ReceiptLevel::Receipt);
 }
 
 #[test]
@@ -305,20 +318,25 @@ fn another_origin_is_another_log() {
 
 #[test]
 fn another_log_key_cannot_stand_for_the_log() {
-    let wrong = |line: SignatureLine| {
+    let with_log_line = |line: SignatureLine| {
         let mut parts = parts();
         parts.lines[0] = line;
         parts.verdict()
     };
     let text = parts().checkpoint.text();
     // No manifest names this key. The bundle may be old, so the verdict is not `Invalid`.
-    let unnamed = wrong(log_key("nobody").sign(&text));
-    assert_eq!(unnamed, Verdict::NeedsNewerBundle { manifest: 1 });
+    let unnamed = with_log_line(log_key("nobody").sign(&text));
+    assert_eq!(
+        unnamed,
+        Verdict::NeedsNewerBundle {
+            manifest_version: 1
+        }
+    );
     // A known key's line with the signature of another key.
     let mut forged = log_key("n2").sign(&text);
     forged.body = log_key("nobody").sign(&text).body;
     assert!(matches!(
-        wrong(forged),
+        with_log_line(forged),
         Verdict::Invalid(Reason::BadLine { .. })
     ));
     // No line of the log at all.
@@ -365,14 +383,14 @@ fn another_place_or_another_size_is_not_proven() {
 /// The path for leaf 1 fits both sizes, 13 and 14, but their roots differ.
 #[test]
 fn a_root_of_another_size_does_not_fit() {
-    let small = Log::with(report().bytes(), 13);
-    let large = Log::with(report().bytes(), 14);
+    let small = Log::with_entry(report().bytes(), 13);
+    let large = Log::with_entry(report().bytes(), 14);
     let one = small.checkpoint(ORIGIN);
     let other = large.checkpoint(ORIGIN);
     let swap = |log: &Log, root| {
         let mut checkpoint = log.checkpoint(ORIGIN);
         checkpoint.root = root;
-        log.receipt(1, signed(&checkpoint, &["n1", "n2"]))
+        log.receipt(1, sign_checkpoint(&checkpoint, &["n1", "n2"]))
             .verify(&election())
             .verdict
     };
@@ -395,7 +413,9 @@ fn a_line_of_a_known_key_that_fails_spoils_the_receipt() {
             root: sha256(b"other"),
             ..parts.checkpoint.clone()
         };
-        parts.lines[spoiled].body = signed(&other, &["n2", "n3"]).lines()[spoiled].body.clone();
+        parts.lines[spoiled].body = sign_checkpoint(&other, &["n2", "n3"]).lines()[spoiled]
+            .body
+            .clone();
         assert!(
             matches!(parts.verdict(), Verdict::Invalid(Reason::BadLine { .. })),
             "{spoiled}"
@@ -448,7 +468,7 @@ fn lines_of_strangers_are_reported_and_change_nothing() {
 /// n4 replaced n2 at leaf 7. The old bundle does not count its cosignature.
 #[test]
 fn an_old_bundle_says_that_it_is_old() {
-    let mut second = next(&manifest());
+    let mut second = next_version(&manifest());
     let spare = second.spares.pop().unwrap();
     second.nodes[1] = spare;
     second.nodes.sort_by_key(|node| node.ordinal);
@@ -458,17 +478,24 @@ fn an_old_bundle_says_that_it_is_old() {
         Fingerprint::of(genesis()),
     )
     .unwrap();
-    let log = Log::with(report().bytes(), 13);
-    let receipt = log.receipt(1, signed(&log.checkpoint(ORIGIN), &["n1", "n4"]));
+    let log = Log::with_entry(report().bytes(), 13);
+    let receipt = log.receipt(1, sign_checkpoint(&log.checkpoint(ORIGIN), &["n1", "n4"]));
     let verdict = receipt.verify(&election()).verdict;
-    assert_eq!(verdict, Verdict::NeedsNewerBundle { manifest: 1 });
+    assert_eq!(
+        verdict,
+        Verdict::NeedsNewerBundle {
+            manifest_version: 1
+        }
+    );
     let verification = receipt.verify(&newer);
     assert_eq!(
-        verification.receipt().map(receipt::Receipt::manifest),
+        verification
+            .receipt()
+            .map(receipt::Receipt::manifest_version),
         Some(2)
     );
     // The replaced node no longer counts, although it did before.
-    let receipt = log.receipt(1, signed(&log.checkpoint(ORIGIN), &["n1", "n2"]));
+    let receipt = log.receipt(1, sign_checkpoint(&log.checkpoint(ORIGIN), &["n1", "n2"]));
     assert!(receipt.verify(&election()).receipt().is_some());
     assert!(receipt.verify(&newer).receipt().is_none());
 }

@@ -8,7 +8,7 @@ use crate::fixture::submission;
 use crate::samples::every_leaf;
 
 /// Replaces one occurrence in the text of the first leaf of that type that contains it.
-fn broken(kind: LeafKind, from: &str, to: &str) -> String {
+fn edited_text(kind: LeafKind, from: &str, to: &str) -> String {
     let leaf = every_leaf()
         .iter()
         .filter(|leaf| leaf.kind() == kind)
@@ -18,10 +18,10 @@ fn broken(kind: LeafKind, from: &str, to: &str) -> String {
     leaf.replacen(from, to, 1)
 }
 
-fn check(kind: LeafKind, rows: &[(&str, &str)]) {
+fn assert_refused(kind: LeafKind, rows: &[(&str, &str)]) {
     for (from, to) in rows {
         assert!(
-            Leaf::parse_text(&broken(kind, from, to)).is_err(),
+            Leaf::parse_text(&edited_text(kind, from, to)).is_err(),
             "{kind}: {from:?} -> {to:?} was accepted"
         );
     }
@@ -31,15 +31,21 @@ fn check(kind: LeafKind, rows: &[(&str, &str)]) {
 fn check_of_another_form(kind: LeafKind, rows: &[(&str, &str)]) {
     for (from, to) in rows {
         let of_iowa_2020 = |text: &str| Leaf::parse_text(text).unwrap().is_of_iowa_2020();
-        assert!(of_iowa_2020(&broken(kind, from, from)), "{kind}: {from:?}");
-        assert!(!of_iowa_2020(&broken(kind, from, to)), "{kind}: {to:?}");
+        assert!(
+            of_iowa_2020(&edited_text(kind, from, from)),
+            "{kind}: {from:?}"
+        );
+        assert!(
+            !of_iowa_2020(&edited_text(kind, from, to)),
+            "{kind}: {to:?}"
+        );
     }
 }
 
 /// Like [`check`], and the error must name the line.
-fn check_lines(kind: LeafKind, rows: &[(&str, &str, u32)]) {
+fn assert_refused_at_line(kind: LeafKind, rows: &[(&str, &str, u32)]) {
     for (from, to, line) in rows {
-        let malformed = Leaf::parse_text(&broken(kind, from, to))
+        let malformed = Leaf::parse_text(&edited_text(kind, from, to))
             .expect_err(&format!("{kind}: {from:?} -> {to:?} was accepted"));
         assert_eq!(
             malformed.line, *line,
@@ -66,7 +72,7 @@ fn a_first_line_that_is_no_type() {
 
 #[test]
 fn a_header_out_of_order_or_shape() {
-    check_lines(
+    assert_refused_at_line(
         LeafKind::Submission,
         &[
             ("\nelection ", "\nElection ", 2),
@@ -167,7 +173,7 @@ fn every_line_is_needed_once_and_in_its_place() {
 
 #[test]
 fn submissions() {
-    check_lines(
+    assert_refused_at_line(
         LeafKind::Submission,
         &[
             ("\nunit P-1", "\nunit P/1", 6),
@@ -185,7 +191,7 @@ fn submissions() {
             ("\nvotes 1", "\nvotes 3", 10),
         ],
     );
-    check(
+    assert_refused(
         LeafKind::Submission,
         &[
             ("\nvoucher ", "\nvoucher 0"),
@@ -204,21 +210,21 @@ fn submissions() {
 
 #[test]
 fn ties_and_evidence() {
-    let one = "\ntie award Biden,Warren Biden coin";
+    let coin = "\ntie award Biden,Warren Biden coin";
     let cards = "\ntie award Biden,Warren Biden cards";
-    check_of_another_form(LeafKind::Submission, &[(one, cards)]);
-    check(
+    check_of_another_form(LeafKind::Submission, &[(coin, cards)]);
+    assert_refused(
         LeafKind::Submission,
         &[
-            (one, "\ntie award Biden Biden coin"),
-            (one, "\ntie award Warren,Biden Biden coin"),
-            (one, "\ntie award Biden,Biden Biden coin"),
-            (one, "\ntie award Biden,Warren Sanders coin"),
-            (one, "\ntie award Warren,,Warren Biden coin"),
-            (one, "\ntie award Biden,Warren, Biden coin"),
-            (one, "\ntie swap Biden,Warren Biden coin"),
-            (one, "\ntie award Biden,Warren Biden dice"),
-            (one, &one.repeat(17)),
+            (coin, "\ntie award Biden Biden coin"),
+            (coin, "\ntie award Warren,Biden Biden coin"),
+            (coin, "\ntie award Biden,Biden Biden coin"),
+            (coin, "\ntie award Biden,Warren Sanders coin"),
+            (coin, "\ntie award Warren,,Warren Biden coin"),
+            (coin, "\ntie award Biden,Warren, Biden coin"),
+            (coin, "\ntie swap Biden,Warren Biden coin"),
+            (coin, "\ntie award Biden,Warren Biden dice"),
+            (coin, &coin.repeat(17)),
             ("image/jpeg ", "image "),
             ("image/jpeg ", "image/ "),
             ("image/jpeg ", "/jpeg "),
@@ -229,7 +235,7 @@ fn ties_and_evidence() {
             ("\nevidence ", "\nevidence A"),
         ],
     );
-    let text = broken(LeafKind::Submission, one, &one.repeat(16));
+    let text = edited_text(LeafKind::Submission, coin, &coin.repeat(16));
     assert!(Leaf::parse_text(&text).is_ok(), "sixteen ties are allowed");
 }
 
@@ -256,7 +262,7 @@ fn evidence_ascends_and_is_limited() {
 
 #[test]
 fn attests() {
-    check(
+    assert_refused(
         LeafKind::Attest,
         &[
             ("\nchannel room", "\nchannel fax"),
@@ -269,7 +275,7 @@ fn attests() {
 
 #[test]
 fn opinions() {
-    check(
+    assert_refused(
         LeafKind::Review,
         &[
             ("\ndecision accept", "\ndecision Accept"),
@@ -283,21 +289,21 @@ fn opinions() {
         ],
     );
     let long = format!("\nreason {}", "x".repeat(201));
-    let just = format!("\nreason {}", "x".repeat(200));
-    check(
+    let longest_allowed = format!("\nreason {}", "x".repeat(200));
+    assert_refused(
         LeafKind::Void,
         &[("\nreason the clerk read the wrong line", &long)],
     );
-    let text = broken(
+    let text = edited_text(
         LeafKind::Void,
         "\nreason the clerk read the wrong line",
-        &just,
+        &longest_allowed,
     );
     assert!(
         Leaf::parse_text(&text).is_ok(),
         "200 characters are allowed"
     );
-    check(
+    assert_refused(
         LeafKind::Dispute,
         &[
             ("\ncell first Biden 0", "\ncell first Biden -"),
@@ -314,23 +320,23 @@ fn opinions() {
             ("\ncell first Biden 0", "\ncell last Biden 0"),
         ],
     );
-    check(
+    assert_refused(
         LeafKind::Answer,
         &[("\nupheld yes", "\nupheld true"), ("\nto ", "\nof ")],
     );
-    check(
+    assert_refused(
         LeafKind::Recount,
         &[
             ("\nadopt no", "\nadopt maybe"),
             ("\nattendees 50", "\nattendees -"),
         ],
     );
-    check(LeafKind::Recanvass, &[("\nadopt yes\n", "\n")]);
+    assert_refused(LeafKind::Recanvass, &[("\nadopt yes\n", "\n")]);
 }
 
 #[test]
 fn gates_and_activations() {
-    check(
+    assert_refused(
         LeafKind::Publish,
         &[
             ("\nscope all", "\nscope All"),
@@ -340,16 +346,16 @@ fn gates_and_activations() {
             ("\nscope county 19", "\nscope district 19"),
         ],
     );
-    check(
+    assert_refused(
         LeafKind::Hold,
         &[("\nscope unit P-2", "\nscope unit P-2 P-3")],
     );
-    check(LeafKind::Activate, &[("\nmanifest ", "\nmanifest -")]);
+    assert_refused(LeafKind::Activate, &[("\nmanifest ", "\nmanifest -")]);
 }
 
 #[test]
 fn keys() {
-    check(
+    assert_refused(
         LeafKind::Enrol,
         &[
             ("\nslot a", "\nslot c"),
@@ -363,7 +369,7 @@ fn keys() {
             ("\nreplaces caucus", "\nreplaces caucus x"),
         ],
     );
-    check(
+    assert_refused(
         LeafKind::Revoke,
         &[
             ("\nearlier doubt", "\nearlier forget"),
@@ -379,7 +385,7 @@ fn keys() {
 
 #[test]
 fn roster_changes_and_totals() {
-    check(
+    assert_refused(
         LeafKind::Roster,
         &[
             ("\nadd unit P-3 precinct", "\nadd unit P-3 room"),
@@ -400,7 +406,7 @@ fn roster_changes_and_totals() {
             (" precinct 19 2", " precinct 19 10001"),
         ],
     );
-    check(
+    assert_refused(
         LeafKind::Totals,
         &[
             ("\nof 12", "\nof 012"),

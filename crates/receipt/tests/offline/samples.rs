@@ -7,19 +7,19 @@ use caucus::{
     Worksheet,
 };
 use receipt::leaf::{
-    Activate, Amend, Answer, Answered, Attest, AttestedFigures, Channel, ClaimedCell, Close,
-    CountAgain, Decision, DerivedTotals, Dispute, Earlier, Enrol, Evidence, Figures, FindingName,
-    Gate, KeyReference, Leaf, MediaType, Place, Review, Revoke, Role, RosterChange, RosterEdit,
-    Scope, SdeText, StatedReason, Submission, TotalsRow, Void, Vouchers,
+    Activate, Amend, Answer, Attest, AttestedFigures, Channel, ClaimedCell, Close, Decision,
+    DerivedTotals, Dispute, Earlier, Enrol, Evidence, Figures, FindingName, Gate, KeyPurpose,
+    KeyReference, Leaf, MediaType, NewCount, Review, Revoke, Role, RosterChange, RosterEdit, Scope,
+    SdeText, StatedReason, Submission, TotalsRow, Void, Vouchers, YesNo,
 };
 use receipt::{Header, VoucherCode};
 use tlog::{LeafHash, LeafIndex, sha256};
 
 use crate::fixture::{
-    chair, genesis, groups, header, manifest, next, person, sheet, submission, unit,
+    chair, genesis, groups, header, manifest, next_version, person, sheet, submission, unit,
 };
 
-pub(crate) fn own() -> Header {
+pub(crate) fn sample_header() -> Header {
     header(Some(genesis()))
 }
 
@@ -47,7 +47,7 @@ fn figures() -> Figures {
 }
 
 /// A sheet of another form than that of Iowa 2020.
-fn count() -> Figures {
+fn count_figures() -> Figures {
     let [ballots, votes] = ["ballots", "votes"].map(|id| ColumnId::parse(id).unwrap());
     let [group, other] = groups().map(|group| Cell::of(votes, &group));
     let cells = [(Cell::total(ballots), 50), (group, 30), (other, 19)];
@@ -57,19 +57,19 @@ fn count() -> Figures {
     }
 }
 
-fn count_again() -> CountAgain {
-    CountAgain {
-        header: own(),
+fn count_again() -> NewCount {
+    NewCount {
+        header: sample_header(),
         unit: unit("P-1"),
         figures: figures(),
-        adopt: Answered::Yes,
+        adopt: YesNo::Yes,
         reason: reason(),
     }
 }
 
 fn gate(scope: Scope) -> Gate {
     Gate {
-        header: own(),
+        header: sample_header(),
         scope,
         reason: reason(),
     }
@@ -77,7 +77,7 @@ fn gate(scope: Scope) -> Gate {
 
 fn roster_change(amendment: RosterEdit) -> Leaf {
     Leaf::Roster(RosterChange {
-        header: own(),
+        header: sample_header(),
         amendment,
         reason: reason(),
     })
@@ -94,7 +94,7 @@ fn key_reference() -> KeyReference {
 /// At least one leaf of every type, and of every form that a type has.
 static EVERY_LEAF: LazyLock<Vec<Leaf>> = LazyLock::new(|| {
     let mut leaves = reports();
-    leaves.extend(opinions());
+    leaves.extend(reviews_and_disputes());
     leaves.extend(administration());
     leaves.extend(keys());
     leaves.extend(roster_changes());
@@ -123,7 +123,7 @@ fn reports() -> Vec<Leaf> {
         ..submission("P-2")
     };
     let of_a_count = Submission {
-        figures: count(),
+        figures: count_figures(),
         ..submission("P-1")
     };
     let mut unread = figures().attested();
@@ -134,7 +134,7 @@ fn reports() -> Vec<Leaf> {
     unread.worksheet = unread.worksheet.with(cells.map(|cell| (cell, None)));
     let attest = |channel, figures: AttestedFigures| {
         Leaf::Attest(Box::new(Attest {
-            header: own(),
+            header: sample_header(),
             unit: unit("P-1"),
             channel,
             figures,
@@ -148,7 +148,7 @@ fn reports() -> Vec<Leaf> {
         of_a_count.into(),
         attest(Channel::Room, figures().attested()),
         attest(Channel::Paper, unread),
-        attest(Channel::Phone, count().attested()),
+        attest(Channel::Phone, count_figures().attested()),
         Leaf::Correction(Box::new(receipt::leaf::Correction {
             header: count_again().header,
             unit: unit("P-1"),
@@ -158,21 +158,21 @@ fn reports() -> Vec<Leaf> {
             reason: reason(),
         })),
         Leaf::Recanvass(Box::new(count_again())),
-        Leaf::Recount(Box::new(CountAgain {
-            adopt: Answered::No,
+        Leaf::Recount(Box::new(NewCount {
+            adopt: YesNo::No,
             ..count_again()
         })),
     ]
 }
 
-fn opinions() -> Vec<Leaf> {
+fn reviews_and_disputes() -> Vec<Leaf> {
     let review = |decision, findings: &[&str]| {
         let findings = findings
             .iter()
             .map(|name| FindingName::parse(name).unwrap())
             .collect();
         Leaf::Review(Review {
-            header: own(),
+            header: sample_header(),
             unit: unit("P-1"),
             of: some_leaf(),
             decision,
@@ -197,44 +197,44 @@ fn opinions() -> Vec<Leaf> {
         review(Decision::Hold, &["E_final_gt_first"]),
         review(Decision::Take(tlog::leaf_hash(b"rival")), &[]),
         Leaf::Void(Void {
-            header: own(),
+            header: sample_header(),
             unit: unit("P-1"),
             of,
             reason: reason(),
         }),
         Leaf::Dispute(Dispute {
-            header: own(),
+            header: sample_header(),
             unit: unit("P-1"),
             of,
             cells,
             reason: reason(),
         }),
         Leaf::Answer(Answer {
-            header: own(),
+            header: sample_header(),
             to: of,
-            upheld: Answered::Yes,
+            upheld: YesNo::Yes,
             reason: reason(),
         }),
     ]
 }
 
 fn administration() -> Vec<Leaf> {
-    let mut successor = next(&manifest());
-    successor.effect = receipt::VersionStart::OnceActivated;
-    let mut recovered = next(&manifest());
+    let mut successor = next_version(&manifest());
+    successor.takes_effect = receipt::VersionStart::OnceActivated;
+    let mut recovered = next_version(&manifest());
     recovered.recovered = Some(receipt::RecoveredPrefix {
         origin: tlog::Origin::parse_election("tally.example/before").unwrap(),
         size: tlog::TreeSize::new(9),
         root: sha256(b"root"),
     });
-    recovered.lost = vec![sha256(b"lost")];
+    recovered.lost_versions = vec![sha256(b"lost")];
     vec![
         manifest().into(),
-        next(&manifest()).into(),
+        next_version(&manifest()).into(),
         successor.into(),
         recovered.into(),
         Leaf::Activate(Activate {
-            header: own(),
+            header: sample_header(),
             manifest: sha256(b"m"),
             reason: reason(),
         }),
@@ -242,11 +242,11 @@ fn administration() -> Vec<Leaf> {
         Leaf::Publish(gate(Scope::County(CountyId::parse("19").unwrap()))),
         Leaf::Hold(gate(Scope::Unit(unit("P-2")))),
         Leaf::Close(Close {
-            header: own(),
+            header: sample_header(),
             reason: reason(),
         }),
         Leaf::Amend(Amend {
-            header: own(),
+            header: sample_header(),
             edits: vec![
                 Edit::new(EditSubject::Title, "A 100% straw poll").unwrap(),
                 Edit::new(EditSubject::Unit(unit("P-2")), "Peñasco").unwrap(),
@@ -260,14 +260,14 @@ fn keys() -> Vec<Leaf> {
     let enrol = |place, key: &tlog::SignerKey, replaces| {
         let key = key.verifier().clone();
         Leaf::Enrol(Enrol {
-            header: own(),
-            place,
+            header: sample_header(),
+            purpose: place,
             key,
             replaces,
             reason: reason(),
         })
     };
-    let slot = Place::Slot {
+    let slot = KeyPurpose::Slot {
         unit: unit("P-1"),
         slot: Slot::A,
     };
@@ -275,18 +275,18 @@ fn keys() -> Vec<Leaf> {
     vec![
         enrol(slot, &chair("P-1", "a"), Some(key_reference())),
         enrol(
-            Place::Role(Role::Operator),
+            KeyPurpose::Role(Role::Operator),
             &person(Role::Operator, 9),
             None,
         ),
         Leaf::Vouchers(Vouchers {
-            header: own(),
+            header: sample_header(),
             unit: unit("P-1"),
             hashes: [sha256(b"one code"), sha256(b"another code")].into(),
             reason: reason(),
         }),
         Leaf::Revoke(Revoke {
-            header: own(),
+            header: sample_header(),
             key: key_reference(),
             earlier,
             reason: reason(),
@@ -329,9 +329,9 @@ fn totals() -> [Leaf; 2] {
     ]
     .map(|rows| {
         Leaf::Totals(DerivedTotals {
-            election: own().election,
+            election: sample_header().election,
             genesis: genesis(),
-            of: LeafIndex::new(12),
+            after_leaf: LeafIndex::new(12),
             rows,
             results: sha256(b"results"),
         })

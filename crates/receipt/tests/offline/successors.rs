@@ -15,25 +15,25 @@ use crate::fixture::{
 const NEW_ORIGIN: &str = "tally.example/caucus-2028-ia/r2";
 
 /// Version 1: nodes n1 to n3 and two spares.
-fn first() -> Manifest {
+fn first_manifest() -> Manifest {
     let mut first = manifest();
     first.spares.push(node_line(ORIGIN, 5, "n5"));
     with_policies(first)
 }
 
 /// The version after `before` in which a spare replaces a node, signed before the night.
-fn successor(before: &Manifest, out: &str, by: &str) -> Manifest {
-    let mut next = follows(before);
-    next.effect = VersionStart::OnceActivated;
-    next.nodes.retain(|node| node.id.as_str() != out);
-    let spare = next.spares.iter().position(|it| it.id.as_str() == by);
+fn successor(before: &Manifest, replaced_id: &str, spare_id: &str) -> Manifest {
+    let mut next = next_version(before);
+    next.takes_effect = VersionStart::OnceActivated;
+    next.nodes.retain(|node| node.id.as_str() != replaced_id);
+    let spare = next.spares.iter().position(|it| it.id.as_str() == spare_id);
     next.nodes.push(next.spares.remove(spare.unwrap()));
     with_policies(next)
 }
 
-fn follows(before: &Manifest) -> Manifest {
+fn next_version(before: &Manifest) -> Manifest {
     let mut next = before.clone();
-    next.header.genesis = Some(first().genesis());
+    next.header.genesis = Some(first_manifest().genesis());
     next.version = before.version + 1;
     next.previous = Some(sha256(before.text().as_bytes()));
     next
@@ -42,7 +42,7 @@ fn follows(before: &Manifest) -> Manifest {
 /// The chair's report of P-1 in this election.
 fn report() -> SignedNote {
     let mut report = submission("P-1");
-    report.header.genesis = Some(first().genesis());
+    report.header.genesis = Some(first_manifest().genesis());
     sign(&Leaf::from(report).text(), &[chair("P-1", "a")])
 }
 
@@ -66,7 +66,7 @@ fn signed(log: &Log, origin: &str, nodes: &[&str]) -> SignedCheckpoint {
 }
 
 /// The bundle of a folder with these versions and receipts.
-fn folder(versions: &[&Manifest], receipts: &[UnverifiedReceipt]) -> Bundle {
+fn bundle_of(versions: &[&Manifest], receipts: &[UnverifiedReceipt]) -> Bundle {
     let notes = versions
         .iter()
         .map(|version| endorse(version).bytes().to_vec());
@@ -80,12 +80,12 @@ fn folder(versions: &[&Manifest], receipts: &[UnverifiedReceipt]) -> Bundle {
 }
 
 fn open(versions: &[&Manifest], receipts: &[UnverifiedReceipt]) -> Election {
-    let pin = Fingerprint::of(first().genesis());
-    Election::open(&folder(versions, receipts), pin).unwrap()
+    let pin = Fingerprint::of(first_manifest().genesis());
+    Election::open(&bundle_of(versions, receipts), pin).unwrap()
 }
 
 /// The leaves of the versions, in their order.
-fn places(election: &Election) -> Vec<Option<u64>> {
+fn version_leaves(election: &Election) -> Vec<Option<u64>> {
     let leaf = |version: &receipt::Version| version.leaf().map(tlog::LeafIndex::get);
     election.versions().iter().map(leaf).collect()
 }
@@ -95,9 +95,9 @@ fn places(election: &Election) -> Vec<Option<u64>> {
 /// chair may be told that it is recorded.
 #[test]
 fn two_spares_cannot_put_their_own_successor_in_force() {
-    let second = successor(&first(), "n2", "n4");
+    let second = successor(&first_manifest(), "n2", "n4");
     let third = successor(&second, "n1", "n5");
-    let versions = [&first(), &second, &third];
+    let versions = [&first_manifest(), &second, &third];
     let [one, two, three] = versions.map(endorse);
     let made_up = log(&[&one, &two, &three, &report()]);
     let receipt = |index| made_up.receipt(index, signed(&made_up, ORIGIN, &["n4", "n5"]));
@@ -106,17 +106,19 @@ fn two_spares_cannot_put_their_own_successor_in_force() {
     let verification = receipt(3).verify(&election);
     assert_eq!(
         verification.verdict,
-        Verdict::NeedsNewerBundle { manifest: 1 }
+        Verdict::NeedsNewerBundle {
+            manifest_version: 1
+        }
     );
-    assert_eq!(places(&election), [Some(0), None, None]);
+    assert_eq!(version_leaves(&election), [Some(0), None, None]);
 }
 
 /// n4 replaced n2, then n5 replaced n1. Nodes of the version before prove each version.
 #[test]
 fn each_successor_is_shown_by_the_nodes_before_it() {
-    let second = successor(&first(), "n2", "n4");
+    let second = successor(&first_manifest(), "n2", "n4");
     let third = successor(&second, "n1", "n5");
-    let versions = [&first(), &second, &third];
+    let versions = [&first_manifest(), &second, &third];
     let [one, two, three] = versions.map(endorse);
     let early = log(&[&one, &report(), &two]);
     let late = log(&[&one, &report(), &two, &three]);
@@ -124,33 +126,48 @@ fn each_successor_is_shown_by_the_nodes_before_it() {
     let of_third = late.receipt(3, signed(&late, ORIGIN, &["n3", "n4"]));
     let both = [of_second, of_third.clone()];
     let election = open(&versions, &both);
-    assert_eq!(places(&election), [Some(0), Some(2), Some(3)]);
+    assert_eq!(version_leaves(&election), [Some(0), Some(2), Some(3)]);
     let newest = late.receipt(1, signed(&late, ORIGIN, &["n4", "n5"]));
-    let held = newest.verify(&election);
-    assert_eq!(held.receipt().map(receipt::Receipt::manifest), Some(3));
+    let verification = newest.verify(&election);
+    assert_eq!(
+        verification
+            .receipt()
+            .map(receipt::Receipt::manifest_version),
+        Some(3)
+    );
     // Without the proof for version 2, the one for version 3 proves nothing. The bundle is old, not forged.
     let election = open(&versions, &[of_third]);
-    assert_eq!(places(&election), [Some(0), None, None]);
+    assert_eq!(version_leaves(&election), [Some(0), None, None]);
     let verdict = newest.verify(&election).verdict;
-    assert_eq!(verdict, Verdict::NeedsNewerBundle { manifest: 1 });
+    assert_eq!(
+        verdict,
+        Verdict::NeedsNewerBundle {
+            manifest_version: 1
+        }
+    );
 }
 
 /// Receipts that earlier releases kept: only the new nodes signed their checkpoint.
 #[test]
 fn a_bundle_whose_receipts_show_too_little_opens_and_is_old() {
-    let second = successor(&first(), "n2", "n4");
-    let [one, two] = [&first(), &second].map(endorse);
-    let whole = log(&[&one, &report(), &two]);
-    let receipt = |index| whole.receipt(index, signed(&whole, ORIGIN, &["n3", "n4"]));
-    let election = open(&[&first(), &second], &[receipt(0), receipt(2)]);
-    assert_eq!(places(&election), [Some(0), None]);
+    let second = successor(&first_manifest(), "n2", "n4");
+    let [one, two] = [&first_manifest(), &second].map(endorse);
+    let full_log = log(&[&one, &report(), &two]);
+    let receipt = |index| full_log.receipt(index, signed(&full_log, ORIGIN, &["n3", "n4"]));
+    let election = open(&[&first_manifest(), &second], &[receipt(0), receipt(2)]);
+    assert_eq!(version_leaves(&election), [Some(0), None]);
     let verdict = receipt(1).verify(&election).verdict;
-    assert_eq!(verdict, Verdict::NeedsNewerBundle { manifest: 1 });
+    assert_eq!(
+        verdict,
+        Verdict::NeedsNewerBundle {
+            manifest_version: 1
+        }
+    );
     // A changed receipt is refused; it does not count as old.
     let other = log(&[&one, &two, &report()]);
-    let changed = other.receipt(1, signed(&whole, ORIGIN, &["n3", "n4"]));
-    let pin = Fingerprint::of(first().genesis());
-    let opened = Election::open(&folder(&[&first(), &second], &[changed]), pin);
+    let changed = other.receipt(1, signed(&full_log, ORIGIN, &["n3", "n4"]));
+    let pin = Fingerprint::of(first_manifest().genesis());
+    let opened = Election::open(&bundle_of(&[&first_manifest(), &second], &[changed]), pin);
     assert!(matches!(opened, Err(receipt::BundleError::Receipt { .. })));
 }
 
@@ -158,19 +175,19 @@ fn a_bundle_whose_receipts_show_too_little_opens_and_is_old() {
 /// before nor a decision.
 #[test]
 fn a_version_that_takes_effect_with_its_leaf_is_shown_by_its_own_nodes() {
-    let mut second = follows(&first());
+    let mut second = next_version(&first_manifest());
     second.nodes = (6..=8)
         .map(|ordinal| node_line(ORIGIN, ordinal, &format!("n{ordinal}")))
         .collect();
     let second = with_policies(second);
-    let [one, two] = [&first(), &second].map(endorse);
-    let whole = log(&[&one, &two]);
-    let by = |nodes: &[&str]| whole.receipt(1, signed(&whole, ORIGIN, nodes));
-    let election = open(&[&first(), &second], &[by(&["n6", "n8"])]);
-    assert_eq!(places(&election), [Some(0), Some(1)]);
+    let [one, two] = [&first_manifest(), &second].map(endorse);
+    let full_log = log(&[&one, &two]);
+    let receipt_by = |nodes: &[&str]| full_log.receipt(1, signed(&full_log, ORIGIN, nodes));
+    let election = open(&[&first_manifest(), &second], &[receipt_by(&["n6", "n8"])]);
+    assert_eq!(version_leaves(&election), [Some(0), Some(1)]);
     // A quorum of the new nodes is needed; one of them is not enough.
-    let pin = Fingerprint::of(first().genesis());
-    let alone = folder(&[&first(), &second], &[by(&["n6"])]);
+    let pin = Fingerprint::of(first_manifest().genesis());
+    let alone = bundle_of(&[&first_manifest(), &second], &[receipt_by(&["n6"])]);
     assert!(Election::open(&alone, pin).is_err());
 }
 
@@ -178,12 +195,12 @@ fn a_version_that_takes_effect_with_its_leaf_is_shown_by_its_own_nodes() {
 /// the old leaves, so they prove the leaf of version 2, although no node of version 1 is left.
 #[test]
 fn after_a_recovery_the_new_nodes_show_the_versions_of_the_old_log() {
-    let second = successor(&first(), "n2", "n4");
-    let [one, two] = [&first(), &second].map(endorse);
+    let second = successor(&first_manifest(), "n2", "n4");
+    let [one, two] = [&first_manifest(), &second].map(endorse);
     let old = log(&[&one, &two, &report()]);
     let stated = old.checkpoint(ORIGIN);
-    let mut third = follows(&second);
-    third.effect = VersionStart::WithItsLeaf;
+    let mut third = next_version(&second);
+    third.takes_effect = VersionStart::WithItsLeaf;
     third.recovered = Some(RecoveredPrefix {
         origin: stated.origin,
         size: stated.size,
@@ -197,10 +214,13 @@ fn after_a_recovery_the_new_nodes_show_the_versions_of_the_old_log() {
     let third = with_policies(third);
     let new = log(&[&one, &two, &report(), &endorse(&third)]);
     let receipt = |index| new.receipt(index, signed(&new, NEW_ORIGIN, &["r11", "r12"]));
-    let versions = [&first(), &second, &third];
-    assert_eq!(places(&open(&versions, &[])), [Some(0), None, Some(3)]);
+    let versions = [&first_manifest(), &second, &third];
+    assert_eq!(
+        version_leaves(&open(&versions, &[])),
+        [Some(0), None, Some(3)]
+    );
     let election = open(&versions, &[receipt(1)]);
-    assert_eq!(places(&election), [Some(0), Some(1), Some(3)]);
+    assert_eq!(version_leaves(&election), [Some(0), Some(1), Some(3)]);
     let before = old.receipt(2, signed(&old, ORIGIN, &["n3", "n4"]));
     assert!(before.verify(&election).receipt().is_some());
 }

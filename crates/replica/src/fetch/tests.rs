@@ -18,7 +18,7 @@ use crate::{state_machine, wire};
 const PURGED: u64 = 10;
 const LAST: u64 = 20;
 
-fn at(term: u64, index: u64) -> LogId {
+fn log_id_at(term: u64, index: u64) -> LogId {
     LogId::new(LeaderId { term, node_id: 1 }, index)
 }
 
@@ -28,7 +28,7 @@ async fn purged_log(disk: &SimDisk) -> SimLog {
     let record = |index| Record {
         position: Position { index, term: 1 },
         bytes: wire::entry_to_bytes(Entry {
-            log_id: at(1, index),
+            log_id: log_id_at(1, index),
             payload: Payload::Normal(CommandBytes(vec![1].into())),
         }),
     };
@@ -37,7 +37,7 @@ async fn purged_log(disk: &SimDisk) -> SimLog {
         index: PURGED,
         term: 1,
     };
-    log.purge_to(to, wire::log_id_to_bytes(at(1, PURGED)))
+    log.purge_to(to, wire::log_id_to_bytes(log_id_at(1, PURGED)))
         .await
         .unwrap();
     log.save(MetaKey::Members, wire::members_to_bytes(&members()))
@@ -60,29 +60,29 @@ impl Observer for EventRecorder {
 /// The results: which node sent the snapshot, where the state and the log end now, and the reported
 /// events.
 struct FetchOutcome {
-    from: Result<Option<u64>, Error>,
+    sender: Result<Option<u64>, Error>,
     applied: Option<LogId>,
     last: Option<u64>,
     events: Vec<Event>,
 }
 
-async fn fetched(others: &[(u64, LogId)]) -> FetchOutcome {
+async fn run_fetch(others: &[(u64, LogId)]) -> FetchOutcome {
     let disk = SimDisk::new(1, 0..1);
     let log = purged_log(&disk).await;
     let state: Arc<SimState> = Arc::new(disk.state());
-    assert_eq!(missing_entry(&log, &*state), Ok(Some(at(1, PURGED))));
+    assert_eq!(missing_entry(&log, &*state), Ok(Some(log_id_at(1, PURGED))));
     let recorder = Arc::new(EventRecorder::default());
     let observer: Arc<dyn Observer> = Arc::<EventRecorder>::clone(&recorder);
     let mut config = ReplicaConfig::new(1, 1);
     config.blocking = BlockingExecutor::InPlace;
     config.observer = observer;
     // The node's own snapshot would do, if the node called itself by mistake.
-    let own = [(1, at(1, LAST))].into_iter();
+    let own = [(1, log_id_at(1, LAST))].into_iter();
     let others = OtherMembers::with_snapshots(own.chain(others.iter().copied()));
     let from = fetch_missing_state(&config, &log, &state, &others).await;
     let events = recorder.0.lock().clone();
     FetchOutcome {
-        from,
+        sender: from,
         applied: state_machine::last_applied(&*state).unwrap().last_log_id,
         last: log.bounds().unwrap().last.map(|last| last.index),
         events,
@@ -91,9 +91,14 @@ async fn fetched(others: &[(u64, LogId)]) -> FetchOutcome {
 
 #[tokio::test(start_paused = true)]
 async fn a_snapshot_that_agrees_with_the_log_leaves_the_log_as_it_is() {
-    for last in [at(1, PURGED), at(1, 15), at(1, LAST), at(2, LAST + 5)] {
-        let outcome = fetched(&[(2, last)]).await;
-        assert_eq!(outcome.from, Ok(Some(2)), "{last}");
+    for last in [
+        log_id_at(1, PURGED),
+        log_id_at(1, 15),
+        log_id_at(1, LAST),
+        log_id_at(2, LAST + 5),
+    ] {
+        let outcome = run_fetch(&[(2, last)]).await;
+        assert_eq!(outcome.sender, Ok(Some(2)), "{last}");
         assert_eq!((outcome.applied, outcome.last), (Some(last), Some(LAST)));
         assert_eq!(outcome.events, []);
     }
@@ -101,20 +106,23 @@ async fn a_snapshot_that_agrees_with_the_log_leaves_the_log_as_it_is() {
 
 #[tokio::test(start_paused = true)]
 async fn fetch_removes_entries_that_contradict_the_snapshot() {
-    let outcome = fetched(&[(2, at(2, 15))]).await;
-    assert_eq!(outcome.from, Ok(Some(2)));
-    assert_eq!((outcome.applied, outcome.last), (Some(at(2, 15)), Some(14)));
+    let outcome = run_fetch(&[(2, log_id_at(2, 15))]).await;
+    assert_eq!(outcome.sender, Ok(Some(2)));
+    assert_eq!(
+        (outcome.applied, outcome.last),
+        (Some(log_id_at(2, 15)), Some(14))
+    );
     assert_eq!(outcome.events, [Event::Truncated { index: Some(14) }]);
 }
 
 #[tokio::test(start_paused = true)]
 async fn a_member_that_is_away_or_behind_is_passed_over() {
-    for behind in [vec![], vec![(2, at(1, PURGED - 1))]] {
-        let with = [behind.clone(), vec![(3, at(1, 15))]].concat();
-        let outcome = fetched(&with).await;
-        assert_eq!(outcome.from, Ok(Some(3)), "{behind:?}");
-        let outcome = fetched(&behind).await;
-        assert!(matches!(outcome.from, Err(Error::Unavailable { .. })));
+    for behind in [vec![], vec![(2, log_id_at(1, PURGED - 1))]] {
+        let snapshots = [behind.clone(), vec![(3, log_id_at(1, 15))]].concat();
+        let outcome = run_fetch(&snapshots).await;
+        assert_eq!(outcome.sender, Ok(Some(3)), "{behind:?}");
+        let outcome = run_fetch(&behind).await;
+        assert!(matches!(outcome.sender, Err(Error::Unavailable { .. })));
         assert_eq!((outcome.applied, outcome.last), (None, Some(LAST)));
     }
 }

@@ -210,9 +210,9 @@ mod tests {
                 Code::PermissionDenied,
                 "{field} {incarnation}"
             );
-            let has_life_header = status.metadata().get("tally-life").is_some();
+            let has_incarnation = status.metadata().get("tally-life").is_some();
             assert_eq!(
-                has_life_header,
+                has_incarnation,
                 field == "tally-to-life",
                 "a receiver with another directory names its own"
             );

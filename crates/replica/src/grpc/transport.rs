@@ -53,7 +53,7 @@ pub struct PeerTls {
 pub struct TransportConfig {
     /// The election's genesis, as 44 characters of base64.
     pub genesis: String,
-    pub from: u64,
+    pub own_ordinal: u64,
     /// The incarnation of this node's data directory.
     pub incarnation: String,
     pub tls: PeerTls,
@@ -79,7 +79,7 @@ impl TransportConfig {
     pub fn new(genesis: String, from: u64, incarnation: String, tls: PeerTls) -> Self {
         Self {
             genesis,
-            from,
+            own_ordinal: from,
             incarnation,
             tls,
             domain: "tally.internal".to_owned(),
@@ -290,7 +290,7 @@ impl Channels {
     fn headers(&self, to: u64, node: &PeerNode) -> Headers {
         Headers {
             genesis: self.genesis.clone(),
-            from: self.config.from.into(),
+            from: self.config.own_ordinal.into(),
             to: to.into(),
             from_incarnation: incarnations::to_metadata(&self.config.incarnation),
             to_incarnation: incarnations::to_metadata(&node.incarnation),

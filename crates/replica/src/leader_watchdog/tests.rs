@@ -50,13 +50,15 @@ async fn start(stalled: &[u64], judging: &[u64]) -> ([Replica<SimState>; 3], Arc
 }
 
 /// The seconds at which another node has begun to lead, within so many seconds from now.
-async fn changes(node: &Replica<SimState>, seconds: u64) -> Vec<u64> {
+async fn leader_changes(node: &Replica<SimState>, seconds: u64) -> Vec<u64> {
     let mut leader = node.status().leader;
     let mut changes = Vec::new();
     for second in 1..=seconds {
         sleep(Duration::from_secs(1)).await;
-        let now = node.status().leader;
-        if now.is_some() && std::mem::replace(&mut leader, now) != now {
+        let current_leader = node.status().leader;
+        if current_leader.is_some()
+            && std::mem::replace(&mut leader, current_leader) != current_leader
+        {
             changes.push(second);
         }
     }
@@ -66,10 +68,14 @@ async fn changes(node: &Replica<SimState>, seconds: u64) -> Vec<u64> {
 #[tokio::test(start_paused = true)]
 async fn judge_leader_replaces_an_idle_leader_after_one_report() {
     let (nodes, shared) = start(&[1], &[2, 3]).await;
-    assert_eq!(changes(&nodes[2], 30).await, [0; 0], "no report waits");
+    assert_eq!(
+        leader_changes(&nodes[2], 30).await,
+        [0; 0],
+        "no report waits"
+    );
     assert_eq!(shared.leader_test_count.load(Relaxed), 0);
     nodes[1].record_unanswered_report();
-    let changes = changes(&nodes[2], 60).await;
+    let changes = leader_changes(&nodes[2], 60).await;
     assert!(matches!(changes[..], [5..=6]), "{changes:?}");
     assert_eq!(
         nodes.each_ref().map(Replica::checkpoint_wait),
@@ -82,7 +88,7 @@ async fn judge_leader_keeps_a_leader_that_passes_the_tests() {
     let (nodes, shared) = start(&[], &[1, 2, 3]).await;
     for _ in 0..60 {
         nodes[1].record_unanswered_report();
-        assert_eq!(changes(&nodes[2], 1).await, [0; 0]);
+        assert_eq!(leader_changes(&nodes[2], 1).await, [0; 0]);
     }
     let leader_test_count = shared.leader_test_count.load(Relaxed);
     assert!(
@@ -96,16 +102,16 @@ async fn judge_leader_keeps_a_leader_while_checkpoints_come() {
     let (nodes, shared) = start(&[1], &[1, 2, 3]).await;
     for _ in 0..20 {
         nodes[1].record_unanswered_report();
-        assert_eq!(changes(&nodes[2], 3).await, [0; 0]);
+        assert_eq!(leader_changes(&nodes[2], 3).await, [0; 0]);
         shared.checkpoint.fetch_add(1, Relaxed);
     }
 }
 
 #[tokio::test(start_paused = true)]
 async fn judge_leader_needs_a_majority_that_follows_the_rule() {
-    let (nodes, _night) = start(&[1], &[1, 2]).await;
+    let (nodes, _shared) = start(&[1], &[1, 2]).await;
     nodes[1].record_unanswered_report();
-    assert_eq!(changes(&nodes[2], 60).await, [0; 0]);
+    assert_eq!(leader_changes(&nodes[2], 60).await, [0; 0]);
     assert!(nodes[1].checkpoint_wait() > Duration::from_secs(59));
 }
 
@@ -114,7 +120,7 @@ async fn judge_leader_doubles_its_patience_until_a_checkpoint_comes() {
     let (nodes, shared) = start(&[1, 2, 3], &[1, 2, 3]).await;
     for _ in 0..2 {
         nodes[1].record_unanswered_report();
-        let changes = changes(&nodes[2], 70).await;
+        let changes = leader_changes(&nodes[2], 70).await;
         let pauses = changes.windows(2).map(|pair| pair[1] - pair[0]);
         let pauses: Vec<u64> = changes.first().copied().into_iter().chain(pauses).collect();
         assert!(
@@ -128,7 +134,7 @@ async fn judge_leader_doubles_its_patience_until_a_checkpoint_comes() {
 
 #[tokio::test(start_paused = true)]
 async fn judge_leader_lets_the_accused_lead_again_if_no_other_wins() {
-    let (nodes, _night) = start(&[1], &[1, 2, 3]).await;
+    let (nodes, _shared) = start(&[1], &[1, 2, 3]).await;
     // The others say that they are fit, but never stand.
     for node in &nodes[1..] {
         node.inner.candidacy.set_torn();
@@ -142,13 +148,13 @@ async fn judge_leader_lets_the_accused_lead_again_if_no_other_wins() {
 
 #[tokio::test(start_paused = true)]
 async fn judge_leader_lets_a_drained_node_stand_while_reports_wait() {
-    let (nodes, _night) = start(&[1], &[2, 3]).await;
+    let (nodes, _shared) = start(&[1], &[2, 3]).await;
     nodes[1].set_electable(false);
     nodes[2].inner.candidacy.set_torn();
     nodes[0].shutdown().await;
-    assert_eq!(changes(&nodes[2], 30).await, [0; 0]);
+    assert_eq!(leader_changes(&nodes[2], 30).await, [0; 0]);
     nodes[2].record_unanswered_report();
-    let changes = changes(&nodes[2], 30).await;
+    let changes = leader_changes(&nodes[2], 30).await;
     assert!(matches!(changes[..], [3..=4]), "{changes:?}");
     assert_eq!(nodes[2].status().leader, Some(2));
 }

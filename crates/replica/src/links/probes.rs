@@ -45,7 +45,8 @@ pub(crate) async fn run<S: State, T: Transport>(
         let members = Arc::clone(&metrics.borrow_watched().membership_config);
         links.set_membership(members.membership());
         let peers = members.nodes().filter(|(to, _)| **to != links.ordinal);
-        let probes = peers.map(|(to, node)| probe(&links, &raft, &*transport, *to, node));
+        let probes =
+            peers.map(|(to, node)| probe_repeatedly(&links, &raft, &*transport, *to, node));
         let probing = join(join_all(probes), pending::<()>());
         let changed = metrics.wait_until(|metrics| metrics.membership_config != members);
         if let Either::Left((Err(_ended), _)) = select(pin!(changed), pin!(probing)).await {
@@ -54,7 +55,7 @@ pub(crate) async fn run<S: State, T: Transport>(
     }
 }
 
-async fn probe<S: State, T: Transport>(
+async fn probe_repeatedly<S: State, T: Transport>(
     links: &Links,
     raft: &Raft<S>,
     transport: &T,

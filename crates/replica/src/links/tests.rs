@@ -35,7 +35,7 @@ async fn wait_for_commit(nodes: &[&Node]) -> u64 {
 
 /// The faults of one node that let its heartbeats through.
 const FAULTS: [fn(&InProcessCluster, u64); 2] = [
-    |cluster, node| cluster.close(&[(1, node), (2, node), (3, node)]),
+    |cluster, node| cluster.block_calls(&[(1, node), (2, node), (3, node)]),
     |cluster, node| cluster.drop_large_messages_of(Some(node)),
 ];
 
@@ -52,7 +52,7 @@ async fn half_dead_leader_is_replaced_and_stays_replaced() {
         assert_eq!(second.status().term, term);
         assert_ne!(first.status().role, Role::Leader);
 
-        cluster.close(&[]);
+        cluster.block_calls(&[]);
         cluster.drop_large_messages_of(None);
         sleep(Duration::from_secs(2)).await;
         assert_eq!(first.status().applied, second.status().applied);
@@ -63,9 +63,9 @@ async fn half_dead_leader_is_replaced_and_stays_replaced() {
 #[tokio::test(start_paused = true)]
 async fn half_dead_follower_does_not_unseat_the_leader() {
     let more: [fn(&InProcessCluster, u64); 3] = [
-        |cluster, node| cluster.close(&[(node, 1), (node, 2)]),
-        |cluster, node| cluster.close(&[(node, 1)]),
-        |cluster, node| cluster.close(&[(1, node)]),
+        |cluster, node| cluster.block_calls(&[(node, 1), (node, 2)]),
+        |cluster, node| cluster.block_calls(&[(node, 1)]),
+        |cluster, node| cluster.block_calls(&[(1, node)]),
     ];
     for fault in FAULTS.into_iter().chain(more) {
         let cluster = InProcessCluster::default();
@@ -83,7 +83,7 @@ async fn half_dead_node_leads_again_if_no_other_can() {
     let cluster = InProcessCluster::default();
     let [first, second, third] = cluster.start_all().await;
     // It can call the others, and has the whole log.
-    cluster.close(&[(2, 1), (3, 1)]);
+    cluster.block_calls(&[(2, 1), (3, 1)]);
     cluster.slow_disk(3, 3_600_000);
     sleep(RECOVERY_DEADLINE).await;
     assert_eq!(wait_for_commit(&[&first, &second, &third]).await, 1);
@@ -96,7 +96,7 @@ async fn stalled_leader_with_one_broken_link_is_replaced() {
     cluster.slow_disk(1, 3_600_000);
     let junk = Command::note(UnixMillis::new(1), b"no note".as_slice());
     drop(timeout(Duration::from_millis(100), first.propose(junk)).await);
-    cluster.close(&[(1, 2), (2, 1)]);
+    cluster.block_calls(&[(1, 2), (2, 1)]);
     wait_for_commit(&[&second, &third]).await;
 }
 
@@ -129,11 +129,11 @@ async fn hand_over_passes_over_a_drained_node() {
 #[tokio::test(start_paused = true)]
 async fn dead_leader_is_replaced_on_slow_disks() {
     let same = [150, 300, 700].map(|flush| [flush, flush]);
-    for [two, three] in same.into_iter().chain([[1, 700], [700, 150]]) {
+    for [second_ms, third_ms] in same.into_iter().chain([[1, 700], [700, 150]]) {
         let cluster = InProcessCluster::default();
         let [first, second, third] = cluster.start_all().await;
-        cluster.slow_disk(2, two);
-        cluster.slow_disk(3, three);
+        cluster.slow_disk(2, second_ms);
+        cluster.slow_disk(3, third_ms);
         wait_for_commit(&[&first]).await;
         sleep(Duration::from_secs(1)).await;
         cluster.cut(1);
@@ -143,7 +143,7 @@ async fn dead_leader_is_replaced_on_slow_disks() {
         for _ in 0..3 {
             wait_for_commit(&[&second, &third]).await;
         }
-        assert_eq!(second.status().term, term, "{two} and {three} ms");
+        assert_eq!(second.status().term, term, "{second_ms} and {third_ms} ms");
     }
 }
 

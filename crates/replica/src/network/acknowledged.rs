@@ -20,7 +20,7 @@ pub(super) struct Acknowledgements(Mutex<BTreeMap<u64, AckedLogId>>);
 struct AckedLogId {
     leader: LeaderId,
     log_id: LogId,
-    is_logged: bool,
+    is_regression_logged: bool,
 }
 
 impl Acknowledgements {
@@ -47,7 +47,7 @@ impl Acknowledgements {
         let first_ack = AckedLogId {
             leader,
             log_id,
-            is_logged: false,
+            is_regression_logged: false,
         };
         let acked = nodes.entry(node).or_insert(first_ack);
         if acked.leader != leader {
@@ -62,8 +62,8 @@ impl Acknowledgements {
             return false;
         };
         let is_regression = acked.leader == leader && at.index <= acked.log_id.index;
-        if is_regression && !acked.is_logged {
-            acked.is_logged = true;
+        if is_regression && !acked.is_regression_logged {
+            acked.is_regression_logged = true;
             tracing::error!(
                 peer = node,
                 log_index = at.index,
@@ -85,14 +85,14 @@ mod tests {
         node_id: 1,
     };
 
-    fn at(index: u64) -> LogId {
+    fn log_id_at(index: u64) -> LogId {
         LogId::new(LEADER, index)
     }
 
     #[test]
     fn a_node_that_takes_an_acknowledgement_back_counts_as_unreachable() {
         let acknowledged = Acknowledgements::default();
-        let conflict = |index| Err(conflict_at(at(index)));
+        let conflict = |index| Err(conflict_at(log_id_at(index)));
         // Conflicts are normal while a leader finds out where a follower's log ends.
         assert!(
             acknowledged
@@ -101,7 +101,7 @@ mod tests {
         );
         assert!(
             acknowledged
-                .check_regression(3, LEADER, Ok(Some(at(5))))
+                .check_regression(3, LEADER, Ok(Some(log_id_at(5))))
                 .is_ok()
         );
         assert!(

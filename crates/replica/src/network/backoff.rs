@@ -70,28 +70,28 @@ mod tests {
 
     #[test]
     fn refusals_are_answered_with_longer_pauses_and_silence_is_not() {
-        let sent = SnapshotBackoff::default();
-        let mut backoff = sent.backoff();
-        let mut after = |spent: Option<u64>| {
+        let snapshot_backoff = SnapshotBackoff::default();
+        let mut backoff = snapshot_backoff.backoff();
+        let mut pause_ms = |spent: Option<u64>| {
             match spent {
                 Some(seconds) => {
-                    sent.after_refusal(Duration::from_secs(seconds));
+                    snapshot_backoff.after_refusal(Duration::from_secs(seconds));
                 }
-                None => sent.after_unreachable(),
+                None => snapshot_backoff.after_unreachable(),
             }
             backoff.next().unwrap().as_millis()
         };
         assert_eq!(
-            [after(Some(0)), after(Some(0)), after(Some(0))],
+            [pause_ms(Some(0)), pause_ms(Some(0)), pause_ms(Some(0))],
             [100, 200, 400]
         );
-        assert_eq!([after(None), after(None)], [100, 100]);
+        assert_eq!([pause_ms(None), pause_ms(None)], [100, 100]);
         // It was restarted and still refuses.
-        assert_eq!(after(Some(0)), 800);
-        assert_eq!([after(Some(0)), after(Some(0))], [1_000, 1_000]);
+        assert_eq!(pause_ms(Some(0)), 800);
+        assert_eq!([pause_ms(Some(0)), pause_ms(Some(0))], [1_000, 1_000]);
         // Large ones, the first over a slow line.
-        assert_eq!([after(Some(90)), after(Some(1))], [90_000, 4_000]);
-        assert_eq!([after(Some(1)), after(Some(1))], [8_000, 16_000]);
-        assert_eq!([after(Some(1)), after(Some(2))], [16_000, 30_000]);
+        assert_eq!([pause_ms(Some(90)), pause_ms(Some(1))], [90_000, 4_000]);
+        assert_eq!([pause_ms(Some(1)), pause_ms(Some(1))], [8_000, 16_000]);
+        assert_eq!([pause_ms(Some(1)), pause_ms(Some(2))], [16_000, 30_000]);
     }
 }

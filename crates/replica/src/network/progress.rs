@@ -140,11 +140,11 @@ mod tests {
 
     use super::{AppendProgress, watch_progress};
 
-    const PATIENCE: Duration = Duration::from_millis(320);
+    const MAX_WAIT: Duration = Duration::from_millis(320);
 
     #[tokio::test(start_paused = true)]
     async fn an_idle_stream_is_left_alone() {
-        let progress = Arc::new(AppendProgress::new(PATIENCE));
+        let progress = Arc::new(AppendProgress::new(MAX_WAIT));
         let mut answers = Box::pin(watch_progress(stream::pending().boxed(), progress));
         let waited = tokio::time::timeout(Duration::from_mins(1), answers.next()).await;
         assert!(waited.is_err());
@@ -153,7 +153,7 @@ mod tests {
     /// The request goes out one millisecond before the idle stream would be checked again.
     #[tokio::test(start_paused = true)]
     async fn a_request_has_its_full_time_whenever_it_goes_out() {
-        let progress = Arc::new(AppendProgress::new(PATIENCE));
+        let progress = Arc::new(AppendProgress::new(MAX_WAIT));
         let sending = Arc::clone(&progress);
         let late = async move {
             sleep(Duration::from_millis(319)).await;
@@ -168,16 +168,16 @@ mod tests {
     #[tokio::test(start_paused = true)]
     async fn a_swallowed_request_ends_the_stream_in_time() {
         let start = Instant::now();
-        let progress = Arc::new(AppendProgress::new(PATIENCE));
+        let progress = Arc::new(AppendProgress::new(MAX_WAIT));
         progress.record_request(10);
         let mut answers = Box::pin(watch_progress(stream::pending().boxed(), progress));
         assert!(answers.next().await.unwrap().is_err());
-        assert!(start.elapsed() < PATIENCE * 2);
+        assert!(start.elapsed() < MAX_WAIT * 2);
     }
 
     #[tokio::test(start_paused = true)]
     async fn a_stream_whose_closing_was_swallowed_ends_when_all_is_answered() {
-        let progress = Arc::new(AppendProgress::new(PATIENCE));
+        let progress = Arc::new(AppendProgress::new(MAX_WAIT));
         let mut answers = Box::pin(watch_progress(
             stream::pending().boxed(),
             Arc::clone(&progress),
@@ -189,7 +189,7 @@ mod tests {
 
     #[tokio::test(start_paused = true)]
     async fn answers_that_end_before_all_is_answered_are_an_error() {
-        let progress = Arc::new(AppendProgress::new(PATIENCE));
+        let progress = Arc::new(AppendProgress::new(MAX_WAIT));
         progress.record_request(10);
         let mut answers = Box::pin(watch_progress(
             stream::empty().boxed(),
@@ -203,7 +203,7 @@ mod tests {
     #[tokio::test(start_paused = true)]
     async fn a_large_request_is_given_the_time_a_slow_link_takes() {
         let start = Instant::now();
-        let progress = Arc::new(AppendProgress::new(PATIENCE));
+        let progress = Arc::new(AppendProgress::new(MAX_WAIT));
         progress.record_request(1024 * 1024);
         let mut answers = Box::pin(watch_progress(stream::pending().boxed(), progress));
         assert!(answers.next().await.unwrap().is_err());

@@ -24,7 +24,7 @@ async fn write_until_log_is_purged(leader: &Replica<SimState>) {
     }
 }
 
-async fn applied(replica: &Replica<SimState>, index: u64) {
+async fn wait_until_applied(replica: &Replica<SimState>, index: u64) {
     let reached = replica.wait_for_status(|status| status.applied >= Some(index));
     let reached = timeout(Duration::from_mins(1), reached).await;
     assert!(reached.is_ok(), "{:?}", replica.status());
@@ -41,27 +41,30 @@ async fn a_snapshot_that_is_refused_is_sent_again_at_growing_intervals() {
     cluster.refuse_snapshots(true);
     let third = cluster.start(3).await;
     sleep(Duration::from_secs(1)).await;
-    let soon = cluster.snapshots();
+    let early_count = cluster.snapshots_sent();
     sleep(Duration::from_mins(2)).await;
-    let all = cluster.snapshots();
-    assert!(soon >= 2, "{soon} in the first second");
-    assert!((soon + 60..125).contains(&all), "{all} in two minutes");
+    let total_count = cluster.snapshots_sent();
+    assert!(early_count >= 2, "{early_count} in the first second");
+    assert!(
+        (early_count + 60..125).contains(&total_count),
+        "{total_count} in two minutes"
+    );
     cluster.refuse_snapshots(false);
-    applied(&third, 20).await;
+    wait_until_applied(&third, 20).await;
 }
 
 /// A short restart is not logged. A long absence is logged once when it is certain, with the address and the cause, and
 /// once when the member is back.
 #[tokio::test(start_paused = true)]
 async fn each_node_says_once_that_a_member_is_not_reached_and_once_that_it_is_again() {
-    let written = tempfile::NamedTempFile::new().unwrap();
+    let log_file = tempfile::NamedTempFile::new().unwrap();
     let subscriber = tracing_subscriber::fmt()
         .with_ansi(false)
-        .with_writer(written.reopen().unwrap())
+        .with_writer(log_file.reopen().unwrap())
         .finish();
     let _guard = tracing::subscriber::set_default(subscriber);
     let lines = || {
-        let text = std::fs::read_to_string(written.path()).unwrap();
+        let text = std::fs::read_to_string(log_file.path()).unwrap();
         let of_third = |line: &&str| line.contains("probes:") && line.contains("n3:7000");
         text.lines()
             .filter(of_third)
@@ -72,25 +75,25 @@ async fn each_node_says_once_that_a_member_is_not_reached_and_once_that_it_is_ag
     let leader = cluster.start(1).await;
     let _second = cluster.start(2).await;
     let third = cluster.start(3).await;
-    applied(&third, 0).await;
-    for away in [1, 60] {
+    wait_until_applied(&third, 0).await;
+    for down_seconds in [1, 60] {
         let inbound = cluster.cut(3).unwrap();
-        sleep(Duration::from_secs(away)).await;
+        sleep(Duration::from_secs(down_seconds)).await;
         cluster.heal(inbound);
         sleep(Duration::from_secs(2)).await;
     }
     assert_eq!(leader.status().leader, Some(1));
     let lines = lines();
-    let [silent, _, back, _] = lines.as_slice() else {
+    let [down_line, _, up_line, _] = lines.as_slice() else {
         panic!("{lines:#?}");
     };
     assert!(
-        silent.contains("WARN") && silent.contains("connection refused"),
-        "{silent}"
+        down_line.contains("WARN") && down_line.contains("connection refused"),
+        "{down_line}"
     );
     assert!(
-        back.contains("INFO") && back.contains("answers again"),
-        "{back}"
+        up_line.contains("INFO") && up_line.contains("answers again"),
+        "{up_line}"
     );
 }
 
@@ -99,9 +102,9 @@ async fn heartbeats_share_one_stream_and_open_another_after_a_failure() {
     let cluster = InProcessCluster::default();
     let [leader, _second, _third] = cluster.start_all().await;
     let answers_lately = || leader.status().answered_ms_ago[&3] < Some(100);
-    let before = cluster.append_streams();
+    let before = cluster.streams_opened();
     sleep(Duration::from_secs(10)).await;
-    assert_eq!(cluster.append_streams(), before);
+    assert_eq!(cluster.streams_opened(), before);
     assert!(answers_lately());
 
     let inbound = cluster.cut(3).unwrap();
@@ -130,11 +133,11 @@ async fn silent_leader_is_replaced_after_lease_and_election_timeout() {
     let [leader, second, _third] = cluster.start_all().await;
     assert_eq!(second.status().leader, Some(1));
     leader.shutdown().await;
-    let silent = Instant::now();
+    let stopped_at = Instant::now();
     second
         .wait_for_status(|status| status.leader > Some(1))
         .await;
     // 280 to 320 ms after the last heartbeat, which was up to 40 ms ago.
-    let waited = silent.elapsed().as_millis();
+    let waited = stopped_at.elapsed().as_millis();
     assert!((240..340).contains(&waited), "{waited} ms");
 }

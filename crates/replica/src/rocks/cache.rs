@@ -189,7 +189,7 @@ impl CachedTable {
         let is_only_scanned = matches!(table, Table::CountHash | Table::Trail);
         let is_only_read_by_key = matches!(
             table,
-            Table::UnitChange | Table::Node | Table::Text | Table::UnitSheet
+            Table::UnitChange | Table::Node | Table::Text | Table::UnitStatus
         );
         Self {
             by_key: (!is_only_scanned).then(HashMap::default),
@@ -253,7 +253,7 @@ fn evict_to(tables: &mut Tables, max_bytes: usize) {
     while tables.values().map(|cached| cached.bytes).sum::<usize>() > max_bytes
         && let Some((&largest, _)) = tables
             .iter()
-            .max_by_key(|(table, cached)| (**table != Table::UnitSheet, cached.bytes))
+            .max_by_key(|(table, cached)| (**table != Table::UnitStatus, cached.bytes))
     {
         tables.remove(&largest);
     }

@@ -17,7 +17,7 @@ use parking_lot::Mutex;
 
 use caucus::Roster;
 use headquarters::Headquarters;
-use ledger::{Changes, Fault, Overlay, Shared, Table, Tables, Value, Visit};
+use ledger::{CachedValue, Changes, Fault, Overlay, Table, Tables, Value, Visit};
 use lru::LruCache;
 use store::{CopiedFile, DataDir, StateDb, StateSnapshot, StateStore};
 use tlog::{Hash, SignatureLine, VerifierKey};
@@ -50,7 +50,7 @@ pub struct RocksState {
     verified_lines: VerifiedLines,
     roster: RosterCache,
     /// Decoded files and leaves, by their hashes.
-    decoded: Mutex<LruCache<Hash, Shared>>,
+    decoded: Mutex<LruCache<Hash, CachedValue>>,
     images_dir: PathBuf,
     next_image: AtomicU64,
     latest_image: Mutex<Option<RocksImage>>,
@@ -64,7 +64,7 @@ impl RocksState {
         let mut tables: Vec<&'static str> = Table::ALL.iter().map(|table| table.name()).collect();
         tables.push(REPLICA_TABLE);
         let store = StateStore::open(directory, &tables)?;
-        let images_dir = directory.snapshots()?;
+        let images_dir = directory.snapshots_folder()?;
         if let Ok(stale) = fs::read_dir(&images_dir) {
             for entry in stale.flatten() {
                 // An image that cannot be deleted only takes space, because a new one gets another
@@ -186,11 +186,11 @@ impl Tables for RocksState {
             .verifies_without_caching(key, text, line)
     }
 
-    fn recall(&self, hash: &Hash) -> Option<Shared> {
+    fn recall(&self, hash: &Hash) -> Option<CachedValue> {
         self.decoded.lock().get(hash).cloned()
     }
 
-    fn remember(&self, hash: &Hash, decoded: &Shared) {
+    fn remember(&self, hash: &Hash, decoded: &CachedValue) {
         self.decoded.lock().put(*hash, Arc::clone(decoded));
     }
 }
@@ -270,11 +270,11 @@ impl Tables for TablesSnapshot<'_> {
         self.state.verified_lines.verifies(key, text, line)
     }
 
-    fn recall(&self, hash: &Hash) -> Option<Shared> {
+    fn recall(&self, hash: &Hash) -> Option<CachedValue> {
         self.state.recall(hash)
     }
 
-    fn remember(&self, hash: &Hash, decoded: &Shared) {
+    fn remember(&self, hash: &Hash, decoded: &CachedValue) {
         self.state.remember(hash, decoded);
     }
 
@@ -346,7 +346,7 @@ impl State for RocksState {
             folder: Folder::temporary(self.store.create_incoming_folder()?),
             store: Arc::clone(&self.store),
             files: Vec::new(),
-            open: None,
+            open_file: None,
         })
     }
 
@@ -373,7 +373,7 @@ fn image_file(file: CopiedFile) -> ImageFile {
 }
 
 fn applied_in(store: &StateStore, path: &Path) -> io::Result<Option<Bytes>> {
-    let row = store.inspect(path)?.get(REPLICA_TABLE, APPLIED_KEY)?;
+    let row = store.open_copy(path)?.get(REPLICA_TABLE, APPLIED_KEY)?;
     Ok(row.map(Bytes::from))
 }
 
@@ -439,7 +439,7 @@ pub struct RocksIncomingImage {
     folder: Folder,
     store: Arc<StateStore>,
     files: Vec<ImageFile>,
-    open: Option<File>,
+    open_file: Option<File>,
 }
 
 impl IncomingImage for RocksIncomingImage {
@@ -447,7 +447,7 @@ impl IncomingImage for RocksIncomingImage {
 
     fn create(&mut self, name: &str) -> io::Result<()> {
         let path = self.folder.path.join(name);
-        self.open = Some(File::create_new(path)?);
+        self.open_file = Some(File::create_new(path)?);
         self.files.push(ImageFile {
             name: name.to_owned(),
             bytes: 0,
@@ -456,7 +456,7 @@ impl IncomingImage for RocksIncomingImage {
     }
 
     fn write(&mut self, chunk: &[u8]) -> io::Result<()> {
-        let (Some(open), Some(file)) = (&mut self.open, self.files.last_mut()) else {
+        let (Some(open), Some(file)) = (&mut self.open_file, self.files.last_mut()) else {
             return Err(io::Error::other("bytes before the first file"));
         };
         open.write_all(chunk)?;
@@ -502,9 +502,9 @@ mod tests {
     fn offer_keeps_the_newer_image() {
         let folder = tempfile::tempdir().unwrap();
         let state = RocksState::open(&DataDir::lock(folder.path()).unwrap()).unwrap();
-        let slow = image_at(&state, 5);
+        let older = image_at(&state, 5);
         let newer = image_at(&state, 9);
-        state.set_if_newer(&slow);
+        state.set_if_newer(&older);
         assert_eq!(state.image().unwrap().unwrap().applied, newer.applied);
     }
 

@@ -23,7 +23,7 @@ use crate::wire;
 
 const LEADER: u64 = 2;
 
-fn at(term: u64, index: u64) -> LogId {
+fn log_id_at(term: u64, index: u64) -> LogId {
     let node_id = LEADER;
     LogId::new(LeaderId { term, node_id }, index)
 }
@@ -38,8 +38,8 @@ fn meta() -> SnapshotMeta {
     let nodes = BTreeMap::from([(LEADER, node)]);
     let membership = Membership::new(vec![[LEADER].into()], nodes);
     SnapshotMeta {
-        last_log_id: Some(at(3, 40)),
-        last_membership: StoredMembership::new(Some(at(1, 0)), membership.unwrap()),
+        last_log_id: Some(log_id_at(3, 40)),
+        last_membership: StoredMembership::new(Some(log_id_at(1, 0)), membership.unwrap()),
     }
 }
 
@@ -60,7 +60,7 @@ fn state() -> SimState {
     state
 }
 
-async fn sent(state: &SimState) -> Vec<SnapshotFrame> {
+async fn frames_of(state: &SimState) -> Vec<SnapshotFrame> {
     let image = state.make_image().unwrap();
     let header = header(Some(&Vote::new_committed(3, LEADER)), &meta());
     let failure = ErrorSlot::default();
@@ -75,7 +75,7 @@ async fn sent(state: &SimState) -> Vec<SnapshotFrame> {
     frames
 }
 
-async fn received(
+async fn receive_frames(
     frames: Vec<SnapshotFrame>,
     committed: Option<LogId>,
 ) -> Result<ReceivedSnapshot<Vote, SimImage>, RefusedMessage> {
@@ -88,13 +88,13 @@ async fn received(
 #[tokio::test]
 async fn a_snapshot_arrives_as_it_was_sent() {
     let leader = state();
-    let frames = sent(&leader).await;
+    let frames = frames_of(&leader).await;
     let chunks = frames.iter().filter_map(|frame| match &frame.frame {
         Some(Frame::Chunk(chunk)) => Some(chunk.len()),
         _ => None,
     });
     assert_eq!(chunks.max(), Some(CHUNK_BYTES));
-    let received = received(frames, None).await.unwrap();
+    let received = receive_frames(frames, None).await.unwrap();
     assert_eq!(received.meta, meta());
     let follower = SimDisk::new(3, 0..1).state();
     follower.install(received.image).unwrap();
@@ -109,26 +109,26 @@ fn frame(frame: Frame) -> SnapshotFrame {
     SnapshotFrame { frame: Some(frame) }
 }
 
-fn find(frames: &[SnapshotFrame], is: fn(&Frame) -> bool) -> usize {
-    let is = |frame: &SnapshotFrame| frame.frame.as_ref().is_some_and(is);
-    frames.iter().position(is).unwrap()
+fn frame_index(frames: &[SnapshotFrame], is_wanted: fn(&Frame) -> bool) -> usize {
+    let is_wanted = |frame: &SnapshotFrame| frame.frame.as_ref().is_some_and(is_wanted);
+    frames.iter().position(is_wanted).unwrap()
 }
 
 fn first_chunk(frames: &[SnapshotFrame]) -> usize {
-    find(frames, |frame| matches!(frame, Frame::Chunk(_)))
+    frame_index(frames, |frame| matches!(frame, Frame::Chunk(_)))
 }
 
-fn rename(frames: &mut [SnapshotFrame], name: &str) {
-    let place = find(frames, |frame| matches!(frame, Frame::File(_)));
-    if let Some(Frame::File(file)) = &mut frames[place].frame {
+fn rename_file(frames: &mut [SnapshotFrame], name: &str) {
+    let index = frame_index(frames, |frame| matches!(frame, Frame::File(_)));
+    if let Some(Frame::File(file)) = &mut frames[index].frame {
         file.name = name.to_owned();
     }
 }
 
 const DAMAGES: [Damage; 16] = [
     ("one bit", |frames| {
-        let place = first_chunk(frames);
-        if let Some(Frame::Chunk(chunk)) = &mut frames[place].frame {
+        let index = first_chunk(frames);
+        if let Some(Frame::Chunk(chunk)) = &mut frames[index].frame {
             let mut bytes = chunk.to_vec();
             bytes[0] ^= 1;
             *chunk = bytes.into();
@@ -138,21 +138,21 @@ const DAMAGES: [Damage; 16] = [
         frames.remove(first_chunk(frames));
     }),
     ("a chunk twice", |frames| {
-        let place = first_chunk(frames);
-        frames.insert(place, frames[place].clone());
+        let index = first_chunk(frames);
+        frames.insert(index, frames[index].clone());
     }),
     ("two frames exchanged", |frames| {
-        let place = first_chunk(frames);
-        frames.swap(place, place - 1);
+        let index = first_chunk(frames);
+        frames.swap(index, index - 1);
     }),
     ("a chunk of nothing", |frames| {
-        let place = first_chunk(frames);
-        frames.insert(place, frame(Frame::Chunk(Bytes::new())));
+        let index = first_chunk(frames);
+        frames.insert(index, frame(Frame::Chunk(Bytes::new())));
     }),
     ("another hash", |frames| {
-        let place = find(frames, |frame| matches!(frame, Frame::FileEnd(_)));
+        let index = frame_index(frames, |frame| matches!(frame, Frame::FileEnd(_)));
         let sha256 = Bytes::from_static(&[0; 32]);
-        frames[place] = frame(Frame::FileEnd(FileEnd { sha256 }));
+        frames[index] = frame(Frame::FileEnd(FileEnd { sha256 }));
     }),
     ("no header", |frames| {
         frames.remove(0);
@@ -165,9 +165,11 @@ const DAMAGES: [Damage; 16] = [
         *frames.last_mut().unwrap() = frame(Frame::End(SnapshotEnd { files: 3 }));
     }),
     ("an empty frame", |frames| frames[3].frame = None),
-    ("a path upwards", |frames| rename(frames, "../CURRENT")),
-    ("an absolute path", |frames| rename(frames, "/etc/passwd")),
-    ("a hidden file", |frames| rename(frames, ".profile")),
+    ("a path upwards", |frames| rename_file(frames, "../CURRENT")),
+    ("an absolute path", |frames| {
+        rename_file(frames, "/etc/passwd")
+    }),
+    ("a hidden file", |frames| rename_file(frames, ".profile")),
     ("a file name twice", |frames| {
         let second = frames
             .iter()
@@ -177,28 +179,28 @@ const DAMAGES: [Damage; 16] = [
             })
             .nth(1)
             .unwrap();
-        rename(frames, &second);
+        rename_file(frames, &second);
     }),
     ("another position than its own", |frames| {
         if let Some(Frame::Header(header)) = &mut frames[0].frame {
-            header.last_log_id = Some(wire::encode_log_id(at(3, 39)));
+            header.last_log_id = Some(wire::encode_log_id(log_id_at(3, 39)));
         }
     }),
 ];
 
 #[tokio::test]
 async fn a_damaged_snapshot_is_refused() {
-    let frames = sent(&state()).await;
+    let frames = frames_of(&state()).await;
     for (what, damage) in DAMAGES {
         let mut frames = frames.clone();
         damage(&mut frames);
-        assert!(received(frames, None).await.is_err(), "{what}");
+        assert!(receive_frames(frames, None).await.is_err(), "{what}");
     }
 }
 
 #[tokio::test]
 async fn a_snapshot_that_no_leader_would_send_is_refused() {
-    let frames = sent(&state()).await;
+    let frames = frames_of(&state()).await;
     let votes = [
         ("a candidate's", Vote::new(3, LEADER)),
         ("another node's", Vote::new_committed(3, 1)),
@@ -207,21 +209,30 @@ async fn a_snapshot_that_no_leader_would_send_is_refused() {
     for (what, vote) in votes {
         let mut frames = frames.clone();
         frames[0] = frame(Frame::Header(header(Some(&vote), &meta())));
-        assert!(received(frames, None).await.is_err(), "{what}");
+        assert!(receive_frames(frames, None).await.is_err(), "{what}");
     }
     // Committed here: entry 41 of an earlier term, which the snapshot's entry 40 cannot precede.
-    assert!(received(frames, Some(at(2, 41))).await.is_err());
+    assert!(
+        receive_frames(frames, Some(log_id_at(2, 41)))
+            .await
+            .is_err()
+    );
 }
 
 #[test]
 fn a_snapshot_that_was_fetched_has_to_go_on_from_what_was_purged() {
     let fetched = |last_purged| check_fetched(header(None, &meta()), last_purged);
-    for last_purged in [at(3, 40), at(3, 39), at(2, 39)] {
+    for last_purged in [log_id_at(3, 40), log_id_at(3, 39), log_id_at(2, 39)] {
         let (last, found) = fetched(last_purged).unwrap();
-        assert_eq!((last, found), (at(3, 40), meta()), "{last_purged}");
+        assert_eq!((last, found), (log_id_at(3, 40), meta()), "{last_purged}");
     }
     // It ends too early; another entry 40 is committed here; one of a later term before it.
-    for last_purged in [at(3, 41), at(2, 40), at(4, 40), at(4, 39)] {
+    for last_purged in [
+        log_id_at(3, 41),
+        log_id_at(2, 40),
+        log_id_at(4, 40),
+        log_id_at(4, 39),
+    ] {
         assert!(fetched(last_purged).is_err(), "{last_purged}");
     }
 }

@@ -25,9 +25,9 @@ struct Network {
     running: BTreeMap<u64, Inbound<SimState>>,
     disks: BTreeMap<u64, SimDisk>,
     /// The calls `(from, to)` that find no connection.
-    closed: BTreeSet<(u64, u64)>,
+    blocked_calls: BTreeSet<(u64, u64)>,
     /// The node whose probes, answers to probes and entries are lost.
-    losing_large: Option<u64>,
+    lossy_node: Option<u64>,
     /// Whether every node refuses snapshots.
     is_disk_full: bool,
     /// How many snapshots have been sent.
@@ -80,7 +80,7 @@ impl InProcessCluster {
     }
 
     /// How many append streams were opened until now.
-    pub(crate) fn append_streams(&self) -> usize {
+    pub(crate) fn streams_opened(&self) -> usize {
         self.lock().append_streams
     }
 
@@ -95,18 +95,18 @@ impl InProcessCluster {
     }
 
     /// Refuses these calls `(from, to)`, and no others.
-    pub(crate) fn close(&self, calls: &[(u64, u64)]) {
-        self.lock().closed = calls.iter().copied().collect();
+    pub(crate) fn block_calls(&self, calls: &[(u64, u64)]) {
+        self.lock().blocked_calls = calls.iter().copied().collect();
     }
 
     /// Loses the large messages of this node, and of no other.
     pub(crate) fn drop_large_messages_of(&self, node: Option<u64>) {
-        self.lock().losing_large = node;
+        self.lock().lossy_node = node;
     }
 
     /// Makes each flush of a node take this long.
     pub(crate) fn slow_disk(&self, node: u64, milliseconds: u64) {
-        self.lock().disks[&node].slow(milliseconds * 10);
+        self.lock().disks[&node].set_slowness(milliseconds * 10);
     }
 
     /// Makes every node refuse snapshots, or accept them again.
@@ -114,8 +114,7 @@ impl InProcessCluster {
         self.lock().is_disk_full = refuse;
     }
 
-    /// How many snapshots were sent until now.
-    pub(crate) fn snapshots(&self) -> usize {
+    pub(crate) fn snapshots_sent(&self) -> usize {
         self.lock().snapshots
     }
 
@@ -151,7 +150,7 @@ impl Transport for InProcessTransport {
 impl InProcessClient {
     fn inbound(&self) -> Result<Inbound<SimState>, PeerFailure> {
         let network = self.cluster.lock();
-        let is_open = !network.closed.contains(&(self.from, self.to));
+        let is_open = !network.blocked_calls.contains(&(self.from, self.to));
         let inbound = network.running.get(&self.to).filter(|_| is_open).cloned();
         inbound.ok_or_else(|| PeerFailure::Unreachable("connection refused".to_owned()))
     }
@@ -170,7 +169,7 @@ impl Peer for InProcessClient {
         let link = self.clone();
         let requests = requests.take_while(move |request| {
             let is_large = !request.entries.is_empty();
-            let is_lost = is_large && link.cluster.lock().losing_large == Some(link.from);
+            let is_lost = is_large && link.cluster.lock().lossy_node == Some(link.from);
             ready(!is_lost && link.inbound().is_ok())
         });
         let answers = self
@@ -225,12 +224,12 @@ impl Peer for InProcessClient {
     }
 
     async fn probe(&self, report: raft::LinkReport) -> Result<raft::LinkReport, PeerFailure> {
-        let losing = self.cluster.lock().losing_large;
-        if losing == Some(self.from) {
+        let lossy_node = self.cluster.lock().lossy_node;
+        if lossy_node == Some(self.from) {
             return pending().await;
         }
         let answer = self.inbound()?.probe(self.from, report);
-        if losing == Some(self.to) {
+        if lossy_node == Some(self.to) {
             return pending().await;
         }
         Ok(answer)

@@ -47,7 +47,7 @@ impl OtherMembers {
         }
     }
 
-    pub(crate) fn voting(votes: impl IntoIterator<Item = (u64, VoteState)>) -> Self {
+    pub(crate) fn with_votes(votes: impl IntoIterator<Item = (u64, VoteState)>) -> Self {
         Self {
             snapshots: BTreeMap::new(),
             votes: votes.into_iter().collect(),
@@ -141,10 +141,10 @@ pub(crate) fn snapshot_up_to(
         term: 1,
         node_id: 1,
     };
-    let founded = Some(LogId::new(leader, 0));
+    let founding_log_id = Some(LogId::new(leader, 0));
     let meta = SnapshotMeta {
         last_log_id: Some(last),
-        last_membership: StoredMembership::new(founded, members()),
+        last_membership: StoredMembership::new(founding_log_id, members()),
     };
     let nothing = Changes { rows: Vec::new() };
     sender_state

@@ -138,7 +138,7 @@ mod tests {
     use crate::PeerNode;
     use crate::types::Membership;
 
-    fn check(sets: &[&[u64]], missing: &[u64]) -> bool {
+    fn is_enough(sets: &[&[u64]], missing: &[u64]) -> bool {
         let sets: Vec<BTreeSet<u64>> = sets
             .iter()
             .map(|set| set.iter().copied().collect())
@@ -152,16 +152,19 @@ mod tests {
     /// Node 1 is torn.
     #[test]
     fn fewer_may_be_missing_than_a_leader_needed_beside_the_lost_vote() {
-        assert!(!check(&[&[1]], &[]), "a node alone");
-        assert!(check(&[&[1, 2]], &[]));
-        assert!(!check(&[&[1, 2]], &[2]));
-        assert!(check(&[&[1, 2, 3]], &[]));
-        assert!(!check(&[&[1, 2, 3]], &[3]));
-        assert!(check(&[&[1, 2, 3, 4]], &[4]));
-        assert!(check(&[&[1, 2, 3, 4, 5]], &[5]));
-        assert!(!check(&[&[1, 2, 3, 4, 5]], &[4, 5]));
-        assert!(!check(&[&[1, 2, 3], &[1, 2, 4]], &[4]), "both sets decide");
-        assert!(check(&[&[2, 3, 4]], &[4]), "without a vote, so far");
-        assert!(!check(&[], &[]), "no members");
+        assert!(!is_enough(&[&[1]], &[]), "a node alone");
+        assert!(is_enough(&[&[1, 2]], &[]));
+        assert!(!is_enough(&[&[1, 2]], &[2]));
+        assert!(is_enough(&[&[1, 2, 3]], &[]));
+        assert!(!is_enough(&[&[1, 2, 3]], &[3]));
+        assert!(is_enough(&[&[1, 2, 3, 4]], &[4]));
+        assert!(is_enough(&[&[1, 2, 3, 4, 5]], &[5]));
+        assert!(!is_enough(&[&[1, 2, 3, 4, 5]], &[4, 5]));
+        assert!(
+            !is_enough(&[&[1, 2, 3], &[1, 2, 4]], &[4]),
+            "both sets decide"
+        );
+        assert!(is_enough(&[&[2, 3, 4]], &[4]), "without a vote, so far");
+        assert!(!is_enough(&[], &[]), "no members");
     }
 }

@@ -18,7 +18,7 @@ async fn torn_disk() -> SimDisk {
     let log = disk.log();
     let record = Record {
         position: Position { index: 0, term: 1 },
-        bytes: wire::entry_to_bytes(founding()),
+        bytes: wire::entry_to_bytes(founding_entry()),
     };
     log.append(vec![record], Box::new(|_| {}));
     let vote = Vote::new_committed(1, 1);
@@ -29,41 +29,49 @@ async fn torn_disk() -> SimDisk {
     disk
 }
 
-async fn node_three(disk: &SimDisk, others: OtherMembers) -> Result<Replica<SimState>, Error> {
+async fn start_node_three(
+    disk: &SimDisk,
+    others: OtherMembers,
+) -> Result<Replica<SimState>, Error> {
     let log = Arc::new(disk.log());
     let state = Arc::new(disk.state());
     let config = ReplicaConfig::new(3, 1);
     Replica::start(config, log, state, Arc::new(others)).await
 }
 
-fn candidate(term: u64) -> raft::VoteRequest {
+fn vote_request(term: u64) -> raft::VoteRequest {
     raft::VoteRequest {
         vote: Some(wire::encode_vote(&Vote::new(term, 1))),
-        last_log_id: Some(wire::encode_log_id(at(term, 9))),
+        last_log_id: Some(wire::encode_log_id(log_id_at(term, 9))),
         ..raft::VoteRequest::default()
     }
 }
 
-fn at(term: u64, index: u64) -> LogId {
+fn log_id_at(term: u64, index: u64) -> LogId {
     LogId::new(LeaderId { term, node_id: 1 }, index)
 }
 
-fn founding() -> Entry {
+fn founding_entry() -> Entry {
     Entry {
-        log_id: at(1, 0),
+        log_id: log_id_at(1, 0),
         payload: Payload::Membership(members()),
     }
 }
 
 fn blank(term: u64, index: u64) -> Entry {
     Entry {
-        log_id: at(term, index),
+        log_id: log_id_at(term, index),
         payload: Payload::Blank,
     }
 }
 
 /// Sends an append request from a leader of `term`, and returns whether the node accepted it.
-async fn send(replica: &Replica<SimState>, term: u64, after: LogId, entries: Vec<Entry>) -> bool {
+async fn accepts_append(
+    replica: &Replica<SimState>,
+    term: u64,
+    after: LogId,
+    entries: Vec<Entry>,
+) -> bool {
     let request = wire::encode_append(AppendEntries {
         vote: Vote::new_committed(term, 1),
         prev_log_id: Some(after),
@@ -79,9 +87,12 @@ async fn send(replica: &Replica<SimState>, term: u64, after: LogId, entries: Vec
 #[tokio::test(start_paused = true)]
 async fn a_torn_log_takes_no_part_before_enough_others_say_how_they_have_voted() {
     let disk = torn_disk().await;
-    let first = (Vote::new_committed(1, 1), Some(at(1, 0)));
-    for silent in [OtherMembers::default(), OtherMembers::voting([(1, first)])] {
-        let refused = node_three(&disk, silent).await;
+    let first = (Vote::new_committed(1, 1), Some(log_id_at(1, 0)));
+    for silent in [
+        OtherMembers::default(),
+        OtherMembers::with_votes([(1, first)]),
+    ] {
+        let refused = start_node_three(&disk, silent).await;
         assert!(matches!(refused, Err(Error::Unavailable { .. })));
         assert!(disk.is_torn());
     }
@@ -91,36 +102,36 @@ async fn a_torn_log_takes_no_part_before_enough_others_say_how_they_have_voted()
 #[tokio::test(start_paused = true)]
 async fn a_torn_log_refuses_the_leader_that_its_lost_vote_has_deposed() {
     let disk = torn_disk().await;
-    let deposed = (Vote::new_committed(1, 1), Some(at(1, 5)));
-    let newer = (Vote::new_committed(2, 2), Some(at(1, 0)));
-    let others = OtherMembers::voting([(1, deposed), (2, newer)]);
-    let replica = node_three(&disk, others).await.unwrap();
-    assert!(!send(&replica, 1, at(1, 0), vec![blank(1, 1)]).await);
-    assert!(send(&replica, 3, at(1, 0), vec![blank(3, 1)]).await);
+    let deposed = (Vote::new_committed(1, 1), Some(log_id_at(1, 5)));
+    let newer = (Vote::new_committed(2, 2), Some(log_id_at(1, 0)));
+    let others = OtherMembers::with_votes([(1, deposed), (2, newer)]);
+    let replica = start_node_three(&disk, others).await.unwrap();
+    assert!(!accepts_append(&replica, 1, log_id_at(1, 0), vec![blank(1, 1)]).await);
+    assert!(accepts_append(&replica, 3, log_id_at(1, 0), vec![blank(3, 1)]).await);
     replica.shutdown().await;
 }
 
 #[tokio::test(start_paused = true)]
 async fn a_torn_log_does_not_vote_before_it_goes_as_far_as_the_leaders() {
     let disk = torn_disk().await;
-    let leader = (Vote::new_committed(2, 1), Some(at(2, 2)));
-    let follower = (Vote::new_committed(2, 1), Some(at(2, 1)));
-    let others = OtherMembers::voting([(1, leader), (2, follower)]);
-    let replica = node_three(&disk, others).await.unwrap();
+    let leader = (Vote::new_committed(2, 1), Some(log_id_at(2, 2)));
+    let follower = (Vote::new_committed(2, 1), Some(log_id_at(2, 1)));
+    let others = OtherMembers::with_votes([(1, leader), (2, follower)]);
+    let replica = start_node_three(&disk, others).await.unwrap();
     let inbound = replica.inbound();
     assert_eq!(
-        inbound.vote(1, candidate(1)).await,
+        inbound.vote(1, vote_request(1)).await,
         Err(RefusedMessage::TornLog)
     );
     // One entry of the leader is not enough: this node may have acknowledged the later ones, too.
-    assert!(send(&replica, 2, at(1, 0), vec![blank(2, 1)]).await);
+    assert!(accepts_append(&replica, 2, log_id_at(1, 0), vec![blank(2, 1)]).await);
     tokio::time::sleep(std::time::Duration::from_secs(1)).await;
     assert_eq!(
-        inbound.pre_vote(1, candidate(3)).await,
+        inbound.pre_vote(1, vote_request(3)).await,
         Err(RefusedMessage::TornLog)
     );
-    assert!(send(&replica, 2, at(2, 1), vec![blank(2, 2)]).await);
-    while inbound.vote(1, candidate(3)).await == Err(RefusedMessage::TornLog) {
+    assert!(accepts_append(&replica, 2, log_id_at(2, 1), vec![blank(2, 2)]).await);
+    while inbound.vote(1, vote_request(3)).await == Err(RefusedMessage::TornLog) {
         tokio::task::yield_now().await;
     }
     assert!(
@@ -144,7 +155,7 @@ async fn a_torn_log_may_be_accepted_by_a_person() {
     let replica = Replica::start(config, log, state, Arc::new(OtherMembers::default()))
         .await
         .unwrap();
-    assert!(replica.inbound().vote(1, candidate(1)).await.is_ok());
+    assert!(replica.inbound().vote(1, vote_request(1)).await.is_ok());
     assert!(!disk.is_torn());
     replica.shutdown().await;
 }
@@ -152,7 +163,9 @@ async fn a_torn_log_may_be_accepted_by_a_person() {
 #[tokio::test(start_paused = true)]
 async fn an_orderly_end_is_no_failure() {
     let disk = SimDisk::new(1, 100..200);
-    let replica = node_three(&disk, OtherMembers::default()).await.unwrap();
+    let replica = start_node_three(&disk, OtherMembers::default())
+        .await
+        .unwrap();
     let watching = replica.clone();
     let failed = tokio::spawn(async move { watching.wait_for_failure().await });
     replica.shutdown().await;

@@ -25,7 +25,7 @@ pub use state::SimState;
 struct Contents {
     purged: Option<(Position, Bytes)>,
     records: BTreeMap<u64, Record>,
-    facts: BTreeMap<MetaKey, Bytes>,
+    meta: BTreeMap<MetaKey, Bytes>,
 }
 
 #[derive(Debug, Clone)]
@@ -55,8 +55,8 @@ impl Contents {
                 self.records = self.records.split_off(&(to.index + 1));
                 self.purged = Some((*to, label.clone()));
             }
-            Write::Meta(fact, value) => {
-                self.facts.insert(*fact, value.clone());
+            Write::Meta(key, value) => {
+                self.meta.insert(*key, value.clone());
             }
         }
     }
@@ -74,7 +74,7 @@ impl Contents {
 #[derive(Debug)]
 struct BeforeLastWrite {
     last: Option<u64>,
-    facts: BTreeMap<MetaKey, Bytes>,
+    meta: BTreeMap<MetaKey, Bytes>,
 }
 
 /// The state's rows and its label.
@@ -101,26 +101,24 @@ struct DurableData {
     unsynced: Vec<(Changes, Bytes)>,
     image: Option<SimImage>,
     torn: bool,
-    installed: u64,
+    snapshots_installed: u64,
     /// The last entry that the log had purged when the state was lost.
-    lacking: Option<u64>,
-    generator: Random,
+    purged_at_state_loss: Option<u64>,
+    random: Random,
     fsync_micros: Range<u64>,
     /// Fsyncs take this many times as long.
     slowness: u64,
     /// Whether the next fsync fails, and all writes after it.
     failing: bool,
-    failed: u64,
+    failed_fsyncs: u64,
     /// Whether the directory on this disk was admitted to the cluster.
     admitted: bool,
-    /// Writes that power cuts have taken.
-    lost: u64,
+    lost_writes: u64,
     /// The highest entry that was ever written to the platter.
-    wrote: Option<u64>,
+    highest_written: Option<u64>,
     /// The log entry in which each leaf was found.
-    found: BTreeMap<u64, u64>,
-    /// Fsyncs that took longer than they should.
-    slow: u64,
+    entry_of_leaf: BTreeMap<u64, u64>,
+    slow_fsyncs: u64,
 }
 
 impl DurableData {
@@ -135,7 +133,7 @@ impl DurableData {
         } else if !queued.iter().all(is_hint) {
             self.before_last_write = Some(BeforeLastWrite {
                 last: self.log.last().map(|last| last.index),
-                facts: self.log.facts.clone(),
+                meta: self.log.meta.clone(),
             });
         }
         for write in &queued {
@@ -147,7 +145,7 @@ impl DurableData {
         self.log.apply(write);
         if let Write::Append(records) = write {
             let last = records.last().map(|record| record.position.index);
-            self.wrote = self.wrote.max(last);
+            self.highest_written = self.highest_written.max(last);
         }
     }
 }
@@ -167,18 +165,18 @@ impl SimDisk {
             unsynced: Vec::new(),
             image: None,
             torn: false,
-            installed: 0,
-            lacking: None,
-            generator: Random::new(seed),
+            snapshots_installed: 0,
+            purged_at_state_loss: None,
+            random: Random::new(seed),
             fsync_micros,
             slowness: 1,
             failing: false,
-            failed: 0,
+            failed_fsyncs: 0,
             admitted: false,
-            lost: 0,
-            wrote: None,
-            found: BTreeMap::new(),
-            slow: 0,
+            lost_writes: 0,
+            highest_written: None,
+            entry_of_leaf: BTreeMap::new(),
+            slow_fsyncs: 0,
         })))
     }
 
@@ -188,67 +186,67 @@ impl SimDisk {
 
     /// Cuts the power. A prefix of the unsynced writes remains, separately for log and state.
     pub fn lose_power(&self) {
-        let mut platter = self.lock();
-        let queued = std::mem::take(&mut platter.queued);
-        let kept = platter.generator.below(queued.len() as u64 + 1);
-        platter.lost += queued.len() as u64 - kept;
+        let mut data = self.lock();
+        let queued = std::mem::take(&mut data.queued);
+        let kept = data.random.below(queued.len() as u64 + 1);
+        data.lost_writes += queued.len() as u64 - kept;
         for write in queued.iter().take(kept as usize) {
-            platter.apply(write);
+            data.apply(write);
         }
-        let unsynced = std::mem::take(&mut platter.unsynced);
-        let kept = platter.generator.below(unsynced.len() as u64 + 1);
-        platter.lost += unsynced.len() as u64 - kept;
-        platter.failing = false;
-        platter.before_last_write = None;
+        let unsynced = std::mem::take(&mut data.unsynced);
+        let kept = data.random.below(unsynced.len() as u64 + 1);
+        data.lost_writes += unsynced.len() as u64 - kept;
+        data.failing = false;
+        data.before_last_write = None;
         // Only the process knows which copy is the current one.
-        platter.image = None;
+        data.image = None;
         for commit in unsynced.iter().take(kept as usize) {
-            platter.state.apply(commit);
+            data.state.apply(commit);
         }
     }
 
     /// How many writes power cuts have taken, of log and state.
-    pub fn lost(&self) -> u64 {
-        self.lock().lost
+    pub fn lost_writes(&self) -> u64 {
+        self.lock().lost_writes
     }
 
     /// Makes every fsync take `times` as long as it would.
-    pub fn slow(&self, times: u64) {
+    pub fn set_slowness(&self, times: u64) {
         self.lock().slowness = times.max(1);
     }
 
     /// The next fsync fails, and every write after it, until the power goes.
-    pub fn fail(&self) {
+    pub fn fail_next_fsync(&self) {
         self.lock().failing = true;
     }
 
     /// How many fsyncs have failed.
     pub fn failures(&self) -> u64 {
-        self.lock().failed
+        self.lock().failed_fsyncs
     }
 
     /// Deletes everything.
     pub fn wipe(&self) {
-        let mut platter = self.lock();
-        platter.log = Contents::default();
-        platter.queued.clear();
-        platter.state = Rows::default();
-        platter.unsynced.clear();
-        platter.image = None;
-        platter.torn = false;
-        platter.lacking = None;
-        platter.admitted = false;
-        platter.wrote = None;
-        platter.found.clear();
+        let mut data = self.lock();
+        data.log = Contents::default();
+        data.queued.clear();
+        data.state = Rows::default();
+        data.unsynced.clear();
+        data.image = None;
+        data.torn = false;
+        data.purged_at_state_loss = None;
+        data.admitted = false;
+        data.highest_written = None;
+        data.entry_of_leaf.clear();
     }
 
     /// Deletes the state, as if it had been unreadable and set aside. The log does not change.
     pub fn lose_state(&self) {
-        let mut platter = self.lock();
-        platter.state = Rows::default();
-        platter.unsynced.clear();
-        platter.image = None;
-        platter.lacking = platter.log.purged.as_ref().map(|(to, _)| to.index);
+        let mut data = self.lock();
+        data.state = Rows::default();
+        data.unsynced.clear();
+        data.image = None;
+        data.purged_at_state_loss = data.log.purged.as_ref().map(|(to, _)| to.index);
     }
 
     /// Whether the log has dropped its beginning.
@@ -258,7 +256,7 @@ impl SimDisk {
 
     /// Whether the state was lost and cannot be rebuilt from the log alone.
     pub fn lacks_state(&self) -> bool {
-        self.lock().lacking.is_some()
+        self.lock().purged_at_state_loss.is_some()
     }
 
     /// Records that the directory on this disk was admitted to the cluster.
@@ -272,75 +270,76 @@ impl SimDisk {
     }
 
     /// Whether the disk was admitted, has its state and has no torn log.
-    pub fn is_whole(&self) -> bool {
+    pub fn is_healthy(&self) -> bool {
         self.is_admitted() && !self.lacks_state() && !self.is_torn()
     }
 
     /// Whether the leaf at `index`, which is `note`, would survive a power cut now that takes every
     /// unflushed write: in the state, or in an entry of the log.
-    pub fn would_keep(&self, index: u64, note: &[u8]) -> bool {
-        let mut platter = self.lock();
-        let holds = |record: &Record| record.bytes.windows(note.len()).any(|part| part == note);
+    pub fn would_keep_leaf(&self, index: u64, note: &[u8]) -> bool {
+        let mut data = self.lock();
+        let has_note = |record: &Record| record.bytes.windows(note.len()).any(|part| part == note);
         // It is mostly still where it was found before, and searching a long log is slow.
-        let known = platter.found.get(&index);
-        if known.is_some_and(|at| platter.log.records.get(at).is_some_and(holds)) {
+        let known = data.entry_of_leaf.get(&index);
+        if known.is_some_and(|at| data.log.records.get(at).is_some_and(has_note)) {
             return true;
         }
-        let view = ledger::View::new(&platter.state.memory);
+        let view = ledger::View::new(&data.state.memory);
         let leaf = view.leaf(tlog::LeafIndex::new(index)).unwrap();
         if leaf.as_deref() == Some(note) {
             return true;
         }
-        let mut records = platter.log.records.iter().rev();
-        let found = records.find(|(_, record)| holds(record)).map(|(at, _)| *at);
-        platter.found.extend(found.map(|at| (index, at)));
+        let mut records = data.log.records.iter().rev();
+        let found = records
+            .find(|(_, record)| has_note(record))
+            .map(|(at, _)| *at);
+        data.entry_of_leaf.extend(found.map(|at| (index, at)));
         found.is_some()
     }
 
     /// The value that a fact would have after a power cut now that takes every unflushed write.
-    pub fn kept_meta(&self, fact: MetaKey) -> Option<Bytes> {
-        self.lock().log.facts.get(&fact).cloned()
+    pub fn durable_meta(&self, key: MetaKey) -> Option<Bytes> {
+        self.lock().log.meta.get(&key).cloned()
     }
 
     /// The highest entry that was written to the platter since it was empty.
-    pub fn wrote(&self) -> Option<u64> {
-        self.lock().wrote
+    pub fn highest_written(&self) -> Option<u64> {
+        self.lock().highest_written
     }
 
     /// How many fsyncs took longer than they should.
     pub fn slow_fsyncs(&self) -> u64 {
-        self.lock().slow
+        self.lock().slow_fsyncs
     }
 
     /// A copy of this disk as it would be after a power cut now that takes every unflushed write.
     pub fn copy_after_power_cut(&self) -> Self {
-        let platter = self.lock();
+        let data = self.lock();
         Self(Arc::new(Mutex::new(DurableData {
-            log: platter.log.clone(),
+            log: data.log.clone(),
             queued: Vec::new(),
             before_last_write: None,
-            state: platter.state.clone(),
+            state: data.state.clone(),
             unsynced: Vec::new(),
             image: None,
-            torn: platter.torn,
-            installed: 0,
-            lacking: platter.lacking,
-            generator: Random::new(1),
-            fsync_micros: platter.fsync_micros.clone(),
+            torn: data.torn,
+            snapshots_installed: 0,
+            purged_at_state_loss: data.purged_at_state_loss,
+            random: Random::new(1),
+            fsync_micros: data.fsync_micros.clone(),
             slowness: 1,
             failing: false,
-            failed: 0,
-            admitted: platter.admitted,
-            lost: 0,
-            wrote: platter.wrote,
-            found: BTreeMap::new(),
-            slow: 0,
+            failed_fsyncs: 0,
+            admitted: data.admitted,
+            lost_writes: 0,
+            highest_written: data.highest_written,
+            entry_of_leaf: BTreeMap::new(),
+            slow_fsyncs: 0,
         })))
     }
 
-    /// How many snapshots were installed.
-    pub fn installed(&self) -> u64 {
-        self.lock().installed
+    pub fn snapshots_installed(&self) -> u64 {
+        self.lock().snapshots_installed
     }
 
     /// Makes the log look torn.
@@ -352,29 +351,29 @@ impl SimDisk {
     /// That is the most that the real log accepts as torn. Call it before `lose_power`. Returns
     /// whether a flushed write was lost.
     pub fn tear_last_write(&self) -> bool {
-        let mut platter = self.lock();
-        platter.torn = true;
-        platter.queued.clear();
-        let Some(before) = platter.before_last_write.take() else {
+        let mut data = self.lock();
+        data.torn = true;
+        data.queued.clear();
+        let Some(before) = data.before_last_write.take() else {
             return false;
         };
-        platter.log.apply(&Write::Truncate(before.last));
-        platter.log.facts = before.facts;
+        data.log.apply(&Write::Truncate(before.last));
+        data.log.meta = before.meta;
         true
     }
 
     /// Protects the writes so far from being torn off, as the real log's mark does once a second.
-    pub fn mark(&self) {
+    pub fn advance_log_mark(&self) {
         self.lock().before_last_write = None;
     }
 
     /// Cuts the log back to what it was on `earlier`, and makes it look torn.
     pub fn tear_back_to(&self, earlier: &Self) {
         let log = earlier.lock().log.clone();
-        let mut platter = self.lock();
-        platter.queued.clear();
-        platter.log = log;
-        platter.torn = true;
+        let mut data = self.lock();
+        data.queued.clear();
+        data.log = log;
+        data.torn = true;
     }
 
     /// Whether the log looks torn.
@@ -389,8 +388,8 @@ impl SimDisk {
 
     /// The tree size that the state would have, at least, after a power cut now.
     pub fn synced_size(&self) -> u64 {
-        let platter = self.lock();
-        let size = ledger::View::new(&platter.state.memory).tree_size();
+        let data = self.lock();
+        let size = ledger::View::new(&data.state.memory).tree_size();
         size.unwrap().get()
     }
 

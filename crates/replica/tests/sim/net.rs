@@ -93,7 +93,7 @@ async fn read<M: Message + Default>(from: &mut OwnedReadHalf) -> io::Result<Opti
 }
 
 /// Reads the only request of a connection.
-async fn only<M: Message + Default>(from: &mut OwnedReadHalf) -> io::Result<M> {
+async fn read_one<M: Message + Default>(from: &mut OwnedReadHalf) -> io::Result<M> {
     Ok(read(from).await?.ok_or(io::ErrorKind::UnexpectedEof)?)
 }
 
@@ -230,7 +230,7 @@ pub async fn serve<S: State>(replica: Replica<S>) -> io::Result<()> {
     }
 }
 
-fn refused(refused: RefusedMessage) -> io::Error {
+fn to_io_error(refused: RefusedMessage) -> io::Error {
     io::Error::other(refused)
 }
 
@@ -239,7 +239,7 @@ async fn write_one(
     to: &mut OwnedWriteHalf,
     answer: Result<impl Message, RefusedMessage>,
 ) -> io::Result<()> {
-    write(to, &answer.map_err(refused)?).await
+    write(to, &answer.map_err(to_io_error)?).await
 }
 
 /// Writes answers as they come, up to the first refusal.
@@ -248,7 +248,7 @@ async fn write_each<M: Message>(
     mut answers: BoxStream<'static, Result<M, RefusedMessage>>,
 ) -> io::Result<()> {
     while let Some(answer) = answers.next().await {
-        write(to, &answer.map_err(refused)?).await?;
+        write(to, &answer.map_err(to_io_error)?).await?;
     }
     Ok(())
 }
@@ -265,22 +265,22 @@ async fn answer<S: State>(replica: Replica<S>, mut stream: TcpStream) -> io::Res
             write_one(&mut to, inbound.snapshot(from, frames).await).await?;
         }
         FETCH => {
-            let request = only(&mut requests).await?;
+            let request = read_one(&mut requests).await?;
             let frames = inbound.fetch_snapshot(from, request).await;
-            write_each(&mut to, frames.map_err(refused)?).await?;
+            write_each(&mut to, frames.map_err(to_io_error)?).await?;
         }
         PROPOSE => {
-            let request: raft::ForwardRequest = only(&mut requests).await?;
+            let request: raft::ForwardRequest = read_one(&mut requests).await?;
             let command = codec::decode(request.command).map_err(io::Error::other)?;
-            write(&mut to, &proposed(&replica, command).await?).await?;
+            write(&mut to, &answer_proposal(&replica, command).await?).await?;
         }
-        _ => answer_question(inbound, kind, from, &mut requests, &mut to).await?,
+        _ => answer_unary(inbound, kind, from, &mut requests, &mut to).await?,
     }
     to.shutdown().await
 }
 
 /// Answers the kinds of call that have one request and one answer.
-async fn answer_question<S: State>(
+async fn answer_unary<S: State>(
     inbound: Inbound<S>,
     kind: u8,
     from: u64,
@@ -288,18 +288,18 @@ async fn answer_question<S: State>(
     to: &mut OwnedWriteHalf,
 ) -> io::Result<()> {
     match kind {
-        VOTE => write_one(to, inbound.vote(from, only(requests).await?).await).await,
-        PRE_VOTE => write_one(to, inbound.pre_vote(from, only(requests).await?).await).await,
-        PROBE => write(to, &inbound.probe(from, only(requests).await?)).await,
+        VOTE => write_one(to, inbound.vote(from, read_one(requests).await?).await).await,
+        PRE_VOTE => write_one(to, inbound.pre_vote(from, read_one(requests).await?).await).await,
+        PROBE => write(to, &inbound.probe(from, read_one(requests).await?)).await,
         TRANSFER => {
-            let request = only(requests).await?;
+            let request = read_one(requests).await?;
             write_one(to, inbound.transfer_leader(from, request).await).await
         }
         _ => Err(io::Error::other("an unknown kind of call")),
     }
 }
 
-async fn proposed<S: State>(
+async fn answer_proposal<S: State>(
     replica: &Replica<S>,
     command: Command,
 ) -> io::Result<raft::ForwardResponse> {
@@ -328,8 +328,8 @@ pub enum CommandReply {
     Unknown,
 }
 
-/// Proposes a command to node `to` and waits for an answer at most `patience`.
-pub async fn propose(to: u64, command: Bytes, patience: std::time::Duration) -> CommandReply {
+/// Proposes a command to node `to` and waits for an answer at most `max_wait`.
+pub async fn propose(to: u64, command: Bytes, max_wait: std::time::Duration) -> CommandReply {
     use raft::forward_response::Result as Wire;
     let peer = SimPeer { from: 0, to };
     let asking = peer.ask(
@@ -340,7 +340,7 @@ pub async fn propose(to: u64, command: Bytes, patience: std::time::Duration) -> 
         },
     );
     let answer: Result<raft::ForwardResponse, PeerFailure> =
-        match tokio::time::timeout(patience, asking).await {
+        match tokio::time::timeout(max_wait, asking).await {
             Ok(answer) => answer,
             Err(_) => return CommandReply::Unknown,
         };

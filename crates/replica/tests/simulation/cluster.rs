@@ -16,13 +16,13 @@ pub(crate) const NODES: std::ops::RangeInclusive<u64> = 1..=3;
 
 /// The host of one node. Its disk outlives the host's crashes.
 #[derive(Clone)]
-pub(crate) struct Place {
+pub(crate) struct SimNode {
     pub(crate) ordinal: u64,
     pub(crate) disk: SimDisk,
     /// The replica that runs on it now, for the test to check.
     pub(crate) running: Arc<Mutex<Option<Replica<SimState>>>>,
     /// How often it has started.
-    pub(crate) starts: Arc<Mutex<u64>>,
+    pub(crate) start_count: Arc<Mutex<u64>>,
     /// Notified when the node should transfer leadership.
     pub(crate) hand_over: Arc<tokio::sync::Notify>,
 }
@@ -64,7 +64,7 @@ pub(crate) fn plan(seed: u64) -> Plan {
     let mut faults = Vec::new();
     let mut at = 900;
     for _ in 0..5 {
-        let (fault, relief) = [
+        let (fault, repair) = [
             (Fault::CrashLeader, Fault::RestartAll),
             (Fault::CrashFollower, Fault::RestartAll),
             (Fault::CrashAll, Fault::RestartAll),
@@ -74,7 +74,7 @@ pub(crate) fn plan(seed: u64) -> Plan {
         ][generator.below(6) as usize];
         faults.push((at, fault));
         at += 200 + generator.below(900);
-        faults.push((at, relief));
+        faults.push((at, repair));
         at += 300 + generator.below(500);
     }
     // Every run loses a leader at least once, whatever its seed.
@@ -99,23 +99,21 @@ fn members() -> BTreeMap<u64, PeerNode> {
     NODES.map(|ordinal| (ordinal, node(ordinal))).collect()
 }
 
-async fn run_node(place: Place, config: ReplicaConfig) -> Result<(), Box<dyn std::error::Error>> {
-    let start = {
-        let mut starts = place.starts.lock().unwrap();
+async fn run_node(node: SimNode, config: ReplicaConfig) -> Result<(), Box<dyn std::error::Error>> {
+    let start_number = {
+        let mut starts = node.start_count.lock().unwrap();
         *starts += 1;
         *starts
     };
     let mut config = config;
-    config.ordinal = place.ordinal;
+    config.ordinal = node.ordinal;
     config.seed = config
         .seed
         .wrapping_mul(1_000)
-        .wrapping_add(place.ordinal * 100 + start);
-    let log = Arc::new(place.disk.log());
-    let state = Arc::new(place.disk.state());
-    let transport = Arc::new(SimTransport {
-        from: place.ordinal,
-    });
+        .wrapping_add(node.ordinal * 100 + start_number);
+    let log = Arc::new(node.disk.log());
+    let state = Arc::new(node.disk.state());
+    let transport = Arc::new(SimTransport { from: node.ordinal });
     while let Err(error) = fetch_missing_state(&config, &*log, &state, &*transport).await {
         if !matches!(error, Error::Unavailable { .. }) {
             return Err(error.into());
@@ -132,12 +130,12 @@ async fn run_node(place: Place, config: ReplicaConfig) -> Result<(), Box<dyn std
             Err(error) => return Err(error.into()),
         }
     };
-    if start == 1 && place.ordinal == 1 {
+    if start_number == 1 && node.ordinal == 1 {
         replica.initialize(members()).await?;
     }
-    *place.running.lock().unwrap() = Some(replica.clone());
+    *node.running.lock().unwrap() = Some(replica.clone());
     let leaving = replica.clone();
-    let wants_handover = Arc::clone(&place.hand_over);
+    let wants_handover = Arc::clone(&node.hand_over);
     tokio::spawn(async move {
         loop {
             wants_handover.notified().await;
@@ -151,29 +149,29 @@ async fn run_node(place: Place, config: ReplicaConfig) -> Result<(), Box<dyn std
 
 pub(crate) struct Cluster<'a> {
     pub(crate) sim: turmoil::Sim<'a>,
-    pub(crate) places: Vec<Place>,
+    pub(crate) nodes: Vec<SimNode>,
     pub(crate) down: Vec<u64>,
 }
 
 impl Cluster<'_> {
-    pub(crate) fn role(place: &Place) -> Option<Role> {
-        let running = place.running.lock().unwrap();
+    pub(crate) fn role(node: &SimNode) -> Option<Role> {
+        let running = node.running.lock().unwrap();
         running.as_ref().map(|replica| replica.status().role)
     }
 
-    pub(crate) fn find(&self, leads: bool) -> Option<Place> {
-        let up = |place: &&Place| !self.down.contains(&place.ordinal);
-        let mut places = self.places.iter().filter(up);
-        places
-            .find(|place| (Self::role(place) == Some(Role::Leader)) == leads)
+    pub(crate) fn find_by_leadership(&self, leads: bool) -> Option<SimNode> {
+        let up = |node: &&SimNode| !self.down.contains(&node.ordinal);
+        let mut nodes = self.nodes.iter().filter(up);
+        nodes
+            .find(|node| (Self::role(node) == Some(Role::Leader)) == leads)
             .cloned()
     }
 
-    pub(crate) fn crash(&mut self, place: &Place) {
-        self.sim.crash(host(place.ordinal));
-        place.running.lock().unwrap().take();
-        place.disk.lose_power();
-        self.down.push(place.ordinal);
+    pub(crate) fn crash(&mut self, node: &SimNode) {
+        self.sim.crash(host(node.ordinal));
+        node.running.lock().unwrap().take();
+        node.disk.lose_power();
+        self.down.push(node.ordinal);
     }
 
     pub(crate) fn isolate(&mut self, ordinal: u64) {
@@ -182,18 +180,18 @@ impl Cluster<'_> {
         }
     }
 
-    pub(crate) fn fault(&mut self, fault: Fault) {
+    pub(crate) fn inject(&mut self, fault: Fault) {
         match fault {
             Fault::CrashLeader | Fault::CrashFollower => {
                 let leads = matches!(fault, Fault::CrashLeader);
-                if let Some(place) = self.find(leads) {
-                    self.crash(&place);
+                if let Some(node) = self.find_by_leadership(leads) {
+                    self.crash(&node);
                 }
             }
             Fault::CrashAll => {
-                for place in self.places.clone() {
-                    if !self.down.contains(&place.ordinal) {
-                        self.crash(&place);
+                for node in self.nodes.clone() {
+                    if !self.down.contains(&node.ordinal) {
+                        self.crash(&node);
                     }
                 }
             }
@@ -204,8 +202,8 @@ impl Cluster<'_> {
             }
             Fault::CutLeaderOff | Fault::CutFollowerOff => {
                 let leads = matches!(fault, Fault::CutLeaderOff);
-                if let Some(place) = self.find(leads) {
-                    self.isolate(place.ordinal);
+                if let Some(node) = self.find_by_leadership(leads) {
+                    self.isolate(node.ordinal);
                 }
             }
             Fault::HealAll => {
@@ -216,36 +214,36 @@ impl Cluster<'_> {
                 }
             }
             Fault::HandOver => {
-                if let Some(place) = self.find(true) {
-                    place.hand_over.notify_one();
+                if let Some(node) = self.find_by_leadership(true) {
+                    node.hand_over.notify_one();
                 }
             }
         }
     }
 
     /// Checks the durable watermark: what a node calls durable must be on its own disk.
-    pub(crate) fn check_gate(&self, made_at: &mut BTreeMap<u64, u64>) {
-        for place in &self.places {
-            let running = place.running.lock().unwrap();
+    pub(crate) fn check_durability(&self, index_by_size: &mut BTreeMap<u64, u64>) {
+        for node in &self.nodes {
+            let running = node.running.lock().unwrap();
             let Some(replica) = running.as_ref() else {
                 continue;
             };
             let applied = *replica.applied_watch().borrow();
             if let Some(index) = applied.log_index {
-                made_at.entry(applied.tree_size).or_insert(index);
+                index_by_size.entry(applied.tree_size).or_insert(index);
             }
-            let released = replica.flushed_tree_size().get();
-            // `made_at` has the first index at which a node was seen with that size. That is the
+            let flushed = replica.flushed_tree_size().get();
+            // `index_by_size` has the first index at which a node was seen with that size. That is the
             // entry that made it only if every step applies a single entry.
-            if let Some(index) = made_at.get(&released)
-                && released > 0
+            if let Some(index) = index_by_size.get(&flushed)
+                && flushed > 0
             {
-                let durable = place.disk.durable_index();
-                let synced = place.disk.synced_size();
+                let durable = node.disk.durable_index();
+                let synced = node.disk.synced_size();
                 assert!(
-                    durable >= Some(*index) || synced >= released,
-                    "node {} would cosign size {released} (entry {index}) with {durable:?} on disk",
-                    place.ordinal
+                    durable >= Some(*index) || synced >= flushed,
+                    "node {} would cosign size {flushed} (entry {index}) with {durable:?} on disk",
+                    node.ordinal
                 );
             }
         }
@@ -263,21 +261,21 @@ pub(crate) fn cluster(plan: &Plan) -> Cluster<'static> {
         .max_message_latency(plan.latency);
     let mut cluster = Cluster {
         sim: builder.build(),
-        places: Vec::new(),
+        nodes: Vec::new(),
         down: Vec::new(),
     };
     for ordinal in NODES {
-        let place = Place {
+        let node = SimNode {
             ordinal,
             disk: SimDisk::new(plan.seed * 10 + ordinal, plan.fsync_micros.clone()),
             running: Arc::default(),
-            starts: Arc::default(),
+            start_count: Arc::default(),
             hand_over: Arc::default(),
         };
-        cluster.places.push(place.clone());
+        cluster.nodes.push(node.clone());
         let config = plan.config.clone();
         cluster.sim.host(host(ordinal), move || {
-            run_node(place.clone(), config.clone())
+            run_node(node.clone(), config.clone())
         });
     }
     cluster

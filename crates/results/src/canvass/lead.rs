@@ -151,7 +151,7 @@ pub(super) fn area_outlooks<T: Tables>(
                 area_units.by_id.retain(|_, it| {
                     summary.roster.district_of(rules, &it.unit_view.unit) == Some(id)
                 });
-                let ranking = summary.of_district(id);
+                let ranking = summary.district_ranking(id);
                 let headline = ranking.as_ref().map(Ranking::headline_text);
                 areas.districts.push(DistrictOutlook {
                     id: id.to_string(),
@@ -192,14 +192,14 @@ impl Lead {
         else {
             return Self::without_leader("No figures are published.");
         };
-        let (leaders, margin) = ranking.first();
+        let (leaders, margin) = ranking.first_place();
         let decimals = rules.award().map_or(0, |_| SDE_DECIMALS);
         Self {
             outlook: format!("{headline} {}", verdict(outlook, units)),
             leaders: leaders.iter().map(|line| line.name.clone()).collect(),
             margin: (ranking.candidates().len() > 1).then(|| margin.decimal(decimals)),
             decided: outlook.outcome_decision() == Decision::Decided,
-            unbounded: outlook.unbounded,
+            unbounded: outlook.unbounded_count,
         }
     }
 
@@ -241,7 +241,7 @@ fn verdict(outlook: &Outlook, units: &AreaUnits<'_>) -> String {
         list if list.is_empty() => "open precincts".to_owned(),
         causes => causes,
     };
-    match (outlook.can_change, outlook.unbounded) {
+    match (outlook.can_change, outlook.unbounded_count) {
         (false, _) => format!("The {causes} cannot change the outcome."),
         (true, 0) => format!("The {causes} could change the outcome."),
         (true, count) => format!(

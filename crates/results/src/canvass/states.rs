@@ -17,7 +17,7 @@ pub struct PaperStates {
 
 impl PaperStates {
     /// Reads the units that leaves have changed since the last call. An older view changes nothing.
-    pub fn read<T: Tables>(&mut self, view: &View<'_, T>) -> Result<(), Fault> {
+    pub fn update<T: Tables>(&mut self, view: &View<'_, T>) -> Result<(), Fault> {
         let size = view.tree_size()?.get();
         let Some(roster) = view.shared_roster()?.filter(|_| size > self.size) else {
             return Ok(());

@@ -100,7 +100,7 @@ fn unreadable(error: &serde_json::Error) -> ExportFault {
 
 fn unexpected(written: &str) -> ExportFault {
     let written = written.to_owned();
-    ExportFault::of_file(Format::Json, Difference::Stranger { written })
+    ExportFault::of_file(Format::Json, Difference::Unexpected { written })
 }
 
 fn parse<'a, T: Deserialize<'a>>(value: &'a RawValue) -> Result<T, ExportFault> {

@@ -297,7 +297,7 @@ fn sum_row<'a>(rules: &SheetRules, row: &'a ResultRow) -> GroupRow<'a> {
         numbers: Numbers(columns.zip(row.numbers.iter().copied()).collect()),
         equivalents: rules.award().map(|_| Equivalents {
             sde: Decimal(row.sde.decimal(4)),
-            sde_exact: row.sde.exact(),
+            sde_exact: row.sde.fraction_text(),
         }),
         recomputed: None,
     }
@@ -315,8 +315,10 @@ pub(crate) fn unit_json<'a>(
         level: unit.kind.as_str(),
         name: &unit.name,
         within: roster.area_of(unit),
-        within_district: roster.own_district_of(unit).map(caucus::DistrictId::as_str),
-        published: row.report.published().as_str(),
+        within_district: roster
+            .district_in_county(unit)
+            .map(caucus::DistrictId::as_str),
+        published: row.report.publish_state().as_str(),
         standing: row.standing.as_str(),
         marks: row.marks.iter().map(|mark| mark.as_str()).collect(),
         findings: row.findings.iter().map(|code| code.as_str()).collect(),

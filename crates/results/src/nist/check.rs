@@ -63,7 +63,7 @@ words! {
         /// `other` without an explanation.
         OtherMissing "other_missing",
         /// An explanation without `other`.
-        OtherUnasked "other_unasked",
+        OtherUnexpected "other_unasked",
         /// A time or day that is not valid.
         BadDate "bad_date",
         /// A test type in a file that is not a test.
@@ -107,7 +107,7 @@ impl Problem {
             format: Format::Nist,
             place: self.place,
             cell: self.kind.to_string(),
-            what: Difference::Broken(self.what),
+            what: Difference::Inconsistent(self.what),
         }
     }
 }
@@ -147,7 +147,7 @@ fn check_contents(file: &File<'_>, problems: &mut Vec<Problem>) {
 
 /// Whether an id is valid in XML, as far as ASCII goes: letters, digits, `.`, `-` and `_`, beginning with a
 /// letter or `_`.
-fn is_ncname(id: &str) -> bool {
+fn is_xml_id(id: &str) -> bool {
     let is_allowed = |byte: u8| byte.is_ascii_alphanumeric() || b"._-".contains(&byte);
     id.starts_with(|first: char| first.is_ascii_alphabetic() || first == '_')
         && id.bytes().all(is_allowed)
@@ -156,7 +156,7 @@ fn is_ncname(id: &str) -> bool {
 fn check_references(index: &DocumentIndex<'_>, problems: &mut Vec<Problem>) {
     let mut classes: BTreeMap<&str, &str> = BTreeMap::new();
     for (id, class) in &index.ids {
-        if !is_ncname(id) {
+        if !is_xml_id(id) {
             let what = format!("`{id}` does not begin with a letter or has a forbidden character");
             problems.push(Problem::new(ProblemKind::BadId, class, what));
         }
@@ -224,10 +224,10 @@ mod tests {
     #[test]
     fn an_id_may_stand_in_xml() {
         for good in ["gp-unit-19111-947310", "_a", "cand-o.rourke"] {
-            assert!(is_ncname(good), "{good}");
+            assert!(is_xml_id(good), "{good}");
         }
         for bad in ["", "19111-947310", "-a", "a b", "a:b", "ä"] {
-            assert!(!is_ncname(bad), "{bad}");
+            assert!(!is_xml_id(bad), "{bad}");
         }
     }
 }

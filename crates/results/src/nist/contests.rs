@@ -109,7 +109,7 @@ impl<'a> Contest<'a> {
         let groups = self.rules.groups().iter();
         let method = self.rules.method();
         let threshold = self.rules.method_in_words().pop();
-        let variation = variation(method, has_candidates).filter(|_| award.is_none());
+        let variation = vote_variation(method, has_candidates).filter(|_| award.is_none());
         let other_variation = || match award {
             Some(_) => "caucus-alignment-viability".to_owned(),
             None => self.rules.method_in_words().join("; "),
@@ -175,7 +175,7 @@ impl<'a> Contest<'a> {
         for row in &self.units {
             if let Some(figures) = row.report.figures() {
                 let place = Level::Unit.with_id(row.unit.as_str());
-                let result = figures.worksheet.of_group(rules.form().result(), group);
+                let result = figures.worksheet.sum_of_group(rules.form().result(), group);
                 let result = is_vote_count.then(|| result.to_string());
                 let cells = unit_group_cells(rules, figures, group);
                 counts.extend(vote_counts(place, cells, result));
@@ -191,8 +191,8 @@ pub(super) fn contest_name(rules: &SheetRules) -> &str {
 }
 
 /// `None` if the standard's word would lose the threshold. Only a question has a field of its own for it.
-fn variation(method: Method, has_candidates: bool) -> Option<&'static str> {
-    let Some(threshold) = method.needs() else {
+fn vote_variation(method: Method, has_candidates: bool) -> Option<&'static str> {
+    let Some(threshold) = method.threshold() else {
         return Some(if method.seats() > 1 {
             "n-of-m"
         } else {

@@ -182,7 +182,7 @@ impl<'a> DocumentIndex<'a> {
                 ),
                 _ if explanation.is_none() => continue,
                 _ => (
-                    ProblemKind::OtherUnasked,
+                    ProblemKind::OtherUnexpected,
                     "is present, but its field does not say `other`",
                 ),
             };

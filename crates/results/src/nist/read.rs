@@ -31,7 +31,7 @@ pub(crate) fn verify(expected: &ExpectedValues<'_>, bytes: &[u8]) -> Result<(), 
 
 fn unexpected(written: &str) -> ExportFault {
     let written = written.to_owned();
-    ExportFault::of_file(Format::Nist, Difference::Stranger { written })
+    ExportFault::of_file(Format::Nist, Difference::Unexpected { written })
 }
 
 /// The place that an id of a `GpUnit` names.
@@ -105,7 +105,7 @@ impl ValueChecker<'_, '_> {
                 (Level::District, Level::Unit) => {
                     self.check(child, Field::WithinDistrict, place.id)?;
                 }
-                _ => self.check(child, Field::Within, place.id)?,
+                _ => self.check(child, Field::ParentArea, place.id)?,
             }
         }
         if place.level == Level::Unit {

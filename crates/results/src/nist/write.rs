@@ -4,7 +4,7 @@ use std::borrow::Cow;
 
 use std::collections::BTreeMap;
 
-use caucus::{Cell, ColumnId, Kind, SheetRules, Standing, Unit};
+use caucus::{Cell, ColumnId, SheetRules, Standing, Unit, UnitKind};
 use receipt::ElectionKind;
 
 use super::contests::{Contest, contest_name};
@@ -17,10 +17,10 @@ use super::{
     BALLOTS, ELECTION, LEAF, LOG_ROOT, LOG_SIZE, POOL, RECEIPT, REGISTERED, REHEARSAL_PREFIX,
     REJECTED, SATELLITE, SHEET_VERSION, other_type,
 };
-use crate::Official;
+use crate::OfficialStatus;
 use crate::areas::{Area, areas, areas_of};
 use crate::place::{Level, PlaceId};
-use crate::publication::{Mark, Publication, Published, UnitRow};
+use crate::publication::{Mark, Publication, PublishState, UnitRow};
 
 pub(crate) fn write(publication: &Publication) -> Result<Vec<u8>, serde_json::Error> {
     let areas = areas(publication);
@@ -73,9 +73,9 @@ pub(crate) fn write(publication: &Publication) -> Result<Vec<u8>, serde_json::Er
 
 fn status(publication: &Publication, is_complete: bool) -> &'static str {
     match publication.official() {
-        Official::Certified => return "certified",
-        Official::Corrected => return "correction",
-        Official::Unofficial | Official::Withheld => {}
+        OfficialStatus::Certified => return "certified",
+        OfficialStatus::Corrected => return "correction",
+        OfficialStatus::Unofficial | OfficialStatus::Withheld => {}
     }
     if !is_complete {
         "unofficial-partial"
@@ -185,8 +185,8 @@ fn area_gp_unit<'a>(
 
 fn roster_gp_unit<'a>(rules: &SheetRules, unit: &'a Unit, row: &'a UnitRow) -> OutputGpUnit<'a> {
     let (r#type, other_type) = match &unit.kind {
-        Kind::Precinct { .. } => ("precinct", None),
-        Kind::Satellite { .. } => ("other", Some(SATELLITE)),
+        UnitKind::Precinct { .. } => ("precinct", None),
+        UnitKind::Satellite { .. } => ("other", Some(SATELLITE)),
     };
     let mut identifiers = vec![identifier("state-level", row.unit.as_str())];
     if let Some(head) = row.report.head() {
@@ -210,10 +210,10 @@ fn roster_gp_unit<'a>(rules: &SheetRules, unit: &'a Unit, row: &'a UnitRow) -> O
 }
 
 fn statuses(rules: &SheetRules, row: &UnitRow) -> Vec<OutputStatus> {
-    let total = match row.report.published() {
-        Published::Silent => "not-processed",
-        Published::Withheld => "in-process",
-        Published::Released => "completed",
+    let total = match row.report.publish_state() {
+        PublishState::Silent => "not-processed",
+        PublishState::Withheld => "in-process",
+        PublishState::Released => "completed",
     };
     // The first status has the type `total`. The others have the type `other` and a word.
     let mut statuses = vec![(None, total)];
@@ -222,7 +222,7 @@ fn statuses(rules: &SheetRules, row: &UnitRow) -> Vec<OutputStatus> {
         .chain(rules.award().map(|_| ColumnId::SDE))
         .collect();
     statuses.extend(columns.iter().map(|id| (Some(other_type(id)), total)));
-    if row.report.published() == Published::Withheld {
+    if row.report.publish_state() == PublishState::Withheld {
         statuses.push((Some("withheld"), "in-process"));
     }
     let second_entry = match row.standing {

@@ -39,7 +39,7 @@ struct Palette {
 
 impl Colours {
     /// Reads the leaves that were added since the last call, for all contests.
-    pub fn read<T: Tables>(&mut self, view: &View<'_, T>) -> Result<(), Fault> {
+    pub fn update<T: Tables>(&mut self, view: &View<'_, T>) -> Result<(), Fault> {
         let view = view.of_contest(None);
         let Some(rules) = view.shared_rules()? else {
             return Ok(());
@@ -83,11 +83,11 @@ impl Colours {
 
 impl Palette {
     fn add_sheet(&mut self, rules: &ContestRules, sheet: &Worksheet) {
-        let final_columns = rules.award().map(|award| &award.reads().last);
+        let final_columns = rules.award().map(|award| &award.inputs().last);
         let columns = final_columns.unwrap_or_else(|| rules.form().result());
         for group in rules.groups().iter().filter(|it| rules.can_lead(&it.id)) {
             let votes = self.votes.entry(group.id.clone()).or_default();
-            *votes = votes.saturating_add(sheet.of_group(columns, &group.id));
+            *votes = votes.saturating_add(sheet.sum_of_group(columns, &group.id));
         }
         self.reports = self.reports.saturating_add(1);
         let is_early = self.reports < EARLY_REPORTS && self.votes.len() > MAX_COLOURS;

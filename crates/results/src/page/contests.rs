@@ -92,7 +92,7 @@ pub(super) fn list<T: Tables>(
     }
     let mut contests = Vec::new();
     for view in view.contests()? {
-        let summary = Summary::of(&view, Visibility::Released, units)?;
+        let summary = Summary::from_precincts(&view, Visibility::Released, units)?;
         let withdrawn = view.withdrawn_groups()?;
         let Some((mut contest, summary)) =
             summary.and_then(|it| Some((ListedContest::new(&it, &withdrawn, colours)?, it)))
@@ -124,7 +124,11 @@ impl ListedContest {
             withdrawn: line.withdrawn,
             colour: (colours.of(&rules.whole_group(&line.group))).filter(|_| is_shown),
         });
-        let leader_ids = ranking.first().0.iter().map(|it| it.group.to_string());
+        let leader_ids = ranking
+            .first_place()
+            .0
+            .iter()
+            .map(|it| it.group.to_string());
         let mut leaders: Vec<String> = leader_ids.collect();
         let headline = is_shown.then(|| Headline::new(rules, &ranking));
         Some(Self {
@@ -153,7 +157,7 @@ pub(super) fn concerns_contest<'c>(
     cells: impl Iterator<Item = &'c Cell>,
 ) -> bool {
     let mut contests = cells
-        .map(|cell| ContestId::split(cell.group.as_ref()?))
+        .map(|cell| ContestId::split_row(cell.group.as_ref()?))
         .peekable();
     contests.peek().is_none() || contests.any(|entry| entry.is_none_or(|(id, _)| id == contest))
 }

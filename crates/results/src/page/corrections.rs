@@ -18,7 +18,7 @@ use crate::{Summary, Visibility};
 const MAX_CHANGES: usize = 10_000;
 
 /// The number of changes for which the delegates are divided again.
-const MAX_DIVISIONS: usize = 20;
+const MAX_REALLOCATIONS: usize = 20;
 
 /// The changes that were read from the log, the oldest first.
 #[derive(Debug, Clone, Default)]
@@ -120,7 +120,7 @@ impl CorrectionLog {
     ) -> Result<(), Fault> {
         // First reports of the night are omitted: there are hundreds, and the figures already show them.
         let before = change.before.head;
-        if before.is_none() && view.closed()?.is_none_or(|close| leaf < close) {
+        if before.is_none() && view.first_close()?.is_none_or(|close| leaf < close) {
             return Ok(());
         }
         let mut kinds = crate::change_kinds(change).into_iter();
@@ -142,10 +142,10 @@ impl CorrectionLog {
             leaf,
             time,
             kind,
-            is_recount: change.deeds.contains(&UnitEvent::Recounted),
+            is_recount: change.events.contains(&UnitEvent::Recounted),
             is_first_report: before.is_none() && change.after.head.is_some(),
             replaces_call: before.map_or(Ok(false), |head| view.is_call_without_code(&head))?,
-            is_about_this_unit: change.deeds != [UnitEvent::Compared],
+            is_about_this_unit: change.events != [UnitEvent::Compared],
             unit: change.unit.clone(),
             cells: cells.unwrap_or_default(),
         }));
@@ -170,7 +170,7 @@ impl CorrectionLog {
         let with_figures = changes
             .clone()
             .filter(|it| !it.cells.is_empty() || it.kind == ChangeKind::Void);
-        let moves = delegate_moves(view, with_figures.take(MAX_DIVISIONS).map(|it| it.leaf))?;
+        let moves = delegate_moves(view, with_figures.take(MAX_REALLOCATIONS).map(|it| it.leaf))?;
         let changes = changes.filter_map(|change| {
             let moves = moves.get(&change.leaf).cloned();
             Some(
@@ -201,11 +201,11 @@ impl RecordedChange {
         };
         // A closed unit is on no roster, and is still known by its id.
         if roster.is_none_or(|it| it.unit(&self.unit).is_none()) {
-            return Ok(view.released(&self.unit)?.is_none() && view.unit(&self.unit)?.is_some());
+            return Ok(view.release_of(&self.unit)?.is_none() && view.unit(&self.unit)?.is_some());
         }
         let cells = self.cells.iter().map(|it| &it.cell);
         Ok(concerns_contest(contest, cells)
-            || view.released(&self.unit)? != Some(Release::Released))
+            || view.release_of(&self.unit)? != Some(Release::Released))
     }
 
     fn to_public<T: Tables>(&self, view: &View<'_, T>, roster: &Roster) -> Result<Change, Fault> {
@@ -215,7 +215,7 @@ impl RecordedChange {
         };
         let unit = roster.unit(&self.unit).or(removed_unit.as_ref());
         let county = unit.and_then(|unit| roster.county_of(unit));
-        let is_released = view.released(&self.unit)? == Some(Release::Released);
+        let is_released = view.release_of(&self.unit)? == Some(Release::Released);
         // A reason may contain figures. The reason for withholding figures is always shown.
         let reason =
             if self.is_about_this_unit && (is_released || self.kind == ChangeKind::Withheld) {
@@ -270,23 +270,23 @@ fn delegate_moves<T: Tables>(
 ) -> Result<BTreeMap<LeafIndex, Sentence>, Fault> {
     let mut moves = BTreeMap::new();
     let mut leaves = leaves.peekable();
-    let close = view.closed()?;
+    let close = view.first_close()?;
     let has_delegates = view
         .contest_rules()?
         .is_some_and(|it| it.national_rule().is_some());
     let summary = (has_delegates && leaves.peek().is_some())
         .then(|| Summary::read(view, Visibility::Released));
     let progress = summary.transpose()?.flatten().map(|it| it.progress());
-    let is_whole =
+    let is_complete =
         progress.is_some_and(|it| it.unpublished == 0 && (it.not_reported == 0 || close.is_some()));
-    let Some(mut scenario) = is_whole.then(|| view.scenario()).transpose()?.flatten() else {
+    let Some(mut scenario) = is_complete.then(|| view.scenario()).transpose()?.flatten() else {
         return Ok(moves);
     };
     for leaf in (0..view.tree_size()?.get()).rev().map(LeafIndex::new) {
-        let is_first =
-            |it: &UnitChange| it.deeds.contains(&UnitEvent::Reported) && !it.unit.is_canary();
-        let was_counting =
-            close.is_none_or(|it| leaf < it) && view.unit_changes(leaf)?.iter().any(is_first);
+        let is_first_report =
+            |it: &UnitChange| it.events.contains(&UnitEvent::Reported) && !it.unit.is_canary();
+        let was_counting = close.is_none_or(|it| leaf < it)
+            && view.unit_changes(leaf)?.iter().any(is_first_report);
         if was_counting || leaves.peek().is_none() {
             break;
         }

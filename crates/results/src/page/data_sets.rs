@@ -63,9 +63,13 @@ impl GroupOrder {
                 0 => result.clone(),
                 _ => Ranking::by_number(rules, rows, value),
             };
-            let (leaders, margin) = ranking.first();
+            let (leaders, margin) = ranking.first_place();
             Self {
-                positions: ranking.lines().iter().map(|line| line.place).collect(),
+                positions: ranking
+                    .lines()
+                    .iter()
+                    .map(|line| line.group_index)
+                    .collect(),
                 leaders: leaders.len(),
                 margin: to_fixed_point(&margin, set.decimals),
             }
@@ -85,13 +89,13 @@ pub(super) fn values(rules: &SheetRules, row: &ResultRow) -> Vec<u64> {
     if let Some(award) = rules.award() {
         return vec![
             to_fixed_point(&row.sde, SDE_DECIMALS),
-            row.of(rules, &award.reads().last),
-            row.of(rules, &award.reads().first),
+            row.sum_of(rules, &award.inputs().last),
+            row.sum_of(rules, &award.inputs().first),
         ];
     }
     let columns = rules.form().columns().iter().zip(&row.numbers);
     let other_columns = columns.filter(|(column, _)| !is_result(rules, column.id));
-    let result = row.of(rules, rules.form().result());
+    let result = row.sum_of(rules, rules.form().result());
     std::iter::once(result)
         .chain(other_columns.map(|(_, number)| *number))
         .collect()

@@ -6,7 +6,7 @@ use std::sync::Arc;
 
 use caucus::{Roster, SheetRules, Standing, UnitId, Worksheet};
 use ledger::{Fault, Release, Tables, UnitChange, UnitEvent, UnitView, View};
-use receipt::leaf::{Answered, ClaimedCell, Leaf};
+use receipt::leaf::{ClaimedCell, Leaf, YesNo};
 use serde::Serialize;
 use tlog::LeafIndex;
 
@@ -166,7 +166,7 @@ impl DisputeLog {
         (index, time): (LeafIndex, Option<u64>),
         change: &UnitChange,
     ) -> Result<(), Fault> {
-        let has_event = |event| change.deeds.contains(&event);
+        let has_event = |event| change.events.contains(&event);
         let decision = DECISIONS.into_iter().find(|(event, _)| has_event(*event));
         let is_listed =
             decision.is_some() || has_event(UnitEvent::Disputed) || has_event(UnitEvent::Answered);
@@ -268,8 +268,8 @@ impl DisputeLog {
         ListedDispute {
             state: match answer {
                 None => "open",
-                Some((Answered::Yes, _)) => "upheld",
-                Some((Answered::No, _)) => "rejected",
+                Some((YesNo::Yes, _)) => "upheld",
+                Some((YesNo::No, _)) => "rejected",
             },
             answer: answer.map(|(_, act)| act.redacted(&about)),
             about,

@@ -55,7 +55,7 @@ pub(super) fn read<T: Tables>(view: &View<'_, T>) -> Result<Vec<ListedEdit>, Fau
             };
             listed.push(ListedEdit {
                 leaf: amend.leaf.index.get(),
-                time: amend.claimed.get(),
+                time: amend.signed_at.get(),
                 kind: if renames_contest {
                     "contest"
                 } else {
@@ -92,7 +92,7 @@ fn withdrawals<T: Tables>(
         else {
             continue;
         };
-        let signed_at = view.changes(leaf, 1)?.pop().and_then(|it| it.claimed);
+        let signed_at = view.changes(leaf, 1)?.pop().and_then(|it| it.signed_at);
         let reason = view.public_reason_of(leaf)?;
         listed.push(ListedEdit {
             leaf: leaf.get(),
@@ -113,7 +113,7 @@ fn withdrawals<T: Tables>(
 fn contest_of(rules: &SheetRules, subject: &EditSubject) -> Option<(ContestId, bool)> {
     match subject {
         EditSubject::Group(row_id) | EditSubject::NewGroup(row_id) => {
-            let (contest, group) = ContestId::split(row_id).filter(|_| rules.has_contests())?;
+            let (contest, group) = ContestId::split_row(row_id).filter(|_| rules.has_contests())?;
             Some((contest, group.is_none()))
         }
         EditSubject::County(_)

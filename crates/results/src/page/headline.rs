@@ -34,7 +34,7 @@ struct NamedUnit {
 impl Headline {
     pub(super) fn new(rules: &ContestRules, ranking: &Ranking) -> Self {
         let sentences = ranking.headline().into_iter().map(Sentence::from);
-        let units = ranking.being_checked().iter().map(|unit| NamedUnit {
+        let units = ranking.doubtful_units().iter().map(|unit| NamedUnit {
             id: unit.id.to_string(),
             name: unit.name.clone(),
         });

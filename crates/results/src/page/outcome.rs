@@ -53,7 +53,7 @@ impl CountySupport {
     /// `None` unless the contest is a question with a threshold, and the county has votes.
     pub(super) fn new(rules: &ContestRules, rows: &[ResultRow]) -> Option<Self> {
         let ranking = Ranking::of(rules, rows, &[]);
-        let answer = ranking.in_favour()?;
+        let answer = ranking.yes_line()?;
         let threshold = ranking.threshold()?;
         let distance = to_fixed_point(&answer.total, 0).abs_diff(threshold.votes);
         Some(Self {
@@ -68,10 +68,10 @@ impl PageOutcome {
     /// `None` if first place is the whole outcome.
     pub(super) fn new(rules: &ContestRules, ranking: &Ranking) -> Option<Self> {
         let method = ranking.method();
-        let threshold_rule = method.needs();
+        let threshold_rule = method.threshold();
         let threshold = threshold_rule.zip(ranking.threshold());
         let lines = ranking.lines().iter();
-        (!method.is_plain()).then(|| Self {
+        (!method.is_plurality()).then(|| Self {
             seats: method.seats(),
             marks: method.marks(),
             lines: lines.clone().map(|it| it.seat.as_str()).collect(),
@@ -81,7 +81,7 @@ impl PageOutcome {
                 of: rules.base_name(),
                 base: threshold.base,
                 votes: threshold.votes,
-                answer: ranking.in_favour().map(|it| it.group.to_string()),
+                answer: ranking.yes_line().map(|it| it.group.to_string()),
                 shares: lines.filter_map(|it| ranking.share_of_base(it)).collect(),
             }),
         })

@@ -183,17 +183,17 @@ impl Precincts {
 
 impl Lead {
     fn new(rules: &ContestRules, sheet: &Worksheet) -> Self {
-        let final_columns = rules.award().map(|award| &award.reads().last);
+        let final_columns = rules.award().map(|award| &award.inputs().last);
         let vote_columns = final_columns.unwrap_or_else(|| rules.form().result());
         let rows = rules.groups().iter().map(|group| ResultRow {
             group: Some(group.id.clone()),
             numbers: Vec::new(),
             sde: Score::zero(),
         });
-        let votes_of = |group: &GroupId| sheet.of_group(vote_columns, group);
+        let votes_of = |group: &GroupId| sheet.sum_of_group(vote_columns, group);
         let number = |row: &ResultRow| row.group.as_ref().map_or(0, votes_of);
         let ranking = Ranking::by_number(rules, &rows.collect::<Vec<_>>(), number);
-        let (leaders, _) = ranking.first();
+        let (leaders, _) = ranking.first_place();
         Self {
             groups: leaders.iter().map(|line| line.group.to_string()).collect(),
             value: leaders.first().map_or(0, |line| votes_of(&line.group)),
@@ -223,7 +223,7 @@ impl Precinct {
         let (reason, sheet) = match unit_view.release {
             Release::Released => (None, PageSheet::read(view, sde_calculator, &unit_view)?),
             Release::Withheld => {
-                let hold = view.gate(&Scope::Unit(id.clone()))?.by;
+                let hold = view.gate(&Scope::Unit(id.clone()))?.leaf;
                 let reason = hold.map(|hold| view.public_reason_of(hold)).transpose()?;
                 (reason.flatten(), None)
             }
@@ -282,8 +282,9 @@ impl PageSheet {
             .rules
             .award()
             .and(unit_view.recomputed.as_ref());
-        let by_rules = groups.filter_map(|id| Some((id.to_string(), recomputed?.by.get(id).get())));
-        let equivalents = recomputed.map(|_| sde_calculator.of(&unit_view.unit, worksheet));
+        let by_rules =
+            groups.filter_map(|id| Some((id.to_string(), recomputed?.by_group.get(id).get())));
+        let equivalents = recomputed.map(|_| sde_calculator.unit_sdes(&unit_view.unit, worksheet));
         let equivalents = equivalents.into_iter().flatten();
         let rules = sde_calculator.rules.of_unit(&unit_view.unit);
         let mut withdrawn = view.withdrawn_groups()?;
@@ -305,8 +306,12 @@ impl PageSheet {
             by_rules: by_rules.collect(),
             marks: unit_view.marks.names().collect(),
             findings: findings(unit_view),
-            figures_leaf: source.figures.get(),
-            agreeing: unit_view.witnesses.iter().map(|leaf| leaf.get()).collect(),
+            figures_leaf: source.figures_leaf.get(),
+            agreeing: unit_view
+                .confirmations
+                .iter()
+                .map(|leaf| leaf.get())
+                .collect(),
             notes: notes(view, &unit_view.unit.id)?,
             story: Story::read(view, unit_view)?,
         }))
@@ -333,11 +338,11 @@ impl Finding {
 
 /// Leaves out the differences from records that the current figures were chosen to replace. The story has those.
 fn findings(unit: &UnitView) -> Vec<Finding> {
-    let choice = unit.head.map(|it| FindingState::Settled(it.index));
+    let settled_by_head = unit.head.map(|it| FindingState::Settled(it.index));
     let differences = [FindingCode::RivalDiffers, FindingCode::AttestDiffers];
     let findings = unit.findings.iter();
-    let findings =
-        findings.filter(|it| Some(it.state) != choice || !differences.contains(&it.finding.code));
+    let findings = findings
+        .filter(|it| Some(it.state) != settled_by_head || !differences.contains(&it.finding.code));
     findings.map(Finding::new).collect()
 }
 

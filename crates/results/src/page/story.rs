@@ -6,7 +6,7 @@ use std::slice;
 use caucus::{Difference, ElectionRules, FindingCode, SheetRules, UnitId, Worksheet};
 use ledger::{Fault, LeafChange, Tables, UnitEvent, UnitView, View};
 use receipt::Leaf;
-use receipt::leaf::{Answered, Channel};
+use receipt::leaf::{Channel, YesNo};
 use serde::Serialize;
 use tlog::LeafIndex;
 
@@ -154,7 +154,7 @@ fn certification<T: Tables>(
     for change in trail.iter().rev() {
         if view.is_certification(change.leaf.index)?
             && let Some(Leaf::Close(close)) = leaf_of(view, change)?
-            && let Some(totals) = close.certified()
+            && let Some(totals) = close.certified_totals()
         {
             let certified = view.recent_own_trail(id, totals.index, MAX_EVENTS)?;
             let certified = figures_after(view, &certified)?;
@@ -175,7 +175,7 @@ impl StoryEvent {
         Self {
             leaf_index: change.leaf.index.get(),
             leaf_hash: change.leaf.hash.to_hex(),
-            time: change.claimed.unwrap_or_default().get(),
+            time: change.signed_at.unwrap_or_default().get(),
             kind,
             by: author_of(leaf),
             signers: change.signers.len().try_into().unwrap_or(u32::MAX),
@@ -219,8 +219,8 @@ fn story_cells(rules: &ElectionRules, differences: Vec<Difference>) -> Vec<Story
 /// `None` for a leaf that is no news about the figures. `is_equal` is `None` if there are none to compare it with.
 fn kind_of(change: &LeafChange, leaf: &Leaf, is_equal: Option<bool>) -> Option<&'static str> {
     let unit = change.units.first()?;
-    let is_adopted = unit.deeds.contains(&UnitEvent::Adopted);
-    unit.deeds.iter().find_map(|event| {
+    let is_adopted = unit.events.contains(&UnitEvent::Adopted);
+    unit.events.iter().find_map(|event| {
         Some(match (event, is_equal) {
             // The hold that opens the night lets trials count. Their own leaves tell who sent them.
             _ if matches!(leaf, Leaf::Hold(_)) => return None,
@@ -264,7 +264,7 @@ fn keeps_figures(leaf: &Leaf) -> bool {
 }
 
 const fn is_upheld(leaf: &Leaf) -> bool {
-    matches!(leaf, Leaf::Answer(answer) if matches!(answer.upheld, Answered::Yes))
+    matches!(leaf, Leaf::Answer(answer) if matches!(answer.upheld, YesNo::Yes))
 }
 
 fn author_of(leaf: &Leaf) -> &'static str {

@@ -207,7 +207,7 @@ impl Totals {
             return Ok(None);
         };
         let units = precincts(view, &roster)?;
-        let Some(summary) = Summary::of(view, Visibility::Released, &units)? else {
+        let Some(summary) = Summary::from_precincts(view, Visibility::Released, &units)? else {
             return Ok(None);
         };
         let contest = summary.contest_rules();
@@ -235,8 +235,8 @@ impl Totals {
             log_closed: view.is_embargoed()?,
             all_or_nothing: view.is_wholly_embargoed()?,
             certified: view.certification()?.map(|it| Certification {
-                leaf: it.by.get(),
-                time: it.signed.get(),
+                leaf: it.leaf.get(),
+                time: it.signed_at.get(),
                 corrected: it.is_corrected,
             }),
             revoked_certification: view.revoked_certification()?.map(LeafIndex::get),
@@ -293,7 +293,8 @@ impl Counties {
         };
         let mut units: BTreeMap<(&str, &str), Vec<&UnitSummary<'_>>> = BTreeMap::new();
         let unit_summaries = precincts(view, &roster)?;
-        let Some(summary) = Summary::of(view, Visibility::Released, &unit_summaries)? else {
+        let Some(summary) = Summary::from_precincts(view, Visibility::Released, &unit_summaries)?
+        else {
             return Ok(None);
         };
         for unit_summary in &unit_summaries {
@@ -320,16 +321,16 @@ impl Counties {
         let map = whole_roster.as_ref().and_then(|it| Map::of(it).ok());
         let counties = roster.counties().filter_map(|it| {
             let rows = summary.results().and_then(|all| all.counties.get(&it.id));
-            let ranked_rows = rows.zip(summary.of_county(&it.id));
+            let ranked_rows = rows.zip(summary.county_ranking(&it.id));
             Some(Area {
-                outline: map.as_ref().and_then(|map| map.outline(&it.id)),
+                outline: map.as_ref().and_then(|map| map.fips_code(&it.id)),
                 support: rows.and_then(|rows| CountySupport::new(contest?, rows)),
                 ..area("precinct", it.id.as_str(), &it.name, ranked_rows)?
             })
         });
         let pools = rules.pools().iter().filter_map(|it| {
             let rows = summary.results().and_then(|all| all.pools.get(&it.id));
-            let ranked_rows = rows.zip(summary.of_pool(&it.id));
+            let ranked_rows = rows.zip(summary.pool_ranking(&it.id));
             area("satellite", it.id.as_str(), &it.name, ranked_rows)
         });
         let closed_units = view.closed_units()?;
@@ -417,7 +418,9 @@ fn groups<T: Tables>(
         colour: colours.and_then(|colours| colours.of(&rules.whole_group(&group.id))),
         withdrawn: withdrawn.contains(&group.id),
         can_lead: rules.can_lead(&group.id),
-        national: national.as_ref().map_or(0, |it| it.of(&group.id).get()),
+        national: national
+            .as_ref()
+            .map_or(0, |it| it.seats_of(&group.id).get()),
         share: ranking
             .as_ref()
             .map(|it| it.share_of(&group.id).unwrap_or_default()),

@@ -10,7 +10,7 @@ use testkit::Person;
 
 use crate::poll::{Poll, id, reason};
 
-pub(crate) const FORM: &str = "precinct-tally/rules/v1\ntitle Poll\nroom ballots Ballots\nroom rejected Blank\n\
+pub(crate) const BASE_RULES: &str = "precinct-tally/rules/v1\ntitle Poll\nroom ballots Ballots\nroom rejected Blank\n\
     column votes Votes\nresult votes\nmust votes + rejected = ballots\n";
 pub(crate) const RACE: &str = "group park Jo Park\ngroup ruiz Ana Ruiz\n";
 const LEVY: &str = "needs at-least 2/3 of votes\ngroup no No\ngroup yes Yes\n";
@@ -26,13 +26,13 @@ unit hall precinct yuma 50 Hall
 unit library precinct gila 1000 Library
 ";
 
-pub(crate) fn published(count: &str) -> Poll {
-    published_with(ElectionRules::parse(&format!("{FORM}{count}")).unwrap())
+pub(crate) fn published_poll(contest_rules: &str) -> Poll {
+    published_poll_with(ElectionRules::parse(&format!("{BASE_RULES}{contest_rules}")).unwrap())
 }
 
-pub(crate) fn published_with(rules: ElectionRules) -> Poll {
+pub(crate) fn published_poll_with(rules: ElectionRules) -> Poll {
     let mut poll = Poll::empty(rules, Roster::parse(ROSTER).unwrap());
-    poll.decide(Leaf::Publish, Scope::All);
+    poll.set_gate(Leaf::Publish, Scope::All);
     poll
 }
 
@@ -75,7 +75,7 @@ fn revoke(poll: &mut Poll, role: Role) {
     poll.sign(&Leaf::Revoke(revoke), Role::Registrar);
 }
 
-pub(crate) fn words(poll: &Poll) -> String {
+pub(crate) fn outcome_text(poll: &Poll) -> String {
     Announcement::of_contests(&poll.view(), Visibility::Released).unwrap()[0].text()
 }
 
@@ -84,10 +84,10 @@ fn file(poll: &Poll, format: Format) -> Value {
 }
 
 /// The status, the elected, whether it has passed, whether that is final, and whether it can change.
-pub(crate) fn facts(poll: &Poll) -> Value {
+pub(crate) fn outcome_fields(poll: &Poll) -> Value {
     let file = file(poll, Format::Json);
     let it = &file["outcome"];
-    assert_eq!(it["text"], words(poll));
+    assert_eq!(it["text"], outcome_text(poll));
     assert_eq!(
         it["elected"],
         poll.totals()["whole"]["announcement"]["elected"]
@@ -103,22 +103,28 @@ pub(crate) fn facts(poll: &Poll) -> Value {
 
 #[test]
 fn question_passes_so_far_then_fails_and_a_correction_stands_beside_that() {
-    let mut poll = published(LEVY);
+    let mut poll = published_poll(LEVY);
     report(&mut poll, "library", [30, 70]);
     let so_far = "Passing so far. 70 of 100 votes are “Yes” (70.0%). It needs at least two thirds, which is 67.";
     assert_eq!(
-        words(&poll),
+        outcome_text(&poll),
         format!("{so_far} The 2 missing precincts can change this.")
     );
-    assert_eq!(facts(&poll), json!(["unofficial", [], null, false, true]));
+    assert_eq!(
+        outcome_fields(&poll),
+        json!(["unofficial", [], null, false, true])
+    );
 
     report(&mut poll, "depot", [40, 10]);
     report(&mut poll, "hall", [0, 50]);
     certify(&mut poll);
     let failed =
         "Failed. 130 of 200 votes were “Yes” (65.0%). It needed at least two thirds, which is 134.";
-    assert_eq!(words(&poll), failed);
-    assert_eq!(facts(&poll), json!(["certified", [], false, true, false]));
+    assert_eq!(outcome_text(&poll), failed);
+    assert_eq!(
+        outcome_fields(&poll),
+        json!(["certified", [], false, true, false])
+    );
     let counties = json!(Counties::read(&poll.view()).unwrap());
     let support = |at: usize| &counties["counties"][at]["support"];
     assert_eq!(
@@ -132,19 +138,29 @@ fn question_passes_so_far_then_fails_and_a_correction_stands_beside_that() {
 
     poll.adopt("depot", sheet(&poll, &[50, 0, 39, 11]));
     assert!(
-        words(&poll)
+        outcome_text(&poll)
             .ends_with("The corrections since the certification do not change this outcome.")
     );
-    assert_eq!(facts(&poll), json!(["corrected", [], false, false, false]));
+    assert_eq!(
+        outcome_fields(&poll),
+        json!(["corrected", [], false, false, false])
+    );
     poll.adopt("depot", sheet(&poll, &[50, 0, 10, 40]));
     let corrected = "Certified: Failed. A correction in Depot gives another outcome, which is not certified. It would pass.";
-    assert!(words(&poll).starts_with(corrected), "{}", words(&poll));
-    assert_eq!(facts(&poll), json!(["corrected", [], null, false, false]));
+    assert!(
+        outcome_text(&poll).starts_with(corrected),
+        "{}",
+        outcome_text(&poll)
+    );
+    assert_eq!(
+        outcome_fields(&poll),
+        json!(["corrected", [], null, false, false])
+    );
 }
 
 #[test]
 fn files_name_the_winner_and_count_precincts_without_the_test_line() {
-    let mut poll = published(RACE);
+    let mut poll = published_poll(RACE);
     report(&mut poll, "library", [30, 70]);
     report(&mut poll, "depot", [20, 10]);
     assert!(
@@ -155,7 +171,7 @@ fn files_name_the_winner_and_count_precincts_without_the_test_line() {
     certify(&mut poll);
     let wins = "Ana Ruiz wins. Ana Ruiz has the most votes, 30 more than Jo Park. The missing precinct could still change this.";
     assert_eq!(
-        (words(&poll).as_str(), facts(&poll)),
+        (outcome_text(&poll).as_str(), outcome_fields(&poll)),
         (wins, json!(["certified", ["ruiz"], null, false, true]))
     );
 
@@ -197,29 +213,32 @@ fn files_name_the_winner_and_count_precincts_without_the_test_line() {
 
 #[test]
 fn partial_count_never_says_that_its_outcome_is_safe() {
-    let mut poll = published(&format!("partial\n{RACE}"));
+    let mut poll = published_poll(&format!("partial\n{RACE}"));
     report(&mut poll, "library", [0, 400]);
     let caveat = "This count does not decide the contest.";
     assert_eq!(
-        words(&poll),
+        outcome_text(&poll),
         format!("Ana Ruiz leads Jo Park by 400 votes. {caveat}")
     );
     certify(&mut poll);
-    assert!(words(&poll).starts_with("Most votes in this count: Ana Ruiz."));
-    assert!(words(&poll).ends_with(caveat));
-    assert_eq!(facts(&poll), json!(["certified", [], null, false, false]));
+    assert!(outcome_text(&poll).starts_with("Most votes in this count: Ana Ruiz."));
+    assert!(outcome_text(&poll).ends_with(caveat));
+    assert_eq!(
+        outcome_fields(&poll),
+        json!(["certified", [], null, false, false])
+    );
 }
 
 #[test]
 fn certified_race_is_final_only_with_a_winner() {
     for (park, elected, is_final) in [(19, json!(["ruiz"]), true), (20, json!([]), false)] {
-        let mut poll = published(RACE);
+        let mut poll = published_poll(RACE);
         report(&mut poll, "library", [park, 20]);
         report(&mut poll, "depot", [5, 5]);
         report(&mut poll, "hall", [5, 5]);
         certify(&mut poll);
         assert_eq!(
-            facts(&poll),
+            outcome_fields(&poll),
             json!(["certified", elected, null, is_final, false])
         );
     }
@@ -227,7 +246,7 @@ fn certified_race_is_final_only_with_a_winner() {
 
 #[test]
 fn nist_keeps_a_threshold_that_its_words_would_lose() {
-    let poll = published(
+    let poll = published_poll(
         "seats 2\nneeds more-than 1/2 of ballots - rejected\ngroup park Jo Park\ngroup ruiz Ana Ruiz\n",
     );
     let contest = &file(&poll, Format::Nist)["Election"][0]["Contest"][0];
@@ -238,17 +257,20 @@ fn nist_keeps_a_threshold_that_its_words_would_lose() {
 
 #[test]
 fn hold_hides_the_certified_and_the_corrected_outcome() {
-    let mut poll = published(RACE);
+    let mut poll = published_poll(RACE);
     report(&mut poll, "library", [30, 170]);
     report(&mut poll, "depot", [20, 10]);
     certify(&mut poll);
-    poll.decide(Leaf::Hold, Scope::Unit(id("library")));
+    poll.set_gate(Leaf::Hold, Scope::Unit(id("library")));
     for status in ["unofficial", "corrected"] {
         assert_eq!(
-            words(&poll),
+            outcome_text(&poll),
             "The certified outcome is not shown here. These figures leave out precincts that are not published."
         );
-        assert_eq!(facts(&poll), json!([status, [], null, false, true]));
+        assert_eq!(
+            outcome_fields(&poll),
+            json!([status, [], null, false, true])
+        );
         poll.adopt("library", sheet(&poll, &[200, 0, 170, 30]));
     }
 }
@@ -256,19 +278,26 @@ fn hold_hides_the_certified_and_the_corrected_outcome() {
 #[test]
 fn changed_outcome_or_stolen_key_ends_certified_although_no_figure_changes() {
     for (depot, status) in [([900, 10], "corrected"), ([10, 900], "certified")] {
-        let mut poll = published(RACE);
+        let mut poll = published_poll(RACE);
         report(&mut poll, "library", [30, 70]);
         report(&mut poll, "depot", depot);
         certify(&mut poll);
-        poll.review("depot", Decision::Accept, &[FindingCode::AboveRoster]);
-        assert_eq!(facts(&poll)[0], status);
+        poll.review(
+            "depot",
+            Decision::Accept,
+            &[FindingCode::MoreVotesThanVoters],
+        );
+        assert_eq!(outcome_fields(&poll)[0], status);
         certify(&mut poll);
-        assert_eq!(facts(&poll)[0], "certified");
+        assert_eq!(outcome_fields(&poll)[0], "certified");
         revoke(&mut poll, Role::Reviewer);
-        assert_eq!(facts(&poll)[0], status);
+        assert_eq!(outcome_fields(&poll)[0], status);
         revoke(&mut poll, Role::Publisher);
-        assert_eq!(facts(&poll), json!(["unofficial", [], null, false, true]));
-        assert!(words(&poll).contains("one of its keys was revoked as stolen"));
+        assert_eq!(
+            outcome_fields(&poll),
+            json!(["unofficial", [], null, false, true])
+        );
+        assert!(outcome_text(&poll).contains("one of its keys was revoked as stolen"));
     }
 }
 
@@ -278,19 +307,23 @@ fn impossible_ballots_move_no_threshold() {
         ("ballots - rejected", [1000, 0, 550, 450], [40, 400, 20, 20]),
         ("ballots", [1000, 0, 400, 600], [400, 360, 20, 20]),
     ] {
-        let mut poll = published(&format!(
+        let mut poll = published_poll(&format!(
             "needs more-than 1/2 of {base}\ngroup no No\ngroup yes Yes\n"
         ));
         poll.submit("library", sheet(&poll, &library));
         poll.submit("depot", sheet(&poll, &depot));
         assert!(
-            words(&poll)
+            outcome_text(&poll)
                 .starts_with("No leader yet: 1 precinct is being checked. The figures of Depot")
         );
         poll.review("depot", Decision::Hold, &[]);
         let mut held = poll.view().unit(&id("depot")).unwrap().unwrap().held_for;
         held.sort_by_key(|it| it.as_str());
         poll.review("depot", Decision::Accept, &held);
-        assert!(words(&poll).contains("ing so far"), "{}", words(&poll));
+        assert!(
+            outcome_text(&poll).contains("ing so far"),
+            "{}",
+            outcome_text(&poll)
+        );
     }
 }

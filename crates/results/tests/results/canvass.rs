@@ -21,7 +21,7 @@ use crate::poll::{Poll, id, reason};
 
 /// The votes that Polk 1 has reported, and others.
 const REPORTED: [u64; 3] = [7, 5, 0];
-const OTHER: [u64; 3] = [5, 7, 0];
+const SWAPPED: [u64; 3] = [5, 7, 0];
 
 impl Poll {
     fn attest(
@@ -47,11 +47,15 @@ impl Poll {
     }
 
     fn type_votes(&mut self, unit: &str, by: (Channel, u8), votes: [u64; 3]) -> LeafHash {
-        self.attest(unit, by, readable(&self.sheet(votes.iter().sum(), votes)))
+        self.attest(
+            unit,
+            by,
+            all_legible(&self.sheet(votes.iter().sum(), votes)),
+        )
     }
 
     /// Two operators enter a report from paper.
-    fn enter(&mut self, unit: &str, votes: [u64; 3]) {
+    fn enter_report(&mut self, unit: &str, votes: [u64; 3]) {
         let scan = Evidence {
             hash: tlog::sha256(b"scan"),
             media_type: MediaType::parse("image/jpeg").unwrap(),
@@ -73,7 +77,7 @@ impl Poll {
         self.sign(&report.into(), Role::Operator);
     }
 
-    fn doubt(&mut self, role: Role) {
+    fn revoke_with_doubt(&mut self, role: Role) {
         let key = self.fixture.key(&Person::Staff(role, 1));
         let revoke = Revoke {
             header: self.header(),
@@ -93,7 +97,7 @@ impl Poll {
     }
 }
 
-fn readable(sheet: &Worksheet) -> Worksheet<Option<u64>> {
+fn all_legible(sheet: &Worksheet) -> Worksheet<Option<u64>> {
     let cells = sheet.cells().iter().cloned();
     Worksheet::new(cells.map(|(cell, it)| (cell, Some(it))), Vec::new())
 }
@@ -101,38 +105,40 @@ fn readable(sheet: &Worksheet) -> Worksheet<Option<u64>> {
 #[derive(Debug, Clone, Copy)]
 enum Step {
     /// By the operator with this number.
-    Type(Channel, u8, [u64; 3]),
-    TypeUnreadable,
-    Enter([u64; 3]),
+    SecondEntry(Channel, u8, [u64; 3]),
+    IllegibleEntry,
+    OperatorReport([u64; 3]),
     Report([u64; 3]),
     Adopt([u64; 3]),
     Accept(FindingCode),
-    Doubt(Role),
+    RevokeWithDoubt(Role),
     Void,
 }
 
 /// Compares the unit's state after each step, in the canvass and in states that were kept up to date.
-fn check(unit: &str, steps: &[(Step, PaperState)]) {
+fn check_steps(unit: &str, steps: &[(Step, PaperState)]) {
     let mut poll = Poll::new();
     let mut states = PaperStates::default();
-    states.read(&poll.view()).unwrap();
+    states.update(&poll.view()).unwrap();
     for &(step, expected) in steps {
         match step {
-            Step::Type(channel, by, votes) => _ = poll.type_votes(unit, (channel, by), votes),
-            Step::TypeUnreadable => {
-                let sheet = readable(&poll.sheet(12, REPORTED)).with([(votes_of("ames"), None)]);
+            Step::SecondEntry(channel, by, votes) => {
+                _ = poll.type_votes(unit, (channel, by), votes)
+            }
+            Step::IllegibleEntry => {
+                let sheet = all_legible(&poll.sheet(12, REPORTED)).with([(votes_of("ames"), None)]);
                 poll.attest(unit, (Channel::Paper, 1), sheet);
             }
-            Step::Enter(votes) => poll.enter(unit, votes),
+            Step::OperatorReport(votes) => poll.enter_report(unit, votes),
             Step::Report(votes) => poll.report(unit, 12, votes),
             Step::Adopt(votes) => poll.adopt(unit, poll.sheet(12, votes)),
             Step::Accept(code) => poll.review(unit, Decision::Accept, &[code]),
-            Step::Doubt(role) => poll.doubt(role),
+            Step::RevokeWithDoubt(role) => poll.revoke_with_doubt(role),
             Step::Void => poll.void(unit),
         }
         let canvass = poll.canvass(Visibility::Released);
         let listed = canvass.units.iter().find(|it| it.unit == unit).unwrap();
-        states.read(&poll.view()).unwrap();
+        states.update(&poll.view()).unwrap();
         assert_eq!(
             [listed.paper, states.of(&id(unit))],
             [expected; 2],
@@ -145,53 +151,65 @@ fn check(unit: &str, steps: &[(Step, PaperState)]) {
 #[test]
 fn paper_agrees_only_with_a_complete_paper_record_of_a_trusted_key() {
     let steps = [
-        (Step::Type(Channel::Phone, 3, REPORTED), Missing),
+        (Step::SecondEntry(Channel::Phone, 3, REPORTED), Missing),
         (Step::Adopt(REPORTED), Missing),
-        (Step::TypeUnreadable, Missing),
-        (Step::Type(Channel::Photo, 2, OTHER), Missing),
-        (Step::Type(Channel::Photo, 2, REPORTED), Photograph),
-        (Step::Type(Channel::Paper, 1, REPORTED), Agrees),
-        (Step::Type(Channel::Photo, 1, REPORTED), Agrees),
-        (Step::Doubt(Role::Operator), Photograph),
+        (Step::IllegibleEntry, Missing),
+        (Step::SecondEntry(Channel::Photo, 2, SWAPPED), Missing),
+        (Step::SecondEntry(Channel::Photo, 2, REPORTED), Photograph),
+        (Step::SecondEntry(Channel::Paper, 1, REPORTED), Agrees),
+        (Step::SecondEntry(Channel::Photo, 1, REPORTED), Agrees),
+        (Step::RevokeWithDoubt(Role::Operator), Photograph),
         (Step::Void, Missing),
     ];
-    check("p1", &steps);
+    check_steps("p1", &steps);
 }
 
 #[test]
 fn paper_is_overruled_only_by_a_later_review_of_trusted_keys() {
     let accept = Step::Accept(FindingCode::AttestDiffers);
     let steps = [
-        (Step::Type(Channel::Paper, 1, OTHER), Differs),
+        (Step::SecondEntry(Channel::Paper, 1, SWAPPED), Differs),
         (accept, Overruled),
-        (Step::Type(Channel::Phone, 3, OTHER), Overruled),
-        (Step::Type(Channel::Paper, 2, OTHER), Differs),
+        (Step::SecondEntry(Channel::Phone, 3, SWAPPED), Overruled),
+        (Step::SecondEntry(Channel::Paper, 2, SWAPPED), Differs),
         (accept, Overruled),
-        (Step::Doubt(Role::Reviewer), Differs),
+        (Step::RevokeWithDoubt(Role::Reviewer), Differs),
     ];
-    check("p1", &steps);
+    check_steps("p1", &steps);
 }
 
 #[test]
 fn paper_follows_corrections_and_voids() {
     let steps = [
-        (Step::Type(Channel::Paper, 1, OTHER), OnlyPaper),
+        (Step::SecondEntry(Channel::Paper, 1, SWAPPED), OnlyPaper),
         (Step::Report([6, 6, 0]), Differs),
-        (Step::Report(OTHER), Agrees),
-        (Step::Type(Channel::Paper, 2, REPORTED), Differs),
-        (Step::Type(Channel::Paper, 2, OTHER), Agrees),
+        (Step::Report(SWAPPED), Agrees),
+        (Step::SecondEntry(Channel::Paper, 2, REPORTED), Differs),
+        (Step::SecondEntry(Channel::Paper, 2, SWAPPED), Agrees),
         (Step::Void, OnlyPaper),
-        (Step::Adopt(OTHER), Agrees),
+        (Step::Adopt(SWAPPED), Agrees),
     ];
-    check("p2", &steps);
+    check_steps("p2", &steps);
 }
 
 #[test]
 fn paper_counts_reports_that_operators_entered() {
-    check("p2", &[(Step::Enter(OTHER), Agrees), (Step::Void, Missing)]);
-    check("p1", &[(Step::Enter(REPORTED), Agrees)]);
+    check_steps(
+        "p2",
+        &[
+            (Step::OperatorReport(SWAPPED), Agrees),
+            (Step::Void, Missing),
+        ],
+    );
+    check_steps("p1", &[(Step::OperatorReport(REPORTED), Agrees)]);
     let accept = Step::Accept(FindingCode::RivalDiffers);
-    check("p1", &[(Step::Enter(OTHER), Differs), (accept, Overruled)]);
+    check_steps(
+        "p1",
+        &[
+            (Step::OperatorReport(SWAPPED), Differs),
+            (accept, Overruled),
+        ],
+    );
 }
 
 #[test]
@@ -210,7 +228,7 @@ fn canvass_gives_the_reason_of_a_hold_while_it_lasts() {
 #[test]
 fn canvass_has_no_margin_and_no_reason_of_withheld_units() {
     let mut poll = Poll::new();
-    poll.type_votes("p1", (Channel::Paper, 1), OTHER);
+    poll.type_votes("p1", (Channel::Paper, 1), SWAPPED);
     poll.review("p1", Decision::Accept, &[FindingCode::AttestDiffers]);
     let reasons = |poll: &Poll| {
         let page = Precinct::read(&poll.view(), &id("p1")).unwrap();
@@ -220,14 +238,14 @@ fn canvass_has_no_margin_and_no_reason_of_withheld_units() {
     assert_eq!(reasons(&poll), 3);
     let before = poll.canvass(Visibility::Released);
     assert_eq!(before.lead.margin.as_deref(), Some("16"));
-    poll.decide(Leaf::Hold, Scope::Unit(id("p1")));
+    poll.set_gate(Leaf::Hold, Scope::Unit(id("p1")));
     assert_eq!(reasons(&poll), 0);
     assert_eq!(
         poll.outlook(),
         "José Núñez leads Ann Ames by 18 votes. Write-ins have more votes than José Núñez. They are not counted by name. \
          The missing paper sheets and unpublished precinct could change the outcome."
     );
-    poll.decide(Leaf::Hold, Scope::All);
+    poll.set_gate(Leaf::Hold, Scope::All);
     assert_eq!(poll.outlook(), "No figures are published.");
     let everything = poll.canvass(Visibility::Everything);
     assert_eq!(
@@ -239,7 +257,7 @@ fn canvass_has_no_margin_and_no_reason_of_withheld_units() {
 #[test]
 fn canvass_table_keeps_names_text_and_leaves_out_the_canary() {
     let mut poll = Poll::new();
-    poll.type_votes("p2", (Channel::Paper, 1), OTHER);
+    poll.type_votes("p2", (Channel::Paper, 1), SWAPPED);
     let expected = "\u{feff}county,unit,name,paper,entry,reason\r\n\
         Doña Ana,d1,'=Peñasco,missing,,\r\nDoña Ana,d2,Precinct 1-2,missing,,\r\n\
         Polk,p1,Polk 1,missing,,\r\nPolk,p2,Polk 2,only-paper,7,\r\n";
@@ -257,7 +275,7 @@ fn votes_of(group: &str) -> Cell {
 }
 
 /// A published count of votes alone. Each unit has its number of voters, or `-`.
-fn count<'u>(groups: &[&str], units: impl IntoIterator<Item = (&'u str, &'u str)>) -> Poll {
+fn poll_with<'u>(groups: &[&str], units: impl IntoIterator<Item = (&'u str, &'u str)>) -> Poll {
     let mut rules =
         "precinct-tally/rules/v1\ntitle Vote\ncolumn votes Votes\nresult votes\n".to_owned();
     for name in groups {
@@ -271,11 +289,11 @@ fn count<'u>(groups: &[&str], units: impl IntoIterator<Item = (&'u str, &'u str)
         ElectionRules::parse(&rules).unwrap(),
         Roster::parse(&roster).unwrap(),
     );
-    poll.decide(Leaf::Publish, Scope::All);
+    poll.set_gate(Leaf::Publish, Scope::All);
     poll
 }
 
-fn duel(ada: u64, ben: u64) -> Worksheet {
+fn sheet_of_two(ada: u64, ben: u64) -> Worksheet {
     Worksheet::new([(votes_of("ada"), ada), (votes_of("ben"), ben)], Vec::new())
 }
 
@@ -289,10 +307,14 @@ fn canvass_keeps_a_voided_unit_open_by_its_number_of_voters() {
             "could change the outcome. The number of voters is unknown for 1 open precinct, so there is no limit.",
         ),
     ] {
-        let mut poll = count(&["Ada", "Ben"], [("a", "-"), ("b", voters)]);
-        poll.submit("a", duel(1_100, 66));
-        poll.attest("a", (Channel::Paper, 1), readable(&duel(1_100, 66)));
-        poll.submit("b", duel(3, 9));
+        let mut poll = poll_with(&["Ada", "Ben"], [("a", "-"), ("b", voters)]);
+        poll.submit("a", sheet_of_two(1_100, 66));
+        poll.attest(
+            "a",
+            (Channel::Paper, 1),
+            all_legible(&sheet_of_two(1_100, 66)),
+        );
+        poll.submit("b", sheet_of_two(3, 9));
         poll.void("b");
         let summary = poll.canvass(Visibility::Released).summary;
         assert_eq!(summary, "1 of 2 precincts agrees with paper. 1 is missing.");
@@ -305,16 +327,16 @@ fn canvass_keeps_a_voided_unit_open_by_its_number_of_voters() {
 
 #[test]
 fn canvass_names_what_is_open_in_a_tie() {
-    let mut poll = count(&["Ada", "Ben"], [("a", "20")]);
+    let mut poll = poll_with(&["Ada", "Ben"], [("a", "20")]);
     assert_eq!(poll.outlook(), "No precinct has reported.");
-    poll.submit("a", duel(5, 5));
+    poll.submit("a", sheet_of_two(5, 5));
     let tied = |rest| format!("Ada and Ben are tied. {rest}.");
-    poll.attest("a", (Channel::Photo, 1), readable(&duel(5, 5)));
+    poll.attest("a", (Channel::Photo, 1), all_legible(&sheet_of_two(5, 5)));
     assert_eq!(
         poll.outlook(),
         tied("The unchecked precinct could change the outcome")
     );
-    poll.attest("a", (Channel::Paper, 1), readable(&duel(5, 5)));
+    poll.attest("a", (Channel::Paper, 1), all_legible(&sheet_of_two(5, 5)));
     assert_eq!(poll.outlook(), tied("No open question can change that"));
     poll.review("a", Decision::Ask, &[]);
     assert_eq!(
@@ -324,7 +346,7 @@ fn canvass_names_what_is_open_in_a_tie() {
 }
 
 /// The votes of each table in one count of Potosí.
-fn potosi(count: &str) -> BTreeMap<String, Worksheet> {
+fn potosi_sheets(count: &str) -> BTreeMap<String, Worksheet> {
     let folder = shared_data("nights/bo-2019-potosi").unwrap();
     let mut file = csv::Reader::from_path(folder.join(format!("votes-{count}.csv"))).unwrap();
     let mut tables: BTreeMap<String, Vec<_>> = BTreeMap::new();
@@ -342,13 +364,13 @@ fn canvass_turns_the_quick_count_of_potosi_into_the_official_count() {
     let parties = [
         "21F", "Blancos", "CC", "FPV", "MAS", "MNR", "MTS", "PAN-BOL", "PDC", "UCS",
     ];
-    let official = potosi("computo-20191025");
-    let mut poll = count(&parties, official.keys().map(|unit| (unit.as_str(), "-")));
-    for (unit, sheet) in potosi("trep-20191021-1829") {
+    let official = potosi_sheets("computo-20191025");
+    let mut poll = poll_with(&parties, official.keys().map(|unit| (unit.as_str(), "-")));
+    for (unit, sheet) in potosi_sheets("trep-20191021-1829") {
         poll.submit(&unit, sheet);
     }
     for (unit, sheet) in &official {
-        poll.attest(unit, (Channel::Paper, 1), readable(sheet));
+        poll.attest(unit, (Channel::Paper, 1), all_legible(sheet));
     }
     let canvass = poll.canvass(Visibility::Released);
     assert_eq!(
@@ -393,7 +415,7 @@ fn canvass_decides_each_contest_by_its_own_precincts() {
         poll.submit(unit, report.worksheet.clone());
         // Cedar has no precinct of house district 13.
         if !unit.starts_with("cedar") {
-            poll.attest(unit, (Channel::Paper, 1), readable(&report.worksheet));
+            poll.attest(unit, (Channel::Paper, 1), all_legible(&report.worksheet));
         }
     }
     let canvass = poll.canvass(Visibility::Everything);

@@ -2,18 +2,17 @@
 
 use caucus::{Cell, ColumnId, GroupId, Worksheet};
 use proptest::prelude::*;
-use results::{Difference, Format, Publication, checked, reimport};
+use results::{Difference, Format, Publication, reimport, write_checked};
 use testkit::Night;
 
-use crate::common::{mixed, whole};
+use crate::common::{all_confirmed, mixed_stages};
 
-/// The night with its numbers moved to other cells.
-fn moved(night: &Night, to: impl Fn(&mut Cell)) -> Night {
+fn with_cells_moved(night: &Night, move_cell: impl Fn(&mut Cell)) -> Night {
     let mut night = night.clone();
     for report in &mut night.reports {
         let mut cells = report.worksheet.cells().to_vec();
         for (cell, _) in &mut cells {
-            to(cell);
+            move_cell(cell);
         }
         report.worksheet = Worksheet::new(cells, report.worksheet.ties.clone());
     }
@@ -21,9 +20,9 @@ fn moved(night: &Night, to: impl Fn(&mut Cell)) -> Night {
 }
 
 /// Checks that files of another publication, which are valid by themselves, are refused for this one.
-fn refused(meant: &Publication, written: &Publication) {
+fn assert_refused(meant: &Publication, written: &Publication) {
     for format in Format::ALL {
-        let bytes = checked(format, written).unwrap();
+        let bytes = write_checked(format, written).unwrap();
         let fault = reimport(format, meant, &bytes).unwrap_err();
         assert_eq!(fault.format, format);
         assert!(matches!(fault.what, Difference::Differs { .. }), "{fault}");
@@ -34,28 +33,28 @@ fn refused(meant: &Publication, written: &Publication) {
 fn two_candidates_columns_that_changed_places_are_refused() {
     let night = Night::small(30);
     let [biden, warren] = ["biden", "warren"].map(|id| GroupId::parse(id).unwrap());
-    let swapped = moved(&night, |cell| match &mut cell.group {
+    let swapped = with_cells_moved(&night, |cell| match &mut cell.group {
         Some(group) if *group == biden => *group = warren.clone(),
         Some(group) if *group == warren => *group = biden.clone(),
         Some(_) | None => {}
     });
-    refused(&whole(&night), &whole(&swapped));
+    assert_refused(&all_confirmed(&night), &all_confirmed(&swapped));
 }
 
 #[test]
 fn a_set_under_another_set_s_heading_is_refused() {
     let night = Night::small(30);
-    let shifted = moved(&night, |cell| match cell.column {
+    let shifted = with_cells_moved(&night, |cell| match cell.column {
         ColumnId::FIRST => cell.column = ColumnId::FINAL,
         ColumnId::FINAL => cell.column = ColumnId::FIRST,
         _ => {}
     });
-    refused(&whole(&night), &whole(&shifted));
+    assert_refused(&all_confirmed(&night), &all_confirmed(&shifted));
 }
 
 #[test]
 fn names_that_changed_places_are_refused() {
-    let publication = whole(&Night::small(10));
+    let publication = all_confirmed(&Night::small(10));
     for (format, one, two) in [
         (
             Format::Nist,
@@ -72,7 +71,7 @@ fn names_that_changed_places_are_refused() {
             ",reported,warren,first,",
         ),
     ] {
-        let text = String::from_utf8(checked(format, &publication).unwrap()).unwrap();
+        let text = String::from_utf8(write_checked(format, &publication).unwrap()).unwrap();
         assert!(text.contains(one) && text.contains(two), "{format} {one}");
         let swapped = text
             .replace(one, "\u{0}")
@@ -87,27 +86,27 @@ fn names_that_changed_places_are_refused() {
 
 #[test]
 fn a_file_without_a_unit_is_refused_and_the_unit_is_named() {
-    let publication = whole(&Night::small(20));
+    let publication = all_confirmed(&Night::small(20));
     let unit = publication.units[7].unit.as_str();
     for format in [Format::CsvTidy, Format::CsvWide] {
-        let text = String::from_utf8(checked(format, &publication).unwrap()).unwrap();
-        let of = format!(",{unit},");
+        let text = String::from_utf8(write_checked(format, &publication).unwrap()).unwrap();
+        let unit_marker = format!(",{unit},");
         let without: String = text
             .split_inclusive('\n')
-            .filter(|line| !line.contains(&of))
+            .filter(|line| !line.contains(&unit_marker))
             .collect();
         let fault = reimport(format, &publication, without.as_bytes()).unwrap_err();
         assert_eq!(fault.place, format!("unit {unit}"));
         assert!(matches!(fault.what, Difference::Missing { .. }), "{fault}");
     }
-    let text = String::from_utf8(checked(Format::Json, &publication).unwrap()).unwrap();
+    let text = String::from_utf8(write_checked(Format::Json, &publication).unwrap()).unwrap();
     let rows = text.split("{\"unit\":\"");
-    let of = format!("{unit}\"");
-    let without: Vec<&str> = rows.filter(|row| !row.starts_with(&of)).collect();
+    let unit_marker = format!("{unit}\"");
+    let without: Vec<&str> = rows.filter(|row| !row.starts_with(&unit_marker)).collect();
     let without = without.join("{\"unit\":\"");
     let fault = reimport(Format::Json, &publication, without.as_bytes()).unwrap_err();
     assert_eq!(fault.place, format!("unit {unit}"));
-    let text = String::from_utf8(checked(Format::Nist, &publication).unwrap()).unwrap();
+    let text = String::from_utf8(write_checked(Format::Nist, &publication).unwrap()).unwrap();
     let without = text.replace(&format!("gp-unit-{unit}\""), "gp-unit-gone\"");
     let fault = reimport(Format::Nist, &publication, without.as_bytes()).unwrap_err();
     assert_eq!(fault.place, "unit gone");
@@ -115,9 +114,9 @@ fn a_file_without_a_unit_is_refused_and_the_unit_is_named() {
 
 #[test]
 fn a_line_that_stands_twice_is_refused() {
-    let publication = whole(&Night::small(8));
+    let publication = all_confirmed(&Night::small(8));
     for format in [Format::CsvTidy, Format::CsvWide] {
-        let text = String::from_utf8(checked(format, &publication).unwrap()).unwrap();
+        let text = String::from_utf8(write_checked(format, &publication).unwrap()).unwrap();
         let last = text.lines().last().unwrap();
         let fault = reimport(format, &publication, format!("{text}{last}\n").as_bytes());
         assert_eq!(fault.unwrap_err().what, Difference::Twice);
@@ -126,12 +125,12 @@ fn a_line_that_stands_twice_is_refused() {
 
 /// The positions of the digits in a fact. These are all digits, except in NIST files, where rounds, votes
 /// allowed, notes and external identifiers have digits too.
-fn digits(format: Format, text: &[u8]) -> Vec<usize> {
+fn digit_positions(format: Format, text: &[u8]) -> Vec<usize> {
     let all = (0..text.len()).filter(|position| text[*position].is_ascii_digit());
     match format {
         Format::CsvTidy | Format::CsvWide | Format::Json => all.collect(),
         Format::Nist => {
-            let counted = |position: usize| {
+            let is_in_count = |position: usize| {
                 let before = &text[..position];
                 let start = before
                     .iter()
@@ -144,7 +143,7 @@ fn digits(format: Format, text: &[u8]) -> Vec<usize> {
                 ];
                 fields.iter().any(|field| before.ends_with(field))
             };
-            all.filter(|position| counted(*position)).collect()
+            all.filter(|position| is_in_count(*position)).collect()
         }
     }
 }
@@ -156,10 +155,10 @@ proptest! {
     fn no_digit_of_a_file_changes_unnoticed(
         number in 0..4_usize, which in any::<proptest::sample::Index>(), by in 1..10_u8,
     ) {
-        let publication = mixed(&Night::small(9));
+        let publication = mixed_stages(&Night::small(9));
         let format = Format::ALL[number];
-        let mut bytes = checked(format, &publication).unwrap();
-        let position = *which.get(&digits(format, &bytes));
+        let mut bytes = write_checked(format, &publication).unwrap();
+        let position = *which.get(&digit_positions(format, &bytes));
         bytes[position] = b'0' + (bytes[position] - b'0' + by) % 10;
         prop_assert!(reimport(format, &publication, &bytes).is_err());
     }

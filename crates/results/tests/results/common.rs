@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use caucus::{
     AwardByRules, Basis, Cell, ColumnId, ElectionId, FindingCode, Scale, Standing, Totals, UnitId,
-    Worksheet, findings, recomputed, unit_sdes,
+    Worksheet, findings, recompute_award, unit_sdes,
 };
 use results::{Day, Figures, Head, Issuer, LogHead, Mark, Moment, Publication, Report, UnitRow};
 use testkit::Night;
@@ -28,12 +28,12 @@ impl Stage {
 }
 
 /// Everything reported, verified and released.
-pub(crate) fn whole(night: &Night) -> Publication {
+pub(crate) fn all_confirmed(night: &Night) -> Publication {
     publication(night, |_| Stage::Released(Standing::Confirmed))
 }
 
 /// A publication with units in every stage.
-pub(crate) fn mixed(night: &Night) -> Publication {
+pub(crate) fn mixed_stages(night: &Night) -> Publication {
     publication(night, |position| match position % 7 {
         0 => Stage::Silent,
         1 => Stage::Withheld(Standing::Confirmed),
@@ -67,7 +67,7 @@ pub(crate) fn publication(night: &Night, stage: impl Fn(usize) -> Stage) -> Publ
             unit: unit.id.clone(),
             standing: stage.standing(),
             marks: marks(stage, position),
-            findings: codes(night, &unit.id, stage),
+            findings: finding_codes(night, &unit.id, stage),
             report,
         }
     });
@@ -109,7 +109,7 @@ pub(crate) fn publication(night: &Night, stage: impl Fn(usize) -> Stage) -> Publ
 
 struct Sheet<'a> {
     worksheet: &'a Worksheet,
-    given: AwardByRules,
+    award: AwardByRules,
     recomputed: Worksheet,
 }
 
@@ -123,15 +123,15 @@ fn sheets<'a>(
         .iter()
         .filter(|report| matches!(stages[&report.unit].1, Stage::Released(_)))
         .map(|report| {
-            let given = recomputed(&night.rules, night.unit(report), &report.worksheet);
+            let award = recompute_award(&night.rules, night.unit(report), &report.worksheet);
             let by_rules = night.rules.groups().iter().map(|group| {
                 let cell = Cell::of(ColumnId::DELEGATES, &group.id);
-                (cell, given.by.get(&group.id).get())
+                (cell, award.by_group.get(&group.id).get())
             });
             let recomputed_sheet = report.worksheet.clone().with(by_rules);
             let sheet = Sheet {
                 worksheet: &report.worksheet,
-                given,
+                award,
                 recomputed: recomputed_sheet,
             };
             (&report.unit, sheet)
@@ -144,14 +144,15 @@ fn totals(
     stages: &BTreeMap<&UnitId, (usize, Stage)>,
     sheets: &BTreeMap<&UnitId, Sheet<'_>>,
 ) -> BTreeMap<Basis, Totals> {
-    let on = |basis| {
+    let totals_on = |basis| {
         let counted = sheets.iter().map(|(id, sheet)| {
             let unit = night.roster.unit(id).unwrap();
             (unit, sheet.worksheet, stages[*id].1.standing())
         });
         Totals::of(basis, &night.rules, &night.roster, counted).unwrap()
     };
-    let mut totals: BTreeMap<Basis, Totals> = Basis::ALL.map(|basis| (basis, on(basis))).into();
+    let mut totals: BTreeMap<Basis, Totals> =
+        Basis::ALL.map(|basis| (basis, totals_on(basis))).into();
     // A site's worth is its share of the whole pool, even if only some sites are added up.
     let whole = totals[&Basis::Reported].pools.clone();
     for (id, pool) in totals.values_mut().flat_map(|totals| &mut totals.pools) {
@@ -190,7 +191,7 @@ fn report(
             let figures = Figures {
                 worksheet: sheet.worksheet.clone(),
                 sde: worth(Basis::Reported, sheet.worksheet),
-                recomputed: sheet.given.clone(),
+                recomputed: sheet.award.clone(),
                 recomputed_sde: worth(Basis::Recomputed, &sheet.recomputed),
             };
             Report::Released(head, Box::new(figures))
@@ -208,7 +209,7 @@ fn marks(stage: Stage, position: usize) -> BTreeSet<Mark> {
         .collect()
 }
 
-fn codes(night: &Night, id: &UnitId, stage: Stage) -> BTreeSet<FindingCode> {
+fn finding_codes(night: &Night, id: &UnitId, stage: Stage) -> BTreeSet<FindingCode> {
     let report = night.reports.iter().find(|report| report.unit == *id);
     match (report, stage) {
         (None, _) | (_, Stage::Silent) => BTreeSet::new(),

@@ -3,34 +3,34 @@
 use caucus::ContestId;
 use receipt::Leaf;
 use receipt::leaf::Scope;
-use results::{Download, Edition, Format, Issuer, Moment, ProblemKind, Publication, feed};
+use results::{Download, Format, Issuer, Moment, ProblemKind, Publication, PublicationInfo, feed};
 use serde_json::{Value, json};
 use testkit::Night;
 use tlog::LeafIndex;
 
 use crate::poll::Poll;
 
-/// The straw polls, published, without the reports of the units whose id begins with `silent`.
-fn straw_polls(silent: &str) -> Poll {
+/// The straw polls, published, without the reports of the units whose id begins with `missing_prefix`.
+fn straw_polls(missing_prefix: &str) -> Poll {
     let night = Night::straw_polls();
     let mut poll = Poll::empty(night.rules, night.roster);
     for report in night.reports {
-        if !report.unit.as_str().starts_with(silent) {
+        if !report.unit.as_str().starts_with(missing_prefix) {
             poll.submit(report.unit.as_str(), report.worksheet);
         }
     }
-    poll.decide(Leaf::Publish, Scope::All);
+    poll.set_gate(Leaf::Publish, Scope::All);
     poll
 }
 
-fn complete() -> Poll {
+fn complete_poll() -> Poll {
     straw_polls("none")
 }
 
 /// The publication of a contest, or with `""` of the whole election.
 fn publication(poll: &Poll, contest: &str) -> Publication {
     let generated = Moment::from_unix(1_832_954_400).unwrap();
-    let edition = Edition {
+    let edition = PublicationInfo {
         issuer: Issuer {
             name: "A party".to_owned(),
             abbreviation: "AP".to_owned(),
@@ -45,7 +45,7 @@ fn publication(poll: &Poll, contest: &str) -> Publication {
 }
 
 fn text(download: Download, publication: &Publication) -> String {
-    String::from_utf8(download.checked(publication).unwrap()).unwrap()
+    String::from_utf8(download.write_checked(publication).unwrap()).unwrap()
 }
 
 fn nist(publication: &Publication) -> Value {
@@ -53,13 +53,13 @@ fn nist(publication: &Publication) -> Value {
 }
 
 /// The object with this `@id` in a list.
-fn named<'v>(list: &'v mut Value, id: &str) -> &'v mut Value {
+fn by_id<'v>(list: &'v mut Value, id: &str) -> &'v mut Value {
     let mut all = list.as_array_mut().unwrap().iter_mut();
     all.find(|one| one["@id"] == id).unwrap()
 }
 
 fn contest<'v>(file: &'v mut Value, id: &str) -> &'v mut Value {
-    named(
+    by_id(
         &mut file["Election"][0]["Contest"],
         &format!("contest-{id}"),
     )
@@ -68,7 +68,7 @@ fn contest<'v>(file: &'v mut Value, id: &str) -> &'v mut Value {
 /// The cell with a group's result at a place.
 fn total<'v>(file: &'v mut Value, group: &str, place: &str) -> &'v mut Value {
     let selections = &mut contest(file, group.split_once('.').unwrap().0)["ContestSelection"];
-    let cells = &mut named(selections, &format!("sel-{group}"))["VoteCounts"];
+    let cells = &mut by_id(selections, &format!("sel-{group}"))["VoteCounts"];
     let mut cells = cells.as_array_mut().unwrap().iter_mut();
     let cell = cells.find(|cell| cell["GpUnitId"] == place && cell["Type"] == "total");
     &mut cell.unwrap()["Count"]
@@ -76,7 +76,7 @@ fn total<'v>(file: &'v mut Value, group: &str, place: &str) -> &'v mut Value {
 
 #[test]
 fn files_of_a_contest_have_its_precincts_and_name_it() {
-    let house = publication(&complete(), "house13");
+    let house = publication(&complete_poll(), "house13");
     let file: Value = serde_json::from_str(&text(Download::Data(Format::Json), &house)).unwrap();
     assert_eq!(file["contest"], "house13");
     assert_eq!(file["contest_name"], "House district 13");
@@ -113,7 +113,7 @@ fn files_of_a_contest_have_its_precincts_and_name_it() {
 
 #[test]
 fn reimport_refuses_json_that_names_another_contest() {
-    let house = publication(&complete(), "house13");
+    let house = publication(&complete_poll(), "house13");
     let file = text(Download::Data(Format::Json), &house);
     for (right, wrong) in [("\"house13\"", "\"levy\""), ("district 13", "district 12")] {
         let changed = file.replace(right, wrong);
@@ -123,16 +123,19 @@ fn reimport_refuses_json_that_names_another_contest() {
 
 #[test]
 fn checked_refuses_to_mix_contests_in_a_file_for_one() {
-    let whole = publication(&complete(), "");
+    let whole = publication(&complete_poll(), "");
     for word in ["press", "csv", "csv-wide", "json"] {
-        let refused = Download::parse(word).unwrap().checked(&whole).unwrap_err();
+        let refused = Download::parse(word)
+            .unwrap()
+            .write_checked(&whole)
+            .unwrap_err();
         assert!(refused.to_string().contains("has one contest"), "{refused}");
     }
 }
 
 #[test]
 fn nist_file_has_all_contests_with_their_districts() {
-    let mut file = nist(&publication(&complete(), ""));
+    let mut file = nist(&publication(&complete_poll(), ""));
     for (group, votes) in [
         ("governor.ash", 1700),
         ("house12.oak", 971),
@@ -149,7 +152,7 @@ fn nist_file_has_all_contests_with_their_districts() {
     assert_eq!(levy["@type"], "ElectionResults.BallotMeasureContest");
     assert_eq!(levy["ElectionDistrictId"], "gp-state");
     let election = &mut file["Election"][0];
-    let ash = named(&mut election["Candidate"], "cand-governor.ash");
+    let ash = by_id(&mut election["Candidate"], "cand-governor.ash");
     assert_eq!(ash["BallotName"]["Text"][0]["Content"], "Ash");
     let mut ballots = election["BallotCounts"].as_array().unwrap().iter();
     let rejected = ballots
@@ -166,7 +169,7 @@ fn nist_file_is_partial_while_only_one_contest_is_complete() {
     assert_eq!(contest(&mut file, "house13")["SubUnitsReported"], 5);
     assert_eq!(contest(&mut file, "house12")["SubUnitsReported"], 3);
 
-    poll.decide(Leaf::Hold, Scope::County("alder".parse().unwrap()));
+    poll.set_gate(Leaf::Hold, Scope::County("alder".parse().unwrap()));
     let mut file = nist(&publication(&poll, ""));
     assert_eq!(contest(&mut file, "house13")["SubUnitsReported"], 1);
     let birch = total(&mut file, "house13.yew", "gp-unit-birch-001").clone();
@@ -178,14 +181,14 @@ fn nist_file_is_partial_while_only_one_contest_is_complete() {
 
 #[test]
 fn reimport_finds_changes_in_the_contests_of_a_nist_file() {
-    let whole = publication(&complete(), "");
+    let whole = publication(&complete_poll(), "");
     let changes: [fn(&mut Value); 6] = [
         |file| *total(file, "levy.no", "gp-unit-alder-001") = json!(1),
         |file| *total(file, "house12.fir", "gp-contest-house12") = json!(1),
         |file| contest(file, "house12")["Name"] = json!("House district 13"),
         |file| contest(file, "house12")["ElectionDistrictId"] = json!("gp-state"),
         |file| {
-            let district = named(&mut file["GpUnit"], "gp-contest-house12");
+            let district = by_id(&mut file["GpUnit"], "gp-contest-house12");
             district["ComposingGpUnitIds"][0] = json!("gp-unit-alder-001");
         },
         |file| {
@@ -193,14 +196,16 @@ fn reimport_finds_changes_in_the_contests_of_a_nist_file() {
             answer["Selection"]["Text"][0]["Content"] = json!("Yes");
         },
     ];
-    let sound = nist(&whole);
+    let valid_file = nist(&whole);
     let reimport =
         |file: &Value| results::reimport(Format::Nist, &whole, file.to_string().as_bytes());
-    reimport(&sound).unwrap();
-    let as_cast = sound.to_string().replace("BallotsRejected", "BallotsCast");
+    reimport(&valid_file).unwrap();
+    let as_cast = valid_file
+        .to_string()
+        .replace("BallotsRejected", "BallotsCast");
     assert!(results::reimport(Format::Nist, &whole, as_cast.as_bytes()).is_err());
     for (number, change) in changes.into_iter().enumerate() {
-        let mut file = sound.clone();
+        let mut file = valid_file.clone();
         change(&mut file);
         assert!(reimport(&file).is_err(), "change {number}");
     }
@@ -208,7 +213,7 @@ fn reimport_finds_changes_in_the_contests_of_a_nist_file() {
 
 #[test]
 fn check_nist_adds_up_the_district_of_a_contest() {
-    let mut file = nist(&publication(&complete(), ""));
+    let mut file = nist(&publication(&complete_poll(), ""));
     *total(&mut file, "house12.fir", "gp-contest-house12") = json!(1);
     let problems = results::check_nist(file.to_string().as_bytes());
     let kinds: Vec<ProblemKind> = problems.iter().map(|problem| problem.kind).collect();
@@ -220,6 +225,6 @@ fn check_nist_adds_up_the_district_of_a_contest() {
 fn nist_file_with_contests_is_valid_by_the_official_schema() {
     let schema = crate::nist::schema();
     for silent in ["none", "cedar", ""] {
-        crate::nist::valid(&schema, &publication(&straw_polls(silent), ""));
+        crate::nist::assert_valid(&schema, &publication(&straw_polls(silent), ""));
     }
 }

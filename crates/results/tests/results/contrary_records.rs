@@ -4,8 +4,7 @@ use caucus::{ElectionRules, FindingCode, Standing};
 use ledger::{Command, UnixMillis};
 use receipt::Leaf;
 use receipt::leaf::{
-    Answer, Answered, Attest, Channel, CountAgain, Decision, Figures, Role, RosterChange,
-    RosterEdit,
+    Answer, Attest, Channel, Decision, Figures, NewCount, Role, RosterChange, RosterEdit, YesNo,
 };
 use results::Visibility;
 use results::canvass::Canvass;
@@ -13,7 +12,10 @@ use results::page::Story;
 use testkit::Person;
 use tlog::LeafHash;
 
-use crate::announcement::{FORM, RACE, facts, published, published_with, report, sheet, words};
+use crate::announcement::{
+    BASE_RULES, RACE, outcome_fields, outcome_text, published_poll, published_poll_with, report,
+    sheet,
+};
 use crate::poll::{Poll, id, reason};
 
 fn records(poll: &Poll) -> Vec<String> {
@@ -35,22 +37,22 @@ fn dispute(poll: &mut Poll, unit: &str, claimed: u64) -> LeafHash {
     poll.dispute(unit, cell, claimed)
 }
 
-fn uphold(poll: &mut Poll, to: LeafHash) {
+fn uphold(poll: &mut Poll, dispute_hash: LeafHash) {
     let answer = Answer {
         header: poll.header(),
-        to,
-        upheld: Answered::Yes,
+        to: dispute_hash,
+        upheld: YesNo::Yes,
         reason: reason("it is so"),
     };
     poll.sign(&Leaf::Answer(answer), Role::Reviewer);
 }
 
 fn count_without_adopting(poll: &mut Poll, unit: &str, votes: [u64; 2]) {
-    let count = CountAgain {
+    let count = NewCount {
         header: poll.header(),
         unit: id(unit),
         figures: figures(poll, votes),
-        adopt: Answered::No,
+        adopt: YesNo::No,
         reason: reason("cards counted"),
     };
     poll.sign(&Leaf::Recount(Box::new(count)), Role::Reviewer);
@@ -78,15 +80,15 @@ fn close(poll: &mut Poll, unit: &str) {
 
 #[test]
 fn contrary_records_keep_an_outcome_open_until_they_are_settled() {
-    let mut poll = published(RACE);
+    let mut poll = published_poll(RACE);
     report(&mut poll, "library", [45, 50]);
     report(&mut poll, "library", [40, 60]);
     report(&mut poll, "depot", [20, 21]);
     close(&mut poll, "hall");
-    assert_eq!(facts(&poll)[4], false);
+    assert_eq!(outcome_fields(&poll)[4], false);
 
-    let to = dispute(&mut poll, "library", 80);
-    uphold(&mut poll, to);
+    let dispute_hash = dispute(&mut poll, "library", 80);
+    uphold(&mut poll, dispute_hash);
     count_without_adopting(&mut poll, "depot", [41, 0]);
     let open = [
         "depot recount false",
@@ -94,7 +96,9 @@ fn contrary_records_keep_an_outcome_open_until_they_are_settled() {
         "library upheld dispute false",
     ];
     assert_eq!(records(&poll), open);
-    assert!(words(&poll).ends_with("The 2 precincts with other signed figures can change this."));
+    assert!(
+        outcome_text(&poll).ends_with("The 2 precincts with other signed figures can change this.")
+    );
     let canvass = Canvass::read(&poll.view(), Visibility::Everything)
         .unwrap()
         .unwrap();
@@ -108,9 +112,13 @@ fn contrary_records_keep_an_outcome_open_until_they_are_settled() {
     poll.adopt("depot", sheet(&poll, &[41, 0, 20, 21]));
     poll.adopt("library", sheet(&poll, &[100, 0, 40, 60]));
     assert_eq!(records(&poll), open.map(|it| it.replace("false", "true")));
-    assert_eq!(facts(&poll)[4], false);
+    assert_eq!(outcome_fields(&poll)[4], false);
     report(&mut poll, "hall", [0, 5]);
-    assert_eq!(facts(&poll)[4], false, "5 votes cannot close a gap of 21");
+    assert_eq!(
+        outcome_fields(&poll)[4],
+        false,
+        "5 votes cannot close a gap of 21"
+    );
     let note = poll.fixture.report(
         &id("hall"),
         sheet(&poll, &[50, 0, 45, 5]),
@@ -122,39 +130,43 @@ fn contrary_records_keep_an_outcome_open_until_they_are_settled() {
         records(&poll)[1..3],
         ["hall report of a closed precinct false"; 2]
     );
-    assert_eq!(facts(&poll)[4], true);
+    assert_eq!(outcome_fields(&poll)[4], true);
 
     for figures in [[0, 5], [45, 5]] {
         count_without_adopting(&mut poll, "hall", figures);
     }
     assert!(records(&poll).iter().all(|it| it.ends_with("true")));
-    assert_eq!(facts(&poll)[4], false);
+    assert_eq!(outcome_fields(&poll)[4], false);
 }
 
 #[test]
 fn disputes_put_a_lead_in_doubt_only_by_their_own_figures_but_together() {
-    let mut poll = published(RACE);
+    let mut poll = published_poll(RACE);
     report(&mut poll, "library", [40, 60]);
     report(&mut poll, "depot", [20, 20]);
     report(&mut poll, "hall", [20, 20]);
     dispute(&mut poll, "library", 55);
-    assert_eq!(facts(&poll)[4], false, "15 votes cannot close a gap of 20");
+    assert_eq!(
+        outcome_fields(&poll)[4],
+        false,
+        "15 votes cannot close a gap of 20"
+    );
     dispute(&mut poll, "depot", 25);
-    assert_eq!(facts(&poll)[4], true);
+    assert_eq!(outcome_fields(&poll)[4], true);
 }
 
 #[test]
 fn adopted_figures_are_confirmed_and_uphold_their_dispute_only_in_a_new_election() {
-    let rules = ElectionRules::parse(&format!("{FORM}{RACE}")).unwrap();
+    let rules = ElectionRules::parse(&format!("{BASE_RULES}{RACE}")).unwrap();
     for (rules, standing, answer) in [
         (rules.clone().with_safeguards(), Standing::UnderReview, None),
         (
             rules.with_newest_safeguards(),
             Standing::Confirmed,
-            Some(Answered::Yes),
+            Some(YesNo::Yes),
         ),
     ] {
-        let mut poll = published_with(rules);
+        let mut poll = published_poll_with(rules);
         report(&mut poll, "library", [40, 60]);
         type_paper(&mut poll, "library", [40, 60]);
         dispute(&mut poll, "library", 80);
@@ -171,7 +183,7 @@ fn adopted_figures_are_confirmed_and_uphold_their_dispute_only_in_a_new_election
 
 #[test]
 fn story_compares_an_entry_with_the_next_report_and_says_when_reviewers_keep_it() {
-    let mut poll = published(RACE);
+    let mut poll = published_poll(RACE);
     poll.adopt("library", figures(&poll, [1, 1]).worksheet);
     poll.void("library");
     type_paper(&mut poll, "library", [40, 60]);

@@ -2,7 +2,7 @@
 
 use caucus::{Cell, ColumnId, GroupId};
 use receipt::Leaf;
-use receipt::leaf::{Answer, Answered, Decision, Role, Scope};
+use receipt::leaf::{Answer, Decision, Role, Scope, YesNo};
 use results::Visibility;
 use results::page::DisputeLog;
 use serde_json::{Value, json};
@@ -10,7 +10,7 @@ use testkit::Person;
 
 use crate::poll::{Poll, reason};
 
-fn dispute(poll: &mut Poll, unit: &str, claimed: u64, upheld: Option<Answered>) {
+fn dispute(poll: &mut Poll, unit: &str, claimed: u64, upheld: Option<YesNo>) {
     let cell = Cell::of(
         ColumnId::parse("votes").unwrap(),
         &GroupId::parse("ames").unwrap(),
@@ -29,8 +29,8 @@ fn dispute(poll: &mut Poll, unit: &str, claimed: u64, upheld: Option<Answered>) 
 
 fn disputed_poll() -> Poll {
     let mut poll = Poll::new();
-    dispute(&mut poll, "p1", 9, Some(Answered::Yes));
-    dispute(&mut poll, "p1", 12, Some(Answered::No));
+    dispute(&mut poll, "p1", 9, Some(YesNo::Yes));
+    dispute(&mut poll, "p1", 12, Some(YesNo::No));
     dispute(&mut poll, "d1", 11, None);
     dispute(&mut poll, "canary", 1, None);
     poll.adopt("p1", poll.sheet(12, [8, 4, 0]));
@@ -81,7 +81,7 @@ fn disputes_are_listed_with_their_answers_and_the_reviews() {
 fn disputes_of_withheld_units_have_no_figures_and_no_reasons() {
     let mut poll = disputed_poll();
     let published = list(&poll, Visibility::Released);
-    poll.decide(Leaf::Hold, Scope::All);
+    poll.set_gate(Leaf::Hold, Scope::All);
     let withheld = list(&poll, Visibility::Released);
     assert_eq!(column(&withheld["disputes"], "cells"), json!([[], [], []]));
     assert!(

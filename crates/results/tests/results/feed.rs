@@ -2,10 +2,10 @@
 
 use std::collections::BTreeMap;
 
-use caucus::{Kind, Standing};
+use caucus::{Standing, UnitKind};
 use proptest::prelude::*;
 use results::feed::{self, ChangeKind, LoggedChange};
-use results::{Format, Publication, checked};
+use results::{Format, Publication, write_checked};
 use serde_json::{Value, json};
 use testkit::Night;
 use tlog::{LeafIndex, TreeSize};
@@ -35,8 +35,8 @@ impl Consumer {
     }
 
     /// Compares with a snapshot. A unit that was on no page must be silent.
-    fn has(&self, snapshot: &Publication) {
-        let bytes = checked(Format::Json, snapshot).unwrap();
+    fn assert_matches(&self, snapshot: &Publication) {
+        let bytes = write_checked(Format::Json, snapshot).unwrap();
         let json: Value = serde_json::from_slice(&bytes).unwrap();
         for row in json["units"].as_array().unwrap() {
             match self.units.get(row["unit"].as_str().unwrap()) {
@@ -94,11 +94,11 @@ proptest! {
         while consumer.next < u64::try_from(changes.len()).unwrap() {
             pull_page(&night, &stages, &changes, &mut consumer, 7);
         }
-        consumer.has(&now(&night, &stages, changes.len()));
+        consumer.assert_matches(&snapshot(&night, &stages, changes.len()));
     }
 }
 
-fn now(night: &Night, stages: &[Stage], leaves: usize) -> Publication {
+fn snapshot(night: &Night, stages: &[Stage], leaves: usize) -> Publication {
     let mut publication = publication(night, |position| stages[position]);
     publication.log.size = TreeSize::new(u64::try_from(leaves).unwrap());
     publication
@@ -114,7 +114,7 @@ fn pull_page(
 ) {
     let from = usize::try_from(consumer.next).unwrap();
     let next = (from + limit).min(changes.len());
-    let publication = now(night, stages, changes.len());
+    let publication = snapshot(night, stages, changes.len());
     let index = |at: usize| LeafIndex::new(u64::try_from(at).unwrap());
     let page = feed::page(&publication, &changes[from..next], index(from), index(next));
     consumer.apply(&page.unwrap());
@@ -127,7 +127,7 @@ fn a_correction_is_told_as_a_correction_and_moves_its_whole_pool() {
     let satellites: Vec<_> = publication
         .roster
         .units()
-        .filter(|unit| matches!(unit.kind, Kind::Satellite { .. }))
+        .filter(|unit| matches!(unit.kind, UnitKind::Satellite { .. }))
         .collect();
     let site = satellites[0];
     let change = LoggedChange {

@@ -1,23 +1,29 @@
 //! Tests each format with consistent publications.
 
 use caucus::Standing;
-use results::{Certified, Difference, Format, Moment, Publication, Published, checked, reimport};
+use results::{
+    Certified, Difference, Format, Moment, Publication, PublishState, reimport, write_checked,
+};
 use testkit::Night;
 
-use crate::common::{Stage, mixed, publication, whole};
+use crate::common::{Stage, all_confirmed, mixed_stages, publication};
 
 #[test]
 fn every_format_says_what_was_published_and_always_in_the_same_bytes() {
     for units in [1, 5, 80] {
         let night = Night::small(units);
         for publication in [
-            mixed(&night),
-            whole(&night),
+            mixed_stages(&night),
+            all_confirmed(&night),
             publication(&night, |_| Stage::Silent),
         ] {
             for format in Format::ALL {
-                let bytes = checked(format, &publication).unwrap();
-                assert_eq!(checked(format, &publication).unwrap(), bytes, "{format}");
+                let bytes = write_checked(format, &publication).unwrap();
+                assert_eq!(
+                    write_checked(format, &publication).unwrap(),
+                    bytes,
+                    "{format}"
+                );
             }
         }
     }
@@ -26,18 +32,22 @@ fn every_format_says_what_was_published_and_always_in_the_same_bytes() {
 /// Each format has its own word for this. The common data format defines its words.
 #[test]
 fn files_say_whether_the_results_are_certified() {
-    let mut publication = whole(&Night::small(5));
+    let mut publication = all_confirmed(&Night::small(5));
     let unofficial = publication.clone();
     let at = Moment::parse("2030-02-09T18:00:00Z").unwrap();
-    for (is_corrected, own, common) in [
+    for (is_corrected, own_word, nist_word) in [
         (false, "certified", "\"Status\":\"certified\""),
         (true, "corrected", "\"Status\":\"correction\""),
     ] {
         publication.certified = Some(Certified { at, is_corrected });
         for format in Format::ALL {
-            let bytes = checked(format, &publication).unwrap();
+            let bytes = write_checked(format, &publication).unwrap();
             let text = String::from_utf8(bytes.clone()).unwrap();
-            let word = if format == Format::Nist { common } else { own };
+            let word = if format == Format::Nist {
+                nist_word
+            } else {
+                own_word
+            };
             assert!(
                 text.contains(word) && text.contains("2030-02-09T18:00:00Z"),
                 "{format}: {text}"
@@ -50,7 +60,7 @@ fn files_say_whether_the_results_are_certified() {
 
 /// Rows of the tidy table of one unit, as `set` and `figure`.
 fn tidy_rows(publication: &Publication, unit: &str) -> Vec<(String, String)> {
-    let bytes = checked(Format::CsvTidy, publication).unwrap();
+    let bytes = write_checked(Format::CsvTidy, publication).unwrap();
     let mut table = csv::Reader::from_reader(bytes.as_slice());
     let records = table.records().map(Result::unwrap);
     records
@@ -62,9 +72,9 @@ fn tidy_rows(publication: &Publication, unit: &str) -> Vec<(String, String)> {
 /// RFC 4180 requires CRLF. Programs that read either kind of line end read the same as before.
 #[test]
 fn tables_end_their_lines_in_crlf() {
-    let publication = mixed(&Night::small(12));
+    let publication = mixed_stages(&Night::small(12));
     for format in [Format::CsvTidy, Format::CsvWide] {
-        let text = String::from_utf8(checked(format, &publication).unwrap()).unwrap();
+        let text = String::from_utf8(write_checked(format, &publication).unwrap()).unwrap();
         assert!(text.ends_with("\r\n") && !text.replace("\r\n", "").contains(['\r', '\n']));
         let records = |text: &str| -> Vec<csv::StringRecord> {
             let mut table = csv::Reader::from_reader(text.as_bytes());
@@ -76,15 +86,15 @@ fn tables_end_their_lines_in_crlf() {
 
 #[test]
 fn a_withheld_unit_carries_no_figure_and_says_so() {
-    let publication = mixed(&Night::small(40));
+    let publication = mixed_stages(&Night::small(40));
     let withheld = publication
         .units
         .iter()
-        .find(|row| row.report.published() == Published::Withheld)
+        .find(|row| row.report.publish_state() == PublishState::Withheld)
         .unwrap();
     let none = (String::new(), String::new());
     assert_eq!(tidy_rows(&publication, withheld.unit.as_str()), [none]);
-    let json = checked(Format::Json, &publication).unwrap();
+    let json = write_checked(Format::Json, &publication).unwrap();
     let json: serde_json::Value = serde_json::from_slice(&json).unwrap();
     let rows = json["units"].as_array().unwrap();
     let row = rows
@@ -95,7 +105,7 @@ fn a_withheld_unit_carries_no_figure_and_says_so() {
         (&row["published"], &row["figures"]),
         (&"withheld".into(), &().into())
     );
-    let nist = String::from_utf8(checked(Format::Nist, &publication).unwrap()).unwrap();
+    let nist = String::from_utf8(write_checked(Format::Nist, &publication).unwrap()).unwrap();
     let cell = format!("\"GpUnitId\":\"gp-unit-{}\"", withheld.unit);
     assert!(!nist.contains(&cell));
     assert!(nist.contains("\"OtherType\":\"withheld\",\"Status\":\"in-process\""));
@@ -103,33 +113,33 @@ fn a_withheld_unit_carries_no_figure_and_says_so() {
 
 #[test]
 fn a_zero_is_written_and_silence_is_not_a_zero() {
-    let publication = mixed(&Night::small(40));
+    let publication = mixed_stages(&Night::small(40));
     for row in &publication.units {
         let rows = tidy_rows(&publication, row.unit.as_str());
-        match row.report.published() {
-            Published::Silent | Published::Withheld => assert_eq!(rows.len(), 1),
+        match row.report.publish_state() {
+            PublishState::Silent | PublishState::Withheld => assert_eq!(rows.len(), 1),
             // Attendance, undecided, and six figures of each group, most of them 0.
-            Published::Released => {
+            PublishState::Released => {
                 assert_eq!(rows.len(), 2 + 6 * publication.rules.groups().len());
                 assert!(rows.iter().all(|(_, figure)| !figure.is_empty()));
             }
         }
     }
     let nothing = self::publication(&Night::small(5), |_| Stage::Silent);
-    let nist = String::from_utf8(checked(Format::Nist, &nothing).unwrap()).unwrap();
+    let nist = String::from_utf8(write_checked(Format::Nist, &nothing).unwrap()).unwrap();
     assert!(!nist.contains("ElectionResults.VoteCounts"));
 }
 
 #[test]
 fn a_rehearsal_is_never_taken_for_the_night() {
-    let mut publication = whole(&Night::small(3));
+    let mut publication = all_confirmed(&Night::small(3));
     for format in Format::ALL {
-        let text = String::from_utf8(checked(format, &publication).unwrap()).unwrap();
+        let text = String::from_utf8(write_checked(format, &publication).unwrap()).unwrap();
         assert!(text.contains("rehearsal"), "{format}");
     }
     publication.mode = receipt::ElectionKind::Live;
     for format in Format::ALL {
-        let text = String::from_utf8(checked(format, &publication).unwrap()).unwrap();
+        let text = String::from_utf8(write_checked(format, &publication).unwrap()).unwrap();
         assert!(!text.to_lowercase().contains("rehearsal"), "{format}");
     }
 }
@@ -138,16 +148,16 @@ fn a_rehearsal_is_never_taken_for_the_night() {
 #[test]
 fn a_publication_that_contradicts_itself_is_not_written() {
     let night = Night::small(30);
-    let sound = publication(&night, |_| Stage::Released(Standing::ReportedOnce));
+    let consistent = publication(&night, |_| Stage::Released(Standing::ReportedOnce));
     let withheld = publication(&night, |position| match position {
         4 => Stage::Withheld(Standing::ReportedOnce),
         _ => Stage::Released(Standing::ReportedOnce),
     });
     let mut leaking = withheld;
-    leaking.results.clone_from(&sound.results);
-    let mut missing = sound.clone();
+    leaking.results.clone_from(&consistent.results);
+    let mut missing = consistent.clone();
     missing.units.remove(3);
-    let mut silent = sound.clone();
+    let mut silent = consistent.clone();
     silent.units[2].standing = Standing::NotReported;
     for (what, broken) in [
         ("leaking", leaking),
@@ -155,9 +165,9 @@ fn a_publication_that_contradicts_itself_is_not_written() {
         ("silent", silent),
     ] {
         for format in Format::ALL {
-            let fault = checked(format, &broken).unwrap_err();
+            let fault = write_checked(format, &broken).unwrap_err();
             assert!(
-                matches!(fault.what, Difference::Broken(_)),
+                matches!(fault.what, Difference::Inconsistent(_)),
                 "{what}: {fault}"
             );
         }
@@ -172,7 +182,8 @@ fn tables_keep_a_name_from_becoming_a_formula() {
     let roster = roster.replace(&format!(" {name}\n"), " =1+1\n");
     night.roster = caucus::Roster::parse(&roster).unwrap();
     for format in [Format::CsvTidy, Format::CsvWide] {
-        let text = String::from_utf8(checked(format, &whole(&night)).unwrap()).unwrap();
+        let text =
+            String::from_utf8(write_checked(format, &all_confirmed(&night)).unwrap()).unwrap();
         assert!(
             text.contains(",'=1+1,") && !text.contains(",=1+1"),
             "{text}"

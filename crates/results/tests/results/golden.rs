@@ -4,7 +4,7 @@ use std::fs;
 use std::path::Path;
 
 use caucus::{Delegates, ElectionRules, RawWorksheet, Roster, Standing};
-use results::{Format, checked};
+use results::{Format, write_checked};
 use testkit::{Night, Report};
 
 use crate::common::{Stage, publication};
@@ -81,8 +81,7 @@ fn night_of(rules: &str, roster: &str) -> Night {
     }
 }
 
-/// Puts each object on its own line, so that differences are easy to see.
-fn lines(text: &str) -> String {
+fn one_object_per_line(text: &str) -> String {
     text.replace("},{", "},\n{")
 }
 
@@ -108,7 +107,9 @@ fn the_formats_are_what_they_were() {
         (Format::Json, "results.json"),
         (Format::Nist, "nist.json"),
     ] {
-        let text = lines(&String::from_utf8(checked(format, &publication).unwrap()).unwrap());
+        let text = one_object_per_line(
+            &String::from_utf8(write_checked(format, &publication).unwrap()).unwrap(),
+        );
         let path = folder.join(name);
         if std::env::var("TALLY_GOLDEN").is_ok_and(|word| word == "write") {
             fs::write(&path, &text).unwrap();
@@ -127,7 +128,7 @@ fn every_format_has_names_as_people_write_them() {
     let night = night_of(&rules, &roster);
     let publication = publication(&night, |_| Stage::Released(Standing::Confirmed));
     for format in [Format::CsvTidy, Format::CsvWide, Format::Json, Format::Nist] {
-        let text = String::from_utf8(checked(format, &publication).unwrap()).unwrap();
+        let text = String::from_utf8(write_checked(format, &publication).unwrap()).unwrap();
         for name in ["Peña “Blanca”, 東京", "Тбилиси"] {
             assert!(text.contains(name), "{format:?} lacks {name}");
         }

@@ -4,7 +4,7 @@ use caucus::Roster;
 use results::page::Map;
 
 /// The state and the outlines, or the reason for no map. Counties are separated by commas.
-fn map(counties: &str) -> String {
+fn describe_map(counties: &str) -> String {
     let names = || counties.split(", ").enumerate();
     let lines = names().map(|(at, name)| format!("county c{at} - - {at} {name}\n"));
     let units = names().map(|(at, _)| format!("unit u{at} precinct c{at} - Hall\n"));
@@ -12,7 +12,7 @@ fn map(counties: &str) -> String {
     let roster = Roster::parse(&format!("precinct-tally/roster/v1\n{lines}")).unwrap();
     match Map::of(&roster) {
         Ok(map) => {
-            let outlines = roster.counties().map(|it| map.outline(&it.id).unwrap());
+            let outlines = roster.counties().map(|it| map.fips_code(&it.id).unwrap());
             format!("{} {}", map.state(), outlines.collect::<Vec<_>>().join(" "))
         }
         Err(why) => why.to_string(),
@@ -36,7 +36,7 @@ fn map_recognises_counties_as_lists_write_them() {
         ("1001, 01003", "Alabama 01001 01003"),
         ("Adair 19001, Union 19175", "Iowa 19001 19175"),
     ] {
-        assert_eq!(map(counties), expected);
+        assert_eq!(describe_map(counties), expected);
     }
 }
 
@@ -55,6 +55,6 @@ fn map_gives_the_reason_if_there_is_none() {
             "a map needs at least two counties",
         ),
     ] {
-        assert_eq!(map(counties), expected);
+        assert_eq!(describe_map(counties), expected);
     }
 }

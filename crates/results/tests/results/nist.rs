@@ -7,12 +7,12 @@ use caucus::{ElectionRules, GroupId, Roster, Standing};
 use receipt::Leaf;
 use receipt::leaf::{Role, RosterChange, RosterEdit, Scope};
 use results::{
-    Certified, Download, Format, Problem, ProblemKind, Publication, check_nist, checked,
+    Certified, Download, Format, Problem, ProblemKind, Publication, check_nist, write_checked,
 };
 use serde_json::{Value, json};
 use testkit::{Night, Scale, shared_data};
 
-use crate::common::{Stage, mixed, publication, whole};
+use crate::common::{Stage, all_confirmed, mixed_stages, publication};
 use crate::poll::{Poll, reason};
 
 pub(crate) fn schema() -> jsonschema::Validator {
@@ -26,8 +26,8 @@ pub(crate) fn schema() -> jsonschema::Validator {
     validator.unwrap()
 }
 
-pub(crate) fn valid(schema: &jsonschema::Validator, publication: &Publication) {
-    let bytes = checked(Format::Nist, publication).unwrap();
+pub(crate) fn assert_valid(schema: &jsonschema::Validator, publication: &Publication) {
+    let bytes = write_checked(Format::Nist, publication).unwrap();
     let file: Value = serde_json::from_slice(&bytes).unwrap();
     let errors = schema.iter_errors(&file).take(3);
     let errors: Vec<String> = errors
@@ -41,9 +41,9 @@ pub(crate) fn valid(schema: &jsonschema::Validator, publication: &Publication) {
 fn a_whole_generated_night_is_valid_by_the_official_schema() {
     let schema = schema();
     let night = Night::generate(2030, &Scale::iowa_2020());
-    valid(&schema, &mixed(&night));
-    valid(&schema, &whole(&Night::small(100)));
-    valid(&schema, &publication(&Night::small(4), |_| Stage::Silent));
+    assert_valid(&schema, &mixed_stages(&night));
+    assert_valid(&schema, &all_confirmed(&Night::small(100)));
+    assert_valid(&schema, &publication(&Night::small(4), |_| Stage::Silent));
 }
 
 #[test]
@@ -52,7 +52,7 @@ fn the_real_night_of_2020_is_valid_by_the_official_schema() {
     let schema = schema();
     let folder = shared_data("iowa2020").unwrap();
     let night = Night::from_published(&folder).unwrap();
-    valid(
+    assert_valid(
         &schema,
         &publication(&night, |_| Stage::Released(Standing::ReportedOnce)),
     );
@@ -60,7 +60,7 @@ fn the_real_night_of_2020_is_valid_by_the_official_schema() {
 
 /// A question with a line for write-ins and a withdrawn answer, in an election without contests. The test line has a district
 /// of its own and has reported; so have these precincts.
-fn question(precincts: &[&str]) -> Value {
+fn question_file(precincts: &[&str]) -> Value {
     let rules = "precinct-tally/rules/v1\ntitle Dues\nroom ballots Ballots cast\ncolumn votes Votes\nresult votes\n\
         group against Against\ngroup for For\ngroup write-ins Write-ins\n";
     let roster = "precinct-tally/roster/v1\ncounty canary - 0 9 Test line\ncounty polk - - 1 Polk\n\
@@ -79,13 +79,13 @@ fn question(precincts: &[&str]) -> Value {
         reason: reason("by mistake"),
     };
     poll.sign(&Leaf::Roster(withdrawal), Role::Registrar);
-    poll.decide(Leaf::Publish, Scope::All);
+    poll.set_gate(Leaf::Publish, Scope::All);
     serde_json::from_str(&poll.file(Download::Data(Format::Nist))).unwrap()
 }
 
 #[test]
 fn nist_file_has_no_test_line() {
-    let file = question(&["p1"]);
+    let file = question_file(&["p1"]);
     let units = file["GpUnit"].as_array().unwrap();
     let ids: Vec<&Value> = units.iter().map(|it| &it["@id"]).collect();
     assert_eq!(
@@ -98,12 +98,12 @@ fn nist_file_has_no_test_line() {
         file["Election"][0]["Contest"][0]["ContestSelection"][0]["VoteCounts"].clone()
     };
     assert_eq!(votes(&file)[0]["Count"], 5);
-    assert_eq!(votes(&question(&[])), json!([]));
+    assert_eq!(votes(&question_file(&[])), json!([]));
 }
 
 #[test]
 fn nist_file_has_only_question_as_ballot_measure() {
-    let election = &question(&["p1"])["Election"][0];
+    let election = &question_file(&["p1"])["Election"][0];
     let class = &election["Contest"][0]["@type"];
     assert_eq!(class, "ElectionResults.BallotMeasureContest");
     assert_eq!(election["Candidate"], json!([]));
@@ -113,7 +113,7 @@ fn nist_file_has_only_question_as_ballot_measure() {
 #[ignore = "needs the shared data"]
 fn official_schema_accepts_question() {
     let schema = schema();
-    assert!(schema.is_valid(&question(&["p1"])) && schema.is_valid(&question(&[])));
+    assert!(schema.is_valid(&question_file(&["p1"])) && schema.is_valid(&question_file(&[])));
 }
 
 #[test]
@@ -134,7 +134,7 @@ fn nist_status_follows_certification_despite_missing_precinct() {
         });
         let at = publication.generated;
         publication.certified = Some(Certified { at, is_corrected });
-        let file = checked(Format::Nist, &publication).unwrap();
+        let file = write_checked(Format::Nist, &publication).unwrap();
         let file: Value = serde_json::from_slice(&file).unwrap();
         assert_eq!(file["Status"], status);
     }
@@ -148,14 +148,14 @@ fn file() -> Value {
         1 => Stage::Released(Standing::UnderReview),
         _ => Stage::Released(Standing::Confirmed),
     });
-    serde_json::from_slice(&checked(Format::Nist, &publication).unwrap()).unwrap()
+    serde_json::from_slice(&write_checked(Format::Nist, &publication).unwrap()).unwrap()
 }
 
 fn problems(file: &Value) -> Vec<Problem> {
     check_nist(&serde_json::to_vec(file).unwrap())
 }
 
-fn has(file: &Value, kind: ProblemKind) {
+fn assert_problem(file: &Value, kind: ProblemKind) {
     let problems = problems(file);
     assert!(
         problems.iter().any(|problem| problem.kind == kind),
@@ -212,7 +212,7 @@ fn check_finds_faults_that_the_official_schema_accepts() {
     for (kind, mutation) in mutations {
         let mut file = file();
         mutation(&mut file);
-        has(&file, kind);
+        assert_problem(&file, kind);
     }
 }
 
@@ -226,7 +226,7 @@ fn check_finds_contradictions_within_a_file() {
         (ProblemKind::WrongClass, |file| {
             cell(file, 0, 0)["GpUnitId"] = json!("cand-biden");
         }),
-        (ProblemKind::OtherUnasked, |file| {
+        (ProblemKind::OtherUnexpected, |file| {
             cell(file, 0, 0)["Type"] = json!("total");
         }),
         (ProblemKind::Fraction, |file| {
@@ -273,13 +273,13 @@ fn check_finds_contradictions_within_a_file() {
     for (kind, mutation) in mutations {
         let mut file = file();
         mutation(&mut file);
-        has(&file, kind);
+        assert_problem(&file, kind);
     }
 }
 
 /// Divides each cell of a selection into two, with these values of a field. The two add up to the old
 /// cell.
-fn divided(file: &mut Value, field: &str, values: &[Value; 2]) {
+fn split_cells(file: &mut Value, field: &str, values: &[Value; 2]) {
     let selections = &mut file["Election"][0]["Contest"][0]["ContestSelection"];
     for selection in selections.as_array_mut().unwrap() {
         let cells = selection["VoteCounts"].as_array_mut().unwrap();
@@ -303,10 +303,10 @@ fn forms_of_other_publishers() -> [Value; 5] {
         |file| {
             file.as_object_mut().unwrap().remove("TestType");
         },
-        |file| divided(file, "Round", &[json!(1), json!(2)]),
+        |file| split_cells(file, "Round", &[json!(1), json!(2)]),
         |file| {
-            let class = |of: &str| json!({ "@type": "ElectionResults.DeviceClass", "Type": of, "Model": "A1" });
-            divided(
+            let class = |device_type: &str| json!({ "@type": "ElectionResults.DeviceClass", "Type": device_type, "Model": "A1" });
+            split_cells(
                 file,
                 "DeviceClass",
                 &[class("opscan-precinct"), class("bmd")],
@@ -342,12 +342,12 @@ fn check_nist_accepts_forms_of_other_publishers() {
     }
     // A repeated part, and a sum that is wrong, are still found.
     let mut file = file();
-    divided(&mut file, "Round", &[json!(1), json!(1)]);
-    has(&file, ProblemKind::DoubleCell);
+    split_cells(&mut file, "Round", &[json!(1), json!(1)]);
+    assert_problem(&file, ProblemKind::DoubleCell);
     let mut file = self::file();
-    divided(&mut file, "Round", &[json!(1), json!(2)]);
+    split_cells(&mut file, "Round", &[json!(1), json!(2)]);
     cell(&mut file, 0, 1)["Count"] = json!(7);
-    has(&file, ProblemKind::Sum);
+    assert_problem(&file, ProblemKind::Sum);
 }
 
 #[test]
@@ -370,7 +370,7 @@ fn a_name_that_stands_twice_in_an_object_is_found() {
 /// A parent's equivalents may differ by half a ten-thousandth for each child and for itself, not by more.
 #[test]
 fn rounding_is_allowed_for_and_nothing_else_is() {
-    let allowed = |file: &mut Value, by: i64| {
+    let accepts_offset = |file: &mut Value, by: i64| {
         let cell = cell(file, 0, 3);
         assert_eq!(cell["GpUnitId"], "gp-state");
         assert_eq!(cell["OtherType"], "state-delegate-equivalents");
@@ -384,8 +384,8 @@ fn rounding_is_allowed_for_and_nothing_else_is() {
             .iter()
             .any(|problem| problem.kind == ProblemKind::Sum)
     };
-    assert!(allowed(&mut file(), 1));
-    assert!(!allowed(&mut file(), 10));
+    assert!(accepts_offset(&mut file(), 1));
+    assert!(!accepts_offset(&mut file(), 10));
 }
 
 /// The example next to the schema counts a unit as reported although its counts are in process. Its ballots

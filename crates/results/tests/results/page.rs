@@ -31,7 +31,7 @@ fn totals_leave_out_the_canary_and_count_impossible_sheets() {
 #[test]
 fn documents_have_no_withheld_figure_and_give_the_reason() {
     let mut poll = Poll::new();
-    poll.decide(Leaf::Hold, Scope::County(CountyId::parse("dona").unwrap()));
+    poll.set_gate(Leaf::Hold, Scope::County(CountyId::parse("dona").unwrap()));
     let totals = poll.totals();
     assert_eq!(totals["whole"]["values"], json!([[7], [5], [0]]));
     assert_eq!(totals["whole"]["progress"]["impossible"], 0);
@@ -67,7 +67,7 @@ fn precincts_have_a_leader_only_while_they_are_published() {
         json!([tied, before[3]["value"], before[3]["sum"]]),
         json!([2, 10, 90])
     );
-    poll.decide(Leaf::Hold, Scope::County(CountyId::parse("dona").unwrap()));
+    poll.set_gate(Leaf::Hold, Scope::County(CountyId::parse("dona").unwrap()));
     assert_eq!(leads(&poll)[..2], [Value::Null, Value::Null]);
     assert_eq!(leads(&poll)[2..], before[2..]);
 }
@@ -112,7 +112,7 @@ fn nist_marks_only_the_write_ins() {
     let nist: Value =
         serde_json::from_str(&Poll::new().file(Download::Data(Format::Nist))).unwrap();
     let selections = &nist["Election"][0]["Contest"][0]["ContestSelection"];
-    let marks = [0, 1, 2].map(|place| selections[place]["IsWriteIn"].as_bool());
+    let marks = [0, 1, 2].map(|index| selections[index]["IsWriteIn"].as_bool());
     assert_eq!(marks, [None, None, Some(true)]);
 }
 
@@ -126,11 +126,11 @@ fn a_withdrawn_candidate_is_marked_on_the_page_and_in_the_files() {
     };
     poll.sign(&Leaf::Roster(withdrawal), Role::Registrar);
     let json = |format| serde_json::from_str::<Value>(&poll.file(Download::Data(format))).unwrap();
-    let own = json(Format::Json);
+    let own_json = json(Format::Json);
     let nist = json(Format::Nist);
     assert_eq!(poll.totals()["groups"][0]["withdrawn"], true);
-    assert_eq!(own["groups"][0]["withdrawn"], true);
-    assert_eq!(own["groups"][1].get("withdrawn"), None);
+    assert_eq!(own_json["groups"][0]["withdrawn"], true);
+    assert_eq!(own_json["groups"][1].get("withdrawn"), None);
     let candidates = &nist["Election"][0]["Candidate"];
     assert_eq!(candidates[0]["PreElectionStatus"], "withdrawn");
     assert_eq!(candidates[1].get("PreElectionStatus"), None);

@@ -58,7 +58,7 @@ fn report(poll: &mut Poll, unit: &str, numbers: [u64; 8]) {
 }
 
 /// Birch 2 has not reported, and nothing is published.
-fn reported() -> Poll {
+fn unpublished_poll() -> Poll {
     let mut poll = Poll::empty(
         ElectionRules::parse(RULES).unwrap(),
         Roster::parse(ROSTER).unwrap(),
@@ -70,9 +70,9 @@ fn reported() -> Poll {
     poll
 }
 
-fn published() -> Poll {
-    let mut poll = reported();
-    poll.decide(Leaf::Publish, Scope::All);
+fn published_poll() -> Poll {
+    let mut poll = unpublished_poll();
+    poll.set_gate(Leaf::Publish, Scope::All);
     poll
 }
 
@@ -83,7 +83,7 @@ fn view<'p>(poll: &'p Poll, contest: &str) -> View<'p, Memory> {
 
 fn colours(poll: &Poll) -> Colours {
     let mut colours = Colours::default();
-    colours.read(&poll.view()).unwrap();
+    colours.update(&poll.view()).unwrap();
     colours
 }
 
@@ -109,7 +109,7 @@ fn leaders(poll: &Poll) -> Value {
 
 #[test]
 fn contests_name_leaders_and_ties_without_write_ins_or_the_canary() {
-    let poll = published();
+    let poll = published_poll();
     let expected = json!([
         ["governor", 3, 4, "ash", []],
         ["house", 1, 1, null, ["fir", "oak"]],
@@ -127,10 +127,10 @@ fn contests_name_leaders_and_ties_without_write_ins_or_the_canary() {
 
 #[test]
 fn contests_have_no_leader_without_a_vote_for_a_candidate() {
-    let mut poll = published();
-    poll.decide(Leaf::Hold, Scope::All);
+    let mut poll = published_poll();
+    poll.set_gate(Leaf::Hold, Scope::All);
     report(&mut poll, "a1", [9, 0, 0, 9, 0, 0, 0, 9]);
-    poll.decide(Leaf::Publish, Scope::Unit(id("a1")));
+    poll.set_gate(Leaf::Publish, Scope::Unit(id("a1")));
     let expected = json!([
         ["governor", 1, 4, null, []],
         ["house", 1, 1, null, []],
@@ -141,15 +141,15 @@ fn contests_have_no_leader_without_a_vote_for_a_candidate() {
 
 #[test]
 fn contests_have_only_published_figures() {
-    let mut poll = reported();
+    let mut poll = unpublished_poll();
     let dues = pick(
         &contests(&poll)[2]["candidates"],
         &["id", "votes", "colour"],
     );
     assert_eq!(dues, json!([["no", 0, null], ["yes", 0, null]]));
-    poll.decide(Leaf::Publish, Scope::All);
+    poll.set_gate(Leaf::Publish, Scope::All);
     let birch = CountyId::parse("birch").unwrap();
-    poll.decide(Leaf::Hold, Scope::County(birch));
+    poll.set_gate(Leaf::Hold, Scope::County(birch));
     assert_eq!(leaders(&poll)[0], json!(["governor", 2, 4, "elm", []]));
     assert_eq!(leaders(&poll)[2], json!(["dues", 1, 3, "no", []]));
     let holds = |contest| pick(&totals(&poll, contest)["withheld"], &["name", "units"]);
@@ -159,7 +159,7 @@ fn contests_have_only_published_figures() {
 
 #[test]
 fn impossible_figures_mark_only_their_own_contest() {
-    let mut poll = published();
+    let mut poll = published_poll();
     report(&mut poll, "b2", [10, 5, 5, 0, 0, 1, 2, 500]);
     let marked = pick(&contests(&poll), &["impossible"]);
     assert_eq!(marked, json!([[0], [0], [1]]));
@@ -172,7 +172,7 @@ fn impossible_figures_mark_only_their_own_contest() {
 
 #[test]
 fn totals_of_a_contest_count_only_its_precincts_and_its_cells() {
-    let mut poll = published();
+    let mut poll = published_poll();
     report(&mut poll, "b2", [10, 5, 5, 0, 0, 1, 2, 500]);
     let dues = totals(&poll, "dues");
     assert_eq!(dues["contest_name"], "Raise the dues?");
@@ -189,7 +189,7 @@ fn totals_of_a_contest_count_only_its_precincts_and_its_cells() {
 
 #[test]
 fn documents_of_the_whole_election_rank_nobody_across_contests() {
-    let poll = published();
+    let poll = published_poll();
     let whole = totals(&poll, "");
     assert_eq!(
         [&whole["groups"], &whole["whole"]["values"]],
@@ -227,7 +227,7 @@ fn documents_without_contests_have_no_new_field() {
 
 #[test]
 fn precinct_has_all_contests_of_its_sheet_and_no_other() {
-    let poll = published();
+    let poll = published_poll();
     let precinct = json!(Precinct::read(&view(&poll, "governor"), &id("a1")).unwrap());
     assert_eq!(precinct["contests"], json!(["Governor", "House"]));
     assert_eq!(precinct["sheet"]["numbers"]["house.oak votes"], 49);
@@ -237,7 +237,7 @@ fn precinct_has_all_contests_of_its_sheet_and_no_other() {
 
 #[test]
 fn corrections_of_a_contest_leave_out_the_others() {
-    let mut poll = published();
+    let mut poll = published_poll();
     let leaf = LeafIndex::new(poll.view().tree_size().unwrap().get());
     report(&mut poll, "a1", [100, 10, 20, 69, 1, 49, 50, 1]);
     let mut log = CorrectionLog::default();
@@ -256,7 +256,7 @@ fn corrections_of_a_contest_leave_out_the_others() {
     let counts =
         |poll: &Poll| ["governor", "house", "dues"].map(|it| list(poll, it)["total"].take());
     assert_eq!(counts(&poll), [0, 1, 0]);
-    poll.decide(Leaf::Hold, Scope::All);
+    poll.set_gate(Leaf::Hold, Scope::All);
     assert_eq!(counts(&poll), [1, 1, 0]);
 }
 
@@ -273,7 +273,7 @@ fn change_roster(poll: &mut Poll, amendment: RosterEdit) {
 
 #[test]
 fn corrections_list_everything_that_changes_a_result_after_the_close() {
-    let mut poll = published();
+    let mut poll = published_poll();
     let header = poll.header();
     let reason = reason("the night is over");
     poll.sign(&Leaf::Close(Close { header, reason }), Role::Publisher);
@@ -320,7 +320,7 @@ fn corrections_list_everything_that_changes_a_result_after_the_close() {
 
 #[test]
 fn disputes_of_a_contest_leave_out_the_others() {
-    let mut poll = published();
+    let mut poll = published_poll();
     let rejected = ColumnId::parse("rejected").unwrap();
     let dispute = Dispute {
         header: poll.header(),

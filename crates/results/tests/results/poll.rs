@@ -5,12 +5,12 @@ use std::collections::BTreeMap;
 use caucus::{Cell, ColumnId, ElectionRules, FindingCode, Roster, UnitId, Worksheet};
 use ledger::{Command, Memory, Outcome, UnixMillis, View};
 use receipt::leaf::{
-    Answered, ClaimedCell, CountAgain, Decision, Dispute, Figures, FindingName, Gate, Review, Role,
-    Scope, StatedReason, Void,
+    ClaimedCell, Decision, Dispute, Figures, FindingName, Gate, NewCount, Review, Role, Scope,
+    StatedReason, Void, YesNo,
 };
 use receipt::{Header, Leaf};
 use results::page::{Colours, Totals};
-use results::{Download, Edition, Issuer, Moment, Publication};
+use results::{Download, Issuer, Moment, Publication, PublicationInfo};
 use serde_json::{Value, json};
 use testkit::{Fixture, Night, Person};
 use tlog::LeafHash;
@@ -55,7 +55,7 @@ impl Poll {
         poll.report("d1", 100, [10, 20, 70]);
         poll.report("d2", 4000, [11, 19, 10]);
         poll.report("p1", 12, [7, 5, 0]);
-        poll.decide(Leaf::Publish, Scope::All);
+        poll.set_gate(Leaf::Publish, Scope::All);
         poll
     }
 
@@ -157,14 +157,14 @@ impl Poll {
     }
 
     pub(crate) fn adopt(&mut self, unit: &str, worksheet: Worksheet) {
-        let count = CountAgain {
+        let count = NewCount {
             header: self.header(),
             unit: id(unit),
             figures: Figures {
                 worksheet,
                 evidence: Vec::new(),
             },
-            adopt: Answered::Yes,
+            adopt: YesNo::Yes,
             reason: reason("as on paper"),
         };
         self.sign(&Leaf::Recanvass(Box::new(count)), Role::Reviewer);
@@ -192,7 +192,7 @@ impl Poll {
         self.sign(&Leaf::Void(void), Role::Registrar);
     }
 
-    pub(crate) fn decide(&mut self, act: fn(Gate) -> Leaf, scope: Scope) {
+    pub(crate) fn set_gate(&mut self, act: fn(Gate) -> Leaf, scope: Scope) {
         let gate = Gate {
             header: self.header(),
             scope,
@@ -204,13 +204,13 @@ impl Poll {
     pub(crate) fn totals(&self) -> Value {
         let view = View::new(&self.state);
         let mut colours = Colours::default();
-        colours.read(&view).unwrap();
+        colours.update(&view).unwrap();
         json!(Totals::read(&view, &colours).unwrap())
     }
 
     pub(crate) fn publication(&self) -> Publication {
         let generated = Moment::from_unix(1_832_954_400).unwrap();
-        let edition = Edition {
+        let edition = PublicationInfo {
             issuer: Issuer {
                 name: "A party".to_owned(),
                 abbreviation: "AP".to_owned(),
@@ -225,7 +225,7 @@ impl Poll {
 
     pub(crate) fn file(&self, download: Download) -> String {
         let publication = self.publication();
-        String::from_utf8(download.checked(&publication).unwrap()).unwrap()
+        String::from_utf8(download.write_checked(&publication).unwrap()).unwrap()
     }
 }
 

@@ -80,6 +80,6 @@ fn page_of_a_withheld_precinct_has_no_story() {
     poll.adopt("p1", poll.sheet(12, [5, 7, 0]));
     let page = |poll: &Poll| json!(Precinct::read(&poll.view(), &id("p1")).unwrap()).to_string();
     assert!(page(&poll).contains("outdated"));
-    poll.decide(Leaf::Hold, Scope::All);
+    poll.set_gate(Leaf::Hold, Scope::All);
     assert!(!page(&poll).contains("outdated") && !page(&poll).contains("as on paper"));
 }

@@ -24,7 +24,7 @@ const ROSTER: &str = "precinct-tally/roster/v1\ncounty alder - - - Alder\ncounty
     unit library precinct alder 900 Library\nunit mill precinct alder 900 Mill\n";
 
 /// The public documents after each step of a night, in which Birch has these votes and is never shown with them.
-fn night(secret: [u64; 3]) -> Vec<(&'static str, String)> {
+fn run_night(secret_votes: [u64; 3]) -> Vec<(&'static str, String)> {
     let mut poll = Poll::empty(
         ElectionRules::parse(RULES).unwrap(),
         Roster::parse(ROSTER).unwrap(),
@@ -32,36 +32,39 @@ fn night(secret: [u64; 3]) -> Vec<(&'static str, String)> {
     let mut documents = Vec::new();
     let mut step = |poll: &Poll, name| {
         check_previews(poll);
-        documents.extend(public(poll).map(|text| (name, text)));
+        documents.extend(public_documents(poll).map(|text| (name, text)));
     };
     let report =
         |poll: &mut Poll, unit, votes: [u64; 3]| poll.report(unit, votes.iter().sum(), votes);
     let alder = || Scope::County(CountyId::parse("alder").unwrap());
 
     report(&mut poll, "library", [50, 40, 10]);
-    report(&mut poll, "depot", secret);
+    report(&mut poll, "depot", secret_votes);
     step(&poll, "before publishing");
-    poll.decide(Leaf::Publish, alder());
+    poll.set_gate(Leaf::Publish, alder());
     step(&poll, "with one county");
-    report(&mut poll, "hall", secret.map(|votes| votes + 1));
-    report(&mut poll, "depot", secret.map(|votes| votes + 2));
+    report(&mut poll, "hall", secret_votes.map(|votes| votes + 1));
+    report(&mut poll, "depot", secret_votes.map(|votes| votes + 2));
     report(&mut poll, "mill", [5, 4, 1]);
     report(&mut poll, "library", [51, 40, 10]);
     let cell = Cell::of(
         ColumnId::parse("votes").unwrap(),
         &GroupId::parse("park").unwrap(),
     );
-    poll.dispute("hall", cell, secret[1] + 9);
+    poll.dispute("hall", cell, secret_votes[1] + 9);
     step(&poll, "after corrections and a dispute");
     certify(&mut poll);
     step(&poll, "certified");
     poll.adopt(
         "depot",
-        poll.sheet(secret.iter().sum(), [secret[2], secret[0], secret[1]]),
+        poll.sheet(
+            secret_votes.iter().sum(),
+            [secret_votes[2], secret_votes[0], secret_votes[1]],
+        ),
     );
     step(&poll, "corrected");
-    poll.decide(Leaf::Hold, Scope::All);
-    poll.decide(Leaf::Hold, alder());
+    poll.set_gate(Leaf::Hold, Scope::All);
+    poll.set_gate(Leaf::Hold, alder());
     step(&poll, "withheld");
     documents
 }
@@ -81,10 +84,10 @@ fn check_previews(poll: &Poll) {
 }
 
 /// Every document and file that needs no key, without its hashes.
-fn public(poll: &Poll) -> impl Iterator<Item = String> {
+fn public_documents(poll: &Poll) -> impl Iterator<Item = String> {
     let view = poll.view();
     let mut colours = Colours::default();
-    colours.read(&view).unwrap();
+    colours.update(&view).unwrap();
     let size = view.tree_size().unwrap().get();
     let mut corrections = CorrectionLog::default();
     for leaf in (0..size).map(LeafIndex::new) {
@@ -94,7 +97,7 @@ fn public(poll: &Poll) -> impl Iterator<Item = String> {
     }
     let publication = poll.publication();
     let changes = view.changes(LeafIndex::new(0), usize::MAX).unwrap();
-    let changes = results::logged(&changes, &publication.roster);
+    let changes = results::feed_changes(&changes, &publication.roster);
     let feed = results::feed::page(
         &publication,
         &changes,
@@ -130,14 +133,14 @@ fn without_hashes(text: &str) -> String {
 
 #[test]
 fn public_documents_are_the_same_whatever_the_unpublished_figures() {
-    let first = night([300, 20, 7]);
+    let first = run_night([300, 20, 7]);
     assert!(
         first
             .iter()
             .any(|(_, text)| text.contains("Ann Ames leads"))
     );
     for secret in [[1, 2, 3], [4, 700, 0], [0, 90, 90]] {
-        for ((step, one), (_, other)) in first.iter().zip(night(secret)) {
+        for ((step, one), (_, other)) in first.iter().zip(run_night(secret)) {
             assert_eq!(*one, other, "{step}, with {secret:?}");
         }
     }

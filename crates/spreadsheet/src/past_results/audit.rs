@@ -12,8 +12,8 @@ mod findings;
 use std::collections::{BTreeMap, BTreeSet};
 
 use caucus::{
-    Basis, ElectionRules, Finding, FindingCode, Kind, Results, Roster, Scale, Severity, Standing,
-    Totals, TotalsError, UnitId,
+    Basis, ElectionRules, Finding, FindingCode, Results, Roster, Scale, Severity, Standing, Totals,
+    TotalsError, UnitId, UnitKind,
 };
 
 pub use counts::{ExactSdes, Fraction, ReproducedAwards};
@@ -66,7 +66,7 @@ const PRECINCT_ONLY_CODES: [FindingCode; 10] = [
     FindingCode::MoreGroupsThanDelegates,
     FindingCode::NoViableGroup,
     FindingCode::ThresholdRoundedDown,
-    FindingCode::Distribution,
+    FindingCode::WrongDistribution,
     FindingCode::GameOfChance,
 ];
 
@@ -112,7 +112,7 @@ impl Audit {
             },
             equivalents: snapshot.equivalents,
             reproduction: match snapshot.equivalents {
-                Equivalents::Present => checks.reproduction(&findings),
+                Equivalents::Present => checks.reproduced_awards(&findings),
                 Equivalents::Absent => ReproducedAwards::default(),
             },
             exact_sdes: checks.exact_sdes(&totals),
@@ -169,8 +169,8 @@ impl FindingSubject {
 
     fn for_unit(roster: &Roster, id: &UnitId) -> Self {
         match roster.unit(id).map(|unit| &unit.kind) {
-            Some(Kind::Satellite { .. }) => Self::Satellite(id.clone()),
-            Some(Kind::Precinct { .. }) | None => Self::Precinct(id.clone()),
+            Some(UnitKind::Satellite { .. }) => Self::Satellite(id.clone()),
+            Some(UnitKind::Precinct { .. }) | None => Self::Precinct(id.clone()),
         }
     }
 }

@@ -18,8 +18,8 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
 
 use caucus::{
-    Cell, County, CountyId, CountyWorth, ElectionRules, GroupId, Kind, Roster, SheetRules,
-    TOKEN_MAX, Unit, UnitId, Worksheet,
+    Cell, County, CountyId, CountyWorth, ElectionRules, GroupId, Roster, SheetRules, TOKEN_MAX,
+    Unit, UnitId, UnitKind, Worksheet,
 };
 
 use crate::past_results::paths::stem_of;
@@ -169,7 +169,7 @@ impl NameRegistry {
             if precincts.insert(unit.clone(), count).is_some() {
                 return Err(listed
                     .row
-                    .wrong("precinct", FieldError::Twice(unit.to_string())));
+                    .error("precinct", FieldError::DuplicateId(unit.to_string())));
             }
         }
         Ok(ParsedSnapshot {
@@ -234,7 +234,7 @@ impl NameRegistry {
         });
         let units = self.precincts.into_iter().map(|(id, (county, name))| {
             let size = registered.get(&id).copied();
-            let kind = Kind::Precinct {
+            let kind = UnitKind::Precinct {
                 county,
                 size,
                 sheet: None,
@@ -243,13 +243,13 @@ impl NameRegistry {
         });
         let roster = Roster::new(counties, units).map_err(election_error)?;
         let sheet = |(unit, count): (UnitId, PrecinctCount)| (unit, count.sheet(&rules));
-        let sheets = |snapshot: ParsedSnapshot| CountSnapshot {
+        let to_snapshot = |snapshot: ParsedSnapshot| CountSnapshot {
             name: snapshot.name,
             warnings: snapshot.warnings,
             sheets: snapshot.precincts.into_iter().map(sheet).collect(),
         };
         Ok(NightCount {
-            snapshots: snapshots.into_iter().map(sheets).collect(),
+            snapshots: snapshots.into_iter().map(to_snapshot).collect(),
             rules,
             roster,
             skipped_files,
@@ -302,5 +302,5 @@ fn build_rules(
 }
 
 fn election_error(what: String) -> TableError {
-    TableError::NotMade { what }
+    TableError::InvalidElection { what }
 }

@@ -7,7 +7,7 @@
 
 use std::collections::BTreeMap;
 
-use caucus::{DelegateWorth, Kind, People, Pool, PoolId, Roster, SheetRules};
+use caucus::{DelegateWorth, People, Pool, PoolId, Roster, SheetRules, UnitKind};
 
 use crate::past_results::published::PublishedUnit;
 use crate::past_results::snapshot::Snapshot;
@@ -34,7 +34,7 @@ pub(crate) fn sites_by_pool<'a>(
 ) -> BTreeMap<&'a PoolId, Vec<Option<&'a PublishedUnit>>> {
     let mut sites: BTreeMap<_, Vec<_>> = BTreeMap::new();
     for unit in roster.units() {
-        if let Kind::Satellite { pool } = &unit.kind {
+        if let UnitKind::Satellite { pool } = &unit.kind {
             let published = snapshot.units.get(&unit.id);
             sites.entry(pool).or_default().push(published);
         }
@@ -72,7 +72,7 @@ fn fits_site(rules: &SheetRules, pool: &Pool, attendance: u64, site: &PublishedU
     worth.is_some_and(|it| {
         site.cells
             .values()
-            .all(|cell| it.exactly(cell.sde).is_some())
+            .all(|cell| it.exact_delegates(cell.sde).is_some())
     })
 }
 

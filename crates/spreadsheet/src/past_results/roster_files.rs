@@ -5,8 +5,8 @@ use std::path::Path;
 
 use crate::{FieldError, Row, SkippedLines, Table, TableError, table_path};
 use caucus::{
-    County, CountyId, CountyWorth, DistrictId, Kind, MAX_DELEGATES, PoolId, Roster, SheetRules,
-    Unit, UnitId, parse_name,
+    County, CountyId, CountyWorth, DistrictId, MAX_DELEGATES, PoolId, Roster, SheetRules, Unit,
+    UnitId, UnitKind, parse_name,
 };
 
 use crate::past_results::batch_time::BatchTime;
@@ -69,15 +69,15 @@ impl RosterFiles {
                 first_published_at: row.parse(
                     "published_batch_utc",
                     BatchTime::parse,
-                    FieldError::NotAStamp,
+                    FieldError::NotATimestamp,
                 )?,
             };
             if labels.insert(feed_id.clone(), label).is_some() {
-                return Err(row.wrong("precinct_id", FieldError::Twice(feed_id)));
+                return Err(row.error("precinct_id", FieldError::DuplicateId(feed_id)));
             }
             let id = unit.id.clone();
             if units.insert(id.clone(), unit).is_some() {
-                return Err(row.wrong("code", FieldError::Twice(id.to_string())));
+                return Err(row.error("code", FieldError::DuplicateId(id.to_string())));
             }
         }
         let roster = Roster::new(counties.into_values(), units.into_values());
@@ -115,7 +115,7 @@ fn parse_counties(table: &Table) -> Result<BTreeMap<CountyId, County>, TableErro
         };
         let id = county.id.clone();
         if counties.insert(id.clone(), county).is_some() {
-            return Err(row.wrong("county_fips", FieldError::Twice(id.to_string())));
+            return Err(row.error("county_fips", FieldError::DuplicateId(id.to_string())));
         }
     }
     Ok(counties)
@@ -133,7 +133,7 @@ fn parse_unit(
             parse_satellite(row, rules, field, &format!("CD{}", row.text(field)))?
         }
         "satellite_out_of_state" => parse_satellite(row, rules, "kind", "OOS")?,
-        other => return Err(row.wrong("kind", FieldError::UnknownKind(other.to_owned()))),
+        other => return Err(row.error("kind", FieldError::UnknownKind(other.to_owned()))),
     };
     Ok(Unit {
         id: unit_id(row, &kind)?,
@@ -142,13 +142,16 @@ fn parse_unit(
     })
 }
 
-fn parse_precinct(row: Row<'_>, counties: &BTreeMap<CountyId, County>) -> Result<Kind, TableError> {
+fn parse_precinct(
+    row: Row<'_>,
+    counties: &BTreeMap<CountyId, County>,
+) -> Result<UnitKind, TableError> {
     let county = row.parse("county_fips", CountyId::parse, FieldError::NotAnId)?;
     if !counties.contains_key(&county) {
-        return Err(row.wrong("county_fips", FieldError::UnknownPlace(county.to_string())));
+        return Err(row.error("county_fips", FieldError::UnknownPlace(county.to_string())));
     }
     let size = Some(row.delegates("delegates", 1..=MAX_DELEGATES)?.get());
-    Ok(Kind::Precinct {
+    Ok(UnitKind::Precinct {
         county,
         size,
         sheet: None,
@@ -160,26 +163,26 @@ fn parse_satellite(
     rules: &SheetRules,
     field: &str,
     pool: &str,
-) -> Result<Kind, TableError> {
-    let unknown = || row.wrong(field, FieldError::UnknownPlace(pool.to_owned()));
+) -> Result<UnitKind, TableError> {
+    let unknown = || row.error(field, FieldError::UnknownPlace(pool.to_owned()));
     let pool = PoolId::parse(pool).map_err(|_| unknown())?;
     rules.pool(&pool).ok_or_else(unknown)?;
-    Ok(Kind::Satellite { pool })
+    Ok(UnitKind::Satellite { pool })
 }
 
 /// `<county>-<code>` for a precinct, `sat-<id>` for a satellite. Characters that an id cannot contain
 /// become `-`.
-fn unit_id(row: Row<'_>, kind: &Kind) -> Result<UnitId, TableError> {
+fn unit_id(row: Row<'_>, kind: &UnitKind) -> Result<UnitId, TableError> {
     let (field, text) = match kind {
-        Kind::Precinct { county, .. } => ("code", format!("{county}-{}", row.text("code"))),
-        Kind::Satellite { .. } => ("precinct_id", format!("sat-{}", row.text("precinct_id"))),
+        UnitKind::Precinct { county, .. } => ("code", format!("{county}-{}", row.text("code"))),
+        UnitKind::Satellite { .. } => ("precinct_id", format!("sat-{}", row.text("precinct_id"))),
     };
     let sanitise = |character: char| match character {
         'a'..='z' | 'A'..='Z' | '0'..='9' | '.' | '_' | '-' => character,
         _ => '-',
     };
     let text: String = text.chars().map(sanitise).collect();
-    UnitId::parse(&text).map_err(|_| row.wrong(field, FieldError::NotAnId(text)))
+    UnitId::parse(&text).map_err(|_| row.error(field, FieldError::NotAnId(text)))
 }
 
 /// A county's district. The field is empty in a contest without districts.

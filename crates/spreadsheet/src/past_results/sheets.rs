@@ -4,9 +4,8 @@
 use std::collections::BTreeMap;
 
 use caucus::{
-    Alignments, County, DelegateWorth, Delegates, Finding, Kind, People, Pool, PoolId,
-    PublishedSite, Reported, Roster, SheetRules, UnitId, Worksheet, published_precinct,
-    published_site,
+    Alignments, County, DelegateWorth, Delegates, Finding, People, Pool, PoolId, PublishedSite,
+    Reported, Roster, SheetRules, UnitId, UnitKind, Worksheet, explain_precinct, explain_site,
 };
 
 use crate::past_results::pools;
@@ -38,10 +37,10 @@ impl Sheets {
                     let sheet = worksheet(published, None, nearest_delegates(None, published));
                     Some((sheet, None))
                 }
-                Kind::Precinct { county, .. } => {
+                UnitKind::Precinct { county, .. } => {
                     Some(infer_precinct(roster.section(county)?, published))
                 }
-                Kind::Satellite { pool } => {
+                UnitKind::Satellite { pool } => {
                     let attendance = sheets.pools.get(pool).copied().unwrap_or_default();
                     Some(infer_site(rules, rules.pool(pool)?, attendance, published))
                 }
@@ -58,7 +57,7 @@ impl Sheets {
 }
 
 fn infer_precinct(county: &County, published: &PublishedUnit) -> (Worksheet, Option<Finding>) {
-    let (delegates, finding) = match published_precinct(county, &published.cells) {
+    let (delegates, finding) = match explain_precinct(county, &published.cells) {
         Ok(delegates) => (delegates, None),
         Err(finding) => {
             let (state, convention) = county.ratio();
@@ -75,12 +74,17 @@ fn infer_site(
     pool_attendance: People,
     published: &PublishedUnit,
 ) -> (Worksheet, Option<Finding>) {
-    let site = published_site(rules, pool, pool_attendance, &[], &published.cells);
+    let site = explain_site(rules, pool, pool_attendance, &[], &published.cells);
     let finding = site.finding();
     let (attendees, delegates) = match site {
-        PublishedSite::AsCounted { given } | PublishedSite::Stale { given, .. } => (None, given),
+        PublishedSite::AsCounted { delegates: given }
+        | PublishedSite::Stale {
+            delegates: given, ..
+        } => (None, given),
         PublishedSite::OtherAttendance {
-            given, attendees, ..
+            delegates: given,
+            attendees,
+            ..
         } => (Some(attendees), given),
         PublishedSite::NotMultiple => {
             let worth = pools::delegate_worth(rules, pool, pool_attendance.get(), published);
@@ -92,7 +96,7 @@ fn infer_site(
 
 /// The nearest whole numbers of delegates, if no whole number has the published equivalents.
 fn nearest_delegates(worth: Option<DelegateWorth>, published: &PublishedUnit) -> Reported {
-    let count = |sde| worth.and_then(|worth| worth.nearest(sde));
+    let count = |sde| worth.and_then(|worth| worth.nearest_delegates(sde));
     let cells = published.cells.iter();
     cells
         .map(|(group, cell)| (group.clone(), count(cell.sde).unwrap_or(Delegates::ZERO)))

@@ -54,7 +54,7 @@ impl Snapshot {
         rules: &SheetRules,
     ) -> Result<Self, TableError> {
         let table = Table::read(path, &REQUIRED_COLUMNS)?.with_decimals_in(SDE_COLUMN);
-        let equivalents = if table.lacks(SDE_COLUMN) {
+        let equivalents = if table.is_column_empty(SDE_COLUMN) {
             Equivalents::Absent
         } else {
             Equivalents::Present
@@ -74,11 +74,11 @@ impl Snapshot {
                 (published, row)
             });
             if published.attendees != attendees {
-                return Err(row.wrong("attendees", attendance_mismatch(attendees, published)));
+                return Err(row.error("attendees", attendance_mismatch(attendees, published)));
             }
             if published.cells.insert(group, cell).is_some() {
                 let text = row.text("candidate").to_owned();
-                return Err(row.wrong("candidate", FieldError::GroupTwice(text)));
+                return Err(row.error("candidate", FieldError::GroupTwice(text)));
             }
             let totals = [
                 ("first_alignment", published.first_total()),
@@ -86,7 +86,7 @@ impl Snapshot {
             ];
             for (field, total) in totals {
                 if total.get() > MAX_WRITTEN {
-                    return Err(row.wrong(field, FieldError::TooLarge(total.to_string())));
+                    return Err(row.error(field, FieldError::TooLarge(total.to_string())));
                 }
             }
             *last_row = row;
@@ -95,7 +95,7 @@ impl Snapshot {
             let has = |group: &&caucus::Group| published.cells.contains_key(&group.id);
             if let Some(missing) = rules.groups().iter().find(|group| !has(group)) {
                 let error = FieldError::GroupMissing(missing.id.clone());
-                return Err(last_row.wrong("candidate", error));
+                return Err(last_row.error("candidate", error));
             }
         }
         let units = units.into_iter().map(|(id, (figures, _))| (id, figures));
@@ -113,18 +113,18 @@ impl Snapshot {
 fn find_unit<'a>(row: Row<'_>, roster_files: &'a RosterFiles) -> Result<&'a UnitLabel, TableError> {
     let id = row.text("precinct_id");
     if id.is_empty() {
-        return Err(row.wrong("precinct_id", FieldError::NoUnit));
+        return Err(row.error("precinct_id", FieldError::NoUnit));
     }
     let label = roster_files.label(id);
     let label = row.parse("precinct_id", |_| label, FieldError::UnknownUnit)?;
     for (field, listed) in [("county", &label.county), ("code", &label.code)] {
         let here = row.text(field);
         if !matches_listed(here, listed) {
-            let error = FieldError::OtherUnit {
+            let error = FieldError::ListingDiffers {
                 here: here.to_owned(),
                 listed: listed.clone(),
             };
-            return Err(row.wrong(field, error));
+            return Err(row.error(field, error));
         }
     }
     Ok(label)
@@ -158,7 +158,7 @@ fn parse_figures(
         match attendees {
             Some(attendance) if count > attendance.get() => {
                 let attendees = attendance.get();
-                Err(row.wrong(field, FieldError::AboveAttendance { count, attendees }))
+                Err(row.error(field, FieldError::AboveAttendance { count, attendees }))
             }
             Some(_) | None => Ok(People::of_sum(count)),
         }
@@ -168,7 +168,7 @@ fn parse_figures(
         last: people("final_alignment")?,
         sde: match equivalents {
             Equivalents::Present => {
-                parse_sde(&row.decimal(SDE_COLUMN)).map_err(|error| row.wrong(SDE_COLUMN, error))?
+                parse_sde(&row.decimal(SDE_COLUMN)).map_err(|error| row.error(SDE_COLUMN, error))?
             }
             Equivalents::Absent => RoundedScore::default(),
         },
@@ -177,7 +177,7 @@ fn parse_figures(
 
 fn attendance_mismatch(here: Option<People>, before: &PublishedUnit) -> FieldError {
     let to_text = |people: Option<People>| people.map_or_else(String::new, |it| it.to_string());
-    FieldError::OtherAttendance {
+    FieldError::AttendanceDiffers {
         here: to_text(here),
         before: to_text(before.attendees),
     }

@@ -11,7 +11,7 @@ pub(super) const MAX_HEADER_ROWS: usize = 30;
 
 /// How much a cell looks like the name of a column.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum Likeness {
+pub enum HeaderMatch {
     /// It contains such a name among other words, as values also do.
     Partial,
     /// It is such a name.
@@ -19,7 +19,7 @@ pub enum Likeness {
 }
 
 /// Judges a cell; `None` if it does not look like the name of a column.
-pub(super) type HeaderMatcher<'a> = &'a dyn Fn(&str) -> Option<Likeness>;
+pub(super) type HeaderMatcher<'a> = &'a dyn Fn(&str) -> Option<HeaderMatch>;
 
 /// The row with the names of the columns.
 #[derive(Clone, Copy)]
@@ -53,10 +53,10 @@ impl Header {
             let mut other_rows = other_rows.iter();
             other_rows.any(|other| other.cells.get(column).is_some_and(|it| it == cell))
         };
-        let is_exact = |(_, cell): &(usize, &str)| matcher(cell) == Some(Likeness::Exact);
+        let is_exact = |(_, cell): &(usize, &str)| matcher(cell) == Some(HeaderMatch::Exact);
         let exact_names = || record.values().filter(is_exact);
         let name_count = record.values().count();
-        let is_data = |value: (usize, &str)| is_number(value.1) || is_repeated(&value);
+        let is_data = |value: (usize, &str)| is_non_year_number(value.1) || is_repeated(&value);
         let has_data = record.values().any(is_data);
         let is_header = match exact_names().filter(|value| !is_repeated(value)).count() {
             0 => {
@@ -86,7 +86,7 @@ fn looks_like_header(record: &Record, next: &Record, matcher: HeaderMatcher<'_>)
 }
 
 /// A year may be the name of a column.
-fn is_number(cell: &str) -> bool {
+fn is_non_year_number(cell: &str) -> bool {
     cell.parse::<u64>()
         .is_ok_and(|number| !(1990..2100).contains(&number))
 }

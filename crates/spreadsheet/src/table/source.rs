@@ -93,7 +93,7 @@ impl TableOrigin {
     }
 
     /// Whether a cell holds further rows of a table with this many columns, because a quotation mark is missing.
-    pub(super) fn has_rows_in(&self, cell: &str, columns: usize) -> bool {
+    pub(super) fn cell_contains_rows(&self, cell: &str, columns: usize) -> bool {
         let separator = self.separator.map(char::from);
         separator.is_some_and(|separator| cell.split(separator).count() >= columns)
     }

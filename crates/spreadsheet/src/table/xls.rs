@@ -69,8 +69,8 @@ pub(super) fn scan(bytes: &[u8]) -> Result<Vec<SheetMetadata>, WorkbookError> {
 
 fn workbook_stream(bytes: &[u8]) -> std::io::Result<Vec<u8>> {
     let mut file = cfb::CompoundFile::open(Cursor::new(bytes))?;
-    let is_current = file.is_stream("Workbook");
-    let source = file.open_stream(if is_current { "Workbook" } else { "Book" })?;
+    let is_excel_97 = file.is_stream("Workbook");
+    let source = file.open_stream(if is_excel_97 { "Workbook" } else { "Book" })?;
     let mut stream = Vec::new();
     source.take(read_limit()).read_to_end(&mut stream)?;
     Ok(stream)

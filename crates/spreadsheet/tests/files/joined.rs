@@ -5,7 +5,7 @@ use spreadsheet::WorkbookError;
 use super::made::{sheet, xlsx};
 use super::workbooks::{read, refusal, rows};
 
-const KNOWN: [&str; 4] = ["County", "Precinct", "Precincts", "Voters"];
+const COLUMN_NAMES: [&str; 4] = ["County", "Precinct", "Precincts", "Voters"];
 
 #[test]
 fn read_any_joins_all_sheets_with_the_same_column_names() {
@@ -14,7 +14,7 @@ fn read_any_joins_all_sheets_with_the_same_column_names() {
         ("Alder", sheet("Precinct,Voters\nMill,10\nHall,20")),
         ("Birch", sheet("Birch County\nVoters,Precinct\n40,Mill")),
     ]);
-    let table = read(&book, Some("All"), &KNOWN).unwrap();
+    let table = read(&book, Some("All"), &COLUMN_NAMES).unwrap();
     assert_eq!(table.header(), ["Precinct", "Voters", "Sheet"]);
     assert_eq!(
         rows(&table),
@@ -45,7 +45,7 @@ fn read_any_prefers_a_sheet_that_is_called_all() {
         ("Alder", sheet("Precinct\nMill")),
         ("ALL", sheet("Precinct\nHall")),
     ]);
-    let table = read(&book, Some("all"), &KNOWN).unwrap();
+    let table = read(&book, Some("all"), &COLUMN_NAMES).unwrap();
     assert_eq!(rows(&table), ["2: Hall"]);
 }
 

@@ -1,6 +1,6 @@
 //! Small files that would take gigabytes are refused with the limit that they are above.
 
-use spreadsheet::{Likeness, Limit, Table, TableError, WorkbookError};
+use spreadsheet::{HeaderMatch, Limit, Table, TableError, WorkbookError};
 
 use super::made::{archive, ods, record, sheet, text_record, xls, xlsx};
 use super::workbooks::{read, refusal};
@@ -11,7 +11,7 @@ const CELLS: Limit = Limit::Cells(5_000_000);
 const BYTES: Limit = Limit::Mebibytes(128);
 
 #[track_caller]
-fn check(book: &[u8], limit: Limit) {
+fn assert_too_large(book: &[u8], limit: Limit) {
     assert_eq!(refusal(book, None), WorkbookError::TooLarge(limit));
 }
 
@@ -34,11 +34,11 @@ fn read_any_refuses_a_text_with_too_many_rows_or_columns() {
 #[test]
 fn read_any_refuses_an_xls_file_with_far_cells_or_copied_strings() {
     let far = [text_record(0, 0, "Precinct"), text_record(65_535, 255, "x")];
-    check(&xls(&[], &far.concat()), CELLS);
+    assert_too_large(&xls(&[], &far.concat()), CELLS);
     let text = format!("\0{}", "x".repeat(8_000));
     let strings = record(0x00FC, &[1, 0, 1, 0, 8_000], text.as_bytes());
     let copies = (0..20_000).flat_map(|row| record(0x00FD, &[row, 0, 0, 0, 0], &[]));
-    check(&xls(&strings, &copies.collect::<Vec<u8>>()), BYTES);
+    assert_too_large(&xls(&strings, &copies.collect::<Vec<u8>>()), BYTES);
 }
 
 #[test]
@@ -50,26 +50,26 @@ fn read_any_refuses_an_ods_file_with_too_many_repeats() {
              </table:table-cell></table:table-row>"
         ))
     };
-    check(&repeated(60_000, 100, "x"), CELLS);
-    check(&repeated(2_000_000, 1, "x"), ROWS);
-    check(&repeated(1, 20_000, "x"), COLUMNS);
-    check(&repeated(1000, 100, &"x".repeat(2000)), BYTES);
-    check(&repeated(1000, 100, "<text:s text:c='2000'/>"), BYTES);
+    assert_too_large(&repeated(60_000, 100, "x"), CELLS);
+    assert_too_large(&repeated(2_000_000, 1, "x"), ROWS);
+    assert_too_large(&repeated(1, 20_000, "x"), COLUMNS);
+    assert_too_large(&repeated(1000, 100, &"x".repeat(2000)), BYTES);
+    assert_too_large(&repeated(1000, 100, "<text:s text:c='2000'/>"), BYTES);
 }
 
 #[test]
 fn read_any_refuses_an_xlsx_file_that_unpacks_to_too_much() {
     let spaces = " ".repeat(129 << 20);
-    check(
+    assert_too_large(
         &archive(&[("xl/sharedStrings.xml", spaces.as_str())]),
         BYTES,
     );
     let far = |row: u32| format!("<row><c r='XFD{row}'><v>1</v></c></row>");
     let rows: String = (1..400).map(far).collect();
     let wide = format!("<sheetData>{rows}</sheetData>");
-    check(&xlsx(&[("List", wide)]), CELLS);
+    assert_too_large(&xlsx(&[("List", wide)]), CELLS);
     let sheets = vec![("List", String::new()); 2_001];
-    check(&xlsx(&sheets), Limit::Sheets(2_000));
+    assert_too_large(&xlsx(&sheets), Limit::Sheets(2_000));
 }
 
 #[test]
@@ -84,17 +84,17 @@ fn read_any_ignores_the_range_that_a_sheet_declares() {
 
 #[test]
 fn read_any_judges_no_more_cells_in_a_longer_table() {
-    let judged = |rows: usize| {
+    let matcher_calls = |rows: usize| {
         let file = tempfile::NamedTempFile::new().unwrap();
         let text = format!("County,Precinct\n{}", "Alder,Mill\n".repeat(rows));
         std::fs::write(&file, text).unwrap();
-        let judged = std::cell::Cell::new(0);
-        let judge = |cell: &str| {
-            judged.set(judged.get() + 1);
-            (cell == "Precinct").then_some(Likeness::Exact)
+        let matcher_calls = std::cell::Cell::new(0);
+        let matcher = |cell: &str| {
+            matcher_calls.set(matcher_calls.get() + 1);
+            (cell == "Precinct").then_some(HeaderMatch::Exact)
         };
-        Table::read_any(file.path(), None, judge).unwrap();
-        judged.get()
+        Table::read_any(file.path(), None, matcher).unwrap();
+        matcher_calls.get()
     };
-    assert_eq!(judged(100), judged(1_000));
+    assert_eq!(matcher_calls(100), matcher_calls(1_000));
 }

@@ -6,6 +6,8 @@
 
 mod joined;
 mod limits;
+// Builds the smallest workbooks for these tests.
 mod made;
+// Warnings about hidden cells, formulas and number formats.
 mod marks;
 mod workbooks;

@@ -22,14 +22,14 @@ fn warnings(book: &[u8]) -> Vec<String> {
 }
 
 /// An .xlsx file with the XML of its columns, their names, and the XML of its rows.
-fn list(columns: &str, names: &str, rows: &str) -> Vec<u8> {
+fn xlsx_list(columns: &str, names: &str, rows: &str) -> Vec<u8> {
     let sheet = sheet(names).replace("</row>", &format!("</row>{rows}"));
     xlsx(&[("List", format!("<cols>{columns}</cols>{sheet}"))])
 }
 
 #[test]
 fn warnings_name_the_marks_of_an_xlsx_file() {
-    let book = list(
+    let book = xlsx_list(
         "<col min='2' max='9' hidden='1'/>",
         "Precinct,Voters",
         "<row hidden='1'><c s='2'><v>1.1</v></c><c><f>C2*2</f><v>0</v></c></row><row hidden='1'/>",
@@ -38,7 +38,7 @@ fn warnings_name_the_marks_of_an_xlsx_file() {
     let rows = "<row><c s='1'><v>108</v></c><c><f>C2</f><v/></c></row><row><c s='1'><v>109</v></c></row>\
                 <row><c s='3'><v>0.125</v></c></row>";
     assert_eq!(
-        warnings(&list("", "Precinct,Voters", rows)),
+        warnings(&xlsx_list("", "Precinct,Voters", rows)),
         [
             EXPECTED[2],
             "cell A2 and 1 more: `0108` is read as `108`, without its format",
@@ -82,6 +82,6 @@ fn warnings_spare_true_zeros_times_and_prices() {
         text_cell("Mill"),
         text_cell("Hall")
     );
-    let book = list("", "Precinct,Voters,Ends,Rent", &rows);
+    let book = xlsx_list("", "Precinct,Voters,Ends,Rent", &rows);
     assert_eq!(warnings(&book), [""; 0]);
 }

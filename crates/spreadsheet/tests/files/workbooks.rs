@@ -1,7 +1,7 @@
 //! One workbook in three formats. Its sheets are `Notes`, `Precincts`, `Damaged` and `Candidates`; the .xlsx file also
 //! has a hidden copy of `Precincts`.
 
-use spreadsheet::{Likeness, Table, TableError, WorkbookError};
+use spreadsheet::{HeaderMatch, Table, TableError, WorkbookError};
 
 const BOOKS: [&[u8]; 3] = [
     include_bytes!("workbooks/party.xlsx"),
@@ -13,7 +13,7 @@ pub(super) fn read(bytes: &[u8], sheet: Option<&str>, known: &[&str]) -> Result<
     let file = tempfile::NamedTempFile::new().unwrap();
     std::fs::write(&file, bytes).unwrap();
     Table::read_any(file.path(), sheet, |cell| {
-        known.contains(&cell).then_some(Likeness::Exact)
+        known.contains(&cell).then_some(HeaderMatch::Exact)
     })
 }
 
@@ -25,7 +25,7 @@ pub(super) fn refusal(bytes: &[u8], sheet: Option<&str>) -> WorkbookError {
 
 pub(super) fn rows(table: &Table) -> Vec<String> {
     let rows = table.rows().map(|row| {
-        let cells = (0..table.header().len()).map(|place| row.on_one_line(row.cell(place)));
+        let cells = (0..table.header().len()).map(|column| row.on_one_line(row.cell(column)));
         format!("{}: {}", row.line(), cells.collect::<Vec<_>>().join(","))
     });
     rows.collect()
@@ -91,11 +91,11 @@ fn read_any_refuses_equal_sheets_a_missing_one_and_half_a_file() {
 fn read_any_judges_no_empty_cell_of_a_wide_row() {
     let file = tempfile::NamedTempFile::new().unwrap();
     std::fs::write(&file, format!("a{0}b\nc{0}d\n", ",".repeat(16_000))).unwrap();
-    let judged = std::cell::Cell::new(0);
-    let judge = |_: &str| {
-        judged.set(judged.get() + 1);
+    let matcher_calls = std::cell::Cell::new(0);
+    let matcher = |_: &str| {
+        matcher_calls.set(matcher_calls.get() + 1);
         None
     };
-    Table::read_any(file.path(), None, judge).unwrap();
-    assert!(judged.get() < 100, "{judged:?}");
+    Table::read_any(file.path(), None, matcher).unwrap();
+    assert!(matcher_calls.get() < 100, "{matcher_calls:?}");
 }

@@ -6,10 +6,10 @@ use caucus::FindingCode;
 use spreadsheet::past_results::{Audit, Equivalents, RosterFiles, Series};
 use tempfile::TempDir;
 
-use super::{SECOND, folder, rules};
+use super::{SNAPSHOT_2, edited_folder, rules};
 
 /// Removes the last column.
-fn counts(text: &str) -> String {
+fn without_sdes(text: &str) -> String {
     let shorter = |line: &str| line.rsplit_once(',').unwrap().0.to_owned() + "\n";
     text.lines().map(shorter).collect()
 }
@@ -17,7 +17,7 @@ fn counts(text: &str) -> String {
 /// A series in which the second release is followed by one with only counts, and then by a complete
 /// one.
 fn series(third: &str, fourth: &str) -> (TempDir, RosterFiles, Series) {
-    let dir = folder("counties.csv", "Adair", "Adair");
+    let dir = edited_folder("counties.csv", "Adair", "Adair");
     let snapshots = dir.path().join("snapshots");
     fs::write(snapshots.join("03_counts.csv"), third).unwrap();
     fs::write(snapshots.join("04_whole.csv"), fourth).unwrap();
@@ -28,15 +28,18 @@ fn series(third: &str, fourth: &str) -> (TempDir, RosterFiles, Series) {
 
 #[test]
 fn counts_alone_are_audited_for_what_they_are() {
-    let empty = SECOND.lines().map(|line| match line.rsplit_once(',') {
+    let empty = SNAPSHOT_2.lines().map(|line| match line.rsplit_once(',') {
         Some((counts, "sde")) => format!("{counts},sde\n"),
         Some((counts, _)) => format!("{counts},\n"),
         None => String::new(),
     });
     // The final alignment has two people fewer, and a viable group has lost them.
-    let lost = |text: &str| text.replace("Sanders,30,30", "Sanders,30,28");
-    for third in [lost(&counts(SECOND)), lost(&empty.collect::<String>())] {
-        let (_dir, roster_files, mut series) = series(&third, SECOND);
+    let lose_two_people = |text: &str| text.replace("Sanders,30,30", "Sanders,30,28");
+    for third in [
+        lose_two_people(&without_sdes(SNAPSHOT_2)),
+        lose_two_people(&empty.collect::<String>()),
+    ] {
+        let (_dir, roster_files, mut series) = series(&third, SNAPSHOT_2);
         series.steps.pop();
         let audit = Audit::of(&rules(), &roster_files.roster, &series)
             .unwrap()
@@ -45,7 +48,7 @@ fn counts_alone_are_audited_for_what_they_are() {
         let found = audit
             .findings
             .iter()
-            .filter(|(_, tripped)| !tripped.is_empty());
+            .filter(|(_, entries)| !entries.is_empty());
         let found: Vec<FindingCode> = found.map(|(code, _)| *code).collect();
         let expected = [
             FindingCode::TotalsDiffer,
@@ -60,7 +63,7 @@ fn counts_alone_are_audited_for_what_they_are() {
             ),
             (0, 0)
         );
-        assert!(audit.unanswerable.contains_key(&FindingCode::Allocation));
+        assert!(audit.unanswerable.contains_key(&FindingCode::InvalidAward));
         let rows = audit.results.statewide.iter();
         let people: u64 = rows.filter_map(|row| row.numbers.first()).sum();
         assert_eq!(people, 148);
@@ -70,15 +73,18 @@ fn counts_alone_are_audited_for_what_they_are() {
 /// A release without equivalents does not withdraw them, and they are not new in the next release.
 #[test]
 fn missing_equivalents_are_no_change() {
-    let (_dir, _, same) = series(&counts(SECOND), SECOND);
+    let (_dir, _, same) = series(&without_sdes(SNAPSHOT_2), SNAPSHOT_2);
     assert_eq!(same.changed().count(), 0);
-    let (_dir, _, other) = series(&counts(SECOND), &SECOND.replace("0.3922", "0.3138"));
+    let (_dir, _, other) = series(
+        &without_sdes(SNAPSHOT_2),
+        &SNAPSHOT_2.replace("0.3922", "0.3138"),
+    );
     let changed: Vec<String> = other
         .changed()
-        .map(|(unit, finding)| format!("{unit}: {}", finding.figures))
+        .map(|(unit, finding)| format!("{unit}: {}", finding.detail))
         .collect();
     assert_eq!(changed, ["19001-2SE: sanders sde: 0.3922, now 0.3138"]);
-    let (whole, left_out) = other.only_with_equivalents();
+    let (with_sdes, left_out) = other.only_with_equivalents();
     assert_eq!(left_out, ["03_counts"]);
-    assert_eq!((whole.steps.len(), whole.changed().count()), (3, 1));
+    assert_eq!((with_sdes.steps.len(), with_sdes.changed().count()), (3, 1));
 }

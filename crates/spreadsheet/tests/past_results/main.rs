@@ -47,7 +47,7 @@ precinct_id,county,county_fips,congressional_district,kind,code,name,delegates,p
 13,CD1 Satellite,,1,satellite_in_state,Mill,Mill,,2020-02-04T18:52:35
 ";
 
-const FIRST: &str = "\
+const SNAPSHOT_1: &str = "\
 precinct_id,county,code,candidate,first_alignment,final_alignment,sde
 7,Adair,1 NW,Biden,20,22,0.1569
 7,Adair,1 NW,Sanders,20,18,0.1569
@@ -55,7 +55,7 @@ precinct_id,county,code,candidate,first_alignment,final_alignment,sde
 
 /// The three sites have 20, 24 and 36 people, so the pool's worth of 6 is divided by 80. Only 34 of
 /// the mill's 36 people aligned.
-const SECOND: &str = "\
+const SNAPSHOT_2: &str = "\
 precinct_id,county,code,candidate,first_alignment,final_alignment,sde
 7,Adair,1 NW,Biden,20,22,0.1569
 7,Adair,1 NW,Sanders,20,18,0.1569
@@ -78,14 +78,14 @@ fn unit(text: &str) -> UnitId {
 }
 
 /// Creates the folder of the release, with one replacement in `file`.
-fn folder(file: &str, from: &str, to: &str) -> TempDir {
+fn edited_folder(file: &str, from: &str, to: &str) -> TempDir {
     let dir = tempfile::tempdir().unwrap();
     fs::create_dir(dir.path().join("snapshots")).unwrap();
     for (name, text) in [
         ("counties.csv", COUNTIES),
         ("precincts.csv", PRECINCTS),
-        ("snapshots/01_first.csv", FIRST),
-        ("snapshots/02_second.csv", SECOND),
+        ("snapshots/01_first.csv", SNAPSHOT_1),
+        ("snapshots/02_second.csv", SNAPSHOT_2),
     ] {
         let text = if name == file {
             assert!(text.contains(from), "{from:?} is not in {name}");
@@ -107,18 +107,18 @@ fn read(dir: &Path) -> Result<(RosterFiles, Series), TableError> {
 
 /// The error for a changed file, without the file's name, and what is wrong. Every error text ends
 /// with advice.
-fn refused(file: &str, from: &str, to: &str) -> (String, FieldError) {
-    let dir = folder(file, from, to);
+fn error_after_edit(file: &str, from: &str, to: &str) -> (String, FieldError) {
+    let dir = edited_folder(file, from, to);
     let error = read(dir.path()).unwrap_err();
     let text = error.to_string();
-    let wrong = wrong(error);
+    let wrong = field_error_of(error);
     assert!(text.ends_with(wrong.advice()), "{text}");
     let name = format!("`{}`, ", dir.path().join(file).display());
     let after = text.strip_prefix(&name);
     (after.unwrap_or(&text).to_owned(), wrong)
 }
 
-fn wrong(error: TableError) -> FieldError {
+fn field_error_of(error: TableError) -> FieldError {
     let field = match error {
         TableError::Field { wrong, .. } => Some(wrong),
         TableError::Unreadable { .. }
@@ -127,14 +127,14 @@ fn wrong(error: TableError) -> FieldError {
         | TableError::TooLarge { .. }
         | TableError::Workbook { .. }
         | TableError::Offices { .. }
-        | TableError::NotMade { .. } => None,
+        | TableError::InvalidElection { .. } => None,
     };
     field.unwrap()
 }
 
 #[test]
 fn all_snapshots_are_read_in_order_with_what_each_adds() {
-    let dir = folder("counties.csv", "Adair", "Adair");
+    let dir = edited_folder("counties.csv", "Adair", "Adair");
     let (roster_files, series) = read(dir.path()).unwrap();
     assert_eq!(roster_files.roster.unit_count(), 5);
     let added: Vec<(&str, usize)> = series
@@ -152,7 +152,7 @@ fn all_snapshots_are_read_in_order_with_what_each_adds() {
 
 #[test]
 fn a_cell_that_changes_between_two_releases_is_named_with_both_figures() {
-    let dir = folder("snapshots/02_second.csv", "Biden,20,22", "Biden,20,23");
+    let dir = edited_folder("snapshots/02_second.csv", "Biden,20,22", "Biden,20,23");
     let (_, series) = read(dir.path()).unwrap();
     let changed: Vec<String> = series
         .changed()
@@ -166,7 +166,7 @@ fn a_cell_that_changes_between_two_releases_is_named_with_both_figures() {
 
 #[test]
 fn a_unit_that_vanishes_is_gone() {
-    let dir = folder("counties.csv", "Adair", "Adair");
+    let dir = edited_folder("counties.csv", "Adair", "Adair");
     let snapshots = dir.path().join("snapshots");
     fs::rename(
         snapshots.join("01_first.csv"),
@@ -181,7 +181,7 @@ fn a_unit_that_vanishes_is_gone() {
 /// differs from its alignment.
 #[test]
 fn head_counts_and_delegates_are_inferred_from_what_they_were_worth() {
-    let dir = folder("counties.csv", "Adair", "Adair");
+    let dir = edited_folder("counties.csv", "Adair", "Adair");
     let (roster_files, series) = read(dir.path()).unwrap();
     let snapshot = &series.steps.last().unwrap().snapshot;
     let sheets = Sheets::infer(&rules(), &roster_files.roster, snapshot);
@@ -193,7 +193,7 @@ fn head_counts_and_delegates_are_inferred_from_what_they_were_worth() {
         .map(|(unit, finding)| (unit.as_str(), finding.code.as_str()))
         .collect();
     assert_eq!(findings, [("sat-13", "E_sat_attendance_vs_sde")]);
-    for (id, attendees, given) in [
+    for (id, attendees, delegates) in [
         ("19001-1-NW", 40, [2, 2]),
         ("19001-2SE", 30, [0, 5]),
         ("sat-11", 20, [2, 2]),
@@ -201,11 +201,11 @@ fn head_counts_and_delegates_are_inferred_from_what_they_were_worth() {
         ("sat-13", 36, [5, 0]),
     ] {
         let sheet = sheets.units.get(&unit(id)).unwrap();
-        let read = Alignments::of(&rules(), sheet);
-        let reported: Vec<u64> = read.reported.iter().map(|(_, n)| n.get()).collect();
+        let alignments = Alignments::of(&rules(), sheet);
+        let reported: Vec<u64> = alignments.reported.iter().map(|(_, n)| n.get()).collect();
         assert_eq!(
-            (read.attendees.get(), reported.as_slice()),
-            (attendees, &given[..]),
+            (alignments.attendees.get(), reported.as_slice()),
+            (attendees, &delegates[..]),
             "{id}"
         );
     }
@@ -213,7 +213,7 @@ fn head_counts_and_delegates_are_inferred_from_what_they_were_worth() {
 
 #[test]
 fn equivalents_of_no_whole_delegates_are_kept_beside_the_nearest() {
-    let dir = folder("snapshots/01_first.csv", "22,0.1569", "22,0.1769");
+    let dir = edited_folder("snapshots/01_first.csv", "22,0.1569", "22,0.1769");
     let (roster_files, series) = read(dir.path()).unwrap();
     let snapshot = &series.steps.first().unwrap().snapshot;
     let sheets = Sheets::infer(&rules(), &roster_files.roster, snapshot);
@@ -281,7 +281,7 @@ fn wrong_input_is_refused_with_file_line_and_field() {
             let from = part();
             let to = part();
             let expected = part();
-            let output = refused(file, &from, &to).0;
+            let output = error_after_edit(file, &from, &to).0;
             assert!(output.starts_with(&expected), "{case}\n{output}");
         }
     }
@@ -290,13 +290,14 @@ fn wrong_input_is_refused_with_file_line_and_field() {
 /// If a file states the attendance, no group can be larger. No release of 2020 stated it.
 #[test]
 fn a_count_above_attendance_is_refused() {
-    let with = |room: &str| {
+    let with_attendance = |attendance: &str| {
         format!(
             "precinct_id,county,code,candidate,first_alignment,final_alignment,sde,attendees\n\
-             7,Adair,1 NW,Biden,20,22,0.1569,{room}\n7,Adair,1 NW,Sanders,20,18,0.1569,40\n"
+             7,Adair,1 NW,Biden,20,22,0.1569,{attendance}\n7,Adair,1 NW,Sanders,20,18,0.1569,40\n"
         )
     };
-    let (output, wrong) = refused("snapshots/01_first.csv", FIRST, &with("21"));
+    let (output, wrong) =
+        error_after_edit("snapshots/01_first.csv", SNAPSHOT_1, &with_attendance("21"));
     let above = FieldError::AboveAttendance {
         count: 22,
         attendees: 21,
@@ -306,9 +307,10 @@ fn a_count_above_attendance_is_refused() {
         output.starts_with("line 2, field `final_alignment`"),
         "{output}"
     );
-    let (output, _) = refused("snapshots/01_first.csv", FIRST, &with("41"));
+    let (output, _) =
+        error_after_edit("snapshots/01_first.csv", SNAPSHOT_1, &with_attendance("41"));
     assert!(output.starts_with("line 3, field `attendees`"), "{output}");
-    let dir = folder("snapshots/01_first.csv", FIRST, &with("40"));
+    let dir = edited_folder("snapshots/01_first.csv", SNAPSHOT_1, &with_attendance("40"));
     let (_, series) = read(dir.path()).unwrap();
     let first = &series.steps.first().unwrap().snapshot;
     let published = first.units.values().next().unwrap();
@@ -317,15 +319,15 @@ fn a_count_above_attendance_is_refused() {
 
 #[test]
 fn read_names_the_line_and_the_text_before_an_invalid_letter() {
-    let dir = folder("counties.csv", "Adair", "Adair");
+    let dir = edited_folder("counties.csv", "Adair", "Adair");
     let file = dir.path().join("snapshots/01_first.csv");
-    let mut bytes = FIRST.as_bytes().to_vec();
+    let mut bytes = SNAPSHOT_1.as_bytes().to_vec();
     bytes.extend(b"8,Adair,2SE,Bid\xffn,0,0,0\n");
     fs::write(&file, bytes).unwrap();
     let error = read(dir.path()).unwrap_err();
     let cause = std::error::Error::source(&error).unwrap().to_string();
-    let place = "line 4: the letter after `8,Adair,2SE,Bid` is not UTF-8";
-    assert!(cause.starts_with(place), "{cause}");
+    let expected = "line 4: the letter after `8,Adair,2SE,Bid` is not UTF-8";
+    assert!(cause.starts_with(expected), "{cause}");
 }
 
 #[test]
@@ -336,8 +338,8 @@ fn read_names_a_missing_file() {
     let error = snapshot_files(dir.path()).unwrap_err().to_string();
     assert!(error.contains("contains no snapshots"), "{error}");
     let rules = rules();
-    let whole = folder("counties.csv", "Adair", "Adair");
-    let roster_files = RosterFiles::read(whole.path(), &rules).unwrap();
+    let complete_dir = edited_folder("counties.csv", "Adair", "Adair");
+    let roster_files = RosterFiles::read(complete_dir.path(), &rules).unwrap();
     let gone = Snapshot::read(&dir.path().join("06.csv"), &roster_files, &rules);
     assert!(gone.unwrap_err().to_string().contains("06.csv"));
 }

@@ -7,13 +7,13 @@ use std::fs;
 use caucus::UnitId;
 use spreadsheet::past_results::{PublishedUnit, RosterFiles, Snapshot};
 
-use super::{SECOND, folder, rules};
+use super::{SNAPSHOT_2, edited_folder, rules};
 
 type Units = BTreeMap<UnitId, PublishedUnit>;
 
 /// Reads a snapshot that was saved in this form. Returns its units and the skipped lines.
-fn saved(name: &str, bytes: &[u8]) -> (Units, Option<String>) {
-    let dir = folder("counties.csv", "Adair", "Adair");
+fn save_and_read(name: &str, bytes: &[u8]) -> (Units, Option<String>) {
+    let dir = edited_folder("counties.csv", "Adair", "Adair");
     let file = dir.path().join("snapshots").join(name);
     fs::write(&file, bytes).unwrap();
     let roster_files = RosterFiles::read(dir.path(), &rules()).unwrap();
@@ -38,50 +38,52 @@ fn each_line(text: &str, change: impl Fn(&str) -> String) -> String {
 
 #[test]
 fn every_program_s_table_has_the_same_cells() {
-    let (expected, skipped) = saved("02_second.csv", SECOND.as_bytes());
+    let (expected, skipped) = save_and_read("02_second.csv", SNAPSHOT_2.as_bytes());
     assert_eq!((expected.len(), skipped), (5, None));
-    let (header, rows) = SECOND.split_once('\n').unwrap();
-    let tabs = SECOND.replace(',', "\t");
+    let (header, rows) = SNAPSHOT_2.split_once('\n').unwrap();
+    let tabs = SNAPSHOT_2.replace(',', "\t");
     for text in [
-        SECOND.replace('\n', "\r\n"),
-        SECOND.replace('\n', "\r"),
-        format!("\u{feff}{SECOND}"),
+        SNAPSHOT_2.replace('\n', "\r\n"),
+        SNAPSHOT_2.replace('\n', "\r"),
+        format!("\u{feff}{SNAPSHOT_2}"),
         format!("{}\n{rows}", header.to_uppercase()),
         format!("{}\n{rows}", header.replace('_', " ")),
         format!("{}\n{rows}", header.replace(',', " ,")),
-        SECOND.replace(',', " , "),
-        SECOND.replace(',', ";"),
-        SECOND.replace(',', ";").replace('.', ","),
+        SNAPSHOT_2.replace(',', " , "),
+        SNAPSHOT_2.replace(',', ";"),
+        SNAPSHOT_2.replace(',', ";").replace('.', ","),
         tabs.clone(),
-        each_line(SECOND, |line| format!("\"{}\"", line.replace(',', "\",\""))),
-        each_line(SECOND, |line| format!("{line},,")),
-        each_line(SECOND, |line| format!("{line}\n   ")),
-        format!("\n\n{SECOND},,,,,,\n,,,,,,\n"),
-        format!("sep=,\n{SECOND}"),
-        SECOND
+        each_line(SNAPSHOT_2, |line| {
+            format!("\"{}\"", line.replace(',', "\",\""))
+        }),
+        each_line(SNAPSHOT_2, |line| format!("{line},,")),
+        each_line(SNAPSHOT_2, |line| format!("{line}\n   ")),
+        format!("\n\n{SNAPSHOT_2},,,,,,\n,,,,,,\n"),
+        format!("sep=,\n{SNAPSHOT_2}"),
+        SNAPSHOT_2
             .replace(",20,22,", ",20.0,22.00,")
             .replace("\n7,", "\n7.0,"),
-        SECOND.replace("\n8,", "\n=\"8\","),
+        SNAPSHOT_2.replace("\n8,", "\n=\"8\","),
     ] {
         assert_eq!(
-            saved("02_second.CSV", text.as_bytes()),
+            save_and_read("02_second.CSV", text.as_bytes()),
             (expected.clone(), None)
         );
     }
     let unicode_text = utf16(&tabs.replace('\n', "\r\n"));
-    assert_eq!(saved("02.csv", &unicode_text), (expected, None));
+    assert_eq!(save_and_read("02.csv", &unicode_text), (expected, None));
 }
 
 #[test]
 fn a_title_above_the_header_is_skipped_and_said() {
-    let (expected, _) = saved("02_second.csv", SECOND.as_bytes());
+    let (expected, _) = save_and_read("02_second.csv", SNAPSHOT_2.as_bytes());
     for (title, lines) in [
         ("Results,,,,,,\n,,,,,,\n", "1-1"),
         ("Caucus results\nas of 4 February, 17:00\n\n", "1-2"),
         ("Unit,,,,Figures,,\n", "1-1"),
     ] {
-        let text = format!("{title}{SECOND}");
-        let read = saved("02_second.csv", text.as_bytes());
+        let text = format!("{title}{SNAPSHOT_2}");
+        let read = save_and_read("02_second.csv", text.as_bytes());
         assert_eq!(
             read,
             (expected.clone(), Some(lines.to_owned())),
@@ -94,14 +96,14 @@ fn a_title_above_the_header_is_skipped_and_said() {
 /// have a comma.
 #[test]
 fn thousands_are_read_where_only_one_number_can_be_meant() {
-    let plain = SECOND.replace("Sanders,30,30", "Sanders,1060,1060");
-    let (expected, _) = saved("02_second.csv", plain.as_bytes());
+    let plain = SNAPSHOT_2.replace("Sanders,30,30", "Sanders,1060,1060");
+    let (expected, _) = save_and_read("02_second.csv", plain.as_bytes());
     let quoted = plain.replace("1060", "\"1,060\"");
     let spaced = plain.replace("1060", "1\u{202f}060");
     let german = plain.replace('.', "#").replace("1060", "1.060");
     let german = german.replace(',', ";").replace('#', ",");
     for text in [quoted, spaced, german] {
-        let (read, _) = saved("02_second.csv", text.as_bytes());
+        let (read, _) = save_and_read("02_second.csv", text.as_bytes());
         assert_eq!(read, expected, "{text}");
     }
 }
@@ -109,7 +111,7 @@ fn thousands_are_read_where_only_one_number_can_be_meant() {
 /// macOS stores an accent as a separate character. The names still count as equal.
 #[test]
 fn names_of_places_have_one_spelling() {
-    let dir = folder("counties.csv", "Adair", "Adai\u{301}r");
+    let dir = edited_folder("counties.csv", "Adair", "Adai\u{301}r");
     let precincts = dir.path().join("precincts.csv");
     let text = fs::read_to_string(&precincts).unwrap();
     fs::write(&precincts, text.replace("Adair", "Adaír")).unwrap();
@@ -117,7 +119,7 @@ fn names_of_places_have_one_spelling() {
     let county = roster_files.roster.sections().next().unwrap();
     assert_eq!(county.name, "Adaír");
     let file = dir.path().join("snapshots/02_second.csv");
-    fs::write(&file, SECOND.replace("Adair", "Adai\u{301}r")).unwrap();
+    fs::write(&file, SNAPSHOT_2.replace("Adair", "Adai\u{301}r")).unwrap();
     let snapshot = Snapshot::read(&file, &roster_files, &rules()).unwrap();
     assert_eq!(snapshot.units.len(), 5);
 }
@@ -126,10 +128,10 @@ fn names_of_places_have_one_spelling() {
 fn a_wrong_cell_is_named_at_the_line_that_an_editor_shows() {
     for before in ["", "\n\n", "Title\n\n"] {
         for line_end in ["\n", "\r\n", "\r"] {
-            let text = SECOND.replace("Sanders,30", "Sanders,3O");
+            let text = SNAPSHOT_2.replace("Sanders,30", "Sanders,3O");
             let text = text.replace("\n8,Adair,2SE,Biden", "\n\n8,Adair,2SE,Biden");
             let text = format!("{before}{text}").replace('\n', line_end);
-            let dir = folder("counties.csv", "Adair", "Adair");
+            let dir = edited_folder("counties.csv", "Adair", "Adair");
             let file = dir.path().join("snapshots/02_second.csv");
             fs::write(&file, &text).unwrap();
             let roster_files = RosterFiles::read(dir.path(), &rules()).unwrap();
@@ -137,15 +139,15 @@ fn a_wrong_cell_is_named_at_the_line_that_an_editor_shows() {
                 .unwrap_err()
                 .to_string();
             let line = 6 + before.matches('\n').count();
-            let place = format!("line {line}, field `first_alignment`: `3O` is not a count");
-            assert!(message.contains(&place), "{text:?}: {message}");
+            let expected = format!("line {line}, field `first_alignment`: `3O` is not a count");
+            assert!(message.contains(&expected), "{text:?}: {message}");
         }
     }
 }
 
 #[test]
 fn read_refuses_a_damaged_workbook() {
-    let dir = folder("counties.csv", "Adair", "Adair");
+    let dir = edited_folder("counties.csv", "Adair", "Adair");
     let file = dir.path().join("snapshots/02_second.csv");
     fs::write(&file, b"PK\x03\x04\x14\0\x06\0").unwrap();
     let roster_files = RosterFiles::read(dir.path(), &rules()).unwrap();

@@ -67,7 +67,7 @@ fn of_file_takes_a_named_precinct_for_a_total_only_beyond_chance() {
 #[test]
 fn of_file_matches_turnout_or_warns() {
     let matched = "1 [52, 30, 20] 2 [9, 10, 15]";
-    let none = "1 [30, 20] 2 [10, 15]";
+    let votes_only = "1 [30, 20] 2 [10, 15]";
     for (snapshot, turnout, expected, warning) in [
         (
             "final",
@@ -81,29 +81,34 @@ fn of_file_matches_turnout_or_warns() {
             matched,
             "line 4: left out",
         ),
-        ("final", "attended\nAlder,61", none, "line 2: not used"),
+        (
+            "final",
+            "attended\nAlder,61",
+            votes_only,
+            "line 2: not used",
+        ),
         (
             "final",
             "precinct_id,attended\nBirch,1,52",
-            none,
+            votes_only,
             "line 2: not used",
         ),
         (
             "final",
             "precinct_id,precinct,attended\nAlder,1,South,9",
-            none,
+            votes_only,
             "line 2: not used",
         ),
         (
             "final",
             "precinct_id,people\nAlder,1,52",
-            none,
+            votes_only,
             "lines 2, 4: not checked",
         ),
         (
             "early",
             "precinct_id,attended\nAlder,1,5",
-            none,
+            votes_only,
             "no file of turnout",
         ),
     ] {
@@ -126,13 +131,13 @@ fn of_file_keeps_counties_long_names_and_offices_apart() {
     let repeated = VOTES.replace("Alder,2", "Birch,1");
     let (sheets, _) = read(&[("votes-1.csv", &repeated)], None).unwrap();
     assert_eq!(sheets, "alder-1 [30, 20] birch-1 [10, 15]");
-    let public = "\
+    let two_offices = "\
 county,precinct,office,candidate,votes
 Alder,1,President,Alexandra Example and Christopher Sample,30
 Alder,1,President,Alexandra Example and Christopher Simple,2
 Alder,1,Senate,Oak,7
 ";
-    let files = [("general.csv", public)];
+    let files = [("general.csv", two_offices)];
     assert_eq!(
         read(&files, Some("president")).unwrap().0,
         "alder-1 [30, 2]"

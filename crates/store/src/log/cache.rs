@@ -227,7 +227,7 @@ impl LogCache {
         let skipped = usize::try_from(start.saturating_sub(first_cached)).unwrap_or(usize::MAX);
         let from_start = self.cached.iter().skip(skipped);
         let in_range = from_start.take_while(|entry| entry.index < end);
-        extend_within(&mut cached, in_range.cloned(), max_bytes);
+        extend_in_budget(&mut cached, in_range.cloned(), max_bytes);
         ReadPlan {
             from_disk: if start < disk_end {
                 start..disk_end
@@ -246,7 +246,7 @@ impl LogCache {
 }
 
 /// Moves entries while their payloads fit into `budget`. The first entry always fits.
-pub(super) fn extend_within(
+pub(super) fn extend_in_budget(
     taken: &mut Vec<Entry>,
     source: impl IntoIterator<Item = Entry>,
     budget: usize,

@@ -95,7 +95,7 @@ fn check_mark_is_ours(mark: &LogMark, identity: &Identity, path: &Path) -> Resul
         path: path.to_owned(),
         found: describe_owner(mark.ordinal, &identity.origin, &mark.genesis)
             + &suffix(mark.incarnation),
-        expected: identity.owner() + &suffix(identity.incarnation),
+        expected: identity.owner_text() + &suffix(identity.incarnation),
     })
 }
 
@@ -154,8 +154,9 @@ fn check_owner(disk: &LogDatabase, identity: &Identity, has_mark: bool) -> Resul
             let found = str::from_utf8(&found).ok().and_then(Identity::parse);
             Err(Error::ForeignDirectory {
                 path: disk.path().to_owned(),
-                found: found.map_or_else(|| "an unknown owner".to_owned(), |found| found.owner()),
-                expected: identity.owner(),
+                found: found
+                    .map_or_else(|| "an unknown owner".to_owned(), |found| found.owner_text()),
+                expected: identity.owner_text(),
             })
         }
         None if has_mark => Err(disk.damaged("it does not name its owner")),

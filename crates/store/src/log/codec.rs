@@ -83,10 +83,10 @@ mod tests {
         }
 
         #[test]
-        fn one_flipped_bit_is_found(index: u64, term: u64, payload: Vec<u8>, place: prop::sample::Index) {
+        fn one_flipped_bit_is_found(index: u64, term: u64, payload: Vec<u8>, random_index: prop::sample::Index) {
             let mut value = Vec::new();
             encode(&Entry { index, term, payload: payload.into() }, &mut value);
-            let bit = place.index(value.len() * 8);
+            let bit = random_index.index(value.len() * 8);
             value[bit / 8] ^= 1 << (bit % 8);
             prop_assert_eq!(decode(index, &value), None);
         }

@@ -82,10 +82,10 @@ impl TestDir {
 
     /// The write-ahead log that the newest entries are in.
     fn wal(&self) -> PathBuf {
-        self.all("log").next_back().unwrap()
+        self.log_files("log").next_back().unwrap()
     }
 
-    fn all(&self, ending: &str) -> impl DoubleEndedIterator<Item = PathBuf> {
+    fn log_files(&self, ending: &str) -> impl DoubleEndedIterator<Item = PathBuf> {
         let all = files::list(&self.path("log")).unwrap();
         all.into_iter()
             .filter(move |path| path.extension().is_some_and(|found| found == ending))
@@ -138,7 +138,7 @@ fn options(boot: &str, observer: Arc<dyn LogObserver>) -> LogOptions {
 
 fn entry(index: u64, term: u64, bytes: usize) -> Entry {
     let payload: Vec<u8> = (0..bytes)
-        .map(|place| u8::try_from((place + bytes) % 251).unwrap())
+        .map(|offset| u8::try_from((offset + bytes) % 251).unwrap())
         .collect();
     Entry {
         index,
@@ -170,9 +170,9 @@ fn copy_folder(from: &Path, to: &Path) -> io::Result<()> {
     Ok(())
 }
 
-fn flip_bit(path: &Path, place: usize) {
+fn flip_bit(path: &Path, offset: usize) {
     let mut bytes = fs::read(path).unwrap();
-    bytes[place] ^= 0x10;
+    bytes[offset] ^= 0x10;
     fs::write(path, bytes).unwrap();
 }
 
@@ -180,7 +180,7 @@ fn length(path: &Path) -> usize {
     fs::read(path).unwrap().len()
 }
 
-fn refusal(opened: Result<Log, Error>) -> String {
+fn damage_message(opened: Result<Log, Error>) -> String {
     match opened {
         Err(error @ Error::Damaged { .. }) => error.to_string(),
         Err(other) => panic!("refused for another reason: {other}"),

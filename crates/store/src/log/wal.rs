@@ -315,17 +315,17 @@ mod tests {
             WalCondition::Intact
         );
         let length = writes[0].len();
-        for slot in 0..whole.len() {
+        for offset in 0..whole.len() {
             let mut bad = whole.clone();
-            bad[slot] ^= 0x20;
-            let expected = match slot / length {
+            bad[offset] ^= 0x20;
+            let expected = match offset / length {
                 0 => WalCondition::Lost(1),
                 1 => WalCondition::Lost(2),
                 2 => WalCondition::Torn,
                 // RocksDB judges how the file ends.
                 _ => WalCondition::Intact,
             };
-            assert_eq!(condition(&[bad]), expected, "byte {slot}");
+            assert_eq!(condition(&[bad]), expected, "byte {offset}");
         }
     }
 
@@ -341,10 +341,10 @@ mod tests {
 
     #[test]
     fn without_watermarks_every_later_write_says_that_all_before_it_was_flushed() {
-        let old = |first| record(WHOLE, &payload(first, None));
-        let whole = [old(1), old(2), old(3)].concat();
+        let legacy_write = |first| record(WHOLE, &payload(first, None));
+        let whole = [legacy_write(1), legacy_write(2), legacy_write(3)].concat();
         assert_eq!(condition(&[whole]), WalCondition::Intact);
-        let damaged = [old(1), vec![0; 512], old(3)].concat();
+        let damaged = [legacy_write(1), vec![0; 512], legacy_write(3)].concat();
         assert_eq!(condition(&[damaged]), WalCondition::Lost(2));
     }
 

@@ -23,8 +23,8 @@ const MARK_INTERVAL: Duration = Duration::from_secs(1);
 const SLOWEST_MARK_INTERVAL: Duration = Duration::from_secs(30);
 
 /// The pause after a mark that took this long to save. Marks get a twentieth of the disk's time.
-fn mark_interval(saving: Duration) -> Duration {
-    let interval = saving.saturating_mul(20);
+fn mark_interval(save_duration: Duration) -> Duration {
+    let interval = save_duration.saturating_mul(20);
     interval.clamp(MARK_INTERVAL, SLOWEST_MARK_INTERVAL)
 }
 
@@ -337,7 +337,10 @@ mod tests {
 
     #[test]
     fn mark_interval_grows_only_on_a_slow_disk_and_has_a_limit() {
-        let after = |saving| mark_interval(Duration::from_millis(saving)).as_secs();
-        assert_eq!([2, 50, 300, 1_400, 60_000].map(after), [1, 1, 6, 28, 30]);
+        let interval_secs = |saving| mark_interval(Duration::from_millis(saving)).as_secs();
+        assert_eq!(
+            [2, 50, 300, 1_400, 60_000].map(interval_secs),
+            [1, 1, 6, 28, 30]
+        );
     }
 }

@@ -14,7 +14,7 @@ fn open(folder: &TempDir) -> Result<StateStore, Error> {
     StateStore::open(&DataDir::lock(folder.path()).unwrap(), TABLES)
 }
 
-fn opened(folder: &TempDir) -> StateStore {
+fn open_store(folder: &TempDir) -> StateStore {
     open(folder).unwrap()
 }
 
@@ -45,7 +45,7 @@ fn keys(scan: impl FnOnce(&mut RowVisitor<'_>)) -> Vec<String> {
 /// A copy of another node's state, in which `P-1` is `theirs`.
 fn snapshot_from_elsewhere(into: &Path) {
     let folder = tempfile::tempdir().unwrap();
-    let theirs = opened(&folder);
+    let theirs = open_store(&folder);
     put(&theirs.current(), "P-1", "theirs");
     let copy_path = folder.path().join("checkpoint");
     for file in theirs.write_copy(&copy_path).unwrap() {
@@ -56,7 +56,7 @@ fn snapshot_from_elsewhere(into: &Path) {
     }
 }
 
-fn names(folder: &TempDir) -> Vec<String> {
+fn state_folders(folder: &TempDir) -> Vec<String> {
     let name = |path: PathBuf| path.file_name().unwrap().to_str().unwrap().to_owned();
     files::list(&folder.path().join("state"))
         .unwrap()
@@ -68,7 +68,7 @@ fn names(folder: &TempDir) -> Vec<String> {
 #[test]
 fn a_batch_changes_all_its_tables_and_the_last_change_of_a_key_counts() {
     let folder = tempfile::tempdir().unwrap();
-    let store = opened(&folder);
+    let store = open_store(&folder);
     let state = store.current();
     let batch = [
         row("leaf", "\x01", "first"),
@@ -89,7 +89,7 @@ fn a_batch_changes_all_its_tables_and_the_last_change_of_a_key_counts() {
 #[test]
 fn a_batch_with_an_unknown_table_changes_nothing() {
     let folder = tempfile::tempdir().unwrap();
-    let state = opened(&folder).current();
+    let state = open_store(&folder).current();
     let batch = [row("unit", "P-1", "head 1"), row("units", "P-1", "head 1")];
     assert!(matches!(state.write(batch), Err(Error::Misuse { .. })));
     assert_eq!(get(&state, "P-1"), None);
@@ -98,7 +98,7 @@ fn a_batch_with_an_unknown_table_changes_nothing() {
 #[test]
 fn a_scan_keeps_to_its_prefix_in_order() {
     let folder = tempfile::tempdir().unwrap();
-    let state = opened(&folder).current();
+    let state = open_store(&folder).current();
     for key in ["P-2", "Q-1", "P-1", "O-9", "P-3"] {
         put(&state, key, "");
     }
@@ -110,19 +110,19 @@ fn a_scan_keeps_to_its_prefix_in_order() {
         keys(|visit| state.scan("unit", b"", visit).unwrap()).len(),
         5
     );
-    let mut observation = 0;
+    let mut visit_count = 0;
     let mut stop = |_: &[u8], _: &[u8]| {
-        observation += 1;
+        visit_count += 1;
         ControlFlow::Break(())
     };
     state.scan("unit", b"", &mut stop).unwrap();
-    assert_eq!(observation, 1);
+    assert_eq!(visit_count, 1);
 }
 
 #[test]
 fn a_snapshot_does_not_see_later_batches() {
     let folder = tempfile::tempdir().unwrap();
-    let state = opened(&folder).current();
+    let state = open_store(&folder).current();
     put(&state, "P-1", "old");
     let snapshot = state.snapshot();
     put(&state, "P-1", "new");
@@ -141,12 +141,12 @@ fn a_snapshot_does_not_see_later_batches() {
 #[test]
 fn batches_survive_a_restart_synced_or_not() {
     let folder = tempfile::tempdir().unwrap();
-    let store = opened(&folder);
+    let store = open_store(&folder);
     put(&store.current(), "P-1", "synced");
     store.current().sync_wal().unwrap();
     put(&store.current(), "P-2", "not");
     drop(store);
-    let state = opened(&folder).current();
+    let state = open_store(&folder).current();
     assert_eq!(get(&state, "P-1").as_deref(), Some("synced"));
     assert_eq!(get(&state, "P-2").as_deref(), Some("not"));
 }
@@ -154,7 +154,7 @@ fn batches_survive_a_restart_synced_or_not() {
 #[test]
 fn an_installed_snapshot_takes_the_place_of_the_state_and_old_readers_read_on() {
     let folder = tempfile::tempdir().unwrap();
-    let store = opened(&folder);
+    let store = open_store(&folder);
     put(&store.current(), "P-1", "ours");
     store.current().set_check_passed().unwrap();
     let reader = store.current();
@@ -165,16 +165,16 @@ fn an_installed_snapshot_takes_the_place_of_the_state_and_old_readers_read_on() 
     assert_eq!(get(&installed, "P-1").as_deref(), Some("theirs"));
     assert_eq!(get(&store.current(), "P-1").as_deref(), Some("theirs"));
     assert_eq!(get(&reader, "P-1").as_deref(), Some("ours"));
-    assert_eq!(names(&folder), ["00000001", "00000002"]);
+    assert_eq!(state_folders(&folder), ["00000001", "00000002"]);
     drop(reader);
     assert_eq!(
-        names(&folder),
+        state_folders(&folder),
         ["00000002"],
         "the old files go with the last reader"
     );
     drop((store, installed));
     assert_eq!(
-        get(&opened(&folder).current(), "P-1").as_deref(),
+        get(&open_store(&folder).current(), "P-1").as_deref(),
         Some("theirs")
     );
 }
@@ -184,7 +184,7 @@ fn an_installed_snapshot_takes_the_place_of_the_state_and_old_readers_read_on() 
 #[test]
 fn a_snapshot_that_comes_in_leaves_the_one_before_it_alone() {
     let folder = tempfile::tempdir().unwrap();
-    let store = opened(&folder);
+    let store = open_store(&folder);
     let first = store.create_incoming_folder().unwrap();
     snapshot_from_elsewhere(&first);
     let second = store.create_incoming_folder().unwrap();
@@ -192,14 +192,18 @@ fn a_snapshot_that_comes_in_leaves_the_one_before_it_alone() {
     assert_eq!(get(&installed, "P-1").as_deref(), Some("theirs"));
     assert!(second.is_dir());
     drop((store, installed));
-    drop(opened(&folder));
-    assert_eq!(names(&folder), ["00000002"], "what is left of others goes");
+    drop(open_store(&folder));
+    assert_eq!(
+        state_folders(&folder),
+        ["00000002"],
+        "what is left of others goes"
+    );
 }
 
 #[test]
 fn a_checkpoint_is_looked_into_without_a_change() {
     let folder = tempfile::tempdir().unwrap();
-    let store = opened(&folder);
+    let store = open_store(&folder);
     let incoming = store.create_incoming_folder().unwrap();
     snapshot_from_elsewhere(&incoming);
     let contents = |folder: &Path| -> Vec<(PathBuf, Vec<u8>)> {
@@ -208,7 +212,7 @@ fn a_checkpoint_is_looked_into_without_a_change() {
     };
     let before = contents(&incoming);
     assert_eq!(
-        get(&store.inspect(&incoming).unwrap(), "P-1").as_deref(),
+        get(&store.open_copy(&incoming).unwrap(), "P-1").as_deref(),
         Some("theirs")
     );
     assert_eq!(contents(&incoming), before);
@@ -218,7 +222,7 @@ fn a_checkpoint_is_looked_into_without_a_change() {
 #[test]
 fn a_snapshot_that_does_not_open_costs_nothing() {
     let folder = tempfile::tempdir().unwrap();
-    let store = opened(&folder);
+    let store = open_store(&folder);
     put(&store.current(), "P-1", "ours");
     let incoming = store.create_incoming_folder().unwrap();
     snapshot_from_elsewhere(&incoming);
@@ -227,10 +231,10 @@ fn a_snapshot_that_does_not_open_costs_nothing() {
     assert_eq!(get(&store.current(), "P-1").as_deref(), Some("ours"));
     drop(store);
     assert_eq!(
-        get(&opened(&folder).current(), "P-1").as_deref(),
+        get(&open_store(&folder).current(), "P-1").as_deref(),
         Some("ours")
     );
-    assert_eq!(names(&folder), ["00000001"]);
+    assert_eq!(state_folders(&folder), ["00000001"]);
 }
 
 /// Each point of an installation at which the machine can stop, with the disk as it is then.
@@ -250,12 +254,12 @@ fn a_crash_during_an_installation_leaves_the_old_state_or_the_new_one() {
         snapshot_from_elsewhere(&root.join("state/00000002"));
         fs::write(root.join("CURRENT_STATE.tmp"), "tally/current-st").unwrap();
     };
-    let pointed: Damage = |root| {
+    let pointer_written: Damage = |root| {
         fs::create_dir(root.join("state/00000002")).unwrap();
         snapshot_from_elsewhere(&root.join("state/00000002"));
         write_pointer(&DurableFile::new(root.join("CURRENT_STATE")), 2).unwrap();
     };
-    for (point, damage, expected, left) in [
+    for (point, damage, expected, kept_folder) in [
         ("half received", half_received, "ours", "00000001"),
         ("renamed", renamed, "ours", "00000001"),
         (
@@ -264,18 +268,18 @@ fn a_crash_during_an_installation_leaves_the_old_state_or_the_new_one() {
             "ours",
             "00000001",
         ),
-        ("pointed at", pointed, "theirs", "00000002"),
+        ("pointed at", pointer_written, "theirs", "00000002"),
     ] {
         let folder = tempfile::tempdir().unwrap();
-        put(&opened(&folder).current(), "P-1", "ours");
+        put(&open_store(&folder).current(), "P-1", "ours");
         damage(folder.path());
-        let store = opened(&folder);
+        let store = open_store(&folder);
         assert_eq!(
             get(&store.current(), "P-1").as_deref(),
             Some(expected),
             "{point}"
         );
-        assert_eq!(names(&folder), [left], "{point}");
+        assert_eq!(state_folders(&folder), [kept_folder], "{point}");
         // And the next installation works.
         let incoming = store.create_incoming_folder().unwrap();
         snapshot_from_elsewhere(&incoming);
@@ -290,9 +294,9 @@ fn a_crash_during_an_installation_leaves_the_old_state_or_the_new_one() {
 #[test]
 fn a_crash_while_the_first_state_is_made_is_no_harm() {
     let folder = tempfile::tempdir().unwrap();
-    drop(opened(&folder));
+    drop(open_store(&folder));
     fs::remove_file(folder.path().join("CURRENT_STATE")).unwrap();
-    put(&opened(&folder).current(), "P-1", "ours");
+    put(&open_store(&folder).current(), "P-1", "ours");
     // A state without its pointer that has rows is damaged, not half created.
     fs::remove_file(folder.path().join("CURRENT_STATE")).unwrap();
     assert!(matches!(open(&folder), Err(Error::Damaged { .. })));
@@ -301,7 +305,7 @@ fn a_crash_while_the_first_state_is_made_is_no_harm() {
 #[test]
 fn a_pointer_to_nothing_is_refused() {
     let folder = tempfile::tempdir().unwrap();
-    drop(opened(&folder));
+    drop(open_store(&folder));
     files::remove_tree(&folder.path().join("state")).unwrap();
     let sentence = open(&folder).unwrap_err().to_string();
     assert!(sentence.contains("is missing, but"), "{sentence}");
@@ -310,7 +314,7 @@ fn a_pointer_to_nothing_is_refused() {
 #[test]
 fn tables_of_another_version_are_refused_by_name() {
     let folder = tempfile::tempdir().unwrap();
-    drop(opened(&folder));
+    drop(open_store(&folder));
     let directory = DataDir::lock(folder.path()).unwrap();
     let sentence = StateStore::open(&directory, &["leaf"])
         .unwrap_err()
@@ -326,8 +330,8 @@ fn tables_of_another_version_are_refused_by_name() {
 #[test]
 fn a_missing_table_file_is_damage_with_advice() {
     let folder = tempfile::tempdir().unwrap();
-    put(&opened(&folder).current(), "P-1", "ours");
-    drop(opened(&folder));
+    put(&open_store(&folder).current(), "P-1", "ours");
+    drop(open_store(&folder));
     let files = files::list(&folder.path().join("state/00000001")).unwrap();
     let table = files
         .iter()
@@ -339,24 +343,24 @@ fn a_missing_table_file_is_damage_with_advice() {
 
 /// Changes a byte in every file of a state's folder that has this ending. Returns how many files
 /// there were.
-fn spoil(folder: &TempDir, ending: &str) -> usize {
-    let mut spoilt = 0;
+fn corrupt_files(folder: &TempDir, ending: &str) -> usize {
+    let mut file_count = 0;
     for path in files::list(&folder.path().join("state/00000001")).unwrap() {
         if path.extension().is_some_and(|found| found == ending) {
             let mut bytes = fs::read(&path).unwrap();
             let middle = bytes.len() / 3;
             bytes[middle] ^= 1;
             fs::write(&path, bytes).unwrap();
-            spoilt += 1;
+            file_count += 1;
         }
     }
-    spoilt
+    file_count
 }
 
 /// A state whose rows are in table files, as after a start on a write-ahead log.
 fn state_in_sst_files() -> TempDir {
     let folder = tempfile::tempdir().unwrap();
-    let store = opened(&folder);
+    let store = open_store(&folder);
     for n in 0..2_000 {
         put(
             &store.current(),
@@ -365,14 +369,14 @@ fn state_in_sst_files() -> TempDir {
         );
     }
     drop(store);
-    drop(opened(&folder));
+    drop(open_store(&folder));
     folder
 }
 
 #[test]
 fn a_flipped_bit_in_a_row_is_found_when_the_state_is_opened() {
     let folder = state_in_sst_files();
-    assert!(spoil(&folder, "sst") > 0);
+    assert!(corrupt_files(&folder, "sst") > 0);
     let error = open(&folder).unwrap_err();
     assert!(matches!(error, Error::Damaged { .. }), "{error}");
 }
@@ -380,7 +384,7 @@ fn a_flipped_bit_in_a_row_is_found_when_the_state_is_opened() {
 #[test]
 fn a_state_set_aside_is_kept_as_it_was_and_an_empty_one_takes_its_place() {
     let folder = state_in_sst_files();
-    spoil(&folder, "sst");
+    corrupt_files(&folder, "sst");
     open(&folder).unwrap_err();
     let directory = DataDir::lock(folder.path()).unwrap();
     let before = files::list(&folder.path().join("state/00000001")).unwrap();
@@ -388,7 +392,7 @@ fn a_state_set_aside_is_kept_as_it_was_and_an_empty_one_takes_its_place() {
     let after = files::list(&aside.join("state/00000001")).unwrap();
     assert_eq!(before.len(), after.len());
     assert!(aside.join("CURRENT_STATE").is_file());
-    assert_eq!(directory.states_set_aside().unwrap(), 1);
+    assert_eq!(directory.set_aside_count().unwrap(), 1);
     let store = StateStore::open(&directory, TABLES).unwrap();
     assert!(store.current().is_empty().unwrap());
 }

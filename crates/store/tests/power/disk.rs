@@ -29,7 +29,7 @@ pub(crate) enum SurvivingData {
 pub(crate) struct Disk {
     files: Vec<Content>,
     names: BTreeMap<PathBuf, usize>,
-    durable: BTreeMap<PathBuf, usize>,
+    durable_names: BTreeMap<PathBuf, usize>,
 }
 
 #[derive(Debug, Default)]
@@ -74,7 +74,7 @@ impl Change {
 
 impl Disk {
     /// A disk on which the files of `folder`, one level of folders in it included, are durable.
-    pub(crate) fn holding(folder: &Path) -> io::Result<Self> {
+    pub(crate) fn from_folder(folder: &Path) -> io::Result<Self> {
         let mut disk = Self::default();
         let mut folders = vec![folder.to_owned()];
         while let Some(folder) = folders.pop() {
@@ -84,7 +84,7 @@ impl Disk {
                     folders.push(path);
                     continue;
                 }
-                disk.durable.insert(path.clone(), disk.files.len());
+                disk.durable_names.insert(path.clone(), disk.files.len());
                 disk.names.insert(path.clone(), disk.files.len());
                 disk.files.push(Content {
                     durable: fs::read(path)?,
@@ -114,7 +114,7 @@ impl Disk {
                 self.names.remove(path);
             }
             Record::Synced(path) => self.sync(path),
-            Record::Said(_) => {}
+            Record::Stdout(_) => {}
         }
     }
 
@@ -134,16 +134,21 @@ impl Disk {
         }
         // It is a directory, whose current names become durable.
         let within = |name: &Path| name.parent() == Some(path);
-        self.durable.retain(|name, _| !within(name));
-        let now = self.names.iter().filter(|(name, _)| within(name));
-        self.durable
-            .extend(now.map(|(name, file)| (name.clone(), *file)));
+        self.durable_names.retain(|name, _| !within(name));
+        let current_names = self.names.iter().filter(|(name, _)| within(name));
+        self.durable_names
+            .extend(current_names.map(|(name, file)| (name.clone(), *file)));
     }
 
     /// Writes the disk as a power cut at this moment leaves it.
-    pub(crate) fn write(&self, left: SurvivingData, root: &Path, to: &Path) -> io::Result<()> {
-        let names = match left {
-            SurvivingData::Drop => &self.durable,
+    pub(crate) fn write_image(
+        &self,
+        surviving: SurvivingData,
+        root: &Path,
+        to: &Path,
+    ) -> io::Result<()> {
+        let names = match surviving {
+            SurvivingData::Drop => &self.durable_names,
             SurvivingData::Prefix
             | SurvivingData::Torn
             | SurvivingData::Scattered(_)
@@ -151,23 +156,23 @@ impl Disk {
         };
         fs::create_dir_all(to)?;
         for (name, file) in names {
-            let Ok(place) = name.strip_prefix(root) else {
+            let Ok(relative_path) = name.strip_prefix(root) else {
                 continue;
             };
-            let target = to.join(place);
+            let target = to.join(relative_path);
             if let Some(folder) = target.parent() {
                 fs::create_dir_all(folder)?;
             }
-            fs::write(target, self.files[*file].after(left))?;
+            fs::write(target, self.files[*file].after_power_cut(surviving))?;
         }
         Ok(())
     }
 }
 
 impl Content {
-    fn after(&self, left: SurvivingData) -> Vec<u8> {
+    fn after_power_cut(&self, surviving: SurvivingData) -> Vec<u8> {
         let mut bytes = self.durable.clone();
-        match (left, self.pending.split_last()) {
+        match (surviving, self.pending.split_last()) {
             (SurvivingData::Drop, _) | (_, None) => {}
             (SurvivingData::Prefix, Some(_)) => {
                 for change in &self.pending[..self.pending.len() / 2] {
@@ -186,7 +191,7 @@ impl Content {
                 }
             }
         }
-        if let SurvivingData::Scattered(seed) = left {
+        if let SurvivingData::Scattered(seed) = surviving {
             let mut old = self.durable.clone();
             old.resize(bytes.len(), 0);
             let sectors = bytes.chunks_mut(SECTOR).zip(old.chunks(SECTOR));

@@ -17,8 +17,7 @@ pub(crate) enum Record {
     Unlinked(PathBuf),
     /// A file or directory made durable.
     Synced(PathBuf),
-    /// Text on standard output.
-    Said(String),
+    Stdout(String),
 }
 
 /// All records, in order.
@@ -31,10 +30,10 @@ impl Journal {
     pub(crate) fn parse(mut bytes: &[u8]) -> Journal {
         let mut records = Vec::new();
         while let Some(op) = take(&mut bytes, 1).first() {
-            let named = number(&mut bytes, 4);
-            let offset = number(&mut bytes, 8);
-            let length = number(&mut bytes, 4);
-            let path = PathBuf::from(text(take(&mut bytes, named)));
+            let path_length = take_number(&mut bytes, 4);
+            let offset = take_number(&mut bytes, 8);
+            let length = take_number(&mut bytes, 4);
+            let path = PathBuf::from(text(take(&mut bytes, path_length)));
             let data = take(&mut bytes, length);
             records.push(match op {
                 b'c' => Record::Created(path),
@@ -43,7 +42,7 @@ impl Journal {
                 b'r' => Record::Renamed(path, PathBuf::from(text(data))),
                 b'u' => Record::Unlinked(path),
                 b's' => Record::Synced(path),
-                b'a' => Record::Said(text(data)),
+                b'a' => Record::Stdout(text(data)),
                 other => panic!("an unknown record {other}"),
             });
         }
@@ -57,7 +56,7 @@ fn take<'b>(bytes: &mut &'b [u8], length: usize) -> &'b [u8] {
     taken
 }
 
-fn number(bytes: &mut &[u8], width: usize) -> usize {
+fn take_number(bytes: &mut &[u8], width: usize) -> usize {
     let digits = take(bytes, width).iter().rev();
     digits.fold(0, |number, byte| (number << 8) | usize::from(*byte))
 }

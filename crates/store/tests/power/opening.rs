@@ -7,7 +7,7 @@ use store::Recovery;
 
 use crate::power::disk::{Disk, SurvivingData};
 use crate::power::journal::{Journal, Record};
-use crate::power::{FOLDER, journal_of, open, record};
+use crate::power::{FOLDER_VARIABLE, journal_of, open, record_journal};
 
 /// In the child process: opens the log after a power cut, and closes it.
 fn open_and_close(folder: &Path) {
@@ -17,18 +17,20 @@ fn open_and_close(folder: &Path) {
 }
 
 /// Writes to `to` the first disk of the journal whose log opens as torn.
-fn tear(journal: &Journal, data: &Path, to: &Path) {
+fn write_torn_image(journal: &Journal, data: &Path, to: &Path) {
     let scratch = tempfile::tempdir().expect("folder");
     let mut disk = Disk::default();
     for (number, record) in journal.records.iter().enumerate() {
         let syncs = matches!(record, Record::Synced(path) if path.extension().is_some_and(|ending| ending == "log"));
         // Just before an fsync, several sectors are being written, and one of them is missing.
         if syncs {
-            let left = SurvivingData::Scattered(3);
+            let surviving = SurvivingData::Scattered(3);
             let image = scratch.path().join(number.to_string());
-            disk.write(left, data, &image).expect("write an image");
+            disk.write_image(surviving, data, &image)
+                .expect("write an image");
             if open(&image, "after").is_ok_and(|(log, _)| log.recovery() == Recovery::TornTail) {
-                disk.write(left, data, to).expect("write an image");
+                disk.write_image(surviving, data, to)
+                    .expect("write an image");
                 return;
             }
         }
@@ -49,14 +51,14 @@ fn flaw(image: &Path, boot: &str) -> Option<String> {
 #[test]
 fn a_torn_log_stays_torn_wherever_its_opening_was_stopped() {
     // The child process is this test again.
-    if let Some(folder) = std::env::var_os(FOLDER) {
+    if let Some(folder) = std::env::var_os(FOLDER_VARIABLE) {
         return open_and_close(Path::new(&folder));
     }
-    let (journal, data, _folder) = record();
+    let (journal, data, _folder) = record_journal();
     let folder = tempfile::tempdir().expect("folder");
     let torn: PathBuf = folder.path().join("data");
-    tear(&journal, &data, &torn);
-    let mut disk = Disk::holding(&torn).expect("read");
+    write_torn_image(&journal, &data, &torn);
+    let mut disk = Disk::from_folder(&torn).expect("read");
     let (opening, _) = journal_of(
         "power::opening::a_torn_log_stays_torn_wherever_its_opening_was_stopped",
         folder.path(),
@@ -71,14 +73,15 @@ fn a_torn_log_stays_torn_wherever_its_opening_was_stopped() {
     for (number, record) in opening.records.iter().enumerate() {
         disk.apply(record);
         // The process is killed, or the power fails again.
-        for (left, boot) in [
+        for (surviving, boot) in [
             (SurvivingData::All, "after"),
             (SurvivingData::Drop, "later"),
         ] {
-            let image = scratch.path().join(format!("{number}-{left:?}"));
-            disk.write(left, &torn, &image).expect("write an image");
+            let image = scratch.path().join(format!("{number}-{surviving:?}"));
+            disk.write_image(surviving, &torn, &image)
+                .expect("write an image");
             if let Some(flaw) = flaw(&image, boot) {
-                flaws.push(format!("after record {number}, {left:?}: {flaw}"));
+                flaws.push(format!("after record {number}, {surviving:?}: {flaw}"));
             }
             std::fs::remove_dir_all(&image).expect("remove an image");
         }

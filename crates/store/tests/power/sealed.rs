@@ -7,7 +7,7 @@ use std::path::Path;
 use store::DurableFile;
 
 use crate::power::disk::{Disk, SurvivingData};
-use crate::power::{FOLDER, acknowledged, journal_of};
+use crate::power::{FOLDER_VARIABLE, acked_count, journal_of};
 
 const STATES: u64 = 30;
 
@@ -43,7 +43,7 @@ fn flaw(image: &Path, acked: u64) -> Option<String> {
 #[test]
 fn a_state_written_over_in_place_outlives_a_power_cut_at_any_moment() {
     // The child process is this test again.
-    if let Some(folder) = std::env::var_os(FOLDER) {
+    if let Some(folder) = std::env::var_os(FOLDER_VARIABLE) {
         return write_states(Path::new(&folder));
     }
     let folder = tempfile::tempdir().expect("folder");
@@ -57,18 +57,19 @@ fn a_state_written_over_in_place_outlives_a_power_cut_at_any_moment() {
     let mut flaws = Vec::new();
     for (number, record) in journal.records.iter().enumerate() {
         disk.apply(record);
-        acked = acked.max(acknowledged(record).unwrap_or(0));
+        acked = acked.max(acked_count(record).unwrap_or(0));
         // A disk writes a sector whole or not at all.
-        for left in [
+        for surviving in [
             SurvivingData::Drop,
             SurvivingData::Scattered(1),
             SurvivingData::Scattered(2),
             SurvivingData::All,
         ] {
-            let image = scratch.path().join(format!("{number}-{left:?}"));
-            disk.write(left, &data, &image).expect("write an image");
+            let image = scratch.path().join(format!("{number}-{surviving:?}"));
+            disk.write_image(surviving, &data, &image)
+                .expect("write an image");
             if let Some(flaw) = flaw(&image, acked) {
-                flaws.push(format!("after record {number}, {left:?}: {flaw}"));
+                flaws.push(format!("after record {number}, {surviving:?}: {flaw}"));
             }
         }
     }

@@ -45,7 +45,7 @@ impl LeafIndex {
     }
 
     /// The smallest tree that has this leaf.
-    pub const fn size_with(self) -> TreeSize {
+    pub const fn min_tree_size(self) -> TreeSize {
         TreeSize(self.0.saturating_add(1))
     }
 }

@@ -56,12 +56,12 @@ impl VerifierKey {
 
     /// Reads and checks `<name>+<key id>+<base64 of type and key>` from any source.
     pub fn parse(text: &str) -> Result<Self, KeyError> {
-        Self::parse_enrolled(text)?.validate()
+        Self::parse_unchecked(text)?.validate()
     }
 
     /// Reads a key from trusted storage. [`VerifierKey::parse`] must have checked it before it was stored.
     /// The check is skipped here, because it costs more than verifying a signature.
-    pub fn parse_enrolled(text: &str) -> Result<Self, KeyError> {
+    pub fn parse_unchecked(text: &str) -> Result<Self, KeyError> {
         let (name, stated, bytes) = split_key_text(text).ok_or(KeyError::Malformed)?;
         let (algorithm, public) = split_key_bytes(&bytes)?;
         let key = Self::new_unchecked(name, algorithm, public)?;
@@ -69,7 +69,10 @@ impl VerifierKey {
         if actual == stated {
             Ok(key)
         } else {
-            Err(KeyError::WrongId { is: actual, stated })
+            Err(KeyError::WrongId {
+                computed: actual,
+                stated,
+            })
         }
     }
 
@@ -78,7 +81,7 @@ impl VerifierKey {
         algorithm: Algorithm,
         public: &[u8; 32],
     ) -> Result<Self, KeyError> {
-        let key = VerifyingKey::from_bytes(public).map_err(|_| KeyError::NoPoint)?;
+        let key = VerifyingKey::from_bytes(public).map_err(|_| KeyError::NotOnCurve)?;
         Ok(Self::from_trusted(name, algorithm, key))
     }
 
@@ -127,7 +130,7 @@ impl VerifierKey {
     }
 
     /// Whether a line has this key's name and id.
-    pub fn claims(&self, line: &SignatureLine) -> bool {
+    pub fn is_claimed_by(&self, line: &SignatureLine) -> bool {
         line.name == self.name && line.id == self.id
     }
 
@@ -135,7 +138,7 @@ impl VerifierKey {
     pub fn verifies(&self, text: &str, line: &SignatureLine) -> bool {
         match self.algorithm {
             Algorithm::Ed25519 => {
-                self.claims(line)
+                self.is_claimed_by(line)
                     && <&[u8; 64]>::try_from(line.body.as_slice())
                         .is_ok_and(|signature| self.accepts(text.as_bytes(), signature))
             }
@@ -151,7 +154,7 @@ impl VerifierKey {
         line: &SignatureLine,
     ) -> Option<UnixSeconds> {
         match self.algorithm {
-            Algorithm::CosignatureV1 if self.claims(line) => {
+            Algorithm::CosignatureV1 if self.is_claimed_by(line) => {
                 let (time, signature) = line.body.split_first_chunk()?;
                 let time = UnixSeconds::new(u64::from_be_bytes(*time));
                 if time > UnixSeconds::MAX_COSIGNED {
@@ -225,15 +228,14 @@ pub enum KeyError {
     #[error("a key of unknown type {byte:#04x}")]
     UnknownType { byte: u8 },
     /// The key id belongs to another key, or the name was changed.
-    #[error("the key id of this name and key is `{is}`, not `{stated}`")]
+    #[error("the key id of this name and key is `{computed}`, not `{stated}`")]
     WrongId {
-        /// Computed.
-        is: KeyId,
+        computed: KeyId,
         /// Read.
         stated: KeyId,
     },
     #[error("the public key is not a point of the curve")]
-    NoPoint,
+    NotOnCurve,
     /// A point of small order: anyone can sign for it.
     #[error("the public key is weak")]
     Weak,

@@ -69,7 +69,7 @@ impl Origin {
     }
 
     /// The name of the key with which a node of this log cosigns: `<origin>/<node>`.
-    pub fn cosigner(&self, node: &str) -> Result<KeyName, BadName> {
+    pub fn cosigner_name(&self, node: &str) -> Result<KeyName, BadName> {
         KeyName::parse(&alloc::format!("{}/{node}", self.0))
     }
 }

@@ -78,15 +78,15 @@ impl SignedCheckpoint {
     }
 
     pub fn line_of(&self, key: &VerifierKey) -> Option<&SignatureLine> {
-        self.lines.iter().find(|line| key.claims(line))
+        self.lines.iter().find(|line| key.is_claimed_by(line))
     }
 
     /// Whether a second line claims to be this key's. A key signs once, so a verifier that has this key
     /// refuses the checkpoint.
-    pub fn repeats(&self, key: &VerifierKey) -> bool {
+    pub fn has_second_line_of(&self, key: &VerifierKey) -> bool {
         self.uncounted()
             .filter_map(|line| SignatureLine::parse(line).ok())
-            .any(|line| key.claims(&line))
+            .any(|line| key.is_claimed_by(&line))
     }
 
     /// The lines that are not among [`SignedCheckpoint::lines`]: those with a name that [`KeyName`] does not

@@ -112,10 +112,9 @@ pub enum SecretKeyError {
     #[error("the secret key is of the wrong kind")]
     OtherKind,
     /// The key id belongs to another key: the name or the seed was changed.
-    #[error("the secret key's id is `{is}`, not `{stated}`")]
+    #[error("the secret key's id is `{computed}`, not `{stated}`")]
     WrongId {
-        /// Computed.
-        is: KeyId,
+        computed: KeyId,
         /// Read.
         stated: KeyId,
     },
@@ -151,7 +150,10 @@ impl SecretKey {
         if actual == stated {
             Ok(secret)
         } else {
-            Err(SecretKeyError::WrongId { is: actual, stated })
+            Err(SecretKeyError::WrongId {
+                computed: actual,
+                stated,
+            })
         }
     }
 

@@ -10,7 +10,7 @@ use crate::witness::LastSigned;
 /// How far a node's clock may be ahead of the other nodes' before it refuses to state a time. This
 /// is far more than synchronised clocks ever differ, and so little that a signed time that was
 /// ahead soon lies in the past.
-pub const MAX_LEAD_SECONDS: u64 = 60;
+pub const MAX_CLOCK_AHEAD_SECONDS: u64 = 60;
 
 /// The tree head that a round wants cosigned.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -45,7 +45,7 @@ pub enum Decision {
         /// What is signed now. It must be saved first.
         state: LastSigned,
         /// Whether to raise an alarm about the clock.
-        clock: ClockMark,
+        clock: ClockStatus,
     },
     /// The same tree head was signed before. Sign it again, with a time that is not earlier. If
     /// `state` is the one already saved, nothing needs writing.
@@ -53,7 +53,7 @@ pub enum Decision {
         /// What is signed now. It must be saved first.
         state: LastSigned,
         /// Whether to raise an alarm about the clock.
-        clock: ClockMark,
+        clock: ClockStatus,
     },
     /// This node does not have all entries below that size yet: request it again later.
     NotYet,
@@ -76,26 +76,26 @@ pub enum Decision {
         own: Hash,
     },
     /// This node's clock is too far ahead of the others' to state a time. Nothing is signed.
-    Clock { ahead_seconds: u64 },
+    ClockAhead { ahead_seconds: u64 },
 }
 
 impl Decision {
     /// Whether the node must not cosign anything more until an operator has acted.
-    pub const fn stops(&self) -> bool {
+    pub const fn stops_cosigning(&self) -> bool {
         match self {
             Self::Mismatch { .. } | Self::Rewrite { .. } => true,
             Self::Sign { .. }
             | Self::SignAgain { .. }
             | Self::NotYet
             | Self::Behind { .. }
-            | Self::Clock { .. } => false,
+            | Self::ClockAhead { .. } => false,
         }
     }
 }
 
 /// This node's clock, compared with the time that it signed last.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum ClockMark {
+pub enum ClockStatus {
     /// Not before that time.
     Steady,
     /// Before that time. The last time is stated again, and an operator should check the clock.
@@ -136,8 +136,8 @@ pub fn consider(
         }
     }
     let ahead_seconds = clocks.own.seconds_since(clocks.median);
-    if ahead_seconds > MAX_LEAD_SECONDS {
-        return Decision::Clock { ahead_seconds };
+    if ahead_seconds > MAX_CLOCK_AHEAD_SECONDS {
+        return Decision::ClockAhead { ahead_seconds };
     }
     sign(last, request, clocks.own)
 }
@@ -157,8 +157,8 @@ fn sign(last: Option<&LastSigned>, request: &ProposedHead, now: UnixSeconds) -> 
         time: now.max(earliest),
     };
     let clock = match earliest.seconds_since(now) {
-        0 => ClockMark::Steady,
-        seconds => ClockMark::WentBack { seconds },
+        0 => ClockStatus::Steady,
+        seconds => ClockStatus::WentBack { seconds },
     };
     match last {
         Some(last) if last.size == request.size => Decision::SignAgain { state, clock },
@@ -188,7 +188,7 @@ mod tests {
     /// One row: what was signed last, the request, the node's own roots at the requested and at the
     /// last size, its own clock and the median, and the decision.
     struct Row {
-        says: &'static str,
+        label: &'static str,
         last: Option<LastSigned>,
         asked: (u64, &'static str),
         at_asked: Option<&'static str>,
@@ -215,21 +215,21 @@ mod tests {
                     median: UnixSeconds::new(row.clocks.1),
                 },
             );
-            assert_eq!(decision, row.decision, "{}", row.says);
+            assert_eq!(decision, row.decision, "{}", row.label);
         }
     }
 
     fn sign(size: u64, name: &str, time: u64) -> Decision {
         Decision::Sign {
             state: signed(size, name, time),
-            clock: ClockMark::Steady,
+            clock: ClockStatus::Steady,
         }
     }
 
     fn sign_again(size: u64, name: &str, time: u64) -> Decision {
         Decision::SignAgain {
             state: signed(size, name, time),
-            clock: ClockMark::Steady,
+            clock: ClockStatus::Steady,
         }
     }
 
@@ -237,7 +237,7 @@ mod tests {
     fn a_tree_is_signed_once_its_own_root_is_the_one_asked_for() {
         check(vec![
             Row {
-                says: "nothing was signed before",
+                label: "nothing was signed before",
                 last: None,
                 asked: (5, "r5"),
                 at_asked: Some("r5"),
@@ -246,7 +246,7 @@ mod tests {
                 decision: sign(5, "r5", NOW),
             },
             Row {
-                says: "the tree grew from what was signed",
+                label: "the tree grew from what was signed",
                 last: Some(signed(3, "r3", NOW - 9)),
                 asked: (5, "r5"),
                 at_asked: Some("r5"),
@@ -255,7 +255,7 @@ mod tests {
                 decision: sign(5, "r5", NOW),
             },
             Row {
-                says: "the same head again, later",
+                label: "the same head again, later",
                 last: Some(signed(5, "r5", NOW - 9)),
                 asked: (5, "r5"),
                 at_asked: Some("r5"),
@@ -264,7 +264,7 @@ mod tests {
                 decision: sign_again(5, "r5", NOW),
             },
             Row {
-                says: "the same head again in the same second",
+                label: "the same head again in the same second",
                 last: Some(signed(5, "r5", NOW)),
                 asked: (5, "r5"),
                 at_asked: Some("r5"),
@@ -279,7 +279,7 @@ mod tests {
     fn gate_waits_for_a_tree_that_is_not_flushed() {
         check(vec![
             Row {
-                says: "the size asked for is not flushed",
+                label: "the size asked for is not flushed",
                 last: None,
                 asked: (5, "r5"),
                 at_asked: None,
@@ -288,7 +288,7 @@ mod tests {
                 decision: Decision::NotYet,
             },
             Row {
-                says: "the size signed last cannot be shown",
+                label: "the size signed last cannot be shown",
                 last: Some(signed(3, "r3", NOW)),
                 asked: (5, "r5"),
                 at_asked: Some("r5"),
@@ -304,7 +304,7 @@ mod tests {
         let last = signed(5, "r5", NOW - 9);
         check(vec![
             Row {
-                says: "another root than the node's own",
+                label: "another root than the node's own",
                 last: None,
                 asked: (5, "x5"),
                 at_asked: Some("r5"),
@@ -313,7 +313,7 @@ mod tests {
                 decision: Decision::Mismatch { own: root("r5") },
             },
             Row {
-                says: "another root at a size below the last: the tree matters more than the size",
+                label: "another root at a size below the last: the tree matters more than the size",
                 last: Some(last),
                 asked: (3, "x3"),
                 at_asked: Some("r3"),
@@ -322,7 +322,7 @@ mod tests {
                 decision: Decision::Mismatch { own: root("r3") },
             },
             Row {
-                says: "a smaller tree than was signed",
+                label: "a smaller tree than was signed",
                 last: Some(last),
                 asked: (3, "r3"),
                 at_asked: Some("r3"),
@@ -333,7 +333,7 @@ mod tests {
                 },
             },
             Row {
-                says: "the own tree changed at the very size signed",
+                label: "the own tree changed at the very size signed",
                 last: Some(last),
                 asked: (5, "x5"),
                 at_asked: Some("x5"),
@@ -345,7 +345,7 @@ mod tests {
                 },
             },
             Row {
-                says: "the own tree changed below the size asked for",
+                label: "the own tree changed below the size asked for",
                 last: Some(last),
                 asked: (8, "x8"),
                 at_asked: Some("x8"),
@@ -362,10 +362,10 @@ mod tests {
     /// The last signature was at NOW.
     #[test]
     fn a_clock_that_went_back_states_the_last_time_again_and_says_so() {
-        let clock = ClockMark::WentBack { seconds: 30 };
+        let clock = ClockStatus::WentBack { seconds: 30 };
         check(vec![
             Row {
-                says: "a larger tree",
+                label: "a larger tree",
                 last: Some(signed(3, "r3", NOW)),
                 asked: (5, "r5"),
                 at_asked: Some("r5"),
@@ -377,7 +377,7 @@ mod tests {
                 },
             },
             Row {
-                says: "the same tree",
+                label: "the same tree",
                 last: Some(signed(3, "r3", NOW)),
                 asked: (3, "r3"),
                 at_asked: Some("r3"),
@@ -394,7 +394,7 @@ mod tests {
     #[test]
     fn a_clock_that_leads_the_median_by_more_than_a_minute_states_no_time() {
         let row = |own, decision| Row {
-            says: "own clock against the median",
+            label: "own clock against the median",
             last: Some(signed(3, "r3", NOW - 500)),
             asked: (5, "r5"),
             at_asked: Some("r5"),
@@ -404,10 +404,10 @@ mod tests {
         };
         check(vec![
             row(NOW + 60, sign(5, "r5", NOW + 60)),
-            row(NOW + 61, Decision::Clock { ahead_seconds: 61 }),
+            row(NOW + 61, Decision::ClockAhead { ahead_seconds: 61 }),
             row(NOW - 400, sign(5, "r5", NOW - 400)),
             Row {
-                says: "a wrong tree is told before a wrong clock",
+                label: "a wrong tree is told before a wrong clock",
                 last: None,
                 asked: (5, "x5"),
                 at_asked: Some("r5"),
@@ -420,24 +420,24 @@ mod tests {
 
     #[test]
     fn only_a_wrong_tree_stops_the_node() {
-        assert!(Decision::Mismatch { own: root("x") }.stops());
+        assert!(Decision::Mismatch { own: root("x") }.stops_cosigning());
         assert!(
             Decision::Rewrite {
                 signed: signed(1, "r", 0),
                 own: root("x")
             }
-            .stops()
+            .stops_cosigning()
         );
-        assert!(!Decision::NotYet.stops());
+        assert!(!Decision::NotYet.stops_cosigning());
         assert!(
             !Decision::Behind {
                 signed: TreeSize::new(1)
             }
-            .stops()
+            .stops_cosigning()
         );
-        assert!(!Decision::Clock { ahead_seconds: 61 }.stops());
-        assert!(!sign(1, "r", 0).stops());
-        assert!(!sign_again(1, "r", 0).stops());
+        assert!(!Decision::ClockAhead { ahead_seconds: 61 }.stops_cosigning());
+        assert!(!sign(1, "r", 0).stops_cosigning());
+        assert!(!sign_again(1, "r", 0).stops_cosigning());
     }
 
     #[test]

@@ -23,10 +23,10 @@ use core::time::Duration;
 use crate::merkle::TreeSize;
 use crate::note::{Origin, SignedCheckpoint, VerifierKey};
 
-pub use agreement::{Agreement, Comparison, FRESH, MajorityStatus};
+pub use agreement::{Agreement, Comparison, MAX_ANSWER_AGE, MajorityStatus};
 pub use contradiction::{Contradiction, TreePrefix};
-pub use heads::{HEADS_A_SIGNER, HeadComparison, Heads};
-pub use states::{CONFIRMED_AFTER, OPEN_PLACES, Place, StateComparison, States};
+pub use heads::{HeadComparison, Heads, MAX_HEADS_PER_SIGNER};
+pub use states::{CONFIRMED_AFTER, DigestPosition, MAX_RECHECKS, StateComparison, StateMismatches};
 
 /// A node's keys, as the manifest in force at a head's size lists them.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -44,7 +44,7 @@ pub struct NodeKeys {
 pub struct Gossip {
     ordinal: u64,
     heads: Heads,
-    states: States,
+    states: StateMismatches,
     agreement: Agreement,
 }
 
@@ -54,7 +54,7 @@ impl Gossip {
         Self {
             ordinal,
             heads: Heads::new(origin),
-            states: States::default(),
+            states: StateMismatches::default(),
             agreement: Agreement::default(),
         }
     }
@@ -65,7 +65,7 @@ impl Gossip {
     ///
     /// This also updates the count of votes: a node that signed two histories no longer counts, and
     /// a node that signed another root than this one's differs. The caller saves the evidence.
-    pub fn hear(
+    pub fn receive_head(
         &mut self,
         nodes: &[NodeKeys],
         own: Option<&SignedCheckpoint>,
@@ -76,12 +76,12 @@ impl Gossip {
             .iter()
             .flat_map(|node| [node.log.clone(), node.cosigner.clone()])
             .collect();
-        let result = self.heads.hear(&keys, own, head)?;
+        let result = self.heads.receive(&keys, own, head)?;
         self.distrust_equivocators(nodes);
         if result.own == Some(Comparison::Differs) {
-            self.agreement.dispute();
+            self.agreement.mark_disputed();
             for node in self.peers_with_keys(nodes, &result.signers) {
-                self.agreement.note(node, Comparison::Differs, now);
+                self.agreement.record(node, Comparison::Differs, now);
             }
         }
         Some(result)
@@ -89,8 +89,8 @@ impl Gossip {
 
     /// Records a contradiction that the caller found. If a head differs from this node's own, a
     /// larger published one may show which node signed for both trees.
-    pub fn convict(&mut self, nodes: &[NodeKeys], evidence: &Contradiction) {
-        self.heads.convict(evidence);
+    pub fn record_contradiction(&mut self, nodes: &[NodeKeys], evidence: &Contradiction) {
+        self.heads.record_contradiction(evidence);
         self.distrust_equivocators(nodes);
     }
 
@@ -106,10 +106,10 @@ impl Gossip {
     /// equal, by place, and how its signed head compared with this node's tree, if it did. A
     /// difference between states counts once it is confirmed. Until then, this exchange counts for
     /// neither side.
-    pub fn exchange(
+    pub fn record_exchange(
         &mut self,
         peer: u64,
-        matches: &BTreeMap<Place, bool>,
+        matches: &BTreeMap<DigestPosition, bool>,
         head_comparison: Option<Comparison>,
         now: Duration,
     ) -> StateComparison {
@@ -121,19 +121,19 @@ impl Gossip {
             (_, StateComparison::Unconfirmed(_)) => None,
             (_, StateComparison::Agrees) => Some(Comparison::Agrees),
             // Equal trees do not resolve an open difference between the states.
-            (head_comparison, StateComparison::Nothing) => {
-                head_comparison.filter(|_| self.states.open(peer).is_empty())
+            (head_comparison, StateComparison::NotCompared) => {
+                head_comparison.filter(|_| self.states.to_recheck(peer).is_empty())
             }
         };
         if let Some(result) = result {
-            self.agreement.note(peer, result, now);
+            self.agreement.record(peer, result, now);
         }
         states
     }
 
     /// The places at which to compare the state with `peer`'s again.
-    pub fn open_places(&self, peer: u64) -> Vec<Place> {
-        self.states.open(peer)
+    pub fn positions_to_recheck(&self, peer: u64) -> Vec<DigestPosition> {
+        self.states.to_recheck(peer)
     }
 
     /// Whether a signed head has contradicted this node's own tree.
@@ -142,18 +142,18 @@ impl Gossip {
     }
 
     /// Records another result of an exchange with `peer`.
-    pub fn note(&mut self, peer: u64, comparison: Comparison, now: Duration) {
-        self.agreement.note(peer, comparison, now);
+    pub fn record_comparison(&mut self, peer: u64, comparison: Comparison, now: Duration) {
+        self.agreement.record(peer, comparison, now);
     }
 
     /// Whether this node agrees with the majority of `nodes` nodes, itself included.
-    pub fn stand(&self, nodes: usize, now: Duration) -> MajorityStatus {
-        self.agreement.stand(nodes, now)
+    pub fn majority_status(&self, nodes: usize, now: Duration) -> MajorityStatus {
+        self.agreement.status(nodes, now)
     }
 
     /// The heads to take in again, now that this node's tree reaches `size`.
-    pub fn due(&self, size: TreeSize) -> Vec<SignedCheckpoint> {
-        self.heads.due(size)
+    pub fn comparable_heads(&self, size: TreeSize) -> Vec<SignedCheckpoint> {
+        self.heads.comparable_at(size)
     }
 
     fn distrust_equivocators(&mut self, nodes: &[NodeKeys]) {

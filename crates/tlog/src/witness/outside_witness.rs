@@ -185,7 +185,7 @@ fn count_signers(
     let mut signers: usize = 0;
     for key in keys {
         if let Some(line) = signed.line_of(key) {
-            if !verifies(key, line) || signed.repeats(key) {
+            if !verifies(key, line) || signed.has_second_line_of(key) {
                 return Err(Decline::BadSignature);
             }
             signers = signers.saturating_add(1);

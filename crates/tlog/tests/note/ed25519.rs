@@ -5,7 +5,7 @@ use ed25519_dalek::{Signature, SigningKey, VerifyingKey};
 use serde_json::Value;
 use tlog::{Algorithm, KeyError, SignatureLine, VerifierKey};
 
-use crate::fixtures::{hex, hex32, name, shared, signer, vectors};
+use crate::fixtures::{hex, hex32, name, read_shared, signer, vectors};
 
 /// Whether the rule accepts a signature. It does not check whether the key may be enrolled.
 fn accepts(key: &str, message: &[u8], signature: &str) -> bool {
@@ -41,7 +41,7 @@ fn of_914_edge_cases_the_43_that_every_implementation_accepts_are_accepted() {
     assert_eq!(cases.len(), 914);
     let mut accepted = 0;
     let mut enrolled = 0;
-    let mut both = 0;
+    let mut valid_notes = 0;
     for case in cases {
         let key = field(case, "key");
         let message = field(case, "msg");
@@ -58,11 +58,14 @@ fn of_914_edge_cases_the_43_that_every_implementation_accepts_are_accepted() {
         if let Ok(verified) = note_accepts(key, message, signature) {
             assert_eq!(verified, accepts, "case {}", case["number"]);
             enrolled += 1;
-            both += usize::from(verified);
+            valid_notes += usize::from(verified);
         }
     }
-    assert_eq!((accepted, both), (43, 1));
-    assert!(enrolled > both, "some signature of a sound key is refused");
+    assert_eq!((accepted, valid_notes), (43, 1));
+    assert!(
+        enrolled > valid_notes,
+        "some signature of a sound key is refused"
+    );
 }
 
 /// The table of "Taming the many EdDSAs": small and mixed order, S out of range, encodings. Cases 6 and 7
@@ -142,7 +145,7 @@ fn wycheproof_is_agreed_with_in_all_151_cases() {
 #[test]
 #[ignore = "needs the shared data"]
 fn the_first_128_reference_signatures_are_made_byte_for_byte_and_verify() {
-    let file = shared("data/vectors/ed25519_sign_input_128.txt");
+    let file = read_shared("data/vectors/ed25519_sign_input_128.txt");
     let file = String::from_utf8(file).unwrap();
     assert_eq!(file.lines().count(), 128);
     for line in file.lines() {
@@ -153,8 +156,8 @@ fn the_first_128_reference_signatures_are_made_byte_for_byte_and_verify() {
         let (signature, _) = fields[3].split_at(128);
         let signer = SigningKey::from_bytes(&hex32(secret));
         assert_eq!(signer.verifying_key().to_bytes(), hex32(public));
-        let made = ed25519_dalek::Signer::sign(&signer, &message);
-        assert_eq!(made.to_bytes().to_vec(), hex(signature));
+        let computed = ed25519_dalek::Signer::sign(&signer, &message);
+        assert_eq!(computed.to_bytes().to_vec(), hex(signature));
         assert!(accepts(public, &message, signature));
     }
 }

@@ -6,10 +6,10 @@ use serde_json::Value;
 use tlog::{Checkpoint, CosignerKey, KeyName, Origin, SignerKey, TreeSize};
 
 /// Reads a file from the folder `shared` beside the checkout, or from the folder that `TALLY_SHARED` names.
-pub(crate) fn shared(path: &str) -> Vec<u8> {
-    let beside = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../../shared");
+pub(crate) fn read_shared(path: &str) -> Vec<u8> {
+    let default_folder = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../../shared");
     let file = std::env::var_os("TALLY_SHARED")
-        .map_or(beside, PathBuf::from)
+        .map_or(default_folder, PathBuf::from)
         .join(path);
     assert!(file.is_file(), "no `{}`: set TALLY_SHARED", file.display());
     std::fs::read(file).unwrap()
@@ -17,7 +17,7 @@ pub(crate) fn shared(path: &str) -> Vec<u8> {
 
 /// A file of test vectors.
 pub(crate) fn vectors(name: &str) -> Value {
-    let bytes = shared(&format!("data/vectors/{name}"));
+    let bytes = read_shared(&format!("data/vectors/{name}"));
     serde_json::from_slice(&bytes).unwrap()
 }
 

@@ -12,7 +12,7 @@ use crate::fixtures::{checkpoint, cosigner, name, signer};
 const TEXT: &str = "first line\nsecond line\n";
 
 /// The note of one signer over `TEXT`.
-fn good() -> String {
+fn valid_note() -> String {
     let line = signer("chair").sign(TEXT);
     format!("{TEXT}\n{line}\n")
 }
@@ -20,11 +20,11 @@ fn good() -> String {
 #[test]
 fn a_note_keeps_its_exact_bytes_and_its_parts() {
     let line = signer("chair").sign(TEXT);
-    let note = SignedNote::parse(good().as_bytes()).unwrap();
-    assert_eq!(note.bytes(), good().as_bytes());
+    let note = SignedNote::parse(valid_note().as_bytes()).unwrap();
+    assert_eq!(note.bytes(), valid_note().as_bytes());
     assert_eq!(note.text(), TEXT);
     assert_eq!(note.text_hash(), tlog::sha256(TEXT.as_bytes()));
-    assert_eq!(note.leaf_hash(), tlog::leaf_hash(good().as_bytes()));
+    assert_eq!(note.leaf_hash(), tlog::leaf_hash(valid_note().as_bytes()));
     assert_eq!(SignatureLine::first_of(note.bytes()), Some(line.clone()));
     assert_eq!(SignatureLine::first_of(TEXT.as_bytes()), None);
     assert_eq!(note.signatures(), [line]);
@@ -36,7 +36,7 @@ fn parse_refuses_a_malformed_note_with_its_line() {
     let bytes = line.rsplit_once(' ').map(|(_, bytes)| bytes).unwrap();
     let two = format!("{line}\n{line}");
     let short = b64::encode([1, 2, 3, 4]);
-    for (at, note) in [
+    for (error_line, note) in [
         // No bytes, or an incomplete note.
         (1, String::new()),
         (1, "\n".into()),
@@ -79,7 +79,7 @@ fn parse_refuses_a_malformed_note_with_its_line() {
         (5, format!("{TEXT}\n{two}\n")),
     ] {
         match SignedNote::parse(note.as_bytes()) {
-            Err(NoteError::Malformed { line, .. }) => assert_eq!(line, at, "{note:?}"),
+            Err(NoteError::Malformed { line, .. }) => assert_eq!(line, error_line, "{note:?}"),
             other => panic!("{note:?} gives {other:?}"),
         }
     }
@@ -87,7 +87,7 @@ fn parse_refuses_a_malformed_note_with_its_line() {
 
 #[test]
 fn bytes_that_are_not_utf8_are_refused_in_their_line() {
-    let mut bytes = good().into_bytes();
+    let mut bytes = valid_note().into_bytes();
     bytes[12] = 0xff;
     let error = NoteError::Malformed {
         line: 2,
@@ -99,7 +99,7 @@ fn bytes_that_are_not_utf8_are_refused_in_their_line() {
 #[test]
 fn base64_with_other_pad_bits_is_refused() {
     // 68 bytes are 91 characters and one `=`: the last character has two bits to spare.
-    let note = good();
+    let note = valid_note();
     let (before, last) = note.strip_suffix("=\n").unwrap().split_at(note.len() - 3);
     for other in ('A'..='Z').chain('a'..='z').chain('0'..='9') {
         let changed = format!("{before}{other}=\n");
@@ -249,8 +249,8 @@ fn a_checkpoints_lines_are_the_logs_the_nodes_then_the_outsiders_and_each_key_on
     let repeated = [signed.to_bytes(), format!("{again}\n").into_bytes()].concat();
     let repeated = SignedCheckpoint::parse(&repeated).unwrap();
     assert_eq!(repeated.lines(), ordered);
-    assert!(repeated.repeats(cosigner("log.example/n1").verifier()));
-    assert!(!repeated.repeats(cosigner("log.example/n2").verifier()));
+    assert!(repeated.has_second_line_of(cosigner("log.example/n1").verifier()));
+    assert!(!repeated.has_second_line_of(cosigner("log.example/n2").verifier()));
     for at in 0..2 * MAX_SIGNATURES {
         signed = signed.with_line(line(&format!("w{at}")));
     }

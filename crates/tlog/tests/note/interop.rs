@@ -10,7 +10,7 @@ use tlog::{
     UnixSeconds, VerifierKey, b64, leaf_hash,
 };
 
-use crate::fixtures::{hex, hex32, name, shared, vectors};
+use crate::fixtures::{hex, hex32, name, read_shared, vectors};
 
 fn key(text: &Value) -> VerifierKey {
     VerifierKey::parse(text.as_str().unwrap()).unwrap()
@@ -80,21 +80,22 @@ fn policy_keys(policies: &Value, kind: &str) -> BTreeMap<String, [u8; 32]> {
 fn a_production_proof_of_sigsum_verifies_as_a_checkpoint_with_eight_cosignatures() {
     let file = vectors("sigsum_real_proof.json");
     let proof = file["proof"].as_str().unwrap();
-    let one = |name: &str| values(proof, name)[0];
+    let first_value = |name: &str| values(proof, name)[0];
     let logs = policy_keys(&file["policies"], "log");
     let witnesses = policy_keys(&file["policies"], "witness");
 
-    let origin = format!("sigsum.org/v1/tree/{}", one("log"));
-    let log = VerifierKey::new(name(&origin), Algorithm::Ed25519, &logs[one("log")]).unwrap();
+    let origin = format!("sigsum.org/v1/tree/{}", first_value("log"));
+    let log =
+        VerifierKey::new(name(&origin), Algorithm::Ed25519, &logs[first_value("log")]).unwrap();
     let checkpoint = Checkpoint {
         origin: Origin::parse(&origin).unwrap(),
-        size: TreeSize::new(one("size").parse().unwrap()),
-        root: Hash::from_hex(one("root_hash")).unwrap(),
+        size: TreeSize::new(first_value("size").parse().unwrap()),
+        root: Hash::from_hex(first_value("root_hash")).unwrap(),
     };
     let line = SignatureLine {
         name: name(&origin),
         id: log.id(),
-        body: hex(one("signature")),
+        body: hex(first_value("signature")),
     };
     let mut signed = SignedCheckpoint::new(checkpoint.clone(), line);
     let mut keys = vec![];
@@ -123,7 +124,7 @@ fn a_production_proof_of_sigsum_verifies_as_a_checkpoint_with_eight_cosignatures
     // The leaf: checksum of the message, the submitter's signature, the hash of the submitter's key.
     let data = file["data_utf8"].as_str().unwrap();
     let checksum = tlog::sha256(tlog::sha256(data.as_bytes()).as_bytes());
-    let (key_hash, signature) = one("leaf").split_once(' ').unwrap();
+    let (key_hash, signature) = first_value("leaf").split_once(' ').unwrap();
     let entry = [checksum.as_bytes().to_vec(), hex(signature), hex(key_hash)].concat();
     let hashes = values(proof, "node_hash");
     let proof_hashes: Vec<_> = hashes
@@ -131,7 +132,7 @@ fn a_production_proof_of_sigsum_verifies_as_a_checkpoint_with_eight_cosignatures
         .map(|hash| Hash::from_hex(hash).unwrap())
         .collect();
     assert_eq!(proof_hashes.len(), 10);
-    let index = LeafIndex::new(one("leaf_index").parse().unwrap());
+    let index = LeafIndex::new(first_value("leaf_index").parse().unwrap());
     let inclusion = InclusionProof {
         hashes: proof_hashes,
     };
@@ -182,10 +183,10 @@ fn c2sps_examples_are_read_or_refused_for_what_we_are_stricter_in() {
 #[test]
 #[ignore = "needs the shared data"]
 fn the_designs_example_log_verifies_whole() {
-    let fixture = shared("receipts/examples/fixture.json");
+    let fixture = read_shared("receipts/examples/fixture.json");
     let fixture: Value = serde_json::from_slice(&fixture).unwrap();
     let read = |file: &str| {
-        let bytes = shared(&format!("receipts/examples/{file}"));
+        let bytes = read_shared(&format!("receipts/examples/{file}"));
         let signed = SignedCheckpoint::parse(&bytes).unwrap();
         assert_eq!(signed.to_bytes(), bytes);
         signed
@@ -211,7 +212,7 @@ fn the_designs_example_log_verifies_whole() {
         assert_eq!(by_log.unwrap().name(), checkpoint.origin.key_name());
         for node in cosigners {
             let key = key(&fixture["cosigner_vkeys"][node]);
-            assert_eq!(key.name(), &checkpoint.origin.cosigner(node).unwrap());
+            assert_eq!(key.name(), &checkpoint.origin.cosigner_name(node).unwrap());
             let line = signed.line_of(&key).unwrap();
             assert!(key.verify_cosignature(checkpoint, line).is_some());
         }
@@ -242,9 +243,9 @@ fn the_designs_example_log_verifies_whole() {
 #[test]
 #[ignore = "needs the shared data"]
 fn the_designs_example_entry_verifies_and_is_in_the_tree() {
-    let fixture = shared("receipts/examples/fixture.json");
+    let fixture = read_shared("receipts/examples/fixture.json");
     let fixture: Value = serde_json::from_slice(&fixture).unwrap();
-    let bytes = shared("receipts/examples/submission.note");
+    let bytes = read_shared("receipts/examples/submission.note");
     let note = SignedNote::parse_within(&bytes, tlog::Limits::NOTE).unwrap();
     assert!(key(&fixture["chair_vkey"]).verifies(note.text(), &note.signatures()[0]));
     let leaf = b64::decode_hash(fixture["leaf_hash"].as_str().unwrap()).unwrap();
@@ -265,7 +266,7 @@ fn the_designs_example_entry_verifies_and_is_in_the_tree() {
             .is_err()
     );
 
-    let tile = shared("receipts/examples/log/tile/0/000.p/13");
+    let tile = read_shared("receipts/examples/log/tile/0/000.p/13");
     let (leaves, []) = tile.as_chunks::<32>() else {
         panic!("a tile is whole hashes")
     };

@@ -26,8 +26,8 @@ fn a_key_text_with_anything_changed_is_refused() {
     assert_eq!(VerifierKey::parse(&text), Ok(key.clone()));
     let public = *key.public_bytes();
     let of_type = |byte: u8| b64::encode([&[byte], public.as_slice()].concat());
-    let is = key.id();
-    let id = is.to_string();
+    let actual_id = key.id();
+    let id = actual_id.to_string();
     let stated = KeyId::from_bytes([0; 4]);
     for (changed, error) in [
         (String::new(), KeyError::Malformed),
@@ -39,7 +39,10 @@ fn a_key_text_with_anything_changed_is_refused() {
         (text.replacen(&id, "8329961A", 1), KeyError::Malformed),
         (
             text.replacen(&id, "00000000", 1),
-            KeyError::WrongId { is, stated },
+            KeyError::WrongId {
+                computed: actual_id,
+                stated,
+            },
         ),
         (format!("chair+{id}+"), KeyError::Malformed),
         (
@@ -61,7 +64,7 @@ fn a_key_text_with_anything_changed_is_refused() {
     ] {
         assert_eq!(VerifierKey::parse(&changed), Err(error), "{changed:?}");
         assert_eq!(
-            VerifierKey::parse_enrolled(&changed),
+            VerifierKey::parse_unchecked(&changed),
             Err(error),
             "{changed:?}"
         );
@@ -85,7 +88,7 @@ fn a_key_that_verifiers_disagree_about_is_not_enrolled() {
     let zeros = "00".repeat(31);
     for (public, error) in [
         // y = 2 is on no point.
-        (format!("02{zeros}"), KeyError::NoPoint),
+        (format!("02{zeros}"), KeyError::NotOnCurve),
         // The identity, a point of order 2, two of order 4 and 8.
         (format!("01{zeros}"), KeyError::Weak),
         (format!("ec{}7f", "ff".repeat(30)), KeyError::Weak),
@@ -122,7 +125,7 @@ fn no_second_encoding_of_a_point_is_enrolled() {
             public[31] = sign;
             let key = VerifierKey::new(name("k"), Algorithm::Ed25519, &public);
             assert!(
-                matches!(key, Err(KeyError::NotCanonical | KeyError::NoPoint)),
+                matches!(key, Err(KeyError::NotCanonical | KeyError::NotOnCurve)),
                 "{key:?}"
             );
         }
@@ -240,7 +243,7 @@ proptest! {
         let key = SignerKey::from_seed(name("any"), seed);
         let read = VerifierKey::parse(&key.verifier().to_string());
         prop_assert_eq!(read.as_ref(), Ok(key.verifier()));
-        let stored = VerifierKey::parse_enrolled(&key.verifier().to_string());
+        let stored = VerifierKey::parse_unchecked(&key.verifier().to_string());
         prop_assert_eq!(stored.as_ref(), Ok(key.verifier()));
         let enrolled =
             VerifierKey::new(name("any"), Algorithm::Ed25519, key.verifier().public_bytes());

@@ -11,19 +11,19 @@ const TEXT: &str = "precinct-tally/submission/v1\nelection caucus-2028-ia\natten
 fn every_single_flipped_bit_of_a_note_is_refused_or_fails_to_verify() {
     let chair = signer("caucus-2028-ia/19-0001/a");
     let note = SignedNote::assemble(TEXT, vec![chair.sign(TEXT)]).unwrap();
-    let holds = |bytes: &[u8]| {
+    let is_valid = |bytes: &[u8]| {
         SignedNote::parse(bytes).is_ok_and(|note| {
             note.signatures()
                 .iter()
                 .any(|line| chair.verifier().verifies(note.text(), line))
         })
     };
-    assert!(holds(note.bytes()));
+    assert!(is_valid(note.bytes()));
     for bit in 0..note.bytes().len() * 8 {
         let mut bytes = note.bytes().to_vec();
         bytes[bit / 8] ^= 1 << (bit % 8);
         assert!(
-            !holds(&bytes),
+            !is_valid(&bytes),
             "bit {bit}: {:?}",
             String::from_utf8_lossy(&bytes)
         );
@@ -61,10 +61,10 @@ fn every_single_flipped_bit_of_a_checkpoint_costs_it_a_signature() {
     for bit in 0..bytes.len() * 8 {
         let mut changed = bytes.clone();
         changed[bit / 8] ^= 1 << (bit % 8);
-        let left = signers(&changed);
-        assert!(left < 3, "bit {bit}");
+        let valid_signatures = signers(&changed);
+        assert!(valid_signatures < 3, "bit {bit}");
         assert!(
-            bit >= text_bits || left == 0,
+            bit >= text_bits || valid_signatures == 0,
             "bit {bit} of what all signed"
         );
     }

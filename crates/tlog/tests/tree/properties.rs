@@ -42,12 +42,12 @@ fn every_inclusion_proof_is_the_references_and_verifies_at_its_place_only() {
         for leaf in 0..count {
             let proof = prove_inclusion(&tree, index(leaf), size(count)).unwrap();
             assert_eq!(proof.hashes, reference_inclusion(leaf, &leaves[..count]));
-            for place in 0..=count {
-                let verified = proof.verify(index(place), size(count), leaves[leaf], &root);
+            for claimed_index in 0..=count {
+                let verified = proof.verify(index(claimed_index), size(count), leaves[leaf], &root);
                 assert_eq!(
                     verified.is_ok(),
-                    place == leaf,
-                    "{leaf} of {count} at {place}"
+                    claimed_index == leaf,
+                    "{leaf} of {count} at {claimed_index}"
                 );
             }
         }

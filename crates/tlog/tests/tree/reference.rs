@@ -8,9 +8,9 @@ use tlog::{EMPTY_ROOT, Frontier, Hash, LeafHash, Nodes, leaf_hash, node_hash};
 
 /// The folder of test vectors, in the folder `shared` beside the checkout or in the one that `TALLY_SHARED`
 /// names.
-pub(crate) fn vectors() -> PathBuf {
-    let beside = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../../shared");
-    let shared = std::env::var_os("TALLY_SHARED").map_or(beside, PathBuf::from);
+pub(crate) fn vectors_folder() -> PathBuf {
+    let default_folder = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../../shared");
+    let shared = std::env::var_os("TALLY_SHARED").map_or(default_folder, PathBuf::from);
     let folder = shared.join("data/vectors");
     assert!(
         folder.is_dir(),
@@ -66,7 +66,7 @@ pub(crate) fn reference_root(leaves: &[LeafHash]) -> Hash {
         [] => EMPTY_ROOT,
         [leaf] => *leaf.as_hash(),
         _ => {
-            let (left, right) = leaves.split_at(split(leaves));
+            let (left, right) = leaves.split_at(split_point(leaves));
             node_hash(&reference_root(left), &reference_root(right))
         }
     }
@@ -77,7 +77,7 @@ pub(crate) fn reference_inclusion(index: usize, leaves: &[LeafHash]) -> Vec<Hash
     if leaves.len() == 1 {
         return vec![];
     }
-    let k = split(leaves);
+    let k = split_point(leaves);
     let (left, right) = leaves.split_at(k);
     let (mut path, sibling) = if index < k {
         (reference_inclusion(index, left), right)
@@ -101,7 +101,7 @@ fn subproof(from: usize, leaves: &[LeafHash], whole: bool) -> Vec<Hash> {
             vec![reference_root(leaves)]
         };
     }
-    let k = split(leaves);
+    let k = split_point(leaves);
     let (left, right) = leaves.split_at(k);
     let (mut proof, sibling) = if from <= k {
         (subproof(from, left, whole), right)
@@ -113,6 +113,6 @@ fn subproof(from: usize, leaves: &[LeafHash], whole: bool) -> Vec<Hash> {
 }
 
 /// The largest power of two smaller than the number of leaves.
-fn split(leaves: &[LeafHash]) -> usize {
+fn split_point(leaves: &[LeafHash]) -> usize {
     leaves.len().next_power_of_two() / 2
 }

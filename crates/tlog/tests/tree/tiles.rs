@@ -102,8 +102,8 @@ fn a_bundle_is_read_whole_or_not_at_all() {
     for cut in 0..bytes.len() {
         assert_eq!(bundle.decode(&bytes[..cut]), None, "cut at {cut}");
     }
-    let behind = [&bytes[..], b"\0"].concat();
-    assert_eq!(bundle.decode(&behind), None);
+    let with_extra_byte = [&bytes[..], b"\0"].concat();
+    assert_eq!(bundle.decode(&with_extra_byte), None);
     let long = vec![0; usize::from(u16::MAX) + 1];
     assert_eq!(EntryBundle::encode([&long[..]]), None);
 }

@@ -7,10 +7,10 @@ use tlog::{
     Node, Tile, TreeSize, leaf_hash,
 };
 
-use crate::reference::{Tree, vectors};
+use crate::reference::{Tree, vectors_folder};
 
 fn read(name: &str) -> Value {
-    let bytes = std::fs::read(vectors().join(name)).unwrap();
+    let bytes = std::fs::read(vectors_folder().join(name)).unwrap();
     serde_json::from_slice(&bytes).unwrap()
 }
 
@@ -93,7 +93,7 @@ fn verify_consistency(case: &Value) -> bool {
 fn the_reference_trees_proofs_are_accepted_and_refused_as_there() {
     let file = read("rfc6962_merkle.json");
     // The vectors accept these two only because their hashes need not have 32 bytes.
-    let unspeakable = [
+    let wrong_length_cases = [
         "single-entry/empty-root-and-leaf.json",
         "additional/sizes-are-equal-one-and-proof-is-empty.json",
     ];
@@ -108,7 +108,7 @@ fn the_reference_trees_proofs_are_accepted_and_refused_as_there() {
             let refused = case["wantErr"].as_bool().unwrap();
             assert_eq!(
                 !verify(case),
-                refused || unspeakable.contains(&name.as_str()),
+                refused || wrong_length_cases.contains(&name.as_str()),
                 "{name}"
             );
         }

@@ -33,7 +33,7 @@ pub(crate) fn parse_evidence(
     }
     let contradiction = match beginning {
         None => Contradiction::between(keys, &one, &other),
-        Some(beginning) => Contradiction::across(keys, &one, beginning, &other),
+        Some(beginning) => Contradiction::across_sizes(keys, &one, beginning, &other),
     };
     let contradiction = contradiction.ok_or(EvidenceError::NotProven)?;
     if contradiction.to_text() == text {

@@ -1,7 +1,7 @@
 //! What a node remembers of signed heads, and the evidence that it makes from them.
 
 use tlog::witness::gossip::{
-    Comparison, Contradiction, Gossip, HEADS_A_SIGNER, Heads, MajorityStatus, NodeKeys,
+    Comparison, Contradiction, Gossip, Heads, MAX_HEADS_PER_SIGNER, MajorityStatus, NodeKeys,
 };
 use tlog::{
     Checkpoint, CosignerKey, Hash, KeyName, Origin, SignedCheckpoint, SignerKey, TreeSize,
@@ -23,7 +23,7 @@ fn cosigner(node: u8) -> CosignerKey {
     CosignerKey::from_seed(name, [node; 32])
 }
 
-fn log(node: u8) -> SignerKey {
+fn log_key(node: u8) -> SignerKey {
     SignerKey::from_seed(origin().key_name().clone(), [100 + node; 32])
 }
 
@@ -31,7 +31,7 @@ fn nodes() -> Vec<NodeKeys> {
     (1..=3)
         .map(|node| NodeKeys {
             ordinal: node.into(),
-            log: log(node).verifier().clone(),
+            log: log_key(node).verifier().clone(),
             cosigner: cosigner(node).verifier().clone(),
         })
         .collect()
@@ -63,7 +63,7 @@ fn head(size: u64, name: &str, signers: &[u8]) -> SignedCheckpoint {
     )
 }
 
-fn named(found: &Contradiction) -> Vec<String> {
+fn accused_names(found: &Contradiction) -> Vec<String> {
     let names = found.double_signers().iter();
     names.map(|key| key.name().to_string()).collect()
 }
@@ -71,11 +71,15 @@ fn named(found: &Contradiction) -> Vec<String> {
 #[test]
 fn two_heads_above_the_own_tree_name_who_signed_both() {
     let mut heads = Heads::new(origin());
-    let first = heads.hear(&keys(), None, &head(9, "x", &[1, 2])).unwrap();
+    let first = heads
+        .receive(&keys(), None, &head(9, "x", &[1, 2]))
+        .unwrap();
     assert_eq!((first.own, first.contradiction), (None, None));
-    let second = heads.hear(&keys(), None, &head(9, "y", &[3, 1])).unwrap();
+    let second = heads
+        .receive(&keys(), None, &head(9, "y", &[3, 1]))
+        .unwrap();
     let found = second.contradiction.unwrap();
-    assert_eq!(named(&found), [format!("{ORIGIN}/n1")]);
+    assert_eq!(accused_names(&found), [format!("{ORIGIN}/n1")]);
     assert!(heads.equivocators().contains(cosigner(1).verifier()));
     assert_eq!(heads.equivocators().len(), 1);
 }
@@ -86,14 +90,14 @@ fn two_heads_above_the_own_tree_name_who_signed_both() {
 fn the_heaviest_contradiction_is_told() {
     let mut heads = Heads::new(origin());
     for known in [head(9, "y", &[3]), head(9, "y", &[1, 3])] {
-        heads.hear(&keys(), None, &known).unwrap();
+        heads.receive(&keys(), None, &known).unwrap();
     }
     let own = head(9, "y", &[3]);
-    let comparison = heads.hear(&keys(), Some(&own), &head(9, "x", &[1, 2]));
+    let comparison = heads.receive(&keys(), Some(&own), &head(9, "x", &[1, 2]));
     let comparison = comparison.unwrap();
     assert_eq!(comparison.own, Some(Comparison::Differs));
     assert_eq!(
-        named(&comparison.contradiction.unwrap()),
+        accused_names(&comparison.contradiction.unwrap()),
         [format!("{ORIGIN}/n1")]
     );
 }
@@ -102,11 +106,11 @@ fn the_heaviest_contradiction_is_told() {
 fn a_log_key_that_signed_two_roots_is_named_too() {
     let signed = |name| {
         let head = head(9, name, &[2]);
-        let line = log(1).sign(&head.checkpoint().text());
+        let line = log_key(1).sign(&head.checkpoint().text());
         head.with_line(line)
     };
     let found = Contradiction::between(&keys(), &signed("x"), &signed("y")).unwrap();
-    assert!(found.double_signers().contains(log(1).verifier()));
+    assert!(found.double_signers().contains(log_key(1).verifier()));
     assert_eq!(found.double_signers().len(), 2);
 }
 
@@ -117,7 +121,7 @@ fn a_log_key_that_signed_two_roots_is_named_too() {
 fn the_logs_own_key_accuses_nobody() {
     let mut nodes = nodes();
     for node in &mut nodes {
-        node.log = log(0).verifier().clone();
+        node.log = log_key(0).verifier().clone();
     }
     let keys: Vec<_> = nodes
         .iter()
@@ -125,31 +129,33 @@ fn the_logs_own_key_accuses_nobody() {
         .collect();
     let by_log = |name, signers| {
         let head = head(9, name, signers);
-        let line = log(0).sign(&head.checkpoint().text());
+        let line = log_key(0).sign(&head.checkpoint().text());
         head.with_line(line)
     };
     let found = Contradiction::between(&keys, &by_log("x", &[2]), &by_log("y", &[3])).unwrap();
-    assert_eq!(named(&found), [""; 0]);
+    assert_eq!(accused_names(&found), [""; 0]);
     let found =
         Contradiction::between(&keys, &by_log("x", &[1, 2]), &by_log("y", &[1, 3])).unwrap();
-    assert_eq!(named(&found), [format!("{ORIGIN}/n1")]);
+    assert_eq!(accused_names(&found), [format!("{ORIGIN}/n1")]);
 
     let checkpoint = head(9, "y", &[1]).checkpoint().clone();
-    let line = log(0).sign(&checkpoint.text());
+    let line = log_key(0).sign(&checkpoint.text());
     let alone = SignedCheckpoint::new(checkpoint, line);
     let mut gossip = Gossip::new(2, origin());
     let now = Duration::from_secs(7);
     let own = by_log("x", &[2]);
     assert!(!gossip.is_disputed());
-    let comparison = gossip.hear(&nodes, Some(&own), &alone, now).unwrap();
+    let comparison = gossip
+        .receive_head(&nodes, Some(&own), &alone, now)
+        .unwrap();
     assert!(gossip.is_disputed());
     assert_eq!(comparison.own, Some(Comparison::Differs));
     assert!(nodes.iter().all(|node| !gossip.is_equivocator(node)));
     // A node that has the key lies, so a majority must actually agree. No majority has outvoted
     // this node.
-    assert_eq!(gossip.stand(3, now), MajorityStatus::InDoubt);
-    gossip.note(3, Comparison::Agrees, now);
-    assert_eq!(gossip.stand(3, now), MajorityStatus::Sound);
+    assert_eq!(gossip.majority_status(3, now), MajorityStatus::InDoubt);
+    gossip.record_comparison(3, Comparison::Agrees, now);
+    assert_eq!(gossip.majority_status(3, now), MajorityStatus::Sound);
 }
 
 #[test]
@@ -160,14 +166,14 @@ fn gossip_accuses_no_node_by_an_invalid_line() {
     let borrowed = own_head.line_of(cosigner(1).verifier()).unwrap().clone();
     let forged = theirs.with_line(borrowed);
     let found = Contradiction::between(&keys(), &own_head, &forged).unwrap();
-    assert_eq!(named(&found), [""; 0]);
+    assert_eq!(accused_names(&found), [""; 0]);
     assert_eq!(found.notes().1.lines().len(), 1);
 
     let mut heads = Heads::new(origin());
     let stranger = head(9, "x", &[7]);
-    assert_eq!(heads.hear(&keys(), None, &stranger), None);
+    assert_eq!(heads.receive(&keys(), None, &stranger), None);
     let mut elsewhere = Heads::new(Origin::parse("tally.example/other").unwrap());
-    assert_eq!(elsewhere.hear(&keys(), None, &own_head), None);
+    assert_eq!(elsewhere.receive(&keys(), None, &own_head), None);
 }
 
 #[test]
@@ -184,30 +190,37 @@ fn a_head_is_compared_once_the_own_tree_reaches_it() {
     let nodes = nodes();
     let now = Duration::from_secs(7);
     let far = head(9, "x", &[1, 2]);
-    gossip.hear(&nodes, None, &far, now).unwrap();
-    assert_eq!(gossip.due(TreeSize::new(8)), []);
-    let due = gossip.due(TreeSize::new(9));
+    gossip.receive_head(&nodes, None, &far, now).unwrap();
+    assert_eq!(gossip.comparable_heads(TreeSize::new(8)), []);
+    let due = gossip.comparable_heads(TreeSize::new(9));
     assert_eq!(due, [far]);
-    assert_eq!(gossip.stand(3, now), MajorityStatus::Sound);
+    assert_eq!(gossip.majority_status(3, now), MajorityStatus::Sound);
     let own = head(9, "y", &[3]);
-    let comparison = gossip.hear(&nodes, Some(&own), &due[0], now).unwrap();
+    let comparison = gossip
+        .receive_head(&nodes, Some(&own), &due[0], now)
+        .unwrap();
     assert_eq!(comparison.own, Some(Comparison::Differs));
-    assert_eq!(gossip.due(TreeSize::new(99)), []);
+    assert_eq!(gossip.comparable_heads(TreeSize::new(99)), []);
     // Two nodes signed another root than this node's own.
-    assert_eq!(gossip.stand(3, now), MajorityStatus::Outvoted);
+    assert_eq!(gossip.majority_status(3, now), MajorityStatus::Outvoted);
 }
 
 #[test]
 fn a_flood_drives_out_its_own_signers_heads_only() {
     let mut heads = Heads::new(origin());
-    heads.hear(&keys(), None, &head(5, "x", &[2])).unwrap();
-    let limit = u64::try_from(HEADS_A_SIGNER).unwrap();
+    heads.receive(&keys(), None, &head(5, "x", &[2])).unwrap();
+    let limit = u64::try_from(MAX_HEADS_PER_SIGNER).unwrap();
     for size in 5..=5 + limit {
-        heads.hear(&keys(), None, &head(size, "f", &[1])).unwrap();
+        heads
+            .receive(&keys(), None, &head(size, "f", &[1]))
+            .unwrap();
     }
-    let due = heads.due(TreeSize::new(5));
+    let due = heads.comparable_at(TreeSize::new(5));
     assert_eq!(due, [head(5, "x", &[2])]);
-    assert_eq!(heads.due(TreeSize::new(u64::MAX)).len(), HEADS_A_SIGNER + 1);
+    assert_eq!(
+        heads.comparable_at(TreeSize::new(u64::MAX)).len(),
+        MAX_HEADS_PER_SIGNER + 1
+    );
 }
 
 #[test]

@@ -3,7 +3,9 @@
 
 use proptest::prelude::*;
 use tlog::witness::LastSigned;
-use tlog::witness::gate::{Clocks, Decision, MAX_LEAD_SECONDS, OwnRoots, ProposedHead, consider};
+use tlog::witness::gate::{
+    Clocks, Decision, MAX_CLOCK_AHEAD_SECONDS, OwnRoots, ProposedHead, consider,
+};
 use tlog::{Frontier, Hash, TreeSize, UnixSeconds, leaf_hash};
 
 /// Leaves in the largest tree.
@@ -28,10 +30,10 @@ fn roots(name: &str) -> Vec<Hash> {
 #[derive(Clone, Debug)]
 struct Moment {
     /// The history that the node has and the one that the request is about, 0 or 1.
-    own: usize,
-    asked: usize,
+    own_history: usize,
+    asked_history: usize,
     /// How many leaves the node has, and how many the request covers.
-    holds: usize,
+    own_size: usize,
     size: usize,
     clock: u64,
     median: u64,
@@ -46,28 +48,31 @@ fn moment() -> impl Strategy<Value = Moment> {
         900..1_100_u64,
         900..1_100_u64,
     )
-        .prop_map(|(own, asked, holds, size, clock, median)| Moment {
-            own,
-            asked,
-            holds,
-            size,
-            clock,
-            median,
-        })
+        .prop_map(
+            |(own_history, asked_history, own_size, size, clock, median)| Moment {
+                own_history,
+                asked_history,
+                own_size,
+                size,
+                clock,
+                median,
+            },
+        )
 }
 
 fn ask(moment: &Moment, last: Option<&LastSigned>, histories: &[Vec<Hash>; 2]) -> Decision {
-    let held = |size: usize| (size <= moment.holds).then(|| histories[moment.own][size]);
+    let own_root_at =
+        |size: usize| (size <= moment.own_size).then(|| histories[moment.own_history][size]);
     let last_size = last.map(|last| usize::try_from(last.size.get()).unwrap());
     consider(
         last,
         &ProposedHead {
             size: size(moment.size),
-            root: histories[moment.asked][moment.size],
+            root: histories[moment.asked_history][moment.size],
         },
         &OwnRoots {
-            at_asked: held(moment.size),
-            at_last: last_size.and_then(held),
+            at_asked: own_root_at(moment.size),
+            at_last: last_size.and_then(own_root_at),
         },
         &Clocks {
             own: UnixSeconds::new(moment.clock),
@@ -93,7 +98,7 @@ proptest! {
         for moment in moments {
             match ask(&moment, last.as_ref(), &histories) {
                 Decision::Sign { state, .. } | Decision::SignAgain { state, .. } => {
-                    prop_assert!(moment.clock <= moment.median + MAX_LEAD_SECONDS);
+                    prop_assert!(moment.clock <= moment.median + MAX_CLOCK_AHEAD_SECONDS);
                     prop_assert!(state.time.get() >= moment.clock);
                     if let Some(last) = last {
                         prop_assert!(state.size >= last.size);
@@ -110,7 +115,7 @@ proptest! {
                 | Decision::Behind { .. }
                 | Decision::Mismatch { .. }
                 | Decision::Rewrite { .. }
-                | Decision::Clock { .. } => {}
+                | Decision::ClockAhead { .. } => {}
             }
         }
     }
@@ -123,7 +128,7 @@ proptest! {
         let mut largest = 0;
         for (clock, size) in (1_000..).zip(sizes) {
             let moment =
-                Moment { own: 0, asked: 0, holds: LEAVES, size, clock, median: clock };
+                Moment { own_history: 0, asked_history: 0, own_size: LEAVES, size, clock, median: clock };
             let decision = ask(&moment, last.as_ref(), &histories);
             match decision {
                 Decision::Sign { state, .. } | Decision::SignAgain { state, .. } => {
@@ -135,7 +140,7 @@ proptest! {
                 Decision::NotYet
                 | Decision::Mismatch { .. }
                 | Decision::Rewrite { .. }
-                | Decision::Clock { .. } => prop_assert!(false, "{decision:?}"),
+                | Decision::ClockAhead { .. } => prop_assert!(false, "{decision:?}"),
             }
         }
     }

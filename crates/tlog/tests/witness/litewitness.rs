@@ -9,8 +9,8 @@ use tlog::{Algorithm, CheckpointError, KeyName, NoteError, Origin, UnixSeconds, 
 
 /// The vectors next to the checkout, or below `TALLY_SHARED`.
 fn vectors() -> Value {
-    let beside = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../../shared");
-    let shared = std::env::var_os("TALLY_SHARED").map_or(beside, PathBuf::from);
+    let default_folder = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../../shared");
+    let shared = std::env::var_os("TALLY_SHARED").map_or(default_folder, PathBuf::from);
     let file = shared.join("data/vectors/tlog_witness_litewitness.json");
     assert!(file.is_file(), "no `{}`: set TALLY_SHARED", file.display());
     serde_json::from_slice(&std::fs::read(file).unwrap()).unwrap()
@@ -37,12 +37,12 @@ fn nine_requests_of_another_log_are_answered_as_there() {
         let request = match AddCheckpoint::parse(body) {
             Ok(request) => request,
             Err(error) => {
-                let inside =
+                let expected =
                     RequestError::Checkpoint(CheckpointError::Note(NoteError::Malformed {
                         line: 5,
                         what: "a signature is canonical base64",
                     }));
-                assert_eq!(error, inside);
+                assert_eq!(error, expected);
                 answers.push(400);
                 continue;
             }

@@ -8,6 +8,7 @@ mod evidence;
 mod gossip;
 #[cfg(test)]
 mod history;
+/// The decisions of an outside witness.
 #[cfg(test)]
 mod judge;
 #[cfg(test)]

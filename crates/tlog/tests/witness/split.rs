@@ -27,7 +27,7 @@ const ORIGIN: &str = "tally.example/split";
 
 /// The time between two rounds of gossip, and how soon a split view must be detected.
 const PERIOD: u64 = 1_000;
-const WITHIN: u64 = 2_000;
+const DETECTION_MS: u64 = 2_000;
 
 /// How long the followers then receive nothing from each other: longer than what they received
 /// counts.
@@ -87,23 +87,23 @@ fn leaves(size: TreeSize) -> usize {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum LogKeys {
     /// Every node has the log's key.
-    One,
+    Shared,
     /// Each node has its own, as in older elections.
-    Own,
+    PerNode,
 }
 
-struct Hand {
+struct NodeSigners {
     log: SignerKey,
     cosigner: CosignerKey,
 }
 
-impl Hand {
-    fn of(ordinal: u64, logs: LogKeys) -> Self {
+impl NodeSigners {
+    fn of(ordinal: u64, log_keys: LogKeys) -> Self {
         let seed = u8::try_from(ordinal).unwrap();
         let name = KeyName::parse(&format!("{ORIGIN}/n{ordinal}")).unwrap();
-        let log = match logs {
-            LogKeys::One => 100,
-            LogKeys::Own => 100 + seed,
+        let log = match log_keys {
+            LogKeys::Shared => 100,
+            LogKeys::PerNode => 100 + seed,
         };
         Self {
             log: SignerKey::from_seed(origin().key_name().clone(), [log; 32]),
@@ -112,13 +112,13 @@ impl Hand {
     }
 }
 
-fn manifest(logs: LogKeys) -> Vec<NodeKeys> {
+fn manifest(log_keys: LogKeys) -> Vec<NodeKeys> {
     let line = |ordinal| {
-        let hand = Hand::of(ordinal, logs);
+        let signers = NodeSigners::of(ordinal, log_keys);
         NodeKeys {
             ordinal,
-            log: hand.log.verifier().clone(),
-            cosigner: hand.cosigner.verifier().clone(),
+            log: signers.log.verifier().clone(),
+            cosigner: signers.cosigner.verifier().clone(),
         }
     };
     (1..=3).map(line).collect()
@@ -127,10 +127,10 @@ fn manifest(logs: LogKeys) -> Vec<NodeKeys> {
 /// An honest node, whose decisions are all made by the shipped code.
 struct Node {
     ordinal: u64,
-    logs: LogKeys,
-    hand: Hand,
+    log_keys: LogKeys,
+    signers: NodeSigners,
     history: Rc<History>,
-    holds: usize,
+    leaf_count: usize,
     last: Option<(LastSigned, SignedCheckpoint)>,
     published: BTreeMap<TreeSize, SignedCheckpoint>,
     gossip: Gossip,
@@ -140,13 +140,13 @@ struct Node {
 }
 
 impl Node {
-    fn new(ordinal: u64, logs: LogKeys, history: Rc<History>) -> Self {
+    fn new(ordinal: u64, log_keys: LogKeys, history: Rc<History>) -> Self {
         Self {
             ordinal,
-            logs,
-            hand: Hand::of(ordinal, logs),
+            log_keys,
+            signers: NodeSigners::of(ordinal, log_keys),
             history,
-            holds: 0,
+            leaf_count: 0,
             last: None,
             published: BTreeMap::new(),
             gossip: Gossip::new(ordinal, origin()),
@@ -156,15 +156,16 @@ impl Node {
     }
 
     fn root(&self, size: TreeSize) -> Option<Hash> {
-        (leaves(size) <= self.holds).then(|| self.history.roots[leaves(size)])
+        (leaves(size) <= self.leaf_count).then(|| self.history.roots[leaves(size)])
     }
 
-    fn signs(&self, now: u64) -> bool {
-        !self.stopped && self.gossip.stand(3, Duration::from_millis(now)) == MajorityStatus::Sound
+    fn may_sign(&self, now: u64) -> bool {
+        !self.stopped
+            && self.gossip.majority_status(3, Duration::from_millis(now)) == MajorityStatus::Sound
     }
 
     fn cosign(&mut self, checkpoint: &Checkpoint, now: u64) -> Option<SignatureLine> {
-        if !self.signs(now) {
+        if !self.may_sign(now) {
             return None;
         }
         let proposal = ProposedHead {
@@ -186,7 +187,7 @@ impl Node {
         let last = self.last.as_ref().map(|(last, _)| last);
         match consider(last, &proposal, &own, &clocks) {
             Decision::Sign { state, .. } | Decision::SignAgain { state, .. } => {
-                let line = self.hand.cosigner.cosign(checkpoint, state.time);
+                let line = self.signers.cosigner.cosign(checkpoint, state.time);
                 let signed = SignedCheckpoint::new(checkpoint.clone(), line.clone());
                 self.last = Some((state, signed));
                 Some(line)
@@ -195,21 +196,21 @@ impl Node {
             | Decision::Behind { .. }
             | Decision::Mismatch { .. }
             | Decision::Rewrite { .. }
-            | Decision::Clock { .. }) => {
-                assert!(!decision.stops(), "{decision:?}");
+            | Decision::ClockAhead { .. }) => {
+                assert!(!decision.stops_cosigning(), "{decision:?}");
                 None
             }
         }
     }
 
     /// This node's own head, with the lines published for it.
-    fn own(&self, size: TreeSize) -> Option<SignedCheckpoint> {
+    fn own_head(&self, size: TreeSize) -> Option<SignedCheckpoint> {
         let checkpoint = Checkpoint {
             origin: origin(),
             size,
             root: self.root(size)?,
         };
-        let line = self.hand.log.sign(&checkpoint.text());
+        let line = self.signers.log.sign(&checkpoint.text());
         let published = self.published.get(&size);
         let same = published.filter(|known| *known.checkpoint() == checkpoint);
         let lines = same.map_or_default(SignedCheckpoint::lines);
@@ -218,17 +219,22 @@ impl Node {
     }
 
     /// Compares a head of another tree with this node's newest published one.
-    fn across(&self, head: &SignedCheckpoint) -> Option<Contradiction> {
+    fn find_contradiction(&self, head: &SignedCheckpoint) -> Option<Contradiction> {
         let from = head.checkpoint().size;
         let (to, larger) = self.published.last_key_value()?;
         let proof = prove_consistency(self.history.as_ref(), from, *to).ok()?;
         let root = self.root(from)?;
-        Contradiction::across(&keys(self.logs), head, TreePrefix { root, proof }, larger)
+        Contradiction::across_sizes(
+            &keys(self.log_keys),
+            head,
+            TreePrefix { root, proof },
+            larger,
+        )
     }
 
     /// The heads that it sends to another node: the last one it signed, and the newest published
     /// one.
-    fn tells(&self) -> Vec<SignedCheckpoint> {
+    fn heads_to_send(&self) -> Vec<SignedCheckpoint> {
         let published = self.published.last_key_value();
         let signed = self.last.iter().map(|(_, signed)| signed);
         signed
@@ -237,33 +243,34 @@ impl Node {
             .collect()
     }
 
-    fn hear(&mut self, from: u64, heads: Vec<SignedCheckpoint>, now: u64) {
-        let due = self.gossip.due(size(self.holds));
+    fn receive_heads(&mut self, from: u64, heads: Vec<SignedCheckpoint>, now: u64) {
+        let due = self.gossip.comparable_heads(size(self.leaf_count));
         let at = Duration::from_millis(now);
         for head in heads.into_iter().chain(due) {
-            let own = self.own(head.checkpoint().size);
-            let comparison = self
-                .gossip
-                .hear(&manifest(self.logs), own.as_ref(), &head, at);
+            let own = self.own_head(head.checkpoint().size);
+            let comparison =
+                self.gossip
+                    .receive_head(&manifest(self.log_keys), own.as_ref(), &head, at);
             let Some(comparison) = comparison else {
                 continue;
             };
-            let peer = Hand::of(from, self.logs).cosigner;
+            let peer = NodeSigners::of(from, self.log_keys).cosigner;
             if let Some(own) = comparison
                 .own
                 .filter(|_| comparison.signers.contains(peer.verifier()))
             {
-                self.gossip.note(from, own, at);
+                self.gossip.record_comparison(from, own, at);
             }
             if comparison.own == Some(Comparison::Differs)
-                && self.gossip.stand(3, at) == MajorityStatus::Outvoted
+                && self.gossip.majority_status(3, at) == MajorityStatus::Outvoted
             {
                 self.stopped = true;
             }
             if comparison.own == Some(Comparison::Differs)
-                && let Some(found) = self.across(&head)
+                && let Some(found) = self.find_contradiction(&head)
             {
-                self.gossip.convict(&manifest(self.logs), &found);
+                self.gossip
+                    .record_contradiction(&manifest(self.log_keys), &found);
                 self.evidence.push((now, found.to_text()));
             }
             if let Some(found) = comparison.contradiction {
@@ -274,13 +281,13 @@ impl Node {
 }
 
 /// A checkpoint that node 1 proposes as leader, with its own lines, and the follower's if it signs.
-fn round(root: Hash, of: TreeSize, follower: &mut Node, now: u64) -> SignedCheckpoint {
+fn round(root: Hash, tree_size: TreeSize, follower: &mut Node, now: u64) -> SignedCheckpoint {
     let checkpoint = Checkpoint {
         origin: origin(),
-        size: of,
+        size: tree_size,
         root,
     };
-    let leader = Hand::of(1, follower.logs);
+    let leader = NodeSigners::of(1, follower.log_keys);
     let signed = SignedCheckpoint::new(checkpoint.clone(), leader.log.sign(&checkpoint.text()));
     let time = UnixSeconds::new(now / 1_000);
     let signed = signed.with_line(leader.cosigner.cosign(&checkpoint, time));
@@ -288,8 +295,8 @@ fn round(root: Hash, of: TreeSize, follower: &mut Node, now: u64) -> SignedCheck
     line.into_iter().fold(signed, SignedCheckpoint::with_line)
 }
 
-fn cosigners(signed: &SignedCheckpoint) -> usize {
-    let nodes = manifest(LogKeys::One);
+fn cosigner_count(signed: &SignedCheckpoint) -> usize {
+    let nodes = manifest(LogKeys::Shared);
     let signed_by = |node: &&NodeKeys| signed.line_of(&node.cosigner).is_some();
     nodes.iter().filter(signed_by).count()
 }
@@ -306,7 +313,7 @@ enum Sizes {
     /// Both at every size.
     Same,
     /// One at even sizes and one at odd ones, so that it never signs two roots of one size.
-    Apart,
+    Alternating,
 }
 
 /// Node 1 leads, honestly up to `fork` leaves and with two histories from then on. A leaf is added
@@ -316,54 +323,54 @@ enum Sizes {
 fn equivocate(
     fork: usize,
     pace: u64,
-    points: [u64; 2],
+    gossip_offsets: [u64; 2],
     delay: u64,
     sizes: Sizes,
-    logs: LogKeys,
+    log_keys: LogKeys,
 ) -> Split {
     let branches = [History::new("x", fork), History::new("y", fork)];
     let mut nodes = [
-        Node::new(2, logs, Rc::clone(&branches[0])),
-        Node::new(3, logs, Rc::clone(&branches[1])),
+        Node::new(2, log_keys, Rc::clone(&branches[0])),
+        Node::new(3, log_keys, Rc::clone(&branches[1])),
     ];
     let began = pace * u64::try_from(fork + 1).unwrap();
     let mut messages: Vec<(u64, usize, Vec<SignedCheckpoint>)> = Vec::new();
-    for now in 0..began + WITHIN + SILENCE {
+    for now in 0..began + DETECTION_MS + SILENCE {
         let leaf = usize::try_from(now / pace).unwrap();
         if now % pace == 0 && (1..=LEAVES).contains(&leaf) {
             for (parity, (node, branch)) in nodes.iter_mut().zip(&branches).enumerate() {
-                node.holds = leaf;
-                if sizes == Sizes::Apart && leaf % 2 != parity {
+                node.leaf_count = leaf;
+                if sizes == Sizes::Alternating && leaf % 2 != parity {
                     continue;
                 }
                 let signed = round(branch.roots[leaf], size(leaf), node, now);
-                if cosigners(&signed) >= 2 {
+                if cosigner_count(&signed) >= 2 {
                     node.published.insert(size(leaf), signed);
                 }
             }
         }
-        for (from, point) in points.into_iter().enumerate() {
-            if now % PERIOD == point && now < began + WITHIN {
+        for (from, offset) in gossip_offsets.into_iter().enumerate() {
+            if now % PERIOD == offset && now < began + DETECTION_MS {
                 let to = 1 - from;
-                messages.push((now + delay, to, nodes[from].tells()));
+                messages.push((now + delay, to, nodes[from].heads_to_send()));
                 // The other answers with its own heads.
-                let answer = nodes[to].tells();
+                let answer = nodes[to].heads_to_send();
                 messages.push((now + 2 * delay, from, answer));
             }
         }
         let (arrived, on_the_way) = messages.into_iter().partition(|(at, _, _)| *at <= now);
         messages = on_the_way;
         let arrived: Vec<(u64, usize, Vec<SignedCheckpoint>)> = arrived;
-        for (_, to, told) in arrived {
+        for (_, to, heads) in arrived {
             let from = nodes[1 - to].ordinal;
-            nodes[to].hear(from, told, now);
+            nodes[to].receive_heads(from, heads, now);
         }
     }
     Split { began, nodes }
 }
 
-fn keys(logs: LogKeys) -> Vec<VerifierKey> {
-    let nodes = manifest(logs).into_iter();
+fn keys(log_keys: LogKeys) -> Vec<VerifierKey> {
+    let nodes = manifest(log_keys).into_iter();
     nodes.flat_map(|node| [node.log, node.cosigner]).collect()
 }
 
@@ -378,44 +385,44 @@ proptest! {
     fn a_leader_that_shows_two_histories_is_named_within_two_seconds(
         fork in 0..6_usize,
         pace in 60..400_u64,
-        points in [0..PERIOD, 0..PERIOD],
+        gossip_offsets in [0..PERIOD, 0..PERIOD],
         delay in 0..200_u64,
-        sizes in prop_oneof![Just(Sizes::Same), Just(Sizes::Apart)],
-        logs in prop_oneof![Just(LogKeys::One), Just(LogKeys::Own)],
+        sizes in prop_oneof![Just(Sizes::Same), Just(Sizes::Alternating)],
+        log_keys in prop_oneof![Just(LogKeys::Shared), Just(LogKeys::PerNode)],
     ) {
-        let split = equivocate(fork, pace, points, delay, sizes, logs);
+        let split = equivocate(fork, pace, gossip_offsets, delay, sizes, log_keys);
         let published = |node: &Node| node.published.last_key_value().map_or(0, |(size, _)| size.get());
         let shared = u64::try_from(fork).unwrap();
         let forked = split.nodes.iter().all(|node| published(node) > shared);
-        if sizes == Sizes::Apart && !forked {
+        if sizes == Sizes::Alternating && !forked {
             // The split was detected before the second history had a receipt.
             return Ok(());
         }
         prop_assert!(forked, "consensus alone does not prevent it");
         // All nodes have the log's own key, so it would accuse honest ones, too.
-        let leader = Hand::of(1, logs);
+        let leader = NodeSigners::of(1, log_keys);
         let accused = |key: &VerifierKey| {
             key == leader.cosigner.verifier()
-                || logs == LogKeys::Own && key == leader.log.verifier()
+                || log_keys == LogKeys::PerNode && key == leader.log.verifier()
         };
         let mut named_at = None;
-        for (found, text) in split.nodes.iter().flat_map(|node| &node.evidence) {
-            let proof = parse_evidence(text, &keys(logs)).unwrap();
+        for (found_at, text) in split.nodes.iter().flat_map(|node| &node.evidence) {
+            let proof = parse_evidence(text, &keys(log_keys)).unwrap();
             for key in proof.double_signers() {
                 prop_assert!(accused(key), "{key} is honest");
             }
             if !proof.double_signers().is_empty() {
-                named_at = named_at.into_iter().chain([*found]).min();
+                named_at = named_at.into_iter().chain([*found_at]).min();
             }
         }
         let named_at = named_at.expect("the leader is named");
-        prop_assert!(named_at <= split.began + WITHIN, "named {named_at}, began {}", split.began);
-        let end = split.began + WITHIN + SILENCE;
+        prop_assert!(named_at <= split.began + DETECTION_MS, "named {named_at}, began {}", split.began);
+        let end = split.began + DETECTION_MS + SILENCE;
         for node in &split.nodes {
-            prop_assert!(!node.signs(end), "node {} signs on", node.ordinal);
+            prop_assert!(!node.may_sign(end), "node {} signs on", node.ordinal);
             let newest = published(node);
-            let all = (split.began + WITHIN) / pace;
-            prop_assert!(newest <= all, "receipts went on after it was found out");
+            let max_size = (split.began + DETECTION_MS) / pace;
+            prop_assert!(newest <= max_size, "receipts went on after it was found out");
         }
     }
 
@@ -424,39 +431,39 @@ proptest! {
     #[test]
     fn honest_nodes_are_never_accused(
         steps in proptest::collection::vec((0..3_usize, 0..3_usize, 0..4_usize, any::<bool>()), 1..120),
-        logs in prop_oneof![Just(LogKeys::One), Just(LogKeys::Own)],
+        log_keys in prop_oneof![Just(LogKeys::Shared), Just(LogKeys::PerNode)],
     ) {
         let tree = History::new("both", LEAVES);
-        let mut nodes = [1, 2, 3].map(|ordinal| Node::new(ordinal, logs, Rc::clone(&tree)));
+        let mut nodes = [1, 2, 3].map(|ordinal| Node::new(ordinal, log_keys, Rc::clone(&tree)));
         let mut waiting: Vec<(usize, usize, Vec<SignedCheckpoint>)> = Vec::new();
-        for (step, (one, other, more, lost)) in steps.into_iter().enumerate() {
+        for (step, (one, other, new_leaves, lost)) in steps.into_iter().enumerate() {
             let now = 300 * u64::try_from(step).unwrap();
             let node = &mut nodes[one];
-            node.holds = (node.holds + more).min(LEAVES);
-            let holds = node.holds;
-            let checkpoint = Checkpoint { origin: origin(), size: size(holds), root: tree.roots[holds] };
-            if more > 0 {
-                let line = nodes[one].hand.log.sign(&checkpoint.text());
+            node.leaf_count = (node.leaf_count + new_leaves).min(LEAVES);
+            let leaf_count = node.leaf_count;
+            let checkpoint = Checkpoint { origin: origin(), size: size(leaf_count), root: tree.roots[leaf_count] };
+            if new_leaves > 0 {
+                let line = nodes[one].signers.log.sign(&checkpoint.text());
                 let lines: Vec<_> =
                     nodes.iter_mut().filter_map(|node| node.cosign(&checkpoint, now)).collect();
                 let signed = lines
                     .into_iter()
                     .fold(SignedCheckpoint::new(checkpoint, line), SignedCheckpoint::with_line);
-                if cosigners(&signed) >= 2 {
-                    nodes[other].published.insert(size(holds), signed);
+                if cosigner_count(&signed) >= 2 {
+                    nodes[other].published.insert(size(leaf_count), signed);
                 }
             }
             if one != other && !lost {
-                waiting.push((one, other, nodes[one].tells()));
+                waiting.push((one, other, nodes[one].heads_to_send()));
             }
             // The newest message sometimes overtakes the older ones.
             if step % 3 != 0 && let Some((from, to, heads)) = waiting.pop() {
                 let from = nodes[from].ordinal;
-                nodes[to].hear(from, heads, now);
+                nodes[to].receive_heads(from, heads, now);
             }
             for node in &nodes {
                 prop_assert_eq!(&node.evidence, &[]);
-                prop_assert!(node.signs(now));
+                prop_assert!(node.may_sign(now));
             }
         }
     }

@@ -131,11 +131,11 @@ impl<'r> Repository<'r> {
                 paths.push(folder.join("Cargo.toml").display().to_string());
                 continue;
             }
-            let places = ["", "client/", "client/web/src/", "client/web/test/"];
-            let mut places = places.iter().map(|folder| format!("{folder}{name}"));
-            let place = places.find(|path| self.shell.path_exists(path));
+            let candidates = ["", "client/", "client/web/src/", "client/web/test/"];
+            let mut candidates = candidates.iter().map(|folder| format!("{folder}{name}"));
+            let found_path = candidates.find(|path| self.shell.path_exists(path));
             ensure!(
-                place.is_some(),
+                found_path.is_some(),
                 "`{name}` is no crate, page, file or folder; to run tests by their names, use `cargo nextest run NAME`"
             );
             let list = cmd!(
@@ -144,7 +144,7 @@ impl<'r> Repository<'r> {
             );
             paths.extend(
                 list.arg("--")
-                    .args(place)
+                    .args(found_path)
                     .read()?
                     .lines()
                     .map(str::to_owned),
@@ -207,7 +207,7 @@ impl<'r> Repository<'r> {
         let tests = self.own_tests(path).or_else(|| Some(row?.1.clone()));
         let mut add_crate = |name: &String, tests: Option<String>| {
             // The programs of the crate `tests` start clusters, so they run only if their own files have changed.
-            let all = if name == "tests" {
+            let predicate = if name == "tests" {
                 "binary_id"
             } else {
                 "package"
@@ -216,7 +216,7 @@ impl<'r> Repository<'r> {
             changes.lints.insert(Check::Format);
             changes
                 .filters
-                .insert(tests.unwrap_or_else(|| format!("{all}({name})")));
+                .insert(tests.unwrap_or_else(|| format!("{predicate}({name})")));
         };
         let (lint, tests) = if ending == "md" {
             (Check::Links, Some("package(xtask) & test(#tidy::*)".into()))
@@ -261,14 +261,14 @@ impl<'r> Repository<'r> {
             }
             ["tests", program, module, ..] => {
                 let is_program = self.shell.path_exists(format!("tests/{program}/main.rs"));
-                let all = (is_program && self.crate_of(path)? == "tests")
+                let program_filter = (is_program && self.crate_of(path)? == "tests")
                     .then(|| format!("binary_id(tests::{program})"))?;
                 let has_tests = text.contains("#[test") || text.contains("#[tokio::test");
                 Some(match module.trim_end_matches(".rs") {
                     module if has_tests && module != "main" => {
-                        format!("{all} & test(#{module}::*)")
+                        format!("{program_filter} & test(#{module}::*)")
                     }
-                    _ => all,
+                    _ => program_filter,
                 })
             }
             _ => None,

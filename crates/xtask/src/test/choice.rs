@@ -9,7 +9,7 @@ use xshell::{Cmd, Shell, cmd};
 use super::catalog::{self, Test};
 use super::changes;
 use super::mode::{Mode, Subject};
-use super::requirement::{self, Environment, NAMESPACES, OPS, SHARED};
+use super::requirement::{self, Environment, NEEDS_NAMESPACES, NEEDS_SHARED_DATA, OPS_ONLY};
 use super::targets::always_compiles;
 
 /// The numbers of Rust tests and of files of browser tests that `.ci/run` draws.
@@ -24,7 +24,7 @@ pub(super) struct Choice {
     /// The filterset of all tests that run.
     pub(super) filter: String,
     /// The filterset of those among them that need network namespaces.
-    pub(super) networks: String,
+    pub(super) network_filter: String,
     tests: Vec<Test>,
     /// The number of skipped tests for each reason.
     pub(super) skipped: BTreeMap<String, u64>,
@@ -48,8 +48,8 @@ impl Choice {
         let all = choice.list(shell, choice.profile, filter)?;
         let added = match mode {
             Mode::Ci => choice.draw(shell, &all)?,
-            Mode::Only(Subject::Ops) => all.iter().filter(|it| it.has_reason(OPS)).collect(),
-            Mode::First | Mode::All | Mode::Nightly | Mode::Only(_) | Mode::Quick => Vec::new(),
+            Mode::Only(Subject::Ops) => all.iter().filter(|it| it.has_reason(OPS_ONLY)).collect(),
+            Mode::FirstTier | Mode::All | Mode::Nightly | Mode::Only(_) | Mode::Quick => Vec::new(),
         };
         let wanted = all
             .iter()
@@ -70,8 +70,8 @@ impl Choice {
         }
         let [added, excluded] = [added, excluded].map(catalog::filter_of);
         choice.filter = format!("({filter} | {added}) - ({excluded})");
-        choice.networks = catalog::filter_of(choice.network_tests());
-        if mode == Mode::First {
+        choice.network_filter = catalog::filter_of(choice.network_tests());
+        if mode == Mode::FirstTier {
             choice.notes.push(
                 ".ci/run adds the lints, more faults, the tests of earlier releases, and some drawn tests.\n\
                  ./ops/test --all runs every test of the whole system and of the pages. docs/testing.md has the \
@@ -87,7 +87,7 @@ impl Choice {
         self.nextest_with(shell, action, self.profile, filter)
     }
 
-    pub(super) fn has_networks(&self) -> bool {
+    pub(super) fn has_network_tests(&self) -> bool {
         self.network_tests().next().is_some()
     }
 
@@ -116,7 +116,9 @@ impl Choice {
     }
 
     fn network_tests(&self) -> impl Iterator<Item = &Test> {
-        self.tests.iter().filter(|test| test.has_reason(NAMESPACES))
+        self.tests
+            .iter()
+            .filter(|test| test.has_reason(NEEDS_NAMESPACES))
     }
 
     fn nextest_with<'s>(
@@ -143,16 +145,17 @@ impl Choice {
     fn draw<'t>(&mut self, shell: &Shell, all: &'t [Test]) -> anyhow::Result<Vec<&'t Test>> {
         check_tiers(shell, all, &self.list(shell, "first", "default()")?)?;
         let drawable = self.list(shell, "drawn", "default()")?;
-        let is_left = |test: &Test| !test.matches_filter && !requirement::needs_mode(test);
+        let is_left_out = |test: &Test| !test.matches_filter && !requirement::needs_mode(test);
         let pairs = all.iter().zip(&drawable);
-        let candidates = pairs.filter(|(test, drawable)| is_left(test) && drawable.matches_filter);
+        let candidates =
+            pairs.filter(|(test, drawable)| is_left_out(test) && drawable.matches_filter);
         let candidates = candidates.map(|(test, _)| test);
         let (files, functions): (Vec<_>, Vec<_>) =
             candidates.partition(|test| test.name.starts_with("browser::"));
         let seed: usize = shell.var("TALLY_SEED")?.parse()?;
-        let mut drawn = share(&functions, DRAWN_RUST_TESTS, seed);
-        drawn.extend(share(&files, DRAWN_BROWSER_FILES, seed));
-        let left_out = all.iter().filter(|test| is_left(test)).count() - drawn.len();
+        let mut drawn = draw_share(&functions, DRAWN_RUST_TESTS, seed);
+        drawn.extend(draw_share(&files, DRAWN_BROWSER_FILES, seed));
+        let left_out = all.iter().filter(|test| is_left_out(test)).count() - drawn.len();
         self.notes.push(format!(
             "The seed {seed} drew {} tests. ./ops/test --all has {left_out} more, and those of programs that were \
              not compiled.",
@@ -166,11 +169,11 @@ impl Choice {
 fn is_beyond_tier(mode: Mode, test: &Test) -> bool {
     let needs_mode = requirement::needs_mode(test);
     (mode == Mode::Ci && needs_mode)
-        || (mode == Mode::First && (needs_mode || test.has_reason(SHARED)))
+        || (mode == Mode::FirstTier && (needs_mode || test.has_reason(NEEDS_SHARED_DATA)))
 }
 
 /// Takes at most `count` tests at equal distances. The next seed takes their neighbours, so in time all are drawn.
-fn share<'t>(tests: &[&'t Test], count: usize, seed: usize) -> Vec<&'t Test> {
+fn draw_share<'t>(tests: &[&'t Test], count: usize, seed: usize) -> Vec<&'t Test> {
     let distance = tests.len().div_ceil(count).max(1);
     let drawn = tests.iter().skip(seed % distance).step_by(distance);
     drawn.copied().collect()
@@ -179,7 +182,8 @@ fn share<'t>(tests: &[&'t Test], count: usize, seed: usize) -> Vec<&'t Test> {
 /// Fails if a test would leave its tier unnoticed, for example after it was renamed.
 fn check_tiers(shell: &Shell, ci: &[Test], first: &[Test]) -> anyhow::Result<()> {
     for (in_ci, test) in ci.iter().zip(first) {
-        let runs_in_both = in_ci.matches_filter && always_compiles(Mode::First, &test.binary_id);
+        let runs_in_both =
+            in_ci.matches_filter && always_compiles(Mode::FirstTier, &test.binary_id);
         ensure!(
             !test.matches_filter || runs_in_both,
             "the profile `first` has `{} {}`, but the profile `ci` lacks it or ./ops/test does not compile it",
@@ -223,19 +227,19 @@ mod tests {
     fn share_draws_every_candidate_with_consecutive_seeds() {
         let tests: Vec<Test> = (0..23).map(|it| test(&it.to_string(), &[])).collect();
         let tests: Vec<&Test> = tests.iter().collect();
-        let draws: Vec<_> = (7..10).map(|seed| share(&tests, 8, seed)).collect();
+        let draws: Vec<_> = (7..10).map(|seed| draw_share(&tests, 8, seed)).collect();
         assert!(draws.iter().all(|draw| (7..=8).contains(&draw.len())));
         let names = draws.iter().flatten().map(|test| &test.name);
         assert_eq!(names.collect::<BTreeSet<_>>().len(), 23);
-        assert!(share(&[], 8, 1).is_empty());
+        assert!(draw_share(&[], 8, 1).is_empty());
     }
 
     #[test]
     fn first_tier_needs_no_shared_data() {
-        let real_night = test("real_night", &[SHARED]);
-        assert!(is_beyond_tier(Mode::First, &real_night));
+        let real_night = test("real_night", &[NEEDS_SHARED_DATA]);
+        assert!(is_beyond_tier(Mode::FirstTier, &real_night));
         assert!(!is_beyond_tier(Mode::Ci, &real_night));
-        assert!(is_beyond_tier(Mode::Ci, &test("upgrade", &[OPS])));
+        assert!(is_beyond_tier(Mode::Ci, &test("upgrade", &[OPS_ONLY])));
     }
 
     #[test]

@@ -8,7 +8,7 @@ use crate::lint::tools::{self, Unavailable};
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) enum Mode {
-    First,
+    FirstTier,
     Ci,
     All,
     Nightly,
@@ -48,13 +48,13 @@ impl Mode {
         flagged
             .map(|(_, mode)| mode)
             .or(named)
-            .unwrap_or(Self::First)
+            .unwrap_or(Self::FirstTier)
     }
 
     /// A filterset of nextest. `default()` is the filter of the [profile](Self::profile).
     pub(super) fn filter(self, changes: &Changes) -> String {
         let own = match self {
-            Self::First | Self::Ci => Some("default()"),
+            Self::FirstTier | Self::Ci => Some("default()"),
             Self::All | Self::Nightly => Some("all()"),
             Self::Only(subject) => Some(subject.filter()),
             Self::Quick => None,
@@ -66,7 +66,7 @@ impl Mode {
     /// A profile of `.config/nextest.toml`.
     pub(super) fn profile(self, shell: &Shell) -> &'static str {
         match self {
-            Self::First => "first",
+            Self::FirstTier => "first",
             Self::Ci => "ci",
             Self::Only(Subject::Ops) => "ops",
             Self::All | Self::Quick | Self::Only(Subject::Night) if !is_nightly(shell) => "default",
@@ -75,7 +75,7 @@ impl Mode {
     }
 
     /// The variables that make tests longer in this mode.
-    pub(super) fn switches(self, shell: &Shell) -> &'static [&'static str] {
+    pub(super) fn variables_to_set(self, shell: &Shell) -> &'static [&'static str] {
         match self {
             Self::Nightly | Self::Only(Subject::Fuzz | Subject::Headquarters) => &["TALLY_NIGHTLY"],
             // All mutants run unless some are named.
@@ -84,7 +84,7 @@ impl Mode {
             }
             Self::Only(Subject::Cluster) => &["TALLY_ALL_FAULTS"],
             Self::Only(Subject::Pages) => &["TALLY_FIREFOX", "TALLY_WEBKIT"],
-            Self::First | Self::Ci | Self::All | Self::Only(_) | Self::Quick => &[],
+            Self::FirstTier | Self::Ci | Self::All | Self::Only(_) | Self::Quick => &[],
         }
     }
 
@@ -106,7 +106,7 @@ impl Mode {
         let is_ops = self == Self::Only(Subject::Ops);
         let needs_system = self != Self::Quick || filter.contains("tests::");
         let groups: &[&str] = match self {
-            Self::First => &["first"],
+            Self::FirstTier => &["first"],
             Self::Quick if !needs_system => &["paper"],
             Self::Only(Subject::Ops) if is_nightly(shell) => &["ops", "firefox", "webkit"],
             Self::Only(Subject::Ops) => &["ops"],
@@ -118,7 +118,7 @@ impl Mode {
             .run()?;
         cmd!(shell, "ops/pages tools").quiet().run()?;
         cmd!(shell, "ops/dev/verifier.sh build").quiet().run()?;
-        if needs_system && self != Self::First {
+        if needs_system && self != Self::FirstTier {
             cmd!(shell, "ops/dev/grafana.sh").quiet().run()?;
             if tools::prebuilt(shell, "mdbook").is_ok() {
                 cmd!(shell, "ops/manual").read()?;

@@ -10,17 +10,17 @@ use super::catalog::Test;
 use super::mode::{self, Mode, Subject};
 
 /// The test takes long, or needs programs that only this mode builds.
-pub(super) const OPS: &str = "runs with ./ops/test --only ops";
+pub(super) const OPS_ONLY: &str = "runs with ./ops/test --only ops";
 /// The test takes long, and checks times.
-const CLUSTER: &str = "runs with ./ops/test --only cluster";
+const CLUSTER_ONLY: &str = "runs with ./ops/test --only cluster";
 /// The test is the long form of another one.
-const NIGHTLY: &str = "runs with ./ops/test --nightly";
-const MODES: [&str; 3] = [OPS, CLUSTER, NIGHTLY];
+const NIGHTLY_ONLY: &str = "runs with ./ops/test --nightly";
+const MODES: [&str; 3] = [OPS_ONLY, CLUSTER_ONLY, NIGHTLY_ONLY];
 
 /// A fresh clone lacks these data, so the first tier leaves the test to CI.
-pub(super) const SHARED: &str = "needs the shared data";
+pub(super) const NEEDS_SHARED_DATA: &str = "needs the shared data";
 /// The test runs in `ops/dev/namespaces.sh`.
-pub(super) const NAMESPACES: &str = "needs network namespaces";
+pub(super) const NEEDS_NAMESPACES: &str = "needs network namespaces";
 
 /// The tools that `ops/dev/install.sh` looks for. A test that uses one has the reason `needs TOOL`.
 const TOOLS: [&str; 12] = [
@@ -49,7 +49,7 @@ struct Prerequisite {
 
 static PREREQUISITES: [Prerequisite; 5] = [
     Prerequisite {
-        reason: SHARED,
+        reason: NEEDS_SHARED_DATA,
         remedy: "docs/testing.md says what it is; put it in ../shared, or set TALLY_SHARED",
         probe: r#"test -d "${TALLY_SHARED:-../shared}/data""#,
     },
@@ -59,7 +59,7 @@ static PREREQUISITES: [Prerequisite; 5] = [
         probe: "ops/dev/interop.sh --python",
     },
     Prerequisite {
-        reason: NAMESPACES,
+        reason: NEEDS_NAMESPACES,
         remedy: "run `ops/dev/namespaces.sh true`, which names the missing tool or permission",
         probe: "ops/dev/namespaces.sh true",
     },
@@ -91,8 +91,8 @@ impl Environment {
     pub(super) fn probe(shell: &Shell, mode: Mode, tests: &[&Test]) -> Self {
         let is_nightly = mode::is_nightly(shell);
         let is_other_mode = |reason: &&str| match *reason {
-            OPS => mode != Mode::Only(Subject::Ops),
-            CLUSTER => mode != Mode::Only(Subject::Cluster) && !is_nightly,
+            OPS_ONLY => mode != Mode::Only(Subject::Ops),
+            CLUSTER_ONLY => mode != Mode::Only(Subject::Cluster) && !is_nightly,
             _ => !is_nightly,
         };
         let reasons = tests.iter().flat_map(|test| test.reasons.clone());
@@ -173,31 +173,39 @@ mod tests {
     fn without_shared_data(is_strict: bool) -> Environment {
         Environment {
             other_modes: MODES.to_vec(),
-            unmet: BTreeSet::from([SHARED.to_owned()]),
+            unmet: BTreeSet::from([NEEDS_SHARED_DATA.to_owned()]),
             is_strict,
         }
     }
 
     #[test]
     fn reason_to_skip_is_the_unmet_prerequisite() {
-        assert_eq!(reason(&Environment::default(), &[SHARED]).unwrap(), None);
-        let skipped = reason(&without_shared_data(false), &[SHARED]).unwrap();
-        assert_eq!(skipped.as_deref(), Some(SHARED));
+        assert_eq!(
+            reason(&Environment::default(), &[NEEDS_SHARED_DATA]).unwrap(),
+            None
+        );
+        let skipped = reason(&without_shared_data(false), &[NEEDS_SHARED_DATA]).unwrap();
+        assert_eq!(skipped.as_deref(), Some(NEEDS_SHARED_DATA));
     }
 
     #[test]
     fn reason_to_skip_fails_in_a_strict_run_only_for_tests_of_this_mode() {
         let mut strict = without_shared_data(true);
-        assert!(reason(&strict, &[SHARED]).is_err());
-        let skipped = reason(&strict, &[OPS, SHARED]).unwrap();
-        assert_eq!(skipped.as_deref(), Some(OPS));
+        assert!(reason(&strict, &[NEEDS_SHARED_DATA]).is_err());
+        let skipped = reason(&strict, &[OPS_ONLY, NEEDS_SHARED_DATA]).unwrap();
+        assert_eq!(skipped.as_deref(), Some(OPS_ONLY));
         strict.other_modes.clear();
-        assert!(reason(&strict, &[OPS, SHARED]).is_err());
+        assert!(reason(&strict, &[OPS_ONLY, NEEDS_SHARED_DATA]).is_err());
     }
 
     #[test]
     fn reason_to_skip_rejects_a_test_that_no_mode_runs() {
-        for reasons in [&[""][..], &["flaky"], &["needs luck"], &[NIGHTLY, "flaky"]] {
+        for reasons in [
+            &[""][..],
+            &["flaky"],
+            &["needs luck"],
+            &[NIGHTLY_ONLY, "flaky"],
+        ] {
             assert!(
                 reason(&Environment::default(), reasons).is_err(),
                 "{reasons:?}"

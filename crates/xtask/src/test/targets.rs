@@ -79,7 +79,7 @@ pub(super) fn always_compiles(mode: Mode, binary_id: &str) -> bool {
     let package = binary_id.split("::").next().unwrap_or_default();
     let is_in = |names: &[&str]| names.contains(&package) || names.contains(&binary_id);
     match mode {
-        Mode::First => !is_in(&BEYOND_CI) && !is_in(&BEYOND_FIRST),
+        Mode::FirstTier => !is_in(&BEYOND_CI) && !is_in(&BEYOND_FIRST),
         Mode::Ci => !is_in(&BEYOND_CI),
         Mode::All | Mode::Nightly => true,
         Mode::Only(Subject::Ops) => package == "tests",

@@ -152,8 +152,8 @@ fn a_final_checkpoint_is_found_whatever_was_published_since() {
     assert_eq!(first_final(&checkpoints, 0), None);
     assert_eq!(checkpoints.witnessable_above(TreeSize::ZERO).unwrap(), None);
     insert(&checkpoints, signed(5, &[3])).unwrap();
-    let strong = checkpoints.witnessable_above(TreeSize::new(4)).unwrap();
-    assert_eq!(strong, Some(signed(5, &[1, 2, 3])));
+    let witnessable = checkpoints.witnessable_above(TreeSize::new(4)).unwrap();
+    assert_eq!(witnessable, Some(signed(5, &[1, 2, 3])));
     assert_eq!(
         checkpoints.witnessable_above(TreeSize::new(5)).unwrap(),
         None

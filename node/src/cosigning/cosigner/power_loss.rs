@@ -110,7 +110,7 @@ impl Rng {
 
 fn start(state: &SimulatedFile, fresh: bool) -> Option<Cosigner<SimulatedFile>> {
     let origin = Origin::parse("tally.example/desk").unwrap();
-    let key = CosignerKey::from_seed(origin.cosigner("n1").unwrap(), [3; 32]);
+    let key = CosignerKey::from_seed(origin.cosigner_name("n1").unwrap(), [3; 32]);
     let stop = SimulatedFile::new(WriteOrder::WriteFirst);
     Cosigner::open(key, origin, (state.clone(), stop), fresh).ok()
 }

@@ -70,7 +70,7 @@ fn search(
             return Ok(None);
         };
         let size = signed.checkpoint().size;
-        if size <= leaf.size_with() {
+        if size <= leaf.min_tree_size() {
             return Ok(None);
         }
         if has_quorum(&signed) {

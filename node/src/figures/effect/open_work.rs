@@ -84,7 +84,7 @@ impl<T: Tables> WarningList<'_, T> {
         let mut messages = Vec::new();
         for summary in Summary::of_contests(&self.view(), Visibility::Everything)? {
             let ranking = summary.ranking();
-            let units = ranking.iter().flat_map(Ranking::being_checked);
+            let units = ranking.iter().flat_map(Ranking::doubtful_units);
             let names: Vec<String> = units.map(|unit| unit.name.clone()).collect();
             if !names.is_empty() {
                 let contest = summary.rules().contest();
@@ -102,7 +102,7 @@ impl<T: Tables> WarningList<'_, T> {
             self.add_names(Code::NoLeader, names, messages.join("; "));
         }
         let mut papers = PaperStates::default();
-        papers.read(&self.view())?;
+        papers.update(&self.view())?;
         if let Some(paper) = papers.counts() {
             let unchecked = paper.units.saturating_sub(paper.checked);
             let text = format!("precincts that do not agree with their paper yet: {unchecked}");
@@ -189,7 +189,7 @@ impl<T: Tables> WarningList<'_, T> {
     fn units_with_rivals(&self) -> Result<Vec<String>, Fault> {
         let view = self.view();
         let roster = self.view().shared_roster()?;
-        let open_units = view.open_questions()?.into_iter();
+        let open_units = view.open_units()?.into_iter();
         let differing = open_units.filter(|it| it.held_for.contains(&FindingCode::RivalDiffers));
         let ids = differing.map(|it| it.unit.id);
         let units = ids.chain(view.uncounted_units()?);

@@ -16,7 +16,7 @@ pub(super) struct PreviewDetails {
     pub(super) settled: Vec<ContraryRecord>,
     pub(super) still_open: Vec<ContraryRecord>,
     /// Whether its figures are only those of a call without a code, which reviewers have changed.
-    pub(super) stays_call: bool,
+    pub(super) stays_uncoded_call: bool,
     /// Whether it sets a corrected figure back to what it was.
     pub(super) undoes_correction: bool,
 }
@@ -36,9 +36,9 @@ impl PreviewDetails {
         let uncorrected = before.figures_before_corrections(id)?;
         let mut old_cells = uncorrected.iter().flat_map(Worksheet::cells);
         let undoes_correction = old_cells.any(|(cell, number)| {
-            let has_it = |sheet: &Worksheet| sheet.get(cell) == Some(number);
-            unit_view.worksheet.as_ref().is_some_and(has_it)
-                && !old_sheet.as_ref().is_some_and(has_it)
+            let has_old_number = |sheet: &Worksheet| sheet.get(cell) == Some(number);
+            unit_view.worksheet.as_ref().is_some_and(has_old_number)
+                && !old_sheet.as_ref().is_some_and(has_old_number)
         });
         let new_sheet = unit_view.worksheet.iter().filter(|_| !keeps_figures);
         let findings = new_sheet.flat_map(|sheet| caucus::findings(&unit_view.unit, &rules, sheet));
@@ -51,7 +51,7 @@ impl PreviewDetails {
             undoes_correction,
             settled,
             still_open,
-            stays_call: unit_view
+            stays_uncoded_call: unit_view
                 .source
                 .is_some_and(|it| it.origin == HeadOrigin::ChangedCall),
             refusal: None,

@@ -1,8 +1,8 @@
 //! A preview equals the state after the same act was signed and applied.
 
-use caucus::{Cell, ColumnId, CountyId, GroupId, Kind, Worksheet};
+use caucus::{Cell, ColumnId, CountyId, GroupId, UnitKind, Worksheet};
 use ledger::{Command, Memory, Outcome, UnixMillis};
-use receipt::leaf::{Close, CountAgain, Figures, Gate, Review, StatedReason, Void};
+use receipt::leaf::{Close, Figures, Gate, NewCount, Review, StatedReason, Void};
 use testkit::{Fixture, Person};
 
 use super::*;
@@ -15,7 +15,7 @@ struct PreviewedNight {
 
 impl PreviewedNight {
     /// All twenty units have reported.
-    fn reported() -> Self {
+    fn all_reported() -> Self {
         Self::of(Fixture::small())
     }
 
@@ -65,10 +65,10 @@ impl PreviewedNight {
     }
 
     fn effect(&self, leaf: &Leaf) -> ActEffect {
-        self.ask(leaf, false, false)
+        self.effect_with(leaf, false, false)
     }
 
-    fn ask(&self, leaf: &Leaf, with_exceptions: bool, is_unsigned: bool) -> ActEffect {
+    fn effect_with(&self, leaf: &Leaf, with_exceptions: bool, is_unsigned: bool) -> ActEffect {
         let query = EffectQuery {
             leaf: Some(leaf.clone()),
             with_exceptions,
@@ -86,12 +86,12 @@ impl PreviewedNight {
 
     /// An act as a client signs it: it names the leaf that the node asks for.
     fn with_last_seen(&self, leaf: Leaf) -> Leaf {
-        let known_leaf = tlog::Hash::from_hex(&self.ask(&leaf, true, true).acts[0].leaf);
+        let known_leaf = tlog::Hash::from_hex(&self.effect_with(&leaf, true, true).acts[0].leaf);
         leaf.naming(&tlog::LeafHash::from_hash(known_leaf.unwrap()))
     }
 
     /// Signs and applies an act, and returns its preview.
-    fn sign(&mut self, leaf: &Leaf, role: Role) -> ActEffect {
+    fn sign_and_apply(&mut self, leaf: &Leaf, role: Role) -> ActEffect {
         let preview = self.effect(leaf);
         let note = self
             .fixture
@@ -100,20 +100,20 @@ impl PreviewedNight {
         let (outcome, changes) = ledger::apply(&self.state, &command).unwrap();
         assert!(matches!(outcome, Outcome::Recorded { .. }), "{outcome:?}");
         self.state.absorb(changes);
-        let state = self.effect(leaf);
-        assert!(state.recorded && !preview.recorded);
-        assert_eq!(state.before, preview.after);
+        let afterwards = self.effect(leaf);
+        assert!(afterwards.recorded && !preview.recorded);
+        assert_eq!(afterwards.before, preview.after);
         preview
     }
 
     fn publish(&mut self, scope: Scope) -> ActEffect {
         let leaf = Leaf::Publish(self.gate(scope));
-        self.sign(&leaf, Role::Publisher)
+        self.sign_and_apply(&leaf, Role::Publisher)
     }
 
     fn hold(&mut self, scope: Scope) -> ActEffect {
         let leaf = Leaf::Hold(self.gate(scope));
-        self.sign(&leaf, Role::Publisher)
+        self.sign_and_apply(&leaf, Role::Publisher)
     }
 
     fn precinct(&self) -> (UnitId, CountyId) {
@@ -123,14 +123,14 @@ impl PreviewedNight {
             .roster
             .units()
             .find_map(|unit| match &unit.kind {
-                Kind::Precinct { county, .. } => Some((unit.id.clone(), county.clone())),
-                Kind::Satellite { .. } => None,
+                UnitKind::Precinct { county, .. } => Some((unit.id.clone(), county.clone())),
+                UnitKind::Satellite { .. } => None,
             });
         found.unwrap()
     }
 }
 
-fn published(effect: &ActEffect) -> u64 {
+fn published_after(effect: &ActEffect) -> u64 {
     effect.after.as_ref().unwrap().published
 }
 
@@ -147,71 +147,75 @@ fn scopes(effect: &ActEffect) -> Vec<(&str, u64)> {
 
 #[test]
 fn hold_of_all_names_what_stays_public() {
-    let mut night = PreviewedNight::reported();
+    let mut night = PreviewedNight::all_reported();
     let (unit, county) = night.precinct();
-    let in_county = published(&night.publish(Scope::County(county.clone())));
+    let county_count = published_after(&night.publish(Scope::County(county.clone())));
     night.publish(Scope::Unit(unit.clone()));
     let effect = night.hold(Scope::All);
     let county_scope = format!("county {county}");
     let unit_scope = format!("unit {unit}");
     assert_eq!(
         scopes(&effect),
-        [(&*county_scope, in_county - 1), (&*unit_scope, 1)]
+        [(&*county_scope, county_count - 1), (&*unit_scope, 1)]
     );
-    assert_eq!(published(&effect), in_county);
+    assert_eq!(published_after(&effect), county_count);
 
     assert_eq!(
         scopes(&night.hold(Scope::County(county))),
         [(&*unit_scope, 1)]
     );
     let last = night.hold(Scope::Unit(unit));
-    assert_eq!((scopes(&last), published(&last)), (vec![], 0));
+    assert_eq!((scopes(&last), published_after(&last)), (vec![], 0));
     assert_eq!(scopes(&night.publish(Scope::All)).len(), 2);
 }
 
 #[test]
 fn effect_names_the_later_act_that_an_old_one_would_undo() {
-    let mut night = PreviewedNight::reported();
+    let mut night = PreviewedNight::all_reported();
     let (_, county) = night.precinct();
     let in_county = night.gate(Scope::County(county));
     let everywhere = night.gate(Scope::All);
-    let made = everywhere.header.time.get();
+    let signed_at = everywhere.header.time.get();
     let undoes = |night: &PreviewedNight, leaf: Leaf, recorded: u64| {
         let recorded_at = |_| Some(UnixSeconds::new(recorded));
         let undone = leaf_at_risk(&View::new(&night.state), &leaf, &recorded_at);
         undone.unwrap().is_some()
     };
     night.hold(Scope::All);
-    assert!(undoes(&night, Leaf::Publish(in_county.clone()), made));
-    assert!(!undoes(&night, Leaf::Publish(in_county.clone()), made - 1));
+    assert!(undoes(&night, Leaf::Publish(in_county.clone()), signed_at));
+    assert!(!undoes(
+        &night,
+        Leaf::Publish(in_county.clone()),
+        signed_at - 1
+    ));
     night.publish(Scope::All);
-    assert!(undoes(&night, Leaf::Hold(everywhere), made + 1));
-    assert!(!undoes(&night, Leaf::Hold(in_county), made + 1));
+    assert!(undoes(&night, Leaf::Hold(everywhere), signed_at + 1));
+    assert!(!undoes(&night, Leaf::Hold(in_county), signed_at + 1));
 
     let Gate { header, reason, .. } = night.gate(Scope::All);
-    let made = header.time.get();
+    let signed_at = header.time.get();
     let (unit, _) = night.precinct();
-    let correction = Leaf::Recanvass(Box::new(CountAgain {
+    let correction = Leaf::Recanvass(Box::new(NewCount {
         header,
         unit,
         figures: Figures {
             worksheet: Worksheet::new([], Vec::new()),
             evidence: Vec::new(),
         },
-        adopt: Answered::Yes,
+        adopt: YesNo::Yes,
         reason,
     }));
-    assert!(undoes(&night, correction.clone(), made + 1));
-    assert!(!undoes(&night, correction, made));
+    assert!(undoes(&night, correction.clone(), signed_at + 1));
+    assert!(!undoes(&night, correction, signed_at));
 }
 
 #[test]
 fn effect_names_the_later_rival_that_an_acceptance_would_settle() {
-    let mut night = PreviewedNight::reported();
+    let mut night = PreviewedNight::all_reported();
     let mut report = night.fixture.night.reports[0].clone();
     let head = View::new(&night.state).head(&report.unit).unwrap().unwrap();
     let Gate { header, reason, .. } = night.gate(Scope::All);
-    let made = header.time;
+    let signed_at = header.time;
     let later = UnixSeconds::new(header.time.get() + 1);
     let acceptance = Leaf::Review(Review {
         header,
@@ -221,7 +225,13 @@ fn effect_names_the_later_rival_that_an_acceptance_would_settle() {
         findings: Vec::new(),
         reason,
     });
-    let recorded_at = |index| Some(if index == head.index { made } else { later });
+    let recorded_at = |index| {
+        Some(if index == head.index {
+            signed_at
+        } else {
+            later
+        })
+    };
     let undoes =
         |night: &PreviewedNight| leaf_at_risk(&View::new(&night.state), &acceptance, &recorded_at);
     assert_eq!(undoes(&night).unwrap(), None);
@@ -241,7 +251,7 @@ fn effect_names_the_later_rival_that_an_acceptance_would_settle() {
 
 #[test]
 fn certification_closes_an_open_night_and_is_outdated_by_a_changed_figure() {
-    let mut night = PreviewedNight::reported();
+    let mut night = PreviewedNight::all_reported();
     night.publish(Scope::All);
     let totals = View::new(&night.state).newest_totals().unwrap().unwrap();
     let certify = night.close(Some(totals.reason()));
@@ -253,25 +263,27 @@ fn certification_closes_an_open_night_and_is_outdated_by_a_changed_figure() {
 
     let (unit, _) = night.precinct();
     let void = night.void(&unit);
-    let voided = night.sign(&void, Role::Registrar);
+    let voided = night.sign_and_apply(&void, Role::Registrar);
     assert_eq!(voided.units[0].standing_after, "silent");
     assert!(night.effect(&certify).totals_outdated);
     assert_eq!(codes(&night.effect(&certify)), ["totals_outdated"]);
 
     let close = night.close(None);
-    night.sign(&close, Role::Publisher);
+    night.sign_and_apply(&close, Role::Publisher);
     let view = View::new(&night.state);
     let newest = view.newest_totals().unwrap().unwrap();
-    assert!(view.are_current(&newest).unwrap() && !view.are_current(&totals).unwrap());
+    assert!(
+        view.are_totals_current(&newest).unwrap() && !view.are_totals_current(&totals).unwrap()
+    );
 }
 
 #[test]
 fn effect_has_the_refusal_of_an_act_that_comes_too_late() {
-    let mut night = PreviewedNight::reported();
+    let mut night = PreviewedNight::all_reported();
     let (unit, _) = night.precinct();
     let first = night.void(&unit);
     let second = night.void(&unit);
-    night.sign(&first, Role::Registrar);
+    night.sign_and_apply(&first, Role::Registrar);
     let effect = night.effect(&second);
     assert_eq!(codes(&effect), ["refused"]);
     assert_eq!(effect.before, effect.after);
@@ -279,10 +291,10 @@ fn effect_has_the_refusal_of_an_act_that_comes_too_late() {
 
 #[test]
 fn effect_of_a_void_has_the_totals_and_the_headline() {
-    let mut night = PreviewedNight::reported();
+    let mut night = PreviewedNight::all_reported();
     let (unit, _) = night.precinct();
     let void = night.void(&unit);
-    let effect = night.sign(&void, Role::Registrar);
+    let effect = night.sign_and_apply(&void, Role::Registrar);
     let after = Summary::read(&View::new(&night.state), Visibility::Everything);
     let headline = after.unwrap().unwrap().ranking().unwrap().headline_text();
     assert!(!effect.totals.is_empty());
@@ -294,7 +306,7 @@ fn effect_of_a_void_has_the_totals_and_the_headline() {
 
 #[test]
 fn headline_of_a_hold_of_all_does_not_deny_the_reports() {
-    let mut night = PreviewedNight::reported();
+    let mut night = PreviewedNight::all_reported();
     let effect = night.hold(Scope::All);
     let ranking = effect.summaries[0].ranking.as_ref().unwrap();
     assert_eq!(ranking.headline, "No votes are published.");
@@ -302,26 +314,26 @@ fn headline_of_a_hold_of_all_does_not_deny_the_reports() {
 
 #[test]
 fn effect_of_a_correction_has_the_totals_and_the_broken_rules() {
-    let mut night = PreviewedNight::reported();
+    let mut night = PreviewedNight::all_reported();
     let (unit, _) = night.precinct();
     let sheet = View::new(&night.state).unit(&unit).unwrap().unwrap();
     let sheet = sheet.worksheet.unwrap();
-    let slip = Cell::of(ColumnId::DELEGATES, &GroupId::parse("yang").unwrap());
+    let mistyped_cell = Cell::of(ColumnId::DELEGATES, &GroupId::parse("yang").unwrap());
     let cells = sheet
         .cells()
         .iter()
-        .filter(|(cell, _)| *cell != slip)
+        .filter(|(cell, _)| *cell != mistyped_cell)
         .cloned();
-    let corrected = Worksheet::new(cells.chain([(slip.clone(), 430)]), Vec::new());
+    let corrected = Worksheet::new(cells.chain([(mistyped_cell.clone(), 430)]), Vec::new());
     let Gate { header, reason, .. } = night.gate(Scope::All);
-    let effect = night.effect(&Leaf::Recanvass(Box::new(CountAgain {
+    let effect = night.effect(&Leaf::Recanvass(Box::new(NewCount {
         header,
         unit,
         figures: Figures {
             worksheet: corrected,
             evidence: Vec::new(),
         },
-        adopt: Answered::Yes,
+        adopt: YesNo::Yes,
         reason,
     })));
     let yang = effect
@@ -331,8 +343,11 @@ fn effect_of_a_correction_has_the_totals_and_the_broken_rules() {
         .unwrap();
     assert!(yang.before != yang.after && yang.national_after > yang.national_before);
     assert_eq!(effect.leads[0].after, ["Andrew Yang"]);
-    let is_over = |rule: &String| rule.starts_with("E_over_awarded");
-    assert!(effect.broken_rules.iter().any(is_over), "{effect:?}");
+    let is_over_awarded = |rule: &String| rule.starts_with("E_over_awarded");
+    assert!(
+        effect.broken_rules.iter().any(is_over_awarded),
+        "{effect:?}"
+    );
     assert_eq!(
         codes(&effect),
         ["breaks_rule", "changes_leader", "under_review_for"]
@@ -379,14 +394,14 @@ fn effect_ranks_candidates_within_each_contest() {
         &GroupId::parse("house13.yew").unwrap(),
     );
     let Gate { header, reason, .. } = night.gate(Scope::All);
-    let effect = night.effect(&Leaf::Recanvass(Box::new(CountAgain {
+    let effect = night.effect(&Leaf::Recanvass(Box::new(NewCount {
         header,
         unit,
         figures: Figures {
             worksheet: sheet.with([(yew, 600)]),
             evidence: Vec::new(),
         },
-        adopt: Answered::Yes,
+        adopt: YesNo::Yes,
         reason,
     })));
     assert_eq!(effect.totals.len(), 1);
@@ -398,7 +413,7 @@ fn effect_ranks_candidates_within_each_contest() {
 
 #[test]
 fn hold_with_named_lists_the_widest_act_first_and_covers_all() {
-    let mut night = PreviewedNight::reported();
+    let mut night = PreviewedNight::all_reported();
     let (unit, county) = night.precinct();
     night.publish(Scope::Unit(unit.clone()));
     let early = Leaf::Hold(night.gate(Scope::All));
@@ -406,24 +421,24 @@ fn hold_with_named_lists_the_widest_act_first_and_covers_all() {
     night.publish(Scope::County(county.clone()));
 
     let hold = Leaf::Hold(night.gate(Scope::All));
-    let effect = night.ask(&hold, true, true);
+    let effect = night.effect_with(&hold, true, true);
     let acts: Vec<&str> = effect.acts.iter().map(|it| it.scope.as_str()).collect();
     assert_eq!(
         acts,
         ["all", &format!("county {county}"), &format!("unit {unit}")]
     );
-    assert_eq!((published(&effect), effect.signers), (0, 2));
+    assert_eq!((published_after(&effect), effect.signers), (0, 2));
     assert_eq!(codes(&effect), ["hold_not_secret"]);
 
     // The first signer of this one has not seen the county's release.
-    let effect = night.ask(&early, true, false);
+    let effect = night.effect_with(&early, true, false);
     assert_eq!(effect.acts.len(), 2);
     assert_eq!(codes(&effect), ["stays_public", "hold_not_secret"]);
 }
 
 #[test]
 fn publish_that_names_a_leaf_is_overtaken_by_a_hold_without_safeguards_too() {
-    let mut night = PreviewedNight::reported();
+    let mut night = PreviewedNight::all_reported();
     let without_last_seen = Leaf::Publish(night.gate(Scope::All));
     let with_last_seen = night.with_last_seen(without_last_seen.clone());
     assert_eq!(codes(&night.effect(&with_last_seen)), [""; 0]);
@@ -431,12 +446,15 @@ fn publish_that_names_a_leaf_is_overtaken_by_a_hold_without_safeguards_too() {
     let effect = night.effect(&with_last_seen);
     assert!(codes(&effect) == ["overtaken"] && effect.warnings[0].stops());
     assert_eq!(codes(&night.effect(&without_last_seen)), ["may_undo"]);
-    assert_eq!(codes(&night.ask(&without_last_seen, false, true)), [""; 0]);
+    assert_eq!(
+        codes(&night.effect_with(&without_last_seen, false, true)),
+        [""; 0]
+    );
 }
 
 #[test]
 fn publish_without_a_named_leaf_is_warned_of_a_clock_that_is_ahead() {
-    let mut night = PreviewedNight::reported();
+    let mut night = PreviewedNight::all_reported();
     let mut gate = night.gate(Scope::All);
     gate.header.time = UnixSeconds::new(gate.header.time.get() + 3600);
     let publish = Leaf::Publish(gate);
@@ -449,14 +467,14 @@ fn publish_without_a_named_leaf_is_warned_of_a_clock_that_is_ahead() {
 
 #[test]
 fn certification_lists_open_work_and_later_acts_say_what_they_do_to_it() {
-    let mut night = PreviewedNight::reported();
+    let mut night = PreviewedNight::all_reported();
     let (unit, _) = night.precinct();
     let void = night.void(&unit);
-    night.sign(&void, Role::Registrar);
+    night.sign_and_apply(&void, Role::Registrar);
     night.hold(Scope::All);
     let totals = View::new(&night.state).newest_totals().unwrap().unwrap();
     let certify = night.close(Some(totals.reason()));
-    let effect = night.sign(&certify, Role::Publisher);
+    let effect = night.sign_and_apply(&certify, Role::Publisher);
     let counts = effect
         .warnings
         .iter()
@@ -469,7 +487,7 @@ fn certification_lists_open_work_and_later_acts_say_what_they_do_to_it() {
     night.publish(Scope::All);
     let hold = Leaf::Hold(night.gate(Scope::All));
     assert_eq!(
-        codes(&night.ask(&hold, true, true)),
+        codes(&night.effect_with(&hold, true, true)),
         ["hides_certified", "hold_not_secret"]
     );
     let mut others = night.fixture.night.reports.iter().map(|it| it.unit.clone());
@@ -484,7 +502,7 @@ fn close_names_the_reports_that_came_after_the_first_close() {
     let report = fixture.night.reports.remove(0);
     let mut night = PreviewedNight::of(fixture);
     let close = night.close(None);
-    let first = night.sign(&close, Role::Publisher);
+    let first = night.sign_and_apply(&close, Role::Publisher);
     assert!(!codes(&first).contains(&"late_reports"));
 
     let note = night.fixture.submission(&report);
@@ -500,7 +518,7 @@ fn close_names_the_reports_that_came_after_the_first_close() {
 
 impl PreviewedNight {
     /// Records a rival of the first report, with the figures of this report. Returns the review that takes it.
-    fn rival_with_figures_of(&mut self, source: usize) -> Leaf {
+    fn record_rival_to_take(&mut self, source: usize) -> Leaf {
         let mut report = self.fixture.night.reports[0].clone();
         report.worksheet = self.fixture.night.reports[source].worksheet.clone();
         let Ok(Leaf::Submission(mut rival)) = Leaf::parse(&self.fixture.submission(&report)) else {
@@ -528,8 +546,8 @@ impl PreviewedNight {
 #[test]
 fn taking_a_record_warns_only_if_it_has_the_same_figures() {
     for (source, warns) in [(0, true), (1, false)] {
-        let mut night = PreviewedNight::reported();
-        let take = night.rival_with_figures_of(source);
+        let mut night = PreviewedNight::all_reported();
+        let take = night.record_rival_to_take(source);
         let effect = night.effect(&take);
         assert_eq!(
             codes(&effect).contains(&"takes_same_figures"),
@@ -541,15 +559,15 @@ fn taking_a_record_warns_only_if_it_has_the_same_figures() {
 
 #[test]
 fn close_names_an_earlier_report_that_reviewers_took_after_the_first_close() {
-    let mut night = PreviewedNight::reported();
-    let take = night.rival_with_figures_of(1);
+    let mut night = PreviewedNight::all_reported();
+    let take = night.record_rival_to_take(1);
     let close = night.close(None);
-    night.sign(&close, Role::Publisher);
+    night.sign_and_apply(&close, Role::Publisher);
     let unit = View::new(&night.state)
         .unit(take.unit().unwrap())
         .unwrap()
         .unwrap();
-    night.sign(&take, Role::Reviewer);
+    night.sign_and_apply(&take, Role::Reviewer);
     let again = night.close(None);
     let mut warnings = night.effect(&again).warnings.into_iter();
     let late = warnings.find(|it| it.code == "late_reports").unwrap();

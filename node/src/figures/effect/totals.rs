@@ -42,7 +42,7 @@ pub(super) fn compare<B: Tables, A: Tables>(
         let statewide = leader_change(&rules, "", [old, new], Summary::ranking);
         let in_county = county.map(|county| {
             leader_change(&rules, &county.name, [old, new], |it| {
-                it.of_county(&county.id)
+                it.county_ranking(&county.id)
             })
         });
         let leads = [statewide].into_iter().chain(in_county);
@@ -55,7 +55,7 @@ pub(super) fn compare<B: Tables, A: Tables>(
 
 /// Adds every contest's summary: of the published figures, or with [`Visibility::Everything`] of all reports. With contests
 /// it adds their totals and leaders too, also those that stay.
-pub(super) fn list_contests<B: Tables, A: Tables>(
+pub(super) fn add_contests<B: Tables, A: Tables>(
     effect: &mut ActEffect,
     visibility: Visibility,
     before: &View<'_, B>,
@@ -132,9 +132,9 @@ fn leader_change(
 /// A change of a seat must show as a change of the names.
 fn seat_suffix(ranking: &Ranking, line: &Line) -> &'static str {
     match (ranking.threshold(), line.seat) {
-        (_, Seat::Tied) if !ranking.method().is_plain() => " (tied)",
+        (_, Seat::Tied) if !ranking.method().is_plurality() => " (tied)",
         _ if ranking.winners().challenged.contains(&line.group) => " (unless write-ins win)",
-        (_, Seat::Short) => " (not enough)",
+        (_, Seat::BelowThreshold) => " (not enough)",
         (Some(_), _) => " (enough)",
         (None, _) => "",
     }
@@ -178,9 +178,12 @@ fn delegates_of(contests: &[Summary]) -> BTreeMap<GroupId, u64> {
     let mut all = BTreeMap::new();
     for summary in contests {
         let contest = summary.rules();
-        if let Some(national) = summary.national() {
+        if let Some(national) = summary.national_delegates() {
             for group in contest.groups() {
-                all.insert(contest.whole_group(&group.id), national.of(&group.id).get());
+                all.insert(
+                    contest.whole_group(&group.id),
+                    national.seats_of(&group.id).get(),
+                );
             }
         }
     }

@@ -6,8 +6,8 @@ use ledger::{Fault, Release, RuleLevel, Tables, View};
 use proto::v1::{ActEffect, NightState, Warning};
 use proto::warning::Code;
 use receipt::Leaf;
-use receipt::leaf::{Answered, CertifiedTotals, Decision, Gate, Role, RosterEdit, Scope};
-use results::{Moment, Official};
+use receipt::leaf::{CertifiedTotals, Decision, Gate, Role, RosterEdit, Scope, YesNo};
+use results::{Moment, OfficialStatus};
 use tlog::LeafIndex;
 
 use super::{NodeFacts, PreviewDetails, certified_totals, release_decision, scope_name};
@@ -41,7 +41,7 @@ pub(super) struct WarningList<'w, T> {
 }
 
 /// What a desk must know if only key holders can sign this act, or the next one.
-pub(super) fn about_cards(
+pub(super) fn key_holder_warning(
     view: &View<'_, impl Tables>,
     act: &Leaf,
 ) -> Result<Option<Warning>, Fault> {
@@ -71,7 +71,7 @@ impl<T: Tables> WarningList<'_, T> {
             self.check_times()?;
             self.check_embargo()?;
             self.check_results();
-            self.check_claim()?;
+            self.check_contrary_figures()?;
             self.check_records();
             self.check_open_work()?;
             self.check_keys();
@@ -83,8 +83,9 @@ impl<T: Tables> WarningList<'_, T> {
 
     /// Names the reasons for a review, except those that reviewers give themselves.
     fn check_review(&mut self) {
-        let is_from_reviewer =
-            |code: &&FindingCode| matches!(code, FindingCode::Asked | FindingCode::HeldByReview);
+        let is_from_reviewer = |code: &&FindingCode| {
+            matches!(code, FindingCode::QuestionOpen | FindingCode::HeldByReview)
+        };
         let codes = self
             .details
             .review_reasons
@@ -121,7 +122,7 @@ impl<T: Tables> WarningList<'_, T> {
 
     fn check_refusals(&mut self, refusal: Option<&Refusal>) -> Result<(), Fault> {
         let view = View::new(self.tables);
-        let checks_overtaking = view.has_safeguards()? || view.named_by(self.leaf)?.is_some();
+        let checks_overtaking = view.has_safeguards()? || view.leaf_named_by(self.leaf)?.is_some();
         if refusal == Some(&Refusal::Embargoed) {
             self.add(Code::Embargoed, Refusal::Embargoed.to_string());
         } else if refusal == Some(&Refusal::PrivateData) {
@@ -154,14 +155,14 @@ impl<T: Tables> WarningList<'_, T> {
 
     /// The newest leaf that has overtaken the act, or one of those that are signed with it.
     fn overtaking_leaf(&self) -> Result<Option<LeafIndex>, Fault> {
-        let mut newest = self.view().overtaking(self.leaf)?;
+        let mut newest = self.view().overtaking_leaf(self.leaf)?;
         if let Leaf::Publish(gate) = self.leaf {
             for scope in self.extra_scopes.iter().cloned() {
                 let act = Leaf::Publish(Gate {
                     scope,
                     ..gate.clone()
                 });
-                newest = newest.max(self.view().overtaking(&act)?);
+                newest = newest.max(self.view().overtaking_leaf(&act)?);
             }
         }
         Ok(newest)
@@ -184,8 +185,9 @@ impl<T: Tables> WarningList<'_, T> {
             _ => "results were withheld".to_owned(),
         };
         let time = (self.node.recorded_at)(index).or(early_reports::claimed_time(&view, index)?);
-        let goes_by_leaf = RuleLevel::STOPS_NEED_NAMES.is_in_rule_file(self.tables)?;
-        let text = if goes_by_leaf && names.is_empty() && view.named_by(self.leaf)?.is_none() {
+        let orders_by_leaf = RuleLevel::BARRIERS_IGNORE_TIME.is_in_rule_file(self.tables)?;
+        let text = if orders_by_leaf && names.is_empty() && view.leaf_named_by(self.leaf)?.is_none()
+        {
             format!("{event}, and this act was made without the nodes, so it may be older")
         } else {
             format!("{event} after this act was made")
@@ -205,11 +207,11 @@ impl<T: Tables> WarningList<'_, T> {
         }
         let time = self.leaf.header().map_or(0, |it| it.time.get());
         let is_ahead = time > self.node.now.get().saturating_add(MAX_CLOCK_LEAD_SECONDS);
-        let goes_by_time = !RuleLevel::STOPS_NEED_NAMES.is_in_rule_file(self.tables)?;
+        let orders_by_time = !RuleLevel::BARRIERS_IGNORE_TIME.is_in_rule_file(self.tables)?;
         if is_ahead
-            && goes_by_time
+            && orders_by_time
             && matches!(self.leaf, Leaf::Publish(_))
-            && view.named_by(self.leaf)?.is_none()
+            && view.leaf_named_by(self.leaf)?.is_none()
         {
             let text = "the first signer's clock is ahead, so a hold might not cancel this act";
             self.warnings.push(Warning {
@@ -229,7 +231,7 @@ impl<T: Tables> WarningList<'_, T> {
         if matches!(self.leaf, Leaf::Publish(_))
             && !self.effect.recorded
             && let Some(planned) = view.planned_release()?
-            && let Some(time) = Moment::of_local(&planned).map(Moment::unix)
+            && let Some(time) = Moment::of_local(&planned).map(Moment::unix_seconds)
             && self.node.now.get() < time
         {
             let text = format!("the release is planned for {planned}");
@@ -290,8 +292,11 @@ impl<T: Tables> WarningList<'_, T> {
             let text = "this key has signed the certification, so the results become unofficial";
             self.add(Code::EndsCertification, text);
         }
-        let [old, new] = [before, after].map(|it| Official::parse(&it.official));
-        if release_decision(self.leaf).is_some() && old != new && new == Some(Official::Withheld) {
+        let [old, new] = [before, after].map(|it| OfficialStatus::parse(&it.official));
+        if release_decision(self.leaf).is_some()
+            && old != new
+            && new == Some(OfficialStatus::Withheld)
+        {
             let text = "the results are certified, but the results page calls them unofficial while any are left out";
             self.add(Code::HidesCertified, text);
         }
@@ -337,17 +342,17 @@ impl<T: Tables> WarningList<'_, T> {
                 self.add_names(code, kinds.collect(), text);
             }
         }
-        if details.stays_call {
+        if details.stays_uncoded_call {
             let text = "the figures came by a call without a code, so they stay unconfirmed, and the chair's own report replaces them";
             self.add(Code::StaysCall, text);
         }
     }
 
     /// Says what depends on the figures of a dispute that is answered, or of a count that is not adopted.
-    fn check_claim(&mut self) -> Result<(), Fault> {
+    fn check_contrary_figures(&mut self) -> Result<(), Fault> {
         let view = View::new(self.tables);
         let (id, cells) = if let Leaf::Recanvass(it) | Leaf::Recount(it) = self.leaf
-            && it.adopt == Answered::No
+            && it.adopt == YesNo::No
         {
             (it.unit.clone(), it.figures.worksheet.cells().to_vec())
         } else if let Leaf::Answer(answer) = self.leaf
@@ -369,15 +374,18 @@ impl<T: Tables> WarningList<'_, T> {
         let claimed = sheet.clone().with(cells);
         for contest in view.contests()? {
             if let Some(mut scenario) = contest.scenario()?
-                && let Some(now) = scenario.ranking()
+                && let Some(current) = scenario.ranking()
                 && scenario.replace_sheet(&unit, Some(&sheet), Some(&claimed))?
-                && let Some(then) = scenario
+                && let Some(alternative) = scenario
                     .ranking()
-                    .filter(|it| it.winners() != now.winners())
+                    .filter(|it| it.winners() != current.winners())
             {
-                let moves = then.delegate_moves(&now).map(|it| it.to_string());
-                let change =
-                    moves.unwrap_or_else(|| then.headline_text().trim_end_matches('.').to_owned());
+                let moves = alternative
+                    .delegate_moves(&current)
+                    .map(|it| it.to_string());
+                let change = moves.unwrap_or_else(|| {
+                    alternative.headline_text().trim_end_matches('.').to_owned()
+                });
                 let text = format!("the other figures would change the outcome: {change}");
                 self.add_names(Code::ClaimDecides, vec![change], text);
             }

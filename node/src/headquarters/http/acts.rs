@@ -205,7 +205,7 @@ async fn to_command(
             station,
         } => {
             check_security_key(core, challenges, number, &touch).await?;
-            security_key_sign_in(number, new_session(&session)?, station)
+            security_key_sign_in(number, hash_new_session(&session)?, station)
         }
         DeskRequest::Knock {
             session,
@@ -214,7 +214,7 @@ async fn to_command(
             code,
             key,
         } => {
-            let hash = new_session(&session)?;
+            let hash = hash_new_session(&session)?;
             let command = Command::AskAdmission {
                 session: hash.clone(),
                 station,
@@ -302,7 +302,7 @@ fn session_command(
     Ok((command, Some(session)))
 }
 
-fn new_session(text: &str) -> Result<SecretHash, Problem> {
+fn hash_new_session(text: &str) -> Result<SecretHash, Problem> {
     let is_long_enough = text.len() >= MIN_SESSION_CHARS;
     let session = is_long_enough.then(|| SecretHash::of_session(text));
     session.ok_or_else(|| Problem::invalid("a session is at least 22 random characters"))
@@ -321,7 +321,7 @@ fn pin_sign_in(
     if pin.len() < MIN_PIN_DIGITS || !pin.bytes().all(|byte| byte.is_ascii_digit()) {
         return Err(Problem::invalid("a PIN has at least four digits"));
     }
-    let session = new_session(session)?;
+    let session = hash_new_session(session)?;
     let command = Command::SignIn {
         card: SecretHash::of_card(&card),
         pin: SecretHash::of_pin(&card, pin),

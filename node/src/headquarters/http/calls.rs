@@ -37,7 +37,7 @@ pub(crate) async fn call_status(
         if !signer_unit.is_ok_and(|signer_unit| signer_unit == path_unit.as_str()) {
             return Ok((false, None));
         }
-        Ok((true, View::new(tables).entered_report(&path_unit)?))
+        Ok((true, View::new(tables).operator_report(&path_unit)?))
     });
     let (is_chair, entered) = read.await?;
     core.admission

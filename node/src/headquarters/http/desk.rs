@@ -71,7 +71,7 @@ pub(super) async fn desk_response(
             rehearsal: active.is_some_and(|active| active.is_rehearsal()),
             embargoed: view.is_embargoed()?,
             time: Some(hq.time()?),
-            proofs: view.follows(RuleLevel::PROVEN_ACTS)?,
+            proofs: view.is_rule_active(RuleLevel::PROVEN_ACTS)?,
             queues: waiting_work.queues.clone(),
             mailbox_silent_seconds: waiting_work.mailbox_idle_seconds,
             made: new_item,
@@ -97,10 +97,10 @@ pub(super) async fn desk_response(
                 desk.doors = hq.admission_requests()?;
             }
             if person.role.works_on(Queue::Review) {
-                desk.uncounted = names_of(&view, view.uncounted_units()?)?;
+                desk.uncounted = unit_names(&view, view.uncounted_units()?)?;
                 desk.disputed = hq.disputed_names()?;
-                desk.recounted = names_of(&view, hq.units_with_open_counts()?)?;
-                desk.replaced_calls = names_of(&view, view.replaced_calls()?)?;
+                desk.recounted = unit_names(&view, hq.units_with_open_counts()?)?;
+                desk.replaced_calls = unit_names(&view, view.replaced_calls()?)?;
             }
             if person.role == Role::Publisher {
                 desk.proposals = hq.proposals()?;
@@ -181,8 +181,7 @@ fn own_profile<T: Tables>(
     })
 }
 
-/// The names of the precincts whose first report waits for reviewers, by their ids.
-fn names_of<T: Tables>(
+fn unit_names<T: Tables>(
     view: &View<'_, T>,
     units: Vec<caucus::UnitId>,
 ) -> Result<BTreeMap<String, String>, Fault> {

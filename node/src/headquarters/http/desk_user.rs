@@ -25,12 +25,12 @@ where
     async fn from_request_parts(parts: &mut Parts, state: &S) -> Result<Self, Problem> {
         let core = Arc::<Core>::from_ref(state);
         networks::check(&core.desk_networks, &parts.extensions)?;
-        person(&core, &parts.headers).await.map(Self)
+        signed_in_person(&core, &parts.headers).await.map(Self)
     }
 }
 
 /// The person of a request's session, if the session is still valid and her key was not revoked.
-pub(super) async fn person(
+pub(super) async fn signed_in_person(
     core: &Arc<Core>,
     headers: &HeaderMap,
 ) -> Result<Option<Person>, Problem> {

@@ -8,7 +8,7 @@ use axum::http::HeaderMap;
 use axum::response::Response;
 use headquarters::{CodeLookup, Refusal};
 
-use super::desk_user::{DeskUser, person};
+use super::desk_user::{DeskUser, signed_in_person};
 use super::refusal::refusal_response;
 use crate::Core;
 use crate::front::problem::Problem;
@@ -22,7 +22,9 @@ pub(super) async fn find_code(
     code: String,
     unit: Option<String>,
 ) -> Result<Response, Problem> {
-    person(core, headers).await?.ok_or(Refusal::SignedOut)?;
+    signed_in_person(core, headers)
+        .await?
+        .ok_or(Refusal::SignedOut)?;
     let found = work::read(core, move |hq| hq.find_code(&code, unit.as_deref()));
     Ok(match found.await? {
         Ok(found) => response::json(&CodeLookup { found }),

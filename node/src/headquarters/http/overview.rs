@@ -35,8 +35,8 @@ pub(crate) async fn overview(
             reported: progress.reported,
             expected: progress.total,
             recent_reports: recent_count,
-            within: Duration::from_secs(window_seconds),
-            quiet: seconds_since_report.map(Duration::from_secs),
+            recent_period: Duration::from_secs(window_seconds),
+            since_last_report: seconds_since_report.map(Duration::from_secs),
         };
         Ok(Overview {
             items: hq.open_items()?,

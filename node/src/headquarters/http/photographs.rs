@@ -41,9 +41,10 @@ pub(super) async fn is_registrar(core: &Arc<Core>, headers: &HeaderMap) -> Resul
             return Ok(false);
         };
         let keys = view.keys_named(Role::Registrar, line.name.as_str())?;
-        let is_signer = |key: &String| VerifierKey::parse(key).is_ok_and(|key| key.claims(line));
+        let is_signer =
+            |key: &String| VerifierKey::parse(key).is_ok_and(|key| key.is_claimed_by(line));
         Ok(keys.iter().any(is_signer)
-            && view.reach_of(&request, core.clock.seconds())? == Some(ReadAccess::Everything))
+            && view.read_access(&request, core.clock.seconds())? == Some(ReadAccess::Everything))
     });
     Ok(checking.await?)
 }

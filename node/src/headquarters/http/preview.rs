@@ -101,7 +101,7 @@ impl ProposedRelease {
     fn apply<T: Tables>(self, tables: &T) -> Result<Overlay<'_, T>, Fault> {
         let mut scopes = vec![self.scope.clone()];
         if self.with_exceptions {
-            let exceptions = View::new(tables).exceptions(&self.scope, self.release)?;
+            let exceptions = View::new(tables).scope_exceptions(&self.scope, self.release)?;
             scopes.extend(exceptions.into_iter().map(|exception| exception.scope));
         }
         as_if_decided(tables, &scopes, self.release)
@@ -146,7 +146,7 @@ pub(crate) struct Totals {
 pub(crate) async fn totals(State(core): State<Arc<Core>>) -> Result<Response, Problem> {
     let newest = core.read_low_priority(|_, view| {
         Ok(match view.newest_totals()? {
-            Some(totals) if view.are_current(&totals)? => Some(Totals {
+            Some(totals) if view.are_totals_current(&totals)? => Some(Totals {
                 index: totals.index.get(),
                 hash: b64::encode_hash(totals.hash.as_hash()),
             }),

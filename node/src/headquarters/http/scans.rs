@@ -44,7 +44,7 @@ pub(crate) fn released_scans<T: Tables>(
     tables: &T,
     unit: &UnitId,
 ) -> Result<Vec<ReleasedScan>, Fault> {
-    if View::new(tables).released(unit)? != Some(Release::Released) {
+    if View::new(tables).release_of(unit)? != Some(Release::Released) {
         return Ok(Vec::new());
     }
     let scans = Headquarters::new(tables, 0).released_scans(unit.as_str())?;
@@ -102,7 +102,7 @@ fn released_media_type<T: Tables>(tables: &T, copy: &Hash) -> Result<Option<&'st
     let Ok(unit) = UnitId::parse(&scan.unit) else {
         return Ok(None);
     };
-    let release = View::new(tables).released(&unit)?;
+    let release = View::new(tables).release_of(&unit)?;
     let released = scan.released.filter(|_| release == Some(Release::Released));
     let content_type = released.map(|released| released.copy.media_type);
     let mut allowed = COPY_MEDIA_TYPES.into_iter();

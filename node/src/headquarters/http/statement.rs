@@ -40,7 +40,8 @@ pub(crate) async fn certified(
         let zone = zone.and_then(|name| TimeZone::get(&name.0).ok());
         let certification = View::new(tables).certification()?;
         let readers = core.publication_config.readers.clone();
-        Ok(certification.map(|_| draw(tables, &zone.unwrap_or(TimeZone::UTC), paper, readers)))
+        Ok(certification
+            .map(|_| render_pdf(tables, &zone.unwrap_or(TimeZone::UTC), paper, readers)))
     });
     match reading.await? {
         Some(Ok(pdf)) => Ok(response::build(MEDIA_TYPE, "no-store", pdf)),
@@ -52,7 +53,7 @@ pub(crate) async fn certified(
     }
 }
 
-fn draw(
+fn render_pdf(
     tables: &impl Tables,
     zone: &TimeZone,
     paper: Paper,
@@ -62,6 +63,6 @@ fn draw(
     let state = ledger::state_at(tables, log.size.get().try_into()?)?;
     let view = View::new(&state);
     let mut document = Document::read(&view, &log, zone)?.ok_or("the log is empty")?;
-    document.readers = readers;
+    document.site_url = readers;
     Ok(document.statement(paper)?.to_pdf(paper)?)
 }

@@ -2,7 +2,7 @@
 
 use proto::health::Cause;
 use tlog::UnixSeconds;
-use tlog::witness::gate::MAX_LEAD_SECONDS;
+use tlog::witness::gate::MAX_CLOCK_AHEAD_SECONDS;
 
 use super::Verdict;
 use crate::Core;
@@ -34,13 +34,13 @@ impl ClockLead {
     }
 
     pub(super) fn blocks_cosigning(&self) -> bool {
-        self.over_high_median > i128::from(MAX_LEAD_SECONDS)
+        self.over_high_median > i128::from(MAX_CLOCK_AHEAD_SECONDS)
     }
 
     /// Warns of a difference in either direction: a slow clock blocks nothing, but the node signs wrong times. Only a
     /// majority of clocks shows that this one is wrong.
     pub(super) fn check(&self) -> Verdict {
-        let limit = i128::from(MAX_LEAD_SECONDS);
+        let limit = i128::from(MAX_CLOCK_AHEAD_SECONDS);
         let own_fault = "the other nodes' clocks; set this machine's clock";
         let either_fault =
             "another node's clock; either side may be wrong, so check the time on every node";
@@ -66,7 +66,7 @@ mod tests {
     use super::*;
 
     /// The lead of a node whose peers are ahead by these seconds.
-    fn among(peers: &[i64]) -> ClockLead {
+    fn lead_among(peers: &[i64]) -> ClockLead {
         let at = |offset: &i64| UnixSeconds::new(10_000_u64.saturating_add_signed(*offset));
         ClockLead::new(at(&0), peers.iter().map(at).collect())
     }
@@ -82,7 +82,7 @@ mod tests {
             &[0, 3_600],
             &[0, 0, -3_600],
         ] {
-            assert_eq!(among(peers).check(), Verdict::Passed, "{peers:?}");
+            assert_eq!(lead_among(peers).check(), Verdict::Passed, "{peers:?}");
         }
     }
 
@@ -96,7 +96,7 @@ mod tests {
             (&[-3_600], "3600 s ahead of", false),
             (&[0, 61, 61], "61 s behind", false),
         ] {
-            let Verdict::Warning(_, text) = among(peers).check() else {
+            let Verdict::Warning(_, text) = lead_among(peers).check() else {
                 panic!("no warning among {peers:?}");
             };
             assert!(text.starts_with(start), "{peers:?}: {text}");
@@ -110,8 +110,8 @@ mod tests {
 
     #[test]
     fn only_leading_a_majority_blocks_cosigning() {
-        assert!(among(&[-61, -61]).blocks_cosigning());
-        assert!(!among(&[-61]).blocks_cosigning());
-        assert!(!among(&[61, 61]).blocks_cosigning());
+        assert!(lead_among(&[-61, -61]).blocks_cosigning());
+        assert!(!lead_among(&[-61]).blocks_cosigning());
+        assert!(!lead_among(&[61, 61]).blocks_cosigning());
     }
 }

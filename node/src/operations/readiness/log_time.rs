@@ -5,7 +5,7 @@ use std::time::Duration;
 
 use ledger::View;
 use proto::health::Cause;
-use tlog::witness::gate::MAX_LEAD_SECONDS;
+use tlog::witness::gate::MAX_CLOCK_AHEAD_SECONDS;
 
 use super::Verdict;
 use crate::Core;
@@ -18,7 +18,7 @@ pub(super) fn check(core: &Core) -> Verdict {
         return Verdict::Passed;
     };
     let lead = Duration::from_millis(logged.get()).saturating_sub(now);
-    if lead.as_secs() <= MAX_LEAD_SECONDS {
+    if lead.as_secs() <= MAX_CLOCK_AHEAD_SECONDS {
         return Verdict::Passed;
     }
     let why = format!(

@@ -43,7 +43,7 @@ pub(super) struct ClusterFigures {
     /// The median, the 99th percentile and the maximum.
     latencies: [Duration; 3],
     /// The median of the answers from the leader and from its followers, before the kill.
-    through: [Duration; 2],
+    medians_by_role: [Duration; 2],
     /// The longest time in which no report was answered. Unlike the slowest answer, it does not depend on how long a
     /// client waits for a request that was lost with the leader.
     longest_gap: Duration,
@@ -67,13 +67,13 @@ impl ClusterFigures {
     /// Fails if the answers through followers were quicker than `floor`, because the delays were not in effect then.
     pub(super) fn new(exchanges: &[Exchange], kill: Kill, floor: Floor) -> anyhow::Result<Self> {
         let end = |exchange: &Exchange| exchange.due + exchange.latency;
-        let through = [true, false].map(|is_leader| {
+        let medians_by_role = [true, false].map(|is_leader| {
             let early = exchanges.iter().filter(|it| end(it) < kill.at);
             let early = early.filter(|it| (it.node == kill.leader) == is_leader);
             let [median] = quantiles(early.map(|it| it.latency), [0.5]);
             median
         });
-        let [_, follower] = through;
+        let [_, follower] = medians_by_role;
         ensure!(
             follower >= floor.time(),
             "answers through followers took {}, which the delays do not allow",
@@ -85,7 +85,7 @@ impl ClusterFigures {
         let gaps = gaps.map(|(earlier, later)| later.saturating_sub(*earlier));
         Ok(Self {
             latencies: quantiles(exchanges.iter().map(|it| it.latency), [0.5, 0.99, 1.0]),
-            through,
+            medians_by_role,
             longest_gap: gaps.max().context("too few reports")?,
             repeated: exchanges.iter().filter(|it| it.attempts > 1).count(),
             needless_elections: kill.earlier_elections,
@@ -94,7 +94,7 @@ impl ClusterFigures {
 
     fn to_json(&self) -> Value {
         let [p50, p99, slowest] = self.latencies.map(|time| time.as_micros());
-        let [leader, follower] = self.through.map(|time| time.as_micros());
+        let [leader, follower] = self.medians_by_role.map(|time| time.as_micros());
         json!({
             "p50_us": p50,
             "p99_us": p99,

@@ -51,7 +51,7 @@ pub(super) fn network() -> anyhow::Result<Arc<Network>> {
 }
 
 /// Compiles `slow_flush.c` into `folder`. Returns the words to put before a command whose flushes take [`FLUSH`].
-pub(super) fn slow_disk(folder: &Path) -> anyhow::Result<[String; 2]> {
+pub(super) fn slow_disk_prefix(folder: &Path) -> anyhow::Result<[String; 2]> {
     let source = folder.join("slow_flush.c");
     let program = folder.join("slow_flush");
     std::fs::write(&source, include_str!("slow_flush.c"))?;

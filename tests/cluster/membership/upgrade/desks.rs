@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 use std::path::Path;
 
-use admin::desks::Desks;
+use admin::desks::DeskClient;
 use caucus::UnitId;
 use cluster_client::attested::AttestedSheet;
 use cluster_client::chair;
@@ -15,7 +15,7 @@ use receipt::Leaf;
 use receipt::leaf::{Attest, Channel};
 use tests::desks::{Headquarters, Person};
 use tests::figures::Figures;
-use tests::load::{GOES_ON, NEVER, Tally};
+use tests::load::{LoadProgress, RESUMED_AFTER, STALL_LIMIT};
 use tests::metrics::metric;
 use tests::programs;
 use tests::stage::Stage;
@@ -47,15 +47,15 @@ async fn desks_enter_sheets_while_released_and_current_nodes_lead_in_turn() {
     let current = programs::path("tally-node").unwrap();
     let units = u64::try_from(2 * CHAIRS + SHEETS).unwrap();
     let mut stage = Stage::prepare(units, 3).unwrap();
-    stage.cluster.run_program(released.clone());
+    stage.cluster.set_node_binary(released.clone());
     let stage = stage.run().await.unwrap();
     let mut shift = Shift::begin(&stage).await;
-    let ((), measurements) = under_load(&stage, CHAIRS, async |tally| {
+    let ((), measurements) = under_load(&stage, CHAIRS, async |progress| {
         for (order, program) in [([1, 2, 3], &current), ([3, 2, 1], &released)] {
             for ordinal in order {
                 replace_program(&stage, ordinal, program).await;
                 if ordinal != order[2] {
-                    shift.work_under_each_leader(tally).await;
+                    shift.work_under_each_leader(progress).await;
                 }
             }
         }
@@ -75,7 +75,7 @@ async fn replace_program(stage: &Stage, ordinal: u64, program: &Path) {
     let status = stage.cluster.stop(ordinal).await.unwrap();
     assert!(status.success(), "n{ordinal}: {status}");
     stage.cluster.start_program(ordinal, program).unwrap();
-    stage.cluster.caught_up(ordinal).await.unwrap();
+    stage.cluster.wait_caught_up(ordinal).await.unwrap();
 }
 
 /// Two operators who take calls. Each desk is connected to one of `DESK_NODES` only.
@@ -90,7 +90,10 @@ impl<'a> Shift<'a> {
     async fn begin(stage: &'a Stage) -> Self {
         let people = [("Ana", Role::Operator), ("José", Role::Operator)];
         let headquarters = Headquarters::open(&stage.cluster, &people).await.unwrap();
-        headquarters.let_sign(&stage.cluster).await.unwrap();
+        headquarters
+            .admit_signing_keys(&stage.cluster)
+            .await
+            .unwrap();
         Self {
             stage,
             headquarters,
@@ -100,7 +103,7 @@ impl<'a> Shift<'a> {
 
     /// Each call is taken under one leader and finished under the other, so sessions and typed figures must pass from
     /// one build to the other.
-    async fn work_under_each_leader(&mut self, tally: &Tally) {
+    async fn work_under_each_leader(&mut self, progress: &LoadProgress) {
         let [one, other] = DESK_NODES;
         self.lead_with(one).await;
         for (card, next_leader) in [(1, other), (2, one)] {
@@ -112,7 +115,10 @@ impl<'a> Shift<'a> {
             let note = self.second_entry(card, unit);
             self.finish_call(call, &typist, &listener, &note).await;
             self.sheets += 1;
-            assert!(tally.wait_for(GOES_ON, NEVER).await, "chairs are stuck");
+            assert!(
+                progress.wait_for(RESUMED_AFTER, STALL_LIMIT).await,
+                "chairs are stuck"
+            );
         }
         self.check_every_node().await;
     }
@@ -120,7 +126,7 @@ impl<'a> Shift<'a> {
     /// Current nodes test the path of a report under either leader, and released ones change no exit code.
     async fn check_status(&self) {
         let cluster = &self.stage.cluster;
-        let passed = cluster.wait("a status without problems", NEVER, async || {
+        let passed = cluster.wait("a status without problems", STALL_LIMIT, async || {
             let status = cluster.tally().line("--json status").run_async().await;
             (status.code == 0).then_some(status)
         });
@@ -136,8 +142,8 @@ impl<'a> Shift<'a> {
     async fn lead_with(&self, ordinal: u64) {
         let cluster = &self.stage.cluster;
         let controls = controls(self.stage, &cluster.connections, 0);
-        let transfer = async || controls.transfer(&format!("n{ordinal}")).await.ok();
-        let waited = cluster.wait("the transfer of leadership", NEVER, transfer);
+        let transfer = async || controls.transfer_lead(&format!("n{ordinal}")).await.ok();
+        let waited = cluster.wait("the transfer of leadership", STALL_LIMIT, transfer);
         waited.await.unwrap();
     }
 
@@ -146,12 +152,12 @@ impl<'a> Shift<'a> {
         self.headquarters.sign_in(card, "desk").await.unwrap()
     }
 
-    fn desks_at(&self, ordinal: u64) -> Desks {
+    fn desks_at(&self, ordinal: u64) -> DeskClient {
         let cluster = &self.stage.cluster;
         let index = usize::try_from(ordinal - 1).unwrap();
         let address = cluster.connections.addresses().nth(index).unwrap();
-        let authority = std::fs::read(&cluster.written.authority).unwrap();
-        Desks::open(std::slice::from_ref(address), &authority).unwrap()
+        let authority = std::fs::read(&cluster.paths.authority).unwrap();
+        DeskClient::open(std::slice::from_ref(address), &authority).unwrap()
     }
 
     /// The index of the unit whose sheet is next.
@@ -161,7 +167,7 @@ impl<'a> Shift<'a> {
 
     /// A chair reports and asks for a call. The typist takes it and starts to type.
     async fn take_call(&self, typist: &Person) -> (UnitId, ItemId) {
-        self.stage.report(self.unit_index()).await.unwrap();
+        self.stage.send_report(self.unit_index()).await.unwrap();
         let (unit, _) = self.stage.unit(self.unit_index()).unwrap();
         let wish = ChairRequestKind::Call {
             phone: "515 555 0100".to_owned(),
@@ -169,7 +175,7 @@ impl<'a> Shift<'a> {
         };
         let reply = self
             .headquarters
-            .chair_asks(&self.stage.cluster, &unit, wish);
+            .send_chair_request(&self.stage.cluster, &unit, wish);
         reply.await.unwrap();
         let call = typist.next(Queue::Calls).await.unwrap().item.unwrap();
         assert_eq!(call.unit, Some(unit.to_string()));
@@ -242,7 +248,7 @@ impl<'a> Shift<'a> {
                 let sheets = u64::try_from(self.sheets).unwrap();
                 ((calls.waiting, calls.held, calls.ended) == (0, 0, sheets)).then_some(())
             };
-            let waited = cluster.wait("every finished call", NEVER, has_all);
+            let waited = cluster.wait("every finished call", STALL_LIMIT, has_all);
             waited.await.unwrap();
             for name in DIFFERENCES {
                 let count = metric(self.stage, ordinal, name).await.unwrap();
@@ -263,7 +269,7 @@ impl<'a> Shift<'a> {
             let same = |one: &proto::v1::NodeStatus| one.side_digest == statuses[0].side_digest;
             statuses.iter().all(same).then_some(())
         };
-        let waited = cluster.wait("equal states", NEVER, same_state);
+        let waited = cluster.wait("equal states", STALL_LIMIT, same_state);
         waited.await.unwrap();
     }
 }

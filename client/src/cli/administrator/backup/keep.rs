@@ -192,7 +192,7 @@ mod tests {
             genesis: sha256(b"genesis"),
             origin: Origin::parse_election(origin).unwrap(),
             manifest: 1,
-            taken: UnixSeconds::new(0),
+            taken_at: UnixSeconds::new(0),
             size: TreeSize::new(leaves),
             root: sha256(&leaves.to_be_bytes()),
             level: receipt::ReceiptLevel::Receipt,
@@ -202,7 +202,7 @@ mod tests {
 
     /// Saves backups one after the other, each given as its time and its number of leaves. Returns which of them are
     /// left at the end.
-    fn kept(copies: usize, saved: &[(u64, u64)]) -> Vec<bool> {
+    fn which_are_kept(copies: usize, saved: &[(u64, u64)]) -> Vec<bool> {
         let folder = tempfile::tempdir().unwrap();
         let mut saved_names = Vec::new();
         for (time, leaves) in saved {
@@ -226,21 +226,21 @@ mod tests {
     #[test]
     fn the_newest_stay_whatever_the_clock_says() {
         const HOUR: u64 = 3_600;
-        let newest = [false, false, true, true];
+        let newest_two_kept = [false, false, true, true];
         let by_the_clock = [
             (10 * HOUR, 5),
             (11 * HOUR, 6),
             (12 * HOUR, 7),
             (13 * HOUR, 8),
         ];
-        assert_eq!(kept(2, &by_the_clock), newest);
+        assert_eq!(which_are_kept(2, &by_the_clock), newest_two_kept);
         let six_hours_behind = [(10 * HOUR, 5), (11 * HOUR, 6), (6 * HOUR, 7), (7 * HOUR, 8)];
-        assert_eq!(kept(2, &six_hours_behind), newest);
+        assert_eq!(which_are_kept(2, &six_hours_behind), newest_two_kept);
         // Before the caucuses begin, the log does not grow.
         let nothing_new = [(10 * HOUR, 5), (11 * HOUR, 5), (6 * HOUR, 5), (7 * HOUR, 5)];
-        assert_eq!(kept(2, &nothing_new), newest);
+        assert_eq!(which_are_kept(2, &nothing_new), newest_two_kept);
         let set_back_to_the_second = [(10 * HOUR, 5), (10 * HOUR, 6), (10 * HOUR, 7), (HOUR, 8)];
-        assert_eq!(kept(2, &set_back_to_the_second), newest);
+        assert_eq!(which_are_kept(2, &set_back_to_the_second), newest_two_kept);
     }
 
     #[test]
@@ -260,13 +260,13 @@ mod tests {
             &folder.path().join(&rehearsal),
             &inventory(900, "tally.example/rehearsal"),
         );
-        let no_backup = backup_name(UnixSeconds::new(200));
-        fs::write(folder.path().join(&no_backup), "not an archive").unwrap();
+        let not_a_backup = backup_name(UnixSeconds::new(200));
+        fs::write(folder.path().join(&not_a_backup), "not an archive").unwrap();
         let newest = backup_name(UnixSeconds::new(300));
         write(&folder.path().join(&newest), &night);
         let is_covered = |old: &Inventory| old.origin == night.origin;
         remove_oldest(folder.path(), 1, is_covered, std::slice::from_ref(&newest)).unwrap();
-        let all = [rehearsal.as_str(), &no_backup, &newest]
+        let all = [rehearsal.as_str(), &not_a_backup, &newest]
             .into_iter()
             .chain(others);
         for name in all {

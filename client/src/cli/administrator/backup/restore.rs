@@ -67,7 +67,7 @@ impl RestoreBackup {
     }
 
     fn restore(&self, output: Output) -> CliResult<(Inventory, CopySummary)> {
-        let inventory = read_backup(&self.file, FileRetention::Durably(&self.out))?;
+        let inventory = read_backup(&self.file, FileRetention::WriteSynced(&self.out))?;
         verify_unpacked(&self.file, &inventory, &self.out, &self.trust)?;
         let (opened, leaves) = open_copy(&self.trust, Some(&self.out))?;
         let summary = self.evidence.summarize(&leaves, &opened.election, output)?;

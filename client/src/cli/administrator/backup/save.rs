@@ -4,8 +4,8 @@ use std::path::{Path, PathBuf};
 use std::time::{Duration, Instant};
 
 use admin::auditor;
-use admin::auditor::backup::{Facts, Inventory, WriteError, write};
-use admin::auditor::log::hashes::Hashes;
+use admin::auditor::backup::{BackupFacts, Inventory, WriteError, write};
+use admin::auditor::log::hashes::HashTree;
 use admin::auditor::log::source::LogLocation;
 use admin::auditor::log::verify::verify_checkpoint;
 use admin::members::{View, poll_until};
@@ -104,7 +104,7 @@ pub(super) async fn save(
     out: &Path,
     remote: &NetworkAndBundleFlags,
     reader: &ReadKeyFlag,
-) -> CliResult<(Inventory, Hashes)> {
+) -> CliResult<(Inventory, HashTree)> {
     if out.exists() {
         return Err(save_failure(&WriteError::Exists(out.to_owned())));
     }
@@ -114,7 +114,7 @@ pub(super) async fn save(
     // A backup matters most when the majority is lost.
     for source in &mut sources {
         if let LogLocation::Node { connections, .. } = source {
-            *connections = connections.local();
+            *connections = connections.allowing_stale_reads();
         }
     }
     let proof = ActivationProof::ByReceipt;
@@ -130,11 +130,11 @@ pub(super) async fn save(
         .ok_or_else(|| CliError::new(Exit::CannotVerify, "there is no checkpoint yet"))?;
     let endorsement = verify_checkpoint(checkpoint, &election)
         .or_fail(Exit::Invalid, "its checkpoint is not valid")?;
-    let facts = Facts {
+    let facts = BackupFacts {
         election: &election,
         checkpoint: checkpoint.checkpoint(),
-        endorsed: &endorsement,
-        taken: SystemClock::start().unix(),
+        cosignatures: &endorsement,
+        taken_at: SystemClock::start().unix(),
     };
     let inventory = write(temporary.path(), out, &facts).map_err(|error| save_failure(&error))?;
     Ok((inventory, log_copy.tree().clone()))
@@ -166,7 +166,7 @@ fn save_failure(error: &WriteError) -> CliError {
             Exit::Usage,
             "backups are never overwritten: give another name",
         ),
-        WriteError::Disk(_) | WriteError::Foreign(_) | WriteError::ReadBack(_) => (
+        WriteError::Disk(_) | WriteError::NotLogFile(_) | WriteError::ReadBack(_) => (
             Exit::Failed,
             "no backup was written; try again, on another disk if this one fails",
         ),

@@ -67,7 +67,7 @@ impl FreezeBuild {
 impl UpgradeCluster {
     pub(crate) async fn run(self, output: Output) -> CliResult {
         let session = self.options.open(output)?;
-        print_result(output, &session.controls()?.upgrade(self.to).await?)
+        print_result(output, &session.controls()?.allow_build(self.to).await?)
     }
 }
 

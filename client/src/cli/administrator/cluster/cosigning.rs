@@ -115,7 +115,7 @@ mod tests {
 
     #[test]
     fn a_stopped_node_is_shown_with_its_reason_and_what_to_do() {
-        let signs = v1::NodeStatus {
+        let signing_node = v1::NodeStatus {
             node: "n1".to_owned(),
             ..v1::NodeStatus::default()
         };
@@ -126,7 +126,7 @@ mod tests {
             cosigning_advice: "replace it".to_owned(),
             ..v1::NodeStatus::default()
         };
-        let fast = v1::NodeStatus {
+        let clock_ahead = v1::NodeStatus {
             node: "n4".to_owned(),
             checks: vec![v1::node_status::Check {
                 name: "cosigning".to_owned(),
@@ -137,7 +137,7 @@ mod tests {
             ..v1::NodeStatus::default()
         };
         let address = NodeAddress::parse("127.0.0.1:1").unwrap();
-        let answers = [signs, stopped, fast].map(Ok).into_iter();
+        let answers = [signing_node, stopped, clock_ahead].map(Ok).into_iter();
         let answers = answers.chain([Err(NodeFailure::TimedOut)]);
         let nodes = answers.map(|answer| (address.clone(), answer)).collect();
         let text = CosigningSummary::new(&View { nodes }).text();

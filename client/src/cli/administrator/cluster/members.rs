@@ -6,7 +6,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use admin::members::majority::{Loss, Voters};
-use admin::members::replace::{ReplaceStep, Replacement, Successor, succeed};
+use admin::members::replace::{ReplaceStep, Replacement, Successor, send_successor};
 use admin::members::{Controls, EMPTY_MEMBER_ADVICE, Error, View, poll_until};
 use clap::Args;
 use cluster_client::clock::{Clock as _, SystemClock};
@@ -139,7 +139,9 @@ impl PromoteMember {
         let session = self.options.open(output)?;
         let controls = session.controls()?;
         for node in &self.nodes {
-            controls.caught_up(node, Duration::from_mins(10)).await?;
+            controls
+                .wait_caught_up(node, Duration::from_mins(10))
+                .await?;
         }
         controls.promote(&self.nodes).await?;
         print_result(output, &session, "promoted", &self.nodes, "now vote").await
@@ -183,7 +185,7 @@ impl NodeOrder {
                 check(Loss::Removal).await?;
                 controls.remove(node).await.map(|()| None)?
             }
-            Order::Transfer => controls.transfer(node).await.map(|()| None)?,
+            Order::Transfer => controls.transfer_lead(node).await.map(|()| None)?,
             Order::Drain => {
                 check(Loss::Stop).await?;
                 controls.drain(node).await?.unconfirmed_seconds
@@ -266,8 +268,8 @@ impl ReplaceMember {
             .check(output, &session.connections, Loss::Replacement, node)
             .await?;
         let replacement = Replacement {
-            out: self.node,
-            by: self.by,
+            old_node: self.node,
+            spare: self.by,
             successors,
             reason: self.why.reason,
         };
@@ -278,12 +280,16 @@ impl ReplaceMember {
             if let ReplaceStep::InForce(in_force) = step {
                 version = in_force;
             }
-            output.say(&describe_step(step, &replacement.out, &replacement.by));
+            output.say(&describe_step(
+                step,
+                &replacement.old_node,
+                &replacement.spare,
+            ));
         });
         let outcome = replacing.await;
-        outcome.map_err(|error| unfinished_failure(error, &replacement, version))?;
-        let old_node = replacement.out;
-        let spare = replacement.by;
+        outcome.map_err(|error| replacement_failure(error, &replacement, version))?;
+        let old_node = replacement.old_node;
+        let spare = replacement.spare;
         let json = json!({
             "out": old_node,
             "by": spare,
@@ -303,12 +309,12 @@ impl ReplaceMember {
 }
 
 /// The failure of a replacement. `version` is the manifest version that it has put in force, or 0.
-fn unfinished_failure(error: Error, replacement: &Replacement, version: u64) -> CliError {
+fn replacement_failure(error: Error, replacement: &Replacement, version: u64) -> CliError {
     if version == 0 {
         return error.into();
     }
-    let old_node = &replacement.out;
-    let spare = &replacement.by;
+    let old_node = &replacement.old_node;
+    let spare = &replacement.spare;
     let what =
         format!("{spare} has taken the place of {old_node} in the manifest, but is not ready");
     CliError::new(exit_and_advice(&error).0, what)
@@ -360,11 +366,11 @@ impl RecordVersion {
         let connections = self.remote.network.connect()?;
         let election = trust::open_bundle(&self.remote.trust)?.election;
         if !receipt::Leaf::Manifest(Box::new(version.manifest.clone()))
-            .is_of(election.id(), election.genesis())
+            .is_of_election(election.id(), election.genesis())
         {
             return Err(CliError::usage("the version belongs to another election"));
         }
-        succeed(&connections, &version, &SystemClock::start()).await?;
+        send_successor(&connections, &version, &SystemClock::start()).await?;
         let version = version.manifest.version;
         let json = json!({ "manifest_version": version });
         output.result("tally.version-in-force/v1", &json, || {
@@ -391,7 +397,7 @@ async fn print_result(
 async fn describe_voters(output: Output, session: &OrderSession) -> String {
     // A new leader takes a moment to hear from the others.
     let poll = async || match Voters::of(&View::fetch(&session.connections).await) {
-        Some(voters) if voters.others.is_empty() => Ok(voters),
+        Some(voters) if voters.unhealthy.is_empty() => Ok(voters),
         unsettled => Err(unsettled),
     };
     match poll_until(&SystemClock::start(), SETTLE_TIMEOUT, poll).await {
@@ -415,7 +421,7 @@ impl From<Error> for CliError {
 fn exit_and_advice(error: &Error) -> (Exit, &str) {
     match error {
         Error::Refused(refused) => (Exit::Refused, &refused.advice),
-        Error::NoLeader(_) | Error::NoAnswer { .. } | Error::AllSilent(_) => (
+        Error::NoLeader(_) | Error::NoAnswer { .. } | Error::NoNodeAnswers(_) => (
             Exit::NoAnswer,
             "start every node or open its port, as `tally status` says; you can run this command again",
         ),
@@ -427,16 +433,16 @@ fn exit_and_advice(error: &Error) -> (Exit, &str) {
             Exit::Usage,
             "give an id of the manifest, such as `n1`; `tally cluster status` shows them",
         ),
-        Error::OtherNodes(_) => (
+        Error::NodesDiffer(_) => (
             Exit::Usage,
             "give the addresses of exactly the nodes of the manifest",
         ),
-        Error::RunsWithout(_) => (Exit::Refused, EMPTY_MEMBER_ADVICE),
-        Error::FalseNode(_) => (
+        Error::EmptyDataDirectory(_) => (Exit::Refused, EMPTY_MEMBER_ADVICE),
+        Error::WrongNode(_) => (
             Exit::Unhealthy,
             "give each node's address once; then check its machine before you send any order",
         ),
-        Error::NotInTime { .. } | Error::NotActivated { .. } => (
+        Error::TimedOut { .. } | Error::NotActivated { .. } => (
             Exit::Unhealthy,
             "check `tally cluster status`, fix the problems, and run this command again",
         ),
@@ -445,13 +451,13 @@ fn exit_and_advice(error: &Error) -> (Exit, &str) {
             "give the folder with the signed versions; without one the authority must sign \
              (`tally election successors`, `sign`)",
         ),
-        Error::Empty => (Exit::Failed, "run the same version of `tally` as the nodes"),
+        Error::EmptyAnswer => (Exit::Failed, "run the same version of `tally` as the nodes"),
         Error::Sign(_) => (Exit::Usage, "give another --key, or shorten the addresses"),
         Error::SeveralBuilds(_) => (
             Exit::Unhealthy,
             "restart the others on the new build first; see `tally cluster status`",
         ),
-        Error::UnnamedBuild(_) => (
+        Error::InvalidBuildName(_) => (
             Exit::Failed,
             "build the nodes with a TALLY_BUILD of letters, digits and . _ - + ~",
         ),

@@ -65,7 +65,7 @@ impl RestartNodes {
         let plan = restart::Restart {
             command: self.command,
             only: self.only,
-            patience: Duration::from_secs(self.timeout_seconds),
+            timeout: Duration::from_secs(self.timeout_seconds),
             other_nodes,
         };
         if other_nodes == OtherNodes::Healthy && !problems.is_empty() && !plan.is_sole_option(&view)
@@ -78,9 +78,9 @@ impl RestartNodes {
         let controls = session.controls()?;
         let restarting = controls.restart(&plan, |step| {
             output.say(&describe_step(step));
-            if let RestartStep::Well {
+            if let RestartStep::Healthy {
                 node,
-                after,
+                elapsed: after,
                 version,
             } = step
             {
@@ -104,9 +104,9 @@ fn describe_step(step: &RestartStep) -> String {
         RestartStep::Restarted(node) => {
             format!("{node}: the command has ended; waiting until the node is healthy")
         }
-        RestartStep::Well {
+        RestartStep::Healthy {
             node,
-            after,
+            elapsed: after,
             version,
         } => format!(
             "{node} is healthy after {} ms, version {version}",

@@ -41,6 +41,7 @@ struct ClusterSummary {
     term: u64,
     manifest_version: u64,
     membership_index: u64,
+    /// Whether the members are being changed (Raft's joint consensus).
     joint: bool,
     /// Empty if any build may take part.
     allowed_builds: Vec<String>,
@@ -70,6 +71,7 @@ struct MemberRow {
     is_voter: bool,
     #[serde(skip_serializing_if = "Option::is_none")]
     matched_index: Option<u64>,
+    /// How many entries of the leader's Raft log it lacks.
     #[serde(skip_serializing_if = "Option::is_none")]
     behind: Option<u64>,
     #[serde(skip_serializing_if = "Option::is_none")]
@@ -80,7 +82,7 @@ struct MemberRow {
 
 impl ClusterStatus {
     pub(crate) async fn run(self, output: Output) -> CliResult {
-        let (view, verdict) = verdict::look(&self.network, Vec::new()).await?;
+        let (view, verdict) = verdict::fetch(&self.network, Vec::new()).await?;
         let summary = ClusterSummary::new(&view, verdict);
         output.result("tally.cluster-status/v1", &summary, || summary.text())?;
         Ok(health_exit(summary.is_healthy, &view))
@@ -102,7 +104,7 @@ impl MemberRow {
             manifest_role: member.map_or_else(String::new, |member| member.line.clone()),
             is_voter: member.is_some_and(|member| member.voter),
             matched_index: member.and_then(|member| member.matched_index),
-            behind: membership.and_then(|(leader, member)| view::behind(leader, member)),
+            behind: membership.and_then(|(leader, member)| view::entries_behind(leader, member)),
             answered_ms_ago: member.and_then(|member| member.answered_ms_ago),
             status,
         }
@@ -209,8 +211,8 @@ impl ClusterSummary {
         ));
         lines.push(self.builds_text());
         lines.extend(self.rules.text());
-        let own_problems = self.problems.iter().skip(self.verdict.faults().len());
-        lines.extend(own_problems.map(|problem| format!("! {problem}")));
+        let member_problems = self.problems.iter().skip(self.verdict.faults().len());
+        lines.extend(member_problems.map(|problem| format!("! {problem}")));
         lines.push(verdict::text(&self.verdict));
         lines.join("\n")
     }
@@ -269,9 +271,10 @@ fn membership_problems(view: &View, members: &[MemberRow]) -> Vec<String> {
         }
     }
     let Ok(leader) = view.leader() else {
-        let is_unasked =
+        let lacks_leader_address =
             view.statuses().any(health::has_leader) && health::silent_leader(view).is_none();
-        problems.extend(is_unasked.then(|| "the leader's address was not given".to_owned()));
+        problems
+            .extend(lacks_leader_address.then(|| "the leader's address was not given".to_owned()));
         return problems;
     };
     let has_address = |node: &str| {
@@ -284,9 +287,9 @@ fn membership_problems(view: &View, members: &[MemberRow]) -> Vec<String> {
             problems.push(format!("{node} does not respond"));
         }
     }
-    let in_manifest = |member: &&MemberRow| member.manifest_role == "node";
-    if leader.status.joint || members.iter().any(|it| it.is_voter != in_manifest(&it)) {
-        let nodes = members.iter().filter(in_manifest);
+    let should_vote = |member: &&MemberRow| member.manifest_role == "node";
+    if leader.status.joint || members.iter().any(|it| it.is_voter != should_vote(&it)) {
+        let nodes = members.iter().filter(should_vote);
         let nodes: Vec<&str> = nodes.map(|member| member.status.node.as_str()).collect();
         problems.push(format!(
             "manifest version {} gives votes to {}: the leader changes the voters when these nodes have caught up",

@@ -18,10 +18,10 @@ use crate::cli::shared::CliResult;
 const HOUR: u64 = 3_600;
 
 /// For how many hours the code of a test alert counts.
-const CODE_HOURS: u64 = 24;
+const CODE_VALID_HOURS: u64 = 24;
 
 /// How long a test alert fires. It ends before the pager's route repeats it.
-const TEST_SECONDS: u64 = 180;
+const TEST_ALERT_SECONDS: u64 = 180;
 
 const TEST_ADVICE: &str =
     "warn the person on call, and run `tally doctor --readiness --prometheus URL --test-alert`";
@@ -181,7 +181,7 @@ fn test_alert(node: &NodeStatus, sender: Option<&str>, now: u64) -> Value {
             "description": "Nothing is wrong. Give the code to the person who checks that the election is ready.",
         },
         "startsAt": timestamp(UnixSeconds::new(now)).to_string(),
-        "endsAt": timestamp(UnixSeconds::new(now.saturating_add(TEST_SECONDS))).to_string(),
+        "endsAt": timestamp(UnixSeconds::new(now.saturating_add(TEST_ALERT_SECONDS))).to_string(),
     }])
 }
 
@@ -190,7 +190,7 @@ fn sender_suffix(sender: Option<&str>) -> String {
 }
 
 fn check_codes(codes: &[u32], genesis: &[u8], sender: Option<&str>, now: u64) -> Check {
-    let mut hours = (0..CODE_HOURS).map(|ago| (now / HOUR).saturating_sub(ago));
+    let mut hours = (0..CODE_VALID_HOURS).map(|ago| (now / HOUR).saturating_sub(ago));
     if hours.any(|hour| codes.contains(&alert_code(genesis, sender, hour))) {
         return Check::proven(
             Topic::Alerts,

@@ -8,7 +8,7 @@ use admin::members::view::RespondingNode;
 use cluster_client::answer::NodeFailure;
 use cluster_client::clock::{Clock as _, SystemClock};
 use cluster_client::connection::Connections;
-use cluster_client::disk::TEMPORARY;
+use cluster_client::disk::TEMPORARY_SUFFIX;
 use headquarters::readiness::{Check, Topic, age_in_words};
 use proto::v1::NodeStatus;
 use tlog::Hash;
@@ -23,7 +23,7 @@ use crate::cli::shared::args::BundleFlags;
 const RECENT_SECONDS: u64 = 3_600;
 
 /// How far the clock of the machine that saves backups may be ahead.
-const AHEAD_SECONDS: u64 = 60;
+const MAX_AHEAD_SECONDS: u64 = 60;
 
 const SAVE_ADVICE: &str =
     "keep `tally backup keep --to DIR` running; docs/monitoring.md says how it becomes a service";
@@ -53,7 +53,7 @@ pub(super) async fn check_folder(
         }
     };
     let name = format!("`{}`", file.display());
-    let age = match age_if_recent(&name, inventory.taken.get(), now) {
+    let age = match age_if_recent(&name, inventory.taken_at.get(), now) {
         Ok(age) => age,
         Err(message) => return missing(message),
     };
@@ -135,7 +135,7 @@ fn age_if_recent(name: &str, saved_at: u64, now: u64) -> Result<String, String> 
 }
 
 const fn is_ahead(saved_at: u64, now: u64) -> bool {
-    saved_at.saturating_sub(now) > AHEAD_SECONDS
+    saved_at.saturating_sub(now) > MAX_AHEAD_SECONDS
 }
 
 /// The newest backup of the node's log, under any name. One that a wrong clock has dated ahead hides no other.
@@ -146,14 +146,14 @@ fn newest_backup(
 ) -> io::Result<Option<(PathBuf, Inventory)>> {
     let files = fs::read_dir(folder)?.flatten().map(|entry| entry.path());
     let is_finished =
-        |file: &PathBuf| file.is_file() && !file.to_string_lossy().ends_with(TEMPORARY);
+        |file: &PathBuf| file.is_file() && !file.to_string_lossy().ends_with(TEMPORARY_SUFFIX);
     let backups = files.filter(is_finished).filter_map(|file| {
         let inventory = read_inventory(&file).ok()?;
         let same_log = Hash::from_slice(&node.genesis) == Some(inventory.genesis)
             && inventory.origin.as_str() == node.origin;
         same_log.then_some((file, inventory))
     });
-    Ok(backups.max_by_key(|(_, it)| (!is_ahead(it.taken.get(), now), it.taken, it.size)))
+    Ok(backups.max_by_key(|(_, it)| (!is_ahead(it.taken_at.get(), now), it.taken_at, it.size)))
 }
 
 /// The size of the node's log, if it begins with the backup. The node is asked again, because its log may have grown.

@@ -9,7 +9,7 @@ use serde::Serialize;
 
 use crate::cli::shared::table;
 
-use crate::cli::authority::safeguards::RISKS;
+use crate::cli::authority::safeguards::NO_SAFEGUARDS_RISKS;
 
 /// The most counties that are printed, so that the list fits on a screen.
 const MAX_COUNTIES: usize = 10;
@@ -55,7 +55,7 @@ impl<'l> Checklist<'l> {
         }
         if self.list.lacks_safeguards {
             lines.push(format!(
-                "the election has NO safeguards, and they cannot be added: {RISKS}"
+                "the election has NO safeguards, and they cannot be added: {NO_SAFEGUARDS_RISKS}"
             ));
         }
         lines.push(verdict_line(self.list));

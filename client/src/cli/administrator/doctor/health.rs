@@ -11,7 +11,7 @@ use super::script_check::SCRIPTS_CHECK;
 const PHONES_CHECK: &str = "phones";
 
 fn is_page_check(check: &checkup::Check) -> bool {
-    [PHONES_CHECK, SCRIPTS_CHECK].contains(&check.check)
+    [PHONES_CHECK, SCRIPTS_CHECK].contains(&check.name)
 }
 
 /// Whether the cluster is healthy. The remedy is that of the first problem, because others may follow from it.
@@ -82,7 +82,7 @@ mod tests {
     fn phones_are_proven_only_for_a_named_page() {
         let state = |verdict, page_hosts: &[NodeAddress]| {
             let check = checkup::Check {
-                check: PHONES_CHECK,
+                name: PHONES_CHECK,
                 verdict,
                 message: String::new(),
                 remedy: None,

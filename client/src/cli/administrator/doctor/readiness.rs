@@ -2,7 +2,7 @@
 
 use std::path::PathBuf;
 
-use admin::desks::{DeskError, Desks};
+use admin::desks::{DeskClient, DeskError};
 use admin::members::View;
 use clap::Args;
 use cluster_client::clock::{Clock as _, SystemClock};
@@ -67,11 +67,11 @@ impl Doctor {
             own_checks.push(flags.alerts.check(prometheus, node.status).await);
         }
         // The first answer counts, and the leader has the newest state.
-        let mut responding = self.network.clone();
+        let mut responding_network = self.network.clone();
         let other_nodes = view.responding().filter(|it| it.status.tree_size > 0);
         let nodes = [node].into_iter().chain(other_nodes);
-        responding.nodes = nodes.map(|it| it.address.clone()).collect();
-        let desks = responding.desk_client()?;
+        responding_network.nodes = nodes.map(|it| it.address.clone()).collect();
+        let desks = responding_network.desk_client()?;
         match key {
             Some(key) => share_findings(output, &desks, node.status, own_checks, &key).await,
             None => Ok(fetch_checklist(&desks).await.with(own_checks)),
@@ -90,7 +90,7 @@ fn unchecked_checklist() -> Readiness {
 }
 
 /// A node's own checks. If none sends them, they are listed as not checked.
-async fn fetch_checklist(desks: &Desks) -> Readiness {
+async fn fetch_checklist(desks: &DeskClient) -> Readiness {
     first_checklist(desks.readiness().await).unwrap_or_else(|error| {
         let (cause, remedy) = match &error {
             DeskError::Refused { code, .. } if code == "403" => (
@@ -108,7 +108,7 @@ async fn fetch_checklist(desks: &Desks) -> Readiness {
 /// Sends the findings to the nodes, and returns the list that supervisors now see.
 async fn share_findings(
     output: Output,
-    desks: &Desks,
+    desks: &DeskClient,
     node: &NodeStatus,
     own_checks: Vec<Check>,
     key: &SignerKey,

@@ -28,7 +28,7 @@ const FILES: [(&str, &str); 7] = [
     ("ca.crt", "`tally cert init` writes it, once for all nodes"),
 ];
 
-pub(crate) fn own_file_names() -> impl Iterator<Item = &'static str> {
+pub(crate) fn per_node_file_names() -> impl Iterator<Item = &'static str> {
     let names = FILES.into_iter().map(|(name, _)| name);
     names.filter(|name| *name != "ca.crt")
 }
@@ -159,7 +159,7 @@ impl Credentials {
 
     fn ask_passphrase(&self, output: Output, passphrases: &Passphrases) -> CliResult<String> {
         let candidates = self.folders.iter().map(|folder| folder.join("passphrase"));
-        passphrases.text(output, candidates.filter(|path| path.exists()))
+        passphrases.passphrase_text(output, candidates.filter(|path| path.exists()))
     }
 
     fn file(&self, name: &str) -> Option<&NodeFile> {
@@ -173,7 +173,7 @@ impl Credentials {
     fn key(&self, name: &str) -> CliResult<KeyFile> {
         KeyFile::parse(self.text(name)).map_err(|error| {
             let path = self.file(name).map(|file| file.path.as_path());
-            secrets::failure(path.unwrap_or_else(|| Path::new(name)), &error)
+            secrets::key_file_error(path.unwrap_or_else(|| Path::new(name)), &error)
         })
     }
 
@@ -261,7 +261,7 @@ impl Credentials {
     fn warn_of_expiry(&self, election: &Election) {
         let closes = election.latest().manifest().closes;
         for name in ["api.crt", "peer.crt"] {
-            let expiry = certificate::ends(self.text(name));
+            let expiry = certificate::pem_expiry(self.text(name));
             if expiry.is_ok_and(|expiry| expiry < closes) {
                 output::warn(&format!(
                     "`{name}` expires before the election closes: renew it in time (`tally cert show`)"

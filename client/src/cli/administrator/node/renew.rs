@@ -106,7 +106,9 @@ impl RenewCertificates {
             let mut key_text = secrets::read_text(&key)?;
             if keyfile::is_sealed_pem(&key_text) {
                 let installed = Some(node.folder.join("passphrase")).filter(|it| it.exists());
-                let passphrase = self.passphrases.text(output, installed.into_iter())?;
+                let passphrase = self
+                    .passphrases
+                    .passphrase_text(output, installed.into_iter())?;
                 key_text = secrets::open_pem(&key, &key_text, &passphrase)?;
             }
             let texts = [file_io::read_text(&certificate)?, key_text];

@@ -6,7 +6,7 @@ use std::path::{Path, PathBuf};
 
 use admin::auditor::log::folder::CHECKPOINT;
 use clap::Args;
-use cluster_client::text_repair::as_written;
+use cluster_client::text_repair::repair_text;
 use cluster_client::verify_receipt;
 use receipt::{Election, Leaf, Receipt, ShortCode, UnverifiedReceipt};
 use serde::Serialize;
@@ -320,7 +320,7 @@ pub(super) fn waiting_notes(paths: &[PathBuf]) -> CliResult<Vec<(PathBuf, Signed
                 continue;
             }
             // The outbox has only signed notes, so a file that cannot be parsed was never sent.
-            if let Ok(note) = SignedNote::parse(&as_written(&file_io::read(&file)?)) {
+            if let Ok(note) = SignedNote::parse(&repair_text(&file_io::read(&file)?)) {
                 notes.push((file, note));
             }
         }
@@ -346,7 +346,7 @@ pub(super) fn read_receipts(
             warn(&format!("`{}` has no receipt", path.display()));
         }
         for file in receipt_files {
-            let parsed = UnverifiedReceipt::parse(&as_written(&file_io::read(&file)?))
+            let parsed = UnverifiedReceipt::parse(&repair_text(&file_io::read(&file)?))
                 .map_err(|error| error.to_string())
                 .and_then(|receipt| verify_receipt(&receipt, election));
             match parsed {

@@ -38,7 +38,7 @@ pub(super) struct ParsedNote {
     /// Its number in the old log; `None` if it never got a receipt.
     pub(super) index: Option<u64>,
     /// Whether it came after the copy from which a recovery continued its log.
-    pub(super) follows_recovered: bool,
+    pub(super) follows_recovered_copy: bool,
     /// Whether a lost leaf that was not handed in may have come before it.
     pub(super) follows_gap: bool,
 }
@@ -68,12 +68,12 @@ impl NoteSources {
         Ok(logs)
     }
 
-    /// The notes in order, each once. `current` are the leaves of the log, of which `recovered_len` come from the
+    /// The notes in order, each once. `current_leaves` are the leaves of the log, of which `recovered_len` come from the
     /// old one.
-    pub(super) fn notes(
+    pub(super) fn read_notes(
         &self,
         opened: &VerifiedElection,
-        (current, recovered_len): (&[Vec<u8>], usize),
+        (current_leaves, recovered_len): (&[Vec<u8>], usize),
         output: Output,
     ) -> CliResult<Vec<ParsedNote>> {
         let election = &*opened.election;
@@ -81,7 +81,7 @@ impl NoteSources {
         let mut receipts = list::read_receipts(&self.receipts, election, output)?;
         // `start` cannot restore an amendment that depends on another lost act, such as a void.
         receipts.extend(opened.bundle.lost_amendments(election));
-        let in_log = hashes(current);
+        let in_log = hashes(current_leaves);
         let in_other_logs = hashes(logs.iter().flat_map(|it| &it.leaves));
         let is_wanted = |it: &Receipt| it.lost().is_some() || !in_log.contains(&it.leaf_hash());
         receipts.retain(|it| is_wanted(it) && !in_other_logs.contains(&it.leaf_hash()));
@@ -106,7 +106,7 @@ impl NoteSources {
                 .unwrap_or(&0);
             let name = format!("leaf {index} of the old log");
             let lost = ParsedNote::new(name, receipt.entry(), Some(index)).map(|note| ParsedNote {
-                follows_recovered: receipt.lost().is_some(),
+                follows_recovered_copy: receipt.lost().is_some(),
                 follows_gap: (*gap_start..index).rev().any(|it| !indexes.contains(&it)),
                 ..note
             });
@@ -116,7 +116,7 @@ impl NoteSources {
         for (rank, log) in (1..).step_by(2).zip(&logs) {
             // If it continues the recovered copy, its beginning is common to both histories.
             let extends_recovered = recovered_len > 0
-                && log.leaves.get(..recovered_len) == current.get(..recovered_len);
+                && log.leaves.get(..recovered_len) == current_leaves.get(..recovered_len);
             let leaves = (0..).zip(&log.leaves);
             for (index, entry) in leaves.filter(|(_, it)| !in_log.contains(&leaf_hash(it))) {
                 let name = format!("leaf {index} of `{}`", log.folder.display());
@@ -153,7 +153,7 @@ impl ParsedNote {
             leaf: Leaf::parse(&note).ok()?,
             note,
             index,
-            follows_recovered: false,
+            follows_recovered_copy: false,
             follows_gap: index.is_none(),
         })
     }
@@ -179,7 +179,7 @@ impl<'p> OtherLog<'p> {
 
     fn precedes(&self, receipt: &Receipt) -> bool {
         let index = usize::try_from(receipt.index().get()).unwrap_or(usize::MAX);
-        self.leaves.len() <= index && self.cosigned_at <= receipt.earliest()
+        self.leaves.len() <= index && self.cosigned_at <= receipt.first_cosigned_at()
     }
 }
 

@@ -3,7 +3,7 @@
 use std::net::SocketAddr;
 use std::path::{Path, PathBuf};
 
-use admin::certificate::{Authority, Pair};
+use admin::certificate::{CertificateAndKey, CertificateAuthority};
 use clap::Args;
 use cluster_client::bundle;
 use cluster_client::clock::{Clock as _, SystemClock};
@@ -12,7 +12,8 @@ use receipt::leaf::Role;
 use receipt::{Election, Leaf, NodeLine, ShortCode};
 use serde_json::json;
 use setup::{
-    Desk, NodeKeys, NodePlan, RecoveryVersion, make_log_key, make_node_of, recovering, write_node,
+    DevCluster, NodeKeys, NodePlan, RecoveryVersion, make_log_key, make_node_keys,
+    recovery_version, write_node,
 };
 use tlog::{Origin, SignedNote, sha256};
 
@@ -75,17 +76,21 @@ impl WriteManifest {
         let now = SystemClock::start().unix();
         let new_nodes = self.new_nodes(election)?;
         let nodes = if new_nodes.is_empty() {
-            let lines = self.lines.iter().map(|file| read_line(file));
+            let lines = self.lines.iter().map(|file| read_node_line(file));
             lines.collect::<CliResult<Vec<_>>>()?
         } else {
-            new_nodes.iter().map(|(_, keys)| keys.line()).collect()
+            new_nodes
+                .iter()
+                .map(|(_, keys)| keys.manifest_line())
+                .collect()
         };
         let origin = self.origin.clone();
-        let draft = recovering(election, &leaves, origin, nodes, &mut SystemRandom, now).or_fail(
-            Exit::Usage,
-            "cannot write a version that continues this log",
-        )?;
-        plan::warn_of_log_keys(&draft.manifest);
+        let draft = recovery_version(election, &leaves, origin, nodes, &mut SystemRandom, now)
+            .or_fail(
+                Exit::Usage,
+                "cannot write a version that continues this log",
+            )?;
+        plan::warn_of_separate_log_keys(&draft.manifest);
         file_io::EmptyFolder::require(&self.out)?;
         write_unsigned(&self.out, &draft.manifest, &draft.policies)?;
         let node_configs = match &self.development {
@@ -109,7 +114,7 @@ impl WriteManifest {
             let plan = NodePlan::numbered('r', ordinal, *addresses)
                 .ok_or_else(|| CliError::usage("too many nodes for their ids"))?;
             let keys =
-                make_node_of(&log_key, &plan, random).or_fail(Exit::Usage, "cannot make keys")?;
+                make_node_keys(&log_key, &plan, random).or_fail(Exit::Usage, "cannot make keys")?;
             new_nodes.push((plan, keys));
         }
         Ok(new_nodes)
@@ -140,7 +145,7 @@ impl WriteManifest {
         bundle::write_folder(&full_bundle, &folder).or_unwritable(&folder)?;
         let ca = open_ca(development)?;
         let now = SystemClock::start().unix();
-        let node_setup = Desk {
+        let node_setup = DevCluster {
             election: opened.election.id(),
             genesis: opened.election.genesis(),
             authority: &ca,
@@ -214,15 +219,16 @@ fn sign(
     Ok(note)
 }
 
-fn open_ca(development: &Path) -> CliResult<Authority> {
-    let pair = Pair {
+fn open_ca(development: &Path) -> CliResult<CertificateAuthority> {
+    let pair = CertificateAndKey {
         certificate: file_io::read_text(&development.join("ca.crt"))?,
         key: file_io::read_text(&development.join("ca.key"))?,
     };
-    Authority::open(pair).or_fail(Exit::Usage, "the certificate authority cannot be used")
+    CertificateAuthority::open(pair)
+        .or_fail(Exit::Usage, "the certificate authority cannot be used")
 }
 
-fn read_line(file: &Path) -> CliResult<NodeLine> {
+fn read_node_line(file: &Path) -> CliResult<NodeLine> {
     let text = file_io::read_text(file)?;
     let line = text.trim_end();
     let line = line.strip_prefix("node ").unwrap_or(line);

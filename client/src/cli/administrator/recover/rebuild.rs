@@ -7,7 +7,7 @@ use std::path::{Path, PathBuf};
 
 use admin::auditor::log::archive::Archive;
 use admin::auditor::log::folder::{CHECKPOINT, Folder};
-use admin::auditor::log::hashes::Hashes;
+use admin::auditor::log::hashes::HashTree;
 use clap::Args;
 use receipt::Receipt;
 use serde_json::json;
@@ -122,7 +122,7 @@ fn keep_newest_log(mut receipts: BTreeMap<u64, Receipt>) -> CliResult<BTreeMap<u
 fn longest_tree(
     prefix: &[&[u8]],
     receipts: &BTreeMap<u64, Receipt>,
-) -> CliResult<Option<(SignedCheckpoint, Hashes)>> {
+) -> CliResult<Option<(SignedCheckpoint, HashTree)>> {
     let max_size = u64::try_from(prefix.len()).unwrap_or(u64::MAX);
     let largest = receipts
         .values()
@@ -134,7 +134,7 @@ fn longest_tree(
     };
     let checkpoint = signed.checkpoint();
     let size = usize::try_from(checkpoint.size.get()).unwrap_or(usize::MAX);
-    let mut tree = Hashes::new();
+    let mut tree = HashTree::new();
     for entry in prefix.iter().take(size) {
         tree.push(leaf_hash(entry));
     }
@@ -150,7 +150,7 @@ fn longest_tree(
 fn write_log(
     path: &Path,
     leaves: &[&[u8]],
-    tree: &Hashes,
+    tree: &HashTree,
     signed: &SignedCheckpoint,
 ) -> std::io::Result<()> {
     let folder = Folder::at(path);

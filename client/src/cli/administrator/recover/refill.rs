@@ -66,7 +66,7 @@ impl ResendLost {
         let log = longest_log(&connections).await;
         let recovered_len = recovered_size(&opened.election);
         let current_log = (log.as_deref().unwrap_or_default(), recovered_len);
-        let notes = self.sources.notes(&opened, current_log, output)?;
+        let notes = self.sources.read_notes(&opened, current_log, output)?;
         let client = Client::new(connections, Arc::clone(&opened.election))
             .with_schedule(self.retry.schedule());
         let refill_summary = send(&client, &notes, log.as_deref(), &self.out).await?;
@@ -119,14 +119,14 @@ pub(super) async fn send(
                     Ok(effect) => refill_summary.add(lost, effect, newer.as_deref(), election),
                     Err(why) => refill_summary
                         .not_sent
-                        .push(format!("{}: {why}", name_of(lost))),
+                        .push(format!("{}: {why}", describe_note(lost))),
                 }
                 continue;
             }
         };
         // The note may be in the log all the same.
         let effect = effect::fetch_for_text(connections, lost.note.text()).await;
-        list.extend((!effect.is_some_and(|it| it.recorded)).then(|| name_of(lost)));
+        list.extend((!effect.is_some_and(|it| it.recorded)).then(|| describe_note(lost)));
     }
     refill_summary.changes_certified = was_certified && triage.certification().await != "certified";
     Ok(refill_summary)
@@ -252,9 +252,9 @@ impl RefillSummary {
         newer: Option<&[ParsedNote]>,
         election: &Election,
     ) {
-        let name = name_of(lost);
+        let name = describe_note(lost);
         let is_new = !matches!(effect, Effect::AlreadyRecorded | Effect::Trial);
-        let is_counted = is_new || lost.follows_recovered || lost.index.is_none();
+        let is_counted = is_new || lost.follows_recovered_copy || lost.index.is_none();
         self.sent = self.sent.saturating_add(is_counted.into());
         if is_new {
             self.recorded = self.recorded.saturating_add(1);
@@ -269,7 +269,7 @@ impl RefillSummary {
         }
         let mut new_notes = newer.into_iter().flatten();
         let is_contested =
-            !lost.follows_recovered || new_notes.any(|it| it.leaf.unit() == lost.leaf.unit());
+            !lost.follows_recovered_copy || new_notes.any(|it| it.leaf.unit() == lost.leaf.unit());
         if matches!(effect, Effect::Rival | Effect::Stray) && is_contested {
             self.rivals.push(name.clone());
         }
@@ -282,7 +282,7 @@ impl RefillSummary {
         for new in newer.into_iter().flatten() {
             if blocking_acts::would_block(&lost.leaf, new, election) {
                 self.not_blocked
-                    .push(format!("{}; stopped by {name}", name_of(new)));
+                    .push(format!("{}; stopped by {name}", describe_note(new)));
             }
         }
     }
@@ -319,7 +319,7 @@ impl RefillSummary {
     }
 
     /// As [`Self::exit`], but acts that their signers must sign again are expected: every recovery leaves some.
-    pub(super) fn exit_without_new_signatures(self) -> Exit {
+    pub(super) fn exit_ignoring_sign_again(self) -> Exit {
         let sign_again = Vec::new();
         Self { sign_again, ..self }.exit()
     }
@@ -343,12 +343,12 @@ impl RefillSummary {
     }
 }
 
-fn name_of(note: &ParsedNote) -> String {
+fn describe_note(note: &ParsedNote) -> String {
     format!("{}: {}", note.name, describe_leaf(&note.leaf))
 }
 
 fn certifies(leaf: &Leaf) -> bool {
-    matches!(leaf, Leaf::Close(close) if close.certified().is_some())
+    matches!(leaf, Leaf::Close(close) if close.certified_totals().is_some())
 }
 
 fn describe_leaf(leaf: &Leaf) -> String {

@@ -15,7 +15,7 @@ use crate::cli::shared::{
 };
 
 /// Whether a file is one snapshot of a simple count.
-pub(super) fn is_snapshot_file(file: &Path) -> bool {
+pub(super) fn is_count_file(file: &Path) -> bool {
     let name = file.file_name().unwrap_or_default().to_string_lossy();
     name.starts_with("votes-") && has_vote_files(folder_of(file)) || is_vote_file(file)
 }
@@ -42,7 +42,7 @@ pub(super) fn run(file: &Path, office: Option<&str>, show_all: bool, output: Out
         warn(warning);
     }
     let audit = CountAudit::new(&count, snapshot)?;
-    output.result("tally.audit-count/v1", &audit.report(show_all), || {
+    output.result("tally.audit-count/v1", &audit.to_json(show_all), || {
         audit.to_text(show_all)
     })
 }
@@ -95,14 +95,14 @@ impl<'c> CountAudit<'c> {
             .collect()
     }
 
-    fn report(&self, show_all: bool) -> Value {
+    fn to_json(&self, show_all: bool) -> Value {
         let result_columns = self.count.rules.form().result();
         let rows = self.results.statewide.iter().filter_map(|row| {
-            let votes = row.of(&self.count.rules, result_columns);
+            let votes = row.sum_of(&self.count.rules, result_columns);
             Some((row.group.as_ref()?.to_string(), votes))
         });
         let rows_by_unit = self.findings.iter().map(|(unit, finding)| {
-            json!({ "unit": unit.to_string(), "code": finding.code.as_str(), "figures": finding.figures })
+            json!({ "unit": unit.to_string(), "code": finding.code.as_str(), "figures": finding.detail })
         });
         without_nulls(json!({
             "release": self.snapshot.name,

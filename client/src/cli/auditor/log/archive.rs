@@ -113,7 +113,7 @@ pub(in crate::cli) async fn download_log(
                     .map_err(|error| source::archive_failure(&folder, &source.name(), &error))?;
                 return Ok((archive, old_size));
             }
-            Ok(ArchiveUpdate::Nothing) => {
+            Ok(ArchiveUpdate::NoCheckpoint) => {
                 failure.exit = Exit::CannotVerify;
                 failure = failure.why(format!("{}: no checkpoint yet", source.name()));
             }

@@ -111,7 +111,8 @@ fn exit_code(events: &[Event]) -> Exit {
     let has_event = |test: fn(&Event) -> bool| events.iter().any(test);
     if has_event(|event| matches!(event, Event::Forked { .. })) {
         Exit::Invalid
-    } else if has_event(|event| matches!(event, Event::Stale { .. } | Event::Withheld { .. })) {
+    } else if has_event(|event| matches!(event, Event::Stale { .. } | Event::LeavesMissing { .. }))
+    {
         Exit::Unhealthy
     } else if has_event(|event| matches!(event, Event::Agrees { .. }))
         && !has_event(Event::is_unproven)
@@ -170,7 +171,7 @@ fn event_json(event: &Event) -> Value {
             "age_seconds": age,
             "text": format!("{source}: its checkpoint of {size} leaves was cosigned {age} s ago"),
         }),
-        Event::Withheld { source, size } => json!({
+        Event::LeavesMissing { source, size } => json!({
             "event": "withheld",
             "source": source,
             "size": size.get(),

@@ -22,7 +22,9 @@ use results::canvass::{PaperCounts, PaperStates};
 use results::page::{
     Colours, Contests, CorrectionLog, Counties, DisputeLog, Precinct, Precincts, Totals,
 };
-use results::{Download, DownloadFault, Edition, Format, Issuer, Moment, Publication, Visibility};
+use results::{
+    Download, DownloadFault, Format, Issuer, Moment, Publication, PublicationInfo, Visibility,
+};
 use serde::Serialize;
 use tlog::LeafIndex;
 use walkdir::WalkDir;
@@ -34,7 +36,7 @@ const CHECK_REDIRECT: &str = "<!doctype html>\n<meta charset=\"utf-8\">\n<title>
     <a href=\"../index.html#check\">Check a receipt</a>\n";
 
 /// Browsers run the page's script only if a web server sends it. The script removes this text.
-const FROM_FILE: &str = "<p id=\"from-file\">Loading the results. If you have opened this page as a file, put its folder on a web server, \
+const OPENED_AS_FILE_NOTICE: &str = "<p id=\"from-file\">Loading the results. If you have opened this page as a file, put its folder on a web server, \
     or read <a href=\"results/press.csv\">the results as a table</a>.</p>";
 
 /// Why an archive has no results page.
@@ -117,9 +119,9 @@ fn write_documents<T: Tables>(
     as_of: u64,
 ) -> Result<(), PageError> {
     let mut colours = Colours::default();
-    colours.read(view)?;
+    colours.update(view)?;
     let mut papers = PaperStates::default();
-    papers.read(view)?;
+    papers.update(view)?;
     let history = History {
         colours,
         paper: papers.counts(),
@@ -138,10 +140,10 @@ fn write_documents<T: Tables>(
     if view.shared_rules()?.is_some_and(|it| it.has_contests()) {
         documents.write_json("contests", &Contests::read(view, &history.colours)?)?;
     }
-    if let Some(weights) = Worth::read(view)? {
-        for unit in weights.roster.units() {
+    if let Some(worth) = Worth::read(view)? {
+        for unit in worth.roster.units() {
             let name = format!("precinct/{}", unit.id);
-            documents.write_json(&name, &Precinct::read_with_worth(view, &weights, &unit.id)?)?;
+            documents.write_json(&name, &Precinct::read_with_worth(view, &worth, &unit.id)?)?;
         }
     }
     write_codes(documents, view)?;
@@ -212,10 +214,10 @@ fn write_tables<T: Tables>(
     if let Some(publication) = publication.transpose()?.flatten() {
         for table in [Download::Press, Download::Data(Format::CsvWide)] {
             let name = format!("{prefix}{}.csv", table.as_str());
-            documents.write(&name, &table.checked(&publication)?)?;
+            documents.write(&name, &table.write_checked(&publication)?)?;
         }
         if view.contest().is_none() || !prefix.is_empty() {
-            let results = Download::Data(Format::Json).checked(&publication)?;
+            let results = Download::Data(Format::Json).write_checked(&publication)?;
             documents.write(&format!("{prefix}results.json"), &results)?;
         }
     }
@@ -228,7 +230,7 @@ fn corrections<T: Tables>(view: &View<'_, T>) -> Result<CorrectionLog, Fault> {
     for leaf in (0..view.tree_size()?.get()).map(LeafIndex::new) {
         let changes = view.unit_changes(leaf)?;
         for change in changes.iter().filter(|it| it.before.head.is_some()) {
-            let claimed_time = view.changes(leaf, 1)?.pop().and_then(|it| it.claimed);
+            let claimed_time = view.changes(leaf, 1)?.pop().and_then(|it| it.signed_at);
             log.add(view, (leaf, claimed_time.unwrap_or_default().get()), change)?;
         }
     }
@@ -236,8 +238,8 @@ fn corrections<T: Tables>(view: &View<'_, T>) -> Result<CorrectionLog, Fault> {
 }
 
 /// The files name neither the publisher nor the day.
-fn edition(generated: Moment) -> Edition {
-    Edition {
+fn edition(generated: Moment) -> PublicationInfo {
+    PublicationInfo {
         issuer: Issuer {
             name: String::new(),
             abbreviation: String::new(),
@@ -263,7 +265,7 @@ fn archive_page(html: &str, as_of: u64) -> String {
     lines
         .join("\n")
         .replacen(charset, &head, 1)
-        .replacen("<body>", &format!("<body>\n{FROM_FILE}"), 1)
+        .replacen("<body>", &format!("<body>\n{OPENED_AS_FILE_NOTICE}"), 1)
         .replace("=\"/assets/", "=\"assets/")
         .replace("/v1/exports/press", &format!("{RESULTS}/press.csv"))
 }

@@ -2,9 +2,9 @@
 
 use std::path::Path;
 
-use admin::auditor::log::archive::{ArchiveError, write_evidence_of};
+use admin::auditor::log::archive::{ArchiveError, write_fork_evidence};
 use admin::auditor::log::folder::Folder;
-use admin::auditor::log::source::{LogLocation, Web};
+use admin::auditor::log::source::{LogLocation, WebSource};
 use cluster_client::answer::NodeFailure;
 use receipt::{Bundle, Election, Fingerprint};
 use tempfile::TempDir;
@@ -33,10 +33,14 @@ pub(in crate::cli) fn sources(
 }
 
 /// Connects to the web servers at these addresses. If `--ca` is given, it verifies their certificates.
-pub(super) fn web_servers(addresses: &[String], network: &NetworkFlags) -> CliResult<Vec<Web>> {
+pub(super) fn web_servers(
+    addresses: &[String],
+    network: &NetworkFlags,
+) -> CliResult<Vec<WebSource>> {
     let ca_pem = network.ca.as_deref().map(file_io::read).transpose()?;
     let open = |address: &String| {
-        Web::open(address, ca_pem.as_deref()).or_fail(Exit::Usage, "cannot set up the connection")
+        WebSource::open(address, ca_pem.as_deref())
+            .or_fail(Exit::Usage, "cannot set up the connection")
     };
     addresses.iter().map(open).collect()
 }
@@ -86,7 +90,7 @@ pub(in crate::cli) async fn fetch_bundle(
         };
         match Election::open(&bundle, fingerprint) {
             Ok(election) => {
-                let (proven_bundle, election) = source.shown(bundle, election).await;
+                let (proven_bundle, election) = source.add_version_receipts(bundle, election).await;
                 let election = match proof {
                     ActivationProof::ByReceipt => election,
                     ActivationProof::ByReplay => {
@@ -134,7 +138,7 @@ pub(super) fn archive_failure(folder: &Folder, source: &str, error: &ArchiveErro
             .advise("archive into an empty folder, and keep this one if you need its checkpoint"),
         ArchiveError::Forked(fork) => {
             let failure = CliError::invalid(what).caused_by(error);
-            match write_evidence_of(folder, fork) {
+            match write_fork_evidence(folder, fork) {
                 Ok(file) => failure.advise(format!(
                     "both are signed: show `{}` to the party, the campaigns and the press",
                     file.display()

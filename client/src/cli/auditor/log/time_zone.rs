@@ -3,7 +3,7 @@
 use std::path::Path;
 
 use admin::auditor::log::folder::Folder;
-use admin::auditor::log::source::Web;
+use admin::auditor::log::source::WebSource;
 use files::dates::zone_name;
 use jiff::tz::{TimeZone, TimeZoneDatabase};
 use serde_json::Value;
@@ -41,7 +41,7 @@ pub(in crate::cli) fn from_folder(folder: &Path) -> Option<TimeZone> {
 }
 
 /// A web server is an archive or a node.
-async fn from_web(web: &Web) -> Option<String> {
+async fn from_web(web: &WebSource) -> Option<String> {
     if let Ok(Some(file)) = web.get(FILE).await {
         return String::from_utf8(file).ok();
     }

@@ -54,7 +54,7 @@ impl VerifyLog {
     pub(super) async fn run(self, output: Output) -> CliResult {
         let log = self.source.read(output, verify_folder).await?;
         let trust = &self.source.remote.trust;
-        output.result("tally.log-verified/v1", &log.verdict(trust), || {
+        output.result("tally.log-verified/v1", &log.verdict_json(trust), || {
             log.describe(trust)
         })?;
         Ok(trust.exit_after_check())
@@ -90,7 +90,7 @@ pub(in crate::cli) struct VerifiedLog {
 }
 
 impl VerifiedLog {
-    pub(in crate::cli) fn verdict(&self, trust: &BundleFlags) -> Value {
+    pub(in crate::cli) fn verdict_json(&self, trust: &BundleFlags) -> Value {
         let verified = &self.verified;
         let rules = self.election.latest().rules();
         let row = |row: &ResultRow| row_json(rules, row);
@@ -183,7 +183,7 @@ impl VerifiedLog {
             format!("\u{2713} Their root was cosigned by {cosigners}, as of manifest {manifest}."),
         ];
         let edits = self.verified.edits.iter();
-        let edits = edits.map(|edit| edit.words(self.election.latest().rules()));
+        let edits = edits.map(|edit| edit.in_words(self.election.latest().rules()));
         sentences.extend(edits.map(|edit| format!("\u{2013} Amended by the authority, {edit}.")));
         if trust.fingerprint.is_none() {
             let remark = "\u{2013} No fingerprint was given: whether this is the election you mean was not checked.";

@@ -325,7 +325,7 @@ fn signer_name(key: &str) -> String {
 /// The name of a leaf's act. In the log a certification is a close that names totals.
 fn act_name(entry: &v1::TrailEntry) -> &str {
     match Leaf::parse_entry(&entry.note) {
-        Ok((Leaf::Close(close), _)) if close.certified().is_some() => "certification",
+        Ok((Leaf::Close(close), _)) if close.certified_totals().is_some() => "certification",
         Ok((Leaf::Submission(_), _)) => "report",
         Ok((Leaf::Attest(_), _)) => "second entry",
         Ok((Leaf::Vouchers(_), _)) => "telephone codes",

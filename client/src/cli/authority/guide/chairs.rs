@@ -229,23 +229,23 @@ mod tests {
             include_str!("../../../../web/src/shared/words/report/es.ts"),
         ];
         let headquarters_words = include_str!("../../../../web/src/report/headquarters-words.ts");
-        for (sheet, page) in pages(&guide).iter().zip(sources) {
-            let page = [page, headquarters_words].concat();
-            let output = &sheet.sections[2].items;
-            assert_eq!(output.len(), 6);
-            for (answer, _) in output {
-                assert!(page.contains(&format!("[\"{answer}\"")), "{answer}");
+        for (sheet, page_source) in pages(&guide).iter().zip(sources) {
+            let page_source = [page_source, headquarters_words].concat();
+            let answers = &sheet.sections[2].items;
+            assert_eq!(answers.len(), 6);
+            for (answer, _) in answers {
+                assert!(page_source.contains(&format!("[\"{answer}\"")), "{answer}");
             }
-            let steps_section = sheet.sections[1]
+            let steps = sheet.sections[1]
                 .items
                 .iter()
                 .chain(&sheet.sections[4].items);
-            let quoted = steps_section.filter_map(|(_, text)| {
+            let quoted = steps.filter_map(|(_, text)| {
                 let (_, quoted) = text.split_once(['“', '«'])?;
                 quoted.split(['”', '»']).next()
             });
             for button in quoted {
-                assert!(page.contains(&format!("\"{button}")), "{button}");
+                assert!(page_source.contains(&format!("\"{button}")), "{button}");
             }
         }
     }

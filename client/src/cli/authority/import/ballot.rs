@@ -1,7 +1,7 @@
 //! The options for the title and the lines of the sheet, and their defaults.
 
 use clap::{Args, ValueEnum};
-use import::election::{Ballot, Night};
+use import::election::{BallotOptions, NightTemplate};
 
 use super::questions;
 use crate::cli::shared::dialogue::Dialogue;
@@ -9,7 +9,7 @@ use crate::cli::shared::{CliError, CliResult};
 
 #[derive(Debug, Clone, Default, PartialEq, Eq, Args)]
 #[expect(clippy::struct_excessive_bools, reason = "each is a flag")]
-pub(super) struct BallotOptions {
+pub(super) struct BallotArgs {
     /// The title on pages and guides. The command asks if it is missing.
     #[arg(long, value_name = "TEXT", value_parser = questions::parse_title)]
     title: Option<String>,
@@ -45,7 +45,7 @@ enum Order {
     Surname,
 }
 
-impl BallotOptions {
+impl BallotArgs {
     pub(super) const fn has_canary(&self) -> bool {
         self.canary || !self.no_canary
     }
@@ -55,8 +55,8 @@ impl BallotOptions {
     }
 
     /// An earlier ballot with the changes that the options ask for.
-    pub(super) fn apply_to(&self, previous: Ballot) -> Ballot {
-        Ballot {
+    pub(super) fn apply_to(&self, previous: BallotOptions) -> BallotOptions {
+        BallotOptions {
             title: self.title.clone().or(previous.title),
             blank: self.blank_ballots || previous.blank && !self.no_blank_ballots,
             write_ins: self.write_ins || previous.write_ins && !self.no_write_ins,
@@ -66,18 +66,19 @@ impl BallotOptions {
     }
 
     /// Refuses options that this kind of night cannot follow.
-    pub(super) fn check(&self, night: Night) -> CliResult<()> {
-        let (why, advice) = if night.awards() && (self.blank_ballots || self.write_ins) {
+    pub(super) fn check(&self, night: NightTemplate) -> CliResult<()> {
+        let (why, advice) = if night.elects_delegates() && (self.blank_ballots || self.write_ins) {
             (
                 "has no ballots",
                 "leave out --blank-ballots and --write-ins",
             )
-        } else if self.votes_only && (night.awards() || night == Night::Observers) {
+        } else if self.votes_only && (night.elects_delegates() || night == NightTemplate::Observers)
+        {
             (
                 "needs more than the votes",
                 "leave out --votes-only, or give --night vote",
             )
-        } else if night == Night::Observers && self.no_blank_ballots {
+        } else if night == NightTemplate::Observers && self.no_blank_ballots {
             (
                 "always counts rejected ballots",
                 "leave out --no-blank-ballots",
@@ -89,28 +90,32 @@ impl BallotOptions {
         Err(CliError::usage(what).advise(advice))
     }
 
-    pub(super) fn ballot(&self, night: Night, dialogue: Dialogue) -> CliResult<Ballot> {
+    pub(super) fn ballot(
+        &self,
+        night: NightTemplate,
+        dialogue: Dialogue,
+    ) -> CliResult<BallotOptions> {
         let title = dialogue.text(
             self.title.clone(),
             "Title on pages and guides",
             Some(default_title(night)),
             questions::parse_title,
         )?;
-        Ok(self.apply_to(Ballot {
+        Ok(self.apply_to(BallotOptions {
             title: Some(title),
             blank: true,
-            write_ins: !night.awards(),
+            write_ins: !night.elects_delegates(),
             keeps_order: true,
             has_votes_only: false,
         }))
     }
 }
 
-const fn default_title(night: Night) -> &'static str {
+const fn default_title(night: NightTemplate) -> &'static str {
     match night {
-        Night::Vote => "Straw poll",
-        Night::EarlyVote => "Party vote",
-        Night::Observers => "Parallel vote tabulation",
-        Night::Nevada2020 | Night::Iowa2020 => "Precinct caucuses",
+        NightTemplate::Vote => "Straw poll",
+        NightTemplate::EarlyVote => "Party vote",
+        NightTemplate::Observers => "Parallel vote tabulation",
+        NightTemplate::Nevada2020 | NightTemplate::Iowa2020 => "Precinct caucuses",
     }
 }

@@ -3,7 +3,9 @@
 use caucus::{ElectionRules, Roster, SheetRules};
 use import::candidates::{CandidateList, rules_of_contests, rules_of_one_contest};
 use import::contest_file::ContestFile;
-use import::election::{Ballot, Contest, DelegateSettings, Night, Sheets, WinningRule};
+use import::election::{
+    BallotOptions, Contest, DelegateSettings, NightTemplate, Sheets, WinningRule,
+};
 
 use super::{ImportOptions, PrecinctOptions, delegates, questions, winning_rule};
 use crate::cli::shared::dialogue::Dialogue;
@@ -24,18 +26,18 @@ impl ImportOptions {
         roster: &Roster,
         output: Output,
     ) -> CliResult<ElectionRules> {
-        let (night, ballot) = Night::of(old_rules).ok_or_else(|| {
+        let (night, ballot) = NightTemplate::detect(old_rules).ok_or_else(|| {
             CliError::usage("options cannot change this sheet, because the import did not make it")
                 .advise("leave them out, and edit rules.txt in the new folder before it is signed")
         })?;
         self.ballot.check(night)?;
         let ballot = self.ballot.apply_to(ballot);
         let dialogue = self.dialogue(output);
-        let keeps_contests = old_rules.has_contests() && !self.names_candidates();
+        let keeps_contests = old_rules.has_contests() && !self.has_candidate_flags();
         let (rules, settings) = if self.contests.is_some() || keeps_contests {
             self.rules_for_contests(night, old_rules, &ballot, dialogue)?
         } else {
-            self.rules_for_vote(night, old_rules, &ballot, dialogue)?
+            self.rules_for_single_contest(night, old_rules, &ballot, dialogue)?
         };
         if old_rules.sheets().next().is_some() && !rules.has_contests() {
             return Err(list_required("the precincts have different sheets"));
@@ -49,15 +51,15 @@ impl ImportOptions {
         Ok(rules.with_first_results(old_rules.first_results().cloned()))
     }
 
-    fn rules_for_vote(
+    fn rules_for_single_contest(
         &self,
-        night: Night,
+        night: NightTemplate,
         old_rules: &ElectionRules,
-        ballot: &Ballot,
+        ballot: &BallotOptions,
         dialogue: Dialogue,
     ) -> CliResult<(ElectionRules, Vec<DelegateSettings>)> {
-        let list = if self.names_candidates() {
-            self.candidates(dialogue)?
+        let list = if self.has_candidate_flags() {
+            self.read_candidates(dialogue)?
         } else {
             let mut names = Contest::candidates_of(old_rules);
             names.extend(write_ins_name(old_rules, ballot));
@@ -71,7 +73,7 @@ impl ImportOptions {
             .merge(None, list.winning, list.seats_doubt.as_deref())?;
         let keeps_seats = new.seats.or(new.marks).is_none();
         let winning = WinningRule {
-            needs: new.needs.or(old.needs),
+            threshold: new.threshold.or(old.threshold),
             ..if keeps_seats { old } else { new }
         };
         let kinds = self
@@ -83,9 +85,9 @@ impl ImportOptions {
 
     fn rules_for_contests(
         &self,
-        night: Night,
+        night: NightTemplate,
         old_rules: &ElectionRules,
-        ballot: &Ballot,
+        ballot: &BallotOptions,
         dialogue: Dialogue,
     ) -> CliResult<(ElectionRules, Vec<DelegateSettings>)> {
         if self.winning.flag_values() != WinningRule::default() {
@@ -108,8 +110,10 @@ impl ImportOptions {
                 }
                 contest.split_on = old_contest.map_or_default(|it| it.split_on.clone());
                 contest.has_blank = contest.has_blank.or_else(|| old_contest?.has_blank);
-                contest.winning.needs =
-                    contest.winning.needs.or_else(|| old_contest?.winning.needs);
+                contest.winning.threshold = contest
+                    .winning
+                    .threshold
+                    .or_else(|| old_contest?.winning.threshold);
             }
             contests = new_contests;
             retain_contests(&mut sheets, &contests);
@@ -133,7 +137,7 @@ impl ImportOptions {
 }
 
 /// The name of a count's write-ins, such as `Scattering`, if the ballot keeps them.
-fn write_ins_name(rules: &SheetRules, ballot: &Ballot) -> Option<String> {
+fn write_ins_name(rules: &SheetRules, ballot: &BallotOptions) -> Option<String> {
     let line = rules.groups().iter().find(|it| it.id.is_write_ins())?;
     (ballot.write_ins && import::election::is_write_ins(&line.name)).then(|| line.name.clone())
 }

@@ -5,7 +5,7 @@ use caucus::{
     SheetRules, Unit, counted,
 };
 use clap::Args;
-use import::election::{DelegateSettings, Reading, Threshold};
+use import::election::{DelegateSettings, ParsedPrecincts, Threshold};
 use import::table::named_lines;
 
 use crate::cli::shared::delegate_plan::{delegate_plan, district_sizes};
@@ -32,7 +32,7 @@ impl DelegateOptions {
     pub(super) fn flag_values(&self) -> DelegateSettings {
         let takes_all = self.winner_takes_all.clone().unwrap_or_default();
         takes_all.or(DelegateSettings {
-            parts: self.delegates.clone(),
+            allocation: self.delegates.clone(),
             threshold: self.delegate_threshold,
             takes_all: None,
             rounding: self.delegate_rounding,
@@ -57,7 +57,7 @@ pub(super) fn apply(
             "this election awards NO national delegates, unlike the earlier one; to keep them, give the table of contests a column `delegates`, and columns for the rest of the rule",
         );
     } else if !has_delegates(&rules)
-        && settings.iter().all(|it| it.parts.is_none())
+        && settings.iter().all(|it| it.allocation.is_none())
         && let Some(contest) = (rules.parts().filter_map(|it| it.contest()))
             .find(|it| it.name.to_lowercase().starts_with("president"))
     {
@@ -110,12 +110,12 @@ fn warn_of_districts(rules: &SheetRules, roster: &Roster) {
         voters.filter(|_| has_voters).unwrap_or(precincts)
     };
     let largest = sizes.values().map(size).max().unwrap_or(0);
-    for (district, own) in &sizes {
+    for (district, district_size) in &sizes {
         if let Some(id) = district.map(DistrictId::as_str)
-            && size(own).saturating_mul(MAX_RATIO) < largest
+            && size(district_size).saturating_mul(MAX_RATIO) < largest
             && let Some(example) = precincts_in(*district).first()
         {
-            let count = counted(own.0, "precinct");
+            let count = counted(district_size.0, "precinct");
             warn(&format!(
                 "district {id} is far smaller than another, with {count}, such as {}; check that it is no typing error",
                 example.name
@@ -125,20 +125,23 @@ fn warn_of_districts(rules: &SheetRules, roster: &Roster) {
 }
 
 /// If districts have delegates, refuses a guess between their columns, and a cell with no single district.
-pub(super) fn check_district_cells(rules: &ElectionRules, reading: &Reading) -> CliResult<()> {
+pub(super) fn check_district_cells(
+    rules: &ElectionRules,
+    parsed_list: &ParsedPrecincts,
+) -> CliResult<()> {
     if !rules.parts().any(goes_by_district) {
         return Ok(());
     }
-    if !reading.district_columns.is_empty() {
+    if !parsed_list.district_columns.is_empty() {
         return Err(CliError::usage("delegates go by district, but several columns could have the districts; nothing was written")
-            .why(reading.district_columns.join(", "))
+            .why(parsed_list.district_columns.join(", "))
             .advise("name one with --column district=HEADER"));
     }
-    if reading.unclear_districts.is_empty() {
+    if parsed_list.unclear_districts.is_empty() {
         return Ok(());
     }
     Err(CliError::usage("delegates go by district, but some precincts have no single one; nothing was written")
-        .why(named_lines(&reading.unclear_districts))
+        .why(named_lines(&parsed_list.unclear_districts))
         .advise("write one district; give a precinct that lies in two a line and a name for each part; write `-` if its votes count only for the whole state"))
 }
 
@@ -159,7 +162,7 @@ fn with_settings(
             None => why,
         };
         let delegation = settings
-            .delegation(old_delegation, &districts)
+            .apply_to_rule(old_delegation, &districts)
             .map_err(in_contest)?;
         delegations.extend(delegation.map(|it| (contest_rules.clone(), it)));
     }
@@ -190,7 +193,7 @@ pub(super) fn ask(
         it.award().is_none() && !it.is_question() && it.method() == Method::default()
     });
     let parts = rules.parts().zip(settings);
-    for (part, settings) in parts.filter(|(_, it)| may_have_delegates || it.parts.is_some()) {
+    for (part, settings) in parts.filter(|(_, it)| may_have_delegates || it.allocation.is_some()) {
         let districts = Vec::from_iter(roster.districts_of(rules, part));
         let name = part
             .contest()
@@ -205,13 +208,13 @@ pub(super) fn ask(
         if !ask_missing(&name, settings, &districts, &mut answers, dialogue)? {
             continue;
         }
-        while let Ok(Some(rule)) = settings.delegation(None, &districts) {
+        while let Ok(Some(rule)) = settings.apply_to_rule(None, &districts) {
             let plan = delegate_plan(&rule, part, &roster.part(rules, part));
             output.say(&format!("{}\n{plan}", rule.in_words()));
             if dialogue.confirm("Is this your party's rule?")? {
                 break;
             }
-            if let Some(parts) = std::mem::take(settings).parts {
+            if let Some(parts) = std::mem::take(settings).allocation {
                 answers[0] = parts;
             }
             ask_missing(&name, settings, &districts, &mut answers, dialogue)?;
@@ -234,21 +237,21 @@ fn ask_missing(
             let cells = std::array::from_fn(|it| if it == index { input.trim() } else { "" });
             Ok::<_, String>(settings.clone().or(DelegateSettings::from_cells(cells)?))
         };
-        let given = [
-            settings.parts.is_some(),
+        let is_answered = [
+            settings.allocation.is_some(),
             settings.threshold.is_some(),
             settings.takes_all.is_some(),
             settings.rounding.is_some(),
         ];
         let has_no_delegates =
-            index > 0 && !matches!(settings.delegation(None, districts), Ok(Some(_)));
-        if has_no_delegates || given.get(index) == Some(&true) {
+            index > 0 && !matches!(settings.apply_to_rule(None, districts), Ok(Some(_)));
+        if has_no_delegates || is_answered.get(index) == Some(&true) {
             continue;
         }
         let question = format!("{name}{prompt}");
         (*answer, *settings) = dialogue.text(None, &question, Some(answer), |input| {
             let settings = with_answer(input)?;
-            settings.delegation(None, districts)?;
+            settings.apply_to_rule(None, districts)?;
             Ok((input.to_owned(), settings))
         })?;
     }

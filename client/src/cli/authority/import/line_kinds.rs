@@ -4,7 +4,7 @@ use caucus::{ElectionRules, LineKind};
 use clap::Args;
 use files::text;
 use import::candidates::LineKinds;
-use import::election::{Night, is_write_ins, proposed_kind};
+use import::election::{NightTemplate, is_write_ins, proposed_kind};
 
 use crate::cli::shared::contests::line_meaning;
 use crate::cli::shared::dialogue::Dialogue;
@@ -21,13 +21,13 @@ impl LineOptions {
     /// What these lines mean: by the options, by `old_rules`, or by their names and the answers in the `dialogue`.
     pub(super) fn choose<'n>(
         &self,
-        night: Night,
+        night: NightTemplate,
         names: impl Iterator<Item = &'n String>,
         old_rules: Option<&ElectionRules>,
         dialogue: Dialogue,
     ) -> CliResult<LineKinds> {
         let names: Vec<&String> = names
-            .filter(|it| !night.awards() && !is_write_ins(it))
+            .filter(|it| !night.elects_delegates() && !is_write_ins(it))
             .collect();
         let is_same = |one: &str, other: &str| text::words(one) == text::words(other);
         let is_on_ballot = |name: &str| names.iter().any(|it| is_same(it, name));
@@ -40,15 +40,15 @@ impl LineOptions {
         let mut kinds = LineKinds::new();
         for name in names {
             let proposed = proposed_kind(name);
-            let given = self.lines.iter().rfind(|(it, _)| is_same(it, name));
-            let known = given
+            let line_flag = self.lines.iter().rfind(|(it, _)| is_same(it, name));
+            let known_kind = line_flag
                 .map(|(_, kind)| *kind)
                 .or_else(|| kind_in(old_rules?, name))
                 .or_else(|| kinds.get(name).copied());
-            let kind = match known {
+            let kind = match known_kind {
                 Some(kind) => kind,
                 None if proposed == LineKind::Candidate => continue,
-                None => confirm(name, proposed, dialogue)?,
+                None => ask_kind(name, proposed, dialogue)?,
             };
             kinds.insert(name.clone(), kind);
         }
@@ -64,7 +64,7 @@ fn kind_in(rules: &ElectionRules, name: &str) -> Option<LineKind> {
     })
 }
 
-fn confirm(name: &str, proposed: LineKind, dialogue: Dialogue) -> CliResult<LineKind> {
+fn ask_kind(name: &str, proposed: LineKind, dialogue: Dialogue) -> CliResult<LineKind> {
     let default = LineKind::ALL.iter().position(|it| *it == proposed);
     let meanings = LineKind::ALL.map(line_meaning);
     let question = format!("The line `{name}`");

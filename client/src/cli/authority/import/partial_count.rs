@@ -2,7 +2,7 @@
 
 use caucus::{ContestRules, ElectionRules};
 use clap::Args;
-use import::election::{DelegateSettings, Night};
+use import::election::{DelegateSettings, NightTemplate};
 
 use crate::cli::shared::dialogue::Dialogue;
 use crate::cli::shared::{CliError, CliResult};
@@ -26,18 +26,18 @@ impl PartialOptions {
     pub(super) fn apply_or_ask(
         &self,
         rules: ElectionRules,
-        night: Night,
+        night: NightTemplate,
         settings: &[DelegateSettings],
         dialogue: Dialogue,
     ) -> CliResult<ElectionRules> {
         let has_delegates =
-            |it: &DelegateSettings| it.parts.as_ref().is_some_and(|it| it != "none");
+            |it: &DelegateSettings| it.allocation.as_ref().is_some_and(|it| it != "none");
         let contests = rules.parts().zip(settings);
         let contests = contests.filter(|(_, it)| has_delegates(it));
         let with_delegates: Vec<_> = contests.map(|(it, _)| it.contest().cloned()).collect();
         let rules = if *self != Self::default() {
             return self.apply_flags(rules);
-        } else if night == Night::Observers {
+        } else if night == NightTemplate::Observers {
             rules.with_partial(|_| true)
         } else if with_delegates.len() < settings.len() {
             ask(rules, dialogue)?
@@ -68,14 +68,15 @@ impl PartialOptions {
     }
 
     fn apply_flags(&self, rules: ElectionRules) -> CliResult<ElectionRules> {
-        let mut named = Vec::new();
+        let mut named_contests = Vec::new();
         for name in &self.partial_contest {
-            named.push(rules.part_named(name).cloned().ok_or_else(|| {
+            named_contests.push(rules.part_named(name).cloned().ok_or_else(|| {
                 CliError::usage(format!("the election has no contest `{name}`"))
                     .advise("give a name from the table of contests, or --partial for all")
             })?);
         }
-        Ok(rules.with_partial(|contest_rules| self.partial || named.contains(contest_rules)))
+        Ok(rules
+            .with_partial(|contest_rules| self.partial || named_contests.contains(contest_rules)))
     }
 }
 

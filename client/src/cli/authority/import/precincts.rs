@@ -6,7 +6,7 @@ use caucus::{ElectionRules, Roster};
 use clap::Args;
 use cluster_client::shell;
 use import::contest_file::{ContestFile, ContestsAndSheets};
-use import::election::{Choice, JoinRows, Night, Reading};
+use import::election::{ColumnChoice, JoinRows, NightTemplate, ParsedPrecincts};
 use import::file_kind::ExpectedFileKind;
 use import::precinct_file::{PrecinctFile, warn_of_id_changes};
 
@@ -19,8 +19,8 @@ use crate::cli::shared::{CliResult, Output, guessed_columns, input_files, names,
 #[derive(Debug, Clone, Default, PartialEq, Eq, Args)]
 pub(super) struct PrecinctOptions {
     /// The column with the value WHAT.
-    #[arg(long = "column", value_name = "WHAT=HEADER", value_parser = Choice::parse)]
-    columns: Vec<Choice>,
+    #[arg(long = "column", value_name = "WHAT=HEADER", value_parser = ColumnChoice::parse)]
+    columns: Vec<ColumnChoice>,
     /// The sheet of a workbook, or `all` for a sheet for each county [default: the one with such columns].
     #[arg(long, value_name = "NAME")]
     pub(super) sheet: Option<String>,
@@ -36,10 +36,10 @@ impl ImportOptions {
     pub(super) fn read_precincts(
         &self,
         file: &Path,
-        night: Night,
+        night: NightTemplate,
         contests: Option<&ContestFile<'_>>,
         output: Output,
-    ) -> CliResult<(Reading, Roster, ContestsAndSheets)> {
+    ) -> CliResult<(ParsedPrecincts, Roster, ContestsAndSheets)> {
         // Without this check a roster would pass for a list with one column.
         ExpectedFileKind::Precincts.check(file)?;
         let options = &self.precincts;
@@ -60,9 +60,10 @@ impl ImportOptions {
             let question =
                 format!("Which column has the {kind}? A wrong one can change the outcome.");
             let dialogue = self.dialogue(output);
-            list.settle(kind, dialogue.choose(&question, choices.collect())?);
+            list.choose_column(kind, dialogue.choose(&question, choices.collect())?);
         }
-        if let Some(column) = list.find_districts(self.needs_districts(contests) && !night.awards())
+        if let Some(column) =
+            list.find_districts(self.needs_districts(contests) && !night.elects_delegates())
         {
             let option = shell::word(&column);
             output.say(&format!("the congressional districts in `{column}` are not used; if delegates go by district, give --column district={option}"));
@@ -71,8 +72,8 @@ impl ImportOptions {
         if self.yes || output.can_ask() {
             guessed_columns::show(&guess, output);
         }
-        let (reading, roster, sheets) = list.read(options.join_rows, old_roster.as_ref())?;
-        questions::show_summary(output, &reading, &roster, night);
+        let (parsed_list, roster, sheets) = list.read(options.join_rows, old_roster.as_ref())?;
+        questions::show_summary(output, &parsed_list, &roster, night);
         names::warn_of_unprintable_roster(&roster);
         if list.has_telephones() {
             output.say(&format!(
@@ -81,18 +82,18 @@ impl ImportOptions {
                 shell::path(file)
             ));
         }
-        warn_of_id_changes(old_roster.as_ref(), &roster, &reading.precincts, warn);
+        warn_of_id_changes(old_roster.as_ref(), &roster, &parsed_list.precincts, warn);
         if !self.yes {
             guessed_columns::confirm(&guess, output)?;
         }
-        Ok((reading, roster, sheets))
+        Ok((parsed_list, roster, sheets))
     }
 }
 
 impl PrecinctOptions {
     /// The rules beside the roster of `--keep-ids`, with only those choices that somebody must have made. Before level
     /// 5, rules lacked their protections unasked. A rehearsal's time is not that of the night.
-    pub(super) fn kept_rules(&self) -> Option<ElectionRules> {
+    pub(super) fn keep_ids_rules(&self) -> Option<ElectionRules> {
         const EMBARGO_IS_DEFAULT_FROM_LEVEL: u32 = 5;
         let path = self.keep_ids.as_deref()?;
         let folder = if path.is_dir() { path } else { path.parent()? };

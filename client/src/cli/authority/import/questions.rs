@@ -3,7 +3,7 @@
 use caucus::{ElectionRules, Roster, SheetRules, Telephone};
 use clap::builder::{PossibleValue, PossibleValuesParser, TypedValueParser};
 use files::text;
-use import::election::{HeadingUse, JoinRows, Night, Reading, SumLine};
+use import::election::{HeadingUse, JoinRows, NightTemplate, ParsedPrecincts, SumLine};
 use import::table::named_lines;
 
 use crate::cli::shared::contests::winning_rules;
@@ -15,10 +15,11 @@ use crate::cli::shared::{CliResult, Output, args, names, warn};
 /// The number of left-out lines that are listed one by one.
 const MAX_LISTED: usize = 5;
 
-pub(super) fn night_parser() -> impl TypedValueParser<Value = Night> {
-    let values = Night::ALL.map(|night| PossibleValue::new(night.as_str()).help(night.about()));
+pub(super) fn night_parser() -> impl TypedValueParser<Value = NightTemplate> {
+    let values = NightTemplate::ALL
+        .map(|night| PossibleValue::new(night.as_str()).help(night.description()));
     PossibleValuesParser::new(values).try_map(|name| {
-        let mut nights = Night::ALL.into_iter();
+        let mut nights = NightTemplate::ALL.into_iter();
         nights
             .find(|night| night.as_str() == name)
             .ok_or("not a kind of night")
@@ -28,22 +29,22 @@ pub(super) fn night_parser() -> impl TypedValueParser<Value = Night> {
 const NIGHT_QUESTION: &str = "What do the precincts report?";
 
 /// The kinds of night count differently, so there is no default.
-pub(super) fn ask_night(dialogue: Dialogue) -> CliResult<Night> {
-    let choices = Night::ALL.map(|night| Alternative {
+pub(super) fn ask_night(dialogue: Dialogue) -> CliResult<NightTemplate> {
+    let choices = NightTemplate::ALL.map(|night| Alternative {
         value: night,
         option: format!("--night {}", night.as_str()),
-        meaning: night.about().to_owned(),
+        meaning: night.description().to_owned(),
     });
     dialogue.choose(NIGHT_QUESTION, choices.into())
 }
 
 /// A table of contests shows that votes are counted.
-pub(super) fn ask_night_of_contests(dialogue: Dialogue) -> CliResult<Night> {
-    let mut nights = Night::ALL.to_vec();
-    nights.retain(|night| !night.awards());
-    let items: Vec<&str> = nights.iter().map(|night| night.about()).collect();
+pub(super) fn ask_night_of_contests(dialogue: Dialogue) -> CliResult<NightTemplate> {
+    let mut nights = NightTemplate::ALL.to_vec();
+    nights.retain(|night| !night.elects_delegates());
+    let items: Vec<&str> = nights.iter().map(|night| night.description()).collect();
     let index = dialogue.select(NIGHT_QUESTION, &items, 0)?;
-    Ok(nights.get(index).copied().unwrap_or(Night::Vote))
+    Ok(nights.get(index).copied().unwrap_or(NightTemplate::Vote))
 }
 
 pub(super) fn ask_candidates(dialogue: Dialogue) -> CliResult<Vec<String>> {
@@ -120,10 +121,15 @@ pub(super) fn ask_telephone(dialogue: Dialogue) -> CliResult<Option<Telephone>> 
     })
 }
 
-pub(super) fn show_summary(output: Output, reading: &Reading, roster: &Roster, night: Night) {
-    let sizes = reading.precincts.iter().map(|precinct| precinct.size);
+pub(super) fn show_summary(
+    output: Output,
+    parsed_list: &ParsedPrecincts,
+    roster: &Roster,
+    night: NightTemplate,
+) {
+    let sizes = parsed_list.precincts.iter().map(|precinct| precinct.size);
     let total = sizes.clone().flatten().fold(0, u64::saturating_add);
-    let noun = if night.awards() {
+    let noun = if night.elects_delegates() {
         "delegates"
     } else {
         "voters"
@@ -146,20 +152,20 @@ pub(super) fn show_summary(output: Output, reading: &Reading, roster: &Roster, n
             unit.id, unit.name
         ));
     }
-    if let Some(join) = reading.join {
+    if let Some(join) = parsed_list.join {
         let method = match join {
             JoinRows::Once => "counted once",
             JoinRows::Add => "added up",
         };
         output.say(&format!(
             "lines joined to an earlier line of the same precinct: {}; its {noun} are {method}",
-            reading.splits
+            parsed_list.joined_line_count
         ));
     }
-    if !reading.sums.is_empty() {
-        let listed = reading.sums.iter().take(MAX_LISTED);
+    if !parsed_list.sums.is_empty() {
+        let listed = parsed_list.sums.iter().take(MAX_LISTED);
         let lines: Vec<String> = listed.map(sum_line_text).collect();
-        let more = match reading.sums.len().saturating_sub(MAX_LISTED) {
+        let more = match parsed_list.sums.len().saturating_sub(MAX_LISTED) {
             0 => String::new(),
             more => format!(" and {more} more"),
         };
@@ -168,12 +174,12 @@ pub(super) fn show_summary(output: Output, reading: &Reading, roster: &Roster, n
             lines.join(", ")
         ));
     }
-    warn_of_lines(output, reading);
-    warn_of_zeros(roster);
-    warn_of_areas(roster);
+    warn_of_unclear_lines(output, parsed_list);
+    warn_of_zero_voters(roster);
+    warn_of_area_totals(roster);
 }
 
-fn warn_of_areas(roster: &Roster) {
+fn warn_of_area_totals(roster: &Roster) {
     let is_area = |name: &str| {
         ["all wards", "all precincts", "statewide", "countywide"]
             .contains(&text::words(name).join(" ").as_str())
@@ -186,38 +192,38 @@ fn warn_of_areas(roster: &Roster) {
     }
 }
 
-fn warn_of_lines(output: Output, reading: &Reading) {
-    if !reading.left_out.is_empty() {
+fn warn_of_unclear_lines(output: Output, parsed_list: &ParsedPrecincts) {
+    if !parsed_list.left_out.is_empty() {
         warn(&format!(
             "left out as headings or notes: {}; to keep one as a precinct, write a value such as `-` into another of its cells",
-            named_lines(&reading.left_out)
+            named_lines(&parsed_list.left_out)
         ));
     }
-    match reading.headings {
+    match parsed_list.headings {
         HeadingUse::NotNeeded => {}
         HeadingUse::Counties => output.say("the headings give the counties of the lines below them"),
         HeadingUse::Unused => output.say(
             "the headings are not used as counties; to have counties, add a column `County` and fill it in every line",
         ),
     }
-    if !reading.doubtful.is_empty() {
+    if !parsed_list.doubtful.is_empty() {
         warn(&format!(
             "read as precincts, although they have only a name: {}; if one is a heading or a note, delete its line",
-            named_lines(&reading.doubtful)
+            named_lines(&parsed_list.doubtful)
         ));
     }
-    if !reading.unclear_districts.is_empty() {
+    if !parsed_list.unclear_districts.is_empty() {
         warn(&format!(
             "in no district, because their cell names none or several: {}",
-            named_lines(&reading.unclear_districts)
+            named_lines(&parsed_list.unclear_districts)
         ));
     }
-    if reading.has_dropped_districts {
+    if parsed_list.has_dropped_districts {
         warn("the districts are not used, because the lines of one precinct differ in them");
     }
 }
 
-fn warn_of_zeros(roster: &Roster) {
+fn warn_of_zero_voters(roster: &Roster) {
     let zeros = || roster.precincts().filter(|unit| unit.size() == Some(0));
     if let Some(example) = zeros().next() {
         warn(&format!(

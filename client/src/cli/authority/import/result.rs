@@ -5,16 +5,16 @@ use std::path::Path;
 
 use caucus::{ElectionRules, Roster};
 use cluster_client::shell;
-use import::election::{Night, Reading, staff};
+use import::election::{NightTemplate, ParsedPrecincts, staff_template};
 use results::page::{Map, NoMap};
 
 use crate::cli::authority::safeguards::Protections;
-use crate::cli::shared::contests::{sheets, with_contests};
+use crate::cli::shared::contests::{describe_sheets, with_contests};
 use crate::cli::shared::{CliResult, Exit, Facts, Output, file_io, warn};
 
 pub(crate) struct ImportResult {
-    pub(crate) night: Night,
-    pub(crate) reading: Reading,
+    pub(crate) night: NightTemplate,
+    pub(crate) parsed_list: ParsedPrecincts,
     pub(crate) roster: Roster,
     pub(crate) rules: ElectionRules,
 }
@@ -29,7 +29,7 @@ impl ImportResult {
         for (name, text) in [
             (ROSTER_FILE, self.roster.to_string()),
             (RULES_FILE, self.rules.to_string()),
-            (STAFF_FILE, staff(self.reading.precincts.len())),
+            (STAFF_FILE, staff_template(self.parsed_list.precincts.len())),
         ] {
             file_io::write_new(&folder.join(name), text.as_bytes())?;
         }
@@ -43,7 +43,7 @@ impl ImportResult {
                 "none, because {why}; if the list has the counties' five-digit FIPS codes, name both columns, as in \
                  --column county=County+FIPS"
             ),
-            Err(why @ NoMap::Unknown { .. }) => {
+            Err(why @ NoMap::UnknownCounties { .. }) => {
                 warn(&format!(
                     "{why}; correct any misspelt county, because the counties cannot change after signing"
                 ));
@@ -57,7 +57,7 @@ impl ImportResult {
     /// Shows each sheet with its number of precincts, if there are contests.
     pub(crate) fn say_sheets(&self, output: Output) {
         if self.rules.has_contests() {
-            let sheets = sheets(&self.rules, &self.roster).join("\n  ");
+            let sheets = describe_sheets(&self.rules, &self.roster).join("\n  ");
             output.say(&format!("sheets:\n  {sheets}"));
         }
     }
@@ -71,15 +71,15 @@ impl ImportResult {
         folder: &Path,
     ) -> CliResult {
         let groups = self.rules.groups().iter().map(|group| group.id.as_str());
-        let sums = self.reading.sums.iter().map(|sum| sum.line);
-        let other_lines = self.reading.left_out.iter().map(|it| it.line);
+        let sums = self.parsed_list.sums.iter().map(|sum| sum.line);
+        let other_lines = self.parsed_list.left_out.iter().map(|it| it.line);
         let mut left_out: Vec<u64> = sums.chain(other_lines).collect();
         left_out.sort_unstable();
         let precincts = self.roster.precincts();
         let counties: BTreeSet<&str> = precincts.map(|unit| self.roster.area_of(unit)).collect();
         let facts = Facts::default()
             .with("night", self.night.as_str())
-            .with("precincts", self.reading.precincts.len())
+            .with("precincts", self.parsed_list.precincts.len())
             .with("counties", counties.len())
             .with("groups", groups.collect::<Vec<_>>());
         let facts = with_contests(facts, &self.rules, &self.roster)

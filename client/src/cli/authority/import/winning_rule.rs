@@ -1,7 +1,9 @@
 //! The options for seats and thresholds, and the question about a threshold that was not stated.
 
 use clap::Args;
-use import::election::{Contest, Threshold, WinningRule, other_method, seats_warning};
+use import::election::{
+    Contest, Threshold, WinningRule, seats_warning, unsupported_method_warning,
+};
 
 use crate::cli::shared::dialogue::Dialogue;
 use crate::cli::shared::{CliError, CliResult, warn};
@@ -24,7 +26,7 @@ impl WinningOptions {
         WinningRule {
             seats: self.seats,
             marks: self.marks,
-            needs: self.needs,
+            threshold: self.needs,
         }
     }
 
@@ -36,12 +38,12 @@ impl WinningOptions {
         from_file: WinningRule,
         file_doubt: Option<&str>,
     ) -> CliResult<WinningRule> {
-        if let Some(warning) = title.and_then(other_method) {
+        if let Some(warning) = title.and_then(unsupported_method_warning) {
             warn(&warning);
         }
         let from_title = title.map_or_default(WinningRule::of_name);
-        let merged = self.flag_values().and(from_title);
-        let merged = merged.and_then(|it| it.and(from_file));
+        let merged = self.flag_values().merge(from_title);
+        let merged = merged.and_then(|it| it.merge(from_file));
         let what = "options, title and candidates disagree about the contest";
         let merged = merged.map_err(|why| CliError::usage(what).why(why))?;
         let title_doubt = seats_warning(title.map(|it| (it, merged)).into_iter());
@@ -71,9 +73,10 @@ pub(super) fn ask_threshold(
     name: &str,
     dialogue: Dialogue,
 ) -> CliResult<()> {
-    if winning.needs.is_none() {
+    if winning.threshold.is_none() {
         let question = format!("What `{name}` needs to pass (majority, 2/3, 60% of ballots, none)");
-        winning.needs = Some(dialogue.text(None, &question, Some("majority"), Threshold::parse)?);
+        winning.threshold =
+            Some(dialogue.text(None, &question, Some("majority"), Threshold::parse)?);
     }
     Ok(())
 }

@@ -9,7 +9,7 @@ use receipt::{Fingerprint, Manifest};
 use tlog::{SignatureLine, b64};
 
 use super::version_files::VersionFiles;
-use super::{check_signed, signed_note, signer_names};
+use super::{check_signatures, signed_note, signer_names};
 use crate::cli::authority::manifest::{ManifestFile, parse_manifest, read_manifest};
 use crate::cli::shared::{CliError, CliResult, Exit, Facts, OrFail, Output, file_io};
 
@@ -110,7 +110,7 @@ impl Assemble {
         } = signed;
         let previous = versions.previous_version(&manifest)?;
         let governing_version = previous.as_ref().unwrap_or(&manifest);
-        check_signed(governing_version, &input)?;
+        check_signatures(governing_version, &input)?;
         let note = signed_note(&input.text, input.signatures)?;
         let count = u64::try_from(note.signatures().len()).unwrap_or(u64::MAX);
         let missing = governing_version.authority.threshold.saturating_sub(count);

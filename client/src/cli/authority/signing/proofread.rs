@@ -59,7 +59,7 @@ pub(super) fn screen_lines(
         .with("candidates", names.collect::<Vec<_>>().join("\n"))
         .with_nonempty("other_lines", other_lines)
         .with_nonempty("delegates", delegates);
-    let mut lines = with_terms(facts, rules, roster).lines();
+    let mut lines = with_rule_facts(facts, rules, roster).lines();
     for plan in delegate_plans(rules, roster) {
         lines.extend(plan.lines().map(str::to_owned));
     }
@@ -73,7 +73,7 @@ pub(super) fn json_lines(rules: &ElectionRules, roster: &Roster) -> Vec<String> 
         .with("telephone", telephone(rules))
         .with("candidates", candidates(rules));
     let facts = with_contests(facts, rules, roster);
-    section(HEADING, &with_terms(facts, rules, roster).lines())
+    section(HEADING, &with_rule_facts(facts, rules, roster).lines())
 }
 
 pub(super) fn changes(manifest: &Manifest, differences: &[String]) -> Vec<String> {
@@ -86,7 +86,7 @@ fn telephone(rules: &ElectionRules) -> &str {
 }
 
 /// Adds how contests are won, the embargo and the safeguards.
-fn with_terms(facts: Facts, rules: &ElectionRules, roster: &Roster) -> Facts {
+fn with_rule_facts(facts: Facts, rules: &ElectionRules, roster: &Roster) -> Facts {
     const NO_EMBARGO: &str =
         "none, and it cannot be added later: anybody can read each report at once";
     let embargo = embargo::in_words(rules);

@@ -10,7 +10,7 @@ use receipt::{ElectionKind, Fingerprint, Manifest};
 use tlog::{VerifierKey, b64};
 
 use super::version_files::VersionFiles;
-use super::{check_signed, proofread, recovery, signed_note, signer_names};
+use super::{check_signatures, proofread, recovery, signed_note, signer_names};
 use crate::cli::auditor::log::time_zone;
 use crate::cli::authority::manifest::{ManifestFile, parse_manifest, read_manifest};
 use crate::cli::authority::{immutable_files, listed_roles, manifest_facts};
@@ -80,8 +80,8 @@ impl SignManifest {
         let governing_version = previous.as_ref().unwrap_or(&manifest);
         versions.check_files(&manifest)?;
         immutable_files::check_unchanged(governing_version, manifest.rules, manifest.roster.hash)?;
-        check_signed(governing_version, &input)?;
-        check_key(governing_version, key.verifier(), &input)?;
+        check_signatures(governing_version, &input)?;
+        check_may_sign(governing_version, key.verifier(), &input)?;
         let mut details = manifest_lines(&manifest, previous.as_ref(), &input.text);
         // Later versions cannot change these, and an amendment may have outdated the file.
         let files = versions.rules_and_roster(&manifest);
@@ -133,7 +133,7 @@ impl SignManifest {
     }
 }
 
-fn check_key(
+fn check_may_sign(
     governing_version: &Manifest,
     key: &VerifierKey,
     input: &ManifestFile,
@@ -145,7 +145,7 @@ fn check_key(
         let what = format!("`{}` is not a key of the authority", key.name());
         return Err(CliError::usage(what).why(format!("the authority is {}", names.join(", "))));
     }
-    if input.signatures.iter().any(|line| key.claims(line)) {
+    if input.signatures.iter().any(|line| key.is_claimed_by(line)) {
         let what = format!("`{}` has already signed it", key.name());
         return Err(CliError::usage(what).advise("sign with another key of the authority"));
     }

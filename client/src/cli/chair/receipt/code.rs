@@ -28,8 +28,8 @@ pub(crate) struct Code {
 impl Code {
     pub(crate) fn run(self, output: Output) -> CliResult {
         let code = super::read_any_form(&self.file)?.code();
-        if let Some(notification) = &self.heard {
-            compare(&code, notification)?;
+        if let Some(heard_code) = &self.heard {
+            compare(&code, heard_code)?;
         }
         let code = code.to_string();
         let spellings: Vec<String> = code.split('-').map(spell_chunk).collect();

@@ -62,9 +62,14 @@ struct CurrentReportAnswer {
 
 impl Current {
     pub(crate) async fn run(self, output: Output) -> CliResult {
-        let saved = trust::open_bundle(&self.remote.trust)?.election;
+        let saved_election = trust::open_bundle(&self.remote.trust)?.election;
         let unverified = super::read_whole_receipt(&self.file)?;
-        let receipt = super::require_valid(&self.file, &unverified, &saved, trust::VERIFY_ADVICE)?;
+        let receipt = super::require_valid(
+            &self.file,
+            &unverified,
+            &saved_election,
+            trust::VERIFY_ADVICE,
+        )?;
         let unit = receipt.leaf().unit().ok_or_else(|| {
             let kind = receipt.leaf().kind();
             CliError::usage(format!("the {kind} of this receipt does not belong to a unit"))
@@ -72,9 +77,9 @@ impl Current {
         })?;
         let connections = self.reader.connect(output, &self.remote.network)?;
         // Only the newest bundle says which leaves a recovered log lacks.
-        let newer_election = bundle::fetch_newer(&connections, &saved).await;
+        let newer_election = bundle::fetch_newer(&connections, &saved_election).await;
         let newer_election = newer_election.ok().flatten().map(|(_, election)| election);
-        let election = newer_election.as_ref().unwrap_or(&saved);
+        let election = newer_election.as_ref().unwrap_or(&saved_election);
         let index = receipt.index().get();
         let current_index = find_leaf_index(&connections, election, receipt.leaf_hash()).await?;
         let verification = unverified.verify(election);

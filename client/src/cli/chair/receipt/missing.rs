@@ -181,9 +181,9 @@ mod tests {
                 .map(|(seed, id)| witness(id, seed))
                 .collect(),
         };
-        let made = make(plan, &mut SeededRandom::new(7), UnixSeconds::new(50)).unwrap();
-        let election = Election::open(&made.bundle, made.fingerprint).unwrap();
-        (made, election)
+        let keyed_election = make(plan, &mut SeededRandom::new(7), UnixSeconds::new(50)).unwrap();
+        let election = Election::open(&keyed_election.bundle, keyed_election.fingerprint).unwrap();
+        (keyed_election, election)
     }
 
     fn message(nodes: u16, witnesses: &[&str], level: ReceiptLevel, signers: &[&str]) -> String {
@@ -194,21 +194,21 @@ mod tests {
 
     #[test]
     fn missing_names_nodes_and_witnesses_that_have_not_signed() {
-        let fin = ReceiptLevel::Final;
+        let final_level = ReceiptLevel::Final;
         assert_eq!(
-            message(3, &["w1"], fin, &["n1", "n2"]),
+            message(3, &["w1"], final_level, &["n1", "n2"]),
             "node n3 has not signed; outside witness w1 has not signed; signed by n1, n2"
         );
         assert_eq!(
-            message(3, &["w1"], fin, &["n1", "n2", "n3"]),
+            message(3, &["w1"], final_level, &["n1", "n2", "n3"]),
             "outside witness w1 has not signed; signed by n1, n2, n3"
         );
         assert_eq!(
-            message(3, &["w1", "w2"], fin, &["n1", "n2", "w2"]),
+            message(3, &["w1", "w2"], final_level, &["n1", "n2", "w2"]),
             "node n3 has not signed; signed by n1, n2"
         );
         assert_eq!(
-            message(3, &["w1", "w2"], fin, &[]),
+            message(3, &["w1", "w2"], final_level, &[]),
             "3 more of the nodes n1, n2, n3 must sign; none of the outside witnesses w1, w2 has \
              signed; no node has signed for it yet"
         );
@@ -234,9 +234,9 @@ mod tests {
     /// A checkpoint of five leaves includes the fifth leaf but not the sixth. An invalid signature does not count.
     #[test]
     fn only_valid_signatures_on_a_tree_with_the_leaf_count() {
-        let (made, election) = make_election(3, &["w1"]);
+        let (keyed_election, election) = make_election(3, &["w1"]);
         let checkpoint = Checkpoint {
-            origin: made.plan.origin.clone(),
+            origin: keyed_election.plan.origin.clone(),
             size: TreeSize::new(5),
             root: Hash::from_bytes([1; 32]),
         };
@@ -245,13 +245,13 @@ mod tests {
             ..checkpoint.clone()
         };
         let time = UnixSeconds::new(150);
-        let [n1, n2, _] = made.nodes.as_slice() else {
+        let [n1, n2, _] = keyed_election.nodes.as_slice() else {
             panic!("three nodes");
         };
         let signed =
             SignedCheckpoint::new(checkpoint.clone(), n1.cosigner.cosign(&checkpoint, time))
                 .with_line(n2.cosigner.cosign(&other, time));
-        let counted = |leaf| {
+        let signers_for_leaf = |leaf| {
             let mut signers = BTreeMap::new();
             add_signers(
                 election.latest(),
@@ -262,7 +262,7 @@ mod tests {
             signers
         };
         let signers = BTreeSet::from(["n1".to_owned()]);
-        assert_eq!(counted(4), BTreeMap::from([(5, signers)]));
-        assert_eq!(counted(5), BTreeMap::new());
+        assert_eq!(signers_for_leaf(4), BTreeMap::from([(5, signers)]));
+        assert_eq!(signers_for_leaf(5), BTreeMap::new());
     }
 }

@@ -105,16 +105,19 @@ pub(crate) fn to_svg(qr: &QrCode) -> String {
 /// A code that fits the terminal. If the code is too wide, it is made again with the lowest error correction, which is
 /// enough on a screen. If it is still too wide, this fails, because a wrapped code cannot be scanned.
 fn fit_to_terminal(text: &str, qr: QrCode, columns: usize) -> CliResult<QrCode> {
-    if width(&qr) <= columns {
+    if columns_needed(&qr) <= columns {
         return Ok(qr);
     }
     let qr = QrCode::with_error_correction_level(text, EcLevel::L).unwrap_or(qr);
-    if width(&qr) <= columns {
+    if columns_needed(&qr) <= columns {
         return Ok(qr);
     }
     Err(
         CliError::new(Exit::Failed, "the code is wider than this terminal")
-            .why(format!("it takes {} columns of {columns}", width(&qr)))
+            .why(format!(
+                "it takes {} columns of {columns}",
+                columns_needed(&qr)
+            ))
             .advise("make the window wider, or write a picture with --svg FILE"),
     )
 }
@@ -130,7 +133,7 @@ fn draw_on_terminal(qr: &QrCode) -> String {
 }
 
 /// The width of a code in columns, with its quiet zone of four modules on each side.
-fn width(qr: &QrCode) -> usize {
+fn columns_needed(qr: &QrCode) -> usize {
     qr.width().saturating_add(8)
 }
 

@@ -71,7 +71,8 @@ fn read_rows<T>(
     parse_rows: impl FnOnce(&Table, &Columns) -> Vec<Result<T, String>>,
 ) -> CliResult<Vec<T>> {
     let table = read_list(file, None, (what, kinds), &[], warn)?;
-    let columns = Columns::among(kinds, &table, &[]).map_err(|why| unusable(file).why(why))?;
+    let columns =
+        Columns::guess_among(kinds, &table, &[]).map_err(|why| unusable(file).why(why))?;
     let mut values = Vec::new();
     let mut problems = Vec::new();
     for (row, value) in table.rows().zip(parse_rows(&table, &columns)) {

@@ -35,7 +35,7 @@ impl DrillMonitor<'_> {
     /// Returns only if the journal cannot be written.
     pub(super) async fn run(&self) -> CliResult<()> {
         let mut last_poll = self.writer.now();
-        let mut next_report = Duration::ZERO;
+        let mut next_progress_at = Duration::ZERO;
         let mut last_event = None;
         loop {
             let view = View::fetch(self.chairs.client.connections()).await;
@@ -50,10 +50,10 @@ impl DrillMonitor<'_> {
                 self.announce(&instruction);
             }
             // An unchanged entry saves the drill's clock for the next run.
-            if now >= next_report || last_event.as_ref() != Some(&event) {
+            if now >= next_progress_at || last_event.as_ref() != Some(&event) {
                 self.writer.write(event.clone())?;
                 self.output.say(&self.progress(now, &unreachable).await);
-                next_report = now + PROGRESS_INTERVAL;
+                next_progress_at = now + PROGRESS_INTERVAL;
             }
             last_poll = now;
             last_event = Some(event);

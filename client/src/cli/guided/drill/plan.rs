@@ -90,12 +90,17 @@ impl PlanDrill {
         };
         let log_source = log::node_source(&self.remote, &self.reader);
         let drill = block_on(log::read(output, &log_source, |log| {
-            self.write(output, log, &players)
+            self.write_drill(output, log, &players)
         }));
         show(output, &drill.inspect_err(|_| target.clear())?)
     }
 
-    fn write(&self, output: Output, log: &VerifiedLog<'_>, players: &[Player]) -> CliResult<Drill> {
+    fn write_drill(
+        &self,
+        output: Output,
+        log: &VerifiedLog<'_>,
+        players: &[Player],
+    ) -> CliResult<Drill> {
         let rules = &require_some(log.view.rules())?;
         let roster = &require_some(log.view.roster())?;
         let [a, b, c, d, ..] = SystemRandom.id();
@@ -115,7 +120,7 @@ impl PlanDrill {
             rules,
             seed,
             minutes: self.minutes,
-            amounts,
+            workload: amounts,
             players,
             can_photograph,
         };
@@ -169,7 +174,7 @@ fn draw_photographs(output: Output, drill: &mut Drill, election: &Election) -> C
     let units = drill.saved.plan.units.iter();
     let total = units.filter(|it| it.photograph.is_some()).count();
     let progress = Progress::start(output, "drawing", total, "photographs");
-    Ok(drill.draw_photographs(election, |done| progress.set(done))?)
+    Ok(drill.draw_photographs(election, |done| progress.set_done(done))?)
 }
 
 fn show(output: Output, drill: &Drill) -> CliResult {

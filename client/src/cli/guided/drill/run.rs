@@ -147,10 +147,10 @@ impl RunDrill {
         };
         let pace = Pace {
             elapsed,
-            finished: journal.steps().into_keys().collect(),
+            finished_steps: journal.steps().into_keys().collect(),
             in_flight: MAX_IN_FLIGHT,
         };
-        if pace.finished.len() == steps.len() {
+        if pace.finished_steps.len() == steps.len() {
             return Ok(());
         }
         let chairs = self.connect_chairs(drill, election, units)?;
@@ -166,7 +166,7 @@ impl RunDrill {
             ));
         }
         announce(output, drill, writer.now())?;
-        let steps_done = &Cell::new(pace.finished.len());
+        let steps_done = &Cell::new(pace.finished_steps.len());
         let monitor = DrillMonitor {
             output,
             drill,
@@ -225,7 +225,7 @@ fn check_log(log: &VerifiedLog<'_>, drill: &Drill) -> CliResult<()> {
             "the log has none of the reports that it has sent; the rehearsal may have been reset",
         ));
     }
-    let closed = log.view.closed().or_fail(Exit::Failed, READ_ERROR)?;
+    let closed = log.view.first_close().or_fail(Exit::Failed, READ_ERROR)?;
     if closed.is_some() {
         warn("this rehearsal was closed, so all reports will be marked as late");
     }
@@ -306,10 +306,10 @@ fn show(output: Output, drill: &Drill, old_journal: &Journal) -> CliResult {
         .values()
         .filter(|(_, step)| step.refusal.is_some())
         .count();
-    let played = steps.len().saturating_sub(old_journal.steps().len());
-    let value = json!({ "steps": steps.len(), "steps_of_this_run": played, "receipts": receipts, "refused": refused });
+    let steps_this_run = steps.len().saturating_sub(old_journal.steps().len());
+    let value = json!({ "steps": steps.len(), "steps_of_this_run": steps_this_run, "receipts": receipts, "refused": refused });
     output.result("tally.drill-run/v1", &value, || {
-        let state = if played == 0 {
+        let state = if steps_this_run == 0 {
             "The drill had ended already, and nothing was sent"
         } else {
             "The chairs have finished"

@@ -30,7 +30,7 @@ impl Rehearse {
         folder.expect_private()?;
         let ports = self.base_port.map_or_else(Ports::first_free, Ports::from);
         ports.expect_free()?;
-        let opens = self.opening_option()?;
+        let opens = self.requested_opening()?;
         let opens = opens.unwrap_or_else(|| SystemClock::start().unix());
         let imported = self.import_precinct_list(output, opens, None)?;
         imported.say_sheets(output);
@@ -49,12 +49,12 @@ impl Rehearse {
         folder.create()?;
         let staging = Folder::at(folder.path(STAGING));
         imported.write(staging.root())?;
-        let opens = self.opening_option()?;
+        let opens = self.requested_opening()?;
         Step::new("election new --election rehearsal")
             .option("--development", staging.path("made"))
             .option("--roster", staging.path("roster.txt"))
             .option("--rules", staging.path("rules.txt"))
-            .protections_of(&imported.rules)
+            .protection_flags(&imported.rules)
             .options("--opens", opens.map(|opens| opens.get().to_string()))
             .run(output)?;
         let settings = Settings {
@@ -85,16 +85,16 @@ impl Rehearse {
         let old_opens = first_version.manifest().opens;
         let is_same = if is_same_list && !self.import.changes_sheet_or_precincts() {
             let opening = OpeningTime::new(Some(old_opens), TimeZone::system());
-            let rules = self
-                .import
-                .protect(old_rules.clone(), Some(&old_rules), &opening)?;
+            let rules =
+                self.import
+                    .apply_protections(old_rules.clone(), Some(&old_rules), &opening)?;
             rules == at_newest_level(&old_rules)
         } else {
             let imported = self.import_precinct_list(output, old_opens, Some(&old_rules))?;
             imported.roster.to_string() == rehearsal.folder.read("roster.txt")?
                 && imported.rules == at_newest_level(&old_rules)
         };
-        let opens = self.opening_option()?;
+        let opens = self.requested_opening()?;
         if is_same && opens.is_none_or(|opens| opens == old_opens) {
             return Ok(());
         }
@@ -105,7 +105,7 @@ impl Rehearse {
             "for a new rehearsal with new cards, give the list and --out NEW-FOLDER\n\
              to continue `{}`, run `{}`; `tally election amend` and `tally roster` change it",
             first_version.rules().title(),
-            rehearsal.command()
+            rehearsal.resume_command()
         )))
     }
 
@@ -113,7 +113,7 @@ impl Rehearse {
         self.source.as_deref().filter(|source| !source.is_dir())
     }
 
-    fn opening_option(&self) -> CliResult<Option<UnixSeconds>> {
+    fn requested_opening(&self) -> CliResult<Option<UnixSeconds>> {
         let opens = self.opens.as_ref();
         opens
             .map(|time| time.resolve(&TimeZone::system()))
@@ -132,7 +132,9 @@ impl Rehearse {
             None => read_sample(&self.import.with_sample_answers(), output)?,
         };
         let opening = OpeningTime::new(Some(opens), TimeZone::system());
-        imported.rules = self.import.protect(imported.rules, old_rules, &opening)?;
+        imported.rules = self
+            .import
+            .apply_protections(imported.rules, old_rules, &opening)?;
         Ok(imported)
     }
 }

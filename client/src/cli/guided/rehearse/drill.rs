@@ -124,8 +124,8 @@ impl Rehearsal {
             .map(|key| format!(" --read-key {}", shell::path(key)));
         format!(
             ". {}; tally drill score {}{}",
-            self.folder.quoted("tally.env"),
-            self.folder.quoted(DRILL_FOLDER),
+            self.folder.quoted_path("tally.env"),
+            self.folder.quoted_path(DRILL_FOLDER),
             key.unwrap_or_default()
         )
     }

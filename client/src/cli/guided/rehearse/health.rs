@@ -30,7 +30,7 @@ pub(super) async fn serve(
     listener::serve(address, monitor.latest_health().routes().merge(documents)).await?;
     let folder = rehearsal.folder.path("health");
     let log_monitor = LogMonitor::new(folder, network.connect()?, cluster.fingerprint);
-    tokio::spawn(log_monitor.watch(monitor.sink(|it| &mut it.log)));
+    tokio::spawn(log_monitor.watch(monitor.comparison_sink(|it| &mut it.log)));
     tokio::spawn(monitor.watch(|| None));
     Ok(())
 }

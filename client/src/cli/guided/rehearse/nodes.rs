@@ -23,7 +23,8 @@ const PROGRAM: &str = "tally-node";
 const STOP_TIMEOUT: Duration = Duration::from_secs(3);
 
 /// Three nodes and a browser share a laptop's processor, so a slow leader gets more time than by default.
-const TIMERS: &str = "[raft]\nheartbeat_ms = 160\nelection_min_ms = 500\nelection_max_ms = 700\n";
+const RAFT_TIMERS_TOML: &str =
+    "[raft]\nheartbeat_ms = 160\nelection_min_ms = 500\nelection_max_ms = 700\n";
 
 /// Finds `tally-node` beside this program, or else on the search path.
 pub(super) fn find_program() -> CliResult<PathBuf> {
@@ -181,7 +182,7 @@ fn node_toml(rehearsal: &Rehearsal, readers: &str, plan: &NodePlan) -> String {
     let zone = TimeZone::system();
     let opens = timestamp(rehearsal.election.first().manifest().opens);
     format!(
-        "{}\n[pages]\nlisten = \"{}\"\n\n[publisher]\nday = \"{}\"\ntime_zone = \"{}\"\nreaders = \"{readers}\"\n\n{TIMERS}",
+        "{}\n[pages]\nlisten = \"{}\"\n\n[publisher]\nday = \"{}\"\ntime_zone = \"{}\"\nreaders = \"{readers}\"\n\n{RAFT_TIMERS_TOML}",
         setup::node_config(plan, rehearsal.election.genesis(), &[]),
         pages_address(plan),
         zone.to_datetime(opens).date(),

@@ -30,7 +30,7 @@ const PROBE_INTERVAL: Duration = Duration::from_millis(500);
 const FROZEN_AFTER: Duration = Duration::from_secs(2);
 
 /// The addresses on the cards come first.
-const CARD_ADDRESSES: usize = 2;
+const CARD_ADDRESS_COUNT: usize = 2;
 
 const LAN_ADVICE: &str =
     "join the phones' network, or give this computer's address there with --lan-address ADDRESS";
@@ -75,7 +75,7 @@ impl Proxy {
         };
         let mut listeners = Vec::new();
         for (index, address) in ports.proxy_addresses().into_iter().enumerate() {
-            let page_node = (index < CARD_ADDRESSES).then_some(index);
+            let page_node = (index < CARD_ADDRESS_COUNT).then_some(index);
             let address = interface.map_or(address, |ip| (ip, address.port()).into());
             listeners.push((listen(address).await?, page_node));
             if let Some(lan) = lan.filter(|_| interface.is_none()) {
@@ -180,7 +180,7 @@ async fn forward_one(
     let own_node = page_node.and_then(|index| nodes.get(index));
     let candidates = own_node.into_iter().map(|it| (it, true));
     for (node, serves_pages) in candidates.chain(nodes.iter().map(|it| (it, own_node.is_none()))) {
-        if *node.is_frozen.borrow() || !serves_pages && !is_call(&caller).await? {
+        if *node.is_frozen.borrow() || !serves_pages && !is_api_call(&caller).await? {
             continue;
         }
         let socket = socket_for(caller.peer_addr()?.ip())?;
@@ -199,7 +199,7 @@ async fn forward_one(
 }
 
 /// Whether the connection begins with a call of the API, and not with a request for a page.
-async fn is_call(caller: &TcpStream) -> io::Result<bool> {
+async fn is_api_call(caller: &TcpStream) -> io::Result<bool> {
     let mut start = [0; 16];
     tokio::time::timeout(FROZEN_AFTER, caller.peek(&mut start)).await??;
     Ok(start.windows(5).any(|it| it == b" /v1/"))

@@ -76,7 +76,7 @@ impl Rehearsal {
         self.folder.is_done(START_STEP)
     }
 
-    pub(super) fn command(&self) -> String {
+    pub(super) fn resume_command(&self) -> String {
         format!("tally rehearse {}", shell::path(self.folder.root()))
     }
 

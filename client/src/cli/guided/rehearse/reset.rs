@@ -1,6 +1,6 @@
 //! Empties the log of a rehearsal, and keeps every printed card valid.
 
-use cluster_client::disk::files_ending;
+use cluster_client::disk::files_with_extension;
 use rehearsal::PLAYED_FILE;
 
 use super::drill::DRILL_FOLDER;
@@ -12,7 +12,7 @@ use crate::cli::shared::{CliResult, Exit, OrFail, Output, warn};
 /// Deletes the nodes' data. Of the outbox only the acts on which printed cards depend remain, without their receipts.
 pub(super) fn clear_log(output: Output, rehearsal: &mut Rehearsal) -> CliResult<()> {
     if rehearsal.has_started() {
-        let acts = changes::read_lasting_acts(&rehearsal.folder)?.into_iter();
+        let acts = changes::read_acts_to_keep(&rehearsal.folder)?.into_iter();
         rehearsal.settings.kept_acts = acts.map(|(name, _)| name).collect();
         rehearsal.save()?;
         output.say("deleting all reports and decisions; people at headquarters choose a new PIN");
@@ -28,7 +28,9 @@ pub(super) fn clear_log(output: Output, rehearsal: &mut Rehearsal) -> CliResult<
             folder.remove(&format!("outbox/{file}"))?;
         }
     }
-    for file in files_ending(&folder.path("bundle"), "receipt").or_unreadable(folder.root())? {
+    for file in
+        files_with_extension(&folder.path("bundle"), "receipt").or_unreadable(folder.root())?
+    {
         std::fs::remove_file(&file).or_unwritable(&file)?;
     }
     for node in settings.ports.node_plans() {

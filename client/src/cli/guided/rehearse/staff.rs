@@ -2,7 +2,7 @@
 
 use std::path::Path;
 
-use admin::desks::{Card, notes_with_keys};
+use admin::desks::{Card, lists_with_keys};
 use receipt::VoucherCode;
 
 use super::rehearsal::{Rehearsal, SavedCard};
@@ -50,7 +50,7 @@ pub(super) fn activate_cards(output: Output, rehearsal: &Rehearsal) -> CliResult
                 .advise("check that `tally` and `tally-node` have the same --version, and run the command again")
         })?;
         let staff_requests =
-            notes_with_keys(&rehearsal.election, &cards(rehearsal)?, time, &registrar);
+            lists_with_keys(&rehearsal.election, &cards(rehearsal)?, time, &registrar);
         for request in staff_requests.or_fail(Exit::Failed, message)? {
             let answer = desks.ask(None, &request).await;
             answer.map_err(|error| desk_failure(message, &error))?;

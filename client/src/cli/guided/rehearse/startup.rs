@@ -27,7 +27,7 @@ impl Rehearsal {
             staff::activate_cards(output, self)?;
             reset::resend_acts_after_reset(output, self)
         })?;
-        self.print(output, card_addresses)?;
+        self.draw_cards_and_guides(output, card_addresses)?;
         let problems = cluster.wait_until_healthy()?;
         // Only the log knows whether the roster has changed, so every start draws the sheets.
         let folder = &self.folder;
@@ -44,7 +44,11 @@ impl Rehearsal {
         Ok(problems)
     }
 
-    fn print(&self, output: Output, card_addresses: &CardAddresses) -> CliResult<()> {
+    fn draw_cards_and_guides(
+        &self,
+        output: Output,
+        card_addresses: &CardAddresses,
+    ) -> CliResult<()> {
         let folder = &self.folder;
         let paper = self.settings.paper;
         if !folder.has(print::CHAIRS_CARDS) || !folder.has(print::HEADQUARTERS_CARDS) {

@@ -70,7 +70,7 @@ pub(super) fn show(
     let link = |extension: &str, address: &str| {
         let name = format!("chairs/{}.{extension}", unit.id);
         let key = Passphrases::default().signer(output, &rehearsal.folder.path(&name));
-        key.map(|key| chair::page_of(address, &key, fingerprint))
+        key.map(|key| chair::page_url_with_key(address, &key, fingerprint))
     };
     let health = proxy.public_address(rehearsal.settings.ports.health_address());
     let manual = documents.manual.as_ref();
@@ -138,11 +138,11 @@ impl Welcome {
     }
 
     fn manual(&self) -> &str {
-        let without = "is in the package; in the source code, `ops/manual` builds it";
-        self.manual_url.as_deref().unwrap_or(without)
+        let fallback = "is in the package; in the source code, `ops/manual` builds it";
+        self.manual_url.as_deref().unwrap_or(fallback)
     }
 
-    fn desks(&self) -> String {
+    fn desk_lines(&self) -> String {
         let desks = self.headquarters.iter();
         let desks = desks.map(|desk| format!("   {:<13} {}", desk.name, desk.link));
         desks.collect::<Vec<_>>().join("\n")
@@ -160,7 +160,7 @@ impl Welcome {
             readers = self.readers,
             health = self.health,
             publication = publication,
-            desks = self.desks(),
+            desks = self.desk_lines(),
             folder = shell::path(rehearsal.folder.root().components().as_path()),
             precinct = self.precinct,
             unit = self.unit,
@@ -196,7 +196,7 @@ impl Welcome {
             unit = self.unit,
             chair = self.chair,
             secretary = self.secretary,
-            desks = self.desks(),
+            desks = self.desk_lines(),
             readers = self.readers,
             health = self.health,
             phones = phones,

@@ -62,7 +62,7 @@ impl Answers {
             first: self.pages.clone(),
             second: self.second_pages.clone(),
             readers: self.readers.clone().or_else(|| {
-                free_address(&self.machines, &self.page_addresses().collect::<Vec<_>>())
+                unused_machine_url(&self.machines, &self.page_addresses().collect::<Vec<_>>())
             }),
             report_telephone: self.report_telephone.clone(),
         }
@@ -99,7 +99,7 @@ impl Answers {
 
 /// The own address of a machine that none of the `taken` addresses names, with their port. Every machine has a
 /// certificate for its own name.
-pub(super) fn free_address(machines: &[String], taken: &[&String]) -> Option<String> {
+pub(super) fn unused_machine_url(machines: &[String], taken: &[&String]) -> Option<String> {
     let mut address = reqwest::Url::parse(taken.first()?).ok()?;
     // A party's own names usually point to the first machines.
     let mut hosts = machines

@@ -21,7 +21,7 @@ use crate::cli::shared::{
 pub(super) const MARKER_FILE: &str = "holder.toml";
 
 /// The key of the backup service under an embargo. It can read all figures, and sign nothing.
-pub(super) const READ_KEY: &str = "backup-reader.key";
+pub(super) const READ_KEY_FILE: &str = "backup-reader.key";
 
 #[derive(Debug, Serialize, Deserialize)]
 pub(super) struct HolderMarker {
@@ -56,7 +56,7 @@ impl SetupRun<'_> {
             if self.confirm_presence(holder, "to choose a passphrase")? {
                 for (role, key) in marker.make_keys(self.options, self.output, &dir)? {
                     self.folder
-                        .write(&public_file(holder, role), format!("{key}\n"))?;
+                        .write(&public_key_file(holder, role), format!("{key}\n"))?;
                 }
             }
         }
@@ -67,41 +67,44 @@ impl SetupRun<'_> {
         let lines = self
             .holder_roles()
             .map(|(holder, role)| Ok(format!("key {role} {}\n", self.public_key(holder, role)?)));
-        let lines = lines.chain(self.reader_line().transpose());
+        let lines = lines.chain(self.reader_key_line().transpose());
         self.folder
             .write("people.txt", lines.collect::<CliResult<String>>()?)?;
         Ok(None)
     }
 
     /// Under an embargo: the line of the key with which the backup service reads. It makes the key once.
-    fn reader_line(&self) -> CliResult<Option<String>> {
-        const PUBLIC: &str = "public/backup-reader.pub";
+    fn reader_key_line(&self) -> CliResult<Option<String>> {
+        const PUBLIC_KEY_FILE: &str = "public/backup-reader.pub";
         let rules = input_files::read_rules(&self.folder.path("rules.txt"))?;
         if !rules.has_embargo() {
             return Ok(None);
         }
-        if !self.folder.has(PUBLIC) {
+        if !self.folder.has(PUBLIC_KEY_FILE) {
             let key = new_key(&format!("{}/hq/backup-reader", self.answers.election))?;
             let public = format!("{}\n", key.verifier());
-            self.folder.remove(READ_KEY)?;
+            self.folder.remove(READ_KEY_FILE)?;
             let secret = SecretKey::Signer(key).to_plain();
-            secrets::write_new(&self.folder.path(READ_KEY), &secret)?;
-            self.folder.write(PUBLIC, public)?;
+            secrets::write_new(&self.folder.path(READ_KEY_FILE), &secret)?;
+            self.folder.write(PUBLIC_KEY_FILE, public)?;
             self.output.say(&format!(
                 "{} is not encrypted and reads all figures under the embargo; it is for the backup service",
-                self.folder.quoted(READ_KEY)
+                self.folder.quoted_path(READ_KEY_FILE)
             ));
         }
-        Ok(Some(format!("key reader {}", self.folder.read(PUBLIC)?)))
+        Ok(Some(format!(
+            "key reader {}",
+            self.folder.read(PUBLIC_KEY_FILE)?
+        )))
     }
 
     fn missing_keys_step(&self, absent: &[&Holder]) -> NextStep {
         let mut instructions = vec![
             "Run this again when they are here:".to_owned(),
-            format!("  {}", self.command()),
+            format!("  {}", self.resume_command()),
         ];
         for Holder { name, id, .. } in absent {
-            let folder = self.folder.quoted(&format!("holders/{id}"));
+            let folder = self.folder.quoted_path(&format!("holders/{id}"));
             instructions.extend([
                 format!("Or send {name} the folder {folder}. On that computer:"),
                 format!("  tally election setup {id}"),
@@ -121,13 +124,13 @@ impl SetupRun<'_> {
 
     pub(super) fn in_person_instructions(&self) -> [String; 2] {
         let advice = "Run this again when they are here. Add --keys DIR for a holder's folder on a memory stick:";
-        [advice.to_owned(), format!("  {}", self.command())]
+        [advice.to_owned(), format!("  {}", self.resume_command())]
     }
 
     pub(super) fn hand_in_instructions(&self) -> [String; 2] {
         [
             "Then, here, with each file that comes back:".to_owned(),
-            format!("  {} --hand-in FILE", self.command()),
+            format!("  {} --hand-in FILE", self.resume_command()),
         ]
     }
 
@@ -165,12 +168,12 @@ impl SetupRun<'_> {
                 self.answers.election
             ))
         })?;
-        let file = public_file(holder, role);
+        let file = public_key_file(holder, role);
         if self.public_key(holder, role).is_ok_and(|it| it != *key) {
             return Err(
                 CliError::usage(format!("{} has other keys already", holder.name)).advise(format!(
                     "if the holder confirms the new ones, delete {} and hand the file in again",
-                    self.folder.quoted(&format!("public/{}", holder.id))
+                    self.folder.quoted_path(&format!("public/{}", holder.id))
                 )),
             );
         }
@@ -189,11 +192,13 @@ impl SetupRun<'_> {
         role: Role,
         purpose: &str,
     ) -> CliResult<Option<LocalKey>> {
-        let public = self.public_key(holder, role)?;
-        let moved = self.options.keys.iter().map(Folder::at);
-        let folders = moved.chain([self.folder_of(holder)]);
+        let expected_key = self.public_key(holder, role)?;
+        let moved_folders = self.options.keys.iter().map(Folder::at);
+        let folders = moved_folders.chain([self.folder_of(holder)]);
         let mut files = folders.map(|folder| folder.path(&key_file(role)));
-        match files.find(|file| keyfile::read(file).is_ok_and(|key| *key.verifier() == public)) {
+        match files
+            .find(|file| keyfile::read(file).is_ok_and(|key| *key.verifier() == expected_key))
+        {
             Some(file) if self.confirm_presence(holder, purpose)? => {
                 let passphrase_files = self.options.passphrase_source(&holder.id).files;
                 Ok(Some(LocalKey {
@@ -217,7 +222,7 @@ impl SetupRun<'_> {
     }
 
     pub(super) fn public_key(&self, holder: &Holder, role: Role) -> CliResult<VerifierKey> {
-        file_io::read_verifier(&self.folder.path(&public_file(holder, role)))
+        file_io::read_verifier(&self.folder.path(&public_key_file(holder, role)))
     }
 
     fn folder_of(&self, holder: &Holder) -> Folder {
@@ -233,7 +238,7 @@ impl SetupRun<'_> {
         let holders = self.answers.holders.iter();
         holders.filter(|holder| {
             let mut roles = holder.roles.iter();
-            roles.any(|role| !self.folder.has(&public_file(holder, *role)))
+            roles.any(|role| !self.folder.has(&public_key_file(holder, *role)))
         })
     }
 
@@ -275,11 +280,11 @@ impl HolderMarker {
                 secrets::write_new(&dir.path(&file), &text)?;
             }
         }
-        let public = |role: &Role| {
+        let read_public_key = |role: &Role| {
             let key = secrets::read(&dir.path(&key_file(*role)))?;
             Ok((*role, key.verifier().clone()))
         };
-        roles.iter().map(public).collect()
+        roles.iter().map(read_public_key).collect()
     }
 }
 
@@ -305,6 +310,6 @@ pub(super) fn key_file(role: Role) -> String {
 }
 
 /// Public keys are kept apart, because holders take their folders with them.
-fn public_file(holder: &Holder, role: Role) -> String {
+fn public_key_file(holder: &Holder, role: Role) -> String {
     format!("public/{}/{role}.pub", holder.id)
 }

@@ -26,7 +26,7 @@ use cluster_client::shell;
 use receipt::Fingerprint;
 
 use self::dns::DnsName;
-use self::inspection::{Inspection, check_installed};
+use self::inspection::{Inspection, recheck_ports};
 use self::server::Server;
 pub(super) use self::settings::HostingOptions;
 use self::settings::{HOSTING_FILE, HostingSettings, Package};
@@ -222,7 +222,7 @@ impl<'r> Installer<'r> {
         let package = Package::copy_into(self.options().package.as_deref(), &setup.folder, output)?;
         let mut inspection = self.inspect_machines(&package)?;
         self.install(&mut inspection, &package)?;
-        check_installed(&mut inspection.servers, &package);
+        recheck_ports(&mut inspection.servers, &package);
         if !self.has_cluster_started() {
             let what = "the machines are installed, but cannot be used yet";
             expect_no_faults(what, inspection.faults(|it| it.is_required))?;
@@ -234,10 +234,10 @@ impl<'r> Installer<'r> {
             }
             self.start_monitoring(&mut inspection)?;
         }
-        self.report(&inspection)
+        self.finish_run(&inspection)
     }
 
-    fn report(&mut self, inspection: &Inspection) -> CliResult<NextStep> {
+    fn finish_run(&mut self, inspection: &Inspection) -> CliResult<NextStep> {
         let setup = self.setup;
         Stage::Done.announce(setup.output);
         let checklist = self.check_readiness(inspection)?;
@@ -255,8 +255,11 @@ impl<'r> Installer<'r> {
         state.push(self.fetch_copies(inspection)?);
         state.push(self.compare_log()?);
         state.extend(setup.secret_reminders());
-        state.extend(readiness::verdict_lines(&checklist, &setup.command()));
-        let desks = match self.hosting.desk_networks.as_slice() {
+        state.extend(readiness::verdict_lines(
+            &checklist,
+            &setup.resume_command(),
+        ));
+        let desk_access = match self.hosting.desk_networks.as_slice() {
             [] => {
                 "Setup has left /desk open to every network, so only cards protect it.".to_owned()
             }
@@ -268,7 +271,7 @@ impl<'r> Installer<'r> {
         let alerts = self.alerts_destination_text();
         let script = shell::path(setup.folder.path(HEALTH_SCRIPT));
         let advice = format!(
-            "{alerts}.\nThis opens the health page, whichever machine is down:\n  sh {script}\n{desks}\n"
+            "{alerts}.\nThis opens the health page, whichever machine is down:\n  sh {script}\n{desk_access}\n"
         );
         Ok(setup.final_step(&self.cluster, state, &advice))
     }
@@ -309,7 +312,7 @@ impl<'r> Installer<'r> {
     /// A node that began again with an empty disk would have forgotten what it has signed, so it is not installed.
     fn mark_lost_nodes(&self, inspection: &mut Inspection) {
         for server in inspection.servers.iter_mut().filter(|it| it.is_required) {
-            let id = server.id.as_ref();
+            let id = server.node_id.as_ref();
             let was_installed = id.is_some_and(|id| self.hosting.installed.contains(id));
             if was_installed && server.has_other_election {
                 server

@@ -3,7 +3,7 @@
 use std::path::Path;
 use std::process::Command;
 
-use admin::certificate::{Authority, NodeName, Pair};
+use admin::certificate::{CertificateAndKey, CertificateAuthority, NodeName};
 use caucus::ElectionId;
 use cluster_client::clock::{Clock as _, SystemClock};
 use cluster_client::random::{Random as _, SystemRandom};
@@ -19,7 +19,7 @@ use super::next_step::{NextStep, SETUP_COMPUTER, Stage};
 use super::{Setup, SetupRun};
 use crate::cli::administrator::etc_folder::EtcFolder;
 use crate::cli::administrator::node::install::bracket_ipv6;
-use crate::cli::administrator::node::own_file_names;
+use crate::cli::administrator::node::per_node_file_names;
 use crate::cli::auditor::log::source::temporary_folder;
 use crate::cli::guided::folder::Folder;
 use crate::cli::guided::step::Step;
@@ -92,11 +92,11 @@ impl LogKey {
 }
 
 /// The host of the machine with this id; `None` if its folder is unfinished.
-pub(super) fn read_host(election: &Folder, id: &str) -> CliResult<Option<String>> {
+pub(super) fn read_host(election_dir: &Folder, id: &str) -> CliResult<Option<String>> {
     let file = format!("{MACHINES}/{id}/{MARKER_FILE}");
-    let marker = election
+    let marker = election_dir
         .has(&file)
-        .then(|| election.read_toml::<MachineMarker>(&file));
+        .then(|| election_dir.read_toml::<MachineMarker>(&file));
     Ok(marker.transpose()?.map(|it| it.host))
 }
 
@@ -139,7 +139,7 @@ impl SetupRun<'_> {
 
     fn write_machines(&self, passphrase: &Passphrase) -> CliResult<()> {
         let origin = Origin::parse_election(&self.answers.origin).or_fail(Exit::Usage, BAD_NAME)?;
-        let ca = Authority::new(&self.election_id()?, SystemClock::start().unix())?;
+        let ca = CertificateAuthority::new(&self.election_id()?, SystemClock::start().unix())?;
         write_pair(&self.folder, "ca/ca", ca.pair(), passphrase)?;
         let log_key = LogKey::new(&origin, passphrase)?;
         let lines = self
@@ -154,7 +154,7 @@ impl SetupRun<'_> {
         &self,
         machine: &Machine<'_>,
         log_key: &LogKey,
-        ca: &Authority,
+        ca: &CertificateAuthority,
         passphrase: &Passphrase,
     ) -> CliResult<String> {
         let Machine { ordinal, id, .. } = machine;
@@ -162,7 +162,7 @@ impl SetupRun<'_> {
         self.write_certificates(machine, ca, passphrase)?;
         let origin =
             Origin::parse(log_key.public.name().as_str()).or_fail(Exit::Usage, BAD_NAME)?;
-        let name = origin.cosigner(id).or_fail(Exit::Usage, BAD_NAME)?;
+        let name = origin.cosigner_name(id).or_fail(Exit::Usage, BAD_NAME)?;
         let cosigner = SecretKey::Cosigner(CosignerKey::from_seed(name, SystemRandom.seed()));
         dir.write("log.key", &log_key.sealed)?;
         dir.write("cosigner.key", secrets::seal(&cosigner, passphrase)?)?;
@@ -175,7 +175,7 @@ impl SetupRun<'_> {
     fn write_certificates(
         &self,
         machine: &Machine<'_>,
-        ca: &Authority,
+        ca: &CertificateAuthority,
         passphrase: &Passphrase,
     ) -> CliResult<()> {
         let Machine { ordinal, id, .. } = machine;
@@ -188,8 +188,8 @@ impl SetupRun<'_> {
         // Every node has both names, so that it answers pages from either, and can take over either.
         let hosts = [self.answers.page_hosts(), vec![machine.host.to_owned()]].concat();
         let now = SystemClock::start().unix();
-        write_pair(&dir, "api", &ca.api(&node, &hosts, now)?, passphrase)?;
-        write_pair(&dir, "peer", &ca.peer(&node, now)?, passphrase)?;
+        write_pair(&dir, "api", &ca.issue_api(&node, &hosts, now)?, passphrase)?;
+        write_pair(&dir, "peer", &ca.issue_peer(&node, now)?, passphrase)?;
         dir.write("ca.crt", &ca.pair().certificate)
     }
 
@@ -239,7 +239,7 @@ impl SetupRun<'_> {
     }
 
     /// Gets the machines' passphrase, and proves it by opening the private authority.
-    pub(super) fn unlock_machines_ca(&self) -> CliResult<(String, Authority)> {
+    pub(super) fn unlock_machines_ca(&self) -> CliResult<(String, CertificateAuthority)> {
         const MAX_TRIES: usize = 3;
         let passphrases = self
             .options
@@ -247,11 +247,14 @@ impl SetupRun<'_> {
         let file = self.folder.path("ca/ca.key");
         let mut tries = 1;
         loop {
-            let passphrase_text = passphrases.text(self.output, std::iter::empty())?;
+            let passphrase_text = passphrases.passphrase_text(self.output, std::iter::empty())?;
             match secrets::open_pem(&file, &secrets::read_text(&file)?, &passphrase_text) {
                 Ok(key) => {
                     let certificate = self.folder.read("ca/ca.crt")?;
-                    return Ok((passphrase_text, Authority::open(Pair { certificate, key })?));
+                    return Ok((
+                        passphrase_text,
+                        CertificateAuthority::open(CertificateAndKey { certificate, key })?,
+                    ));
                 }
                 Err(_) if passphrases.needs_prompt() && tries < MAX_TRIES => {
                     warn("wrong passphrase; type it again");
@@ -303,7 +306,12 @@ impl SetupRun<'_> {
     }
 }
 
-fn write_pair(folder: &Folder, name: &str, pair: &Pair, passphrase: &Passphrase) -> CliResult<()> {
+fn write_pair(
+    folder: &Folder,
+    name: &str,
+    pair: &CertificateAndKey,
+    passphrase: &Passphrase,
+) -> CliResult<()> {
     folder.write(&format!("{name}.crt"), &pair.certificate)?;
     let sealed = secrets::seal_pem(&pair.key, passphrase)?;
     folder.write(&format!("{name}.key"), sealed)
@@ -311,7 +319,7 @@ fn write_pair(folder: &Folder, name: &str, pair: &Pair, passphrase: &Passphrase)
 
 /// A machine's files as it gets them, with a new passphrase that opens only these. So its disk opens nothing in a copy
 /// of the election's folder.
-pub(super) fn with_own_passphrase(
+pub(super) fn files_with_own_passphrase(
     dir: &Folder,
     machines_passphrase: &str,
 ) -> CliResult<Vec<(String, String)>> {
@@ -319,7 +327,7 @@ pub(super) fn with_own_passphrase(
     let old = parse_passphrase(machines_passphrase)?;
     let new = parse_passphrase(&text)?;
     let mut files = vec![("passphrase".to_owned(), text)];
-    for name in own_file_names() {
+    for name in per_node_file_names() {
         let path = dir.path(name);
         let mut text = dir.read(name)?;
         if keyfile::is_sealed_pem(&text) {
@@ -327,7 +335,10 @@ pub(super) fn with_own_passphrase(
             text = secrets::seal_pem(&pem, &new)?;
         } else if let Ok(file) = keyfile::KeyFile::parse(&text) {
             let key = file.open(Some(&old));
-            text = secrets::seal(&key.map_err(|error| secrets::failure(&path, &error))?, &new)?;
+            text = secrets::seal(
+                &key.map_err(|error| secrets::key_file_error(&path, &error))?,
+                &new,
+            )?;
         }
         files.push((name.to_owned(), text));
     }
@@ -355,9 +366,10 @@ pub(super) fn install(options: &Setup, output: Output, dir: &Folder) -> CliResul
     if cosigner_of(&installed) != Ok(cosigner_of(dir)?) {
         let passphrases = options.require_passphrase_source(output, MACHINES)?;
         let keys = temporary_folder()?;
-        for (name, text) in
-            with_own_passphrase(dir, &passphrases.text(output, std::iter::empty())?)?
-        {
+        for (name, text) in files_with_own_passphrase(
+            dir,
+            &passphrases.passphrase_text(output, std::iter::empty())?,
+        )? {
             secrets::write_new(&keys.path().join(name), &text)?;
         }
         Step::new("node install")
@@ -430,11 +442,11 @@ mod tests {
     #[test]
     fn with_own_passphrase_opens_only_the_files_that_it_returns() {
         let temporary = temporary_folder().unwrap();
-        let shared = "the words of the machines\n";
+        let shared_passphrase = "the words of the machines\n";
         let dir = Folder::at(temporary.path());
-        let passphrase = parse_passphrase(shared).unwrap();
+        let passphrase = parse_passphrase(shared_passphrase).unwrap();
         let key = LogKey::new(&Origin::parse_election("tally/poll").unwrap(), &passphrase).unwrap();
-        let ca = Authority::new(
+        let ca = CertificateAuthority::new(
             &ElectionId::parse("poll").unwrap(),
             SystemClock::start().unix(),
         )
@@ -446,17 +458,19 @@ mod tests {
             write_pair(&dir, name, ca.pair(), &passphrase).unwrap();
         }
         let [one, other] = [0, 1].map(|_| {
-            std::collections::BTreeMap::from_iter(with_own_passphrase(&dir, shared).unwrap())
+            std::collections::BTreeMap::from_iter(
+                files_with_own_passphrase(&dir, shared_passphrase).unwrap(),
+            )
         });
         let own = parse_passphrase(&one["passphrase"]).unwrap();
-        let opens = |text: &str| {
+        let can_decrypt = |text: &str| {
             keyfile::KeyFile::parse(text)
                 .unwrap()
                 .open(Some(&own))
                 .is_ok()
         };
         assert_eq!(
-            [&one["log.key"], &other["log.key"], &key.sealed].map(|it| opens(it)),
+            [&one["log.key"], &other["log.key"], &key.sealed].map(|it| can_decrypt(it)),
             [true, false, false]
         );
         let pem = keyfile::open_pem("api.key", &one["api.key"], &own).unwrap();

@@ -25,7 +25,7 @@ const SPARE_NOTICE: &str = "You sign the election, and then one more text for ea
 
 impl SetupRun<'_> {
     /// Makes the chairs' keys and the unsigned versions, again if one of their inputs has changed.
-    pub(super) fn draft(&self) -> CliResult<()> {
+    pub(super) fn draft_manifest(&self) -> CliResult<()> {
         let folder = &self.folder;
         self.check_report_telephone()?;
         let plan = plan_text(&self.answers, &self.answers.origin);
@@ -55,7 +55,7 @@ impl SetupRun<'_> {
             folder.remove(CEREMONY_DIR)?;
             Step::new("election new")
                 .option("--plan", folder.path("election.toml"))
-                .protections_of(&input_files::read_rules(&folder.path("rules.txt"))?)
+                .protection_flags(&input_files::read_rules(&folder.path("rules.txt"))?)
                 .option("--out", folder.path(CEREMONY_DIR))
                 .run(self.output)?;
             // Key holders proofread the hours in this zone, also on their own computers.
@@ -77,13 +77,13 @@ impl SetupRun<'_> {
         let numbers = rules
             .telephone()
             .zip(self.answers.report_telephone.as_deref());
-        match numbers.map(|(public, own)| (digits(public.as_str()), digits(own))) {
-            Some((public, own)) if public.ends_with(&own) || own.ends_with(&public) => {
+        match numbers.map(|(public, report_number)| (digits(public.as_str()), digits(report_number))) {
+            Some((public, report_number)) if public.ends_with(&report_number) || report_number.ends_with(&public) => {
                 Err(CliError::usage("the number for reports is also the public number, so strangers could jam it")
                     .advise(format!(
                         "give another --telephone, or delete the line `telephone` in {}; if you have only this line \
                          and want it public, give --report-telephone ''",
-                        self.folder.quoted("rules.txt")
+                        self.folder.quoted_path("rules.txt")
                     )))
             }
             Some(_) | None => Ok(()),
@@ -120,7 +120,7 @@ impl SetupRun<'_> {
         if signers.len() < MIN_SIGNERS {
             return Ok(Some(self.missing_signatures_step(signers.len(), &absent)));
         }
-        self.assemble(&signers).map(|()| None)
+        self.assemble_bundle(&signers).map(|()| None)
     }
 
     fn with_correction_hint(&self, failure: CliError) -> CliError {
@@ -132,16 +132,16 @@ impl SetupRun<'_> {
         }
         failure.why(format!(
             "if a name, the title or the telephone number is wrong, correct it in {}; give other answers again as options",
-            self.folder.quoted("rules.txt")
+            self.folder.quoted_path("rules.txt")
         ))
     }
 
-    fn assemble(&self, signers: &[&Holder]) -> CliResult<()> {
+    fn assemble_bundle(&self, signers: &[&Holder]) -> CliResult<()> {
         const STAGING: &str = "bundle.unfinished";
         let folder = &self.folder;
         folder.remove(STAGING)?;
         let mut step = Step::new("election assemble").option("--out-bundle", folder.path(STAGING));
-        for version in versions(folder) {
+        for version in version_folders(folder) {
             folder.remove(&format!("{version}/manifest.note"))?;
             let notes = signers.iter().map(|holder| note_file(&version, holder));
             step = step.operands(notes.map(|note| folder.path(&note)));
@@ -154,7 +154,7 @@ impl SetupRun<'_> {
         let mut instructions = self.in_person_instructions().to_vec();
         instructions.push(format!(
             "Or send them the folder {}, which has no secret. They put it into their own folder and run:",
-            self.folder.quoted(CEREMONY_DIR)
+            self.folder.quoted_path(CEREMONY_DIR)
         ));
         for holder in absent {
             instructions.push(format!("  tally election setup {}", holder.id));
@@ -180,7 +180,7 @@ impl SetupRun<'_> {
                         "`{}` has a signature of another text or key",
                         file.display()
                     );
-                    let ceremony = self.folder.quoted(CEREMONY_DIR);
+                    let ceremony = self.folder.quoted_path(CEREMONY_DIR);
                     return Err(CliError::invalid(what)
                         .advise(format!("send the holder {ceremony} as it is now")));
                 }
@@ -191,7 +191,7 @@ impl SetupRun<'_> {
 
     /// Stores a signature with the version that it signs. Returns whether there is one.
     fn import_signature(&self, line: &str) -> CliResult<bool> {
-        for version in versions(&self.folder) {
+        for version in version_folders(&self.folder) {
             let text = self.folder.read(&format!("{version}/manifest.txt"))?;
             let Some(note) = signed_note(&text, line) else {
                 continue;
@@ -199,7 +199,7 @@ impl SetupRun<'_> {
             for holder in self.holders_of(Role::Authority) {
                 let key = self.public_key(holder, Role::Authority)?;
                 let mut signatures = note.signatures().iter();
-                if signatures.all(|line| key.claims(line) && key.verifies(&text, line)) {
+                if signatures.all(|line| key.is_claimed_by(line) && key.verifies(&text, line)) {
                     let file = note_file(&version, holder);
                     return self.folder.write(&file, note.bytes()).map(|()| true);
                 }
@@ -250,7 +250,7 @@ pub(super) fn sign(
 
 /// A holder's signature line of each version.
 pub(super) fn signatures(folder: &Folder, holder: &Holder) -> CliResult<String> {
-    let notes: CliResult<String> = versions(folder)
+    let notes: CliResult<String> = version_folders(folder)
         .iter()
         .map(|it| folder.read(&note_file(it, holder)))
         .collect();
@@ -259,7 +259,7 @@ pub(super) fn signatures(folder: &Folder, holder: &Holder) -> CliResult<String> 
         .collect())
 }
 
-fn versions(folder: &Folder) -> Vec<String> {
+fn version_folders(folder: &Folder) -> Vec<String> {
     let successors = format!("{CEREMONY_DIR}/successors");
     let names = folder.list(&successors);
     let dirs = names.iter().map(|name| format!("{successors}/{name}"));
@@ -275,7 +275,7 @@ fn unsigned_versions(folder: &Folder, holder: &Holder) -> Vec<String> {
         let text = folder.read(&format!("{version}/manifest.txt"))?;
         Ok(folder.read(&note_file(version, holder))?.starts_with(&text))
     };
-    let mut versions = versions(folder);
+    let mut versions = version_folders(folder);
     versions.retain(|version| is_signed(version) != Ok(true));
     versions
 }

@@ -9,7 +9,7 @@ use jiff::tz::TimeZone;
 use tlog::UnixSeconds;
 
 use super::answers::{
-    Answers, Holder, check_holders, check_machines, free_address, host_of, is_address_of,
+    Answers, Holder, check_holders, check_machines, host_of, is_address_of, unused_machine_url,
 };
 use crate::cli::administrator::node::install::parse_host;
 use crate::cli::authority::parse_origin;
@@ -123,7 +123,7 @@ impl AnswerOptions {
         let question = "Time zone of the caucuses, such as America/Chicago";
         let zone_name = preset(&self.time_zone, |it| it.time_zone.clone());
         let zone = dialogue.text(zone_name, question, None, parse_zone)?;
-        let [opens, closes] = self.hours(dialogue, &zone, previous)?;
+        let [opens, closes] = self.opening_hours(dialogue, &zone, previous)?;
         let question = "Address of the pages on the cards, such as report.example.org";
         let pages = preset(&self.pages, |it| it.pages.clone());
         let pages = dialogue.text(pages, question, None, parse_address)?;
@@ -135,19 +135,19 @@ impl AnswerOptions {
             Some(_) | None => self.second_pages(dialogue, previous, &pages, &machines)?,
         };
         let readers = preset(&self.readers, |it| it.readers.clone().unwrap_or_default());
-        let cards: Vec<&String> = [&pages].into_iter().chain(&second_pages).collect();
+        let card_urls: Vec<&String> = [&pages].into_iter().chain(&second_pages).collect();
         let question = format!(
             "Address for the press and the public; best is one that points to all machines, such as results.example.org (leave empty for one machine, {})",
-            free_address(&machines, &cards).unwrap_or_default()
+            unused_machine_url(&machines, &card_urls).unwrap_or_default()
         );
         let readers = dialogue.text(readers, &question, Some(""), |text| {
-            further_address(text, &cards)
+            parse_extra_address(text, &card_urls)
         })?;
         let spare = preset(&self.spare, |it| it.spare.clone().unwrap_or_default());
         let question =
             "Host name for a spare machine, which need not exist yet (leave empty for none)";
         let spare = dialogue.text(spare, question, Some(""), |text| {
-            spare_host(text, &machines)
+            parse_spare_host(text, &machines)
         })?;
         let paper = self.paper.or_else(|| previous.map(|it| it.paper));
         Ok(Answers {
@@ -190,7 +190,7 @@ impl AnswerOptions {
         first: &String,
         machines: &[String],
     ) -> CliResult<Option<String>> {
-        let default = free_address(machines, &[first]);
+        let default = unused_machine_url(machines, &[first]);
         let earlier = previous.map(|previous| {
             let is_among =
                 |address: &str, hosts: &[String]| hosts.iter().any(|it| is_address_of(address, it));
@@ -204,22 +204,22 @@ impl AnswerOptions {
         let question = "Second address on the cards, for when the machine behind the first is dead";
         let preset = self.second_pages.clone().or(earlier);
         let second = dialogue.text(preset, question, default.as_deref(), |text| {
-            further_address(text, &[first])
+            parse_extra_address(text, &[first])
         })?;
         Ok(second.or(default))
     }
 
     /// The beginning and the end, each with its distance from UTC.
-    fn hours(
+    fn opening_hours(
         &self,
         dialogue: Dialogue,
         zone: &TimeZone,
         previous: Option<&Answers>,
     ) -> CliResult<[String; 2]> {
         let now = SystemClock::start().unix();
-        let option = self.opens.clone().or_else(|| Some(previous?.opens.clone()));
+        let preset = self.opens.clone().or_else(|| Some(previous?.opens.clone()));
         let question = "When the caucuses begin, such as 2028-01-31 7:00 PM";
-        let opens = dialogue.text(option, question, None, |text| {
+        let opens = dialogue.text(preset, question, None, |text| {
             let opens = parse_time(text, zone)?;
             if previous.is_none() && default_end(opens) < now {
                 return Err(format!("{} has passed", in_words(opens, zone)));
@@ -227,8 +227,8 @@ impl AnswerOptions {
             Ok(opens)
         })?;
         let same_opening = previous.filter(|it| parse_time(&it.opens, zone) == Ok(opens));
-        let option = self.closes.as_ref().or_else(|| Some(&same_opening?.closes));
-        let closes = option
+        let preset = self.closes.as_ref().or_else(|| Some(&same_opening?.closes));
+        let closes = preset
             .map_or_else(|| Ok(default_end(opens)), |text| parse_time(text, zone))
             .map_err(bad_answer)?;
         if closes <= opens {
@@ -320,7 +320,7 @@ fn parse_address(text: &str) -> Result<String, String> {
     Ok(address.origin().ascii_serialization())
 }
 
-fn further_address(text: &str, taken: &[&String]) -> Result<Option<String>, String> {
+fn parse_extra_address(text: &str, taken: &[&String]) -> Result<Option<String>, String> {
     let address = (!text.is_empty())
         .then(|| parse_address(text))
         .transpose()?;
@@ -345,7 +345,7 @@ fn parse_hosts(text: &str) -> Result<Vec<String>, String> {
     check_machines(&hosts).map(|()| hosts)
 }
 
-fn spare_host(text: &str, machines: &[String]) -> Result<Option<String>, String> {
+fn parse_spare_host(text: &str, machines: &[String]) -> Result<Option<String>, String> {
     if machines.iter().any(|it| it.eq_ignore_ascii_case(text)) {
         return Err("the spare needs its own machine".to_owned());
     }

@@ -28,7 +28,7 @@ pub(super) fn run_holder_step(
         let state = vec![format!("{name} has signed.")];
         (Stage::Signatures, file, signatures, state)
     } else {
-        container::expect_lasting(dir.root())?;
+        container::expect_persistent(dir.root())?;
         let keys = marker.make_keys(options, output, dir)?;
         let lines = keys.iter().map(|(role, key)| format!("key {role} {key}\n"));
         let lines: Vec<String> = lines.collect();
@@ -47,7 +47,7 @@ pub(super) fn run_holder_step(
         instructions: vec![
             format!(
                 "Send back {}, which has no secret. Keep the rest. That person runs:",
-                dir.quoted(&file)
+                dir.quoted_path(&file)
             ),
             format!("  tally election setup FOLDER --hand-in {file}"),
         ],

@@ -34,7 +34,7 @@ impl Setup {
         let previous = previous_answers(folder)?;
         let is_signed = manifest::is_signed(folder);
         if !is_signed {
-            container::expect_lasting(folder.root())?;
+            container::expect_persistent(folder.root())?;
         }
         let imported = self.read_source(output, folder)?;
         if previous.is_none() {
@@ -47,8 +47,11 @@ impl Setup {
         // The time of the release is read in the election's zone, so it follows the answers.
         let (opens, zone) = opening_time(&answers)?;
         let opening = OpeningTime::new(Some(opens), zone);
-        let last_run = input_files::read_rules(&folder.path("rules.txt")).ok();
-        let protect = |rules| self.import.protect(rules, last_run.as_ref(), &opening);
+        let previous_rules = input_files::read_rules(&folder.path("rules.txt")).ok();
+        let protect = |rules| {
+            self.import
+                .apply_protections(rules, previous_rules.as_ref(), &opening)
+        };
         let imported = imported.map(|(roster, rules)| protect(rules).map(|rules| (roster, rules)));
         let imported = imported.transpose()?;
         if is_signed {
@@ -100,7 +103,7 @@ impl Setup {
         let written = input_files::read_rules(&folder.path("rules.txt"))?;
         let rules = self
             .import
-            .protect(written.clone(), Some(&written), opening)?;
+            .apply_protections(written.clone(), Some(&written), opening)?;
         if rules != written {
             folder.write("rules.txt", rules.to_string())?;
         }
@@ -133,7 +136,7 @@ impl Setup {
             let what = "options such as --night and --column need the list of precincts";
             return Err(CliError::usage(what).advise(format!(
                 "give the list in place of the folder, or edit {} before it is signed",
-                folder.quoted("rules.txt")
+                folder.quoted_path("rules.txt")
             )));
         }
         let source = Folder::at(&self.source);
@@ -178,7 +181,10 @@ impl Setup {
         }
         warn_of_lost_lines(&old_rules, &folder.read("rules.txt")?);
         if !folder.has("staff.csv") {
-            folder.write("staff.csv", import::election::staff(roster.unit_count()))?;
+            folder.write(
+                "staff.csv",
+                import::election::staff_template(roster.unit_count()),
+            )?;
         }
         if self.source.is_dir() {
             folder.remove(LIST_HASH_FILE)

@@ -7,7 +7,7 @@ use receipt::Fingerprint;
 use receipt::leaf::Role;
 
 use super::answers::MIN_SIGNERS;
-use super::holders::{READ_KEY, join_names};
+use super::holders::{READ_KEY_FILE, join_names};
 use super::machines::api_address;
 use super::next_step::{NextStep, Stage, THIS_COMPUTER};
 use super::{CLUSTER_START_STEP, SetupRun};
@@ -35,7 +35,7 @@ impl SetupRun<'_> {
         // From then on nodes and certificates may be replaced, and `tally.env` belongs to the administrator.
         if self.folder.is_done(CLUSTER_START_STEP) {
             let state = "Setup is finished. `tally status` shows the cluster.";
-            return Ok(self.manual_next_step(&cluster, state));
+            return Ok(self.by_hand_final_step(&cluster, state));
         }
         cluster.write_environment(&self.answers.addresses())?;
         if !self.folder.is_done("pack") {
@@ -48,7 +48,7 @@ impl SetupRun<'_> {
             return Ok(self.missing_machines_step(&cluster, Some(&view)));
         }
         let next = self.start_nodes(&cluster, &view)?;
-        Ok(next.unwrap_or_else(|| self.manual_next_step(&cluster, &healthy_message(&cluster))))
+        Ok(next.unwrap_or_else(|| self.by_hand_final_step(&cluster, &healthy_message(&cluster))))
     }
 
     /// Starts the cluster and makes headquarters' cards, or says whose signatures are missing.
@@ -71,7 +71,7 @@ impl SetupRun<'_> {
         if !problems.is_empty() {
             let advice = format!(
                 "`. {} && tally doctor` says how to fix it",
-                self.folder.quoted("tally.env")
+                self.folder.quoted_path("tally.env")
             );
             return Err(CliError::new(Exit::Unhealthy, "the cluster is not healthy")
                 .why_each(problems)
@@ -151,9 +151,9 @@ impl SetupRun<'_> {
                 .to_owned(),
             format!(
                 "For names on headquarters' cards, edit {} first. Then, with two key holders:",
-                self.folder.quoted("staff.csv")
+                self.folder.quoted_path("staff.csv")
             ),
-            format!("  {}", self.command()),
+            format!("  {}", self.resume_command()),
         ]);
         state.extend(self.secret_reminders());
         NextStep {
@@ -184,26 +184,26 @@ impl SetupRun<'_> {
     pub(super) fn secret_reminders(&self) -> impl Iterator<Item = String> {
         self.card_files().map(|file| {
             let lacks_number = file == CHAIRS_CARDS && self.answers.report_telephone.is_none();
-            let number = if lacks_number { " Write the number for reports on each card that has none." } else { "" };
-            format!("{} is secret, and the only copy of its cards. Print it, check the pages, then delete it.{number}", self.folder.quoted(file))
+            let telephone_advice = if lacks_number { " Write the number for reports on each card that has none." } else { "" };
+            format!("{} is secret, and the only copy of its cards. Print it, check the pages, then delete it.{telephone_advice}", self.folder.quoted_path(file))
         })
     }
 
-    fn manual_next_step(&self, cluster: &Cluster, state: &str) -> NextStep {
+    fn by_hand_final_step(&self, cluster: &Cluster, state: &str) -> NextStep {
         let pages = self.answers.page_addresses();
         let pages = pages.map(|page| format!("--page {}", page.trim_start_matches("https://")));
         let mut advice = format!(
             "Phones can open {} only after \"Nodes that run already\" in by-hand.md (in /usr/share/doc/tally):\n\
              the firewall, alerts and a public certificate. This lists the open items:\n  . {}\n  tally doctor --readiness {}\n",
             self.answers.pages,
-            self.folder.quoted("tally.env"),
+            self.folder.quoted_path("tally.env"),
             pages.collect::<Vec<_>>().join(" "),
         );
-        if self.folder.has(READ_KEY) {
+        if self.folder.has(READ_KEY_FILE) {
             advice.extend([
-                &self.folder.quoted(READ_KEY),
+                &self.folder.quoted_path(READ_KEY_FILE),
                 " reads all figures in spite of the embargo. Move it to the machine for backups, and run there:\n  tally node service backup --read-key ",
-                READ_KEY,
+                READ_KEY_FILE,
                 "\n",
             ]);
         }
@@ -221,17 +221,17 @@ impl SetupRun<'_> {
         let text = format!(
             include_str!("before_the_night.txt"),
             fingerprint = cluster.fingerprint,
-            holders = self.folder.quoted("holders"),
-            print = self.folder.quoted("print"),
-            lists = self.folder.quoted(LISTS_FILE),
+            holders = self.folder.quoted_path("holders"),
+            print = self.folder.quoted_path("print"),
+            lists = self.folder.quoted_path(LISTS_FILE),
         );
         let text = if self.answers.is_drill {
             format!(
                 include_str!("before_the_drill.txt"),
-                print = self.folder.quoted("print"),
+                print = self.folder.quoted_path("print"),
                 folder = shell::path(self.folder.root()),
-                read_key = if self.folder.has(READ_KEY) {
-                    format!("  export TALLY_READ_KEY=$PWD/{READ_KEY}\n")
+                read_key = if self.folder.has(READ_KEY_FILE) {
+                    format!("  export TALLY_READ_KEY=$PWD/{READ_KEY_FILE}\n")
                 } else {
                     String::new()
                 },

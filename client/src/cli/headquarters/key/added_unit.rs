@@ -10,7 +10,7 @@ use clap::Args;
 use cluster_client::random::{Random as _, SystemRandom};
 use cluster_client::shell;
 use print::pdf::Card;
-use receipt::leaf::{Enrol, Place, RosterChange, RosterEdit, StatedReason, Vouchers};
+use receipt::leaf::{Enrol, KeyPurpose, RosterChange, RosterEdit, StatedReason, Vouchers};
 use receipt::{Leaf, VoucherCode};
 use tlog::{SignedNote, SignerKey};
 
@@ -108,7 +108,7 @@ impl AddedUnitCards {
             let key = SignerKey::from_seed(name, SystemRandom.card_seed());
             let enrol = Enrol {
                 header: session.header(),
-                place: key_owner(unit, slot),
+                purpose: key_owner(unit, slot),
                 key: key.verifier().clone(),
                 replaces: None,
                 reason: reason.clone(),
@@ -174,9 +174,9 @@ async fn addition_act(
     })))
 }
 
-fn key_owner(unit: &Unit, slot: Slot) -> Place {
+fn key_owner(unit: &Unit, slot: Slot) -> KeyPurpose {
     let unit = unit.id.clone();
-    Place::Slot { unit, slot }
+    KeyPurpose::Slot { unit, slot }
 }
 
 /// Checks the signers and describes the acts. The nodes can tell the effect only of the first.
@@ -225,7 +225,7 @@ async fn send(
         }
         format!(
             "The unit is on the roster, and its cards work. Print them, then delete the file.\n{}",
-            amendments::advice_on_sheet(&unit.id)
+            amendments::unit_sheet_advice(&unit.id)
         )
     };
     let text = format!("{headline}\n{}", facts.lines().join("\n"));

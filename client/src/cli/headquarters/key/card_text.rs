@@ -78,19 +78,19 @@ pub(super) fn unit_card(
     let mut contacts = Vec::new();
     if let Some(addresses) = addresses.map(|it| it.for_slot(slot)) {
         let fingerprint = Fingerprint::of(*election.genesis());
-        let link = |base_url: &str| chair::page_of(base_url, key, fingerprint);
+        let link = |base_url: &str| chair::page_url_with_key(base_url, key, fingerprint);
         card.qr_text = Some(link(&addresses.first));
         card.second_qr = addresses.second_qr("/report", link);
         contacts.push((
             "page / página".to_owned(),
-            chair::address_of(&addresses.first),
+            chair::page_url(&addresses.first),
         ));
     }
     contacts.push(telephone_fact(telephone));
     card.details.extend(contacts);
     // A command compares a typed key with the bundle. For a key that is not in it, it asks for the id.
-    let listed = signers::find_key(election, key.verifier().name().as_str());
-    if listed.is_none_or(|(listed, _)| listed != *key.verifier()) {
+    let listed_key = signers::find_key(election, key.verifier().name().as_str());
+    if listed_key.is_none_or(|(listed_key, _)| listed_key != *key.verifier()) {
         add_key_id(&mut card, key);
     }
     card

@@ -13,7 +13,7 @@ use tlog::{KeyId, KeyName, SignerKey, VerifierKey};
 
 use super::card_text;
 use crate::cli::shared::card_addresses::{
-    CardAddresses, ReportTelephoneFlag, SecondPagesFlag, web_address,
+    CardAddresses, ReportTelephoneFlag, SecondPagesFlag, parse_web_address,
 };
 use crate::cli::shared::paper_size::PaperSize;
 use crate::cli::shared::{
@@ -56,7 +56,7 @@ pub(super) struct CardLayout {
     paper: PaperSize,
     /// The address of the pages, such as `https://report.example`. The code on a card then opens the chairs' page with
     /// the card's key.
-    #[arg(long, env = "TALLY_PAGES", hide_env_values = true, value_name = "URL", value_parser = web_address)]
+    #[arg(long, env = "TALLY_PAGES", hide_env_values = true, value_name = "URL", value_parser = parse_web_address)]
     pub(super) pages: Option<String>,
     #[command(flatten)]
     second_pages: SecondPagesFlag,
@@ -208,7 +208,7 @@ fn check_roll_key(
 
 impl FromCard {
     pub(super) fn run(self, output: Output) -> CliResult {
-        let key = self.key(output)?;
+        let key = self.read_card_key(output)?;
         if let Some(printed_id) = self.key_id {
             key_card::check_id(&key, printed_id)?;
         }
@@ -220,7 +220,7 @@ impl FromCard {
         output.facts("tally.key/v1", "", &super::key_facts(key.verifier()))
     }
 
-    fn key(&self, output: Output) -> CliResult<SignerKey> {
+    fn read_card_key(&self, output: Output) -> CliResult<SignerKey> {
         let seed = match key_card::read(output, self.show)? {
             key_card::CardContent::Scanned(key) => return Ok(*key),
             key_card::CardContent::Typed(card) => card.seed,

@@ -4,7 +4,7 @@
 
 use caucus::Slot;
 use cluster_client::connection::Connections;
-use receipt::leaf::{Earlier, KeyReference, Place, Role};
+use receipt::leaf::{Earlier, KeyPurpose, KeyReference, Role};
 use receipt::{Election, Leaf};
 
 use crate::cli::shared::{Output, amendments};
@@ -13,22 +13,22 @@ use crate::cli::shared::{Output, amendments};
 pub(crate) fn current_keys(
     election: &Election,
     leaves: &[Leaf],
-    owner: &Place,
+    owner: &KeyPurpose,
 ) -> Vec<KeyReference> {
     let latest = election.latest();
     let mut owner_keys: Vec<KeyReference> = match owner {
-        Place::Slot { unit, slot } => {
+        KeyPurpose::Slot { unit, slot } => {
             let key = latest.chair_key(unit, *slot);
             key.iter().map(KeyReference::from).collect()
         }
-        Place::Role(role) => {
+        KeyPurpose::Role(role) => {
             let keys = latest.manifest().keys_of(*role);
             keys.map(KeyReference::from).collect()
         }
     };
     for leaf in leaves {
         if let Leaf::Enrol(enrol) = leaf
-            && enrol.place == *owner
+            && enrol.purpose == *owner
         {
             let new_key = KeyReference::from(&enrol.key);
             owner_keys.retain(|key| Some(key) != enrol.replaces.as_ref() && *key != new_key);

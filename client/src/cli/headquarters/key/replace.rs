@@ -12,7 +12,7 @@ use cluster_client::random::{Random as _, SystemRandom};
 use cluster_client::shell;
 use files::keyfile::SecretKey;
 use receipt::Leaf;
-use receipt::leaf::{Earlier, Enrol, KeyReference, Place, Revoke, Role, StatedReason};
+use receipt::leaf::{Earlier, Enrol, KeyPurpose, KeyReference, Revoke, Role, StatedReason};
 use tlog::{KeyName, SignedNote, SignerKey, VerifierKey};
 
 use super::cards::CardLayout;
@@ -115,10 +115,10 @@ impl ReplaceKey {
         block_on(self.replace(output))
     }
 
-    fn owner(unit: Option<UnitId>, slot: Slot, role: Option<Role>) -> CliResult<Place> {
+    fn owner(unit: Option<UnitId>, slot: Slot, role: Option<Role>) -> CliResult<KeyPurpose> {
         match (unit, role) {
-            (Some(unit), _) => Ok(Place::Slot { unit, slot }),
-            (None, Some(role)) => Ok(Place::Role(role)),
+            (Some(unit), _) => Ok(KeyPurpose::Slot { unit, slot }),
+            (None, Some(role)) => Ok(KeyPurpose::Role(role)),
             (None, None) => Err(CliError::usage("the owner of the key was not given")
                 .advise("give --unit, or --role and --person")),
         }
@@ -144,7 +144,7 @@ impl ReplaceKey {
         let card = new_files.card(&session, &owner, new_key.as_ref()).await?;
         let mut leaves = vec![Leaf::Enrol(Enrol {
             header: session.header(),
-            place: owner.clone(),
+            purpose: owner.clone(),
             key: verifier.clone(),
             replaces: old_key.clone(),
             reason: self.why.reason.clone(),
@@ -191,7 +191,7 @@ impl NewKeyFiles {
     async fn card(
         &self,
         session: &SigningSession,
-        owner: &Place,
+        owner: &KeyPurpose,
         key: Option<&SignerKey>,
     ) -> CliResult<Option<Vec<u8>>> {
         let Some(key) = key.filter(|_| self.print_card.is_some()) else {
@@ -199,13 +199,13 @@ impl NewKeyFiles {
         };
         let election = &session.election;
         let card = match owner {
-            Place::Slot { unit, slot } => {
+            KeyPurpose::Slot { unit, slot } => {
                 let unit = session.unit(unit).await.ok_or_else(|| unknown_unit(unit))?;
                 let pages = self.layout.addresses(election)?;
                 let contacts = (pages.as_ref(), self.layout.telephone.number(election));
                 card_text::unit_card(election, &unit, *slot, key, contacts)
             }
-            Place::Role(role) => card_text::role_card(election, *role, key),
+            KeyPurpose::Role(role) => card_text::role_card(election, *role, key),
         };
         self.layout.draw(&[card]).map(Some)
     }
@@ -308,10 +308,10 @@ fn save_half_signed(
     session.output.facts(SCHEMA, &headline, &facts)
 }
 
-fn owner_text(owner: &Place) -> String {
+fn owner_text(owner: &KeyPurpose) -> String {
     match owner {
-        Place::Slot { unit, slot } => format!("slot {slot} of {unit}"),
-        Place::Role(role) => format!("role {role}"),
+        KeyPurpose::Slot { unit, slot } => format!("slot {slot} of {unit}"),
+        KeyPurpose::Role(role) => format!("role {role}"),
     }
 }
 
@@ -335,7 +335,7 @@ fn revocation(
 /// Finds the key to replace: the current key of this name in this place.
 async fn current_key(
     session: &SigningSession,
-    owner: &Place,
+    owner: &KeyPurpose,
     name: &KeyName,
     is_stolen: bool,
 ) -> CliResult<Option<KeyReference>> {
@@ -357,11 +357,11 @@ async fn current_key(
             }
             Ok(Some((*key).clone()))
         }
-        ([], Place::Slot { .. }) => {
+        ([], KeyPurpose::Slot { .. }) => {
             session.output.say("this place has no key now");
             Ok(None)
         }
-        ([], Place::Role(role)) => {
+        ([], KeyPurpose::Role(role)) => {
             let names: Vec<&str> = owner_keys.iter().map(|key| key.name.as_str()).collect();
             Err(
                 CliError::usage(format!("`{name}` is not a key of role {role}"))
@@ -381,14 +381,16 @@ async fn current_key(
 }
 
 /// The name of a place's key. `person` may be a name at headquarters or the whole name of the key.
-fn key_name(election: &ElectionId, owner: &Place, person: Option<&str>) -> CliResult<KeyName> {
+fn key_name(election: &ElectionId, owner: &KeyPurpose, person: Option<&str>) -> CliResult<KeyName> {
     let name = match (owner, person) {
-        (Place::Slot { unit, slot }, _) => format!("{election}/{unit}/{slot}"),
-        (Place::Role(_), Some(full_name)) if full_name.starts_with(&format!("{election}/")) => {
+        (KeyPurpose::Slot { unit, slot }, _) => format!("{election}/{unit}/{slot}"),
+        (KeyPurpose::Role(_), Some(full_name))
+            if full_name.starts_with(&format!("{election}/")) =>
+        {
             full_name.to_owned()
         }
-        (Place::Role(_), Some(person)) => format!("{election}/hq/{person}"),
-        (Place::Role(_), None) => {
+        (KeyPurpose::Role(_), Some(person)) => format!("{election}/hq/{person}"),
+        (KeyPurpose::Role(_), None) => {
             return Err(
                 CliError::usage("the owner of the key was not given").advise("give --person")
             );

@@ -81,7 +81,7 @@ impl Poller {
     ) -> Result<(), PollError> {
         // A junk folder that cannot be read must not keep back the inbox.
         let junk_result = match mailbox.rescue_junk().await {
-            Err(error) if error.pause().is_some() => return Err(error.into()),
+            Err(error) if error.backoff().is_some() => return Err(error.into()),
             other => other,
         };
         let uid_validity = mailbox.validity();
@@ -94,7 +94,7 @@ impl Poller {
                 Ok(Some(bytes)) => bytes,
                 Ok(None) => continue,
                 Err(error) => {
-                    if error.pause().is_none() {
+                    if error.backoff().is_none() {
                         self.record_failure(key, &error, uploader).await?;
                     }
                     return Err(error.into());
@@ -110,7 +110,7 @@ impl Poller {
             }
         }
         junk_result?;
-        Ok(uploader.send_act(DeskAction::Stay).await?)
+        Ok(uploader.send_action(DeskAction::Stay).await?)
     }
 
     /// Records that headquarters has a message that the server has not marked. A server that cannot mark messages can
@@ -120,7 +120,7 @@ impl Poller {
         key: MessageKey,
         error: MailboxError,
     ) -> Result<(), MailboxError> {
-        if error.pause().is_some() {
+        if error.backoff().is_some() {
             return Err(error);
         }
         let is_first = self.skipped.is_empty();
@@ -152,7 +152,7 @@ impl Poller {
         let (uid_validity, uid) = key;
         let name = format!("message {uid} of mailbox state {uid_validity}");
         uploader
-            .send_act(DeskAction::Mail(undelivered_item(&name, error)))
+            .send_action(DeskAction::Mail(undelivered_item(&name, error)))
             .await?;
         self.skipped.insert(key);
         Ok(())

@@ -50,7 +50,7 @@ fn unit(delegates: u64) -> Unit {
 }
 
 /// 50 people and 5 delegates: two groups of 25 have 2.5 each, both round up to 3, and one gives up.
-fn tied() -> Script {
+fn tied_script() -> Script {
     Script {
         numbers: vec![
             ("people present", 50),
@@ -66,18 +66,18 @@ fn tied() -> Script {
 }
 
 fn ask(script: &mut Script, typed: RawWorksheet) -> (CliResult<RawWorksheet>, Vec<RawWorksheet>) {
-    let mut kept = Vec::new();
+    let mut saves = Vec::new();
     let rules = ElectionRules::iowa_2020();
     let sheet = ask_sheet(script, &unit(5), &rules, typed, |raw| {
-        kept.push(raw.clone());
+        saves.push(raw.clone());
         Ok(())
     });
-    (sheet, kept)
+    (sheet, saves)
 }
 
 #[test]
 fn a_game_of_chance_is_asked_for_when_the_rules_say_that_one_is_due() {
-    let mut script = tied();
+    let mut script = tied_script();
     script.choices = VecDeque::from([0, 1]);
     let (sheet, _) = ask(&mut script, RawWorksheet::default());
     let sheet = sheet.unwrap();
@@ -105,7 +105,7 @@ fn a_game_of_chance_is_asked_for_when_the_rules_say_that_one_is_due() {
 
 #[test]
 fn a_game_that_nobody_remembers_stays_open() {
-    let mut script = tied();
+    let mut script = tied_script();
     script.choices = VecDeque::from([2]);
     let (sheet, _) = ask(&mut script, RawWorksheet::default());
     assert_eq!(sheet.unwrap().ties, []);
@@ -113,7 +113,7 @@ fn a_game_that_nobody_remembers_stays_open() {
 
 #[test]
 fn no_game_is_asked_for_where_none_is_due() {
-    let mut script = tied();
+    let mut script = tied_script();
     script.numbers = vec![
         ("people present", 50),
         ("first alignment, Joe Biden", 50),
@@ -133,19 +133,19 @@ fn no_game_is_asked_for_where_none_is_due() {
 /// The script has no answer to the game of chance. All answers before it are kept.
 #[test]
 fn every_answer_is_kept_before_the_next_question() {
-    let mut script = tied();
-    let (sheet, kept) = ask(&mut script, RawWorksheet::default());
+    let mut script = tied_script();
+    let (sheet, saves) = ask(&mut script, RawWorksheet::default());
     assert!(sheet.is_err(), "the script has no answer to the game");
-    let last = kept.last().unwrap();
+    let last = saves.last().unwrap();
     assert_eq!(last.room["attendees"], 50);
     assert_eq!(last.groups["warren"]["final"], 25);
     let groups = ElectionRules::iowa_2020().groups().len();
-    assert_eq!(kept.len(), 1 + 2 * groups);
+    assert_eq!(saves.len(), 1 + 2 * groups);
 }
 
 #[test]
 fn prompts_offer_earlier_answers_again() {
-    let mut first = tied();
+    let mut first = tied_script();
     first.choices = VecDeque::from([0, 1]);
     let (typed, _) = ask(&mut first, RawWorksheet::default());
     let typed = typed.unwrap();
@@ -157,7 +157,7 @@ fn prompts_offer_earlier_answers_again() {
 
 #[test]
 fn a_game_of_other_counts_is_asked_for_anew() {
-    let mut first = tied();
+    let mut first = tied_script();
     first.choices = VecDeque::from([0, 1]);
     let (typed, _) = ask(&mut first, RawWorksheet::default());
     let mut second = Script {

@@ -37,18 +37,18 @@ pub struct Inventory {
     /// The manifest version in force at the checkpoint.
     pub manifest: u64,
     /// When it was taken, by the clock of the machine that took it.
-    pub taken: UnixSeconds,
+    pub taken_at: UnixSeconds,
     /// How many leaves the checkpoint covers.
     pub size: TreeSize,
     pub root: Hash,
     /// The level that the checkpoint's cosignatures reach.
     pub level: ReceiptLevel,
     /// Every other file, ascending by path.
-    pub files: Vec<Item>,
+    pub files: Vec<ListedFile>,
 }
 
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub struct Item {
+pub struct ListedFile {
     /// Its path, which stays inside the folder it is unpacked into.
     pub path: String,
     pub bytes: u64,
@@ -64,12 +64,12 @@ impl Inventory {
             format!("genesis {}", b64::encode_hash(&self.genesis)),
             format!("origin {}", self.origin),
             format!("manifest {}", self.manifest),
-            format!("taken {}", self.taken.get()),
+            format!("taken {}", self.taken_at.get()),
             format!("leaves {}", self.size),
             format!("root {}", b64::encode_hash(&self.root)),
             format!("level {}", self.level),
         ];
-        for Item { path, bytes, hash } in &self.files {
+        for ListedFile { path, bytes, hash } in &self.files {
             lines.push(format!("file {bytes} {} {path}", b64::encode_hash(hash)));
         }
         let text = lines.join("\n") + "\n";
@@ -88,7 +88,7 @@ impl Inventory {
             genesis: b64::decode_hash(value("genesis")?)?,
             origin: Origin::parse(value("origin")?).ok()?,
             manifest: parse_decimal(value("manifest")?)?,
-            taken: UnixSeconds::new(parse_decimal(value("taken")?)?),
+            taken_at: UnixSeconds::new(parse_decimal(value("taken")?)?),
             size: TreeSize::new(parse_decimal(value("leaves")?)?),
             root: b64::decode_hash(value("root")?)?,
             level: ReceiptLevel::parse(value("level")?)?,
@@ -108,11 +108,11 @@ impl Inventory {
     }
 }
 
-fn parse_item(text: &str) -> Option<Item> {
+fn parse_item(text: &str) -> Option<ListedFile> {
     let (bytes, rest) = text.split_once(' ')?;
     let (hash, path) = rest.split_once(' ')?;
     is_safe_path(path).then_some(())?;
-    Some(Item {
+    Some(ListedFile {
         path: path.to_owned(),
         bytes: parse_decimal(bytes)?,
         hash: b64::decode_hash(hash)?,
@@ -132,7 +132,7 @@ mod tests {
     use super::*;
 
     fn inventory() -> Inventory {
-        let item = |path: &str| Item {
+        let item = |path: &str| ListedFile {
             path: path.to_owned(),
             bytes: 7,
             hash: sha256(path.as_bytes()),
@@ -143,7 +143,7 @@ mod tests {
             genesis: sha256(b"genesis"),
             origin: Origin::parse_election("tally.example/caucus").unwrap(),
             manifest: 2,
-            taken: UnixSeconds::new(1_800_000_000),
+            taken_at: UnixSeconds::new(1_800_000_000),
             size: TreeSize::new(12),
             root: sha256(b"root"),
             level: ReceiptLevel::Final,
@@ -193,9 +193,9 @@ mod tests {
 
     #[test]
     fn files_out_of_order_or_twice_are_no_inventory() {
-        let mut turned = inventory();
-        turned.files.reverse();
-        assert_eq!(Inventory::parse(&turned.text()), None);
+        let mut reversed = inventory();
+        reversed.files.reverse();
+        assert_eq!(Inventory::parse(&reversed.text()), None);
         let mut twice = inventory();
         twice.files = [twice.files[0].clone(), twice.files[0].clone()].to_vec();
         assert_eq!(Inventory::parse(&twice.text()), None);

@@ -11,7 +11,7 @@ use cluster_client::disk::Directory;
 use flate2::bufread::MultiGzDecoder;
 use tlog::sha256;
 
-use super::inventory::{INVENTORY, Inventory, Item};
+use super::inventory::{INVENTORY, Inventory, ListedFile};
 use super::tar::{self, BLOCK};
 use super::{DiskError, with_path};
 
@@ -22,11 +22,11 @@ const MAX_INVENTORY_BYTES: u64 = 128 << 20;
 #[derive(Debug, Clone, Copy)]
 pub enum FileRetention<'p> {
     /// They are only checked.
-    Nothing,
+    Discard,
     /// They are written into this folder, but not synced: for use while this program runs.
-    Passing(&'p Path),
+    WriteUnsynced(&'p Path),
     /// They are written into this folder and survive a power cut.
-    Durably(&'p Path),
+    WriteSynced(&'p Path),
 }
 
 /// Why a backup cannot be used.
@@ -44,7 +44,7 @@ pub enum ReadError {
 pub enum Damage {
     /// The backup ends within this part.
     #[error("the backup is cut off here")]
-    Cut,
+    Truncated,
     #[error("the bytes before its contents are damaged")]
     Header,
     /// Its contents do not have the hash that is in the inventory.
@@ -56,7 +56,7 @@ pub enum Damage {
     #[error("it is damaged, or this is not a backup of this version")]
     Inventory,
     #[error("there are more bytes after the end of the backup")]
-    Longer,
+    TrailingBytes,
 }
 
 /// Reads all of a backup. If it fails, the files that were written must not be used.
@@ -66,9 +66,9 @@ pub fn read(file: &Path, keep: FileRetention<'_>) -> Result<Inventory, ReadError
     for item in &inventory.files {
         let bytes = reader.item(item)?;
         match keep {
-            FileRetention::Nothing => {}
-            FileRetention::Passing(folder) => drop(write_item(folder, item, &bytes)?),
-            FileRetention::Durably(folder) => {
+            FileRetention::Discard => {}
+            FileRetention::WriteUnsynced(folder) => drop(write_item(folder, item, &bytes)?),
+            FileRetention::WriteSynced(folder) => {
                 let written = write_item(folder, item, &bytes)?;
                 with_path("sync", folder, written.sync_all())?;
             }
@@ -80,9 +80,9 @@ pub fn read(file: &Path, keep: FileRetention<'_>) -> Result<Inventory, ReadError
     }
     let extra = reader.input.take(1).read_to_end(&mut Vec::new());
     if with_path("read", file, extra)? > 0 {
-        return Err(damaged(TRAILER_NAME, Damage::Longer));
+        return Err(damaged(TRAILER_NAME, Damage::TrailingBytes));
     }
-    if let FileRetention::Durably(folder) = keep {
+    if let FileRetention::WriteSynced(folder) = keep {
         sync_folders(folder)?;
     }
     Ok(inventory)
@@ -133,7 +133,7 @@ impl<'p> Reader<'p> {
             .ok_or_else(|| damaged(INVENTORY, Damage::Inventory))
     }
 
-    fn item(&mut self, item: &Item) -> Result<Vec<u8>, ReadError> {
+    fn item(&mut self, item: &ListedFile) -> Result<Vec<u8>, ReadError> {
         if item.bytes > LARGEST_FILE {
             return Err(damaged(&item.path, Damage::Contents));
         }
@@ -168,20 +168,20 @@ impl<'p> Reader<'p> {
         let length_read = (&mut self.input).take(limit).read_to_end(&mut bytes);
         // In a compressed backup, the decoder reports damage and an early end.
         match length_read.as_ref().map_err(io::Error::kind) {
-            Err(io::ErrorKind::UnexpectedEof) => return Err(damaged(name, Damage::Cut)),
+            Err(io::ErrorKind::UnexpectedEof) => return Err(damaged(name, Damage::Truncated)),
             Err(io::ErrorKind::InvalidInput | io::ErrorKind::InvalidData) => {
                 return Err(damaged(name, Damage::Contents));
             }
             Ok(_) | Err(_) => {}
         }
         if with_path("read", self.file, length_read)? < length {
-            return Err(damaged(name, Damage::Cut));
+            return Err(damaged(name, Damage::Truncated));
         }
         Ok(bytes)
     }
 }
 
-fn write_item(folder: &Path, item: &Item, bytes: &[u8]) -> Result<File, ReadError> {
+fn write_item(folder: &Path, item: &ListedFile, bytes: &[u8]) -> Result<File, ReadError> {
     let path = folder.join(&item.path);
     if let Some(parent) = path.parent() {
         with_path("make", parent, std::fs::create_dir_all(parent))?;

@@ -6,24 +6,23 @@ use std::io::{self, BufWriter, Write as _};
 use std::os::unix::fs::OpenOptionsExt as _;
 use std::path::{Path, PathBuf};
 
-use cluster_client::disk::{TEMPORARY, folder_of};
+use cluster_client::disk::{TEMPORARY_SUFFIX, folder_of};
 use receipt::Election;
 use tlog::{UnixSeconds, sha256};
 
-use super::inventory::{INVENTORY, Inventory, Item, is_safe_path};
+use super::inventory::{INVENTORY, Inventory, ListedFile, is_safe_path};
 use super::read::{FileRetention, ReadError, read};
 use super::{DiskError, tar, with_path};
 use crate::auditor::log::verify::CosignedHead;
 
 /// The facts about the folder's checkpoint.
 #[derive(Debug)]
-pub struct Facts<'f> {
+pub struct BackupFacts<'f> {
     pub election: &'f Election,
     pub checkpoint: &'f tlog::Checkpoint,
     /// The level and the signers of its cosignatures.
-    pub endorsed: &'f CosignedHead,
-    /// The time of the backup.
-    pub taken: UnixSeconds,
+    pub cosignatures: &'f CosignedHead,
+    pub taken_at: UnixSeconds,
 }
 
 /// Why no backup was made.
@@ -36,25 +35,25 @@ pub enum WriteError {
     Disk(#[from] DiskError),
     /// A file in the folder has a name or a size that no file of a log has.
     #[error("`{0}` is not a file of a log")]
-    Foreign(String),
+    NotLogFile(String),
     /// The file that was written is damaged when it is read back.
     #[error("what was written cannot be read back")]
     ReadBack(#[source] ReadError),
 }
 
 /// Packs the folder into `file`, which must not exist.
-pub fn write(folder: &Path, file: &Path, facts: &Facts<'_>) -> Result<Inventory, WriteError> {
+pub fn write(folder: &Path, file: &Path, facts: &BackupFacts<'_>) -> Result<Inventory, WriteError> {
     if file.exists() {
         return Err(WriteError::Exists(file.to_owned()));
     }
     let inventory = build_inventory(folder, facts)?;
     let mut temp_file = file.to_owned().into_os_string();
-    temp_file.push(TEMPORARY);
+    temp_file.push(TEMPORARY_SUFFIX);
     let temp_file = PathBuf::from(temp_file);
     let has_embargo = facts.election.latest().rules().has_embargo();
     let mode = if has_embargo { 0o640 } else { 0o666 };
     let result = pack(folder, &temp_file, mode, &inventory).and_then(|()| {
-        read(&temp_file, FileRetention::Nothing).map_err(WriteError::ReadBack)?;
+        read(&temp_file, FileRetention::Discard).map_err(WriteError::ReadBack)?;
         // The file is complete, synced and read back, so it can get its name.
         with_path("rename", &temp_file, std::fs::rename(&temp_file, file))?;
         let parent = folder_of(file);
@@ -67,7 +66,7 @@ pub fn write(folder: &Path, file: &Path, facts: &Facts<'_>) -> Result<Inventory,
     result.map(|()| inventory)
 }
 
-fn build_inventory(folder: &Path, facts: &Facts<'_>) -> Result<Inventory, WriteError> {
+fn build_inventory(folder: &Path, facts: &BackupFacts<'_>) -> Result<Inventory, WriteError> {
     let mut paths = Vec::new();
     list_files(folder, "", &mut paths)?;
     paths.sort();
@@ -75,7 +74,7 @@ fn build_inventory(folder: &Path, facts: &Facts<'_>) -> Result<Inventory, WriteE
     for path in paths {
         let source = folder.join(&path);
         let bytes = with_path("read", &source, std::fs::read(&source))?;
-        files.push(Item {
+        files.push(ListedFile {
             bytes: u64::try_from(bytes.len()).unwrap_or(u64::MAX),
             hash: sha256(&bytes),
             path,
@@ -83,17 +82,17 @@ fn build_inventory(folder: &Path, facts: &Facts<'_>) -> Result<Inventory, WriteE
     }
     let election = facts.election;
     let checkpoint = facts.checkpoint;
-    let endorsed = facts.endorsed;
+    let cosignatures = facts.cosignatures;
     Ok(Inventory {
         election: election.id().clone(),
         kind: election.kind(),
         genesis: *election.genesis(),
         origin: checkpoint.origin.clone(),
-        manifest: endorsed.manifest,
-        taken: facts.taken,
+        manifest: cosignatures.manifest,
+        taken_at: facts.taken_at,
         size: checkpoint.size,
         root: checkpoint.root,
-        level: endorsed.level,
+        level: cosignatures.level,
         files,
     })
 }
@@ -108,7 +107,7 @@ fn list_files(root: &Path, prefix: &str, paths: &mut Vec<String>) -> Result<(), 
             prefix => format!("{prefix}/{name}"),
         };
         if !is_safe_path(&path) {
-            return Err(WriteError::Foreign(path));
+            return Err(WriteError::NotLogFile(path));
         }
         if with_path("look at", &folder, entry.file_type())?.is_dir() {
             list_files(root, &path, paths)?;
@@ -128,7 +127,7 @@ fn pack(folder: &Path, target: &Path, mode: u32, inventory: &Inventory) -> Resul
         .open(target);
     let mut writer = BufWriter::new(with_path("make", target, opened)?);
     let mut append = |path: &str, bytes: &[u8]| -> Result<(), WriteError> {
-        let frame = tar::frame(path, bytes).ok_or_else(|| WriteError::Foreign(path.into()))?;
+        let frame = tar::frame(path, bytes).ok_or_else(|| WriteError::NotLogFile(path.into()))?;
         Ok(with_path("write", target, writer.write_all(&frame))?)
     };
     append(INVENTORY, inventory.text().as_bytes())?;

@@ -19,7 +19,7 @@ use tlog::{
 };
 
 use super::folder::{BUNDLE, CHECKPOINT, FileError, Folder, RESULTS};
-use super::hashes::Hashes;
+use super::hashes::HashTree;
 use super::source::LogLocation;
 use super::verify::{VerifyError, verify_checkpoint};
 
@@ -29,7 +29,7 @@ pub struct Archive {
     folder: Folder,
     /// How many leaves were searched for amendments. A monitor writes the bundle whenever the log grows.
     searched_leaves: AtomicU64,
-    tree: Hashes,
+    tree: HashTree,
     checkpoint: Option<SignedCheckpoint>,
 }
 
@@ -47,7 +47,7 @@ pub enum ArchiveUpdate {
         size: TreeSize,
     },
     /// The source has published no checkpoint yet.
-    Nothing,
+    NoCheckpoint,
 }
 
 /// Why a log was not archived.
@@ -96,7 +96,7 @@ impl Archive {
     /// Opens a folder, which may be empty or missing. Reads the tree from its tiles and checks it against
     /// its checkpoint; does not read the leaves.
     pub fn open(folder: Folder) -> Result<Self, FileError> {
-        let mut tree = Hashes::new();
+        let mut tree = HashTree::new();
         let checkpoint = folder.checkpoint()?;
         if let Some(signed) = &checkpoint {
             let head = signed.checkpoint();
@@ -120,7 +120,7 @@ impl Archive {
     }
 
     /// The tree over the leaves that the checkpoint covers.
-    pub const fn tree(&self) -> &Hashes {
+    pub const fn tree(&self) -> &HashTree {
         &self.tree
     }
 
@@ -136,7 +136,7 @@ impl Archive {
         election: &Election,
     ) -> Result<ArchiveUpdate, ArchiveError> {
         let Some((bytes, signed)) = valid_checkpoint(source, election).await? else {
-            return Ok(ArchiveUpdate::Nothing);
+            return Ok(ArchiveUpdate::NoCheckpoint);
         };
         let checkpoint = signed.checkpoint().clone();
         self.check_origin(&checkpoint.origin)?;
@@ -201,7 +201,7 @@ impl Archive {
         source: &LogLocation,
         size: TreeSize,
         leftovers: UnsignedLeaves,
-    ) -> Result<Hashes, ArchiveError> {
+    ) -> Result<HashTree, ArchiveError> {
         let mut tree = self.tree.clone();
         let known_leaves = tree.size().get();
         let full_entry_bundles = known_leaves / u64::from(TILE_WIDTH);
@@ -217,7 +217,7 @@ impl Archive {
                 if index >= known_leaves {
                     tree.push(hash);
                 } else if tree.leaf(index) != Some(*hash.as_hash()) {
-                    return Ok(Hashes::new());
+                    return Ok(HashTree::new());
                 }
             }
         }
@@ -251,7 +251,7 @@ impl Archive {
         Ok(entries)
     }
 
-    fn write_tiles(&self, tree: &Hashes, old_size: TreeSize) -> io::Result<()> {
+    fn write_tiles(&self, tree: &HashTree, old_size: TreeSize) -> io::Result<()> {
         for tile in Tile::all_of(tree.size()) {
             if tile.fits(old_size) && self.folder.has(&tile.path()) {
                 continue;
@@ -330,7 +330,7 @@ impl Archive {
             // `verify` names a damaged file. It must not keep the archive from growing.
             let entries = self.folder.entries(&file).unwrap_or_default();
             let entries = file.leaves().zip(entries);
-            for (index, entry) in entries.filter(|(_, entry)| Amend::begins(entry)) {
+            for (index, entry) in entries.filter(|(_, entry)| Amend::has_heading(entry)) {
                 let leaf = LeafIndex::new(index);
                 let name = format!("{BUNDLE}/{}", bundle::amendment_name(leaf));
                 self.folder
@@ -377,7 +377,7 @@ enum UnsignedLeaves {
 
 /// Writes both checkpoints of a fork into a file and returns its path. Anyone who has the bundle
 /// can then verify that they contradict each other.
-pub fn write_evidence_of(folder: &Folder, fork: &Fork) -> io::Result<PathBuf> {
+pub fn write_fork_evidence(folder: &Folder, fork: &Fork) -> io::Result<PathBuf> {
     let ours = fork.ours.checkpoint();
     let theirs = fork.theirs.checkpoint();
     let our_size = ours.size;

@@ -32,7 +32,7 @@ pub(super) async fn follow(
     election: &Election,
 ) -> Result<ArchiveUpdate, ArchiveError> {
     let Some((bytes, theirs)) = valid_checkpoint(source, election).await? else {
-        return Ok(ArchiveUpdate::Nothing);
+        return Ok(ArchiveUpdate::NoCheckpoint);
     };
     let ours = newest(archive)?;
     let size = theirs.checkpoint().size;

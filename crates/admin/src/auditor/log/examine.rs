@@ -13,7 +13,7 @@ use receipt::Election;
 use tlog::EntryBundle;
 
 use super::folder::{FileError, Folder};
-use super::hashes::Hashes;
+use super::hashes::HashTree;
 
 /// Files for each thread that are examined together. Twice as many are in memory.
 const FILES_PER_THREAD: usize = 4;
@@ -24,7 +24,7 @@ const KEYS_PER_BATCH: usize = 64;
 /// Examines all files of the tree, and passes the leaves of each file to `apply`, in order.
 pub(super) fn examine_in_order<E: From<FileError> + Send>(
     folder: &Folder,
-    tree: &Hashes,
+    tree: &HashTree,
     keys: &KnownKeys,
     mut apply: impl FnMut(Vec<ExaminedNote>) -> Result<(), E> + Send,
 ) -> Result<(), E> {
@@ -52,7 +52,7 @@ pub(super) fn examine_in_order<E: From<FileError> + Send>(
 fn examine_file(
     file: &EntryBundle,
     folder: &Folder,
-    tree: &Hashes,
+    tree: &HashTree,
     keys: &KnownKeys,
 ) -> Result<Vec<ExaminedNote>, FileError> {
     let bytes = folder.read(&file.path())?;
@@ -84,7 +84,7 @@ pub(super) fn known_keys(election: &Election) -> Arc<KnownKeys> {
     key_texts.extend(people_keys.iter().map(String::as_str));
     let key_texts: Vec<_> = key_texts.into_iter().collect();
     let batches = key_texts.par_chunks(KEYS_PER_BATCH);
-    let examined = batches.map(KnownKeys::examined);
+    let examined = batches.map(KnownKeys::from_vkeys);
     Arc::new(examined.reduce(KnownKeys::none, |mut known, batch_keys| {
         known.join(&batch_keys);
         known

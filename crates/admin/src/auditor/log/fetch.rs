@@ -19,7 +19,7 @@ pub async fn fetch_log(
     connections: &Connections,
     node: usize,
 ) -> Result<Vec<Vec<u8>>, NodeFailure> {
-    let connections = &connections.local();
+    let connections = &connections.allowing_stale_reads();
     let mut entries: Vec<Vec<u8>> = Vec::new();
     loop {
         let from = u64::try_from(entries.len()).unwrap_or(u64::MAX);

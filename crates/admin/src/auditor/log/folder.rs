@@ -5,7 +5,7 @@ use std::path::{Path, PathBuf};
 
 use tlog::{EntryBundle, Hash, LeafHash, SignedCheckpoint, Tile, TreeSize};
 
-use super::hashes::Hashes;
+use super::hashes::HashTree;
 
 pub const CHECKPOINT: &str = "checkpoint";
 
@@ -142,8 +142,8 @@ impl Folder {
     }
 
     /// The tree of this size, from the tiles of leaf hashes. It is not verified.
-    pub(super) fn tree(&self, size: TreeSize) -> Result<Hashes, FileError> {
-        let mut tree = Hashes::new();
+    pub(super) fn tree(&self, size: TreeSize) -> Result<HashTree, FileError> {
+        let mut tree = HashTree::new();
         for tile in Tile::all_of(size).into_iter().filter(|it| it.level == 0) {
             for hash in self.tile(&tile)? {
                 tree.push(LeafHash::from_hash(hash));

@@ -8,7 +8,7 @@ const TILE_HEIGHT: u8 = 8;
 
 /// The hashes of the levels on which tiles begin.
 #[derive(Debug, Clone, Default)]
-pub struct Hashes {
+pub struct HashTree {
     // INVARIANT: rows[l] has every complete node of tree level 8 * l, from left to right.
     rows: Vec<Vec<Hash>>,
     frontier: Frontier,
@@ -23,7 +23,7 @@ pub struct NoNode {
     pub index: u64,
 }
 
-impl Hashes {
+impl HashTree {
     pub fn new() -> Self {
         Self::default()
     }
@@ -68,7 +68,7 @@ impl Hashes {
     }
 }
 
-impl Nodes for Hashes {
+impl Nodes for HashTree {
     type Error = NoNode;
 
     fn node(&self, level: u8, index: u64) -> Result<Hash, NoNode> {
@@ -94,8 +94,8 @@ mod tests {
 
     use super::*;
 
-    fn of(leaves: u64) -> Hashes {
-        let mut hashes = Hashes::new();
+    fn tree_of(leaves: u64) -> HashTree {
+        let mut hashes = HashTree::new();
         for index in 0..leaves {
             hashes.push(leaf_hash(&index.to_be_bytes()));
         }
@@ -105,13 +105,13 @@ mod tests {
     /// 70,000 leaves are three rows: 70,000, 273 (70,000 / 256) and 1 (70,000 / 65,536).
     #[test]
     fn roots_at_every_kind_of_size_are_those_of_a_tree_that_ended_there() {
-        let whole = of(70_000);
+        let whole = tree_of(70_000);
         assert_eq!(
             whole.rows.iter().map(Vec::len).collect::<Vec<_>>(),
             [70_000, 273, 1]
         );
         for size in [1, 2, 255, 256, 257, 511, 65_535, 65_536, 65_537, 69_999] {
-            let ended = of(size);
+            let ended = tree_of(size);
             let size = TreeSize::new(size);
             assert_eq!(whole.root_at(size), Some(ended.frontier.root()), "{size}");
         }
@@ -120,7 +120,7 @@ mod tests {
 
     #[test]
     fn a_tile_is_given_only_when_the_tree_has_all_of_it() {
-        let whole = of(600);
+        let whole = tree_of(600);
         let tile = |level, index, width| Tile {
             level,
             index,
@@ -137,7 +137,7 @@ mod tests {
 
     #[test]
     fn proofs_made_of_it_verify() {
-        let whole = of(1_000);
+        let whole = tree_of(1_000);
         let from = TreeSize::new(257);
         let to = TreeSize::new(1_000);
         let proof = prove_consistency(&whole, from, to).unwrap();

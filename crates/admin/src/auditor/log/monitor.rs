@@ -16,10 +16,10 @@ use cluster_client::cause::causes;
 use receipt::{Bundle, Election, Leaf, LeafKind};
 use tlog::{EntryBundle, SignedCheckpoint, TreeSize, UnixSeconds, sha256};
 
-use super::archive::{Archive, ArchiveError, ArchiveUpdate, write_evidence_of};
+use super::archive::{Archive, ArchiveError, ArchiveUpdate, write_fork_evidence};
 use super::embargo;
 use super::folder::{CHECKPOINT, FileError};
-use super::source::{LogLocation, Web};
+use super::source::{LogLocation, WebSource};
 use super::verify::verify_checkpoint;
 
 /// While the caucuses are open a checkpoint's newest cosignature is at most this old.
@@ -30,7 +30,7 @@ pub struct MonitorTarget {
     /// Nodes, or web servers with a log's files.
     pub sources: Vec<LogLocation>,
     /// Witnesses, by the address before `/<hex of the origin's hash>/checkpoint`.
-    pub witnesses: Vec<Web>,
+    pub witnesses: Vec<WebSource>,
     /// The units whose new leaves are shown.
     pub interest: UnitFilter,
 }
@@ -66,7 +66,7 @@ pub enum Event {
         age_seconds: u64,
     },
     /// A witness has a checkpoint with more leaves than any node shows.
-    Withheld {
+    LeavesMissing {
         source: String,
         /// How many leaves it has seen.
         size: TreeSize,
@@ -171,7 +171,7 @@ impl Monitor {
         let source = embargo::FILE.to_owned();
         let size = saved.checkpoint().size;
         if size > ours.checkpoint().size {
-            return Ok((!self.is_embargoed).then_some(Event::Withheld { source, size }));
+            return Ok((!self.is_embargoed).then_some(Event::LeavesMissing { source, size }));
         }
         let error = self.archive.compare(&saved).err();
         error.map(|it| self.error_event(source, it)).transpose()
@@ -205,7 +205,7 @@ impl Monitor {
                 self.archive.tree().size()
             }
             Ok(ArchiveUpdate::Same { size }) => size,
-            Ok(ArchiveUpdate::Nothing) => {
+            Ok(ArchiveUpdate::NoCheckpoint) => {
                 let what = "it has published no checkpoint".to_owned();
                 return Ok(Event::Trouble { source: name, what });
             }
@@ -246,7 +246,7 @@ impl Monitor {
         open_hours.contains(&now) && self.night == NightPhase::Running
     }
 
-    async fn poll_witness(&self, witness: &Web) -> Result<Option<Event>, MonitorError> {
+    async fn poll_witness(&self, witness: &WebSource) -> Result<Option<Event>, MonitorError> {
         let Some(ours) = embargo::newest(&self.archive)? else {
             return Ok(None);
         };
@@ -268,7 +268,7 @@ impl Monitor {
         };
         let size = signed.checkpoint().size;
         if size > ours.checkpoint().size {
-            return Ok(Some(Event::Withheld { source, size }));
+            return Ok(Some(Event::LeavesMissing { source, size }));
         }
         let result = if size > self.archive.tree().size() {
             embargo::compare(self.archive.folder(), &ours, &signed, &self.watched.sources).await
@@ -297,7 +297,7 @@ impl Monitor {
             ArchiveError::Forked(fork) => Event::Forked {
                 source,
                 sizes: (fork.ours.checkpoint().size, fork.theirs.checkpoint().size),
-                evidence: write_evidence_of(self.archive.folder(), &fork)?,
+                evidence: write_fork_evidence(self.archive.folder(), &fork)?,
             },
             ArchiveError::File(error) => return Err(error.into()),
             ArchiveError::Disk(error) => return Err(error.into()),

@@ -9,7 +9,7 @@ use receipt::{Bundle, BundledManifest, Election, Fingerprint, Leaf, Manifest, Un
 use tlog::{Hash, LeafIndex, SignedNote, sha256};
 
 use super::folder::{BUNDLE, FileError, Folder};
-use super::hashes::Hashes;
+use super::hashes::HashTree;
 use super::verify::{VerifyError, read_tree, verify_checkpoint};
 
 /// Opens the bundle of an archive. Without a fingerprint, the bundle's own fingerprint is used, which
@@ -24,7 +24,7 @@ pub fn open(
     let receipts = receipts(&files, &manifests, &tree)?;
     let named_hashes: BTreeSet<Hash> = manifests
         .iter()
-        .flat_map(|(_, manifest)| bundle::places(manifest))
+        .flat_map(|(_, manifest)| bundle::files_by_role(manifest))
         .map(|(_, hash)| hash)
         .collect();
     for (name, bytes) in &files {
@@ -58,7 +58,7 @@ pub fn open_with(
     Ok(Election::open(&bundle, fingerprint)?)
 }
 
-fn read_checkpoint_tree(folder: &Folder) -> Result<Hashes, VerifyError> {
+fn read_checkpoint_tree(folder: &Folder) -> Result<HashTree, VerifyError> {
     let signed = folder.checkpoint()?.ok_or(VerifyError::NoCheckpoint)?;
     read_tree(folder, signed.checkpoint().size, &signed.checkpoint().root)
 }
@@ -66,7 +66,7 @@ fn read_checkpoint_tree(folder: &Folder) -> Result<Hashes, VerifyError> {
 /// Gives each manifest of the bundle the leaf index at which this tree has it. Receipts are not needed
 /// here to show that a version is in force: the folder is opened to replay its leaves, and the replay
 /// shows whether the version was activated.
-fn with_leaf_indices(bundle: &Bundle, tree: &Hashes) -> Bundle {
+fn with_leaf_indices(bundle: &Bundle, tree: &HashTree) -> Bundle {
     let mut copy = bundle.clone();
     let mut by_leaf_hash: BTreeMap<Hash, &mut BundledManifest> = copy
         .manifests
@@ -130,7 +130,7 @@ fn first_manifest(manifests: &[(SignedNote, Manifest)]) -> Option<&SignedNote> {
 fn receipts(
     files: &BTreeMap<String, Vec<u8>>,
     manifests: &[(SignedNote, Manifest)],
-    tree: &Hashes,
+    tree: &HashTree,
 ) -> Result<Vec<(String, UnverifiedReceipt)>, FileError> {
     let mut parsed = Vec::new();
     for (name, bytes) in files.iter().filter(|(name, _)| name.ends_with(RECEIPT)) {
@@ -154,7 +154,7 @@ fn receipts(
             let election = &manifest.header.election;
             UnknownKind::of(receipt.entry(), election, &manifest_note.text_hash()).is_some()
         });
-        let is_of_manifest = !is_of_later_kind && !Amend::begins(receipt.entry());
+        let is_of_manifest = !is_of_later_kind && !Amend::has_heading(receipt.entry());
         if is_of_manifest && files.get(&note).map(Vec::as_slice) != Some(receipt.entry()) {
             let what = format!("it is not leaf {index} of the log");
             return Err(bundle_file_error(&note, what));

@@ -34,19 +34,19 @@ pub enum LogLocation {
         /// The node's place in the list.
         node: usize,
     },
-    Web(Web),
+    Web(WebSource),
 }
 
 /// A web server that has the files of a log below one address.
 #[derive(Debug, Clone)]
-pub struct Web {
+pub struct WebSource {
     base: String,
     client: reqwest::Client,
 }
 
 /// Why a source cannot be set up.
 #[derive(Debug, thiserror::Error)]
-pub enum BadWeb {
+pub enum WebSourceError {
     #[error("`{0}` is not an address: write http://host/path or https://host:port")]
     Address(String),
     /// The certificate or the address cannot be used.
@@ -153,9 +153,15 @@ impl LogLocation {
 
     /// Adds the receipts that show that the bundle's versions are in force, as far as this source has
     /// them.
-    pub async fn shown(&self, bundle: Bundle, election: Election) -> (Bundle, Election) {
+    pub async fn add_version_receipts(
+        &self,
+        bundle: Bundle,
+        election: Election,
+    ) -> (Bundle, Election) {
         match self {
-            Self::Node { connections, .. } => bundle::shown(connections, bundle, election).await,
+            Self::Node { connections, .. } => {
+                bundle::with_manifest_receipts(connections, bundle, election).await
+            }
             Self::Web(_) => (bundle, election),
         }
     }
@@ -184,15 +190,15 @@ async fn fetch_pages(
     Ok(entries)
 }
 
-impl Web {
+impl WebSource {
     /// A web server at this address. With `ca_pem`, a PEM certificate, only servers whose certificate
     /// it signed are accepted. Without it, this machine's trusted authorities decide.
-    pub fn open(address: &str, ca_pem: Option<&[u8]>) -> Result<Web, BadWeb> {
+    pub fn open(address: &str, ca_pem: Option<&[u8]>) -> Result<WebSource, WebSourceError> {
         let base = address.trim_end_matches('/').to_owned();
         if !base.starts_with("http://") && !base.starts_with("https://") {
-            return Err(BadWeb::Address(address.to_owned()));
+            return Err(WebSourceError::Address(address.to_owned()));
         }
-        let setup_error = |source| BadWeb::SetUp {
+        let setup_error = |source| WebSourceError::SetUp {
             address: base.clone(),
             source,
         };
@@ -206,7 +212,7 @@ impl Web {
             builder = builder.tls_certs_only([certificate]);
         }
         let client = builder.build().map_err(setup_error)?;
-        Ok(Web { base, client })
+        Ok(WebSource { base, client })
     }
 
     /// The address below which its files are.
@@ -312,7 +318,7 @@ fn manifest_note(bytes: &[u8]) -> Result<SignedNote, NodeFailure> {
 /// The files that a manifest names; none if the note is not a manifest.
 fn named_files(note: &SignedNote) -> Vec<(&'static str, Hash)> {
     match Leaf::parse(note) {
-        Ok(Leaf::Manifest(manifest)) => bundle::places(&manifest).to_vec(),
+        Ok(Leaf::Manifest(manifest)) => bundle::files_by_role(&manifest).to_vec(),
         Ok(_) | Err(_) => Vec::new(),
     }
 }

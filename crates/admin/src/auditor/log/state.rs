@@ -7,11 +7,11 @@ use std::ops::ControlFlow;
 use std::sync::{Arc, OnceLock};
 
 use caucus::Roster;
-use ledger::{Absorb, Changes, Fault, Memory, Row, Shared, Table, Tables, Value, Visit};
+use ledger::{Absorb, CachedValue, Changes, Fault, Memory, Row, Table, Tables, Value, Visit};
 use tlog::{EntryBundle, Hash, Nodes as _, TILE_WIDTH, TreeSize, leaf_hash};
 
 use super::folder::Folder;
-use super::hashes::Hashes;
+use super::hashes::HashTree;
 use super::submission_ids::SubmissionIds;
 
 /// Whether a state has the trails and moves of units. Every leaf adds some, and only the rules of an election with
@@ -28,7 +28,7 @@ pub struct State<'f> {
     memory: Memory,
     history: History,
     folder: &'f Folder,
-    tree: &'f Hashes,
+    tree: &'f HashTree,
     /// The index of a leaf, by the leaf's hash and by the hash of its text.
     by_hash: BTreeMap<[u8; 32], u64>,
     by_text: HashMap<[u8; 32], u64>,
@@ -46,7 +46,7 @@ pub struct State<'f> {
 }
 
 impl<'f> State<'f> {
-    pub(super) fn new(folder: &'f Folder, tree: &'f Hashes, history: History) -> Self {
+    pub(super) fn new(folder: &'f Folder, tree: &'f HashTree, history: History) -> Self {
         Self {
             memory: Memory::new(),
             history,
@@ -194,7 +194,7 @@ impl Tables for State<'_> {
         self.memory.scan(table, prefix, visit)
     }
 
-    fn recall(&self, hash: &Hash) -> Option<Shared> {
+    fn recall(&self, hash: &Hash) -> Option<CachedValue> {
         self.memory.recall(hash)
     }
 

@@ -101,11 +101,11 @@ mod tests {
                 rows.push((key.to_vec(), value.to_vec()));
                 ControlFlow::Continue(())
             });
-            let shown = memory.scan(Table::SignerId, prefix, &mut |key, value| {
+            let scan_result = memory.scan(Table::SignerId, prefix, &mut |key, value| {
                 expected.push((key.to_vec(), value.to_vec()));
                 ControlFlow::Continue(())
             });
-            shown.unwrap();
+            scan_result.unwrap();
             assert_eq!(rows, expected, "{prefix:?}");
             assert_eq!(
                 ids.read(prefix).map(Value::from),

@@ -14,7 +14,7 @@ use tlog::{EntryBundle, Hash, SignedCheckpoint, Tile, TreeSize, UnixSeconds, lea
 
 use super::examine;
 use super::folder::{CHECKPOINT, FileError, Folder};
-use super::hashes::Hashes;
+use super::hashes::HashTree;
 pub use super::state::State;
 use super::state::{History, entry_bundle_of};
 
@@ -202,7 +202,7 @@ pub(super) fn read_tree(
     folder: &Folder,
     size: TreeSize,
     root: &Hash,
-) -> Result<Hashes, VerifyError> {
+) -> Result<HashTree, VerifyError> {
     let tree = folder.tree(size)?;
     if tree.root_at(size) != Some(*root) {
         return Err(find_damaged_file(folder, size, root, &tree)?);
@@ -221,9 +221,9 @@ fn find_damaged_file(
     folder: &Folder,
     size: TreeSize,
     root: &Hash,
-    tiles: &Hashes,
+    tiles: &HashTree,
 ) -> Result<VerifyError, VerifyError> {
-    let mut entries = Hashes::new();
+    let mut entries = HashTree::new();
     let mut bad_entry_bundle = None;
     for entry_bundle in EntryBundle::all_of(size) {
         for (index, entry) in entry_bundle.leaves().zip(folder.entries(&entry_bundle)?) {
@@ -260,7 +260,7 @@ fn find_damaged_file(
 fn check_manifest_positions(
     bundle: &Bundle,
     election: &Election,
-    tree: &Hashes,
+    tree: &HashTree,
 ) -> Result<(), VerifyError> {
     for version in election.versions() {
         let Some(leaf) = version.leaf().filter(|leaf| leaf.get() < tree.size().get()) else {
@@ -284,7 +284,7 @@ fn replay<'f>(
     folder: &'f Folder,
     bundle: &Bundle,
     election: &Election,
-    tree: &'f Hashes,
+    tree: &'f HashTree,
     history: History,
 ) -> Result<State<'f>, VerifyError> {
     let rule_error = |source: ReplayError| match source {
@@ -314,7 +314,7 @@ fn replay<'f>(
 fn outdated_error(
     folder: &Folder,
     election: &Election,
-    tree: &Hashes,
+    tree: &HashTree,
     index: u64,
 ) -> Option<VerifyError> {
     let file = entry_bundle_of(index, tree.size());
@@ -338,5 +338,5 @@ fn is_unknown_version(election: &Election, entry: &[u8]) -> bool {
     };
     let previous = manifest.previous.and_then(|it| election.version_of(&it));
     election.version_of(&note.text_hash()).is_none()
-        && previous.is_some_and(|previous| previous.manifest().endorses(&note).is_ok())
+        && previous.is_some_and(|previous| previous.manifest().check_endorsement(&note).is_ok())
 }

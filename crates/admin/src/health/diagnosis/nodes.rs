@@ -18,7 +18,7 @@ use crate::health::history::History;
 use crate::health::observation::{NodeObservation, Observation};
 use crate::health::report::{Badge, NodePanel, Row};
 use crate::health::verdict::State;
-use crate::health::wording::{duration_text, plain_cause, time};
+use crate::health::wording::{duration_text, format_time, plain_cause};
 
 /// Faults of a node that has lost the leader. Their sentences claim too much while other nodes record.
 const LEADER_LOST: [Cause; 3] = [Cause::NoMajority, Cause::NoLeader, Cause::Unconfirmed];
@@ -90,7 +90,7 @@ pub(super) fn diagnose(
             Err(failure) => unreachable_panel(node, failure, observation, history, diagnosis),
         });
     }
-    if let Some(message) = health::leads_silently(view) {
+    if let Some(message) = health::silent_leader_message(view) {
         diagnosis.add("TallyAddressUnreachable", &message);
     }
     if !health::awaits_init(view) {
@@ -124,7 +124,9 @@ pub(super) fn leader_text(view: &View) -> String {
         || slow_leader::detect(view).is_some();
     match health::named_leader(view) {
         _ if view.responding().next().is_none() => "It is not known which node leads.".to_owned(),
-        Some(node) if is_blamed || health::leaderless(view).is_none() => format!("{node} leads."),
+        Some(node) if is_blamed || health::why_leaderless(view).is_none() => {
+            format!("{node} leads.")
+        }
         Some(_) | None => "No node leads.".to_owned(),
     }
 }
@@ -161,7 +163,7 @@ fn responding_panel(
     observation: &Observation,
     history: &History,
 ) -> NodePanel {
-    let is_leaderless = health::leaderless(&observation.view).is_some();
+    let is_leaderless = health::why_leaderless(&observation.view).is_some();
     let faults = health::root_faults(status, is_leaderless);
     let has_fault = faults.iter().any(|it| it.cause != Cause::Drained);
     let badge = match (status.ready, status.role.as_str()) {
@@ -205,7 +207,7 @@ fn works_for_peers(node: &NodeObservation, observation: &Observation, history: &
     let mut ready = observation.view.statuses().filter(|it| it.ready);
     ready.any(|status| {
         let member = view::member_named(status, &node.name);
-        let answers_leader = |it| status.role == "leader" && view::answers(status, it);
+        let answers_leader = |it| status.role == "leader" && view::is_responding(status, it);
         member
             .is_some_and(|it| !it.unreached && (it.ordinal == status.leader || answers_leader(it)))
     })
@@ -247,7 +249,7 @@ fn unreachable_panel(
     diagnosis.add_for_node(Some(name), "TallyNodeDown", &message);
     let last_heard = last_answer.map(|it| {
         let role = if it.was_leader { ", when it led" } else { "" };
-        let time = time(it.unix_seconds, &history.zone(), "%-I:%M %p");
+        let time = format_time(it.unix_seconds, &history.zone(), "%-I:%M %p");
         format!("Last heard at {time}{role}")
     });
     let leader = observation.view.leader().ok().filter(|it| it.status.ready);
@@ -260,7 +262,7 @@ fn unreachable_panel(
 
 fn add_node_faults(view: &View, diagnosis: &mut Diagnosis) {
     let is_shared = |cause| SHARED_CAUSES.contains(&cause) && count_faulty(view, cause) > 1;
-    let is_leaderless = health::leaderless(view).is_some();
+    let is_leaderless = health::why_leaderless(view).is_some();
     let mut listed_causes = BTreeSet::new();
     let voters = health::voters(view);
     for status in voting_statuses(view) {
@@ -315,7 +317,7 @@ fn add_early_warnings(observation: &Observation, diagnosis: &mut Diagnosis) {
     }
     let is_listed = |cause| count_faulty(view, cause) > 0;
     for check in checkup::run(view, UnixSeconds::new(observation.now), None) {
-        let runbook = match (check.check, check.verdict) {
+        let runbook = match (check.name, check.verdict) {
             (_, Verdict::Passed) => continue,
             ("clocks", _) if !is_listed(Cause::ClockDiffers) => "TallyNodeUnwell",
             ("room", _) => "TallyDiskFilling",
@@ -347,12 +349,12 @@ fn check_majority(view: &View, peer_only_count: usize, diagnosis: &mut Diagnosis
         diagnosis.add("TallyNoLeader", message);
     } else if ready == 0 && unasked >= needed {
         diagnosis.raise_impact(Impact::Unknown);
-        if let Some(why) = health::leaderless(view) {
+        if let Some(why) = health::why_leaderless(view) {
             diagnosis.add("TallyNoLeader", &why);
         }
     } else if ready == 0 {
         diagnosis.raise_impact(Impact::NoReceipts);
-        let why = health::leaderless(view);
+        let why = health::why_leaderless(view);
         let message = why.as_deref().unwrap_or("no node can record reports");
         diagnosis.add("TallyNoLeader", message);
     } else if signing < needed || statuses().any(is_waiting) {

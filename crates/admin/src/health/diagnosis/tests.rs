@@ -38,7 +38,7 @@ fn status(own: u64) -> NodeStatus {
     }
 }
 
-fn address(name: &str, machines: &[u8]) -> SiteProbe {
+fn site_probe(name: &str, machines: &[u8]) -> SiteProbe {
     let machine = |number: &u8| MachineProbe {
         address: ([192, 0, 2, *number], 443).into(),
         node: Some(format!("n{number}")),
@@ -71,8 +71,8 @@ fn healthy() -> Observation {
         nodes: (1..=3).map(node).collect(),
         external: ExternalChecks {
             card_sites: [
-                Some(address("a.example", &[1, 2])),
-                Some(address("b.example", &[3])),
+                Some(site_probe("a.example", &[1, 2])),
+                Some(site_probe("b.example", &[3])),
             ],
             results_url: "https://results.example".to_owned(),
             results_probe: None,
@@ -96,17 +96,17 @@ impl Observation {
         self.nodes[2].activity.as_mut().unwrap()
     }
 
-    fn kill(&mut self, place: usize) {
-        self.view.nodes[place].1 = Err(NodeFailure::Unreachable("Connection refused".to_owned()));
+    fn kill(&mut self, index: usize) {
+        self.view.nodes[index].1 = Err(NodeFailure::Unreachable("Connection refused".to_owned()));
         for status in self.statuses() {
-            status.members[place].unreached = true;
-            status.members[place].answered_ms_ago = Some(9_000);
+            status.members[index].unreached = true;
+            status.members[index].answered_ms_ago = Some(9_000);
         }
     }
 
-    fn fail(&mut self, places: &[usize], cause: Cause, problem: &str) {
-        for place in places {
-            let status = self.view.nodes[*place].1.as_mut().unwrap();
+    fn fail(&mut self, indexes: &[usize], cause: Cause, problem: &str) {
+        for index in indexes {
+            let status = self.view.nodes[*index].1.as_mut().unwrap();
             status.ready = false;
             status.checks = vec![proto::v1::node_status::Check {
                 name: problem.split(':').next().unwrap().to_owned(),
@@ -119,7 +119,7 @@ impl Observation {
         }
     }
 
-    fn refuse(&mut self, count: u64, receipts: u64) {
+    fn set_refusals(&mut self, count: u64, receipts: u64) {
         let code = "wrong_election".to_owned();
         self.activity().last_minute = Some(LastMinute {
             receipts,
@@ -128,7 +128,7 @@ impl Observation {
         });
     }
 
-    fn hang(&mut self, address: usize) {
+    fn hang_site(&mut self, address: usize) {
         let address = self.external.card_sites[address].as_mut().unwrap();
         for machine in address.machines.iter_mut().flatten() {
             machine.fault = Some("it does not answer in time".to_owned());
@@ -154,10 +154,13 @@ fn check(fault: impl FnOnce(&mut Observation), expected: [&str; 3]) -> Health {
     history.add(&observation);
     let health = evaluate(&observation, &history);
     let first = health.verdict.problems.first();
-    let (runbook, says) = first.map_or(("", ""), |it| (it.runbook, &it.message));
-    let [headline, own_runbook, part] = expected;
+    let (runbook, message) = first.map_or(("", ""), |it| (it.runbook, &it.message));
+    let [headline, expected_runbook, excerpt] = expected;
     assert!(health.verdict.headline.ends_with(headline), "{health}");
-    assert!(runbook == own_runbook && says.contains(part), "{health}");
+    assert!(
+        runbook == expected_runbook && message.contains(excerpt),
+        "{health}"
+    );
     assert_eq!(
         health.verdict.state == State::Good,
         first.is_none(),
@@ -234,14 +237,14 @@ fn health_says_which_leader_to_stop_and_counts_the_open_wait() {
     );
     let minute = health.charts.minutes.last().unwrap();
     assert_eq!(minute.longest_wait_ms, Some(41_000));
-    let page = crate::health::page::health(Some((&health, std::time::Duration::ZERO)));
+    let page = crate::health::page::render(Some((&health, std::time::Duration::ZERO)));
     assert!(
         page.into_string()
             .contains("/TallyReceiptsPending.md?node=n1")
     );
 }
 
-const LATE: &str = "linearizable_read: no leader confirmed the state within a second";
+const SLOW_READ: &str = "linearizable_read: no leader confirmed the state within a second";
 
 #[test]
 fn health_blames_a_slow_leader_only_if_its_followers_are_sound_and_linked() {
@@ -250,14 +253,14 @@ fn health_blames_a_slow_leader_only_if_its_followers_are_sound_and_linked() {
         "TallyLeaderSlow",
         "n1 leads and is slow. Move the lead",
     ];
-    let health = check(|it| it.fail(&[1, 2], Cause::Unconfirmed, LATE), slow);
+    let health = check(|it| it.fail(&[1, 2], Cause::Unconfirmed, SLOW_READ), slow);
     assert_eq!(health.verdict.faults().len(), 1, "{health}");
     check(
-        |it| it.fail(&[2], Cause::Unconfirmed, LATE),
+        |it| it.fail(&[2], Cause::Unconfirmed, SLOW_READ),
         [NO_MARGIN, "TallyLinkBroken", "n3"],
     );
     let unlinked = |it: &mut Observation| {
-        it.fail(&[1, 2], Cause::Unconfirmed, LATE);
+        it.fail(&[1, 2], Cause::Unconfirmed, SLOW_READ);
         it.view.nodes[1].1.as_mut().unwrap().members[2].unreached = true;
     };
     check(unlinked, [NO_MARGIN, "TallyLinkBroken", "n2"]);
@@ -332,11 +335,11 @@ fn health_does_not_repeat_a_cut_off_node_that_nothing_is_recorded() {
 
 #[test]
 fn health_has_nothing_green_from_nodes_that_do_not_answer() {
-    let dark = |it: &mut Observation| {
-        (0..3).for_each(|place| it.kill(place));
+    let kill_all = |it: &mut Observation| {
+        (0..3).for_each(|index| it.kill(index));
         it.external = ExternalChecks::default();
     };
-    let health = check(dark, ["no node answers", "TallyNodeDown", "n1"]);
+    let health = check(kill_all, ["no node answers", "TallyNodeDown", "n1"]);
     assert!(!health.to_string().contains('✓'), "{health}");
     assert!(health.progress.is_none());
 }
@@ -346,16 +349,17 @@ fn health_names_the_machine_that_phones_cannot_reach() {
     let unreachable = "TallyAddressUnreachable";
     let second = "second address, https://b.example, does not open on n3 (192.0.2.3)";
     check(
-        |it| it.hang(1),
+        |it| it.hang_site(1),
         ["their card's other address", unreachable, second],
     );
     check(
-        |it| (0..2).for_each(|address| it.hang(address)),
+        |it| (0..2).for_each(|address| it.hang_site(address)),
         ["opened the page before", unreachable, "first"],
     );
-    let share = |it: &mut Observation| it.external.card_sites[1] = Some(address("b.example", &[2]));
+    let share_machine =
+        |it: &mut Observation| it.external.card_sites[1] = Some(site_probe("b.example", &[2]));
     check(
-        share,
+        share_machine,
         [
             ATTENTION,
             unreachable,
@@ -367,8 +371,8 @@ fn health_names_the_machine_that_phones_cannot_reach() {
 #[test]
 fn health_is_quiet_below_the_limits_of_the_alerts() {
     check(|_| {}, NO_PROBLEM);
-    check(|it| it.refuse(9, 0), NO_PROBLEM);
-    check(|it| it.refuse(40, 40), NO_PROBLEM);
+    check(|it| it.set_refusals(9, 0), NO_PROBLEM);
+    check(|it| it.set_refusals(40, 40), NO_PROBLEM);
     check(|it| it.activity().stalled_seconds = 900, NO_PROBLEM);
     check(|it| it.external.results_age = Some(Ok(30)), NO_PROBLEM);
 }
@@ -376,7 +380,7 @@ fn health_is_quiet_below_the_limits_of_the_alerts() {
 #[test]
 fn health_warns_beyond_the_limits_of_the_alerts() {
     check(
-        |it| it.refuse(10, 1),
+        |it| it.set_refusals(10, 1),
         ["get no receipt", "TallyReportsRefused", "wrong_election"],
     );
     check(

@@ -113,7 +113,7 @@ fn read_groups(
     for ((line, group), index) in (first_line..).zip(&groups).zip(earlier.count()..) {
         let what = if index == MAX_ALL_GROUPS {
             format!("all contests together have at most {MAX_ALL_GROUPS}")
-        } else if contest.group(&group.id).is_none() {
+        } else if contest.group_row(&group.id).is_none() {
             format!("`{contest}.{}` is longer than {TOKEN_MAX} bytes", group.id)
         } else {
             continue;
@@ -154,7 +154,7 @@ fn parse_sheet(
             format!("`{word}` is not a contest, or not in the order of the `contest` lines")
         })?;
         if let Some(first_in_bracket) = bracket.or_else(|| after_open.map(|_| contest)) {
-            let threshold = outline.settings.method.needs();
+            let threshold = outline.settings.method.threshold();
             if threshold.is_some_and(|it| it.base != Base::Votes) {
                 return Err(format!(
                     "only some voters have `{word}`, so its threshold must be a share of votes"

@@ -13,18 +13,18 @@ pub(super) fn read(lines: &mut Lines<'_>) -> Result<Option<DelegateRule>, LineEr
     if lines.peek_after("delegates").is_none() {
         return Ok(None);
     }
-    let count = "a number of delegates";
-    let share = "`more-than` or `at-least`, and a share";
+    let count_hint = "a number of delegates";
+    let share_hint = "`more-than` or `at-least`, and a share";
     let parse_seats = |text: &str| parse_delegate_count(Some(text)).ok();
     let parse_share = |text: &str| method::parse_bound(text, Base::Votes);
     let what = "`largest-fraction`, `up-from-top`, `most-votes` or `most-votes-by-part`";
     Ok(Some(DelegateRule {
         districts: read_districts(lines, "delegates district")?,
-        at_large: required(lines, "delegates at-large", count, Delegates::parse)?,
-        party_leaders: optional(lines, "delegates leaders", count, parse_seats)?
+        at_large: required(lines, "delegates at-large", count_hint, Delegates::parse)?,
+        party_leaders: optional(lines, "delegates leaders", count_hint, parse_seats)?
             .unwrap_or_default(),
-        threshold: optional(lines, "delegates qualify", share, parse_share)?,
-        takes_all: optional(lines, "delegates all", share, parse_share)?,
+        threshold: optional(lines, "delegates qualify", share_hint, parse_share)?,
+        takes_all: optional(lines, "delegates all", share_hint, parse_share)?,
         rounding: required(lines, "delegates rounding", what, DelegateRounding::parse)?,
         never_winning: Vec::new(),
     }))

@@ -7,9 +7,9 @@ use alloc::vec::Vec;
 
 use super::{Group, field, read_thresholds, required};
 use crate::column::{Column, ColumnId};
-use crate::form::{Check, Form, MAX_CELLS, MAX_COLUMNS, MAX_ROOM, Relation, Sum, Weight};
+use crate::form::{Check, CheckSeverity, Form, MAX_CELLS, MAX_COLUMNS, MAX_ROOM, Relation, Sum};
 use crate::line_reader::{LineError, Lines, parse_name};
-use crate::rules::{AwardRules, Reads, Variant};
+use crate::rules::{AwardInputs, AwardRules, AwardVariant};
 
 /// The most checks of a form.
 const MAX_CHECKS: usize = 16;
@@ -64,16 +64,16 @@ pub(super) fn read(lines: &mut Lines<'_>) -> Result<Form, LineError> {
     let group_sum = |text: &str| parse_sum(text, is_group_column);
     let result = required(lines, "result", "a sum of columns", group_sum)?;
     let mut checks = Vec::new();
-    while let Some((weight, rest)) = Weight::ALL
+    while let Some((severity, rest)) = CheckSeverity::ALL
         .into_iter()
-        .find_map(|weight| Some((weight, lines.peek_after(weight.as_str())?)))
+        .find_map(|severity| Some((severity, lines.peek_after(severity.as_str())?)))
     {
         if checks.len() == MAX_CHECKS {
             return Err(lines.error(format!("at most {MAX_CHECKS} checks")));
         }
-        let check = parse_check(weight, rest, |id| ids.contains(&id));
+        let check = parse_check(severity, rest, |id| ids.contains(&id));
         let what = "two sums of the columns above with ` = ` or ` <= ` between them";
-        let expected = || lines.error(format!("`{weight}`: `{rest}` is not {what}"));
+        let expected = || lines.error(format!("`{severity}`: `{rest}` is not {what}"));
         checks.push(check.ok_or_else(expected)?);
         lines.advance();
     }
@@ -116,7 +116,7 @@ fn read_columns(
 }
 
 fn parse_check(
-    weight: Weight,
+    severity: CheckSeverity,
     text: &str,
     exists: impl Fn(ColumnId) -> bool + Copy,
 ) -> Option<Check> {
@@ -130,7 +130,7 @@ fn parse_check(
     };
     let (left, relation, right) = Relation::ALL.into_iter().find_map(sides)?;
     Some(Check {
-        weight,
+        severity,
         left,
         relation,
         right,
@@ -147,7 +147,7 @@ fn parse_sum(text: &str, exists: impl Fn(ColumnId) -> bool) -> Option<Sum> {
 
 pub(super) fn read_award(lines: &mut Lines<'_>, form: &Form) -> Result<AwardRules, LineError> {
     let variant = required(lines, "award", "`nevada-2020`", |text| {
-        Variant::parse(text).filter(|variant| *variant == Variant::Nevada2020)
+        AwardVariant::parse(text).filter(|variant| *variant == AwardVariant::Nevada2020)
     })?;
     if form.result.0.len() != 1 {
         return Err(lines.error("the result of an award is one column, its delegates"));
@@ -156,7 +156,7 @@ pub(super) fn read_award(lines: &mut Lines<'_>, form: &Form) -> Result<AwardRule
     let any_sum = |text: &str| parse_sum(text, |id| form.column(id).is_some());
     let group_sum = |text: &str| parse_sum(text, is_group_column);
     let what = "a sum of the columns above";
-    let inputs = Reads {
+    let inputs = AwardInputs {
         attendees: required(lines, "uses attendees", what, any_sum)?,
         first: required(lines, "uses first", "a sum of `column` lines", group_sum)?,
         last: required(lines, "uses final", "a sum of `column` lines", group_sum)?,

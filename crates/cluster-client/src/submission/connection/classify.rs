@@ -80,18 +80,18 @@ impl From<v1::Refusal> for NodeRefusal {
 }
 
 /// Whether a node is gone, and a majority runs but cannot answer yet. That is so just after the leader has died.
-pub(super) fn may_be_choosing_leader(troubles: &[(NodeAddress, NodeFailure)]) -> bool {
+pub(super) fn may_be_choosing_leader(failures: &[(NodeAddress, NodeFailure)]) -> bool {
     let mut unreachable = 0_usize;
     let mut unavailable = 0_usize;
-    for (_, trouble) in troubles {
-        match trouble {
+    for (_, failure) in failures {
+        match failure {
             NodeFailure::Unreachable(_) | NodeFailure::TimedOut => unreachable += 1,
-            _ if trouble.embargo().is_some() || trouble.is_without_election() => return false,
+            _ if failure.embargo().is_some() || failure.is_without_election() => return false,
             NodeFailure::Unavailable(_) => unavailable += 1,
             NodeFailure::Busy(_) | NodeFailure::Misbehaved(_) => {}
         }
     }
-    unreachable > 0 && unavailable > troubles.len() / 2
+    unreachable > 0 && unavailable > failures.len() / 2
 }
 
 #[cfg(test)]

@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use admin::certificate::{Authority, NodeName};
+use admin::certificate::{CertificateAuthority, NodeName};
 use caucus::ElectionId;
 use proto::v1;
 use proto::v1::submissions_client::SubmissionsClient;
@@ -33,13 +33,13 @@ impl Submissions for StubNode {
 async fn a_node_that_froze_and_was_started_anew_is_reached_again() {
     let now = SystemClock::start().unix();
     let election = ElectionId::parse("e").unwrap();
-    let authority = Authority::new(&election, now).unwrap();
+    let authority = CertificateAuthority::new(&election, now).unwrap();
     let name = NodeName {
         election: &election,
         id: "n1",
         ordinal: 1,
     };
-    let pair = authority.api(&name, &[], now).unwrap();
+    let pair = authority.issue_api(&name, &[], now).unwrap();
 
     let frozen = TcpListener::bind("127.0.0.1:0").await.unwrap();
     let address = frozen.local_addr().unwrap();

@@ -35,7 +35,7 @@ impl CrashingDisk {
 
     /// The disk as found after the power comes back.
     fn after_power_cut(&self, random: &mut SeededRandom) -> CrashingDisk {
-        let mut coin = || {
+        let mut random_byte = || {
             let mut byte = [0];
             random.fill(&mut byte);
             byte[0]
@@ -46,7 +46,7 @@ impl CrashingDisk {
         // Each change of a name since the last sync may have reached the platter on its own.
         let all: BTreeSet<String> = names.keys().chain(durable.keys()).cloned().collect();
         for name in all {
-            if names.get(&name) != durable.get(&name) && coin() % 2 == 0 {
+            if names.get(&name) != durable.get(&name) && random_byte() % 2 == 0 {
                 match names.get(&name) {
                     Some(inode) => found.insert(name, *inode),
                     None => found.remove(&name),
@@ -58,7 +58,7 @@ impl CrashingDisk {
             if *synced {
                 return (bytes.clone(), true);
             }
-            let kept = usize::from(coin()) * (bytes.len() + 1) / 256;
+            let kept = usize::from(random_byte()) * (bytes.len() + 1) / 256;
             (bytes[..kept].to_vec(), true)
         });
         CrashingDisk {
@@ -182,10 +182,10 @@ fn check(steps: &[Step], crash_at: u32, seed: u64) {
     let outbox = Outbox::new(disk);
     let mut kept = BTreeSet::new();
     let mut receipted = BTreeSet::new();
-    let mut requests = BTreeSet::new();
+    let mut attempted = BTreeSet::new();
     for step in steps {
         if let Step::Keep(number) = step {
-            requests.insert(*number);
+            attempted.insert(*number);
         }
         match (run(&outbox, *step), step) {
             (Ok(()), Step::Keep(number)) => {
@@ -205,8 +205,8 @@ fn check(steps: &[Step], crash_at: u32, seed: u64) {
     let numbers: BTreeSet<u8> = entries.iter().map(number_of).collect();
     assert!(kept.is_subset(&numbers), "kept {kept:?}, found {numbers:?}");
     assert!(
-        numbers.is_subset(&requests),
-        "asked {requests:?}, found {numbers:?}"
+        numbers.is_subset(&attempted),
+        "asked {attempted:?}, found {numbers:?}"
     );
     for entry in &entries {
         let number = number_of(entry);
@@ -223,7 +223,7 @@ fn check(steps: &[Step], crash_at: u32, seed: u64) {
         }
     }
     // The next run can continue where this one stopped.
-    for number in requests {
+    for number in attempted {
         found.keep(&name(number), &note(number)).unwrap();
     }
 }
@@ -301,7 +301,7 @@ fn remains_of_an_unfinished_write_are_not_entries_and_do_not_stand_in_the_way() 
         (note(1), &State::Waiting)
     );
     outbox.keep_receipt(&name(1), b"proof").unwrap();
-    assert_eq!(outbox.find("P-1").unwrap()[0].state.word(), "receipted");
+    assert_eq!(outbox.find("P-1").unwrap()[0].state.name(), "receipted");
 }
 
 #[test]
@@ -321,7 +321,7 @@ fn outbox_keeps_answers_and_prefers_a_receipt() {
     let folder = tempfile::tempdir().unwrap();
     let outbox = Outbox::new(Directory::open(folder.path()).unwrap());
     outbox.keep(&name(3), &note(3)).unwrap();
-    let state = || outbox.list().unwrap()[0].state.word();
+    let state = || outbox.list().unwrap()[0].state.name();
     assert_eq!(state(), "waiting");
     outbox.mark_refused(&name(3), &refused()).unwrap();
     assert_eq!(state(), "refused");

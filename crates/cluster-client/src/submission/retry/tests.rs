@@ -11,7 +11,7 @@ const NOTE: &[u8] = b"a note";
 
 /// What a simulated node does with one call.
 #[derive(Debug, Clone, PartialEq)]
-enum Turn {
+enum Behaviour {
     Receipt,
     ForgedReceipt,
     Record,
@@ -28,12 +28,12 @@ enum Turn {
 
 /// Nodes with a script each; the last turn of a script repeats.
 struct Network {
-    scripts: Vec<Vec<Turn>>,
+    scripts: Vec<Vec<Behaviour>>,
     calls: Mutex<Vec<(usize, Vec<u8>)>>,
 }
 
 impl Network {
-    fn new(scripts: Vec<Vec<Turn>>) -> Network {
+    fn new(scripts: Vec<Vec<Behaviour>>) -> Network {
         Network {
             scripts,
             calls: Mutex::new(Vec::new()),
@@ -83,7 +83,7 @@ impl Courier for Network {
         note: &[u8],
         _patience: Duration,
     ) -> Result<NodeAnswer, NodeFailure> {
-        let turn = {
+        let behaviour = {
             let mut calls = self.calls.lock();
             let before = calls.iter().filter(|(other, _)| *other == node).count();
             calls.push((node, note.to_vec()));
@@ -94,24 +94,26 @@ impl Courier for Network {
                 .unwrap()
                 .clone()
         };
-        match turn {
-            Turn::Receipt => Ok(recorded(Effect::Recorded, Some(b"good"))),
-            Turn::ForgedReceipt => Ok(recorded(Effect::Recorded, Some(b"forged"))),
-            Turn::Record => Ok(recorded(Effect::Recorded, None)),
-            Turn::RecordRival => Ok(recorded(Effect::Rival, None)),
-            Turn::ReceiptAgain => Ok(recorded(Effect::AlreadyRecorded, Some(b"good"))),
-            Turn::Refuse => Ok(NodeAnswer {
+        match behaviour {
+            Behaviour::Receipt => Ok(recorded(Effect::Recorded, Some(b"good"))),
+            Behaviour::ForgedReceipt => Ok(recorded(Effect::Recorded, Some(b"forged"))),
+            Behaviour::Record => Ok(recorded(Effect::Recorded, None)),
+            Behaviour::RecordRival => Ok(recorded(Effect::Rival, None)),
+            Behaviour::ReceiptAgain => Ok(recorded(Effect::AlreadyRecorded, Some(b"good"))),
+            Behaviour::Refuse => Ok(NodeAnswer {
                 outcome: Outcome::Refused {
                     refusal: refusal(),
                     head: None,
                 },
                 receipt: None,
             }),
-            Turn::Down => Err(NodeFailure::Unreachable("refused".to_owned())),
-            Turn::Leaderless => Err(NodeFailure::Unavailable("no leader".to_owned())),
-            Turn::Busy(milliseconds) => Err(NodeFailure::Busy(Duration::from_millis(milliseconds))),
-            Turn::Hang => future::pending().await,
-            Turn::Slow(milliseconds) => {
+            Behaviour::Down => Err(NodeFailure::Unreachable("refused".to_owned())),
+            Behaviour::Leaderless => Err(NodeFailure::Unavailable("no leader".to_owned())),
+            Behaviour::Busy(milliseconds) => {
+                Err(NodeFailure::Busy(Duration::from_millis(milliseconds)))
+            }
+            Behaviour::Hang => future::pending().await,
+            Behaviour::Slow(milliseconds) => {
                 tokio::time::sleep(Duration::from_millis(milliseconds)).await;
                 Ok(recorded(Effect::Recorded, Some(b"good")))
             }
@@ -148,13 +150,13 @@ fn run_delivery(network: &Network) -> (Delivery<()>, Duration) {
     })
 }
 
-fn every(turns: Vec<Turn>) -> Network {
-    Network::new(vec![turns; 3])
+fn three_nodes_with(script: Vec<Behaviour>) -> Network {
+    Network::new(vec![script; 3])
 }
 
 #[test]
 fn a_receipt_that_verifies_ends_it_at_the_first_node() {
-    let network = every(vec![Turn::Receipt]);
+    let network = three_nodes_with(vec![Behaviour::Receipt]);
     let (end, elapsed) = run_delivery(&network);
     assert!(
         matches!(
@@ -168,7 +170,7 @@ fn a_receipt_that_verifies_ends_it_at_the_first_node() {
 
 #[test]
 fn the_same_bytes_go_to_every_node() {
-    let network = every(vec![Turn::Down, Turn::Receipt]);
+    let network = three_nodes_with(vec![Behaviour::Down, Behaviour::Receipt]);
     let (end, _) = run_delivery(&network);
     assert!(matches!(end, Delivery::Receipted(_)), "{end:?}");
     let calls = network.calls();
@@ -186,9 +188,13 @@ fn the_same_bytes_go_to_every_node() {
 #[test]
 fn a_forged_receipt_is_not_believed_and_the_next_node_is_asked() {
     let network = Network::new(vec![
-        vec![Turn::ForgedReceipt],
-        vec![Turn::ForgedReceipt],
-        vec![Turn::ForgedReceipt, Turn::ForgedReceipt, Turn::Receipt],
+        vec![Behaviour::ForgedReceipt],
+        vec![Behaviour::ForgedReceipt],
+        vec![
+            Behaviour::ForgedReceipt,
+            Behaviour::ForgedReceipt,
+            Behaviour::Receipt,
+        ],
     ]);
     let (end, _) = run_delivery(&network);
     let Delivery::Receipted(receipted) = end else {
@@ -203,18 +209,22 @@ fn a_forged_receipt_is_not_believed_and_the_next_node_is_asked() {
 #[test]
 fn a_hanging_node_costs_one_hedge_and_no_more() {
     for hanging in 0..3 {
-        let mut scripts = vec![vec![Turn::Receipt]; 3];
-        scripts[hanging] = vec![Turn::Hang];
+        let mut scripts = vec![vec![Behaviour::Receipt]; 3];
+        scripts[hanging] = vec![Behaviour::Hang];
         let (end, elapsed) = run_delivery(&Network::new(scripts));
         assert!(matches!(end, Delivery::Receipted(_)), "{end:?}");
-        assert!(elapsed <= Schedule::default().hedge, "{elapsed:?}");
+        assert!(elapsed <= Schedule::default().hedge_delay, "{elapsed:?}");
     }
 }
 
 /// A person who enters many reports waits once for a node that hangs, not for every third report.
 #[test]
 fn a_hanging_node_is_asked_last_by_later_notes() {
-    let scripts = vec![vec![Turn::Hang], vec![Turn::Receipt], vec![Turn::Receipt]];
+    let scripts = vec![
+        vec![Behaviour::Hang],
+        vec![Behaviour::Receipt],
+        vec![Behaviour::Receipt],
+    ];
     let network = Network::new(scripts);
     let runtime = tokio::runtime::Builder::new_current_thread()
         .enable_time()
@@ -230,12 +240,12 @@ fn a_hanging_node_is_asked_last_by_later_notes() {
         }
         clock.monotonic()
     });
-    assert_eq!(elapsed, Schedule::default().hedge);
+    assert_eq!(elapsed, Schedule::default().hedge_delay);
 }
 
 #[test]
 fn a_slow_answer_is_still_taken_while_the_next_node_is_asked() {
-    let (end, elapsed) = run_delivery(&every(vec![Turn::Slow(1_000)]));
+    let (end, elapsed) = run_delivery(&three_nodes_with(vec![Behaviour::Slow(1_000)]));
     assert!(
         matches!(
             end,
@@ -248,11 +258,11 @@ fn a_slow_answer_is_still_taken_while_the_next_node_is_asked() {
 
 #[test]
 fn a_second_without_a_leader_is_over_soon_after_it_ends() {
-    let network = every(vec![
-        Turn::Leaderless,
-        Turn::Leaderless,
-        Turn::Leaderless,
-        Turn::Receipt,
+    let network = three_nodes_with(vec![
+        Behaviour::Leaderless,
+        Behaviour::Leaderless,
+        Behaviour::Leaderless,
+        Behaviour::Receipt,
     ]);
     let (end, elapsed) = run_delivery(&network);
     assert!(matches!(end, Delivery::Receipted(_)), "{end:?}");
@@ -262,12 +272,16 @@ fn a_second_without_a_leader_is_over_soon_after_it_ends() {
 #[test]
 fn a_refusal_by_a_majority_ends_it_at_once_with_its_reason() {
     for other in [
-        Turn::Refuse,
-        Turn::Down,
-        Turn::ForgedReceipt,
-        Turn::Leaderless,
+        Behaviour::Refuse,
+        Behaviour::Down,
+        Behaviour::ForgedReceipt,
+        Behaviour::Leaderless,
     ] {
-        let network = Network::new(vec![vec![Turn::Refuse], vec![other], vec![Turn::Refuse]]);
+        let network = Network::new(vec![
+            vec![Behaviour::Refuse],
+            vec![other],
+            vec![Behaviour::Refuse],
+        ]);
         let (end, elapsed) = run_delivery(&network);
         let Delivery::Refused { refusal, .. } = end else {
             panic!("{end:?}")
@@ -282,8 +296,8 @@ fn a_refusal_by_a_majority_ends_it_at_once_with_its_reason() {
 #[test]
 fn one_node_alone_refuses_nothing() {
     for liar in 0..3 {
-        let mut scripts = vec![vec![Turn::Receipt]; 3];
-        scripts[liar] = vec![Turn::Refuse];
+        let mut scripts = vec![vec![Behaviour::Receipt]; 3];
+        scripts[liar] = vec![Behaviour::Refuse];
         let (end, elapsed) = run_delivery(&Network::new(scripts));
         assert!(matches!(end, Delivery::Receipted(_)), "{end:?}");
         assert_eq!(elapsed, Duration::ZERO);
@@ -293,13 +307,17 @@ fn one_node_alone_refuses_nothing() {
 /// If a majority is unreachable, nothing can be recorded, so a refusal is not final.
 #[test]
 fn a_refusal_by_the_one_node_that_is_left_is_not_final() {
-    let scripts = vec![vec![Turn::Refuse], vec![Turn::Down], vec![Turn::Hang]];
+    let scripts = vec![
+        vec![Behaviour::Refuse],
+        vec![Behaviour::Down],
+        vec![Behaviour::Hang],
+    ];
     let (end, elapsed) = run_delivery(&Network::new(scripts));
     let Delivery::NotYet(known) = end else {
         panic!("{end:?}")
     };
     assert_eq!(elapsed, Schedule::default().budget);
-    let message = known.troubles[&0].to_string();
+    let message = known.failures[&0].to_string();
     assert!(
         message.contains("`unknown_unit`") && message.contains("no such unit"),
         "{message}"
@@ -309,32 +327,40 @@ fn a_refusal_by_the_one_node_that_is_left_is_not_final() {
 /// The answer "recorded" without a receipt proves no more than "refused" does.
 #[test]
 fn one_node_that_claims_to_have_recorded_it_outweighs_no_majority() {
-    let scripts = vec![vec![Turn::Record], vec![Turn::Refuse], vec![Turn::Refuse]];
+    let scripts = vec![
+        vec![Behaviour::Record],
+        vec![Behaviour::Refuse],
+        vec![Behaviour::Refuse],
+    ];
     let (end, _) = run_delivery(&Network::new(scripts));
     assert!(matches!(end, Delivery::Refused { .. }), "{end:?}");
 }
 
 #[test]
 fn the_one_node_that_a_client_knows_of_may_refuse() {
-    let (end, _) = run_delivery(&Network::new(vec![vec![Turn::Refuse]]));
+    let (end, _) = run_delivery(&Network::new(vec![vec![Behaviour::Refuse]]));
     assert!(matches!(end, Delivery::Refused { node: 0, .. }), "{end:?}");
 }
 
 /// A node that answers "refused" after "recorded" is wrong, so the client must continue to send the note.
 #[test]
 fn a_refusal_after_a_recording_does_not_end_it() {
-    let network = every(vec![Turn::Record, Turn::Refuse, Turn::Receipt]);
+    let network = three_nodes_with(vec![
+        Behaviour::Record,
+        Behaviour::Refuse,
+        Behaviour::Receipt,
+    ]);
     let (end, _) = run_delivery(&network);
     assert!(matches!(end, Delivery::Receipted(_)), "{end:?}");
 }
 
 #[test]
 fn when_nobody_answers_the_budget_is_kept_and_every_node_is_named() {
-    let (end, elapsed) = run_delivery(&every(vec![Turn::Down]));
+    let (end, elapsed) = run_delivery(&three_nodes_with(vec![Behaviour::Down]));
     let Delivery::NotYet(known) = end else {
         panic!("{end:?}")
     };
-    assert_eq!(known.troubles.len(), 3);
+    assert_eq!(known.failures.len(), 3);
     assert_eq!(known.recorded, None);
     assert_eq!(elapsed, Schedule::default().budget);
     assert!(
@@ -346,7 +372,7 @@ fn when_nobody_answers_the_budget_is_kept_and_every_node_is_named() {
 
 #[test]
 fn recorded_without_a_receipt_says_which_leaf() {
-    let (end, _) = run_delivery(&every(vec![Turn::Record]));
+    let (end, _) = run_delivery(&three_nodes_with(vec![Behaviour::Record]));
     let Delivery::NotYet(known) = end else {
         panic!("{end:?}")
     };
@@ -357,7 +383,10 @@ fn recorded_without_a_receipt_says_which_leaf() {
 /// reported.
 #[test]
 fn a_rival_stays_one_when_its_receipt_comes_later() {
-    let (end, _) = run_delivery(&every(vec![Turn::RecordRival, Turn::ReceiptAgain]));
+    let (end, _) = run_delivery(&three_nodes_with(vec![
+        Behaviour::RecordRival,
+        Behaviour::ReceiptAgain,
+    ]));
     let Delivery::Receipted(receipted) = end else {
         panic!("{end:?}")
     };
@@ -366,7 +395,10 @@ fn a_rival_stays_one_when_its_receipt_comes_later() {
 
 #[test]
 fn a_busy_cluster_is_left_alone_as_long_as_it_asks() {
-    let (end, elapsed) = run_delivery(&every(vec![Turn::Busy(5_000), Turn::Receipt]));
+    let (end, elapsed) = run_delivery(&three_nodes_with(vec![
+        Behaviour::Busy(5_000),
+        Behaviour::Receipt,
+    ]));
     assert!(matches!(end, Delivery::Receipted(_)), "{end:?}");
     assert!(elapsed >= Duration::from_secs(5), "{elapsed:?}");
 }
@@ -378,15 +410,15 @@ fn no_nodes_at_all_ends_at_once() {
     assert_eq!(elapsed, Duration::ZERO);
 }
 
-fn turn() -> impl Strategy<Value = Turn> {
+fn behaviour() -> impl Strategy<Value = Behaviour> {
     prop_oneof![
-        Just(Turn::ForgedReceipt),
-        Just(Turn::Record),
-        Just(Turn::Down),
-        Just(Turn::Leaderless),
-        (1..300_u64).prop_map(Turn::Busy),
-        Just(Turn::Hang),
-        (1..3_000_u64).prop_map(Turn::Slow),
+        Just(Behaviour::ForgedReceipt),
+        Just(Behaviour::Record),
+        Just(Behaviour::Down),
+        Just(Behaviour::Leaderless),
+        (1..300_u64).prop_map(Behaviour::Busy),
+        Just(Behaviour::Hang),
+        (1..3_000_u64).prop_map(Behaviour::Slow),
     ]
 }
 
@@ -395,14 +427,14 @@ proptest! {
     /// does not verify never counts, and only the note's own bytes are sent.
     #[test]
     fn one_honest_node_is_enough(
-        mut scripts in proptest::collection::vec(proptest::collection::vec(turn(), 1..6), 1..5),
+        mut scripts in proptest::collection::vec(proptest::collection::vec(behaviour(), 1..6), 1..5),
         honest in any::<prop::sample::Index>(),
     ) {
         let (honest, half) = (honest.index(scripts.len()), scripts.len() / 2);
         for refusing in scripts.iter_mut().take(half) {
-            refusing.insert(0, Turn::Refuse);
+            refusing.insert(0, Behaviour::Refuse);
         }
-        scripts[honest] = vec![Turn::Receipt];
+        scripts[honest] = vec![Behaviour::Receipt];
         let network = Network::new(scripts);
         let (end, _) = run_delivery(&network);
         prop_assert!(network.calls().iter().all(|(_, bytes)| bytes == NOTE));
@@ -418,7 +450,7 @@ proptest! {
         scripts in proptest::collection::vec(
             proptest::collection::vec(
                 prop_oneof![
-                    Just(Turn::ForgedReceipt), Just(Turn::Record), Just(Turn::Down), Just(Turn::Hang)
+                    Just(Behaviour::ForgedReceipt), Just(Behaviour::Record), Just(Behaviour::Down), Just(Behaviour::Hang)
                 ],
                 1..6,
             ),

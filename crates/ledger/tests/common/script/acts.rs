@@ -3,9 +3,9 @@
 use caucus::{Cell, ColumnId, CountyId, Delegates, GroupId, Unit, UnitId, Worksheet};
 use ledger::View;
 use receipt::leaf::{
-    Activate, Answer, Answered, Attest, AttestedFigures, CertifiedTotals, ClaimedCell, Close,
-    CountAgain, Decision, Dispute, Earlier, Enrol, Figures, FindingName, Gate, KeyReference, Place,
-    Review, Revoke, Role, RosterChange, RosterEdit, Scope, StatedReason, Submission, Void,
+    Activate, Answer, Attest, AttestedFigures, CertifiedTotals, ClaimedCell, Close, Decision,
+    Dispute, Earlier, Enrol, Figures, FindingName, Gate, KeyPurpose, KeyReference, NewCount,
+    Review, Revoke, Role, RosterChange, RosterEdit, Scope, StatedReason, Submission, Void, YesNo,
 };
 use receipt::{Header, Leaf};
 use tlog::{LeafHash, LeafIndex, SignedNote};
@@ -15,7 +15,7 @@ use super::{ScriptStage, Words};
 
 impl ScriptStage {
     pub(super) fn note(&self, subject: &str, act: &str, words: &Words<'_>) -> SignedNote {
-        let (mut leaf, default) = match act {
+        let (mut leaf, default_signers) = match act {
             "submit" | "draft" => (
                 self.submission(subject, words).into(),
                 format!("{subject}/a"),
@@ -29,7 +29,7 @@ impl ScriptStage {
                 self.revoke(subject, words),
                 "registrar1+registrar2".to_string(),
             ),
-            act => self.other(subject, act, words),
+            act => self.other_act(subject, act, words),
         };
         if self.election.rules.has_safeguards() {
             let view = View::new(&self.night.state);
@@ -38,7 +38,7 @@ impl ScriptStage {
             let known_leaf = view.leaf(LeafIndex::new(known_leaf)).unwrap().unwrap();
             leaf = leaf.naming(&tlog::leaf_hash(&known_leaf));
         }
-        let signers = words.signers(&default);
+        let signers = words.signers(&default_signers);
         let signers: Vec<&str> = signers.iter().map(String::as_str).collect();
         self.election.sign(&leaf, &signers)
     }
@@ -80,7 +80,7 @@ impl ScriptStage {
             worksheet = worksheet.with([(cell, attendees.parse().unwrap())]);
         }
         if words.flags.contains(&"fewer") {
-            worksheet = fewer(&worksheet);
+            worksheet = without_one_group(&worksheet);
         }
         submission.figures.worksheet = worksheet;
         if words.flags.contains(&"photo") {
@@ -112,16 +112,16 @@ impl ScriptStage {
                 let mut counts = groups.iter().zip(&words.counts);
                 counts.all(|(id, word)| *id != group.as_str() || *word != "-")
             };
-            let follows = [ColumnId::ATTENDEES, ColumnId::DELEGATES];
+            let dependent_columns = [ColumnId::ATTENDEES, ColumnId::DELEGATES];
             let cells = figures.worksheet.cells().to_vec().into_iter();
             let unread = cells.filter(|(cell, _)| {
-                follows.contains(&cell.column) || !cell.group.as_ref().is_some_and(stated)
+                dependent_columns.contains(&cell.column) || !cell.group.as_ref().is_some_and(stated)
             });
             let unread = unread.map(|(cell, _)| (cell, None));
             figures.worksheet = figures.worksheet.with(unread);
         }
         if words.flags.contains(&"fewer") {
-            figures.worksheet = fewer(&figures.worksheet);
+            figures.worksheet = without_one_group(&figures.worksheet);
         }
         Leaf::Attest(Box::new(Attest {
             header: self.header(unit, words),
@@ -141,16 +141,16 @@ impl ScriptStage {
 
     fn enrol(&self, key: &str, words: &Words<'_>) -> Leaf {
         let place = if let Some(role) = words.option("role") {
-            Place::Role(Role::parse(role).unwrap())
+            KeyPurpose::Role(Role::parse(role).unwrap())
         } else {
             let mut parts = key.split('/');
             let unit = UnitId::parse(parts.next().unwrap()).unwrap();
             let slot = caucus::Slot::parse(parts.next().unwrap()).unwrap();
-            Place::Slot { unit, slot }
+            KeyPurpose::Slot { unit, slot }
         };
         Leaf::Enrol(Enrol {
             header: self.header(key, words),
-            place,
+            purpose: place,
             key: self.election.key(key).verifier().clone(),
             replaces: words.option("replaces").map(|word| self.reference(word)),
             reason: reason(),
@@ -167,7 +167,7 @@ impl ScriptStage {
     }
 
     /// Every other act, and its signers if the line names none.
-    fn other(&self, subject: &str, act: &str, words: &Words<'_>) -> (Leaf, String) {
+    fn other_act(&self, subject: &str, act: &str, words: &Words<'_>) -> (Leaf, String) {
         let header = self.header(subject, words);
         let two = |role: &str| format!("{role}1+{role}2");
         match act {
@@ -218,7 +218,7 @@ impl ScriptStage {
             "roster" => {
                 let change = RosterChange {
                     header,
-                    amendment: amendment(words),
+                    amendment: roster_edit(words),
                     reason: reason(),
                 };
                 (Leaf::Roster(change), two("registrar"))
@@ -241,7 +241,7 @@ impl ScriptStage {
         Leaf::Answer(Answer {
             header,
             to,
-            upheld: Answered::parse(words.option("upheld").unwrap_or("no")).unwrap(),
+            upheld: YesNo::parse(words.option("upheld").unwrap_or("no")).unwrap(),
             reason: reason(),
         })
     }
@@ -293,14 +293,14 @@ impl ScriptStage {
         })
     }
 
-    fn count_again(&self, unit: &str, header: Header, words: &Words<'_>) -> Box<CountAgain> {
+    fn count_again(&self, unit: &str, header: Header, words: &Words<'_>) -> Box<NewCount> {
         let Submission { unit, figures, .. } = self.submission(unit, words);
         let adopt = if words.flags.contains(&"adopt") {
-            Answered::Yes
+            YesNo::Yes
         } else {
-            Answered::No
+            YesNo::No
         };
-        Box::new(CountAgain {
+        Box::new(NewCount {
             header,
             unit,
             figures,
@@ -311,9 +311,9 @@ impl ScriptStage {
 }
 
 /// The sheet without one group's final alignment.
-fn fewer<N: Clone>(sheet: &Worksheet<N>) -> Worksheet<N> {
-    let (gone, _) = &sheet.column(ColumnId::FINAL)[0];
-    let cells = sheet.cells().iter().filter(|(cell, _)| cell != gone);
+fn without_one_group<N: Clone>(sheet: &Worksheet<N>) -> Worksheet<N> {
+    let (removed, _) = &sheet.column(ColumnId::FINAL)[0];
+    let cells = sheet.cells().iter().filter(|(cell, _)| cell != removed);
     Worksheet::new(cells.cloned(), sheet.ties.clone())
 }
 
@@ -333,7 +333,7 @@ fn gate(subject: &str, header: Header) -> Gate {
 
 /// `add=<line with _ for spaces>`, `close=<unit>`, `merge=<from>,<into>,<delegates>`,
 /// `withdraw=<group>`.
-fn amendment(words: &Words<'_>) -> RosterEdit {
+fn roster_edit(words: &Words<'_>) -> RosterEdit {
     if let Some(line) = words.option("add") {
         let line = line.replace('_', " ");
         return RosterEdit::Add(Unit::parse_line(&format!("unit {line}")).unwrap());

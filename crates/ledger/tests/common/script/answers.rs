@@ -7,7 +7,7 @@ use super::ScriptStage;
 
 impl ScriptStage {
     /// A unit's standing and the facts that explain it.
-    pub(super) fn unit_is(&self, unit: &str) -> String {
+    pub(super) fn describe_standing(&self, unit: &str) -> String {
         let unit = UnitId::parse(unit).unwrap();
         let view = View::new(&self.night.state).unit(&unit).unwrap().unwrap();
         let mut words = vec![view.standing.to_string()];
@@ -23,11 +23,15 @@ impl ScriptStage {
             let codes: Vec<_> = view.held_for.iter().map(ToString::to_string).collect();
             words.push(format!("for={}", codes.join(",")));
         }
-        if !view.witnesses.is_empty() {
-            let witnesses: Vec<_> = view.witnesses.iter().map(|i| i.get().to_string()).collect();
+        if !view.confirmations.is_empty() {
+            let witnesses: Vec<_> = view
+                .confirmations
+                .iter()
+                .map(|i| i.get().to_string())
+                .collect();
             words.push(format!("witnesses={}", witnesses.join(",")));
         }
-        if let Some(review) = view.accepted {
+        if let Some(review) = view.acceptance_leaf {
             words.push(format!("accepted={}", review.get()));
         }
         let Marks {
@@ -54,22 +58,22 @@ impl ScriptStage {
     }
 
     /// The certification by two publishers.
-    pub(super) fn night_certified(&self) -> String {
+    pub(super) fn describe_certification(&self) -> String {
         let certified = View::new(&self.night.state).certification().unwrap();
         certified.map_or_else(
             || "no".to_owned(),
             |certified| {
-                let since = if certified.is_corrected {
+                let suffix = if certified.is_corrected {
                     " corrected"
                 } else {
                     ""
                 };
-                format!("by={} totals={}{since}", certified.by, certified.totals)
+                format!("by={} totals={}{suffix}", certified.leaf, certified.totals)
             },
         )
     }
 
-    pub(super) fn night_uncounted(&self) -> String {
+    pub(super) fn describe_uncounted(&self) -> String {
         let units = View::new(&self.night.state).uncounted_units().unwrap();
         let units: Vec<&str> = units.iter().map(UnitId::as_str).collect();
         if units.is_empty() {
@@ -79,10 +83,10 @@ impl ScriptStage {
     }
 
     /// The other records of a unit: notes beside its head, attestations and findings.
-    pub(super) fn unit_has(&self, unit: &str) -> String {
+    pub(super) fn describe_records(&self, unit: &str) -> String {
         let unit = UnitId::parse(unit).unwrap();
         let view = View::new(&self.night.state).unit(&unit).unwrap().unwrap();
-        let beside = view.rivals.iter().map(|rival| {
+        let other_records = view.rivals.iter().map(|rival| {
             let standing = format!("{:?}", rival.standing).to_lowercase();
             format!("{standing}={}", rival.leaf.index.get())
         });
@@ -95,7 +99,7 @@ impl ScriptStage {
             FindingState::Noted => finding.finding.code.to_string(),
             FindingState::Settled(by) => format!("{}={}", finding.finding.code, by.get()),
         });
-        beside
+        other_records
             .chain(attests)
             .chain(findings)
             .collect::<Vec<_>>()
@@ -103,11 +107,11 @@ impl ScriptStage {
     }
 
     /// The leaves about a unit and what each did to it.
-    pub(super) fn unit_went(&self, unit: &str) -> String {
+    pub(super) fn describe_trail(&self, unit: &str) -> String {
         let unit = UnitId::parse(unit).unwrap();
         let trail = View::new(&self.night.state).trail(&unit).unwrap();
         let step = |change: &LeafChange| {
-            let events = change.units.iter().flat_map(|change| &change.deeds);
+            let events = change.units.iter().flat_map(|change| &change.events);
             let events: Vec<_> = events.map(|event| event.as_str()).collect();
             let events = if events.is_empty() {
                 change.kind.to_string()
@@ -120,20 +124,20 @@ impl ScriptStage {
     }
 
     /// The leaves that a unit's page lists, and the report whose code its chair gets.
-    pub(super) fn unit_owns(&self, unit: &str) -> String {
+    pub(super) fn describe_own_leaves(&self, unit: &str) -> String {
         let unit = UnitId::parse(unit).unwrap();
         let view = View::new(&self.night.state);
         let own = view
             .recent_own_trail(&unit, tlog::LeafIndex::new(u64::MAX), usize::MAX)
             .unwrap();
         let leaves = own.iter().map(|change| change.leaf.index.to_string());
-        let entered = view.entered_report(&unit).unwrap();
+        let entered = view.operator_report(&unit).unwrap();
         let entered = entered.map(|(leaf, _)| format!("entered={}", leaf.index));
         leaves.chain(entered).collect::<Vec<_>>().join(" ")
     }
 
     /// The size of the log, and how many units have each standing.
-    pub(super) fn night_is(&self) -> String {
+    pub(super) fn describe_counts(&self) -> String {
         let view = View::new(&self.night.state);
         let counts = view.counts().unwrap();
         let disputed = match counts.disputed {

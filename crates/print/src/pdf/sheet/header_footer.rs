@@ -1,7 +1,7 @@
 //! The parts of a sheet above and below its figures: the heading, the footnotes, the receipt's code, the signatures
 //! and the stub.
 
-use caucus::{AwardRules, Kind, Unit};
+use caucus::{AwardRules, Unit, UnitKind};
 
 use super::canvas::{Canvas, GREY, fit_text};
 use super::layout::{
@@ -79,11 +79,11 @@ impl SheetPage<'_> {
         let name = printable_name(canvas.fonts, &unit.name, unit.id.as_str());
         canvas.text(Typeface::Bold, 22.0, heading_line(42.0, 29.0), &name);
         let (label, area_name) = match &unit.kind {
-            Kind::Precinct { .. } => (
+            UnitKind::Precinct { .. } => (
                 "County / Condado",
                 self.sheet.county.map(|it| (&it.name, it.id.as_str())),
             ),
-            Kind::Satellite { pool } => (
+            UnitKind::Satellite { pool } => (
                 "Satellite / Satélite",
                 self.rules.pool(pool).map(|it| (&it.name, it.id.as_str())),
             ),
@@ -166,7 +166,7 @@ fn draw_tiebreak(canvas: &mut Canvas<'_>, area: Rect, award: &AwardRules) {
     draw_field(canvas, tied_field, 105.0, label);
     let (winner_field, games) = rest.split_left(160.0);
     draw_field(canvas, winner_field, 40.0, "It fell on\nLe tocó a");
-    for (game_area, chance) in games.columns(2).zip(award.chances()) {
+    for (game_area, chance) in games.columns(2).zip(award.games_of_chance()) {
         let (tick, name) = game_area.split_left(16.0);
         canvas.draw_boxes([tick.inset(3.0, 7.0)]);
         canvas.text(

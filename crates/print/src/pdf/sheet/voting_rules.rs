@@ -17,10 +17,10 @@ pub(super) fn rule_lines(
     }
     spanish.extend(
         method
-            .needs()
+            .threshold()
             .map(|threshold| spanish_threshold(contest, threshold)),
     );
-    if sheet_rules.splits(contest) {
+    if sheet_rules.is_split_here(contest) {
         english.push("only some voters here have this contest".to_owned());
         spanish.push("solo algunos votantes tienen esta contienda".to_owned());
     }
@@ -30,7 +30,7 @@ pub(super) fn rule_lines(
 /// Whether the votes of this contest need not add up to the ballots.
 pub(super) fn skips_sum_check(sheet_rules: &ElectionRules, contest: &ContestRules) -> bool {
     contest.method().marks() > 1
-        || sheet_rules.splits(contest)
+        || sheet_rules.is_split_here(contest)
         || contest.omitted_column().is_some()
 }
 
@@ -61,7 +61,7 @@ pub(super) fn exception_notes(sheet_rules: &ElectionRules) -> Vec<&'static str> 
             "En una contienda sin línea para boletas en blanco, puede haber menos votos que boletas.",
         ]);
     }
-    if contests().any(|contest| sheet_rules.splits(contest)) {
+    if contests().any(|contest| sheet_rules.is_split_here(contest)) {
         footnotes.extend([
             "In a contest that only some voters have, count only their ballots. The sum may be below the ballots cast.",
             "En una contienda que solo algunos votantes tienen, cuente solo sus boletas. La suma puede ser menor.",

@@ -1,8 +1,8 @@
 //! The sentences of a sheet and the names of its columns, in English and Spanish.
 
 use caucus::{
-    Chance, Check, Column, Delegates, ElectionRules, MAX_DELEGATES, People, Relation, Rounding,
-    SheetRules, Sum, Unit, ViabilityRule, Weight,
+    Chance, Check, CheckSeverity, Column, Delegates, ElectionRules, MAX_DELEGATES, People,
+    Relation, Rounding, SheetRules, Sum, Unit, ViabilityRule,
 };
 
 use super::voting_rules;
@@ -107,7 +107,7 @@ pub(super) fn footnotes(fonts: &Fonts, rules: &ElectionRules, unit: Option<&Unit
     let required = form
         .checks()
         .iter()
-        .filter(|check| check.weight == Weight::Must);
+        .filter(|check| check.severity == CheckSeverity::Must);
     let mut footnotes: Vec<String> = required
         .flat_map(|check| check_sentences(fonts, rules, check))
         .collect();

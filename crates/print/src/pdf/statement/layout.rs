@@ -11,7 +11,7 @@ const TEXT: Style = Style::new(Typeface::Plain, 10.0);
 const TABLE_BOLD: Style = Style::new(Typeface::Bold, 8.5);
 const CELL: Style = Style::new(Typeface::Plain, 8.5);
 const ROW_TITLE: Style = Style::new(Typeface::Bold, 11.5);
-const LABELLED: Style = Style::new(Typeface::Plain, 9.0);
+const ROW_TEXT: Style = Style::new(Typeface::Plain, 9.0);
 const SMALL_PRINT: Style = Style::new(Typeface::Plain, 7.5);
 
 /// The side of the code beside the signatures: 25 mm.
@@ -150,8 +150,8 @@ impl Layout {
             parts.into_iter().flat_map(lines).collect()
         };
         for row in rows {
-            let label = [(LABELLED, &row.label), (SMALL_PRINT, &row.caption)];
-            let body = [(ROW_TITLE, &row.title), (LABELLED, &row.text)];
+            let label = [(ROW_TEXT, &row.label), (SMALL_PRINT, &row.caption)];
+            let body = [(ROW_TITLE, &row.title), (ROW_TEXT, &row.text)];
             let left = styled(self, label_width - GAP, label);
             let right = styled(self, body_width, body);
             let [left_height, right_height] =
@@ -199,9 +199,10 @@ impl Layout {
         columns: &[Column],
         rows: impl Iterator<Item = (bool, &'r Vec<String>)>,
     ) {
-        let header = self.row(TABLE_BOLD, columns, columns.iter().map(Column::heading));
+        let header = self.row_lines(TABLE_BOLD, columns, columns.iter().map(Column::heading));
         for (index, (is_bold, row)) in rows.enumerate() {
-            let lines = self.row(if is_bold { TABLE_BOLD } else { CELL }, columns, row.iter());
+            let lines =
+                self.row_lines(if is_bold { TABLE_BOLD } else { CELL }, columns, row.iter());
             let height: f32 = lines.iter().chain(&header).map(|_| CELL.height()).sum();
             if self.ensure_space(height.min(MAX_UNBROKEN_HEIGHT) + 2.0 * PADDING) || index == 0 {
                 self.header(&header);
@@ -224,7 +225,7 @@ impl Layout {
         self.divider(MARGIN);
     }
 
-    fn row<'c>(
+    fn row_lines<'c>(
         &self,
         style: Style,
         columns: &[Column],
@@ -280,10 +281,10 @@ impl Layout {
         let width = (MARGIN + self.width - left - 2.0 * QUIET_ZONE) / 2.0;
         let right = left + width + 2.0 * QUIET_ZONE;
         for pair in signers.chunks(2) {
-            let line = self.y - 1.5 * WRITING_HEIGHT;
+            let line_y = self.y - 1.5 * WRITING_HEIGHT;
             for (x, signer) in [left, right].into_iter().zip(pair) {
-                self.y = line;
-                self.page.push((line, Element::Divider { x, width }));
+                self.y = line_y;
+                self.page.push((line_y, Element::Divider { x, width }));
                 for text in self.wrap(SMALL_PRINT, width, signer) {
                     self.write_text(SMALL_PRINT, x, text);
                 }

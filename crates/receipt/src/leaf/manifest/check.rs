@@ -71,9 +71,9 @@ fn check_version(manifest: &Manifest) -> Result<(), LineError> {
         let line = line_at(VERSION_LINE, 1);
         return Err(LineError::new(line, "only version 1 has `previous -`"));
     }
-    let needs_predecessor = manifest.effect == VersionStart::OnceActivated
+    let needs_predecessor = manifest.takes_effect == VersionStart::OnceActivated
         || manifest.recovered.is_some()
-        || !manifest.lost.is_empty();
+        || !manifest.lost_versions.is_empty();
     if is_first && needs_predecessor {
         let what = "version 1 is no successor and recovers nothing";
         return Err(LineError::new(VERSION_LINE, what));
@@ -82,7 +82,7 @@ fn check_version(manifest: &Manifest) -> Result<(), LineError> {
         Some(recovered) if recovered.origin == manifest.origin => {
             "a recovered log needs a new origin"
         }
-        None if !manifest.lost.is_empty() => "`lost` belongs to a recovered log",
+        None if !manifest.lost_versions.is_empty() => "`lost` belongs to a recovered log",
         Some(_) | None => return Ok(()),
     };
     Err(LineError::new(VERSION_LINE, what))

@@ -24,7 +24,7 @@ impl Manifest {
         let previous = lines.value("previous", "<hash or ->", |text| {
             lines::parse_or_dash(text, lines::parse_hash).ok()
         })?;
-        let effect = if lines.take_flag("successor") {
+        let takes_effect = if lines.take_flag("successor") {
             VersionStart::OnceActivated
         } else {
             VersionStart::WithItsLeaf
@@ -46,11 +46,11 @@ impl Manifest {
             header,
             version,
             previous,
-            effect,
+            takes_effect,
             kind,
             origin,
             recovered,
-            lost,
+            lost_versions: lost,
             authority,
             keys: lines.sorted_list("key", "<role> <verifier key>", NO_LIMIT, parse_person)?,
             nodes: lines.sorted_list("node", NODE_SHAPE, NO_LIMIT, parse_node)?,
@@ -80,7 +80,7 @@ impl Manifest {
         writeln!(f, "version {}", self.version)?;
         let previous = lines::hash_or_dash(self.previous.as_ref());
         writeln!(f, "previous {previous}")?;
-        match self.effect {
+        match self.takes_effect {
             VersionStart::WithItsLeaf => {}
             VersionStart::OnceActivated => writeln!(f, "successor")?,
         }
@@ -89,7 +89,7 @@ impl Manifest {
         if let Some(RecoveredPrefix { origin, size, root }) = &self.recovered {
             writeln!(f, "recovered {origin} {size} {}", b64::encode_hash(root))?;
         }
-        for lost in &self.lost {
+        for lost in &self.lost_versions {
             writeln!(f, "lost {}", b64::encode_hash(lost))?;
         }
         write!(f, "authority {}", self.authority.threshold)?;

@@ -24,7 +24,7 @@ fn config() -> ReplicaConfig {
     config
 }
 
-fn at(term: u64, index: u64) -> LogId {
+fn log_id_at(term: u64, index: u64) -> LogId {
     LogId::new(LeaderId { term, node_id: 1 }, index)
 }
 
@@ -32,11 +32,11 @@ fn at(term: u64, index: u64) -> LogId {
 async fn a_node_that_sends_its_snapshot_anew_takes_the_place_of_what_it_gave_up() {
     let receiving = IncomingSnapshots::default();
     let first = receiving.begin(1).unwrap();
-    let alone = receiving.slot.lock().await;
+    let slot_guard = receiving.slot.lock().await;
     assert!(receiving.begin(2).is_none(), "another is under way");
     let _second = receiving.begin(1).unwrap();
     first.notified().await;
-    drop(alone);
+    drop(slot_guard);
     assert!(receiving.begin(2).is_some(), "nothing is under way");
 }
 
@@ -47,7 +47,7 @@ async fn a_node_that_sends_its_snapshot_anew_takes_the_place_of_what_it_gave_up(
 async fn a_snapshot_is_installed_although_its_sender_has_gone_and_sends_it_again() {
     let ours = tempfile::tempdir().unwrap();
     let theirs = tempfile::tempdir().unwrap();
-    let (_, state) = suite::open(ours.path());
+    let (_, state) = suite::open_rocks(ours.path());
     let log = Arc::new(slow_disk().log());
     let replica = Replica::start(
         config(),
@@ -57,8 +57,8 @@ async fn a_snapshot_is_installed_although_its_sender_has_gone_and_sends_it_again
     );
     let replica = replica.await.unwrap();
     let vote = Vote::new_committed(2, 1);
-    let (_, theirs) = suite::open(theirs.path());
-    let frames = snapshot_up_to(&theirs, Some(&vote), at(2, 9));
+    let (_, theirs) = suite::open_rocks(theirs.path());
+    let frames = snapshot_up_to(&theirs, Some(&vote), log_id_at(2, 9));
     let frames: Vec<_> = frames.collect().await;
     let send = |pause: Duration| {
         let slowly = move |frame| async move {
@@ -95,10 +95,10 @@ async fn an_answered_snapshot_is_on_this_nodes_disk() {
         vote,
         prev_log_id: None,
         entries: vec![
-            entry(at(1, 0), Payload::Membership(members())),
-            entry(at(2, 1), Payload::Blank),
+            entry(log_id_at(1, 0), Payload::Membership(members())),
+            entry(log_id_at(2, 1), Payload::Blank),
         ],
-        leader_commit: Some(at(2, 1)),
+        leader_commit: Some(log_id_at(2, 1)),
     });
     let requests = stream::iter([Ok::<_, RefusedMessage>(request)]);
     let appending = tokio::spawn(replica.inbound().append(1, requests).collect::<Vec<_>>());
@@ -107,7 +107,7 @@ async fn an_answered_snapshot_is_on_this_nodes_disk() {
         .await;
     assert_eq!(disk.durable_index(), None, "nothing is written yet");
     let theirs = SimDisk::new(2, 0..1).state();
-    let frames = snapshot_up_to(&theirs, Some(&vote), at(2, 1)).map(Ok::<_, RefusedMessage>);
+    let frames = snapshot_up_to(&theirs, Some(&vote), log_id_at(2, 1)).map(Ok::<_, RefusedMessage>);
     replica.inbound().snapshot(1, frames).await.unwrap();
     assert_eq!(disk.durable_index(), Some(1));
     assert!(appending.await.unwrap().iter().all(Result::is_ok));
@@ -132,7 +132,7 @@ async fn an_earlier_leader_that_sends_a_snapshot_is_told_at_once_that_there_is_a
     };
     let earlier = Vote::new_committed(2, 1);
     let newer = Vote::new_committed(3, 1);
-    assert_eq!(send(newer, at(2, 9)).await, newer);
-    assert_eq!(send(earlier, at(2, 20)).await, newer);
+    assert_eq!(send(newer, log_id_at(2, 9)).await, newer);
+    assert_eq!(send(earlier, log_id_at(2, 20)).await, newer);
     replica.shutdown().await;
 }

@@ -35,7 +35,7 @@ fn commit(state: &RocksState, number: u8) {
 }
 
 /// Everything that reads and scans show.
-fn shown(tables: &impl Tables) -> Vec<String> {
+fn visible_rows(tables: &impl Tables) -> Vec<String> {
     let mut shown = Vec::new();
     for (table, key) in TABLES.map(|table| KEYS.map(|key| (table, key))).concat() {
         shown.push(format!("{:?}", tables.read(table, key)));
@@ -59,10 +59,18 @@ fn readers_see_the_same_rows_before_and_after_a_write() {
             if number.is_multiple_of(7) {
                 state.write().unwrap();
             }
-            assert_eq!(shown(earlier), shown(&expected), "before {number}");
+            assert_eq!(
+                visible_rows(earlier),
+                visible_rows(&expected),
+                "before {number}"
+            );
         });
         expected.absorb(changes(number));
-        assert_eq!(shown(&state), shown(&expected), "after {number}");
+        assert_eq!(
+            visible_rows(&state),
+            visible_rows(&expected),
+            "after {number}"
+        );
         assert_eq!(state.applied().unwrap().unwrap(), [number][..]);
     }
 }
@@ -95,7 +103,7 @@ fn an_image_and_a_closed_state_have_every_commit() {
     assert_eq!(state.make_image().unwrap().applied().unwrap(), [0][..]);
 
     commit(&state, 6);
-    let before = shown(&state);
+    let before = visible_rows(&state);
     drop(state);
-    assert_eq!(shown(&RocksState::open(&directory).unwrap()), before);
+    assert_eq!(visible_rows(&RocksState::open(&directory).unwrap()), before);
 }

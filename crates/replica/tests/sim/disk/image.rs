@@ -8,7 +8,7 @@ use bytes::Bytes;
 use ledger::{Changes, Memory, Row, Table};
 use replica::interfaces::{Image, ImageFile, IncomingImage};
 
-use super::super::mutant;
+use super::super::has_mutant;
 use super::Rows;
 
 /// A copy of a state: one file for each table, and its label.
@@ -24,7 +24,7 @@ impl SimImage {
         let mut files = BTreeMap::new();
         for table in Table::ALL {
             let mut bytes = Vec::new();
-            if forgotten(*table) {
+            if is_omitted_by_mutant(*table) {
                 continue;
             }
             for (key, value) in rows.memory.rows(*table) {
@@ -48,8 +48,8 @@ impl SimImage {
             let mut bytes = self.files.get(table.name()).cloned().unwrap_or_default();
             let mut rows = Vec::new();
             while !bytes.is_empty() {
-                let key = part(&mut bytes)?;
-                let value = part(&mut bytes)?;
+                let key = take_length_prefixed(&mut bytes)?;
+                let value = take_length_prefixed(&mut bytes)?;
                 let table = *table;
                 let value = Some(value.into());
                 rows.push(Row { table, key, value });
@@ -65,11 +65,11 @@ impl SimImage {
 
 /// Whether a copy leaves out this table, which has the texts that are leaves already: a defect on
 /// purpose.
-fn forgotten(table: Table) -> bool {
-    table == Table::Text && mutant("dedupe-not-in-snapshot")
+fn is_omitted_by_mutant(table: Table) -> bool {
+    table == Table::Text && has_mutant("dedupe-not-in-snapshot")
 }
 
-fn part(bytes: &mut Bytes) -> io::Result<Vec<u8>> {
+fn take_length_prefixed(bytes: &mut Bytes) -> io::Result<Vec<u8>> {
     let short = || io::Error::new(io::ErrorKind::UnexpectedEof, "a row cut short");
     let length = bytes.first_chunk::<4>().ok_or_else(short)?;
     let end = 4 + u32::from_be_bytes(*length) as usize;

@@ -10,7 +10,7 @@ use bytes::Bytes;
 use replica::interfaces::{Bounds, FlushCallback, Log, MetaKey, Position, Record};
 use tokio::sync::{Notify, oneshot};
 
-use super::super::mutant;
+use super::super::has_mutant;
 use super::{Contents, SimDisk, Write};
 
 struct Shared {
@@ -22,7 +22,7 @@ struct Shared {
 }
 
 impl Shared {
-    async fn write(self: Arc<Self>) {
+    async fn run_writer(self: Arc<Self>) {
         loop {
             self.work.notified().await;
             loop {
@@ -31,20 +31,19 @@ impl Shared {
                     break;
                 }
                 let fsync = {
-                    let mut platter = self.disk.lock();
-                    platter
-                        .queued
+                    let mut data = self.disk.lock();
+                    data.queued
                         .extend(group.iter().map(|(write, _)| write.clone()));
-                    let Range { start, end } = platter.fsync_micros;
-                    let fsync = start + platter.generator.below(end.saturating_sub(start));
-                    platter.slow += u64::from(platter.slowness > 1);
-                    fsync * platter.slowness
+                    let Range { start, end } = data.fsync_micros;
+                    let fsync = start + data.random.below(end.saturating_sub(start));
+                    data.slow_fsyncs += u64::from(data.slowness > 1);
+                    fsync * data.slowness
                 };
                 tokio::time::sleep(Duration::from_micros(fsync)).await;
                 let fails = {
-                    let mut platter = self.disk.lock();
-                    platter.failed += u64::from(platter.failing);
-                    platter.failing
+                    let mut data = self.disk.lock();
+                    data.failed_fsyncs += u64::from(data.failing);
+                    data.failing
                 };
                 if fails {
                     for (_, done) in group {
@@ -66,7 +65,7 @@ impl Shared {
         self.work.notify_one();
     }
 
-    async fn written(&self, write: Write) -> io::Result<()> {
+    async fn write_and_wait(&self, write: Write) -> io::Result<()> {
         let (sender, ended) = oneshot::channel();
         let done = Box::new(move |result| {
             let _ = sender.send(result);
@@ -90,7 +89,7 @@ impl SimLog {
             waiting: Mutex::new(VecDeque::new()),
             work: Notify::new(),
         });
-        let writer = tokio::spawn(Arc::clone(&shared).write());
+        let writer = tokio::spawn(Arc::clone(&shared).run_writer());
         Self { shared, writer }
     }
 }
@@ -115,7 +114,7 @@ impl Log for SimLog {
 
     fn append(&self, records: Vec<Record>, done: FlushCallback) {
         let write = Write::Append(records);
-        if mutant("callback-before-fsync") {
+        if has_mutant("callback-before-fsync") {
             self.shared.queue(write, Box::new(|_| {}));
             return done(Ok(()));
         }
@@ -123,11 +122,11 @@ impl Log for SimLog {
     }
 
     async fn truncate_after(&self, after: Option<u64>) -> io::Result<()> {
-        self.shared.written(Write::Truncate(after)).await
+        self.shared.write_and_wait(Write::Truncate(after)).await
     }
 
     async fn purge_to(&self, to: Position, label: Bytes) -> io::Result<()> {
-        self.shared.written(Write::Purge(to, label)).await
+        self.shared.write_and_wait(Write::Purge(to, label)).await
     }
 
     async fn read(&self, range: Range<u64>, max_bytes: usize) -> io::Result<Vec<Record>> {
@@ -145,11 +144,11 @@ impl Log for SimLog {
     }
 
     async fn save(&self, key: MetaKey, value: Bytes) -> io::Result<()> {
-        if key == MetaKey::Vote && mutant("vote-not-fsynced") {
+        if key == MetaKey::Vote && has_mutant("vote-not-fsynced") {
             self.save_lazily(key, value);
             return Ok(());
         }
-        self.shared.written(Write::Meta(key, value)).await
+        self.shared.write_and_wait(Write::Meta(key, value)).await
     }
 
     fn save_lazily(&self, key: MetaKey, value: Bytes) {
@@ -157,7 +156,7 @@ impl Log for SimLog {
     }
 
     fn meta(&self, key: MetaKey) -> io::Result<Option<Bytes>> {
-        Ok(self.shared.view.lock().unwrap().facts.get(&key).cloned())
+        Ok(self.shared.view.lock().unwrap().meta.get(&key).cloned())
     }
 
     fn is_torn(&self) -> bool {

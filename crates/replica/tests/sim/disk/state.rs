@@ -8,7 +8,7 @@ use bytes::Bytes;
 use ledger::{Changes, Command, Fault, Memory, Table, Tables, UnixMillis, Value, View};
 use replica::interfaces::State;
 
-use super::super::mutant;
+use super::super::has_mutant;
 use super::image::{SimImage, SimIncoming};
 use super::{Rows, SimDisk};
 
@@ -52,31 +52,30 @@ impl State for SimState {
     }
 
     fn commit(&self, mut changes: Changes, applied: Bytes) -> io::Result<()> {
-        if mutant("dedupe-off") {
+        if has_mutant("dedupe-off") {
             changes.rows.retain(|row| row.table != Table::Text);
         }
         let mut view = self.view.lock().unwrap();
-        let mut platter = self.disk.lock();
+        let mut data = self.disk.lock();
         let mut commits = vec![(changes, applied.clone())];
         view.apply(&commits[0]);
-        if mutant("system-time-in-apply") {
-            let own = View::new(&view.memory).last_time().unwrap().get()
-                + 1
-                + platter.generator.below(1_000);
-            let nothing = Command::note(UnixMillis::new(own), Vec::new());
+        if has_mutant("system-time-in-apply") {
+            let local_time =
+                View::new(&view.memory).last_time().unwrap().get() + 1 + data.random.below(1_000);
+            let nothing = Command::note(UnixMillis::new(local_time), Vec::new());
             let (_, changes) = ledger::apply(&view.memory, &nothing).unwrap();
             commits.push((changes, applied));
             view.apply(&commits[1]);
         }
-        platter.unsynced.extend(commits);
+        data.unsynced.extend(commits);
         Ok(())
     }
 
     fn sync(&self) -> io::Result<()> {
-        let mut platter = self.disk.lock();
-        let unsynced = std::mem::take(&mut platter.unsynced);
+        let mut data = self.disk.lock();
+        let unsynced = std::mem::take(&mut data.unsynced);
         for commit in &unsynced {
-            platter.state.apply(commit);
+            data.state.apply(commit);
         }
         Ok(())
     }
@@ -100,12 +99,12 @@ impl State for SimState {
 
     fn install(&self, image: SimImage) -> io::Result<()> {
         let rows = image.rows()?;
-        let mut platter = self.disk.lock();
-        platter.unsynced.clear();
-        platter.state = rows.clone();
-        platter.image = Some(image);
-        platter.installed += 1;
-        platter.lacking = None;
+        let mut data = self.disk.lock();
+        data.unsynced.clear();
+        data.state = rows.clone();
+        data.image = Some(image);
+        data.snapshots_installed += 1;
+        data.purged_at_state_loss = None;
         *self.view.lock().unwrap() = rows;
         Ok(())
     }

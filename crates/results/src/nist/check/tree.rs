@@ -164,8 +164,8 @@ fn check_status(file: &File<'_>, is_complete: bool, problems: &mut Vec<Problem>)
         _ => false,
     };
     if contradicts {
-        let share = if is_complete { "all" } else { "not all" };
-        let what = format!("`{}`, and {share} units are completed", file.status);
+        let quantifier = if is_complete { "all" } else { "not all" };
+        let what = format!("`{}`, and {quantifier} units are completed", file.status);
         problems.push(Problem::new(ProblemKind::Status, "ElectionReport", what));
     }
 }

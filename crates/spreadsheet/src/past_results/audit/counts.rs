@@ -3,7 +3,8 @@
 use std::collections::BTreeSet;
 
 use caucus::{
-    Alignments, FindingCode, Kind, People, Totals, delegates_to_elect, permitted, unit_sdes,
+    Alignments, FindingCode, People, Totals, UnitKind, delegates_to_elect, is_award_permitted,
+    unit_sdes,
 };
 
 use super::findings::{FindingsByCode, SnapshotChecks};
@@ -57,7 +58,7 @@ const UNCLEAN_CODES: [FindingCode; 7] = [
 ];
 
 impl SnapshotChecks<'_> {
-    pub(super) fn reproduction(self, findings: &FindingsByCode) -> ReproducedAwards {
+    pub(super) fn reproduced_awards(self, findings: &FindingsByCode) -> ReproducedAwards {
         let rules = self.rules;
         let located = findings.values().flatten();
         let unit_codes = located.filter_map(|it| Some((it.subject.unit()?, it.finding.code)));
@@ -66,11 +67,11 @@ impl SnapshotChecks<'_> {
         for (unit, _, sheet) in self.units() {
             let alignments = Alignments::of(rules, sheet);
             let has_both = alignments.first.total().min(alignments.last.total()) > People::ZERO;
-            if !has_both || !matches!(unit.kind, Kind::Precinct { .. }) {
+            if !has_both || !matches!(unit.kind, UnitKind::Precinct { .. }) {
                 continue;
             }
             let has = |code| unit_codes.contains(&(&unit.id, code));
-            let is_reproduced = permitted(rules, unit, sheet, &alignments.reported)
+            let is_reproduced = is_award_permitted(rules, unit, sheet, &alignments.reported)
                 && !has(FindingCode::SingleDelegateNotTop);
             reproduction.all.record(is_reproduced);
             let elects_several = delegates_to_elect(rules, unit, alignments.attendees).get() > 1;
@@ -93,8 +94,8 @@ impl SnapshotChecks<'_> {
                 computed == Some(cell.sde.to_string())
             });
             match unit.kind {
-                Kind::Precinct { .. } => exact_sdes.precincts.record(is_exact),
-                Kind::Satellite { .. } => exact_sdes.satellites.record(is_exact),
+                UnitKind::Precinct { .. } => exact_sdes.precincts.record(is_exact),
+                UnitKind::Satellite { .. } => exact_sdes.satellites.record(is_exact),
             }
         }
         exact_sdes

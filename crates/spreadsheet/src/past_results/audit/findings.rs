@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use caucus::{
     ElectionRules, Finding, FindingCode, People, Roster, SheetFingerprints, Unit, UnitId,
-    Worksheet, findings, published_empty, published_pool,
+    Worksheet, empty_row_finding, findings, pool_total_finding,
 };
 
 use super::{FindingSubject, LocatedFinding};
@@ -27,7 +27,7 @@ const EVENT_CHECKS: [FindingCode; 9] = [
     FindingCode::RivalDiffers,
     FindingCode::AttestDiffers,
     FindingCode::KeyDoubted,
-    FindingCode::Asked,
+    FindingCode::QuestionOpen,
     FindingCode::HeldByReview,
     FindingCode::LateReport,
     FindingCode::ReportedTwice,
@@ -37,7 +37,7 @@ const EVENT_CHECKS: [FindingCode; 9] = [
 
 /// Checks of delegates and of their equivalents.
 const EQUIVALENT_CHECKS: [FindingCode; 15] = [
-    FindingCode::SdeMissing,
+    FindingCode::DelegatesMissing,
     FindingCode::OverAwarded,
     FindingCode::UnderAwarded,
     FindingCode::NonviableAwarded,
@@ -45,9 +45,9 @@ const EQUIVALENT_CHECKS: [FindingCode; 15] = [
     FindingCode::AwardWithoutVotes,
     FindingCode::ViableUnrewarded,
     FindingCode::OrderInversion,
-    FindingCode::Distribution,
-    FindingCode::Allocation,
-    FindingCode::SatelliteAllocation,
+    FindingCode::WrongDistribution,
+    FindingCode::InvalidAward,
+    FindingCode::InvalidSatelliteAward,
     FindingCode::SingleDelegateNotTop,
     FindingCode::SatelliteAttendance,
     FindingCode::SdeNotMultiple,
@@ -129,8 +129,8 @@ impl<'a> SnapshotChecks<'a> {
             sheet_findings.retain(|finding| !ATTENDANCE_CHECKS.contains(&finding.code));
         }
         let has = |code| sheet_findings.iter().any(|finding| finding.code == code);
-        if !has(FindingCode::EmptyRow) {
-            sheet_findings.extend(published_empty(&published.cells));
+        if !has(FindingCode::EmptySheet) {
+            sheet_findings.extend(empty_row_finding(&published.cells));
         }
         if self.snapshot.equivalents == Equivalents::Absent {
             sheet_findings.extend(totals_differ(published));
@@ -141,22 +141,24 @@ impl<'a> SnapshotChecks<'a> {
     /// Finds sheets with the same counts.
     fn add_duplicates(self, by_code: &mut FindingsByCode) {
         // The key is a fingerprint with the column that it covers, or with none if it covers all columns.
-        let mut by_print: BTreeMap<_, Vec<UnitId>> = BTreeMap::new();
+        let mut by_fingerprint: BTreeMap<_, Vec<UnitId>> = BTreeMap::new();
         for (id, worksheet) in &self.sheets.units {
             let SheetFingerprints { all, columns } = SheetFingerprints::of(self.rules, worksheet);
-            let keys = columns.into_iter().map(|(id, print)| (print, Some(id)));
-            for key in keys.chain(all.map(|print| (print, None))) {
-                by_print.entry(key).or_default().push(id.clone());
+            let keys = columns
+                .into_iter()
+                .map(|(id, fingerprint)| (fingerprint, Some(id)));
+            for key in keys.chain(all.map(|fingerprint| (fingerprint, None))) {
+                by_fingerprint.entry(key).or_default().push(id.clone());
             }
         }
-        by_print.retain(|_, units| units.len() > 1);
-        for ((_, column), units) in by_print {
+        by_fingerprint.retain(|_, units| units.len() > 1);
+        for ((_, column), units) in by_fingerprint {
             for unit in &units {
                 let duplicates = units.iter().filter(|other| *other != unit);
                 let duplicates: Vec<UnitId> = duplicates.cloned().collect();
                 let finding = match column {
-                    None => Finding::duplicate_row(self.rules, &duplicates),
-                    Some(column) => Finding::duplicate_half(self.rules, column, &duplicates),
+                    None => Finding::duplicate_sheet(self.rules, &duplicates),
+                    Some(column) => Finding::duplicate_column(self.rules, column, &duplicates),
                 };
                 self.add_finding(by_code, unit, finding);
             }
@@ -168,7 +170,8 @@ impl<'a> SnapshotChecks<'a> {
         for (id, sites) in sites_by_pool(self.roster, self.snapshot) {
             let rows: Option<Vec<_>> = sites.into_iter().map(|it| Some(&it?.cells)).collect();
             let complete_pool = self.rules.pool(id).zip(rows);
-            if let Some(finding) = complete_pool.and_then(|(pool, rows)| published_pool(pool, rows))
+            if let Some(finding) =
+                complete_pool.and_then(|(pool, rows)| pool_total_finding(pool, rows))
             {
                 let subject = FindingSubject::Pool(id.clone());
                 let entries = by_code.entry(finding.code).or_default();
@@ -185,8 +188,7 @@ impl<'a> SnapshotChecks<'a> {
         match entries.iter_mut().find(|it| it.subject == subject) {
             Some(earlier) => {
                 earlier.finding.cells.extend(finding.cells);
-                earlier.finding.figures =
-                    format!("{}; {}", earlier.finding.figures, finding.figures);
+                earlier.finding.detail = format!("{}; {}", earlier.finding.detail, finding.detail);
             }
             None => entries.push(LocatedFinding { subject, finding }),
         }

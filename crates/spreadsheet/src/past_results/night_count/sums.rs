@@ -38,10 +38,10 @@ pub(super) fn remove_sum_rows(file: &mut VotesFile<'_>) {
     }
     file.precincts.retain(|precinct| !precinct.votes.is_empty());
     for county in file.precincts.chunk_by_mut(|a, b| a.county == b.county) {
-        clear_sum(county, &mut sum_lines, &mut doubtful_lines);
+        clear_sum_precinct(county, &mut sum_lines, &mut doubtful_lines);
     }
     file.precincts.retain(|precinct| !precinct.votes.is_empty());
-    clear_sum(&mut file.precincts, &mut sum_lines, &mut doubtful_lines);
+    clear_sum_precinct(&mut file.precincts, &mut sum_lines, &mut doubtful_lines);
     file.precincts.retain(|precinct| !precinct.votes.is_empty());
     doubtful_lines.dedup();
     let name = &file.name;
@@ -60,7 +60,7 @@ pub(super) fn has_sum_label(row: Row<'_>) -> bool {
 }
 
 /// Empties the precinct that has half of each candidate's votes in an area, unless that may be chance.
-fn clear_sum(
+fn clear_sum_precinct(
     area: &mut [ListedPrecinct<'_>],
     sum_lines: &mut Vec<u64>,
     doubtful_lines: &mut Vec<u64>,

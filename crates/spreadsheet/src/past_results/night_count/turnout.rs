@@ -22,7 +22,7 @@ pub(super) fn add_turnout(file: &Path, votes: &mut VotesFile<'_>) -> Result<(), 
         match position.and_then(|position| votes.precincts.get_mut(position)) {
             Some(precinct) if precinct.turnout.is_some() => {
                 let name = precinct.row.text("precinct").to_owned();
-                return Err(row.wrong("", FieldError::Twice(name)));
+                return Err(row.error("", FieldError::DuplicateId(name)));
             }
             Some(precinct) => precinct.turnout = Some(parse_turnout(row)?),
             None if has_sum_label(row) => sum_lines.push(row.line()),

@@ -63,7 +63,7 @@ impl<'a> VotesFile<'a> {
             let candidate = row.text("candidate");
             let votes = (row, row.count("votes")?);
             if precinct.votes.insert(name_key(candidate), votes).is_some() {
-                return Err(row.wrong("candidate", FieldError::GroupTwice(candidate.to_owned())));
+                return Err(row.error("candidate", FieldError::GroupTwice(candidate.to_owned())));
             }
         }
         Ok(Self {

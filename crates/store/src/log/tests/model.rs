@@ -32,39 +32,39 @@ proptest! {
         let (mut first, mut list): (u64, Vec<Entry>) = (0, Vec::new());
         let mut term = 1;
         for step in steps {
-            let open = log.as_ref().unwrap();
+            let open_log = log.as_ref().unwrap();
             let end = first + u64::try_from(list.len()).unwrap();
             term += 1;
             match step {
                 Step::Append(count) => {
                     let new = entries(end..end + count, term);
                     list.extend(new.clone());
-                    open.append(new, Box::new(|result| result.unwrap()));
+                    open_log.append(new, Box::new(|result| result.unwrap()));
                 }
                 Step::Truncate(after) => {
                     list.retain(|entry| entry.index <= after);
-                    open.truncate_after(Some(after), Box::new(|result| result.unwrap()));
+                    open_log.truncate_after(Some(after), Box::new(|result| result.unwrap()));
                 }
                 Step::Purge(index) => {
                     let known = list.iter().find(|entry| entry.index == index);
                     let upto = Position { index, term: known.map_or(term, |entry| entry.term) };
-                    open.purge_to(upto, Bytes::new(), Box::new(|result| result.unwrap()));
+                    open_log.purge_to(upto, Bytes::new(), Box::new(|result| result.unwrap()));
                     list.retain(|entry| entry.index > index);
                     first = first.max(index + 1);
                 }
                 Step::Reopen => {
-                    wait(|done| open.save_meta("vote", Bytes::new(), done)).unwrap();
+                    wait(|done| open_log.save_meta("vote", Bytes::new(), done)).unwrap();
                     let copy = test_dir.copy_as_if_killed();
                     drop(log.take());
                     test_dir = copy;
                     log = Some(test_dir.open().unwrap());
                 }
             }
-            let open = log.as_ref().unwrap();
-            prop_assert_eq!(open.read(0..u64::MAX, usize::MAX).unwrap(), list.clone());
+            let open_log = log.as_ref().unwrap();
+            prop_assert_eq!(open_log.read(0..u64::MAX, usize::MAX).unwrap(), list.clone());
             let last = list.last().map(Entry::position);
             if !list.is_empty() {
-                prop_assert_eq!(open.bounds().unwrap().last, last);
+                prop_assert_eq!(open_log.bounds().unwrap().last, last);
             }
         }
         drop(log.take());

@@ -28,7 +28,7 @@ impl LogObserver for Listener {
 }
 
 /// A disk that writes a group only when it is permitted to, and reports when it has one to write.
-fn gated() -> (WriteStep, Receiver<()>, Sender<()>) {
+fn gated_disk() -> (WriteStep, Receiver<()>, Sender<()>) {
     let (arrived, arrivals) = mpsc::channel();
     let (gate, permits) = mpsc::channel();
     let write_step = WriteStep::with(move |disk, batch, sync| {
@@ -42,7 +42,7 @@ fn gated() -> (WriteStep, Receiver<()>, Sender<()>) {
 #[test]
 fn writes_queued_during_an_fsync_share_the_next_in_order() {
     let test_dir = TestDir::new();
-    let (write_step, arrivals, gate) = gated();
+    let (write_step, arrivals, gate) = gated_disk();
     let listener = Arc::new(Listener::default());
     let log = test_dir.open_with(write_step, Arc::clone(&listener));
     let (sender, completed) = mpsc::channel();
@@ -126,9 +126,9 @@ fn after_one_failed_write_everything_fails_and_nothing_is_written_again() {
     let (arrived, arrivals) = mpsc::channel();
     let (gate, permits) = mpsc::channel::<()>();
     let attempts = Arc::new(AtomicUsize::new(0));
-    let counted = Arc::clone(&attempts);
+    let attempt_counter = Arc::clone(&attempts);
     let write_step = WriteStep::with(move |disk, batch, sync| {
-        if counted.fetch_add(1, Ordering::SeqCst) == 0 {
+        if attempt_counter.fetch_add(1, Ordering::SeqCst) == 0 {
             return Ok(disk.write(batch, sync)?);
         }
         arrived.send(())?;
@@ -177,7 +177,7 @@ fn after_one_failed_write_everything_fails_and_nothing_is_written_again() {
 #[test]
 fn a_completion_that_panics_ends_the_log_rather_than_leaving_callers_waiting() {
     let test_dir = TestDir::new();
-    let (write_step, arrivals, gate) = gated();
+    let (write_step, arrivals, gate) = gated_disk();
     let listener = Arc::new(Listener::default());
     let log = test_dir.open_with(write_step, Arc::clone(&listener));
     log.append(
@@ -202,12 +202,12 @@ fn a_log_may_be_dropped_by_its_own_last_completion() {
     let directory = DataDir::lock(test_dir.folder.path()).unwrap();
     let open = || LogDb::open(&directory, &identity(1), options("boot-1", Arc::new(())));
     let log = Arc::new(open().unwrap());
-    let last = Arc::clone(&log);
+    let last_reference = Arc::clone(&log);
     let (sender, dropped) = mpsc::channel();
     let (handed_over, wait_for_it) = mpsc::channel();
     let done = Box::new(move |_| {
         wait_for_it.recv().unwrap();
-        drop(last);
+        drop(last_reference);
         sender.send(()).unwrap();
     });
     log.append(entries(0..1, 1), done);
@@ -260,10 +260,10 @@ fn everything_acknowledged_is_there_after_a_kill() {
     wait(|done| log.purge_to(upto, Bytes::from_static(b"label"), done)).unwrap();
     log.append_and_wait(entries(18..19, 4));
 
-    let again = test_dir.copy_as_if_killed().open_owning_directory();
-    assert_eq!(again.log.recovery(), Recovery::Clean);
+    let reopened = test_dir.copy_as_if_killed().open_owning_directory();
+    assert_eq!(reopened.log.recovery(), Recovery::Clean);
     let caller_data = Bytes::from_static(b"label");
-    let bounds = again.log.bounds().unwrap();
+    let bounds = reopened.log.bounds().unwrap();
     assert_eq!(
         bounds.purged,
         Some(PurgePoint {
@@ -272,18 +272,21 @@ fn everything_acknowledged_is_there_after_a_kill() {
         })
     );
     assert_eq!(bounds.last, Some(Position { index: 18, term: 4 }));
-    assert_eq!(again.log.flushed_end(), 19);
+    assert_eq!(reopened.log.flushed_end(), 19);
     assert_eq!(
-        again.log.meta("vote").unwrap().as_deref(),
+        reopened.log.meta("vote").unwrap().as_deref(),
         Some(&b"three"[..])
     );
     let mut expected = entries(5..15, 1);
     expected.extend(entries(15..18, 3));
     expected.extend(entries(18..19, 4));
-    assert_eq!(again.log.read(0..100, usize::MAX).unwrap(), expected);
-    assert_eq!(again.log.read(3..7, usize::MAX).unwrap(), entries(5..7, 1));
+    assert_eq!(reopened.log.read(0..100, usize::MAX).unwrap(), expected);
     assert_eq!(
-        again.log.read(6..100, 450).unwrap(),
+        reopened.log.read(3..7, usize::MAX).unwrap(),
+        entries(5..7, 1)
+    );
+    assert_eq!(
+        reopened.log.read(6..100, 450).unwrap(),
         entries(6..8, 1),
         "200 bytes each"
     );

@@ -9,7 +9,7 @@ fn a_deleted_write_ahead_log_is_noticed() {
     log.append_and_wait(entries(0..10, 1));
     drop(log);
     fs::remove_file(test_dir.wal()).unwrap();
-    let sentence = refusal(test_dir.open());
+    let sentence = damage_message(test_dir.open());
     assert!(sentence.contains("must not vote"), "{sentence}");
 }
 
@@ -24,7 +24,7 @@ fn an_older_copy_of_the_log_beside_a_newer_mark_is_refused() {
     log.append_and_wait(entries(5..10, 1));
     drop(log);
     fs::copy(test_dir.path("log.mark"), backup.path("log.mark")).unwrap();
-    let sentence = refusal(backup.open());
+    let sentence = damage_message(backup.open());
     assert!(
         sentence.contains("ends at entry 4, but had durably reached entry 9"),
         "{sentence}"
@@ -42,7 +42,7 @@ fn a_forgotten_vote_is_noticed_though_no_entry_is_missing() {
     wait(|done| log.save_meta("vote", Bytes::from_static(b"4"), done)).unwrap();
     drop(log);
     fs::copy(test_dir.path("log.mark"), backup.path("log.mark")).unwrap();
-    let sentence = refusal(backup.open());
+    let sentence = damage_message(backup.open());
     assert!(sentence.contains("but had durably made"), "{sentence}");
 }
 
@@ -58,7 +58,7 @@ fn a_log_of_other_entries_than_the_mark_vouches_for_is_refused() {
         ..test_dir.mark()
     };
     mark.save(&file).unwrap();
-    let sentence = refusal(test_dir.open());
+    let sentence = damage_message(test_dir.open());
     assert!(
         sentence.contains("entry 3 has term 2, but was durable with term 1"),
         "{sentence}"
@@ -75,8 +75,8 @@ fn a_flipped_bit_in_the_middle_is_refused_whatever_happened_to_the_machine() {
     let flipped = test_dir.copy_as_if_killed();
     flip_bit(&flipped.wal(), length(&flipped.wal()) / 2);
     let flipped_too = flipped.copy_as_if_killed();
-    assert!(refusal(flipped.open()).contains("keep this directory"));
-    assert!(refusal(flipped_too.open_after_power_cut()).contains("keep this directory"));
+    assert!(damage_message(flipped.open()).contains("keep this directory"));
+    assert!(damage_message(flipped_too.open_after_power_cut()).contains("keep this directory"));
 }
 
 #[test]
@@ -85,9 +85,12 @@ fn a_flipped_bit_in_a_table_file_is_refused() {
     test_dir.open().unwrap().append_and_wait(entries(0..100, 1));
     // Opening writes the contents of the write-ahead log into a table file.
     drop(test_dir.open().unwrap());
-    let table = test_dir.all("sst").max_by_key(|path| length(path)).unwrap();
+    let table = test_dir
+        .log_files("sst")
+        .max_by_key(|path| length(path))
+        .unwrap();
     flip_bit(&table, length(&table) / 2);
-    assert!(refusal(test_dir.open()).contains("keep this directory"));
+    assert!(damage_message(test_dir.open()).contains("keep this directory"));
 }
 
 /// A log whose last write, of entry 10 and 5,000 bytes, lost a sector; the mark is from before it.
@@ -112,7 +115,7 @@ fn with_a_torn_tail() -> TestDir {
 
 #[test]
 fn a_torn_tail_without_a_power_cut_is_damage() {
-    assert!(refusal(with_a_torn_tail().open()).contains("keep this directory"));
+    assert!(damage_message(with_a_torn_tail().open()).contains("keep this directory"));
 }
 
 #[test]
@@ -145,7 +148,9 @@ fn a_torn_tail_that_the_mark_had_reached_is_refused() {
     drop(log);
     let wal = test_dir.wal();
     flip_bit(&wal, length(&wal) - 2_000);
-    assert!(refusal(test_dir.open_after_power_cut()).contains("had durably reached entry 10"));
+    assert!(
+        damage_message(test_dir.open_after_power_cut()).contains("had durably reached entry 10")
+    );
 }
 
 #[test]
@@ -174,8 +179,8 @@ fn the_mark_is_lowered_before_anything_is_cut_off() {
     );
 
     // The machine stops between the two: the mark is lower, and the log still has everything.
-    let never = WriteStep::with(|_, _, _| Err("power".into()));
-    let log = test_dir.open_with(never, Arc::new(()));
+    let failing_write = WriteStep::with(|_, _, _| Err("power".into()));
+    let log = test_dir.open_with(failing_write, Arc::new(()));
     assert_eq!(log.flushed_end(), 10);
     assert!(wait(|done| log.truncate_after(Some(4), done)).is_err());
     assert_eq!(
@@ -188,8 +193,8 @@ fn the_mark_is_lowered_before_anything_is_cut_off() {
 
     // The machine keeps running: the log is shorter than the mark once was, and opens.
     wait(|done| log.truncate_after(Some(4), done)).unwrap();
-    let again = test_dir.copy_as_if_killed().open_owning_directory();
-    assert_eq!(again.log.indexes(), (0..5).collect::<Vec<_>>());
+    let reopened = test_dir.copy_as_if_killed().open_owning_directory();
+    assert_eq!(reopened.log.indexes(), (0..5).collect::<Vec<_>>());
 }
 
 #[test]
@@ -241,9 +246,9 @@ fn a_log_without_its_mark_and_a_mark_without_its_log_are_refused() {
     let unmarked = test_dir.copy_as_if_killed();
     let missing = test_dir.copy_as_if_killed();
     fs::remove_file(unmarked.path("log.mark")).unwrap();
-    assert!(refusal(unmarked.open()).contains("is missing"));
+    assert!(damage_message(unmarked.open()).contains("is missing"));
     files::remove_tree(&missing.path("log")).unwrap();
-    assert!(refusal(missing.open()).contains("is missing, but"));
+    assert!(damage_message(missing.open()).contains("is missing, but"));
 }
 
 #[test]

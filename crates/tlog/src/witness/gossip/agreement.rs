@@ -13,7 +13,7 @@ use alloc::collections::{BTreeMap, BTreeSet};
 use core::time::Duration;
 
 /// How long an answer counts: five rounds of gossip.
-pub const FRESH: Duration = Duration::from_secs(5);
+pub const MAX_ANSWER_AGE: Duration = Duration::from_secs(5);
 
 /// The result of one exchange with a peer.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -46,7 +46,7 @@ pub struct Agreement {
 
 impl Agreement {
     /// Records the result of an exchange with `peer` at `now`, time since any fixed instant.
-    pub fn note(&mut self, peer: u64, comparison: Comparison, now: Duration) {
+    pub fn record(&mut self, peer: u64, comparison: Comparison, now: Duration) {
         self.newest.insert(peer, (comparison, now));
     }
 
@@ -57,7 +57,7 @@ impl Agreement {
 
     /// Records that a signed head contradicts this node's own tree. From now on a majority must
     /// actually agree.
-    pub const fn dispute(&mut self) {
+    pub const fn mark_disputed(&mut self) {
         self.contradicted = true;
     }
 
@@ -67,10 +67,10 @@ impl Agreement {
     }
 
     /// Whether this node agrees with the majority of the manifest's `nodes` nodes, itself included.
-    pub fn stand(&self, nodes: usize, now: Duration) -> MajorityStatus {
+    pub fn status(&self, nodes: usize, now: Duration) -> MajorityStatus {
         let majority = nodes / 2 + 1;
         let count = |wanted| {
-            let is_fresh = |at: Duration| now.saturating_sub(at) <= FRESH;
+            let is_fresh = |at: Duration| now.saturating_sub(at) <= MAX_ANSWER_AGE;
             self.newest
                 .iter()
                 .filter(|(peer, _)| !self.distrusted.contains(peer))
@@ -95,16 +95,16 @@ mod tests {
     use super::*;
 
     /// Peers are `a`grees, `d`iffers or `-` silent; all heard now.
-    fn stand(peers: &str) -> MajorityStatus {
+    fn status_with(peers: &str) -> MajorityStatus {
         let mut agreement = Agreement::default();
         for (peer, result) in (2..).zip(peers.chars()) {
             match result {
-                'a' => agreement.note(peer, Comparison::Agrees, FRESH),
-                'd' => agreement.note(peer, Comparison::Differs, FRESH),
+                'a' => agreement.record(peer, Comparison::Agrees, MAX_ANSWER_AGE),
+                'd' => agreement.record(peer, Comparison::Differs, MAX_ANSWER_AGE),
                 _ => {}
             }
         }
-        agreement.stand(peers.len() + 1, FRESH)
+        agreement.status(peers.len() + 1, MAX_ANSWER_AGE)
     }
 
     #[test]
@@ -119,46 +119,49 @@ mod tests {
             ("addd", MajorityStatus::Outvoted),
             ("add-", MajorityStatus::InDoubt),
         ] {
-            assert_eq!(stand(peers), expected, "{peers}");
+            assert_eq!(status_with(peers), expected, "{peers}");
         }
     }
 
     #[test]
     fn agreement_ignores_old_comparisons() {
         let mut agreement = Agreement::default();
-        agreement.note(2, Comparison::Differs, Duration::ZERO);
-        assert_eq!(agreement.stand(3, FRESH), MajorityStatus::InDoubt);
+        agreement.record(2, Comparison::Differs, Duration::ZERO);
+        assert_eq!(agreement.status(3, MAX_ANSWER_AGE), MajorityStatus::InDoubt);
         assert_eq!(
-            agreement.stand(3, FRESH + Duration::from_millis(1)),
+            agreement.status(3, MAX_ANSWER_AGE + Duration::from_millis(1)),
             MajorityStatus::Sound
         );
-        agreement.note(2, Comparison::Agrees, FRESH);
-        assert_eq!(agreement.stand(3, FRESH * 2), MajorityStatus::Sound);
+        agreement.record(2, Comparison::Agrees, MAX_ANSWER_AGE);
+        assert_eq!(
+            agreement.status(3, MAX_ANSWER_AGE * 2),
+            MajorityStatus::Sound
+        );
     }
 
     #[test]
     fn a_node_that_signed_two_histories_counts_for_neither_side() {
         let mut agreement = Agreement::default();
-        agreement.note(2, Comparison::Agrees, FRESH);
-        agreement.note(3, Comparison::Differs, FRESH);
-        assert_eq!(agreement.stand(3, FRESH), MajorityStatus::Sound);
+        agreement.record(2, Comparison::Agrees, MAX_ANSWER_AGE);
+        agreement.record(3, Comparison::Differs, MAX_ANSWER_AGE);
+        assert_eq!(agreement.status(3, MAX_ANSWER_AGE), MajorityStatus::Sound);
         agreement.distrust(2);
-        assert_eq!(agreement.stand(3, FRESH), MajorityStatus::InDoubt);
+        assert_eq!(agreement.status(3, MAX_ANSWER_AGE), MajorityStatus::InDoubt);
         agreement.distrust(3);
-        assert_eq!(agreement.stand(3, FRESH), MajorityStatus::Sound);
+        assert_eq!(agreement.status(3, MAX_ANSWER_AGE), MajorityStatus::Sound);
     }
 
     #[test]
     fn after_a_contradiction_silence_is_no_agreement() {
         let mut agreement = Agreement::default();
-        agreement.dispute();
-        assert_eq!(agreement.stand(3, FRESH), MajorityStatus::InDoubt);
-        agreement.note(2, Comparison::Agrees, FRESH);
-        assert_eq!(agreement.stand(3, FRESH), MajorityStatus::Sound);
-        let later = FRESH * 3;
-        assert_eq!(agreement.stand(3, later), MajorityStatus::InDoubt);
-        agreement.note(2, Comparison::Differs, later);
-        agreement.note(3, Comparison::Differs, later);
-        assert_eq!(agreement.stand(3, later), MajorityStatus::Outvoted);
+        agreement.mark_disputed();
+        assert_eq!(agreement.status(3, MAX_ANSWER_AGE), MajorityStatus::InDoubt);
+        agreement.record(2, Comparison::Agrees, MAX_ANSWER_AGE);
+        assert_eq!(agreement.status(3, MAX_ANSWER_AGE), MajorityStatus::Sound);
+        let later = MAX_ANSWER_AGE * 3;
+        assert_eq!(agreement.status(3, later), MajorityStatus::InDoubt);
+        agreement.record(2, Comparison::Differs, later);
+        agreement.record(3, Comparison::Differs, later);
+        assert_eq!(agreement.status(3, later), MajorityStatus::Outvoted);
     }
 }

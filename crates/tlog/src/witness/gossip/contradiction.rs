@@ -64,7 +64,7 @@ impl Contradiction {
     }
 
     /// Compares a note with a larger one whose tree begins differently.
-    pub fn across(
+    pub fn across_sizes(
         keys: &[VerifierKey],
         smaller: &SignedCheckpoint,
         beginning: TreePrefix,

@@ -15,7 +15,7 @@ use super::contradiction::{Contradiction, verify_lines};
 
 /// Most heads remembered of one signer: two minutes of gossip. A signer that sends more displaces
 /// only its own oldest heads, so no node can make another one forget what a third one signed.
-pub const HEADS_A_SIGNER: usize = 128;
+pub const MAX_HEADS_PER_SIGNER: usize = 128;
 
 #[derive(Clone, Debug)]
 pub struct Heads {
@@ -57,7 +57,7 @@ impl Heads {
     /// Takes in a head. `keys` are the log's and the cosigners' in force at its size. `own` is the
     /// node's own head of that size, signed, if its tree reaches so far. Returns `None`, and
     /// remembers nothing, if the head belongs to another log or none of the keys signed it.
-    pub fn hear(
+    pub fn receive(
         &mut self,
         keys: &[VerifierKey],
         own: Option<&SignedCheckpoint>,
@@ -74,7 +74,7 @@ impl Heads {
             .filter_map(|known| Contradiction::between(keys, known, &signed))
             .max_by_key(|evidence| evidence.double_signers().len());
         if let Some(evidence) = &contradiction {
-            self.convict(evidence);
+            self.record_contradiction(evidence);
         }
         let comparison = own.map(|own| {
             if own.checkpoint() == checkpoint {
@@ -99,7 +99,7 @@ impl Heads {
 
     /// The heads that could not be compared with the node's own tree before and now can, because it
     /// reaches `size`. Each is returned until it is taken in again together with the own head.
-    pub fn due(&self, size: TreeSize) -> Vec<SignedCheckpoint> {
+    pub fn comparable_at(&self, size: TreeSize) -> Vec<SignedCheckpoint> {
         let mut comparable: Vec<SignedCheckpoint> = Vec::new();
         for heads in self.by_signer.values() {
             for head in heads.range(..=size).map(|(_, head)| head) {
@@ -112,7 +112,7 @@ impl Heads {
     }
 
     /// Records a contradiction that was found elsewhere.
-    pub fn convict(&mut self, evidence: &Contradiction) {
+    pub fn record_contradiction(&mut self, evidence: &Contradiction) {
         self.equivocators
             .extend(evidence.double_signers().iter().cloned());
     }
@@ -145,7 +145,7 @@ impl Heads {
                 heads.insert(size, head);
             }
         }
-        if heads.len() > HEADS_A_SIGNER {
+        if heads.len() > MAX_HEADS_PER_SIGNER {
             heads.pop_first();
         }
     }

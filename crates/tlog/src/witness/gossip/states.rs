@@ -15,11 +15,11 @@ use super::Comparison;
 pub const CONFIRMED_AFTER: Duration = Duration::from_millis(500);
 
 /// How many of a peer's log positions may wait for a comparison. The newest are kept, and every round tries each.
-pub const OPEN_PLACES: usize = 8;
+pub const MAX_RECHECKS: usize = 8;
 
 /// A position at which two states are compared.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub enum Place {
+pub enum DigestPosition {
     /// Everything derived from the leaves of a tree of this size.
     Leaves(TreeSize),
     /// Everything else, after the log entry with this index.
@@ -30,12 +30,12 @@ pub enum Place {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum StateComparison {
     /// There was no place with a digest from both nodes.
-    Nothing,
+    NotCompared,
     /// Everything that was compared is equal.
     Agrees,
     /// The states differ at this place for the first time. That does not count yet.
-    Unconfirmed(Place),
-    Differs(Place),
+    Unconfirmed(DigestPosition),
+    Differs(DigestPosition),
 }
 
 impl StateComparison {
@@ -44,26 +44,26 @@ impl StateComparison {
         match self {
             Self::Agrees => Some(Comparison::Agrees),
             Self::Differs(_) => Some(Comparison::Differs),
-            Self::Nothing | Self::Unconfirmed(_) => None,
+            Self::NotCompared | Self::Unconfirmed(_) => None,
         }
     }
 }
 
 /// The places at which peers' states differed from this node's.
 #[derive(Debug, Default)]
-pub struct States {
+pub struct StateMismatches {
     /// Each with the time of the first comparison.
     // INVARIANT: at most `OPEN_PLACES` a peer.
-    mismatches: BTreeMap<u64, BTreeMap<Place, Duration>>,
+    mismatches: BTreeMap<u64, BTreeMap<DigestPosition, Duration>>,
 }
 
-impl States {
+impl StateMismatches {
     /// Takes in one exchange with `peer` at `now`, time since any fixed instant: whether the digests were equal, by
     /// place.
     pub fn compare(
         &mut self,
         peer: u64,
-        equal: &BTreeMap<Place, bool>,
+        equal: &BTreeMap<DigestPosition, bool>,
         now: Duration,
     ) -> StateComparison {
         let mismatches = self.mismatches.entry(peer).or_default();
@@ -82,7 +82,7 @@ impl States {
         for position in differing() {
             mismatches.entry(position).or_insert(now);
         }
-        while mismatches.len() > OPEN_PLACES {
+        while mismatches.len() > MAX_RECHECKS {
             let oldest = mismatches.iter().min_by_key(|(_, since)| **since);
             let Some(oldest) = oldest.map(|(position, _)| *position) else {
                 break;
@@ -92,13 +92,13 @@ impl States {
         match (confirmed, differing().next()) {
             (Some(position), _) => StateComparison::Differs(position),
             (None, Some(position)) => StateComparison::Unconfirmed(position),
-            (None, None) if equal.is_empty() => StateComparison::Nothing,
+            (None, None) if equal.is_empty() => StateComparison::NotCompared,
             (None, None) => StateComparison::Agrees,
         }
     }
 
     /// The places at which to compare with `peer` again.
-    pub fn open(&self, peer: u64) -> Vec<Place> {
+    pub fn to_recheck(&self, peer: u64) -> Vec<DigestPosition> {
         let mismatches = self.mismatches.get(&peer);
         mismatches
             .into_iter()
@@ -109,11 +109,14 @@ impl States {
 }
 
 /// Whether equal digests at `equal` say nothing about `position`.
-fn is_not_covered_by(position: Place, equal: Place) -> bool {
+fn is_not_covered_by(position: DigestPosition, equal: DigestPosition) -> bool {
     match (position, equal) {
-        (Place::Leaves(position), Place::Leaves(equal)) => position.get() > equal.get(),
-        (Place::Entry(position), Place::Entry(equal)) => position > equal,
-        (Place::Leaves(_), Place::Entry(_)) | (Place::Entry(_), Place::Leaves(_)) => true,
+        (DigestPosition::Leaves(position), DigestPosition::Leaves(equal)) => {
+            position.get() > equal.get()
+        }
+        (DigestPosition::Entry(position), DigestPosition::Entry(equal)) => position > equal,
+        (DigestPosition::Leaves(_), DigestPosition::Entry(_))
+        | (DigestPosition::Entry(_), DigestPosition::Leaves(_)) => true,
     }
 }
 
@@ -124,58 +127,64 @@ mod tests {
     const PEER: u64 = 2;
 
     /// One exchange after so many milliseconds: log entries with whether the digests were equal.
-    fn compare(states: &mut States, ms: u64, entries: &[(u64, bool)]) -> StateComparison {
+    fn compare(states: &mut StateMismatches, ms: u64, entries: &[(u64, bool)]) -> StateComparison {
         let entries = entries.iter();
-        let equal = entries.map(|(index, equal)| (Place::Entry(*index), *equal));
+        let equal = entries.map(|(index, equal)| (DigestPosition::Entry(*index), *equal));
         states.compare(PEER, &equal.collect(), Duration::from_millis(ms))
     }
 
     #[test]
     fn a_difference_counts_when_it_is_found_again_at_the_same_place() {
-        let mut states = States::default();
-        let first = StateComparison::Unconfirmed(Place::Entry(7));
+        let mut states = StateMismatches::default();
+        let first = StateComparison::Unconfirmed(DigestPosition::Entry(7));
         assert_eq!(compare(&mut states, 0, &[(7, false)]), first);
         // The node may still be about to announce what it has written.
         assert_eq!(compare(&mut states, 499, &[(7, false)]), first);
-        assert_eq!(states.open(PEER), [Place::Entry(7)]);
+        assert_eq!(states.to_recheck(PEER), [DigestPosition::Entry(7)]);
         let again = compare(&mut states, 500, &[(7, false), (90, false)]);
-        assert_eq!(again, StateComparison::Differs(Place::Entry(7)));
+        assert_eq!(again, StateComparison::Differs(DigestPosition::Entry(7)));
     }
 
     /// A node that pairs a digest with a wrong position does so at another position each time.
     #[test]
     fn differences_at_ever_new_places_never_count() {
-        let mut states = States::default();
+        let mut states = StateMismatches::default();
         for second in 0..100 {
             let found = compare(&mut states, second * 1_000, &[(second * 50, false)]);
             assert_eq!(found.confirmed(), None);
         }
-        assert_eq!(states.open(PEER).len(), OPEN_PLACES);
+        assert_eq!(states.to_recheck(PEER).len(), MAX_RECHECKS);
     }
 
     #[test]
     fn equal_digests_settle_every_place_before() {
-        let mut states = States::default();
+        let mut states = StateMismatches::default();
         compare(&mut states, 0, &[(7, false), (9, false)]);
         assert_eq!(
             compare(&mut states, 1_000, &[(8, true)]),
             StateComparison::Agrees
         );
-        assert_eq!(states.open(PEER), [Place::Entry(9)]);
+        assert_eq!(states.to_recheck(PEER), [DigestPosition::Entry(9)]);
         let found = compare(&mut states, 2_000, &[(7, false)]);
-        assert_eq!(found, StateComparison::Unconfirmed(Place::Entry(7)));
+        assert_eq!(
+            found,
+            StateComparison::Unconfirmed(DigestPosition::Entry(7))
+        );
     }
 
     #[test]
     fn one_peer_confirms_nothing_about_another() {
-        let mut states = States::default();
+        let mut states = StateMismatches::default();
         compare(&mut states, 0, &[(7, false)]);
-        let other = BTreeMap::from([(Place::Entry(7), false)]);
+        let other = BTreeMap::from([(DigestPosition::Entry(7), false)]);
         let found = states.compare(3, &other, Duration::from_secs(1));
-        assert_eq!(found, StateComparison::Unconfirmed(Place::Entry(7)));
+        assert_eq!(
+            found,
+            StateComparison::Unconfirmed(DigestPosition::Entry(7))
+        );
         assert_eq!(
             states.compare(3, &BTreeMap::new(), Duration::from_secs(2)),
-            StateComparison::Nothing
+            StateComparison::NotCompared
         );
     }
 }

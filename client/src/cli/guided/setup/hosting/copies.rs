@@ -10,15 +10,14 @@ use super::inspection::Inspection;
 use super::server::Server;
 use super::ssh::Ssh;
 use crate::cli::administrator::backup::{unused_name, verify_file};
-use crate::cli::guided::setup::holders::READ_KEY;
+use crate::cli::guided::setup::holders::READ_KEY_FILE;
 use crate::cli::shared::args::BundleFlags;
 use crate::cli::shared::{CliResult, Exit, OrFail, file_io, warn};
 
 /// Has only verified backups, each with more of the log than those before it. So a recovery takes the last.
 const BACKUPS: &str = "backups";
 
-/// A backup that is not verified yet.
-const CANDIDATE: &str = "backup.unverified";
+const UNVERIFIED_BACKUP: &str = "backup.unverified";
 
 /// These have personal data, so they stay apart from the backups, which may be shared.
 const IMAGES: &str = "private/images";
@@ -40,7 +39,7 @@ impl Installer<'_> {
         // Without a majority, the nodes that are left may be behind a backup on a machine.
         let needs_files = !is_saved || !self.has_majority(&self.cluster.wait_for_view(|_| true)?);
         let servers = inspection.servers.iter();
-        let mut journals = 0_u64;
+        let mut journal_count = 0_u64;
         for server in servers.filter(|it| !it.is_new()) {
             let (Some(ssh), label) = (server.ssh(), server.label()) else {
                 continue;
@@ -48,29 +47,29 @@ impl Installer<'_> {
             if needs_files && self.hosting.watchers.contains(&server.name.text) {
                 warn_unless_copied(&format!("the backup of {label}"), self.fetch_backup(ssh));
             }
-            if let Some(id) = &server.id {
+            if let Some(id) = &server.node_id {
                 warn_unless_copied(
                     &format!("a photograph of {label}"),
                     self.fetch_images(ssh, id),
                 );
             }
             let journal = self.fetch_journal(ssh, server);
-            journals += u64::from(warn_unless_copied(
+            journal_count += u64::from(warn_unless_copied(
                 &format!("the journal of {label}"),
                 journal,
             ));
         }
-        self.setup.folder.remove(CANDIDATE)?;
+        self.setup.folder.remove(UNVERIFIED_BACKUP)?;
         let Some((name, best)) = self.best_backup() else {
             return Ok("✗ This computer has no backup of the log.".to_owned());
         };
         let folder = &self.setup.folder;
         Ok(format!(
             "The best backup on this computer is {}, with {} leaves. {} has {} of this run, and {}.",
-            folder.quoted(&name),
+            folder.quoted_path(&name),
             best.size,
-            folder.quoted("private"),
-            caucus::counted(journals, "journal"),
+            folder.quoted_path("private"),
+            caucus::counted(journal_count, "journal"),
             caucus::counted(
                 folder.list(IMAGES).len().try_into().unwrap_or(u64::MAX),
                 "photograph"
@@ -80,12 +79,14 @@ impl Installer<'_> {
 
     fn save_backup(&self) -> CliResult<()> {
         let folder = &self.setup.folder;
-        folder.remove(CANDIDATE)?;
+        folder.remove(UNVERIFIED_BACKUP)?;
         let step = self.cluster.step("backup save");
-        step.option("--out", folder.path(CANDIDATE))
+        step.option("--out", folder.path(UNVERIFIED_BACKUP))
             .options(
                 "--read-key",
-                folder.has(READ_KEY).then(|| folder.path(READ_KEY)),
+                folder
+                    .has(READ_KEY_FILE)
+                    .then(|| folder.path(READ_KEY_FILE)),
             )
             .run(self.setup.output)?;
         self.keep_if_better()
@@ -94,7 +95,7 @@ impl Installer<'_> {
     fn fetch_backup(&self, ssh: &Ssh) -> CliResult<()> {
         self.setup
             .folder
-            .write(CANDIDATE, run(ssh, NEWEST_BACKUP_SCRIPT)?)?;
+            .write(UNVERIFIED_BACKUP, run(ssh, NEWEST_BACKUP_SCRIPT)?)?;
         self.keep_if_better()
     }
 
@@ -104,7 +105,7 @@ impl Installer<'_> {
             bundle: None,
             fingerprint: Some(self.cluster.fingerprint),
         };
-        let (new, _) = verify_file(&folder.path(CANDIDATE), &trust)?;
+        let (new, _) = verify_file(&folder.path(UNVERIFIED_BACKUP), &trust)?;
         // A recovered log has a later manifest, and may be shorter than the one that it continues.
         let rank = |it: &Inventory| (it.manifest, it.size);
         if self
@@ -114,7 +115,7 @@ impl Installer<'_> {
             return Ok(());
         }
         let name = unused_name(&folder.path(BACKUPS), SystemClock::start().unix());
-        let bytes = file_io::read(&folder.path(CANDIDATE))?;
+        let bytes = file_io::read(&folder.path(UNVERIFIED_BACKUP))?;
         folder.write(&format!("{BACKUPS}/{name}"), bytes)
     }
 
@@ -123,18 +124,21 @@ impl Installer<'_> {
         let folder = &self.setup.folder;
         let mut names = folder.list(BACKUPS).into_iter();
         let name = format!("{BACKUPS}/{}", names.rfind(|it| it.starts_with("tally-"))?);
-        let inventory = auditor::backup::read(&folder.path(&name), FileRetention::Nothing).ok()?;
+        let inventory = auditor::backup::read(&folder.path(&name), FileRetention::Discard).ok()?;
         Some((name, inventory))
     }
 
     /// A photograph's name is its hash.
     fn fetch_images(&self, ssh: &Ssh, id: &str) -> CliResult<()> {
         let folder = &self.setup.folder;
-        let enter = format!(
+        let cd_command = format!(
             "cd /var/lib/tally/{}/images 2>/dev/null || exit 0",
             shell::word(id)
         );
-        let listing = run(ssh, &format!("{enter}; find . -type f -printf '%f %s\\n'"))?;
+        let listing = run(
+            ssh,
+            &format!("{cd_command}; find . -type f -printf '%f %s\\n'"),
+        )?;
         let listing = String::from_utf8_lossy(&listing);
         let images = listing.lines().filter_map(|line| {
             let (name, size) = line.split_once(' ')?;
@@ -147,7 +151,7 @@ impl Installer<'_> {
             .chunks(IMAGES_PER_CALL)
         {
             let names: Vec<&str> = batch.iter().map(|(name, _)| *name).collect();
-            let answer = run(ssh, &format!("{enter}; cat {}", names.join(" ")))?;
+            let answer = run(ssh, &format!("{cd_command}; cat {}", names.join(" ")))?;
             let mut rest = answer.as_slice();
             for (name, size) in batch {
                 match rest.split_off(..*size) {
@@ -165,8 +169,8 @@ impl Installer<'_> {
     fn fetch_journal(&self, ssh: &Ssh, server: &Server) -> CliResult<()> {
         let folder = &self.setup.folder;
         let now = SystemClock::start().unix();
-        let pieces = format!("{JOURNALS}/{}", server.name.text);
-        let times = folder.list(&pieces).into_iter();
+        let journal_folder = format!("{JOURNALS}/{}", server.name.text);
+        let times = folder.list(&journal_folder).into_iter();
         let last = times
             .filter_map(|it| it.strip_suffix(".log")?.parse::<u64>().ok())
             .max();
@@ -176,7 +180,10 @@ impl Installer<'_> {
         let script = format!(
             "journalctl --quiet --utc --output short-iso --since @{since} --unit 'tally-*' --unit ssh"
         );
-        folder.write(&format!("{pieces}/{}.log", now.get()), run(ssh, &script)?)
+        folder.write(
+            &format!("{journal_folder}/{}.log", now.get()),
+            run(ssh, &script)?,
+        )
     }
 }
 
@@ -186,11 +193,11 @@ fn run(ssh: &Ssh, script: &str) -> CliResult<Vec<u8>> {
 }
 
 fn warn_unless_copied(what: &str, result: CliResult<()>) -> bool {
-    let warned = result.map_err(|failure| {
+    let outcome = result.map_err(|failure| {
         let reasons = [vec![failure.what], failure.why].concat().join(": ");
         warn(&format!(
             "{what} was not copied to this computer: {reasons}"
         ));
     });
-    warned.is_ok()
+    outcome.is_ok()
 }

@@ -57,7 +57,7 @@ impl DnsName {
         self.address().is_some() && self.address() == other.address()
     }
 
-    pub(super) fn fault_as_host(&self) -> Option<String> {
+    pub(super) fn host_name_fault(&self) -> Option<String> {
         let name = &self.text;
         match self.ipv4.len() {
             _ if name.parse::<IpAddr>().is_ok() => Some(format!(

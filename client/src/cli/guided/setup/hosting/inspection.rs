@@ -25,7 +25,7 @@ impl Installer<'_> {
         card_names: Vec<DnsName>,
         package: &Package,
     ) -> Inspection {
-        let arguments = arguments(&servers, package);
+        let arguments = inspect_arguments(&servers, package);
         let mut probers: Vec<Option<Prober>> = Vec::new();
         let mut names: Vec<DnsName> = Vec::new();
         for server in &mut servers {
@@ -36,7 +36,7 @@ impl Installer<'_> {
                     server.name.text, it.text
                 )
             });
-            let fault = server.name.fault_as_host().or(duplicate);
+            let fault = server.name.host_name_fault().or(duplicate);
             server.faults.extend(fault);
             names.push(server.name.clone());
             let prober = server
@@ -77,7 +77,7 @@ impl Installer<'_> {
         let expected = Requirements {
             package,
             genesis: self.genesis,
-            node: server.id.as_deref(),
+            node: server.node_id.as_deref(),
             time: SystemClock::start().unix().get(),
         };
         server.faults.extend(facts.faults(&expected));
@@ -90,8 +90,8 @@ impl Installer<'_> {
 }
 
 /// Tries the ports of the nodes that this run has prepared, now with their firewalls.
-pub(super) fn check_installed(servers: &mut [Server], package: &Package) {
-    let arguments = arguments(servers, package);
+pub(super) fn recheck_ports(servers: &mut [Server], package: &Package) {
+    let arguments = inspect_arguments(servers, package);
     let probers = servers.iter_mut().map(|server| {
         let (ssh, facts) = server.session.as_mut().filter(|_| server.is_prepared)?;
         let (text, prober) = ssh.inspect(&arguments).ok()?;
@@ -103,7 +103,7 @@ pub(super) fn check_installed(servers: &mut [Server], package: &Package) {
     ports::check(servers, probers, Phase::AfterInstall);
 }
 
-fn arguments(servers: &[Server], package: &Package) -> Vec<String> {
+fn inspect_arguments(servers: &[Server], package: &Package) -> Vec<String> {
     let addresses = servers.iter().flat_map(|it| it.name.addresses());
     let mut arguments = vec![package.version.clone(), package.depends.clone()];
     arguments.extend(addresses.map(|it| it.to_string()));
@@ -124,7 +124,7 @@ impl Inspection {
 
     pub(super) fn page_servers(&self) -> Vec<PageServer<'_>> {
         let servers = self.servers.iter();
-        let nodes = servers.filter(|it| it.is_required && it.id.is_some());
+        let nodes = servers.filter(|it| it.is_required && it.node_id.is_some());
         let nodes = nodes.map(|it| PageServer {
             name: &it.name,
             ipv6_addresses: it.facts().map(|facts| facts.ipv6_addresses.as_slice()),

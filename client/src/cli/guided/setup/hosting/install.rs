@@ -9,8 +9,8 @@ use super::settings::{PACKAGE, Package};
 use super::ssh::SentFile;
 use crate::cli::guided::folder::Folder;
 use crate::cli::guided::setup::answers::MACHINES;
-use crate::cli::guided::setup::holders::READ_KEY;
-use crate::cli::guided::setup::machines::with_own_passphrase;
+use crate::cli::guided::setup::holders::READ_KEY_FILE;
+use crate::cli::guided::setup::machines::files_with_own_passphrase;
 use crate::cli::shared::{CliError, CliResult, Exit, file_io};
 
 const TERMS_URL: &str = "https://letsencrypt.org/repository/";
@@ -52,9 +52,11 @@ impl Installer<'_> {
             if is_other_version && (server.is_new() || self.options().package.is_some()) {
                 files.push(self.read_file(PACKAGE, PACKAGE)?);
             }
-            if let (Some(id), Some(passphrase), true) = (&server.id, &passphrase, server.is_new()) {
+            if let (Some(id), Some(passphrase), true) =
+                (&server.node_id, &passphrase, server.is_new())
+            {
                 let dir = Folder::at(self.setup.folder.path(MACHINES).join(id));
-                let keys = with_own_passphrase(&dir, passphrase)?.into_iter();
+                let keys = files_with_own_passphrase(&dir, passphrase)?.into_iter();
                 files.extend(keys.map(|(name, text)| (name, text.into_bytes())));
             }
             self.prepare(inspection, index, &files)?;
@@ -83,7 +85,7 @@ impl Installer<'_> {
         if !self.has_cluster_started() {
             output.say(&format!(
                 "Afterwards each row of {} becomes a card for headquarters. Write your volunteers' names there first.",
-                setup.folder.quoted("staff.csv")
+                setup.folder.quoted_path("staff.csv")
             ));
         }
         let terms = if self.hosting.accepts_terms {
@@ -95,10 +97,10 @@ impl Installer<'_> {
             let wanted = servers.iter().filter(|it| is_wanted(it));
             wanted.map(|it| it.label()).collect::<Vec<_>>().join(", ")
         };
-        let drills = labels(|it| it.has_other_election);
-        if !drills.is_empty() {
+        let drill_machines = labels(|it| it.has_other_election);
+        if !drill_machines.is_empty() {
             output.say(&format!(
-                "A drill runs on {drills}. Installing deletes it, with its reports and photographs. Score it first."
+                "A drill runs on {drill_machines}. Installing deletes it, with its reports and photographs. Score it first."
             ));
         }
         let question = format!("Install Tally on {}{terms}?", labels(|_| true));
@@ -126,7 +128,7 @@ impl Installer<'_> {
         let Some(Err(error)) = server.ssh().map(|ssh| ssh.run_prepare_script(files)) else {
             let parts = [
                 (true, "firewall"),
-                (server.id.is_some(), "node"),
+                (server.node_id.is_some(), "node"),
                 (
                     !certificate_names(server, inspection).is_empty(),
                     "certificate",
@@ -139,7 +141,7 @@ impl Installer<'_> {
                 .collect();
             let message = format!("✓ {}: {}", server.label(), parts.join(", "));
             self.setup.output.say(&message);
-            self.hosting.installed.extend(server.id.clone());
+            self.hosting.installed.extend(server.node_id.clone());
             self.hosting.installed.sort();
             self.hosting.installed.dedup();
             if let Some(server) = inspection.servers.get_mut(index) {
@@ -187,7 +189,7 @@ impl Installer<'_> {
         let bundle = folder.list("bundle");
         let mut names: Vec<String> = bundle.iter().map(|it| format!("bundle/{it}")).collect();
         names.extend(is_watcher.then(|| "canary.key".to_owned()));
-        names.extend((is_watcher && folder.has(READ_KEY)).then(|| READ_KEY.to_owned()));
+        names.extend((is_watcher && folder.has(READ_KEY_FILE)).then(|| READ_KEY_FILE.to_owned()));
         let settings = self.settings(server, inspection).into_bytes();
         let settings = ("settings".to_owned(), settings);
         let files = names.iter().map(|name| self.read_file(name, name));
@@ -216,11 +218,11 @@ impl Installer<'_> {
             ),
             ("NODES", self.cluster.nodes.join(",")),
             ("MACHINES", hosts.join(" ")),
-            ("SOURCES", self.sources(inspection).join(" ")),
+            ("SOURCES", self.source_addresses(inspection).join(" ")),
             ("READERS", answers.readers.clone().unwrap_or_default()),
             ("PAGES", answers.pages.clone()),
             ("SECOND_PAGES", second_pages),
-            ("ID", server.id.clone().unwrap_or_default()),
+            ("ID", server.node_id.clone().unwrap_or_default()),
             ("HOST", server.name.text.clone()),
             ("NODE_OPTIONS", self.node_options(inspection)),
             ("CERTIFICATE_NAMES", names),
@@ -234,7 +236,7 @@ impl Installer<'_> {
     }
 
     /// The addresses from which the machines call, also those that do not answer now.
-    fn sources(&self, inspection: &Inspection) -> Vec<String> {
+    fn source_addresses(&self, inspection: &Inspection) -> Vec<String> {
         let servers = inspection.servers.iter();
         let sources = servers.filter_map(|it| self.hosting.machines.get(&it.name.text));
         sources.flatten().map(ToString::to_string).collect()
@@ -248,7 +250,7 @@ impl Installer<'_> {
             networks.extend(
                 addresses
                     .map(|it| it.to_string())
-                    .chain(self.sources(inspection)),
+                    .chain(self.source_addresses(inspection)),
             );
         }
         let zone = format!("--time-zone {}", self.setup.answers.time_zone);
@@ -264,7 +266,7 @@ fn certificate_names<'s>(server: &'s Server, inspection: &'s Inspection) -> Vec<
     // A name that has no answer now may still be this machine's, so its certificate stays.
     let can_decide_names =
         server.is_new() || inspection.card_names.iter().all(|it| !it.ipv4.is_empty());
-    if !can_decide_names || server.id.is_none() {
+    if !can_decide_names || server.node_id.is_none() {
         return Vec::new();
     }
     let card_names = inspection.card_names.iter();

@@ -35,7 +35,7 @@ impl Installer<'_> {
             &ca,
             &parse_passphrase(&passphrase_text)?,
         )?;
-        folder.write("machines.txt", self.current_lines()? + &line)?;
+        folder.write("machines.txt", self.current_machine_lines()? + &line)?;
         self.setup
             .pack_machine(&machine, self.cluster.fingerprint)?;
         let state = format!(
@@ -101,13 +101,13 @@ impl Installer<'_> {
         let state = format!(
             "The new nodes {} have their keys. {} has the version that names them, which is not signed yet.",
             self.hosting.nodes.join(", "),
-            folder.quoted(RECOVERY_FOLDER)
+            folder.quoted_path(RECOVERY_FOLDER)
         );
         Ok(next_step(state, "Go on from a backup"))
     }
 
     /// The lines of `machines.txt` for the version in force. A replacement leaves the file as it was.
-    fn current_lines(&self) -> CliResult<String> {
+    fn current_machine_lines(&self) -> CliResult<String> {
         let folder = &self.setup.folder;
         let election = trust::open_at(&folder.path("bundle"), None)?.election;
         let manifest = election.latest().manifest();
@@ -147,14 +147,18 @@ impl Installer<'_> {
 }
 
 fn expect_best_copy(log_copy: &Path, survivors: &View) -> CliResult<()> {
-    let copied = u64::try_from(read_leaves(log_copy)?.len()).unwrap_or(u64::MAX);
-    let Some(better) = survivors.statuses().find(|it| it.checkpoint_size > copied) else {
+    let copy_size = u64::try_from(read_leaves(log_copy)?.len()).unwrap_or(u64::MAX);
+    let Some(better) = survivors
+        .statuses()
+        .find(|it| it.checkpoint_size > copy_size)
+    else {
         return Ok(());
     };
     let node = &better.node;
     let size = better.checkpoint_size;
-    let what =
-        format!("{node} still has {size} leaves, and the copy only {copied}; nothing was changed");
+    let what = format!(
+        "{node} still has {size} leaves, and the copy only {copy_size}; nothing was changed"
+    );
     Err(CliError::usage(what).advise(
         "run setup without --recover, and unpack the backup that it names; to give up that node's log, stop the node",
     ))

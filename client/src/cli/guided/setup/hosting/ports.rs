@@ -28,10 +28,10 @@ pub(super) enum Phase {
 pub(super) fn check(servers: &mut [Server], mut probers: Vec<Option<Prober>>, phase: Phase) -> u64 {
     let hosts: Vec<String> = servers.iter().map(|it| it.name.text.clone()).collect();
     let mut slowest = 0;
-    for server in servers.iter_mut().filter(|it| it.id.is_some()) {
-        let is_due = phase == Phase::AfterInstall && server.is_prepared
+    for server in servers.iter_mut().filter(|it| it.node_id.is_some()) {
+        let should_probe = phase == Phase::AfterInstall && server.is_prepared
             || phase == Phase::BeforeInstall && server.is_new();
-        let (Some(address), true) = (server.name.address(), is_due) else {
+        let (Some(address), true) = (server.name.address(), should_probe) else {
             continue;
         };
         for port in PUBLIC_PORTS {
@@ -68,7 +68,7 @@ fn connect(address: SocketAddr) -> std::io::Result<TcpStream> {
 }
 
 fn add_fault(server: &mut Server, port: u16, source: &str, reason: &str, phase: Phase) {
-    let own_firewall = match (phase, port) {
+    let firewall_advice = match (phase, port) {
         _ if server.facts().is_some_and(|it| it.has_ufw) => {
             format!("run `sudo ufw allow {port}/tcp` there")
         }
@@ -81,7 +81,7 @@ fn add_fault(server: &mut Server, port: u16, source: &str, reason: &str, phase: 
         }
     };
     server.faults.push(format!(
-        "port {port} is closed to {source} ({reason}); {own_firewall}, and open {port} in your provider's firewall"
+        "port {port} is closed to {source} ({reason}); {firewall_advice}, and open {port} in your provider's firewall"
     ));
 }
 

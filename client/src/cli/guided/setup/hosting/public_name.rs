@@ -13,7 +13,7 @@ use crate::cli::shared::CliResult;
 /// Nodes and caches both serve it, also under an embargo.
 const TOTALS_PATH: &str = "/v1/page/totals";
 
-const REFUSAL_SCRIPT: &str = "sed -n 's/^The authority says: //p' /var/log/tally-prepare.log";
+const CA_REFUSAL_SCRIPT: &str = "sed -n 's/^The authority says: //p' /var/log/tally-prepare.log";
 
 impl Installer<'_> {
     /// The faults, or a sentence that says where the address works.
@@ -37,7 +37,7 @@ impl Installer<'_> {
             let mut fault = format!("{address} does not open at {} ({reason})", machine.ip());
             let mut servers = inspection.servers.iter();
             let server = servers.find(|it| it.name.addresses().any(|it| it == machine.ip()));
-            let refusal = server.and_then(|it| it.ssh()?.run(REFUSAL_SCRIPT).ok());
+            let refusal = server.and_then(|it| it.ssh()?.run(CA_REFUSAL_SCRIPT).ok());
             if let Some(refusal) = refusal.filter(|it| !it.is_empty()) {
                 fault.extend([
                     "; its certificate for this name was refused: ",

@@ -72,13 +72,15 @@ impl Installer<'_> {
             }
             readiness = self.checklist(&watchers, self.signed_doctor_step()?)?;
         }
-        Ok(readiness.with(self.cards_on_disk()?))
+        Ok(readiness.with(self.check_cards_on_disk()?))
     }
 
     /// From the eve on, a PDF of cards is a fault: a person who copies it can sign with every card in it.
-    fn cards_on_disk(&self) -> CliResult<Option<Check>> {
+    fn check_cards_on_disk(&self) -> CliResult<Option<Check>> {
         let files = self.setup.card_files();
-        let files: Vec<String> = files.map(|file| self.setup.folder.quoted(file)).collect();
+        let files: Vec<String> = files
+            .map(|file| self.setup.folder.quoted_path(file))
+            .collect();
         let is_fault = !files.is_empty() && self.is_eve()?;
         let files = files.join(", ");
         let message = format!("the secrets of the cards are still on this disk: {files}");

@@ -6,7 +6,7 @@ use super::ssh::Ssh;
 
 pub(super) struct Server {
     /// Its node; `None` for the machine that only watches.
-    pub(super) id: Option<String>,
+    pub(super) node_id: Option<String>,
     /// False for a spare, and for a new node that does not vote yet.
     pub(super) is_required: bool,
     pub(super) name: DnsName,
@@ -21,7 +21,7 @@ impl Server {
     pub(super) fn new(id: Option<String>, host: &str, is_required: bool) -> Self {
         let name = DnsName::resolve(host);
         Self {
-            id,
+            node_id: id,
             is_required,
             name,
             session: None,
@@ -32,7 +32,7 @@ impl Server {
     }
 
     pub(super) fn label(&self) -> &str {
-        self.id.as_deref().unwrap_or(&self.name.text)
+        self.node_id.as_deref().unwrap_or(&self.name.text)
     }
 
     pub(super) fn ssh(&self) -> Option<&Ssh> {
@@ -45,7 +45,7 @@ impl Server {
 
     /// Whether it has answered, and lacks this election's node or its firewall.
     pub(super) fn is_new(&self) -> bool {
-        let id = self.id.as_ref();
+        let id = self.node_id.as_ref();
         let lacks_node = |it: &MachineFacts| id.is_some_and(|id| !it.installed_nodes.contains(id));
         self.has_other_election
             || self
