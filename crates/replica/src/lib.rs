@@ -46,7 +46,7 @@ mod snapshot;
 mod state_machine;
 mod status;
 #[cfg(test)]
-mod suite;
+mod tests;
 mod torn_log;
 mod types;
 mod verified_lines;

@@ -304,7 +304,7 @@ mod tests {
     use futures::FutureExt;
 
     use super::*;
-    use crate::suite::sim::disk::SimDisk;
+    use crate::tests::sim::disk::SimDisk;
     use crate::types::LeaderId;
 
     #[derive(Default)]

@@ -17,9 +17,6 @@ use tlog::{
 use crate::cosigning::stop::CosigningStop;
 use crate::process::node_error::NodeError;
 
-#[cfg(test)]
-mod power_loss;
-
 /// A text file that is always replaced as a whole. The cosigner stores its memory in such files.
 pub trait ChecksummedFile {
     /// The text, or `None` if there is no such file. When this returns, the result survives a power failure.
@@ -325,6 +322,8 @@ pub fn clocks(own: UnixSeconds, mut peer_times: Vec<UnixSeconds>) -> Clocks {
 
 #[cfg(test)]
 mod tests {
+    mod power_loss;
+
     use std::path::Path;
 
     use super::*;

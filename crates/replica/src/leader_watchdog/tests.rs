@@ -5,8 +5,8 @@ use std::sync::Arc;
 use std::sync::atomic::AtomicU64;
 
 use super::*;
-use crate::suite::in_process::InProcessCluster;
-use crate::suite::sim::disk::SimState;
+use crate::tests::in_process::InProcessCluster;
+use crate::tests::sim::disk::SimState;
 
 #[derive(Default)]
 struct SharedState {

@@ -5,8 +5,8 @@ use std::time::Duration;
 use ledger::{Command, UnixMillis};
 use tokio::time::{sleep, timeout};
 
-use crate::suite::in_process::InProcessCluster;
-use crate::suite::sim::disk::SimState;
+use crate::tests::in_process::InProcessCluster;
+use crate::tests::sim::disk::SimState;
 use crate::{Error, Replica, Role};
 
 type Node = Replica<SimState>;

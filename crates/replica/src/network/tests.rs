@@ -7,8 +7,8 @@ use tokio::runtime::Handle;
 use tokio::time::{Instant, sleep, timeout};
 
 use crate::Replica;
-use crate::suite::in_process::InProcessCluster;
-use crate::suite::sim::disk::SimState;
+use crate::tests::in_process::InProcessCluster;
+use crate::tests::sim::disk::SimState;
 
 /// Waits until node 1 leads, which creates the cluster, and writes so many entries that its log drops the beginning.
 async fn write_until_log_is_purged(leader: &Replica<SimState>) {

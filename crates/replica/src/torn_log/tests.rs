@@ -7,8 +7,8 @@ use futures::stream::{self, StreamExt};
 use proto::raft;
 
 use crate::interfaces::{Log as _, MetaKey, Position, Record};
-use crate::suite::other_members::{OtherMembers, members};
-use crate::suite::sim::disk::{SimDisk, SimState};
+use crate::tests::other_members::{OtherMembers, members};
+use crate::tests::sim::disk::{SimDisk, SimState};
 use crate::types::{AppendEntries, Entry, LeaderId, LogId, Payload, Vote};
 use crate::{Error, RefusedMessage, Replica, ReplicaConfig, wire};
 

@@ -8,10 +8,11 @@ use tokio::time::{sleep, timeout};
 
 use super::IncomingSnapshots;
 use crate::config::BlockingExecutor;
-use crate::suite::other_members::{OtherMembers, members, snapshot_up_to};
-use crate::suite::sim::disk::SimDisk;
+use crate::tests::other_members::{OtherMembers, members, snapshot_up_to};
+use crate::tests::sim::disk::SimDisk;
+use crate::tests::suite;
 use crate::types::{AppendEntries, Entry, LeaderId, LogId, Payload, Vote};
-use crate::{RefusedMessage, Replica, ReplicaConfig, suite, wire};
+use crate::{RefusedMessage, Replica, ReplicaConfig, wire};
 
 /// A disk that needs a tenth of a second for each write.
 fn slow_disk() -> SimDisk {

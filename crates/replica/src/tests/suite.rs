@@ -26,12 +26,7 @@ use crate::torn_log::TornLogRecovery;
 use crate::types::TypeConfig;
 use crate::watermark::{AppliedPosition, DurableWatermark};
 
-pub(crate) mod in_process;
-pub(crate) mod other_members;
-#[path = "../tests/sim/lib.rs"]
-pub(crate) mod sim;
-
-use sim::disk::{SimDisk, SimLog, SimState};
+use super::sim::disk::{SimDisk, SimLog, SimState};
 
 /// A log that may begin at any index, as some of the suite's logs do. Our logs begin at 0, and one
 /// that does not counts as damaged when it is opened. So the missing beginning is purged first, and

@@ -3,7 +3,7 @@
 use std::cell::RefCell;
 use std::rc::Rc;
 
-use super::*;
+use super::super::*;
 
 /// The order of writing and signing in a sequence of requests.
 #[derive(Clone, Copy, PartialEq, Eq)]
