@@ -273,7 +273,7 @@ impl RunningNode {
         tracing::info!("stopped");
     }
 
-    /// Ends the node immediately after [`RunningNode::failed`]. It neither hands over leadership nor flushes data.
+    /// Ends the node immediately after [`RunningNode::wait_for_failure`]. It neither hands over leadership nor flushes data.
     pub fn abandon(self) -> BoxFuture<'static, ()> {
         Box::pin(async move {
             self.core.shutdown.cancel();

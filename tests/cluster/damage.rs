@@ -205,7 +205,7 @@ impl DamageRig {
         }
     }
 
-    /// Like [`Self::row`]; the node must also log that it fetched a snapshot.
+    /// Like [`Self::run_case`]; the node must also log that it fetched a snapshot.
     async fn run_fetch_case(
         &mut self,
         kept: &Path,

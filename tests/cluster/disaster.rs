@@ -130,10 +130,8 @@ async fn recover_from(stage: &Stage, copy: &Path) -> RecoveredNodes {
         connections,
     };
     let all_answer = cluster.wait("the new nodes", Duration::from_secs(20), async || {
-        let statuses = admin::members::View::fetch(&recovered.connections)
-            .await
-            .nodes;
-        statuses
+        let view = admin::members::View::fetch(&recovered.connections).await;
+        view.nodes
             .iter()
             .all(|(_, status)| status.is_ok())
             .then_some(())

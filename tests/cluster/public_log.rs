@@ -222,9 +222,8 @@ async fn sizes_are_consistent(client: &HttpClient, size: TreeSize, roots: &[Hash
                 .unwrap_err();
         }
     }
-    let exact = client
-        .get(&format!("/v1/consistency?from=1&to={size}"))
-        .await;
+    let path = format!("/v1/consistency?from=1&to={size}");
+    let exact = client.get(&path).await;
     let exact = AddCheckpoint::parse(&exact.expect_ok(TEXT, "no-cache")).unwrap();
     assert_eq!(exact.checkpoint.checkpoint().size, size);
     let beyond = size.get() + 1;

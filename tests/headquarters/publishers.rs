@@ -39,10 +39,8 @@ async fn two_cards_publish_and_a_lost_one_does_not() {
     ];
     let headquarters = Headquarters::open(&stage.cluster, &people).await.unwrap();
     unadmitted_card_removes_no_proposal(&headquarters).await;
-    headquarters
-        .admit_signing_keys(&stage.cluster)
-        .await
-        .unwrap();
+    let admitted = headquarters.admit_signing_keys(&stage.cluster).await;
+    admitted.unwrap();
     let election = &stage.cluster.election;
     let keys = [1, 2].map(|at: usize| headquarters.cards[at].signing_key(election).unwrap());
     let published = send(&stage, Leaf::Publish, &keys).await;

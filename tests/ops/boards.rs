@@ -29,16 +29,20 @@ fn the_files_are_what_the_code_says() {
     }
 }
 
+fn canary_flags(night: &CanaryNight) -> String {
+    let first = night.pages[0];
+    let second = night.cluster.keyed.plan.nodes[2].api;
+    format!(
+        "--every 5 --pages http://{first} --second-pages https://{second} --readers http://{first}"
+    )
+}
+
 /// Every panel must have data, so that broken ones are found before the night.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 #[ignore = "needs Prometheus"]
 async fn every_panel_has_data_and_every_figure_is_true() {
     let night = CanaryNight::start(PRECINCTS, 0).await;
-    let second_api = night.cluster.keyed.plan.nodes[2].api;
-    let readers = night.pages[0];
-    let pages = format!("--pages http://{readers} --second-pages https://{second_api}");
-    let canary =
-        night.run_canary_only_with(&format!("--every 5 {pages} --readers http://{readers}"));
+    let canary = night.run_canary_only_with(&canary_flags(&night));
     let watching = watch(&night).await;
     let _backup_process = start_backups(&night, &watching);
     for index in 0..night.generated.reports.len() {
@@ -57,15 +61,13 @@ async fn every_panel_has_data_and_every_figure_is_true() {
         shown
     };
     let margin = "Nodes that may still fail";
+    let under_review = expected_review_figure(&watching).await;
     let mut healthy = [
         (margin, "1 green"),
         ("Reported, of all precincts", "100.0% blue"),
         ("Precincts reported", &format!("{PRECINCTS} blue")),
         ("Precincts a minute", " blue"),
-        (
-            "Precincts under review",
-            &expected_review_figure(&watching).await,
-        ),
+        ("Precincts under review", &under_review),
         ("Longest wait for a receipt", "0 s green"),
         ("Reports a second", " blue"),
         ("Without an answer", "0% green"),

@@ -157,12 +157,7 @@ async fn a_canary_tells_prometheus_whether_chairs_get_receipts() {
         cluster.kill(node).await.unwrap();
     }
     let failures_metric = "tally_canary_failed_since_success";
-    let fails = async || {
-        value(failures_metric)
-            .await
-            .filter(|reports| *reports >= 2)
-            .map(drop)
-    };
+    let fails = async || (value(failures_metric).await? >= 2).then_some(());
     let failed = cluster.wait("the canary to notice", patience, fails).await;
     assert!(failed.is_ok(), "{}", running.printed().unwrap());
     shows(&[">Chairs get no receipts<", "test reports failed"]).await;

@@ -405,10 +405,8 @@ impl Election {
             let [unit, slot, key] = line.split(' ').collect::<Vec<_>>().try_into().ok()?;
             let unit = UnitId::parse(unit).ok()?;
             let slot = caucus::Slot::parse(slot)?;
-            Some((
-                KeyPurpose::Slot { unit, slot },
-                VerifierKey::parse(key).unwrap(),
-            ))
+            let key = VerifierKey::parse(key).unwrap();
+            Some((KeyPurpose::Slot { unit, slot }, key))
         });
         let (canary, mut cards): (Keys, Keys) =
             roll.partition(|(_, key)| key.name().as_str().contains("/canary/"));

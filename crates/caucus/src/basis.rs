@@ -41,7 +41,7 @@ impl Basis {
         }
     }
 
-    /// A unit's sheet on this basis. `None` if it does not [count](Self::counts) there.
+    /// A unit's sheet on this basis. `None` if it does not [count](Self::includes) there.
     pub fn sheet(
         self,
         rules: &SheetRules,

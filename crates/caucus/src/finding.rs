@@ -32,7 +32,7 @@ pub struct Finding {
     pub detail: String,
 }
 
-/// The end of [`Finding::figures`] if the sheet does not record a game of chance.
+/// The end of [`Finding::detail`] if the sheet does not record a game of chance.
 pub(crate) const NOT_RECORDED: &str = "not recorded on the sheet";
 
 impl Finding {

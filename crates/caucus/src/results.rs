@@ -46,7 +46,7 @@ pub struct Results {
     pub statewide: Vec<ResultRow>,
     /// By district: its precincts and the pools that count for it, only those with a counted unit.
     pub districts: BTreeMap<DistrictId, Vec<ResultRow>>,
-    /// By section, or after [`Self::counted`] by county. Only those with a counted precinct.
+    /// By section, or after [`Self::for_readers`] by county. Only those with a counted precinct.
     pub counties: BTreeMap<CountyId, Vec<ResultRow>>,
     /// By pool, only those with a counted site.
     pub pools: BTreeMap<PoolId, Vec<ResultRow>>,

@@ -11,7 +11,7 @@ use crate::state::secret::SecretHash;
 /// The limit of waiting proposals before [`RuleLevel::MANY_PROPOSALS`].
 pub(crate) const MAX_PROPOSALS: usize = 50;
 
-/// Wrong PINs in a row that locked a card permanently, before [`RuleLevel::GUARDED_DESKS`].
+/// Wrong PINs in a row that locked a card permanently, before [`RuleLevel::SESSION_AND_PIN_LIMITS`].
 const MAX_WRONG_PINS: u8 = 5;
 
 /// Whether headquarters has this command at `level`. If not, it is refused like an unknown one, and changes nothing.
@@ -74,7 +74,7 @@ fn is_of_first_level(act: &DeskAction) -> bool {
     )
 }
 
-/// Checks a PIN as before [`RuleLevel::GUARDED_DESKS`].
+/// Checks a PIN as before [`RuleLevel::SESSION_AND_PIN_LIMITS`].
 pub(crate) fn try_pin(person: &mut Person, pin: &SecretHash) -> Result<(), Refusal> {
     if person.wrong_pins >= MAX_WRONG_PINS {
         return Err(Refusal::WrongPin { left: 0 });

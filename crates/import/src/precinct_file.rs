@@ -65,7 +65,7 @@ impl<'a> PrecinctFile<'a> {
         })
     }
 
-    /// A guess that would change an outcome if it were wrong. [`Self::settle`] ends it.
+    /// A guess that would change an outcome if it were wrong. [`Self::choose_column`] ends it.
     pub fn doubt(&self) -> Option<ColumnDoubt> {
         use ColumnKind::{Convention, Delegates, StateDelegates, Voters};
         let kinds = [Voters, StateDelegates, Convention, Delegates].into_iter();

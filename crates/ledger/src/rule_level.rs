@@ -155,7 +155,7 @@ impl RuleLevel {
         Ok(rows::rules(tables)?.is_some_and(|rules| rules.level() >= self.0))
     }
 
-    /// As [`Self::holds`], for a rule that only elections with safeguards have.
+    /// As [`Self::is_active`], for a rule that only elections with safeguards have.
     pub(crate) fn is_active_with_safeguards<T: Tables>(self, tables: &T) -> Result<bool, Fault> {
         Ok(self.is_active(tables)? && rows::has_safeguards(tables)?)
     }

@@ -2,7 +2,7 @@
 //! that were refused. Nothing here can change a published number.
 //!
 //! A refused note is kept as evidence: two texts with one id, or a second use of a voucher, mean that a key or a
-//! voucher is shared or stolen. The last [`KEPT_A_KEY`] notes of each key are kept, so that one key cannot displace
+//! voucher is shared or stolen. The last [`KEPT_REFUSALS_PER_KEY`] notes of each key are kept, so that one key cannot displace
 //! another's. All refused notes are counted by reason.
 
 use alloc::string::ToString;

@@ -253,7 +253,7 @@ impl<'a, T: Tables> View<'a, T> {
         Ok(Some(totals::join_contests(&rules, basis, contests)))
     }
 
-    /// As [`View::results`], [without the test line](Results::counted). People read these.
+    /// As [`View::results`], [without the test line](Results::for_readers). People read these.
     pub fn counted_results(&self, basis: Basis) -> Result<Option<Results>, Fault> {
         let results = self.results(basis)?.zip(self.shared_roster()?);
         Ok(results.map(|(results, roster)| results.for_readers(&roster)))

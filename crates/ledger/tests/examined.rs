@@ -146,7 +146,7 @@ mod tests {
         );
     }
 
-    /// A key about which verifiers disagree is never a known key, although [`VerifierKey::parse_enrolled`] can read it.
+    /// A key about which verifiers disagree is never a known key, although [`VerifierKey::parse_unchecked`] can read it.
     #[test]
     fn an_unsound_key_is_never_known() {
         let election = Election::new("night");

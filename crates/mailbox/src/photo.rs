@@ -84,7 +84,7 @@ pub(super) fn upright_with_min_side(bytes: &[u8], min_side: u32) -> Result<Vec<u
     to_jpeg(bytes, min_side, |image| image)
 }
 
-/// As [`upright`], for a copy on which names are covered. Every pixel that is not opaque becomes black, because an
+/// As [`upright_jpeg`], for a copy on which names are covered. Every pixel that is not opaque becomes black, because an
 /// eraser leaves the colours in the file and only hides them.
 pub fn covered_jpeg(bytes: &[u8]) -> Result<Vec<u8>, PhotoError> {
     to_jpeg(bytes, MIN_SHEET_SIDE, |image| {

@@ -361,7 +361,7 @@ mod tests {
         let damages: [Damage; 9] = [
             ("a gap", |r| r.entries[1].log_id.index = 9),
             ("a gap after previous", |r| {
-                r.prev_log_id = Some(log_id_at(2, 5))
+                r.prev_log_id = Some(log_id_at(2, 5));
             }),
             ("not from the beginning", |r| r.prev_log_id = None),
             ("a candidate", |r| r.vote.committed = false),
@@ -369,7 +369,7 @@ mod tests {
             ("falling terms", |r| r.entries[1].log_id = log_id_at(1, 8)),
             ("a later term", |r| r.entries[1].log_id = log_id_at(4, 8)),
             ("a later commit", |r| {
-                r.leader_commit = Some(log_id_at(9, 6))
+                r.leader_commit = Some(log_id_at(9, 6));
             }),
             ("no voters", |r| {
                 r.entries[0].payload = Payload::Membership(Membership::default());

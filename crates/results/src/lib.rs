@@ -1,7 +1,7 @@
 //! Exports results in several formats, and checks that each file contains exactly what was published.
 //!
 //! In 2020 an exporter put some columns in the wrong place, and headquarters came to doubt correct figures.
-//! Here every file is read back before it is offered. [`checked`] writes the file and parses its bytes with a
+//! Here every file is read back before it is offered. [`write_checked`] writes the file and parses its bytes with a
 //! reader that shares nothing with the writer but the format's description. Then it compares every cell with
 //! the publication. If anything differs, it returns no file but an [`ExportFault`], which names the format,
 //! the place and the cell.

@@ -147,7 +147,7 @@ impl OpenPrecincts {
     }
 
     /// Whether they can change who has the seats or the lead, and whether they can move a national delegate. It reads
-    /// what [`Self::read_briefly`] has left out only if the answer depends on it.
+    /// what [`Self::read_partially`] has left out only if the answer depends on it.
     pub(crate) fn can_change<T: Tables>(
         &mut self,
         view: &View<'_, T>,

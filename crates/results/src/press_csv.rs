@@ -103,10 +103,8 @@ fn write(publication: &Publication, rules: &ContestRules) -> Result<Vec<u8>, csv
         if let Some(national) = &national {
             extra.extend(delegate_cells(rules, national, place));
         }
-        extra.resize(
-            EXTRA_HEADINGS.len() + national_headings.len(),
-            String::new(),
-        );
+        let width = EXTRA_HEADINGS.len() + national_headings.len();
+        extra.resize(width, String::new());
         table.write_record(cells.iter().chain(&repeated_cells).chain(&extra))
     };
     let total_row = area_row(publication, rules, &columns, ("", PlaceId::STATE), &units);

@@ -1,4 +1,4 @@
-//! The node's clock. Only this module reads the machine's time; all other code receives a [`EndTimeReader`].
+//! The node's clock. Only this module reads the machine's time; all other code receives a [`Clock`].
 
 use std::fmt;
 use std::time::{Duration, SystemTime, UNIX_EPOCH};

@@ -28,7 +28,7 @@ const FILES: [&str; 15] = [
     "tally/log/v1/command.proto",
 ];
 
-/// Messages of `tally.v1` that are shown as JSON. Their fields keep their names, except those in [`FIELDS`].
+/// Messages of `tally.v1` that are shown as JSON. Their fields keep their names, except those in [`FIELD_ATTRIBUTES`].
 const JSON_MESSAGES: [&str; 34] = [
     "ContestName",
     "ActEffect",

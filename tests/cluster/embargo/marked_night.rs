@@ -82,13 +82,8 @@ pub(super) async fn record_marked_night(stage: &Stage) -> (Vec<Receipt>, MarkedF
     let plain = stage.unit(0).unwrap().1;
     report(stage, &own, plain.clone(), None).await;
     let duplicate = report(stage, hidden_unit, plain.clone(), None).await;
-    let current = report(
-        stage,
-        hidden_unit,
-        sheet(stage, PRECINCT_MARK),
-        Some(&duplicate),
-    )
-    .await;
+    let marked = sheet(stage, PRECINCT_MARK);
+    let current = report(stage, hidden_unit, marked, Some(&duplicate)).await;
     let report_lines = format!(
         "unit {hidden_unit}\nof {}",
         b64::encode_hash(current.leaf_hash().as_hash())
@@ -97,13 +92,8 @@ pub(super) async fn record_marked_night(stage: &Stage) -> (Vec<Receipt>, MarkedF
         current,
         report(stage, &other, sheet(stage, SATELLITE_MARK), None).await,
     ];
-    let county = stage
-        .night
-        .roster
-        .unit(hidden_unit)
-        .unwrap()
-        .section()
-        .unwrap();
+    let roster = &stage.night.roster;
+    let county = roster.unit(hidden_unit).unwrap().section().unwrap();
     for (role, kind, lines) in [
         (
             Role::Observer,
@@ -135,14 +125,10 @@ pub(super) async fn record_marked_night(stage: &Stage) -> (Vec<Receipt>, MarkedF
         plain.number(ColumnId::ATTENDEES, None),
         plain.number(ColumnId::FIRST, first),
     ];
-    let sums = others.into_iter().flat_map(|other| {
-        [
-            SATELLITE_MARK + other,
-            PRECINCT_MARK + SATELLITE_MARK + other,
-        ]
-    });
-    (
-        receipts,
-        MarkedFigures(sums.chain([PRECINCT_MARK, QUOTED_MARK]).collect()),
-    )
+    let marks = [SATELLITE_MARK, PRECINCT_MARK + SATELLITE_MARK];
+    let sums = others
+        .into_iter()
+        .flat_map(|it| marks.map(|mark| mark + it));
+    let figures = MarkedFigures(sums.chain([PRECINCT_MARK, QUOTED_MARK]).collect());
+    (receipts, figures)
 }

@@ -112,13 +112,8 @@ async fn a_rolling_restart_fails_no_report() {
         let begun = (Instant::now(), stage.desk.clock.monotonic());
         let mut order = Vec::new();
         let done = admin.restart(&plan, |step| {
-            if let restart::RestartStep::Healthy {
-                node,
-                elapsed: after,
-                ..
-            } = step
-            {
-                order.push((node.clone(), after.as_millis()));
+            if let restart::RestartStep::Healthy { node, elapsed, .. } = step {
+                order.push((node.clone(), elapsed.as_millis()));
             }
         });
         done.await.unwrap();

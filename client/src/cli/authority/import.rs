@@ -216,7 +216,7 @@ impl ImportOptions {
         *self != only_rule_options
     }
 
-    /// Reads the list and asks for what the options leave open. [`Self::protect`] completes the rules. Writes no file.
+    /// Reads the list and asks for what the options leave open. [`Self::apply_protections`] completes the rules. Writes no file.
     pub(crate) fn read(&self, file: &Path, output: Output) -> CliResult<ImportResult> {
         let mut options = self.clone();
         let has_one_contest =

@@ -124,7 +124,7 @@ pub fn unreachable_messages(view: &View) -> impl Iterator<Item = String> {
     })
 }
 
-/// The faults that a node reports about itself, without those that [`leaderless`] covers or that follow from broken
+/// The faults that a node reports about itself, without those that [`why_leaderless`] covers or that follow from broken
 /// links.
 pub fn root_faults(status: &NodeStatus, leaderless: bool) -> Vec<Fault<'_>> {
     let mut faults = faults::list(status);

@@ -32,7 +32,7 @@ pub fn page_url(base_url: &str) -> String {
     format!("{}/report", base_url.trim_end_matches('/'))
 }
 
-/// The secret key in an address that [`page_of`] made, or in a text that is only the key.
+/// The secret key in an address that [`page_url_with_key`] made, or in a text that is only the key.
 pub fn secret_in(scanned: &str) -> Option<&str> {
     let secret = scanned
         .split_once('#')

@@ -1,7 +1,7 @@
 //! Sends one note to the cluster until a receipt for it verifies or the time is over.
 //!
 //! This module is independent of the transport: [`Courier`] sends bytes to one node and returns its
-//! answer, and [`EndTimeReader`] waits. Every attempt sends the same bytes. The nodes are asked in turn, and
+//! answer, and [`Clock`] waits. Every attempt sends the same bytes. The nodes are asked in turn, and
 //! several at the same time if an answer is slow. That is safe, because a node answers a note that is
 //! already a leaf with that leaf. Nothing is stored here: the note is in the outbox before the first call
 //! (`outbox.rs`).

@@ -22,7 +22,7 @@ pub struct Pace {
     pub reported: u64,
     /// Precincts that meet.
     pub expected: u64,
-    /// How many precincts have reported recently, within the time [`Pace::within`].
+    /// How many precincts have reported recently, within the time [`Pace::recent_period`].
     pub recent_reports: u64,
     /// How long ago "recently" begins.
     pub recent_period: Duration,

@@ -1,4 +1,4 @@
-//! Rules from [`RuleLevel::GUARDED_DESKS`] on: who is admitted, how long sessions last, and who decides about
+//! Rules from [`RuleLevel::SESSION_AND_PIN_LIMITS`] on: who is admitted, how long sessions last, and who decides about
 //! people.
 
 use headquarters::{

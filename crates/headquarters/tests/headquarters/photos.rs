@@ -277,11 +277,8 @@ fn a_photograph_waits_for_the_chair_and_her_answer_completes_the_sheet() {
         DeskReply::Done { item: Some(_) }
     ));
     assert_eq!(room.item_of(1), None, "the reader is free");
-    assert_eq!(
-        room.take_next(2, Queue::Photos),
-        None,
-        "the chair comes first"
-    );
+    let next = room.take_next(2, Queue::Photos);
+    assert_eq!(next, None, "the chair comes first");
 
     let call = room.take_next(3, Queue::Calls).unwrap();
     let open_question = call.remarks[0].question.clone().unwrap();

@@ -172,9 +172,6 @@ fn of_sixty_thousand_figures_fewer_than_five_stay_wrong() {
     println!(
         "figures {{\"figures\":{all},\"wrong_with_one_reading\":{wrong_in_one_reading},\"wrong_at_the_end\":{wrong},\"readings\":{readings}}}"
     );
-    assert!(
-        wrong_in_one_reading > 500,
-        "nobody slips: {wrong_in_one_reading}"
-    );
+    assert!(wrong_in_one_reading > 500, "too few mistakes were planted");
     assert!(wrong < 5, "{wrong} figures are wrong");
 }

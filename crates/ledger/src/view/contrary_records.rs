@@ -313,8 +313,7 @@ impl<T: Tables> View<'_, T> {
             return Ok(());
         };
         let since_void = later.rsplit(|it| matches!(*it.leaf, Leaf::Void(_))).next();
-        let decision =
-            self.first_trusted(since_void.unwrap_or_default(), |it| it.decides(claims))?;
+        let decision = self.first_trusted(since_void.unwrap_or(&[]), |it| it.decides(claims))?;
         let corrected = self.corrected_cells(unit)?;
         let cells = record.cells_in(rules);
         let correction = corrected.overruling_all(leaf, cells.iter().copied());

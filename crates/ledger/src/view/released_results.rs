@@ -39,7 +39,7 @@ pub struct Coverage {
 /// The results that may be shown on one basis.
 #[derive(Debug, Clone, PartialEq)]
 pub struct ReleasedResults {
-    /// The figures of released units alone, [without the test line](Results::counted).
+    /// The figures of released units alone, [without the test line](Results::for_readers).
     pub results: Results,
     /// How many units these are. On the verified basis only verified units count.
     pub units: u64,

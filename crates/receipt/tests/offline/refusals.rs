@@ -42,7 +42,7 @@ fn check_of_another_form(kind: LeafKind, rows: &[(&str, &str)]) {
     }
 }
 
-/// Like [`check`], and the error must name the line.
+/// Like [`assert_refused`], and the error must name the line.
 fn assert_refused_at_line(kind: LeafKind, rows: &[(&str, &str, u32)]) {
     for (from, to, line) in rows {
         let malformed = Leaf::parse_text(&edited_text(kind, from, to))

@@ -167,7 +167,7 @@ const DAMAGES: [Damage; 16] = [
     ("an empty frame", |frames| frames[3].frame = None),
     ("a path upwards", |frames| rename_file(frames, "../CURRENT")),
     ("an absolute path", |frames| {
-        rename_file(frames, "/etc/passwd")
+        rename_file(frames, "/etc/passwd");
     }),
     ("a hidden file", |frames| rename_file(frames, ".profile")),
     ("a file name twice", |frames| {

@@ -123,7 +123,7 @@ fn check_steps(unit: &str, steps: &[(Step, PaperState)]) {
     for &(step, expected) in steps {
         match step {
             Step::SecondEntry(channel, by, votes) => {
-                _ = poll.type_votes(unit, (channel, by), votes)
+                _ = poll.type_votes(unit, (channel, by), votes);
             }
             Step::IllegibleEntry => {
                 let sheet = all_legible(&poll.sheet(12, REPORTED)).with([(votes_of("ames"), None)]);

@@ -20,7 +20,7 @@ pub const MAX_HEADS_PER_SIGNER: usize = 128;
 #[derive(Clone, Debug)]
 pub struct Heads {
     origin: Origin,
-    // INVARIANT: at most `HEADS_A_SIGNER` heads a signer; each is of `origin` and every line of it
+    // INVARIANT: at most `MAX_HEADS_PER_SIGNER` heads a signer; each is of `origin` and every line of it
     // verified when it was heard.
     by_signer: BTreeMap<VerifierKey, BTreeMap<TreeSize, RememberedHead>>,
     equivocators: BTreeSet<VerifierKey>,

@@ -53,7 +53,7 @@ impl StateComparison {
 #[derive(Debug, Default)]
 pub struct StateMismatches {
     /// Each with the time of the first comparison.
-    // INVARIANT: at most `OPEN_PLACES` a peer.
+    // INVARIANT: at most `MAX_RECHECKS` a peer.
     mismatches: BTreeMap<u64, BTreeMap<DigestPosition, Duration>>,
 }
 
