@@ -19,8 +19,8 @@ mod keys;
 mod releases;
 mod sheets;
 
-pub use desk::{AppliedNote, ReplayDesk, Standings};
-pub use generated_release::record_seventh_release;
+pub use desk::{AppliedNote, Replayer, Standings};
+pub use generated_release::record_generated_release;
 pub use keys::Keys;
 pub(crate) use keys::unit_keys;
 pub use releases::{Mismatch, replay_release};
@@ -39,7 +39,7 @@ pub enum Error {
     TooFewKeys(Role),
     /// No unit is left for an act of the generated release.
     #[error("the releases have too few units for the generated one; it needs forty precincts")]
-    TooFewUnits,
+    UnsuitableNight,
     #[error("write a note")]
     Note(#[from] NoteError),
     /// The state machine refused what was generated.

@@ -18,14 +18,14 @@ fn read(
     rules: &ElectionRules,
     roster: &Roster,
     text: &str,
-    figures: Option<&str>,
+    sheet_column: Option<&str>,
 ) -> Result<(Counts, Vec<String>), String> {
     let file = tempfile::NamedTempFile::new().unwrap();
     std::fs::write(&file, text).unwrap();
     let headings = Headings::of(rules);
     let table = headings.open(file.path(), None, &[]).unwrap();
     let choices = Choices {
-        sheet_column: figures.map(str::to_owned),
+        sheet_column: sheet_column.map(str::to_owned),
         ..Choices::default()
     };
     let layout = Layout::of(&table, &headings, rules, &choices)?;

@@ -25,13 +25,13 @@ fn plan_of(
         name: "Ana".to_owned(),
         phone: "515 555 0101".to_owned(),
     }];
-    let mut amounts = Workload::usual(sheets.len());
-    amounts.photographs *= usize::from(can_photograph);
+    let mut workload = Workload::usual(sheets.len());
+    workload.photographs *= usize::from(can_photograph);
     Planner {
         rules,
         seed,
         minutes: 60,
-        workload: amounts,
+        workload,
         players,
         can_photograph,
     }

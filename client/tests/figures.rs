@@ -71,8 +71,8 @@ fn a_log_is_verified_in_bounded_memory() {
         build_time.as_secs_f64(),
     );
     if let Some(peak) = peak {
-        let most = MAX_BASE_KIB + leaves * MAX_KIB_PER_LEAF;
-        assert!(peak <= most, "{peak} KiB of {most}");
+        let max_kib = MAX_BASE_KIB + leaves * MAX_KIB_PER_LEAF;
+        assert!(peak <= max_kib, "{peak} KiB of {max_kib}");
     }
 }
 

@@ -86,9 +86,9 @@ fn import_says_whether_there_is_a_map_and_where_telephone_numbers_go() {
 fn import_reads_or_refuses_each_list() {
     let mut wrong = Vec::new();
     for case in include_str!("lists.txt").split("\n\n").skip(1) {
-        let (head, rest) = case.trim_end().split_once('\n').unwrap();
+        let (heading, rest) = case.trim_end().split_once('\n').unwrap();
         let (list, expected) = rest.rsplit_once('\n').unwrap();
-        let options = head.split_once(':').unwrap_or_default().1;
+        let options = heading.split_once(':').unwrap_or_default().1;
         let folder = Folder::new();
         let read = folder
             .import(list, "out", &format!("{VOTE} {options}"))
@@ -96,7 +96,7 @@ fn import_reads_or_refuses_each_list() {
         match (read, expected.split_once(' ').unwrap()) {
             (Ok(units), ("=", expected)) if units == expected => {}
             (Err(output), ("!", words)) if output.contains(words) => {}
-            (Ok(other) | Err(other), _) => wrong.push(format!("{head}\n{other}")),
+            (Ok(other) | Err(other), _) => wrong.push(format!("{heading}\n{other}")),
         }
     }
     assert!(wrong.is_empty(), "{}", wrong.join("\n\n"));

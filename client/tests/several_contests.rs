@@ -67,7 +67,7 @@ impl Ledger {
         let bytes = note.bytes().to_vec();
         let command = Command {
             at: UnixMillis::new(1),
-            act: CommandBody::Note { bytes },
+            body: CommandBody::Note { bytes },
         };
         let (outcome, changes) = ledger::apply(&self.state, &command).unwrap();
         self.state.absorb(changes);
@@ -91,7 +91,7 @@ impl Ledger {
 fn export_file(view: &View<'_, Memory>, download: Download) -> Vec<u8> {
     let generated = Moment::parse("2028-01-31T21:00:00Z").unwrap();
     let [name, abbreviation, state, build] = ["x"; 4].map(str::to_owned);
-    let edition = PublicationInfo {
+    let info = PublicationInfo {
         issuer: Issuer {
             name,
             abbreviation,
@@ -101,6 +101,6 @@ fn export_file(view: &View<'_, Memory>, download: Download) -> Vec<u8> {
         generated,
         build,
     };
-    let publication = Publication::of(view, edition).unwrap().unwrap();
+    let publication = Publication::of(view, info).unwrap().unwrap();
     download.write_checked(&publication).unwrap()
 }

@@ -158,7 +158,7 @@ pub(crate) struct Admission {
     pages: Arc<Permits>,
     chair_reads: Arc<Permits>,
     reads: Arc<Permits>,
-    watchers: Arc<Permits>,
+    streams: Arc<Permits>,
     desks: Arc<Permits>,
     anonymous_desks: Arc<Permits>,
     anonymous_desk_rate: RateLimit,
@@ -194,7 +194,7 @@ impl Admission {
             pages: Permits::half_per_source(512),
             chair_reads: Permits::half_per_source(512),
             reads: Permits::half_per_source(limits.reads_in_flight),
-            watchers: Permits::half_per_source(limits.watchers),
+            streams: Permits::half_per_source(limits.watchers),
             // Ninety desks behind one address, each with a call and a picture in progress.
             desks: Permits::half_per_source(512),
             anonymous_desks: Permits::half_per_source(ANONYMOUS_DESK_PERMITS),
@@ -294,7 +294,7 @@ impl Admission {
             Class::Page => self.pages.take(source),
             Class::ChairRead => self.chair_reads.take(source),
             Class::Read => self.reads.take(source),
-            Class::ResultsStream => self.watchers.take(source),
+            Class::ResultsStream => self.streams.take(source),
             Class::Photograph => self.photographs.take(source),
             Class::Manifest => self.manifests.take(source),
             Class::Order => self.orders.take(source),
@@ -363,8 +363,8 @@ impl Admission {
     }
 
     /// The number of open streams of results.
-    pub(crate) fn watcher_count(&self) -> usize {
-        self.limits.watchers.saturating_sub(self.watchers.free())
+    pub(crate) fn stream_count(&self) -> usize {
+        self.limits.watchers.saturating_sub(self.streams.free())
     }
 
     /// Rejects all notes from now on.

@@ -109,6 +109,7 @@ pub(crate) struct Core {
     pub(crate) replica: Replica,
     /// This node's data directory and databases.
     pub(crate) disk: Disk,
+    /// The files that prove that two views of this log were signed.
     pub(crate) evidence: Evidence,
     pub(crate) manifests: ActiveManifests,
     pub(crate) snapshot_check: SnapshotCheck,

@@ -188,7 +188,7 @@ async fn run_node(config: Config, reload_level: impl Fn()) -> Result<(), NodeErr
     service_manager::notify_status("opening the data directory");
     let node = RunningNode::start(config).await?;
     service_manager::notify_ready();
-    let mut reporting = Box::pin(service_manager::keep_notifying(&node));
+    let mut notifying = Box::pin(service_manager::keep_notifying(&node));
     let failure = loop {
         tokio::select! {
             _ = terminate.recv() => break None,
@@ -197,12 +197,12 @@ async fn run_node(config: Config, reload_level: impl Fn()) -> Result<(), NodeErr
                 reload_level();
                 node.reload();
             }
-            () = &mut reporting => {}
+            () = &mut notifying => {}
             // No orderly stop: a failed node must not pass on its state.
             error = node.wait_for_failure() => break Some(error),
         }
     };
-    drop(reporting);
+    drop(notifying);
     service_manager::notify_stopping();
     if let Some(error) = failure {
         node.abandon().await;

@@ -72,7 +72,7 @@ struct Ports {
     api: (Handle<SocketAddr>, JoinHandle<()>),
     /// The operations port and the pages.
     secondary_handle: Handle<SocketAddr>,
-    peers: CancellationToken,
+    stop_peers: CancellationToken,
     other_tasks: Vec<(&'static str, JoinHandle<()>)>,
 }
 
@@ -256,7 +256,7 @@ impl RunningNode {
         api.graceful_shutdown(Some(DRAIN_TIMEOUT));
         let _ended = serving.await;
         self.tasks.finish().await;
-        ports.peers.cancel();
+        ports.stop_peers.cancel();
         ports
             .secondary_handle
             .graceful_shutdown(Some(CLOSE_TIMEOUT));
@@ -330,7 +330,7 @@ impl Ports {
         Self {
             api: (api_handle, tokio::spawn(api)),
             secondary_handle,
-            peers: stopping,
+            stop_peers: stopping,
             other_tasks,
         }
     }

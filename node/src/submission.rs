@@ -38,7 +38,7 @@ pub(crate) use self::propose::{
     verify_in_background,
 };
 pub(crate) use self::receipt::{AwaitedReceipts, deliver_receipts};
-pub(crate) use self::recovery_gate::LostNotes;
+pub(crate) use self::recovery_gate::RecoveryGate;
 use crate::Core;
 use crate::front::Caller;
 

@@ -101,13 +101,13 @@ mod tests {
 
     #[test]
     fn near_is_who_answers_and_holds_nearly_all() {
-        let is_near = |matched, age| {
+        let has_caught_up = |matched, age| {
             let member = member(2, true, matched, age);
             is_caught_up(&leader_status(Vec::new()), &member)
         };
-        assert!(is_near(750, 1_000));
-        assert!(!is_near(749, 0));
-        assert!(!is_near(1_000, 1_001));
+        assert!(has_caught_up(750, 1_000));
+        assert!(!has_caught_up(749, 0));
+        assert!(!has_caught_up(1_000, 1_001));
     }
 
     #[test]

@@ -274,12 +274,12 @@ fn state_after<'r>(
 ) -> TrustingTables {
     let at = UnixMillis::default();
     let manifest = fixture.manifest.bytes().to_vec();
-    let begin = Command::manifest(at, manifest, fixture.files.clone());
+    let founding = Command::manifest(at, manifest, fixture.files.clone());
     let mut state = TrustingTables {
         memory: Memory::new(),
         parsed_notes: RefCell::default(),
     };
-    state.apply(&begin);
+    state.apply(&founding);
     for report in reports {
         let note = fixture.submission(report);
         state.apply(&Command::note(at, note.bytes().to_vec()));
@@ -350,8 +350,9 @@ fn main() -> ExitCode {
         return ExitCode::SUCCESS;
     }
     let counts = Step::ALL.map(|step| {
-        let taken = count_instructions(step, ROUNDS).saturating_sub(count_instructions(step, 0));
-        (step, taken / ROUNDS)
+        let instructions =
+            count_instructions(step, ROUNDS).saturating_sub(count_instructions(step, 0));
+        (step, instructions / ROUNDS)
     });
     if words.iter().any(|word| word == "--write") {
         let lines = counts.map(|(step, count)| format!("{},{count}\n", step.name()));

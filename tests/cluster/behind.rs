@@ -29,26 +29,26 @@ const LOCAL_FIELDS: [(&str, u32); 5] = [
 struct Reader<'s> {
     stage: &'s Stage,
     client: Client,
-    site: String,
+    base_url: String,
 }
 
 impl<'s> Reader<'s> {
     fn of(stage: &'s Stage, ordinal: u64) -> Self {
-        let pem = std::fs::read(&stage.cluster.paths.authority).unwrap();
+        let pem = std::fs::read(&stage.cluster.paths.ca_file).unwrap();
         let client = Client::builder()
             .tls_certs_only([reqwest::Certificate::from_pem(&pem).unwrap()])
             .redirect(reqwest::redirect::Policy::none());
-        let mut nodes = stage.cluster.keyed.plan.nodes.iter();
+        let mut nodes = stage.cluster.keyed_election.plan.nodes.iter();
         let node = nodes.find(|it| it.ordinal == ordinal).unwrap();
         Self {
             stage,
             client: client.build().unwrap(),
-            site: format!("https://{}", node.api),
+            base_url: format!("https://{}", node.api),
         }
     }
 
     fn get(&self, path: &str) -> RequestBuilder {
-        self.client.get(format!("{}{path}", self.site))
+        self.client.get(format!("{}{path}", self.base_url))
     }
 
     fn call(&self, route: &str, is_local: bool) -> RequestBuilder {
@@ -63,7 +63,7 @@ impl<'s> Reader<'s> {
                 prost::encoding::string::encode(1, &text, &mut message);
             }
         }
-        let mut request = self.client.post(format!("{}{route}", self.site));
+        let mut request = self.client.post(format!("{}{route}", self.base_url));
         match LOCAL_FIELDS.iter().find(|(it, _)| route.ends_with(it)) {
             Some((_, field)) => prost::encoding::bool::encode(*field, &is_local, &mut message),
             None => request = request.header(proto::LOCAL_HEADER, is_local.to_string()),
@@ -192,15 +192,15 @@ async fn empty_node_redirects_visitors_to_a_ready_node_of_its_election() {
     std::fs::remove_dir_all(folder.join("data")).unwrap();
     let stranger = Reader::of(&other_election, 1);
     stranger.wait_for("/readyz", StatusCode::OK).await;
-    for (file, first) in [
-        ("nodes.txt", stranger.site),
+    for (file, prepended_text) in [
+        ("nodes.txt", stranger.base_url),
         (
             "ca.crt",
-            std::fs::read_to_string(&other_election.cluster.paths.authority).unwrap(),
+            std::fs::read_to_string(&other_election.cluster.paths.ca_file).unwrap(),
         ),
     ] {
         let text = std::fs::read_to_string(folder.join(file)).unwrap();
-        std::fs::write(folder.join(file), format!("{first}\n{text}")).unwrap();
+        std::fs::write(folder.join(file), format!("{prepended_text}\n{text}")).unwrap();
     }
     cluster.start_node(1).unwrap();
     let [empty, healthy] = [1, 2].map(|it| Reader::of(&stage, it));
@@ -210,7 +210,10 @@ async fn empty_node_redirects_visitors_to_a_ready_node_of_its_election() {
     for path in pages.into_iter().chain(["/v1/exports/press?local=false"]) {
         let answer = empty.get(path).send().await.unwrap();
         assert_eq!(answer.status(), StatusCode::TEMPORARY_REDIRECT, "{path}");
-        assert_eq!(answer.headers()["location"], healthy.site.clone() + path);
+        assert_eq!(
+            answer.headers()["location"],
+            healthy.base_url.clone() + path
+        );
         assert_eq!(answer.headers()["cache-control"], "no-store");
         for (name, value) in [("via", "1.1 cache"), ("sec-fetch-mode", "cors")] {
             let answer = empty.get(path).header(name, value).send().await.unwrap();

@@ -11,8 +11,8 @@ use proto::v1::election_client::ElectionClient;
 use tests::stage::Stage;
 use tonic::transport::{Certificate, Channel, ClientTlsConfig, Endpoint};
 
-use super::ports::{carry, get};
-use super::wiped::refusal;
+use super::ports::{get, send_to_node};
+use super::wiped::refusal_code;
 
 /// The parts of `google.protobuf.FileDescriptorSet` that name methods.
 #[derive(Message)]
@@ -74,7 +74,7 @@ fn the_manual_lists_every_method_with_who_may_call_it() {
 }
 
 fn http(stage: &Stage) -> reqwest::Client {
-    let authority = std::fs::read(&stage.cluster.paths.authority).unwrap();
+    let authority = std::fs::read(&stage.cluster.paths.ca_file).unwrap();
     reqwest::Client::builder()
         .tls_certs_only([reqwest::Certificate::from_pem(&authority).unwrap()])
         .timeout(Duration::from_secs(3))
@@ -128,8 +128,8 @@ async fn no_method_writes_without_credentials() {
     .encode(&mut unsigned)
     .unwrap();
     let messages = [Vec::new(), vec![0xff; 100], unsigned];
-    let mut called = 0;
-    for node in &stage.cluster.keyed.plan.nodes {
+    let mut answered_calls = 0;
+    for node in &stage.cluster.keyed_election.plan.nodes {
         for method in methods() {
             for message in &messages {
                 let length = u32::try_from(message.len()).unwrap().to_be_bytes();
@@ -141,7 +141,7 @@ async fn no_method_writes_without_credentials() {
                     .body(framed)
                     .send();
                 // Some streams never end, so only the start of the answer counts.
-                called += usize::from(answer.await.is_ok());
+                answered_calls += usize::from(answer.await.is_ok());
             }
         }
         for (method, path) in [
@@ -157,7 +157,7 @@ async fn no_method_writes_without_credentials() {
             assert!(answer.status().is_client_error(), "{path}: {answer:?}");
         }
     }
-    assert!(called > 0);
+    assert!(answered_calls > 0);
     assert_eq!(protected_states(&stage, 2).await, before);
     for ordinal in stage.cluster.ordinals() {
         let operations = stage.cluster.operations(ordinal).unwrap();
@@ -174,9 +174,9 @@ async fn no_method_writes_without_credentials() {
 
 /// A client for a node's `Election` service.
 pub(crate) fn election_client(stage: &Stage, ordinal: u64) -> ElectionClient<Channel> {
-    let authority = std::fs::read(&stage.cluster.paths.authority).unwrap();
+    let authority = std::fs::read(&stage.cluster.paths.ca_file).unwrap();
     let tls = ClientTlsConfig::new().ca_certificate(Certificate::from_pem(&authority));
-    let mut plans = stage.cluster.keyed.plan.nodes.iter();
+    let mut plans = stage.cluster.keyed_election.plan.nodes.iter();
     let plan = plans.find(|plan| plan.ordinal == ordinal).unwrap();
     let endpoint = Endpoint::from_shared(format!("https://{}", plan.api)).unwrap();
     let channel = endpoint.tls_config(tls).unwrap().connect_lazy();
@@ -207,11 +207,11 @@ async fn the_public_bundle_is_no_credential() {
             ..v1::InitRequest::default()
         };
         assert_eq!(
-            refusal(election.admit(request.clone()).await),
+            refusal_code(election.admit(request.clone()).await),
             "no_authority"
         );
         assert_eq!(
-            refusal(election.init(request.clone()).await),
+            refusal_code(election.init(request.clone()).await),
             "no_authority"
         );
         let start = v1::RecoverRequest {
@@ -238,7 +238,7 @@ async fn below_the_disk_floor_a_node_only_answers_reads() {
     start(&mut stage, 1);
     stage.cluster.initialize().await.unwrap();
     let note = stage.note(0).unwrap();
-    let busy = async || match carry(&stage, 0, note.bytes()).await {
+    let busy = async || match send_to_node(&stage, 0, note.bytes()).await {
         Err(NodeFailure::Busy(pause)) => Some(pause),
         _ => None,
     };
@@ -247,7 +247,7 @@ async fn below_the_disk_floor_a_node_only_answers_reads() {
         .wait("the floor", Duration::from_secs(5), busy);
     assert!(pause.await.unwrap() >= Duration::from_secs(1));
     let http = http(&stage);
-    let api = stage.cluster.keyed.plan.nodes[0].api;
+    let api = stage.cluster.keyed_election.plan.nodes[0].api;
     let posted = http
         .post(format!("https://{api}/v1/submissions"))
         .body(note.bytes().to_vec())

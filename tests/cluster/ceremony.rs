@@ -11,7 +11,7 @@ use files::keyfile;
 use testkit::Program;
 use tests::manual::{self, Step};
 use tests::ports;
-use tests::process::NodeProcess;
+use tests::process::ChildProcess;
 use tests::programs;
 
 /// Prompts and editors of the manual, replaced by options that need no terminal.
@@ -54,14 +54,14 @@ struct Workstation {
     machines: Vec<[SocketAddr; 3]>,
     /// The variables exported so far.
     exported: String,
-    running: Vec<NodeProcess>,
+    running: Vec<ChildProcess>,
 }
 
 impl Workstation {
     fn new() -> Self {
         let free = ports::reserve(12).unwrap();
         let machines = free.chunks(3).map(|ports| ports.try_into().unwrap());
-        let station = Self {
+        let workstation = Self {
             folder: tempfile::Builder::new()
                 .prefix("tally-test-")
                 .tempdir()
@@ -70,9 +70,13 @@ impl Workstation {
             exported: String::new(),
             running: Vec::new(),
         };
-        keyfile::write_new(&station.path("tally-passphrase"), "correct horse battery\n").unwrap();
-        std::fs::create_dir_all(station.path("root/etc/tally")).unwrap();
-        station
+        keyfile::write_new(
+            &workstation.path("tally-passphrase"),
+            "correct horse battery\n",
+        )
+        .unwrap();
+        std::fs::create_dir_all(workstation.path("root/etc/tally")).unwrap();
+        workstation
     }
 
     fn path(&self, name: &str) -> PathBuf {
@@ -93,8 +97,8 @@ impl Workstation {
     /// Runs a command that must succeed, and returns its output.
     async fn run(&mut self, command: &str) -> String {
         let mut command = self.with_local_addresses(command);
-        for (manual, here) in SCRIPTED_COMMANDS {
-            command = command.replace(manual, here);
+        for (manual, scripted) in SCRIPTED_COMMANDS {
+            command = command.replace(manual, scripted);
         }
         let programs = programs::path("tally").unwrap();
         let programs = programs.parent().unwrap().display();
@@ -126,7 +130,7 @@ impl Workstation {
         std::fs::write(&config, text.replace("/var/lib/tally", &data)).unwrap();
         let binary = programs::path("tally-node").unwrap();
         let log = folder.join("node.log");
-        let node = NodeProcess::start(&[], &binary, &config, &log).unwrap();
+        let node = ChildProcess::start(&[], &binary, &config, &log).unwrap();
         self.running.push(node);
         let up = async {
             while tokio::net::TcpStream::connect(ports[0]).await.is_err() {
@@ -142,11 +146,12 @@ impl Workstation {
     async fn expect_valid_backup(&mut self) {
         self.run("tally backup restore night.tar --out copy --receipts outbox")
             .await;
-        for kept in ["first", "bundle", "newest"] {
-            let proven = format!("tally --json backup verify night.tar --bundle {kept}");
-            let proven: serde_json::Value = serde_json::from_str(&self.run(&proven).await).unwrap();
-            assert_eq!(proven["manifest"], 2, "{kept}");
-            self.run(&format!("tally log verify --from copy --bundle {kept}"))
+        for bundle in ["first", "bundle", "newest"] {
+            let verification = format!("tally --json backup verify night.tar --bundle {bundle}");
+            let verification: serde_json::Value =
+                serde_json::from_str(&self.run(&verification).await).unwrap();
+            assert_eq!(verification["manifest"], 2, "{bundle}");
+            self.run(&format!("tally log verify --from copy --bundle {bundle}"))
                 .await;
         }
         // The chair who reported through the spare has a receipt that shows why the spare's signature counts.
@@ -180,36 +185,36 @@ fn copy_folder(from: &Path, to: &Path) {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn an_election_goes_as_its_manual_says_and_its_backup_outlives_it() {
-    let mut station = Workstation::new();
+    let mut workstation = Workstation::new();
     let steps = PAGES.iter().flat_map(|page| manual::steps(page));
     for step in steps {
         let command = match step {
             Step::File { path, text } => {
                 // Reports from before the opening would be trials.
                 let text = text.replace("2028-01-31T19:00", "2026-01-31T19:00");
-                std::fs::write(station.path(&path), text).unwrap();
+                std::fs::write(workstation.path(&path), text).unwrap();
                 continue;
             }
             Step::Command(command) => command,
         };
         if command.starts_with("tally election successors") {
-            copy_folder(&station.path("bundle"), &station.path("first"));
+            copy_folder(&workstation.path("bundle"), &workstation.path("first"));
         } else if command.starts_with("tally cluster init") {
             for number in 1..=3 {
-                station.start(number).await;
+                workstation.start(number).await;
             }
         } else if command.starts_with("tally cluster replace") {
-            station.report("P-0001", [4, 3]).await;
-            station.running.remove(2).kill().await.unwrap();
-            station.start(4).await;
+            workstation.report("P-0001", [4, 3]).await;
+            workstation.running.remove(2).kill().await.unwrap();
+            workstation.start(4).await;
         } else if command.starts_with("tally backup save") {
-            station.report("P-0002", [3, 2]).await;
+            workstation.report("P-0002", [3, 2]).await;
         } else if command.starts_with("tally backup verify") {
-            for node in station.running.drain(..) {
+            for node in workstation.running.drain(..) {
                 node.kill().await.unwrap();
             }
         }
-        station.run(&command).await;
+        workstation.run(&command).await;
     }
-    station.expect_valid_backup().await;
+    workstation.expect_valid_backup().await;
 }

@@ -37,7 +37,7 @@ async fn is_signed_by(stage: &Stage, authority: &str) -> bool {
         .tls_certs_only([authority])
         .build()
         .unwrap();
-    let api = stage.cluster.keyed.plan.nodes[0].api;
+    let api = stage.cluster.keyed_election.plan.nodes[0].api;
     http.get(format!("https://{api}/livez"))
         .send()
         .await
@@ -50,38 +50,38 @@ async fn is_signed_by(stage: &Stage, authority: &str) -> bool {
 async fn a_new_api_certificate_is_shown_and_a_broken_one_is_not() {
     let stage = Stage::open(4).await.unwrap();
     let folder = stage.cluster.folder(1).unwrap();
-    let election = stage.cluster.keyed.plan.election.clone();
-    let old = std::fs::read_to_string(&stage.cluster.paths.authority).unwrap();
+    let election = stage.cluster.keyed_election.plan.election.clone();
+    let old_ca = std::fs::read_to_string(&stage.cluster.paths.ca_file).unwrap();
     let authority = CertificateAuthority::new(&election, now()).unwrap();
-    let new = authority.pair().certificate.clone();
+    let new_ca = authority.pair().certificate.clone();
     let hosts = ["127.0.0.1".to_owned()];
     let pair = authority
         .issue_api(&node_name(&election, 1, "n1"), &hosts, now())
         .unwrap();
-    assert!(is_signed_by(&stage, &old).await && !is_signed_by(&stage, &new).await);
+    assert!(is_signed_by(&stage, &old_ca).await && !is_signed_by(&stage, &new_ca).await);
 
     write_pair(&folder, "api", &pair);
-    let shown = async || is_signed_by(&stage, &new).await.then_some(());
+    let has_new_certificate = async || is_signed_by(&stage, &new_ca).await.then_some(());
     stage
         .cluster
-        .wait("the new one", PATIENCE, shown)
+        .wait("the new one", PATIENCE, has_new_certificate)
         .await
         .unwrap();
-    assert!(!is_signed_by(&stage, &old).await);
+    assert!(!is_signed_by(&stage, &old_ca).await);
     // Open connections continue. Other calls go to another node.
     stage.send_report(0).await.unwrap();
 
     std::fs::write(folder.join("api.crt"), "no certificate").unwrap();
-    let failed = "tally_certificate_reload_failed{use=\"api\"}";
+    let failure_metric = "tally_certificate_reload_failed{use=\"api\"}";
     let metric_equals = async |expected| {
-        let figure = metric(&stage, 1, failed).await.ok()?;
+        let figure = metric(&stage, 1, failure_metric).await.ok()?;
         (figure == expected).then_some(())
     };
     let observation = stage
         .cluster
         .wait("the fault", PATIENCE, async || metric_equals(1).await);
     observation.await.unwrap();
-    assert!(is_signed_by(&stage, &new).await);
+    assert!(is_signed_by(&stage, &new_ca).await);
     write_pair(&folder, "api", &pair);
     let repaired = stage
         .cluster
@@ -97,15 +97,15 @@ async fn a_new_api_certificate_is_shown_and_a_broken_one_is_not() {
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn the_nodes_change_over_to_a_new_authority_without_a_restart() {
     let mut stage = Stage::open(4).await.unwrap();
-    let election = stage.cluster.keyed.plan.election.clone();
-    let old = std::fs::read_to_string(stage.cluster.folder(1).unwrap().join("ca.crt")).unwrap();
+    let election = stage.cluster.keyed_election.plan.election.clone();
+    let old_ca = std::fs::read_to_string(stage.cluster.folder(1).unwrap().join("ca.crt")).unwrap();
     let authority = CertificateAuthority::new(&election, now()).unwrap();
-    let new = authority.pair().certificate.clone();
+    let new_ca = authority.pair().certificate.clone();
     let folders: Vec<_> = (1..=3)
         .map(|ordinal| stage.cluster.folder(ordinal).unwrap())
         .collect();
     let wait_for_reloads = async |stage: &Stage, times: usize| {
-        let all = async || {
+        let have_all_reloaded = async || {
             let logs = folders.iter().map(|folder| folder.join("node.log"));
             let mut logs = logs.map(|log| std::fs::read_to_string(log).unwrap());
             let has_message = |log: String| {
@@ -116,12 +116,14 @@ async fn the_nodes_change_over_to_a_new_authority_without_a_restart() {
             };
             logs.all(has_message).then_some(())
         };
-        let waited = stage.cluster.wait("the nodes to take it up", PATIENCE, all);
+        let waited = stage
+            .cluster
+            .wait("the nodes to take it up", PATIENCE, have_all_reloaded);
         waited.await.unwrap();
     };
 
     for folder in &folders {
-        std::fs::write(folder.join("ca.crt"), format!("{old}{new}")).unwrap();
+        std::fs::write(folder.join("ca.crt"), format!("{old_ca}{new_ca}")).unwrap();
     }
     wait_for_reloads(&stage, 1).await;
     for (folder, ordinal) in folders.iter().zip(1..) {
@@ -133,7 +135,7 @@ async fn the_nodes_change_over_to_a_new_authority_without_a_restart() {
     }
     wait_for_reloads(&stage, 2).await;
     for folder in &folders {
-        std::fs::write(folder.join("ca.crt"), &new).unwrap();
+        std::fs::write(folder.join("ca.crt"), &new_ca).unwrap();
     }
     wait_for_reloads(&stage, 3).await;
     stage.send_report(0).await.unwrap();
@@ -145,9 +147,9 @@ async fn the_nodes_change_over_to_a_new_authority_without_a_restart() {
         .issue_peer(&node_name(&election, 1, "n1"), now())
         .unwrap();
     write_pair(&folders[1], "peer", &other);
-    let failed = "tally_certificate_reload_failed{use=\"peers\"}";
+    let failure_metric = "tally_certificate_reload_failed{use=\"peers\"}";
     let refused = async || {
-        let figure = metric(&stage, 2, failed).await.ok()?;
+        let figure = metric(&stage, 2, failure_metric).await.ok()?;
         (figure == 1).then_some(())
     };
     stage
@@ -162,21 +164,24 @@ async fn the_nodes_change_over_to_a_new_authority_without_a_restart() {
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn expired_certificate_in_a_chain_is_named() {
     let mut stage = Stage::open(2).await.unwrap();
-    let election = &stage.cluster.keyed.plan.election;
+    let election = &stage.cluster.keyed_election.plan.election;
     let expired = CertificateAuthority::new(election, UnixSeconds::new(1_000_000_000)).unwrap();
     let file = stage.cluster.folder(2).unwrap().join("api.crt");
     let own = std::fs::read_to_string(&file).unwrap();
     std::fs::write(file, format!("{own}{}", expired.pair().certificate)).unwrap();
     // A running node would keep its last certificate.
     restart(&mut stage, 2).await;
-    let named = async || {
+    let expiry_check = async || {
         let status = stage.cluster.tally().line("--json status");
         let status = status.run_async().await;
         let check = &status.json["nodes"][1]["checks"][0];
         (check["cause"] == "certificate_expired").then(|| (status.code, check["node"].clone()))
     };
-    let named = stage.cluster.wait("the check", PATIENCE, named).await;
-    assert_eq!(named.unwrap(), (5, "n2".into()));
+    let expiry_check = stage
+        .cluster
+        .wait("the check", PATIENCE, expiry_check)
+        .await;
+    assert_eq!(expiry_check.unwrap(), (5, "n2".into()));
 }
 
 async fn restart(stage: &mut Stage, ordinal: u64) {

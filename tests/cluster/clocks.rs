@@ -34,7 +34,7 @@ async fn run_with_wrong_clock(
     prefix: &[&str],
     work: impl AsyncFnOnce(&Stage) -> anyhow::Result<()>,
 ) {
-    let stage = Stage::prepare_patient(16).unwrap();
+    let stage = Stage::prepare_stable_leader(16).unwrap();
     for node in stage.cluster.ordinals() {
         let prefix = if node == ordinal { prefix } else { &[] };
         stage.cluster.start_with_prefix(node, prefix).unwrap();
@@ -42,15 +42,15 @@ async fn run_with_wrong_clock(
     stage.cluster.initialize().await.unwrap();
     let ((), measurements) = Load::steady()
         .during(&stage, async |progress| {
-            let before = stage.cluster.leadership().await.context("no leader")?;
-            for _round in 0..figures::repetitions(3, 20) {
+            let before = stage.cluster.leader_and_term().await.context("no leader")?;
+            for _round in 0..figures::usual_or_nightly(3, 20) {
                 ensure!(
                     progress.wait_for(RECEIPTS_PER_ROUND, STALL_TIMEOUT).await,
                     "nothing is reported"
                 );
             }
             work(&stage).await?;
-            let after = stage.cluster.leadership().await.context("no leader")?;
+            let after = stage.cluster.leader_and_term().await.context("no leader")?;
             ensure!(before == after, "from {before:?} to {after:?}");
             Ok(())
         })
@@ -66,8 +66,8 @@ async fn run_with_clock_shift(scenario: &'static str, shift: &str) {
     let library = faketime_preload();
     let shift = format!("FAKETIME={shift}");
     // Only the time of day is shifted. Timers are unchanged.
-    let words = ["env", &library, &shift, "FAKETIME_DONT_FAKE_MONOTONIC=1"];
-    run_with_wrong_clock(scenario, 2, &words, async |stage| {
+    let prefix = ["env", &library, &shift, "FAKETIME_DONT_FAKE_MONOTONIC=1"];
+    run_with_wrong_clock(scenario, 2, &prefix, async |stage| {
         let (_, metrics) = get(stage.cluster.operations(1)?, "/metrics").await?;
         let skew = metrics
             .lines()
@@ -102,7 +102,7 @@ async fn timers_that_drift_change_no_leader() {
         ("timers_slow", "FAKETIME=+0 x0.95"),
     ];
     for (scenario, rate) in rates {
-        let words = ["env", &library, rate];
-        run_with_wrong_clock(scenario, 3, &words, async |_stage| Ok(())).await;
+        let prefix = ["env", &library, rate];
+        run_with_wrong_clock(scenario, 3, &prefix, async |_stage| Ok(())).await;
     }
 }

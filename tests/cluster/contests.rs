@@ -18,7 +18,7 @@ async fn routes_and_commands_answer_for_the_named_contest() {
         stage.send_report(n).await.unwrap();
     }
     let publishers = stage.keys_of(Role::Publisher).unwrap();
-    stage.desk.publish_all(publishers).await.unwrap();
+    stage.client.publish_all(publishers).await.unwrap();
     let node = HttpClient::of(&stage, 1);
     check_results(&node).await;
     check_units(&node).await;
@@ -131,17 +131,20 @@ fn output_of(stage: &Stage, line: &str, code: i32) -> String {
 }
 
 fn check_commands(stage: &Stage) {
-    let others = "house13  House district 13";
+    let other_contest_line = "house13  House district 13";
     for (line, shown) in [
         ("results", "Governor: 12 of 12 precincts"),
         ("watch --changes 1", "Governor: 12 of 12 precincts"),
         ("export --format press", ",Governor,100.00,"),
     ] {
         let first = output_of(stage, line, 0);
-        assert!(first.contains(shown) && first.contains(others), "{first}");
+        assert!(
+            first.contains(shown) && first.contains(other_contest_line),
+            "{first}"
+        );
         let named = output_of(stage, &format!("{line} --contest house12"), 0);
         assert!(named.contains("House district 12"), "{named}");
-        assert!(!named.contains(others), "{named}");
+        assert!(!named.contains(other_contest_line), "{named}");
         let unknown = output_of(stage, &format!("{line} --contest mayor"), 2);
         assert!(unknown.contains("governor, house12"), "{unknown}");
     }

@@ -91,7 +91,7 @@ async fn submit(stage: &Stage, ordinal: u64, n: usize, wait_ms: u32) -> SubmitRe
         async move { SubmissionsClient::new(channel).submit(request).await }
     };
     let index = usize::try_from(ordinal).unwrap() - 1;
-    let answer = stage.cluster.connections.one(index, TIMEOUT, ask).await;
+    let answer = stage.cluster.connections.ask_one(index, TIMEOUT, ask).await;
     answer.unwrap().result.unwrap()
 }
 
@@ -187,8 +187,8 @@ async fn a_state_that_does_differ_stops_the_node_and_the_order_is_refused() {
     mismatches.await.unwrap();
     for ordinal in stage.cluster.ordinals() {
         // The trees are the same. Only the state differs.
-        let histories = metric(&stage, ordinal, "tally_root_mismatch_total").await;
-        assert_eq!(histories.unwrap(), 0);
+        let root_mismatches = metric(&stage, ordinal, "tally_root_mismatch_total").await;
+        assert_eq!(root_mismatches.unwrap(), 0);
     }
     let (code, output) = resume(&stage, "n3").await;
     assert_eq!(code, 4, "{output}");

@@ -22,7 +22,7 @@ use tests::figures::Figures;
 use tests::metrics::metric;
 use tests::stage::Stage;
 
-use super::identity::copy;
+use super::identity::copy_folder;
 
 /// The kind of damage to a file.
 #[derive(Debug, Clone, Copy)]
@@ -160,29 +160,29 @@ impl DamageRig {
     }
 
     fn save_copy(&self, name: &str) -> PathBuf {
-        let kept = self.stage.folder().join(name);
-        copy(&self.folder, &kept);
-        kept
+        let saved_copy = self.stage.folder().join(name);
+        copy_folder(&self.folder, &saved_copy);
+        saved_copy
     }
 
-    fn put_back(&self, kept: &Path) {
+    fn put_back(&self, saved_copy: &Path) {
         fs::remove_dir_all(&self.folder).unwrap();
-        copy(kept, &self.folder);
+        copy_folder(saved_copy, &self.folder);
     }
 
-    /// Restores the directory from `kept`, damages it, starts the node and checks its reaction.
+    /// Restores the directory from `saved_copy`, damages it, starts the node and checks its reaction.
     async fn run_case(
         &mut self,
-        kept: &Path,
+        saved_copy: &Path,
         what: &str,
         harm: impl FnOnce(&Path),
         expected: Reaction,
     ) {
-        self.put_back(kept);
+        self.put_back(saved_copy);
         harm(&self.folder);
         self.cases += 1;
-        let output = self.start().await;
-        match (expected, &output) {
+        let outcome = self.start().await;
+        match (expected, &outcome) {
             (Refuses(expected), Ended(code, output)) => {
                 assert_eq!((*code, output.len()), (expected, 1), "{what}: {output:?}");
                 self.refused += 1;
@@ -192,36 +192,39 @@ impl DamageRig {
                 self.refused += 1;
             }
             (Starts | Rebuilds | NeverWrong, Serves) => {
-                let aside = self.folder.join("data/damaged/1").is_dir();
-                let is_expected = expected == NeverWrong || aside == (expected == Rebuilds);
-                assert!(is_expected, "{what}: set aside {aside}");
-                if aside {
+                let is_set_aside = self.folder.join("data/damaged/1").is_dir();
+                let is_expected = expected == NeverWrong || is_set_aside == (expected == Rebuilds);
+                assert!(is_expected, "{what}: set aside {is_set_aside}");
+                if is_set_aside {
                     self.rebuilt += 1;
                     self.expect_set_aside_metric(what).await;
                 }
                 self.stage.cluster.kill(1).await.unwrap();
             }
-            (_, _) => panic!("{what}: {expected:?} was expected, the node {output:?}"),
+            (_, _) => panic!("{what}: {expected:?} was expected, the node {outcome:?}"),
         }
     }
 
     /// Like [`Self::run_case`]; the node must also log that it fetched a snapshot.
     async fn run_fetch_case(
         &mut self,
-        kept: &Path,
+        saved_copy: &Path,
         what: &str,
         harm: impl FnOnce(&Path),
         expected: Reaction,
     ) {
-        self.run_case(kept, what, harm, expected).await;
+        self.run_case(saved_copy, what, harm, expected).await;
         self.wait_for_message("a snapshot was fetched", 1).await;
     }
 
     /// Waits until node 1 has logged `words` this many times since its folder was restored.
     async fn wait_for_message(&self, words: &str, times: usize) {
         let log = self.folder.join("node.log");
-        let kept = self.stage.folder().join("kept/node.log");
-        let before = fs::read_to_string(kept).unwrap().matches(words).count();
+        let saved_log = self.stage.folder().join("kept/node.log");
+        let before = fs::read_to_string(saved_log)
+            .unwrap()
+            .matches(words)
+            .count();
         let logged = async || {
             let printed = fs::read_to_string(&log).unwrap_or_default();
             (printed.matches(words).count() >= before + times).then_some(())
@@ -237,7 +240,7 @@ impl DamageRig {
         let before = fs::read_to_string(&log).unwrap_or_default().len();
         self.stage.cluster.start_node(1).unwrap();
         let size = self.size;
-        let ended = || {
+        let read_exit_message = || {
             let printed = fs::read_to_string(&log).unwrap_or_default();
             let lines = printed.get(before..).unwrap_or_default().lines();
             let output: Vec<String> = lines
@@ -247,11 +250,11 @@ impl DamageRig {
             (!output.is_empty()).then_some(output)
         };
         let cluster = &self.stage.cluster;
-        let happened = cluster.wait(
+        let exit_message = cluster.wait(
             "node 1 to serve or end",
             Duration::from_secs(30),
             async || {
-                if let Some(output) = ended() {
+                if let Some(output) = read_exit_message() {
                     return Some(Some(output));
                 }
                 let statuses = cluster.statuses().await;
@@ -263,8 +266,8 @@ impl DamageRig {
                 same.then_some(None)
             },
         );
-        let happened = happened.await.unwrap();
-        match happened {
+        let exit_message = exit_message.await.unwrap();
+        match exit_message {
             None => Serves,
             Some(output) => {
                 let (status, _) = self.stage.cluster.wait_for_exit(1).await.unwrap();
@@ -325,7 +328,7 @@ async fn a_damaged_log_or_mark_is_refused() {
     rig.record_one_more().await;
     // When the log was opened, the entries of the first run were moved into a table. The later entry is in the
     // write-ahead log.
-    let kept = rig.save_copy("kept");
+    let saved_copy = rig.save_copy("kept");
 
     for harm in [
         Harm::Flip,
@@ -336,12 +339,12 @@ async fn a_damaged_log_or_mark_is_refused() {
     ] {
         let what = format!("write-ahead log, {harm:?}");
         let inflict = |node: &Path| harm.inflict(&file_in(node, "log", ".log"));
-        rig.run_case(&kept, &what, inflict, Refuses(78)).await;
+        rig.run_case(&saved_copy, &what, inflict, Refuses(78)).await;
     }
     for harm in [Harm::Flip, Harm::Zero, Harm::Cut, Harm::Swap, Harm::Delete] {
         let what = format!("table of the log, {harm:?}");
         let inflict = |node: &Path| harm.inflict(&file_in(node, "log", ".sst"));
-        rig.run_case(&kept, &what, inflict, Refuses(78)).await;
+        rig.run_case(&saved_copy, &what, inflict, Refuses(78)).await;
     }
     for (file, harms) in [
         ("MANIFEST-", [Harm::Flip, Harm::Cut, Harm::Delete]),
@@ -350,23 +353,23 @@ async fn a_damaged_log_or_mark_is_refused() {
         for harm in harms {
             let what = format!("{file} of the log, {harm:?}");
             let inflict = |node: &Path| harm.inflict(&file_in(node, "log", file));
-            rig.run_case(&kept, &what, inflict, Refuses(78)).await;
+            rig.run_case(&saved_copy, &what, inflict, Refuses(78)).await;
         }
     }
     let older = |node: &Path| {
         fs::remove_dir_all(node.join("data/log")).unwrap();
-        copy(&old_copy.join("data/log"), &node.join("data/log"));
+        copy_folder(&old_copy.join("data/log"), &node.join("data/log"));
     };
-    rig.run_case(&kept, "an older log", older, Refuses(78))
+    rig.run_case(&saved_copy, "an older log", older, Refuses(78))
         .await;
     let inflict = |node: &Path| fs::remove_file(file_in(node, "log", "IDENTITY")).unwrap();
-    rig.run_case(&kept, "IDENTITY of the log", inflict, Starts)
+    rig.run_case(&saved_copy, "IDENTITY of the log", inflict, Starts)
         .await;
-    damage_small_files(&mut rig, &kept, &old_copy).await;
+    damage_small_files(&mut rig, &saved_copy, &old_copy).await;
 
     // The others continued in the meantime. The undamaged directory is still accepted.
     rig.stage.send_report(13).await.unwrap();
-    rig.put_back(&kept);
+    rig.put_back(&saved_copy);
     rig.stage.cluster.start_node(1).unwrap();
     rig.stage
         .cluster
@@ -377,12 +380,12 @@ async fn a_damaged_log_or_mark_is_refused() {
 }
 
 /// Damages the files next to the databases.
-async fn damage_small_files(rig: &mut DamageRig, kept: &Path, old_copy: &Path) {
+async fn damage_small_files(rig: &mut DamageRig, saved_copy: &Path, old_copy: &Path) {
     for file in ["log.mark", "identity", "cosigner.state"] {
         for harm in [Harm::Flip, Harm::Zero, Harm::Cut, Harm::Delete] {
             let what = format!("{file}, {harm:?}");
             let inflict = |node: &Path| harm.inflict(&node.join("data").join(file));
-            rig.run_case(kept, &what, inflict, Refuses(78)).await;
+            rig.run_case(saved_copy, &what, inflict, Refuses(78)).await;
         }
     }
     // The mark is a lower bound, so an older mark is still correct.
@@ -390,18 +393,19 @@ async fn damage_small_files(rig: &mut DamageRig, kept: &Path, old_copy: &Path) {
         let mark = "data/log.mark";
         fs::copy(old_copy.join(mark), node.join(mark)).unwrap();
     };
-    rig.run_case(kept, "an older mark", inflict, Starts).await;
+    rig.run_case(saved_copy, "an older mark", inflict, Starts)
+        .await;
     // Published checkpoints are checked when they are read, and the other nodes have them too.
     for harm in [Harm::Flip, Harm::Cut, Harm::Delete] {
         let what = format!("checkpoints.log, {harm:?}");
         let inflict = |node: &Path| harm.inflict(&node.join("data/checkpoints.log"));
-        rig.run_case(kept, &what, inflict, Starts).await;
+        rig.run_case(saved_copy, &what, inflict, Starts).await;
     }
     for file in ["log.key", "cosigner.key", "node.toml"] {
         for harm in [Harm::Zero, Harm::Cut, Harm::Delete] {
             let what = format!("{file}, {harm:?}");
             let inflict = |node: &Path| harm.inflict(&node.join(file));
-            rig.run_case(kept, &what, inflict, Refuses(64)).await;
+            rig.run_case(saved_copy, &what, inflict, Refuses(64)).await;
         }
     }
 }
@@ -413,17 +417,17 @@ async fn a_damaged_state_is_made_again_from_the_log() {
     let mut rig = DamageRig::set_up().await;
     let old_copy = rig.save_copy("fresh");
     rig.record_one_more().await;
-    let kept = rig.save_copy("kept");
+    let saved_copy = rig.save_copy("kept");
 
     for harm in [Harm::Flip, Harm::Zero, Harm::Cut, Harm::Delete] {
         let what = format!("table of the state, {harm:?}");
         let inflict = |node: &Path| harm.inflict(&file_in(node, &state_folder(node), ".sst"));
-        rig.run_case(&kept, &what, inflict, Rebuilds).await;
+        rig.run_case(&saved_copy, &what, inflict, Rebuilds).await;
     }
     for harm in [Harm::Flip, Harm::Zero, Harm::Cut, Harm::Delete] {
         let what = format!("write-ahead log of the state, {harm:?}");
         let inflict = |node: &Path| harm.inflict(&file_in(node, &state_folder(node), ".log"));
-        rig.run_case(&kept, &what, inflict, NeverWrong).await;
+        rig.run_case(&saved_copy, &what, inflict, NeverWrong).await;
     }
     // A truncated manifest may still open, as a state with missing parts.
     for (file, harm, reaction) in [
@@ -434,29 +438,31 @@ async fn a_damaged_state_is_made_again_from_the_log() {
     ] {
         let what = format!("{file} of the state, {harm:?}");
         let inflict = |node: &Path| harm.inflict(&file_in(node, &state_folder(node), file));
-        rig.run_case(&kept, &what, inflict, reaction).await;
+        rig.run_case(&saved_copy, &what, inflict, reaction).await;
     }
     for harm in [Harm::Flip, Harm::Cut, Harm::Delete] {
         let what = format!("CURRENT_STATE, {harm:?}");
         let inflict = |node: &Path| harm.inflict(&node.join("data/CURRENT_STATE"));
-        rig.run_case(&kept, &what, inflict, Rebuilds).await;
+        rig.run_case(&saved_copy, &what, inflict, Rebuilds).await;
     }
     let inflict =
         |node: &Path| fs::remove_dir_all(node.join("data").join(state_folder(node))).unwrap();
-    rig.run_case(&kept, "the whole state", inflict, Rebuilds)
+    rig.run_case(&saved_copy, "the whole state", inflict, Rebuilds)
         .await;
     let inflict = |node: &Path| {
         let _ = fs::remove_dir_all(node.join("data/snapshots"));
     };
-    rig.run_case(&kept, "the snapshots", inflict, Starts).await;
+    rig.run_case(&saved_copy, "the snapshots", inflict, Starts)
+        .await;
     // The state follows from the log, so an older state is brought up to date.
     let older = |node: &Path| {
         fs::remove_dir_all(node.join("data/state")).unwrap();
-        copy(&old_copy.join("data/state"), &node.join("data/state"));
+        copy_folder(&old_copy.join("data/state"), &node.join("data/state"));
         let pointer = "data/CURRENT_STATE";
         fs::copy(old_copy.join(pointer), node.join(pointer)).unwrap();
     };
-    rig.run_case(&kept, "an older state", older, Starts).await;
+    rig.run_case(&saved_copy, "an older state", older, Starts)
+        .await;
     rig.print_figures("damage to the state");
 }
 
@@ -467,34 +473,36 @@ async fn a_state_whose_log_has_dropped_its_beginning_comes_from_another_member()
     let mut rig = DamageRig::set_up_with("\n[raft]\nkeep_entries = 4\n").await;
     let old_copy = rig.save_copy("fresh");
     rig.record_until_purged().await;
-    let kept = rig.save_copy("kept");
+    let saved_copy = rig.save_copy("kept");
 
     for harm in [Harm::Flip, Harm::Delete] {
         let what = format!("table of the state, {harm:?}");
         let inflict = |node: &Path| harm.inflict(&file_in(node, &state_folder(node), ".sst"));
-        rig.run_fetch_case(&kept, &what, inflict, Rebuilds).await;
+        rig.run_fetch_case(&saved_copy, &what, inflict, Rebuilds)
+            .await;
     }
     let inflict = |node: &Path| fs::remove_file(node.join("data/CURRENT_STATE")).unwrap();
     let what = "CURRENT_STATE, Delete";
-    rig.run_fetch_case(&kept, what, inflict, Rebuilds).await;
+    rig.run_fetch_case(&saved_copy, what, inflict, Rebuilds)
+        .await;
     // A crash can leave this condition after the state was set aside and before the snapshot was fetched.
     let inflict = |node: &Path| {
         fs::remove_dir_all(node.join("data/state")).unwrap();
         fs::remove_file(node.join("data/CURRENT_STATE")).unwrap();
     };
     let what = "no state at all";
-    rig.run_fetch_case(&kept, what, inflict, Starts).await;
+    rig.run_fetch_case(&saved_copy, what, inflict, Starts).await;
     let older = |node: &Path| {
         fs::remove_dir_all(node.join("data/state")).unwrap();
-        copy(&old_copy.join("data/state"), &node.join("data/state"));
+        copy_folder(&old_copy.join("data/state"), &node.join("data/state"));
         let pointer = "data/CURRENT_STATE";
         fs::copy(old_copy.join(pointer), node.join(pointer)).unwrap();
     };
     let what = "a state from before the log begins";
-    rig.run_fetch_case(&kept, what, older, Starts).await;
+    rig.run_fetch_case(&saved_copy, what, older, Starts).await;
 
     // At first no other member is running.
-    rig.put_back(&kept);
+    rig.put_back(&saved_copy);
     fs::remove_file(rig.folder.join("data/CURRENT_STATE")).unwrap();
     for other in [2, 3] {
         rig.stage.cluster.stop(other).await.unwrap();
@@ -523,7 +531,7 @@ async fn a_state_whose_log_has_dropped_its_beginning_comes_from_another_member()
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_wrong_row_below_the_checksums_stops_its_node() {
     let mut rig = DamageRig::set_up().await;
-    let kept = rig.save_copy("kept");
+    let saved_copy = rig.save_copy("kept");
     let rewrite = |node: &Path| {
         let directory = store::DataDir::lock(&node.join("data")).unwrap();
         let mut tables: Vec<&'static str> = ledger::Table::ALL
@@ -554,7 +562,7 @@ async fn a_wrong_row_below_the_checksums_stops_its_node() {
         state.write([(leaf, &key[..], Some(&value[..]))]).unwrap();
         state.sync_wal().unwrap();
     };
-    rig.run_case(&kept, "another leaf", rewrite, Refuses(78))
+    rig.run_case(&saved_copy, "another leaf", rewrite, Refuses(78))
         .await;
     rig.stage.send_report(12).await.unwrap();
     rig.print_figures("a wrong row below the checksums");

@@ -16,7 +16,7 @@ use testkit::{Program, ProgramOutput};
 use tests::audit::verify_receipts;
 use tests::cluster::Cluster;
 use tests::ports;
-use tests::process::NodeProcess;
+use tests::process::ChildProcess;
 use tests::program::tally;
 use tests::programs;
 use tests::stage::Stage;
@@ -40,11 +40,14 @@ impl TallyCall {
     /// Adds the addresses of these nodes and the certificate authority.
     fn with_nodes(self, cluster: &Cluster, nodes: &str) -> TallyCall {
         self.with("--nodes", nodes)
-            .with("--ca", &cluster.paths.authority)
+            .with("--ca", &cluster.paths.ca_file)
     }
 
     fn with_fingerprint(self, cluster: &Cluster) -> TallyCall {
-        self.with("--fingerprint", cluster.keyed.fingerprint.to_string())
+        self.with(
+            "--fingerprint",
+            cluster.keyed_election.fingerprint.to_string(),
+        )
     }
 
     async fn run_ok(self) -> ProgramOutput {
@@ -60,7 +63,7 @@ impl TallyCall {
 
 /// The addresses of all nodes of the stage, or of one of them.
 fn addresses(stage: &Stage, only: Option<u64>) -> String {
-    let nodes = &stage.cluster.keyed.plan.nodes;
+    let nodes = &stage.cluster.keyed_election.plan.nodes;
     let wanted = nodes
         .iter()
         .filter(|node| only.is_none_or(|only| only == node.ordinal));
@@ -79,7 +82,7 @@ async fn lose_disk(stage: &Stage, ordinal: u64) {
 
 /// The running nodes of the recovered log.
 struct RecoveredNodes {
-    nodes: Vec<NodeProcess>,
+    nodes: Vec<ChildProcess>,
     addresses: String,
     bundle: PathBuf,
     connections: Connections,
@@ -113,16 +116,16 @@ async fn recover_from(stage: &Stage, copy: &Path) -> RecoveredNodes {
         .map(|config| {
             let config = Path::new(config.as_str().unwrap());
             let log = config.with_file_name("node.log");
-            NodeProcess::start(&[], &binary, config, &log).unwrap()
+            ChildProcess::start(&[], &binary, config, &log).unwrap()
         })
         .collect();
     let api: Vec<String> = ports.iter().step_by(3).cloned().collect();
-    let known: Vec<NodeAddress> = api
+    let node_addresses: Vec<NodeAddress> = api
         .iter()
         .map(|address| NodeAddress::parse(address).unwrap())
         .collect();
-    let authority = std::fs::read(&cluster.paths.authority).unwrap();
-    let connections = Connections::open(&known, &authority).unwrap();
+    let authority = std::fs::read(&cluster.paths.ca_file).unwrap();
+    let connections = Connections::open(&node_addresses, &authority).unwrap();
     let recovered = RecoveredNodes {
         nodes,
         addresses: api.join(","),
@@ -152,7 +155,7 @@ impl RecoveredNodes {
     /// Sends all notes in the stage's outbox again.
     async fn refill(&self, stage: &Stage) -> ProgramOutput {
         TallyCall::of("recover refill")
-            .with("--receipts", stage.desk.outbox.disk().path())
+            .with("--receipts", stage.client.outbox.disk().path())
             .with("--out", stage.folder().join("again"))
             .with("--bundle", &self.bundle)
             .with("--wait", "60")
@@ -192,8 +195,9 @@ impl RecoveredNodes {
 
 /// Every old receipt must still verify with the new bundle.
 fn expect_valid_receipts(stage: &Stage, bundle: &Path, count: usize) {
-    let outbox = stage.desk.outbox.disk().path();
-    let receipts = verify_receipts(outbox, bundle, stage.cluster.keyed.fingerprint).unwrap();
+    let outbox = stage.client.outbox.disk().path();
+    let receipts =
+        verify_receipts(outbox, bundle, stage.cluster.keyed_election.fingerprint).unwrap();
     assert_eq!(
         (receipts.failed.as_slice(), receipts.verified.len()),
         (&[][..], count)
@@ -226,7 +230,7 @@ fn keep_unsent(stage: &Stage, n: usize) {
     let unsent = stage.note(n).unwrap();
     let leaf = Leaf::parse(&unsent).unwrap();
     let name = EntryName::new(leaf.unit().unwrap().as_str(), &leaf.header().unwrap().id);
-    stage.desk.outbox.keep(&name, unsent.bytes()).unwrap();
+    stage.client.outbox.keep(&name, unsent.bytes()).unwrap();
 }
 
 /// Deletes the only receipt of a unit.
@@ -289,7 +293,7 @@ async fn a_backup_under_load_and_then_every_disk_is_lost() {
     assert_eq!(verified.number("leaves"), backup_leaves);
     let restoring = Instant::now();
     let copy = stage.folder().join("copy");
-    let outbox = stage.desk.outbox.disk().path().to_owned();
+    let outbox = stage.client.outbox.disk().path().to_owned();
     let restored = TallyCall::of("backup restore")
         .file(&file)
         .with("--out", &copy)
@@ -298,13 +302,13 @@ async fn a_backup_under_load_and_then_every_disk_is_lost() {
         .run_ok()
         .await;
     // The command names every leaf that came after the backup.
-    let all = u64::try_from(REPORTS).unwrap() + 1;
+    let leaf_count = u64::try_from(REPORTS).unwrap() + 1;
     let missing: Vec<u64> = restored
         .list("missing")
         .iter()
         .map(|leaf| leaf["leaf_index"].as_u64().unwrap())
         .collect();
-    assert_eq!(missing, (backup_leaves..all).collect::<Vec<_>>());
+    assert_eq!(missing, (backup_leaves..leaf_count).collect::<Vec<_>>());
     assert_eq!(restored.number("unaccounted"), 0);
     assert_eq!(restored.list("waiting").len(), 1);
 
@@ -312,7 +316,7 @@ async fn a_backup_under_load_and_then_every_disk_is_lost() {
     let refilled = recovered.refill(&stage).await;
     let restore_ms = elapsed_ms(restoring);
     let sent = refilled.number("sent");
-    assert_eq!(sent, all - backup_leaves + 1);
+    assert_eq!(sent, leaf_count - backup_leaves + 1);
     let notes = notes(&stage, REPORTS + 1);
     let leaves = recovered.expect_each_once(&notes).await;
     assert_eq!(leaves, REPORTS + 3, "two manifests and every report");
@@ -323,7 +327,7 @@ async fn a_backup_under_load_and_then_every_disk_is_lost() {
         json!({
             "scenario": "all disks lost, with a backup", "reports": REPORTS,
             "backup_leaves": backup_leaves, "backup_bytes": std::fs::metadata(&file).unwrap().len(),
-            "save_ms": save_ms, "lost_and_named": all - backup_leaves, "sent_again": sent,
+            "save_ms": save_ms, "lost_and_named": leaf_count - backup_leaves, "sent_again": sent,
             "restore_and_refill_ms": restore_ms,
         })
     );
@@ -346,7 +350,7 @@ async fn every_disk_is_lost_and_there_is_no_backup() {
     for ordinal in stage.cluster.ordinals() {
         lose_disk(&stage, ordinal).await;
     }
-    let outbox = stage.desk.outbox.disk().path().to_owned();
+    let outbox = stage.client.outbox.disk().path().to_owned();
     let unit = gap_unit.unwrap();
     lose_receipt(&outbox, &unit);
 
@@ -406,8 +410,8 @@ async fn two_of_three_disks_are_lost() {
     for n in 0..REPORTS {
         stage.send_report(n).await.unwrap();
     }
-    let all = u64::try_from(REPORTS).unwrap() + 1;
-    stage.cluster.wait_for_same_tree(all).await.unwrap();
+    let leaf_count = u64::try_from(REPORTS).unwrap() + 1;
+    stage.cluster.wait_for_same_tree(leaf_count).await.unwrap();
     lose_disk(&stage, 1).await;
     lose_disk(&stage, 3).await;
     stage.cluster.kill(2).await.unwrap();
@@ -428,12 +432,12 @@ async fn two_of_three_disks_are_lost() {
         .with_fingerprint(&stage.cluster)
         .run_ok()
         .await;
-    assert_eq!(saved.number("leaves"), all);
+    assert_eq!(saved.number("leaves"), leaf_count);
     let copy = stage.folder().join("copy");
     TallyCall::of("backup restore")
         .file(&file)
         .with("--out", &copy)
-        .with("--receipts", stage.desk.outbox.disk().path())
+        .with("--receipts", stage.client.outbox.disk().path())
         .with_fingerprint(&stage.cluster)
         .run_ok()
         .await;
@@ -455,7 +459,7 @@ async fn two_of_three_disks_are_lost() {
         "figures {}",
         json!({
             "scenario": "two of three disks lost", "reports": REPORTS,
-            "recovered_leaves": all, "lost": 0, "all_ms": elapsed_ms(begun),
+            "recovered_leaves": leaf_count, "lost": 0, "all_ms": elapsed_ms(begun),
         })
     );
 }

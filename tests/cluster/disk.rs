@@ -22,7 +22,7 @@ use tests::figures::Figures;
 use tests::stage::Stage;
 use tests::volume::Volume;
 
-use super::membership::controls;
+use super::membership::admin_controls;
 use super::switched::FaultyNodes;
 
 /// With less free space than this, a node accepts no notes. This is the default of its configuration.
@@ -50,9 +50,9 @@ async fn wait_for_same_tree(cluster: &Cluster, nodes: &[usize], size: u64) {
 /// Every receipt of the outbox must verify, and these nodes must have its leaf at its index.
 async fn nothing_is_lost(stage: &Stage, nodes: &[usize], reports: usize) {
     let receipts = verify_receipts(
-        stage.desk.outbox.disk().path(),
+        stage.client.outbox.disk().path(),
         &stage.cluster.paths.bundle,
-        stage.cluster.keyed.fingerprint,
+        stage.cluster.keyed_election.fingerprint,
     )
     .unwrap();
     assert_eq!(
@@ -90,24 +90,24 @@ async fn expect_exit_during(stage: &Stage, ordinal: u64, reports: Range<usize>) 
 /// fails for each file.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_node_whose_fsync_fails_ends_and_acknowledges_nothing_more() {
-    let switched = FaultyNodes::set_up(Stage::prepare(24, 3).unwrap(), "fsync.c").await;
+    let faulty = FaultyNodes::set_up(Stage::prepare(24, 3).unwrap(), "fsync.c").await;
     let mut reported = 0;
     for leads in [true, false] {
         for _ in 0..3 {
-            switched.stage.send_report(reported).await.unwrap();
+            faulty.stage.send_report(reported).await.unwrap();
             reported += 1;
         }
-        let cluster = &switched.stage.cluster;
+        let cluster = &faulty.stage.cluster;
         let leader = cluster.leader().await.unwrap();
         let mut ordinals = cluster.ordinals().into_iter();
         let victim = ordinals.find(|one| (*one == leader) == leads).unwrap();
-        let switch = switched.switch_file(victim);
-        let failed = Instant::now();
+        let switch = faulty.switch_file(victim);
+        let failed_at = Instant::now();
         fs::write(&switch, "").unwrap();
         let reports = reported..reported + 4;
         reported = reports.end;
-        let output = expect_exit_during(&switched.stage, victim, reports).await;
-        let took = failed.elapsed();
+        let output = expect_exit_during(&faulty.stage, victim, reports).await;
+        let took = failed_at.elapsed();
         assert!(output.contains("the disk failed"), "{output}");
 
         // Data that is written again into another file may be synced. The write-ahead log of a database may not, once
@@ -125,11 +125,11 @@ async fn a_node_whose_fsync_fails_ends_and_acknowledges_nothing_more() {
             .filter(|index| u64::try_from(index + 1) != Ok(victim))
             .collect();
         let size = u64::try_from(reported).unwrap() + 1;
-        wait_for_same_tree(&switched.stage.cluster, &others, size).await;
-        nothing_is_lost(&switched.stage, &others, reported).await;
+        wait_for_same_tree(&faulty.stage.cluster, &others, size).await;
+        nothing_is_lost(&faulty.stage, &others, reported).await;
         fs::remove_file(&switch).unwrap();
-        switched.start(victim);
-        wait_for_same_tree(&switched.stage.cluster, &[0, 1, 2], size).await;
+        faulty.start(victim);
+        wait_for_same_tree(&faulty.stage.cluster, &[0, 1, 2], size).await;
         let scenario = if leads {
             "disk: fsync of the leader fails"
         } else {
@@ -141,7 +141,7 @@ async fn a_node_whose_fsync_fails_ends_and_acknowledges_nothing_more() {
             .time("ended_and_reported", took)
             .print();
     }
-    nothing_is_lost(&switched.stage, &[0, 1, 2], reported).await;
+    nothing_is_lost(&faulty.stage, &[0, 1, 2], reported).await;
 }
 
 /// Three nodes. The first has a separate file system for its data.
@@ -195,7 +195,7 @@ async fn a_node_without_room_ends_and_the_others_go_on() {
     let refused = stage
         .cluster
         .wait("the floor to be seen", TIMEOUT, async || {
-            let answer = super::ports::carry(stage, 0, note.bytes()).await;
+            let answer = super::ports::send_to_node(stage, 0, note.bytes()).await;
             matches!(answer, Err(NodeFailure::Busy(_))).then_some(())
         });
     refused.await.unwrap();
@@ -241,7 +241,7 @@ async fn a_leader_without_room_hands_over() {
     let rig = SeparateDiskCluster::set_up(24).await;
     let stage = &rig.stage;
     let cluster = &stage.cluster;
-    let controls = controls(stage, &cluster.connections, 0);
+    let controls = admin_controls(stage, &cluster.connections, 0);
     let led = cluster.wait("node 1 to lead", TIMEOUT, async || {
         if cluster.leader().await != Some(1) {
             // The order is refused if another node has just been elected.

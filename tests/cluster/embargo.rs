@@ -19,7 +19,7 @@ use tests::stage::Stage;
 use tlog::{SignedNote, SignerKey, UnixSeconds, b64};
 
 fn header(stage: &Stage, age_seconds: u64) -> Header {
-    let time = UnixSeconds::new(stage.desk.clock.unix().get() - age_seconds);
+    let time = UnixSeconds::new(stage.client.clock.unix().get() - age_seconds);
     chair::header(&stage.cluster.election, &mut SystemRandom, time)
 }
 
@@ -38,13 +38,13 @@ fn leaf(stage: &Stage, kind: &str, lines: &str) -> Leaf {
 /// Records an act that all people of a role sign.
 async fn record(stage: &Stage, role: Role, kind: &str, lines: &str) -> Receipt {
     let keys: Vec<_> = stage.keys_of(role).unwrap().iter().collect();
-    let sent = stage.act(&leaf(stage, kind, lines), &keys).await;
+    let sent = stage.send_act(&leaf(stage, kind, lines), &keys).await;
     sent.unwrap().receipted().unwrap().receipt
 }
 
 /// A client that unpacks compressed answers.
 fn web_client(stage: &Stage) -> reqwest::Client {
-    let pem = std::fs::read(&stage.cluster.paths.authority).unwrap();
+    let pem = std::fs::read(&stage.cluster.paths.ca_file).unwrap();
     let authority = reqwest::Certificate::from_pem(&pem).unwrap();
     reqwest::Client::builder()
         .tls_certs_only([authority])

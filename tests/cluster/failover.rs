@@ -14,11 +14,11 @@ pub(crate) async fn nothing_is_lost(stage: &Stage, reports: usize) {
         .wait_for_same_tree(u64::try_from(reports + 1).unwrap())
         .await
         .unwrap();
-    let made = &stage.cluster.keyed;
+    let keyed_election = &stage.cluster.keyed_election;
     let receipts = verify_receipts(
-        stage.desk.outbox.disk().path(),
+        stage.client.outbox.disk().path(),
         &stage.cluster.paths.bundle,
-        made.fingerprint,
+        keyed_election.fingerprint,
     )
     .unwrap();
     assert_eq!(
@@ -58,7 +58,7 @@ async fn a_killed_leader_loses_nothing() {
         let leader = stage.cluster.leader().await.unwrap();
         let numbers = [0, 1, 2, 3, 4, 5].map(|n| round * 6 + n);
         let notes = numbers.map(|n| stage.note(n).unwrap());
-        let desk = &stage.desk;
+        let desk = &stage.client;
         let cluster = &stage.cluster;
         let reports = futures::future::try_join_all(notes.iter().map(|note| desk.send(note)));
         let (sent, killed) = tokio::join!(reports, cluster.kill(leader));
@@ -108,20 +108,20 @@ async fn a_minority_acknowledges_nothing() {
     stage.cluster.kill(1).await.unwrap();
     stage.cluster.kill(2).await.unwrap();
 
-    let answer = super::ports::carry(&stage, 2, stage.note(1).unwrap().bytes()).await;
+    let answer = super::ports::send_to_node(&stage, 2, stage.note(1).unwrap().bytes()).await;
     assert!(
         answer.is_err(),
         "a single node of three recorded a report: {answer:?}"
     );
     let operations = stage.cluster.operations(3).unwrap();
-    let ready = stage
+    let readyz_code = stage
         .cluster
         .wait("not ready", Duration::from_secs(5), async || {
             let (code, _) = super::ports::get(operations, "/readyz").await.ok()?;
             (code == 503).then_some(code)
         })
         .await;
-    assert_eq!(ready.unwrap(), 503);
+    assert_eq!(readyz_code.unwrap(), 503);
     assert_eq!(
         super::ports::get(operations, "/livez").await.unwrap().0,
         200
@@ -142,7 +142,7 @@ async fn a_stopped_leader_hands_over() {
     stage.send_report(0).await.unwrap();
     let leader = stage.cluster.leader().await.unwrap();
     let notes = [1, 2, 3, 4].map(|n| stage.note(n).unwrap());
-    let desk = &stage.desk;
+    let desk = &stage.client;
     let cluster = &stage.cluster;
     let reports = futures::future::try_join_all(notes.iter().map(|note| desk.send(note)));
     let (sent, status) = tokio::join!(reports, cluster.stop(leader));

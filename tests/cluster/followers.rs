@@ -30,7 +30,7 @@ async fn a_follower_sees_each_report_with_its_unit() {
         };
         ResultsClient::new(channel).watch_results(request).await
     };
-    let mut snapshots = stage.cluster.connections.any(follow).await.unwrap();
+    let mut snapshots = stage.cluster.connections.ask_any(follow).await.unwrap();
     for reported in 0..4 {
         let shown = async {
             loop {
@@ -41,7 +41,7 @@ async fn a_follower_sees_each_report_with_its_unit() {
             }
         };
         let followed = timeout(DELIVERY_TIMEOUT, shown).await.unwrap();
-        let reply = stage.cluster.results_now(1).await.unwrap();
+        let reply = stage.cluster.linearizable_results(1).await.unwrap();
         assert!(reply.linearizable && !followed.linearizable);
         assert_eq!(comparable_fields(followed), comparable_fields(reply));
         stage

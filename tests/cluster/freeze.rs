@@ -93,7 +93,7 @@ async fn a_ready_node_that_a_freeze_excludes_keeps_running() {
     // It does not answer while the others are frozen, so they cannot see that it runs another build.
     let signal = |signal| {
         cluster
-            .process(3, |process| process.signal(signal))
+            .with_process(3, |process| process.signal(signal))
             .unwrap();
     };
     signal(Signal::STOP);

@@ -19,11 +19,11 @@ const TIMEOUT: Duration = Duration::from_secs(20);
 async fn run_tally(stage: &Stage, words: &[&str], nodes: &[String]) -> ProgramOutput {
     let tally = tally().arg("--json").args(words);
     let tally = tally.args(["--nodes", &nodes.join(","), "--ca"]);
-    tally.arg(&stage.cluster.paths.authority).run_async().await
+    tally.arg(&stage.cluster.paths.ca_file).run_async().await
 }
 
 fn addresses(stage: &Stage) -> Vec<String> {
-    let nodes = stage.cluster.keyed.plan.nodes.iter();
+    let nodes = stage.cluster.keyed_election.plan.nodes.iter();
     nodes.map(|node| node.api.to_string()).collect()
 }
 
@@ -35,7 +35,7 @@ async fn expect_problem(
     words: &[&str],
 ) -> ProgramOutput {
     let mut last = None;
-    let named = stage.cluster.wait("the problem", TIMEOUT, async || {
+    let waiting = stage.cluster.wait("the problem", TIMEOUT, async || {
         let answer = run_tally(stage, command, nodes).await;
         let has_all = |problem: &Value| {
             let problem = problem.as_str().unwrap_or_default();
@@ -45,7 +45,7 @@ async fn expect_problem(
         last = Some(answer.clone());
         found.then_some(answer)
     });
-    named
+    waiting
         .await
         .unwrap_or_else(|_| panic!("no problem has {words:?}: {last:?}"))
 }
@@ -73,11 +73,11 @@ async fn wait_for_page(
 }
 
 async fn wait_until_healthy(stage: &Stage) {
-    let well = stage.cluster.wait("a well cluster", TIMEOUT, async || {
+    let waiting = stage.cluster.wait("a well cluster", TIMEOUT, async || {
         let answer = run_tally(stage, &["status"], &addresses(stage)).await;
         (answer.code == 0).then_some(())
     });
-    well.await.unwrap();
+    waiting.await.unwrap();
 }
 
 /// Two of three nodes are killed. The remaining one, whether it was the leader or a follower, names no leader.
@@ -122,10 +122,10 @@ async fn open_with_wrong_clock(shift: &str) -> Stage {
     let stage = Stage::prepare(2, 3).unwrap();
     let library = faketime_preload();
     let shift = format!("FAKETIME={shift}");
-    let words = ["env", &library, &shift, "FAKETIME_DONT_FAKE_MONOTONIC=1"];
+    let prefix = ["env", &library, &shift, "FAKETIME_DONT_FAKE_MONOTONIC=1"];
     for node in stage.cluster.ordinals() {
-        let words: &[&str] = if node == 2 { &words } else { &[] };
-        stage.cluster.start_with_prefix(node, words).unwrap();
+        let prefix: &[&str] = if node == 2 { &prefix } else { &[] };
+        stage.cluster.start_with_prefix(node, prefix).unwrap();
     }
     stage.cluster.initialize().await.unwrap();
     stage.send_report(0).await.unwrap();
@@ -150,9 +150,14 @@ async fn a_wrong_clock_is_named() {
         .await;
         expect_line(&stage, 2, "/readyz?verbose", "[!]clock warning: ").await;
         expect_line(&stage, 2, "/readyz?verbose", line).await;
-        let signers = run_tally(&stage, &["cluster", "cosigning"], &addresses(&stage)).await;
-        let reason = signers.list("nodes")[1]["reason"].to_string();
-        assert_eq!(reason.contains("clock"), shift == "+1h", "{signers:?}");
+        let cosigning_status =
+            run_tally(&stage, &["cluster", "cosigning"], &addresses(&stage)).await;
+        let reason = cosigning_status.list("nodes")[1]["reason"].to_string();
+        assert_eq!(
+            reason.contains("clock"),
+            shift == "+1h",
+            "{cosigning_status:?}"
+        );
         // The other nodes report no problems once they have heard each other.
         for other in [1, 3] {
             let is_clean = |checks: &str| {
@@ -188,7 +193,7 @@ async fn a_node_under_another_address_is_named_before_it_lacks_anything() {
     stage.cluster.stop(moved).await.unwrap();
 
     let index = usize::try_from(moved).unwrap() - 1;
-    let plan = &stage.cluster.keyed.plan.nodes[index];
+    let plan = &stage.cluster.keyed_election.plan.nodes[index];
     let config = &stage.cluster.paths.node_configs[index];
     let free = tests::ports::reserve(2).unwrap();
     let text = std::fs::read_to_string(config).unwrap();
@@ -200,10 +205,10 @@ async fn a_node_under_another_address_is_named_before_it_lacks_anything() {
 
     let mut nodes = addresses(&stage);
     nodes[index] = free[0].to_string();
-    let name = format!("n{moved} fails its check \"address\": ");
+    let problem_start = format!("n{moved} fails its check \"address\": ");
     let old = plan.peers.to_string();
     let new = free[1].to_string();
-    let words = [name.as_str(), &old, &new];
+    let words = [problem_start.as_str(), &old, &new];
     expect_problem(&stage, &["status"], &nodes, &words).await;
     expect_problem(&stage, &["cluster", "status"], &nodes, &words).await;
     expect_line(&stage, moved, "/readyz?verbose", "[-]address failed: ").await;
@@ -224,21 +229,23 @@ async fn receipts_that_wait_are_named_also_before_the_first() {
         stage.cluster.stop(ordinal).await.unwrap();
     }
     for ordinal in [1, 2] {
-        let stopped = stage.cluster.folder(ordinal).unwrap();
-        let stopped = store::DurableFile::new(stopped.join("data/cosigning.stopped"));
-        stopped.replace_checksummed("for this test\n").unwrap();
+        let stop_file = stage.cluster.folder(ordinal).unwrap();
+        let stop_file = store::DurableFile::new(stop_file.join("data/cosigning.stopped"));
+        stop_file.replace_checksummed("for this test\n").unwrap();
     }
     for ordinal in stage.cluster.ordinals() {
         stage.cluster.start_node(ordinal).unwrap();
     }
     let note = stage.note(1).unwrap();
     let recorded = stage.cluster.wait("the report", TIMEOUT, async || {
-        super::ports::carry(&stage, 0, note.bytes()).await.ok()
+        super::ports::send_to_node(&stage, 0, note.bytes())
+            .await
+            .ok()
     });
     recorded.await.unwrap();
-    let since = "tally_receipts_pending_since_timestamp_seconds";
+    let since_metric = "tally_receipts_pending_since_timestamp_seconds";
     assert!(metric(&stage, 3, "tally_receipts_pending").await.unwrap() > 0);
-    assert!(metric(&stage, 3, since).await.unwrap() > 0);
+    assert!(metric(&stage, 3, since_metric).await.unwrap() > 0);
     let nodes = addresses(&stage);
     expect_problem(
         &stage,

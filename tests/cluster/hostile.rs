@@ -39,7 +39,7 @@ async fn connect_from(last_octet: u8, to: SocketAddr) -> std::io::Result<TcpStre
 
 fn connector(stage: &Stage, protocol: &[u8]) -> TlsConnector {
     let mut roots = RootCertStore::empty();
-    let authority = CertificateDer::from_pem_file(&stage.cluster.paths.authority).unwrap();
+    let authority = CertificateDer::from_pem_file(&stage.cluster.paths.ca_file).unwrap();
     roots.add(authority).unwrap();
     let mut config = ClientConfig::builder_with_provider(Arc::new(default_provider()))
         .with_safe_default_protocol_versions()
@@ -89,8 +89,10 @@ impl Chair {
         let mut report = Report::first(unit.clone(), sheet);
         report.seq = self.seq;
         report.supersedes = self.supersedes;
-        let note = stage.desk.sign(report, stage.chair_key(&unit).unwrap(), 31);
-        let sent = stage.desk.send(&note.unwrap()).await.unwrap();
+        let note = stage
+            .client
+            .sign(report, stage.chair_key(&unit).unwrap(), 31);
+        let sent = stage.client.send(&note.unwrap()).await.unwrap();
         let receipted = sent.receipted().unwrap();
         let hash = *receipted.receipt.leaf_hash().as_hash();
         self.supersedes = Some(LeafHash::from_hash(hash));
@@ -104,7 +106,7 @@ impl Chair {
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn thousands_of_idle_connections_do_not_keep_a_chair_waiting() {
     let stage = Stage::open(2).await.unwrap();
-    let api = stage.cluster.keyed.plan.nodes[0].api;
+    let api = stage.cluster.keyed_election.plan.nodes[0].api;
     let mut chair = Chair {
         seq: 0,
         supersedes: None,
@@ -113,18 +115,18 @@ async fn thousands_of_idle_connections_do_not_keep_a_chair_waiting() {
     for _ in 0..20 {
         quiet_times.push(chair.report(&stage).await);
     }
-    let resident = "process_resident_memory_bytes";
-    let before = metric(&stage, 1, resident).await.unwrap() >> 20;
-    let secure = connector(&stage, b"h2");
+    let memory_metric = "process_resident_memory_bytes";
+    let before = metric(&stage, 1, memory_metric).await.unwrap() >> 20;
+    let h2_connector = connector(&stage, b"h2");
     let mut tcp_streams = Vec::new();
     let mut tls_streams = Vec::new();
     let mut crowded_times = Vec::new();
-    let idle = raise_file_limit(figures::repetitions(IDLE.0, IDLE.1));
+    let idle = raise_file_limit(figures::usual_or_nightly(IDLE.0, IDLE.1));
     for n in 0..idle {
         let last_octet = u8::try_from(1 + n % 200).unwrap();
         if n % HANDSHAKE_EVERY == 0 {
             // A connection that is closed immediately does not matter.
-            tls_streams.extend(connect_tls(&secure, last_octet, api).await.ok());
+            tls_streams.extend(connect_tls(&h2_connector, last_octet, api).await.ok());
         } else {
             tcp_streams.extend(connect_from(last_octet, api).await.ok());
         }
@@ -135,9 +137,9 @@ async fn thousands_of_idle_connections_do_not_keep_a_chair_waiting() {
     for _ in 0..20 {
         crowded_times.push(chair.report(&stage).await);
     }
-    let during = metric(&stage, 1, resident).await.unwrap() >> 20;
+    let during = metric(&stage, 1, memory_metric).await.unwrap() >> 20;
     let open = metric(&stage, 1, "tally_api_connections").await.unwrap();
-    let most = |times: &[Duration]| times.iter().max().unwrap().as_millis();
+    let longest_ms = |times: &[Duration]| times.iter().max().unwrap().as_millis();
     println!(
         "figures {}",
         serde_json::json!({
@@ -147,8 +149,8 @@ async fn thousands_of_idle_connections_do_not_keep_a_chair_waiting() {
             "open_at_the_end": open,
             "memory_before_mib": before,
             "memory_during_mib": during,
-            "receipt_before_max_ms": u64::try_from(most(&quiet_times)).unwrap(),
-            "receipt_during_max_ms": u64::try_from(most(&crowded_times)).unwrap(),
+            "receipt_before_max_ms": u64::try_from(longest_ms(&quiet_times)).unwrap(),
+            "receipt_during_max_ms": u64::try_from(longest_ms(&crowded_times)).unwrap(),
         })
     );
     assert!(
@@ -168,8 +170,8 @@ async fn thousands_of_idle_connections_do_not_keep_a_chair_waiting() {
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn garbage_at_every_port_changes_nothing() {
     let stage = Stage::open(2).await.unwrap();
-    let node = &stage.cluster.keyed.plan.nodes[0];
-    let secure = connector(&stage, b"h2");
+    let node = &stage.cluster.keyed_election.plan.nodes[0];
+    let h2_connector = connector(&stage, b"h2");
     let garbage: Vec<u8> = (0..64_u32 * 1024)
         .map(|n| n.wrapping_mul(2_654_435_761).to_be_bytes()[0])
         .collect();
@@ -191,7 +193,7 @@ async fn garbage_at_every_port_changes_nothing() {
             let read = stream.read_to_end(&mut answer);
             let _ended = tokio::time::timeout(Duration::from_secs(2), read).await;
         }
-        let mut stream = connect_tls(&secure, 1, node.api).await.unwrap();
+        let mut stream = connect_tls(&h2_connector, 1, node.api).await.unwrap();
         let _sent = stream.write_all(bytes).await;
         let _ended = stream.shutdown().await;
     }
@@ -203,7 +205,7 @@ async fn garbage_at_every_port_changes_nothing() {
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_stalled_handshake_is_closed() {
     let stage = Stage::open(2).await.unwrap();
-    let node = &stage.cluster.keyed.plan.nodes[0];
+    let node = &stage.cluster.keyed_election.plan.nodes[0];
     let mut stalled: Vec<(&str, Box<dyn Stalled>)> = Vec::new();
     for (port, what) in [
         (node.api, "a handshake"),
@@ -221,8 +223,8 @@ async fn a_stalled_handshake_is_closed() {
 #[ignore = "runs with ./ops/test --nightly"]
 async fn a_stalled_header_or_body_is_closed() {
     let stage = Stage::open(2).await.unwrap();
-    let node = &stage.cluster.keyed.plan.nodes[0];
-    let plain = connector(&stage, b"http/1.1");
+    let node = &stage.cluster.keyed_election.plan.nodes[0];
+    let http1_connector = connector(&stage, b"http/1.1");
     let mut stalled: Vec<(&str, Box<dyn Stalled>)> = Vec::new();
     for (head, what) in [
         ("GET /checkpoint HTTP/1.1\r\nHost: a\r\nX: ", "headers"),
@@ -231,7 +233,7 @@ async fn a_stalled_header_or_body_is_closed() {
             "a body",
         ),
     ] {
-        let mut stream = connect_tls(&plain, 4, node.api).await.unwrap();
+        let mut stream = connect_tls(&http1_connector, 4, node.api).await.unwrap();
         stream.write_all(head.as_bytes()).await.unwrap();
         stalled.push((what, Box::new(stream)));
     }
@@ -266,8 +268,8 @@ async fn oversized_messages_are_refused() {
     use tonic::transport::{Certificate, ClientTlsConfig, Endpoint};
 
     let stage = Stage::open(2).await.unwrap();
-    let api = stage.cluster.keyed.plan.nodes[0].api;
-    let authority = std::fs::read(&stage.cluster.paths.authority).unwrap();
+    let api = stage.cluster.keyed_election.plan.nodes[0].api;
+    let authority = std::fs::read(&stage.cluster.paths.ca_file).unwrap();
     let tls = ClientTlsConfig::new().ca_certificate(Certificate::from_pem(authority));
     let endpoint = Endpoint::from_shared(format!("https://{api}")).unwrap();
     let channel = endpoint.tls_config(tls).unwrap().connect_lazy();

@@ -26,7 +26,7 @@ pub(crate) struct HttpResponse {
 
 impl HttpClient {
     pub(crate) fn of(stage: &Stage, ordinal: u64) -> HttpClient {
-        let pem = std::fs::read(&stage.cluster.paths.authority).unwrap();
+        let pem = std::fs::read(&stage.cluster.paths.ca_file).unwrap();
         let authority = reqwest::Certificate::from_pem(&pem).unwrap();
         let client = reqwest::Client::builder()
             .tls_certs_only([authority])
@@ -35,7 +35,7 @@ impl HttpClient {
             .timeout(Duration::from_secs(20))
             .build()
             .unwrap();
-        let plan = &stage.cluster.keyed.plan.nodes;
+        let plan = &stage.cluster.keyed_election.plan.nodes;
         let node = plan.iter().find(|node| node.ordinal == ordinal).unwrap();
         HttpClient {
             client,

@@ -33,13 +33,13 @@ async fn a_night_then_stop(units: u64) -> Stage {
     stage
 }
 
-pub(super) fn copy(from: &Path, to: &Path) {
+pub(super) fn copy_folder(from: &Path, to: &Path) {
     std::fs::create_dir_all(to).unwrap();
     for entry in std::fs::read_dir(from).unwrap() {
         let path = entry.unwrap().path();
         let target = to.join(path.file_name().unwrap());
         if path.is_dir() {
-            copy(&path, &target);
+            copy_folder(&path, &target);
         } else {
             std::fs::copy(&path, &target).unwrap();
         }
@@ -53,7 +53,7 @@ async fn another_nodes_directory_is_refused() {
     let one = stage.cluster.folder(1).unwrap();
     let two = stage.cluster.folder(2).unwrap();
     std::fs::remove_dir_all(one.join("data")).unwrap();
-    copy(&two.join("data"), &one.join("data"));
+    copy_folder(&two.join("data"), &one.join("data"));
     let output = refuses_to_start(&stage, 78).await;
     assert!(
         output.contains("node 2") || output.contains("ordinal 2"),
@@ -67,7 +67,11 @@ async fn a_wrong_key_is_refused() {
     let stage = a_night_then_stop(2).await;
     let one = stage.cluster.folder(1).unwrap();
     let two = stage.cluster.folder(2).unwrap();
-    let log_key_name = stage.cluster.keyed.nodes[0].log.verifier().name().clone();
+    let log_key_name = stage.cluster.keyed_election.nodes[0]
+        .log
+        .verifier()
+        .name()
+        .clone();
     let other_log = SecretKey::Signer(SignerKey::from_seed(log_key_name, [9; 32]));
     let other_node = std::fs::read_to_string(two.join("cosigner.key")).unwrap();
     for (key, other) in [
@@ -88,7 +92,7 @@ async fn a_damaged_log_is_refused() {
     let stage = a_night_then_stop(6).await;
     let data = stage.cluster.folder(1).unwrap().join("data");
     let backup = stage.folder().join("keep");
-    copy(&data, &backup);
+    copy_folder(&data, &backup);
     let log = log_file(&data);
     let mut bytes = std::fs::read(&log).unwrap();
     let middle = bytes.len() / 2;
@@ -97,13 +101,13 @@ async fn a_damaged_log_is_refused() {
     refuses_to_start(&stage, 78).await;
 
     std::fs::remove_dir_all(&data).unwrap();
-    copy(&backup, &data);
+    copy_folder(&backup, &data);
     std::fs::remove_file(log_file(&data)).unwrap();
     refuses_to_start(&stage, 78).await;
 
     // The unchanged directory is accepted.
     std::fs::remove_dir_all(&data).unwrap();
-    copy(&backup, &data);
+    copy_folder(&backup, &data);
     for ordinal in stage.cluster.ordinals() {
         stage.cluster.start_node(ordinal).unwrap();
     }
@@ -125,7 +129,7 @@ fn log_file(data: &Path) -> std::path::PathBuf {
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn an_occupied_port_is_named() {
     let stage = Stage::prepare(2, 3).unwrap();
-    let plan = stage.cluster.keyed.plan.nodes[0].clone();
+    let plan = stage.cluster.keyed_election.plan.nodes[0].clone();
     for address in [plan.api, plan.peers, plan.operations] {
         let _taken = std::net::TcpListener::bind(address).unwrap();
         let output = refuses_to_start(&stage, 73).await;

@@ -41,19 +41,19 @@ async fn kill_again_and_again(
                     progress.wait_for(RESUMED_AFTER, STALL_LIMIT).await,
                     "nothing is reported"
                 );
-                let (leader, term) = stage.cluster.leadership().await.context("no leader")?;
+                let (leader, term) = stage.cluster.leader_and_term().await.context("no leader")?;
                 let victim = if kill_leader {
                     leader
                 } else {
                     let mut others = stage.cluster.ordinals().into_iter();
                     others.find(|one| *one != leader).context("one node")?
                 };
-                let from = stage.desk.clock.monotonic();
+                let from = stage.client.clock.monotonic();
                 stage.cluster.kill(victim).await?;
-                gaps.push(progress.gap_after(&stage.desk.clock, from).await?);
+                gaps.push(progress.gap_after(&stage.client.clock, from).await?);
                 stage.cluster.start_node(victim)?;
                 stage.cluster.wait_caught_up(victim).await?;
-                let (_, new_term) = stage.cluster.leadership().await.context("no leader")?;
+                let (_, new_term) = stage.cluster.leader_and_term().await.context("no leader")?;
                 changes += usize::from(new_term != term);
             }
             Ok((gaps, changes))
@@ -86,7 +86,7 @@ async fn kill_in_many_clusters(
 }
 
 async fn leaders_die(scenario: &'static str, nodes: u64) {
-    let rounds = figures::repetitions(2, 200);
+    let rounds = figures::usual_or_nightly(2, 200);
     let (gaps, changes, receipts) = kill_in_many_clusters(nodes, rounds, true).await;
     assert!(
         changes >= rounds,
@@ -110,7 +110,7 @@ async fn the_gap_after_a_killed_leader_of_five() {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_killed_follower_changes_no_leader() {
-    let rounds = figures::repetitions(2, 50);
+    let rounds = figures::usual_or_nightly(2, 50);
     let (gaps, changes, receipts) = kill_in_many_clusters(3, rounds, false).await;
     assert_eq!(changes, 0, "a follower's death changed the leader");
     Figures::of("follower_killed")
@@ -130,20 +130,20 @@ async fn a_leader_that_stood_still_is_replaced_and_comes_back_as_a_follower() {
                 progress.wait_for(RESUMED_AFTER, STALL_LIMIT).await,
                 "nothing is reported"
             );
-            let (leader, term) = stage.cluster.leadership().await.context("no leader")?;
+            let (leader, term) = stage.cluster.leader_and_term().await.context("no leader")?;
             let signal = |signal| {
                 stage
                     .cluster
-                    .process(leader, |process| process.signal(signal))
+                    .with_process(leader, |process| process.signal(signal))
             };
-            let from = stage.desk.clock.monotonic();
+            let from = stage.client.clock.monotonic();
             signal(Signal::STOP)?;
-            let gap = progress.gap_after(&stage.desk.clock, from).await?;
+            let gap = progress.gap_after(&stage.client.clock, from).await?;
             tokio::time::sleep(Duration::from_secs(2)).await;
             let acknowledged = progress.count();
             signal(Signal::CONT)?;
             // The first answer after the pause must either have every report with a receipt, or be an error.
-            if let Ok(shown) = stage.cluster.results_now(leader).await {
+            if let Ok(shown) = stage.cluster.linearizable_results(leader).await {
                 anyhow::ensure!(
                     shown.linearizable && shown.tree_size > u64::try_from(acknowledged)?,
                     "old results as new ones: {} leaves after {acknowledged} receipts",
@@ -151,7 +151,8 @@ async fn a_leader_that_stood_still_is_replaced_and_comes_back_as_a_follower() {
                 );
             }
             stage.cluster.wait_caught_up(leader).await?;
-            let (new_leader, new_term) = stage.cluster.leadership().await.context("no leader")?;
+            let (new_leader, new_term) =
+                stage.cluster.leader_and_term().await.context("no leader")?;
             anyhow::ensure!(
                 new_leader != leader && new_term > term,
                 "it was not replaced"
@@ -174,7 +175,7 @@ async fn read_just_after_the_leaders_death_waits_for_the_next_leader() {
         let request = v1::GetResultsRequest::default();
         ResultsClient::new(channel).get_results(request).await
     };
-    cluster.connections.any(ask).await.unwrap();
+    cluster.connections.ask_any(ask).await.unwrap();
 }
 
 /// Each leader is killed as soon as there is one, at most every 400 milliseconds. No report is lost, and some
@@ -182,7 +183,7 @@ async fn read_just_after_the_leaders_death_waits_for_the_next_leader() {
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn leaders_that_die_one_after_the_other_lose_nothing() {
     let stage = stage(3).await;
-    let rounds = figures::repetitions(6, 150);
+    let rounds = figures::usual_or_nightly(6, 150);
     let (killed, measurements) = Load::steady()
         .during(&stage, async |progress| {
             let before = progress.count();
@@ -191,7 +192,7 @@ async fn leaders_that_die_one_after_the_other_lose_nothing() {
                 anyhow::ensure!(killed < 5 * rounds, "nothing got through");
                 killed += 1;
                 let led = stage.cluster.wait("a leader", STALL_LIMIT, async || {
-                    stage.cluster.leadership().await
+                    stage.cluster.leader_and_term().await
                 });
                 let (leader, _) = led.await?;
                 stage.cluster.kill(leader).await?;
@@ -219,7 +220,7 @@ async fn starve(stage: &Stage, ordinal: u64, rounds: usize) -> anyhow::Result<()
         let signal = |signal| {
             stage
                 .cluster
-                .process(ordinal, |process| process.signal(signal))
+                .with_process(ordinal, |process| process.signal(signal))
         };
         signal(Signal::STOP)?;
         tokio::time::sleep(Duration::from_millis(90)).await;
@@ -231,20 +232,20 @@ async fn starve(stage: &Stage, ordinal: u64, rounds: usize) -> anyhow::Result<()
 
 async fn a_starved_node(scenario: &'static str, leads: bool) {
     let stage = stage(3).await;
-    let (terms, measurements) = Load::steady()
+    let (new_terms, measurements) = Load::steady()
         .during(&stage, async |progress| {
             anyhow::ensure!(
                 progress.wait_for(RESUMED_AFTER, STALL_LIMIT).await,
                 "nothing is reported"
             );
-            let (leader, before) = stage.cluster.leadership().await.context("no leader")?;
+            let (leader, before) = stage.cluster.leader_and_term().await.context("no leader")?;
             let mut nodes = stage.cluster.ordinals().into_iter();
             let starved = nodes.find(|one| (*one == leader) == leads);
             let reported = progress.count();
             starve(
                 &stage,
                 starved.context("a node")?,
-                figures::repetitions(30, 50),
+                figures::usual_or_nightly(30, 50),
             )
             .await?;
             anyhow::ensure!(progress.count() > reported, "nothing got through");
@@ -252,15 +253,18 @@ async fn a_starved_node(scenario: &'static str, leads: bool) {
                 progress.wait_for(RESUMED_AFTER, STALL_LIMIT).await,
                 "it did not recover"
             );
-            let (_, after) = stage.cluster.leadership().await.context("no leader")?;
+            let (_, after) = stage.cluster.leader_and_term().await.context("no leader")?;
             Ok(after - before)
         })
         .await
         .unwrap();
-    assert!(leads || terms == 0, "a starved follower changed the leader");
+    assert!(
+        leads || new_terms == 0,
+        "a starved follower changed the leader"
+    );
     nothing_is_lost(&stage, measurements.receipts.len()).await;
     Figures::of(scenario)
-        .count("terms", usize::try_from(terms).unwrap())
+        .count("terms", usize::try_from(new_terms).unwrap())
         .count("receipts", measurements.receipts.len())
         .print();
 }

@@ -46,11 +46,11 @@ async fn final_receipt(stage: &Stage, index: u64) -> receipt::Receipt {
     stage
         .cluster
         .wait("the final receipt", Duration::from_mins(1), async || {
-            let requests = stage
+            let fetching = stage
                 .cluster
                 .connections
                 .receipt(leaf.clone(), v1::Level::Final);
-            let v1::get_receipt_response::Result::Receipt(bytes) = requests.await.ok()? else {
+            let v1::get_receipt_response::Result::Receipt(bytes) = fetching.await.ok()? else {
                 return None;
             };
             let unverified = UnverifiedReceipt::parse(&bytes).unwrap();
@@ -95,7 +95,7 @@ impl WitnessProcess {
             .arg(&stage.cluster.paths.bundle)
             .args([
                 "--fingerprint",
-                &stage.cluster.keyed.fingerprint.to_string(),
+                &stage.cluster.keyed_election.fingerprint.to_string(),
             ])
             .args(["--listen", &self.address.to_string()])
             .spawn()
@@ -114,8 +114,8 @@ fn program(folder: &tempfile::TempDir) -> tokio::process::Command {
 /// A leader may die after the witness has signed a tree that lacks one node's line.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn witness_that_is_beyond_the_last_checkpoint_of_all_nodes_gets_newer_ones() {
-    let mut campaign = WitnessProcess::prepare().await;
-    let stage = Stage::open_with(3, vec![campaign.plan.clone()])
+    let mut witness = WitnessProcess::prepare().await;
+    let stage = Stage::open_with(3, vec![witness.plan.clone()])
         .await
         .unwrap();
     let cluster = &stage.cluster;
@@ -141,11 +141,11 @@ async fn witness_that_is_beyond_the_last_checkpoint_of_all_nodes_gets_newer_ones
 
     // At another address, only this test reaches the witness.
     let listed_address =
-        std::mem::replace(&mut campaign.address, tests::ports::reserve(1).unwrap()[0]);
-    let mut elsewhere = campaign.start(&stage);
+        std::mem::replace(&mut witness.address, tests::ports::reserve(1).unwrap()[0]);
+    let mut elsewhere = witness.start(&stage);
     let is_signed = async || {
         let request =
-            reqwest::Client::new().post(format!("http://{}/add-checkpoint", campaign.address));
+            reqwest::Client::new().post(format!("http://{}/add-checkpoint", witness.address));
         let answer = request
             .body(node.get("/v1/consistency?from=0&to=2").await.body)
             .send()
@@ -158,8 +158,8 @@ async fn witness_that_is_beyond_the_last_checkpoint_of_all_nodes_gets_newer_ones
         .unwrap();
     elsewhere.kill().await.unwrap();
 
-    campaign.address = listed_address;
-    let _running = campaign.start(&stage);
+    witness.address = listed_address;
+    let _running = witness.start(&stage);
     stage.send_report(1).await.unwrap();
     let has_line = async || {
         node.get("/checkpoint")
@@ -176,11 +176,11 @@ async fn witness_that_is_beyond_the_last_checkpoint_of_all_nodes_gets_newer_ones
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_campaigns_witness_makes_receipts_final_also_after_a_change_of_leader() {
-    let campaign = WitnessProcess::prepare().await;
-    let stage = Stage::open_with(12, vec![campaign.plan.clone()])
+    let witness = WitnessProcess::prepare().await;
+    let stage = Stage::open_with(12, vec![witness.plan.clone()])
         .await
         .unwrap();
-    let mut running = campaign.start(&stage);
+    let mut running = witness.start(&stage);
     let first = stage.send_report(0).await.unwrap().receipt;
     assert_eq!(first.level(), ReceiptLevel::Receipt);
     let found = final_receipt(&stage, first.index().get()).await;
@@ -196,7 +196,7 @@ async fn a_campaigns_witness_makes_receipts_final_also_after_a_change_of_leader(
     stage.cluster.kill(leader).await.unwrap();
     running.kill().await.unwrap();
     let second = stage.send_report(1).await.unwrap().receipt;
-    let mut running = campaign.start(&stage);
+    let mut running = witness.start(&stage);
     // The strong quorum is all three nodes, so the final level has to wait for the node that is down.
     stage.cluster.start_node(leader).unwrap();
     let third = stage.send_report(2).await.unwrap().receipt;
@@ -208,23 +208,23 @@ async fn a_campaigns_witness_makes_receipts_final_also_after_a_change_of_leader(
     // A witness restored from an old copy could sign trees that contradict its earlier ones. The node sends it its own
     // newer signature, and the witness stops.
     running.kill().await.unwrap();
-    let state = campaign.folder.path().join("state");
+    let state = witness.folder.path().join("state");
     let copied: Vec<_> = std::fs::read_dir(&state)
         .unwrap()
         .map(|file| file.unwrap().path())
         .map(|file| (file.clone(), std::fs::read(file).unwrap()))
         .collect();
-    let mut running = campaign.start(&stage);
+    let mut running = witness.start(&stage);
     let fourth = stage.send_report(3).await.unwrap().receipt;
     final_receipt(&stage, fourth.index().get()).await;
     running.kill().await.unwrap();
     for (file, bytes) in copied {
         std::fs::write(file, bytes).unwrap();
     }
-    let mut running = campaign.start(&stage);
+    let mut running = witness.start(&stage);
     stage.send_report(4).await.unwrap();
     let stopped = async || {
-        let (code, _) = super::ports::get(campaign.address, "/livez").await.ok()?;
+        let (code, _) = super::ports::get(witness.address, "/livez").await.ok()?;
         (code == 503).then_some(())
     };
     let patience = Duration::from_mins(1);
@@ -236,8 +236,8 @@ async fn a_campaigns_witness_makes_receipts_final_also_after_a_change_of_leader(
 
     // With its key but without its state, the witness refuses to start.
     running.kill().await.unwrap();
-    std::fs::remove_file(campaign.folder.path().join("state/checkpoint")).unwrap();
-    let ended = campaign.start(&stage).wait_with_output().await.unwrap();
+    std::fs::remove_file(witness.folder.path().join("state/checkpoint")).unwrap();
+    let ended = witness.start(&stage).wait_with_output().await.unwrap();
     assert_eq!(ended.status.code(), Some(1));
 }
 
@@ -246,11 +246,11 @@ async fn a_campaigns_witness_makes_receipts_final_also_after_a_change_of_leader(
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn receipts_become_final_on_every_node_while_reports_keep_coming() {
     const UNITS: usize = 400;
-    let campaign = WitnessProcess::prepare().await;
-    let stage = Stage::open_with(u64::try_from(UNITS).unwrap(), vec![campaign.plan.clone()])
+    let witness = WitnessProcess::prepare().await;
+    let stage = Stage::open_with(u64::try_from(UNITS).unwrap(), vec![witness.plan.clone()])
         .await
         .unwrap();
-    let _running = campaign.start(&stage);
+    let _running = witness.start(&stage);
     let first = stage.send_report(0).await.unwrap().receipt;
     let request = v1::GetReceiptRequest {
         leaf: Some(v1::get_receipt_request::Leaf::LeafIndex(
@@ -278,7 +278,7 @@ async fn receipts_become_final_on_every_node_while_reports_keep_coming() {
             let answers = stage
                 .cluster
                 .connections
-                .all(Duration::from_secs(2), ask)
+                .ask_all(Duration::from_secs(2), ask)
                 .await;
             let has = |answer: &v1::GetReceiptResponse| {
                 matches!(
@@ -353,8 +353,8 @@ async fn upgrade_waits_for(stage: &Stage, file: &str, nodes: &[&str], witnesses:
 /// replaced by the final receipt.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn the_commands_name_who_has_not_signed() {
-    let campaign = WitnessProcess::prepare().await;
-    let stage = Stage::open_with(12, vec![campaign.plan.clone()])
+    let witness = WitnessProcess::prepare().await;
+    let stage = Stage::open_with(12, vec![witness.plan.clone()])
         .await
         .unwrap();
     let receipt = stage.send_report(0).await.unwrap().receipt;
@@ -384,7 +384,7 @@ async fn the_commands_name_who_has_not_signed() {
     upgrade_waits_for(&stage, &later, &[&node], &["w1"]).await;
 
     stage.cluster.start_node(down).unwrap();
-    let running = campaign.start(&stage);
+    let running = witness.start(&stage);
     let all = ["receipt", "upgrade", &file, &later];
     let reached = async || {
         let (code, answer) = run_json(&stage, &all).await;

@@ -11,7 +11,7 @@ use replica::rocks::RocksState;
 use tests::desks::Headquarters;
 use tests::stage::Stage;
 
-use super::ports::{carry, get};
+use super::ports::{get, send_to_node};
 use super::switched::FaultyNodes;
 
 const HOUR: i64 = 3_600;
@@ -19,12 +19,12 @@ const HOUR: i64 = 3_600;
 const PATIENCE: Duration = Duration::from_secs(30);
 
 async fn open() -> FaultyNodes {
-    FaultyNodes::set_up(Stage::prepare_patient(8).unwrap(), "clock.c").await
+    FaultyNodes::set_up(Stage::prepare_stable_leader(8).unwrap(), "clock.c").await
 }
 
 /// Puts a node's clock ahead by `seconds`, at once.
-fn set_clock(switched: &FaultyNodes, ordinal: u64, seconds: i64) {
-    let switch = switched.switch_file(ordinal);
+fn set_clock(nodes: &FaultyNodes, ordinal: u64, seconds: i64) {
+    let switch = nodes.switch_file(ordinal);
     let next = switch.with_extension("next");
     fs::write(&next, seconds.to_string()).unwrap();
     fs::rename(next, switch).unwrap();
@@ -35,7 +35,7 @@ async fn report_through(stage: &Stage, ordinal: u64, n: usize) {
     let note = stage.note(n).unwrap();
     let index = usize::try_from(ordinal).unwrap() - 1;
     let receipted = stage.cluster.wait("a receipt", PATIENCE, async || {
-        carry(stage, index, note.bytes()).await.ok()?.receipt
+        send_to_node(stage, index, note.bytes()).await.ok()?.receipt
     });
     receipted.await.unwrap();
 }
@@ -83,20 +83,20 @@ async fn hours_ahead(stage: &Stage, ordinal: u64) -> u64 {
 /// Each clock in turn jumps, so the leader's does too. The commands follow the jump at once, before the next gossip.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn log_time_ignores_a_clock_that_jumps_ahead() {
-    let switched = open().await;
-    let stage = &switched.stage;
+    let nodes = open().await;
+    let stage = &nodes.stage;
     let people = [("Ada", Role::Operator)];
     let headquarters = Headquarters::open(&stage.cluster, &people).await.unwrap();
     let operator = headquarters.sign_in(1, "desk").await.unwrap();
     for (n, ordinal) in stage.cluster.ordinals().into_iter().enumerate() {
-        set_clock(&switched, ordinal, HOUR);
+        set_clock(&nodes, ordinal, HOUR);
         report_through(stage, ordinal, n).await;
         let desk = operator.act(DeskAction::Stay).await.unwrap();
         let shown = desk.time.unwrap() / 1_000;
         assert!(shown < SystemClock::start().unix().get() + 60, "n{ordinal}");
         // Two wrong clocks are a majority, so the others must hear of the correction before the next jump.
         wait_until_heard(stage, ordinal, |skew| skew > 60.0).await;
-        set_clock(&switched, ordinal, 0);
+        set_clock(&nodes, ordinal, 0);
         wait_until_heard(stage, ordinal, |skew| skew.abs() < 60.0).await;
     }
     assert_eq!(hours_ahead(stage, 1).await, 0);
@@ -105,15 +105,15 @@ async fn log_time_ignores_a_clock_that_jumps_ahead() {
 /// Node 3 is down. Nodes 1 and 2 have just started, so neither has ever heard a right clock but its own.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn log_time_ignores_a_fast_clock_at_the_start_of_two_nodes() {
-    let switched = open().await;
-    let stage = &switched.stage;
+    let nodes = open().await;
+    let stage = &nodes.stage;
     stage.send_report(0).await.unwrap();
     for ordinal in stage.cluster.ordinals() {
         stage.cluster.kill(ordinal).await.unwrap();
     }
-    set_clock(&switched, 1, HOUR);
-    switched.start(1);
-    switched.start(2);
+    set_clock(&nodes, 1, HOUR);
+    nodes.start(1);
+    nodes.start(2);
     report_through(stage, 1, 1).await;
     report_through(stage, 2, 2).await;
     assert_eq!(hours_ahead(stage, 2).await, 0);
@@ -122,20 +122,20 @@ async fn log_time_ignores_a_fast_clock_at_the_start_of_two_nodes() {
 /// Both followers go an hour ahead, so the leader's clock is the slow one. Afterwards the followers go back.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn log_time_follows_the_majority_and_is_named_when_ahead() {
-    let switched = open().await;
-    let stage = &switched.stage;
+    let nodes = open().await;
+    let stage = &nodes.stage;
     let leader = stage.cluster.leader().await.unwrap();
     let mut followers = stage.cluster.ordinals();
     followers.retain(|ordinal| *ordinal != leader);
     for follower in &followers {
-        set_clock(&switched, *follower, HOUR);
+        set_clock(&nodes, *follower, HOUR);
     }
     wait_for_check(stage, leader, "behind the other nodes' clocks").await;
     report_through(stage, leader, 0).await;
     // The clocks agree on the log's time so far.
     wait_for_check(stage, leader, "[+]log_time ok").await;
     for follower in &followers {
-        set_clock(&switched, *follower, 0);
+        set_clock(&nodes, *follower, 0);
     }
 
     let warning = "[!]log_time warning: headquarters' time is ";

@@ -19,16 +19,16 @@ use tests::load::{Load, LoadProgress, LoadReceipts};
 use tests::spares::{Spares, prepare_and_register};
 use tests::stage::Stage;
 
-pub(super) fn controls<'d>(
+pub(super) fn admin_controls<'d>(
     stage: &'d Stage,
     connections: &'d Connections,
-    admin: usize,
+    admin_index: usize,
 ) -> Controls<'d> {
     Controls {
         connections,
         election: &stage.cluster.election,
-        key: &stage.keys_of(Role::Admin).unwrap()[admin],
-        clock: stage.desk.clock,
+        key: &stage.keys_of(Role::Admin).unwrap()[admin_index],
+        clock: stage.client.clock,
     }
 }
 
@@ -42,18 +42,18 @@ async fn under_load<T>(
         chairs,
         ..Load::steady()
     };
-    let during = load.during(stage, async |tally| Ok(work(tally).await));
+    let during = load.during(stage, async |progress| Ok(work(progress).await));
     during.await.unwrap()
 }
 
 /// Every receipt in the outbox must verify with the newest bundle. The test retries, because a node that has just
 /// joined may not have the newest version yet.
 async fn every_receipt_verifies(stage: &Stage, connections: &Connections) {
-    let fingerprint = stage.cluster.keyed.fingerprint;
+    let fingerprint = stage.cluster.keyed_election.fingerprint;
     let folder = stage.folder().join("newest-bundle");
-    let outbox = stage.desk.outbox.disk().path();
+    let outbox = stage.client.outbox.disk().path();
     let mut failed = Vec::new();
-    let all = async || {
+    let all_verify = async || {
         let fetched = cluster_client::bundle::fetch(connections, fingerprint).await;
         let (bundle, _) = fetched.ok()?;
         cluster_client::bundle::write_folder(&bundle, &folder).unwrap();
@@ -68,7 +68,9 @@ async fn every_receipt_verifies(stage: &Stage, connections: &Connections) {
         (receipts.failed.is_empty() && !receipts.verified.is_empty()).then_some(())
     };
     let patience = Duration::from_secs(20);
-    let verified = stage.cluster.wait("all receipts to verify", patience, all);
+    let verified = stage
+        .cluster
+        .wait("all receipts to verify", patience, all_verify);
     let verified = verified.await;
     assert!(verified.is_ok(), "{failed:?}");
 }
@@ -81,7 +83,7 @@ async fn voters(connections: &Connections) -> BTreeSet<u64> {
 /// Prepares spares 4 and 5 for a cluster of three, and puts a second manifest version into force that names them.
 async fn with_spares(stage: &Stage) -> (Spares, Connections, receipt::Manifest) {
     let folder = stage.folder().join("spares");
-    prepare_and_register(&stage.cluster, &stage.desk.clock, &[4, 5], &folder)
+    prepare_and_register(&stage.cluster, &stage.client.clock, &[4, 5], &folder)
         .await
         .unwrap()
 }

@@ -13,7 +13,7 @@ use tests::load::{Load, LoadProgress, Times};
 use tests::net::Network;
 use tests::net::link::Link;
 use tests::programs;
-use tests::stage::{PATIENT_RAFT, Stage};
+use tests::stage::{LONG_RAFT_TIMEOUTS, Stage};
 
 use super::failover::nothing_is_lost;
 use super::ports::get;
@@ -63,16 +63,16 @@ impl Lab {
     /// Asks again if the leader's answer is late. An election meanwhile shows in the term.
     async fn leadership(&self) -> anyhow::Result<(u64, u64)> {
         let cluster = &self.stage.cluster;
-        let leadership = async || cluster.leadership().await;
+        let leadership = async || cluster.leader_and_term().await;
         cluster.wait("a leader", PATIENCE, leadership).await
     }
 
     fn now(&self) -> Duration {
-        self.stage.desk.clock.monotonic()
+        self.stage.client.clock.monotonic()
     }
 
     async fn gap(&self, progress: &LoadProgress, from: Duration) -> anyhow::Result<Duration> {
-        progress.gap_after(&self.stage.desk.clock, from).await
+        progress.gap_after(&self.stage.client.clock, from).await
     }
 
     /// Every ordered pair of different nodes.
@@ -98,12 +98,12 @@ async fn an_isolated_leader_is_replaced_and_confirms_nothing() {
     let gaps = lab
         .under_load(async |progress| {
             let mut gaps = Times::default();
-            for _round in 0..figures::repetitions(2, 50) {
+            for _round in 0..figures::usual_or_nightly(2, 50) {
                 let (leader, term) = lab.leadership().await?;
                 let from = lab.now();
                 lab.network.isolate(leader);
                 gaps.push(lab.gap(progress, from).await?);
-                let shown = lab.stage.cluster.results_now(leader).await;
+                let shown = lab.stage.cluster.linearizable_results(leader).await;
                 ensure!(shown.is_err(), "it confirms results without a majority");
                 let (new_leader, new_term) = lab.leadership().await?;
                 ensure!(
@@ -116,7 +116,7 @@ async fn an_isolated_leader_is_replaced_and_confirms_nothing() {
             Ok(gaps)
         })
         .await;
-    assert!(lab.network.count().dropped > 0, "nothing was cut");
+    assert!(lab.network.packet_counts().dropped > 0, "nothing was cut");
     Figures::of("leader_isolated")
         .times("write_gap", &gaps)
         .print();
@@ -135,7 +135,7 @@ async fn a_follower_isolated_and_healed_changes_no_leader() {
             let follower = nodes.find(|one| *one != before.0).context("one node")?;
             let mut cut = Times::default();
             let mut healed = Times::default();
-            for _round in 0..figures::repetitions(2, 50) {
+            for _round in 0..figures::usual_or_nightly(2, 50) {
                 let from = lab.now();
                 lab.network.isolate(follower);
                 tokio::time::sleep(Duration::from_millis(1_500)).await;
@@ -150,7 +150,7 @@ async fn a_follower_isolated_and_healed_changes_no_leader() {
             Ok((cut, healed))
         })
         .await;
-    assert!(lab.network.count().dropped > 0, "nothing was cut");
+    assert!(lab.network.packet_counts().dropped > 0, "nothing was cut");
     let (cut, healed) = gaps;
     Figures::of("follower_isolated")
         .times("write_gap_cut", &cut)
@@ -176,7 +176,7 @@ async fn a_link_that_is_dead_one_way_stops_nobody() {
             Ok(gaps)
         })
         .await;
-    assert!(lab.network.count().dropped > 0, "nothing was cut");
+    assert!(lab.network.packet_counts().dropped > 0, "nothing was cut");
     Figures::of("one_way_cuts")
         .times("write_gap", &gaps)
         .print();
@@ -228,7 +228,7 @@ async fn five_nodes_joined_by_one_stay_a_cluster() {
             // The bridge is first the leader, then the nodes after it.
             let mut bridges = lab.stage.cluster.ordinals();
             bridges.rotate_left(usize::try_from(lab.leadership().await?.0 - 1)?);
-            for bridge in bridges.into_iter().take(figures::repetitions(2, 5)) {
+            for bridge in bridges.into_iter().take(figures::usual_or_nightly(2, 5)) {
                 let from = lab.now();
                 let rest: Vec<u64> = lab
                     .stage
@@ -250,7 +250,7 @@ async fn five_nodes_joined_by_one_stay_a_cluster() {
             Ok(gaps)
         })
         .await;
-    assert!(lab.network.count().dropped > 0, "nothing was cut");
+    assert!(lab.network.packet_counts().dropped > 0, "nothing was cut");
     Figures::of("bridge_of_five")
         .times("write_gap", &gaps)
         .print();
@@ -262,7 +262,7 @@ async fn five_nodes_joined_by_one_stay_a_cluster() {
 async fn nodes_that_drop_out_in_turn_and_come_back_in_another_lose_nothing() {
     let lab = Lab::open(3).await;
     lab.under_load(async |progress| {
-        for round in 0..figures::repetitions(2, 30) {
+        for round in 0..figures::usual_or_nightly(2, 30) {
             let mut nodes = lab.stage.cluster.ordinals();
             nodes.rotate_left(round % 3);
             for out in &nodes {
@@ -284,7 +284,7 @@ async fn nodes_that_drop_out_in_turn_and_come_back_in_another_lose_nothing() {
         Ok(())
     })
     .await;
-    assert!(lab.network.count().dropped > 0, "nothing was cut");
+    assert!(lab.network.packet_counts().dropped > 0, "nothing was cut");
 }
 
 /// The links of the leader fail and recover repeatedly. Reporting continues in most of the time.
@@ -296,7 +296,7 @@ async fn links_that_come_and_go_do_not_stop_reporting() {
         .under_load(async |progress| {
             let (leader, before) = lab.leadership().await?;
             let first_count = progress.count();
-            for round in 0..figures::repetitions(15, 300) {
+            for round in 0..figures::usual_or_nightly(15, 300) {
                 let other = 1 + (leader + u64::try_from(round)?) % 3;
                 if other != leader {
                     lab.network.set_both(leader, other, Link::CUT);
@@ -312,7 +312,7 @@ async fn links_that_come_and_go_do_not_stop_reporting() {
             Ok((after - before, receipts))
         })
         .await;
-    assert!(lab.network.count().dropped > 0, "nothing was cut");
+    assert!(lab.network.packet_counts().dropped > 0, "nothing was cut");
     Figures::of("flapping_links")
         .count("terms", usize::try_from(changes).unwrap())
         .count("receipts", receipts)
@@ -336,7 +336,10 @@ async fn slow_links_change_no_leader() {
             Ok(gap)
         })
         .await;
-    assert!(lab.network.count().delayed > 0, "nothing was delayed");
+    assert!(
+        lab.network.packet_counts().delayed > 0,
+        "nothing was delayed"
+    );
     Figures::of("slow_links_10ms")
         .time("write_gap", gap)
         .print();
@@ -346,7 +349,7 @@ async fn slow_links_change_no_leader() {
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 #[ignore = "needs network namespaces"]
 async fn jitter_between_distant_nodes_changes_no_leader() {
-    let seconds = if super::overlap::tries_all_faults() {
+    let seconds = if super::overlap::is_long_run() {
         600
     } else {
         8
@@ -381,7 +384,7 @@ async fn jitter_between_distant_nodes_changes_no_leader() {
 async fn cosigning_rounds_overlap_between_distant_nodes() {
     let network = Arc::new(Network::open(3, 2020).unwrap());
     let stage = Stage::prepare_in(Arc::clone(&network), 16, 3).unwrap();
-    stage.configure(PATIENT_RAFT).unwrap();
+    stage.configure(LONG_RAFT_TIMEOUTS).unwrap();
     let stage = stage.run().await.unwrap();
     let lab = Lab { stage, network };
     lab.stage.send_report(10).await.unwrap();
@@ -423,11 +426,11 @@ async fn lossy_links_lose_no_report() {
     let gaps = lab
         .under_load(async |progress| {
             let mut gaps = Times::default();
-            for lost in [10, 50, 200] {
+            for loss_per_mille in [10, 50, 200] {
                 lab.set_all_links(Link {
                     jitter: Duration::from_millis(4),
                     duplicates_per_mille: 20,
-                    ..Link::lossy(lost)
+                    ..Link::lossy(loss_per_mille)
                 });
                 let from = lab.now();
                 tokio::time::sleep(Duration::from_secs(3)).await;
@@ -436,7 +439,7 @@ async fn lossy_links_lose_no_report() {
             Ok(gaps)
         })
         .await;
-    let count = lab.network.count();
+    let count = lab.network.packet_counts();
     assert!(count.dropped > 0 && count.doubled > 0, "{count:?}");
     Figures::of("lossy_links").times("write_gap", &gaps).print();
 }

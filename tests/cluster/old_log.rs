@@ -11,10 +11,10 @@ use cluster_client::clock::Clock as _;
 use cluster_client::random::SystemRandom;
 use cluster_client::retry::Courier as _;
 use tests::figures::Figures;
-use tests::stage::{PATIENT_RAFT, Stage};
+use tests::stage::{LONG_RAFT_TIMEOUTS, Stage};
 use tlog::{Hash, LeafHash};
 
-use super::overlap::tries_all_faults;
+use super::overlap::is_long_run;
 use super::ports::get;
 
 const REPORTS_A_DAY: u64 = 1_440;
@@ -69,7 +69,7 @@ async fn add_canary_reports(stage: &Stage, pages: SocketAddr, reports: u64) -> a
         let header = chair::header(
             &cluster.election,
             &mut SystemRandom,
-            stage.desk.clock.unix(),
+            stage.client.clock.unix(),
         );
         let note = chair::sign_report(header, report.clone(), stage.chair_key(&id)?)?;
         let carry = async || {
@@ -91,7 +91,12 @@ async fn add_canary_reports(stage: &Stage, pages: SocketAddr, reports: u64) -> a
 /// The processor time of the nodes' threads, by thread. `/proc/PID/stat` counts only hundredths of a second.
 fn thread_times(stage: &Stage) -> BTreeMap<PathBuf, u64> {
     let cluster = &stage.cluster;
-    let process = |node| cluster.process(node, |it| Ok(it.id())).unwrap().unwrap();
+    let process = |node| {
+        cluster
+            .with_process(node, |it| Ok(it.id()))
+            .unwrap()
+            .unwrap()
+    };
     let threads = |node| std::fs::read_dir(format!("/proc/{}/task", process(node))).unwrap();
     let times = cluster
         .ordinals()
@@ -132,18 +137,18 @@ async fn costs(stage: &Stage, pages: SocketAddr) -> Vec<Duration> {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn routine_reads_cost_the_same_after_weeks_of_the_canary() {
-    let (young, old) = if tries_all_faults() {
+    let (young, old) = if is_long_run() {
         (REPORTS_A_DAY, 42 * REPORTS_A_DAY)
     } else {
         (REPORTS_A_DAY / 4, 2 * REPORTS_A_DAY)
     };
     let stage = Stage::prepare_with_canary(None, 3, 3).unwrap();
-    stage.configure(PATIENT_RAFT).unwrap();
+    stage.configure(LONG_RAFT_TIMEOUTS).unwrap();
     let pages = stage.cluster.enable_pages().unwrap()[0];
     let stage = stage.run().await.unwrap();
     stage.send_report(0).await.unwrap();
     let publishers = stage.keys_of(receipt::leaf::Role::Publisher).unwrap();
-    stage.desk.publish_all(publishers).await.unwrap();
+    stage.client.publish_all(publishers).await.unwrap();
 
     add_canary_reports(&stage, pages, young).await.unwrap();
     let before = costs(&stage, pages).await;

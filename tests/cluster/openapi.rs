@@ -126,7 +126,7 @@ async fn the_timeline_ends_with_the_results_and_tells_what_a_correction_changed(
     assert_eq!(withheld["changes"][0]["cells"], json!([]), "{withheld}");
 
     let publishers = stage.keys_of(Role::Publisher).unwrap();
-    stage.desk.publish_all(publishers).await.unwrap();
+    stage.client.publish_all(publishers).await.unwrap();
     let client = HttpClient::of(&stage, 2);
     let timeline = timeline_of(&client, 5).await;
     let results = client.get("/v1/results").await.json();
@@ -174,7 +174,7 @@ async fn outlook_uses_only_released_figures() {
     assert!(!kinds(&everything).contains(&"unreleased".to_owned()));
 
     let publishers = stage.keys_of(Role::Publisher).unwrap();
-    stage.desk.publish_all(publishers).await.unwrap();
+    stage.client.publish_all(publishers).await.unwrap();
     let client = HttpClient::of(&stage, stage.cluster.leader().await.unwrap());
     let results = client.get("/v1/results").await.json();
     assert_eq!(results["units_released"], 2, "{results}");

@@ -18,7 +18,7 @@ async fn a_receipt_is_found_by_hash_and_by_spoken_code() {
     let stage = Stage::open(3).await.unwrap();
     let original = stage.send_report(0).await.unwrap().receipt;
     let (unit, _) = stage.unit(0).unwrap();
-    let (silent, _) = stage.unit(1).unwrap();
+    let (unreported, _) = stage.unit(1).unwrap();
     let statuses = stage.cluster.wait_for_same_tree(2).await.unwrap();
     let client = HttpClient::of(&stage, statuses.last().unwrap().ordinal);
     let verified = |bytes: &[u8]| {
@@ -69,7 +69,7 @@ async fn a_receipt_is_found_by_hash_and_by_spoken_code() {
     });
     assert_eq!(head_response.json(), expected);
     head_response.expect_ok("application/json", "no-cache");
-    let response = client.get(&format!("/v1/units/{silent}/head")).await;
+    let response = client.get(&format!("/v1/units/{unreported}/head")).await;
     response.assert_refused(StatusCode::NOT_FOUND, "no report counts for");
     let response = client.get("/v1/units/a%20b/head").await;
     response.assert_refused(StatusCode::BAD_REQUEST, "cannot be the id of a unit");
@@ -177,8 +177,8 @@ async fn recorded_is_not_receipted() {
     }
     assert_eq!(output.status, StatusCode::ACCEPTED, "{}", output.text());
     assert_eq!(output.json(), expected);
-    let handle = format!("/v1/receipts/{}", hash.to_hex());
-    let output = client.get(&handle).await;
+    let receipt_path = format!("/v1/receipts/{}", hash.to_hex());
+    let output = client.get(&receipt_path).await;
     assert_eq!(
         (output.status, output.json()),
         (StatusCode::ACCEPTED, expected)
@@ -197,7 +197,7 @@ async fn recorded_is_not_receipted() {
         stage.cluster.start_node(ordinal).unwrap();
     }
     stage.cluster.wait_for_same_tree(2).await.unwrap();
-    let receipt = UnverifiedReceipt::parse(&client.get(&handle).await.body).unwrap();
+    let receipt = UnverifiedReceipt::parse(&client.get(&receipt_path).await.body).unwrap();
     let verification = receipt.verify(&stage.cluster.election);
     assert!(verification.receipt().is_some());
 }
@@ -209,11 +209,15 @@ const STOPPED: &str = "stopped for a test of receipts that are not there yet\nch
 /// can deadlock with a change in between, and the node would never answer again.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn the_status_is_answered_however_often_it_is_asked_for() {
-    let stage = Stage::prepare_patient(40).unwrap().run().await.unwrap();
+    let stage = Stage::prepare_stable_leader(40)
+        .unwrap()
+        .run()
+        .await
+        .unwrap();
     let leader = stage.cluster.leader().await.unwrap();
     let client = HttpClient::of(&stage, leader);
-    let request = async {
-        for _ in 0..tests::figures::repetitions(500, 2_000) {
+    let polling = async {
+        for _ in 0..tests::figures::usual_or_nightly(500, 2_000) {
             let answers = [(); 4].map(|()| client.get("/v1/status"));
             for output in futures::future::join_all(answers).await {
                 assert_eq!(output.json()["leads"], true);
@@ -225,7 +229,7 @@ async fn the_status_is_answered_however_often_it_is_asked_for() {
             stage.send_report(n).await.unwrap();
         }
     };
-    let both = async { tokio::join!(request, reported) };
+    let both = async { tokio::join!(polling, reported) };
     let answered = tokio::time::timeout(Duration::from_mins(1), both).await;
     assert!(answered.is_ok(), "node {leader} no longer answers");
 }

@@ -8,7 +8,9 @@ mod checks;
 mod deadline;
 mod draw;
 mod half_dead;
+// Faults under which the probes pass.
 mod hidden;
+// Reads a node's threads, files, connections and memory.
 mod inside;
 mod lab;
 mod machine;
@@ -16,6 +18,7 @@ mod newsroom;
 mod packets;
 mod search;
 mod traffic;
+// Faults with the monitoring of an installed cluster.
 mod watched;
 
 use std::time::Duration;
@@ -52,10 +55,10 @@ struct Totals {
 #[ignore = "needs network namespaces"]
 async fn drawn_faults_lose_nothing_and_stop_no_majority() {
     let seed = tests::seed::of_this_run().unwrap();
-    let nodes = variable("TALLY_FAULTS_NODES", 3);
-    let first = variable("TALLY_FAULTS_FIRST", 1);
-    let few = if tries_all_faults() { 20 } else { 4 };
-    let count = variable("TALLY_FAULTS_DRAWS", figures::repetitions(few, 100));
+    let nodes = number_from_env("TALLY_FAULTS_NODES", 3);
+    let first = number_from_env("TALLY_FAULTS_FIRST", 1);
+    let few = if is_long_run() { 20 } else { 4 };
+    let count = number_from_env("TALLY_FAULTS_DRAWS", figures::usual_or_nightly(few, 100));
     assert!([3, 5].contains(&nodes), "TALLY_FAULTS_NODES is 3 or 5");
     let draws = (first..).take(count);
     let draws: Vec<Draw> = draws.map(|number| Draw::new(seed, number, nodes)).collect();
@@ -90,11 +93,11 @@ async fn drawn_faults_lose_nothing_and_stop_no_majority() {
 }
 
 /// Whether this is a run of `./ops/test --only cluster`, or a nightly one.
-pub(crate) fn tries_all_faults() -> bool {
+pub(crate) fn is_long_run() -> bool {
     tests::nightly::is_nightly() || std::env::var_os("TALLY_ALL_FAULTS").is_some()
 }
 
-fn variable<T: std::str::FromStr>(name: &str, default: T) -> T {
+fn number_from_env<T: std::str::FromStr>(name: &str, default: T) -> T {
     std::env::var(name).map_or(default, |text| {
         let number = text.parse().ok();
         number.unwrap_or_else(|| panic!("{name} is not a number"))
@@ -131,15 +134,15 @@ async fn run_cluster(draws: &[Draw], totals: &mut Totals) -> anyhow::Result<()> 
 }
 
 async fn run_draw(lab: &Lab, draw: &Draw, totals: &mut Totals) -> anyhow::Result<()> {
-    let ordinals = lab.healthy().await?;
+    let ordinals = lab.wait_until_healthy().await?;
     println!("{draw}; the places have the nodes {ordinals:?}");
-    lab.begin(draw.first, &ordinals).await?;
+    lab.begin_fault(draw.first, &ordinals).await?;
     if let Some((pause, second)) = draw.second {
         sleep(pause).await;
-        lab.begin(second, &ordinals).await?;
+        lab.begin_fault(second, &ordinals).await?;
     }
     let begun = Instant::now();
-    let hold = async {
+    let keep_faults = async {
         sleep(FAULT_DURATION).await;
         if draw.leaves_majority() {
             let gap = lab.traffic.longest_gap_since(begun).await;
@@ -155,7 +158,7 @@ async fn run_draw(lab: &Lab, draw: &Draw, totals: &mut Totals) -> anyhow::Result
         std::future::pending::<()>().await;
     };
     tokio::select! {
-        held = hold => held?,
+        held = keep_faults => held?,
         () = replace => {}
     }
     let gap = lab.repair().await?;

@@ -80,14 +80,14 @@ impl<'s> Chairs<'s> {
     }
 
     /// Lets all chairs report for this time.
-    pub(crate) async fn report(&mut self, seconds: Duration) -> anyhow::Result<Phase> {
+    pub(crate) async fn report(&mut self, duration: Duration) -> anyhow::Result<Phase> {
         let began = Instant::now();
         let stage = self.stage;
         let mut working: FuturesUnordered<_> = self
             .heads
             .iter_mut()
             .enumerate()
-            .map(|(number, head)| chair(stage, number, head, began + seconds))
+            .map(|(number, head)| chair(stage, number, head, began + duration))
             .collect();
         let mut phase = Phase::default();
         while let Some(times) = working.next().await {
@@ -120,8 +120,8 @@ async fn chair(
         let mut report = Report::first(unit.clone(), sheet.clone());
         report.seq = *seq;
         report.supersedes = *supersedes;
-        let note = stage.desk.sign(report, key, 23)?;
-        let receipted = stage.desk.send(&note).await?.receipted()?;
+        let note = stage.client.sign(report, key, 23)?;
+        let receipted = stage.client.send(&note).await?.receipted()?;
         times.push(receipted.receipted_at.saturating_sub(receipted.sent_at));
         *supersedes = Some(LeafHash::from_hash(
             *receipted.receipt.leaf_hash().as_hash(),
@@ -144,11 +144,11 @@ struct Answers {
 }
 
 impl Answers {
-    fn count(&self, answer: Result<SubmitResult, tonic::Status>) {
+    fn count(&self, answer: Result<JunkOutcome, tonic::Status>) {
         let counter = match answer {
-            Ok(SubmitResult::Refused) => &self.refused,
-            Ok(SubmitResult::Read) => &self.read,
-            Ok(SubmitResult::Recorded) => &self.recorded,
+            Ok(JunkOutcome::Refused) => &self.refused,
+            Ok(JunkOutcome::Read) => &self.read,
+            Ok(JunkOutcome::Recorded) => &self.recorded,
             Err(status) if status.code() == tonic::Code::ResourceExhausted => {
                 // A caller that is turned away must be told when to retry.
                 if status.metadata().contains_key("grpc-retry-pushback-ms") {
@@ -163,7 +163,7 @@ impl Answers {
     }
 }
 
-enum SubmitResult {
+enum JunkOutcome {
     Refused,
     Read,
     Recorded,
@@ -185,7 +185,7 @@ impl Junk {
             let (unit, sheet) = stage.unit(2 * CHAIRS + n)?;
             let mut random = SeededRandom::new(u64::try_from(n)?);
             let header = chair::header(
-                stage.desk.client.election(),
+                stage.client.inner.election(),
                 &mut random,
                 UnixSeconds::new(1),
             );
@@ -207,8 +207,8 @@ impl Junk {
 
 /// Connects to a node from a separate loopback address.
 fn channel(stage: &Stage, node: usize, from: u8) -> anyhow::Result<Channel> {
-    let authority = std::fs::read(&stage.cluster.paths.authority)?;
-    let api = stage.cluster.keyed.plan.nodes[node].api;
+    let authority = std::fs::read(&stage.cluster.paths.ca_file)?;
+    let api = stage.cluster.keyed_election.plan.nodes[node].api;
     let tls = ClientTlsConfig::new().ca_certificate(Certificate::from_pem(authority));
     let here = IpAddr::V4(Ipv4Addr::new(127, 0, 1, from));
     Ok(Endpoint::from_shared(format!("https://{api}"))?
@@ -253,7 +253,7 @@ async fn flood(
 }
 
 /// Sends one junk request. Of five requests, two have a broken signature, one has an unknown key, and two are reads.
-async fn send_junk(channel: Channel, junk: &Junk, n: usize) -> Result<SubmitResult, tonic::Status> {
+async fn send_junk(channel: Channel, junk: &Junk, n: usize) -> Result<JunkOutcome, tonic::Status> {
     let submit = |notes: &[bytes::Bytes]| v1::SubmitRequest {
         note: notes[n % notes.len()].clone(),
         wait_ms: 1_000,
@@ -282,7 +282,7 @@ async fn call_undecoded<Question>(
     channel: Channel,
     path: &'static str,
     question: Question,
-) -> Result<SubmitResult, tonic::Status>
+) -> Result<JunkOutcome, tonic::Status>
 where
     Question: prost::Message + 'static,
 {
@@ -292,17 +292,17 @@ where
     let path = PathAndQuery::from_static(path);
     let codec = ProstCodec::<Question, ()>::default();
     let answer = calls.unary(tonic::Request::new(question), path, codec);
-    answer.await.map(|_| SubmitResult::Read)
+    answer.await.map(|_| JunkOutcome::Read)
 }
 
 async fn send_note(
     channel: Channel,
     request: v1::SubmitRequest,
-) -> Result<SubmitResult, tonic::Status> {
+) -> Result<JunkOutcome, tonic::Status> {
     let answer = SubmissionsClient::new(channel).submit(request).await?;
     Ok(match answer.into_inner().result {
-        Some(v1::submit_response::Result::Refused(_)) => SubmitResult::Refused,
-        Some(_) | None => SubmitResult::Recorded,
+        Some(v1::submit_response::Result::Refused(_)) => JunkOutcome::Refused,
+        Some(_) | None => JunkOutcome::Recorded,
     })
 }
 
@@ -342,7 +342,11 @@ struct Measurements {
 /// election. No junk note becomes a leaf.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn ten_times_as_much_junk_does_not_keep_chairs_waiting() {
-    let stage = Stage::prepare_patient(64).unwrap().run().await.unwrap();
+    let stage = Stage::prepare_stable_leader(64)
+        .unwrap()
+        .run()
+        .await
+        .unwrap();
     let junk = Arc::new(Junk::make(&stage).unwrap());
     let mut chairs = Chairs::new(&stage);
     // The first reports also open the connections.
@@ -357,7 +361,7 @@ async fn ten_times_as_much_junk_does_not_keep_chairs_waiting() {
 }
 
 async fn both_phases(stage: &Stage, chairs: &mut Chairs<'_>, junk: &Arc<Junk>) -> Measurements {
-    let phase = u64::try_from(figures::repetitions(PHASE.0, PHASE.1)).unwrap();
+    let phase = u64::try_from(figures::usual_or_nightly(PHASE.0, PHASE.1)).unwrap();
     let phase = Duration::from_secs(phase);
     let quiet = chairs.report(phase).await.unwrap();
     let before = memory_mib(stage).await.unwrap();
@@ -461,8 +465,8 @@ impl Measurements {
             0
         );
         assert_eq!(self.terms.0, self.terms.1);
-        let factor = u32::try_from(figures::repetitions(FACTOR.0, FACTOR.1)).unwrap();
-        let hiccup = u64::try_from(figures::repetitions(HICCUP.0, HICCUP.1)).unwrap();
+        let factor = u32::try_from(figures::usual_or_nightly(FACTOR.0, FACTOR.1)).unwrap();
+        let hiccup = u64::try_from(figures::usual_or_nightly(HICCUP.0, HICCUP.1)).unwrap();
         let (before, during) = self.memory_mib;
         assert!(
             during <= before + GROWTH_MIB,

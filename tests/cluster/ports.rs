@@ -8,13 +8,13 @@ use anyhow::Context;
 use cluster_client::answer::{NodeAnswer, NodeFailure};
 use cluster_client::retry::Courier;
 use rustix::process::Signal;
-use tests::process::NodeProcess;
+use tests::process::ChildProcess;
 use tests::stage::Stage;
 use tokio::io::{AsyncReadExt, AsyncWriteExt};
 use tokio::net::TcpStream;
 
 /// Sends these exact bytes to one node. Returns its answer, whether or not it has a receipt.
-pub(crate) async fn carry(
+pub(crate) async fn send_to_node(
     stage: &Stage,
     index: usize,
     note: &[u8],
@@ -103,7 +103,7 @@ async fn the_peers_door_opens_to_nodes_only() {
     use tonic::transport::{Certificate, ClientTlsConfig, Endpoint, Identity};
 
     let stage = Stage::open(2).await.unwrap();
-    let plan = &stage.cluster.keyed.plan.nodes[0];
+    let plan = &stage.cluster.keyed_election.plan.nodes[0];
     let folder = stage.cluster.folder(2).unwrap();
     let read = |name: &str| std::fs::read(folder.join(name)).unwrap();
     let tls = ClientTlsConfig::new()
@@ -155,8 +155,8 @@ async fn the_log_level_is_taken_over_while_a_node_runs() {
     let config = std::fs::read_to_string(&file).unwrap();
     assert!(!config.contains("[log]"), "{config}");
     std::fs::write(&file, format!("{config}\n[log]\nlevel = \"debug\"\n")).unwrap();
-    let reload = |node: &NodeProcess| node.signal(Signal::HUP);
-    stage.cluster.process(1, reload).unwrap();
+    let reload = |node: &ChildProcess| node.signal(Signal::HUP);
+    stage.cluster.with_process(1, reload).unwrap();
     let output = stage
         .cluster
         .wait("the new level", Duration::from_secs(20), async || {

@@ -104,15 +104,17 @@ async fn a_stranger_reads_the_whole_log_in_tiles() {
 
 /// Entries are compressed for a client that accepts it. Hashes are never compressed.
 async fn check_compression(client: &HttpClient) {
-    let packed = [("accept-encoding", "gzip, br")];
-    let whole = client.get("/tile/entries/000").await;
-    let entries = client.ask(Method::GET, "/tile/entries/000", &packed, &[]);
+    let accept_gzip = [("accept-encoding", "gzip, br")];
+    let uncompressed = client.get("/tile/entries/000").await;
+    let entries = client.ask(Method::GET, "/tile/entries/000", &accept_gzip, &[]);
     let entries = entries.await;
-    assert_eq!(whole.header("content-encoding"), "");
+    assert_eq!(uncompressed.header("content-encoding"), "");
     assert_eq!(entries.header("content-encoding"), "gzip");
     assert_eq!(entries.header("vary"), "accept-encoding");
-    assert!(entries.body.len() * 2 < whole.body.len());
-    let hashes = client.ask(Method::GET, "/tile/0/000", &packed, &[]).await;
+    assert!(entries.body.len() * 2 < uncompressed.body.len());
+    let hashes = client
+        .ask(Method::GET, "/tile/0/000", &accept_gzip, &[])
+        .await;
     assert_eq!(hashes.header("content-encoding"), "");
 }
 
@@ -206,7 +208,7 @@ async fn sizes_are_consistent(client: &HttpClient, size: TreeSize, roots: &[Hash
     {
         let response = client.get(&format!("/v1/consistency?from={from}")).await;
         let body = AddCheckpoint::parse(&response.expect_ok(TEXT, "no-cache")).unwrap();
-        assert_eq!(body.old.get(), from);
+        assert_eq!(body.old_size.get(), from);
         assert_eq!(body.checkpoint.checkpoint().size, size);
         let old = roots[usize::try_from(from).unwrap()];
         let new = body.checkpoint.checkpoint().root;
@@ -267,10 +269,10 @@ async fn a_stranger_fetches_what_to_verify_with() {
     stage.send_report(0).await.unwrap();
     stage.cluster.wait_for_same_tree(2).await.unwrap();
     let client = HttpClient::of(&stage, 2);
-    let made = &stage.cluster.keyed;
+    let setup = &stage.cluster.keyed_election;
 
     let list = client.get("/v1/manifests").await;
-    let genesis = made.genesis.to_hex();
+    let genesis = setup.genesis.to_hex();
     let expected = serde_json::json!([{ "version": 1, "leaf": 0, "hash": genesis }]);
     assert_eq!(list.json(), expected);
     list.expect_ok("application/json", "no-cache");
@@ -278,20 +280,20 @@ async fn a_stranger_fetches_what_to_verify_with() {
         .get("/v1/manifests/1")
         .await
         .expect_ok(TEXT, "no-cache");
-    assert_eq!(note, made.manifest.bytes());
+    assert_eq!(note, setup.manifest.bytes());
     assert_eq!(
         SignedNote::parse_within(&note, tlog::Limits::MANIFEST)
             .unwrap()
             .text_hash(),
-        made.genesis
+        setup.genesis
     );
     let response = client.get("/v1/manifests/2").await;
     response.assert_refused(StatusCode::NOT_FOUND, "version 2");
     let response = client.get("/v1/manifests/one").await;
     response.assert_refused(StatusCode::BAD_REQUEST, "a number");
 
-    assert!(made.bundle.files.len() >= 5);
-    for (hash, bytes) in &made.bundle.files {
+    assert!(setup.bundle.files.len() >= 5);
+    for (hash, bytes) in &setup.bundle.files {
         let response = client.get(&format!("/v1/files/{}", hash.to_hex())).await;
         assert_eq!(&response.expect_ok(TEXT, IMMUTABLE), bytes);
     }

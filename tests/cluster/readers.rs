@@ -37,7 +37,7 @@ const PHASE: (usize, usize) = (4, 20);
 /// A client with a separate loopback address. `window` is the number of bytes that it accepts before the answer is
 /// read.
 fn client(stage: &Stage, from: Ipv4Addr, window: u32) -> anyhow::Result<Client> {
-    let authority = std::fs::read(&stage.cluster.paths.authority)?;
+    let authority = std::fs::read(&stage.cluster.paths.ca_file)?;
     let client = Client::builder()
         .tls_certs_only([reqwest::Certificate::from_pem(&authority)?])
         .local_address(IpAddr::V4(from))
@@ -53,22 +53,22 @@ async fn status(client: &Client, address: &str) -> StatusCode {
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn readers_who_take_nothing_lose_their_places_and_have_none_of_chairs() {
     let stage = Stage::open(4).await.unwrap();
-    let node = format!("https://{}", stage.cluster.keyed.plan.nodes[0].api);
-    let large = format!("{node}/v1/openapi.json");
+    let node = format!("https://{}", stage.cluster.keyed_election.plan.nodes[0].api);
+    let large_url = format!("{node}/v1/openapi.json");
     let began = Instant::now();
-    let mut held: Vec<Response> = Vec::new();
+    let mut unread_answers: Vec<Response> = Vec::new();
     for from in 1..=IDLE_CLIENTS {
         let idle = client(&stage, Ipv4Addr::new(127, 0, 3, from), 1_024).unwrap();
-        let request = (0..CALLS).map(|_| idle.get(&large).send());
+        let request = (0..CALLS).map(|_| idle.get(&large_url).send());
         let answers = try_join_all(request).await.unwrap();
-        held.extend(
+        unread_answers.extend(
             answers
                 .into_iter()
                 .filter(|answer| answer.status() == StatusCode::OK),
         );
     }
     assert_eq!(
-        held.len(),
+        unread_answers.len(),
         MAX_PUBLIC_ANSWERS,
         "all places of the public are taken"
     );
@@ -99,7 +99,7 @@ async fn readers_who_take_nothing_lose_their_places_and_have_none_of_chairs() {
     waited.await.unwrap();
     let free_after = began.elapsed().as_secs();
     let mut lost = 0;
-    for answer in held {
+    for answer in unread_answers {
         lost += usize::from(answer.bytes().await.is_err());
     }
     println!(
@@ -121,16 +121,16 @@ async fn follow(mut answer: Response, events: Arc<AtomicUsize>) {
 async fn thousands_follow_the_results_and_every_chair_gets_her_receipts() {
     let stage = Stage::open(64).await.unwrap();
     let mut chairs = Chairs::new(&stage);
-    let phase = u64::try_from(figures::repetitions(PHASE.0, PHASE.1)).unwrap();
+    let phase = u64::try_from(figures::usual_or_nightly(PHASE.0, PHASE.1)).unwrap();
     let phase = Duration::from_secs(phase);
     // The first reports also open the connections.
     chairs.report(Duration::from_secs(1)).await.unwrap();
     let quiet = chairs.report(phase).await.unwrap();
     let events = Arc::new(AtomicUsize::new(0));
     let mut following = Vec::new();
-    for node in &stage.cluster.keyed.plan.nodes {
+    for node in &stage.cluster.keyed_election.plan.nodes {
         let address = format!("https://{}/v1/results/events", node.api);
-        for from in 1..=figures::repetitions(STREAM_CLIENTS.0, STREAM_CLIENTS.1) {
+        for from in 1..=figures::usual_or_nightly(STREAM_CLIENTS.0, STREAM_CLIENTS.1) {
             let from = Ipv4Addr::new(127, 0, 4, u8::try_from(from).unwrap());
             let reader = client(&stage, from, 64 << 10).unwrap();
             let request = (0..CALLS).map(|_| reader.get(&address).send());

@@ -12,7 +12,7 @@ use cluster_client::connection::Connections;
 use ledger::RuleLevel;
 use receipt::{Election, Receipt};
 use testkit::Program;
-use tests::process::NodeProcess;
+use tests::process::ChildProcess;
 use tests::programs;
 use tests::stage::Stage;
 use tests::succession::Succession;
@@ -58,14 +58,14 @@ async fn everything_is_lost() -> Loss {
     }
 }
 
-fn start(succession: &Succession) -> Vec<NodeProcess> {
+fn start(succession: &Succession) -> Vec<ChildProcess> {
     let binary = programs::path("tally-node").unwrap();
     succession
         .configs
         .iter()
         .map(|config| {
             let log = config.with_file_name("node.log");
-            NodeProcess::start(&[], &binary, config, &log).unwrap()
+            ChildProcess::start(&[], &binary, config, &log).unwrap()
         })
         .collect()
 }
@@ -76,7 +76,8 @@ async fn try_recover(
     connections: &Connections,
     copy: &[Vec<u8>],
 ) -> Result<(), cluster::Error> {
-    let election = Election::open(&succession.bundle, stage.cluster.keyed.fingerprint).unwrap();
+    let election =
+        Election::open(&succession.bundle, stage.cluster.keyed_election.fingerprint).unwrap();
     let start = cluster::ClusterStart {
         connections,
         bundle: &succession.bundle,
@@ -125,7 +126,7 @@ fn second_verifier_agrees(stage: &Stage, succession: &Succession, receipts: &[Re
         std::fs::write(&file, receipt.to_bytes()).unwrap();
         let verify = Program::new("node").arg(root.join("client/verifier/bin/verify.mjs"));
         let verify = verify.arg(&file).arg("--bundle").arg(&bundle);
-        let pinned = format!("--fingerprint {}", stage.cluster.keyed.fingerprint);
+        let pinned = format!("--fingerprint {}", stage.cluster.keyed_election.fingerprint);
         let output = verify.line(&pinned).run().exits(0).stdout;
         assert_eq!(output.contains("LOST SINCE"), n >= COPIED, "{output}");
     }
@@ -160,7 +161,8 @@ async fn after_total_loss_the_log_goes_on_and_the_receipts_prove_what_is_missing
     }
 
     // Old receipts are valid with the new bundle. Receipts of leaves that the copy lacks prove the loss.
-    let election = Election::open(&succession.bundle, stage.cluster.keyed.fingerprint).unwrap();
+    let election =
+        Election::open(&succession.bundle, stage.cluster.keyed_election.fingerprint).unwrap();
     for (n, receipt) in receipts.iter().enumerate() {
         let lost = verified(receipt, &election).lost().cloned();
         assert_eq!(lost.is_some(), n >= COPIED, "report {n}");
@@ -207,13 +209,14 @@ async fn nothing_comes_between_the_recovered_leaves() {
     let broken = try_recover(&stage, &succession, &connections, short).await;
     broken.unwrap_err();
 
-    let election =
-        Arc::new(Election::open(&succession.bundle, stage.cluster.keyed.fingerprint).unwrap());
+    let election = Arc::new(
+        Election::open(&succession.bundle, stage.cluster.keyed_election.fingerprint).unwrap(),
+    );
     let note = tlog::SignedNote::parse(receipts[COPIED].entry()).unwrap();
     let client = Client::new(connections.clone(), election).with_schedule(short_schedule());
     let delivery = client.submit_signed(&note).await;
     assert!(
-        matches!(&delivery, cluster_client::retry::Delivery::NotYet(known) if known.recorded.is_none()),
+        matches!(&delivery, cluster_client::retry::Delivery::NotYet(pending) if pending.recorded.is_none()),
         "{delivery:?}"
     );
     for (node, _) in connections.addresses().enumerate() {
@@ -255,7 +258,7 @@ async fn an_old_node_that_comes_back_is_retired() {
     for round in ["at once", "after a restart"] {
         let sent = client.submit_signed(&note).await;
         assert!(
-            matches!(&sent, cluster_client::retry::Delivery::NotYet(known) if known.recorded.is_none()),
+            matches!(&sent, cluster_client::retry::Delivery::NotYet(pending) if pending.recorded.is_none()),
             "{round}: {sent:?}"
         );
         let status = stage.cluster.statuses().await.into_iter().flatten().next();

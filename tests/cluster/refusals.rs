@@ -15,7 +15,7 @@ use tests::stage::{Stage, with_more_attendees};
 use tlog::{Hash, KeyName, LeafHash, SignedNote, SignerKey, UnixSeconds};
 
 use super::http_client::HttpClient;
-use super::ports::carry;
+use super::ports::send_to_node;
 
 /// The tree, the heads and the results of the nodes. A refused note must not change them.
 async fn recorded_state(stage: &Stage) -> (u64, Vec<u8>, Vec<u8>, proto::v1::ResultsSnapshot) {
@@ -37,7 +37,7 @@ async fn recorded_state(stage: &Stage) -> (u64, Vec<u8>, Vec<u8>, proto::v1::Res
 /// Every node must refuse these bytes with this code.
 async fn assert_refused(stage: &Stage, note: &[u8], code: &str) {
     for index in 0..3 {
-        let answer = carry(stage, index, note).await.unwrap();
+        let answer = send_to_node(stage, index, note).await.unwrap();
         let Outcome::Refused { refusal, .. } = answer.outcome else {
             panic!("{code}: {answer:?}")
         };
@@ -54,7 +54,7 @@ fn submission(stage: &Stage, n: usize, seed: u64) -> Submission {
     let (unit, worksheet) = stage.unit(n).unwrap();
     let mut random = SeededRandom::new(seed);
     let header = chair::header(
-        stage.desk.client.election(),
+        stage.client.inner.election(),
         &mut random,
         UnixSeconds::new(1),
     );
@@ -170,7 +170,7 @@ async fn a_flipped_bit_is_refused_wherever_it_is() {
         bytes[offset] ^= 1 << (offset % 8);
         // A source of invalid signatures is slowed down, and told when to retry.
         let answer = loop {
-            match carry(&stage, offset % 3, &bytes).await {
+            match send_to_node(&stage, offset % 3, &bytes).await {
                 Err(NodeFailure::Busy(pause)) => tokio::time::sleep(pause).await,
                 answer => break answer.unwrap(),
             }
@@ -197,7 +197,7 @@ async fn a_flipped_bit_is_refused_wherever_it_is() {
 /// Sends a signed submission until it has its receipt.
 async fn record(stage: &Stage, bytes: &[u8]) {
     let note = SignedNote::parse(bytes).unwrap();
-    stage.desk.send(&note).await.unwrap().receipted().unwrap();
+    stage.client.send(&note).await.unwrap().receipted().unwrap();
 }
 
 /// An id and a voucher can be used once. A report without the chair's signature needs a voucher or a photograph.
@@ -210,7 +210,7 @@ async fn used_ids_and_vouchers_are_refused_by_name() {
     record(&stage, &signed(first.clone(), &[key])).await;
     let mut by_phone = submission(&stage, 1, 11);
     by_phone.channel = Some(Channel::Phone);
-    by_phone.voucher = Some(stage.cluster.keyed.units[&by_phone.unit].vouchers[0].clone());
+    by_phone.voucher = Some(stage.cluster.keyed_election.units[&by_phone.unit].vouchers[0].clone());
     record(&stage, &signed(by_phone.clone(), &operators)).await;
     let before = recorded_state(&stage).await;
 
@@ -229,7 +229,7 @@ async fn used_ids_and_vouchers_are_refused_by_name() {
     )
     .await;
     let other = stage.unit(3).unwrap().0;
-    again.voucher = Some(stage.cluster.keyed.units[&other].vouchers[0].clone());
+    again.voucher = Some(stage.cluster.keyed_election.units[&other].vouchers[0].clone());
     assert_refused(&stage, &signed(again, &operators), "voucher_unknown").await;
     let mut bare = submission(&stage, 4, 15);
     bare.channel = Some(Channel::Photo);
@@ -257,7 +257,7 @@ async fn a_revoked_key_is_refused_by_name() {
     let key = stage.chair_key(&lost.unit).unwrap();
     let mut random = SeededRandom::new(13);
     let header = chair::header(
-        stage.desk.client.election(),
+        stage.client.inner.election(),
         &mut random,
         UnixSeconds::new(1),
     );
@@ -271,7 +271,7 @@ async fn a_revoked_key_is_refused_by_name() {
         earlier: Earlier::Stand,
         reason: StatedReason::parse("left in a taxi").unwrap(),
     });
-    let sent = stage.act(&revoke, &registrars(&stage)).await.unwrap();
+    let sent = stage.send_act(&revoke, &registrars(&stage)).await.unwrap();
     sent.receipted().unwrap();
     let before = recorded_state(&stage).await;
     assert_refused(&stage, &signed(lost, &[key]), "revoked_key").await;
@@ -291,10 +291,10 @@ async fn rivals_and_corrections_are_recorded() {
     let before = recorded_state(&stage).await;
     let rival = submission(&stage, 0, 20);
     let key = stage.chair_key(&rival.unit).unwrap();
-    let mut rival_sheet = rival.clone();
-    rival_sheet.figures.worksheet = with_more_attendees(rival_sheet.figures.worksheet, 2);
-    let note = SignedNote::parse(&signed(rival_sheet, &[key])).unwrap();
-    let recorded = stage.desk.send(&note).await.unwrap().receipted().unwrap();
+    let mut changed_rival = rival.clone();
+    changed_rival.figures.worksheet = with_more_attendees(changed_rival.figures.worksheet, 2);
+    let note = SignedNote::parse(&signed(changed_rival, &[key])).unwrap();
+    let recorded = stage.client.send(&note).await.unwrap().receipted().unwrap();
     assert_eq!(recorded.effect, Effect::Rival);
     let after = recorded_state(&stage).await;
     assert_eq!(
@@ -330,10 +330,10 @@ async fn rivals_and_corrections_are_recorded() {
     correction.seq = 2;
     correction.supersedes = Some(LeafHash::from_hash(*first.receipt.leaf_hash().as_hash()));
     let note = SignedNote::parse(&signed(correction, &[key])).unwrap();
-    let corrected = stage.desk.send(&note).await.unwrap().receipted().unwrap();
+    let corrected = stage.client.send(&note).await.unwrap().receipted().unwrap();
     assert_eq!(corrected.effect, Effect::Corrected);
     let last = recorded_state(&stage).await;
     assert_eq!(unit(&last.3).seq, 2);
     let header: &Header = corrected.receipt.leaf().header().unwrap();
-    assert_eq!(header.election, *stage.desk.client.election().id());
+    assert_eq!(header.election, *stage.client.inner.election().id());
 }

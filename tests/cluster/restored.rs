@@ -5,12 +5,12 @@ use std::time::Duration;
 use admin::members::{View, checkup, faults};
 use proto::health::Cause;
 use reqwest::StatusCode;
-use tests::process::NodeProcess;
+use tests::process::ChildProcess;
 use tests::snapshots;
 use tests::stage::Stage;
 
 use crate::http_client::HttpClient;
-use crate::membership::controls;
+use crate::membership::admin_controls;
 
 const PATIENCE: Duration = Duration::from_mins(1);
 
@@ -68,7 +68,7 @@ async fn old_copy_is_refused_after_a_change_of_leader() {
     // The leader notes the acknowledgements once a second.
     tokio::time::sleep(Duration::from_millis(1_500)).await;
     cluster.kill(old).await.unwrap();
-    let controls = controls(&stage, &cluster.connections, 0);
+    let controls = admin_controls(&stage, &cluster.connections, 0);
     controls.transfer_lead(&format!("n{third}")).await.unwrap();
     assert_is_refused(&stage, old, "this data directory is an old copy").await;
 }
@@ -104,7 +104,7 @@ async fn node_with_the_lost_history_keeps_running_and_serves_it() {
     tokio::time::sleep(Duration::from_secs(3)).await;
     assert_eq!(cluster.results(leader).await.unwrap().root, lost.root);
     for node in [leader, old, third] {
-        let printed = cluster.process(node, NodeProcess::printed).unwrap();
+        let printed = cluster.with_process(node, ChildProcess::printed).unwrap();
         assert!(!printed.contains("panicked"), "{printed}");
     }
 }

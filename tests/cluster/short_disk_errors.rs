@@ -68,7 +68,8 @@ async fn start_exits_with_74_whichever_call_fails() {
     stage.cluster.kill(1).await.unwrap();
     for call in ["flush", "read", "write", "open", "stat", "rename"] {
         let mut ended = 0;
-        let next = |number: &usize| Some(number + (number / figures::repetitions(1, 32)).max(1));
+        let next =
+            |number: &usize| Some(number + (number / figures::usual_or_nightly(1, 32)).max(1));
         for number in successors(Some(1), next).take_while(|number| *number < 2_000) {
             match start(&stage, &library, call, number).await {
                 RestartOutcome::Ended => ended += 1,

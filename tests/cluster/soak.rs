@@ -26,7 +26,7 @@ async fn four_fifths_of_the_load_it_can_take_change_no_leader() {
     };
     let ((), at_full) = full
         .during(&stage, async |progress| {
-            let measured = figures::repetitions(4, 16) * CHAIRS;
+            let measured = figures::usual_or_nightly(4, 16) * CHAIRS;
             anyhow::ensure!(
                 progress.wait_for(measured, 3 * STALL_LIMIT).await,
                 "nothing is reported"
@@ -44,17 +44,17 @@ async fn four_fifths_of_the_load_it_can_take_change_no_leader() {
         chairs: CHAIRS,
         pause: turn / 4,
     };
-    let seconds = u64::try_from(figures::repetitions(5, 600)).unwrap();
+    let seconds = u64::try_from(figures::usual_or_nightly(5, 600)).unwrap();
     let stage = Stage::prepare(units, 3).unwrap();
     enable_traces(&stage);
     let stage = stage.run().await.unwrap();
     let ((gap, terms), measurements) = steady
         .during(&stage, async |progress| {
-            let before = stage.cluster.leadership().await.context("no leader")?;
-            let from = stage.desk.clock.monotonic();
+            let before = stage.cluster.leader_and_term().await.context("no leader")?;
+            let from = stage.client.clock.monotonic();
             tokio::time::sleep(Duration::from_secs(seconds)).await;
-            let gap = progress.longest_gap(from, stage.desk.clock.monotonic());
-            let after = stage.cluster.leadership().await.context("no leader")?;
+            let gap = progress.longest_gap(from, stage.client.clock.monotonic());
+            let after = stage.cluster.leader_and_term().await.context("no leader")?;
             anyhow::ensure!(before == after, "from {before:?} to {after:?}");
             Ok((gap, after.1 - before.1))
         })

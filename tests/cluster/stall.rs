@@ -8,7 +8,7 @@ use std::sync::atomic::{AtomicUsize, Ordering};
 use std::time::Duration;
 
 use futures::future::join_all;
-use tests::figures::{Figures, repetitions};
+use tests::figures::{Figures, usual_or_nightly};
 use tests::load::Times;
 use tests::metrics::metric;
 use tests::nightly::is_nightly;
@@ -35,32 +35,34 @@ const PATIENCE: Duration = Duration::from_secs(30);
 const ALERT_SECONDS: u64 = 3;
 
 struct StalledNight {
-    switched: FaultyNodes,
+    nodes: FaultyNodes,
     reported: AtomicUsize,
 }
 
 impl StalledNight {
     async fn open(stage: Stage) -> StalledNight {
-        let switched = FaultyNodes::set_up(stage, "stall.c").await;
+        let nodes = FaultyNodes::set_up(stage, "stall.c").await;
         let reported = AtomicUsize::new(0);
-        StalledNight { switched, reported }
+        StalledNight { nodes, reported }
     }
 
     /// Sends the next report, and returns the time until its receipt.
     async fn report(&self) -> Duration {
         let next = self.reported.fetch_add(1, Ordering::Relaxed);
-        let receipted = self.switched.stage.send_report(next).await.unwrap();
+        let receipted = self.nodes.stage.send_report(next).await.unwrap();
         receipted.receipted_at.saturating_sub(receipted.sent_at)
     }
 
     /// Reports until the leader or a follower flushes `file` and stalls. Returns that node.
-    async fn stall(&self, leads: bool, file: &str) -> u64 {
-        let cluster = &self.switched.stage.cluster;
-        let leader = cluster.wait("a leader", PATIENCE, async || cluster.leadership().await);
+    async fn stall(&self, of_leader: bool, file: &str) -> u64 {
+        let cluster = &self.nodes.stage.cluster;
+        let leader = cluster.wait("a leader", PATIENCE, async || {
+            cluster.leader_and_term().await
+        });
         let (leader, _) = leader.await.unwrap();
         let mut ordinals = cluster.ordinals().into_iter();
-        let victim = ordinals.find(|one| (*one == leader) == leads).unwrap();
-        let switch = self.switched.switch_file(victim);
+        let victim = ordinals.find(|one| (*one == leader) == of_leader).unwrap();
+        let switch = self.nodes.switch_file(victim);
         fs::write(&switch, file).unwrap();
         let begun = cluster.wait(file, PATIENCE, async || {
             self.report().await;
@@ -73,7 +75,7 @@ impl StalledNight {
     /// Checks that the stalled node answers and shows the stall. Then gives its disk back. `/livez` may fail only
     /// if the stall can reach the state.
     async fn recover(&self, victim: u64, reaches_state: bool) {
-        let stage = &self.switched.stage;
+        let stage = &self.nodes.stage;
         let cluster = &stage.cluster;
         let operations = stage.cluster.operations(victim).unwrap();
         let livez = reqwest::get(format!("http://{operations}/livez"));
@@ -88,16 +90,16 @@ impl StalledNight {
             (seconds.unwrap() >= ALERT_SECONDS).then_some(())
         });
         shown.await.unwrap();
-        fs::remove_file(self.switched.switch_file(victim)).unwrap();
+        fs::remove_file(self.nodes.switch_file(victim)).unwrap();
         let leaves = u64::try_from(self.reported.load(Ordering::Relaxed)).unwrap() + 1;
         cluster.wait_for_same_tree(leaves).await.unwrap();
-        let _ = fs::remove_file(self.switched.switch_file(victim).with_extension("begun"));
+        let _ = fs::remove_file(self.nodes.switch_file(victim).with_extension("begun"));
     }
 
-    async fn check(&self, leads: bool, file: &str) {
-        let victim = self.stall(leads, file).await;
+    async fn check(&self, of_leader: bool, file: &str) {
+        let victim = self.stall(of_leader, file).await;
         let begun = Instant::now();
-        let pause = Duration::from_millis(u64::try_from(repetitions(80, 250)).unwrap());
+        let pause = Duration::from_millis(u64::try_from(usual_or_nightly(80, 250)).unwrap());
         let reports = (0..REPORTS).map(async |turn| {
             sleep(pause * u32::try_from(turn).unwrap()).await;
             self.report().await
@@ -108,7 +110,7 @@ impl StalledNight {
         }
         self.recover(victim, file.starts_with("/data/s")).await;
         let quick = took.iter().filter(|took| **took <= QUICK).count();
-        let who = if leads { "leader" } else { "follower" };
+        let who = if of_leader { "leader" } else { "follower" };
         Figures::of("stall")
             .count(&format!("{who} at {file}: receipts within 2 s"), quick)
             .times("receipt", &took.into_iter().collect::<Times>())
@@ -119,7 +121,7 @@ impl StalledNight {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn stalled_disk_of_leader_or_follower_costs_no_receipt() {
-    let stage = Stage::prepare(u64::try_from(repetitions(150, 1_500)).unwrap(), 3).unwrap();
+    let stage = Stage::prepare(u64::try_from(usual_or_nightly(150, 1_500)).unwrap(), 3).unwrap();
     if is_nightly() {
         stage.configure("\n[raft]\nkeep_entries = 40\n").unwrap();
     }
@@ -145,7 +147,7 @@ async fn stalled_leader_that_cannot_apply_is_replaced() {
         took
     });
     let took = join_all(chairs).await.into_iter().flatten();
-    let (leader, _) = night.switched.stage.cluster.leadership().await.unwrap();
+    let (leader, _) = night.nodes.stage.cluster.leader_and_term().await.unwrap();
     assert_ne!(leader, victim);
     night.recover(victim, true).await;
     Figures::of("stall: a busy leader")

@@ -10,7 +10,7 @@ use cluster_client::clock::{Clock, SystemClock};
 use proto::v1;
 use receipt::leaf::{Earlier, KeyReference, Revoke, Role, StatedReason};
 use receipt::{Election, Leaf, PersonKey};
-use tests::process::NodeProcess;
+use tests::process::ChildProcess;
 use tests::stage::Stage;
 use tests::succession::Succession;
 use tlog::{KeyName, SignedNote, SignerKey};
@@ -58,7 +58,7 @@ fn heavy_bundle(stage: &Stage) -> v1::Bundle {
         }
     });
     let unsigned: Vec<_> = unsigned.collect();
-    let mut bundle = cluster_client::bundle::to_wire(&stage.cluster.keyed.bundle);
+    let mut bundle = cluster_client::bundle::to_wire(&stage.cluster.keyed_election.bundle);
     bundle.manifests.extend(unsigned);
     bundle
 }
@@ -116,13 +116,16 @@ async fn a_call_that_says_nothing_does_not_hold_the_start() {
     let mut silent = Vec::new();
     for ordinal in stage.cluster.ordinals() {
         let mut client = election_client(&stage, ordinal);
-        let mut same = client.clone();
+        let mut same_connection = client.clone();
         silent.push(tokio::spawn(async move {
             client.recover(futures::stream::pending()).await.map(drop)
         }));
         // When the node answers the second call of a connection, it has received the first one.
         tokio::task::yield_now().await;
-        same.get_bundle(v1::GetBundleRequest {}).await.unwrap_err();
+        same_connection
+            .get_bundle(v1::GetBundleRequest {})
+            .await
+            .unwrap_err();
     }
     stage.cluster.initialize().await.unwrap();
     stage.send_report(0).await.unwrap();
@@ -141,7 +144,7 @@ async fn revoke(stage: &Stage, key: &SignerKey) {
         header: receipt::Header {
             election: stage.cluster.election.id().clone(),
             genesis: Some(*stage.cluster.election.genesis()),
-            id: tests::chairs::id(99),
+            id: tests::chairs::submission_id(99),
             time: SystemClock::start().unix(),
         },
         key: KeyReference {
@@ -152,7 +155,7 @@ async fn revoke(stage: &Stage, key: &SignerKey) {
         reason: StatedReason::parse("left the party").unwrap(),
     });
     let registrars: Vec<_> = stage.keys_of(Role::Registrar).unwrap().iter().collect();
-    let sent = stage.act(&leaf, &registrars[..2]).await.unwrap();
+    let sent = stage.send_act(&leaf, &registrars[..2]).await.unwrap();
     sent.receipted().unwrap();
 }
 
@@ -164,26 +167,26 @@ async fn a_revoked_administrator_is_obeyed_only_where_nobody_can_know() {
     let [revoked, other] = stage.keys_of(Role::Admin).unwrap() else {
         panic!("two administrators")
     };
-    let away = stage.cluster.leader().await.unwrap() % 3 + 1;
-    stage.cluster.stop(away).await.unwrap();
+    let isolated = stage.cluster.leader().await.unwrap() % 3 + 1;
+    stage.cluster.stop(isolated).await.unwrap();
     revoke(&stage, revoked).await;
     let others: Vec<u64> = stage.cluster.ordinals();
-    let others: Vec<u64> = others.into_iter().filter(|one| *one != away).collect();
+    let others: Vec<u64> = others.into_iter().filter(|one| *one != isolated).collect();
     for ordinal in &others {
         stage.cluster.stop(*ordinal).await.unwrap();
     }
-    stage.cluster.start_node(away).unwrap();
-    let obeyed = resume(&stage, away, revoked).await.unwrap();
+    stage.cluster.start_node(isolated).unwrap();
+    let obeyed = resume(&stage, isolated, revoked).await.unwrap();
     assert!(obeyed.unconfirmed_seconds.is_some(), "{obeyed:?}");
     for ordinal in others {
         stage.cluster.start_node(ordinal).unwrap();
     }
     stage.send_report(0).await.unwrap();
-    match resume(&stage, away, revoked).await {
+    match resume(&stage, isolated, revoked).await {
         Err(Error::Refused(refused)) => assert_eq!(refused.code, "no_authority"),
         answer => panic!("it can know now: {answer:?}"),
     }
-    let obeyed = resume(&stage, away, other).await.unwrap();
+    let obeyed = resume(&stage, isolated, other).await.unwrap();
     assert_eq!(obeyed.unconfirmed_seconds, None);
 }
 
@@ -194,7 +197,7 @@ async fn resume(stage: &Stage, ordinal: u64, key: &SignerKey) -> Result<v1::Obey
         connections: &stage.cluster.connections,
         election: &stage.cluster.election,
         key,
-        clock: stage.desk.clock,
+        clock: stage.client.clock,
     };
     controls.resume(&format!("n{ordinal}")).await
 }
@@ -227,11 +230,11 @@ async fn a_revoked_administrator_founds_no_successor() {
     let binary = tests::programs::path("tally-node").unwrap();
     let start = |config: &std::path::PathBuf| {
         let log = config.with_file_name("node.log");
-        NodeProcess::start(&[], &binary, config, &log).unwrap()
+        ChildProcess::start(&[], &binary, config, &log).unwrap()
     };
     let nodes: Vec<_> = succession.configs.iter().map(start).collect();
     let connections = succession.connect().unwrap();
-    let fingerprint = stage.cluster.keyed.fingerprint;
+    let fingerprint = stage.cluster.keyed_election.fingerprint;
     let election = Election::open(&succession.bundle, fingerprint).unwrap();
     let clock = SystemClock::start();
     let begin = async |key| {

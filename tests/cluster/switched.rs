@@ -16,12 +16,12 @@ impl FaultyNodes {
     pub(super) async fn set_up(stage: Stage, source: &str) -> FaultyNodes {
         let shim = stage.folder().join("fault.so");
         compile(source, &shim);
-        let switched = FaultyNodes { stage, shim };
-        for ordinal in switched.stage.cluster.ordinals() {
-            switched.start(ordinal);
+        let nodes = FaultyNodes { stage, shim };
+        for ordinal in nodes.stage.cluster.ordinals() {
+            nodes.start(ordinal);
         }
-        switched.stage.cluster.initialize().await.unwrap();
-        switched
+        nodes.stage.cluster.initialize().await.unwrap();
+        nodes
     }
 
     pub(super) fn start(&self, ordinal: u64) {

@@ -48,18 +48,18 @@ async fn the_traces_of_nodes_that_are_killed_keep_the_rules() {
     let stage = Stage::prepare(UNITS, NODES).unwrap();
     enable_traces(&stage);
     let stage = stage.run().await.unwrap();
-    let rounds = figures::repetitions(2, 20);
+    let rounds = figures::usual_or_nightly(2, 20);
     let ((), measurements) = Load::steady()
         .during(&stage, async |progress| {
             for _round in 0..rounds {
                 for of_leader in [true, false] {
-                    let (leader, _) = stage.cluster.leadership().await.context("no leader")?;
+                    let (leader, _) = stage.cluster.leader_and_term().await.context("no leader")?;
                     let mut others = stage.cluster.ordinals().into_iter();
                     let other = others.find(|one| *one != leader).context("one node")?;
                     let victim = if of_leader { leader } else { other };
-                    let from = cluster_client::clock::Clock::monotonic(&stage.desk.clock);
+                    let from = cluster_client::clock::Clock::monotonic(&stage.client.clock);
                     stage.cluster.kill(victim).await?;
-                    progress.gap_after(&stage.desk.clock, from).await?;
+                    progress.gap_after(&stage.client.clock, from).await?;
                     stage.cluster.start_node(victim)?;
                     stage.cluster.wait_caught_up(victim).await?;
                 }

@@ -21,7 +21,7 @@ const ELECTION_WAIT: Duration = Duration::from_secs(3);
 
 /// The members as public data describes them: their addresses, and the incarnation that each node reports.
 fn members(stage: &Stage, incarnations: &BTreeMap<u64, String>) -> Vec<v1::Member> {
-    let plans = &stage.cluster.keyed.plan.nodes;
+    let plans = &stage.cluster.keyed_election.plan.nodes;
     let member = |plan: &setup::NodePlan| v1::Member {
         ordinal: plan.ordinal,
         name: plan.id.to_string(),
@@ -79,7 +79,9 @@ fn by_a_chair(stage: &Stage, request: &v1::InitRequest) -> Vec<u8> {
 }
 
 /// The code with which a node refused to start a cluster.
-pub(super) fn refusal(answer: Result<tonic::Response<v1::InitResponse>, tonic::Status>) -> String {
+pub(super) fn refusal_code(
+    answer: Result<tonic::Response<v1::InitResponse>, tonic::Status>,
+) -> String {
     match answer.unwrap().into_inner().result {
         Some(v1::init_response::Result::Refused(refusal)) => refusal.code,
         other => panic!("it was not refused: {other:?}"),
@@ -121,23 +123,26 @@ async fn cluster_starts_only_by_an_administrators_order() {
         stage.cluster.start_node(ordinal).unwrap();
     }
     let incarnations = fetch_incarnations(&stage).await;
-    let ordered = request(&stage, &incarnations);
-    let with = |order: &[u8]| v1::InitRequest {
+    let init_request = request(&stage, &incarnations);
+    let with_order = |order: &[u8]| v1::InitRequest {
         order: order.to_vec().into(),
-        ..ordered.clone()
+        ..init_request.clone()
     };
-    let mut elsewhere = ordered.clone();
+    let mut elsewhere = init_request.clone();
     elsewhere.members[1].api_address = "198.51.100.7:7100".to_owned();
     for (start, code) in [
-        (with(b""), "no_authority"),
-        (with(&by_a_chair(&stage, &ordered)), "no_authority"),
-        (with(b"nonsense"), "malformed"),
+        (with_order(b""), "no_authority"),
+        (
+            with_order(&by_a_chair(&stage, &init_request)),
+            "no_authority",
+        ),
+        (with_order(b"nonsense"), "malformed"),
         (elsewhere, "other_members"),
     ] {
         for ordinal in stage.cluster.ordinals() {
             let mut client = election_client(&stage, ordinal);
-            assert_eq!(refusal(client.admit(start.clone()).await), code);
-            assert_eq!(refusal(client.init(start.clone()).await), code);
+            assert_eq!(refusal_code(client.admit(start.clone()).await), code);
+            assert_eq!(refusal_code(client.init(start.clone()).await), code);
         }
     }
     for ordinal in stage.cluster.ordinals() {
@@ -175,16 +180,16 @@ async fn a_wiped_node_gets_no_place_by_any_order() {
     let wiped = others.find(|ordinal| *ordinal != leader).unwrap();
     let other = others.find(|ordinal| *ordinal != leader).unwrap();
 
-    let mut now = before.clone();
-    now.insert(wiped, wipe(&stage, wiped).await);
-    assert_ne!(now[&wiped], before[&wiped]);
+    let mut after = before.clone();
+    after.insert(wiped, wipe(&stage, wiped).await);
+    assert_ne!(after[&wiped], before[&wiped]);
     says_that_it_must_be_replaced(&stage, wiped).await;
     let mut client = election_client(&stage, wiped);
     // The request names the old incarnation, so the node refuses it.
     let old = request(&stage, &before);
     client.admit(old.clone()).await.unwrap_err();
     client.init(old).await.unwrap_err();
-    let new = request(&stage, &now);
+    let new = request(&stage, &after);
     // With its new incarnation the node is admitted and waits for a cluster to start, but none starts.
     client.admit(new.clone()).await.unwrap();
     assert!(status(&stage, wiped).await.admitted);
@@ -220,7 +225,7 @@ async fn a_wiped_node_gets_no_place_by_any_order() {
         .submit_signed(&stage.note(2).unwrap())
         .await;
     assert!(
-        matches!(&sent, Delivery::NotYet(known) if known.recorded.is_none()),
+        matches!(&sent, Delivery::NotYet(pending) if pending.recorded.is_none()),
         "{sent:?}"
     );
     assert_outside(&stage, wiped).await;

@@ -8,12 +8,12 @@ use cluster_client::clock::Clock as _;
 use cluster_client::random::SystemRandom;
 use headquarters::{DeskAction, PersonNumber, Queue, Role};
 use receipt::Leaf;
-use receipt::leaf::{Earlier, Revoke, Role as Place, StatedReason};
+use receipt::leaf::{Earlier, Revoke, Role as KeyRole, StatedReason};
 use reqwest::{Certificate, StatusCode};
-use testkit::{Night, Scale};
+use testkit::{Night, NightSize};
 use tests::desks::{Headquarters, Person};
 use tests::metrics::metric;
-use tests::stage::{PATIENT_RAFT, Stage};
+use tests::stage::{LONG_RAFT_TIMEOUTS, Stage};
 
 const PEOPLE: [(&str, Role); 2] = [("Wqzx", Role::Operator), ("Jkvp", Role::Supervisor)];
 
@@ -59,9 +59,9 @@ async fn nodes_log_and_count_sign_ins_by_card_and_without_names() {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn session_reads_under_an_embargo_only_while_its_key_is_in_force() {
-    let night = Night::generate(7, &Scale::units(2));
+    let night = Night::generate(7, &NightSize::units(2));
     let stage = Stage::prepare_embargoed(night, Vec::new()).unwrap();
-    stage.configure(PATIENT_RAFT).unwrap();
+    stage.configure(LONG_RAFT_TIMEOUTS).unwrap();
     let stage = stage.run().await.unwrap();
     stage.send_report(0).await.unwrap();
     let headquarters = Headquarters::open(&stage.cluster, &PEOPLE).await.unwrap();
@@ -75,7 +75,7 @@ async fn session_reads_under_an_embargo_only_while_its_key_is_in_force() {
 
     let election = &stage.cluster.election;
     let revoke = Leaf::Revoke(Revoke {
-        header: chair::header(election, &mut SystemRandom, stage.desk.clock.unix()),
+        header: chair::header(election, &mut SystemRandom, stage.client.clock.unix()),
         key: headquarters.cards[0]
             .signing_key(election)
             .unwrap()
@@ -84,23 +84,23 @@ async fn session_reads_under_an_embargo_only_while_its_key_is_in_force() {
         earlier: Earlier::Stand,
         reason: StatedReason::parse("has left").unwrap(),
     });
-    let registrars = stage.keys_of(Place::Registrar).unwrap();
+    let registrars = stage.keys_of(KeyRole::Registrar).unwrap();
     let signers = [&registrars[0], &registrars[1]];
-    let revoked = stage.act(&revoke, &signers).await.unwrap();
+    let revoked = stage.send_act(&revoke, &signers).await.unwrap();
     revoked.receipted().unwrap();
     assert_eq!(read(&stage, &operator).await, StatusCode::FORBIDDEN);
-    operator.next(Queue::Photos).await.unwrap_err();
+    operator.next_item(Queue::Photos).await.unwrap_err();
 }
 
 /// Asks the leader for the figures of the first unit.
 async fn read(stage: &Stage, person: &Person) -> StatusCode {
-    let authority = std::fs::read(&stage.cluster.paths.authority).unwrap();
+    let authority = std::fs::read(&stage.cluster.paths.ca_file).unwrap();
     let client = reqwest::Client::builder()
         .tls_certs_only([Certificate::from_pem(&authority).unwrap()])
         .build()
         .unwrap();
     let leader = usize::try_from(stage.cluster.leader().await.unwrap()).unwrap();
-    let node = &stage.cluster.keyed.plan.nodes[leader - 1].api;
+    let node = &stage.cluster.keyed_election.plan.nodes[leader - 1].api;
     let url = format!("https://{node}/v1/units/{}", stage.unit(0).unwrap().0);
     let asking = client.get(url).bearer_auth(person.token());
     asking.send().await.unwrap().status()

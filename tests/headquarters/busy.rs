@@ -7,7 +7,7 @@ use futures::future::try_join_all;
 use futures::{StreamExt as _, TryStreamExt as _, stream};
 use headquarters::{Desk, DeskAction, ItemId, Mail, Queue, Role};
 use tests::desks::{Headquarters, Person};
-use tests::figures::repetitions;
+use tests::figures::usual_or_nightly;
 use tests::stage::Stage;
 use tlog::{b64, sha256};
 
@@ -36,14 +36,14 @@ fn mail(number: usize) -> DeskAction {
 async fn keystrokes(desks: &[(Person, ItemId)]) -> usize {
     let begun = Instant::now();
     let typing = desks.iter().map(|(person, item)| async move {
-        let mut kept = 0_usize;
+        let mut saved_count = 0_usize;
         while begun.elapsed() < TYPING_TIME {
-            let cells = BTreeMap::from([("attendees".to_owned(), kept.to_string())]);
+            let cells = BTreeMap::from([("attendees".to_owned(), saved_count.to_string())]);
             let desk = person.act(DeskAction::Keep { item: *item, cells }).await?;
             assert_eq!(assigned_item(&desk), Some(*item));
-            kept += 1;
+            saved_count += 1;
         }
-        Ok::<_, anyhow::Error>(kept)
+        Ok::<_, anyhow::Error>(saved_count)
     });
     try_join_all(typing).await.unwrap().into_iter().sum()
 }
@@ -63,15 +63,15 @@ async fn long_queue_slows_no_desk() {
     for number in 0..DESKS {
         mailbox.act(mail(number)).await.unwrap();
         let person = headquarters.sign_in(number + 2, "desk").await.unwrap();
-        let item = assigned_item(&person.next(Queue::Photos).await.unwrap()).unwrap();
+        let item = assigned_item(&person.next_item(Queue::Photos).await.unwrap()).unwrap();
         desks.push((person, item));
     }
-    let waiting = repetitions(WAITING.0, WAITING.1);
+    let waiting = usual_or_nightly(WAITING.0, WAITING.1);
     let before = keystrokes(&desks).await;
     // Eight requests at a time are faster than one after the other.
     let mails = stream::iter(DESKS..DESKS + waiting).map(|number| mailbox.act(mail(number)));
-    let brought: Vec<_> = mails.buffer_unordered(8).try_collect().await.unwrap();
-    assert_eq!(brought.len(), waiting);
+    let replies: Vec<_> = mails.buffer_unordered(8).try_collect().await.unwrap();
+    assert_eq!(replies.len(), waiting);
     let after = keystrokes(&desks).await;
     println!(
         "figures {{\"desks\":{DESKS},\"waiting\":{waiting},\"kept\":{before},\"kept_while_all_waits\":{after}}}"

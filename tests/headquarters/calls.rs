@@ -9,13 +9,13 @@ use tlog::SignerKey;
 
 /// Asks a node about the call of the first unit, with a question signed by this key or without a signature.
 async fn ask_about_call(stage: &Stage, key: Option<&SignerKey>) -> (u16, Option<Value>) {
-    let authority = std::fs::read(&stage.cluster.paths.authority).unwrap();
+    let authority = std::fs::read(&stage.cluster.paths.ca_file).unwrap();
     let client = reqwest::Client::builder()
         .tls_certs_only([reqwest::Certificate::from_pem(&authority).unwrap()])
         .build()
         .unwrap();
     let unit = stage.unit(0).unwrap().0;
-    let node = stage.cluster.keyed.plan.nodes[0].api;
+    let node = stage.cluster.keyed_election.plan.nodes[0].api;
     let mut request = client.get(format!("https://{node}/v1/units/{unit}/call"));
     if let Some(key) = key {
         let election = &stage.cluster.election;
@@ -64,6 +64,6 @@ async fn only_the_chair_is_told_of_her_call_and_the_operator_has_her_word() {
     assert_eq!(ask_about_call(&stage, Some(neighbour)).await.0, 403);
 
     let ana = headquarters.sign_in(1, "desk 1").await.unwrap();
-    let desk = ana.next(Queue::Calls).await.unwrap();
+    let desk = ana.next_item(Queue::Calls).await.unwrap();
     assert_eq!(desk.item.unwrap().word, Some(word));
 }

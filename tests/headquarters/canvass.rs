@@ -43,10 +43,10 @@ pub(crate) async fn paper_without_a_report_is_adopted(night: &LiveNight) {
 }
 
 /// Types Hilltop's sheet with this number for Ada, and returns the entry that the canvass lists.
-async fn type_paper(night: &LiveNight, hall: Value) -> Value {
+async fn type_paper(night: &LiveNight, ada_votes: Value) -> Value {
     let sheet = json!({
         "unit": "4", "registered": 200, "ballots": 66, "rejected": 4,
-        "groups": { "ada": { "early": 1, "hall": hall }, "ben": { "early": 1, "hall": 29 } },
+        "groups": { "ada": { "early": 1, "hall": ada_votes }, "ben": { "early": 1, "hall": 29 } },
     });
     night.write("paper.json", &sheet.to_string());
     night

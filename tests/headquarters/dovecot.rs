@@ -8,29 +8,29 @@ use std::time::Duration;
 use rustix::process::{Signal, getegid, geteuid};
 use testkit::Program;
 use tests::ports;
-use tests::process::NodeProcess;
+use tests::process::ChildProcess;
 use tokio::process::Command;
 
 /// The user who owns the mails. Dovecot refuses to read mails as root.
 const NOBODY: u32 = 65_534;
 
 pub(crate) struct Dovecot {
-    process: NodeProcess,
+    process: ChildProcess,
     pub(crate) port: u16,
 }
 
 impl Dovecot {
     /// Serves these mails from a folder, with the password `secret`.
     pub(crate) async fn serve(folder: &Path, mails: impl Iterator<Item = String>) -> Self {
-        let root = geteuid().is_root();
-        put_mails(folder, mails, root);
+        let as_root = geteuid().is_root();
+        put_mails(folder, mails, as_root);
         let port = ports::reserve(1).unwrap()[0].port();
-        let configuration = configuration(folder, port, root);
+        let configuration = configuration(folder, port, as_root);
         let file = folder.join("dovecot.conf");
         std::fs::write(&file, configuration).unwrap();
         let mut command = Command::new("dovecot");
         command.arg("-F").arg("-c").arg(&file);
-        let mut process = NodeProcess::spawn(command, &folder.join("printed")).unwrap();
+        let mut process = ChildProcess::spawn(command, &folder.join("printed")).unwrap();
         while tokio::net::TcpStream::connect(("127.0.0.1", port))
             .await
             .is_err()
@@ -48,13 +48,13 @@ impl Dovecot {
 }
 
 /// The settings for the installed version. Dovecot 2.4 refuses many settings of 2.3.
-fn configuration(folder: &Path, port: u16, root: bool) -> String {
+fn configuration(folder: &Path, port: u16, as_root: bool) -> String {
     let base = folder.display();
     let first_line = |program, option| {
         let printed = Program::new(program).arg(option).run().exits(0).stdout;
         printed.trim_end().to_owned()
     };
-    let (uid, gid, accounts) = if root {
+    let (uid, gid, accounts) = if as_root {
         (NOBODY, NOBODY, String::new())
     } else {
         let user = first_line("id", "-un");
@@ -65,7 +65,7 @@ fn configuration(folder: &Path, port: u16, root: bool) -> String {
         );
         (geteuid().as_raw(), getegid().as_raw(), accounts)
     };
-    let of_version = if first_line("dovecot", "--version").starts_with("2.3") {
+    let version_settings = if first_line("dovecot", "--version").starts_with("2.3") {
         format!(
             "disable_plaintext_auth = no\nmail_location = maildir:{base}/mail\n\
              passdb {{\n  driver = static\n  args = password=secret\n}}\n"
@@ -78,7 +78,7 @@ fn configuration(folder: &Path, port: u16, root: bool) -> String {
         )
     };
     format!(
-        "{of_version}{accounts}protocols = imap\nlisten = 127.0.0.1\nssl = no\n\
+        "{version_settings}{accounts}protocols = imap\nlisten = 127.0.0.1\nssl = no\n\
          base_dir = {base}/run\nstate_dir = {base}/state\nlog_path = {base}/log\n\
          mail_uid = {uid}\nmail_gid = {gid}\nmail_home = {base}\n\
          first_valid_uid = 1\nmail_max_userip_connections = 50\n\
@@ -87,7 +87,7 @@ fn configuration(folder: &Path, port: u16, root: bool) -> String {
 }
 
 /// Stores the mails as a receiving server would.
-fn put_mails(folder: &Path, mails: impl Iterator<Item = String>, root: bool) {
+fn put_mails(folder: &Path, mails: impl Iterator<Item = String>, as_root: bool) {
     let mailbox = folder.join("mail");
     let mut written = vec![folder.to_owned(), mailbox.clone()];
     for name in ["new", "cur", "tmp"] {
@@ -100,7 +100,7 @@ fn put_mails(folder: &Path, mails: impl Iterator<Item = String>, root: bool) {
         written.push(file);
     }
     std::fs::set_permissions(folder, Permissions::from_mode(0o755)).unwrap();
-    for file in written.iter().filter(|_| root) {
+    for file in written.iter().filter(|_| as_root) {
         chown(file, Some(NOBODY), Some(NOBODY)).unwrap();
     }
 }

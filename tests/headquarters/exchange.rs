@@ -5,7 +5,7 @@ use headquarters::{DeskAction, ImageInfo, Mail, Queue, Role};
 use rustix::process::Signal;
 use testkit::{MailFailure, MailProvider, MailServer};
 use tests::desks::Headquarters;
-use tests::process::NodeProcess;
+use tests::process::ChildProcess;
 use tests::stage::Stage;
 
 use super::mailbox::{mail, until, wait_for_success};
@@ -54,7 +54,7 @@ async fn a_mailbox_that_cannot_be_read_is_not_called_read() {
             .arg(secrets.join("tokens"))
             .arg("--card-file")
             .arg(secrets.join("card"));
-        NodeProcess::spawn(tally.into_command().into(), &secrets.join("brought")).unwrap()
+        ChildProcess::spawn(tally.into_command().into(), &secrets.join("brought")).unwrap()
     };
 
     server.fail("UID SEARCH", MailFailure::Refusal("Server Unavailable. 15"));
@@ -63,7 +63,7 @@ async fn a_mailbox_that_cannot_be_read_is_not_called_read() {
     let output = refused.printed().unwrap();
     assert!(output.contains("Server Unavailable. 15"), "{output}");
     // The alert uses this value. It increases until a mailbox has been read.
-    let silent = async || {
+    let silent_seconds = async || {
         headquarters
             .desks
             .desk(None)
@@ -71,7 +71,7 @@ async fn a_mailbox_that_cannot_be_read_is_not_called_read() {
             .unwrap()
             .mailbox_silent_seconds
     };
-    until(async || silent().await.is_some()).await;
+    until(async || silent_seconds().await.is_some()).await;
 
     // The service retries without intervention.
     let service = fetch_mail(&[]);
@@ -118,9 +118,9 @@ async fn a_mail_beyond_the_limits_is_an_item_that_says_so() {
         ("Second mailbox", Role::Mailbox),
         ("Ana", Role::Operator),
     ];
-    let place = Headquarters::open(&stage.cluster, &people).await.unwrap();
+    let headquarters = Headquarters::open(&stage.cluster, &people).await.unwrap();
     // 256 MiB are accepted from one sender. After these items less than 1 KiB is left.
-    let second = place.sign_in(2, "mailbox").await.unwrap();
+    let second = headquarters.sign_in(2, "mailbox").await.unwrap();
     second.act(announced(0, &[12 * MIB; 16])).await.unwrap();
     let rest = [
         12 * MIB,
@@ -136,14 +136,18 @@ async fn a_mail_beyond_the_limits_is_an_item_that_says_so() {
     let mails = [mail(unit.as_str(), 0).into_bytes()];
     let server = MailServer::start(MailProvider::Gmail, "secret", mails).unwrap();
     let mailbox = format!("imap://sheets@127.0.0.1:{}", server.port);
-    let card = write_file(stage.folder(), "card", &place.cards[0].code.to_string());
+    let card = write_file(
+        stage.folder(),
+        "card",
+        &headquarters.cards[0].code.to_string(),
+    );
     let password = write_file(stage.folder(), "password", "secret");
     let secrets = ["--password-file", &password, "--card-file", &card];
     let fetch_mail = [&["mailbox", "--once", &mailbox][..], &secrets].concat();
     run_headquarters(&stage, &stage.cluster.connections, &fetch_mail).await;
 
-    let ana = place.sign_in(3, "desk 1").await.unwrap();
-    let item = ana.next(Queue::Photos).await.unwrap().item.unwrap();
+    let ana = headquarters.sign_in(3, "desk 1").await.unwrap();
+    let item = ana.next_item(Queue::Photos).await.unwrap().item.unwrap();
     let remarks: Vec<&str> = item.remarks.iter().map(|remark| &*remark.text).collect();
     let remarks = remarks.join("\n");
     assert!(

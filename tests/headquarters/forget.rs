@@ -136,8 +136,8 @@ async fn nothing_is_deleted_while_the_election_is_open(stage: &Stage) {
             is_everywhere(stage).then_some(())
         });
     spread.await.unwrap();
-    let open = signed_by(stage, "registrar", &["headquarters", "forget"]).await;
-    open.exits(4);
+    let refusal = signed_by(stage, "registrar", &["headquarters", "forget"]).await;
+    refusal.exits(4);
     assert!(is_everywhere(stage));
 }
 

@@ -40,9 +40,9 @@ async fn a_node_that_dies_at_any_step_loses_no_item_no_claim_and_no_keystroke() 
     let reply = headquarters.send_chair_request(&stage.cluster, &unit, call);
     without_its_leader(&stage, reply).await;
 
-    let taken = without_its_leader(&stage, ana.next(Queue::Calls)).await;
+    let taken = without_its_leader(&stage, ana.next_item(Queue::Calls)).await;
     let item = assigned_item(&taken);
-    let none = jose.next(Queue::Calls).await.unwrap();
+    let none = jose.next_item(Queue::Calls).await.unwrap();
     assert_eq!(none.item, None, "one item is in two hands");
     let keep = ana.act(DeskAction::Keep {
         item,
@@ -50,7 +50,7 @@ async fn a_node_that_dies_at_any_step_loses_no_item_no_claim_and_no_keystroke() 
     });
     without_its_leader(&stage, keep).await;
     without_its_leader(&stage, ana.act(DeskAction::Listen { item })).await;
-    let listener_desk = without_its_leader(&stage, jose.next(Queue::Calls)).await;
+    let listener_desk = without_its_leader(&stage, jose.next_item(Queue::Calls)).await;
     let listen_item = listener_desk.item.unwrap();
     assert!(matches!(listen_item.matter, ItemContent::Listen { .. }));
     let read = |person: &Person, item, note: Option<&str>| {
@@ -69,8 +69,8 @@ async fn a_node_that_dies_at_any_step_loses_no_item_no_claim_and_no_keystroke() 
     for ordinal in stage.cluster.ordinals() {
         stage.cluster.wait_caught_up(ordinal).await.unwrap();
     }
-    let still = ana.screen().await.unwrap();
-    assert_eq!(still.item.unwrap().typed.unwrap().cells, figures(41));
+    let last_screen = ana.screen().await.unwrap();
+    assert_eq!(last_screen.item.unwrap().typed.unwrap().cells, figures(41));
     let end = ana.act(DeskAction::End {
         item,
         ending: Ending::Settled,
@@ -98,7 +98,7 @@ async fn a_photograph_outlives_the_node_that_took_it_in() {
     // The nodes are called in this order, so the first one received the photograph.
     stage.cluster.kill(1).await.unwrap();
     let ana = headquarters.sign_in(1, "desk 1").await.unwrap();
-    let desk = ana.next(Queue::Photos).await.unwrap();
+    let desk = ana.next_item(Queue::Photos).await.unwrap();
     assert_eq!(desk.item.unwrap().unit, Some(unit.to_string()));
     assert!(ana.image(&image).await.unwrap() == image, "other bytes");
 }

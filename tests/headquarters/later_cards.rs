@@ -98,7 +98,7 @@ async fn refused_addition_enrols_no_key(night: &LiveNight) {
 }
 
 async fn telephone_code_works_once(night: &LiveNight) {
-    let code = groups(&sheets(night, "6.pdf")[1])[0].replace(' ', "");
+    let code = card_chunks(&sheets(night, "6.pdf")[1])[0].replace(' ', "");
     let call = format!("submit sheet.json --channel phone --voucher {code} {OPERATORS} --yes");
     write_sheet(night, "6", 8);
     night.run_ok(&call).await;
@@ -184,7 +184,7 @@ fn drawn_text(line: &str) -> Option<String> {
 }
 
 /// The groups or codes of a sheet. Each is drawn just before its number.
-fn groups(sheet: &str) -> Vec<&str> {
+fn card_chunks(sheet: &str) -> Vec<&str> {
     let is_number = |line: &str| {
         line.strip_suffix('.')
             .is_some_and(|it| it.parse::<u8>().is_ok())
@@ -217,6 +217,6 @@ fn type_card(night: &LiveNight, sheet: &str, name_suffix: &str, file: &str) {
     ]);
     let (_, after_label) = sheet.split_once("key id:").expect(sheet);
     let tally = tally.args(["--key-id", after_label.split_whitespace().next().unwrap()]);
-    let typed = groups(sheet).join(" ") + "\n";
+    let typed = card_chunks(sheet).join(" ") + "\n";
     tally.arg("--quiet").input(&typed).run().exits(0);
 }

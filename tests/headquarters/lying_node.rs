@@ -28,7 +28,7 @@ impl LyingNode {
             .ca_certificate(Certificate::from_pem(read("ca.crt")))
             .domain_name(format!("n{leader}.tally.internal"))
             .identity(Identity::from_pem(read("peer.crt"), read("peer.key")));
-        let address = stage.cluster.keyed.plan.nodes[index_of(leader)].peers;
+        let address = stage.cluster.keyed_election.plan.nodes[index_of(leader)].peers;
         let endpoint = Endpoint::from_shared(format!("https://{address}")).unwrap();
         let channel = endpoint.tls_config(tls).unwrap().connect_lazy();
         let statuses = stage.cluster.statuses().await;
@@ -147,10 +147,10 @@ async fn an_older_card_signs_in_as_it_always_did() {
     // A program of this release with the same card.
     let election = &stage.cluster.election;
     let card = &headquarters.cards[number - 1].code;
-    let program = Session::begin(&headquarters.desks, election, card, "5831", "desk 5");
-    let program = program.await.unwrap();
-    assert!(!program.is_proven());
-    program.act(DeskAction::Stay).await.unwrap();
+    let session = Session::begin(&headquarters.desks, election, card, "5831", "desk 5");
+    let session = session.await.unwrap();
+    assert!(!session.is_proven());
+    session.act(DeskAction::Stay).await.unwrap();
     let sam = headquarters.sign_in(1, "desk 1").await.unwrap();
     let stations = sam.screen().await.unwrap().stations;
     let proven: Vec<bool> = stations.iter().map(|person| person.proven).collect();

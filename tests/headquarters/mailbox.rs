@@ -10,7 +10,7 @@ use rustix::process::Signal;
 use tests::desks::Headquarters;
 use tests::figures::Figures;
 use tests::nightly::is_nightly;
-use tests::process::NodeProcess;
+use tests::process::ChildProcess;
 use tests::stage::Stage;
 use tlog::b64;
 
@@ -56,7 +56,7 @@ async fn every_mail_becomes_one_item_none_is_lost_and_none_comes_twice() {
     let mails = mail_count();
     let stage = Stage::open(20).await.unwrap();
     let people = [("Mailbox", Role::Mailbox), ("Ana", Role::Operator)];
-    let index = Headquarters::open(&stage.cluster, &people).await.unwrap();
+    let headquarters = Headquarters::open(&stage.cluster, &people).await.unwrap();
     let folder = tempfile::Builder::new()
         .prefix("tally-mail-")
         .tempdir()
@@ -71,7 +71,7 @@ async fn every_mail_becomes_one_item_none_is_lost_and_none_comes_twice() {
     .await;
     let secrets = stage.folder();
     std::fs::write(secrets.join("password"), "secret\n").unwrap();
-    std::fs::write(secrets.join("card"), index.cards[0].code.to_string()).unwrap();
+    std::fs::write(secrets.join("card"), headquarters.cards[0].code.to_string()).unwrap();
     let fetch_mail = || {
         let tally = stage
             .cluster
@@ -82,43 +82,43 @@ async fn every_mail_becomes_one_item_none_is_lost_and_none_comes_twice() {
             .arg(secrets.join("password"))
             .arg("--card-file")
             .arg(secrets.join("card"));
-        NodeProcess::spawn(tally.into_command().into(), &secrets.join("brought")).unwrap()
+        ChildProcess::spawn(tally.into_command().into(), &secrets.join("brought")).unwrap()
     };
 
     let begun = std::time::Instant::now();
     // The program is killed at a random point.
     let first = fetch_mail();
     loop {
-        let waiting = index.desks.desk(None).await.unwrap().queues[1].waiting;
+        let waiting = headquarters.desks.desk(None).await.unwrap().queues[1].waiting;
         if waiting > u64::from(mails / 3) {
             break;
         }
         tokio::time::sleep(Duration::from_millis(50)).await;
     }
     first.signal(Signal::KILL).unwrap();
-    let left = index.desks.desk(None).await.unwrap();
-    assert!(left.mailbox_silent_seconds.is_some());
+    let desk_after_kill = headquarters.desks.desk(None).await.unwrap();
+    assert!(desk_after_kill.mailbox_silent_seconds.is_some());
     let mut second = fetch_mail();
     let has_succeeded = wait_for_success(&mut second).await;
     assert!(has_succeeded, "{}", second.printed().unwrap());
-    let waiting = index.queues().await.unwrap()[1].waiting;
+    let waiting = headquarters.queues().await.unwrap()[1].waiting;
     Figures::of("mailbox")
         .count("mails", usize::try_from(mails).unwrap())
         .count("items", usize::try_from(waiting).unwrap())
         .time("took", begun.elapsed())
         .print();
     assert_eq!(waiting, u64::from(mails));
-    let closed = index.desks.desk(None).await.unwrap();
-    assert_eq!(closed.mailbox_silent_seconds, None);
+    let desk_at_end = headquarters.desks.desk(None).await.unwrap();
+    assert_eq!(desk_at_end.mailbox_silent_seconds, None);
 
-    let ana = index.sign_in(2, "desk 1").await.unwrap();
-    let item = ana.next(Queue::Photos).await.unwrap().item.unwrap();
+    let ana = headquarters.sign_in(2, "desk 1").await.unwrap();
+    let item = ana.next_item(Queue::Photos).await.unwrap().item.unwrap();
     assert_eq!(item.unit, units.first().cloned());
     server.stop();
 }
 
 /// Whether a program has exited successfully. Waits for its end.
-pub(crate) async fn wait_for_success(program: &mut NodeProcess) -> bool {
+pub(crate) async fn wait_for_success(program: &mut ChildProcess) -> bool {
     loop {
         if let Some(ended) = program.exit_status().unwrap() {
             return ended.success();
@@ -128,8 +128,8 @@ pub(crate) async fn wait_for_success(program: &mut NodeProcess) -> bool {
 }
 
 /// Waits until a condition is true. The time limit of the test applies.
-pub(crate) async fn until(mut is_so: impl AsyncFnMut() -> bool) {
-    while !is_so().await {
+pub(crate) async fn until(mut condition: impl AsyncFnMut() -> bool) {
+    while !condition().await {
         tokio::time::sleep(Duration::from_millis(50)).await;
     }
 }

@@ -17,8 +17,8 @@ async fn desks_open_in_the_networks_of_headquarters_only() {
     let networks = format!("\n[desks]\nnetworks = [\"{INSIDE}/32\"]\n");
     stage.configure(&networks).unwrap();
     let stage = stage.run().await.unwrap();
-    let authority = std::fs::read(&stage.cluster.paths.authority).unwrap();
-    let node = stage.cluster.keyed.plan.nodes[0].api.to_string();
+    let authority = std::fs::read(&stage.cluster.paths.ca_file).unwrap();
+    let node = stage.cluster.keyed_election.plan.nodes[0].api.to_string();
     let ask = async |from: Option<IpAddr>, path: &str| {
         let client = reqwest::Client::builder()
             .tls_certs_only([Certificate::from_pem(&authority).unwrap()])

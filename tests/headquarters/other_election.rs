@@ -18,17 +18,17 @@ async fn nodes_of_another_election_are_refused_by_every_connection() {
             .get_status(GetStatusRequest {})
             .await
     };
-    for (fingerprint, answering) in [(stage.cluster.keyed.fingerprint, 3), (other, 0)] {
+    for (fingerprint, answering) in [(stage.cluster.keyed_election.fingerprint, 3), (other, 0)] {
         let connections = stage
             .cluster
             .connections
             .clone()
             .of_election(Some(fingerprint));
         let patience = Duration::from_secs(20);
-        let all = connections.all(patience, ask).await;
+        let all = connections.ask_all(patience, ask).await;
         assert_eq!(all.iter().filter(|(_, it)| it.is_ok()).count(), answering);
         assert_eq!(
-            connections.one(0, patience, ask).await.is_ok(),
+            connections.ask_one(0, patience, ask).await.is_ok(),
             answering > 0
         );
         let desks = desks.clone().of_election(Some(fingerprint));

@@ -10,7 +10,7 @@ use cluster_client::{Client, chair};
 use headquarters::{
     DeskAction, DeskRequest, Forget, PersonNumber, Role, ScanRelease, Signable, text_to_sign,
 };
-use receipt::leaf::{Close, Gate, Role as Place, Scope, StatedReason};
+use receipt::leaf::{Close, Gate, Role as KeyRole, Scope, StatedReason};
 use receipt::{Leaf, Receipt};
 use tests::desks::Headquarters;
 use tests::stage::Stage;
@@ -73,14 +73,14 @@ async fn two_cards_publish_and_a_lost_one_does_not() {
 
     // The deletion also removes the record that the card was lost.
     let close = |Gate { header, reason, .. }| Leaf::Close(Close { header, reason });
-    let closed = send(&stage, close, stage.keys_of(Place::Publisher).unwrap()).await;
+    let closed = send(&stage, close, stage.keys_of(KeyRole::Publisher).unwrap()).await;
     assert!(matches!(closed, Delivery::Receipted(_)), "{closed:?}");
     let forget = Forget {
         election: id,
         genesis,
         time: 1,
     };
-    let note = signed(&forget, stage.keys_of(Place::Registrar).unwrap());
+    let note = signed(&forget, stage.keys_of(KeyRole::Registrar).unwrap());
     headquarters
         .desks
         .ask(None, &DeskRequest::Forget { note })

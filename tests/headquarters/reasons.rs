@@ -137,5 +137,5 @@ async fn listed_people_are_refused_before_a_signature_and_hidden_from_strangers(
             .get_effect(request.clone())
             .await
     };
-    assert_eq!(connections.any(ask).await.unwrap().refusal, "");
+    assert_eq!(connections.ask_any(ask).await.unwrap().refusal, "");
 }

@@ -11,7 +11,7 @@ use headquarters::{Queue, Role};
 use receipt::Election;
 use testkit::{MailProvider, MailServer};
 use tests::desks::Headquarters;
-use tests::process::NodeProcess;
+use tests::process::ChildProcess;
 use tests::programs;
 use tests::stage::Stage;
 use tests::succession::Succession;
@@ -22,7 +22,7 @@ use super::mailbox::{mail, photograph, until, wait_for_success};
 struct Recovered {
     election: Election,
     connections: Connections,
-    _running: Vec<NodeProcess>,
+    _running: Vec<ChildProcess>,
 }
 
 /// Kills every node, and continues with new ones from a copy of the log.
@@ -36,11 +36,12 @@ async fn lose_and_recover(stage: &Stage) -> Recovered {
     let succession = Succession::prepare(&stage.cluster, &copy, &folder).unwrap();
     let binary = programs::path("tally-node").unwrap();
     let start = |config: &PathBuf| {
-        NodeProcess::start(&[], &binary, config, &config.with_file_name("node.log")).unwrap()
+        ChildProcess::start(&[], &binary, config, &config.with_file_name("node.log")).unwrap()
     };
     let running = succession.configs.iter().map(start).collect();
     let connections = succession.connect().unwrap();
-    let election = Election::open(&succession.bundle, stage.cluster.keyed.fingerprint).unwrap();
+    let election =
+        Election::open(&succession.bundle, stage.cluster.keyed_election.fingerprint).unwrap();
     let recovery = ClusterStart {
         connections: &connections,
         bundle: &succession.bundle,
@@ -66,7 +67,7 @@ pub(crate) async fn run_headquarters(stage: &Stage, nodes: &Connections, words: 
         .variable("TALLY_NODES", nodes.join(","));
     let command = tally.arg("headquarters").args(words).into_command();
     let printed = stage.folder().join("printed");
-    let mut program = NodeProcess::spawn(command.into(), &printed).unwrap();
+    let mut program = ChildProcess::spawn(command.into(), &printed).unwrap();
     let has_succeeded = wait_for_success(&mut program).await;
     let output = program.printed().unwrap();
     assert!(has_succeeded, "{words:?}: {output}");
@@ -95,10 +96,10 @@ async fn cards_and_photographs_come_back_after_all_disks_were_lost() {
         ("Ana", Role::Operator),
         ("Ben", Role::Operator),
     ];
-    let place = Headquarters::open(&stage.cluster, &people).await.unwrap();
+    let headquarters = Headquarters::open(&stage.cluster, &people).await.unwrap();
     let folder = stage.folder();
-    let lists = write_file(folder, "cards.lists", &place.lists.join("\n"));
-    let card = write_file(folder, "card", &place.cards[0].code.to_string());
+    let lists = write_file(folder, "cards.lists", &headquarters.lists.join("\n"));
+    let card = write_file(folder, "card", &headquarters.cards[0].code.to_string());
     let password = write_file(folder, "password", "secret");
 
     // Two photographs arrive by mail, and one from a chair's page.
@@ -110,7 +111,7 @@ async fn cards_and_photographs_come_back_after_all_disks_were_lost() {
     let fetch_mail = [&["mailbox", "--once", &mailbox][..], &secrets].concat();
     run_headquarters(&stage, &stage.cluster.connections, &fetch_mail).await;
     let chair_photo = photograph(7);
-    let sent = place.send_photograph(&stage.cluster, &unit, "image/jpeg", &chair_photo);
+    let sent = headquarters.send_photograph(&stage.cluster, &unit, "image/jpeg", &chair_photo);
     sent.await.unwrap();
     let images = stage.cluster.folder(1).unwrap().join("data/images");
     until(async || std::fs::read_dir(&images).unwrap().count() == 3).await;
@@ -120,14 +121,14 @@ async fn cards_and_photographs_come_back_after_all_disks_were_lost() {
     let desks = Headquarters::desks_at(nodes, &stage.cluster).unwrap();
     assert!(!is_mailbox_unread(&desks).await, "without a card for it");
 
-    let unasked = stage
+    let without_lost = stage
         .cluster
         .tally()
         .args(["headquarters", "restore", "--lists", &lists]);
-    let unasked = unasked.run_async().await.exits(2);
-    assert!(unasked.stderr.contains("Ben"), "{unasked:?}");
-    let ben = &place.cards[2].code;
-    let lost = place.cards[2].number.0.to_string();
+    let without_lost = without_lost.run_async().await.exits(2);
+    assert!(without_lost.stderr.contains("Ben"), "{without_lost:?}");
+    let ben = &headquarters.cards[2].code;
+    let lost = headquarters.cards[2].number.0.to_string();
     for _ in 0..2 {
         run_headquarters(
             &stage,
@@ -154,7 +155,7 @@ async fn cards_and_photographs_come_back_after_all_disks_were_lost() {
         );
     }
 
-    let ana = &place.cards[1].code;
+    let ana = &headquarters.cards[1].code;
     let ana = Session::begin(&desks, &recovered.election, ana, "1234", "desk 1");
     let ana = ana.await.unwrap();
     let waiting = async || {

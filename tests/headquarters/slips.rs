@@ -233,8 +233,8 @@ async fn holds_cover_published_names(night: &LiveNight) {
 
 /// A stop that was signed without a node names no county.
 async fn outbox_says_what_stays_public(night: &LiveNight) {
-    let unreached = format!("hold --all --reason stop {PUBLISHERS} --yes");
-    assert_ne!(night.run_offline(&unreached).await.code, 0);
+    let hold_all = format!("hold --all --reason stop {PUBLISHERS} --yes");
+    assert_ne!(night.run_offline(&hold_all).await.code, 0);
     let sent = night.run_ok("outbox send").await;
     assert!(sent.stderr.contains("still public, by name"), "{sent:?}");
     night
@@ -371,14 +371,14 @@ async fn cards_scans_and_orders_refuse_slips() {
     sheet.save(night.folder.path().join("covered.png")).unwrap();
     assert_eq!(night.submit(3, 20, "--yes --photo photo.png").await.code, 0);
     for copy in ["photo.png", "saved-again.jpg"] {
-        let ran = night
+        let output = night
             .run(&format!(
                 "scan 3 --of photo.png --copy {copy} {PUBLISHERS} --yes"
             ))
             .await;
         assert!(
-            ran.json.to_string().contains("nothing is covered"),
-            "{ran:?}"
+            output.json.to_string().contains("nothing is covered"),
+            "{output:?}"
         );
     }
     night

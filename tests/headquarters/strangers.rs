@@ -28,13 +28,13 @@ struct SingleNodeClient {
 
 impl SingleNodeClient {
     fn of(stage: &Stage, ordinal: u64) -> Self {
-        let authority = std::fs::read(&stage.cluster.paths.authority).unwrap();
+        let authority = std::fs::read(&stage.cluster.paths.ca_file).unwrap();
         let client = reqwest::Client::builder()
             .tls_certs_only([reqwest::Certificate::from_pem(&authority).unwrap()])
             .timeout(Duration::from_secs(20))
             .build()
             .unwrap();
-        let mut nodes = stage.cluster.keyed.plan.nodes.iter();
+        let mut nodes = stage.cluster.keyed_election.plan.nodes.iter();
         let node = nodes.find(|node| node.ordinal == ordinal).unwrap();
         let acts = format!("https://{}/v1/headquarters/acts", node.api);
         Self {
@@ -117,14 +117,14 @@ async fn invented_cards_sessions_and_signatures_never_reach_the_log() {
     let (headquarters, _ana) = open_and_sign_in(&stage).await;
     let before = entries(&stage).await;
     let card = VoucherCode::from_bytes([77; 10]);
-    let proven = Session::begin(
+    let attempt = Session::begin(
         &headquarters.desks,
         &stage.cluster.election,
         &card,
         "1234",
         "a tablet",
     );
-    assert!(matches!(proven.await, Err(DeskError::Refused { .. })));
+    assert!(matches!(attempt.await, Err(DeskError::Refused { .. })));
     let forged = forged(&stage);
     let mut answers = BTreeMap::new();
     for ordinal in stage.cluster.ordinals() {
@@ -138,12 +138,14 @@ async fn invented_cards_sessions_and_signatures_never_reach_the_log() {
                 station: "a tablet".to_owned(),
             };
             let bearer = format!("Bearer {}", session(number));
-            let act = [("authorization", bearer.as_str())];
+            let session_header = [("authorization", bearer.as_str())];
             for (kind, status) in [
                 ("card", client.ask(&[], &sign_in).await),
                 (
                     "session",
-                    client.ask(&act, &DeskRequest::Act(DeskAction::Stay)).await,
+                    client
+                        .ask(&session_header, &DeskRequest::Act(DeskAction::Stay))
+                        .await,
                 ),
                 ("signature", client.ask(&[], &forged).await),
             ] {
@@ -218,7 +220,7 @@ async fn pages_of_other_web_sites_ask_for_nothing() {
     let stage = Stage::open(1).await.unwrap();
     let _opened = open_and_sign_in(&stage).await;
     let client = SingleNodeClient::of(&stage, 1);
-    let plan = &stage.cluster.keyed.plan.nodes;
+    let plan = &stage.cluster.keyed_election.plan.nodes;
     let [own, other] = [0, 1].map(|node| format!("https://{}", plan[node].api));
     for (number, (headers, expected)) in [
         (vec![], StatusCode::OK),

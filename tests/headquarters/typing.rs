@@ -8,7 +8,7 @@ use anyhow::ensure;
 use futures::future::try_join_all;
 use headquarters::{ChairRequestKind, DeskAction, Queue, Role};
 use tests::desks::{Headquarters, Person};
-use tests::figures::{Figures, repetitions};
+use tests::figures::{Figures, usual_or_nightly};
 use tests::load::Load;
 use tests::metrics::metric;
 use tests::stage::Stage;
@@ -44,7 +44,7 @@ async fn desks(stage: &Stage) -> anyhow::Result<Vec<Person>> {
             .send_chair_request(&stage.cluster, &unit, call)
             .await?;
         let person = headquarters.sign_in(number + 1, "desk").await?;
-        person.next(Queue::Calls).await?;
+        person.next_item(Queue::Calls).await?;
         desks.push(person);
     }
     Ok(desks)
@@ -58,13 +58,13 @@ async fn type_for(desks: &[Person], duration: Duration) -> anyhow::Result<usize>
         let Some(item) = item else {
             anyhow::bail!("no item is assigned");
         };
-        let mut kept = 0_usize;
+        let mut saved_count = 0_usize;
         while begun.elapsed() < duration {
-            let cells = BTreeMap::from([("attendees".to_owned(), kept.to_string())]);
+            let cells = BTreeMap::from([("attendees".to_owned(), saved_count.to_string())]);
             person.act(DeskAction::Keep { item, cells }).await?;
-            kept += 1;
+            saved_count += 1;
         }
-        Ok(kept)
+        Ok(saved_count)
     });
     Ok(try_join_all(typing).await?.into_iter().sum())
 }
@@ -82,7 +82,7 @@ async fn check_nodes_agree(stage: &Stage) -> anyhow::Result<()> {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn desks_type_while_chairs_report_and_every_node_goes_on_signing() {
-    let seconds = repetitions(15, 600);
+    let seconds = usual_or_nightly(15, 600);
     let duration = Duration::from_secs(seconds.try_into().unwrap());
     let stage = Stage::open(12).await.unwrap();
     let desks = desks(&stage).await.unwrap();
@@ -97,7 +97,7 @@ async fn desks_type_while_chairs_report_and_every_node_goes_on_signing() {
         .print();
     // The short run shares the machine with other tests, so it requires only a few acts.
     assert!(
-        acts >= repetitions(100, 20_000),
+        acts >= usual_or_nightly(100, 20_000),
         "{acts} acts in {seconds} s"
     );
 }

@@ -15,7 +15,7 @@ use admin::members::{Controls, View};
 use cluster_client::connection::Connections;
 use receipt::leaf::{Role, StatedReason};
 use tests::chairs::ReceiptedNote;
-use tests::spares::{Spares, prepare_and_register, signed_successors, until_up};
+use tests::spares::{Spares, prepare_and_register, signed_successors, wait_until_up};
 use tests::stage::Stage;
 
 /// The cluster records six reports. In between its leader is killed, and its successor records a correction. Then a
@@ -38,15 +38,15 @@ async fn programs_of_other_authors_accept_our_receipts_and_nothing_else() {
     receipts.push(stage.correct(receipts.first().unwrap()).await.unwrap());
     let folder = stage.folder().join("interop");
     std::fs::create_dir_all(&folder).unwrap();
-    let first_policy = stage.cluster.keyed.files.receipt_policy.as_bytes();
+    let first_policy = stage.cluster.keyed_election.files.receipt_policy.as_bytes();
     write_receipts(&folder, "v1", first_policy, &receipts);
 
-    let (spares, connections, third) = replace_node(&stage, leader).await;
+    let (spares, connections, manifest_v3) = replace_node(&stage, leader).await;
     let mut later = Vec::new();
     for number in 6..8 {
         later.push(stage.send_report(number).await.unwrap());
     }
-    write_receipts(&folder, "v3", third.files.first().unwrap(), &later);
+    write_receipts(&folder, "v3", manifest_v3.files.first().unwrap(), &later);
     let addresses: Vec<_> = connections.addresses().collect();
     let view = View::fetch(&connections).await;
     let urls: Vec<String> = view
@@ -55,7 +55,7 @@ async fn programs_of_other_authors_accept_our_receipts_and_nothing_else() {
         .collect();
     assert_eq!(urls.len(), 3, "two that were left and the spare");
     std::fs::write(folder.join("nodes.txt"), urls.join("\n")).unwrap();
-    let authority = &stage.cluster.paths.authority;
+    let authority = &stage.cluster.paths.ca_file;
     std::fs::copy(authority, folder.join("authority.pem")).unwrap();
     run_script("check", &folder);
     drop(spares);
@@ -83,16 +83,16 @@ fn write_receipts(folder: &Path, version: &str, policy: &[u8], receipts: &[Recei
 async fn replace_node(stage: &Stage, dead: u64) -> (Spares, Connections, Successor) {
     let cluster = &stage.cluster;
     let folder = stage.folder().join("spares");
-    let (mut spares, connections, second) =
-        prepare_and_register(cluster, &stage.desk.clock, &[4], &folder)
+    let (mut spares, connections, manifest_v2) =
+        prepare_and_register(cluster, &stage.client.clock, &[4], &folder)
             .await
             .unwrap();
     spares.start(4).unwrap();
-    until_up(cluster, &connections, "n4").await.unwrap();
+    wait_until_up(cluster, &connections, "n4").await.unwrap();
     let replacement = Replacement {
         old_node: format!("n{dead}"),
         spare: "n4".to_owned(),
-        successors: signed_successors(cluster, &second).unwrap(),
+        successors: signed_successors(cluster, &manifest_v2).unwrap(),
         reason: StatedReason::parse("it does not start again").unwrap(),
     };
     let admins = stage.keys_of(Role::Admin).unwrap();
@@ -100,7 +100,7 @@ async fn replace_node(stage: &Stage, dead: u64) -> (Spares, Connections, Success
         connections: &connections,
         election: &cluster.election,
         key: admins.first().unwrap(),
-        clock: stage.desk.clock,
+        clock: stage.client.clock,
     };
     controls
         .replace(&replacement, admins, |_| ())
@@ -108,6 +108,6 @@ async fn replace_node(stage: &Stage, dead: u64) -> (Spares, Connections, Success
         .unwrap();
     let mut successors = replacement.successors.into_iter();
     let has_left = |one: &Successor| one.manifest.nodes.iter().all(|node| node.ordinal != dead);
-    let third = successors.find(has_left).unwrap();
-    (spares, connections, third)
+    let manifest_v3 = successors.find(has_left).unwrap();
+    (spares, connections, manifest_v3)
 }

@@ -17,7 +17,7 @@ async fn openapi_gives_a_working_client_and_no_response_contradicts_it() {
     stage.send_report(1).await.unwrap();
     stage.correct(&first).await.unwrap();
     let publishers = stage.keys_of(receipt::leaf::Role::Publisher).unwrap();
-    stage.desk.publish_all(publishers).await.unwrap();
+    stage.client.publish_all(publishers).await.unwrap();
 
     let (unit, sheet) = stage.unit(0).unwrap();
     let mut headquarters = Headquarters::open(cluster, &[]).await.unwrap();
@@ -50,9 +50,9 @@ async fn openapi_gives_a_working_client_and_no_response_contradicts_it() {
     let supervisor = headquarters.sign_in(1, "desk 1").await.unwrap();
 
     let card = stage.chair_key(&unit).unwrap().verifier().public_bytes();
-    let described = json!({
-        "url": format!("https://{}", cluster.keyed.plan.nodes.first().unwrap().api),
-        "authority": cluster.paths.authority,
+    let cluster_json = json!({
+        "url": format!("https://{}", cluster.keyed_election.plan.nodes.first().unwrap().api),
+        "authority": cluster.paths.ca_file,
         "session": supervisor.token(),
         "note": String::from_utf8_lossy(stage.note(2).unwrap().bytes()),
         "unit_of_note": stage.unit(2).unwrap().0.as_str(),
@@ -60,7 +60,7 @@ async fn openapi_gives_a_working_client_and_no_response_contradicts_it() {
             "path.unit": unit.as_str(),
             "path.key": Hash::from_bytes(*card).to_hex(),
             "path.handle": first.receipt.leaf_hash().to_hex(),
-            "path.hash": cluster.keyed.bundle.files.keys().next().unwrap().to_hex(),
+            "path.hash": cluster.keyed_election.bundle.files.keys().next().unwrap().to_hex(),
             "path.image": sha256(&image).to_hex(),
             "path.path": "0/000.p/2",
             "path.version": 1,
@@ -72,6 +72,6 @@ async fn openapi_gives_a_working_client_and_no_response_contradicts_it() {
     });
     let folder = stage.folder().join("openapi");
     std::fs::create_dir_all(&folder).unwrap();
-    std::fs::write(folder.join("cluster.json"), described.to_string()).unwrap();
+    std::fs::write(folder.join("cluster.json"), cluster_json.to_string()).unwrap();
     crate::run_script("openapi", &folder);
 }

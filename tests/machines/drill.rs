@@ -3,35 +3,35 @@
 use std::time::Duration;
 
 use serde_json::Value;
-use testkit::{Night, Scale};
+use testkit::{Night, NightSize};
 use tests::figures::Figures;
 
-use crate::guide::{OPERATIONS, run, run_blocks};
+use crate::guide::{OPERATIONS, run_blocks, run_in_shell};
 use crate::machine::{Machine, wait_until};
-use crate::party::{ANSWERS, Party, without_prompts};
+use crate::party::{Party, SETUP_ANSWERS, without_prompts};
 
 const PAGE: &str = include_str!("../../docs/drill.md");
 
 /// Writes the files of a rehearsal with a full roster.
 fn write_rehearsal(party: &Party) {
-    let desk = &party.desk;
-    let night = Night::generate(1, &Scale::iowa_2020()).with_invented_names();
+    let laptop = &party.laptop;
+    let night = Night::generate(1, &NightSize::iowa_2020()).with_invented_names();
     let roster =
         import::election::with_canary(&night.roster, import::election::NightTemplate::Iowa2020)
             .unwrap();
     // These machines leave out the packages that `tally` recommends.
-    desk.run("apt-get install --yes -qq poppler-utils; mkdir rehearsal");
-    desk.write("rehearsal/roster.txt", &roster.to_string());
-    desk.write("rehearsal/rules.txt", &night.rules.to_string());
-    desk.write(
+    laptop.run("apt-get install --yes -qq poppler-utils; mkdir rehearsal");
+    laptop.write("rehearsal/roster.txt", &roster.to_string());
+    laptop.write("rehearsal/rules.txt", &night.rules.to_string());
+    laptop.write(
         "players.csv",
         "Name,Phone\nAna,515 555 0101\nBen,515 555 0102\n",
     );
 }
 
 /// Waits for the line of `tally drill run` that has these words.
-fn line_with(desk: &Machine, words: &str) -> String {
-    let output = || desk.run("sleep 1; cat output");
+fn line_with(laptop: &Machine, words: &str) -> String {
+    let output = || laptop.run("sleep 1; cat output");
     assert!(
         wait_until(Duration::from_mins(3), || output().contains(words)),
         "{}",
@@ -49,7 +49,7 @@ fn line_with(desk: &Machine, words: &str) -> String {
 fn drill_of_a_whole_night_passes_the_system_with_the_leader_switched_off() {
     let mut party = Party::rent_from_providers();
     write_rehearsal(&party);
-    let desk = &party.desk;
+    let laptop = &party.laptop;
     let page = without_prompts(PAGE)
         .replace("players.csv", "~/players.csv")
         .replace("--minutes 60", "--minutes 4")
@@ -57,33 +57,36 @@ fn drill_of_a_whole_night_passes_the_system_with_the_leader_switched_off() {
             "drill run plan",
             "drill run plan > ~/output 2>&1 < /dev/null &",
         );
-    run_blocks(desk, "desk", &page, |section| {
+    run_blocks(laptop, "desk", &page, |section| {
         section.starts_with(['1', '2', '3'])
     });
-    run(
-        desk,
-        &line_with(desk, "headquarters chairs").replace("REGISTRAR", "holders/ana/registrar"),
+    run_in_shell(
+        laptop,
+        &line_with(laptop, "headquarters chairs").replace("REGISTRAR", "holders/ana/registrar"),
     );
 
-    let cue = line_with(desk, "Switch off the leading node");
+    let cue = line_with(laptop, "Switch off the leading node");
     let leader = *party
         .machines
         .keys()
         .find(|name| cue.contains(*name))
         .unwrap();
     party.machines.remove(leader).unwrap().cut_power();
-    line_with(desk, "Switch it on again");
-    line_with(desk, "The chairs have finished");
+    line_with(laptop, "Switch it on again");
+    line_with(laptop, "The chairs have finished");
     println!(
         "{}",
-        run(
-            desk,
+        run_in_shell(
+            laptop,
             "cat ~/output; tally drill score plan | tail --lines 30"
         )
     );
 
-    let score: Value =
-        serde_json::from_str(&run(desk, "tally drill score plan --json || test $? = 1")).unwrap();
+    let score: Value = serde_json::from_str(&run_in_shell(
+        laptop,
+        "tally drill score plan --json || test $? = 1",
+    ))
+    .unwrap();
     let number = |path: &str| score.pointer(path).unwrap().as_u64().unwrap();
     assert_eq!(
         [&score["system"], &score["headquarters"]],
@@ -109,7 +112,7 @@ fn drill_of_a_whole_night_passes_the_system_with_the_leader_switched_off() {
 }
 
 fn the_election_replaces_the_drill(party: &Party) {
-    run(&party.desk, "cd ~");
+    run_in_shell(&party.laptop, "cd ~");
     let output = party.install();
     assert!(
         output.contains("A drill runs on n1, n2, n3") && output.contains("NOT READY: 6 of 8"),
@@ -126,14 +129,14 @@ fn the_election_replaces_the_drill(party: &Party) {
         party.run_on_all(script)
     };
     let before = state();
-    run(&party.desk, "cd ~/drill; . ./tally.env");
+    run_in_shell(&party.laptop, "cd ~/drill; . ./tally.env");
     let (_, output) = party.try_setup(".");
     assert!(
         output.contains("n1: it serves another election"),
         "{output}"
     );
     run_blocks(
-        &party.desk,
+        &party.laptop,
         "desk",
         &OPERATIONS.replace("\ndone", " || true\ndone").replace(
             "\ntally backup save --out b",
@@ -141,8 +144,8 @@ fn the_election_replaces_the_drill(party: &Party) {
         ),
         |section| section == "Remove everything",
     );
-    run(&party.desk, "cd ~");
-    let (code, output) = party.try_setup(&format!("precincts.csv --night vote --candidate Ash --candidate Elm {ANSWERS} --ssh-user admin --drill --out second"));
+    run_in_shell(&party.laptop, "cd ~");
+    let (code, output) = party.try_setup(&format!("precincts.csv --night vote --candidate Ash --candidate Elm {SETUP_ANSWERS} --ssh-user admin --drill --out second"));
     assert!(
         code == Some(5) && output.contains("it serves another election"),
         "{output}"

@@ -27,7 +27,7 @@ dpkg-deb -Zgzip -z1 --build next .
 ";
 
 /// Runs commands in the persistent shell of a machine.
-pub(crate) fn run(machine: &Machine, script: &str) -> String {
+pub(crate) fn run_in_shell(machine: &Machine, script: &str) -> String {
     machine.run(&format!("{RESTORE_SHELL}{script}{SAVE_SHELL}"))
 }
 
@@ -47,7 +47,7 @@ pub(crate) fn run_blocks(
     );
     for block in &wanted {
         let started = Instant::now();
-        run(
+        run_in_shell(
             machine,
             &block
                 .text
@@ -61,14 +61,14 @@ pub(crate) fn run_blocks(
 
 /// Reports for a precinct of the guide's election as its chair, and waits for the receipt. Each group is given as its
 /// people and its delegates.
-fn report(desk: &Machine, unit: &str, birch: [u8; 2], cedar: [u8; 2]) {
+fn report(laptop: &Machine, unit: &str, birch: [u8; 2], cedar: [u8; 2]) {
     let group = |[people, delegates]: [u8; 2]| {
         format!("{{ first = {people}, final = {people}, delegates = {delegates} }}")
     };
     let attendees = birch[0] + cedar[0];
     let [birch, cedar, uncommitted] = [birch, cedar, [0, 0]].map(group);
-    run(
-        desk,
+    run_in_shell(
+        laptop,
         &format!(
             "tally submit - --key sealed/chairs/{unit}.key --yes --outbox outbox --wait 60 <<END
 unit = \"{unit}\"
@@ -94,7 +94,7 @@ fn health_page_shows(monitor: &Machine, parts: &[&str]) {
 fn install_by_hand(party: &Party) -> usize {
     let election = format!("```sh desk\n{}```\n\n## 5.", include_str!("election.sh"));
     run_blocks(
-        &party.desk,
+        &party.laptop,
         "desk",
         &BY_HAND
             .replace("## 5.", &election)
@@ -120,10 +120,12 @@ fn bare_machines_become_a_cluster_by_hand_and_bare_again() {
             &[">Chairs get receipts<", "receipt "],
         );
     }
-    report(&party.desk, "P-0001", [33, 4], [27, 3]);
+    report(&party.laptop, "P-0001", [33, 4], [27, 3]);
     party.machines.remove("n2").unwrap().cut_power();
-    report(&party.desk, "P-0002", [30, 3], [20, 2]);
-    party.internet.alert_with(&["n2.example does not respond"]);
+    report(&party.laptop, "P-0002", [30, 3], [20, 2]);
+    party
+        .internet
+        .wait_for_alert(&["n2.example does not respond"]);
     health_page_shows(
         &party.machines["n3"],
         &["n2 does not respond", "no machine serves the page"],
@@ -134,7 +136,7 @@ fn bare_machines_become_a_cluster_by_hand_and_bare_again() {
 }
 
 pub(crate) fn remove_everything(party: &Party) {
-    run_blocks(&party.desk, "desk", OPERATIONS, |section| {
+    run_blocks(&party.laptop, "desk", OPERATIONS, |section| {
         section == "Remove everything"
     });
     for machine in party.machines.values() {

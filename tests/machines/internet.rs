@@ -57,7 +57,7 @@ impl Internet {
     }
 
     /// Waits for a message with all these texts, and returns it.
-    pub(crate) fn alert_with(&self, texts: &[&str]) -> String {
+    pub(crate) fn wait_for_alert(&self, texts: &[&str]) -> String {
         let heard = || self.outside.run("cat heard");
         let find = || {
             heard()

@@ -124,12 +124,18 @@ impl Machine {
     /// A command of this computer that uses the machine's network, with a name server on its loopback.
     pub(crate) fn with_network(&self, program: &str) -> Command {
         self.write("resolv.conf", "nameserver 127.0.0.1\n");
-        let first = self.first_process().unwrap().as_raw_nonzero().to_string();
+        let systemd_pid = self.first_process().unwrap().as_raw_nonzero().to_string();
         let resolver = self.folder.join("changes/root/resolv.conf");
         let mut command = Command::new("nsenter");
         command
             .args([
-                "--target", &first, "--net", "unshare", "--mount", "sh", "-c",
+                "--target",
+                &systemd_pid,
+                "--net",
+                "unshare",
+                "--mount",
+                "sh",
+                "-c",
             ])
             .arg(r#"mount --bind "$0" /etc/resolv.conf && exec "$@""#)
             .arg(resolver)

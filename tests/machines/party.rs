@@ -8,7 +8,7 @@ use headquarters::{ChairRequest, ChairRequestKind, text_to_sign};
 use serde_json::{Value, json};
 use tlog::SignedNote;
 
-use crate::guide::{RESTORE_SHELL, run, run_blocks};
+use crate::guide::{RESTORE_SHELL, run_blocks, run_in_shell};
 use crate::internet::Internet;
 use crate::machine::{Host, Machine};
 use crate::package;
@@ -19,14 +19,14 @@ echo 'correct horse battery' | tee ana ben cleo machines tally-passphrase)
 export CREDENTIALS_DIRECTORY=~/typed";
 
 /// Stands in for the answers at the terminal. The night is today, so that reports are no trials.
-pub(crate) const ANSWERS: &str = "--election poll --time-zone America/Chicago \
+pub(crate) const SETUP_ANSWERS: &str = "--election poll --time-zone America/Chicago \
     --opens \"$(date --date '11 hours' --iso-8601=seconds)\" --pages report.example --second-pages report2.example --readers results.example \
     --machines n1.example,n2.example,n3.example --spare n4.example --holder Ana --holder Ben --holder Cleo";
 
 pub(crate) const PRECINCTS: &str = "County,Precinct\nAlder,Library\nBirchwood,Library\n";
 
 /// The first command, without a rehearsal before it.
-pub(crate) const FROM_LIST: &str =
+pub(crate) const LIST_ARGUMENTS: &str =
     "precincts.csv --night vote --candidate 'Ana Ruiz' --candidate 'Jo Park'";
 
 pub(crate) const NODES: [&str; 3] = ["n1", "n2", "n3"];
@@ -50,7 +50,7 @@ timeout 20 sh -c 'until ip route get 10.32.0.11 2>&1 | grep -q \"src 10.32.0.23\
 
 /// The fields are dropped in this order, and the host ends all machines.
 pub(crate) struct Party {
-    pub(crate) desk: Machine,
+    pub(crate) laptop: Machine,
     pub(crate) machines: BTreeMap<&'static str, Machine>,
     pub(crate) internet: Internet,
     pub(crate) host: Host,
@@ -60,7 +60,7 @@ pub(crate) struct Party {
 pub(crate) fn without_prompts(text: &str) -> String {
     text.replace(
         "setup rehearsal",
-        &format!("setup rehearsal {ANSWERS} --ssh-user admin"),
+        &format!("setup rehearsal {SETUP_ANSWERS} --ssh-user admin"),
     )
     .replace(
         "election setup ",
@@ -79,15 +79,15 @@ impl Party {
     pub(crate) fn rent() -> Self {
         let host = Host::open();
         let internet = Internet::start(&host);
-        let desk = internet.rent(&host, "desk");
-        package::install(&desk);
-        desk.run("mv tally.deb tally_1.deb; sed --in-place /n4.example/d /etc/hosts 2>/dev/null");
-        desk.run(FIREWALL);
-        desk.write("precincts.csv", PRECINCTS);
-        run(&desk, PASSPHRASES);
+        let laptop = internet.rent(&host, "desk");
+        package::install(&laptop);
+        laptop.run("mv tally.deb tally_1.deb; sed --in-place /n4.example/d /etc/hosts 2>/dev/null");
+        laptop.run(FIREWALL);
+        laptop.write("precincts.csv", PRECINCTS);
+        run_in_shell(&laptop, PASSPHRASES);
         let machines = NODES.map(|name| (name, internet.rent(&host, name))).into();
         Self {
-            desk,
+            laptop,
             machines,
             internet,
             host,
@@ -105,7 +105,7 @@ impl Party {
     /// Runs setup with these words. Returns its exit code and all that it has printed.
     pub(crate) fn try_setup(&self, words: &str) -> (Option<i32>, String) {
         let command = without_prompts(&format!("tally election setup {words} 2>&1"));
-        let output = self.desk.try_run(&format!("{RESTORE_SHELL}{command}"));
+        let output = self.laptop.try_run(&format!("{RESTORE_SHELL}{command}"));
         let text = String::from_utf8_lossy(&output.stdout).into_owned();
         println!("$ tally election setup {words}\n{text}");
         (output.status.code(), text)
@@ -119,23 +119,25 @@ impl Party {
 
     /// Signs the election, installs the machines, and goes to the election's folder.
     pub(crate) fn install(&self) -> String {
-        let output = self.setup(&format!("{FROM_LIST} {ANSWERS} --ssh-user admin"));
-        run(&self.desk, "cd live; . ./tally.env");
+        let output = self.setup(&format!(
+            "{LIST_ARGUMENTS} {SETUP_ANSWERS} --ssh-user admin"
+        ));
+        run_in_shell(&self.laptop, "cd live; . ./tally.env");
         output
     }
 
     /// Pastes the blocks below these headings of a page.
     pub(crate) fn run_blocks(&self, page: &str, is_wanted: fn(&str) -> bool) {
-        run_blocks(&self.desk, "desk", &without_prompts(page), is_wanted);
-        run(&self.desk, ". ./tally.env");
+        run_blocks(&self.laptop, "desk", &without_prompts(page), is_wanted);
+        run_in_shell(&self.laptop, ". ./tally.env");
     }
 
     /// Edits the DNS, which is the file `hosts` of each machine.
-    pub(crate) fn edit_names(&self, script: &str) {
+    pub(crate) fn edit_dns(&self, script: &str) {
         for machine in self
             .machines
             .values()
-            .chain([&self.desk, &self.internet.outside])
+            .chain([&self.laptop, &self.internet.outside])
         {
             machine.run(&format!("sed --in-place '{script}' /etc/hosts"));
         }
@@ -157,8 +159,8 @@ impl Party {
 
     /// Returns the index of its leaf.
     pub(crate) fn get_receipt(&self) -> u64 {
-        let sent = run(
-            &self.desk,
+        let sent = run_in_shell(
+            &self.laptop,
             "tally canary --key canary.key --reports 1 --json",
         );
         serde_json::from_str::<Value>(&sent).unwrap()["leaf_index"]
@@ -168,14 +170,14 @@ impl Party {
 
     /// Gives each chair a new card, whose page reports that she has practised.
     pub(crate) fn practise(&self) {
-        let genesis = run(&self.desk, "tally election fingerprint | tail --lines 1");
+        let genesis = run_in_shell(&self.laptop, "tally election fingerprint | tail --lines 1");
         for unit in ["alder-library", "birchwood-library"] {
             let replace = format!(
                 "tally key replace --unit {unit} --out {unit}.key --plain --reason lost --key=holders/{{ana,ben}}/registrar.key"
             );
             let file = tempfile::NamedTempFile::new().unwrap();
             let script = format!("{} >&2; cat {unit}.key", without_prompts(&replace));
-            std::fs::write(&file, run(&self.desk, &script)).unwrap();
+            std::fs::write(&file, run_in_shell(&self.laptop, &script)).unwrap();
             let key = keyfile::read(file.path())
                 .unwrap()
                 .open(None)
@@ -212,7 +214,7 @@ impl Party {
             output.contains("NOT READY: 6 of 8") && output.contains("still on this disk"),
             "{output}"
         );
-        run(&self.desk, "rm print/cards-*.pdf");
+        run_in_shell(&self.laptop, "rm print/cards-*.pdf");
         let output = self.setup(".");
         assert!(output.contains("NOT READY: 7 of 8"), "{output}");
         self.expect_ready(&format!(". {second}"));
@@ -221,11 +223,11 @@ impl Party {
     /// The options with the codes in the test alerts of these machines.
     fn alert_options(&self, watchers: [&str; 2]) -> [String; 2] {
         watchers.map(|name| {
-            let before = format!("from {name}. The code is ");
-            let alert = self
-                .internet
-                .alert_with(&["/tally-", "tpl=yes", "}}5{{else}}", &before]);
-            let (_, rest) = alert.split_once(&before).unwrap();
+            let code_prefix = format!("from {name}. The code is ");
+            let alert =
+                self.internet
+                    .wait_for_alert(&["/tally-", "tpl=yes", "}}5{{else}}", &code_prefix]);
+            let (_, rest) = alert.split_once(&code_prefix).unwrap();
             format!("--alert-code {}", rest.get(..6).unwrap())
         })
     }

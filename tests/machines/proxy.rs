@@ -22,21 +22,21 @@ tally cluster init --key election/keys/admin/admin-1.key
 #[ignore = "runs with ./ops/test --only ops; needs root to run containers"]
 fn haproxy_passes_callers_on_with_the_shipped_file() {
     let host = Host::open();
-    let [node, desk] = ["n1", "desk"].map(|name| host.boot(name));
+    let [node, proxy] = ["n1", "desk"].map(|name| host.boot(name));
     package::install(&node);
     node.run(SET_UP);
-    package::install(&desk);
-    desk.write("ca.crt", &node.run("cat election/ca.crt"));
-    run_blocks(&desk, "proxy", BY_HAND, |_| true);
+    package::install(&proxy);
+    proxy.write("ca.crt", &node.run("cat election/ca.crt"));
+    run_blocks(&proxy, "proxy", BY_HAND, |_| true);
     for port in [443, 8443] {
         let ask = format!(
             "curl --silent --cacert ca.crt --connect-to ::127.0.0.1:{port} https://10.32.0.11/v1/status | grep '\"node\":\"n1\"'"
         );
-        let answers = || desk.try_run(&ask).status.success();
+        let answers = || proxy.try_run(&ask).status.success();
         assert!(
             wait_until(Duration::from_mins(2), answers),
             "{}",
-            desk.journal()
+            proxy.journal()
         );
     }
 }

@@ -4,9 +4,9 @@ use std::time::{Duration, Instant};
 
 use tests::figures::Figures;
 
-use crate::guide::{NEXT_RELEASE, remove_everything, run};
+use crate::guide::{NEXT_RELEASE, remove_everything, run_in_shell};
 use crate::machine::wait_until;
-use crate::party::{ANSWERS, FROM_LIST, NODES, Party};
+use crate::party::{LIST_ARGUMENTS, NODES, Party, SETUP_ANSWERS};
 use crate::straw_poll::EARLIER_PACKAGE;
 
 const RENEW: &str = "certbot renew --force-renewal --no-random-sleep-on-renew";
@@ -67,7 +67,8 @@ pub(crate) fn receipt_code(party: &Party) -> String {
     let script = format!(
         "tally receipt fetch {leaf} --out ~/{leaf}.receipt >&2; tally receipt code ~/{leaf}.receipt --json"
     );
-    let answer: serde_json::Value = serde_json::from_str(&run(&party.desk, &script)).unwrap();
+    let answer: serde_json::Value =
+        serde_json::from_str(&run_in_shell(&party.laptop, &script)).unwrap();
     answer["code"].as_str().unwrap().to_owned()
 }
 
@@ -88,12 +89,12 @@ pub(crate) fn without_power(party: &mut Party, node: &'static str, work: impl Fn
 #[ignore = "runs with ./ops/test --only ops; needs root to run containers"]
 fn machines_of_release_1_2_renew_after_the_upgrade_and_the_public_name_blocks_nothing() {
     let party = Party::rent();
-    let desk = &party.desk;
+    let laptop = &party.laptop;
     let n1 = &party.machines["n1"];
     let mut scripts = String::new();
     for name in ["prepare-machine", "certbot-hook"] {
         let git = testkit::Program::new("git").folder(crate::root());
-        desk.write(
+        laptop.write(
             name,
             &git.line(&format!("show cc25e8dc:ops/{name}"))
                 .run()
@@ -102,15 +103,15 @@ fn machines_of_release_1_2_renew_after_the_upgrade_and_the_public_name_blocks_no
         );
         scripts.extend(["install ", name, " earlier/usr/share/tally\n"]);
     }
-    desk.run(&EARLIER_PACKAGE.replace("install tally-node earlier/usr/bin", &scripts));
-    let answers = ANSWERS.replace("--readers results.example", "");
-    party.setup(&format!("{FROM_LIST} {answers} --ssh-user admin"));
+    laptop.run(&EARLIER_PACKAGE.replace("install tally-node earlier/usr/bin", &scripts));
+    let answers = SETUP_ANSWERS.replace("--readers results.example", "");
+    party.setup(&format!("{LIST_ARGUMENTS} {answers} --ssh-user admin"));
     n1.run("grep 'authenticator = standalone' /etc/letsencrypt/renewal/tally.conf");
 
     // The authority gets an address at which nothing answers.
     let outside = &party.internet.outside;
     outside.run("cp /etc/hosts hosts; sed --in-place '/results.example/d' /etc/hosts; echo 10.32.0.15 results.example >> /etc/hosts");
-    desk.run(&format!("mv today.deb tally_1.deb; {NEXT_RELEASE}"));
+    laptop.run(&format!("mv today.deb tally_1.deb; {NEXT_RELEASE}"));
     let output = party.setup("live --package tally_*+9*.deb --readers results.example");
     assert_eq!(
         output
@@ -203,7 +204,7 @@ fn three_browsers_meet_a_dead_a_stopped_a_frozen_and_an_empty_node() {
     for backup in ["/dev/null", "$(ls backups/*.tar | tail --lines 1)"] {
         let clear =
             "ssh $ssh_user@n2.example sudo /usr/share/tally/clear-machine $TALLY_FINGERPRINT";
-        let refusal = run(&party.desk, &format!("! {clear} < {backup} 2>&1"));
+        let refusal = run_in_shell(&party.laptop, &format!("! {clear} < {backup} 2>&1"));
         println!("{refusal}");
         assert!(refusal.contains("nothing was removed there"), "{refusal}");
     }

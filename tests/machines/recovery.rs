@@ -1,6 +1,6 @@
 //! Follows `docs/recovery.md` after machines were destroyed.
 
-use crate::guide::run;
+use crate::guide::run_in_shell;
 use crate::party::Party;
 
 pub(crate) const RECOVERY: &str = include_str!("../../docs/recovery.md");
@@ -13,13 +13,13 @@ fn the_manual_adds_a_node_and_recovers_on_bare_machines() {
     party.destroy("n1");
     party.add_machine("n5");
     party.run_blocks(RECOVERY, |section| section == "Without a spare");
-    assert!(run(&party.desk, "tally status").contains("n5.example:443"));
+    assert!(run_in_shell(&party.laptop, "tally status").contains("n5.example:443"));
 
     for name in ["n2", "n3", "n5"] {
         party.destroy(name);
         party.add_machine(name);
     }
-    party.edit_names("s/n1 report.example/n1/; s/n5.example n5/& report.example/");
+    party.edit_dns("s/n1 report.example/n1/; s/n5.example n5/& report.example/");
     let output = party.setup(".");
     assert!(output.contains("n2: its node's files are gone"), "{output}");
     party.machines["n2"].run("! test -e /etc/tally");
@@ -46,8 +46,8 @@ fn the_manual_adds_a_node_and_recovers_on_bare_machines() {
 fn the_manual_recovers_all_that_the_one_survivor_has() {
     let mut party = Party::rent();
     party.install();
-    run(
-        &party.desk,
+    run_in_shell(
+        &party.laptop,
         "tally backup restore $(ls backups/*.tar | tail --lines 1) --out eve",
     );
     party.machines["n1"].run(
@@ -56,8 +56,8 @@ fn the_manual_recovers_all_that_the_one_survivor_has() {
         echo damaged > $(echo three | sha256sum | head --bytes 64)",
     );
     let last_leaf = (0..3).map(|_| party.get_receipt()).max().unwrap();
-    run(
-        &party.desk,
+    run_in_shell(
+        &party.laptop,
         &format!(
             "mkdir receipts; tally receipt fetch {last_leaf} --out receipts/last.receipt --nodes n1.example:443"
         ),
@@ -76,12 +76,12 @@ fn the_manual_recovers_all_that_the_one_survivor_has() {
         section.starts_with(|first: char| first.is_ascii_digit())
     });
     assert!(party.get_receipt() > last_leaf);
-    run(
-        &party.desk,
+    run_in_shell(
+        &party.laptop,
         "tally log archive after; tally log verify --from after",
     );
-    let missing = run(
-        &party.desk,
+    let missing = run_in_shell(
+        &party.laptop,
         "tally recover list --from after --receipts receipts",
     );
     assert!(
@@ -89,11 +89,11 @@ fn the_manual_recovers_all_that_the_one_survivor_has() {
         "{missing}"
     );
     assert_eq!(
-        run(&party.desk, "cat private/images/* | sort"),
+        run_in_shell(&party.laptop, "cat private/images/* | sort"),
         "one\ntwo\n"
     );
-    run(
-        &party.desk,
+    run_in_shell(
+        &party.laptop,
         "grep --quiet tally-node private/journals/n2.example/*; ! grep Welcome private/journals/*/*",
     );
 }

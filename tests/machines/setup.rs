@@ -4,10 +4,12 @@ use std::time::{Duration, Instant};
 
 use tests::figures::Figures;
 
-use crate::guide::{NEXT_RELEASE, OPERATIONS, RESTORE_SHELL, remove_everything, run, run_blocks};
+use crate::guide::{
+    NEXT_RELEASE, OPERATIONS, RESTORE_SHELL, remove_everything, run_blocks, run_in_shell,
+};
 use crate::machine::wait_until;
 use crate::package;
-use crate::party::{ANSWERS, FROM_LIST, NODES, Party, WATCHERS, without_prompts};
+use crate::party::{LIST_ARGUMENTS, NODES, Party, SETUP_ANSWERS, WATCHERS, without_prompts};
 use crate::public_name::{certificate_at, first_visit, receipt_code, renew, without_power};
 use crate::recovery::RECOVERY;
 
@@ -42,13 +44,15 @@ fn setup_gets_past_faults_and_kills_to_ready_and_any_machine_may_die() {
 }
 
 fn all_faults_are_named_and_nothing_changes(party: &Party) {
-    let closed = "nft 'table inet provider { chain in { type filter hook input priority 0; tcp dport 80 drop; }; }'";
-    party.machines["n3"].run(&format!("apt-get install --yes -qq nftables; {closed}"));
+    let close_port_80 = "nft 'table inet provider { chain in { type filter hook input priority 0; tcp dport 80 drop; }; }'";
+    party.machines["n3"].run(&format!(
+        "apt-get install --yes -qq nftables; {close_port_80}"
+    ));
     party.machines["n1"].run("ufw delete allow 7101/tcp");
-    party.desk.run(UNMET_DEPENDENCY);
-    party.edit_names("s/ report2.example//; $a 2001:db8::99 n1.example");
+    party.laptop.run(UNMET_DEPENDENCY);
+    party.edit_dns("s/ report2.example//; $a 2001:db8::99 n1.example");
     let (code, output) = party.try_setup(&format!(
-        "{FROM_LIST} {ANSWERS} --ssh-user admin --package newer.deb"
+        "{LIST_ARGUMENTS} {SETUP_ANSWERS} --ssh-user admin --package newer.deb"
     ));
     assert_eq!(code, Some(5));
     for fault in [
@@ -65,15 +69,15 @@ fn all_faults_are_named_and_nothing_changes(party: &Party) {
     }
     party.machines["n3"].run("nft delete table inet provider");
     party.machines["n1"].run("ufw allow 7101/tcp");
-    party.desk.run("rm live/tally.deb");
-    party.edit_names("s/n2.example n2/& report2.example/; /2001:db8/d");
+    party.laptop.run("rm live/tally.deb");
+    party.edit_dns("s/n2.example n2/& report2.example/; /2001:db8/d");
 }
 
 fn setup_is_killed_after_each_machine(party: &Party) {
     let setup = without_prompts("tally election setup live");
     for name in NODES {
-        let output = run(
-            &party.desk,
+        let output = run_in_shell(
+            &party.laptop,
             &format!(
                 ": > output; {setup} > output 2>&1 &
                 while kill -0 $! && ! grep --quiet '✓ {name}' output; do sleep 0.1; done
@@ -99,8 +103,8 @@ fn setup_is_killed_after_each_machine(party: &Party) {
         output.contains("n1 lacks security updates for libexpat1."),
         "{output}"
     );
-    run(
-        &party.desk,
+    run_in_shell(
+        &party.laptop,
         "cd live; . ./tally.env; ls backups/tally-*.tar",
     );
     for machine in party.machines.values() {
@@ -126,7 +130,7 @@ fn strangers_need_only_the_public_authority(party: &Party) {
         status.contains("report2.example") && status.contains("n1.example:443"),
         "{status}"
     );
-    party.desk.run("tally results --nodes report.example:443");
+    party.laptop.run("tally results --nodes report.example:443");
     for node in NODES {
         certificate_at(party, node, "results.example");
     }
@@ -172,7 +176,7 @@ fn a_power_cut_brings_a_receipt_and_an_alert(party: &mut Party, name: &'static s
     let code = receipt_code(party);
     without_power(party, name, |party| {
         party.get_receipt();
-        let doctor = run(&party.desk, "tally doctor || true");
+        let doctor = run_in_shell(&party.laptop, "tally doctor || true");
         assert!(
             doctor.contains("gives readers no current results: at 10.32.0.1"),
             "{doctor}"
@@ -183,12 +187,12 @@ fn a_power_cut_brings_a_receipt_and_an_alert(party: &mut Party, name: &'static s
             .print();
         party
             .internet
-            .alert_with(&["firing", &format!("{name}.example does not respond")]);
+            .wait_for_alert(&["firing", &format!("{name}.example does not respond")]);
     });
     let machine = &party.machines[name];
     let is_healthy = || {
         party
-            .desk
+            .laptop
             .try_run(&format!("{RESTORE_SHELL}tally status"))
             .status
             .success()
@@ -231,7 +235,7 @@ fn the_manual_brings_in_the_spare_and_upgrades() {
     let mut party = Party::rent();
     party.install();
     party.become_ready(WATCHERS);
-    party.edit_names("s/^.* results.example/10.32.0.17 results.example/");
+    party.edit_dns("s/^.* results.example/10.32.0.17 results.example/");
     let cache = party.internet.rent(&party.host, "cache");
     cache.run("sed --in-place 's/^.* results.example/10.32.0.17 results.example/' /etc/hosts");
     package::install(&cache);
@@ -248,9 +252,9 @@ fn the_manual_brings_in_the_spare_and_upgrades() {
         );
     }
     party.add_machine("n4");
-    party.desk.run("echo 10.32.0.14 n4.example >> /etc/hosts");
+    party.laptop.run("echo 10.32.0.14 n4.example >> /etc/hosts");
     party.run_blocks(RECOVERY, |section| section == "With a spare");
-    party.edit_names("s/^.* results.example/10.32.0.17 results.example/; s/n1 report.example/n1/; s/10.32.0.14 n4.example.*/& report.example/");
+    party.edit_dns("s/^.* results.example/10.32.0.17 results.example/; s/n1 report.example/n1/; s/10.32.0.14 n4.example.*/& report.example/");
     party.expect_ready(".");
     party.machines["n2"].run("test ! -e /etc/letsencrypt/live/tally-public");
     assert!(
@@ -266,8 +270,8 @@ fn the_manual_brings_in_the_spare_and_upgrades() {
             .contains("counties")
     );
 
-    run(
-        &party.desk,
+    run_in_shell(
+        &party.laptop,
         &format!("(cd ..; {NEXT_RELEASE} mv tally_1.deb old.deb)"),
     );
     party.run_blocks(OPERATIONS, |section| {
@@ -300,16 +304,16 @@ fn machines_that_are_40_ms_apart_get_timeouts_that_cause_no_election() {
         ));
     }
     let terms = || {
-        run(
-            &party.desk,
+        run_in_shell(
+            &party.laptop,
             "tally status | awk '$1 ~ /^n[0-9]/ { print $4 }'",
         )
     };
     let before = terms();
     assert_eq!(before.lines().count(), 3);
     let seconds = std::env::var("TALLY_BUSY_SECONDS").map_or(600, |it| it.parse().unwrap());
-    let reports = run(
-        &party.desk,
+    let reports = run_in_shell(
+        &party.laptop,
         &format!("tally canary --key canary.key --every 1 --reports {seconds}"),
     );
     assert_eq!(reports.matches("its receipt after").count(), seconds);
@@ -322,19 +326,19 @@ fn machines_that_are_40_ms_apart_get_timeouts_that_cause_no_election() {
 
 /// The watchers are n5, which has no node, and n3.
 fn the_phone_hears_of_each_missing_watcher(party: &mut Party) {
-    party.desk.run(
+    party.laptop.run(
         "cd ~root && systemd-run --unit health-page --setenv HOME=$PWD sh $PWD/live/health-page.sh",
     );
     let page_opens = |party: &Party| {
         let page = || {
-            party.desk.try_run(
+            party.laptop.try_run(
                 "curl --silent --max-time 3 http://127.0.0.1:7310/ | grep '>Chairs get receipts'",
             )
         };
         assert!(
             wait_until(PATIENCE, || page().status.success()),
             "{}",
-            party.desk.run("journalctl -u health-page")
+            party.laptop.run("journalctl -u health-page")
         );
     };
     page_opens(party);
@@ -348,7 +352,7 @@ fn the_phone_hears_of_each_missing_watcher(party: &mut Party) {
     without_power(party, "n5", |party| {
         let alert = party
             .internet
-            .alert_with(&["The monitoring on n5.example does not work"]);
+            .wait_for_alert(&["The monitoring on n5.example does not work"]);
         let link = alert
             .split("\"runbook_url\":\"")
             .nth(1)
@@ -363,9 +367,9 @@ fn the_phone_hears_of_each_missing_watcher(party: &mut Party) {
         party.machines["n3"].run("systemctl stop prometheus");
         party
             .internet
-            .alert_with(&["The monitoring works on no machine"]);
+            .wait_for_alert(&["The monitoring works on no machine"]);
     });
-    party.desk.run("systemctl stop health-page");
+    party.laptop.run("systemctl stop health-page");
 }
 
 #[test]
@@ -373,16 +377,16 @@ fn the_phone_hears_of_each_missing_watcher(party: &mut Party) {
 fn a_fourth_machine_watches_the_desks_are_closed_and_all_is_removed() {
     let mut party = Party::rent_from_providers();
     party.add_machine("n4");
-    party.desk.run("echo 10.32.0.14 n4.example >> /etc/hosts");
+    party.laptop.run("echo 10.32.0.14 n4.example >> /etc/hosts");
     party.add_machine("n5");
     party.setup(&format!(
-        "{FROM_LIST} {ANSWERS} --ssh-user admin --monitor n5.example --desk-network 192.0.2.0/24"
+        "{LIST_ARGUMENTS} {SETUP_ANSWERS} --ssh-user admin --monitor n5.example --desk-network 192.0.2.0/24"
     ));
-    run(&party.desk, "cd live; . ./tally.env");
+    run_in_shell(&party.laptop, "cd live; . ./tally.env");
     party.become_ready(["n5.example", "n3"]);
     the_phone_hears_of_each_missing_watcher(&mut party);
-    let desk = "curl --silent --cacert public.crt --output /dev/null --write-out '%{http_code}' https://report.example/desk";
-    assert_eq!(party.internet.outside.run(desk), "403");
+    let open_desk = "curl --silent --cacert public.crt --output /dev/null --write-out '%{http_code}' https://report.example/desk";
+    assert_eq!(party.internet.outside.run(open_desk), "403");
     party.machines["n4"].run("test -e /etc/tally/n4/log.key");
     remove_everything(&party);
 }

@@ -2,9 +2,9 @@
 
 use serde_json::Value;
 
-use crate::guide::{BY_HAND, NEXT_RELEASE, run, run_blocks};
+use crate::guide::{BY_HAND, NEXT_RELEASE, run_blocks, run_in_shell};
 use crate::machine::Machine;
-use crate::party::{ANSWERS, FROM_LIST, PASSPHRASES, PRECINCTS, Party, without_prompts};
+use crate::party::{LIST_ARGUMENTS, PASSPHRASES, PRECINCTS, Party, SETUP_ANSWERS, without_prompts};
 use crate::released_node;
 
 const PAGE: &str = include_str!("../../docs/election.md");
@@ -19,9 +19,9 @@ sed --in-place 's/^Version: .*/Version: 1.0/' earlier/DEBIAN/control
 dpkg-deb -Zgzip -z1 --build earlier tally_1.deb";
 
 /// A user without privileges rehearses, and a neighbour opens the chairs' page.
-fn rehearse(desk: &Machine, neighbour: &Machine) {
-    desk.write("/tmp/precincts.csv", PRECINCTS);
-    let welcome = desk.run(
+fn rehearse(laptop: &Machine, neighbour: &Machine) {
+    laptop.write("/tmp/precincts.csv", PRECINCTS);
+    let welcome = laptop.run(
         "ip route add default via 10.32.0.1
         systemd-run --unit rehearsal --uid nobody --working-directory /tmp --property StandardOutput=file:$PWD/output \\
           tally rehearse precincts.csv --night vote --candidate 'Ana Ruiz' --candidate 'Jo Park' --yes --lan
@@ -39,49 +39,49 @@ fn rehearse(desk: &Machine, neighbour: &Machine) {
     let page = neighbour.run("curl --fail --silent http://10.32.0.15:7103/report");
     assert!(page.contains("/assets/"), "{page}");
     assert!(!welcome.contains(NO_PAGES), "{welcome}");
-    desk.run("systemctl stop rehearsal; mv /tmp/rehearsal .");
+    laptop.run("systemctl stop rehearsal; mv /tmp/rehearsal .");
 }
 
 #[test]
 #[ignore = "runs with ./ops/test --only ops; needs root to run containers"]
 fn setup_leads_from_a_rehearsal_to_the_statement() {
     let party = Party::rent();
-    rehearse(&party.desk, &party.machines["n1"]);
+    rehearse(&party.laptop, &party.machines["n1"]);
     let page = without_prompts(PAGE).replace("--date tomorrow ", "");
-    run_blocks(&party.desk, "desk", &page, |section| {
+    run_blocks(&party.laptop, "desk", &page, |section| {
         section.starts_with(['2', '3', '4', '5'])
     });
-    run_blocks(&party.desk, "desk", &page, |section| section == "Mishaps");
-    run_blocks(&party.desk, "desk", &page, |section| {
+    run_blocks(&party.laptop, "desk", &page, |section| section == "Mishaps");
+    run_blocks(&party.laptop, "desk", &page, |section| {
         section.starts_with(['6', '7', '8', '9'])
     });
-    party.desk.run("apt-get install --yes -qq poppler-utils");
+    party.laptop.run("apt-get install --yes -qq poppler-utils");
     for paper in ["statement", "print/sheets", "print/guide-chairs"] {
-        run(
-            &party.desk,
+        run_in_shell(
+            &party.laptop,
             &format!(
                 "pdftotext {paper}.pdf - | grep --fixed-strings https://results.example/check"
             ),
         );
     }
-    let results = run(&party.desk, "tally results");
+    let results = run_in_shell(&party.laptop, "tally results");
     assert!(results.contains("0 of 3 precincts reported"), "{results}");
-    assert!(run(&party.desk, "cat results.csv").contains("Jo Parke"));
+    assert!(run_in_shell(&party.laptop, "cat results.csv").contains("Jo Parke"));
 }
 
 /// Earlier releases printed the same lines, and wrote the same folder.
 fn install_by_printed_lines(party: &Party) {
     // These nodes need port 7100.
-    party.desk.run("nft delete table inet home");
+    party.laptop.run("nft delete table inet home");
     for machine in party.machines.values() {
-        run(machine, PASSPHRASES);
+        run_in_shell(machine, PASSPHRASES);
         machine.run("rm /etc/ssh/sshd_config.d/root.conf; cp .ssh/id_ed25519.pub .ssh/authorized_keys; systemctl reload ssh");
     }
-    let answer = run(
-        &party.desk,
+    let answer = run_in_shell(
+        &party.laptop,
         &without_prompts(&format!(
-            "tally election setup {FROM_LIST} {} --no-safeguards --no-embargo --json",
-            ANSWERS.replace("--readers results.example", "")
+            "tally election setup {LIST_ARGUMENTS} {} --no-safeguards --no-embargo --json",
+            SETUP_ANSWERS.replace("--readers results.example", "")
         )),
     );
     let answer: Value = serde_json::from_str(&answer).unwrap();
@@ -92,7 +92,7 @@ fn install_by_printed_lines(party: &Party) {
     assert_eq!(commands.len(), 10);
     let output: Vec<String> = commands
         .iter()
-        .map(|it| run(&party.desk, &without_prompts(it)))
+        .map(|it| run_in_shell(&party.laptop, &without_prompts(it)))
         .collect();
     assert!(
         output[9].contains("The cluster of 3 machines is healthy"),
@@ -104,20 +104,20 @@ fn install_by_printed_lines(party: &Party) {
 #[ignore = "runs with ./ops/test --only ops; needs root to run containers"]
 fn a_cluster_of_released_nodes_is_upgraded_and_setup_changes_nothing() {
     let party = Party::rent();
-    party.desk.copy(&released_node::newest(), "tally-node");
-    party.desk.run(EARLIER_PACKAGE);
+    party.laptop.copy(&released_node::newest(), "tally-node");
+    party.laptop.run(EARLIER_PACKAGE);
     install_by_printed_lines(&party);
     let version_of =
         |machine: &Machine| machine.run("/proc/$(pgrep --exact tally-node)/exe --version");
-    let earlier = party.desk.run("./tally-node --version");
+    let earlier = party.laptop.run("./tally-node --version");
     assert!(party.machines.values().all(|it| version_of(it) == earlier));
-    run(
-        &party.desk,
+    run_in_shell(
+        &party.laptop,
         &format!(
             "mv today.deb tally_1.deb; {NEXT_RELEASE} cp tally_*+9*.deb live; cd live; . ./tally.env; cp holders/ana/admin.key admin-1.key"
         ),
     );
-    run_blocks(&party.desk, "desk", BY_HAND, |section| {
+    run_blocks(&party.laptop, "desk", BY_HAND, |section| {
         ["1. Fill in", "Upgrade"].contains(&section)
     });
     assert!(party.machines.values().all(|it| version_of(it) != earlier));
@@ -134,7 +134,7 @@ fn a_cluster_of_released_nodes_is_upgraded_and_setup_changes_nothing() {
     );
     assert_eq!(state(), before);
 
-    run_blocks(&party.desk, "desk", BY_HAND, |section| {
+    run_blocks(&party.laptop, "desk", BY_HAND, |section| {
         section == "Nodes that run already" || section.starts_with(['6', '8'])
     });
     party.get_receipt();

@@ -3,7 +3,7 @@
 use caucus::ColumnId;
 use serde_json::{Value, json};
 
-use crate::laptop::{Laptop, keys};
+use crate::laptop::{Laptop, key_files};
 
 /// Units 0 to 3 are published, and unit 4 has not reported.
 pub(crate) fn compare_and_dispute(laptop: &Laptop<'_>) {
@@ -24,10 +24,10 @@ pub(crate) fn compare_and_dispute(laptop: &Laptop<'_>) {
     assert_eq!(compared["differences"][0]["cells"], json!([cell]));
     assert_eq!(compared["unreported"], json!([silent.as_str()]));
 
-    let key = &keys(laptop.stage, "observer")[0];
-    let unasked = [&compare[..], &["--dispute", "our count", "--key", key]].concat();
-    laptop.json(&unasked, 130);
-    let dispute = [&unasked[..], &["--yes"]].concat();
+    let key = &key_files(laptop.stage, "observer")[0];
+    let without_yes = [&compare[..], &["--dispute", "our count", "--key", key]].concat();
+    laptop.json(&without_yes, 130);
+    let dispute = [&without_yes[..], &["--yes"]].concat();
     laptop.json(&[&dispute[..], &["--dry-run"]].concat(), 0);
     assert_eq!(
         laptop.json(&dispute, 0)["disputes"][0]["sent"]["state"],

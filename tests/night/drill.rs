@@ -77,28 +77,31 @@ fn verdicts(score: &Value) -> [&Value; 2] {
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 #[ignore = "needs Poppler"]
 async fn drill_survives_a_kill_and_its_score_follows_headquarters_and_the_nodes() {
-    let stage = &Stage::prepare_patient(20).unwrap().run().await.unwrap();
+    let stage = &Stage::prepare_stable_leader(20)
+        .unwrap()
+        .run()
+        .await
+        .unwrap();
     let laptop = &Laptop {
         stage,
         outbox: stage.folder().join("laptop"),
     };
     stage
-        .desk
+        .client
         .publish_all(stage.keys_of(Role::Publisher).unwrap())
         .await
         .unwrap();
     let plan = &plan(laptop).await;
     // A real chair reports between plan and run.
-    let plain = plan
-        .units
-        .iter()
-        .find(|part| part.mistake.is_none() && part.player.is_none() && part.photograph.is_none());
+    let plain = plan.units.iter().find(|unit_plan| {
+        unit_plan.mistake.is_none() && unit_plan.player.is_none() && unit_plan.photograph.is_none()
+    });
     let early = stage
         .night
         .reports
         .iter()
         .position(|report| report.unit == plain.unwrap().unit.id);
-    let before = stage
+    let size_before = stage
         .send_report(early.unwrap())
         .await
         .unwrap()
@@ -114,7 +117,7 @@ async fn drill_survives_a_kill_and_its_score_follows_headquarters_and_the_nodes(
         .unwrap();
     assert_eq!(
         stage.cluster.results(1).await.unwrap().tree_size,
-        before + receipts,
+        size_before + receipts,
         "a note was recorded twice"
     );
     assert_eq!(tally(laptop, "drill run @drill", 0)["steps_of_this_run"], 0);
@@ -146,7 +149,7 @@ async fn headquarters_passes_when_the_last_miss_is_repaired(laptop: &Laptop<'_>,
     let wrong = plan
         .units
         .iter()
-        .find(|part| part.mistake == Some(Mistake::Contradiction))
+        .find(|unit_plan| unit_plan.mistake == Some(Mistake::Contradiction))
         .unwrap();
     let mut volunteers = Volunteers::arrive(laptop, plan).await;
     volunteers.work(&wrong.unit.id).await;
@@ -164,7 +167,7 @@ async fn report_of_a_real_chair_is_no_miss(laptop: &Laptop<'_>, plan: &Plan) {
     let unit = &plan
         .units
         .iter()
-        .find(|part| part.mistake.is_some())
+        .find(|unit_plan| unit_plan.mistake.is_some())
         .unwrap()
         .unit
         .id;
@@ -188,7 +191,7 @@ fn system_fails_with_a_short_log_or_a_wrong_export(laptop: &Laptop<'_>) {
         "{score}"
     );
     let liar = lying_node::start(laptop);
-    let honest = laptop.stage.cluster.keyed.plan.nodes[0].api;
+    let honest = laptop.stage.cluster.keyed_election.plan.nodes[0].api;
     let score = tally(
         laptop,
         &format!("drill score @drill --nodes {liar},{honest}"),

@@ -6,7 +6,7 @@ use std::path::Path;
 use cluster_client::sheet::Sheet;
 use tests::stage::{Stage, with_more_attendees};
 
-use crate::laptop::{Laptop, sheet};
+use crate::laptop::{Laptop, write_sheet};
 
 /// No node is running. The report is not sent, but is kept in the outbox.
 fn not_sent_and_safe(laptop: &Laptop<'_>, submit: &[&str]) {
@@ -56,7 +56,7 @@ async fn an_evening() {
     let stage = Stage::prepare(5, 3).unwrap();
     let folder = stage.folder().to_path_buf();
     let outbox = folder.join("laptop");
-    let (path, key) = sheet(&stage, 0, &folder);
+    let (path, key) = write_sheet(&stage, 0, &folder);
     let path = path.to_str().unwrap();
     let key = key.to_str().unwrap();
     let laptop = Laptop {
@@ -88,7 +88,7 @@ async fn an_evening() {
 
     let leader = stage.cluster.leader().await.unwrap();
     stage.cluster.kill(leader).await.unwrap();
-    let (path, key) = sheet(&stage, 1, &folder);
+    let (path, key) = write_sheet(&stage, 1, &folder);
     let laptop = Laptop {
         stage: &stage,
         outbox,

@@ -8,11 +8,11 @@ use cluster_client::sheet::Sheet;
 use serde_json::Value;
 use tests::stage::Stage;
 
-use crate::laptop::{Laptop, keys, row, sheet};
+use crate::laptop::{Laptop, key_files, results_row, write_sheet};
 
 /// Writes the report of unit `n`, optionally with too few attendees.
 fn report(laptop: &Laptop<'_>, n: usize, folder: &Path, fewer_signed_in: bool) -> String {
-    let (path, key) = sheet(laptop.stage, n, folder);
+    let (path, key) = write_sheet(laptop.stage, n, folder);
     let (unit, worksheet) = laptop.stage.unit(n).unwrap();
     if fewer_signed_in {
         let first = worksheet.column(ColumnId::FIRST).iter();
@@ -34,10 +34,10 @@ fn strings<'v>(value: &'v Value, list: &str) -> Vec<&'v str> {
 }
 
 /// A reviewer settles the sheet under review. A dispute about it stays open until it is answered.
-fn review_and_dispute(laptop: &Laptop<'_>, held: &str) {
-    let reviewers = keys(laptop.stage, "reviewer");
-    let observer = &keys(laptop.stage, "observer")[0];
-    let traced = laptop.json(&["trace", held], 0);
+fn review_and_dispute(laptop: &Laptop<'_>, held_unit: &str) {
+    let reviewers = key_files(laptop.stage, "reviewer");
+    let observer = &key_files(laptop.stage, "observer")[0];
+    let traced = laptop.json(&["trace", held_unit], 0);
     assert_eq!(traced["receipt"]["state"], "verified", "{traced}");
     assert_eq!(traced["unit"]["standing"], "held", "{traced}");
     let open = strings(&traced["unit"], "findings");
@@ -46,7 +46,7 @@ fn review_and_dispute(laptop: &Laptop<'_>, held: &str) {
 
     let mut review = vec![
         "review",
-        held,
+        held_unit,
         "--reason",
         "the sheet was miscounted",
         "--yes",
@@ -57,11 +57,11 @@ fn review_and_dispute(laptop: &Laptop<'_>, held: &str) {
     assert_eq!(laptop.json(&wrong, 4)["refusal"]["code"], "not_open");
     review.extend(&open);
     laptop.json(&review, 0);
-    assert_eq!(row(laptop, held)["standing"], "verified");
+    assert_eq!(results_row(laptop, held_unit)["standing"], "verified");
 
     let dispute = [
         "dispute",
-        held,
+        held_unit,
         "--cell",
         "attendees 7",
         "--reason",
@@ -69,7 +69,7 @@ fn review_and_dispute(laptop: &Laptop<'_>, held: &str) {
     ];
     let dispute = [&dispute[..], &["--key", observer, "--yes"]].concat();
     let disputed = laptop.json(&dispute, 0);
-    assert_eq!(row(laptop, held)["marks"][0], "disputed");
+    assert_eq!(results_row(laptop, held_unit)["marks"][0], "disputed");
     let leaf = disputed["leaf_index"].as_u64().unwrap().to_string();
     let answer = [
         "answer",
@@ -81,20 +81,20 @@ fn review_and_dispute(laptop: &Laptop<'_>, held: &str) {
     ];
     let answer = [&answer[..], &["--key", &reviewers[1], "--yes"]].concat();
     laptop.json(&answer, 0);
-    assert!(strings(&row(laptop, held), "marks").is_empty());
+    assert!(strings(&results_row(laptop, held_unit), "marks").is_empty());
 }
 
 /// No results are shown before two publishers release them. The files match the results page.
 fn publish_and_export(laptop: &Laptop<'_>, folder: &Path) {
-    let publishers = keys(laptop.stage, "publisher");
+    let publishers = key_files(laptop.stage, "publisher");
     let before = laptop.json(&["results", "--units"], 0);
     assert_eq!(before["units_released"], 0, "{before}");
     assert_eq!(before["statewide"][0]["first_alignment"], 0, "{before}");
     assert!(before["units"][0]["groups"].as_array().unwrap().is_empty());
 
     // The two publishers use separate machines.
-    let half = folder.join("publish.note");
-    let half = half.to_str().unwrap();
+    let half_signed = folder.join("publish.note");
+    let half_signed = half_signed.to_str().unwrap();
     let first = [
         "publish",
         "--all",
@@ -103,9 +103,9 @@ fn publish_and_export(laptop: &Laptop<'_>, folder: &Path) {
         "--yes",
         "--key",
     ];
-    let first = [&first[..], &[&publishers[0], "--sign-only", half]].concat();
+    let first = [&first[..], &[&publishers[0], "--sign-only", half_signed]].concat();
     laptop.json(&first, 0);
-    laptop.json(&["sign", half, "--key", &publishers[1], "--yes"], 0);
+    laptop.json(&["sign", half_signed, "--key", &publishers[1], "--yes"], 0);
     let after = laptop.json(&["results", "--units"], 0);
     assert_eq!(after["units_released"], after["units_reported"], "{after}");
 
@@ -156,7 +156,7 @@ fn check_outlook(laptop: &Laptop<'_>) {
 
 /// An adopted recount is shown in its own column, and its figures count for the unit.
 fn check_recount(laptop: &Laptop<'_>, folder: &Path, unit: &str) {
-    let reviewers = keys(laptop.stage, "reviewer");
+    let reviewers = key_files(laptop.stage, "reviewer");
     let path = folder.join(format!("{unit}.json"));
     let path = path.to_str().unwrap();
     let recount = [
@@ -182,11 +182,11 @@ fn publish_a_reviewed_night(stage: &Stage) -> Laptop<'_> {
         stage,
         outbox: folder.join("headquarters"),
     };
-    let held = report(&laptop, 0, folder, true);
+    let held_unit = report(&laptop, 0, folder, true);
     for n in 1..4 {
         report(&laptop, n, folder, false);
     }
-    review_and_dispute(&laptop, &held);
+    review_and_dispute(&laptop, &held_unit);
     publish_and_export(&laptop, folder);
     laptop
 }

@@ -10,17 +10,17 @@ use cluster_client::connection::{self, Connections, NodeAddress};
 use ledger::RuleLevel;
 use proto::v1;
 use receipt::Election;
-use testkit::{Night, NightKind, Scale};
-use tests::process::NodeProcess;
+use testkit::{Night, NightKind, NightSize};
+use tests::process::ChildProcess;
 use tests::programs;
 use tests::stage::Stage;
 
-use crate::laptop::{keys, sheet};
-use crate::recovery::{Folders, laptop, new_nodes};
-use crate::safeguards::sign;
+use crate::laptop::{key_files, write_sheet};
+use crate::recovery::{Folders, laptop, start_new_nodes};
+use crate::safeguards::sign_as;
 
 fn night() -> Night {
-    let mut night = Night::generate_of_kind(NightKind::Count, 7, &Scale::units(6));
+    let mut night = Night::generate_of_kind(NightKind::Count, 7, &NightSize::units(6));
     night.rules = night.rules.with_newest_safeguards();
     night
 }
@@ -67,7 +67,7 @@ async fn recovery_is_closed_and_at_the_newest_level_after_every_interruption() {
     let folders = Folders::of(&stage);
     let laptop = laptop(&stage);
     let submit = |n, flags: &[&str], exit| {
-        let (path, key) = sheet(&stage, n, stage.folder());
+        let (path, key) = write_sheet(&stage, n, stage.folder());
         let words = [
             "submit",
             path.to_str().unwrap(),
@@ -78,7 +78,7 @@ async fn recovery_is_closed_and_at_the_newest_level_after_every_interruption() {
         laptop.json(&[&words[..], flags].concat(), exit)
     };
     submit(0, &[], 0);
-    sign(
+    sign_as(
         &laptop,
         "publisher",
         &["publish", "--all", "--reason", "time"],
@@ -94,15 +94,15 @@ async fn recovery_is_closed_and_at_the_newest_level_after_every_interruption() {
         stage.cluster.kill(ordinal).await.unwrap();
     }
 
-    let (nodes, running) = new_nodes(&laptop, &folders);
+    let (nodes, running) = start_new_nodes(&laptop, &folders);
     let addresses: Vec<_> = nodes
         .split(',')
         .map(|it| NodeAddress::parse(it).unwrap())
         .collect();
-    let authority = std::fs::read(&stage.cluster.paths.authority).unwrap();
+    let authority = std::fs::read(&stage.cluster.paths.ca_file).unwrap();
     let connections = &Connections::open(&addresses, &authority).unwrap();
     let bundle = &cluster_client::bundle::read_folder(folders.bundle.as_ref()).unwrap();
-    let election = &Election::open(bundle, stage.cluster.keyed.fingerprint).unwrap();
+    let election = &Election::open(bundle, stage.cluster.keyed_election.fingerprint).unwrap();
     let key = stage.cluster.administrator().unwrap();
     let start = ClusterStart {
         connections,
@@ -124,7 +124,7 @@ async fn recovery_is_closed_and_at_the_newest_level_after_every_interruption() {
             v1::recover_request::Part::Leaves(v1::Leaves { entries }),
         ];
         let parts = parts.map(|part| v1::RecoverRequest { part: Some(part) });
-        let answer = connections.one(count % 3, Duration::from_secs(40), |channel| {
+        let answer = connections.ask_one(count % 3, Duration::from_secs(40), |channel| {
             let parts = futures::stream::iter(parts.clone());
             async move { connection::election_client(channel).recover(parts).await }
         });
@@ -146,7 +146,7 @@ async fn recovery_is_closed_and_at_the_newest_level_after_every_interruption() {
     let binary = programs::path("tally-node").unwrap();
     let node_folders = std::fs::read_dir(stage.folder().join("recovery/nodes")).unwrap();
     let restart = |folder: std::path::PathBuf| {
-        NodeProcess::start(
+        ChildProcess::start(
             &[],
             &binary,
             &folder.join("node.toml"),
@@ -164,7 +164,7 @@ async fn recovery_is_closed_and_at_the_newest_level_after_every_interruption() {
     let cluster_options = ["--bundle", &folders.bundle, "--nodes", &nodes];
     submit(2, &[&cluster_options[..], &["--wait", "3"]].concat(), 3);
 
-    let admin = &keys(&stage, "admin")[0];
+    let admin = &key_files(&stage, "admin")[0];
     let again = ["recover", "start", "--from", &folders.copy, "--key", admin];
     for recorded in [2, 0] {
         let started = laptop.json(&[&again[..], &cluster_options].concat(), 0);
@@ -187,18 +187,18 @@ async fn init_starts_at_the_newest_level_if_the_cluster_was_founded_before() {
     let key = cluster.administrator().unwrap();
     let start = ClusterStart {
         connections,
-        bundle: &cluster.keyed.bundle,
+        bundle: &cluster.keyed_election.bundle,
         election: &cluster.election,
         key,
     };
     let request = request(&stage, start).await;
     let patience = Duration::from_secs(40);
-    let admitted = connections.all(patience, |channel| {
+    let admitted = connections.ask_all(patience, |channel| {
         let request = request.clone();
         async move { connection::election_client(channel).admit(request).await }
     });
     assert!(admitted.await.iter().all(|(_, answer)| answer.is_ok()));
-    let founded = connections.one(0, patience, |channel| {
+    let founded = connections.ask_one(0, patience, |channel| {
         let request = request.clone();
         async move { connection::election_client(channel).init(request).await }
     });

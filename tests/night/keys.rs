@@ -11,7 +11,7 @@ use serde_json::Value;
 use tests::stage::{Stage, with_more_attendees};
 use tlog::SignerKey;
 
-use crate::laptop::{Laptop, keys, row, sheet};
+use crate::laptop::{Laptop, key_files, results_row, write_sheet};
 
 /// The folder with the files of one test.
 struct Files(PathBuf);
@@ -50,10 +50,10 @@ fn refusal_code(answer: &Value) -> &str {
     answer["refusal"]["code"].as_str().unwrap_or_default()
 }
 
-/// Runs `tally key replace` for the key named by `which`, with these registrars.
-fn replace(laptop: &Laptop<'_>, which: &[&str], out: &str, registrars: &[String]) -> Value {
+/// Runs `tally key replace` for the key named by `key_options`, with these registrars.
+fn replace(laptop: &Laptop<'_>, key_options: &[&str], out: &str, registrars: &[String]) -> Value {
     let mut words = vec!["key", "replace", "--plain", "--out", out, "--yes"];
-    words.extend_from_slice(which);
+    words.extend_from_slice(key_options);
     words.extend(["--reason", "lost on the night"]);
     words.extend(registrars.iter().flat_map(|key| ["--key", key.as_str()]));
     laptop.json(&words, 0)
@@ -71,18 +71,22 @@ async fn a_lost_chairs_key_is_replaced_and_the_new_one_reports() {
     let first = new_laptop("registrar-1");
     let second = new_laptop("registrar-2");
     let chair = new_laptop("chair");
-    let registrars = keys(&stage, "registrar");
+    let registrars = key_files(&stage, "registrar");
     let (unit, _) = stage.unit(0).unwrap();
-    let (path, old) = sheet(&stage, 0, &files.0);
+    let (path, old) = write_sheet(&stage, 0, &files.0);
     let path = text(&path);
     let old = text(&old);
 
     let new = files.path_of("new.key");
     let pdf = files.path_of("card.pdf");
-    let which = ["--unit", unit.as_str(), "--print-card", &pdf];
-    let half = replace(&first, &which, &new, &registrars[..1]);
-    let note = half["notes"][0].as_str().unwrap();
-    assert_eq!(half["notes"].as_array().unwrap().len(), 1, "{half}");
+    let key_options = ["--unit", unit.as_str(), "--print-card", &pdf];
+    let half_signed = replace(&first, &key_options, &new, &registrars[..1]);
+    let note = half_signed["notes"][0].as_str().unwrap();
+    assert_eq!(
+        half_signed["notes"].as_array().unwrap().len(),
+        1,
+        "{half_signed}"
+    );
     assert!(std::fs::read(&pdf).unwrap().starts_with(b"%PDF"));
     // With one signature nothing has changed, and the new key is still unknown.
     let submit = ["submit", &path, "--yes", "--key"];
@@ -113,21 +117,21 @@ async fn a_stolen_key_is_revoked_and_what_it_signed_is_held() {
         stage: &stage,
         outbox: stage.folder().join("laptop"),
     };
-    let registrars = keys(&stage, "registrar");
+    let registrars = key_files(&stage, "registrar");
     let two = &registrars[..2];
     let (unit, _) = stage.unit(0).unwrap();
-    let (path, old) = sheet(&stage, 0, &files.0);
+    let (path, old) = write_sheet(&stage, 0, &files.0);
     let path = text(&path);
     let old = text(&old);
     laptop.json(&["submit", &path, "--key", &old, "--yes"], 0);
-    assert_eq!(row(&laptop, unit.as_str())["standing"], "received");
+    assert_eq!(results_row(&laptop, unit.as_str())["standing"], "received");
 
     let new = files.path_of("new.key");
-    let which = ["--unit", unit.as_str(), "--stolen"];
-    let replaced = replace(&laptop, &which, &new, two);
+    let key_options = ["--unit", unit.as_str(), "--stolen"];
+    let replaced = replace(&laptop, &key_options, &new, two);
     assert_eq!(replaced["sent"][0]["act"], "enrol", "{replaced}");
     assert_eq!(replaced["sent"][1]["act"], "revoke", "{replaced}");
-    assert_eq!(row(&laptop, unit.as_str())["standing"], "held");
+    assert_eq!(results_row(&laptop, unit.as_str())["standing"], "held");
     write_larger_sheet(&stage, 0, &path, 1);
     let refused = laptop.json(&["correct", &path, "--key", &old, "--yes"], 4);
     assert_eq!(refusal_code(&refused), "revoked_key", "{refused}");
@@ -151,9 +155,9 @@ async fn a_report_by_telephone_needs_two_operators_and_uses_up_its_voucher() {
         stage: &stage,
         outbox: stage.folder().join("desk"),
     };
-    let operators = keys(&stage, "operator");
+    let operators = key_files(&stage, "operator");
     let vouchers = |n: usize| -> Vec<String> {
-        let (_, key) = sheet(&stage, n, &files.0);
+        let (_, key) = write_sheet(&stage, n, &files.0);
         let file = std::fs::read_to_string(key.with_extension("vouchers")).unwrap();
         file.lines().map(str::to_owned).collect()
     };
@@ -195,7 +199,7 @@ async fn the_last_two_registrars_stay_and_a_stolen_registrars_key_is_replaced() 
         stage: &stage,
         outbox: stage.folder().join("desk"),
     };
-    let mut registrars = keys(&stage, "registrar");
+    let mut registrars = key_files(&stage, "registrar");
     let revoke = |key: &str, signers: &[&str], exit: i32| {
         let file = files.public_half(&laptop, key, "revoked.pub");
         let mut words = vec!["revoke", "--verifier", &file, "--reason", "gone", "--yes"];
@@ -213,8 +217,8 @@ async fn the_last_two_registrars_stay_and_a_stolen_registrars_key_is_replaced() 
     assert_eq!(refusal_code(&refused), "few_registrars", "{refused}");
 
     let new = files.path_of("registrar.new.key");
-    let which = ["--role", "registrar", "--person", "registrar-2", "--stolen"];
-    replace(&laptop, &which, &new, &registrars);
+    let key_options = ["--role", "registrar", "--person", "registrar-2", "--stolen"];
+    replace(&laptop, &key_options, &new, &registrars);
     let close = |signers: [&str; 2], exit: i32| {
         let (unit, _) = stage.unit(3).unwrap();
         let close = [
@@ -238,7 +242,7 @@ fn activation(stage: &Stage, id: u8) -> Leaf {
         header: Header {
             election: stage.cluster.election.id().clone(),
             genesis: Some(*stage.cluster.election.genesis()),
-            id: tests::chairs::id(id),
+            id: tests::chairs::submission_id(id),
             time: tlog::UnixSeconds::new(1),
         },
         manifest: tlog::sha256(b"a successor"),
@@ -254,12 +258,12 @@ async fn a_lost_operators_key_is_replaced() {
         stage: &stage,
         outbox: stage.folder().join("desk"),
     };
-    let registrars = keys(&stage, "registrar");
-    let operators = keys(&stage, "operator");
+    let registrars = key_files(&stage, "registrar");
+    let operators = key_files(&stage, "operator");
     let new = files.path_of("operator.new.key");
-    let which = ["--role", "operator", "--person", "operator-2"];
-    replace(&laptop, &which, &new, &registrars[..2]);
-    let (path, chair) = sheet(&stage, 0, &files.0);
+    let key_options = ["--role", "operator", "--person", "operator-2"];
+    replace(&laptop, &key_options, &new, &registrars[..2]);
+    let (path, chair) = write_sheet(&stage, 0, &files.0);
     let path = text(&path);
     let voucher = std::fs::read_to_string(chair.with_extension("vouchers")).unwrap();
     let voucher = voucher.lines().next().unwrap();
@@ -288,25 +292,25 @@ async fn a_lost_administrators_key_is_replaced() {
         stage: &stage,
         outbox: stage.folder().join("desk"),
     };
-    let registrars = keys(&stage, "registrar");
+    let registrars = key_files(&stage, "registrar");
     let new = files.path_of("admin.new.key");
-    let which = ["--role", "admin", "--person", "admin-2"];
-    replace(&laptop, &which, &new, &registrars[..2]);
+    let key_options = ["--role", "admin", "--person", "admin-2"];
+    replace(&laptop, &key_options, &new, &registrars[..2]);
     let read = |file: &str| {
         let secret = std::fs::read_to_string(file).unwrap();
         SignerKey::from_secret_text(secret.trim()).unwrap()
     };
-    let admins = keys(&stage, "admin");
+    let admins = key_files(&stage, "admin");
     let first = read(&admins[0]);
     let old = read(&admins[1]);
     let new = read(&new);
     let refused = stage
-        .act(&activation(&stage, 1), &[&first, &old])
+        .send_act(&activation(&stage, 1), &[&first, &old])
         .await
         .unwrap();
     assert_eq!(refused.refused().unwrap().code, "revoked_key");
     let sent = stage
-        .act(&activation(&stage, 2), &[&first, &new])
+        .send_act(&activation(&stage, 2), &[&first, &new])
         .await
         .unwrap();
     sent.receipted().unwrap();
@@ -339,29 +343,29 @@ async fn a_chair_reports_straight_from_the_card() {
         outbox: stage.folder().join("chair"),
     };
     let (unit, _) = stage.unit(0).unwrap();
-    let (path, _) = sheet(&stage, 0, &files.0);
+    let (path, _) = write_sheet(&stage, 0, &files.0);
     let path = text(&path);
     let seed = stage.chair_key(&unit).unwrap().seed();
     let genesis = *stage.cluster.election.genesis().as_bytes();
-    let groups = keyfile::card_chunks(&seed, &genesis);
+    let chunks = keyfile::card_chunks(&seed, &genesis);
     let submit = ["submit", &path, "--card", unit.as_str(), "--yes"];
 
-    let mut misread = groups.clone();
+    let mut misread = chunks.clone();
     misread.swap(3, 4);
-    let remarks = laptop
+    let output = laptop
         .run_with_input(&submit, &misread.join(" "))
         .exits(2)
         .stdout;
     assert!(
-        remarks.contains("group 4 and group 5 was misread"),
-        "{remarks}"
+        output.contains("group 4 and group 5 was misread"),
+        "{output}"
     );
     // The card of another unit does not match.
     let (other, _) = stage.unit(1).unwrap();
     let stranger = keyfile::card_chunks(&stage.chair_key(&other).unwrap().seed(), &genesis);
     laptop.run_with_input(&submit, &stranger.join(" ")).exits(2);
 
-    let answer = laptop.run_with_input(&submit, &groups.join("\n").to_lowercase());
+    let answer = laptop.run_with_input(&submit, &chunks.join("\n").to_lowercase());
     let sent = answer.exits(0).only_json();
     assert_eq!(sent["effect"], "recorded", "{sent}");
     let kept = std::fs::read_dir(&laptop.outbox).unwrap();
@@ -370,7 +374,7 @@ async fn a_chair_reports_straight_from_the_card() {
         .filter(|path| path.is_file())
     {
         let bytes = std::fs::read(&file).unwrap();
-        let secret = groups[0].as_bytes();
+        let secret = chunks[0].as_bytes();
         assert!(!bytes.windows(secret.len()).any(|part| part == secret));
     }
 }

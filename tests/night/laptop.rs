@@ -37,7 +37,7 @@ impl Laptop<'_> {
 }
 
 /// Writes the sheet of the unit with index `n`. Returns its path and that of its chair's key.
-pub(crate) fn sheet(stage: &Stage, n: usize, folder: &Path) -> (PathBuf, PathBuf) {
+pub(crate) fn write_sheet(stage: &Stage, n: usize, folder: &Path) -> (PathBuf, PathBuf) {
     let (unit, worksheet) = stage.unit(n).unwrap();
     let path = folder.join(format!("{unit}.json"));
     let sheet = serde_json::to_string(&Sheet::of(&unit, &worksheet)).unwrap();
@@ -52,7 +52,7 @@ pub(crate) fn sheet(stage: &Stage, n: usize, folder: &Path) -> (PathBuf, PathBuf
 }
 
 /// The key files of the people with a role, in the order of their names.
-pub(crate) fn keys(stage: &Stage, role: &str) -> Vec<String> {
+pub(crate) fn key_files(stage: &Stage, role: &str) -> Vec<String> {
     let folder = stage.cluster.paths.folder.join("keys").join(role);
     let mut keys: Vec<String> = std::fs::read_dir(folder)
         .unwrap()
@@ -65,7 +65,7 @@ pub(crate) fn keys(stage: &Stage, role: &str) -> Vec<String> {
 }
 
 /// The unit's row in the results, including unreleased ones.
-pub(crate) fn row(laptop: &Laptop<'_>, unit: &str) -> Value {
+pub(crate) fn results_row(laptop: &Laptop<'_>, unit: &str) -> Value {
     let results = laptop.json(&["results", "--units", "--unreleased"], 0);
     let mut units = results["units"].as_array().unwrap().iter();
     units.find(|row| row["unit"] == unit).unwrap().clone()

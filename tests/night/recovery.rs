@@ -7,14 +7,14 @@ use std::time::Duration;
 use caucus::{Cell, ColumnId, GroupId};
 use cluster_client::sheet::Sheet;
 use serde_json::Value;
-use testkit::{Night, Scale};
+use testkit::{Night, NightSize};
 use tests::ports;
-use tests::process::NodeProcess;
+use tests::process::ChildProcess;
 use tests::programs;
 use tests::stage::Stage;
 
-use crate::laptop::{Laptop, keys};
-use crate::safeguards::sign;
+use crate::laptop::{Laptop, key_files};
+use crate::safeguards::sign_as;
 
 /// Number of reports before and after the copy was made.
 const COPIED: usize = 4;
@@ -72,8 +72,8 @@ fn check_missing_leaves(laptop: &Laptop<'_>, folders: &Folders) {
     let alone = laptop.json(&list, 0);
     assert_eq!(alone["leaves"], COPIED + 1, "{alone}");
     assert!(alone["missing"].as_array().unwrap().is_empty(), "{alone}");
-    let with = [&list[..], &["--receipts", &folders.receipts]].concat();
-    let listed = laptop.json(&with, 0);
+    let with_receipts = [&list[..], &["--receipts", &folders.receipts]].concat();
+    let listed = laptop.json(&with_receipts, 0);
     let missing = listed["missing"].as_array().unwrap();
     assert_eq!(missing.len(), LATER, "{listed}");
     assert_eq!(listed["unaccounted"], 0, "{listed}");
@@ -84,7 +84,10 @@ fn check_missing_leaves(laptop: &Laptop<'_>, folders: &Folders) {
 }
 
 /// Creates the manifest version that continues from the copy, and starts its new nodes. Returns their addresses.
-pub(crate) fn new_nodes(laptop: &Laptop<'_>, folders: &Folders) -> (String, Vec<NodeProcess>) {
+pub(crate) fn start_new_nodes(
+    laptop: &Laptop<'_>,
+    folders: &Folders,
+) -> (String, Vec<ChildProcess>) {
     let stage = laptop.stage;
     let free = ports::reserve(9).unwrap();
     let triples: Vec<String> = free
@@ -97,7 +100,7 @@ pub(crate) fn new_nodes(laptop: &Laptop<'_>, folders: &Folders) -> (String, Vec<
                 .join(",")
         })
         .collect();
-    let origin = format!("{}/r2", stage.cluster.keyed.plan.origin);
+    let origin = format!("{}/r2", stage.cluster.keyed_election.plan.origin);
     let development = stage.cluster.paths.folder.display().to_string();
     let mut words = vec!["recover", "manifest", "--from", &folders.copy];
     words.extend(["--origin", &origin, "--out", &folders.recovery]);
@@ -109,7 +112,7 @@ pub(crate) fn new_nodes(laptop: &Laptop<'_>, folders: &Folders) -> (String, Vec<
     let start = |config: &Value| {
         let config = Path::new(config.as_str().unwrap());
         let log = config.with_file_name("node.log");
-        NodeProcess::start(&[], &binary, config, &log).unwrap()
+        ChildProcess::start(&[], &binary, config, &log).unwrap()
     };
     let running = answer["node_configs"].as_array().unwrap().iter().map(start);
     let api_addresses: Vec<String> = free.chunks(3).map(|three| three[0].to_string()).collect();
@@ -129,7 +132,7 @@ async fn retry_start(laptop: &Laptop<'_>, start: &[&str]) -> Value {
 }
 
 /// Checks the first report that the copy lacks, with its old receipt and the chair's old bundle.
-fn first_lost(laptop: &Laptop<'_>, folders: &Folders, nodes: &str, exit: i32) -> Value {
+fn check_first_lost(laptop: &Laptop<'_>, folders: &Folders, nodes: &str, exit: i32) -> Value {
     let (unit, _) = laptop.stage.unit(COPIED).unwrap();
     let mut files = std::fs::read_dir(&folders.receipts).unwrap();
     let receipt = files.find_map(|file| {
@@ -148,7 +151,7 @@ async fn from_a_copy_and_receipts_to_a_new_log_that_verifies() {
     everything_is_lost(&stage, &folders).await;
     let laptop = laptop(&stage);
     check_missing_leaves(&laptop, &folders);
-    let (nodes, running) = new_nodes(&laptop, &folders);
+    let (nodes, running) = start_new_nodes(&laptop, &folders);
     let cluster_options = ["--bundle", &folders.bundle, "--nodes", &nodes];
     let run = |words: &[&str]| laptop.json(&[words, &cluster_options[..]].concat(), 0);
 
@@ -163,7 +166,7 @@ async fn from_a_copy_and_receipts_to_a_new_log_that_verifies() {
     };
     let before = results();
     assert_eq!(before["units_reported"], COPIED, "{before}");
-    let gone = first_lost(&laptop, &folders, &nodes, 6);
+    let gone = check_first_lost(&laptop, &folders, &nodes, 6);
     assert_eq!(
         (&gone["lost"], &gone["stands"]),
         (&true.into(), &false.into())
@@ -176,7 +179,7 @@ async fn from_a_copy_and_receipts_to_a_new_log_that_verifies() {
     assert_eq!(after["units_reported"], COPIED + LATER, "{after}");
     // In the old log it was the first leaf after the copy. In the new one the manifest version has that index, and the
     // report follows.
-    let back = first_lost(&laptop, &folders, &nodes, 0);
+    let back = check_first_lost(&laptop, &folders, &nodes, 0);
     assert_eq!(back["leaf_index"], COPIED + 1, "{back}");
     assert_eq!(back["current_leaf_index"], COPIED + 2, "{back}");
     let verified = run(&["log", "verify"]);
@@ -207,7 +210,7 @@ async fn old_nodes_that_come_back_are_retired_by_command() {
     let stage = Stage::open(9).await.unwrap();
     let folders = Folders::of(&stage);
     everything_is_lost(&stage, &folders).await;
-    let (_, running) = new_nodes(&laptop(&stage), &folders);
+    let (_, running) = start_new_nodes(&laptop(&stage), &folders);
     drop(running);
     for ordinal in stage.cluster.ordinals() {
         stage.cluster.start_node(ordinal).unwrap();
@@ -217,7 +220,7 @@ async fn old_nodes_that_come_back_are_retired_by_command() {
     let laptop = laptop(&stage);
     let retired = laptop.json(&["recover", "retire", "--bundle", &folders.bundle], 0);
     assert_eq!(retired["retired"].as_array().unwrap().len(), 3, "{retired}");
-    let (path, key) = crate::laptop::sheet(&stage, next + 1, stage.folder());
+    let (path, key) = crate::laptop::write_sheet(&stage, next + 1, stage.folder());
     let path = path.display().to_string();
     let key = key.display().to_string();
     let submit = ["submit", &path, "--key", &key, "--yes", "--wait", "3"];
@@ -227,7 +230,7 @@ async fn old_nodes_that_come_back_are_retired_by_command() {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn recovery_from_a_backup_keeps_the_embargo() {
-    let night = Night::generate(7, &Scale::units(5));
+    let night = Night::generate(7, &NightSize::units(5));
     let stage = Stage::prepare_embargoed(night, Vec::new())
         .unwrap()
         .run()
@@ -238,7 +241,7 @@ async fn recovery_from_a_backup_keeps_the_embargo() {
     for n in 0..COPIED {
         stage.send_report(n).await.unwrap();
     }
-    let reader = &keys(&stage, "reader")[0];
+    let reader = &key_files(&stage, "reader")[0];
     let backup = &format!("{}.tar", folders.copy);
     laptop.json(
         &["backup", "save", "--out", backup, "--read-key", reader],
@@ -250,7 +253,7 @@ async fn recovery_from_a_backup_keeps_the_embargo() {
         stage.cluster.kill(ordinal).await.unwrap();
     }
     laptop.json(&["backup", "restore", backup, "--out", &folders.copy], 0);
-    let (nodes, _running) = new_nodes(&laptop, &folders);
+    let (nodes, _running) = start_new_nodes(&laptop, &folders);
     let cluster_options = ["--bundle", &folders.bundle, "--nodes", &nodes];
     let start = [
         "recover",
@@ -258,7 +261,7 @@ async fn recovery_from_a_backup_keeps_the_embargo() {
         "--from",
         &folders.copy,
         "--key",
-        &keys(&stage, "admin")[0],
+        &key_files(&stage, "admin")[0],
     ];
     retry_start(&laptop, &[&start[..], &cluster_options].concat()).await;
     let results = ["results", "--unreleased", "--nodes", &nodes];
@@ -274,13 +277,13 @@ async fn recovery_from_a_backup_keeps_the_embargo() {
 fn amend_and_certify(laptop: &Laptop<'_>) {
     let stage = laptop.stage;
     let amend = ["election", "amend", "--add-candidate", "late=Lou Late"];
-    sign(
+    sign_as(
         laptop,
         "authority",
         &[&amend[..], &["--reason", "late"]].concat(),
         0,
     );
-    let (path, key) = crate::laptop::sheet(stage, 0, stage.folder());
+    let (path, key) = crate::laptop::write_sheet(stage, 0, stage.folder());
     let (unit, worksheet) = stage.unit(0).unwrap();
     let late = GroupId::parse("late").unwrap();
     let added = ["early", "hall"].map(|it| (Cell::of(ColumnId::parse(it).unwrap(), &late), 3));
@@ -289,14 +292,14 @@ fn amend_and_certify(laptop: &Laptop<'_>) {
     let path = path.to_str().unwrap();
     let key = key.to_str().unwrap();
     laptop.json(&["submit", path, "--key", key, "--yes"], 0);
-    sign(
+    sign_as(
         laptop,
         "publisher",
         &["publish", "--all", "--reason", "time"],
         0,
     );
-    sign(laptop, "publisher", &["close", "--reason", "done"], 0);
-    sign(laptop, "publisher", &["certify"], 0);
+    sign_as(laptop, "publisher", &["close", "--reason", "done"], 0);
+    sign_as(laptop, "publisher", &["certify"], 0);
     let (other, _) = stage.unit(1).unwrap();
     let text = std::fs::read_to_string(path).unwrap();
     std::fs::write(path, text.replace(unit.as_str(), other.as_str())).unwrap();
@@ -306,7 +309,7 @@ fn amend_and_certify(laptop: &Laptop<'_>) {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn recovery_restores_an_added_candidate_and_publishes_nothing() {
-    let mut night = Night::generate_of_kind(testkit::NightKind::Count, 7, &Scale::units(6));
+    let mut night = Night::generate_of_kind(testkit::NightKind::Count, 7, &NightSize::units(6));
     night.rules = night.rules.with_safeguards();
     let stage = Stage::prepare_night_of(night, 3).unwrap();
     let stage = stage.run().await.unwrap();
@@ -319,9 +322,9 @@ async fn recovery_restores_an_added_candidate_and_publishes_nothing() {
         stage.cluster.kill(ordinal).await.unwrap();
     }
 
-    let (nodes, _running) = new_nodes(&laptop, &folders);
+    let (nodes, _running) = start_new_nodes(&laptop, &folders);
     let cluster_options = ["--bundle", &folders.bundle, "--nodes", &nodes];
-    let admin = &keys(&stage, "admin")[0];
+    let admin = &key_files(&stage, "admin")[0];
     let start = ["recover", "start", "--from", &folders.copy, "--key", admin];
     let without_receipts = ["--outbox", &folders.new_receipts];
     let started = retry_start(
@@ -348,7 +351,7 @@ async fn recovery_restores_an_added_candidate_and_publishes_nothing() {
     );
     let kept = refilled["after_certification"].to_string();
     assert!(kept.contains(stage.unit(1).unwrap().0.as_str()), "{kept}");
-    sign(
+    sign_as(
         &laptop,
         "publisher",
         &[&["certify"], &cluster_options[..]].concat(),

@@ -7,13 +7,13 @@ use std::process::{Command, Stdio};
 use caucus::{Cell, ColumnId};
 use cluster_client::sheet::Sheet;
 use serde_json::Value;
-use testkit::{Night, Program, Scale};
+use testkit::{Night, NightSize, Program};
 use tests::stage::Stage;
 
-use crate::laptop::{Laptop, keys, row, sheet};
+use crate::laptop::{Laptop, key_files, results_row, write_sheet};
 
 fn night() -> Night {
-    let mut night = Night::generate(7, &Scale::units(3));
+    let mut night = Night::generate(7, &NightSize::units(3));
     night.rules = night.rules.with_safeguards();
     night
 }
@@ -24,8 +24,8 @@ fn laptop(stage: &Stage) -> Laptop<'_> {
 }
 
 /// Two people of a role sign with `--yes`.
-pub(crate) fn sign(laptop: &Laptop<'_>, role: &str, words: &[&str], code: i32) -> Value {
-    let keys = keys(laptop.stage, role);
+pub(crate) fn sign_as(laptop: &Laptop<'_>, role: &str, words: &[&str], code: i32) -> Value {
+    let keys = key_files(laptop.stage, role);
     let signers = ["--key", &keys[0], "--key", &keys[1], "--yes"];
     laptop.json(&[words, &signers].concat(), code)
 }
@@ -36,10 +36,10 @@ async fn first_report_after_a_certification_waits_for_two_reviewers() {
     let stage = stage.run().await.unwrap();
     let laptop = laptop(&stage);
     stage.send_report(0).await.unwrap();
-    sign(&laptop, "publisher", &["close", "--reason", "done"], 0);
-    sign(&laptop, "publisher", &["certify"], 0);
+    sign_as(&laptop, "publisher", &["close", "--reason", "done"], 0);
+    sign_as(&laptop, "publisher", &["certify"], 0);
 
-    let (path, key) = sheet(&stage, 1, stage.folder());
+    let (path, key) = write_sheet(&stage, 1, stage.folder());
     let path = path.to_str().unwrap();
     let key = key.to_str().unwrap();
     let sent = laptop.tally(&["submit", path, "--key", key, "--yes"]);
@@ -51,11 +51,11 @@ async fn first_report_after_a_certification_waits_for_two_reviewers() {
     let reported = || laptop.json(&["results", "--unreleased"], 0)["units_reported"].clone();
     assert_eq!(reported(), 1);
 
-    let count = ["recanvass", path, "--adopt", "--reason", "found late"];
-    let plan = sign(
+    let recanvass = ["recanvass", path, "--adopt", "--reason", "found late"];
+    let plan = sign_as(
         &laptop,
         "reviewer",
-        &[&count[..], &["--dry-run"]].concat(),
+        &[&recanvass[..], &["--dry-run"]].concat(),
         0,
     );
     let mut warnings = plan["warnings"].as_array().unwrap().iter();
@@ -63,16 +63,16 @@ async fn first_report_after_a_certification_waits_for_two_reviewers() {
         warnings.any(|it| it["code"] == "changes_certified"),
         "{plan}"
     );
-    sign(&laptop, "reviewer", &count, 0);
+    sign_as(&laptop, "reviewer", &recanvass, 0);
     assert_eq!(reported(), 2);
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn second_entry_does_not_take_the_lead_from_accepted_figures() {
-    let mut night = Night::generate_of_kind(testkit::NightKind::Count, 7, &Scale::units(3));
-    let right = night.reports[0].worksheet.clone();
+    let mut night = Night::generate_of_kind(testkit::NightKind::Count, 7, &NightSize::units(3));
+    let true_sheet = night.reports[0].worksheet.clone();
     let ballots = Cell::total(ColumnId::parse("ballots").unwrap());
-    night.reports[0].worksheet = right.clone().with([(ballots, 1)]);
+    night.reports[0].worksheet = true_sheet.clone().with([(ballots, 1)]);
     let stage = Stage::prepare_night_of(night, 3).unwrap();
     let stage = stage.run().await.unwrap();
     let laptop = laptop(&stage);
@@ -91,17 +91,17 @@ async fn second_entry_does_not_take_the_lead_from_accepted_figures() {
         "--reason",
         "so",
     ];
-    sign(&laptop, "reviewer", &accept, 0);
+    sign_as(&laptop, "reviewer", &accept, 0);
     let path = stage.folder().join("entry.json");
     std::fs::write(
         &path,
-        serde_json::to_string(&Sheet::of(&unit, &right)).unwrap(),
+        serde_json::to_string(&Sheet::of(&unit, &true_sheet)).unwrap(),
     )
     .unwrap();
-    let operator = &keys(&stage, "operator")[0];
+    let operator = &key_files(&stage, "operator")[0];
     let attest = ["attest", path.to_str().unwrap(), "--channel", "paper"];
     laptop.json(&[&attest[..], &["--key", operator, "--yes"]].concat(), 0);
-    assert_eq!(row(&laptop, unit.as_str())["standing"], "held");
+    assert_eq!(results_row(&laptop, unit.as_str())["standing"], "held");
     assert!(has_leader());
 }
 
@@ -112,12 +112,12 @@ async fn embargo_outlasts_a_saved_publish_and_keeps_files_private() {
     let laptop = laptop(&stage);
     let named = |name: &str| stage.folder().join(name).display().to_string();
     stage.send_report(0).await.unwrap();
-    let publishers = keys(&stage, "publisher");
+    let publishers = key_files(&stage, "publisher");
     let saved = named("saved.note");
     let publish = ["publish", "--all", "--reason", "time"];
     let first = ["--key", &publishers[0], "--sign-only", &saved, "--yes"];
     laptop.json(&[&publish[..], &first].concat(), 0);
-    sign(
+    sign_as(
         &laptop,
         "publisher",
         &["hold", "--all", "--reason", "stop"],
@@ -128,22 +128,22 @@ async fn embargo_outlasts_a_saved_publish_and_keeps_files_private() {
 
     let archive = named("archive");
     let statement = named("statement.pdf");
-    let reader = ["--read-key", &keys(&stage, "reader")[0]];
+    let reader = ["--read-key", &key_files(&stage, "reader")[0]];
     laptop.json(&[&["log", "archive", &archive], &reader[..]].concat(), 0);
-    sign(&laptop, "publisher", &["certify"], 0);
+    sign_as(&laptop, "publisher", &["certify"], 0);
     let write = ["statement", "--out", &statement];
     laptop.json(&[&write[..], &reader].concat(), 0);
     let others_read = |path: &str| std::fs::metadata(path).unwrap().mode() & 0o077 != 0;
     assert!(!others_read(&archive) && !others_read(&statement));
 
-    sign(&laptop, "publisher", &publish, 0);
+    sign_as(&laptop, "publisher", &publish, 0);
     laptop.json(&["log", "archive", &archive], 0);
     assert!(others_read(&archive));
 
     let verifier = Program::new(xtask::root().join("ops/dev/verifier.sh"));
     verifier.arg("build").run().exits(0);
     let recount = Program::new(xtask::root().join("client/verifier/bin/recount.mjs"));
-    let fingerprint = stage.cluster.keyed.fingerprint.to_string();
+    let fingerprint = stage.cluster.keyed_election.fingerprint.to_string();
     let recount = recount
         .args([&archive, "--fingerprint", &fingerprint])
         .run();
@@ -161,7 +161,7 @@ async fn refusal_and_question_come_before_the_passphrase() {
     let laptop = laptop(&stage);
     let passphrase = stage.folder().join("passphrase");
     std::fs::write(&passphrase, "a long enough passphrase\n").unwrap();
-    let publishers = keys(&stage, "publisher");
+    let publishers = key_files(&stage, "publisher");
     for key in &publishers[..2] {
         let file = passphrase.to_str().unwrap();
         laptop.json(&["key", "encrypt", key, "--passphrase-file", file], 0);

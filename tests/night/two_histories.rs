@@ -6,19 +6,19 @@ use std::time::Duration;
 
 use cluster_client::disk::files_with_extension;
 use serde_json::json;
-use testkit::{Night, NightKind, Scale};
+use testkit::{Night, NightKind, NightSize};
 use tests::ports;
-use tests::process::NodeProcess;
+use tests::process::ChildProcess;
 use tests::stage::Stage;
 
-use crate::laptop::{Laptop, keys, sheet};
-use crate::recovery::{Folders, laptop, new_nodes};
-use crate::safeguards::sign;
+use crate::laptop::{Laptop, key_files, write_sheet};
+use crate::recovery::{Folders, laptop, start_new_nodes};
+use crate::safeguards::sign_as;
 
 const PATIENCE: Duration = Duration::from_mins(1);
 
 /// Runs the backup service. It keeps one backup, and saves one every second.
-fn start_backups(stage: &Stage, metrics: SocketAddr, nodes: &[&str]) -> NodeProcess {
+fn start_backups(stage: &Stage, metrics: SocketAddr, nodes: &[&str]) -> ChildProcess {
     let words = format!("backup keep --every 1 --copies 1 --metrics {metrics} --to backups");
     let keep = stage
         .cluster
@@ -26,7 +26,7 @@ fn start_backups(stage: &Stage, metrics: SocketAddr, nodes: &[&str]) -> NodeProc
         .line(&words)
         .args(nodes)
         .folder(stage.folder());
-    NodeProcess::spawn(keep.into_command().into(), &stage.folder().join("keep.log")).unwrap()
+    ChildProcess::spawn(keep.into_command().into(), &stage.folder().join("keep.log")).unwrap()
 }
 
 async fn wait_for_metric(stage: &Stage, metrics: SocketAddr, line: &str) {
@@ -54,7 +54,7 @@ async fn wait_for_checkpoint(stage: &Stage, part: &str) {
 
 /// The chair of the unit with this index reports with `tally submit`.
 fn submit(laptop: &Laptop<'_>, n: usize, options: &[&str]) {
-    let (sheet, key) = sheet(laptop.stage, n, laptop.stage.folder());
+    let (sheet, key) = write_sheet(laptop.stage, n, laptop.stage.folder());
     let submit = laptop.program(&["submit", "--yes"]).arg(sheet);
     submit.arg("--key").arg(key).args(options).run().exits(0);
 }
@@ -117,24 +117,27 @@ async fn restored_nodes_raise_the_alarm_and_a_recovery_joins_both_histories() {
     let folders = Folders::of(&stage);
     let laptop = laptop(&stage);
     let metrics = ports::reserve(1).unwrap()[0];
-    let first = lose_two_reports(&laptop, metrics).await;
+    let first_backup = lose_two_reports(&laptop, metrics).await;
     assert_eq!(verdicts(&laptop, &[]), ["CURRENT", "LOST", "LOST"]);
 
-    let first = first.to_str().unwrap();
-    laptop.json(&["backup", "restore", first, "--out", &folders.copy], 0);
-    let (nodes, _running) = new_nodes(&laptop, &folders);
-    let second = stage.folder().join("second").display().to_string();
-    let file = format!("{second}.tar");
+    let first_backup = first_backup.to_str().unwrap();
+    laptop.json(
+        &["backup", "restore", first_backup, "--out", &folders.copy],
+        0,
+    );
+    let (nodes, _running) = start_new_nodes(&laptop, &folders);
+    let second_log = stage.folder().join("second").display().to_string();
+    let file = format!("{second_log}.tar");
     laptop.json(&["recover", "retire", "--bundle", &folders.bundle], 0);
     laptop.json(&["backup", "save", "--out", &file], 0);
-    laptop.json(&["backup", "restore", &file, "--out", &second], 0);
+    laptop.json(&["backup", "restore", &file, "--out", &second_log], 0);
     let cluster_options = ["--bundle", &folders.bundle, "--nodes", &nodes];
     let start = ["recover", "start", "--from", &folders.copy];
     let outboxes = collect_outboxes(&stage);
-    let sources = ["--receipts", &outboxes, "--log", &second];
+    let sources = ["--receipts", &outboxes, "--log", &second_log];
     let rest = [
         "--key",
-        &keys(&stage, "admin")[0],
+        &key_files(&stage, "admin")[0],
         "--out",
         &folders.new_receipts,
     ];
@@ -142,7 +145,7 @@ async fn restored_nodes_raise_the_alarm_and_a_recovery_joins_both_histories() {
         "recover",
         "start",
         "--from",
-        &second,
+        &second_log,
         "--log",
         &folders.copy,
     ];
@@ -165,7 +168,7 @@ async fn restored_nodes_raise_the_alarm_and_a_recovery_joins_both_histories() {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn refill_names_the_report_of_a_revoked_key_and_the_lost_certification() {
-    let mut night = Night::generate_of_kind(NightKind::Count, 7, &Scale::units(3));
+    let mut night = Night::generate_of_kind(NightKind::Count, 7, &NightSize::units(3));
     night.rules = night.rules.with_safeguards();
     let stage = Stage::prepare_night_of(night, 3).unwrap();
     let stage = stage.run().await.unwrap();
@@ -179,13 +182,13 @@ async fn refill_names_the_report_of_a_revoked_key_and_the_lost_certification() {
     let verifier = stage.chair_key(&unit).unwrap().verifier();
     std::fs::write(&stolen, format!("{verifier}\n")).unwrap();
     let revoke = ["revoke", "--verifier", &stolen, "--reason", "missing"];
-    sign(&laptop, "registrar", &revoke, 0);
+    sign_as(&laptop, "registrar", &revoke, 0);
     let publish = ["publish", "--all", "--reason", "time"];
     for act in [&publish[..], &["close", "--reason", "done"], &["certify"]] {
-        sign(&laptop, "publisher", act, 0);
+        sign_as(&laptop, "publisher", act, 0);
     }
 
-    let (nodes, _running) = new_nodes(&laptop, &folders);
+    let (nodes, _running) = start_new_nodes(&laptop, &folders);
     let cluster_options = ["--bundle", &folders.bundle, "--nodes", &nodes];
     let program = |words: &[&str]| laptop.program(words).args(cluster_options);
     // This computer has none of the receipts.
@@ -193,7 +196,7 @@ async fn refill_names_the_report_of_a_revoked_key_and_the_lost_certification() {
     start
         .variable("TALLY_OUTBOX", &folders.new_receipts)
         .arg("--key")
-        .arg(&keys(&stage, "admin")[0])
+        .arg(&key_files(&stage, "admin")[0])
         .run()
         .exits(0);
     let elsewhere = [&cluster_options[..], &["--outbox", &folders.new_receipts]].concat();

@@ -24,18 +24,18 @@ fn promtool_and_amtool_accept_rules_routes_and_dashboards() {
 fn every_metric_asked_for_exists() {
     let root = xtask::root();
     let listed = fs::read_to_string(root.join("node/metrics.txt")).unwrap();
-    let exist: BTreeSet<&str> = listed
+    let known_metrics: BTreeSet<&str> = listed
         .lines()
         .filter_map(|line| line.split(' ').next())
         .collect();
-    let commands = [
+    let sources = [
         "client/src/cli/administrator/canary.rs",
         "client/src/cli/administrator/backup/keep.rs",
         "crates/admin/src/health/metrics.rs",
     ]
     .map(|file| fs::read_to_string(root.join(file)).unwrap());
     // The name is either in the text that is written, or a separate string argument of the function that writes it.
-    let written = commands.iter().flat_map(|text| {
+    let written = sources.iter().flat_map(|text| {
         let shipped = text.split("#[cfg(test)]").next().unwrap();
         let types = shipped.split("# TYPE ").skip(1);
         let types = types.filter_map(|kind| kind.split(' ').next());
@@ -50,12 +50,12 @@ fn every_metric_asked_for_exists() {
             "{name} is not in the manual"
         );
     }
-    let exist: BTreeSet<&str> = written.into_iter().chain(exist).collect();
+    let known_metrics: BTreeSet<&str> = written.into_iter().chain(known_metrics).collect();
     let referenced = xtask::dashboards::referenced_metrics(&root).unwrap();
     assert!(referenced.len() > 10, "{referenced:?}");
     let missing: Vec<&String> = referenced
         .iter()
-        .filter(|name| !exist.contains(name.as_str()))
+        .filter(|name| !known_metrics.contains(name.as_str()))
         .collect();
     assert_eq!(missing, Vec::<&String>::new());
 }
@@ -193,27 +193,27 @@ fn prometheus_serves_runbooks_alone() {
 async fn watch_nothing() -> (Stage, Monitoring) {
     let stage = Stage::prepare(3, 3).unwrap();
     let folder = stage.folder().join("watching");
-    let watching = Monitoring::start(&stage.cluster, &folder).await.unwrap();
-    (stage, watching)
+    let monitoring = Monitoring::start(&stage.cluster, &folder).await.unwrap();
+    (stage, monitoring)
 }
 
 /// If the monitoring cannot reach the cluster, the alert must say so instead of reporting a missing leader.
 #[tokio::test]
 #[ignore = "needs Prometheus"]
 async fn an_unreachable_cluster_is_called_unreachable() {
-    let (_stage, watching) = watch_nothing().await;
-    let woken = watching.wait_for_alert("a page", Duration::from_mins(1), |notification| {
+    let (_stage, monitoring) = watch_nothing().await;
+    let pager_call = monitoring.wait_for_alert("a page", Duration::from_mins(1), |notification| {
         notification.receiver == "pager" && notification.alert == "TallyNoLeader"
     });
-    let woken = woken.await.unwrap();
-    assert_eq!(woken.summary, "Prometheus reaches no node.");
+    let pager_call = pager_call.await.unwrap();
+    assert_eq!(pager_call.summary, "Prometheus reaches no node.");
 }
 
 /// A service that expects a message every minute would raise false alarms if messages came less often.
 #[tokio::test]
 #[ignore = "runs with ./ops/test --only ops"]
 async fn the_dead_mans_switch_hears_each_minute() {
-    let (_stage, watching) = watch_nothing().await;
+    let (_stage, monitoring) = watch_nothing().await;
     let after = |last: Duration| {
         move |notification: &Notification| {
             notification.receiver == "dead-mans-switch" && notification.at > last
@@ -222,9 +222,9 @@ async fn the_dead_mans_switch_hears_each_minute() {
     // When Prometheus sends the first message, it has not found Alertmanager yet. It repeats the message after a
     // minute.
     let patience = Duration::from_secs(90);
-    let first = watching.wait_for_alert("a first sign", patience, after(Duration::ZERO));
+    let first = monitoring.wait_for_alert("a first sign", patience, after(Duration::ZERO));
     let first = first.await.unwrap().at;
-    let second = watching.wait_for_alert("a second sign", patience, after(first));
+    let second = monitoring.wait_for_alert("a second sign", patience, after(first));
     let second = second.await.unwrap().at;
     Figures::of("dead man's switch")
         .time("between", second.saturating_sub(first))

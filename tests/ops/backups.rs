@@ -6,7 +6,7 @@ use std::path::PathBuf;
 use std::time::Duration;
 
 use tests::ports;
-use tests::process::NodeProcess;
+use tests::process::ChildProcess;
 use tests::program::tally;
 use tests::stage::Stage;
 
@@ -19,8 +19,8 @@ async fn the_newest_backups_are_kept() {
     let keep = format!("backup keep --every 1 --copies 2 --metrics {address} --to");
     let keep = stage.cluster.tally().line(&keep).arg(&folder);
     let log = stage.folder().join("backups.log");
-    let running = NodeProcess::spawn(keep.into_command().into(), &log).unwrap();
-    let kept = || -> Vec<PathBuf> {
+    let running = ChildProcess::spawn(keep.into_command().into(), &log).unwrap();
+    let list_backups = || -> Vec<PathBuf> {
         let files = fs::read_dir(&folder).into_iter().flatten();
         let files = files.map(|file| file.unwrap().path());
         let saved = |file: &PathBuf| file.extension().is_some_and(|end| end == "tar");
@@ -30,7 +30,7 @@ async fn the_newest_backups_are_kept() {
     };
     let patience = Duration::from_secs(30);
     let first = stage.cluster.wait("two backups", patience, async || {
-        let files = kept();
+        let files = list_backups();
         (files.len() == 2).then(|| files.first().cloned())?
     });
     let first = first.await;
@@ -44,8 +44,8 @@ async fn the_newest_backups_are_kept() {
     let text = text.unwrap().text().await.unwrap();
     assert!(text.contains("\ntally_backup_leaves 2\n"), "{text}");
     drop(running);
-    let newest = kept().pop().unwrap();
-    let fingerprint = stage.cluster.keyed.fingerprint.to_string();
+    let newest = list_backups().pop().unwrap();
+    let fingerprint = stage.cluster.keyed_election.fingerprint.to_string();
     let verify = tally().line("--json backup verify").arg(newest);
     let proof = verify.args(["--fingerprint", &fingerprint]).run_async();
     assert_eq!(proof.await.exits(0).number("leaves"), 2);

@@ -5,11 +5,11 @@ use std::fs;
 use std::time::Duration;
 
 use tests::ports;
-use tests::process::NodeProcess;
+use tests::process::ChildProcess;
 use tests::watching::Monitoring;
 
 use crate::canary::CanaryNight;
-use crate::outside::watch;
+use crate::outside::start_monitoring;
 
 /// The longest time until a panel has data. Some need two scrapes or the changes of a minute.
 const PATIENCE: Duration = Duration::from_mins(1);
@@ -31,7 +31,7 @@ fn the_files_are_what_the_code_says() {
 
 fn canary_flags(night: &CanaryNight) -> String {
     let first = night.pages[0];
-    let second = night.cluster.keyed.plan.nodes[2].api;
+    let second = night.cluster.keyed_election.plan.nodes[2].api;
     format!(
         "--every 5 --pages http://{first} --second-pages https://{second} --readers http://{first}"
     )
@@ -43,17 +43,17 @@ fn canary_flags(night: &CanaryNight) -> String {
 async fn every_panel_has_data_and_every_figure_is_true() {
     let night = CanaryNight::start(PRECINCTS, 0).await;
     let canary = night.run_canary_only_with(&canary_flags(&night));
-    let watching = watch(&night).await;
-    let _backup_process = start_backups(&night, &watching);
+    let monitoring = start_monitoring(&night).await;
+    let _backup_process = start_backups(&night, &monitoring);
     for index in 0..night.generated.reports.len() {
         night.send(index, |_| {}).await;
     }
-    every_panel_has_data(&night, &watching).await;
+    every_panel_has_data(&night, &monitoring).await;
 
     let expect = async |what: &str, expected: &[(&str, &str)]| {
         let mut shown = BTreeMap::new();
         let waited = night.cluster.wait(what, PATIENCE, async || {
-            shown = watching.figures().await.unwrap();
+            shown = monitoring.figures().await.unwrap();
             let is_shown = |(title, end): &(&str, &str)| shown[*title].ends_with(end);
             expected.iter().all(is_shown).then_some(())
         });
@@ -61,8 +61,8 @@ async fn every_panel_has_data_and_every_figure_is_true() {
         shown
     };
     let margin = "Nodes that may still fail";
-    let under_review = expected_review_figure(&watching).await;
-    let mut healthy = [
+    let under_review = expected_review_figure(&monitoring).await;
+    let mut node_panels = [
         (margin, "1 green"),
         ("Reported, of all precincts", "100.0% blue"),
         ("Precincts reported", &format!("{PRECINCTS} blue")),
@@ -74,7 +74,7 @@ async fn every_panel_has_data_and_every_figure_is_true() {
         ("Receipts waiting", "0 blue"),
     ];
     let top = "Do chairs get receipts?";
-    let outside = [
+    let canary_panels = [
         (top, "Chairs get receipts green"),
         ("Last test receipt", " green"),
         ("Cards' machines down", "0 green"),
@@ -83,7 +83,7 @@ async fn every_panel_has_data_and_every_figure_is_true() {
         ("Age of readers' results", " green"),
         ("Age of the backup", " green"),
     ];
-    let all = [healthy.as_slice(), &outside].concat();
+    let all = [node_panels.as_slice(), &canary_panels].concat();
     assert_eq!(expect("a healthy night", &all).await.len(), all.len());
     canary.kill().await.unwrap();
     let unknown = [
@@ -93,37 +93,40 @@ async fn every_panel_has_data_and_every_figure_is_true() {
     expect("no canary", &unknown).await;
     let leader = night.cluster.leader().await.unwrap();
     night.cluster.kill(leader % 3 + 1).await.unwrap();
-    healthy[0].1 = "0 orange";
-    expect("one dead node", &healthy).await;
+    node_panels[0].1 = "0 orange";
+    expect("one dead node", &node_panels).await;
     for node in [leader, (leader + 1) % 3 + 1] {
         night.cluster.kill(node).await.unwrap();
     }
-    expect("no node", &healthy.map(|(title, _)| (title, "No data red"))).await;
+    let empty_panels = node_panels.map(|(title, _)| (title, "No data red"));
+    expect("no node", &empty_panels).await;
 }
 
-fn start_backups(night: &CanaryNight, watching: &Monitoring) -> NodeProcess {
+fn start_backups(night: &CanaryNight, monitoring: &Monitoring) -> ChildProcess {
     let backups = ports::reserve(1).unwrap()[0];
     let keep = night
         .cluster
         .tally()
         .line(&format!("backup keep --metrics {backups} --to"));
     let keep = keep.arg(night.path("backups")).into_command();
-    watching
+    monitoring
         .write_targets("backups.yml", &[("backups".to_owned(), backups)])
         .unwrap();
-    NodeProcess::spawn(keep.into(), &night.path("backups.log")).unwrap()
+    ChildProcess::spawn(keep.into(), &night.path("backups.log")).unwrap()
 }
 
 /// The generated night has some wrong sums.
-async fn expected_review_figure(watching: &Monitoring) -> String {
-    let series = watching.query("max(tally_units{standing=\"held\"})").await;
+async fn expected_review_figure(monitoring: &Monitoring) -> String {
+    let series = monitoring
+        .query("max(tally_units{standing=\"held\"})")
+        .await;
     match series.unwrap()[0]["value"][1].as_str().unwrap() {
         "0" => "0 green".to_owned(),
         held => format!("{held} orange"),
     }
 }
 
-async fn every_panel_has_data(night: &CanaryNight, watching: &Monitoring) {
+async fn every_panel_has_data(night: &CanaryNight, monitoring: &Monitoring) {
     let mut expressions = xtask::dashboards::all_expressions(&xtask::root()).unwrap();
     // These queries have no result as long as nothing is wrong.
     expressions
@@ -132,7 +135,7 @@ async fn every_panel_has_data(night: &CanaryNight, watching: &Monitoring) {
     let all_answered = night.cluster.wait("every panel", PATIENCE, async || {
         let mut empty = Vec::new();
         for expression in std::mem::take(&mut expressions) {
-            let series = watching.query(&expression).await;
+            let series = monitoring.query(&expression).await;
             if series.unwrap_or_default().is_empty() {
                 empty.push(expression);
             }

@@ -10,10 +10,10 @@ use cluster_client::chair;
 use cluster_client::clock::{Clock as _, SystemClock};
 use cluster_client::random::SystemRandom;
 use receipt::leaf::Header;
-use testkit::Scale;
+use testkit::NightSize;
 use tests::cluster::{Cluster, LogKeys, Spec};
 use tests::ports;
-use tests::process::NodeProcess;
+use tests::process::ChildProcess;
 use tests::programs;
 use tests::stage::with_canary;
 use tlog::UnixSeconds;
@@ -35,7 +35,7 @@ impl CanaryNight {
     /// The election opens so many seconds from now.
     pub(crate) async fn start(units: u64, opens_in: i64) -> Self {
         let folder = tempfile::tempdir().unwrap();
-        let generated = testkit::Night::generate(SEED, &Scale::units(units));
+        let generated = testkit::Night::generate(SEED, &NightSize::units(units));
         let spec = Spec {
             log_keys: LogKeys::Shared,
             witnesses: Vec::new(),
@@ -65,7 +65,7 @@ impl CanaryNight {
     }
 
     /// Starts the canary. The cards' addresses are those of the first and the last node.
-    pub(crate) fn run_canary(&self, options: &str) -> NodeProcess {
+    pub(crate) fn run_canary(&self, options: &str) -> ChildProcess {
         let first = self.pages[0];
         let second = self.pages[2];
         self.run_canary_only_with(&format!(
@@ -74,12 +74,12 @@ impl CanaryNight {
     }
 
     /// Starts the canary with only these options.
-    pub(crate) fn run_canary_only_with(&self, options: &str) -> NodeProcess {
+    pub(crate) fn run_canary_only_with(&self, options: &str) -> ChildProcess {
         let words = format!("canary --metrics {} {options}", self.canary);
         let key = self.path("election/chairs/canary.key");
         let canary = self.cluster.tally().line(&words).arg("--key").arg(key);
         let canary = canary.arg("--state").arg(self.path("canary-state"));
-        NodeProcess::spawn(canary.into_command().into(), &self.path("canary.log")).unwrap()
+        ChildProcess::spawn(canary.into_command().into(), &self.path("canary.log")).unwrap()
     }
 
     /// Sends the first report of the precinct with this index, and returns the answer's text.
@@ -89,8 +89,12 @@ impl CanaryNight {
         let mut header = chair::header(&self.cluster.election, &mut SystemRandom, now);
         change(&mut header);
         let first = chair::Report::first(report.unit.clone(), report.worksheet.clone());
-        let note =
-            chair::sign_report(header, first, &self.cluster.keyed.units[&report.unit].a).unwrap();
+        let note = chair::sign_report(
+            header,
+            first,
+            &self.cluster.keyed_election.units[&report.unit].a,
+        )
+        .unwrap();
         let request =
             reqwest::Client::new().post(format!("http://{}/v1/submissions", self.pages[0]));
         let answer = request.body(note.bytes().to_vec()).send().await.unwrap();

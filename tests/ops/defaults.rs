@@ -43,16 +43,16 @@ fn cases() -> Vec<String> {
 
 /// Runs a command at a terminal. Returns the files that describe its election, and the screen.
 fn run_at_terminal(
-    way: CommandUnderTest,
+    under_test: CommandUnderTest,
     list: &str,
     options: &str,
-    keys: &str,
+    keystrokes: &str,
 ) -> (Vec<String>, String) {
     let folder = tempfile::tempdir().unwrap();
     let path = |name: &str| folder.path().join(name);
     fs::write(path("list.csv"), list).unwrap();
     fs::write(path("contests.csv"), CONTESTS).unwrap();
-    let command = match way {
+    let command = match under_test {
         CommandUnderTest::Import => "election import".to_owned(),
         CommandUnderTest::Rehearse => {
             format!("rehearse --base-port {}", ports::reserve_range().unwrap())
@@ -77,7 +77,7 @@ fn run_at_terminal(
         .spawn()
         .unwrap();
     let mut keyboard = terminal.stdin.take().unwrap();
-    keyboard.write_all(keys.as_bytes()).unwrap();
+    keyboard.write_all(keystrokes.as_bytes()).unwrap();
     while terminal.try_wait().unwrap().is_none() {
         if path("out/rehearsal.toml").exists() {
             // The command may have ended meanwhile.
@@ -91,9 +91,9 @@ fn run_at_terminal(
     (files.into_iter().flatten().collect(), screen)
 }
 
-fn check_same_election(way: CommandUnderTest) {
+fn check_same_election(under_test: CommandUnderTest) {
     let enters = "\r".repeat(ENTERS);
-    let (keys, machines) = match way {
+    let (keystrokes, machines) = match under_test {
         CommandUnderTest::Import | CommandUnderTest::Rehearse => (enters, String::new()),
         CommandUnderTest::Setup => (
             format!("{enters}{MACHINES}\r{enters}"),
@@ -101,15 +101,20 @@ fn check_same_election(way: CommandUnderTest) {
         ),
     };
     for options in cases() {
-        let (by_enter, screen) = run_at_terminal(way, LIST, &options, &keys);
+        let (by_enter, screen) = run_at_terminal(under_test, LIST, &options, &keystrokes);
         assert!(screen.contains("Title on pages"), "{options}\n{screen}");
-        let (by_yes, _) = run_at_terminal(way, LIST, &format!("{options} {machines} --yes"), &keys);
+        let (by_yes, _) = run_at_terminal(
+            under_test,
+            LIST,
+            &format!("{options} {machines} --yes"),
+            &keystrokes,
+        );
         assert_eq!(by_enter, by_yes, "{options}\n{screen}");
 
         let rules = ElectionRules::parse(by_yes.first().expect(&screen)).unwrap();
         assert_eq!(rules, rules.clone().with_embargo().with_newest_safeguards());
         assert!(by_yes[1].contains("unit canary "), "{options}");
-        if way == CommandUnderTest::Setup {
+        if under_test == CommandUnderTest::Setup {
             assert!(by_yes[3].contains("second_pages = \"https://n2.example\""));
         }
     }
@@ -135,7 +140,7 @@ fn guess_that_can_change_the_outcome_has_no_default() {
     let parties = "Precinct,Democratic voters,Republican voters\nLibrary,300,400\nMill,80,700\n";
     let vote = format!("--night vote {CANDIDATES}");
     let enters = "\r".repeat(ENTERS);
-    for way in [
+    for under_test in [
         CommandUnderTest::Import,
         CommandUnderTest::Rehearse,
         CommandUnderTest::Setup,
@@ -146,7 +151,7 @@ fn guess_that_can_change_the_outcome_has_no_default() {
         ] {
             for yes in ["", "--yes </dev/null"] {
                 let (files, screen) =
-                    run_at_terminal(way, list, &format!("{options} {yes}"), &enters);
+                    run_at_terminal(under_test, list, &format!("{options} {yes}"), &enters);
                 assert!(files.is_empty() && screen.contains(choice), "{screen}");
             }
         }

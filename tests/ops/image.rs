@@ -86,7 +86,7 @@ async fn three_nodes_run_from_the_image() {
     for n in 0..3 {
         stage.send_report(n).await.unwrap();
     }
-    let process = stage.cluster.process(1, |node| Ok(node.id())).unwrap();
+    let process = stage.cluster.with_process(1, |node| Ok(node.id())).unwrap();
     let process = process.expect("a node that runs");
     let status = std::fs::read_to_string(format!("/proc/{process}/status")).unwrap();
     assert!(status.contains("Uid:\t65532\t65532"), "{status}");

@@ -9,12 +9,12 @@ use cluster_client::clock::SystemClock;
 use cluster_client::connection::NodeAddress;
 use receipt::leaf::{Role, StatedReason};
 use serde_json::Value;
-use tests::process::NodeProcess;
+use tests::process::ChildProcess;
 use tests::programs;
 use tests::{ports, spares};
 
 use crate::canary::CanaryNight;
-use crate::outside::watch;
+use crate::outside::start_monitoring;
 
 const PATIENCE: Duration = Duration::from_mins(2);
 
@@ -23,11 +23,13 @@ async fn replace_node(night: &CanaryNight) -> (spares::Spares, String) {
     let cluster = &night.cluster;
     let clock = SystemClock::start();
     let folder = night.path("spares");
-    let named = spares::prepare_and_register(cluster, &clock, &[4], &folder);
-    let (mut spares, connections, manifest) = named.await.unwrap();
+    let preparing = spares::prepare_and_register(cluster, &clock, &[4], &folder);
+    let (mut spares, connections, manifest) = preparing.await.unwrap();
     cluster.kill(3).await.unwrap();
     spares.start(4).unwrap();
-    spares::until_up(cluster, &connections, "n4").await.unwrap();
+    spares::wait_until_up(cluster, &connections, "n4")
+        .await
+        .unwrap();
     let replacement = Replacement {
         old_node: "n3".to_owned(),
         spare: "n4".to_owned(),
@@ -40,7 +42,7 @@ async fn replace_node(night: &CanaryNight) -> (spares::Spares, String) {
         key: cluster.administrator().unwrap(),
         clock,
     };
-    let admins = &cluster.keyed.people[&Role::Admin];
+    let admins = &cluster.keyed_election.people[&Role::Admin];
     let replace = async || {
         let replacing = controls.replace(&replacement, admins, drop);
         Box::pin(replacing).await.ok()
@@ -59,7 +61,7 @@ fn tally(night: &CanaryNight, line: &str) -> Value {
 }
 
 /// Continues the log of `night.tar` on new nodes. Returns them, with their addresses.
-fn recover(night: &CanaryNight) -> (Vec<NodeProcess>, String) {
+fn recover(night: &CanaryNight) -> (Vec<ChildProcess>, String) {
     tally(night, "backup restore night.tar --out copy");
     let free: Vec<String> = ports::reserve(9)
         .unwrap()
@@ -68,7 +70,7 @@ fn recover(night: &CanaryNight) -> (Vec<NodeProcess>, String) {
         .collect();
     let machines = free.chunks(3).map(|it| format!("--node {}", it.join(",")));
     let machines = machines.collect::<Vec<_>>().join(" ");
-    let origin = &night.cluster.keyed.plan.origin;
+    let origin = &night.cluster.keyed_election.plan.origin;
     let answer = tally(
         night,
         &format!(
@@ -78,7 +80,7 @@ fn recover(night: &CanaryNight) -> (Vec<NodeProcess>, String) {
     let start = |config: &Value| {
         let config = night.path("").join(Path::new(config.as_str().unwrap()));
         let binary = programs::path("tally-node").unwrap();
-        NodeProcess::start(&[], &binary, &config, &config.with_file_name("log")).unwrap()
+        ChildProcess::start(&[], &binary, &config, &config.with_file_name("log")).unwrap()
     };
     let running = answer["node_configs"].as_array().unwrap().iter().map(start);
     let nodes: Vec<String> = free.iter().step_by(3).cloned().collect();
@@ -86,7 +88,7 @@ fn recover(night: &CanaryNight) -> (Vec<NodeProcess>, String) {
 }
 
 /// Starts the canary for these nodes, and waits until it has sent a report and compared the log.
-async fn run_canary(night: &CanaryNight, nodes: &str) -> NodeProcess {
+async fn run_canary(night: &CanaryNight, nodes: &str) -> ChildProcess {
     let canary = night.run_canary_only_with(&format!("--every 1 --nodes {nodes}"));
     let has_compared = async || {
         let page = reqwest::get(format!("http://{}/", night.canary)).await;
@@ -106,7 +108,7 @@ async fn run_canary(night: &CanaryNight, nodes: &str) -> NodeProcess {
 async fn replaced_node_and_recovery_raise_no_alarm_about_the_log() {
     let night = CanaryNight::start(3, 0).await;
     let cluster = &night.cluster;
-    let watching = watch(&night).await;
+    let monitoring = start_monitoring(&night).await;
     let first: Vec<&str> = cluster
         .connections
         .addresses()
@@ -139,10 +141,10 @@ async fn replaced_node_and_recovery_raise_no_alarm_about_the_log() {
     );
     started.unwrap();
 
-    let ever = watching
+    let max_log_lost = monitoring
         .query("max_over_time(tally_canary_log_lost[10m])")
         .await;
-    assert_eq!(ever.unwrap()[0]["value"][1], "0");
+    assert_eq!(max_log_lost.unwrap()[0]["value"][1], "0");
     let alerts = "count_over_time(ALERTS{alertname=~\"TallyLogLost|TallyScriptsChanged\"}[10m])";
-    assert_eq!(watching.query(alerts).await.unwrap(), Vec::<Value>::new());
+    assert_eq!(monitoring.query(alerts).await.unwrap(), Vec::<Value>::new());
 }

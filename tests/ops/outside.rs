@@ -13,7 +13,7 @@ use cluster_client::clock::{Clock as _, SystemClock};
 use rustix::process::Signal;
 use tests::figures::Figures;
 use tests::ports;
-use tests::process::NodeProcess;
+use tests::process::ChildProcess;
 use tests::watching::{Monitoring, Notification};
 use tlog::UnixSeconds;
 use tokio::net::TcpListener;
@@ -25,16 +25,16 @@ const PATIENCE: Duration = Duration::from_mins(3);
 const HOUR: i64 = 3_600;
 
 /// Starts Prometheus for the nodes and the canary.
-pub(crate) async fn watch(night: &CanaryNight) -> Monitoring {
+pub(crate) async fn start_monitoring(night: &CanaryNight) -> Monitoring {
     let folder = night.path("watching");
-    let watching = Monitoring::start(&night.cluster, &folder).await.unwrap();
+    let monitoring = Monitoring::start(&night.cluster, &folder).await.unwrap();
     let targets = format!("- targets: [\"{}\"]", night.canary);
     fs::write(folder.join("canaries.yml"), targets).unwrap();
-    watching
+    monitoring
 }
 
-async fn has_series(watching: &Monitoring, query: &str) -> Option<()> {
-    watching.query(query).await.ok()?.first().map(drop)
+async fn has_series(monitoring: &Monitoring, query: &str) -> Option<()> {
+    monitoring.query(query).await.ok()?.first().map(drop)
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
@@ -42,9 +42,9 @@ async fn has_series(watching: &Monitoring, query: &str) -> Option<()> {
 async fn a_quiet_evening_before_the_caucuses_raises_no_alert() {
     let night = CanaryNight::start(20, 3 * HOUR).await;
     let _canary = night.run_canary(&format!("--readers http://{}", night.pages[0]));
-    let watching = watch(&night).await;
+    let monitoring = start_monitoring(&night).await;
     let is_ready = "count(tally_canary_machine_up == 1) == 2 and count(tally_canary_log_lost) == 1";
-    let is_ready = async || has_series(&watching, is_ready).await;
+    let is_ready = async || has_series(&monitoring, is_ready).await;
     night
         .cluster
         .wait("the canary", PATIENCE, is_ready)
@@ -54,21 +54,22 @@ async fn a_quiet_evening_before_the_caucuses_raises_no_alert() {
         night.send_for_another_election().await;
     }
     let scraped = "min(count_over_time(tally_canary_results_age_seconds[5m])) >= 12";
-    let minute = async || has_series(&watching, scraped).await;
+    let minute = async || has_series(&monitoring, scraped).await;
     night
         .cluster
         .wait("a minute", PATIENCE, minute)
         .await
         .unwrap();
-    let ever = "count_over_time(ALERTS{alertname!=\"Watchdog\", alertstate=\"firing\"}[5m])";
+    let fired_alerts =
+        "count_over_time(ALERTS{alertname!=\"Watchdog\", alertstate=\"firing\"}[5m])";
     assert_eq!(
-        watching.query(ever).await.unwrap(),
+        monitoring.query(fired_alerts).await.unwrap(),
         Vec::<serde_json::Value>::new()
     );
 }
 
 /// Runs `ops/nginx/nginx.conf` with its own copy of the nodes' authority, and returns its address.
-fn start_cache(night: &CanaryNight) -> (NodeProcess, String) {
+fn start_cache(night: &CanaryNight) -> (ChildProcess, String) {
     let election = night.path("election");
     let cache_folder = night.path("cache");
     fs::create_dir(&cache_folder).unwrap();
@@ -86,7 +87,7 @@ fn start_cache(night: &CanaryNight) -> (NodeProcess, String) {
         .arg(&cache_folder)
         .arg(address.port().to_string())
         .arg(&cache_folder);
-    let nginx = NodeProcess::spawn(nginx, &cache_folder.join("log")).unwrap();
+    let nginx = ChildProcess::spawn(nginx, &cache_folder.join("log")).unwrap();
     (nginx, format!("https://{address}"))
 }
 
@@ -96,23 +97,23 @@ fn start_cache(night: &CanaryNight) -> (NodeProcess, String) {
 #[ignore = "runs with ./ops/test --only ops"]
 async fn each_fault_that_people_meet_reaches_the_pager() {
     let night = CanaryNight::start(20, -2 * HOUR).await;
-    let (nginx, readers) = start_cache(&night);
-    let _canary = night.run_canary(&format!("--readers {readers}"));
-    let watching = watch(&night).await;
-    let is_fresh = async || has_series(&watching, "tally_canary_results_age_seconds < 10").await;
+    let (nginx, cache_url) = start_cache(&night);
+    let _canary = night.run_canary(&format!("--readers {cache_url}"));
+    let monitoring = start_monitoring(&night).await;
+    let is_fresh = async || has_series(&monitoring, "tally_canary_results_age_seconds < 10").await;
     night
         .cluster
         .wait("fresh results", PATIENCE, is_fresh)
         .await
         .unwrap();
 
-    let began = watching.now();
+    let began = monitoring.now();
     let other = night.path("election/nodes/n1/peer.crt");
     fs::copy(other, night.path("cache/ca.crt")).unwrap();
     nginx.signal(Signal::HUP).unwrap();
     night
         .cluster
-        .process(3, |node| node.signal(Signal::STOP))
+        .with_process(3, |node| node.signal(Signal::STOP))
         .unwrap();
     let refusing = async {
         for _ in 0..PATIENCE.as_secs() {
@@ -120,7 +121,7 @@ async fn each_fault_that_people_meet_reaches_the_pager() {
             tokio::time::sleep(Duration::from_secs(1)).await;
         }
     };
-    let hearing = async {
+    let await_alerts = async {
         let mut figures = Figures::of("alerts after their faults");
         for (alert, content) in [
             ("TallyReportsStopped", "none has reported for 4"),
@@ -132,7 +133,7 @@ async fn each_fault_that_people_meet_reaches_the_pager() {
             ("TallyResultsStale", "Readers see results that are "),
         ] {
             let is_expected = |it: &Notification| it.alert == alert && it.receiver == "pager";
-            let notification = watching
+            let notification = monitoring
                 .wait_for_alert(alert, PATIENCE, is_expected)
                 .await?;
             anyhow::ensure!(notification.summary.contains(content), "{notification:?}");
@@ -141,12 +142,12 @@ async fn each_fault_that_people_meet_reaches_the_pager() {
         figures.print();
         Ok(())
     };
-    let notification = tokio::select! {
+    let outcome = tokio::select! {
         () = refusing => Err(anyhow::anyhow!("the alerts did not come")),
-        notification = hearing => notification,
+        outcome = await_alerts => outcome,
     };
     nginx.stop().await.unwrap();
-    notification.unwrap();
+    outcome.unwrap();
 }
 
 /// Serves the pages of a node, with one more line in every script.
@@ -197,14 +198,14 @@ async fn restored_nodes_changed_scripts_and_an_old_certificate_raise_alerts() {
     let night = CanaryNight::start(3, 0).await;
     let cluster = &night.cluster;
     let proxy = start_tampering_proxy(night.pages[0]).await;
-    let second = cluster.keyed.plan.nodes[2].api;
+    let second = cluster.keyed_election.plan.nodes[2].api;
     let _canary = night.run_canary_only_with(&format!(
         "--pages http://{proxy} --second-pages https://{second}"
     ));
-    let watching = watch(&night).await;
+    let monitoring = start_monitoring(&night).await;
     let wait_for_alert = async |alert: &str, receiver: &str| {
         let is_expected = |it: &Notification| it.alert == alert && it.receiver == receiver;
-        watching
+        monitoring
             .wait_for_alert(alert, PATIENCE, is_expected)
             .await
             .unwrap()
@@ -212,13 +213,13 @@ async fn restored_nodes_changed_scripts_and_an_old_certificate_raise_alerts() {
     };
     wait_for_alert("TallyScriptsChanged", "pager").await;
     assert_eq!(
-        has_series(&watching, "tally_canary_log_lost == 1").await,
+        has_series(&monitoring, "tally_canary_log_lost == 1").await,
         None
     );
 
     cluster.snapshot(&[1, 2, 3]).unwrap();
     night.send(0, |_| {}).await;
-    let size = cluster.results_now(1).await.unwrap().tree_size;
+    let size = cluster.linearizable_results(1).await.unwrap().tree_size;
     let remembers = async || {
         let page = reqwest::get(format!("http://{}/", night.canary))
             .await
@@ -230,7 +231,7 @@ async fn restored_nodes_changed_scripts_and_an_old_certificate_raise_alerts() {
         .wait("the canary's memory", PATIENCE, remembers)
         .await
         .unwrap();
-    let began = watching.now();
+    let began = monitoring.now();
     shorten_certificate(&night);
     cluster.restore(&[1, 2, 3]).await.unwrap();
     let mut figures = Figures::of("alerts after a restore");

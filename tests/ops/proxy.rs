@@ -8,7 +8,7 @@ use reqwest::{Certificate, Client};
 use rustix::process::Signal;
 use serde_json::Value;
 use tests::ports;
-use tests::process::NodeProcess;
+use tests::process::ChildProcess;
 use tests::stage::Stage;
 use tokio::io::AsyncReadExt as _;
 use tokio::net::{TcpSocket, TcpStream};
@@ -36,7 +36,7 @@ async fn event_streams_end_when_their_node_freezes() {
     trust_the_proxy(&stage);
     let stage = stage.run().await.unwrap();
     let addresses = ports::reserve(3).unwrap();
-    let nodes = &stage.cluster.keyed.plan.nodes;
+    let nodes = &stage.cluster.keyed_election.plan.nodes;
     let haproxy = start_haproxy(&stage, &addresses, &[0, 1, 2].map(|node| nodes[node].api));
     for address in &addresses[..2] {
         let client = browser(&stage, Ipv4Addr::LOCALHOST);
@@ -51,7 +51,11 @@ async fn event_streams_end_when_their_node_freezes() {
         let node_id = node_id.to_owned();
         let frozen = nodes.iter().find(|node| node_id == node.id.as_str());
         let frozen = frozen.unwrap().ordinal;
-        let signal = |signal| stage.cluster.process(frozen, |node| node.signal(signal));
+        let signal = |signal| {
+            stage
+                .cluster
+                .with_process(frozen, |node| node.signal(signal))
+        };
         signal(Signal::STOP).unwrap();
         let ended = timeout(PATIENCE, async {
             while let Ok(Some(_event)) = events.chunk().await {}
@@ -72,7 +76,7 @@ async fn a_node_tells_the_callers_of_a_proxy_apart() {
     stage.configure(&limits).unwrap();
     let stage = stage.run().await.unwrap();
     let addresses = ports::reserve(3).unwrap();
-    let first = stage.cluster.keyed.plan.nodes[0].api;
+    let first = stage.cluster.keyed_election.plan.nodes[0].api;
     let haproxy = start_haproxy(&stage, &addresses, &[first; 3]);
     let client = browser(&stage, Ipv4Addr::LOCALHOST);
     let answer = fetch_status(&stage, &client, addresses[1]).await;
@@ -107,7 +111,8 @@ async fn survivor_without_a_majority_serves_both_pages() {
     let stage = stage.run().await.unwrap();
     let cluster = &stage.cluster;
     let addresses = ports::reserve(3).unwrap();
-    let [first, second] = [0, 1].map(|node| cluster.keyed.plan.nodes[node].api.to_string());
+    let [first, second] =
+        [0, 1].map(|node| cluster.keyed_election.plan.nodes[node].api.to_string());
     for ordinal in [2, 3] {
         cluster.kill(ordinal).await.unwrap();
     }
@@ -167,7 +172,7 @@ fn start_haproxy(
     stage: &Stage,
     addresses: &[SocketAddr],
     nodes: &[impl std::fmt::Display; 3],
-) -> NodeProcess {
+) -> ChildProcess {
     let example = xtask::root().join("ops/haproxy/haproxy.cfg");
     let text = std::fs::read_to_string(example).unwrap();
     // This machine may not allow as many open files as a real night needs.
@@ -188,16 +193,16 @@ fn start_haproxy(
         .env("TALLY_NODE_1", nodes[0].to_string())
         .env("TALLY_NODE_2", nodes[1].to_string())
         .env("TALLY_NODE_3", nodes[2].to_string())
-        .env("TALLY_CA", &stage.cluster.paths.authority)
+        .env("TALLY_CA", &stage.cluster.paths.ca_file)
         .env("TALLY_REPORTS", addresses[0].to_string())
         .env("TALLY_RESULTS", addresses[1].to_string());
-    NodeProcess::spawn(command, &stage.folder().join("haproxy.log"))
+    ChildProcess::spawn(command, &stage.folder().join("haproxy.log"))
         .expect("this test needs haproxy: ops/dev/install.sh test")
 }
 
 /// A client at this address that trusts the nodes' certificates.
 fn browser(stage: &Stage, from: Ipv4Addr) -> Client {
-    let authority = std::fs::read(&stage.cluster.paths.authority).unwrap();
+    let authority = std::fs::read(&stage.cluster.paths.ca_file).unwrap();
     let authority = Certificate::from_pem(&authority).unwrap();
     let client = Client::builder().tls_certs_only([authority]);
     client.local_address(IpAddr::from(from)).build().unwrap()

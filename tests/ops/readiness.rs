@@ -34,7 +34,7 @@ pub(crate) async fn remedies_prove_each_item(cluster: &Cluster) {
     follow_remedies(cluster).await;
     let flags = format!(
         "--backups . --page {} {ADMIN}",
-        cluster.keyed.plan.nodes[0].api
+        cluster.keyed_election.plan.nodes[0].api
     );
     let list = until_exit(cluster, &flags, 11).await;
     assert_eq!(topics(&list, NotChecked), [Topic::Alerts]);
@@ -60,10 +60,11 @@ pub(crate) async fn remedies_prove_each_item(cluster: &Cluster) {
 }
 
 async fn follow_remedies(cluster: &Cluster) {
-    let nodes = [NodeAddress::parse(&cluster.keyed.plan.nodes[0].api.to_string()).unwrap()];
-    let desks = DeskClient::open(&nodes, &fs::read(&cluster.paths.authority).unwrap()).unwrap();
+    let nodes =
+        [NodeAddress::parse(&cluster.keyed_election.plan.nodes[0].api.to_string()).unwrap()];
+    let desks = DeskClient::open(&nodes, &fs::read(&cluster.paths.ca_file).unwrap()).unwrap();
     for (unit, keys) in cluster
-        .keyed
+        .keyed_election
         .units
         .iter()
         .filter(|(unit, _)| !unit.is_canary())
@@ -91,15 +92,15 @@ async fn follow_remedies(cluster: &Cluster) {
 
 async fn a_test_alert_completes_the_list(cluster: &Cluster) {
     let folder = cluster.paths.folder.join("watching");
-    let watching = Monitoring::start(cluster, &folder).await.unwrap();
+    let monitoring = Monitoring::start(cluster, &folder).await.unwrap();
     let prometheus = format!(
         "--prometheus {}",
-        watching.alerts_url().trim_end_matches("alerts")
+        monitoring.alerts_url().trim_end_matches("alerts")
     );
-    let watchdog = watching.wait_for_alert("the watchdog", PATIENCE, |it| it.alert == "Watchdog");
+    let watchdog = monitoring.wait_for_alert("the watchdog", PATIENCE, |it| it.alert == "Watchdog");
     watchdog.await.unwrap();
     until_exit(cluster, &format!("{prometheus} --test-alert"), 11).await;
-    let page = watching.wait_for_alert("the test", PATIENCE, |it| it.alert == "TallyTestAlert");
+    let page = monitoring.wait_for_alert("the test", PATIENCE, |it| it.alert == "TallyTestAlert");
     let page = page.await.unwrap();
     assert_eq!(page.receiver, "pager");
     let code = page
@@ -140,7 +141,7 @@ async fn doctor(cluster: &Cluster, flags: &str) -> (i32, Readiness) {
 /// Runs `tally` in the election's folder. The nodes' authority stands in for a public one.
 async fn run_tally(cluster: &Cluster, line: &str) -> ProgramOutput {
     let tally = cluster.tally().folder(&cluster.paths.folder).line(line);
-    let tally = tally.variable("SSL_CERT_FILE", &cluster.paths.authority);
+    let tally = tally.variable("SSL_CERT_FILE", &cluster.paths.ca_file);
     tally.variable("TALLY_OUTBOX", "outbox").run_async().await
 }
 

@@ -70,7 +70,7 @@ async fn protected_metrics_are_read_with_the_token_alone() {
     }
     let stage = stage.run().await.unwrap();
 
-    let authority = fs::read(&stage.cluster.paths.authority).unwrap();
+    let authority = fs::read(&stage.cluster.paths.ca_file).unwrap();
     let client = reqwest::Client::builder()
         .tls_certs_only([reqwest::Certificate::from_pem(&authority).unwrap()])
         .build()
@@ -96,11 +96,11 @@ async fn protected_metrics_are_read_with_the_token_alone() {
     assert_eq!(reply, "ok\n", "details are shown without the token");
 
     let folder = stage.folder().join("watching");
-    let watching = Monitoring::start(&stage.cluster, &folder).await.unwrap();
+    let monitoring = Monitoring::start(&stage.cluster, &folder).await.unwrap();
     fs::write(folder.join("token"), token).unwrap();
     fs::write(folder.join("ca.crt"), authority).unwrap();
     fs::rename(folder.join("nodes.yml"), folder.join("protected-nodes.yml")).unwrap();
-    let quiet = watching.wait_until_quiet(3, Duration::from_mins(2)).await;
+    let quiet = monitoring.wait_until_quiet(3, Duration::from_mins(2)).await;
     quiet.unwrap();
 }
 

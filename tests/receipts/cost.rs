@@ -37,7 +37,7 @@ fn a_receipt_costs_little_more_than_its_signatures() {
     let line = &note.signatures()[0];
     let keys: Vec<_> = log
         .fixture
-        .content
+        .parsed_manifest
         .keys_of(receipt::leaf::Role::Authority)
         .collect();
     let key = keys.iter().find(|key| key.is_claimed_by(line)).unwrap();

@@ -3,7 +3,7 @@
 //! of each byte.
 
 use receipt::{Bundle, BundledManifest, CompactReceipt, Election, UnverifiedReceipt};
-use tests::figures::repetitions;
+use tests::figures::usual_or_nightly;
 use tlog::{EntryBundle, Frontier, SignedNote, Tile, leaf_hash};
 
 use crate::log::Log;
@@ -80,10 +80,10 @@ fn every_bit_of_one_qr_code() {
 fn every_bit_of_one_manifest() {
     let log = Log::of_night(12, 3);
     let bundle = log.fixture.bundle();
-    let pin = log.fixture.fingerprint();
+    let pinned_genesis = log.fixture.fingerprint();
     let bytes = log.fixture.manifest.bytes();
     let flips = (0..bytes.len()).flat_map(|at| {
-        let bits = if repetitions(1, 8) == 1 {
+        let bits = if usual_or_nightly(1, 8) == 1 {
             at % 8..at % 8 + 1
         } else {
             0..8
@@ -104,7 +104,10 @@ fn every_bit_of_one_manifest() {
             }],
             files: bundle.files.clone(),
         };
-        assert!(Election::open(&changed, pin).is_err(), "bit {position}");
+        assert!(
+            Election::open(&changed, pinned_genesis).is_err(),
+            "bit {position}"
+        );
     }
     println!("manifest: {flipped_bits} bits flipped, 0 accepted");
 }
@@ -158,7 +161,7 @@ fn every_bit_of_one_tile_and_one_entry_bundle() {
 /// valid, but reports one signer less.
 #[test]
 fn sampled_bits_of_a_nights_receipts() {
-    let receipts = u64::try_from(repetitions(30, 300)).unwrap();
+    let receipts = u64::try_from(usual_or_nightly(30, 300)).unwrap();
     let log = Log::of_night(receipts, 3);
     let mut refused = 0;
     let mut weakened = 0;

@@ -18,11 +18,11 @@ use cluster_client::clock::{Clock as _, SystemClock};
 use cluster_client::connection::NodeAddress;
 use reqwest::{RequestBuilder, StatusCode};
 use tests::ports;
-use tests::process::NodeProcess;
+use tests::process::ChildProcess;
 use tests::programs;
 
 use super::night::{StoredNight, checked_stdout, output_of};
-use super::release::{entries, source_folder};
+use super::release::{sorted_paths, source_folder};
 
 /// The nodes must be healthy within this time, also on a busy machine.
 const PATIENCE: Duration = Duration::from_mins(1);
@@ -36,7 +36,7 @@ const NO_ANSWER: i32 = 3;
 /// The running nodes of a stored night. Dropping it kills them, then removes the copy.
 #[derive(Debug)]
 pub(super) struct StoredCluster {
-    processes: Vec<NodeProcess>,
+    processes: Vec<ChildProcess>,
     pub(super) night: StoredNight,
     /// For each node, the stored address of each listener, by its section in `node.toml`.
     listeners: Vec<BTreeMap<String, SocketAddr>>,
@@ -47,7 +47,7 @@ pub(super) struct StoredCluster {
 impl StoredCluster {
     /// Starts every node and waits until the cluster is healthy.
     pub(super) async fn start(night: StoredNight) -> anyhow::Result<Self> {
-        let mut folders = entries(&night.path("election/nodes"))?;
+        let mut folders = sorted_paths(&night.path("election/nodes"))?;
         folders.retain(|folder| folder.join("node.toml").exists());
         renew_certificates(&night, &folders)?;
         compile_port_library(&night.path("ports.so"))?;
@@ -65,7 +65,7 @@ impl StoredCluster {
             let mut command = Command::new(programs::path("tally-node")?);
             command.arg("--config").arg(folder.join("node.toml"));
             let command = cluster.with_free_ports(command).into();
-            let process = NodeProcess::spawn(command, &folder.join("node.log"))?;
+            let process = ChildProcess::spawn(command, &folder.join("node.log"))?;
             cluster.processes.push(process);
         }
         cluster.wait_until_healthy().await?;

@@ -77,7 +77,7 @@ impl StoredNight {
 
 pub(super) fn election_in(folder: &Path) -> anyhow::Result<Election> {
     let bundle = cluster_client::bundle::read_folder(&folder.join("election/bundle"))?;
-    let fingerprint = Fingerprint::parse(&variable(folder, "TALLY_FINGERPRINT")?)?;
+    let fingerprint = Fingerprint::parse(&env_variable(folder, "TALLY_FINGERPRINT")?)?;
     Ok(Election::open(&bundle, fingerprint)?)
 }
 
@@ -89,7 +89,7 @@ pub(super) fn tally_in(folder: &Path) -> anyhow::Result<Command> {
         .variable("TALLY_CA", "election/ca.crt")
         .variable("TALLY_OUTBOX", "election/outbox");
     for name in ["TALLY_NODES", "TALLY_FINGERPRINT"] {
-        tally = tally.variable(name, variable(folder, name)?);
+        tally = tally.variable(name, env_variable(folder, name)?);
     }
     if folder.join(READER_KEY).exists() {
         tally = tally.variable("TALLY_READ_KEY", READER_KEY);
@@ -98,7 +98,7 @@ pub(super) fn tally_in(folder: &Path) -> anyhow::Result<Command> {
 }
 
 /// A variable from `tally.env` of the election below `folder`.
-pub(super) fn variable(folder: &Path, name: &str) -> anyhow::Result<String> {
+pub(super) fn env_variable(folder: &Path, name: &str) -> anyhow::Result<String> {
     let text = fs::read_to_string(folder.join("election/tally.env"))?;
     let prefix = format!("export {name}=");
     let value = text.lines().find_map(|line| line.strip_prefix(&prefix));

@@ -22,7 +22,7 @@ impl Release {
     }
 
     pub(super) fn nights(&self) -> anyhow::Result<Vec<PathBuf>> {
-        let mut nights = entries(&self.folder)?;
+        let mut nights = sorted_paths(&self.folder)?;
         nights.retain(|path| path.is_dir());
         ensure!(
             !nights.is_empty(),
@@ -39,7 +39,7 @@ pub(super) fn source_folder() -> PathBuf {
 }
 
 /// The paths in a folder, sorted.
-pub(super) fn entries(folder: &Path) -> anyhow::Result<Vec<PathBuf>> {
+pub(super) fn sorted_paths(folder: &Path) -> anyhow::Result<Vec<PathBuf>> {
     let entries = fs::read_dir(folder).with_context(|| format!("read `{}`", folder.display()))?;
     let mut paths = entries
         .map(|entry| Ok(entry?.path()))
@@ -51,7 +51,7 @@ pub(super) fn entries(folder: &Path) -> anyhow::Result<Vec<PathBuf>> {
 /// The files with this extension in a folder and below it.
 pub(super) fn files_below(folder: &Path, extension: &str) -> anyhow::Result<Vec<PathBuf>> {
     let mut files = Vec::new();
-    for path in entries(folder)? {
+    for path in sorted_paths(folder)? {
         if path.is_dir() {
             files.extend(files_below(&path, extension)?);
         } else if path.extension().is_some_and(|found| found == extension) {

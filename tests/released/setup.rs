@@ -11,7 +11,7 @@ use serde_json::Value;
 use tests::program::tally;
 
 use super::night::{json_of, output_of};
-use super::release::{Release, entries, files_below};
+use super::release::{Release, files_below, sorted_paths};
 
 const FILE: &str = "setup.tar.xz";
 
@@ -85,7 +85,7 @@ fn run(folder: &Path, line: &str) -> anyhow::Result<Value> {
 
 fn keys_and_bundle(folder: &Path) -> anyhow::Result<BTreeMap<PathBuf, Vec<u8>>> {
     let mut files = files_below(&folder.join("live"), "key")?;
-    files.extend(entries(&folder.join("live/bundle"))?);
+    files.extend(sorted_paths(&folder.join("live/bundle"))?);
     files.retain(|path| path.is_file());
     let read = |path: PathBuf| Ok((path.clone(), fs::read(path)?));
     files.into_iter().map(read).collect()

@@ -47,7 +47,10 @@ fn build_after_an_interrupted_one_has_each_source_once() {
     assert_eq!(cache("ensure").run().code, 0);
     let library = Path::new(cache("path").run().stdout.trim()).join("librocksdb.a");
     let library = fs::read_to_string(library).unwrap();
-    let mut units: Vec<&str> = library.lines().collect();
-    units.sort_unstable();
-    assert_eq!(units, [r#"#include "first.cc""#, r#"#include "second.cc""#]);
+    let mut includes: Vec<&str> = library.lines().collect();
+    includes.sort_unstable();
+    assert_eq!(
+        includes,
+        [r#"#include "first.cc""#, r#"#include "second.cc""#]
+    );
 }

@@ -129,7 +129,7 @@ impl Courier for NodeConnections {
         };
         let to = 1 + node as u64;
         let answer = wire::ask(to, &request, patience + Duration::from_millis(300)).await;
-        let answer = answer.map_err(|silence| match silence {
+        let answer = answer.map_err(|no_answer| match no_answer {
             NoAnswer::Broken => NodeFailure::Unreachable("no connection".to_owned()),
             NoAnswer::TimedOut => NodeFailure::TimedOut,
         })?;
@@ -171,7 +171,7 @@ pub struct SharedClientState {
     pub hosts: Vec<HostState>,
     pub seed: u64,
     /// How many of a thousand deliveries are interrupted by a power cut of the laptop.
-    pub laptop_cuts: u64,
+    pub cuts_per_mille: u64,
     /// The pause between two notes of one chair, in milliseconds.
     pub pause_ms: u64,
 }
@@ -271,7 +271,7 @@ impl SharedClientState {
             ..Schedule::default()
         };
         let connections = NodeConnections {
-            nodes: self.stage.hosts as usize,
+            nodes: self.stage.host_count as usize,
         };
         let invoked = now_micros();
         let slow_nodes = SlowNodes::default();
@@ -283,7 +283,7 @@ impl SharedClientState {
             &bytes,
             |receipt| self.verify_receipt(number, receipt),
         );
-        let cut = generator.below(1_000) < self.laptop_cuts;
+        let cut = generator.below(1_000) < self.cuts_per_mille;
         let time_limit = Duration::from_millis(if cut { 1 + generator.below(40) } else { 60_000 });
         let Ok(delivery) = timeout(time_limit, delivering).await else {
             outbox.disk().lose_power();
@@ -301,14 +301,14 @@ impl SharedClientState {
             }
             Delivery::Refused { refusal, .. } => {
                 self.record_write(client, invoked, number, WriteOutcome::Refused);
-                let mut seen = self.observed.lock().unwrap();
-                seen.refused.push((number, refusal.message.clone()));
+                let mut observations = self.observed.lock().unwrap();
+                observations.refused.push((number, refusal.message.clone()));
                 outbox.mark_refused(name, &refusal).unwrap();
                 false
             }
-            Delivery::NotYet(known) => {
+            Delivery::NotYet(pending) => {
                 self.record_write(client, invoked, number, WriteOutcome::Unknown);
-                if let Some((effect, leaf)) = known.recorded {
+                if let Some((effect, leaf)) = pending.recorded {
                     let leaf_index = leaf.index.get();
                     let recorded = UnprovenRecord { leaf_index, effect };
                     outbox.mark_recorded(name, &recorded).unwrap();
@@ -328,7 +328,7 @@ impl SharedClientState {
     }
 
     fn note_number(&self, bytes: &[u8]) -> usize {
-        self.stage.numbers[bytes]
+        self.stage.note_numbers[bytes]
     }
 
     fn record_write(&self, client: u64, invoked: u64, number: usize, written: WriteOutcome) {
@@ -336,9 +336,9 @@ impl SharedClientState {
             client,
             invoked,
             returned: (written != WriteOutcome::Unknown).then(now_micros),
-            what: OperationKind::Write {
+            kind: OperationKind::Write {
                 id: number as u64,
-                written,
+                outcome: written,
             },
         };
         self.observed.lock().unwrap().ops.push(op);
@@ -357,13 +357,13 @@ pub const REPEATER: u64 = 99;
 pub async fn repeater(clients: SharedClientState) -> Result<(), Box<dyn std::error::Error>> {
     let mut generator = Random::new(clients.seed * 37);
     let connections = NodeConnections {
-        nodes: clients.stage.hosts as usize,
+        nodes: clients.stage.host_count as usize,
     };
     while !clients.is_over() {
         sleep(Duration::from_millis(20 + generator.below(160))).await;
         let known: Vec<usize> = {
-            let seen = clients.observed.lock().unwrap();
-            let writes = seen.ops.iter().filter_map(|op| match &op.what {
+            let observations = clients.observed.lock().unwrap();
+            let writes = observations.ops.iter().filter_map(|op| match &op.kind {
                 OperationKind::Write { id, .. } => Some(*id as usize),
                 OperationKind::Read { .. } => None,
             });
@@ -374,7 +374,7 @@ pub async fn repeater(clients: SharedClientState) -> Result<(), Box<dyn std::err
         }
         let number = known[generator.below(known.len() as u64) as usize];
         let note = clients.stage.notes[number].bytes().to_vec();
-        let node = generator.below(clients.stage.hosts) as usize;
+        let node = generator.below(clients.stage.host_count) as usize;
         let invoked = now_micros();
         let carried = connections
             .carry(node, &note, Duration::from_millis(400))
@@ -395,8 +395,8 @@ pub async fn repeater(clients: SharedClientState) -> Result<(), Box<dyn std::err
             }
             Ok((Outcome::Refused { refusal, .. }, _)) => {
                 clients.record_write(REPEATER, invoked, number, WriteOutcome::Refused);
-                let mut seen = clients.observed.lock().unwrap();
-                seen.refused.push((number, refusal.message));
+                let mut observations = clients.observed.lock().unwrap();
+                observations.refused.push((number, refusal.message));
             }
             Err(_) => clients.record_write(REPEATER, invoked, number, WriteOutcome::Unknown),
         }
@@ -416,7 +416,7 @@ pub async fn reader(
     };
     while !clients.is_over() {
         sleep(Duration::from_millis(10 + generator.below(40))).await;
-        let to = 1 + generator.below(clients.stage.hosts);
+        let to = 1 + generator.below(clients.stage.host_count);
         let invoked = now_micros();
         let answer = wire::ask(to, &request, Duration::from_millis(900)).await;
         let Some(head) = answer.ok().and_then(|answer| answer.head) else {
@@ -426,7 +426,7 @@ pub async fn reader(
             client: 100 + number,
             invoked,
             returned: Some(now_micros()),
-            what: OperationKind::Read {
+            kind: OperationKind::Read {
                 size: head.size,
                 root: head.root,
             },

@@ -37,7 +37,7 @@ pub struct Cluster {
 
 impl Cluster {
     /// Creates all nodes. They start with the first step of the simulation.
-    pub fn new(plan: &Plan, stage: &Arc<SimulationStage>, lines: &Trace) -> Self {
+    pub fn new(plan: &Plan, stage: &Arc<SimulationStage>, trace: &Trace) -> Self {
         let mut builder = turmoil::Builder::new();
         builder
             .rng_seed(plan.seed)
@@ -60,7 +60,7 @@ impl Cluster {
         };
         for ordinal in stage.ordinals() {
             let disk = SimDisk::new(plan.seed * 10 + ordinal, plan.fsync_micros.clone());
-            let host_state = HostState::new(ordinal, disk, Arc::clone(lines));
+            let host_state = HostState::new(ordinal, disk, Arc::clone(trace));
             cluster.hosts.push(host_state.clone());
             let config = plan.config.clone();
             let stage = Arc::clone(stage);
@@ -73,7 +73,7 @@ impl Cluster {
     }
 
     pub fn host(&self, node: u64) -> &HostState {
-        let found = self.hosts.iter().find(|place| place.ordinal == node);
+        let found = self.hosts.iter().find(|host| host.ordinal == node);
         found.expect("a node of the plan")
     }
 
@@ -86,7 +86,7 @@ impl Cluster {
         let is_member = |node: &u64| match self.replacement {
             Replacement::NotBegun => *node <= self.plan.nodes,
             Replacement::UnderWay => true,
-            Replacement::Complete => Some(*node) != self.plan.replaced,
+            Replacement::Complete => Some(*node) != self.plan.replaced_node,
         };
         self.stage.ordinals().filter(is_member).collect()
     }
@@ -123,9 +123,9 @@ impl Cluster {
             return None;
         }
         let may_lose = |node: &u64| {
-            let joins = *node > self.plan.nodes && self.replacement != Replacement::Complete;
+            let is_joining = *node > self.plan.nodes && self.replacement != Replacement::Complete;
             let host = self.host(*node);
-            !joins && host.disk.is_healthy() && host.replica().is_some() && suits(*node)
+            !is_joining && host.disk.is_healthy() && host.replica().is_some() && suits(*node)
         };
         pick(self.up().into_iter().filter(may_lose), generator)
     }
@@ -248,15 +248,15 @@ impl Cluster {
         self.replacement != Replacement::UnderWay && self.members().iter().all(is_ready)
     }
 
-    /// Whether the cluster is complete, has one leader, and has applied the entries up to `mark`.
-    pub fn has_applied(&self, mark: Option<u64>) -> bool {
+    /// Whether the cluster is complete, has one leader, and has applied the entries up to `last_index`.
+    pub fn has_applied(&self, last_index: Option<u64>) -> bool {
         let statuses = self.statuses();
         let leader = statuses.first().and_then(|first| first.leader);
         self.is_complete()
             && leader.is_some()
             && statuses
                 .iter()
-                .all(|status| status.leader == leader && status.applied >= mark)
+                .all(|status| status.leader == leader && status.applied >= last_index)
     }
 
     /// Whether the cluster is complete, has one leader, and has applied the same entries on all nodes.

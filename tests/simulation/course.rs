@@ -171,16 +171,16 @@ impl FaultSchedule {
 
     /// Checks that a majority served clients during a fault that was the only one.
     fn check_service(&mut self, clients: &SharedClientState, fault: Fault) {
-        let seen = clients.observed.lock().unwrap();
+        let observations = clients.observed.lock().unwrap();
         let is_served = |op: &&Op| op.invoked > fault.at * 1_000 && op.returned.is_some();
-        let mut served = seen.ops.iter().filter(is_served);
+        let mut served = observations.ops.iter().filter(is_served);
         let lasted = fault.until - fault.at;
         if fault.kind == FaultKind::Bridge && served.next().is_none() {
             self.violations.push(format!(
                 "two halves that share a node answered no client for {lasted} ms"
             ));
         }
-        let is_write = |op: &Op| matches!(op.what, OperationKind::Write { .. });
+        let is_write = |op: &Op| matches!(op.kind, OperationKind::Write { .. });
         if fault.kind == FaultKind::LargeLoss && !served.any(is_write) {
             self.violations.push(format!(
                 "one node lost large messages, and no note was acknowledged for {lasted} ms"
@@ -189,8 +189,10 @@ impl FaultSchedule {
         // A receipt may be on its way when the fault begins.
         let is_late = |op: &Op| op.returned > Some((fault.at + 500) * 1_000);
         let is_receipt = |op: &Op| is_write(op) && op.client != REPEATER && is_late(op);
-        let has_open_notes = seen.receipted.len() + seen.refused.len() < clients.stage.notes.len();
-        if fault.kind.stalls_leader() && has_open_notes && !seen.ops.iter().any(is_receipt) {
+        let has_open_notes =
+            observations.receipted.len() + observations.refused.len() < clients.stage.notes.len();
+        if fault.kind.stalls_leader() && has_open_notes && !observations.ops.iter().any(is_receipt)
+        {
             self.violations.push(format!(
                 "the leader did no work, and no chair got a receipt for {lasted} ms"
             ));

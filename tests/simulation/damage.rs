@@ -25,7 +25,7 @@ pub struct FaultyPeer {
 
 impl FaultyPeer {
     /// Makes a call, and counts it if no answer arrives, even if the caller gives up first.
-    async fn counted<T>(
+    async fn count_if_lost<T>(
         &self,
         calling: impl Future<Output = Result<T, PeerFailure>>,
     ) -> Result<T, PeerFailure> {
@@ -58,7 +58,7 @@ impl Peer for FaultyPeer {
     ) -> Result<AppendResponses, PeerFailure> {
         let host = self.host.clone();
         let requests = self.large_loss.stream(requests);
-        let answers = self.counted(self.inner.append(requests)).await?;
+        let answers = self.count_if_lost(self.inner.append(requests)).await?;
         let answers = answers.inspect(move |answer| {
             host.failed_calls
                 .fetch_add(answer.is_err().into(), Ordering::Relaxed);
@@ -67,7 +67,7 @@ impl Peer for FaultyPeer {
     }
 
     async fn vote(&self, request: raft::VoteRequest) -> Result<raft::VoteResponse, PeerFailure> {
-        self.counted(self.inner.vote(request)).await
+        self.count_if_lost(self.inner.vote(request)).await
     }
 
     async fn pre_vote(
@@ -81,7 +81,7 @@ impl Peer for FaultyPeer {
                 last_log_id: request.last_log_id,
             });
         }
-        self.counted(self.inner.pre_vote(request)).await
+        self.count_if_lost(self.inner.pre_vote(request)).await
     }
 
     async fn snapshot(
@@ -122,7 +122,7 @@ impl Peer for FaultyPeer {
             frame
         });
         let frames = self.large_loss.stream(frames.boxed());
-        self.counted(self.inner.snapshot(frames)).await
+        self.count_if_lost(self.inner.snapshot(frames)).await
     }
 
     async fn transfer_leader(
@@ -148,6 +148,6 @@ impl Peer for FaultyPeer {
         &self,
         request: raft::FetchSnapshotRequest,
     ) -> Result<SnapshotFrames, PeerFailure> {
-        self.counted(self.inner.fetch_snapshot(request)).await
+        self.count_if_lost(self.inner.fetch_snapshot(request)).await
     }
 }

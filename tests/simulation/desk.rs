@@ -46,11 +46,11 @@ impl NodeService {
         stage: &Arc<SimulationStage>,
         replica: Replica<SimState>,
         tracer: Arc<Tracer>,
-        fresh: bool,
+        is_first_start: bool,
     ) -> Result<Arc<Self>, node::NodeError> {
         let key = stage.cosigner(host.ordinal);
-        let origin = stage.fixture.content.origin.clone();
-        let cosigner = Cosigner::open(key, origin, host.cosigner_files.clone(), fresh)?;
+        let origin = stage.fixture.parsed_manifest.origin.clone();
+        let cosigner = Cosigner::open(key, origin, host.cosigner_files.clone(), is_first_start)?;
         Ok(Arc::new(Self {
             host: host.clone(),
             stage: Arc::clone(stage),
@@ -312,7 +312,7 @@ impl NodeService {
         };
         self.check_last_leaf_on_disk(TreeSize::new(head.size));
         self.host
-            .signed
+            .cosigned_trees
             .lock()
             .unwrap()
             .push((head.size, head.root.clone()));
@@ -387,7 +387,7 @@ impl NodeService {
             return false;
         };
         let checkpoint = Checkpoint {
-            origin: self.stage.fixture.content.origin.clone(),
+            origin: self.stage.fixture.parsed_manifest.origin.clone(),
             size,
             root,
         };
@@ -402,7 +402,7 @@ impl NodeService {
             .iter()
             .map(|node| self.ask_to_cosign(node.ordinal, head.clone()))
             .collect();
-        let mut lines = 0;
+        let mut signature_count = 0;
         while let Some((ordinal, line)) = asking.next().await {
             let node = nodes.iter().find(|node| node.ordinal == ordinal).unwrap();
             let Some(line) = line else { continue };
@@ -414,12 +414,12 @@ impl NodeService {
                 continue;
             }
             signed = signed.with_line(line);
-            lines += 1;
-            if lines > self.stage.nodes / 2 {
+            signature_count += 1;
+            if signature_count > self.stage.nodes / 2 {
                 break;
             }
         }
-        if lines <= self.stage.nodes / 2 {
+        if signature_count <= self.stage.nodes / 2 {
             return false;
         }
         self.store_checkpoint(signed.clone());

@@ -85,10 +85,10 @@ fn start_from(
             });
         }
     }
-    let who: Vec<u64> = chosen.iter().map(|(ordinal, _)| *ordinal).collect();
+    let survivors: Vec<u64> = chosen.iter().map(|(ordinal, _)| *ordinal).collect();
     while sim.elapsed() + Duration::from_millis(5) < PATIENCE {
         sim.step()
-            .map_err(|error| format!("nodes {who:?}: {error}"))?;
+            .map_err(|error| format!("nodes {survivors:?}: {error}"))?;
         let running = running.lock().unwrap();
         let leader = running.iter().find(|replica| {
             let status = replica.status();
@@ -96,10 +96,10 @@ fn start_from(
         });
         if let Some(leader) = leader {
             return check_promise_kept(leader.state(), stage, promise)
-                .map_err(|why| format!("nodes {who:?}: {why}"));
+                .map_err(|why| format!("nodes {survivors:?}: {why}"));
         }
     }
-    Err(format!("nodes {who:?} elect no leader"))
+    Err(format!("nodes {survivors:?} elect no leader"))
 }
 
 async fn node(
@@ -129,7 +129,7 @@ fn check_promise_kept(
     let _ = state.applied();
     let view = View::new(state);
     let leaf = view.leaf(LeafIndex::new(promise.leaf)).unwrap();
-    if leaf.as_deref() != Some(stage.notes[promise.number].bytes()) {
+    if leaf.as_deref() != Some(stage.notes[promise.note_number].bytes()) {
         return Err(format!("leaf {} is not what was promised", promise.leaf));
     }
     let root = view.root_at(TreeSize::new(promise.size)).unwrap();

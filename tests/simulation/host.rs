@@ -11,7 +11,7 @@ use replica::{Error, PeerNode, Replica, ReplicaConfig, fetch_missing_state};
 use crate::damage::FaultyPeer;
 use crate::desk::NodeService;
 use crate::large_loss::LargeLoss;
-use crate::place::{HostState, Order, Tracer};
+use crate::place::{HostCommand, HostState, Tracer};
 use crate::sim::has_mutant;
 use crate::sim::net::{self, SimTransport, host};
 use crate::stage::SimulationStage;
@@ -59,7 +59,7 @@ async fn run_node(
         host: host.clone(),
         incarnation: start,
     });
-    let fresh = start == 1 || has_mutant("node-id-reuse");
+    let is_first_start = start == 1 || has_mutant("node-id-reuse");
     let mut config = config;
     config.ordinal = host.ordinal;
     config.observer = Arc::clone(&tracer) as _;
@@ -97,7 +97,7 @@ async fn run_node(
         let members = (1..=stage.nodes).map(|ordinal| (ordinal, member(ordinal)));
         replica.initialize(members.collect()).await?;
     }
-    let service = NodeService::open(&host, &stage, replica.clone(), tracer, fresh)?;
+    let service = NodeService::open(&host, &stage, replica.clone(), tracer, is_first_start)?;
     *host.running.lock().unwrap() = Some(replica.clone());
     tokio::spawn(execute_orders(host.clone(), replica.clone()));
     tokio::spawn(Arc::clone(&service).run_rounds());
@@ -107,7 +107,11 @@ async fn run_node(
         tokio::spawn(async move { replica.judge_leader(&*service).await });
     }
     tokio::spawn(service.serve());
-    tokio::spawn(states::compare(host.clone(), replica.clone(), stage.hosts));
+    tokio::spawn(states::compare(
+        host.clone(),
+        replica.clone(),
+        stage.host_count,
+    ));
     tokio::spawn(net::serve(replica.clone()));
     if stage.successor.is_some() {
         tokio::spawn(voters::follow_manifest(replica.clone(), stage));
@@ -122,8 +126,8 @@ async fn execute_orders(host: HostState, replica: Replica<crate::sim::disk::SimS
         for order in orders {
             // The order may fail. It must only not cause a loss.
             let _ = match order {
-                Order::HandOver => replica.transfer_leadership().await,
-                Order::Snapshot => replica.snapshot().await,
+                HostCommand::HandOver => replica.transfer_leadership().await,
+                HostCommand::Snapshot => replica.snapshot().await,
             };
         }
     }

@@ -81,7 +81,7 @@ pub fn all() -> Vec<Box<dyn Invariant>> {
         Box::new(identical::Identical::default()),
         Box::new(once::Once::default()),
         Box::new(tally::Tally::default()),
-        Box::new(order::LogOrder::default()),
+        Box::new(order::TraceRules::default()),
         Box::new(conflicts::Conflicts::default()),
         Box::new(states::States::default()),
     ]

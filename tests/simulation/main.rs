@@ -76,9 +76,9 @@ mod wire;
 fn one_seed() {
     let seed = std::env::var("TALLY_SIMULATION_SEED").map_or(1, |seed| seed.parse().unwrap());
     if std::env::var_os(seeds::CHILD_VARIABLE).is_none() {
-        seeds::run(std::iter::once(seed), None, |ended| {
-            println!("{:#?}", ended.report);
-            assert_eq!(ended.violation, None, "seed {seed}");
+        seeds::run(std::iter::once(seed), None, |result| {
+            println!("{:#?}", result.report);
+            assert_eq!(result.violation, None, "seed {seed}");
             false
         });
         return;
@@ -100,16 +100,16 @@ fn one_seed() {
 #[test]
 fn a_seed_repeats_its_run_bit_for_bit() {
     let mut histories = Vec::new();
-    seeds::run([11, 11].into_iter(), None, |ended| {
-        let report = ended.report.as_ref().unwrap();
+    seeds::run([11, 11].into_iter(), None, |result| {
+        let report = result.report.as_ref().unwrap();
         histories.push((report.history.clone(), report.clone()));
         false
     });
     assert_eq!(histories.len(), 2);
     assert_eq!(histories[0], histories[1]);
     let mut other = None;
-    seeds::run(std::iter::once(12), None, |ended| {
-        other = ended.report.as_ref().map(|report| report.history.clone());
+    seeds::run(std::iter::once(12), None, |result| {
+        other = result.report.as_ref().map(|report| report.history.clone());
         false
     });
     assert_ne!(

@@ -118,10 +118,10 @@ fn find_failing_seed(mutant: &'static str) -> MutantResult {
     };
     let needed = needed_fault(mutant);
     let suitable = (1..).filter(|seed| needed.is_none_or(|kind| kind == first_kind(*seed)));
-    seeds::run(suitable.take(MOST_SEEDS), Some(mutant), |ended| {
+    seeds::run(suitable.take(MOST_SEEDS), Some(mutant), |result| {
         caught.seeds += 1;
-        if let Some(wrong) = &ended.violation {
-            caught.seed = Some(ended.seed);
+        if let Some(wrong) = &result.violation {
+            caught.seed = Some(result.seed);
             caught.by = wrong.chars().take(160).collect();
         }
         caught.seed.is_some()

@@ -8,7 +8,7 @@ use testkit::Random;
 
 use crate::cluster::Cluster;
 use crate::harm::Condition;
-use crate::place::{HostState, Order};
+use crate::place::{HostCommand, HostState};
 use crate::replacement::Replacement;
 use crate::torn;
 
@@ -250,12 +250,12 @@ pub fn inject(
             Vec::new()
         }
         FaultKind::HandOver => {
-            cluster.host(cluster.leader()?).order(Order::HandOver);
+            cluster.host(cluster.leader()?).order(HostCommand::HandOver);
             Vec::new()
         }
         FaultKind::Snapshot => {
             for node in cluster.up() {
-                cluster.host(node).order(Order::Snapshot);
+                cluster.host(node).order(HostCommand::Snapshot);
             }
             Vec::new()
         }
@@ -275,7 +275,7 @@ pub fn inject(
             vec![Condition::StaysDown(node)]
         }
         FaultKind::ReplaceDead => {
-            let old = cluster.plan.replaced;
+            let old = cluster.plan.replaced_node;
             cluster.wipe(old.filter(|_| cluster.survives_more_damage())?);
             cluster.replacement = Replacement::UnderWay;
             Vec::new()

@@ -43,7 +43,7 @@ impl ChecksummedFile for SimFile {
 }
 
 #[derive(Clone, Copy, Debug)]
-pub enum Order {
+pub enum HostCommand {
     /// Transfer leadership to another node.
     HandOver,
     /// Make a snapshot now.
@@ -68,7 +68,7 @@ pub struct HostState {
     /// The reason why the node has exited by itself.
     pub exit_reason: Arc<Mutex<Option<String>>>,
     /// Waiting orders, and the signal for new ones.
-    pub orders: Arc<(Mutex<Vec<Order>>, tokio::sync::Notify)>,
+    pub orders: Arc<(Mutex<Vec<HostCommand>>, tokio::sync::Notify)>,
     /// Error of its clock in seconds.
     pub skew: Arc<AtomicI64>,
     /// Whether it starts no cosigning round.
@@ -76,7 +76,7 @@ pub struct HostState {
     /// Whether it proposes no note.
     pub no_proposals: Arc<AtomicBool>,
     /// Size and root of every tree that it has cosigned.
-    pub signed: Arc<Mutex<Vec<(u64, Vec<u8>)>>>,
+    pub cosigned_trees: Arc<Mutex<Vec<(u64, Vec<u8>)>>>,
     /// Number of starts that were refused because its disk is not the admitted one.
     pub refused_starts: Arc<AtomicU64>,
     /// Number of snapshots that it fetched because its state was lost.
@@ -115,7 +115,7 @@ impl HostState {
             skew: Arc::default(),
             no_rounds: Arc::default(),
             no_proposals: Arc::default(),
-            signed: Arc::default(),
+            cosigned_trees: Arc::default(),
             refused_starts: Arc::default(),
             fetched_snapshots: Arc::default(),
             damaged_chunks: Arc::default(),
@@ -136,7 +136,7 @@ impl HostState {
     }
 
     /// Sends an order to the node.
-    pub fn order(&self, order: Order) {
+    pub fn order(&self, order: HostCommand) {
         self.orders.0.lock().unwrap().push(order);
         self.orders.1.notify_one();
     }

@@ -14,7 +14,7 @@ use crate::sim::disk::SimDisk;
 /// A receipt that a client has verified.
 #[derive(Clone, Debug)]
 pub struct Promise {
-    pub number: usize,
+    pub note_number: usize,
     pub leaf: u64,
     pub size: u64,
     pub root: Hash,
@@ -58,7 +58,7 @@ impl Promises {
             });
         let checkpoint = receipt.checkpoint().checkpoint();
         let promise = Promise {
-            number,
+            note_number: number,
             leaf: receipt.index().get(),
             size: checkpoint.size.get(),
             root: checkpoint.root,
@@ -86,9 +86,9 @@ impl Promises {
                 ));
             }
         }
-        let whole = signers.iter().all(|host| host.disk.is_healthy());
+        let are_healthy = signers.iter().all(|host| host.disk.is_healthy());
         if self.saved_disks.is_none()
-            && whole
+            && are_healthy
             && !self.replacing
             && now_micros() >= self.save_disks_after
         {

@@ -18,7 +18,8 @@ pub enum Replacement {
 /// Completes the replacement if all remaining nodes have the new membership on disk. The old node's
 /// disk is then emptied.
 pub fn complete_if_agreed(cluster: &mut Cluster) {
-    let (Replacement::UnderWay, Some(old)) = (cluster.replacement, cluster.plan.replaced) else {
+    let (Replacement::UnderWay, Some(old)) = (cluster.replacement, cluster.plan.replaced_node)
+    else {
         return;
     };
     let mut remaining = cluster.members();

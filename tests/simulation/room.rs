@@ -29,14 +29,14 @@ pub async fn run_operator(clients: SharedClientState) -> Result<(), Box<dyn std:
         sleep(Duration::from_millis(10)).await;
     }
     let mut item = None;
-    let mut begun = false;
+    let mut is_signed_in = false;
     while !clients.is_over() {
         sleep(Duration::from_millis(generator.below(PAUSE_MS))).await;
-        let Some(held) = item else {
+        let Some(assigned) = item else {
             // Answers may be lost, so each of these commands is repeated until it is answered. It may take effect
             // twice.
-            if !begun {
-                begun = enrol_and_sign_in(&clients).await;
+            if !is_signed_in {
+                is_signed_in = enrol_and_sign_in(&clients).await;
             } else if ask(&clients, &call_request(&clients)).await.is_some() {
                 item = take_next_call(&clients).await;
             }
@@ -44,7 +44,15 @@ pub async fn run_operator(clients: SharedClientState) -> Result<(), Box<dyn std:
         };
         let count = generator.below(400).to_string();
         let cells = BTreeMap::from([("attendees".to_owned(), count)]);
-        match ask(&clients, &act(DeskAction::Keep { item: held, cells })).await {
+        match ask(
+            &clients,
+            &act(DeskAction::Keep {
+                item: assigned,
+                cells,
+            }),
+        )
+        .await
+        {
             Some(DeskReply::Done { .. }) => clients.observed.lock().unwrap().keystrokes += 1,
             Some(DeskReply::Refused(_)) => item = None,
             None => {}

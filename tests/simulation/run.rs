@@ -62,9 +62,13 @@ pub struct Report {
 pub fn run(seed: u64) -> Report {
     let panics = Panics::watch();
     let plan = plan(seed);
-    let stage = Arc::new(SimulationStage::new(plan.nodes, plan.units, plan.replaced));
-    let lines = Trace::default();
-    let mut cluster = Cluster::new(&plan, &stage, &lines);
+    let stage = Arc::new(SimulationStage::new(
+        plan.nodes,
+        plan.units,
+        plan.replaced_node,
+    ));
+    let trace = Trace::default();
+    let mut cluster = Cluster::new(&plan, &stage, &trace);
     let clients = client_state(&plan, &stage, &cluster);
     let senders = start_clients(&mut cluster, &clients);
     let mut invariants = invariants::all();
@@ -128,7 +132,7 @@ pub fn run(seed: u64) -> Report {
         stage: &stage,
         cluster: &cluster,
         clients: &clients,
-        lines: &lines,
+        lines: &trace,
         converged: converged.unwrap_or_default(),
         invariants,
         schedule,
@@ -146,7 +150,7 @@ fn client_state(plan: &Plan, stage: &Arc<SimulationStage>, cluster: &Cluster) ->
         promises: Arc::new(Mutex::new(promises)),
         hosts: cluster.hosts.clone(),
         seed: plan.seed,
-        laptop_cuts: plan.laptop_cuts,
+        cuts_per_mille: plan.cuts_per_mille,
         pause_ms: plan.pause_ms,
     }
 }
@@ -154,18 +158,18 @@ fn client_state(plan: &Plan, stage: &Arc<SimulationStage>, cluster: &Cluster) ->
 /// Starts the clients. Returns the number of those that have notes left to send. All clients share a host,
 /// because every host costs simulation time and no fault affects the clients' hosts.
 fn start_clients(cluster: &mut Cluster, clients: &SharedClientState) -> Arc<Mutex<u64>> {
-    let successor = clients.stage.successor.as_ref().map(|it| it.number);
+    let successor = clients.stage.successor.as_ref().map(|it| it.note_number);
     let senders = Arc::new(Mutex::new(
         cluster.plan.chairs + u64::from(successor.is_some()),
     ));
     let chair_count = cluster.plan.chairs;
     let clients = clients.clone();
-    let counted = Arc::clone(&senders);
+    let senders_left = Arc::clone(&senders);
     cluster.sim.client("town", async move {
         let mut all = Vec::new();
         for number in 0..chair_count {
             let clients = clients.clone();
-            let senders = Arc::clone(&counted);
+            let senders = Arc::clone(&senders_left);
             all.push(spawn_local(async move {
                 chairs::chair(clients, number, chair_count).await?;
                 *senders.lock().unwrap() -= 1;
@@ -176,7 +180,7 @@ fn start_clients(cluster: &mut Cluster, clients: &SharedClientState) -> Arc<Mute
             let clients = clients.clone();
             all.push(spawn_local(async move {
                 chairs::administrator(clients, number).await?;
-                *counted.lock().unwrap() -= 1;
+                *senders_left.lock().unwrap() -= 1;
                 Ok(())
             }));
         }
@@ -234,8 +238,8 @@ impl HealingPhase {
 }
 
 fn served_since(clients: &SharedClientState, since_ms: u64) -> bool {
-    let seen = clients.observed.lock().unwrap();
-    let mut ops = seen.ops.iter().rev();
+    let observations = clients.observed.lock().unwrap();
+    let mut ops = observations.ops.iter().rev();
     ops.any(|op| op.invoked >= since_ms * 1_000 && op.returned.is_some())
 }
 
@@ -270,7 +274,7 @@ fn conclude(ending: FinishedRun<'_>) -> Report {
         mut invariants,
         schedule,
     } = ending;
-    let seen = clients.observed.lock().unwrap();
+    let observations = clients.observed.lock().unwrap();
     let mut promises = clients.promises.lock().unwrap();
     let lines = lines.lock().unwrap();
     let mut violations = schedule.violations;
@@ -278,7 +282,7 @@ fn conclude(ending: FinishedRun<'_>) -> Report {
     let results = RunResults {
         stage,
         cluster,
-        observed: &seen,
+        observed: &observations,
         promises: &promises,
         lines: &lines,
         has_converged,
@@ -290,7 +294,7 @@ fn conclude(ending: FinishedRun<'_>) -> Report {
         }
         evaluations += invariant.evaluations();
     }
-    let mut effects = effects(cluster, &seen, &promises, &lines);
+    let mut effects = effects(cluster, &observations, &promises, &lines);
     effects.insert("faults_during_another".to_owned(), schedule.overlaps);
     if has_converged {
         for kind in &plan.kinds {
@@ -299,7 +303,7 @@ fn conclude(ending: FinishedRun<'_>) -> Report {
             }
         }
     }
-    let mut text = format!("{:?}", seen.ops);
+    let mut text = format!("{:?}", observations.ops);
     for (at, node, incarnation, event) in lines.iter() {
         text.push_str(&event.line(*at, *node, *incarnation));
     }
@@ -317,9 +321,9 @@ fn conclude(ending: FinishedRun<'_>) -> Report {
         seed: plan.seed,
         history: sha256(text.as_bytes()).to_hex(),
         virtual_ms: cluster.sim.elapsed().as_millis() as u64,
-        submissions: seen.receipted.len() as u64,
+        submissions: observations.receipted.len() as u64,
         receipts: promises.all.len() as u64,
-        operations: seen.ops.len() as u64,
+        operations: observations.ops.len() as u64,
         evaluations,
         faults: with_owned_keys(&schedule.counts),
         felt: with_owned_keys(&schedule.with_effect),
@@ -338,7 +342,7 @@ fn with_owned_keys(counts: &Counts) -> BTreeMap<String, u64> {
 
 fn effects(
     cluster: &Cluster,
-    seen: &Observations,
+    observations: &Observations,
     promises: &Promises,
     lines: &[crate::place::Line],
 ) -> BTreeMap<String, u64> {
@@ -372,9 +376,9 @@ fn effects(
             "asked_with_wrong_clock",
             sum(|host| host.skewed_requests.load(Relaxed)),
         ),
-        ("laptops_cut", seen.laptop_cuts),
-        ("repeats", seen.repeats),
-        ("keystrokes", seen.keystrokes),
+        ("laptops_cut", observations.laptop_cuts),
+        ("repeats", observations.repeats),
+        ("keystrokes", observations.keystrokes),
         ("disks_looked_at", promises.disk_checks),
     ]
     .into_iter()

@@ -187,9 +187,9 @@ pub fn run(
         }
         let mut at = 0;
         while at < running.len() {
-            if let Some(ended) = running[at].try_result() {
+            if let Some(result) = running[at].try_result() {
                 running.remove(at);
-                if enough(&ended) {
+                if enough(&result) {
                     for mut other in running {
                         // It may have ended in the meantime.
                         let _ = other.child.kill();
@@ -206,18 +206,18 @@ pub fn run(
 }
 
 impl Total {
-    pub fn add(&mut self, ended: &SeedResult) {
+    pub fn add(&mut self, result: &SeedResult) {
         self.seeds += 1;
-        if ended.violation.is_some() {
-            self.failed.push(ended.seed);
+        if result.violation.is_some() {
+            self.failed.push(result.seed);
         }
-        let Some(report) = &ended.report else { return };
+        let Some(report) = &result.report else { return };
         self.virtual_hours += report.virtual_ms as f64 / 3_600_000.0;
         self.submissions += report.submissions;
         self.receipts += report.receipts;
         self.operations += report.operations;
         self.evaluations += report.evaluations;
-        if ended.violation.is_none() {
+        if result.violation.is_none() {
             self.converged.push(report.converged_ms);
         }
         for (from, to) in [
@@ -280,11 +280,11 @@ pub fn run_all() -> Total {
     let seeds = regression_seeds()
         .into_iter()
         .chain(first..first + seed_count);
-    run(seeds, None, |ended| {
-        if let Some(wrong) = &ended.violation {
-            println!("seed {}: {wrong}", ended.seed);
+    run(seeds, None, |result| {
+        if let Some(wrong) = &result.violation {
+            println!("seed {}: {wrong}", result.seed);
         }
-        total.add(ended);
+        total.add(result);
         false
     });
     total.seconds = since.elapsed().as_secs();
@@ -301,9 +301,12 @@ impl Total {
     /// Faults and effects that occurred in none of these runs. These runs prove nothing about them.
     pub fn untested(&self) -> Vec<String> {
         let kinds = FaultKind::ALL.iter().map(|kind| kind.name().to_owned());
-        let felt = kinds.filter(|name| self.felt.get(name).copied().unwrap_or_default() == 0);
+        let without_effect =
+            kinds.filter(|name| self.felt.get(name).copied().unwrap_or_default() == 0);
         let effects = self.effects.iter().filter(|(_, count)| **count == 0);
-        felt.chain(effects.map(|(name, _)| name.clone())).collect()
+        without_effect
+            .chain(effects.map(|(name, _)| name.clone()))
+            .collect()
     }
 
     /// Prints the results for people.

@@ -21,7 +21,7 @@ pub struct SimulationStage {
     pub fixture: Fixture,
     pub nodes: u64,
     /// Number of hosts: the nodes, and the spare if a node is replaced.
-    pub hosts: u64,
+    pub host_count: u64,
     /// The manifest's second version, if a node is replaced.
     pub successor: Option<Successor>,
     /// Nodes that can neither send nor receive large messages now.
@@ -30,7 +30,7 @@ pub struct SimulationStage {
     /// number is its index here.
     pub notes: Vec<SignedNote>,
     /// The number of each note, by its bytes.
-    pub numbers: BTreeMap<Vec<u8>, usize>,
+    pub note_numbers: BTreeMap<Vec<u8>, usize>,
     election: Election,
     /// The election with the successor in force.
     successor_election: OnceLock<Election>,
@@ -39,7 +39,7 @@ pub struct SimulationStage {
 
 /// The manifest version in which the spare has the place of a node.
 pub struct Successor {
-    pub number: usize,
+    pub note_number: usize,
     content: Manifest,
     policies: Vec<Vec<u8>>,
 }
@@ -71,11 +71,11 @@ impl SimulationStage {
         let numbers = notes.iter().enumerate();
         let numbers = numbers.map(|(number, note)| (note.bytes().to_vec(), number));
         Self {
-            numbers: numbers.collect(),
+            note_numbers: numbers.collect(),
             election,
             successor_election: OnceLock::new(),
             nodes,
-            hosts: nodes + u64::from(successor.is_some()),
+            host_count: nodes + u64::from(successor.is_some()),
             successor,
             losing_large: Mutex::default(),
             notes,
@@ -90,16 +90,20 @@ impl SimulationStage {
 
     /// The ordinals of the nodes and the spare.
     pub fn ordinals(&self) -> std::ops::RangeInclusive<u64> {
-        1..=self.hosts
+        1..=self.host_count
     }
 
     pub fn cosigner(&self, ordinal: u64) -> CosignerKey {
-        cosigner(&self.fixture.content.origin, ordinal)
+        cosigner(&self.fixture.parsed_manifest.origin, ordinal)
     }
 
     /// Whether a chair sends the note with this number.
     pub fn is_report(&self, number: usize) -> bool {
-        number > 0 && self.successor.as_ref().is_none_or(|it| it.number != number)
+        number > 0
+            && self
+                .successor
+                .as_ref()
+                .is_none_or(|it| it.note_number != number)
     }
 
     /// What receipts are verified with.
@@ -114,7 +118,7 @@ impl SimulationStage {
         let leaf = versions.get(1).map(|version| version.index);
         let leaf = leaf.filter(|leaf| leaf.min_tree_size() <= size);
         let Some((successor, leaf)) = self.successor.as_ref().zip(leaf) else {
-            return &self.fixture.content.nodes;
+            return &self.fixture.parsed_manifest.nodes;
         };
         self.successor_election
             .get_or_init(|| self.open(successor, leaf));
@@ -124,7 +128,7 @@ impl SimulationStage {
     fn open(&self, successor: &Successor, leaf: LeafIndex) -> Election {
         let mut bundle = self.fixture.bundle();
         bundle.manifests.push(BundledManifest {
-            note: self.notes[successor.number].clone(),
+            note: self.notes[successor.note_number].clone(),
             leaf: Some(leaf),
             receipt: None,
         });
@@ -145,7 +149,7 @@ impl SimulationStage {
         if note == self.notes[0].bytes() {
             Command::manifest(at, note, self.fixture.files.clone())
         } else if let Some(successor) = &self.successor
-            && note == self.notes[successor.number].bytes()
+            && note == self.notes[successor.note_number].bytes()
         {
             Command::manifest(at, note, successor.policies.clone())
         } else {
@@ -156,7 +160,7 @@ impl SimulationStage {
 
 impl Successor {
     fn new(fixture: &Fixture, replaced: u64, number: usize) -> Self {
-        let mut content = fixture.content.clone();
+        let mut content = fixture.parsed_manifest.clone();
         content.header = fixture.header("version 2");
         content.version = 2;
         content.previous = Some(fixture.genesis());
@@ -173,7 +177,7 @@ impl Successor {
         content.receipt_policy = sha256(&receipt_policy);
         content.final_policy = sha256(&final_policy);
         Self {
-            number,
+            note_number: number,
             content,
             policies: vec![receipt_policy, final_policy],
         }

@@ -31,9 +31,9 @@ pub fn digests(replica: &Replica<SimState>, entry: u64) -> Vec<Digest> {
     };
     let newest = View::new(state).side_digest().unwrap();
     let newest = position.map(|after| (after, newest));
-    let own_digest = replica.side_digest_after(entry);
-    let own_digest = own_digest.map(|digest| (entry, digest));
-    let both = newest.into_iter().chain(own_digest);
+    let at_entry = replica.side_digest_after(entry);
+    let at_entry = at_entry.map(|digest| (entry, digest));
+    let both = newest.into_iter().chain(at_entry);
     let digest = |(after, digest): (u64, Hash)| Digest {
         after,
         digest: digest.as_bytes().to_vec(),
@@ -43,7 +43,7 @@ pub fn digests(replica: &Replica<SimState>, entry: u64) -> Vec<Digest> {
 
 /// Compares this node's state with the others' as long as the node runs.
 pub async fn compare(host: HostState, replica: Replica<SimState>, nodes: u64) {
-    let mut states = StateMismatches::default();
+    let mut mismatches = StateMismatches::default();
     loop {
         sleep(PERIOD).await;
         for other in (1..=nodes).filter(|other| *other != host.ordinal) {
@@ -70,7 +70,7 @@ pub async fn compare(host: HostState, replica: Replica<SimState>, nodes: u64) {
             }
             host.comparisons.fetch_add(equal.len() as u64, Relaxed);
             let now = Duration::from_micros(now_micros());
-            let found = states.compare(other, &equal, now);
+            let found = mismatches.compare(other, &equal, now);
             if !matches!(
                 found,
                 StateComparison::NotCompared | StateComparison::Agrees

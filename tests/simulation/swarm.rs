@@ -28,11 +28,11 @@ pub struct Plan {
     /// Pause between two notes of one chair, in milliseconds.
     pub pause_ms: u64,
     /// How many of a thousand deliveries are interrupted by a power cut of the laptop.
-    pub laptop_cuts: u64,
+    pub cuts_per_mille: u64,
     /// The kinds of faults in this run.
     pub kinds: Vec<FaultKind>,
     /// The node that the spare replaces, if one of the kinds is a replacement.
-    pub replaced: Option<u64>,
+    pub replaced_node: Option<u64>,
     /// The faults, in the order of their starts.
     pub faults: Vec<Fault>,
     /// When all faults are removed, in milliseconds.
@@ -124,10 +124,10 @@ pub fn plan(seed: u64) -> Plan {
         config.probe_period = Duration::from_secs(5);
     }
     config.keep_entries = config.snapshot_every;
-    config.snapshot_behind = config.snapshot_every + [3, 10][generator.below(2) as usize];
+    config.unused_snapshot_lag = config.snapshot_every + [3, 10][generator.below(2) as usize];
     let replaces = kinds.iter().any(|kind| kind.replaces());
     let replaced = replaces.then(|| 1 + generator.below(nodes));
-    let (faults, at) = faults(&kinds, &mut generator);
+    let (faults, end_ms) = faults(&kinds, &mut generator);
     let chairs = 3 + generator.below(4);
     Plan {
         seed,
@@ -139,12 +139,12 @@ pub fn plan(seed: u64) -> Plan {
         loss_millionths: [0, 0, 20, 100][generator.below(4) as usize],
         chairs,
         // The pause is chosen so that chairs report as long as there are faults.
-        pause_ms: (at * chairs / NOTES).saturating_sub(60).max(40),
-        laptop_cuts: [0, 60][generator.below(2) as usize],
+        pause_ms: (end_ms * chairs / NOTES).saturating_sub(60).max(40),
+        cuts_per_mille: [0, 60][generator.below(2) as usize],
         kinds,
-        replaced,
+        replaced_node: replaced,
         faults,
-        heal_at: at,
+        heal_at: end_ms,
     }
 }
 

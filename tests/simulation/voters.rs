@@ -41,15 +41,17 @@ async fn step(replica: &Replica<SimState>, stage: &SimulationStage) -> Result<()
     let nodes = stage.nodes_at(replica.state(), size).iter();
     let nodes: BTreeSet<u64> = nodes.map(|node| node.ordinal).collect();
     let status = replica.status();
-    let expected = status.membership_index.unwrap_or_default();
+    let known_index = status.membership_index.unwrap_or_default();
     let is_new = |node: &&u64| !status.members.nodes.contains_key(*node);
     if let Some(&new) = nodes.iter().find(is_new) {
-        return replica.add_learner(expected, new, host::member(new)).await;
+        return replica
+            .add_learner(known_index, new, host::member(new))
+            .await;
     }
     match next_voters(&node_status(&status), &nodes) {
         Some(voters) => {
             replica
-                .change_voters(expected, voters, FormerVoter::Remove)
+                .change_voters(known_index, voters, FormerVoter::Remove)
                 .await
         }
         None => Ok(()),

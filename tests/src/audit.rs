@@ -156,8 +156,8 @@ pub fn same_as_view(
     let recomputed = &results_on(Basis::Recomputed)?;
     let verified = &results_on(Basis::Verified)?;
     let rules = view.rules()?.context("the log has no manifest")?;
-    let same_rows = |shown: &[v1::GroupResult], of: &Results, computed: &[ResultRow]| {
-        if of.basis == Basis::Recomputed && rules.award().is_none() {
+    let same_rows = |shown: &[v1::GroupResult], on_basis: &Results, computed: &[ResultRow]| {
+        if on_basis.basis == Basis::Recomputed && rules.award().is_none() {
             // The rules of a count award no delegates.
             return shown.is_empty();
         }
@@ -233,8 +233,8 @@ fn is_same(rules: &SheetRules, shown: &v1::GroupResult, computed: &ResultRow) ->
 
 /// The number of people in a row at the first and at the final alignment.
 pub(crate) fn alignments(rules: &SheetRules, row: &ResultRow) -> [u64; 2] {
-    let reads = rules.award().map(AwardRules::inputs);
-    reads.map_or([0, 0], |reads| {
-        [&reads.first, &reads.last].map(|sum| row.sum_of(rules, sum))
+    let inputs = rules.award().map(AwardRules::inputs);
+    inputs.map_or([0, 0], |inputs| {
+        [&inputs.first, &inputs.last].map(|sum| row.sum_of(rules, sum))
     })
 }

@@ -29,9 +29,9 @@ pub const PATIENT_RETRIES: Schedule = Schedule {
 
 /// The connections, clock and outbox that all chairs share.
 #[derive(Debug)]
-pub struct ChairDesk {
+pub struct ChairClient {
     /// Connections and the election.
-    pub client: Client,
+    pub inner: Client,
     /// The clock for the times of sending and receiving.
     pub clock: SystemClock,
     /// The folder for notes and receipts.
@@ -87,14 +87,13 @@ impl SendResult {
     }
 }
 
-impl ChairDesk {
-    /// Opens a desk with its outbox in `folder`.
+impl ChairClient {
     pub fn open(client: Client, folder: &Path) -> anyhow::Result<Self> {
         std::fs::create_dir_all(folder)?;
         let outbox = Outbox::new(Directory::open(folder)?);
         let clock = SystemClock::start();
         Ok(Self {
-            client: client.with_schedule(PATIENT_RETRIES),
+            inner: client.with_schedule(PATIENT_RETRIES),
             time: clock.unix(),
             clock,
             outbox,
@@ -114,7 +113,7 @@ impl ChairDesk {
             unit: report.unit.clone(),
             seq: report.seq,
         };
-        let header = chair::header(self.client.election(), &mut ids, self.time);
+        let header = chair::header(self.inner.election(), &mut ids, self.time);
         Ok(chair::sign_report(header, report, key)?)
     }
 
@@ -126,7 +125,7 @@ impl ChairDesk {
             seq: 1,
         };
         let leaf = Leaf::Publish(Gate {
-            header: chair::header(self.client.election(), &mut ids, self.time),
+            header: chair::header(self.inner.election(), &mut ids, self.time),
             scope: Scope::All,
             reason: StatedReason::parse("results are shown as they come in").context("a reason")?,
         });
@@ -139,7 +138,7 @@ impl ChairDesk {
         let name = name_of(note)?;
         self.outbox.keep(&name, note.bytes())?;
         let sent = self.clock.monotonic();
-        match deliver(&self.client, &self.outbox, &name, note).await? {
+        match deliver(&self.inner, &self.outbox, &name, note).await? {
             Delivery::Receipted(delivered) => Ok(SendResult::Receipted(Box::new(ReceiptedNote {
                 effect: delivered.effect,
                 receipt: delivered.receipt,
@@ -148,9 +147,9 @@ impl ChairDesk {
                 receipted_at: self.clock.monotonic(),
             }))),
             Delivery::Refused { refusal, head, .. } => Ok(SendResult::Refused { refusal, head }),
-            Delivery::NotYet(known) => {
+            Delivery::NotYet(pending) => {
                 let troubles: Vec<String> =
-                    known.failures.values().map(ToString::to_string).collect();
+                    pending.failures.values().map(ToString::to_string).collect();
                 bail!(
                     "`{name}` has no receipt yet; it is safe in the outbox ({})",
                     troubles.join("; ")
@@ -188,6 +187,6 @@ impl Random for Ids {
 }
 
 /// An id that repeats one byte, for notes written in tests.
-pub fn id(byte: u8) -> SubmissionId {
+pub fn submission_id(byte: u8) -> SubmissionId {
     SubmissionId::from_bytes([byte; 16])
 }

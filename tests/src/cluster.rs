@@ -23,7 +23,7 @@ use tokio::time::Instant;
 
 use crate::net::Network;
 use crate::ports;
-use crate::process::NodeProcess;
+use crate::process::ChildProcess;
 
 /// A cluster must answer within this time after its start.
 const START_TIMEOUT: Duration = Duration::from_secs(20);
@@ -68,7 +68,7 @@ pub struct Spec {
 #[derive(Debug)]
 pub struct Cluster {
     /// The election, with every key.
-    pub keyed: Arc<KeyedElection>,
+    pub keyed_election: Arc<KeyedElection>,
     /// The paths of its files.
     pub paths: WrittenPaths,
     /// The election as a verifier opens it from the bundle and the pinned fingerprint.
@@ -84,7 +84,7 @@ pub struct Cluster {
 struct Node {
     config: PathBuf,
     /// Behind a lock, so that a test can kill a node while chairs report.
-    process: Mutex<Option<NodeProcess>>,
+    process: Mutex<Option<ChildProcess>>,
 }
 
 /// The same election with a log key for each node.
@@ -178,7 +178,7 @@ impl Cluster {
             .iter()
             .map(|node| NodeAddress::parse(&node.api.to_string()))
             .collect::<Result<_, _>>()?;
-        let authority = std::fs::read(&paths.authority)?;
+        let authority = std::fs::read(&paths.ca_file)?;
         let connections = Connections::open(&addresses, &authority)?;
         let nodes = paths
             .node_configs
@@ -189,7 +189,7 @@ impl Cluster {
             })
             .collect();
         Ok(Self {
-            keyed,
+            keyed_election: keyed,
             paths,
             election,
             connections,
@@ -224,7 +224,7 @@ impl Cluster {
     pub fn founding_call(&self) -> anyhow::Result<ClusterStart<'_>> {
         Ok(ClusterStart {
             connections: &self.connections,
-            bundle: &self.keyed.bundle,
+            bundle: &self.keyed_election.bundle,
             election: &self.election,
             key: self.administrator()?,
         })
@@ -232,7 +232,7 @@ impl Cluster {
 
     /// The key of an administrator, who may open the log and change the members.
     pub fn administrator(&self) -> anyhow::Result<&SignerKey> {
-        let admins = self.keyed.people.get(&Role::Admin);
+        let admins = self.keyed_election.people.get(&Role::Admin);
         admins
             .and_then(|admins| admins.first())
             .context("the election has no administrator")
@@ -244,7 +244,7 @@ impl Cluster {
 
     /// The ordinals, starting at 1.
     pub fn ordinals(&self) -> Vec<u64> {
-        self.keyed
+        self.keyed_election
             .plan
             .nodes
             .iter()
@@ -299,7 +299,7 @@ impl Cluster {
         let node = self.node(ordinal)?;
         let mut process = node.process();
         ensure!(process.is_none(), "node {ordinal} runs already");
-        *process = Some(NodeProcess::start(&prefix, binary, &node.config, &log)?);
+        *process = Some(ChildProcess::start(&prefix, binary, &node.config, &log)?);
         Ok(())
     }
 
@@ -322,10 +322,10 @@ impl Cluster {
     }
 
     /// Calls `work` with the process of a running node.
-    pub fn process<T>(
+    pub fn with_process<T>(
         &self,
         ordinal: u64,
-        work: impl FnOnce(&NodeProcess) -> anyhow::Result<T>,
+        work: impl FnOnce(&ChildProcess) -> anyhow::Result<T>,
     ) -> anyhow::Result<T> {
         let process = self.node(ordinal)?.process();
         let process = process.as_ref();
@@ -350,7 +350,7 @@ impl Cluster {
     }
 
     /// The leader's ordinal and its term.
-    pub async fn leadership(&self) -> Option<(u64, u64)> {
+    pub async fn leader_and_term(&self) -> Option<(u64, u64)> {
         let statuses = self.statuses().await;
         let leads = |status: &&v1::NodeStatus| status.role == "leader";
         let leaders = statuses.iter().flatten().filter(leads);
@@ -368,7 +368,9 @@ impl Cluster {
             status.map(|status| status.tree_size)
         };
         let (leader, _) = self
-            .wait("a leader", START_TIMEOUT, async || self.leadership().await)
+            .wait("a leader", START_TIMEOUT, async || {
+                self.leader_and_term().await
+            })
             .await?;
         let wanted = tree_of(&self.statuses().await, leader).unwrap_or_default();
         self.wait("a node to catch up", START_TIMEOUT, async || {
@@ -404,7 +406,7 @@ impl Cluster {
     }
 
     /// The current results. The node answers only if a leader confirms them with a majority.
-    pub async fn results_now(&self, ordinal: u64) -> anyhow::Result<v1::ResultsSnapshot> {
+    pub async fn linearizable_results(&self, ordinal: u64) -> anyhow::Result<v1::ResultsSnapshot> {
         self.results_from(ordinal, false).await
     }
 
@@ -449,7 +451,7 @@ impl Cluster {
                 .get_results(request.clone())
                 .await
         };
-        let answer = self.connections.one(index, PATIENCE, ask).await;
+        let answer = self.connections.ask_one(index, PATIENCE, ask).await;
         answer.map_err(|trouble| anyhow::anyhow!("results of node {ordinal}: {trouble}"))
     }
 
@@ -496,7 +498,7 @@ impl Cluster {
         self.nodes
             .into_iter()
             .filter_map(|node| node.process().take())
-            .map(NodeProcess::leave_running)
+            .map(ChildProcess::leave_running)
             .collect()
     }
 
@@ -505,7 +507,7 @@ impl Cluster {
         nodes.filter(|node| node.process().is_some()).count()
     }
 
-    fn take(&self, ordinal: u64) -> anyhow::Result<NodeProcess> {
+    fn take(&self, ordinal: u64) -> anyhow::Result<ChildProcess> {
         self.node(ordinal)?
             .process()
             .take()
@@ -513,7 +515,7 @@ impl Cluster {
     }
 
     fn plan_of(&self, ordinal: u64) -> anyhow::Result<&NodePlan> {
-        let mut plans = self.keyed.plan.nodes.iter();
+        let mut plans = self.keyed_election.plan.nodes.iter();
         plans
             .find(|plan| plan.ordinal == ordinal)
             .with_context(|| format!("there is no node {ordinal}"))
@@ -528,7 +530,7 @@ impl Cluster {
 }
 
 impl Node {
-    fn process(&self) -> MutexGuard<'_, Option<NodeProcess>> {
+    fn process(&self) -> MutexGuard<'_, Option<ChildProcess>> {
         self.process.lock().unwrap_or_else(PoisonError::into_inner)
     }
 }

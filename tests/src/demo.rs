@@ -18,11 +18,11 @@ use anyhow::Context;
 use caucus::Telephone;
 use cluster_client::clock::{Clock, SystemClock};
 use cluster_client::{chair, shell};
-use testkit::{Night, Scale};
+use testkit::{Night, NightSize};
 
 use crate::cluster::{Cluster, LogKeys, Spec};
 use crate::ports;
-use crate::process::NodeProcess;
+use crate::process::ChildProcess;
 use crate::programs;
 use crate::stage::with_canary;
 use crate::watchers::Watchers;
@@ -72,24 +72,24 @@ pub async fn run(options: &DemoOptions) -> anyhow::Result<Summary> {
         options.say("\nrecounting with the second verifier");
         summary.recount = Some(recount.await??);
     }
-    let mut watching = None;
+    let mut watchers = None;
     if options.observe {
-        let watchers = observe::start_watchers(&cluster, &folder.path, &pages, options).await?;
-        let watchers = watching.insert(watchers);
+        let started = observe::start_watchers(&cluster, &folder.path, &pages, options).await?;
+        let watchers = watchers.insert(started);
         summary.observed = Some(observe::lose_machines(&cluster, watchers, options).await?);
     }
     summary.elapsed_ms = night::millis(clock.monotonic());
     if options.keep {
         let node = pages.first().context("no node shows pages")?;
         let node = format!("http://{node}");
-        let desks = headquarters::populate(&cluster, &night, &node).await?;
+        let sign_in_links = headquarters::populate(&cluster, &night, &node).await?;
         // No correction has replaced the last report.
         let last = timeline.receipted.last().context("no receipt was kept")?;
         let receipt = folder.path.join("last.receipt");
         std::fs::write(&receipt, last.receipt.to_bytes())?;
-        keep_running(cluster, watching, folder, &pages, &receipt, &mut summary)?;
+        keep_running(cluster, watchers, folder, &pages, &receipt, &mut summary)?;
         if let Some(kept) = &mut summary.kept {
-            kept.headquarters = Some(desks);
+            kept.headquarters = Some(sign_in_links);
         }
     }
     Ok(summary)
@@ -127,9 +127,9 @@ fn make_night(options: &DemoOptions) -> anyhow::Result<Night> {
         return read.with_context(|| format!("read the night in `{}`", folder.display()));
     }
     let scale = if options.quick {
-        Scale::units(options::QUICK_UNITS)
+        NightSize::units(options::QUICK_UNITS)
     } else {
-        Scale::iowa_2020()
+        NightSize::iowa_2020()
     };
     let mut night = Night::generate_of_kind(options.kind.into(), options.seed, &scale);
     if !options.real_names {
@@ -168,7 +168,7 @@ impl NightFolder {
 fn serve_health(
     cluster: &Cluster,
     pages: &[SocketAddr],
-) -> anyhow::Result<(SocketAddr, NodeProcess)> {
+) -> anyhow::Result<(SocketAddr, ChildProcess)> {
     let address = ports::reserve(1)?.pop().context("no port is free")?;
     let mut top = tokio::process::Command::new(programs::path("tally")?);
     top.envs(cluster.variables());
@@ -180,13 +180,13 @@ fn serve_health(
     ] {
         top.args(page.map(|page| format!("--{flag}=http://{page}")));
     }
-    Ok((address, NodeProcess::spawn(top, Path::new("/dev/null"))?))
+    Ok((address, ChildProcess::spawn(top, Path::new("/dev/null"))?))
 }
 
 /// Leaves the cluster running, and adds to the summary how to use and stop it.
 fn keep_running(
     cluster: Cluster,
-    watching: Option<Watchers>,
+    watchers: Option<Watchers>,
     folder: NightFolder,
     pages: &[SocketAddr],
     receipt: &Path,
@@ -194,14 +194,14 @@ fn keep_running(
 ) -> anyhow::Result<()> {
     let environment = cluster.paths.folder.join("tally.env");
     let apis: Vec<String> = cluster
-        .keyed
+        .keyed_election
         .plan
         .nodes
         .iter()
         .map(|node| node.api.to_string())
         .collect();
     let operations: Vec<String> = cluster
-        .keyed
+        .keyed_election
         .plan
         .nodes
         .iter()
@@ -210,16 +210,16 @@ fn keep_running(
     let tally = programs::path("tally")?;
     let node = pages.first().context("no node shows pages")?;
     let node = format!("http://{node}");
-    let chair = cluster.keyed.units.values().next();
+    let chair = cluster.keyed_election.units.values().next();
     let chair = chair.context("there are no units")?;
-    let chair = chair::page_url_with_key(&node, &chair.a, cluster.keyed.fingerprint);
+    let chair = chair::page_url_with_key(&node, &chair.a, cluster.keyed_election.fingerprint);
     let (health, top) = serve_health(&cluster, pages)?;
     let mut processes = cluster.leave_running()?;
     processes.push(top.leave_running()?);
     let mut alerts_page = None;
-    if let Some(watching) = watching {
-        alerts_page = watching.running().next().map(|(it, _)| it.alerts_url());
-        processes.extend(watching.leave_running()?);
+    if let Some(watchers) = watchers {
+        alerts_page = watchers.running().next().map(|(it, _)| it.alerts_url());
+        processes.extend(watchers.leave_running()?);
     }
     let ids: Vec<String> = processes.iter().map(u32::to_string).collect();
     summary.kept = Some(summary::KeptCluster {

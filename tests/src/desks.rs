@@ -19,7 +19,7 @@ use headquarters::{
     Role,
 };
 use receipt::Election;
-use receipt::leaf::Role as Place;
+use receipt::leaf::Role as KeyRole;
 use tlog::{SignerKey, sha256};
 
 use crate::cluster::Cluster;
@@ -47,7 +47,7 @@ impl Headquarters {
     /// Issues cards for these people, and has a registrar list them. The lists have the cards' keys, with which every
     /// node checks proofs.
     pub async fn open(cluster: &Cluster, people: &[(&str, Role)]) -> anyhow::Result<Self> {
-        let authority = std::fs::read(&cluster.paths.authority)?;
+        let authority = std::fs::read(&cluster.paths.ca_file)?;
         let addresses: Vec<_> = cluster.connections.addresses().cloned().collect();
         let desks = DeskClient::open(&addresses, &authority)?;
         let cards = (1..).zip(people).map(|(number, (name, role))| {
@@ -78,7 +78,7 @@ impl Headquarters {
 
     /// Connects to the desks of other nodes of this election.
     pub fn desks_at(nodes: &Connections, cluster: &Cluster) -> anyhow::Result<DeskClient> {
-        let authority = std::fs::read(&cluster.paths.authority)?;
+        let authority = std::fs::read(&cluster.paths.ca_file)?;
         let addresses: Vec<_> = nodes.addresses().cloned().collect();
         Ok(DeskClient::open(&addresses, &authority)?)
     }
@@ -110,7 +110,7 @@ impl Headquarters {
 
     /// Two registrars admit the signing keys of the cards, as `tally headquarters cards` does with two keys.
     pub async fn admit_signing_keys(&self, cluster: &Cluster) -> anyhow::Result<()> {
-        let registrars = cluster.keyed.people.get(&Place::Registrar);
+        let registrars = cluster.keyed_election.people.get(&KeyRole::Registrar);
         let registrars: Vec<&SignerKey> = registrars.into_iter().flatten().take(2).collect();
         let client = Client::new(cluster.connections.clone(), Arc::clone(&self.election));
         for card in &self.cards {
@@ -172,7 +172,7 @@ impl Headquarters {
         unit: &UnitId,
         wish: ChairRequestKind,
     ) -> anyhow::Result<Desk> {
-        let keys = cluster.keyed.units.get(unit);
+        let keys = cluster.keyed_election.units.get(unit);
         let key = &keys.context("a unit without keys")?.a;
         let desk_request = chair_request(&cluster.election, unit, wish, self.clock.unix(), key)?;
         Ok(self.desks.ask(None, &desk_request).await?)
@@ -195,7 +195,7 @@ impl Headquarters {
 }
 
 fn registrar(cluster: &Cluster) -> anyhow::Result<&SignerKey> {
-    let registrars = cluster.keyed.people.get(&Place::Registrar);
+    let registrars = cluster.keyed_election.people.get(&KeyRole::Registrar);
     let registrar = registrars.and_then(|keys| keys.first());
     registrar.context("there is no registrar")
 }
@@ -212,7 +212,7 @@ impl Person {
     }
 
     /// Takes the next item of a queue.
-    pub async fn next(&self, queue: Queue) -> anyhow::Result<Desk> {
+    pub async fn next_item(&self, queue: Queue) -> anyhow::Result<Desk> {
         self.act(DeskAction::Next { queue: Some(queue) }).await
     }
 

@@ -50,7 +50,7 @@ async fn fetch_contest(
 pub async fn check<T: Tables>(cluster: &Cluster, tables: &T) -> anyhow::Result<Vec<&'static str>> {
     let whole = View::new(tables);
     let mut checked = Vec::new();
-    let edition = edition_of(&fetch(cluster, Format::Json).await?)?;
+    let info = publication_info(&fetch(cluster, Format::Json).await?)?;
     for format in Format::ALL {
         let views = if Download::Data(format).has_all_contests() {
             vec![View::new(tables)]
@@ -59,15 +59,15 @@ pub async fn check<T: Tables>(cluster: &Cluster, tables: &T) -> anyhow::Result<V
         };
         for view in views {
             let file = fetch_contest(cluster, format, view.contest()).await?;
-            let edition = match format {
-                Format::Json => edition_of(&file)?,
+            let info = match format {
+                Format::Json => publication_info(&file)?,
                 Format::Nist => PublicationInfo {
                     generated: generated_in_nist(&file)?,
-                    ..edition.clone()
+                    ..info.clone()
                 },
-                Format::CsvTidy | Format::CsvWide => edition.clone(),
+                Format::CsvTidy | Format::CsvWide => info.clone(),
             };
-            let publication = Publication::of(&view, edition)?;
+            let publication = Publication::of(&view, info)?;
             let publication = publication.context("the log has no manifest")?;
             results::reimport(format, &publication, &file)?;
         }
@@ -86,7 +86,7 @@ fn generated_in_nist(file: &[u8]) -> anyhow::Result<Moment> {
 }
 
 /// The issuer and the time of publication are in no leaf, so they are taken from the JSON file.
-fn edition_of(file: &[u8]) -> anyhow::Result<PublicationInfo> {
+fn publication_info(file: &[u8]) -> anyhow::Result<PublicationInfo> {
     let json: Value = serde_json::from_slice(file)?;
     let field = |name: &str| {
         json.get(name)

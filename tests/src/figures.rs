@@ -61,6 +61,6 @@ impl Figures {
 
 /// How often a test repeats something: `few` times in the normal test run, `many` if
 /// `TALLY_NIGHTLY` is set.
-pub fn repetitions(few: usize, many: usize) -> usize {
+pub fn usual_or_nightly(few: usize, many: usize) -> usize {
     if is_nightly() { many } else { few }
 }

@@ -23,13 +23,13 @@ pub struct Op {
     pub invoked: u64,
     /// When it returned; `None` if the outcome is unknown.
     pub returned: Option<u64>,
-    pub what: OperationKind,
+    pub kind: OperationKind,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum OperationKind {
     /// Records a note. The same note may be sent many times and is one leaf.
-    Write { id: u64, written: WriteOutcome },
+    Write { id: u64, outcome: WriteOutcome },
     /// Reads the size of the tree and its root.
     Read {
         /// Number of leaves.
@@ -86,23 +86,25 @@ pub fn check(ops: &[Op], log: &FinalLog) -> Verdict {
     if let Some(twice) = repeated(&log.leaves) {
         return Verdict::Violated(format!("note {twice} is two leaves"));
     }
-    let firsts = first_writes(&points);
+    let first_sent_at = first_writes(&points);
     let unwritten = log
         .leaves
         .iter()
         .flatten()
-        .find(|id| !firsts.contains_key(*id));
+        .find(|id| !first_sent_at.contains_key(*id));
     if let Some(id) = unwritten {
         return Verdict::Violated(format!("note {id} is a leaf, but no client sent it"));
     }
-    check_order(points, &firsts)
+    check_order(points, &first_sent_at)
 }
 
 /// Why the history cannot be checked, or `None` if it can.
 fn why_uncheckable(ops: &[Op]) -> Option<String> {
-    let shown = ops.iter().any(|op| match &op.what {
+    let shown = ops.iter().any(|op| match &op.kind {
         OperationKind::Read { size, .. } => *size > 0,
-        OperationKind::Write { written, .. } => matches!(written, WriteOutcome::At(_)),
+        OperationKind::Write {
+            outcome: written, ..
+        } => matches!(written, WriteOutcome::At(_)),
     });
     if !shown {
         return Some("no client was shown a leaf".to_owned());
@@ -119,7 +121,7 @@ struct Point {
     rank: u64,
     invoked: u64,
     returned: Option<u64>,
-    writes: Option<u64>,
+    written_note: Option<u64>,
 }
 
 /// Finds the position of an operation in the log's order. `None` if it left no trace.
@@ -129,9 +131,9 @@ fn locate(op: &Op, log: &FinalLog, leaves: &BTreeMap<u64, u64>) -> Result<Option
         rank,
         invoked: op.invoked,
         returned,
-        writes,
+        written_note: writes,
     };
-    match &op.what {
+    match &op.kind {
         OperationKind::Read { size: seen, root } => {
             if *seen > size {
                 return Err(Verdict::Unknown(format!(
@@ -155,7 +157,10 @@ fn locate(op: &Op, log: &FinalLog, leaves: &BTreeMap<u64, u64>) -> Result<Option
             // A read comes after the last leaf that it saw and before the next one.
             Ok(Some(point(seen.saturating_mul(2), None, op.returned)))
         }
-        OperationKind::Write { id, written } => {
+        OperationKind::Write {
+            id,
+            outcome: written,
+        } => {
             let leaf = leaves.get(id).copied();
             match (written, leaf) {
                 (WriteOutcome::At(named), None) if *named >= size => Err(Verdict::Unknown(
@@ -196,7 +201,7 @@ fn repeated(leaves: &[Option<u64>]) -> Option<u64> {
 fn first_writes(points: &[Point]) -> BTreeMap<u64, u64> {
     let mut firsts = BTreeMap::new();
     for point in points {
-        if let Some(id) = point.writes {
+        if let Some(id) = point.written_note {
             let first = firsts.entry(id).or_insert(point.invoked);
             *first = point.invoked.min(*first);
         }
@@ -205,7 +210,7 @@ fn first_writes(points: &[Point]) -> BTreeMap<u64, u64> {
 }
 
 /// Checks that no operation returned before an earlier one in this order was invoked.
-fn check_order(mut points: Vec<Point>, firsts: &BTreeMap<u64, u64>) -> Verdict {
+fn check_order(mut points: Vec<Point>, first_sent_at: &BTreeMap<u64, u64>) -> Verdict {
     let count = points.len();
     points.sort_by_key(|point| point.rank);
     let mut latest = 0;
@@ -221,11 +226,11 @@ fn check_order(mut points: Vec<Point>, firsts: &BTreeMap<u64, u64>) -> Verdict {
             // A note that was sent several times counts at the index where it was first recorded.
             // Only its first request restricts later operations. Each of its responses is
             // restricted by the operations before it.
-            let begun = match point.writes {
-                Some(id) => firsts.get(&id).copied().unwrap_or(point.invoked),
+            let begun = match point.written_note {
+                Some(id) => first_sent_at.get(&id).copied().unwrap_or(point.invoked),
                 None => point.invoked,
             };
-            let earliest = if point.writes.is_some() {
+            let earliest = if point.written_note.is_some() {
                 begun.max(latest)
             } else {
                 latest
@@ -237,8 +242,8 @@ fn check_order(mut points: Vec<Point>, firsts: &BTreeMap<u64, u64>) -> Verdict {
                 ));
             }
         }
-        let begun = class.iter().map(|point| match point.writes {
-            Some(id) => firsts.get(&id).copied().unwrap_or(point.invoked),
+        let begun = class.iter().map(|point| match point.written_note {
+            Some(id) => first_sent_at.get(&id).copied().unwrap_or(point.invoked),
             None => point.invoked,
         });
         latest = latest.max(begun.max().unwrap_or(0));

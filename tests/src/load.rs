@@ -35,10 +35,10 @@ impl Load {
     /// About 15 receipts a second, so that other tests can run at the same time. With `TALLY_NIGHTLY`, enough receipts
     /// to measure a pause of some milliseconds.
     pub fn steady() -> Self {
-        let (chairs, rest_ms) = if is_nightly() { (8, 25) } else { (4, 200) };
+        let (chairs, pause_ms) = if is_nightly() { (8, 25) } else { (4, 200) };
         Self {
             chairs,
-            pause: Duration::from_millis(rest_ms),
+            pause: Duration::from_millis(pause_ms),
         }
     }
 }
@@ -165,8 +165,8 @@ impl Load {
             let mut report = Report::first(unit.clone(), sheet.clone());
             report.seq = seq;
             report.supersedes = supersedes;
-            let note = stage.desk.sign(report, key, SEED)?;
-            let sent = stage.desk.send(&note).await?.receipted();
+            let note = stage.client.sign(report, key, SEED)?;
+            let sent = stage.client.send(&note).await?.receipted();
             let receipted = sent.with_context(|| format!("report {seq} of `{unit}`"))?;
             ensure!(
                 !matches!(receipted.effect, Effect::Rival),
@@ -175,7 +175,7 @@ impl Load {
             supersedes = Some(LeafHash::from_hash(
                 *receipted.receipt.leaf_hash().as_hash(),
             ));
-            progress.receipts().push(stage.desk.clock.monotonic());
+            progress.receipts().push(stage.client.clock.monotonic());
             tokio::time::sleep(self.pause).await;
         }
         Ok(())

@@ -110,7 +110,7 @@ impl Network {
     }
 
     /// The packet counts so far, over all links.
-    pub fn count(&self) -> PacketCounts {
+    pub fn packet_counts(&self) -> PacketCounts {
         self.links.count()
     }
 }

@@ -12,14 +12,14 @@ use tokio::process::{Child, Command};
 
 use crate::usage::Usage;
 
-/// A node's process. Dropping it kills the process.
+/// A running node or other program. Dropping it kills the process.
 #[derive(Debug)]
-pub struct NodeProcess {
+pub struct ChildProcess {
     child: Child,
     log: PathBuf,
 }
 
-impl NodeProcess {
+impl ChildProcess {
     /// Starts `binary --config <config>`. `prefix` is a command that executes the one after it, or empty. The output is
     /// appended to `log`.
     pub fn start(
@@ -134,7 +134,7 @@ mod tests {
     async fn signal_returns_after_the_process_has_stopped() {
         let mut sleep = Command::new("sleep");
         sleep.arg("60");
-        let process = NodeProcess::spawn(sleep, Path::new("/dev/null")).unwrap();
+        let process = ChildProcess::spawn(sleep, Path::new("/dev/null")).unwrap();
         let status_file = format!("/proc/{}/status", process.id().unwrap());
         for _round in 0..200 {
             process.signal(Signal::STOP).unwrap();

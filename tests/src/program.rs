@@ -21,16 +21,16 @@ impl Cluster {
 
     /// The variables that tell `tally` the nodes and the election.
     pub(crate) fn variables(&self) -> [(&'static str, OsString); 4] {
-        let nodes = self.keyed.plan.nodes.iter();
+        let nodes = self.keyed_election.plan.nodes.iter();
         let nodes: Vec<String> = nodes.map(|node| node.api.to_string()).collect();
         [
             ("TALLY_NODES", nodes.join(",").into()),
             ("TALLY_BUNDLE", self.paths.bundle.clone().into()),
             (
                 "TALLY_FINGERPRINT",
-                self.keyed.fingerprint.to_string().into(),
+                self.keyed_election.fingerprint.to_string().into(),
             ),
-            ("TALLY_CA", self.paths.authority.clone().into()),
+            ("TALLY_CA", self.paths.ca_file.clone().into()),
         ]
     }
 }

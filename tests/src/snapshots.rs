@@ -35,7 +35,7 @@ impl Cluster {
     pub fn snapshot(&self, nodes: &[u64]) -> anyhow::Result<()> {
         let signal = |signal| {
             let mut nodes = nodes.iter();
-            nodes.try_for_each(|node| self.process(*node, |it| it.signal(signal)))
+            nodes.try_for_each(|node| self.with_process(*node, |it| it.signal(signal)))
         };
         signal(Signal::STOP)?;
         nodes

@@ -17,7 +17,7 @@ use setup::{DevCluster, NodeKeys, NodePlan, make_log_key, make_node_keys, succes
 use tlog::SignedNote;
 
 use crate::cluster::Cluster;
-use crate::process::NodeProcess;
+use crate::process::ChildProcess;
 use crate::programs;
 
 /// The seed that all keys of the spares are derived from.
@@ -34,7 +34,7 @@ struct Spare {
     keys: NodeKeys,
     config: PathBuf,
     address: NodeAddress,
-    process: Option<NodeProcess>,
+    process: Option<ChildProcess>,
 }
 
 impl Spares {
@@ -47,13 +47,13 @@ impl Spares {
             certificate: pem("ca.crt")?,
             key: pem("ca.key")?,
         })?;
-        let desk = DevCluster {
-            election: &cluster.keyed.plan.election,
-            genesis: &cluster.keyed.genesis,
-            authority: &authority,
-            witnesses: &cluster.keyed.plan.witnesses,
+        let dev_cluster = DevCluster {
+            election: &cluster.keyed_election.plan.election,
+            genesis: &cluster.keyed_election.genesis,
+            ca: &authority,
+            witnesses: &cluster.keyed_election.plan.witnesses,
         };
-        let log = &cluster.keyed.nodes.first().context("a node")?.log;
+        let log = &cluster.keyed_election.nodes.first().context("a node")?.log;
         let mut nodes = Vec::new();
         for ordinal in ordinals {
             let [api, peers, operations] = cluster.spare_addresses(*ordinal)?;
@@ -65,13 +65,19 @@ impl Spares {
                 operations,
             };
             // A manifest is valid only if all nodes share the log key, or if each has its own.
-            let keys = if cluster.keyed.content.log_key().is_some() {
+            let keys = if cluster.keyed_election.parsed_manifest.log_key().is_some() {
                 make_node_keys(log, &plan, &mut random)?
             } else {
-                let own_log_key = make_log_key(&cluster.keyed.plan.origin, &mut random);
+                let own_log_key = make_log_key(&cluster.keyed_election.plan.origin, &mut random);
                 make_node_keys(&own_log_key, &plan, &mut random)?
             };
-            let config = write_node(&folder.join(plan.id.as_str()), &desk, &plan, &keys, now)?;
+            let config = write_node(
+                &folder.join(plan.id.as_str()),
+                &dev_cluster,
+                &plan,
+                &keys,
+                now,
+            )?;
             nodes.push(Spare {
                 keys,
                 config,
@@ -94,7 +100,7 @@ impl Spares {
         ensure!(node.process.is_none(), "node {ordinal} runs already");
         let log = node.config.with_file_name("node.log");
         let binary = programs::path("tally-node")?;
-        node.process = Some(NodeProcess::start(&[], &binary, &node.config, &log)?);
+        node.process = Some(ChildProcess::start(&[], &binary, &node.config, &log)?);
         Ok(())
     }
 
@@ -117,7 +123,7 @@ impl Spares {
     pub fn connect(&self, cluster: &Cluster) -> anyhow::Result<Connections> {
         let mut addresses: Vec<NodeAddress> = cluster.connections.addresses().cloned().collect();
         addresses.extend(self.nodes.iter().map(|node| node.address.clone()));
-        let authority = std::fs::read(&cluster.paths.authority)?;
+        let authority = std::fs::read(&cluster.paths.ca_file)?;
         Ok(Connections::open(&addresses, &authority)?)
     }
 
@@ -138,14 +144,14 @@ pub async fn prepare_and_register(
 ) -> anyhow::Result<(Spares, Connections, Manifest)> {
     let spares = Spares::prepare(cluster, ordinals, folder)?;
     let connections = spares.connect(cluster)?;
-    let first = &cluster.keyed.content;
+    let first = &cluster.keyed_election.parsed_manifest;
     let second = next_version(cluster, first, &first.nodes, &spares.lines())?;
     send_successor(&connections, &second, clock).await?;
     Ok((spares, connections, second.manifest))
 }
 
 /// Waits until a node answers.
-pub async fn until_up(
+pub async fn wait_until_up(
     cluster: &Cluster,
     connections: &Connections,
     id: &str,
@@ -165,7 +171,7 @@ pub fn next_version(
     spares: &[NodeLine],
 ) -> anyhow::Result<Successor> {
     let mut content = before.clone();
-    content.header.genesis = Some(cluster.keyed.genesis);
+    content.header.genesis = Some(cluster.keyed_election.genesis);
     content.header.id = caucus::SubmissionId::from_bytes(SystemRandom.id());
     content.version = before.version + 1;
     content.previous = Some(tlog::sha256(before.text().as_bytes()));
@@ -186,7 +192,7 @@ pub fn signed_successors(cluster: &Cluster, before: &Manifest) -> anyhow::Result
     let now = SystemClock::start().unix();
     let all = successors(before, 1, &mut SystemRandom, now)?;
     all.into_iter()
-        .map(|one| signed(cluster, one.content, one.policies))
+        .map(|one| signed(cluster, one.manifest, one.policies))
         .collect()
 }
 
@@ -196,7 +202,7 @@ fn signed(
     policies: [String; 2],
 ) -> anyhow::Result<Successor> {
     let text = manifest.text();
-    let people = &cluster.keyed.people;
+    let people = &cluster.keyed_election.people;
     let signers = people.get(&Role::Authority).context("no authority")?;
     let lines = signers.iter().take(2).map(|key| key.sign(&text)).collect();
     Ok(Successor {

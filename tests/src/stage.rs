@@ -10,10 +10,10 @@ use cluster_client::{Client, chair};
 use receipt::Leaf;
 use receipt::leaf::Role;
 use setup::WitnessPlan;
-use testkit::{Night, Scale};
+use testkit::{Night, NightSize};
 use tlog::{LeafHash, SignedNote, SignerKey};
 
-use crate::chairs::{ChairDesk, ReceiptedNote, SendResult};
+use crate::chairs::{ChairClient, ReceiptedNote, SendResult};
 use crate::cluster::{Cluster, LogKeys, Spec};
 use crate::net::Network;
 use crate::nightly::is_nightly;
@@ -23,7 +23,7 @@ use crate::programs;
 const SEED: u64 = 7;
 
 /// Settings with which other tests on the same cores cause no election.
-pub const PATIENT_RAFT: &str =
+pub const LONG_RAFT_TIMEOUTS: &str =
     "\n[raft]\nheartbeat_ms = 200\nelection_min_ms = 1500\nelection_max_ms = 2000\n";
 
 /// A cluster, a night and a desk. When the stage is dropped, the processes end first, then the folder is removed.
@@ -32,8 +32,7 @@ pub struct Stage {
     pub cluster: Cluster,
     /// The units and their reports.
     pub night: Night,
-    /// The desk that chairs send from.
-    pub desk: ChairDesk,
+    pub client: ChairClient,
     folder: tempfile::TempDir,
 }
 
@@ -80,7 +79,7 @@ impl Stage {
         units: u64,
         nodes: u64,
     ) -> anyhow::Result<Self> {
-        let mut night = Night::generate(SEED, &Scale::units(units));
+        let mut night = Night::generate(SEED, &NightSize::units(units));
         night.roster = with_canary(&night.roster).map_err(anyhow::Error::msg)?;
         Self::prepare_night(night, nodes, Vec::new(), network, LogKeys::Shared)
     }
@@ -107,10 +106,10 @@ impl Stage {
 
     /// Prepares three nodes for a test that needs the same leader throughout. They wait longer before an election, so
     /// that other tests on the same cores cause none. With `TALLY_NIGHTLY` a test runs alone, and they have the defaults.
-    pub fn prepare_patient(units: u64) -> anyhow::Result<Self> {
+    pub fn prepare_stable_leader(units: u64) -> anyhow::Result<Self> {
         let stage = Self::prepare(units, 3)?;
         if !is_nightly() {
-            stage.configure(PATIENT_RAFT)?;
+            stage.configure(LONG_RAFT_TIMEOUTS)?;
         }
         Ok(stage)
     }
@@ -135,7 +134,7 @@ impl Stage {
         network: Option<Arc<Network>>,
         log_keys: LogKeys,
     ) -> anyhow::Result<Self> {
-        let night = Night::generate(SEED, &Scale::units(units));
+        let night = Night::generate(SEED, &NightSize::units(units));
         Self::prepare_night(night, nodes, witnesses, network, log_keys)
     }
 
@@ -174,11 +173,11 @@ impl Stage {
             binary: programs::path("tally-node")?,
         })?;
         let client = Client::new(cluster.connections.clone(), Arc::clone(&cluster.election));
-        let desk = ChairDesk::open(client, &folder.path().join("outbox"))?;
+        let chair_client = ChairClient::open(client, &folder.path().join("outbox"))?;
         Ok(Self {
             cluster,
             night,
-            desk,
+            client: chair_client,
             folder,
         })
     }
@@ -196,7 +195,7 @@ impl Stage {
     pub fn chair_key(&self, unit: &UnitId) -> anyhow::Result<&SignerKey> {
         Ok(&self
             .cluster
-            .keyed
+            .keyed_election
             .units
             .get(unit)
             .context("a unit without keys")?
@@ -207,7 +206,7 @@ impl Stage {
     pub fn keys_of(&self, role: Role) -> anyhow::Result<&[SignerKey]> {
         Ok(self
             .cluster
-            .keyed
+            .keyed_election
             .people
             .get(&role)
             .context("no person has this role")?)
@@ -217,13 +216,13 @@ impl Stage {
     pub fn note(&self, n: usize) -> anyhow::Result<SignedNote> {
         let (unit, worksheet) = self.unit(n)?;
         let key = self.chair_key(&unit)?;
-        self.desk
+        self.client
             .sign(chair::Report::first(unit, worksheet), key, SEED)
     }
 
     /// Sends the first report of the unit with index `n`, until it has its receipt.
     pub async fn send_report(&self, n: usize) -> anyhow::Result<ReceiptedNote> {
-        self.desk.send(&self.note(n)?).await?.receipted()
+        self.client.send(&self.note(n)?).await?.receipted()
     }
 
     /// Corrects the first report of unit 0. It gets the figures of unit 1.
@@ -233,15 +232,15 @@ impl Stage {
         let mut report = chair::Report::first(unit.clone(), worksheet);
         report.seq = 2;
         report.supersedes = Some(LeafHash::from_hash(*first.receipt.leaf_hash().as_hash()));
-        let note = self.desk.sign(report, self.chair_key(&unit)?, SEED)?;
-        let receipted = self.desk.send(&note).await?.receipted()?;
+        let note = self.client.sign(report, self.chair_key(&unit)?, SEED)?;
+        let receipted = self.client.send(&note).await?.receipted()?;
         let effect = &receipted.effect;
         ensure!(matches!(effect, Effect::Corrected), "{effect:?}");
         Ok(receipted)
     }
 
     /// Signs an act with these keys and sends it.
-    pub async fn act(&self, leaf: &Leaf, keys: &[&SignerKey]) -> anyhow::Result<SendResult> {
-        self.desk.send(&chair::sign(leaf, keys)?).await
+    pub async fn send_act(&self, leaf: &Leaf, keys: &[&SignerKey]) -> anyhow::Result<SendResult> {
+        self.client.send(&chair::sign(leaf, keys)?).await
     }
 }

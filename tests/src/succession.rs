@@ -36,11 +36,11 @@ impl Succession {
     pub fn prepare(cluster: &Cluster, copy: &[Vec<u8>], folder: &Path) -> anyhow::Result<Self> {
         let now = SystemClock::start().unix();
         let mut random = SeededRandom::new(SEED);
-        let origin = Origin::parse_election(&format!("{}/r2", cluster.keyed.plan.origin))
+        let origin = Origin::parse_election(&format!("{}/r2", cluster.keyed_election.plan.origin))
             .context("name the new log")?;
         let mut free = ports::reserve(9)?.into_iter();
         let mut port = || free.next().context("too few ports");
-        let log = make_log_key(&origin, &mut random);
+        let log_key = make_log_key(&origin, &mut random);
         let mut nodes = Vec::new();
         for ordinal in 11..=13 {
             let plan = NodePlan {
@@ -50,16 +50,16 @@ impl Succession {
                 peers: port()?,
                 operations: port()?,
             };
-            let keys = make_node_keys(&log, &plan, &mut random)?;
+            let keys = make_node_keys(&log_key, &plan, &mut random)?;
             nodes.push((plan, keys));
         }
         let lines = nodes.iter().map(|(_, keys)| keys.manifest_line()).collect();
         let recovery = recovery_version(&cluster.election, copy, origin, lines, &mut random, now)?;
         let text = recovery.manifest.text();
-        let people = &cluster.keyed.people;
+        let people = &cluster.keyed_election.people;
         let signers = people.get(&Role::Authority).context("no authority")?;
         let lines = signers.iter().take(2).map(|key| key.sign(&text)).collect();
-        let mut bundle = cluster.keyed.bundle.clone();
+        let mut bundle = cluster.keyed_election.bundle.clone();
         bundle.manifests.push(BundledManifest {
             note: SignedNote::assemble(&text, lines)?,
             leaf: None,
@@ -74,17 +74,17 @@ impl Succession {
             certificate: pem("ca.crt")?,
             key: pem("ca.key")?,
         })?;
-        let desk = DevCluster {
-            election: &cluster.keyed.plan.election,
-            genesis: &cluster.keyed.genesis,
-            authority: &authority,
+        let dev_cluster = DevCluster {
+            election: &cluster.keyed_election.plan.election,
+            genesis: &cluster.keyed_election.genesis,
+            ca: &authority,
             witnesses: &[],
         };
         let mut configs = Vec::new();
         let mut addresses = Vec::new();
         for (plan, keys) in &nodes {
             let folder = folder.join(plan.id.as_str());
-            configs.push(write_node(&folder, &desk, plan, keys, now)?);
+            configs.push(write_node(&folder, &dev_cluster, plan, keys, now)?);
             addresses.push(NodeAddress::parse(&plan.api.to_string())?);
         }
         Ok(Self {

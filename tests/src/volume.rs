@@ -70,8 +70,8 @@ impl Volume {
         let mut most = u64::MAX;
         while most >= BLOCK {
             let free = statvfs(&path)?;
-            let spare = (free.f_bavail * free.f_frsize).saturating_sub(leave);
-            let wanted = spare.min(most);
+            let excess = (free.f_bavail * free.f_frsize).saturating_sub(leave);
+            let wanted = excess.min(most);
             if wanted < BLOCK {
                 break;
             }

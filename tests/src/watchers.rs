@@ -12,7 +12,7 @@ use tokio::process::Command;
 
 use crate::cluster::Cluster;
 use crate::ports;
-use crate::process::NodeProcess;
+use crate::process::ChildProcess;
 use crate::programs;
 use crate::watching::{AlertInbox, Monitoring};
 
@@ -22,7 +22,7 @@ pub struct Watchers {
     machines: BTreeMap<u64, Monitoring>,
     /// The addresses of the health pages.
     pages: BTreeMap<u64, SocketAddr>,
-    canaries: BTreeMap<u64, NodeProcess>,
+    canaries: BTreeMap<u64, ChildProcess>,
     variables: Vec<(&'static str, OsString)>,
     folder: PathBuf,
 }
@@ -32,7 +32,7 @@ impl Watchers {
     pub async fn start(
         cluster: &Cluster,
         folder: &Path,
-        card_sites: [String; 2],
+        page_sites: [String; 2],
     ) -> anyhow::Result<Self> {
         let inbox = AlertInbox::new();
         let ordinals = cluster.ordinals();
@@ -72,7 +72,7 @@ impl Watchers {
         variables.extend(
             ["TALLY_PAGES", "TALLY_SECOND_PAGES"]
                 .into_iter()
-                .zip(card_sites.map(OsString::from)),
+                .zip(page_sites.map(OsString::from)),
         );
         let mut watchers = Self {
             machines,
@@ -108,7 +108,7 @@ impl Watchers {
         canary.args(["canary", &format!("--metrics={page}")]);
         self.canaries.insert(
             node,
-            NodeProcess::spawn(canary, &state.with_extension("log"))?,
+            ChildProcess::spawn(canary, &state.with_extension("log"))?,
         );
         Ok(())
     }
@@ -145,7 +145,7 @@ impl Watchers {
 
     /// Lets all programs continue after this one ends, and returns their ids.
     pub fn leave_running(self) -> anyhow::Result<Vec<u32>> {
-        let canaries = self.canaries.into_values().map(NodeProcess::leave_running);
+        let canaries = self.canaries.into_values().map(ChildProcess::leave_running);
         let mut ids = canaries.collect::<anyhow::Result<Vec<_>>>()?;
         for machine in self.machines.into_values() {
             ids.extend(machine.leave_running()?);

@@ -25,7 +25,7 @@ use tokio_util::task::AbortOnDropHandle;
 
 use crate::cluster::Cluster;
 use crate::ports;
-use crate::process::NodeProcess;
+use crate::process::ChildProcess;
 
 /// The folder in `ops/prometheus/prometheus.yml` that has the nodes' addresses.
 const TARGETS_FOLDER: &str = "/etc/prometheus/tally";
@@ -48,7 +48,7 @@ pub struct Monitoring {
     folder: PathBuf,
     alertmanager: SocketAddr,
     /// Empty while it is stopped.
-    processes: Vec<NodeProcess>,
+    processes: Vec<ChildProcess>,
     _webhook_server: AbortOnDropHandle<()>,
 }
 
@@ -123,7 +123,7 @@ impl Monitoring {
             .map_err(|_| anyhow::anyhow!("two ports"))?;
         configure_prometheus(cluster, folder, config, alertmanager)?;
         configure_alertmanager(folder, address)?;
-        let mut watching = Self {
+        let mut monitoring = Self {
             prometheus,
             client: Client::builder().build()?,
             clock,
@@ -133,8 +133,8 @@ impl Monitoring {
             processes: Vec::new(),
             _webhook_server: server,
         };
-        watching.resume()?;
-        Ok(watching)
+        monitoring.resume()?;
+        Ok(monitoring)
     }
 
     pub(crate) fn kill(&mut self) {
@@ -245,7 +245,7 @@ impl Monitoring {
     /// Lets both programs continue after this one ends, and returns their ids.
     pub fn leave_running(self) -> anyhow::Result<Vec<u32>> {
         let processes = self.processes.into_iter();
-        processes.map(NodeProcess::leave_running).collect()
+        processes.map(ChildProcess::leave_running).collect()
     }
 }
 
@@ -311,7 +311,7 @@ fn configure_prometheus(
         shipped = shipped.replace(placeholder, &here);
     }
     fs::write(folder.join("prometheus.yml"), shipped)?;
-    let targets = cluster.ordinals().into_iter().zip(&cluster.keyed.plan.nodes).map(|(node, plan)| {
+    let targets = cluster.ordinals().into_iter().zip(&cluster.keyed_election.plan.nodes).map(|(node, plan)| {
         let address = cluster.operations(node)?.to_string();
         Ok(json!({ "targets": [address], "labels": { "instance": format!("n{node}"), "site": format!("https://{}", plan.api) } }))
     });
@@ -338,7 +338,7 @@ fn ops() -> PathBuf {
     Path::new(env!("CARGO_MANIFEST_DIR")).join("../ops")
 }
 
-fn start_prometheus(folder: &Path, listen: SocketAddr) -> anyhow::Result<NodeProcess> {
+fn start_prometheus(folder: &Path, listen: SocketAddr) -> anyhow::Result<ChildProcess> {
     let mut command = Command::new("prometheus");
     command
         .arg(format!(
@@ -360,11 +360,11 @@ fn start_prometheus(folder: &Path, listen: SocketAddr) -> anyhow::Result<NodePro
     // folder, it would never rest.
     let logs = folder.join("logs");
     fs::create_dir_all(&logs)?;
-    let started = NodeProcess::spawn(command, &logs.join("prometheus.log"));
+    let started = ChildProcess::spawn(command, &logs.join("prometheus.log"));
     started.context("Prometheus is missing: run ops/dev/install.sh watch")
 }
 
-fn start_alertmanager(folder: &Path, listen: SocketAddr) -> anyhow::Result<NodeProcess> {
+fn start_alertmanager(folder: &Path, listen: SocketAddr) -> anyhow::Result<ChildProcess> {
     let mut started = Err(anyhow::anyhow!("it has no name"));
     for name in ALERTMANAGER_NAMES {
         let mut command = Command::new(name);
@@ -381,7 +381,7 @@ fn start_alertmanager(folder: &Path, listen: SocketAddr) -> anyhow::Result<NodeP
             // One instance is enough. By default, instances look for each other over this port.
             .arg("--cluster.listen-address=")
             .arg("--log.level=warn");
-        started = NodeProcess::spawn(command, &folder.join("alertmanager.log"));
+        started = ChildProcess::spawn(command, &folder.join("alertmanager.log"));
         if started.is_ok() {
             break;
         }

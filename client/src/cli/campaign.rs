@@ -225,7 +225,9 @@ impl Compare {
         };
         let bytes = bytes.or_unwritable(&self.file)?;
         file_io::write_new(&self.file, &bytes)?;
-        session.output.files(&[self.file.display().to_string()])
+        session
+            .output
+            .print_files(&[self.file.display().to_string()])
     }
 
     /// The figures of the units that `--unit` names, and the rows that were summed. Fails if that leaves nothing to compare.

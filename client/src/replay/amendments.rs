@@ -24,7 +24,7 @@ fn add_site(generator: &mut Generator<'_, '_>) -> Result<(), Error> {
         UnitKind::Precinct { .. } => None,
     });
     let (Some((pool, template)), Ok(id)) = (pool, UnitId::parse("sat-added")) else {
-        return Err(Error::TooFewUnits);
+        return Err(Error::UnsuitableNight);
     };
     let site = Unit {
         id: id.clone(),
@@ -32,8 +32,8 @@ fn add_site(generator: &mut Generator<'_, '_>) -> Result<(), Error> {
         name: "A site added on the night".to_owned(),
     };
     amend(generator, "a site added", RosterEdit::Add(site))?;
-    let name = KeyName::parse(&format!("{}/{id}/a", generator.desk.keys.election));
-    let name = name.map_err(|_| Error::TooFewUnits)?;
+    let name = KeyName::parse(&format!("{}/{id}/a", generator.replayer.keys.election));
+    let name = name.map_err(|_| Error::UnsuitableNight)?;
     let key = SignerKey::from_seed(name, *b"the key of a site added at night");
     generator.enrol(&id, &key)?;
     let sheet = generator.sheet(&template)?;
@@ -49,7 +49,7 @@ fn withdraw_group(generator: &mut Generator<'_, '_>) -> Result<(), Error> {
         .filter(|(_, size)| *size > 0)
         .min_by_key(|(_, size)| *size);
     let group = smallest.and_then(|(cell, _)| cell.group.clone());
-    let group = group.ok_or(Error::TooFewUnits)?;
+    let group = group.ok_or(Error::UnsuitableNight)?;
     amend(generator, "a group withdrawn", RosterEdit::Withdraw(group))
 }
 
@@ -68,7 +68,7 @@ fn merge_precincts(generator: &mut Generator<'_, '_>) -> Result<(), Error> {
         Some(UnitKind::Satellite { .. }) | None => Delegates::ZERO,
     };
     let delegates = delegates_of(&from).checked_add(delegates_of(&into));
-    let delegates = delegates.ok_or(Error::TooFewUnits)?;
+    let delegates = delegates.ok_or(Error::UnsuitableNight)?;
     generator.void("met with another precinct", &from)?;
     let merge = RosterEdit::Merge {
         from,
@@ -90,11 +90,11 @@ fn amend(
     what: &'static str,
     amendment: RosterEdit,
 ) -> Result<(), Error> {
-    let registrars = generator.desk.keys.two(Role::Registrar)?;
-    generator.desk.record(what, &registrars, |header| {
+    let registrars = generator.replayer.keys.two(Role::Registrar)?;
+    generator.replayer.record(what, &registrars, |header| {
         Leaf::Roster(RosterChange {
             header,
-            amendment,
+            edit: amendment,
             reason: reason("decided on the night"),
         })
     })?;

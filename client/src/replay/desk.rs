@@ -22,7 +22,7 @@ pub struct AppliedNote {
 
 /// Signs and applies one note after the other.
 #[derive(Debug)]
-pub struct ReplayDesk<'a> {
+pub struct Replayer<'a> {
     pub keys: &'a Keys,
     bundle: &'a Bundle,
     random: SeededRandom,
@@ -46,7 +46,7 @@ pub struct Standings {
     pub held_for: BTreeMap<String, u64>,
 }
 
-impl<'a> ReplayDesk<'a> {
+impl<'a> Replayer<'a> {
     /// Opens a desk whose log begins with the election's manifest. The same seed and keys sign the same
     /// notes.
     pub fn open(
@@ -54,8 +54,8 @@ impl<'a> ReplayDesk<'a> {
         bundle: &'a Bundle,
         seed: u64,
         time: UnixSeconds,
-    ) -> Result<ReplayDesk<'a>, Error> {
-        let mut desk = ReplayDesk {
+    ) -> Result<Replayer<'a>, Error> {
+        let mut replayer = Replayer {
             keys,
             bundle,
             random: SeededRandom::new(seed),
@@ -65,10 +65,10 @@ impl<'a> ReplayDesk<'a> {
         };
         for manifest in &bundle.manifests {
             let files = bundle.files.values().cloned().collect();
-            let command = Command::manifest(desk.now(), manifest.note.bytes(), files);
-            desk.apply("a manifest", None, &command)?;
+            let command = Command::manifest(replayer.now(), manifest.note.bytes(), files);
+            replayer.apply("a manifest", None, &command)?;
         }
-        Ok(desk)
+        Ok(replayer)
     }
 
     pub fn view(&self) -> View<'_, Memory> {
@@ -107,7 +107,7 @@ impl<'a> ReplayDesk<'a> {
     ) -> Result<Outcome, Error> {
         let command = Command {
             at: self.now(),
-            act: CommandBody::Note {
+            body: CommandBody::Note {
                 bytes: note.bytes().to_vec(),
             },
         };

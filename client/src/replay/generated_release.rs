@@ -12,15 +12,15 @@ use receipt::leaf::{Close, Decision, Earlier, KeyReference, Revoke, Role, Scope,
 
 use super::generator::{Change, Generator, reason};
 use super::sheets::with_extra_voter;
-use super::{Error, ReplayDesk, amendments};
+use super::{Error, Replayer, amendments};
 
-/// Records the generated release at a desk where the units of `roster` have reported.
-pub fn record_seventh_release(
-    desk: &mut ReplayDesk<'_>,
+/// Records the generated release after the units of `roster` have reported.
+pub fn record_generated_release(
+    replayer: &mut Replayer<'_>,
     roster: &Roster,
     seed: u64,
 ) -> Result<(), Error> {
-    let mut generator = Generator::new(desk, roster, seed);
+    let mut generator = Generator::new(replayer, roster, seed);
     generator.correct_reports()?;
     generator.send_second_entries()?;
     generator.review_reports()?;
@@ -48,10 +48,10 @@ impl Generator<'_, '_> {
         self.report_by_phone("other figures by telephone", &unit, Change::ExtraVoter)?;
 
         let unit = self.next_precinct()?;
-        let operator = self.desk.keys.one(Role::Operator)?;
+        let operator = self.replayer.keys.one(Role::Operator)?;
         self.attest("a photograph keyed again", &unit, operator, Change::None)?;
         let unit = self.next_precinct()?;
-        let secretary = &self.desk.keys.unit(&unit)?.s;
+        let secretary = &self.replayer.keys.unit(&unit)?.s;
         self.attest("the secretary's record", &unit, secretary, Change::None)?;
         // Another person's record differs, and headquarters decides that the chair is right.
         let unit = self.next_precinct()?;
@@ -76,13 +76,13 @@ impl Generator<'_, '_> {
         let other_unit = self.next_precinct()?;
         let right_sheet = self.sheet(&unit)?;
         let wrong_sheet = self.sheet(&other_unit)?;
-        let key = &self.desk.keys.unit(&unit)?.a;
+        let key = &self.replayer.keys.unit(&unit)?.a;
         self.submit("another unit's figures", &unit, &[key], wrong_sheet)?;
         self.void("reported under a wrong unit", &unit)?;
         self.submit("the right figures", &unit, &[key], right_sheet)?;
-        let last_note = self.desk.notes().last().cloned();
+        let last_note = self.replayer.notes().last().cloned();
         if let Some(last_note) = last_note {
-            self.desk
+            self.replayer
                 .record_note("the same note again", last_note.unit, last_note.note)?;
         }
         Ok(())
@@ -109,22 +109,23 @@ impl Generator<'_, '_> {
     /// A sealed spare is used and the chair's key is enrolled again; another key was stolen.
     fn replace_keys(&mut self) -> Result<(), Error> {
         let unit = self.next_precinct()?;
-        let keys = self.desk.keys.unit(&unit)?;
+        let keys = self.replayer.keys.unit(&unit)?;
         let sheet = with_extra_voter(&self.sheet(&unit)?);
         self.submit("the spare key's report", &unit, &[&keys.b], sheet)?;
         self.enrol(&unit, &keys.a)?;
 
         let unit = self.next_precinct()?;
-        let key = KeyReference::from(self.desk.keys.unit(&unit)?.a.verifier());
-        let registrars = self.desk.keys.two(Role::Registrar)?;
-        self.desk.record("a stolen key", &registrars, |header| {
-            Leaf::Revoke(Revoke {
-                header,
-                key,
-                earlier: Earlier::Doubt,
-                reason: reason("the telephone with the key was stolen"),
-            })
-        })?;
+        let key = KeyReference::from(self.replayer.keys.unit(&unit)?.a.verifier());
+        let registrars = self.replayer.keys.two(Role::Registrar)?;
+        self.replayer
+            .record("a stolen key", &registrars, |header| {
+                Leaf::Revoke(Revoke {
+                    header,
+                    key,
+                    earlier: Earlier::Doubt,
+                    reason: reason("the telephone with the key was stolen"),
+                })
+            })?;
         self.accept(&unit, FindingCode::KeyDoubted)
     }
 
@@ -140,14 +141,14 @@ impl Generator<'_, '_> {
         if let Some(county) = self.county_of(&unit) {
             self.publish_or_hold("a county held back", Scope::County(county), Leaf::Hold)?;
         }
-        let publishers = self.desk.keys.two(Role::Publisher)?;
-        self.desk.record("the close", &publishers, |header| {
+        let publishers = self.replayer.keys.two(Role::Publisher)?;
+        self.replayer.record("the close", &publishers, |header| {
             Leaf::Close(Close {
                 header,
                 reason: reason("all sites have reported but one"),
             })
         })?;
-        let key = &self.desk.keys.unit(&late_unit)?.a;
+        let key = &self.replayer.keys.unit(&late_unit)?.a;
         self.submit("a late report", &late_unit, &[key], sheet)
     }
 }

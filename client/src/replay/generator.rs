@@ -12,12 +12,12 @@ use receipt::leaf::{
 use tlog::{LeafHash, SignerKey, sha256};
 
 use super::sheets::{figures, first_report, photo, with_extra_voter};
-use super::{Error, ReplayDesk};
+use super::{Error, Replayer};
 
-/// The desk, and the units that no act has changed yet.
+/// The replayer, and the units that no act has changed yet.
 #[derive(Debug)]
 pub(super) struct Generator<'d, 'k> {
-    pub(super) desk: &'d mut ReplayDesk<'k>,
+    pub(super) replayer: &'d mut Replayer<'k>,
     pub(super) roster: &'d Roster,
     precincts: IntoIter<UnitId>,
     satellites: IntoIter<UnitId>,
@@ -32,7 +32,7 @@ pub(super) enum Change {
 
 impl<'d, 'k> Generator<'d, 'k> {
     /// Takes all units of `roster`, which must have reported, in an order that depends on the seed.
-    pub(super) fn new(desk: &'d mut ReplayDesk<'k>, roster: &'d Roster, seed: u64) -> Self {
+    pub(super) fn new(replayer: &'d mut Replayer<'k>, roster: &'d Roster, seed: u64) -> Self {
         let shuffled_units = |satellite: bool| {
             let mut units: Vec<UnitId> = roster
                 .units()
@@ -46,7 +46,7 @@ impl<'d, 'k> Generator<'d, 'k> {
             roster,
             precincts: shuffled_units(false),
             satellites: shuffled_units(true),
-            desk,
+            replayer,
         }
     }
 
@@ -61,8 +61,8 @@ impl<'d, 'k> Generator<'d, 'k> {
     /// The next unit with more than 20 people in the final alignment.
     fn draw_unit(&mut self, draw: impl Fn(&mut Self) -> Option<UnitId>) -> Result<UnitId, Error> {
         loop {
-            let unit = draw(self).ok_or(Error::TooFewUnits)?;
-            let sheet = self.desk.sheet(&unit)?;
+            let unit = draw(self).ok_or(Error::UnsuitableNight)?;
+            let sheet = self.replayer.sheet(&unit)?;
             if sheet.is_some_and(|sheet| {
                 let counts = sheet.column(ColumnId::FINAL).iter();
                 counts.fold(0_u64, |sum, (_, size)| sum.saturating_add(*size)) > 20
@@ -77,11 +77,11 @@ impl<'d, 'k> Generator<'d, 'k> {
     }
 
     pub(super) fn sheet(&self, unit: &UnitId) -> Result<caucus::Worksheet, Error> {
-        self.desk.sheet(unit)?.ok_or(Error::TooFewUnits)
+        self.replayer.sheet(unit)?.ok_or(Error::UnsuitableNight)
     }
 
     pub(super) fn current_report(&self, unit: &UnitId) -> Result<(LeafHash, u64), Error> {
-        self.desk.head(unit)?.ok_or(Error::TooFewUnits)
+        self.replayer.head(unit)?.ok_or(Error::UnsuitableNight)
     }
 
     fn changed_sheet(&self, unit: &UnitId, change: Change) -> Result<caucus::Worksheet, Error> {
@@ -94,7 +94,7 @@ impl<'d, 'k> Generator<'d, 'k> {
 
     pub(super) fn correct(&mut self, what: &'static str, unit: &UnitId) -> Result<(), Error> {
         let sheet = with_extra_voter(&self.sheet(unit)?);
-        let key = &self.desk.keys.unit(unit)?.a;
+        let key = &self.replayer.keys.unit(unit)?.a;
         self.submit(what, unit, &[key], sheet)
     }
 
@@ -106,8 +106,8 @@ impl<'d, 'k> Generator<'d, 'k> {
         signers: &[&SignerKey],
         sheet: caucus::Worksheet,
     ) -> Result<(), Error> {
-        let current_report = self.desk.head(unit)?;
-        self.desk.record(what, signers, |header| {
+        let current_report = self.replayer.head(unit)?;
+        self.replayer.record(what, signers, |header| {
             Leaf::from(Submission {
                 seq: current_report.map_or(1, |(_, seq)| seq.saturating_add(1)),
                 supersedes: current_report.map(|(hash, _)| hash),
@@ -125,9 +125,9 @@ impl<'d, 'k> Generator<'d, 'k> {
         change: Change,
     ) -> Result<(), Error> {
         let sheet = self.changed_sheet(unit, change)?;
-        let voucher = self.desk.keys.unit(unit)?.vouchers.first().cloned();
-        let operators = self.desk.keys.two(Role::Operator)?;
-        self.desk.record(what, &operators, |header| {
+        let voucher = self.replayer.keys.unit(unit)?.vouchers.first().cloned();
+        let operators = self.replayer.keys.two(Role::Operator)?;
+        self.replayer.record(what, &operators, |header| {
             Leaf::from(Submission {
                 channel: Some(Channel::Phone),
                 voucher,
@@ -144,8 +144,8 @@ impl<'d, 'k> Generator<'d, 'k> {
         unit: &UnitId,
     ) -> Result<LeafHash, Error> {
         let sheet = self.changed_sheet(unit, Change::ExtraVoter)?;
-        let operators = self.desk.keys.two(Role::Operator)?;
-        let outcome = self.desk.record(what, &operators, |header| {
+        let operators = self.replayer.keys.two(Role::Operator)?;
+        let outcome = self.replayer.record(what, &operators, |header| {
             let mut report = first_report(header, unit, sheet);
             report.channel = Some(Channel::Paper);
             report.figures.evidence.extend(photo(unit));
@@ -154,7 +154,7 @@ impl<'d, 'k> Generator<'d, 'k> {
         outcome
             .leaf()
             .map(|leaf| leaf.hash)
-            .ok_or(Error::TooFewUnits)
+            .ok_or(Error::UnsuitableNight)
     }
 
     pub(super) fn attest(
@@ -165,7 +165,7 @@ impl<'d, 'k> Generator<'d, 'k> {
         change: Change,
     ) -> Result<(), Error> {
         let figures = figures(self.changed_sheet(unit, change)?).attested();
-        self.desk.record(what, &[key], |header| {
+        self.replayer.record(what, &[key], |header| {
             Leaf::Attest(Box::new(Attest {
                 header,
                 unit: unit.clone(),
@@ -189,8 +189,8 @@ impl<'d, 'k> Generator<'d, 'k> {
         findings: Vec<FindingName>,
     ) -> Result<(), Error> {
         let (report_hash, _) = self.current_report(unit)?;
-        let reviewer = self.desk.keys.one(Role::Reviewer)?;
-        self.desk.record(what, &[reviewer], |header| {
+        let reviewer = self.replayer.keys.one(Role::Reviewer)?;
+        self.replayer.record(what, &[reviewer], |header| {
             Leaf::Review(Review {
                 header,
                 unit: unit.clone(),
@@ -205,8 +205,8 @@ impl<'d, 'k> Generator<'d, 'k> {
 
     pub(super) fn void(&mut self, what: &'static str, unit: &UnitId) -> Result<(), Error> {
         let (report_hash, _) = self.current_report(unit)?;
-        let registrars = self.desk.keys.two(Role::Registrar)?;
-        self.desk.record(what, &registrars, |header| {
+        let registrars = self.replayer.keys.two(Role::Registrar)?;
+        self.replayer.record(what, &registrars, |header| {
             Leaf::Void(Void {
                 header,
                 unit: unit.clone(),
@@ -220,8 +220,8 @@ impl<'d, 'k> Generator<'d, 'k> {
     pub(super) fn dispute(&mut self, what: &'static str, unit: &UnitId) -> Result<LeafHash, Error> {
         let (report_hash, _) = self.current_report(unit)?;
         let attendees = self.sheet(unit)?.number(ColumnId::ATTENDEES, None);
-        let observer = self.desk.keys.one(Role::Observer)?;
-        let outcome = self.desk.record(what, &[observer], |header| {
+        let observer = self.replayer.keys.one(Role::Observer)?;
+        let outcome = self.replayer.record(what, &[observer], |header| {
             Leaf::Dispute(Dispute {
                 header,
                 unit: unit.clone(),
@@ -236,12 +236,12 @@ impl<'d, 'k> Generator<'d, 'k> {
         outcome
             .leaf()
             .map(|leaf| leaf.hash)
-            .ok_or(Error::TooFewUnits)
+            .ok_or(Error::UnsuitableNight)
     }
 
     pub(super) fn answer(&mut self, dispute: LeafHash, upheld: YesNo) -> Result<(), Error> {
-        let reviewer = self.desk.keys.one(Role::Reviewer)?;
-        self.desk.record("an answer", &[reviewer], |header| {
+        let reviewer = self.replayer.keys.one(Role::Reviewer)?;
+        self.replayer.record("an answer", &[reviewer], |header| {
             Leaf::Answer(receipt::leaf::Answer {
                 header,
                 to: dispute,
@@ -260,8 +260,8 @@ impl<'d, 'k> Generator<'d, 'k> {
         make_leaf: impl Fn(Box<NewCount>) -> Leaf,
     ) -> Result<(), Error> {
         let sheet = self.changed_sheet(unit, Change::ExtraVoter)?;
-        let reviewers = self.desk.keys.two(Role::Reviewer)?;
-        self.desk.record(what, &reviewers, |header| {
+        let reviewers = self.replayer.keys.two(Role::Reviewer)?;
+        self.replayer.record(what, &reviewers, |header| {
             make_leaf(Box::new(NewCount {
                 header,
                 unit: unit.clone(),
@@ -274,19 +274,20 @@ impl<'d, 'k> Generator<'d, 'k> {
     }
 
     pub(super) fn enrol(&mut self, unit: &UnitId, key: &SignerKey) -> Result<(), Error> {
-        let registrars = self.desk.keys.two(Role::Registrar)?;
-        self.desk.record("a key enrolled", &registrars, |header| {
-            Leaf::Enrol(Enrol {
-                header,
-                purpose: KeyPurpose::Slot {
-                    unit: unit.clone(),
-                    slot: Slot::A,
-                },
-                key: key.verifier().clone(),
-                replaces: None,
-                reason: reason("the chair called back and was known"),
-            })
-        })?;
+        let registrars = self.replayer.keys.two(Role::Registrar)?;
+        self.replayer
+            .record("a key enrolled", &registrars, |header| {
+                Leaf::Enrol(Enrol {
+                    header,
+                    purpose: KeyPurpose::Slot {
+                        unit: unit.clone(),
+                        slot: Slot::A,
+                    },
+                    key: key.verifier().clone(),
+                    replaces: None,
+                    reason: reason("the chair called back and was known"),
+                })
+            })?;
         Ok(())
     }
 
@@ -296,8 +297,8 @@ impl<'d, 'k> Generator<'d, 'k> {
         scope: Scope,
         make_leaf: impl Fn(Gate) -> Leaf,
     ) -> Result<(), Error> {
-        let publishers = self.desk.keys.two(Role::Publisher)?;
-        self.desk.record(what, &publishers, |header| {
+        let publishers = self.replayer.keys.two(Role::Publisher)?;
+        self.replayer.record(what, &publishers, |header| {
             make_leaf(Gate {
                 header,
                 scope,

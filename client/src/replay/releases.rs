@@ -5,7 +5,7 @@ use receipt::Leaf;
 use spreadsheet::past_results::{Sheets, Snapshot, Step, arrivals};
 
 use super::Error;
-use super::desk::ReplayDesk;
+use super::desk::Replayer;
 use super::sheets::first_report;
 
 /// A figure that differs from the published one.
@@ -23,7 +23,7 @@ pub struct Mismatch {
 /// release, for each unit and statewide. Equivalents are compared to the four decimals that were
 /// published.
 pub fn replay_release(
-    desk: &mut ReplayDesk<'_>,
+    replayer: &mut Replayer<'_>,
     rules: &SheetRules,
     roster: &Roster,
     step: &Step,
@@ -32,16 +32,16 @@ pub fn replay_release(
     for arrival in arrivals(&step.snapshot) {
         let sheet = sheets.units.get(&arrival.unit);
         if let Some(sheet) = sheet.filter(|_| step.added.contains(&arrival.unit)) {
-            let key = &desk.keys.unit(&arrival.unit)?.a;
+            let key = &replayer.keys.unit(&arrival.unit)?.a;
             let report = |header| Leaf::from(first_report(header, &arrival.unit, sheet.clone()));
-            desk.record("a report", &[key], report)?;
+            replayer.record("a report", &[key], report)?;
         }
     }
-    compare(desk, rules, roster, &step.snapshot)
+    compare(replayer, rules, roster, &step.snapshot)
 }
 
 fn compare(
-    desk: &ReplayDesk<'_>,
+    replayer: &Replayer<'_>,
     rules: &SheetRules,
     roster: &Roster,
     snapshot: &Snapshot,
@@ -56,9 +56,9 @@ fn compare(
             });
         }
     };
-    let totals = desk.view().totals(caucus::Basis::Reported)?;
+    let totals = replayer.view().totals(caucus::Basis::Reported)?;
     for (id, published) in &snapshot.units {
-        let (Some(unit), Some(sheet)) = (roster.unit(id), desk.sheet(id)?) else {
+        let (Some(unit), Some(sheet)) = (roster.unit(id), replayer.sheet(id)?) else {
             for group in published.cells.keys() {
                 let ours = caucus::Standing::NotReported.in_words().to_owned();
                 check(id.as_str(), group, "reported".to_owned(), ours);
@@ -78,7 +78,7 @@ fn compare(
             check(id.as_str(), group, theirs, ours);
         }
     }
-    let rows = desk.results()?.map(|results| results.statewide);
+    let rows = replayer.results()?.map(|results| results.statewide);
     for row in rows.into_iter().flatten() {
         let Some(group) = &row.group else { continue };
         let sum = |count: fn(&caucus::PublishedFigure) -> u64| {

@@ -38,13 +38,13 @@ fn import_summary(stage: &CeremonyStage) -> String {
 #[test]
 fn import_reads_or_refuses_each_table_of_contests() {
     for case in include_str!("contests.txt").split("\n\n").skip(1) {
-        let (head, rest) = case.trim_end().split_once('\n').unwrap();
+        let (heading, rest) = case.trim_end().split_once('\n').unwrap();
         let (files, expected) = rest.rsplit_once('\n').unwrap();
         let (contests, list) = files.split_once("\n--\n").unwrap_or((files, "Precinct\nA"));
         let stage = CeremonyStage::new();
         stage.write("contests.csv", contests);
         stage.write("list.csv", list);
-        let options = head.split_once(':').unwrap_or_default().1;
+        let options = heading.split_once(':').unwrap_or_default().1;
         let order = if options.contains("--order") {
             ""
         } else {
@@ -53,11 +53,15 @@ fn import_reads_or_refuses_each_table_of_contests() {
         let command = format!("{IMPORT} {order} {options}");
         if let Some(words) = expected.strip_prefix("! ") {
             let output = stage.refusal_of(&command);
-            assert!(output.contains(words), "{head}: {output}");
-            assert!(!stage.path("caucus").exists(), "{head}");
+            assert!(output.contains(words), "{heading}: {output}");
+            assert!(!stage.path("caucus").exists(), "{heading}");
         } else {
             stage.tally(&command);
-            assert_eq!(format!("= {}", import_summary(&stage)), expected, "{head}");
+            assert_eq!(
+                format!("= {}", import_summary(&stage)),
+                expected,
+                "{heading}"
+            );
         }
     }
 }

@@ -328,7 +328,7 @@ impl Night {
             let leaf = self.leaf(kind, &lines);
             let allowed_keys = keys
                 .iter()
-                .filter(|(place, _)| leaf.signers().allows(leaf.unit(), place));
+                .filter(|(purpose, _)| leaf.signers().allows(leaf.unit(), purpose));
             let allowed_keys: Vec<_> = allowed_keys.map(|(_, key)| key).collect();
             for (at, key) in allowed_keys.iter().enumerate() {
                 let pairs = allowed_keys[at + 1..]
@@ -440,11 +440,11 @@ impl Election {
         }
     }
 
-    fn card(&self, name: &str) -> Keys {
+    fn card(&self, slot: &str) -> Keys {
         let keys = self
             .cards
             .iter()
-            .filter(|(_, key)| key.name().as_str() == format!("poll/{UNIT}/{name}"));
+            .filter(|(_, key)| key.name().as_str() == format!("poll/{UNIT}/{slot}"));
         keys.cloned().collect()
     }
 
@@ -558,24 +558,30 @@ fn no_person_changes_a_certified_result_and_the_manual_names_all_else() {
     let election = Election::from_setup();
     let organiser = [&election.cards[..], &election.canary].concat();
     let holder = &election.holders[0];
-    let certified = BTreeSet::from(["certify", "change a certified result"]);
+    let certifying_powers = BTreeSet::from(["certify", "change a certified result"]);
     for (person, keys) in [
         ("the person who prints", &election.cards),
         ("the organiser", &organiser),
         ("a key holder", holder),
     ] {
         let powers = election.powers_of(keys);
-        assert!(powers.is_disjoint(&certified), "{person}: {powers:?}");
+        assert!(
+            powers.is_disjoint(&certifying_powers),
+            "{person}: {powers:?}"
+        );
         assert_eq!(powers, stated_powers(person), "{person}");
     }
     assert_eq!(election.powers_of(&election.observer), BTreeSet::new());
     let both = election.powers_of(&[&organiser[..], holder].concat());
     assert!(
-        both.is_disjoint(&certified),
+        both.is_disjoint(&certifying_powers),
         "a key holder who prints: {both:?}"
     );
     let two_holders = election.powers_of(&election.holders[..2].concat());
-    assert!(two_holders.is_superset(&certified), "{two_holders:?}");
+    assert!(
+        two_holders.is_superset(&certifying_powers),
+        "{two_holders:?}"
+    );
 }
 
 #[test]

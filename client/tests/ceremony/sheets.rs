@@ -46,9 +46,10 @@ fn election(rules: &ElectionRules, roster: &str) -> (CeremonyStage, Election) {
         &format!("precinct-tally/roster/v1\n{roster}\n"),
     );
     stage.tally("election new --development e --nodes 1 --rules rules.txt --roster roster.txt");
-    let pin = Fingerprint::parse(stage.text("e/fingerprint.txt").lines().next().unwrap()).unwrap();
+    let fingerprint =
+        Fingerprint::parse(stage.text("e/fingerprint.txt").lines().next().unwrap()).unwrap();
     let bundle = cluster_client::bundle::read_folder(&stage.path("e/bundle")).unwrap();
-    (stage, Election::open(&bundle, pin).unwrap())
+    (stage, Election::open(&bundle, fingerprint).unwrap())
 }
 
 fn poppler(stage: &CeremonyStage, line: &str) -> Vec<u8> {
@@ -107,7 +108,7 @@ fn words(stage: &CeremonyStage, page: usize, (left, top): (f32, f32)) -> Vec<(Ed
 
 /// The cells of a page, found from the digits of its code as a reader of photographs finds them.
 fn cells(rules: &SheetRules, mut digits: &str) -> Vec<(Cell, Edges)> {
-    let [page, _, groups, check, first, rows, top, pitch, width] =
+    let [page, _, groups, id_checksum, first, rows, top, pitch, width] =
         [2, 2, 2, 3, 2, 2, 3, 2, 3].map(|length| {
             let field;
             (field, digits) = digits.split_at(length);
@@ -120,7 +121,7 @@ fn cells(rules: &SheetRules, mut digits: &str) -> Vec<(Cell, Edges)> {
         .collect();
     assert_eq!(usize::from(groups), ids.len());
     assert_eq!(
-        check,
+        id_checksum,
         u16::from(tlog::sha256(ids.join(" ").as_bytes()).as_bytes()[0])
     );
     let edges =
@@ -172,7 +173,7 @@ fn check_sheet(
     let printed = pdf::sheets(paper, &election, &[sheet]).unwrap();
     std::fs::write(stage.path("s.pdf"), printed.pdf).unwrap();
     let fingerprint = stage.text("e/fingerprint.txt").replace('-', "");
-    let mut read = Vec::new();
+    let mut read_cells = Vec::new();
     for page in 1..=printed.page_count {
         let code = scan_qr_code(&stage, page);
         let words = words(&stage, page, (left, top));
@@ -194,11 +195,11 @@ fn check_sheet(
                     "{name}: {row}"
                 );
             }
-            read.push((cell, text_in(edges).parse::<u64>().unwrap()));
+            read_cells.push((cell, text_in(edges).parse::<u64>().unwrap()));
         }
     }
-    assert_eq!(read.len(), rules.cells().count());
-    assert_eq!(Worksheet::new(read, Vec::new()), figures);
+    assert_eq!(read_cells.len(), rules.cells().count());
+    assert_eq!(Worksheet::new(read_cells, Vec::new()), figures);
     printed.page_count
 }
 
@@ -266,7 +267,7 @@ fn contest_rows(rules: &ElectionRules) -> Vec<(String, Vec<Cell>)> {
         for column in form.each() {
             rows.push((
                 column.name.clone(),
-                vec![Cell::of(column.id, &contest.id.row())],
+                vec![Cell::of(column.id, &contest.id.row_id())],
             ));
         }
     }
@@ -274,9 +275,9 @@ fn contest_rows(rules: &ElectionRules) -> Vec<(String, Vec<Cell>)> {
 }
 
 /// Prints the sheet of a unit with contests, and reads each row back. Returns the first row of each page.
-fn check_contests(text: &str, place: &str) -> Vec<String> {
+fn check_contests(text: &str, county_and_sheet: &str) -> Vec<String> {
     let roster = format!(
-        "county c - - - Polk\nunit {} precinct {place} - Ames",
+        "county c - - - Polk\nunit {} precinct {county_and_sheet} - Ames",
         "a_1Z".repeat(8)
     );
     let (stage, election) = election(&ElectionRules::parse(text).unwrap(), &roster);
@@ -313,8 +314,8 @@ fn check_contests(text: &str, place: &str) -> Vec<String> {
                 name.split(' ').all(|word| text_in(0, 520).contains(word)),
                 "{name}"
             );
-            for (place, cell) in (1..).zip(cells.iter().rev()) {
-                let left = 520 - place * width;
+            for (county_and_sheet, cell) in (1..).zip(cells.iter().rev()) {
+                let left = 520 - county_and_sheet * width;
                 assert_eq!(
                     text_in(left, left + width),
                     figures.get(cell).unwrap().to_string()

@@ -119,9 +119,9 @@ impl CeremonyStage {
     }
 
     /// Adds the signature of one member of the authority to these manifests.
-    fn sign(&self, manifests: &str, who: u8, flags: &str) {
+    fn sign(&self, manifests: &str, member: u8, flags: &str) {
         self.tally(&format!(
-            "election sign {manifests} --key authority-{who}.key --passphrase-file passphrase --yes \
+            "election sign {manifests} --key authority-{member}.key --passphrase-file passphrase --yes \
              {flags}"
         ));
     }
@@ -360,8 +360,11 @@ fn sign_shows_the_names_and_next_refuses_to_change_them() {
         ("rules.txt", "adds a candidate"),
     ] {
         let text = stage.text(file);
-        let named = text.lines().nth(1).unwrap();
-        stage.write(file, &text.replacen(named, &format!("{named} East"), 1));
+        let name_line = text.lines().nth(1).unwrap();
+        stage.write(
+            file,
+            &text.replacen(name_line, &format!("{name_line} East"), 1),
+        );
         let output =
             stage.refusal_of("election next --plan election.toml --bundle bundle --out two");
         assert!(
@@ -405,8 +408,8 @@ fn a_rehearsal_becomes_the_night_with_nothing_secret_of_it() {
     let new = open("live/bundle");
     assert_eq!(old.latest().roster(), new.latest().roster());
     assert_eq!(
-        setup::names_of(old.latest().manifest()),
-        setup::names_of(new.latest().manifest())
+        setup::person_names(old.latest().manifest()),
+        setup::person_names(new.latest().manifest())
     );
     let addresses = |folder: &str| {
         let text = stage.text(&format!("{folder}/nodes/n2/node.toml"));

@@ -83,9 +83,9 @@ fn counts_read_each_row_within_its_contest() {
             .why
             .starts_with("`mayor` does not name one contest")
     );
-    let part = |id, is_only| {
+    let part = |id, is_only_contest| {
         let part = rules.part(ContestId::parse(id).unwrap()).unwrap();
-        cells(&counts.part(&rules, &roster, part, is_only))
+        cells(&counts.part(&rules, &roster, part, is_only_contest))
     };
     assert_eq!(part("governor", false), [""; 0]);
     assert_eq!(

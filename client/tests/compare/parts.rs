@@ -144,9 +144,9 @@ fn read_names_the_added_rows() {
     let headings = Headings::of(&rules);
     let table = headings.open(file.path(), None, &[]).unwrap();
     let layout = Layout::of(&table, &headings, &rules, &Choices::default()).unwrap();
-    let (_, added) = Counts::read(&layout, &roster());
+    let (_, summed_rows) = Counts::read(&layout, &roster());
     assert_eq!(
-        serde_json::to_string(&added).unwrap(),
+        serde_json::to_string(&summed_rows).unwrap(),
         r#"[{"column":"Mode","lines":[2,3],"totals":[4]}]"#
     );
 }

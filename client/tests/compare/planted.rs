@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use caucus::{Cell, UnitId};
 use import::comparison::{Comparison, PublishedSheets, cell_name};
 use results::page::area_name;
-use testkit::{Night, NightKind, Random, Scale};
+use testkit::{Night, NightKind, NightSize, Random};
 
 use super::{counts, unit_result};
 
@@ -28,7 +28,7 @@ fn comparison_lists_exactly_the_planted_cells_in_a_vote() {
 }
 
 fn check(night_kind: NightKind, seeds: &[u64]) {
-    let night = Night::generate_of_kind(night_kind, 50, &Scale::iowa_2020());
+    let night = Night::generate_of_kind(night_kind, 50, &NightSize::iowa_2020());
     let rows: Vec<_> = night
         .reports
         .iter()
@@ -39,9 +39,14 @@ fn check(night_kind: NightKind, seeds: &[u64]) {
         let (file, planted) = copy_with_slips(&night, seed);
         let comparison = Comparison::of(&counts(&published, &file), &published).unwrap();
         let listed = comparison.differing.iter().flat_map(|unit| {
-            unit.cells
-                .iter()
-                .map(|it| (unit.unit.id.clone(), it.cell.clone(), it.head, it.other))
+            unit.cells.iter().map(|it| {
+                (
+                    unit.unit.id.clone(),
+                    it.cell.clone(),
+                    it.head_figure,
+                    it.other_figure,
+                )
+            })
         });
         let listed: Slips = listed.collect();
         assert_eq!(

@@ -9,10 +9,10 @@ use super::{read, roster, vote_rules};
 pub(super) fn read_as_lines(
     rules: &ElectionRules,
     text: &str,
-    figures: Option<&str>,
+    sheet_column: Option<&str>,
 ) -> Vec<String> {
     let (counts, unread) =
-        read(rules, &roster(), text, figures).unwrap_or_else(|why| panic!("{text}: {why}"));
+        read(rules, &roster(), text, sheet_column).unwrap_or_else(|why| panic!("{text}: {why}"));
     let cells = counts.units.iter().flat_map(|(unit, cells)| {
         cells
             .iter()

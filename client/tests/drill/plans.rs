@@ -7,13 +7,13 @@ use drill::sheets::{complete, first_error, generate};
 use drill::{Channel, Mistake, Plan};
 use import::comparison::{Choices, Counts, Headings, Layout};
 use import::election::{BallotOptions, NightTemplate as Template, WinningRule};
-use testkit::{Night, NightKind, Scale, shared_data};
+use testkit::{Night, NightKind, NightSize, shared_data};
 
 use super::{generated_sheets, plan_of};
 use crate::tally;
 
 fn roster(night_kind: NightKind, units: u64) -> Roster {
-    Night::generate_of_kind(night_kind, 1, &Scale::units(units)).roster
+    Night::generate_of_kind(night_kind, 1, &NightSize::units(units)).roster
 }
 
 fn rules_with_form(lines: &str) -> ElectionRules {

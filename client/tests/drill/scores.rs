@@ -8,7 +8,7 @@ use receipt::Leaf;
 use receipt::leaf::{Gate, Role, Scope, StatedReason};
 use rehearsal::{leaf_of, read_records};
 use results::{Format, Issuer, Moment, Publication, PublicationInfo};
-use testkit::{Fixture, Night, NightKind, Person, Scale};
+use testkit::{Fixture, Night, NightKind, NightSize, Person};
 
 use super::{generated_sheets, plan_of};
 
@@ -22,7 +22,11 @@ struct PlayedDrill {
 
 impl PlayedDrill {
     fn of(night_kind: NightKind) -> Self {
-        Self::of_night(Night::generate_of_kind(night_kind, 1, &Scale::units(90)))
+        Self::of_night(Night::generate_of_kind(
+            night_kind,
+            1,
+            &NightSize::units(90),
+        ))
     }
 
     fn of_night(night: Night) -> Self {
@@ -71,7 +75,7 @@ impl PlayedDrill {
                 .to_vec();
             let command = ledger::Command {
                 at: ledger::UnixMillis::new(1),
-                act: ledger::CommandBody::Note { bytes },
+                body: ledger::CommandBody::Note { bytes },
             };
             let (outcome, changes) = ledger::apply(&state, &command).unwrap();
             assert!(outcome.leaf().is_some(), "{outcome:?}");
@@ -99,7 +103,7 @@ impl PlayedDrill {
     fn export(&self, contest: Option<ContestId>) -> String {
         let generated = Moment::parse("2028-01-31T21:00:00Z").unwrap();
         let [name, abbreviation, state, build] = ["x"; 4].map(str::to_owned);
-        let edition = PublicationInfo {
+        let info = PublicationInfo {
             issuer: Issuer {
                 name,
                 abbreviation,
@@ -109,7 +113,7 @@ impl PlayedDrill {
             generated,
             build,
         };
-        let publication = Publication::of(&View::new(&self.state).of_contest(contest), edition)
+        let publication = Publication::of(&View::new(&self.state).of_contest(contest), info)
             .unwrap()
             .unwrap();
         String::from_utf8(results::write_checked(Format::CsvTidy, &publication).unwrap()).unwrap()

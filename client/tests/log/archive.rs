@@ -17,10 +17,10 @@ fn open(path: &Path) -> Archive {
     Archive::open(Folder::at(path)).unwrap()
 }
 
-async fn follow(path: &Path, served: &FolderServer, election: &Election) -> Archive {
+async fn follow(path: &Path, server: &FolderServer, election: &Election) -> Archive {
     let mut archive = open(path);
-    archive.follow(&served.source(), election).await.unwrap();
-    let bundle = served.source().bundle().await.unwrap();
+    archive.follow(&server.source(), election).await.unwrap();
+    let bundle = server.source().bundle().await.unwrap();
     archive.write_bundle(&bundle, election).unwrap();
     archive
 }
@@ -53,13 +53,13 @@ fn contents(path: &Path) -> Vec<(String, Vec<u8>)> {
 #[tokio::test]
 async fn an_archive_over_the_wire_is_file_for_file_what_is_served_and_outlives_the_server() {
     let fixture = fixture(20);
-    let origin = tempfile::tempdir().unwrap();
-    write_log(&fixture, 300, origin.path());
+    let source_dir = tempfile::tempdir().unwrap();
+    write_log(&fixture, 300, source_dir.path());
     let copy = tempfile::tempdir().unwrap();
-    let served = serve(origin.path()).await;
-    follow(copy.path(), &served, &election(&fixture)).await;
-    drop(served);
-    assert_eq!(contents(copy.path()), contents(origin.path()));
+    let server = serve(source_dir.path()).await;
+    follow(copy.path(), &server, &election(&fixture)).await;
+    drop(server);
+    assert_eq!(contents(copy.path()), contents(source_dir.path()));
     let verified = verify_folder(copy.path(), &fixture);
     assert_eq!(verified.size, TreeSize::new(300));
     assert_eq!(verified.level, receipt::ReceiptLevel::Receipt);
@@ -78,8 +78,8 @@ async fn an_archive_that_grew_still_has_the_trees_of_its_earlier_checkpoints() {
     for count in [300, 400, 700, 700] {
         last = tempfile::tempdir().unwrap();
         write_log(&fixture, count, last.path());
-        let served = serve(last.path()).await;
-        follow(copy.path(), &served, &election).await;
+        let server = serve(last.path()).await;
+        follow(copy.path(), &server, &election).await;
         earlier.push(count);
         for size in earlier.iter().copied().map(TreeSize::new) {
             let tiles = Tile::all_of(size).into_iter().map(|tile| tile.path());
@@ -107,19 +107,19 @@ async fn an_archive_that_grew_still_has_the_trees_of_its_earlier_checkpoints() {
 async fn an_archive_that_was_cut_short_goes_on() {
     let fixture = fixture(20);
     let election = election(&fixture);
-    let origin = tempfile::tempdir().unwrap();
-    write_log(&fixture, 700, origin.path());
-    let served = serve(origin.path()).await;
+    let source_dir = tempfile::tempdir().unwrap();
+    write_log(&fixture, 700, source_dir.path());
+    let server = serve(source_dir.path()).await;
     let first = "tile/entries/000";
-    let right = std::fs::read(origin.path().join(first)).unwrap();
+    let right = std::fs::read(source_dir.path().join(first)).unwrap();
     let mut wrong = right.clone();
     wrong[500] ^= 1;
     for leftover in [right, wrong] {
         let copy = tempfile::tempdir().unwrap();
         std::fs::create_dir_all(copy.path().join("tile/entries")).unwrap();
         std::fs::write(copy.path().join(first), leftover).unwrap();
-        follow(copy.path(), &served, &election).await;
-        assert_eq!(contents(copy.path()), contents(origin.path()));
+        follow(copy.path(), &server, &election).await;
+        assert_eq!(contents(copy.path()), contents(source_dir.path()));
     }
 }
 
@@ -162,10 +162,10 @@ async fn another_log_is_never_written_over_the_one_in_the_folder() {
             index += 1;
         });
         writer.finish(&fixture);
-        let served = serve(other.path()).await;
+        let server = serve(other.path()).await;
         let checkpoint = std::fs::read(ours.path().join(CHECKPOINT)).unwrap();
         let error = open(ours.path())
-            .follow(&served.source(), &election)
+            .follow(&server.source(), &election)
             .await
             .unwrap_err();
         let ArchiveError::Forked(fork) = error else {
@@ -186,15 +186,19 @@ async fn another_log_is_never_written_over_the_one_in_the_folder() {
 async fn a_checkpoint_without_a_majority_is_not_followed() {
     let fixture = fixture(20);
     let election = election(&fixture);
-    let origin = tempfile::tempdir().unwrap();
-    let signed = write_log(&fixture, 100, origin.path());
+    let source_dir = tempfile::tempdir().unwrap();
+    let signed = write_log(&fixture, 100, source_dir.path());
     let stated = signed.checkpoint();
-    let lonely = fixture.checkpoint(stated.size, stated.root, &[1]);
-    std::fs::write(origin.path().join(CHECKPOINT), lonely.to_bytes()).unwrap();
-    let served = serve(origin.path()).await;
+    let cosigned_by_one = fixture.checkpoint(stated.size, stated.root, &[1]);
+    std::fs::write(
+        source_dir.path().join(CHECKPOINT),
+        cosigned_by_one.to_bytes(),
+    )
+    .unwrap();
+    let server = serve(source_dir.path()).await;
     let copy = tempfile::tempdir().unwrap();
     let error = open(copy.path())
-        .follow(&served.source(), &election)
+        .follow(&server.source(), &election)
         .await
         .unwrap_err();
     assert!(matches!(error, ArchiveError::Checkpoint(_)), "{error}");

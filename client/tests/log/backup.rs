@@ -26,11 +26,11 @@ fn log_with_backup(fixture: &Fixture, leaves: u64) -> (tempfile::TempDir, PathBu
 fn save(fixture: &Fixture, log: &Path, file: &Path) -> Result<Inventory, WriteError> {
     let signed = Folder::at(log).checkpoint().unwrap().unwrap();
     let election = election(fixture);
-    let endorsed = verify_checkpoint(&signed, &election).unwrap();
+    let cosignatures = verify_checkpoint(&signed, &election).unwrap();
     let facts = BackupFacts {
         election: &election,
         checkpoint: signed.checkpoint(),
-        cosignatures: &endorsed,
+        cosignatures: &cosignatures,
         taken_at: UnixSeconds::new(1_800_000_000),
     };
     write(log, file, &facts)
@@ -129,7 +129,7 @@ fn a_flipped_bit_anywhere_is_refused_by_name() {
     let sample = (0..1536)
         .chain((1536..whole.len()).step_by(397))
         .chain(whole.len() - 1024..whole.len());
-    let mut named = std::collections::BTreeSet::new();
+    let mut parts_hit = std::collections::BTreeSet::new();
     let mut flips = 0;
     for byte in sample {
         let mut flipped = whole.clone();
@@ -137,17 +137,17 @@ fn a_flipped_bit_anywhere_is_refused_by_name() {
         std::fs::write(&bad, &flipped).unwrap();
         let (part, _) = damage_of(&bad);
         assert!(names.contains(&part), "byte {byte}: {part}");
-        named.insert(part);
+        parts_hit.insert(part);
         flips += 1;
     }
     assert!(
-        named.len() > 4,
-        "the sample met too few parts of the file: {named:?}"
+        parts_hit.len() > 4,
+        "the sample met too few parts of the file: {parts_hit:?}"
     );
     println!(
         "{{\"backup_bytes\":{},\"flips\":{flips},\"parts_hit\":{}}}",
         whole.len(),
-        named.len()
+        parts_hit.len()
     );
 }
 
@@ -176,12 +176,12 @@ fn the_damage_is_said_as_what_it_is() {
     let whole = std::fs::read(&file).unwrap();
     let bad = folder.path().join("bad.tar");
     let inventory_blocks = inventory.text().len().div_ceil(512) + 1;
-    let first = inventory_blocks * 512;
+    let header_start = inventory_blocks * 512;
     let name = format!("`{}`", inventory.files[0].path);
-    let padding_start = first + 512 + usize::try_from(inventory.files[0].bytes).unwrap();
+    let padding_start = header_start + 512 + usize::try_from(inventory.files[0].bytes).unwrap();
     for (byte, damage) in [
-        (first + 300, Damage::Header),
-        (first + 512, Damage::Contents),
+        (header_start + 300, Damage::Header),
+        (header_start + 512, Damage::Contents),
         (padding_start, Damage::Padding),
     ] {
         let mut flipped = whole.clone();

@@ -9,7 +9,7 @@ use admin::auditor::log::folder::{CHECKPOINT, Folder};
 use admin::auditor::log::hashes::HashTree;
 use caucus::{ColumnId, UnitId, Worksheet};
 use receipt::{Bundle, Election};
-use testkit::{Fixture, Night, Scale};
+use testkit::{Fixture, Night, NightSize};
 use tlog::{EntryBundle, LeafHash, SignedCheckpoint, Tile, TreeSize, leaf_hash};
 
 /// The nodes that cosign: exactly a majority of three.
@@ -17,7 +17,7 @@ pub(crate) const COSIGNERS: [u64; 2] = [1, 2];
 
 /// Creates an election with this many units.
 pub(crate) fn fixture(units: u64) -> Fixture {
-    Fixture::new(Night::generate(7, &Scale::units(units)), 3, 7)
+    Fixture::new(Night::generate(7, &NightSize::units(units)), 3, 7)
 }
 
 pub(crate) fn election(fixture: &Fixture) -> Election {

@@ -29,9 +29,9 @@ fn watch_for(
     interest: UnitFilter,
 ) -> Monitor {
     let watched = MonitorTarget {
-        sources: nodes.iter().map(|served| served.source()).collect(),
-        witnesses: witnesses.iter().map(|served| served.web()).collect(),
-        interest,
+        sources: nodes.iter().map(|server| server.source()).collect(),
+        witnesses: witnesses.iter().map(|server| server.web()).collect(),
+        unit_filter: interest,
     };
     let archive = Archive::open(Folder::at(path)).unwrap();
     Monitor::open(archive, fixture.bundle(), election(fixture), watched).unwrap()
@@ -139,10 +139,10 @@ async fn a_log_rewritten_between_two_runs_is_found() {
     let (before, after, archive_dir) = three_folders();
     write_log(&fixture, 60, before.path());
     write_log_without(&fixture, 30, 300, after.path());
-    let served = serve(before.path()).await;
-    poll(&mut watch(archive_dir.path(), &fixture, &[&served], &[])).await;
-    let served = serve(after.path()).await;
-    let events = poll(&mut watch(archive_dir.path(), &fixture, &[&served], &[])).await;
+    let server = serve(before.path()).await;
+    poll(&mut watch(archive_dir.path(), &fixture, &[&server], &[])).await;
+    let server = serve(after.path()).await;
+    let events = poll(&mut watch(archive_dir.path(), &fixture, &[&server], &[])).await;
     assert_eq!(find_fork(&events).0, 60);
 }
 
@@ -153,7 +153,7 @@ async fn monitor_compares_the_checkpoint_of_a_witness() {
     let fixture = fixture(20);
     let (node, longer, other) = three_folders();
     let checkpoint = write_log(&fixture, 60, node.path());
-    let more = write_log(&fixture, 80, longer.path());
+    let longer_checkpoint = write_log(&fixture, 80, longer.path());
     let fork_seen = write_log_without(&fixture, 30, 50, other.path());
     let foreign = Fixture::small().checkpoint(
         checkpoint.checkpoint().size,
@@ -165,7 +165,7 @@ async fn monitor_compares_the_checkpoint_of_a_witness() {
     let origin_hash = sha256(origin).to_hex();
     for (shown, expected) in [
         (checkpoint, "agrees"),
-        (more, "withheld"),
+        (longer_checkpoint, "withheld"),
         (fork_seen, "forked"),
         (foreign, "trouble"),
     ] {
@@ -194,13 +194,13 @@ async fn only_leaves_of_those_who_are_cared_about_are_told_and_each_once() {
     let fixture = fixture(20);
     let (node, archive_dir, _) = three_folders();
     write_log(&fixture, 61, node.path());
-    let served = serve(node.path()).await;
+    let server = serve(node.path()).await;
     let unit = fixture.night.reports[3].unit.clone();
     let interest = UnitFilter {
         units: [unit.clone()].into(),
         ..UnitFilter::default()
     };
-    let mut monitor = watch_for(archive_dir.path(), &fixture, &[&served], &[], interest);
+    let mut monitor = watch_for(archive_dir.path(), &fixture, &[&server], &[], interest);
     let leaf_events = |events: &[Event]| {
         let entry = |event: &Event| match event {
             Event::Entry {
@@ -225,24 +225,27 @@ async fn a_checkpoint_is_stale_only_while_the_caucuses_are_open() {
     let fixture = fixture(20);
     let (node, archive_dir, _) = three_folders();
     let signed = write_log(&fixture, 40, node.path());
-    let served = serve(node.path()).await;
+    let server = serve(node.path()).await;
     let election = election(&fixture);
     let policy = election.latest().receipt_policy();
-    let cosigned = policy
+    let cosigned_at = policy
         .evaluate(&signed)
-        .witnesses
+        .cosigners
         .into_values()
         .max()
         .unwrap()
         .get();
     let manifest = election.latest().manifest();
-    let open = manifest.opens.get()..manifest.closes.get();
-    assert!(open.contains(&(cosigned + 61)), "{open:?} {cosigned}");
-    let mut monitor = watch(archive_dir.path(), &fixture, &[&served], &[]);
+    let open_hours = manifest.opens.get()..manifest.closes.get();
+    assert!(
+        open_hours.contains(&(cosigned_at + 61)),
+        "{open_hours:?} {cosigned_at}"
+    );
+    let mut monitor = watch(archive_dir.path(), &fixture, &[&server], &[]);
     for (now, stale) in [
-        (cosigned + 60, false),
-        (cosigned + 61, true),
-        (open.end, false),
+        (cosigned_at + 60, false),
+        (cosigned_at + 61, true),
+        (open_hours.end, false),
     ] {
         let events = monitor.poll(UnixSeconds::new(now)).await.unwrap();
         let found = events

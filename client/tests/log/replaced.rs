@@ -11,7 +11,7 @@ use cluster_client::bundle::write_folder;
 use receipt::leaf::{Activate, Role, StatedReason};
 use receipt::{Bundle, BundledManifest, Election, Leaf, Manifest, Policy, VersionStart};
 use serde_json::Value;
-use testkit::{Fixture, Night, Person, Scale};
+use testkit::{Fixture, Night, NightSize, Person};
 use tlog::{LeafIndex, SignedNote, UnixSeconds, sha256};
 
 use crate::log::made::Writer;
@@ -26,9 +26,9 @@ struct ReplacedNodeLog {
 
 impl ReplacedNodeLog {
     fn new() -> Self {
-        let fixture = Fixture::new(Night::generate(7, &Scale::units(8)), 4, 7);
+        let fixture = Fixture::new(Night::generate(7, &NightSize::units(8)), 4, 7);
         let mut bundle = fixture.bundle();
-        let mut second = next_version(&fixture, &fixture.content);
+        let mut second = next_version(&fixture, &fixture.parsed_manifest);
         second.spares = second.nodes.split_off(3);
         let second = sign_version(&fixture, second, &mut bundle);
         let mut third = next_version(&fixture, &second.0);
@@ -122,8 +122,8 @@ fn an_old_backup_holds_whatever_bundle_was_kept() {
     let log = folder.path().join("log");
     let file = folder.path().join("night.tar");
     replaced.write_log(true, &log);
-    let pin = replaced.fixture.fingerprint();
-    let (_, election) = packed::open(&Folder::at(&log), Some(pin)).unwrap();
+    let fingerprint = replaced.fixture.fingerprint();
+    let (_, election) = packed::open(&Folder::at(&log), Some(fingerprint)).unwrap();
     let signed = Folder::at(&log).checkpoint().unwrap().unwrap();
     let facts = BackupFacts {
         election: &election,
@@ -132,20 +132,24 @@ fn an_old_backup_holds_whatever_bundle_was_kept() {
         taken_at: UnixSeconds::new(1_800_000_000),
     };
     write(&log, &file, &facts).unwrap();
-    let first = folder.path().join("first");
-    let waiting = folder.path().join("waiting");
-    write_folder(&replaced.fixture.bundle(), &first).unwrap();
-    write_folder(&replaced.bundle, &waiting).unwrap();
+    let first_bundle = folder.path().join("first");
+    let presigned_bundle = folder.path().join("waiting");
+    write_folder(&replaced.fixture.bundle(), &first_bundle).unwrap();
+    write_folder(&replaced.bundle, &presigned_bundle).unwrap();
     let path = |path: &Path| path.to_str().unwrap().to_owned();
     let log = path(&log);
     let file = path(&file);
-    let pin = pin.to_string();
+    let fingerprint = fingerprint.to_string();
     for command_line in [["backup", "verify", &file], ["log", "verify", &log]] {
         let [command, verb, target] = command_line;
-        for kept_bundle in [None, Some(path(&first)), Some(path(&waiting))] {
+        for kept_bundle in [
+            None,
+            Some(path(&first_bundle)),
+            Some(path(&presigned_bundle)),
+        ] {
             let mut words = vec![command, verb];
             words.extend((command == "log").then_some("--from"));
-            words.extend([target, "--fingerprint", &pin]);
+            words.extend([target, "--fingerprint", &fingerprint]);
             if let Some(kept_bundle) = &kept_bundle {
                 words.extend(["--bundle", kept_bundle]);
             }
@@ -176,13 +180,13 @@ fn a_bundle_that_is_older_than_the_log_is_called_old() {
     let replaced = ReplacedNodeLog::new();
     let folder = tempfile::tempdir().unwrap();
     let log = folder.path().join("log");
-    let first = folder.path().join("first");
+    let first_bundle = folder.path().join("first");
     replaced.write_log(true, &log);
     std::fs::remove_dir_all(log.join("bundle")).unwrap();
-    write_folder(&replaced.fixture.bundle(), &first).unwrap();
+    write_folder(&replaced.fixture.bundle(), &first_bundle).unwrap();
     let log = log.to_str().unwrap();
-    let first = first.to_str().unwrap();
-    let (code, output) = run_json(&["log", "verify", "--from", log, "--bundle", first]);
+    let first_bundle = first_bundle.to_str().unwrap();
+    let (code, output) = run_json(&["log", "verify", "--from", log, "--bundle", first_bundle]);
     assert_eq!(code, 11, "{output}");
     assert!(
         output["why"][0].as_str().unwrap().contains("newer"),

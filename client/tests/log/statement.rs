@@ -53,9 +53,9 @@ fn statement_of_iowa_2012_names_corrected_and_lost_precincts() {
         log.report(unit, [paul, romney + u64::from(unit < 139), santorum]);
     }
     log.close(reason("the night is over"));
-    let night = results::canvass::Canvass::read(&log.view(), results::Visibility::Everything);
+    let canvass = results::canvass::Canvass::read(&log.view(), results::Visibility::Everything);
     assert!(
-        night
+        canvass
             .unwrap()
             .unwrap()
             .lead
@@ -71,7 +71,7 @@ fn statement_of_iowa_2012_names_corrected_and_lost_precincts() {
     (0..8).for_each(|unit| log.void(unit));
     let code = log.certify();
 
-    let copy = log.copy(&[1, 2]);
+    let copy = log.copy_cosigned_by(&[1, 2]);
     assert_eq!(statement(&copy, "UTC").0, 0);
     let text = text_of(&copy);
     for expected in [
@@ -106,13 +106,13 @@ fn statement_says_what_came_later_and_names_the_one_that_it_replaces() {
     log.dispute(0);
     log.close(reason("the night is over"));
     let code = log.certify();
-    let first = log.copy(&[1, 2]);
+    let first = log.copy_cosigned_by(&[1, 2]);
     assert_eq!(statement(&first, "America/Chicago").0, 0);
     assert_eq!(statement(&first, "UTC").0, 0, "the same file again");
     assert!(text_of(&first).contains("Paul: 7 (1) NOT SETTLED. It has no answer."));
 
     log.attest_paper(0, [1, 2, 3]);
-    let later = log.copy(&[2, 3]);
+    let later = log.copy_cosigned_by(&[2, 3]);
     let (exit, output) = statement(&later, "Asia/Tokyo");
     assert!(
         exit == 0 && output.contains("Now:\n1 of 9 precincts"),
@@ -123,7 +123,7 @@ fn statement_says_what_came_later_and_names_the_one_that_it_replaces() {
     assert!(!reprint.contains("CORRECTED SINCE"));
 
     log.report(1, [4, 9, 6]);
-    let changed = log.copy(&[1, 3]);
+    let changed = log.copy_cosigned_by(&[1, 3]);
     let (exit, output) = statement(&changed, "UTC");
     assert!(
         exit == 1 && output.contains("Corrected since certification"),
@@ -143,7 +143,7 @@ fn statement_says_what_came_later_and_names_the_one_that_it_replaces() {
     assert!(pdf_of(&changed) == pdf_of(&first));
 
     log.certify();
-    let again = log.copy(&[1, 2]);
+    let again = log.copy_cosigned_by(&[1, 2]);
     assert_eq!(statement(&again, "UTC").0, 0);
     let text = text_of(&again);
     assert!(
@@ -164,12 +164,12 @@ fn statement_keeps_changes_of_closed_precinct_and_warns_of_later_dispute() {
     log.act(Role::Registrar, 2, |header| {
         Leaf::Roster(RosterChange {
             header,
-            amendment: RosterEdit::Close(id(1)),
+            edit: RosterEdit::Close(id(1)),
             reason: reason("it did not meet"),
         })
     });
     log.certify();
-    let copy = log.copy(&[1, 2]);
+    let copy = log.copy_cosigned_by(&[1, 2]);
     let warning = "lacks what was recorded after the certification";
     assert!(!statement(&copy, "UTC").1.contains(warning));
     assert!(
@@ -178,7 +178,11 @@ fn statement_keeps_changes_of_closed_precinct_and_warns_of_later_dispute() {
     );
 
     log.dispute(0);
-    assert!(statement(&log.copy(&[1, 2]), "UTC").1.contains(warning));
+    assert!(
+        statement(&log.copy_cosigned_by(&[1, 2]), "UTC")
+            .1
+            .contains(warning)
+    );
 }
 
 #[test]
@@ -186,7 +190,7 @@ fn statement_has_times_in_zone_of_flag_or_archive() {
     let (fixture, bundle) = election(9);
     let mut log = Log::new(&fixture, &bundle);
     log.certify();
-    let [unknown, archived, flagged] = [(); 3].map(|()| log.copy(&[1, 2]));
+    let [unknown, archived, flagged] = [(); 3].map(|()| log.copy_cosigned_by(&[1, 2]));
     let (exit, output) = statement(&unknown, "Asia/Tokyo");
     assert!(exit == 0 && output.contains("give --time-zone"), "{output}");
     assert!(text_of(&unknown).contains("(UTC)"));
@@ -213,7 +217,7 @@ fn statement_gives_current_status_and_lists_amendments() {
     let (fixture, bundle) = election(9);
     let mut log = Log::new(&fixture, &bundle);
     let check = |log: &Log<'_>, exit: i32, official: &str| {
-        let copy = log.copy(&[1, 2]);
+        let copy = log.copy_cosigned_by(&[1, 2]);
         let (actual_exit, output) = statement_with(&copy, "--time-zone UTC --json");
         let mut values = serde_json::Deserializer::from_str(&output).into_iter();
         let value: serde_json::Value = values.next().unwrap().unwrap();
@@ -254,7 +258,7 @@ fn statement_gives_current_status_and_lists_amendments() {
     log.act(Role::Registrar, 2, |header| {
         Leaf::Roster(RosterChange {
             header,
-            amendment: RosterEdit::Withdraw(group("santorum")),
+            edit: RosterEdit::Withdraw(group("santorum")),
             reason: reason("by letter"),
         })
     });
@@ -277,11 +281,11 @@ fn statement_says_draft_on_every_page_unless_its_totals_are_certified() {
     let (fixture, bundle) = election(90);
     let mut log = Log::new(&fixture, &bundle);
     log.close(reason("the night is over"));
-    let uncertified = log.copy(&[1, 2]);
+    let uncertified = log.copy_cosigned_by(&[1, 2]);
     // A report arrives while the publishers sign.
     log.report(0, [1, 2, 3]);
     log.close(log.view().newest_totals().unwrap().unwrap().reason());
-    for (copy, exit) in [(uncertified, 0), (log.copy(&[1, 2]), 1)] {
+    for (copy, exit) in [(uncertified, 0), (log.copy_cosigned_by(&[1, 2]), 1)] {
         assert_eq!(statement(&copy, "UTC").0, exit);
         let text = text_of(&copy);
         let pages = text.matches("Page ").count();
@@ -295,7 +299,7 @@ fn statement_refuses_changed_leaf_and_keeps_other_file() {
     let (fixture, bundle) = election(9);
     let mut log = Log::new(&fixture, &bundle);
     log.report(0, [1, 2, 777]);
-    let copy = log.copy(&[1, 2]);
+    let copy = log.copy_cosigned_by(&[1, 2]);
     let out = copy.path().join("statement.pdf");
     std::fs::write(&out, "an earlier statement").unwrap();
     assert_eq!(statement(&copy, "UTC").0, 2);
@@ -325,8 +329,8 @@ fn statement_and_verify_show_each_contest_with_its_own_precincts() {
         log.push(&fixture.submission(report));
     }
     log.certify();
-    let first = log.copy(&[1, 2]);
-    let second = log.copy(&[2, 3]);
+    let first = log.copy_cosigned_by(&[1, 2]);
+    let second = log.copy_cosigned_by(&[2, 3]);
     assert_eq!(statement(&first, "UTC").0, 0);
     assert_eq!(statement(&second, "Asia/Tokyo").0, 0);
     assert!(pdf_of(&first) == pdf_of(&second));
@@ -443,9 +447,11 @@ impl<'f> Log<'f> {
         note.leaf_hash()
     }
 
-    fn act(&mut self, role: Role, people: u8, leaf: impl FnOnce(Header) -> Leaf) -> LeafHash {
+    fn act(&mut self, role: Role, signer_count: u8, leaf: impl FnOnce(Header) -> Leaf) -> LeafHash {
         let leaf = leaf(self.fixture.header(&self.size().to_string()));
-        let signers: Vec<Person> = (1..=people).map(|it| Person::Staff(role, it)).collect();
+        let signers: Vec<Person> = (1..=signer_count)
+            .map(|it| Person::Staff(role, it))
+            .collect();
         self.push(&self.fixture.sign(&leaf, &signers))
     }
 
@@ -453,7 +459,7 @@ impl<'f> Log<'f> {
         Worksheet::new(self.fixture.night.rules.cells().zip(votes), Vec::new())
     }
 
-    fn current(&self, unit: u64) -> (UnitId, LeafHash) {
+    fn unit_and_head(&self, unit: u64) -> (UnitId, LeafHash) {
         (id(unit), self.view().head(&id(unit)).unwrap().unwrap().hash)
     }
 
@@ -477,7 +483,7 @@ impl<'f> Log<'f> {
     }
 
     fn take(&mut self, unit: u64, entry: LeafHash) {
-        let (unit, of) = self.current(unit);
+        let (unit, of) = self.unit_and_head(unit);
         self.act(Role::Reviewer, 2, |header| {
             Leaf::Review(Review {
                 header,
@@ -491,7 +497,7 @@ impl<'f> Log<'f> {
     }
 
     fn void(&mut self, unit: u64) {
-        let (unit, of) = self.current(unit);
+        let (unit, of) = self.unit_and_head(unit);
         self.act(Role::Registrar, 2, |header| {
             Leaf::Void(Void {
                 header,
@@ -503,7 +509,7 @@ impl<'f> Log<'f> {
     }
 
     fn dispute(&mut self, unit: u64) {
-        let (unit, of) = self.current(unit);
+        let (unit, of) = self.unit_and_head(unit);
         let cell = self.fixture.night.rules.cells().next().unwrap();
         self.act(Role::Observer, 1, |header| {
             Leaf::Dispute(Dispute {
@@ -528,7 +534,7 @@ impl<'f> Log<'f> {
         ShortCode::of_leaf(&self.close(totals.reason()))
     }
 
-    fn copy(&self, cosigners: &[u64]) -> TempDir {
+    fn copy_cosigned_by(&self, cosigners: &[u64]) -> TempDir {
         let folder = tempfile::tempdir().unwrap();
         let mut writer = Writer::at(folder.path());
         for leaf in (0..self.size()).map(LeafIndex::new) {

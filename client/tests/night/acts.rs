@@ -10,7 +10,7 @@ use receipt::leaf::{Channel, Decision, Role, Scope};
 use tlog::SignedNote;
 
 use crate::night::fixture::{LedgerNight, night};
-use crate::night::node::{Node, NodeBehaviour, authority, start};
+use crate::night::node::{Node, NodeBehaviour, certificate_authority, start};
 use crate::night::wire::run_json_in;
 
 /// A night with a node, and a folder with the keys of all people.
@@ -24,7 +24,7 @@ struct ActsFixture {
 impl ActsFixture {
     fn open() -> ActsFixture {
         let night = Arc::new(Mutex::new(night()));
-        let authority = authority(&night.lock().unwrap());
+        let authority = certificate_authority(&night.lock().unwrap());
         let node = start(&night, &authority, NodeBehaviour::Honest);
         let folder = tempfile::tempdir().unwrap();
         let path = folder.path();
@@ -97,9 +97,9 @@ fn assert_receipted((exit, sent): &(i32, serde_json::Value)) {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_review_names_the_head_that_the_node_says_stands() {
-    let desk = ActsFixture::open();
-    let head = desk.record_report(1, 24);
-    let sent = desk.tally(
+    let stage = ActsFixture::open();
+    let head = stage.record_report(1, 24);
+    let sent = stage.tally(
         "box",
         &[
             "review",
@@ -113,21 +113,21 @@ async fn a_review_names_the_head_that_the_node_says_stands() {
         ],
     );
     assert_receipted(&sent);
-    let (note, Leaf::Review(review)) = desk.last_note() else {
+    let (note, Leaf::Review(review)) = stage.last_note() else {
         panic!("a review")
     };
     assert_eq!(review.of, head.leaf_hash());
     assert_eq!(review.decision, Decision::Hold);
-    desk.assert_signed_by(&note, Role::Reviewer, &[0]);
+    stage.assert_signed_by(&note, Role::Reviewer, &[0]);
 }
 
 /// The rival is named once by its leaf index and once by its hash, with the same result.
 #[tokio::test(flavor = "multi_thread")]
 async fn the_figures_to_take_are_named_by_number_or_hash() {
-    let desk = ActsFixture::open();
-    desk.record_report(1, 24);
+    let stage = ActsFixture::open();
+    stage.record_report(1, 24);
     let rival = {
-        let mut night = desk.night.lock().unwrap();
+        let mut night = stage.night.lock().unwrap();
         let note = night.signed_report(1, 20);
         let outcome = night.apply(ledger::CommandBody::Note {
             bytes: note.bytes().to_vec(),
@@ -141,7 +141,7 @@ async fn the_figures_to_take_are_named_by_number_or_hash() {
     let index = rival.index.to_string();
     let hash = tlog::b64::encode_hash(rival.hash.as_hash());
     for name in [&index, &hash] {
-        let (exit, planned) = desk.tally(
+        let (exit, planned) = stage.tally(
             "box",
             &[
                 "review",
@@ -159,9 +159,9 @@ async fn the_figures_to_take_are_named_by_number_or_hash() {
         let text = planned["text"].as_str().unwrap();
         assert!(text.contains(&format!("\ntakes {hash}\n")), "{text}");
     }
-    assert_eq!(desk.node.submit_count(), 0, "a dry run sends nothing");
+    assert_eq!(stage.node.submit_count(), 0, "a dry run sends nothing");
     // Figures of another unit are refused.
-    let (exit, error) = desk.tally(
+    let (exit, error) = stage.tally(
         "box",
         &[
             "review",
@@ -179,8 +179,8 @@ async fn the_figures_to_take_are_named_by_number_or_hash() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn two_publishers_at_two_machines_publish_together() {
-    let desk = ActsFixture::open();
-    desk.record_report(0, 24);
+    let stage = ActsFixture::open();
+    stage.record_report(0, 24);
     let publish = [
         "publish",
         "--all",
@@ -191,7 +191,7 @@ async fn two_publishers_at_two_machines_publish_together() {
         "--yes",
     ];
     // One publisher is not enough. The message explains how two publishers sign separately.
-    let (exit, error) = desk.tally("first", &publish);
+    let (exit, error) = stage.tally("first", &publish);
     assert_eq!(exit, 2, "{error}");
     assert!(
         error["now"].as_str().unwrap().contains("--sign-only"),
@@ -199,16 +199,20 @@ async fn two_publishers_at_two_machines_publish_together() {
     );
     let mut first = publish.to_vec();
     first.extend(["--sign-only", "all.note"]);
-    let (exit, signed) = desk.tally("first", &first);
+    let (exit, signed) = stage.tally("first", &first);
     assert_eq!(
         (exit, &signed["signers_needed"]),
         (0, &2.into()),
         "{signed}"
     );
-    assert_eq!(desk.node.submit_count(), 0, "nothing was sent by the first");
+    assert_eq!(
+        stage.node.submit_count(),
+        0,
+        "nothing was sent by the first"
+    );
 
     // A mail program changes the line ends to those of Windows.
-    let file = desk.path().join("all.note");
+    let file = stage.path().join("all.note");
     let mailed = std::fs::read_to_string(&file)
         .unwrap()
         .replace('\n', "\r\n");
@@ -216,24 +220,24 @@ async fn two_publishers_at_two_machines_publish_together() {
 
     // The same person cannot sign twice, and a person with another role cannot sign.
     for wrong in ["publisher-1.key", "reviewer-1.key"] {
-        let (exit, error) = desk.tally("second", &["sign", "all.note", "--key", wrong, "--yes"]);
+        let (exit, error) = stage.tally("second", &["sign", "all.note", "--key", wrong, "--yes"]);
         assert_eq!(exit, 2, "{wrong}: {error}");
     }
-    let sent = desk.tally(
+    let sent = stage.tally(
         "second",
         &["sign", "all.note", "--key", "publisher-2.key", "--yes"],
     );
     assert_receipted(&sent);
-    let (note, Leaf::Publish(gate)) = desk.last_note() else {
+    let (note, Leaf::Publish(gate)) = stage.last_note() else {
         panic!("a publish")
     };
     assert_eq!(gate.scope, Scope::All);
-    desk.assert_signed_by(&note, Role::Publisher, &[0, 1]);
+    stage.assert_signed_by(&note, Role::Publisher, &[0, 1]);
 }
 
 #[tokio::test(flavor = "multi_thread")]
 async fn a_note_that_was_changed_on_its_way_is_not_signed() {
-    let desk = ActsFixture::open();
+    let stage = ActsFixture::open();
     let first = [
         "hold",
         "--unit",
@@ -246,25 +250,25 @@ async fn a_note_that_was_changed_on_its_way_is_not_signed() {
         "--sign-only",
         "hold.note",
     ];
-    let (exit, signed) = desk.tally("first", &first);
+    let (exit, signed) = stage.tally("first", &first);
     assert_eq!(exit, 0, "{signed}");
-    let file = desk.path().join("hold.note");
+    let file = stage.path().join("hold.note");
     let text = std::fs::read_to_string(&file).unwrap();
     std::fs::write(&file, text.replace("P-0002", "P-0003")).unwrap();
-    let (exit, error) = desk.tally(
+    let (exit, error) = stage.tally(
         "second",
         &["sign", "hold.note", "--key", "publisher-2.key", "--yes"],
     );
     assert_eq!(exit, 10, "{error}");
-    assert_eq!(desk.node.submit_count(), 0);
+    assert_eq!(stage.node.submit_count(), 0);
 }
 
 /// Two operators with two keys on one machine. The voucher belongs to the unit.
 #[tokio::test(flavor = "multi_thread")]
 async fn two_operators_report_for_a_chair_on_the_telephone() {
-    let desk = ActsFixture::open();
+    let stage = ActsFixture::open();
     let voucher = {
-        let mut night = desk.night.lock().unwrap();
+        let mut night = stage.night.lock().unwrap();
         let note = night.signed_report(1, 24);
         let Ok(Leaf::Submission(submission)) = Leaf::parse(&note) else {
             panic!("a report")
@@ -272,24 +276,24 @@ async fn two_operators_report_for_a_chair_on_the_telephone() {
         let sheet =
             cluster_client::sheet::Sheet::of(&submission.unit, &submission.figures.worksheet);
         let json = serde_json::to_vec(&sheet).unwrap();
-        std::fs::write(desk.path().join("sheet.json"), json).unwrap();
+        std::fs::write(stage.path().join("sheet.json"), json).unwrap();
         night.setup.units[&submission.unit].vouchers[0].to_string()
     };
     let mut submit = vec!["submit", "sheet.json", "--channel", "phone", "--yes"];
     submit.extend(["--key", "operator-1.key", "--key", "operator-2.key"]);
-    let (exit, error) = desk.tally("box", &submit);
+    let (exit, error) = stage.tally("box", &submit);
     assert_eq!(exit, 2, "without a voucher: {error}");
-    keyfile::write_new(&desk.path().join("voucher"), &format!("{voucher}\n")).unwrap();
+    keyfile::write_new(&stage.path().join("voucher"), &format!("{voucher}\n")).unwrap();
     let from_file = [&submit[..], &["--voucher-file", "voucher"]].concat();
-    assert_receipted(&desk.tally("box", &from_file));
-    let (note, Leaf::Submission(submission)) = desk.last_note() else {
+    assert_receipted(&stage.tally("box", &from_file));
+    let (note, Leaf::Submission(submission)) = stage.last_note() else {
         panic!("a report")
     };
     assert_eq!(submission.channel, Some(Channel::Phone));
-    desk.assert_signed_by(&note, Role::Operator, &[0, 1]);
+    stage.assert_signed_by(&note, Role::Operator, &[0, 1]);
     // The same command gives the same note, even with the voucher as an argument.
     submit.extend(["--voucher", &voucher]);
-    let (exit, again) = desk.tally("box", &submit);
+    let (exit, again) = stage.tally("box", &submit);
     assert_eq!(
         (exit, &again["effect"]),
         (0, &"already_recorded".into()),
@@ -300,17 +304,17 @@ async fn two_operators_report_for_a_chair_on_the_telephone() {
 /// An operator's second record is blind: the program fetches only the bundle from the node.
 #[tokio::test(flavor = "multi_thread")]
 async fn a_second_record_with_an_unreadable_cell_is_taken() {
-    let desk = ActsFixture::open();
-    let note = desk.record_report(1, 24);
+    let stage = ActsFixture::open();
+    let note = stage.record_report(1, 24);
     let Ok(Leaf::Submission(submission)) = Leaf::parse(&note) else {
         panic!("a report")
     };
     let sheet = cluster_client::sheet::Sheet::of(&submission.unit, &submission.figures.worksheet);
     let mut json = serde_json::to_value(&sheet).unwrap();
     json["groups"]["biden"]["final"] = "-".into();
-    std::fs::write(desk.path().join("second.json"), json.to_string()).unwrap();
-    std::fs::write(desk.path().join("sheet.jpg"), b"a photograph").unwrap();
-    let sent = desk.tally(
+    std::fs::write(stage.path().join("second.json"), json.to_string()).unwrap();
+    std::fs::write(stage.path().join("sheet.jpg"), b"a photograph").unwrap();
+    let sent = stage.tally(
         "box",
         &[
             "attest",
@@ -325,7 +329,7 @@ async fn a_second_record_with_an_unreadable_cell_is_taken() {
         ],
     );
     assert_receipted(&sent);
-    let (_, Leaf::Attest(attest)) = desk.last_note() else {
+    let (_, Leaf::Attest(attest)) = stage.last_note() else {
         panic!("an attest")
     };
     assert!(!attest.figures.is_complete());
@@ -339,21 +343,21 @@ async fn a_second_record_with_an_unreadable_cell_is_taken() {
 /// the ledger.
 #[tokio::test(flavor = "multi_thread")]
 async fn every_act_reaches_the_log() {
-    let desk = ActsFixture::open();
-    desk.record_report(1, 24);
-    let Leaf::Submission(report) = Leaf::parse(&desk.record_report(2, 30)).unwrap() else {
+    let stage = ActsFixture::open();
+    stage.record_report(1, 24);
+    let Leaf::Submission(report) = Leaf::parse(&stage.record_report(2, 30)).unwrap() else {
         panic!("a report")
     };
     let mut sheet = cluster_client::sheet::Sheet::of(&report.unit, &report.figures.worksheet);
     sheet.room.insert("attendees".to_owned(), 61);
     let json = serde_json::to_vec(&sheet).unwrap();
-    std::fs::write(desk.path().join("sheet.json"), json).unwrap();
+    std::fs::write(stage.path().join("sheet.json"), json).unwrap();
 
     let act = |words: &[&str], keys: &[&str]| {
         let mut all = words.to_vec();
         all.extend(["--reason", "because", "--yes"]);
         all.extend(keys.iter().flat_map(|key| ["--key", key]));
-        let sent = desk.tally("box", &all);
+        let sent = stage.tally("box", &all);
         assert_eq!(
             (sent.0, &sent.1["state"]),
             (0, &"receipted".into()),
@@ -383,38 +387,38 @@ async fn every_act_reaches_the_log() {
     act(&["hold", "--unit", "P-0003"], &publishers);
     act(&["publish", "--county", "C01"], &publishers);
     act(&["close"], &publishers);
-    assert_eq!(desk.node.submit_count(), 11);
+    assert_eq!(stage.node.submit_count(), 11);
 }
 
 /// A dispute that claims the recorded figures is not sent, and neither is an answer to a leaf that
 /// is no dispute.
 #[tokio::test(flavor = "multi_thread")]
 async fn a_claim_of_what_stands_and_an_answer_to_nothing_are_not_sent() {
-    let desk = ActsFixture::open();
-    desk.record_report(1, 24);
+    let stage = ActsFixture::open();
+    stage.record_report(1, 24);
     let common_flags = ["--reason", "so", "--yes", "--key"];
     let mut same = vec!["dispute", "P-0002", "--cell", "biden final 24"];
     same.extend(common_flags);
     same.push("observer-1.key");
-    let (exit, error) = desk.tally("box", &same);
+    let (exit, error) = stage.tally("box", &same);
     assert_eq!(exit, 2, "{error}");
     let mut bad_answer = vec!["answer", "1", "--upheld", "no"];
     bad_answer.extend(common_flags);
     bad_answer.push("reviewer-1.key");
-    let (exit, error) = desk.tally("box", &bad_answer);
+    let (exit, error) = stage.tally("box", &bad_answer);
     assert_eq!(exit, 2, "{error}");
-    assert_eq!(desk.node.submit_count(), 0);
+    assert_eq!(stage.node.submit_count(), 0);
 }
 
 /// Once figures are published, a review needs two reviewers. The refused note stays in the outbox.
 /// With a second signature on the same text, it becomes another note.
 #[tokio::test(flavor = "multi_thread")]
 async fn a_review_of_published_figures_gets_its_second_hand_afterwards() {
-    let desk = ActsFixture::open();
-    desk.record_report(1, 24);
+    let stage = ActsFixture::open();
+    stage.record_report(1, 24);
     let mut publish = vec!["publish", "--all", "--reason", "first results", "--yes"];
     publish.extend(["--key", "publisher-1.key", "--key", "publisher-2.key"]);
-    assert_receipted(&desk.tally("box", &publish));
+    assert_receipted(&stage.tally("box", &publish));
     let hold = [
         "review",
         "P-0002",
@@ -425,7 +429,7 @@ async fn a_review_of_published_figures_gets_its_second_hand_afterwards() {
         "reviewer-1.key",
         "--yes",
     ];
-    let (exit, sent) = desk.tally("box", &hold);
+    let (exit, sent) = stage.tally("box", &hold);
     assert_eq!(
         (exit, &sent["refusal"]["code"]),
         (4, &"too_few_signers".into()),
@@ -433,8 +437,8 @@ async fn a_review_of_published_figures_gets_its_second_hand_afterwards() {
     );
     let note = sent["note"].as_str().unwrap();
     let second = ["sign", note, "--key", "reviewer-2.key", "--yes"];
-    let sent = desk.tally("box", &second);
+    let sent = stage.tally("box", &second);
     assert_receipted(&sent);
     assert_ne!(sent.1["note"].as_str().unwrap(), note, "both notes stay");
-    desk.assert_signed_by(&desk.last_note().0, Role::Reviewer, &[0, 1]);
+    stage.assert_signed_by(&stage.last_note().0, Role::Reviewer, &[0, 1]);
 }

@@ -65,7 +65,7 @@ impl LedgerNight {
     pub(crate) fn apply(&mut self, act: CommandBody) -> Outcome {
         let command = Command {
             at: UnixMillis::new(OPENS * 1_000),
-            act,
+            body: act,
         };
         let (outcome, changes) = apply(&self.state, &command).unwrap();
         self.state.absorb(changes);

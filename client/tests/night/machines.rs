@@ -6,7 +6,7 @@ use std::sync::{Arc, Mutex};
 use receipt::leaf::Role;
 
 use crate::night::fixture::{LedgerNight, night};
-use crate::night::node::{Node, NodeBehaviour, authority, start_three};
+use crate::night::node::{Node, NodeBehaviour, certificate_authority, start_three};
 use crate::night::wire::run_json_in;
 use crate::tally;
 
@@ -14,7 +14,7 @@ use crate::tally;
 /// folder.
 fn start_cluster(folder: &Path) -> [Node; 3] {
     let night = Arc::new(Mutex::new(night()));
-    let authority = authority(&night.lock().unwrap());
+    let authority = certificate_authority(&night.lock().unwrap());
     let nodes = start_three(&night, &authority);
     write_admin_files(folder, &night.lock().unwrap());
     std::fs::write(folder.join("ca.crt"), &authority.pair().certificate).unwrap();
@@ -190,16 +190,16 @@ async fn a_doctor_says_which_pages_phones_refuse() {
     let nodes = start_cluster(folder.path());
     let port = nodes[0].address.port();
     let page = format!("https://localhost:{port}");
-    let phones = |ca_variable: &str| {
+    let phones_check = |ca_variable: &str| {
         let program = tally().folder(&folder).variable(ca_variable, "ca.crt");
         let address = nodes[0].address;
         let line = format!("--json doctor --ca ca.crt --nodes {address} --page {page}");
         let output = program.line(&line).run().only_json();
         let checks = output["checks"].as_array().unwrap();
-        let phones = checks.iter().find(|check| check["check"] == "phones");
-        phones.unwrap().clone()
+        let phones_check = checks.iter().find(|check| check["check"] == "phones");
+        phones_check.unwrap().clone()
     };
-    let refused = phones("NOTHING");
+    let refused = phones_check("NOTHING");
     assert_eq!(refused["verdict"], "warning", "{refused}");
     let message = refused["says"].as_str().unwrap();
     assert!(
@@ -213,5 +213,5 @@ async fn a_doctor_says_which_pages_phones_refuse() {
             .contains("public authority")
     );
     // The certificate is from an authority that the machine trusts.
-    assert_eq!(phones("SSL_CERT_FILE")["verdict"], "passed");
+    assert_eq!(phones_check("SSL_CERT_FILE")["verdict"], "passed");
 }

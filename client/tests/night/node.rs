@@ -65,7 +65,7 @@ struct Requests {
     submit_count: u32,
     notes: Vec<Vec<u8>>,
     orders: Vec<String>,
-    acts: Vec<String>,
+    from_desks: Vec<String>,
 }
 
 /// A running mock node.
@@ -91,8 +91,8 @@ impl Node {
     }
 
     /// The requests to headquarters, as JSON.
-    pub(crate) fn acts(&self) -> Vec<String> {
-        self.api.requests.lock().unwrap().acts.clone()
+    pub(crate) fn desk_requests(&self) -> Vec<String> {
+        self.api.requests.lock().unwrap().from_desks.clone()
     }
 
     /// Changes its later answers.
@@ -102,7 +102,7 @@ impl Node {
 }
 
 /// Creates an authority for certificates, which clients can pin.
-pub(crate) fn authority(night: &LedgerNight) -> CertificateAuthority {
+pub(crate) fn certificate_authority(night: &LedgerNight) -> CertificateAuthority {
     CertificateAuthority::new(&night.setup.plan.election, now()).unwrap()
 }
 

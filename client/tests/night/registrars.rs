@@ -5,23 +5,23 @@ use std::sync::{Arc, Mutex};
 
 use headquarters::{Offer, PersonNumber, Role};
 /// The role of a key in the log; `Role` is a person's role at headquarters.
-use receipt::leaf::Role as Place;
+use receipt::leaf::Role as KeyRole;
 use serde_json::Value;
 use tlog::{KeyName, SignerKey};
 
 use crate::night::fixture::{LedgerNight, night};
-use crate::night::node::{Node, NodeBehaviour, authority, start_three};
+use crate::night::node::{Node, NodeBehaviour, certificate_authority, start_three};
 use crate::night::wire::run_json_in;
 
 /// Starts three mock nodes, and writes two registrars' keys, the bundle and the authority's
 /// certificate into a folder.
 fn start_cluster(folder: &Path) -> (Arc<Mutex<LedgerNight>>, [Node; 3]) {
     let night = Arc::new(Mutex::new(night()));
-    let authority = authority(&night.lock().unwrap());
+    let authority = certificate_authority(&night.lock().unwrap());
     let nodes = start_three(&night, &authority);
     {
         let night = night.lock().unwrap();
-        for (number, key) in (1..).zip(&night.setup.people[&Place::Registrar]) {
+        for (number, key) in (1..).zip(&night.setup.people[&KeyRole::Registrar]) {
             let file = folder.join(format!("registrar-{number}.key"));
             std::fs::write(file, key.to_secret_text()).unwrap();
         }

@@ -124,7 +124,7 @@ fn first_verdict(bytes: &[u8], election: &Election) -> Value {
     };
     let (verdict, reason, level) = match &verification.verdict {
         Verdict::Recorded(receipt) => ("recorded", None, Some(receipt.level().to_string())),
-        Verdict::RecordedUnread(unread) => ("recorded", None, Some(unread.level.to_string())),
+        Verdict::RecordedHashOnly(unread) => ("recorded", None, Some(unread.level.to_string())),
         Verdict::NotYetWitnessed { .. } => ("not_yet_witnessed", None, None),
         Verdict::NeedsNewerBundle { .. } if verification.needs_newer_program() => {
             ("needs_newer_program", None, None)

@@ -41,12 +41,17 @@ impl NightWithSpares {
         let mut bundle = night.setup.bundle.clone();
         let lines =
             |ordinals: [usize; 3]| ordinals.map(|it| nodes[it - 1].manifest_line()).to_vec();
-        let (second, two) = successor(&night, &night.setup.content, lines([1, 2, 4]), &mut bundle);
-        let (_, three) = successor(&night, &second, lines([1, 4, 5]), &mut bundle);
+        let (second, second_note) = successor(
+            &night,
+            &night.setup.parsed_manifest,
+            lines([1, 2, 4]),
+            &mut bundle,
+        );
+        let (_, third_note) = successor(&night, &second, lines([1, 4, 5]), &mut bundle);
         let report = night.signed_report(0, 30);
-        let one = night.setup.manifest.clone();
+        let first_note = night.setup.manifest.clone();
         Self {
-            leaves: [one, two, three, report],
+            leaves: [first_note, second_note, third_note, report],
             night,
             nodes,
             bundle,
@@ -129,26 +134,27 @@ fn successor(
 #[test]
 fn both_verifiers_take_a_successor_from_the_nodes_before_it_alone() {
     let scene = NightWithSpares::new();
-    let pin = scene.night.setup.fingerprint;
+    let fingerprint = scene.night.setup.fingerprint;
     let forged = [1, 2].map(|leaf| scene.receipt(leaf, 4, &[4, 5]));
     let early = scene.receipt(1, 2, &[1, 2, 4]);
     let genuine = [early.clone(), scene.receipt(2, 3, &[4, 1])];
     let signers: [&[usize]; 6] = [&[4, 5], &[1, 4], &[1, 2], &[5], &[2, 3], &[1, 4, 5]];
     let receipts = signers.map(|by| scene.receipt(3, 4, by).to_bytes());
-    for (version_receipts, in_force, recorded) in [
+    for (version_receipts, in_force, valid_indexes) in [
         (vec![], 1, vec![2, 4]),
         (forged.to_vec(), 1, vec![2, 4]),
         (vec![early], 2, vec![1, 2, 5]),
         (genuine.to_vec(), 3, vec![0, 1, 5]),
     ] {
         let files = scene.files(&version_receipts);
-        let election = Election::open(&Bundle::from_files(files.clone()), pin).unwrap();
+        let election = Election::open(&Bundle::from_files(files.clone()), fingerprint).unwrap();
         assert_eq!(election.in_force_count(), in_force);
-        let answers = SecondVerifier::open_files(&files, pin).assert_agrees(&receipts, &election);
+        let answers =
+            SecondVerifier::open_files(&files, fingerprint).assert_agrees(&receipts, &election);
         let accepted = answers.iter().enumerate();
         let accepted = accepted.filter(|(_, answer)| answer["verdict"] == "recorded");
         let accepted: Vec<usize> = accepted.map(|(index, _)| index).collect();
-        assert_eq!(accepted, recorded, "{in_force} in force");
+        assert_eq!(accepted, valid_indexes, "{in_force} in force");
         assert!(answers.iter().all(|answer| answer["verdict"] != "invalid"));
     }
 }

@@ -20,7 +20,7 @@ use receipt::Leaf;
 use tlog::UnixSeconds;
 
 use crate::night::fixture::{LedgerNight, night, night_with_seed};
-use crate::night::node::{NodeBehaviour, authority, now, start, start_at};
+use crate::night::node::{NodeBehaviour, certificate_authority, now, start, start_at};
 use crate::tally;
 
 /// No program listens on this address: port 1 is reserved and unused.
@@ -47,7 +47,7 @@ fn impatient_client(connections: Connections, night: &Arc<Mutex<LedgerNight>>) -
 #[tokio::test]
 async fn one_living_node_among_dead_and_mute_ones_is_enough() {
     let night = Arc::new(Mutex::new(night()));
-    let authority = authority(&night.lock().unwrap());
+    let authority = certificate_authority(&night.lock().unwrap());
     let mute = start(&night, &authority, NodeBehaviour::Mute);
     let honest = start(&night, &authority, NodeBehaviour::Honest);
     let client = impatient_client(
@@ -68,8 +68,8 @@ async fn one_living_node_among_dead_and_mute_ones_is_enough() {
 #[tokio::test]
 async fn a_node_of_another_authority_never_sees_a_note() {
     let night = Arc::new(Mutex::new(night()));
-    let ours = authority(&night.lock().unwrap());
-    let theirs = authority(&night.lock().unwrap());
+    let ours = certificate_authority(&night.lock().unwrap());
+    let theirs = certificate_authority(&night.lock().unwrap());
     let stranger = start(&night, &theirs, NodeBehaviour::Honest);
     let client = impatient_client(connect(&[stranger.address], &ours), &night);
     let note = night.lock().unwrap().signed_report(0, 30);
@@ -84,7 +84,7 @@ async fn a_node_of_another_authority_never_sees_a_note() {
 #[tokio::test]
 async fn a_clock_that_is_a_year_off_is_named() {
     let night = Arc::new(Mutex::new(night()));
-    let authority = authority(&night.lock().unwrap());
+    let authority = certificate_authority(&night.lock().unwrap());
     let next_year = UnixSeconds::new(now().get() + 366 * 86_400);
     let node = start_at(&night, &authority, NodeBehaviour::Honest, next_year);
     let client = impatient_client(connect(&[node.address], &authority), &night);
@@ -102,7 +102,7 @@ async fn a_clock_that_is_a_year_off_is_named() {
 #[tokio::test]
 async fn a_receipt_for_another_note_is_not_believed() {
     let night = Arc::new(Mutex::new(night()));
-    let authority = authority(&night.lock().unwrap());
+    let authority = certificate_authority(&night.lock().unwrap());
     let old = {
         let mut night = night.lock().unwrap();
         let note = night.signed_report(0, 30);
@@ -123,7 +123,7 @@ async fn a_receipt_for_another_note_is_not_believed() {
 async fn an_outcome_without_a_receipt_is_a_claim() {
     use proto::v1;
     let night = Arc::new(Mutex::new(night()));
-    let authority = authority(&night.lock().unwrap());
+    let authority = certificate_authority(&night.lock().unwrap());
     let recorded = v1::RecordedNotReceipted {
         effect: v1::Effect::Recorded.into(),
         leaf_index: 7,
@@ -146,20 +146,20 @@ async fn an_outcome_without_a_receipt_is_a_claim() {
 #[tokio::test]
 async fn headquarters_is_asked_where_the_nodes_are() {
     let night = Arc::new(Mutex::new(night()));
-    let authority = authority(&night.lock().unwrap());
+    let authority = certificate_authority(&night.lock().unwrap());
     let node = start(&night, &authority, NodeBehaviour::Honest);
     let address = NodeAddress::parse(&node.address.to_string()).unwrap();
     let ca = authority.pair().certificate.as_bytes();
-    let desks = desks::DeskClient::open(&[address], ca).unwrap();
-    assert!(desks.desk(None).await.unwrap().rehearsal);
+    let desk_client = desks::DeskClient::open(&[address], ca).unwrap();
+    assert!(desk_client.desk(None).await.unwrap().rehearsal);
     let note = "a list".to_owned();
     let list = headquarters::DeskRequest::Staff { note };
-    desks.ask(None, &list).await.unwrap();
-    assert_eq!(node.acts(), [r#"{"staff":{"note":"a list"}}"#]);
+    desk_client.ask(None, &list).await.unwrap();
+    assert_eq!(node.desk_requests(), [r#"{"staff":{"note":"a list"}}"#]);
     node.change(|responses| {
         responses.desk = Err((403, r#"{"code":"bad","message":"no"}"#.to_owned()));
     });
-    let refused = desks.ask(None, &list).await.unwrap_err();
+    let refused = desk_client.ask(None, &list).await.unwrap_err();
     assert_eq!(refused.to_string(), "no");
 }
 
@@ -167,7 +167,7 @@ async fn headquarters_is_asked_where_the_nodes_are() {
 async fn a_bundle_of_another_election_is_refused() {
     let ours = night();
     let theirs = Arc::new(Mutex::new(night_with_seed(1)));
-    let authority = authority(&ours);
+    let authority = certificate_authority(&ours);
     let node = start(&theirs, &authority, NodeBehaviour::Honest);
     let connections = connect(&[DEAD_ADDRESS, node.address], &authority);
     let fetched = fetch(&connections, ours.setup.fingerprint).await;
@@ -181,20 +181,20 @@ async fn a_bundle_of_another_election_is_refused() {
 async fn where_one_node_serves_another_election_the_next_is_asked() {
     let ours = Arc::new(Mutex::new(night()));
     let theirs = Arc::new(Mutex::new(night_with_seed(1)));
-    let authority = authority(&ours.lock().unwrap());
+    let authority = certificate_authority(&ours.lock().unwrap());
     let liar = start(&theirs, &authority, NodeBehaviour::Honest);
     let honest = start(&ours, &authority, NodeBehaviour::Honest);
     let connections = connect(&[liar.address, honest.address], &authority);
-    let pin = ours.lock().unwrap().setup.fingerprint;
-    let (_, election) = fetch(&connections, pin).await.unwrap();
-    assert!(pin.matches(election.genesis()));
+    let fingerprint = ours.lock().unwrap().setup.fingerprint;
+    let (_, election) = fetch(&connections, fingerprint).await.unwrap();
+    assert!(fingerprint.matches(election.genesis()));
     // Later answers cannot be verified like the bundle.
     let ask = async |channel| {
         StatusClient::new(channel)
             .get_status(GetStatusRequest {})
             .await
     };
-    let status = connections.any(ask).await.unwrap();
+    let status = connections.ask_any(ask).await.unwrap();
     assert_eq!(status.genesis.as_ref(), election.genesis().as_bytes());
 }
 
@@ -229,12 +229,12 @@ fn write_chair_files(
 #[tokio::test(flavor = "multi_thread")]
 async fn the_program_ends_with_a_receipt_that_verifies_offline() {
     let night = Arc::new(Mutex::new(night()));
-    let authority = authority(&night.lock().unwrap());
+    let authority = certificate_authority(&night.lock().unwrap());
     let node = start(&night, &authority, NodeBehaviour::Honest);
     let folder = tempfile::tempdir().unwrap();
     write_chair_files(folder.path(), &mut night.lock().unwrap(), &authority, 24);
     let nodes = format!("{DEAD_ADDRESS},{}", node.address);
-    let code = night.lock().unwrap().setup.fingerprint.to_string();
+    let fingerprint = night.lock().unwrap().setup.fingerprint.to_string();
     let submit = [
         "submit",
         "sheet.json",
@@ -248,7 +248,7 @@ async fn the_program_ends_with_a_receipt_that_verifies_offline() {
         "--ca",
         "ca.crt",
         "--fingerprint",
-        &code,
+        &fingerprint,
     ];
     let (exit, sent) = run_json_in(folder.path(), &submit);
     assert_eq!(
@@ -279,7 +279,7 @@ async fn the_program_ends_with_a_receipt_that_verifies_offline() {
             "--bundle",
             &bundle,
             "--fingerprint",
-            &code,
+            &fingerprint,
         ],
     );
     assert_eq!(
@@ -292,11 +292,11 @@ async fn the_program_ends_with_a_receipt_that_verifies_offline() {
 #[tokio::test(flavor = "multi_thread")]
 async fn figures_from_another_outbox_get_the_same_answer_each_time() {
     let night = Arc::new(Mutex::new(night()));
-    let authority = authority(&night.lock().unwrap());
+    let authority = certificate_authority(&night.lock().unwrap());
     let node = start(&night, &authority, NodeBehaviour::Honest);
     let folder = tempfile::tempdir().unwrap();
     let nodes = node.address.to_string();
-    let code = night.lock().unwrap().setup.fingerprint.to_string();
+    let fingerprint = night.lock().unwrap().setup.fingerprint.to_string();
     let submit = |outbox: &str, people: i64| {
         write_chair_files(
             folder.path(),
@@ -306,7 +306,7 @@ async fn figures_from_another_outbox_get_the_same_answer_each_time() {
         );
         let words = format!(
             "submit sheet.json --key a.key --yes --outbox {outbox} --nodes {nodes} --ca ca.crt \
-             --fingerprint {code}"
+             --fingerprint {fingerprint}"
         );
         let words: Vec<&str> = words.split(' ').collect();
         let (exit, sent) = run_json_in(folder.path(), &words);
@@ -341,19 +341,19 @@ async fn figures_from_another_outbox_get_the_same_answer_each_time() {
 #[tokio::test(flavor = "multi_thread")]
 async fn correction_names_the_newest_report_although_one_node_has_old_data() {
     let [old, night] = [(); 2].map(|()| Arc::new(Mutex::new(night())));
-    let authority = authority(&night.lock().unwrap());
+    let authority = certificate_authority(&night.lock().unwrap());
     let no_outcome = NodeBehaviour::Claiming(proto::v1::SubmitResponse::default());
     let stale = start(&old, &authority, no_outcome);
     let current = [(); 2].map(|()| start(&night, &authority, NodeBehaviour::Honest));
     let folder = tempfile::tempdir().unwrap();
-    let code = night.lock().unwrap().setup.fingerprint.to_string();
+    let fingerprint = night.lock().unwrap().setup.fingerprint.to_string();
     let send = |command: &str, people: i64, nodes: &str| {
         let mut night = night.lock().unwrap();
         write_chair_files(folder.path(), &mut night, &authority, people);
         drop(night);
         let words = format!(
             "{command} sheet.json --key a.key --yes --outbox box --nodes {nodes} --ca ca.crt \
-             --fingerprint {code}"
+             --fingerprint {fingerprint}"
         );
         run_json_in(folder.path(), &words.split(' ').collect::<Vec<_>>())
     };
@@ -367,16 +367,16 @@ async fn correction_names_the_newest_report_although_one_node_has_old_data() {
 #[tokio::test(flavor = "multi_thread")]
 async fn a_nodes_words_steer_no_terminal() {
     let night = Arc::new(Mutex::new(night()));
-    let authority = authority(&night.lock().unwrap());
+    let authority = certificate_authority(&night.lock().unwrap());
     let forged = "no\u{1b}[2J\u{9b}31m\nReceived.\n  code  AAAA-BBBB";
     let node = start(&night, &authority, NodeBehaviour::Refusing(forged));
     let folder = tempfile::tempdir().unwrap();
     write_chair_files(folder.path(), &mut night.lock().unwrap(), &authority, 24);
-    let code = night.lock().unwrap().setup.fingerprint.to_string();
+    let fingerprint = night.lock().unwrap().setup.fingerprint.to_string();
     let submit = |nodes: &str, json: &[&str]| {
         let words = format!(
             "submit sheet.json --key a.key --yes --outbox box --nodes {nodes} --ca ca.crt \
-             --wait 3 --fingerprint {code}"
+             --wait 3 --fingerprint {fingerprint}"
         );
         let answer = tally().folder(&folder).args(json).line(&words).run();
         (answer.code, answer.stdout + &answer.stderr)
@@ -411,12 +411,12 @@ async fn a_nodes_words_steer_no_terminal() {
 #[tokio::test(flavor = "multi_thread")]
 async fn the_program_sends_nothing_to_another_election() {
     let night = Arc::new(Mutex::new(night()));
-    let authority = authority(&night.lock().unwrap());
+    let authority = certificate_authority(&night.lock().unwrap());
     let node = start(&night, &authority, NodeBehaviour::Honest);
     let folder = tempfile::tempdir().unwrap();
     write_chair_files(folder.path(), &mut night.lock().unwrap(), &authority, 24);
     let nodes = node.address.to_string();
-    let code = night_with_seed(1).setup.fingerprint.to_string();
+    let fingerprint = night_with_seed(1).setup.fingerprint.to_string();
     let (exit, error) = run_json_in(
         folder.path(),
         &[
@@ -432,7 +432,7 @@ async fn the_program_sends_nothing_to_another_election() {
             "--ca",
             "ca.crt",
             "--fingerprint",
-            &code,
+            &fingerprint,
         ],
     );
     assert_eq!(
@@ -453,7 +453,7 @@ async fn the_program_sends_nothing_to_another_election() {
 async fn where_every_node_serves_another_election_the_bundle_kept_here_is_used() {
     let ours = Arc::new(Mutex::new(night()));
     let theirs = Arc::new(Mutex::new(night_with_seed(1)));
-    let authority = authority(&ours.lock().unwrap());
+    let authority = certificate_authority(&ours.lock().unwrap());
     let folder = tempfile::tempdir().unwrap();
     write_chair_files(folder.path(), &mut ours.lock().unwrap(), &authority, 24);
     let kept = folder.path().join("kept");

@@ -42,10 +42,10 @@ fn one_vote_too_many_starts_a_review_that_names_the_contest() {
         .findings
         .iter()
         .filter(|it| it.state == FindingState::Open);
-    let [figures] = open.map(|it| &it.finding.detail).collect::<Vec<_>>()[..] else {
+    let [detail] = open.map(|it| &it.finding.detail).collect::<Vec<_>>()[..] else {
         panic!("{:?}", unit.findings);
     };
-    assert!(figures.starts_with("House district 13: "), "{figures}");
+    assert!(detail.starts_with("House district 13: "), "{detail}");
 }
 
 #[test]

@@ -53,7 +53,10 @@ impl ClusterStart<'_> {
             let request = first_start.request(members, clock)?;
             admit_founders(connections, &request).await?;
             let init = |channel| async { election_client(channel).init(request.clone()).await };
-            check_init_answer(connections, connections.one(0, INIT_TIMEOUT, init).await)?;
+            check_init_answer(
+                connections,
+                connections.ask_one(0, INIT_TIMEOUT, init).await,
+            )?;
         }
         wait_until_started(connections, 1, clock).await
     }
@@ -79,7 +82,7 @@ impl ClusterStart<'_> {
             let timeout = FIRST_LEAF_TIMEOUT.saturating_add(
                 TIMEOUT_PER_LEAF.saturating_mul(size.try_into().unwrap_or(u32::MAX)),
             );
-            let answer = connections.one(0, timeout, |channel| {
+            let answer = connections.ask_one(0, timeout, |channel| {
                 let requests = futures::stream::iter(requests.clone());
                 async move { election_client(channel).recover(requests).await }
             });
@@ -180,7 +183,10 @@ pub async fn retire(
         bundle: Some(bundle::to_wire(bundle)),
     };
     let retire = |channel| async { election_client(channel).retire(request.clone()).await };
-    let answers = connections.all(STATUS_TIMEOUT, retire).await.into_iter();
+    let answers = connections
+        .ask_all(STATUS_TIMEOUT, retire)
+        .await
+        .into_iter();
     answers
         .map(|(address, it)| (address, it.map(drop)))
         .collect()
@@ -257,7 +263,7 @@ async fn admit_founders(connections: &Connections, request: &v1::InitRequest) ->
 
 async fn admit_all(connections: &Connections, request: &v1::InitRequest) -> Result<(), Error> {
     let admit = |channel| async { election_client(channel).admit(request.clone()).await };
-    for (address, answer) in connections.all(FIRST_LEAF_TIMEOUT, admit).await {
+    for (address, answer) in connections.ask_all(FIRST_LEAF_TIMEOUT, admit).await {
         check_refusal(answer.map_err(|trouble| Error::NoAnswer {
             address,
             failure: trouble,

@@ -72,9 +72,9 @@ impl InventedNight {
                     ties: Vec::new(),
                 };
                 let sheet = Worksheet::from(alignments.clone());
-                if let Award::Settled { by_group: by, .. } = award(&rules, &unit, &sheet) {
+                if let Award::Settled { by_group, .. } = award(&rules, &unit, &sheet) {
                     let awarded = groups().map(|group| {
-                        let count = by.get(&group).copied().unwrap_or_default();
+                        let count = by_group.get(&group).copied().unwrap_or_default();
                         (group, count)
                     });
                     alignments.reported = awarded.collect();
@@ -138,7 +138,7 @@ fn increment(criterion: &mut Criterion) {
                 })
                 .collect();
             bencher.iter(|| {
-                let ratio = scale.ratio(county).unwrap();
+                let ratio = scale.worth_in(county).unwrap();
                 for (basis, (county, district, state)) in Basis::ALL.iter().zip(&mut rows) {
                     let sheet = basis
                         .sheet(&night.rules, unit, sheet, Standing::Confirmed)

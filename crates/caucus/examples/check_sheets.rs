@@ -105,8 +105,12 @@ fn describe(award: &Award) -> String {
         ids.join(",")
     };
     match award {
-        Award::Settled { by_group: by, .. } => {
-            let entries = by.iter().map(|(group, count)| format!("{group} {count}"));
+        Award::Settled {
+            by_group: awards, ..
+        } => {
+            let entries = awards
+                .iter()
+                .map(|(group, count)| format!("{group} {count}"));
             format!("settled {}", entries.collect::<Vec<_>>().join(" "))
         }
         Award::TieToBreak(tie) => format!("tie {} {} {}", tie.kind, list(&tie.groups), tie.prizes),

@@ -38,7 +38,7 @@ impl Ranking {
         let fail = ("would_fail", "It would fail");
         sentences.extend(self.unofficial_sentences(pass, fail));
         let winners = self.winners();
-        if self.elects() && !winners.is_in_doubt {
+        if self.elects_winners() && !winners.is_in_doubt {
             let causes = self.vacancy_causes(&winners).into_iter();
             sentences.extend(causes.filter(|it| it.kind != "tie_to_break"));
         }
@@ -84,7 +84,7 @@ impl Ranking {
 
     /// Whether the candidates with a seat are elected. A partial count, a poll and a vote for delegates only say who has
     /// the most votes.
-    pub fn elects(&self) -> bool {
+    pub fn elects_winners(&self) -> bool {
         !self.method().is_partial()
             && self.measure != Measure::Answers
             && !self.is_vote_for_delegates()
@@ -94,7 +94,7 @@ impl Ranking {
     pub fn is_settled(&self) -> bool {
         let is_filled = self.winners().elected.len() == usize::from(self.method().seats());
         !self.method().is_partial()
-            && (is_filled || !self.elects())
+            && (is_filled || !self.elects_winners())
             && !self.has_open_delegates()
             && self.doubtful_sheet_count == 0
     }
@@ -137,7 +137,7 @@ impl Ranking {
             let sentences = self.national_sentences(true);
             return sentences.into_iter().chain(lead).collect();
         }
-        if !self.elects() {
+        if !self.elects_winners() {
             return self.most_votes_sentences();
         }
         let elected = self.candidates_among(&winners.elected);

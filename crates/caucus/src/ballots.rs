@@ -110,26 +110,26 @@ impl ContestRules {
     /// The base in an area's sums.
     pub(crate) fn base_terms_in(&self, rows: &[ResultRow]) -> BaseTerms {
         let row = |group: Option<&_>| rows.iter().find(|it| it.group.as_ref() == group);
-        let precinct_total = |column| {
+        let room_total = |column| {
             let mut numbers = self.form().room().iter().zip(&row(None)?.numbers);
             numbers.find_map(|(it, number)| (it.id == column).then_some(*number))
         };
         self.base_terms(
             |group| row(Some(group)).map_or(0, |it| it.sde.floor()),
-            |column| precinct_total(column).unwrap_or(0),
+            |column| room_total(column).unwrap_or(0),
         )
     }
 
     fn base_terms(
         &self,
         votes: impl Fn(&GroupId) -> u64,
-        precinct_total: impl Fn(ColumnId) -> u64,
+        room_total: impl Fn(ColumnId) -> u64,
     ) -> BaseTerms {
         let threshold = self.method().threshold();
         let (gross, deducted) = match threshold.map(|it| it.base) {
             None => (0, 0),
             Some(Base::Room(column, deducted)) => {
-                (precinct_total(column), deducted.map_or(0, &precinct_total))
+                (room_total(column), deducted.map_or(0, &room_total))
             }
             Some(Base::Votes) => {
                 let groups = self.groups().iter().filter(|it| !it.id.is_abstention());

@@ -3,11 +3,11 @@
 use alloc::vec::Vec;
 
 use crate::count::{Delegates, People};
-use crate::group_total::GroupTotal;
 use crate::recomputed_award::recompute_award;
 use crate::roster::Unit;
 use crate::rules::SheetRules;
 use crate::standing::Standing;
+use crate::sum_row::SumRow;
 use crate::worksheet::Worksheet;
 
 crate::words! {
@@ -25,8 +25,8 @@ crate::words! {
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct BasisSheet {
     attendees: People,
-    /// Its numbers, in the rows that sums have, see [`GroupTotal`].
-    rows: Vec<GroupTotal>,
+    /// Its numbers, in the rows that sums have, see [`SumRow`].
+    rows: Vec<SumRow>,
     /// The result that ranks each group, at the index of the group's first row. All other entries are 0.
     results: Vec<Delegates>,
 }
@@ -99,10 +99,10 @@ impl Basis {
 }
 
 /// Splits numbers into rows of three, and fills the last row with zeros.
-fn push_rows(rows: &mut Vec<GroupTotal>, mut numbers: impl Iterator<Item = u64>) {
+fn push_rows(rows: &mut Vec<SumRow>, mut numbers: impl Iterator<Item = u64>) {
     while let Some(first) = numbers.next() {
         let mut next = || numbers.next().unwrap_or(0);
-        rows.push(GroupTotal([first, next(), next()]));
+        rows.push(SumRow([first, next(), next()]));
     }
 }
 
@@ -120,7 +120,7 @@ impl BasisSheet {
     }
 
     /// The rows that it adds to a sum, each with the result that ranks its group.
-    pub(crate) fn rows(&self) -> impl ExactSizeIterator<Item = (&GroupTotal, Delegates)> {
+    pub(crate) fn rows(&self) -> impl ExactSizeIterator<Item = (&SumRow, Delegates)> {
         self.rows.iter().zip(self.results.iter().copied())
     }
 }

@@ -47,7 +47,7 @@ pub struct SheetFingerprints {
     /// All columns of people or votes together, where there are several and more than 10 people were counted:
     /// [`FindingCode::DuplicateSheet`]. With contests it covers all of them, and the first must have that many votes.
     /// From level 5 every sheet with large counts has it.
-    pub all: Option<String>,
+    pub whole: Option<String>,
     /// Each of these columns that has more than 20 people in at least 4 groups: [`FindingCode::DuplicateColumn`].
     pub columns: Vec<(ColumnId, String)>,
 }
@@ -63,9 +63,9 @@ impl SheetFingerprints {
             let cells = worksheet.column(*column);
             let sizes = cells.iter().map(|(_, size)| *size);
             let people = sizes.fold(0, u64::saturating_add);
-            let (text, groups) = column_counts_text(*column, cells);
+            let (text, group_count) = column_counts_text(*column, cells);
             all_text.push_str(&text);
-            if people > CHANCE_COLUMN_PEOPLE && groups >= COLUMN_MIN_GROUPS {
+            if people > CHANCE_COLUMN_PEOPLE && group_count >= COLUMN_MIN_GROUPS {
                 fingerprints.columns.push((*column, text));
             }
             first_column_total.get_or_insert(people);
@@ -77,7 +77,7 @@ impl SheetFingerprints {
                 && first_column_total.is_some_and(|people| people > CHANCE_SHEET_PEOPLE)
         };
         let is_rare = rules.level() >= RARE_SHEETS_LEVEL && is_rare(&columns, worksheet);
-        fingerprints.all = (is_distinct || is_rare).then_some(all_text);
+        fingerprints.whole = (is_distinct || is_rare).then_some(all_text);
         fingerprints
     }
 }
@@ -150,8 +150,8 @@ pub const fn silent_while_neighbours_report(reported: u64, units: u64) -> bool {
 pub struct Difference {
     pub cell: Cell,
     /// The head's figure.
-    pub head: u64,
-    pub other: u64,
+    pub head_figure: u64,
+    pub other_figure: u64,
 }
 
 /// The cells in which another sheet differs from the head's, in the order of the paper. Cells that the other sheet does
@@ -164,7 +164,11 @@ pub fn differences<N: Copy + Into<Option<u64>>>(
     let differs = |cell: Cell| {
         let head = head.number(cell.column, cell.group.as_ref());
         let other = (*other.get(&cell)?).into()?;
-        (head != other).then_some(Difference { cell, head, other })
+        (head != other).then_some(Difference {
+            cell,
+            head_figure: head,
+            other_figure: other,
+        })
     };
     rules.cells().filter_map(differs).collect()
 }
@@ -235,7 +239,11 @@ impl Finding {
     }
 
     fn differs(code: FindingCode, source: &str, differences: Vec<Difference>) -> Self {
-        let describe = |Difference { cell, head, other }: &Difference| {
+        let describe = |Difference {
+                            cell,
+                            head_figure: head,
+                            other_figure: other,
+                        }: &Difference| {
             alloc::format!("{cell}: the head says {head}, {source} {other}")
         };
         let details: Vec<String> = differences.iter().map(describe).collect();
@@ -312,14 +320,14 @@ mod tests {
         assert_eq!(
             SheetFingerprints::of(&rules, &sheet([12, 0, 5, 3, 2], [12, 0, 10, 0, 0])),
             SheetFingerprints {
-                all: Some([first, "final biden 12 sanders 10\n"].concat()),
+                whole: Some([first, "final biden 12 sanders 10\n"].concat()),
                 columns: alloc::vec![(ColumnId::FIRST, first.into())],
             }
         );
         // Ten people, twenty people, three groups: chance makes these alike.
         let same = |sizes| SheetFingerprints::of(&rules, &sheet(sizes, sizes));
-        assert_eq!(same([10, 0, 0, 0, 0]).all, None);
-        assert!(same([11, 0, 0, 0, 0]).all.is_some());
+        assert_eq!(same([10, 0, 0, 0, 0]).whole, None);
+        assert!(same([11, 0, 0, 0, 0]).whole.is_some());
         assert_eq!(same([5, 5, 5, 5, 0]).columns, []);
         assert_eq!(same([50, 50, 50, 0, 0]).columns, []);
         // A first alignment is no final one, and other groups are other counts.

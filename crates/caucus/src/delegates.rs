@@ -207,11 +207,11 @@ fn compute_award(rules: &SheetRules, unit: &Unit, counts: &Alignments, log: &mut
     };
     let mut viable: Vec<(&GroupId, People)> = counts.last.iter().collect();
     viable.retain(|(_, size)| *size >= people);
-    let groups = u64::try_from(viable.len()).unwrap_or(u64::MAX);
+    let viable_count = u64::try_from(viable.len()).unwrap_or(u64::MAX);
     let each_gets_one = rules
         .award()
         .is_some_and(AwardRules::guarantees_one_delegate);
-    let must_merge = groups > to_elect.get() && !each_gets_one;
+    let must_merge = viable_count > to_elect.get() && !each_gets_one;
     log.add(|| award_steps::threshold_text(people, share, rules.rounding(), attendees));
     for (group, size) in counts.last.iter().filter(|(_, size)| *size > People::ZERO) {
         if size < people {
@@ -224,8 +224,8 @@ fn compute_award(rules: &SheetRules, unit: &Unit, counts: &Alignments, log: &mut
         return Award::NobodyViable { threshold };
     }
     if must_merge {
-        log.add(|| award_steps::too_many_groups(groups, to_elect));
-        return merge_smallest(viable, groups.saturating_sub(to_elect.get()), log);
+        log.add(|| award_steps::too_many_groups(viable_count, to_elect));
+        return merge_smallest(viable, viable_count.saturating_sub(to_elect.get()), log);
     }
     Shares::round(&viable, to_elect, attendees, rules.half_rounding(), log).correct_total()
 }

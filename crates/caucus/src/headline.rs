@@ -58,7 +58,7 @@ impl Ranking {
         let seated = take_prefix(self.candidates(), |it| it.seat != Seat::Outranked);
         let ahead_count = take_prefix(seated, |it| it.total >= write_ins).len();
         let trailing = seated.get(ahead_count..).unwrap_or_default();
-        let write_ins = (!trailing.is_empty()).then(|| {
+        let write_in_sentence = (!trailing.is_empty()).then(|| {
             let names = self.join_names(trailing, "or");
             // A name such as `Al Elm, Jr.` brings its own full stop.
             let names = names.trim_end_matches('.');
@@ -78,7 +78,7 @@ impl Ranking {
                 .into_iter()
                 .flat_map(threshold_sentences),
         );
-        sentences.extend(write_ins);
+        sentences.extend(write_in_sentence);
         sentences
     }
 

@@ -174,7 +174,7 @@ impl ContestId {
     }
 
     /// The row of a report that has this contest's `each` numbers.
-    pub const fn row(self) -> GroupId {
+    pub const fn row_id(self) -> GroupId {
         GroupId(self.0)
     }
 

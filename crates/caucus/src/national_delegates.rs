@@ -148,7 +148,7 @@ impl Apportionment {
         };
         let ids = rule.districts.iter().map(|(id, _)| id);
         let goes_by_state = rule.rounding == DelegateRounding::MostVotes;
-        let ids = ids.filter(|id| is_award || !id.is_state() && !goes_by_state);
+        let ids = ids.filter(|id| is_award || !id.is_statewide() && !goes_by_state);
         let districts = ids.map(|id| (id.clone(), votes(results.districts.get(id))));
         Some(Self {
             statewide: votes(Some(&results.statewide)),
@@ -189,12 +189,12 @@ impl Apportionment {
 impl DelegateRule {
     /// The group that takes all delegates with these votes of the whole state.
     pub(crate) fn winner<'v>(&self, votes: &'v Votes) -> Option<&'v GroupId> {
-        let rule = self.takes_all?;
+        let winning_share = self.takes_all?;
         let total = votes.values().cloned().sum();
         let mut lines = votes
             .iter()
             .filter(|(id, _)| !self.never_winning.contains(id));
-        lines.find_map(|(group, count)| rule.is_reached(count, &total).then_some(group))
+        lines.find_map(|(group, count)| winning_share.is_reached(count, &total).then_some(group))
     }
 
     /// The groups that share a part, the most votes first.
@@ -303,7 +303,7 @@ impl Roster {
             .into_iter()
             .flat_map(|it| &it.districts);
         let mut in_rules: BTreeSet<&DistrictId> = in_rules.map(|(id, _)| id).collect();
-        in_rules.retain(|id| !id.is_state());
+        in_rules.retain(|id| !id.is_statewide());
         if in_rules.is_empty() {
             return Ok(());
         }

@@ -46,13 +46,13 @@ impl Ranking {
         if !is_final && !self.is_vote_for_delegates() {
             return Vec::new();
         }
-        let mut holders: Vec<&Line> = self.lines().iter().collect();
-        holders.retain(|it| delegates.seats_of(&it.group) > Delegates::ZERO);
-        holders.sort_by_key(|it| core::cmp::Reverse(delegates.seats_of(&it.group)));
+        let mut winners: Vec<&Line> = self.lines().iter().collect();
+        winners.retain(|it| delegates.seats_of(&it.group) > Delegates::ZERO);
+        winners.sort_by_key(|it| core::cmp::Reverse(delegates.seats_of(&it.group)));
         let mut sentences =
-            Vec::from_iter(self.holders_sentence(apportionment, &delegates, &holders, is_final));
+            Vec::from_iter(self.winners_sentence(apportionment, &delegates, &winners, is_final));
         sentences.extend(self.open_sentences(apportionment, &delegates));
-        sentences.extend(holders.into_iter().filter(|it| it.has_several_people()).map(|line| {
+        sentences.extend(winners.into_iter().filter(|it| it.has_several_people()).map(|line| {
             let text = format!(
                 "“{}” has the votes of several people. They are not counted by name; the party must decide",
                 line.name
@@ -104,7 +104,7 @@ impl Ranking {
         Some(sentence.with_template_args(vec![named_losers.to_string()]))
     }
 
-    fn holders_sentence(
+    fn winners_sentence(
         &self,
         apportionment: &Apportionment,
         delegates: &NationalDelegates,

@@ -21,6 +21,7 @@
 
 mod delegate_bounds;
 mod open_questions;
+// Extends the outlook of first place to the seats, the threshold and the national delegates.
 mod prospect;
 mod vote_bounds;
 
@@ -30,7 +31,6 @@ use alloc::vec::Vec;
 use crate::basis::Basis;
 use crate::count::Delegates;
 use crate::delegates::delegates_to_elect;
-use crate::group_total::TotalsError;
 use crate::id::{CountyId, DistrictId, GroupId, PoolId, UnitId};
 use crate::ranking::Ranking;
 use crate::results::Results;
@@ -39,6 +39,7 @@ use crate::rules::{ContestRules, SheetRules};
 use crate::scale::{Scale, ScaledScore, ScaledWorth};
 use crate::sde::Score;
 use crate::standing::Standing;
+use crate::sum_row::TotalsError;
 use crate::totals::Totals;
 use crate::worksheet::Worksheet;
 pub use open_questions::Claims;
@@ -273,7 +274,7 @@ impl<'a> OutlookInput<'a> {
     ) -> Self {
         let counties = roster.sections();
         let mut counties: BTreeMap<_, _> = counties
-            .map(|county| (&county.id, (county, scale.ratio(county), Vec::new())))
+            .map(|county| (&county.id, (county, scale.worth_in(county), Vec::new())))
             .collect();
         let pools = rules.pools().iter();
         let mut pools: Vec<OpenPool<'a>> = pools
@@ -284,19 +285,19 @@ impl<'a> OutlookInput<'a> {
                 units: Vec::new(),
             })
             .collect();
-        for state in units {
-            match &state.unit.kind {
+        for input in units {
+            match &input.unit.kind {
                 UnitKind::Precinct { county, .. } => {
                     if let Some((_, _, open)) = counties.get_mut(county) {
-                        open.extend(OpenUnit::new(rules, state, claims));
+                        open.extend(OpenUnit::new(rules, input, claims));
                     }
                 }
                 UnitKind::Satellite { pool: id } => {
                     let Some(pool) = pools.iter_mut().find(|pool| pool.pool.id == *id) else {
                         continue;
                     };
-                    pool.max = max_pool_worth(rules, pool.pool, state).max(pool.max.clone());
-                    pool.units.extend(OpenUnit::new(rules, state, claims));
+                    pool.max = max_pool_worth(rules, pool.pool, input).max(pool.max.clone());
+                    pool.units.extend(OpenUnit::new(rules, input, claims));
                 }
             }
         }

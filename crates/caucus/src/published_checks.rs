@@ -184,13 +184,13 @@ impl PublishedSite {
     /// Delegates by group, if the row could be explained.
     pub const fn delegates(&self) -> Option<&Reported> {
         match self {
-            Self::AsCounted { delegates: given }
+            Self::AsCounted { delegates: award }
             | Self::Stale {
-                delegates: given, ..
+                delegates: award, ..
             }
             | Self::OtherAttendance {
-                delegates: given, ..
-            } => Some(given),
+                delegates: award, ..
+            } => Some(award),
             Self::NotMultiple => None,
         }
     }

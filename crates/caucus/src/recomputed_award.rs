@@ -98,13 +98,13 @@ mod tests {
     use alloc::vec::Vec;
 
     /// Delegates of the unit, attendance, and rows of a group, its final size and its delegates.
-    fn sheet(elect: u64, room: u64, rows: &[(&str, u64, u64)]) -> (Unit, Worksheet) {
+    fn sheet(elect: u64, attendees: u64, rows: &[(&str, u64, u64)]) -> (Unit, Worksheet) {
         let line = alloc::format!("unit P-1 precinct C {elect} One");
         let group = |id: &str| GroupId::parse(id).unwrap();
         let size = |(id, size, _): &(&str, u64, u64)| (group(id), People::new(*size).unwrap());
         let awarded = |(id, _, n): &(&str, u64, u64)| (group(id), Delegates::new(*n).unwrap());
         let worksheet = Alignments {
-            attendees: People::new(room).unwrap(),
+            attendees: People::new(attendees).unwrap(),
             first: rows.iter().map(size).collect(),
             last: rows.iter().map(size).collect(),
             reported: rows.iter().map(awarded).collect(),
@@ -115,11 +115,11 @@ mod tests {
 
     fn award_of((unit, worksheet): &(Unit, Worksheet)) -> (Vec<(&'static str, u64)>, u64) {
         let AwardByRules {
-            by_group: by,
+            by_group: awards,
             undecided,
         } = recompute_award(&ElectionRules::iowa_2020(), unit, worksheet);
         let names = ["biden", "sanders", "warren"];
-        let awarded = by.iter().map(|(group, count)| {
+        let awarded = awards.iter().map(|(group, count)| {
             let name = names.iter().find(|name| **name == group.as_str());
             (*name.unwrap(), count.get())
         });

@@ -7,13 +7,13 @@ use crate::basis::Basis;
 use crate::count::{Delegates, People};
 use crate::delegates::delegates_to_elect;
 use crate::form::Sum;
-use crate::group_total::{GroupTotal, ROW_WIDTH, Sign, TotalsError};
 use crate::id::{CountyId, DistrictId, GroupId, PoolId};
 use crate::roster::{County, Roster, Unit, UnitKind};
 use crate::rules::{ContestRules, Pool, SheetRules};
 use crate::scale::Scale;
 use crate::sde::Score;
 use crate::standing::Standing;
+use crate::sum_row::{ROW_WIDTH, Sign, SumRow, TotalsError};
 use crate::totals::{CountyTotal, PoolTotal, PrecinctsTotal, Totals};
 use crate::worksheet::Worksheet;
 
@@ -197,7 +197,7 @@ impl CountyTotal {
 
 impl PrecinctsTotal {
     pub fn rows(&self, rules: &SheetRules, scale: &Scale) -> Vec<ResultRow> {
-        let sums: Vec<GroupTotal> = self.groups.iter().map(|(total, _)| *total).collect();
+        let sums: Vec<SumRow> = self.groups.iter().map(|(total, _)| *total).collect();
         let stride = rules.form().columns().len().div_ceil(ROW_WIDTH);
         result_rows(rules, &sums, |index, _| {
             let worth = self.groups.get(index.saturating_mul(stride));
@@ -225,7 +225,7 @@ impl PoolTotal {
 /// `worth` computes the worth from a group's index and its result.
 fn result_rows(
     rules: &SheetRules,
-    sums: &[GroupTotal],
+    sums: &[SumRow],
     sde_of: impl Fn(usize, Delegates) -> Score,
 ) -> Vec<ResultRow> {
     let groups = rules.groups().iter().enumerate().map(|(index, group)| {
@@ -275,9 +275,9 @@ pub fn unit_sdes(
         UnitKind::Satellite { pool: id } => {
             let worth = rules.pool(id).map_or(Delegates::ZERO, |pool| pool.worth);
             let pool = totals.pools.get(id);
-            let attendance = pool.map_or(People::ZERO, |pool| pool.attendees);
+            let pool_attendees = pool.map_or(People::ZERO, |pool| pool.attendees);
             let seats = delegates_to_elect(rules, unit, attendees);
-            Score::satellite(worth, attendees, attendance, result, seats)
+            Score::satellite(worth, attendees, pool_attendees, result, seats)
         }
     };
     let groups = rules.groups().iter().map(|group| {

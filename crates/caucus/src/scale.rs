@@ -51,7 +51,7 @@ impl Scale {
     }
 
     /// The worth of one of the county's delegates. `None` if the scale was made without the county.
-    pub fn ratio(&self, county: &County) -> Option<ScaledWorth> {
+    pub fn worth_in(&self, county: &County) -> Option<ScaledWorth> {
         let (numer, denom) = reduced_ratio(county);
         let denom = BigUint::from(denom);
         let factor = self.denominator.checked_div(&denom)?;
@@ -233,11 +233,11 @@ mod tests {
         for county in &counties {
             let three = Delegates::new(3).unwrap();
             assert_eq!(
-                scale.sde(&scale.ratio(county).unwrap().times(three)),
+                scale.sde(&scale.worth_in(county).unwrap().times(three)),
                 county.worth_of(three)
             );
         }
-        assert_eq!(scale.ratio(&county(7, 1)), None);
+        assert_eq!(scale.worth_in(&county(7, 1)), None);
         assert_eq!(Scale::from_bytes(&scale.to_bytes()), Some(scale));
         assert_eq!(Scale::of([]).to_bytes(), [1]);
         for wrong in [&[][..], &[0], &[0, 5]] {
@@ -247,7 +247,7 @@ mod tests {
 
     #[test]
     fn a_numerator_has_one_form() {
-        let ratio = Scale::of([]).ratio(&county(1, 1)).unwrap();
+        let ratio = Scale::of([]).worth_in(&county(1, 1)).unwrap();
         for number in [0, 1, 255, 256, u64::MAX] {
             let scaled = ratio.times(Delegates::of_sum(number));
             assert_eq!(

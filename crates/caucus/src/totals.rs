@@ -13,12 +13,12 @@ use alloc::vec::Vec;
 
 use crate::basis::{Basis, BasisSheet};
 use crate::count::{Delegates, People};
-use crate::group_total::{GroupTotal, ROW_WIDTH, Sign, TotalsError};
 use crate::id::{CountyId, DistrictId, PoolId};
 use crate::roster::{Roster, Unit, UnitKind};
 use crate::rules::SheetRules;
 use crate::scale::{Scale, ScaledScore, ScaledWorth};
 use crate::standing::Standing;
+use crate::sum_row::{ROW_WIDTH, Sign, SumRow, TotalsError};
 use crate::worksheet::Worksheet;
 
 /// The sums of one county's precincts. A county without a counted precinct has none.
@@ -26,8 +26,8 @@ use crate::worksheet::Worksheet;
 pub struct CountyTotal {
     /// Precincts counted.
     pub units: u64,
-    /// Sums by group, in the order of the rules, see [`GroupTotal`].
-    pub groups: Vec<GroupTotal>,
+    /// Sums by group, in the order of the rules, see [`SumRow`].
+    pub groups: Vec<SumRow>,
 }
 
 /// The sums of one pool's satellites. A pool without a counted site has none.
@@ -36,8 +36,8 @@ pub struct PoolTotal {
     pub units: u64,
     /// Attendance of all sites counted. Before the worth is computed, it must be set to that of the whole pool.
     pub attendees: People,
-    /// Sums by group, in the order of the rules, see [`GroupTotal`].
-    pub groups: Vec<GroupTotal>,
+    /// Sums by group, in the order of the rules, see [`SumRow`].
+    pub groups: Vec<SumRow>,
     /// The other numbers that R9 needs, by the number of delegates that a site elects.
     pub weights: BTreeMap<Delegates, PoolWeight>,
 }
@@ -56,7 +56,7 @@ pub struct PrecinctsTotal {
     /// Precincts counted.
     pub units: u64,
     /// Sums by group, in the order of the rules, with their worth over the scale.
-    pub groups: Vec<(GroupTotal, ScaledScore)>,
+    pub groups: Vec<(SumRow, ScaledScore)>,
 }
 
 /// All sums of one contest on one basis.
@@ -77,7 +77,7 @@ impl CountyTotal {
     pub fn change(&mut self, sheet: &BasisSheet, sign: Sign) -> Result<(), TotalsError> {
         self.units = sign.apply(self.units, 1)?;
         let rows = sheet.rows().len();
-        self.groups.resize(rows, GroupTotal::default());
+        self.groups.resize(rows, SumRow::default());
         for (total, (cells, _)) in self.groups.iter_mut().zip(sheet.rows()) {
             total.change(cells, sign)?;
         }
@@ -133,7 +133,7 @@ impl PrecinctsTotal {
 }
 
 /// The results that rank the groups, each at the index of the group's first row. All other entries are 0.
-fn results_of(rules: &SheetRules, rows: &[GroupTotal]) -> Vec<Delegates> {
+fn results_of(rules: &SheetRules, rows: &[SumRow]) -> Vec<Delegates> {
     let stride = rules.form().columns().len().div_ceil(ROW_WIDTH);
     let mut results = Vec::with_capacity(rows.len());
     for index in 0..rules.groups().len() {
@@ -156,7 +156,7 @@ impl PoolTotal {
         let groups = sheet.rows().len();
         self.units = sign.apply(self.units, 1)?;
         self.attendees = sign.apply_people(self.attendees, sheet.attendees())?;
-        self.groups.resize(groups, GroupTotal::default());
+        self.groups.resize(groups, SumRow::default());
         let to_elect = rules.satellite_delegates(sheet.attendees());
         let weight = self.weights.entry(to_elect).or_default();
         weight.units = sign.apply(weight.units, 1)?;
@@ -227,7 +227,7 @@ impl Totals {
         };
         for (id, total) in &totals.counties {
             let county = roster.section(id).ok_or(TotalsError::UnknownCounty)?;
-            let ratio = scale.ratio(county).ok_or(TotalsError::UnknownCounty)?;
+            let ratio = scale.worth_in(county).ok_or(TotalsError::UnknownCounty)?;
             if let Some(district) = &county.district {
                 let sums = totals.districts.entry(district.clone()).or_default();
                 sums.add_county(total, &ratio, rules)?;
@@ -275,7 +275,7 @@ impl Totals {
             }
             UnitKind::Precinct { county, .. } => {
                 let county = roster.section(county).ok_or(TotalsError::UnknownCounty)?;
-                let ratio = scale.ratio(county).ok_or(TotalsError::UnknownCounty)?;
+                let ratio = scale.worth_in(county).ok_or(TotalsError::UnknownCounty)?;
                 let total = self.counties.entry(county.id.clone()).or_default();
                 total.change(sheet, sign)?;
                 if let Some(district) = &county.district {

@@ -126,10 +126,12 @@ impl AwardCounts {
 
     fn record(&mut self, answer: &Award) {
         match answer {
-            Award::Settled { by_group: by, .. } => {
+            Award::Settled {
+                by_group: seats, ..
+            } => {
                 self.settled += 1;
                 // Each group got one and a smaller one got none, so the smallest had to realign.
-                self.merged += u64::from(by.values().all(|count| count.get() == 1));
+                self.merged += u64::from(seats.values().all(|count| count.get() == 1));
             }
             Award::TieToBreak(tie) => {
                 self.multi_prize_ties += u64::from(tie.prizes > 1);

@@ -45,10 +45,14 @@ fn precinct(delegates: u64) -> Unit {
 }
 
 fn awarded(rules: &SheetRules, delegates: u64, sheet: &Worksheet) -> BTreeMap<GroupId, u64> {
-    let Award::Settled { by_group: by, .. } = award(rules, &precinct(delegates), sheet) else {
+    let Award::Settled {
+        by_group: seats, ..
+    } = award(rules, &precinct(delegates), sheet)
+    else {
         panic!("nothing is tied here");
     };
-    by.into_iter()
+    seats
+        .into_iter()
         .map(|(id, count)| (id, count.get()))
         .collect()
 }
@@ -131,10 +135,13 @@ fn the_satellite_table_is_the_file_s() {
     let rules = rules("satellite 1 4", "satellite 1 2");
     let unit = Unit::parse_line("unit S-1 satellite CD1 One").unwrap();
     let sheet = sheet(10, &[("biden", 10)]);
-    let Award::Settled { by_group: by, .. } = award(&rules, &unit, &sheet) else {
+    let Award::Settled {
+        by_group: seats, ..
+    } = award(&rules, &unit, &sheet)
+    else {
         panic!("one group takes all");
     };
-    assert_eq!(by.get(&group("biden")).expect("it is viable").get(), 2);
+    assert_eq!(seats.get(&group("biden")).expect("it is viable").get(), 2);
 }
 
 /// The rule file defines the pools and their worth. A site that is alone in its pool has all of it.

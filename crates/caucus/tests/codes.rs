@@ -87,7 +87,7 @@ fn duplicate_findings(one: &Worksheet, other: &Worksheet) -> Vec<Finding> {
     let other = SheetFingerprints::of(rules, other);
     let partner = [UnitId::parse("P-2").unwrap()];
     let mut found = Vec::new();
-    if one.all.is_some() && one.all == other.all {
+    if one.whole.is_some() && one.whole == other.whole {
         found.push(Finding::duplicate_sheet(rules, &partner));
     }
     for same in one
@@ -455,22 +455,22 @@ fn every_code_is_raised_where_it_should_be_and_narrowly_not_elsewhere() {
 /// the end.
 #[test]
 fn a_sentence_is_true_of_its_own_sheet() {
-    let output = |sheet: &Worksheet, code| {
+    let chair_text = |sheet: &Worksheet, code| {
         let found = sheet_findings(3, sheet);
         let finding = found.iter().find(|finding| finding.code == code);
         finding.unwrap().for_chair()
     };
     let mut tied = sheet(2, &[("biden", 1, 1, 2), ("sanders", 1, 1, 1)]);
-    let reply = output(&tied, FindingCode::GameOfChance);
-    assert!(reply.contains("please write down"), "{reply}");
+    let unsettled = chair_text(&tied, FindingCode::GameOfChance);
+    assert!(unsettled.contains("please write down"), "{unsettled}");
     let groups = vec![group("biden"), group("sanders")];
     let coin = Tie::new(TieKind::Reduce, groups, group("sanders"), Chance::Coin).unwrap();
     tied.ties.push(coin);
-    let settled = output(&tied, FindingCode::GameOfChance);
+    let settled = chair_text(&tied, FindingCode::GameOfChance);
     assert!(!settled.contains("please"), "{settled}");
 
     let fewer = sheet(40, &[("biden", 40, 39, 3)]);
-    assert!(output(&fewer, FindingCode::TotalsDiffer).contains("left"));
+    assert!(chair_text(&fewer, FindingCode::TotalsDiffer).contains("left"));
     let more = sheet(159, &[("biden", 20, 41, 1), ("sanders", 20, 118, 2)]);
-    assert!(!output(&more, FindingCode::TotalsDiffer).contains("left"));
+    assert!(!chair_text(&more, FindingCode::TotalsDiffer).contains("left"));
 }

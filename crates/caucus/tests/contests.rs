@@ -215,7 +215,7 @@ fn raw_check_names_missing_cells_and_contests_of_other_sheets() {
 #[test]
 fn prints_cover_the_whole_sheet_unless_it_may_be_chance() {
     let fingerprint =
-        |numbers| SheetFingerprints::of(rules().of_unit(&alder()), &sheet(numbers)).all;
+        |numbers| SheetFingerprints::of(rules().of_unit(&alder()), &sheet(numbers)).whole;
     let large = fingerprint([570, 162, 403, 5, 200, 363, 7]);
     assert!(large.is_some());
     assert_ne!(large, fingerprint([570, 162, 403, 5, 201, 362, 7]));
@@ -226,7 +226,7 @@ fn prints_cover_the_whole_sheet_unless_it_may_be_chance() {
 fn edits_and_a_new_heading_reach_every_part_and_sheet() {
     let mut rules = rules();
     let mut roster = Roster::parse(ROSTER).unwrap();
-    let mut earlier = Vec::new();
+    let mut applied_edits = Vec::new();
     for (subject, text, error) in [
         (EditSubject::Group(group("governor.ash")), "Fir", ""),
         (
@@ -255,9 +255,9 @@ fn edits_and_a_new_heading_reach_every_part_and_sheet() {
     ] {
         match Edit::new(subject, text)
             .unwrap()
-            .apply(&mut rules, &mut roster, &earlier)
+            .apply(&mut rules, &mut roster, &applied_edits)
         {
-            Ok(applied) if error.is_empty() => earlier.push(applied),
+            Ok(applied) if error.is_empty() => applied_edits.push(applied),
             other => assert!(
                 other.unwrap_err().contains(error) && !error.is_empty(),
                 "{text}"

@@ -34,7 +34,7 @@ fn roster(precincts: &[(&str, u64)]) -> Roster {
     Roster::parse(&format!("precinct-tally/roster/v1\n{lines}")).unwrap()
 }
 
-fn pairs(text: &str) -> BTreeMap<GroupId, u64> {
+fn parse_counts(text: &str) -> BTreeMap<GroupId, u64> {
     let words: Vec<&str> = text.split_whitespace().collect();
     words
         .chunks(2)
@@ -68,8 +68,9 @@ fn national_gives_the_published_delegates_and_breaks_no_tie() {
         .collect();
     assert_eq!(cases.len(), 14);
     for case in cases {
-        let after = |word: &'static str| case.lines().filter_map(move |it| it.strip_prefix(word));
-        let areas: Vec<(&str, &str)> = after("votes ")
+        let lines_after =
+            |word: &'static str| case.lines().filter_map(move |it| it.strip_prefix(word));
+        let areas: Vec<(&str, &str)> = lines_after("votes ")
             .map(|it| it.split_once(' ').unwrap())
             .collect();
         let groups: Vec<&str> = areas[0].1.split(' ').step_by(2).collect();
@@ -85,7 +86,10 @@ fn national_gives_the_published_delegates_and_breaks_no_tie() {
                 .collect::<Vec<_>>(),
         );
         assert_eq!(roster.check(&rules), Ok(()), "{case}");
-        let sheets: Vec<Worksheet> = areas.iter().map(|(_, votes)| sheet(pairs(votes))).collect();
+        let sheets: Vec<Worksheet> = areas
+            .iter()
+            .map(|(_, votes)| sheet(parse_counts(votes)))
+            .collect();
         let delegates =
             allocate_national(rules.first_contest(), &results(&rules, &roster, &sheets)).unwrap();
         let awarded = rules
@@ -93,10 +97,14 @@ fn national_gives_the_published_delegates_and_breaks_no_tie() {
             .iter()
             .map(|it| (it.id.clone(), delegates.seats_of(&it.id).get()));
         let awarded: BTreeMap<_, _> = awarded.filter(|(_, seats)| *seats > 0).collect();
-        assert_eq!(awarded, pairs(after("gives").next().unwrap()), "{case}");
+        assert_eq!(
+            awarded,
+            parse_counts(lines_after("gives").next().unwrap()),
+            "{case}"
+        );
         assert_eq!(
             Some(delegates.open_seats().to_string().as_str()),
-            after("open ").next(),
+            lines_after("open ").next(),
             "{case}"
         );
     }
@@ -187,7 +195,7 @@ fn ranking(lines: &str, votes: &[&str], withdrawn: &[GroupId]) -> Ranking {
     let groups: Vec<&str> = votes[0].split(' ').step_by(2).collect();
     let rules = parse(lines, &groups.join(" ")).unwrap();
     let roster = roster(&[("1", 1), ("2", 1)]);
-    let sheets: Vec<Worksheet> = votes.iter().map(|it| sheet(pairs(it))).collect();
+    let sheets: Vec<Worksheet> = votes.iter().map(|it| sheet(parse_counts(it))).collect();
     let doubted = roster.units().zip(&sheets).skip(1);
     let doubted: Vec<_> = doubted
         .map(|(unit, it)| {
@@ -307,7 +315,7 @@ fn most_votes_by_part_gives_each_district_to_its_first() {
     let lines = "delegates district 1 2|delegates district 2 3|delegates at-large 10|delegates rounding most-votes-by-part";
     let rules = parse(lines, "ash elm").unwrap();
     let roster = roster(&[("1", 99), ("2", 99)]);
-    let sheets = ["ash 30 elm 10", "ash 20 elm 21"].map(|it| sheet(pairs(it)));
+    let sheets = ["ash 30 elm 10", "ash 20 elm 21"].map(|it| sheet(parse_counts(it)));
     let delegates =
         allocate_national(rules.first_contest(), &results(&rules, &roster, &sheets)).unwrap();
     let seats = ["ash", "elm"].map(|it| delegates.seats_of(&GroupId::parse(it).unwrap()).get());
@@ -391,12 +399,12 @@ fn delegates_can_change_is_never_too_sure() {
         ..Config::default()
     };
     let decided = std::cell::Cell::new(0);
-    proptest!(config, |((([has_districts, has_threshold, has_winner, has_never], rounding), seats, limit, votes) in settings)| {
+    proptest!(config, |((([has_districts, has_threshold, has_takes_all, has_never], rounding), seats, limit, votes) in settings)| {
         let lines = [
             has_districts.then(|| "delegates district 1 2|delegates district 2 3".to_owned()),
             Some(format!("delegates at-large {seats}")),
             has_threshold.then(|| "delegates qualify at-least 15/100".to_owned()),
-            has_winner.then(|| "delegates all more-than 1/2".to_owned()),
+            has_takes_all.then(|| "delegates all more-than 1/2".to_owned()),
             Some(format!("delegates rounding {rounding}")),
             has_never.then(|| "line elm never".to_owned()),
         ];
@@ -435,7 +443,7 @@ fn delegates_can_change(
 fn delegates_can_change_ignores_a_line_without_votes_that_cannot_win_one() {
     let rules = parse(TEN_AT_LARGE, "ash elm write-ins").unwrap();
     let roster = roster(&[("-", 9999), ("-", 20)]);
-    let now = results(&rules, &roster, &[sheet(pairs("ash 700 elm 300"))]);
+    let now = results(&rules, &roster, &[sheet(parse_counts("ash 700 elm 300"))]);
     let open = UnitInput {
         unit: roster.units().last().unwrap(),
         worksheet: None,

@@ -17,11 +17,12 @@ mod properties;
 mod published;
 #[cfg(test)]
 mod ranking;
+// A second implementation of the award, for comparison.
 #[cfg(test)]
 mod second;
 
 /// Tries this many cases with `TALLY_NIGHTLY`, and a quarter of them otherwise. Each seed draws new ones.
-fn cases(nightly: u32) -> proptest::test_runner::Config {
+fn config_with_cases(nightly: u32) -> proptest::test_runner::Config {
     let is_nightly = std::env::var_os("TALLY_NIGHTLY").is_some();
     proptest::test_runner::Config {
         cases: if is_nightly { nightly } else { nightly / 4 },

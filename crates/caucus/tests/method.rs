@@ -86,10 +86,11 @@ fn findings_compare_the_ballots_behind_the_votes() {
 #[test]
 fn findings_add_the_ballots_of_contests_in_one_pair_of_brackets() {
     let unit = Unit::parse_line("unit mill precinct alder/mill 120 Mill").unwrap();
-    let with = |sheet: &Value| text("", false).replace("board mayor", sheet.as_str().unwrap());
+    let text_with_sheet =
+        |sheet: &Value| text("", false).replace("board mayor", sheet.as_str().unwrap());
     for case in cases()["districts"].as_array().unwrap() {
-        let rules = ElectionRules::parse(&with(&case["sheet"])).unwrap();
-        assert_eq!(rules.to_string(), with(&case["sheet"]));
+        let rules = ElectionRules::parse(&text_with_sheet(&case["sheet"])).unwrap();
+        assert_eq!(rules.to_string(), text_with_sheet(&case["sheet"]));
         let [board, mayor] = [0, 1].map(|at| case["votes"][at].as_u64().unwrap());
         let sheet = Worksheet::new(
             rules.cells().zip([100, board, 0, 0, 0, 0, mayor, 0]),
@@ -99,7 +100,10 @@ fn findings_add_the_ballots_of_contests_in_one_pair_of_brackets() {
         assert_eq!(found.map(|it| it.detail).collect::<Value>(), case["says"]);
     }
     for sheet in cases()["unclosed"].as_array().unwrap() {
-        assert!(ElectionRules::parse(&with(sheet)).is_err(), "{sheet}");
+        assert!(
+            ElectionRules::parse(&text_with_sheet(sheet)).is_err(),
+            "{sheet}"
+        );
     }
 }
 

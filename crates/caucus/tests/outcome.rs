@@ -95,9 +95,9 @@ fn ballots(rules: &ContestRules) -> Vec<Numbers> {
     let mut all = vec![ballot(&[])];
     for first in 0..lines {
         all.push(ballot(&[first]));
-        let seconds = first + usize::from(!rules.groups()[first].id.is_write_ins())..lines;
+        let second_marks = first + usize::from(!rules.groups()[first].id.is_write_ins())..lines;
         all.extend(
-            seconds
+            second_marks
                 .filter(|_| rules.method().marks() > 1)
                 .map(|second| ballot(&[first, second])),
         );
@@ -116,7 +116,7 @@ fn completions(rules: &ContestRules, fixed: Numbers, voters: u64) -> BTreeSet<Nu
 }
 
 proptest! {
-    #![proptest_config(Config { rng_seed: RngSeed::Fixed(93), ..super::cases(6000) })]
+    #![proptest_config(Config { rng_seed: RngSeed::Fixed(93), ..super::config_with_cases(6000) })]
 
     /// B is missing or under review, and so is C unless it is left out. B may be listed with 0 voters.
     #[test]
@@ -130,10 +130,10 @@ proptest! {
         let (ballots, roster) = (ballots(rules.first_contest()), roster(voters));
         let zero = vec![0; ballots[0].len()];
         let cast = ballots.iter().zip(&weights).flat_map(|(it, weight)| (0..weight.pow(3) / 3).map(move |_| it));
-        let fixed = cast.fold(zero.clone(), |sum, it| add_numbers(&sum, it));
+        let certain_sums = cast.fold(zero.clone(), |sum, it| add_numbers(&sum, it));
         let review_ballots: Vec<_> = review_ballots.iter().take(usize::try_from(voters[0]).unwrap()).collect();
         let open = review_ballots.iter().fold(zero, |sum, at| add_numbers(&sum, &ballots[**at % ballots.len()]));
-        let sheets = [Some(sheet(&rules, &fixed)), review_ballots.first().map(|_| sheet(&rules, &open)), None];
+        let sheets = [Some(sheet(&rules, &certain_sums)), review_ballots.first().map(|_| sheet(&rules, &open)), None];
         let units = roster.units().zip(&sheets).zip([None, Some(OpenReason::UnderReview), None]);
         let units = units.take(if voters[1] == 0 { 2 } else { 3 }).map(|((unit, sheet), open)| UnitInput {
             unit,
@@ -141,10 +141,10 @@ proptest! {
             open,
         });
         let outlook = outlook(rules.first_contest(), &roster, units, &std::collections::BTreeMap::new()).unwrap().remove(0);
-        let outcomes = completions(rules.first_contest(), fixed.clone(), voters[0] + voters[1]).into_iter();
-        let now = ranking(rules.first_contest(), &add_numbers(&fixed, &open), &[]).winners();
+        let outcomes = completions(rules.first_contest(), certain_sums.clone(), voters[0] + voters[1]).into_iter();
+        let now = ranking(rules.first_contest(), &add_numbers(&certain_sums, &open), &[]).winners();
         let can_change = voters[0] == 0 || outcomes.into_iter().any(|it| ranking(rules.first_contest(), &it, &[]).winners() != now);
-        prop_assert!(outlook.can_change || !can_change, "{fixed:?} {open:?}");
+        prop_assert!(outlook.can_change || !can_change, "{certain_sums:?} {open:?}");
         prop_assert!(outlook.outcome_decision() != Decision::Decided || !can_change);
         prop_assert!(!outlook.questions.is_empty() || !can_change);
         // With one seat and no threshold it is not too careful either, unless write-ins are ahead.

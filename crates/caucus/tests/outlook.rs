@@ -98,46 +98,50 @@ fn night() -> impl Strategy<Value = Vec<UnitCase>> {
         let rules = ElectionRules::iowa_2020();
         let cases = units.into_iter().enumerate();
         cases
-            .map(|(index, (area, elect, room, sizes, awarded, state))| {
-                let line = match area {
-                    0 => format!("unit P-{index:02} satellite CD1 {index}"),
-                    1 => format!("unit P-{index:02} satellite OOS {index}"),
-                    2..=4 => format!("unit P-{index:02} precinct A {elect} {index}"),
-                    5 => format!("unit P-{index:02} precinct B {elect} {index}"),
-                    _ => format!("unit P-{index:02} precinct C {elect} {index}"),
-                };
-                let (standing, dispute) = match state {
-                    0 => (Standing::NotReported, None),
-                    1 => (Standing::UnderReview, None),
-                    2 => (Standing::Confirmed, Some(OpenReason::Disputed)),
-                    3..=9 => (Standing::ReportedOnce, None),
-                    _ => (Standing::Confirmed, None),
-                };
-                // Most sheets follow the rules or leave a tie; some have any award.
-                let unit = Unit::parse_line(&line).unwrap();
-                let room = room.max(sizes.iter().sum());
-                let mut sheet = sheet(&rules, room, &sizes, &awarded);
-                if state % 3 > 0 {
-                    let by = match award(&rules, &unit, &sheet) {
-                        Award::Settled { by_group: by, .. } => Some(by),
-                        Award::TieToBreak(tie) => Some(tie.so_far),
-                        Award::OneDelegate { .. }
-                        | Award::NobodyViable { .. }
-                        | Award::NoAttendees => None,
+            .map(
+                |(index, (area, to_elect, attendees, sizes, awarded, status_draw))| {
+                    let line = match area {
+                        0 => format!("unit P-{index:02} satellite CD1 {index}"),
+                        1 => format!("unit P-{index:02} satellite OOS {index}"),
+                        2..=4 => format!("unit P-{index:02} precinct A {to_elect} {index}"),
+                        5 => format!("unit P-{index:02} precinct B {to_elect} {index}"),
+                        _ => format!("unit P-{index:02} precinct C {to_elect} {index}"),
                     };
-                    if let Some(by) = by {
-                        let awarded =
-                            |group: &GroupId| by.get(group).map_or(0, |count| count.get());
-                        sheet = with_delegates(sheet, &reported(&rules, awarded));
+                    let (standing, dispute) = match status_draw {
+                        0 => (Standing::NotReported, None),
+                        1 => (Standing::UnderReview, None),
+                        2 => (Standing::Confirmed, Some(OpenReason::Disputed)),
+                        3..=9 => (Standing::ReportedOnce, None),
+                        _ => (Standing::Confirmed, None),
+                    };
+                    // Most sheets follow the rules or leave a tie; some have any award.
+                    let unit = Unit::parse_line(&line).unwrap();
+                    let attendees = attendees.max(sizes.iter().sum());
+                    let mut sheet = sheet(&rules, attendees, &sizes, &awarded);
+                    if status_draw % 3 > 0 {
+                        let seats = match award(&rules, &unit, &sheet) {
+                            Award::Settled {
+                                by_group: seats, ..
+                            } => Some(seats),
+                            Award::TieToBreak(tie) => Some(tie.so_far),
+                            Award::OneDelegate { .. }
+                            | Award::NobodyViable { .. }
+                            | Award::NoAttendees => None,
+                        };
+                        if let Some(seats) = seats {
+                            let awarded =
+                                |group: &GroupId| seats.get(group).map_or(0, |count| count.get());
+                            sheet = with_delegates(sheet, &reported(&rules, awarded));
+                        }
                     }
-                }
-                UnitCase {
-                    unit,
-                    sheet: (standing != Standing::NotReported).then_some(sheet),
-                    standing,
-                    dispute,
-                }
-            })
+                    UnitCase {
+                        unit,
+                        sheet: (standing != Standing::NotReported).then_some(sheet),
+                        standing,
+                        dispute,
+                    }
+                },
+            )
             .collect()
     })
 }
@@ -164,17 +168,18 @@ fn random_answers(
         let is_open = one.dispute.is_some()
             || matches!(one.standing, Standing::UnderReview | Standing::NotReported);
         if is_open {
-            let room = match &one.unit.kind {
+            let attendees = match &one.unit.kind {
                 UnitKind::Precinct { .. } => 40,
                 UnitKind::Satellite { .. } => random_below(300),
             };
-            let elect = delegates_to_elect(rules, &one.unit, People::new(room).unwrap()).get();
+            let to_elect =
+                delegates_to_elect(rules, &one.unit, People::new(attendees).unwrap()).get();
             // As many delegates as the unit elects, or too many in the same proportion as its sheet.
-            let most = one.sheet.as_ref().map_or(elect, |sheet| {
+            let most = one.sheet.as_ref().map_or(to_elect, |sheet| {
                 let elected = delegates_to_elect(rules, &one.unit, rules.attendees(sheet)).get();
                 let awarded = sheet.total(rules.form().result());
-                let in_proportion = (elect * awarded).checked_div(elected).unwrap_or(elect);
-                elect.max(in_proportion)
+                let in_proportion = (to_elect * awarded).checked_div(elected);
+                to_elect.max(in_proportion.unwrap_or(to_elect))
             });
             let mut awarded = [0; 3];
             let mut left = most;
@@ -187,7 +192,7 @@ fn random_answers(
                 awarded[usize::try_from(random_below(3)).unwrap()] += portion;
                 left -= portion;
             }
-            answer.sheet = Some(sheet(rules, room, &[1, 1, 1], &awarded));
+            answer.sheet = Some(sheet(rules, attendees, &[1, 1, 1], &awarded));
             answer.standing = Standing::Confirmed;
         } else if let Some(sheet) = &mut answer.sheet
             && let Award::TieToBreak(tie) = award(rules, &one.unit, sheet)
@@ -221,7 +226,7 @@ fn random_answers(
 }
 
 proptest! {
-    #![proptest_config(crate::cases(2000))]
+    #![proptest_config(crate::config_with_cases(2000))]
 
     /// Whatever the answers to the open questions, a margin changes by at most their sizes, and a decided contest keeps
     /// its leader.

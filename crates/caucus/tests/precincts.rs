@@ -73,9 +73,9 @@ fn with_actual_results(text: &str, rules: &ElectionRules) -> String {
     let unit = Unit::parse_line(&unit.expect("precinct or satellite")).unwrap();
     let sheet = raw.check(&unit, rules).unwrap();
     writeln!(output, "= {}", award_line(&award(rules, &unit, &sheet))).unwrap();
-    let codes = findings(&unit, rules, &sheet);
+    let found = findings(&unit, rules, &sheet);
     let mut line = "= findings".to_owned();
-    for finding in codes {
+    for finding in found {
         write!(line, " {}", finding.code).unwrap();
     }
     writeln!(output, "{line}").unwrap();
@@ -93,9 +93,11 @@ fn award_line(award: &Award) -> String {
         names.join(",")
     };
     match award {
-        Award::Settled { by_group: by, .. } => {
+        Award::Settled {
+            by_group: seats, ..
+        } => {
             let mut line = "settled".to_owned();
-            for (group, count) in by {
+            for (group, count) in seats {
                 write!(line, " {group} {count}").unwrap();
             }
             line

@@ -65,7 +65,9 @@ fn award_breaking_ties(
 ) -> Option<BTreeMap<GroupId, Delegates>> {
     loop {
         match award(rules, unit, sheet) {
-            Award::Settled { by_group: by, .. } => return Some(by),
+            Award::Settled {
+                by_group: seats, ..
+            } => return Some(seats),
             Award::TieToBreak(tie) => {
                 let winner = tie.groups[0].clone();
                 let record = Tie::new(tie.kind, tie.groups, winner, Chance::Straws).unwrap();
@@ -89,34 +91,34 @@ fn rooms() -> impl Strategy<Value = (u64, u64, Vec<u64>)> {
 }
 
 proptest! {
-    #![proptest_config(crate::cases(2000))]
+    #![proptest_config(crate::config_with_cases(2000))]
 
     /// Once every game of chance is settled, exactly the unit's delegates are awarded. Each viable group has at least
     /// one, unless there are too many groups, and no other group has any.
     #[test]
-    fn delegates_all_awarded((elect, room, sizes) in rooms()) {
+    fn delegates_all_awarded((to_elect, attendees, sizes) in rooms()) {
         let rules = ElectionRules::iowa_2020();
-        let unit = unit(elect);
-        let mut sheet = sheet(&rules, room, &sizes, &[]);
-        let elect = delegates_to_elect(&rules, &unit, rules.attendees(&sheet));
+        let unit = unit(to_elect);
+        let mut sheet = sheet(&rules, attendees, &sizes, &[]);
+        let to_elect = delegates_to_elect(&rules, &unit, rules.attendees(&sheet));
         let Some(awards) = award_breaking_ties(&rules, &unit, &mut sheet) else { return Ok(()) };
-        prop_assert_eq!(awards.values().map(|count| count.get()).sum::<u64>(), elect.get());
-        let needed = caucus::threshold(&rules, elect, rules.attendees(&sheet)).people().unwrap();
+        prop_assert_eq!(awards.values().map(|count| count.get()).sum::<u64>(), to_elect.get());
+        let needed = caucus::threshold(&rules, to_elect, rules.attendees(&sheet)).people().unwrap();
         let alignments = Alignments::of(&rules, &sheet);
         let viable: Vec<_> = alignments.last.iter().filter(|(_, size)| *size >= needed).collect();
         for (group, size) in alignments.last.iter() {
             let has_delegates = awards.get(group).is_some_and(|count| count.get() > 0);
             prop_assert!(!has_delegates || size >= needed);
-            prop_assert!(has_delegates || size < needed || viable.len() > usize::try_from(elect.get()).unwrap());
+            prop_assert!(has_delegates || size < needed || viable.len() > usize::try_from(to_elect.get()).unwrap());
         }
     }
 
     /// Every award of the rules is permitted. The same award with one more delegate for each of its groups is not.
     #[test]
-    fn award_of_the_rules_is_permitted((elect, room, sizes) in rooms()) {
+    fn award_of_the_rules_is_permitted((to_elect, attendees, sizes) in rooms()) {
         let rules = ElectionRules::iowa_2020();
-        let unit = unit(elect);
-        let mut sheet = sheet(&rules, room, &sizes, &[]);
+        let unit = unit(to_elect);
+        let mut sheet = sheet(&rules, attendees, &sizes, &[]);
         let Some(awards) = award_breaking_ties(&rules, &unit, &mut sheet) else { return Ok(()) };
         let reported: Reported = awards.clone().into_iter().collect();
         prop_assert!(is_award_permitted(&rules, &unit, &sheet, &reported));
@@ -135,16 +137,16 @@ proptest! {
     /// are part of every possible result of chance.
     #[test]
     fn recomputed_and_undecided_are_all_delegates(
-        (elect, room, sizes) in rooms(),
+        (to_elect, attendees, sizes) in rooms(),
         awarded in proptest::collection::vec(0_u64..3, 12),
     ) {
         let rules = ElectionRules::iowa_2020();
-        let unit = unit(elect);
-        let mut sheet = sheet(&rules, room, &sizes, &awarded);
-        let elect = delegates_to_elect(&rules, &unit, rules.attendees(&sheet));
+        let unit = unit(to_elect);
+        let mut sheet = sheet(&rules, attendees, &sizes, &awarded);
+        let to_elect = delegates_to_elect(&rules, &unit, rules.attendees(&sheet));
         let found = recompute_award(&rules, &unit, &sheet);
         let sum = found.by_group.total().get() + found.undecided.get();
-        prop_assert_eq!(sum, if room == 0 { 0 } else { elect.get() });
+        prop_assert_eq!(sum, if attendees == 0 { 0 } else { to_elect.get() });
         let is_decided = found.undecided == Delegates::ZERO;
         let Some(awards) = award_breaking_ties(&rules, &unit, &mut sheet) else { return Ok(()) };
         for (group, count) in found.by_group.iter() {
@@ -155,17 +157,17 @@ proptest! {
     /// The names of groups make no difference: rotated sizes give the rotated award, which is also that of the second
     /// implementation.
     #[test]
-    fn order_of_groups_irrelevant((elect, room, mut sizes) in rooms(), rotation in 0_usize..12) {
+    fn order_of_groups_irrelevant((to_elect, attendees, mut sizes) in rooms(), rotation in 0_usize..12) {
         let rules = ElectionRules::iowa_2020();
-        let unit = unit(elect);
+        let unit = unit(to_elect);
         sizes.resize(12, 0);
         let mut rotated = sizes.clone();
         rotated.rotate_left(rotation);
         let ids: Vec<&GroupId> = rules.groups().iter().map(|group| &group.id).collect();
-        let original = to_count_result(&award(&rules, &unit, &sheet(&rules, room, &sizes, &[])));
-        let reordered = to_count_result(&award(&rules, &unit, &sheet(&rules, room, &rotated, &[])));
-        let elect = delegates_to_elect(&rules, &unit, people(room)).get();
-        prop_assert_eq!(&reordered, &second_award(IOWA, elect, room, &ids, &rotated));
+        let original = to_count_result(&award(&rules, &unit, &sheet(&rules, attendees, &sizes, &[])));
+        let reordered = to_count_result(&award(&rules, &unit, &sheet(&rules, attendees, &rotated, &[])));
+        let to_elect = delegates_to_elect(&rules, &unit, people(attendees)).get();
+        prop_assert_eq!(&reordered, &second_award(IOWA, to_elect, attendees, &ids, &rotated));
         let unrotate = |group: &GroupId| {
             let index = ids.iter().position(|id| *id == group).unwrap();
             ids[(index + rotation) % 12].clone()
@@ -313,21 +315,22 @@ fn sheets() -> impl Strategy<Value = Vec<(Unit, Worksheet)>> {
     );
     proptest::collection::vec(one, 1..20).prop_map(|rooms| {
         let rules = ElectionRules::iowa_2020();
-        let sheets = rooms
-            .into_iter()
-            .enumerate()
-            .map(|(index, (kind, room, sizes, awarded))| {
-                let line = match kind {
-                    0 => format!("unit P-{index} satellite CD1 {index}"),
-                    1 | 2 => format!("unit P-{index} satellite OOS {index}"),
-                    n if n % 2 == 0 => format!("unit P-{index} precinct Adair {n} {index}"),
-                    n => format!("unit P-{index} precinct Polk {n} {index}"),
-                };
-                (
-                    Unit::parse_line(&line).unwrap(),
-                    sheet(&rules, room, &sizes, &awarded),
-                )
-            });
+        let sheets =
+            rooms
+                .into_iter()
+                .enumerate()
+                .map(|(index, (kind, attendees, sizes, awarded))| {
+                    let line = match kind {
+                        0 => format!("unit P-{index} satellite CD1 {index}"),
+                        1 | 2 => format!("unit P-{index} satellite OOS {index}"),
+                        n if n % 2 == 0 => format!("unit P-{index} precinct Adair {n} {index}"),
+                        n => format!("unit P-{index} precinct Polk {n} {index}"),
+                    };
+                    (
+                        Unit::parse_line(&line).unwrap(),
+                        sheet(&rules, attendees, &sizes, &awarded),
+                    )
+                });
         sheets.collect()
     })
 }
@@ -393,14 +396,14 @@ fn a_corrected_satellite_moves_its_whole_pool() {
     let first = site("S-1", "CD1");
     let second = site("S-2", "CD1");
     let other = site("S-3", "CD4");
-    let sheet = |room| sheet(&rules, room, &[room], &[4]);
+    let sheet = |attendees| sheet(&rules, attendees, &[attendees], &[4]);
     let mut totals = Totals::default();
     let roster = Roster::new([], [first.clone(), second.clone(), other.clone()]).unwrap();
-    for (unit, room) in [(&first, 20), (&second, 10), (&other, 5)] {
-        add_sheet(&mut totals, &rules, &roster, unit, &sheet(room));
+    for (unit, attendees) in [(&first, 20), (&second, 10), (&other, 5)] {
+        add_sheet(&mut totals, &rules, &roster, unit, &sheet(attendees));
     }
-    let worth = |totals: &Totals, unit: &Unit, room| {
-        let sdes = unit_sdes(unit, &sheet(room), totals, &roster, &rules);
+    let worth = |totals: &Totals, unit: &Unit, attendees| {
+        let sdes = unit_sdes(unit, &sheet(attendees), totals, &roster, &rules);
         sdes[&rules.groups()[0].id].fraction_text()
     };
     // 6 * 20/30, 6 * 10/30, 4 * 5/5.

@@ -24,7 +24,7 @@ fn ranking(case: &Value) -> Ranking {
     let is_award = case["hundredths"] == true;
     let iowa = ElectionRules::iowa_2020().to_string();
     let mut text = match iowa.split_once("group ") {
-        Some((head, _)) if is_award => head.to_owned(),
+        Some((above_groups, _)) if is_award => above_groups.to_owned(),
         _ => format!("{COUNT}{}", case["method"].as_str().unwrap_or("")),
     };
     let mut rows = Vec::new();

@@ -41,18 +41,18 @@ pub(crate) const IOWA: RuleNumbers = RuleNumbers {
     rounds_up: true,
 };
 
-/// A site that elects `elect`, with `room` people signed in; `ids` and `sizes` go together.
+/// `ids` and `sizes` go together.
 pub(crate) fn second_award(
     numbers: RuleNumbers,
-    elect: u64,
-    room: u64,
+    to_elect: u64,
+    attendees: u64,
     ids: &[&GroupId],
     sizes: &[u64],
 ) -> CountResult {
-    if room == 0 {
+    if attendees == 0 {
         return CountResult::NobodyCame;
     }
-    let step = usize::try_from(elect.clamp(1, 4) - 1).unwrap();
+    let step = usize::try_from(to_elect.clamp(1, 4) - 1).unwrap();
     let Some((numerator, denominator)) = numbers.shares[step] else {
         return CountResult::WholeRoom;
     };
@@ -64,13 +64,13 @@ pub(crate) fn second_award(
     };
     let viable: Vec<(usize, u64)> = (0..)
         .zip(sizes)
-        .filter(|(_, size)| **size > 0 && *size * denominator + tolerance >= room * numerator)
+        .filter(|(_, size)| **size > 0 && *size * denominator + tolerance >= attendees * numerator)
         .map(|(index, size)| (index, *size))
         .collect();
     if viable.is_empty() {
         return CountResult::NobodyViable;
     }
-    let seats = usize::try_from(elect).unwrap();
+    let seats = usize::try_from(to_elect).unwrap();
     let mut claims = Vec::new();
     let (floor, granted) = if viable.len() > seats {
         // More groups than delegates: the claim to a first delegate is the group's size (R4).
@@ -82,8 +82,8 @@ pub(crate) fn second_award(
         (0, seats)
     } else {
         for (index, size) in &viable {
-            for held in 1..elect {
-                let claim = i128::from(size * elect) - i128::from(held * room);
+            for held in 1..to_elect {
+                let claim = i128::from(size * to_elect) - i128::from(held * attendees);
                 claims.push((claim, *index));
             }
         }
@@ -133,8 +133,10 @@ pub(crate) fn to_count_result(award: &Award) -> CountResult {
         Award::OneDelegate { .. } => CountResult::WholeRoom,
         Award::NobodyViable { .. } => CountResult::NobodyViable,
         Award::NoAttendees => CountResult::NobodyCame,
-        Award::Settled { by_group: by, .. } => CountResult::Awarded {
-            certain: by
+        Award::Settled {
+            by_group: seats, ..
+        } => CountResult::Awarded {
+            certain: seats
                 .iter()
                 .map(|(group, count)| (group.clone(), count.get()))
                 .collect(),

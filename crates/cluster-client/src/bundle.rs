@@ -22,7 +22,7 @@ use tlog::{Hash, LeafIndex, UnixSeconds};
 
 use crate::answer::NodeFailure;
 use crate::connection::{self, Connections};
-use crate::disk::replace;
+use crate::disk::replace_file;
 use crate::text_repair::repair_text;
 
 /// The largest file that is read as part of a bundle; the roll of the largest contest fits.
@@ -56,9 +56,9 @@ pub fn write_folder(bundle: &Bundle, folder: &Path) -> io::Result<()> {
             None => format!("manifest-{}", manifest.version),
             Some(code) => format!("manifest-{}-{code}", manifest.version),
         };
-        replace(&folder.join(format!("{name}.note")), bundled.note.bytes())?;
+        replace_file(&folder.join(format!("{name}.note")), bundled.note.bytes())?;
         if let Some(receipt) = &bundled.receipt {
-            replace(&folder.join(format!("{name}.receipt")), receipt)?;
+            replace_file(&folder.join(format!("{name}.receipt")), receipt)?;
         }
         for (file_kind, hash) in files_by_role(&manifest) {
             names.entry(hash).or_insert_with(|| match &code_suffix {
@@ -73,7 +73,7 @@ pub fn write_folder(bundle: &Bundle, folder: &Path) -> io::Result<()> {
             .cloned()
             .or_else(|| Some(amendment_name(Bundle::amendment_in(bytes)?.index())))
             .unwrap_or_else(|| format!("{}.txt", hash.to_hex()));
-        replace(&folder.join(name), bytes)?;
+        replace_file(&folder.join(name), bytes)?;
     }
     Ok(())
 }
@@ -130,7 +130,7 @@ pub enum FetchError {
 /// When the election closes, according to the first node that answers. This is not verified: use it for
 /// advice only.
 pub async fn closing_time(connections: &Connections) -> Option<UnixSeconds> {
-    let answer = connections.any(connection::get_bundle);
+    let answer = connections.ask_any(connection::get_bundle);
     let bundle = from_wire(answer.await.ok()?)?;
     let versions = manifests(&bundle).into_iter();
     versions.map(|(_, manifest)| manifest.closes).max()
@@ -187,7 +187,9 @@ async fn fetch_matching(
             Err(NodeFailure::Misbehaved(what))
         }
     };
-    let fetched = connections.any_that(connection::get_bundle, accept).await;
+    let fetched = connections
+        .ask_any_that(connection::get_bundle, accept)
+        .await;
     match (fetched.or_else(|error| best.ok_or(error)), rejection) {
         (Ok((bundle, election)), _) => {
             connections.expect_election(election.genesis());
@@ -243,7 +245,7 @@ async fn fetch_receipts(connections: &Connections, text_hash: Hash) -> Vec<(Leaf
         )),
         level: v1::Level::Receipt.into(),
     };
-    let answers = connections.all(RECEIPT_TIMEOUT, |channel| async {
+    let answers = connections.ask_all(RECEIPT_TIMEOUT, |channel| async {
         v1::receipts_client::ReceiptsClient::new(channel)
             .get_receipt(request.clone())
             .await

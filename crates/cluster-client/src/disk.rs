@@ -169,7 +169,7 @@ pub fn write_secret(path: &Path, text: &str) -> io::Result<()> {
 }
 
 /// Writes a file so that a web server never serves a part of it. A file with these bytes is left alone.
-pub fn replace(file: &Path, bytes: &[u8]) -> io::Result<()> {
+pub fn replace_file(file: &Path, bytes: &[u8]) -> io::Result<()> {
     if std::fs::read(file).is_ok_and(|old| old == bytes) {
         return Ok(());
     }

@@ -23,7 +23,7 @@ pub async fn ask_all(
     connections: &Connections,
     leaf: LeafHash,
 ) -> Vec<(NodeAddress, Result<Option<u64>, NodeFailure>)> {
-    let answers = connections.all(NODE_TIMEOUT, |channel| ask(channel, leaf));
+    let answers = connections.ask_all(NODE_TIMEOUT, |channel| ask(channel, leaf));
     answers.await
 }
 

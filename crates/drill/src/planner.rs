@@ -124,11 +124,11 @@ impl Planner<'_> {
 fn schedule(random: &mut Random, plan: &mut Plan) {
     let span = u64::try_from(plan.last_arrival().as_millis()).unwrap_or_default();
     for unit in &mut plan.units {
-        let even = random.below(span);
+        let uniform_ms = random.below(span);
         unit.at_ms = if random.chance_per_mille(500) {
-            even
+            uniform_ms
         } else {
-            even.midpoint(random.below(span))
+            uniform_ms.midpoint(random.below(span))
         };
     }
     // The first report comes at once, so that people see that the drill has begun.

@@ -68,7 +68,7 @@ impl<T: Tables> Actor<'_, '_, T> {
             DeskAction::Later { item, minutes } => self.postpone(item, minutes),
             DeskAction::HandOver { item, why } => self.hand_over(item, &why),
             DeskAction::Reopen { item } => self.reopen(item),
-            DeskAction::End { item, ending } => self.end(item, &ending),
+            DeskAction::End { item, ending } => self.end_item(item, &ending),
         }
     }
 }

@@ -123,7 +123,7 @@ impl<T: Tables> Headquarters<'_, T> {
 impl<T: Tables> Rows<'_, T> {
     fn is_recorded(&self, proposal: &Proposal) -> Result<bool, Fault> {
         match Hash::from_hex(&proposal.id) {
-            Some(text) => Ok(self.ledger().leaf_by_text(&text)?.is_some()),
+            Some(hash) => Ok(self.ledger().leaf_by_text(&hash)?.is_some()),
             None => Ok(false),
         }
     }

@@ -258,8 +258,8 @@ impl<'a, T: Tables> Headquarters<'a, T> {
     }
 
     /// The precincts in which reviewers must decide about a count that was not adopted.
-    pub fn units_with_open_counts(&self) -> Result<Vec<caucus::UnitId>, Fault> {
-        self.rows.units_with_open_counts()
+    pub fn units_with_open_recounts(&self) -> Result<Vec<caucus::UnitId>, Fault> {
+        self.rows.units_with_open_recounts()
     }
 
     /// The names of the precincts that have a dispute without an answer, by their ids.

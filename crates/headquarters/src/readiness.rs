@@ -118,7 +118,7 @@ impl Readiness {
             roles: people.roles,
             ..Self::unknown("", "")
         };
-        readiness.with(checks)
+        readiness.with_checks(checks)
     }
 
     /// The list if no node has sent one, with the cause and its remedy.
@@ -160,7 +160,7 @@ impl Readiness {
 
     /// Replaces checks by better informed ones. A fault that a node sees now gives way only to another current fault.
     #[must_use]
-    pub fn with(mut self, checks: impl IntoIterator<Item = Check>) -> Self {
+    pub fn with_checks(mut self, checks: impl IntoIterator<Item = Check>) -> Self {
         for check in checks {
             let current_check = self.checks.iter_mut().find(|it| it.topic == check.topic);
             if let Some(current_check) = current_check

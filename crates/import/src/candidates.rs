@@ -88,12 +88,12 @@ fn with_kinds(rules: ElectionRules, kinds: &LineKinds) -> ElectionRules {
 
 /// Names the lines that do not become candidates, and those that perhaps should not.
 fn warn_of_non_candidates(contests: &[&[String]], kinds: &LineKinds, warn: Warn) {
-    let unsettled = contests.iter().map(|names| {
+    let unstated = contests.iter().map(|names| {
         let names = names.iter().filter(|it| !kinds.contains_key(*it));
         names.cloned().collect()
     });
-    let unsettled: Vec<Vec<String>> = unsettled.collect();
-    for warning in doubtful_line_warnings(&unsettled) {
+    let unstated: Vec<Vec<String>> = unstated.collect();
+    for warning in doubtful_line_warnings(&unstated) {
         warn(&warning);
     }
     let names = contests.iter().copied().flatten().map(String::as_str);

@@ -3,7 +3,7 @@
 use headquarters::{CardHolder, CardHolders};
 
 use crate::error::{ListError, Result};
-use crate::people::{ListedPerson, MAX_CARD, line_error, role_name};
+use crate::people::{ListedPerson, MAX_CARD_NUMBER, line_error, role_name};
 
 #[derive(Debug)]
 pub struct NumberedPerson {
@@ -55,9 +55,9 @@ pub fn assign(
             .or_else(|| first_number.map(|first_number| first_number.saturating_add(offset)))
             .or_else(|| current_card.map(|holder| holder.number.0))
             .or_else(|| free_numbers.next())
-            .filter(|number| *number <= MAX_CARD);
+            .filter(|number| *number <= MAX_CARD_NUMBER);
         let Some(number) = number else {
-            let why = format!("no card number up to {MAX_CARD} is left");
+            let why = format!("no card number up to {MAX_CARD_NUMBER} is left");
             return Err(line_error(person.line, &why));
         };
         if !is_free(number) {

@@ -64,18 +64,17 @@ impl<'f> ChairFile<'f> {
     pub fn read(
         &self,
         roster: &Roster,
-        clock: &EndTimeReader,
+        time_reader: &EndTimeReader,
         remove: bool,
         warn: Warn,
     ) -> Result<Vec<ListedChair>> {
-        let reading = election::read_chairs(&self.table, &self.columns, roster, clock).map_err(
-            |problems| {
+        let parsed = election::read_chairs(&self.table, &self.columns, roster, time_reader)
+            .map_err(|problems| {
                 problems_error(self.file, &problems, "nothing was loaded")
                     .advise("correct the list and run the command again")
-            },
-        )?;
-        warn_of_skipped(&reading, warn);
-        let chairs = reading.chairs;
+            })?;
+        warn_of_skipped(&parsed, warn);
+        let chairs = parsed.chairs;
         if chairs.is_empty() || !remove && chairs.iter().all(|chair| chair.people.is_empty()) {
             let file = self.file.display();
             let what = format!("`{file}` has no people; nothing was loaded");
@@ -83,32 +82,32 @@ impl<'f> ChairFile<'f> {
                 "fill in names and telephone numbers; to remove the chairs of the listed precincts, give --remove",
             ));
         }
-        warn_of_late_ends(&chairs, clock, warn);
+        warn_of_late_ends(&chairs, time_reader, warn);
         Ok(chairs)
     }
 }
 
-fn warn_of_skipped(reading: &ParsedChairs, warn: Warn) {
-    if !reading.left_out.is_empty() {
-        let lines: Vec<String> = reading.left_out.iter().map(u64::to_string).collect();
+fn warn_of_skipped(parsed: &ParsedChairs, warn: Warn) {
+    if !parsed.left_out.is_empty() {
+        let lines: Vec<String> = parsed.left_out.iter().map(u64::to_string).collect();
         warn(&format!(
             "lines left out as headings or notes: {}; if one is a precinct, write its name or id as on its cards",
             lines.join(", ")
         ));
     }
-    if !reading.without_number.is_empty() {
+    if !parsed.without_number.is_empty() {
         warn(&format!(
             "people without a telephone number are left out, so operators cannot call them: {}; load the list again when you \
              have their numbers",
-            named_lines(&reading.without_number)
+            named_lines(&parsed.without_number)
         ));
     }
 }
 
-fn warn_of_late_ends(chairs: &[ListedChair], clock: &EndTimeReader, warn: Warn) {
+fn warn_of_late_ends(chairs: &[ListedChair], time_reader: &EndTimeReader, warn: Warn) {
     let mut end_times = chairs.iter().filter_map(end_time);
-    if end_times.any(|end| end > clock.closes) {
-        let closes = clock.format_time(clock.closes);
+    if end_times.any(|end| end > time_reader.closes) {
+        let closes = time_reader.format_time(time_reader.closes);
         warn(&format!(
             "caucuses end after this rehearsal closes at {closes}; their chairs will not appear as late"
         ));
@@ -120,17 +119,17 @@ fn end_time(chair: &ListedChair) -> Option<Timestamp> {
 }
 
 /// The earliest and the latest end, as they were understood.
-pub fn describe_end_times(chairs: &[ListedChair], clock: &EndTimeReader) -> Option<String> {
+pub fn describe_end_times(chairs: &[ListedChair], time_reader: &EndTimeReader) -> Option<String> {
     let end_times = || chairs.iter().filter_map(end_time);
     let earliest = end_times().min()?;
     let latest = end_times().max()?;
     Some(if earliest == latest {
-        format!("at {}", clock.format_time(earliest))
+        format!("at {}", time_reader.format_time(earliest))
     } else {
         format!(
             "from {} to {}",
-            clock.format_time(earliest),
-            clock.format_time(latest)
+            time_reader.format_time(earliest),
+            time_reader.format_time(latest)
         )
     })
 }

@@ -106,10 +106,13 @@ impl<'f> ContestFile<'f> {
 pub fn find_list_tabs(workbook: &Path) -> Option<[String; 2]> {
     let precinct_likeness = |cell: &str| Columns::likeness(ColumnKind::OF_PRECINCTS, cell, &[]);
     let precincts = Table::read_any(workbook, None, precinct_likeness).ok()?;
-    let precincts = precincts.sheet()?.to_owned();
+    let precincts = precincts.tab_name()?.to_owned();
     let contests = Table::read_any(workbook, None, ContestColumns::likeness).ok()?;
     ContestColumns::find(&contests).ok()?;
-    let contests = contests.sheet().filter(|it| *it != precincts)?.to_owned();
+    let contests = contests
+        .tab_name()
+        .filter(|it| *it != precincts)?
+        .to_owned();
     Some([precincts, contests])
 }
 

@@ -100,9 +100,9 @@ impl PrecinctFile<'_> {
     ) -> Option<Roster> {
         let choices: Vec<ColumnChoice> = self.choices.iter().chain(extra_choice).cloned().collect();
         let columns = Columns::guess(&self.table, self.night, &choices).ok()?;
-        let reading =
+        let parsed =
             election::read_precincts(&self.table, &columns, self.night, join, names::find_fault);
-        election::roster(&reading.ok()?.precincts, self.night, None).ok()
+        election::roster(&parsed.ok()?.precincts, self.night, None).ok()
     }
 
     /// `6 precincts with 1200 voters`.

@@ -11,7 +11,7 @@ use crate::error::{ListError, Result};
 use crate::file_kind::ExpectedFileKind;
 use crate::{Warn, names};
 
-pub(crate) const MAX_CARD: u32 = 10_000;
+pub(crate) const MAX_CARD_NUMBER: u32 = 10_000;
 
 /// What the columns with whole, first and last names may be called.
 const FULL_NAMES: [&str; 3] = ["name", "full_name", "fullname"];
@@ -48,7 +48,10 @@ pub fn read_people(path: &Path, warn: Warn) -> Result<Vec<ListedPerson>> {
         })?;
         let number = Some(row.text("number")).filter(|number| !number.is_empty());
         let number = number.map(|number| {
-            let parsed = number.parse().ok().filter(|it| (1..=MAX_CARD).contains(it));
+            let parsed = number
+                .parse()
+                .ok()
+                .filter(|it| (1..=MAX_CARD_NUMBER).contains(it));
             parsed
                 .ok_or_else(|| line_error(line, &format!("`{number}` is not a valid card number")))
         });
@@ -136,13 +139,13 @@ mod tests {
             "Name;Role;Number\r\nAna Núñez;OPERADORA;1\r\nJo;revisor;2\r\n",
             "People of the night\n\nrole\tname\noperator\tAna Núñez\nreviewer\tJo\n",
         ] {
-            let cards = read_text(text).unwrap();
-            let read: Vec<_> = cards
+            let people = read_text(text).unwrap();
+            let names_and_roles: Vec<_> = people
                 .iter()
-                .map(|card| (card.name.as_str(), card.role))
+                .map(|person| (person.name.as_str(), person.role))
                 .collect();
             let expected = [("Ana Núñez", Role::Operator), ("Jo", Role::Reviewer)];
-            assert_eq!(read, expected, "{text}");
+            assert_eq!(names_and_roles, expected, "{text}");
         }
     }
 

@@ -113,24 +113,24 @@ impl<'a> PrecinctFile<'a> {
         let file = self.file;
         let columns = &self.columns;
         let night = self.night;
-        let mut reading =
+        let mut parsed =
             election::read_precincts(&self.table, columns, night, join, names::find_fault)
                 .map_err(|problems| lines_error(file, &problems))?;
         if !self.is_chosen(ColumnKind::District) {
-            reading.district_columns = Columns::district_rivals(&self.table);
+            parsed.district_columns = Columns::district_rivals(&self.table);
         }
         let sheets = match &self.contests {
-            Some((it, marks)) => it.assign_sheets(file, &mut reading.precincts, columns, marks)?,
+            Some((it, marks)) => it.assign_sheets(file, &mut parsed.precincts, columns, marks)?,
             None => ContestsAndSheets::default(),
         };
-        let precincts = &reading.precincts;
+        let precincts = &parsed.precincts;
         let roster = election::roster(precincts, night, previous)
             .map_err(|problems| self.roster_error(join, precincts, &problems))?;
         // Checks the names as `tally election new` will.
         names::parse_roster(&roster.to_string()).map_err(|error| {
             ListError::new("cannot make a roster from this list").why(causes(&error))
         })?;
-        Ok((reading, roster, sheets))
+        Ok((parsed, roster, sheets))
     }
 
     /// The error for precincts that give no roster, with the options that help if names repeat.
@@ -169,7 +169,7 @@ fn guess_columns(table: &Table, night: NightTemplate, choices: &[ColumnChoice]) 
     };
     let columns = Columns::guess(table, night, choices)
         .map_err(|what| column_error(&what, "correct --column WHAT=HEADER or leave it out"))?;
-    let remedy = if table.sheet().is_some() {
+    let remedy = if table.tab_name().is_some() {
         "if another sheet has the list, give --sheet NAME; otherwise add the column, or name it with --column WHAT=HEADER"
     } else {
         "add the column to the list, or name it with --column WHAT=HEADER"

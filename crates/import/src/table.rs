@@ -64,7 +64,7 @@ pub(crate) fn with_tabs_as_counties(
     overrides: &[ColumnChoice],
 ) -> Vec<ColumnChoice> {
     let all_tabs = tab.filter(|tab| tab.eq_ignore_ascii_case("all"));
-    let counties = all_tabs.and_then(|_| ColumnChoice::sheets_as_counties(table, overrides));
+    let counties = all_tabs.and_then(|_| ColumnChoice::tabs_as_counties(table, overrides));
     overrides.iter().cloned().chain(counties).collect()
 }
 

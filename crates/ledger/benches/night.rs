@@ -22,7 +22,7 @@ use ledger::{
     Command, Effect, Fault, Memory, Outcome, Table, Tables, UnixMillis, Value, Visit, apply,
 };
 use receipt::Leaf;
-use testkit::{Fixture, Night, Scale};
+use testkit::{Fixture, Night, NightSize};
 use tlog::{SignatureLine, VerifierKey};
 
 const SIZES: [u64; 2] = [1_765, 200_000];
@@ -52,7 +52,7 @@ fn memory_kib(field: &str) -> u64 {
 }
 
 fn night(size: u64) -> Night {
-    Night::generate(7, &Scale::units(size))
+    Night::generate(7, &NightSize::units(size))
 }
 
 /// The reports as leaves, without roll and manifest.
@@ -108,11 +108,11 @@ fn recompute(criterion: &mut Criterion) {
 fn state_after_reports(fixture: &Fixture) -> UncheckedTables {
     let at = UnixMillis::default();
     let manifest = fixture.manifest.bytes().to_vec();
-    let begin = Command::manifest(at, manifest, fixture.files.clone());
+    let manifest_command = Command::manifest(at, manifest, fixture.files.clone());
     let reports = leaves(fixture).into_iter();
     let reports = reports.map(|leaf| Command::note(at, leaf));
     let mut state = UncheckedTables(Memory::new());
-    for command in std::iter::once(begin).chain(reports) {
+    for command in std::iter::once(manifest_command).chain(reports) {
         let (outcome, changes) = apply(&state, &command).unwrap();
         assert!(!matches!(outcome, Outcome::Refused { .. }), "{outcome:?}");
         state.0.absorb(changes);

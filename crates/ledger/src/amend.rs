@@ -74,7 +74,7 @@ pub(crate) fn record<T: Tables>(
     let file = rules.to_string().into_bytes();
     let hash = tlog::sha256(&file);
     txn.put(rows::FILES, &hash, RawBytes(file));
-    txn.set(rows::RULES, hash);
+    txn.set(rows::RULES_HASH, hash);
     for edit in &amend.edits {
         write_edited_rows(txn, &roster, edit)?;
     }

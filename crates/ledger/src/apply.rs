@@ -26,7 +26,7 @@ use crate::{
 /// command to the same tables, or put them on top with an [`Overlay`](crate::Overlay). A refusal is an outcome. An
 /// error means that the state cannot be read; then nothing was decided.
 pub fn apply<T: Tables>(tables: &T, command: &Command) -> Result<(Outcome, Changes), Fault> {
-    let files = match &command.act {
+    let files = match &command.body {
         CommandBody::Note { .. } => &[][..],
         CommandBody::Manifest { files, .. } => files.as_slice(),
     };

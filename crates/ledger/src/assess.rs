@@ -20,7 +20,7 @@ use crate::apply_error::ApplyError;
 use crate::correction::{CorrectedCells, UncorrectedSheet};
 use crate::count_hashes::{self, CountHashes};
 use crate::rows::history::{UnitEvent, UnitState};
-use crate::rows::{self, Counts, HeadRow, RecordSet, RivalStanding, Signer, StatusRow};
+use crate::rows::{self, Counts, HeadRow, RecordSet, RecordStanding, Signer, StatusRow};
 use crate::tables::{Fault, Table, Tables, corrupt};
 use crate::transaction::Transaction;
 use crate::{added_groups, call_without_code, second_entry};
@@ -179,8 +179,8 @@ fn reassess<T: Tables>(
             reasons.raise(finding.code, head_index);
         }
     }
-    let (stated, stated_leaf) = UncorrectedSheet::with_stated_rows(txn, head, worksheet)?;
-    if !added_groups::missing_added_groups(txn, unit, rules, &stated)?.is_empty() {
+    let (stated_sheet, stated_leaf) = UncorrectedSheet::with_stated_rows(txn, head, worksheet)?;
+    if !added_groups::missing_added_groups(txn, unit, rules, &stated_sheet)?.is_empty() {
         reasons.raise(FindingCode::MissingGroup, stated_leaf);
     }
     if let Some(leaf) = duplicate_leaf {
@@ -273,7 +273,7 @@ struct Comparison<'s> {
 impl Comparison<'_> {
     fn compare_rivals<T: Tables>(&mut self, txn: &mut Transaction<'_, T>) -> Result<(), Fault> {
         for (index, mut rival) in rows::rivals(txn, &self.unit.id)? {
-            if rival.standing == RivalStanding::Agrees
+            if rival.standing == RecordStanding::Agrees
                 && !second_entry::same_cells(
                     &self.corrected.applied_to(
                         index,
@@ -283,17 +283,17 @@ impl Comparison<'_> {
                     self.worksheet,
                 )
             {
-                rival.standing = RivalStanding::Differs;
+                rival.standing = RecordStanding::Differs;
                 let key = (RecordSet::Rivals(self.unit.id.clone()), index);
                 txn.put(rows::OTHER_RECORDS, &key, rival.clone());
             }
             match rival.standing {
-                RivalStanding::Agrees => self.add_confirmation(txn, index, &rival.signers)?,
-                RivalStanding::Differs => self.reasons.raise(FindingCode::RivalDiffers, index),
-                RivalStanding::Superseded
-                | RivalStanding::Repeat
-                | RivalStanding::Voided
-                | RivalStanding::Stray => {}
+                RecordStanding::Agrees => self.add_confirmation(txn, index, &rival.signers)?,
+                RecordStanding::Differs => self.reasons.raise(FindingCode::RivalDiffers, index),
+                RecordStanding::Superseded
+                | RecordStanding::Repeat
+                | RecordStanding::Voided
+                | RecordStanding::Stray => {}
             }
         }
         Ok(())

@@ -27,7 +27,7 @@ pub struct Command {
     /// When it was proposed. [`apply`](crate::apply()) never lets the recorded time go back, and decides nothing by
     /// it.
     pub at: UnixMillis,
-    pub act: CommandBody,
+    pub body: CommandBody,
 }
 
 /// What a command does. The first line of a note names its type.
@@ -52,17 +52,17 @@ impl Command {
     pub fn note(at: UnixMillis, bytes: impl Into<Vec<u8>>) -> Self {
         let bytes = bytes.into();
         let act = CommandBody::Note { bytes };
-        Self { at, act }
+        Self { at, body: act }
     }
 
     pub fn manifest(at: UnixMillis, note: impl Into<Vec<u8>>, files: Vec<Vec<u8>>) -> Self {
         let note = note.into();
         let act = CommandBody::Manifest { note, files };
-        Self { at, act }
+        Self { at, body: act }
     }
 
     pub fn note_bytes(&self) -> &[u8] {
-        match &self.act {
+        match &self.body {
             CommandBody::Note { bytes } => bytes,
             CommandBody::Manifest { note, .. } => note,
         }

@@ -77,15 +77,15 @@ pub(crate) fn refusal<T: Tables>(tables: &T, leaf: &Leaf) -> Result<Option<Refus
 fn is_public(number: &str, leaf: &Leaf, rules: &ElectionRules, roster: &Roster) -> bool {
     let digits = |text: &str| -> String { text.chars().filter(char::is_ascii_digit).collect() };
     let number_digits = digits(number);
-    let matches_number = |own: &str| {
-        digits(own).ends_with(number_digits.strip_prefix('1').unwrap_or(&number_digits))
+    let matches_number = |known_number: &str| {
+        digits(known_number).ends_with(number_digits.strip_prefix('1').unwrap_or(&number_digits))
     };
     let is_amended = matches!(leaf, Leaf::Amend(amend) if amend.edits.iter().any(|it| matches_number(it.text())));
     let mut names = roster.units().flat_map(|it| [it.id.as_str(), &it.name]);
     is_amended
         || rules
             .telephone()
-            .is_some_and(|own| matches_number(own.as_str()))
+            .is_some_and(|known_number| matches_number(known_number.as_str()))
         || leaf.unit().is_some_and(|id| id.as_str().contains(number))
         || names.any(|name| name.contains(number))
 }

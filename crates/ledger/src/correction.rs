@@ -13,7 +13,7 @@ use crate::apply_error::ApplyError;
 use crate::intake::AuthenticAct;
 use crate::outcome::Outcome;
 use crate::rows::history::UnitEvent;
-use crate::rows::{self, HeadOrigin, HeadRow, RecordSet, RivalStanding, StatusRow};
+use crate::rows::{self, HeadOrigin, HeadRow, RecordSet, RecordStanding, StatusRow};
 use crate::tables::{Fault, Tables};
 use crate::transaction::Transaction;
 use crate::{assess, call_without_code, dispute, publish_gates, review, second_entry};
@@ -36,7 +36,7 @@ pub(crate) fn record<T: Tables>(
     changes.sort_by(|one, other| one.cell.cmp(&other.cell));
     if !changes
         .iter()
-        .map(|it| (&it.cell, it.head))
+        .map(|it| (&it.cell, it.head_figure))
         .eq(correction.was.iter().map(|(cell, was)| (cell, *was)))
     {
         return Err(Refusal::WrongCells.into());
@@ -132,9 +132,14 @@ pub(crate) fn lasting_codes(
         {
             // Split contests are also checked together.
             let is_own = |cell: &Cell| cell.group.is_some() && contest.part_cell(cell).is_some();
-            let shared = findings.iter().filter(|it| it.cells.iter().any(is_own));
-            let own = caucus::contest_findings(unit, contest, &sheet);
-            codes.retain(|code| own.iter().chain(shared.clone()).all(|it| it.code != *code));
+            let joint_findings = findings.iter().filter(|it| it.cells.iter().any(is_own));
+            let own_findings = caucus::contest_findings(unit, contest, &sheet);
+            codes.retain(|code| {
+                own_findings
+                    .iter()
+                    .chain(joint_findings.clone())
+                    .all(|it| it.code != *code)
+            });
         }
     }
     codes
@@ -150,9 +155,9 @@ fn reset_rivals<T: Tables>(
         let figures = rows::leaf_figures(txn, index)?;
         if changes
             .iter()
-            .any(|it| *figures.get(&it.cell).unwrap_or(&0) != it.head)
+            .any(|it| *figures.get(&it.cell).unwrap_or(&0) != it.head_figure)
         {
-            rival.standing = RivalStanding::Agrees;
+            rival.standing = RecordStanding::Agrees;
             txn.put(
                 rows::OTHER_RECORDS,
                 &(RecordSet::Rivals(unit.id.clone()), index),
@@ -175,18 +180,18 @@ pub(crate) struct UncorrectedSheet {
 impl UncorrectedSheet {
     /// `None` unless the head is a correction.
     pub(crate) fn of_head<T: Tables>(tables: &T, head: &HeadRow) -> Result<Option<Self>, Fault> {
-        let sheet = CorrectedCells::of_head(tables, Some(head))?.uncorrected_leaf;
-        let Some(leaf) = sheet.filter(|it| *it != head.leaf.index) else {
+        let sheet_leaf = CorrectedCells::of_head(tables, Some(head))?.uncorrected_leaf;
+        let Some(leaf) = sheet_leaf.filter(|it| *it != head.leaf.index) else {
             return Ok(None);
         };
-        let taken = if let Leaf::Review(review) = &*rows::parsed_leaf(tables, leaf)?
+        let taken_leaf = if let Leaf::Review(review) = &*rows::parsed_leaf(tables, leaf)?
             && let Decision::Take(hash) = &review.decision
         {
             rows::LEAF_HASHES.get(tables, hash)?
         } else {
             None
         };
-        let figures = rows::leaf_figures(tables, taken.unwrap_or(leaf))?;
+        let figures = rows::leaf_figures(tables, taken_leaf.unwrap_or(leaf))?;
         Ok(Some(Self { leaf, figures }))
     }
 
@@ -256,7 +261,7 @@ impl CorrectedCells {
         })
     }
 
-    pub(crate) fn overruling(&self, record: LeafIndex, cell: &Cell) -> Option<LeafIndex> {
+    pub(crate) fn overruled_by(&self, record: LeafIndex, cell: &Cell) -> Option<LeafIndex> {
         self.cells
             .get(cell)
             .copied()
@@ -264,12 +269,14 @@ impl CorrectedCells {
     }
 
     /// The newest of the corrections that have overruled all these cells. `None` if one cell is left.
-    pub(crate) fn overruling_all<'c>(
+    pub(crate) fn all_overruled_by<'c>(
         &self,
         record: LeafIndex,
         cells: impl IntoIterator<Item = &'c Cell>,
     ) -> Option<LeafIndex> {
-        let corrections = cells.into_iter().map(|cell| self.overruling(record, cell));
+        let corrections = cells
+            .into_iter()
+            .map(|cell| self.overruled_by(record, cell));
         corrections.collect::<Option<Vec<_>>>()?.into_iter().max()
     }
 
@@ -281,7 +288,7 @@ impl CorrectedCells {
         current: &Worksheet,
     ) -> bool {
         let differs = |cell, stated| {
-            *current.get(cell).unwrap_or(&0) != stated && self.overruling(leaf, cell).is_none()
+            *current.get(cell).unwrap_or(&0) != stated && self.overruled_by(leaf, cell).is_none()
         };
         entry
             .worksheet
@@ -303,7 +310,7 @@ impl CorrectedCells {
         let overruled = current
             .cells()
             .iter()
-            .filter(|(cell, _)| self.overruling(record, cell).is_some());
+            .filter(|(cell, _)| self.overruled_by(record, cell).is_some());
         sheet.with(overruled.map(|(cell, number)| (cell.clone(), N::from(*number))))
     }
 }

@@ -35,7 +35,10 @@ impl CountHashes {
         figures: &Worksheet,
     ) -> Result<Self, Fault> {
         let (sheet, leaf) = UncorrectedSheet::for_comparison(tables, head, figures)?;
-        let SheetFingerprints { all, columns } = SheetFingerprints::of(rules, &sheet);
+        let SheetFingerprints {
+            whole: all,
+            columns,
+        } = SheetFingerprints::of(rules, &sheet);
         let hash = |text: String| tlog::sha256(text.as_bytes());
         let columns = columns.into_iter();
         Ok(Self {

@@ -7,7 +7,7 @@ use caucus::{ElectionRules, FindingCode, Unit, Worksheet};
 use tlog::LeafIndex;
 
 use crate::apply_error::ApplyError;
-use crate::rows::{self, HeadOrigin, HeadRow, RecordSet, RivalStanding, StatusRow};
+use crate::rows::{self, HeadOrigin, HeadRow, RecordSet, RecordStanding, StatusRow};
 use crate::rule_level::RuleLevel;
 use crate::tables::{Fault, Tables};
 use crate::transaction::Transaction;
@@ -98,9 +98,9 @@ impl<'c> HeadChange<'c> {
             return Ok(());
         };
         for (index, mut rival) in rows::rivals(txn, &self.unit.id)? {
-            if index < review_leaf && rival.standing == RivalStanding::Differs {
+            if index < review_leaf && rival.standing == RecordStanding::Differs {
                 // `assess` compares it again, and sets `Differs` if it differs from the new head.
-                rival.standing = RivalStanding::Agrees;
+                rival.standing = RecordStanding::Agrees;
                 let key = (RecordSet::Rivals(self.unit.id.clone()), index);
                 txn.put(rows::OTHER_RECORDS, &key, rival);
             }

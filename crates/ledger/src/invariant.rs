@@ -307,7 +307,7 @@ fn check_same_rows<T: Tables>(tables: &T, replayed: &impl Tables) -> Result<(), 
     let row = |key: &[u8], value: &[u8]| Ok((key.to_vec(), value.to_vec()));
     for &table in Table::ALL
         .iter()
-        .filter(|it| it.origin() == RowSource::Leaves)
+        .filter(|it| it.row_source() == RowSource::Leaves)
     {
         let stored_rows = rows::scan(tables, table, &[], usize::MAX, row)?;
         let replayed_rows = rows::scan(replayed, table, &[], usize::MAX, row)?;

@@ -28,6 +28,7 @@ pub(crate) fn enrol<T: Tables>(
     act: &AuthenticAct,
     enrol: &Enrol,
 ) -> Result<Outcome, ApplyError> {
+    // A key's place is a slot of a unit, or a role.
     let place = enrol.purpose.clone();
     let key = KeyReference::from(&enrol.key);
     let old_row = rows::KEYS.get(txn, &key)?;
@@ -121,10 +122,10 @@ pub(crate) fn record_spare_use<T: Tables>(
         return Ok(());
     }
     txn.put(rows::KEYS, &signer.key, row);
-    let chair = slot_place(unit, Slot::A);
+    let chair_place = slot_place(unit, Slot::A);
     let name = slot_name(txn, unit, Slot::A)?;
     for (key, mut row) in rows::keys_named(txn, &name)? {
-        if row.suspend(&chair) {
+        if row.suspend(&chair_place) {
             txn.put(rows::KEYS, &key, row);
         }
     }
@@ -161,11 +162,11 @@ pub(crate) fn add_grant<T: Tables>(
     key: &VerifierKey,
     place: KeyPurpose,
 ) -> Result<(), Fault> {
-    let name = KeyReference::from(key);
-    let row = rows::KEYS.get(txn, &name)?;
+    let reference = KeyReference::from(key);
+    let row = rows::KEYS.get(txn, &reference)?;
     let mut row = row.unwrap_or_else(|| KeyRow::new(key.to_string()));
     row.activate_grant(place);
-    txn.put(rows::KEYS, &name, row);
+    txn.put(rows::KEYS, &reference, row);
     Ok(())
 }
 
@@ -213,11 +214,11 @@ fn has_other_identity<T: Tables>(
     place: &KeyPurpose,
 ) -> Result<bool, Fault> {
     let public_key = public_key_text(&key.to_string()).map(ToString::to_string);
-    let name = KeyReference::from(key);
+    let reference = KeyReference::from(key);
     let keys = rows::KEYS.all(tables)?;
     Ok(keys.iter().any(|(other, row)| {
         public_key_text(&row.vkey.text) == public_key.as_deref()
-            && (*other != name || row.grants.iter().any(|grant| grant.place != *place))
+            && (*other != reference || row.grants.iter().any(|grant| grant.place != *place))
     }))
 }
 

@@ -112,7 +112,7 @@ pub use preview::{Preview, as_if_decided, as_if_signed};
 pub use replay::{Absorb, Replay, ReplayError, replay};
 pub use rows::history::{UnitEvent, UnitState};
 pub use rows::{
-    CountKind, Counts, HeadOrigin, MAX_RIVALS, Release, RivalStanding, Signer, UnitChange,
+    CountKind, Counts, HeadOrigin, MAX_RIVALS, RecordStanding, Release, Signer, UnitChange,
 };
 pub use rule_level::RuleLevel;
 pub use side_state::{KEPT_REFUSALS_PER_KEY, raise_rule_level};
@@ -124,5 +124,5 @@ pub use view::{
     Coverage, DisputeView, FindingState, GateView, HeadSource, LeafChange, ManifestVersion, Mark,
     Marks, Membership, OpenUnit, Paper, PaperState, ReadAccess, RecordKind, RecountView, Recovery,
     ReleasedResults, RivalView, Scenario, ScopeException, UnitFinding, UnitSummary, UnitView, View,
-    VoucherView, Worth,
+    VoucherView, WorthInputs,
 };

@@ -61,7 +61,7 @@ pub(crate) fn put_in_force<T: Tables>(
     if manifest.recovered.is_some() {
         publish_gates::end_publications(txn, &receipt::leaf::Scope::All, leaf.index)?;
     }
-    txn.set(rows::VERSION, manifest.version);
+    txn.set(rows::MANIFEST_VERSION, manifest.version);
     let row = ManifestRow {
         index: leaf.index,
         text_hash: act.text_hash,
@@ -289,7 +289,7 @@ fn create_election<T: Tables>(
 ) {
     txn.set(rows::ELECTION, manifest.header.election.clone());
     txn.set(rows::GENESIS, act.text_hash);
-    txn.set(rows::RULES, manifest.rules);
+    txn.set(rows::RULES_HASH, manifest.rules);
     // Roster acts of the night change units and their delegates, never a county's numbers.
     txn.set(rows::WORTH_SCALE, Scale::of(files.roster.sections()));
     for county in files.roster.sections() {

@@ -57,7 +57,7 @@ pub(crate) fn unsupported_syntax<T: Tables>(
         return Ok(Some("this election uses the sheets of Iowa 2020"));
     }
     if let Leaf::Roster(change) = leaf
-        && let RosterEdit::Add(unit) = &change.amendment
+        && let RosterEdit::Add(unit) = &change.edit
         && unit.sheet().is_some()
         && !rows::rules(tables)?.is_some_and(|rules| rules.has_contests())
     {

@@ -40,9 +40,9 @@ pub(crate) fn set_gate<T: Tables>(
         return Err(Refusal::Embargoed.into());
     }
     let leaf = txn.append_act(act)?;
-    let was_open = !embargo::is_in_force(txn)?;
+    let was_log_open = !embargo::is_in_force(txn)?;
     publish_gates::set_release(txn, scope, old_row, (release, leaf.index))?;
-    if was_open && embargo::is_in_force(txn)? {
+    if was_log_open && embargo::is_in_force(txn)? {
         txn.set(embargo::CLOSING_HOLD, leaf.index);
     }
     if (release, scope) == (Release::Released, &Scope::All)

@@ -5,7 +5,7 @@ use receipt::leaf::{Leaf, Submission};
 use tlog::LeafHash;
 
 use crate::outcome::Effect;
-use crate::rows::{self, HeadRow, MAX_RIVALS, RecordSet, RivalStanding, Signer};
+use crate::rows::{self, HeadRow, MAX_RIVALS, RecordSet, RecordStanding, Signer};
 use crate::rule_level::RuleLevel;
 use crate::tables::{Fault, Tables};
 use crate::{second_entry, staleness};
@@ -60,5 +60,5 @@ pub(crate) fn is_repeat_of_head<T: Tables>(
     };
     let row =
         rows::OTHER_RECORDS.get(tables, &(RecordSet::Superseded(report.unit.clone()), index))?;
-    Ok(row.is_some_and(|it| it.standing == RivalStanding::Repeat))
+    Ok(row.is_some_and(|it| it.standing == RecordStanding::Repeat))
 }

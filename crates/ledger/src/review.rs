@@ -16,7 +16,7 @@ use crate::intake::AuthenticAct;
 use crate::outcome::{LeafRef, Outcome};
 use crate::rows::history::UnitEvent;
 use crate::rows::{
-    self, HeadOrigin, HeadRow, OtherRecordRow, RecordSet, RivalStanding, Signer, StatusRow,
+    self, HeadOrigin, HeadRow, OtherRecordRow, RecordSet, RecordStanding, Signer, StatusRow,
 };
 use crate::tables::{Table, Tables, corrupt};
 use crate::transaction::Transaction;
@@ -175,7 +175,7 @@ pub(crate) fn void<T: Tables>(
     let leaf = txn.append_act(act)?;
     let row = OtherRecordRow {
         hash: old_head.leaf.hash,
-        standing: RivalStanding::Voided,
+        standing: RecordStanding::Voided,
         signers: old_head.signers,
     };
     let key = (

@@ -27,7 +27,7 @@ pub(crate) fn apply_change<T: Tables>(
     change: &RosterChange,
 ) -> Result<Outcome, ApplyError> {
     let rules = rows::rules(txn)?.ok_or(Refusal::NoManifest)?;
-    match &change.amendment {
+    match &change.edit {
         RosterEdit::Add(unit) => add(txn, act, &rules, unit),
         RosterEdit::Close(unit) => close(txn, act, unit),
         RosterEdit::Merge {

@@ -37,7 +37,7 @@ pub use acts::{CountKind, Release};
 pub use counts::Counts;
 pub use history::UnitChange;
 pub use key::Signer;
-pub use status::{HeadOrigin, MAX_RIVALS, RivalStanding};
+pub use status::{HeadOrigin, MAX_RIVALS, RecordStanding};
 
 pub(crate) use acts::{DisputeRow, GateRow, ManifestRow, RecountRow, RefusedRow, RemovedRow};
 pub(crate) use key::{Grant, GrantState, KeyRow, Revocation, Usage, keys_named};
@@ -64,6 +64,7 @@ pub(crate) const USED_NOTE_IDS: TypedTable<(KeyReference, SubmissionId), LeafInd
 /// The roster in force.
 pub(crate) const UNITS: TypedTable<UnitId, Unit> = TypedTable::cached(Table::Unit);
 pub(crate) const STATUSES: TypedTable<UnitId, StatusRow> = TypedTable::cached(Table::UnitStatus);
+/// The records beside a head: rivals, predecessors, voided heads, strays and trials.
 pub(crate) const OTHER_RECORDS: TypedTable<(RecordSet, LeafIndex), OtherRecordRow> =
     TypedTable::new(Table::Rival);
 /// The predecessors that heads' chains name and that have not arrived.
@@ -125,13 +126,13 @@ pub(crate) const ELECTION: NamedRow<ElectionId> = NamedRow::new(Table::Meta, "el
 pub(crate) const GENESIS: NamedRow<Hash> = NamedRow::new(Table::Meta, "genesis");
 /// The tree's right edge.
 pub(crate) const FRONTIER: NamedRow<Frontier> = NamedRow::new(Table::Meta, "frontier");
-pub(crate) const RULES: NamedRow<Hash> = NamedRow::new(Table::Meta, "rules");
+pub(crate) const RULES_HASH: NamedRow<Hash> = NamedRow::new(Table::Meta, "rules");
 /// The authority's amendments: each leaf with the texts that its edits have replaced.
 pub(crate) const AMENDMENTS: NamedRow<Vec<(LeafIndex, Vec<Option<String>>)>> =
     NamedRow::new(Table::Meta, "amendments");
 /// The common denominator of the worth of all counties' delegates.
 pub(crate) const WORTH_SCALE: NamedRow<Scale> = NamedRow::new(Table::Meta, "scale");
-pub(crate) const VERSION: NamedRow<u64> = NamedRow::new(Table::Meta, "version");
+pub(crate) const MANIFEST_VERSION: NamedRow<u64> = NamedRow::new(Table::Meta, "version");
 pub(crate) const UNIT_COUNTS: NamedRow<Counts> = NamedRow::new(Table::Meta, "counts");
 pub(crate) const FIRST_CLOSE: NamedRow<LeafIndex> = NamedRow::new(Table::Meta, "closed");
 /// When the night opens, in Unix seconds. Only elections with [trials](crate::trials) have this row.
@@ -146,7 +147,7 @@ pub(crate) const SIDE_DIGEST: NamedRow<Hash> = NamedRow::new(Table::Side, "diges
 
 /// The rules in force. `None` before the first manifest.
 pub(crate) fn rules<T: Tables>(tables: &T) -> Result<Option<Arc<ElectionRules>>, Fault> {
-    let Some(hash) = RULES.get(tables)? else {
+    let Some(hash) = RULES_HASH.get(tables)? else {
         return Ok(None);
     };
     let read = || {
@@ -275,7 +276,7 @@ pub(crate) fn known_unit<T: Tables>(tables: &T, id: &UnitId) -> Result<Option<Un
 
 /// The manifest version in force. `None` before the first.
 pub(crate) fn manifest_in_force<T: Tables>(tables: &T) -> Result<Option<Manifest>, Fault> {
-    let Some(version) = VERSION.get(tables)? else {
+    let Some(version) = MANIFEST_VERSION.get(tables)? else {
         return Ok(None);
     };
     let row = MANIFESTS.get(tables, &version)?;

@@ -170,19 +170,19 @@ mod tests {
     fn level_holds_once_it_is_reached() {
         let mut state = Memory::new();
         let later = RuleLevel::new(7);
-        for (level, holds) in [(6, false), (7, true), (8, true)] {
+        for (level, is_active) in [(6, false), (7, true), (8, true)] {
             state.absorb(raise_rule_level(&state, RuleLevel::new(level)).unwrap());
-            assert_eq!(later.is_active(&state).unwrap(), holds, "level {level}");
+            assert_eq!(later.is_active(&state).unwrap(), is_active, "level {level}");
         }
     }
 
     #[test]
     fn a_change_holds_from_its_level_on_and_a_level_never_goes_down() {
         let mut state = Memory::new();
-        let holds = |state: &Memory| RuleLevel::ONE_PERSON_ONE_SIGNER.is_active(state).unwrap();
-        assert!(!holds(&state));
+        let is_active = |state: &Memory| RuleLevel::ONE_PERSON_ONE_SIGNER.is_active(state).unwrap();
+        assert!(!is_active(&state));
         state.absorb(raise_rule_level(&state, RuleLevel::NEWEST).unwrap());
-        assert!(holds(&state));
+        assert!(is_active(&state));
         let digest = View::new(&state).side_digest().unwrap();
         assert_ne!(digest, crate::EMPTY_DIGEST, "nodes compare their levels");
 

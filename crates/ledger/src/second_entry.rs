@@ -105,8 +105,8 @@ pub(crate) fn compared_entries<T: Tables>(
         let early_entries = pairs.take_while(|(leaf, entry)| leaf == entry);
         entries = entries.split_off(early_entries.count().saturating_sub(1));
     }
-    if let Some(opening) = embargo::FIRST_FULL_PUBLISH.get(tables)? {
-        entries.retain(|entry| *entry < opening || *entry == newest);
+    if let Some(first_publish) = embargo::FIRST_FULL_PUBLISH.get(tables)? {
+        entries.retain(|entry| *entry < first_publish || *entry == newest);
     }
     let read = |index| Ok((index, attested_figures(tables, index)?));
     entries.into_iter().map(read).collect()

@@ -67,11 +67,11 @@ impl SignerKnowledge {
 
     /// What counts for holds, barriers and recoveries.
     fn for_barriers<T: Tables>(self, tables: &T) -> Result<Self, Fault> {
-        let is_blind =
+        let has_seen_none =
             self.named_leaf.is_none() && RuleLevel::BARRIERS_IGNORE_TIME.is_in_rule_file(tables)?;
         let named_leaf = self
             .named_leaf
-            .or_else(|| is_blind.then_some(LeafIndex::new(0)));
+            .or_else(|| has_seen_none.then_some(LeafIndex::new(0)));
         Ok(Self { named_leaf, ..self })
     }
 

@@ -6,7 +6,7 @@ use crate::apply_error::ApplyError;
 use crate::intake::AuthenticAct;
 use crate::outcome::{Effect, Outcome};
 use crate::rows::history::UnitEvent;
-use crate::rows::{self, MAX_RIVALS, OtherRecordRow, RecordSet, RivalStanding};
+use crate::rows::{self, MAX_RIVALS, OtherRecordRow, RecordSet, RecordStanding};
 use crate::tables::{Fault, Tables};
 use crate::transaction::Transaction;
 
@@ -49,7 +49,7 @@ pub(crate) fn record<T: Tables>(
     let leaf = txn.append_act(act)?;
     let row = OtherRecordRow {
         hash: leaf.hash,
-        standing: RivalStanding::Stray,
+        standing: RecordStanding::Stray,
         signers: act.signers.clone(),
     };
     let key = (RecordSet::VoidedOrStray(unit.clone()), leaf.index);

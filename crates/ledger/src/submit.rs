@@ -14,7 +14,7 @@ use crate::intake::AuthenticAct;
 use crate::outcome::{Effect, LeafRef, Outcome};
 use crate::rows::history::UnitEvent;
 use crate::rows::{
-    self, HeadOrigin, HeadRow, MAX_RIVALS, OtherRecordRow, RecordSet, Release, RivalStanding,
+    self, HeadOrigin, HeadRow, MAX_RIVALS, OtherRecordRow, RecordSet, RecordStanding, Release,
     Signer, StatusRow, VoucherRow,
 };
 use crate::rule_level::RuleLevel;
@@ -279,9 +279,9 @@ impl Report<'_> {
             ChainPosition::Superseded => self.record_as_predecessor(txn),
             ChainPosition::Repeats(effect) => {
                 let (standing, event) = if effect == Effect::Repeated {
-                    (RivalStanding::Repeat, UnitEvent::Repeated)
+                    (RecordStanding::Repeat, UnitEvent::Repeated)
                 } else {
-                    (RivalStanding::Superseded, UnitEvent::Superseded)
+                    (RecordStanding::Superseded, UnitEvent::Superseded)
                 };
                 self.put_other_record(txn, standing);
                 txn.add_event(&self.unit.id, event);
@@ -339,7 +339,7 @@ impl Report<'_> {
     ) -> Result<Outcome, ApplyError> {
         let key = (self.unit.id.clone(), self.leaf.hash);
         txn.delete(rows::AWAITED_LEAVES, &key);
-        self.put_other_record(txn, RivalStanding::Superseded);
+        self.put_other_record(txn, RecordStanding::Superseded);
         txn.add_event(&self.unit.id, UnitEvent::Superseded);
         if let Some(predecessor) = self.submission.supersedes {
             link_predecessor(txn, &self.unit.id, predecessor)?;
@@ -348,7 +348,7 @@ impl Report<'_> {
     }
 
     fn become_rival<T: Tables>(&self, txn: &mut Transaction<'_, T>) -> Result<Outcome, ApplyError> {
-        self.put_other_record(txn, RivalStanding::Agrees);
+        self.put_other_record(txn, RecordStanding::Agrees);
         txn.add_event(&self.unit.id, UnitEvent::Rival);
         self.update_unit(txn, Effect::Rival)
     }
@@ -369,7 +369,7 @@ impl Report<'_> {
     }
 
     /// Records the report beside the head. [`assess::update_unit`] changes `Agrees` to `Differs` if the figures differ.
-    fn put_other_record<T: Tables>(&self, txn: &mut Transaction<'_, T>, standing: RivalStanding) {
+    fn put_other_record<T: Tables>(&self, txn: &mut Transaction<'_, T>, standing: RecordStanding) {
         let records = RecordSet::for_standing(standing, &self.unit.id);
         let row = OtherRecordRow {
             hash: self.leaf.hash,
@@ -398,7 +398,7 @@ pub(crate) fn link_predecessor<T: Tables>(
             return Ok(());
         };
         txn.delete(rows::OTHER_RECORDS, &key);
-        rival.standing = RivalStanding::Superseded;
+        rival.standing = RecordStanding::Superseded;
         let key = (RecordSet::Superseded(unit.clone()), index);
         txn.put(rows::OTHER_RECORDS, &key, rival);
         if let Leaf::Submission(submission) = &*rows::parsed_leaf(txn, index)? {

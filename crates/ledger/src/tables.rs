@@ -45,7 +45,7 @@ pub enum Table {
             }
 
             /// Which digest covers the table.
-            pub const fn origin(self) -> RowSource {
+            pub const fn row_source(self) -> RowSource {
                 match self { $(Table::$table => RowSource::$origin,)* }
             }
         }

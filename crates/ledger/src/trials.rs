@@ -18,7 +18,7 @@ use crate::apply_error::ApplyError;
 use crate::intake::{self, AuthenticAct};
 use crate::outcome::{Effect, LeafRef, Outcome};
 use crate::rows::history::{UnitChange, UnitEvent, UnitState};
-use crate::rows::{self, MAX_RIVALS, OtherRecordRow, RecordSet, RivalStanding};
+use crate::rows::{self, MAX_RIVALS, OtherRecordRow, RecordSet, RecordStanding};
 use crate::rule_level::RuleLevel;
 use crate::tables::{Fault, Tables};
 use crate::transaction::Transaction;
@@ -65,7 +65,7 @@ pub(crate) fn record<T: Tables>(
     let leaf = txn.append_leaf(act.note.bytes(), act.leaf_hash, &act.text_hash)?;
     let row = OtherRecordRow {
         hash: leaf.hash,
-        standing: RivalStanding::Stray,
+        standing: RecordStanding::Stray,
         signers: act.signers.clone(),
     };
     txn.put(rows::OTHER_RECORDS, &(records, leaf.index), row);
@@ -98,15 +98,18 @@ const fn outcome(leaf: LeafRef) -> Outcome {
 }
 
 /// Tells the sender of a note that is a leaf already whether it still is a trial.
-pub(crate) fn outcome_of_resent<T: Tables>(tables: &T, known: Outcome) -> Result<Outcome, Fault> {
-    if let Some(leaf) = known.leaf()
+pub(crate) fn outcome_of_resent<T: Tables>(
+    tables: &T,
+    known_outcome: Outcome,
+) -> Result<Outcome, Fault> {
+    if let Some(leaf) = known_outcome.leaf()
         && opening(tables)?.is_some()
         && let Some(unit) = intake::subject_unit(&*rows::parsed_leaf_by_ref(tables, &leaf)?)
         && rows::OTHER_RECORDS.has(tables, &(RecordSet::Trials(unit.clone()), leaf.index))?
     {
         return Ok(outcome(leaf));
     }
-    Ok(known)
+    Ok(known_outcome)
 }
 
 /// A trial that counts if the night is opened.

@@ -39,7 +39,7 @@ use tlog::{
 pub use amendments::AmendView;
 pub use certification::Certification;
 pub use contrary_records::{ContraryRecord, RecordKind};
-pub use delegate_worth::Worth;
+pub use delegate_worth::WorthInputs;
 pub use embargo::ReadAccess;
 pub use findings::{ComparedFinding, FindingState, UnitFinding};
 pub use history::LeafChange;
@@ -165,7 +165,7 @@ impl<'a, T: Tables> View<'a, T> {
     }
 
     /// The hash of a complete subtree, by its level and its index on that level. `None` if leaves of it are missing.
-    pub fn node(&self, level: u8, index: u64) -> Result<Option<Hash>, Fault> {
+    pub fn subtree_hash(&self, level: u8, index: u64) -> Result<Option<Hash>, Fault> {
         rows::TREE_NODES.get(self.tables, &(level, index))
     }
 
@@ -492,7 +492,7 @@ impl<'a, T: Tables> View<'a, T> {
     }
 
     /// How many authentic notes were refused, by refusal code.
-    pub fn refused_counts(&self) -> Result<Vec<(String, u64)>, Fault> {
+    pub fn refusal_counts(&self) -> Result<Vec<(String, u64)>, Fault> {
         rows::REFUSALS_BY_CODE.all(self.tables)
     }
 }

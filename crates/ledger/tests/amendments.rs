@@ -220,9 +220,9 @@ fn report_without_an_added_candidate_is_under_review_until_it_is_corrected() {
     assert_eq!(stage.send(&second_entry, &["P-1/s"]), "applied");
     assert_eq!(stage.unit("P-1").held_for, [FindingCode::MissingGroup]);
 
-    let mut whole = stage.draft("P-1", &[]);
-    whole.figures.worksheet = stage.unit("P-1").worksheet.unwrap();
-    assert_eq!(stage.report(whole), "corrected");
+    let mut complete_report = stage.draft("P-1", &[]);
+    complete_report.figures.worksheet = stage.unit("P-1").worksheet.unwrap();
+    assert_eq!(stage.report(complete_report), "corrected");
     // The second entry lacks the row too, so it verifies nothing.
     assert_eq!(stage.unit("P-1").standing, Standing::ReportedOnce);
 }

@@ -1,5 +1,6 @@
 //! Shared parts of the ledger's tests: a made-up election, and a state that is checked at every step.
 
+// Random acts for the tests of properties.
 pub(crate) mod cast;
 pub(crate) mod election;
 pub(crate) mod recount;
@@ -72,7 +73,7 @@ impl CheckedNight {
 pub(crate) fn leaf_rows(state: &Memory) -> Vec<(Table, Vec<u8>, Vec<u8>)> {
     let tables = Table::ALL
         .iter()
-        .filter(|table| table.origin() == RowSource::Leaves);
+        .filter(|table| table.row_source() == RowSource::Leaves);
     tables
         .flat_map(|table| {
             state

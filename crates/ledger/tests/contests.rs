@@ -268,7 +268,7 @@ fn roster_add_with_a_sheet_leaves_no_trace_in_an_election_without_contests() {
         stage.act("roster", "add unit P-5 precinct C1/s12 - Five"),
         "not_in_election"
     );
-    assert_eq!(stage.view("").refused_counts().unwrap(), []);
+    assert_eq!(stage.view("").refusal_counts().unwrap(), []);
 }
 
 #[test]

@@ -119,7 +119,7 @@ fn correction_of_the_levy_settles_nothing_about_the_governor() {
     assert_eq!(correct(&mut night, "levy.no 20", [60, 40, 21]), "applied");
     assert_eq!(open_records(&night), ["recount 2", "second entry 1"]);
     assert_eq!(unit(&night, "A").held_for, [FindingCode::AttestDiffers]);
-    assert_eq!(night.view().units_with_open_counts().unwrap().len(), 1);
+    assert_eq!(night.view().units_with_open_recounts().unwrap().len(), 1);
 
     assert_eq!(correct(&mut night, "gov.ash 60", [25, 40, 21]), "applied");
     assert_eq!(open_records(&night), ["recount 1"]);

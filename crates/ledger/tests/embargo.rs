@@ -67,13 +67,13 @@ impl EmbargoStage {
     /// The secretary of P-1 enters these counts.
     fn enter(&mut self, id: &str, counts: &[u64]) -> Outcome {
         let entry = self.election.submission(id, "P-1", counts);
-        let second = Leaf::Attest(Box::new(Attest {
+        let second_entry = Leaf::Attest(Box::new(Attest {
             figures: entry.figures.attested(),
             header: entry.header,
             unit: entry.unit,
             channel: Channel::Room,
         }));
-        let note = self.election.sign(&second, &["P-1/s"]);
+        let note = self.election.sign(&second_entry, &["P-1/s"]);
         self.night.apply(&command(&note))
     }
 
@@ -185,20 +185,20 @@ fn amendment_keeps_the_embargo() {
 #[test]
 fn reach_of_follows_the_place_of_the_key() {
     let mut stage = EmbargoStage::embargoed();
-    let own = ReadAccess::Unit(UnitId::parse("P-1").unwrap());
+    let own_unit_access = ReadAccess::Unit(UnitId::parse("P-1").unwrap());
     for (keys, access) in [
         (
             "admin1 operator1 publisher1 registrar1 reviewer1",
             &ReadAccess::Everything,
         ),
-        ("P-1/a P-1/b", &own),
+        ("P-1/a P-1/b", &own_unit_access),
         ("P-1/s observer1 A1 reader1", &ReadAccess::Nothing),
     ] {
         keys.split(' ')
             .for_each(|key| assert_eq!(stage.access_of(key), *access, "{key}"));
     }
     stage.enter("second", &[16, 24]);
-    assert_eq!(stage.access_of("P-1/s"), own);
+    assert_eq!(stage.access_of("P-1/s"), own_unit_access);
 
     assert_eq!(stage.enrol_reader(), "applied");
     assert_eq!(stage.access_of("reader1"), ReadAccess::Everything);
@@ -233,15 +233,15 @@ fn reach_of_refuses_other_times_and_elections() {
 fn reader_without_an_embargo_is_refused_without_a_trace() {
     let mut stage = EmbargoStage::of(Election::new("open"));
     assert_eq!(stage.enrol_reader(), "malformed");
-    assert_eq!(stage.view().refused_counts(), Ok(Vec::new()));
+    assert_eq!(stage.view().refusal_counts(), Ok(Vec::new()));
 
     let role = Role::Reader;
     let key = stage.election.key("reader1").verifier().clone();
     stage.election.manifest.keys.push(PersonKey { role, key });
     stage.election.manifest.keys.sort_by_key(|it| it.role);
-    let first = CheckedNight::empty().apply(&stage.election.first_command());
+    let outcome = CheckedNight::empty().apply(&stage.election.first_command());
     assert!(
-        matches!(first, Outcome::Refused { refusal, .. } if refusal.to_string().contains("has readers"))
+        matches!(outcome, Outcome::Refused { refusal, .. } if refusal.to_string().contains("has readers"))
     );
 }
 

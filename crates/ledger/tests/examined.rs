@@ -19,7 +19,7 @@ mod tests {
     use crate::common::election::{Election, command};
 
     /// A weak key, the identity of the curve: signatures that it never made can verify.
-    const WEAK: &str = "night/P-1/a+0fa6edda+AQEAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAA";
+    const WEAK_KEY: &str = "night/P-1/a+0fa6edda+AQEAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAA";
     const NOW: UnixMillis = UnixMillis::new(1_000);
 
     fn night() -> (Election, CheckedNight) {
@@ -78,13 +78,13 @@ mod tests {
             let known = keys(&election, known);
             let (outcome, _) = apply_both_ways(&night, note.bytes(), &known);
             assert!(outcome.effect() == Some(Effect::Applied), "{outcome:?}");
-            let mut seen = BTreeSet::new();
+            let mut refusal_codes = BTreeSet::new();
             for byte_index in 0..note.bytes().len() {
                 let mut bytes = note.bytes().to_vec();
                 bytes[byte_index] ^= 1;
-                seen.insert(refusal_code(&night, &bytes, &known));
+                refusal_codes.insert(refusal_code(&night, &bytes, &known));
             }
-            assert!(seen.contains("bad_signature"), "{seen:?}");
+            assert!(refusal_codes.contains("bad_signature"), "{refusal_codes:?}");
         }
     }
 
@@ -95,9 +95,13 @@ mod tests {
         let signers = ["publisher1", "publisher2"];
         let note = close(&election, &signers);
         let text = note.text();
-        for bad in signers {
+        for bad_signer in signers {
             let lines = signers.map(|word| {
-                let signed = if word == bad { "another text\n" } else { text };
+                let signed = if word == bad_signer {
+                    "another text\n"
+                } else {
+                    text
+                };
                 election.key(word).sign(signed)
             });
             let note = SignedNote::assemble(text, lines.to_vec()).unwrap();
@@ -137,9 +141,9 @@ mod tests {
     fn a_note_examined_before_it_was_recorded_is_recorded_once() {
         let (election, mut night) = night();
         let note = election.report("a", "P-1", &[50, 30, 20]);
-        let early = ExaminedNote::of(note.bytes(), &keys(&election, &["P-1/a"]));
+        let examined = ExaminedNote::of(note.bytes(), &keys(&election, &["P-1/a"]));
         night.apply(&command(&note));
-        let (outcome, _) = apply_examined(&night.state, NOW, early, &[]).unwrap();
+        let (outcome, _) = apply_examined(&night.state, NOW, examined, &[]).unwrap();
         assert!(
             outcome.effect() == Some(Effect::AlreadyRecorded),
             "{outcome:?}"
@@ -150,20 +154,20 @@ mod tests {
     #[test]
     fn an_unsound_key_is_never_known() {
         let election = Election::new("night");
-        let sound = vkey(&election, "P-1/a");
-        let known = KnownKeys::from_vkeys([WEAK, sound.as_str(), "no key"]);
-        assert!(known.by_vkey(WEAK).is_none());
-        assert_eq!(known.by_vkey(&sound).unwrap().to_string(), sound);
-        let stored = VerifierKey::parse_unchecked(WEAK).unwrap();
-        assert_eq!(stored.to_string(), WEAK);
-        assert_eq!(VerifierKey::parse(WEAK), Err(KeyError::Weak));
+        let valid_vkey = vkey(&election, "P-1/a");
+        let known = KnownKeys::from_vkeys([WEAK_KEY, valid_vkey.as_str(), "no key"]);
+        assert!(known.by_vkey(WEAK_KEY).is_none());
+        assert_eq!(known.by_vkey(&valid_vkey).unwrap().to_string(), valid_vkey);
+        let stored = VerifierKey::parse_unchecked(WEAK_KEY).unwrap();
+        assert_eq!(stored.to_string(), WEAK_KEY);
+        assert_eq!(VerifierKey::parse(WEAK_KEY), Err(KeyError::Weak));
     }
 
     /// A replay with known keys refuses a leaf with a changed signature, and gives the reason.
     #[test]
     fn a_replay_that_knows_the_signer_takes_no_changed_signature() {
         let (election, _) = night();
-        let Command { act, .. } = election.first_command();
+        let Command { body: act, .. } = election.first_command();
         let CommandBody::Manifest { note: manifest, .. } = act else {
             panic!("the first command is not a manifest")
         };

@@ -65,7 +65,7 @@ mod tests {
         let mut state = CheckedNight::of(&election).state;
         let unit = UnitId::parse("P-1").unwrap();
         let mut previous_hash = None;
-        let mut rows = Vec::new();
+        let mut scanned_counts = Vec::new();
         for seq in 1..=300 + 512 {
             let mut report = election.submission(&format!("{seq}"), "P-1", &[50, 30, seq]);
             report.seq = seq;
@@ -75,16 +75,19 @@ mod tests {
             let (_, changes) = apply(&state, &command(&note)).unwrap();
             state.absorb(changes);
             if seq % 512 == 300 {
-                let counting = ScanCounter(&state, Cell::new(0), Table::Trail);
+                let counter = ScanCounter(&state, Cell::new(0), Table::Trail);
                 let end = tlog::LeafIndex::new(View::new(&state).tree_size().unwrap().get());
-                let recent = View::new(&counting).recent_trail(&unit, end, 100).unwrap();
+                let recent = View::new(&counter).recent_trail(&unit, end, 100).unwrap();
                 let whole = View::new(&state).trail(&unit).unwrap();
                 assert_eq!(whole.len(), usize::try_from(seq).unwrap());
                 assert_eq!(recent, whole[whole.len() - 100..]);
-                rows.push(counting.1.get());
+                scanned_counts.push(counter.1.get());
             }
         }
-        assert!(rows[0] > 0 && rows[1] <= rows[0] + 256, "{rows:?}");
+        assert!(
+            scanned_counts[0] > 0 && scanned_counts[1] <= scanned_counts[0] + 256,
+            "{scanned_counts:?}"
+        );
     }
 
     /// A long chain that one key sends from its end does not make later commands slower.
@@ -102,20 +105,20 @@ mod tests {
             previous_hash = Some(note.leaf_hash());
             chain.push(note);
         }
-        let next = chain.pop().unwrap();
+        let last_report = chain.pop().unwrap();
         for (position, note) in chain.iter().rev().enumerate() {
-            let counting = ScanCounter(&night.state, Cell::new(0), Table::Rival);
-            let (outcome, changes) = apply(&counting, &command(note)).unwrap();
+            let counter = ScanCounter(&night.state, Cell::new(0), Table::Rival);
+            let (outcome, changes) = apply(&counter, &command(note)).unwrap();
             let expected = if position == 0 {
                 "recorded"
             } else {
                 "superseded"
             };
             assert_eq!(outcome.name(), expected);
-            assert_eq!(counting.1.get(), 0, "report {position}");
+            assert_eq!(counter.1.get(), 0, "report {position}");
             night.state.absorb(changes);
         }
-        assert_eq!(night.apply(&command(&next)).name(), "corrected");
+        assert_eq!(night.apply(&command(&last_report)).name(), "corrected");
         let unit = UnitId::parse("P-1").unwrap();
         let view = View::new(&night.state).unit(&unit).unwrap().unwrap();
         assert_eq!(view.rivals.len(), 38, "they are recorded, too");

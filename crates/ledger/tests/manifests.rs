@@ -136,12 +136,17 @@ mod tests {
         assert_eq!(night.apply(&report_by("P-2", "P-2/a/2")).name(), "recorded");
         let view = View::new(&night.state);
         let leaf = view.manifests().unwrap()[1].index.get();
-        let at = |size| {
+        let version_at = |size| {
             let manifest = view.manifest_at(TreeSize::new(size)).unwrap();
             manifest.map(|manifest| manifest.version)
         };
         assert_eq!(
-            (at(0), at(1), at(leaf), at(leaf + 1)),
+            (
+                version_at(0),
+                version_at(1),
+                version_at(leaf),
+                version_at(leaf + 1)
+            ),
             (None, Some(1), Some(1), Some(2))
         );
     }
@@ -328,15 +333,18 @@ mod tests {
     fn recovery_restores_amendments_and_makes_an_earlier_publish_stale() {
         let mut election = Election::with_safeguards("night");
         let mut night = CheckedNight::of(&election);
-        let first = View::new(&night.state).leaf(LeafIndex::new(0)).unwrap();
-        let first = tlog::leaf_hash(&first.unwrap());
+        let first_hash = View::new(&night.state).leaf(LeafIndex::new(0)).unwrap();
+        let first_hash = tlog::leaf_hash(&first_hash.unwrap());
         let act = |kind: &str, line: &str, signers: [&str; 2]| {
             let header = election.header(line);
             let text = format!("precinct-tally/{kind}/v1\n{header}{line}\nreason test\n");
-            election.sign(&Leaf::parse_text(&text).unwrap().naming(&first), &signers)
+            election.sign(
+                &Leaf::parse_text(&text).unwrap().naming(&first_hash),
+                &signers,
+            )
         };
         let old_publish = act("publish", "scope all", ["publisher1", "publisher2"]);
-        let added = act("amend", "edit add ames Ann Ames", ["A1", "A2"]);
+        let amendment = act("amend", "edit add ames Ann Ames", ["A1", "A2"]);
         let forged = act(
             "amend",
             "edit add best Bo Best",
@@ -353,7 +361,7 @@ mod tests {
         version.nodes = (5..=7).map(|it| node_line(&version.origin, it)).collect();
         version.spares = Vec::new();
         add_policies(&mut election, &mut version);
-        for note in [&added, &forged] {
+        for note in [&amendment, &forged] {
             add_file(
                 &mut election,
                 String::from_utf8(note.bytes().to_vec()).unwrap(),
@@ -367,7 +375,7 @@ mod tests {
         let view = View::new(&night.state);
         assert_eq!(view.tree_size().unwrap().get(), 3);
         let restored = view.leaf(LeafIndex::new(2)).unwrap().unwrap();
-        assert_eq!(restored, added.bytes());
+        assert_eq!(restored, amendment.bytes());
         assert_eq!(refusal_code(&mut night, &command(&old_publish)), "stale");
     }
 
@@ -397,14 +405,14 @@ mod tests {
         };
         assert_eq!(failed_at(&leaves, &election.files), None);
         let text = String::from_utf8(leaves[3].clone()).unwrap();
-        let mut other = leaves.clone();
-        other[3] = text.replacen(" 50 ", " 51 ", 1).into_bytes();
-        assert_ne!(other, leaves, "the totals show the figures");
-        assert_eq!(failed_at(&other, &election.files), Some(3));
+        let mut altered_leaves = leaves.clone();
+        altered_leaves[3] = text.replacen(" 50 ", " 51 ", 1).into_bytes();
+        assert_ne!(altered_leaves, leaves, "the totals show the figures");
+        assert_eq!(failed_at(&altered_leaves, &election.files), Some(3));
         assert_eq!(failed_at(&leaves[..3], &election.files), Some(3));
-        other = leaves.clone();
-        other.remove(2);
-        assert_eq!(failed_at(&other, &election.files), Some(2));
+        altered_leaves = leaves.clone();
+        altered_leaves.remove(2);
+        assert_eq!(failed_at(&altered_leaves, &election.files), Some(2));
         let mut files = election.files.clone();
         files.remove(&election.manifest.roster.hash);
         assert_eq!(failed_at(&leaves, &files), Some(0));

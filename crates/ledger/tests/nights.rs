@@ -12,19 +12,19 @@ mod tests {
     #[test]
     fn every_night_plays_out_as_written() {
         let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/nights");
-        let mut played = 0;
-        let mut wrong = Vec::new();
+        let mut script_count = 0;
+        let mut failed_scripts = Vec::new();
         for entry in std::fs::read_dir(folder).unwrap() {
             let path = entry.unwrap().path();
             println!("{}", path.display());
             let script = std::fs::read_to_string(&path).unwrap();
             if std::panic::catch_unwind(|| script::run(&script)).is_err() {
-                wrong.push(path);
+                failed_scripts.push(path);
             }
-            played += 1;
+            script_count += 1;
         }
-        assert!(wrong.is_empty(), "{wrong:?}");
-        assert!(played >= 8, "only {played} scripts were found");
+        assert!(failed_scripts.is_empty(), "{failed_scripts:?}");
+        assert!(script_count >= 8, "only {script_count} scripts were found");
     }
 
     /// Every refusal code occurs in a script or in one of these tests.

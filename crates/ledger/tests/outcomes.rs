@@ -41,46 +41,47 @@ fn random_nights_have_one_outcome_in_every_output() {
     let mut recount_input = recount.stdin.take().unwrap();
 
     let mut broken: BTreeMap<Check, (usize, String)> = BTreeMap::new();
-    let mut counts: BTreeMap<&str, usize> = BTreeMap::new();
-    let mut kinds = BTreeSet::new();
+    let mut state_counts: BTreeMap<&str, usize> = BTreeMap::new();
+    let mut recorded_variants = BTreeSet::new();
     for number in 0..nights {
         let election = &elections[number % elections.len()];
         let mut night = RandomNight::new(election, &format!("{seed} {number}"));
         let mut certified = CertifiedOutcomes::default();
         let mut files = Vec::new();
-        let mut failed = BTreeSet::new();
+        let mut failed_checks = BTreeSet::new();
         let before_reports = night.draw_early_acts();
         let is_live = election.manifest.kind == receipt::ElectionKind::Live;
         let trials = acts::TRIALS.map(Some).into_iter().filter(|_| is_live);
-        let opening = before_reports
+        let scripted_acts = before_reports
             .into_iter()
             .map(Some)
             .chain(trials)
-            .chain(acts::OPENING.map(Some));
-        for act in opening.chain([None; DRAWN_ACTS]) {
+            .chain(acts::FIRST_ACTS.map(Some));
+        for act in scripted_acts.chain([None; DRAWN_ACTS]) {
             let Some(note) = night.play(act) else {
                 continue;
             };
-            kinds.extend(variants::names_of(&note));
+            recorded_variants.extend(variants::names_of(&note));
             let outputs = outputs::read(&night.view());
-            let mut failures = certified.check(&night, &outputs, &mut counts);
+            let mut failures = certified.check(&night, &outputs, &mut state_counts);
             failures.extend(night.check_newest_act());
             for (check, detail) in failures {
                 let example = format!("night {number}: {}\n{detail}", night.story.join(", "));
-                broken.entry(check).or_insert((0, example)).0 += usize::from(failed.insert(check));
+                broken.entry(check).or_insert((0, example)).0 +=
+                    usize::from(failed_checks.insert(check));
             }
-            if night.is_recovered_now() {
+            if night.has_just_recovered() {
                 files.clear();
             }
             files.push(outputs.into_iter().map(|it| it.json).collect::<Vec<_>>());
         }
-        writeln!(recount_input, "{}", night.for_recount(number, files)).unwrap();
+        writeln!(recount_input, "{}", night.verifier_input(number, files)).unwrap();
     }
     drop(recount_input);
     let recount = recount.wait().unwrap();
     println!(
         "figures {}",
-        serde_json::json!({ "nights": nights, "checked": counts })
+        serde_json::json!({ "nights": nights, "checked": state_counts })
     );
     for (check, (count, example)) in &broken {
         println!("{check:?} fails in {count} nights, first in {example}\n");
@@ -88,6 +89,9 @@ fn random_nights_have_one_outcome_in_every_output() {
     assert!(broken.is_empty() && recount.success());
 
     // An act that is never recorded, or a state that is never reached, would check nothing.
-    assert_eq!(kinds, variants::all());
-    assert_eq!(counts.keys().copied().collect::<Vec<_>>(), checks::STATES);
+    assert_eq!(recorded_variants, variants::all());
+    assert_eq!(
+        state_counts.keys().copied().collect::<Vec<_>>(),
+        checks::STATES
+    );
 }

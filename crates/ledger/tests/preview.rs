@@ -32,14 +32,14 @@ mod tests {
 
         assert_eq!(view.gate(&adair).unwrap().release, Release::Withheld);
         assert_eq!(view.gate(&polk).unwrap().release, Release::Released);
-        let act = view.gate(&adair).unwrap().leaf.unwrap();
+        let hold_leaf = view.gate(&adair).unwrap().leaf.unwrap();
         assert_eq!(
-            view.reason_of(act).unwrap(),
+            view.reason_of(hold_leaf).unwrap(),
             None,
             "no leaf gives a reason yet"
         );
-        let signed = view.gate(&polk).unwrap().leaf.unwrap();
-        let reason = view.reason_of(signed).unwrap().unwrap();
+        let publish_leaf = view.gate(&polk).unwrap().leaf.unwrap();
+        let reason = view.reason_of(publish_leaf).unwrap().unwrap();
         assert_eq!(reason.as_str(), "all counties agreed");
 
         assert_eq!(signed_view.gate(&adair).unwrap().release, Release::Released);

@@ -130,8 +130,8 @@ mod tests {
             }
             let mut leaves = leaves(&night.state);
             let keys = Arc::new(keys_of(&election));
-            let known = replay_with_keys(&leaves, &election, &keys).unwrap();
-            prop_assert_eq!(leaf_rows(&known), leaf_rows(&night.state));
+            let replayed = replay_with_keys(&leaves, &election, &keys).unwrap();
+            prop_assert_eq!(leaf_rows(&replayed), leaf_rows(&night.state));
             let leaf_index = leaf_choice.index(leaves.len());
             let offset = leaves[leaf_index].len() - 20;
             leaves[leaf_index][offset] = if leaves[leaf_index][offset] == b'A' { b'B' } else { b'A' };
@@ -149,23 +149,23 @@ mod tests {
                 night.apply_unchecked(command);
             }
             let view = View::new(&night.state);
-            let mut row: Vec<Hash> = Vec::new();
+            let mut level_hashes: Vec<Hash> = Vec::new();
             for (index, leaf) in (0..).zip(leaves(&night.state)) {
                 let hash = tlog::leaf_hash(&leaf);
                 let found = view.leaves_by_code(&ShortCode::of_leaf(&hash)).unwrap();
                 prop_assert_eq!(found, [LeafRef { index: LeafIndex::new(index), hash }]);
-                row.push(*hash.as_hash());
+                level_hashes.push(*hash.as_hash());
             }
             let unknown_hash = tlog::leaf_hash(b"nobody sent this");
             prop_assert_eq!(view.leaves_by_code(&ShortCode::of_leaf(&unknown_hash)).unwrap(), []);
             for level in 0..8 {
-                for (index, hash) in (0..).zip(&row) {
-                    prop_assert_eq!(view.node(level, index).unwrap(), Some(*hash));
+                for (index, hash) in (0..).zip(&level_hashes) {
+                    prop_assert_eq!(view.subtree_hash(level, index).unwrap(), Some(*hash));
                 }
-                let beyond = u64::try_from(row.len()).unwrap();
-                prop_assert_eq!(view.node(level, beyond).unwrap(), None);
-                let (pairs, _) = row.as_chunks::<2>();
-                row = pairs.iter().map(|[left, right]| tlog::node_hash(left, right)).collect();
+                let beyond = u64::try_from(level_hashes.len()).unwrap();
+                prop_assert_eq!(view.subtree_hash(level, beyond).unwrap(), None);
+                let (pairs, _) = level_hashes.as_chunks::<2>();
+                level_hashes = pairs.iter().map(|[left, right]| tlog::node_hash(left, right)).collect();
             }
         }
 
@@ -196,12 +196,12 @@ mod tests {
                 .collect();
             let (election, commands) = CommandBuilder::new().play(&only_reports);
             let unit_of = |command: &Command| {
-                let ledger::CommandBody::Note { bytes } = &command.act else { return None };
+                let ledger::CommandBody::Note { bytes } = &command.body else { return None };
                 Leaf::parse_entry(bytes).ok()?.0.unit().cloned()
             };
             // Reorder the units, but keep the order of commands within each unit.
-            let mut moved = commands.clone();
-            moved.sort_by_key(|command| {
+            let mut reordered = commands.clone();
+            reordered.sort_by_key(|command| {
                 unit_of(command).map(|unit| {
                     tlog::sha256(format!("{seed} {unit}").as_bytes())
                 })
@@ -210,7 +210,7 @@ mod tests {
             for command in &commands {
                 one.apply_unchecked(command);
             }
-            for command in &moved {
+            for command in &reordered {
                 other.apply_unchecked(command);
             }
             let (one, other) = (View::new(&one.state), View::new(&other.state));
@@ -267,16 +267,16 @@ mod tests {
             let tables: Vec<Table> = Table::ALL
                 .iter()
                 .copied()
-                .filter(|table| table.origin() == RowSource::Leaves)
+                .filter(|table| table.row_source() == RowSource::Leaves)
                 .filter(|table| night.state.rows(*table).next().is_some())
                 .collect();
             let table = tables[table.index(tables.len())];
             let rows: Vec<_> = night.state.rows(table).collect();
             let (key, value) = rows[row_index.index(rows.len())];
             let (key, mut value) = (key.to_vec(), value.to_vec());
-            let mut without = night.state.clone();
-            without.absorb(row_change(table, key.clone(), None));
-            prop_assert!(check(&without).is_err(), "nothing noticed a missing row of `{table}`");
+            let mut without_row = night.state.clone();
+            without_row.absorb(row_change(table, key.clone(), None));
+            prop_assert!(check(&without_row).is_err(), "nothing noticed a missing row of `{table}`");
             if !value.is_empty() {
                 let byte = byte.index(value.len());
                 value[byte] ^= 1;
@@ -318,8 +318,8 @@ mod tests {
         assert_eq!(leaf_rows(&early.state), leaf_rows(&late.state));
         // An earlier time is not recorded.
         let before = digest(&late);
-        let known = late.apply(&Command::note(UnixMillis::new(5), note.bytes()));
-        assert_eq!(known.effect(), Some(Effect::AlreadyRecorded));
+        let outcome = late.apply(&Command::note(UnixMillis::new(5), note.bytes()));
+        assert_eq!(outcome.effect(), Some(Effect::AlreadyRecorded));
         assert_eq!(digest(&late), before);
     }
 

@@ -39,12 +39,12 @@ mod tests {
     fn a_report_with_one_flipped_bit_is_refused_wherever_it_is() {
         let (election, mut night) = night();
         let note = election.report("a", "P-1", &[50, 30, 20]);
-        let mut seen = BTreeSet::new();
+        let mut refusal_codes = BTreeSet::new();
         for byte_index in 0..note.bytes().len() {
             for bit in [0, 3, 7] {
                 let mut bytes = note.bytes().to_vec();
                 bytes[byte_index] ^= 1 << bit;
-                seen.insert(refusal_code(&mut night, &bytes));
+                refusal_codes.insert(refusal_code(&mut night, &bytes));
             }
         }
         for expected in [
@@ -53,7 +53,10 @@ mod tests {
             "wrong_election",
             "unknown_key",
         ] {
-            assert!(seen.contains(expected), "{expected} was not among {seen:?}");
+            assert!(
+                refusal_codes.contains(expected),
+                "{expected} was not among {refusal_codes:?}"
+            );
         }
         let recorded = night.apply(&command(&note));
         assert_eq!(recorded.name(), "recorded");
@@ -172,10 +175,10 @@ mod tests {
         let recorded = night.apply(&command(&note));
         let stranger = election.key("P-1/a/9").sign(note.text());
         let resigned = SignedNote::assemble(note.text(), vec![stranger]).unwrap();
-        let known = night.apply(&command(&resigned));
-        assert_eq!(known.name(), "already_recorded");
-        assert_eq!(known.leaf(), recorded.leaf());
-        assert_eq!(known.head(), recorded.head());
+        let outcome = night.apply(&command(&resigned));
+        assert_eq!(outcome.name(), "already_recorded");
+        assert_eq!(outcome.leaf(), recorded.leaf());
+        assert_eq!(outcome.head(), recorded.head());
     }
 
     #[test]
@@ -221,7 +224,7 @@ mod tests {
         // Two texts with one id mean that a key is shared or stolen, so the second is kept as evidence.
         let view = View::new(&night.state);
         assert_eq!(
-            view.refused_counts().unwrap(),
+            view.refusal_counts().unwrap(),
             [("id_reuse".to_string(), 1)]
         );
         assert_eq!(night.state.rows(ledger::Table::Refused).count(), 1);
@@ -233,7 +236,7 @@ mod tests {
         let mut night = CheckedNight::empty();
         let note = election.report("a", "P-1", &[50, 30, 20]);
         assert_eq!(refusal_code(&mut night, note.bytes()), "no_manifest");
-        let Command { act, .. } = election.first_command();
+        let Command { body: act, .. } = election.first_command();
         let ledger::CommandBody::Manifest { note, mut files } = act else {
             panic!("the first command is not a manifest");
         };
@@ -267,21 +270,21 @@ mod tests {
             "unknown_key"
         );
 
-        let changed = |change: &dyn Fn(&mut receipt::Manifest)| {
+        let with_change = |change: &dyn Fn(&mut receipt::Manifest)| {
             let mut manifest = second.clone();
             change(&mut manifest);
             manifest
         };
         for wrong in [
-            changed(&|manifest| manifest.version = 3),
-            changed(&|manifest| manifest.previous = Some(tlog::sha256(b"another"))),
-            changed(&|manifest| manifest.kind = receipt::ElectionKind::Live),
-            changed(&|manifest| manifest.roster = manifest.roll),
-            changed(&|manifest| manifest.rules = manifest.roll.hash),
-            changed(&|manifest| manifest.roll.count += 1),
-            changed(&|manifest| manifest.receipt_policy = manifest.final_policy),
-            changed(&|manifest| manifest.final_policy = manifest.receipt_policy),
-            changed(&|manifest| {
+            with_change(&|manifest| manifest.version = 3),
+            with_change(&|manifest| manifest.previous = Some(tlog::sha256(b"another"))),
+            with_change(&|manifest| manifest.kind = receipt::ElectionKind::Live),
+            with_change(&|manifest| manifest.roster = manifest.roll),
+            with_change(&|manifest| manifest.rules = manifest.roll.hash),
+            with_change(&|manifest| manifest.roll.count += 1),
+            with_change(&|manifest| manifest.receipt_policy = manifest.final_policy),
+            with_change(&|manifest| manifest.final_policy = manifest.receipt_policy),
+            with_change(&|manifest| {
                 let mut line = node_line(&manifest.origin, 5);
                 line.ordinal = 3;
                 manifest.nodes[2] = line;
@@ -292,12 +295,13 @@ mod tests {
                 "bad_manifest"
             );
         }
-        let missing = changed(&|manifest| manifest.roll.hash = tlog::sha256(b"not sent"));
+        let missing = with_change(&|manifest| manifest.roll.hash = tlog::sha256(b"not sent"));
         assert_eq!(
             refusal_for(&mut night, &missing, &["A1", "A2"]),
             "missing_file"
         );
-        let successor = changed(&|manifest| manifest.takes_effect = VersionStart::OnceActivated);
+        let successor =
+            with_change(&|manifest| manifest.takes_effect = VersionStart::OnceActivated);
         assert_eq!(
             refusal_for(&mut night, &successor, &["A1", "A2"]),
             "not_activated"
@@ -365,7 +369,7 @@ mod tests {
         }
         let view = View::new(&night.state);
         assert_eq!(
-            view.refused_counts().unwrap(),
+            view.refusal_counts().unwrap(),
             [("voucher_unknown".to_string(), 40)]
         );
         let kept = night.state.rows(ledger::Table::Refused).count();

@@ -13,7 +13,7 @@ mod tests {
     #[test]
     fn apply_writes_the_recorded_rows_for_40_nights() {
         let mut runner = TestRunner::deterministic();
-        let mut all = Vec::new();
+        let mut night_digests = Vec::new();
         for _ in 0..40 {
             let actions = actions().new_tree(&mut runner).unwrap().current();
             let (_, commands) = CommandBuilder::new().play(&actions);
@@ -32,8 +32,11 @@ mod tests {
                     }
                 }
             }
-            all.extend_from_slice(tlog::sha256(&bytes).as_bytes());
+            night_digests.extend_from_slice(tlog::sha256(&bytes).as_bytes());
         }
-        assert_eq!(tlog::b64::encode_hash(&tlog::sha256(&all)), DIGEST);
+        assert_eq!(
+            tlog::b64::encode_hash(&tlog::sha256(&night_digests)),
+            DIGEST
+        );
     }
 }

@@ -14,9 +14,9 @@ use std::collections::BTreeMap;
 use acts::SearchAct;
 use guarantees::{Guarantee, PathHistory};
 use ledger::RuleLevel;
-use stage::{Guards, IdScheme, STARTS, SearchStage, UncheckedState};
+use stage::{IdScheme, RuleChoice, STARTS, SearchStage, UncheckedState};
 
-const SAFEGUARDS: Guards = Guards::Safeguards(RuleLevel::NEWEST);
+const SAFEGUARDS: RuleChoice = RuleChoice::Safeguards(RuleLevel::NEWEST);
 
 const RANDOM_STEPS: usize = 24;
 
@@ -71,10 +71,10 @@ impl<'s> Search<'s> {
     fn random_walk(&mut self, seed: usize, acts: &[SearchAct], mut visit: impl FnMut(&Self)) {
         for step in 0..RANDOM_STEPS {
             let drawn = tlog::sha256(format!("{seed} {step}").as_bytes());
-            let [act, late, earlier, ..] = drawn.as_bytes().map(usize::from);
+            let [act, delay_roll, step_roll, ..] = drawn.as_bytes().map(usize::from);
             let now = self.path.len();
-            let signing_step = if late % 3 == 0 {
-                earlier % (now + 1)
+            let signing_step = if delay_roll % 3 == 0 {
+                step_roll % (now + 1)
             } else {
                 now
             };
@@ -135,7 +135,7 @@ impl<'s> Search<'s> {
             });
         format!(
             "{}{}",
-            self.stage.name,
+            self.stage.path_prefix,
             steps.collect::<Vec<_>>().join(", ")
         )
     }
@@ -143,7 +143,7 @@ impl<'s> Search<'s> {
 
 /// The guarantees that some path breaks, each with such a path. `walks` paths follow each start.
 fn search(
-    guards: Guards,
+    guards: RuleChoice,
     ids: IdScheme,
     depth: usize,
     walks: usize,
@@ -168,7 +168,7 @@ fn is_nightly() -> bool {
     std::env::var_os("TALLY_NIGHTLY").is_some()
 }
 
-fn assert_holds(ids: IdScheme, depth: usize) {
+fn assert_guarantees(ids: IdScheme, depth: usize) {
     let (depth, walks) = if is_nightly() {
         (depth + 1, 2_000)
     } else {
@@ -180,24 +180,24 @@ fn assert_holds(ids: IdScheme, depth: usize) {
 
 #[test]
 fn search_finds_no_broken_guarantee_with_safeguards() {
-    assert_holds(IdScheme::NameLeaves, 2);
+    assert_guarantees(IdScheme::NameLeaves, 2);
 }
 
 #[test]
 fn search_finds_no_broken_guarantee_for_the_first_release_with_safeguards() {
-    assert_holds(IdScheme::Mixed, 1);
+    assert_guarantees(IdScheme::Mixed, 1);
 }
 
 #[test]
 fn search_finds_no_broken_guarantee_for_signers_without_a_network() {
-    assert_holds(IdScheme::Random, 1);
+    assert_guarantees(IdScheme::Random, 1);
 }
 
 /// This shows that the search can fail, and that stored elections keep their rules.
 #[test]
 fn search_finds_the_known_faults_of_rule_level_2() {
     let broken = search(
-        Guards::Safeguards(RuleLevel::new(2)),
+        RuleChoice::Safeguards(RuleLevel::new(2)),
         IdScheme::NameLeaves,
         1,
         60,
@@ -215,7 +215,7 @@ fn search_finds_the_known_faults_of_rule_level_2() {
 
 #[test]
 fn search_finds_the_known_faults_without_safeguards() {
-    let broken = search(Guards::Without, IdScheme::NameLeaves, 1, 0);
+    let broken = search(RuleChoice::NoSafeguards, IdScheme::NameLeaves, 1, 0);
     for guarantee in [
         Guarantee::OneKeyChangesNothing,
         Guarantee::TwoSignaturesAreTwoPeople,

@@ -7,7 +7,7 @@ use crate::common::timed::{DAY, HOUR, PUBLISHERS, TimedNight};
 
 const INVENTED: [u64; 3] = [10, 20, 70];
 const REAL: [u64; 3] = [50, 30, 20];
-const OPEN: &str = "scope all\nreason the night is open";
+const OPEN_NIGHT_LINES: &str = "scope all\nreason the night is open";
 
 fn standing(night: &TimedNight, unit: &str) -> Standing {
     night.view().standing(&unit.parse().unwrap()).unwrap()
@@ -77,9 +77,12 @@ fn opening_the_night_counts_the_newest_trials_of_that_day() {
     );
 
     night.time += HOUR;
-    assert_eq!(night.act("publish", OPEN, &PUBLISHERS), "applied");
+    assert_eq!(
+        night.act("publish", OPEN_NIGHT_LINES, &PUBLISHERS),
+        "applied"
+    );
     assert_eq!(standing(&night, "P-1"), Standing::NotReported);
-    assert_eq!(night.act("hold", OPEN, &PUBLISHERS), "applied");
+    assert_eq!(night.act("hold", OPEN_NIGHT_LINES, &PUBLISHERS), "applied");
     assert_eq!(standing(&night, "P-1"), Standing::Confirmed);
     assert_eq!(night.send(&report), "already_recorded");
     assert_eq!(night.send(&delayed), "trial");

@@ -295,8 +295,8 @@ mod tests {
         let size = 50_000_u32.to_be_bytes();
         png[16..20].copy_from_slice(&size);
         png[20..24].copy_from_slice(&size);
-        let check = crc(&png[12..29]);
-        png[29..33].copy_from_slice(&check.to_be_bytes());
+        let checksum = crc(&png[12..29]);
+        png[29..33].copy_from_slice(&checksum.to_be_bytes());
         assert_eq!(upright_jpeg(&png), Err(PhotoError::TooLarge));
     }
 

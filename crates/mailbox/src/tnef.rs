@@ -43,8 +43,8 @@ pub(super) fn attachments(file: &[u8]) -> Option<Vec<Attachment<'_>>> {
 
 /// The next attribute's id and data, and what follows it.
 fn next_attribute(rest: &[u8]) -> Option<(u16, &[u8], &[u8])> {
-    let (head, rest) = rest.split_first_chunk::<9>()?;
-    let [_level, id, id_high, _, _, length @ ..] = *head;
+    let (header, rest) = rest.split_first_chunk::<9>()?;
+    let [_level, id, id_high, _, _, length @ ..] = *header;
     let length = usize::try_from(u32::from_le_bytes(length)).ok()?;
     let (data, rest) = rest.split_at_checked(length)?;
     Some((u16::from_le_bytes([id, id_high]), data, rest.get(2..)?))

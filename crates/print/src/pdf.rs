@@ -285,13 +285,13 @@ mod tests {
                 .filter_map(|word| word.parse().ok())
                 .collect();
             let [x, y, w, h] = <[f32; 4]>::try_from(numbers).unwrap();
-            let index = |value: f32| {
+            let to_pixel = |value: f32| {
                 (0..=u16::MAX)
                     .find(|step: &u16| f32::from(*step) >= value * SCALE)
                     .map_or(0, usize::from)
             };
-            for row in index(842.0 - y - h)..index(842.0 - y) {
-                for column in index(x)..index(x + w) {
+            for row in to_pixel(842.0 - y - h)..to_pixel(842.0 - y) {
+                for column in to_pixel(x)..to_pixel(x + w) {
                     pixels[row * width + column] = 0;
                 }
             }

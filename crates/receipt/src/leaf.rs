@@ -292,7 +292,7 @@ impl Leaf {
                 }
             })
         } else if let Self::Roster(leaf) = self
-            && let RosterEdit::Add(unit) = &leaf.amendment
+            && let RosterEdit::Add(unit) = &leaf.edit
             && let UnitKind::Precinct { size, .. } = unit.kind
         {
             size.is_some_and(|size| (1..=MAX_DELEGATES).contains(&size))

@@ -34,6 +34,7 @@ pub struct PolicyLog {
     pub url: Option<String>,
 }
 
+/// Any cosigner: the policy format calls nodes witnesses too.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct PolicyWitness {
     pub name: String,
@@ -70,7 +71,7 @@ pub struct Evaluation {
     /// Log keys whose signature verifies.
     pub logs: BTreeSet<VerifierKey>,
     /// Witnesses whose cosignature verifies, by the policy's names, and when they signed.
-    pub witnesses: BTreeMap<String, UnixSeconds>,
+    pub cosigners: BTreeMap<String, UnixSeconds>,
     /// Lines of keys that the policy names, but that do not verify or are repeated.
     pub failing: Vec<SignatureLine>,
     /// Lines of keys that the policy does not name.
@@ -95,7 +96,7 @@ impl Policy {
         let text = checkpoint.text();
         let mut evaluation = Evaluation {
             logs: BTreeSet::new(),
-            witnesses: BTreeMap::new(),
+            cosigners: BTreeMap::new(),
             failing: Vec::new(),
             unknown: Vec::new(),
             met: false,
@@ -116,7 +117,7 @@ impl Policy {
             {
                 match witness.key.verify_cosignature(checkpoint, line) {
                     Some(time) if !signed.has_second_line_of(&witness.key) => {
-                        evaluation.witnesses.insert(witness.name.clone(), time);
+                        evaluation.cosigners.insert(witness.name.clone(), time);
                     }
                     Some(_) | None => evaluation.failing.push(line.clone()),
                 }
@@ -124,7 +125,7 @@ impl Policy {
                 evaluation.unknown.push(line.clone());
             }
         }
-        let signed_by: BTreeSet<&str> = evaluation.witnesses.keys().map(String::as_str).collect();
+        let signed_by: BTreeSet<&str> = evaluation.cosigners.keys().map(String::as_str).collect();
         let log_signed = self.logs.is_empty() || !evaluation.logs.is_empty();
         evaluation.met = log_signed && self.quorum_met(&signed_by);
         evaluation

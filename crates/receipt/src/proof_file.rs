@@ -72,10 +72,10 @@ impl UnverifiedReceipt {
             });
         }
         let text = core::str::from_utf8(bytes).map_err(|_| malformed(1, "not UTF-8"))?;
-        let (head, checkpoint) = text
+        let (proof_text, checkpoint) = text
             .split_once("\n\n")
             .ok_or_else(|| malformed(1, "no empty line before the checkpoint"))?;
-        let mut lines = head.split('\n');
+        let mut lines = proof_text.split('\n');
         if lines.next() != Some(HEADING) {
             return Err(malformed(1, format!("expected `{HEADING}`")));
         }

@@ -56,7 +56,7 @@ impl ReceiptParts<'_> {
     pub(crate) fn verify(&self, election: &Election) -> Verification {
         let index_check = self.check_index();
         let (origin_check, version) = self.check_origin(election);
-        let lines = match version {
+        let signatures = match version {
             Some(version) => checkpoint::check_lines(self.checkpoint, election, version),
             None => checkpoint::not_checked(),
         };
@@ -66,8 +66,8 @@ impl ReceiptParts<'_> {
         let checks = Vec::from([
             index_check,
             origin_check,
-            lines.log,
-            lines.cosignatures,
+            signatures.log,
+            signatures.cosignatures,
             inclusion,
             parsed_entry.check,
             author_check,
@@ -75,7 +75,7 @@ impl ReceiptParts<'_> {
         let version = version.unwrap_or_else(|| election.latest());
         let manifest_version = version.manifest().version;
         let verdict = match (worst_failure(&checks), self.entry, parsed_entry.leaf) {
-            (Some(reason), ..) if lacks_signatures(reason) && lines.has_new_nodes => {
+            (Some(reason), ..) if lacks_signatures(reason) && signatures.has_new_nodes => {
                 Verdict::NeedsNewerBundle { manifest_version }
             }
             (Some(&Reason::TooFewNodes { need, got }), ..) => {
@@ -85,17 +85,17 @@ impl ReceiptParts<'_> {
             (None, Some(entry), Some(leaf)) => Verdict::Recorded(Box::new(Receipt {
                 unverified: self.with_entry(entry),
                 leaf,
-                level: lines.level,
-                signers: lines.signers,
+                level: signatures.level,
+                signers: signatures.signers,
                 author,
                 manifest_version,
                 lost: self.recovery_that_lost_leaf(election),
             })),
-            (None, None, _) => Verdict::RecordedUnread(Box::new(UnreadLeaf {
+            (None, None, _) => Verdict::RecordedHashOnly(Box::new(UnreadLeaf {
                 leaf: self.leaf_hash,
                 index: self.index,
-                level: lines.level,
-                signers: lines.signers,
+                level: signatures.level,
+                signers: signatures.signers,
                 manifest_version,
                 lost: self.recovery_that_lost_leaf(election),
             })),
@@ -105,7 +105,7 @@ impl ReceiptParts<'_> {
         Verification {
             verdict,
             checks,
-            ignored: lines.ignored,
+            ignored: signatures.ignored,
         }
     }
 
@@ -167,13 +167,13 @@ impl ReceiptParts<'_> {
             &checkpoint.root,
         );
         let hashes = self.proof.hashes.len();
-        let path = caucus::counted_as(hashes, "hash leads", "hashes lead");
+        let hashes_lead = caucus::counted_as(hashes, "hash leads", "hashes lead");
         if proven.is_err() {
             let sentence = "The hashes do not lead from the report to the root: the log does not contain it as shown here.";
             return Check::failed(CheckName::Inclusion, Reason::NotIncluded, sentence);
         }
         let sentence = format!(
-            "{path} from the report to the root: it is in the log exactly as shown here, under the code {}.",
+            "{hashes_lead} from the report to the root: it is in the log exactly as shown here, under the code {}.",
             ShortCode::of_leaf(&self.leaf_hash)
         );
         Check::passed(CheckName::Inclusion, sentence)

@@ -29,7 +29,7 @@ pub struct Chairs<'a> {
     /// Sends reports, and retries by its schedule.
     pub client: Client,
     /// Takes photographs and requests for a call.
-    pub desks: DeskClient,
+    pub headquarters: DeskClient,
     /// How long a request to the desks is retried.
     pub retry_timeout: Duration,
     /// Has every note before it is sent.
@@ -198,9 +198,9 @@ impl Chairs<'_> {
         let chair_key = &self.keys_of(step.unit)?.a;
         let signed = chair_request(self.client.election(), step.unit, wish, now, chair_key)?;
         let attempt = async || {
-            self.desks.ask(None, &signed).await?;
+            self.headquarters.ask(None, &signed).await?;
             for picture in &pictures {
-                self.desks.send_image(picture).await?;
+                self.headquarters.send_image(picture).await?;
             }
             Ok(())
         };

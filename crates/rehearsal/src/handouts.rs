@@ -192,7 +192,7 @@ fn figure_blocks(rules: &ElectionRules, sheet: &Worksheet) -> Vec<Block> {
         let contest = part.contest();
         blocks.extend(contest.map(|contest| Block::Heading(contest.name.clone())));
         blocks.push(candidate_table(part, sheet));
-        let row = contest.map(|contest| contest.id.row());
+        let row = contest.map(|contest| contest.id.row_id());
         blocks.extend(
             part.per_contest_columns()
                 .iter()

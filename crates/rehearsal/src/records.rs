@@ -28,16 +28,16 @@ pub fn read_records(view: &View<'_, impl Tables>) -> Result<Option<Records>, Fau
         };
         units.insert(unit.id.clone(), record);
     }
-    for leaf in view.changes(LeafIndex::new(0), usize::MAX)? {
-        for change in leaf.units {
+    for leaf_change in view.changes(LeafIndex::new(0), usize::MAX)? {
+        for change in leaf_change.units {
             let Some(record) = units.get_mut(&change.unit) else {
                 continue;
             };
             match change.after.head {
                 None => record.versions.clear(),
                 Some(current_report) => record.versions.push(UnitVersion {
-                    leaf: leaf.leaf.index.get(),
-                    time: leaf.signed_at.map_or(0, UnixSeconds::get),
+                    leaf: leaf_change.leaf.index.get(),
+                    time: leaf_change.signed_at.map_or(0, UnixSeconds::get),
                     figures: view.figures_of(&current_report)?,
                     standing: change.after.standing,
                 }),

@@ -145,15 +145,15 @@ mod tests {
     #[test]
     fn pause_grows_with_flushes_and_failed_rounds_up_to_a_limit() {
         let config = ReplicaConfig::new(1, 0);
-        let after = |flush, rounds| {
+        let pause_ms = |flush, rounds| {
             pause_after_vote(&config, Duration::from_millis(flush), rounds).as_millis()
         };
         assert_eq!(
-            [0, 1, 2, 3, 40].map(|rounds| after(5, rounds)),
+            [0, 1, 2, 3, 40].map(|rounds| pause_ms(5, rounds)),
             [30, 150, 390, 870, 990]
         );
         assert_eq!(
-            [150, 700, 60_000].map(|flush| after(flush, 0)),
+            [150, 700, 60_000].map(|flush| pause_ms(flush, 0)),
             [900, 2_040, 3_000]
         );
     }

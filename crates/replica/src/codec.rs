@@ -57,7 +57,7 @@ fn encode_with(
     headquarters: Bytes,
     rule_level: Option<RuleLevel>,
 ) -> Result<Bytes, CodecError> {
-    let act = match command.act {
+    let act = match command.body {
         CommandBody::Note { bytes } => log::command::Act::Note(bytes.into()),
         CommandBody::Manifest { note, files } => log::command::Act::Manifest(log::ManifestAct {
             note: note.into(),
@@ -99,7 +99,7 @@ pub fn decode_entry(bytes: Bytes) -> Result<DecodedEntry, CodecError> {
     Ok(DecodedEntry {
         command: Command {
             at: UnixMillis::new(message.at_unix_ms),
-            act,
+            body: act,
         },
         headquarters: Some(message.work).filter(|json| !json.is_empty()),
         rule_level: Some(RuleLevel::new(message.rule_level))
@@ -125,7 +125,7 @@ mod tests {
         ];
         (any::<u64>(), act).prop_map(|(at, act)| Command {
             at: UnixMillis::new(at),
-            act,
+            body: act,
         })
     }
 

@@ -82,7 +82,7 @@ pub struct ReplicaConfig {
     /// a short absence. At least `snapshot_every`.
     pub keep_entries: u64,
     /// Has no effect. A node gets a snapshot exactly if it lacks entries that the log has dropped.
-    pub snapshot_behind: u64,
+    pub unused_snapshot_lag: u64,
 }
 
 impl ReplicaConfig {
@@ -116,7 +116,7 @@ impl ReplicaConfig {
             max_queued_proposals: 8192,
             snapshot_every: 20_000,
             keep_entries: 20_000,
-            snapshot_behind: 60_000,
+            unused_snapshot_lag: 60_000,
         }
     }
 
@@ -141,7 +141,7 @@ impl ReplicaConfig {
             max_in_snapshot_log_to_keep: self.keep_entries,
             // openraft uses this only while it waits for a learner, which this crate never
             // requests.
-            replication_lag_threshold: self.snapshot_behind,
+            replication_lag_threshold: self.unused_snapshot_lag,
             // Purging less than a sixteenth of the kept entries at a time is not worth the
             // rewriting.
             purge_batch_size: self.keep_entries.div_ceil(16).min(1024),

@@ -136,6 +136,7 @@ async fn fetch<L: Log, S: State>(
     peer: &impl Peer,
     last_purged: LogId,
 ) -> Result<LogId, FetchFailure> {
+    // `reach` is the log index that the snapshot must at least cover.
     let request = raft::FetchSnapshotRequest {
         reach: last_purged.index,
     };

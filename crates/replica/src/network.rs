@@ -49,7 +49,7 @@ use crate::wire::{self, Unreadable};
 /// Deadlines and identity shared by all links.
 #[derive(Clone, Copy, Debug)]
 struct LinkSettings {
-    from: u64,
+    own_ordinal: u64,
     append_stall_timeout: Duration,
     heartbeat_deadline: Duration,
     vote_deadline: Duration,
@@ -71,7 +71,7 @@ impl<T, S> Network<T, S> {
         Self {
             transport,
             settings: LinkSettings {
-                from: config.ordinal,
+                own_ordinal: config.ordinal,
                 append_stall_timeout: config.append_stall_timeout,
                 heartbeat_deadline: config.election_max,
                 vote_deadline: config.vote_deadline,
@@ -88,7 +88,7 @@ impl<T: Transport, S: State> Network<T, S> {
     fn link(&self, to: u64, node: &PeerNode, lane: Lane) -> PeerLink<T::Peer, S> {
         PeerLink {
             control: self.transport.peer(to, node, Lane::Control),
-            stream: self.transport.peer(to, node, lane),
+            main_lane: self.transport.peer(to, node, lane),
             follower: Follower {
                 ordinal: to,
                 max_wait: self.settings.append_stall_timeout,
@@ -124,7 +124,7 @@ impl<T: Transport, S: State> RaftNetworkFactory<TypeConfig> for Network<T, S> {
 #[derive(Debug)]
 pub(crate) struct PeerLink<P, S> {
     control: P,
-    stream: P,
+    main_lane: P,
     follower: Follower,
     /// Only on the link for heartbeats.
     heartbeats: Option<Heartbeats>,
@@ -151,7 +151,7 @@ impl<P, S> PeerLink<P, S> {
     fn timeout_error(&self, limit: Duration, action: RPCTypes) -> RpcError {
         RpcError::Timeout(Timeout {
             action,
-            id: self.settings.from,
+            id: self.settings.own_ordinal,
             target: self.follower.ordinal,
             timeout: limit,
         })
@@ -239,12 +239,12 @@ impl<P: Peer, S: State> NetStreamAppend<TypeConfig> for PeerLink<P, S> {
         let link = &*self;
         let opening = async move {
             let Some(heartbeats) = &link.heartbeats else {
-                return link.follower.append(&link.stream, input).await;
+                return link.follower.append(&link.main_lane, input).await;
             };
             // openraft sends the next heartbeat only after this one has ended.
             let send = move |heartbeat| async move {
                 let limit = link.settings.heartbeat_deadline;
-                let sending = heartbeats.send(&link.follower, &link.stream, heartbeat);
+                let sending = heartbeats.send(&link.follower, &link.main_lane, heartbeat);
                 let answer = timeout(limit, sending).await;
                 answer.unwrap_or_else(|_| Err(link.timeout_error(limit, RPCTypes::AppendEntries)))
             };
@@ -271,7 +271,7 @@ impl<P: Peer, S: State> NetSnapshot<TypeConfig> for PeerLink<P, S> {
         let blocking = self.settings.blocking;
         let frames = snapshot::frames(header, image, blocking, Arc::clone(&failure));
         let start = Instant::now();
-        let sending = timeout(option.hard_ttl(), self.stream.snapshot(frames));
+        let sending = timeout(option.hard_ttl(), self.main_lane.snapshot(frames));
         let answer = match future::select(pin!(sending), pin!(cancel)).await {
             Either::Left((answer, _)) => answer,
             Either::Right((closed, _)) => return Err(closed.into()),

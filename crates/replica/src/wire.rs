@@ -209,6 +209,7 @@ pub(crate) fn applied_to_bytes(meta: &SnapshotMeta) -> Bytes {
     let applied = raft::Applied {
         log_id: meta.last_log_id.map(encode_log_id),
         membership: Some(encode_stored_members(&meta.last_membership)),
+        // `work` says that this release applies commands of headquarters.
         work: true,
     };
     applied.encode_to_vec().into()

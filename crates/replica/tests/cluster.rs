@@ -97,7 +97,7 @@ fn settings(ordinal: u64) -> ReplicaConfig {
     config.append_stall_timeout = Duration::from_millis(640);
     config.snapshot_every = 20;
     config.keep_entries = 20;
-    config.snapshot_behind = 30;
+    config.unused_snapshot_lag = 30;
     config
 }
 
@@ -223,7 +223,7 @@ fn directory_owner(ordinal: u64, genesis: &str) -> Owner {
 }
 
 fn make_nodes(genesis: &str) -> Vec<Node> {
-    let authority = PeerCa::new();
+    let peer_ca = PeerCa::new();
     let mut members = BTreeMap::new();
     for (ordinal, address) in (1..).zip(ports::reserve(3).unwrap()) {
         let node = PeerNode {
@@ -238,7 +238,7 @@ fn make_nodes(genesis: &str) -> Vec<Node> {
         .map(|ordinal| Node {
             ordinal,
             folder: tempfile::tempdir().unwrap(),
-            tls: authority.tls_for(ordinal),
+            tls: peer_ca.tls_for(ordinal),
             members: members.clone(),
             genesis: genesis.to_owned(),
             running: None,
@@ -302,7 +302,7 @@ async fn a_cluster_outlives_its_leader_and_brings_it_back_by_snapshot() {
     let fixture = Fixture::new(Night::small(80), 3, 1);
     let genesis = tlog::b64::encode_hash(&fixture.genesis());
     let mut nodes = make_nodes(&genesis);
-    let founding = found_cluster(&mut nodes, &fixture).await;
+    let manifest_command = found_cluster(&mut nodes, &fixture).await;
 
     let mut reports = fixture.night.reports.iter().map(|report| {
         let note = fixture.submission(report);
@@ -327,7 +327,7 @@ async fn a_cluster_outlives_its_leader_and_brings_it_back_by_snapshot() {
             );
         }
     }
-    wait_until_purged(&nodes, 20, &founding).await;
+    wait_until_purged(&nodes, 20, &manifest_command).await;
     let size = 81;
     nodes[usize::try_from(leader - 1).unwrap()].start().await;
     for node in &nodes {
@@ -358,18 +358,18 @@ async fn found_cluster(nodes: &mut [Node], fixture: &Fixture) -> Command {
     first.initialize(members.clone()).await.unwrap();
     assert!(first.initialize(members).await.is_err(), "founded twice");
     let manifest = fixture.manifest.bytes().to_vec();
-    let founding = Command::manifest(UnixMillis::new(1), manifest, fixture.files.clone());
-    let (_, outcome) = propose(nodes, &founding).await;
+    let manifest_command = Command::manifest(UnixMillis::new(1), manifest, fixture.files.clone());
+    let (_, outcome) = propose(nodes, &manifest_command).await;
     assert!(outcome.effect() == Some(Effect::Applied), "{outcome:?}");
-    founding
+    manifest_command
 }
 
 /// Waits until the leader's log no longer goes back to `index`. A leader purges after a snapshot,
 /// and only when entries arrive, so the founding command is proposed repeatedly, to no effect.
-async fn wait_until_purged(nodes: &[Node], index: u64, founding: &Command) {
+async fn wait_until_purged(nodes: &[Node], index: u64, manifest_command: &Command) {
     let deadline = Instant::now() + Duration::from_mins(1);
     loop {
-        let (leader, outcome) = propose(nodes, founding).await;
+        let (leader, outcome) = propose(nodes, manifest_command).await;
         assert!(
             outcome.effect() == Some(Effect::AlreadyRecorded),
             "{outcome:?}"

@@ -81,25 +81,25 @@ impl Raft for TrustingPeer {
 }
 
 /// Serves node 2 on `listener`, with the settings of `server`.
-fn serve(server: Server, listener: TcpListener, authority: &PeerCa) -> JoinHandle<()> {
+fn serve(server: Server, listener: TcpListener, peer_ca: &PeerCa) -> JoinHandle<()> {
     let incarnations = Incarnations::new(
         incarnation_text(2),
         Arc::new(|other| Some(incarnation_text(other))),
     );
     let guard = PeerGuard::new(GENESIS, 2, incarnations, certificate_check(ELECTION));
-    let serving = with_mutual_tls(server, &authority.tls_for(2))
+    let serving = with_mutual_tls(server, &peer_ca.tls_for(2))
         .add_service(RaftServer::new(TrustingPeer(guard)))
         .serve_with_incoming(TcpListenerStream::new(listener));
     tokio::spawn(async move { serving.await.unwrap() })
 }
 
 /// The transport of node 1.
-fn transport(authority: &PeerCa) -> GrpcTransport {
+fn transport(peer_ca: &PeerCa) -> GrpcTransport {
     let config = TransportConfig::new(
         GENESIS.to_owned(),
         1,
         incarnation_text(1),
-        authority.tls_for(1),
+        peer_ca.tls_for(1),
     );
     GrpcTransport::new(config, Handle::current()).unwrap()
 }
@@ -117,10 +117,10 @@ fn node_two(address: SocketAddr) -> PeerNode {
 /// machine is switched off, nothing tells the caller that the connection is dead.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_node_that_froze_and_was_started_anew_is_reached_again() {
-    let authority = PeerCa::new();
+    let peer_ca = PeerCa::new();
     let address = testkit::ports::reserve(1).unwrap()[0];
     let frozen = TcpListener::bind(address).await.unwrap();
-    let peer = transport(&authority).peer(2, &node_two(address), Lane::Control);
+    let peer = transport(&peer_ca).peer(2, &node_two(address), Lane::Control);
     let ask = || {
         timeout(
             Duration::from_secs(1),
@@ -129,17 +129,17 @@ async fn a_node_that_froze_and_was_started_anew_is_reached_again() {
     };
     let (reply, accepted) = tokio::join!(ask(), frozen.accept());
     assert!(!matches!(reply, Ok(Ok(_))), "no process can answer");
-    let (never_reset, _) = accepted.unwrap();
+    let (dead_connection, _) = accepted.unwrap();
     drop(frozen);
     let listener = TcpListener::bind(address).await.unwrap();
-    let server = serve(Server::builder(), listener, &authority);
+    let server = serve(Server::builder(), listener, &peer_ca);
     let mut attempts = 0;
     while !matches!(ask().await, Ok(Ok(_))) {
         attempts += 1;
         assert!(attempts < 20, "the node is back and is not reached");
     }
     server.abort();
-    drop(never_reset);
+    drop(dead_connection);
 }
 
 /// A path to `to` that delays every byte by `delay` in each direction, however many are in transit.
@@ -191,12 +191,12 @@ async fn copy_delayed(mut from: OwnedReadHalf, mut to: OwnedWriteHalf, delay: Du
 const MIB: usize = 1024 * 1024;
 
 /// How long a snapshot of this many bytes takes over a path of 50 ms each way.
-async fn time_snapshot(bytes: usize, server: Server, authority: &PeerCa) -> Duration {
+async fn time_snapshot(bytes: usize, server: Server, peer_ca: &PeerCa) -> Duration {
     let listener = TcpListener::bind("127.0.0.1:0").await.unwrap();
     let far = listener.local_addr().unwrap();
-    let server = serve(server, listener, authority);
-    let (near, path) = delaying_proxy(far, Duration::from_millis(50)).await;
-    let peer = transport(authority).peer(2, &node_two(near), Lane::Bulk);
+    let server = serve(server, listener, peer_ca);
+    let (near, proxy_task) = delaying_proxy(far, Duration::from_millis(50)).await;
+    let peer = transport(peer_ca).peer(2, &node_two(near), Lane::Bulk);
     let snapshot = |bytes: usize| {
         let chunk = vec![7; 128 * 1024];
         let frame = raft::SnapshotFrame {
@@ -210,16 +210,16 @@ async fn time_snapshot(bytes: usize, server: Server, authority: &PeerCa) -> Dura
     snapshot(bytes).await.unwrap();
     let took = begun.elapsed();
     server.abort();
-    path.abort();
+    proxy_task.abort();
     took
 }
 
 /// How many bytes may be in transit before the receiver answers decides how fast a long path is.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_snapshot_uses_a_long_path() {
-    let authority = PeerCa::new();
-    let usual = time_snapshot(16 * MIB, Server::builder(), &authority).await;
-    let ours = time_snapshot(16 * MIB, replica::grpc::server(), &authority).await;
+    let peer_ca = PeerCa::new();
+    let usual = time_snapshot(16 * MIB, Server::builder(), &peer_ca).await;
+    let ours = time_snapshot(16 * MIB, replica::grpc::server(), &peer_ca).await;
     println!(
         "16 MiB over 100 ms there and back: {usual:?} with a server's usual windows, {ours:?} with ours"
     );

@@ -54,8 +54,8 @@ async fn run_client(
 ) -> Result<(), Box<dyn std::error::Error>> {
     let mut commands = commands.into_iter().enumerate();
     // The election has to exist before anything can be reported.
-    let (first, founding) = commands.next().unwrap();
-    send(first, founding, &acknowledgements).await;
+    let (first, manifest_command) = commands.next().unwrap();
+    send(first, manifest_command, &acknowledgements).await;
     let commands = Arc::new(Mutex::new(commands));
     let senders = (0..4).map(|_| {
         let commands = Arc::clone(&commands);
@@ -134,11 +134,11 @@ fn simulate(seed: u64) -> History {
     let installed = cluster
         .nodes
         .iter()
-        .map(|leader| leader.disk.snapshots_installed())
+        .map(|node| node.disk.snapshots_installed())
         .sum();
     let mut acknowledged = acknowledgements.lock().unwrap().clone();
     acknowledged.sort_unstable();
-    check(seed, &cluster, &commands, &acknowledged);
+    check_no_report_lost(seed, &cluster, &commands, &acknowledged);
     History {
         longest_gap_ms: longest_gap(&acknowledged),
         acknowledged,
@@ -165,19 +165,28 @@ fn has_converged(cluster: &Cluster<'_>) -> bool {
         })
 }
 
-fn check(seed: u64, cluster: &Cluster<'_>, commands: &[Bytes], acknowledged: &[(usize, u64, u64)]) {
+fn check_no_report_lost(
+    seed: u64,
+    cluster: &Cluster<'_>,
+    commands: &[Bytes],
+    acknowledged: &[(usize, u64, u64)],
+) {
     assert_eq!(acknowledged.len(), commands.len(), "seed {seed}");
-    let states: Vec<_> = cluster
+    let replicas: Vec<_> = cluster
         .nodes
         .iter()
         .map(|node| node.running.lock().unwrap().clone().unwrap())
         .collect();
-    let first = states[0].state().rows();
-    for replica in &states {
+    let first = replicas[0].state().rows();
+    for replica in &replicas {
         assert_eq!(replica.state().rows(), first, "seed {seed}: states differ");
         let applied = replica.state().applied().unwrap();
-        assert_eq!(applied, states[0].state().applied().unwrap(), "seed {seed}");
-        election::check(&**replica.state());
+        assert_eq!(
+            applied,
+            replicas[0].state().applied().unwrap(),
+            "seed {seed}"
+        );
+        election::check_invariants(&**replica.state());
     }
     let view = View::new(&first);
     let mut leaves = std::collections::BTreeSet::new();
@@ -236,9 +245,9 @@ fn no_seed_loses_an_acknowledged_report() {
 fn a_new_leader_takes_what_it_is_offered_at_once() {
     for seed in 1..=10 {
         let mut cluster = cluster(&plan(seed));
-        let places = cluster.nodes.clone();
+        let nodes = cluster.nodes.clone();
         cluster.sim.client("impatient", async move {
-            let leader = wait_for_leader(&places, |_| true).await;
+            let leader = wait_for_leader(&nodes, |_| true).await;
             leader
                 .propose(codec::decode(election::commands()[0].clone())?)
                 .await?;
@@ -253,15 +262,15 @@ fn a_new_leader_takes_what_it_is_offered_at_once() {
 fn a_new_leader_changes_its_members_when_it_is_told_to() {
     for seed in 1..=10 {
         let mut cluster = cluster(&plan(seed));
-        let places = cluster.nodes.clone();
+        let nodes = cluster.nodes.clone();
         cluster.sim.client("impatient", async move {
-            let first = wait_for_leader(&places, |_| true).await;
+            let first = wait_for_leader(&nodes, |_| true).await;
             first
                 .propose(codec::decode(election::commands()[0].clone())?)
                 .await?;
             let former = first.status().ordinal;
             first.transfer_leadership().await?;
-            let leader = wait_for_leader(&places, |ordinal| ordinal != former).await;
+            let leader = wait_for_leader(&nodes, |ordinal| ordinal != former).await;
             let status = leader.status();
             let expected = status.membership_index.unwrap_or_default();
             let voters = [status.ordinal, former].into();
@@ -282,7 +291,7 @@ fn a_state_that_is_gone_comes_back_from_another_member() {
         let mut plan = plan(seed);
         plan.config.snapshot_every = 15;
         plan.config.keep_entries = 15;
-        plan.config.snapshot_behind = 25;
+        plan.config.unused_snapshot_lag = 25;
         let commands = election::commands();
         let acknowledgements = Arc::new(Mutex::new(Vec::new()));
         let mut cluster = cluster(&plan);
@@ -314,14 +323,14 @@ fn a_state_that_is_gone_comes_back_from_another_member() {
         );
         let mut acknowledged = acknowledgements.lock().unwrap().clone();
         acknowledged.sort_unstable();
-        check(seed, &cluster, &commands, &acknowledged);
+        check_no_report_lost(seed, &cluster, &commands, &acknowledged);
     }
 }
 
 /// The replica that leads, as soon as one of these does.
-async fn wait_for_leader(places: &[SimNode], among: impl Fn(u64) -> bool) -> Replica<SimState> {
+async fn wait_for_leader(nodes: &[SimNode], among: impl Fn(u64) -> bool) -> Replica<SimState> {
     loop {
-        let running = places
+        let running = nodes
             .iter()
             .map(|node| node.running.lock().unwrap().clone());
         let mut leads = running.flatten().filter(|replica| {

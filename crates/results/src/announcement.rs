@@ -116,7 +116,7 @@ impl Announcement {
             {
                 None
             }
-            _ if delegates_can_change && !(lead_can_change && ranking.elects()) => {
+            _ if delegates_can_change && !(lead_can_change && ranking.elects_winners()) => {
                 Some(caucus::Sentence::delegates_can_change(lead_can_change))
             }
             (true, is_certified) => Some(caucus::Sentence::can_change(&counts, is_certified)),
@@ -135,7 +135,7 @@ impl Announcement {
         let elected = || {
             ranking
                 .candidates_among(&winners.elected)
-                .filter(|_| ranking.elects())
+                .filter(|_| ranking.elects_winners())
         };
         let not_final = [
             (wording.stage == "counting", "not_certified"),
@@ -170,7 +170,7 @@ impl Announcement {
             _ if !self.is_certified => "",
             (Some(true), _) => "Passed",
             (Some(false), _) => "Failed",
-            _ if !self.ranking.elects() => "",
+            _ if !self.ranking.elects_winners() => "",
             _ if self.elected.iter().any(|it| it == line.group.as_str()) => "Elected",
             (_, Seat::Tied) => "Tied",
             (_, Seat::BelowThreshold) => "Too few",

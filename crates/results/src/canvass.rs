@@ -16,7 +16,7 @@ use serde::{Deserialize, Serialize};
 pub use self::counts::PaperCounts;
 pub use self::lead::{CanvassContest, DistrictOutlook, Lead};
 pub use self::states::PaperStates;
-use crate::names::{area_name, name_cell, text_cell};
+use crate::names::{area_name, csv_name, csv_text};
 use crate::{Summary, Visibility};
 
 /// The state of every unit's paper.
@@ -131,12 +131,12 @@ impl Canvass {
         table.write_record(["county", "unit", "name", "paper", "entry", "reason"])?;
         for unit in &self.units {
             table.write_record([
-                name_cell("County", &unit.county),
-                text_cell(&unit.unit),
-                name_cell("Precinct", &unit.name),
+                csv_name("County", &unit.county),
+                csv_text(&unit.unit),
+                csv_name("Precinct", &unit.name),
                 unit.paper.to_string(),
                 unit.entry.map_or_default(|it| it.to_string()),
-                text_cell(unit.reason.as_deref().unwrap_or_default()),
+                csv_text(unit.reason.as_deref().unwrap_or_default()),
             ])?;
         }
         table.flush()?;

@@ -94,7 +94,7 @@ fn sums(publication: &Publication) -> Sums<'_> {
                     let rules = publication.rules.of_unit(unit);
                     let is_direct_area = [
                         Some(publication.county_or_pool_of(unit)),
-                        publication.own_district_of(unit),
+                        publication.section_district_of(unit),
                     ]
                     .contains(&Some(place));
                     add_figures(rules, &mut sums, (place, is_direct_area), basis, figures);

@@ -48,7 +48,9 @@ impl District {
             .national_rule()
             .into_iter()
             .flat_map(|it| it.districts);
-        let districts = districts.enumerate().filter(|(_, (id, _))| !id.is_state());
+        let districts = districts
+            .enumerate()
+            .filter(|(_, (id, _))| !id.is_statewide());
         let districts = districts.filter_map(|(index, (id, seats))| {
             let ranking = summary.district_ranking(&id)?;
             let allocation: Option<&Allocation> = national

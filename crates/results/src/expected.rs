@@ -176,7 +176,7 @@ impl<'a> ExpectedValues<'a> {
         for (unit, row) in publication.unit_rows() {
             let place = Level::Unit.with_id(row.unit.as_str());
             expected.add_unit(unit, publication.roster.area_of(unit), row);
-            if let Some(district) = publication.own_district_of(unit) {
+            if let Some(district) = publication.section_district_of(unit) {
                 expected.add_field(place, Field::WithinDistrict, district.id);
             }
             if format != Format::Json {

@@ -29,10 +29,7 @@ pub struct PublicationInfo {
 impl Publication {
     /// The publication of the state that `view` shows, with the released results. `None` before the first
     /// manifest.
-    pub fn of<T: Tables>(
-        view: &View<'_, T>,
-        edition: PublicationInfo,
-    ) -> Result<Option<Self>, Fault> {
+    pub fn of<T: Tables>(view: &View<'_, T>, info: PublicationInfo) -> Result<Option<Self>, Fault> {
         let manifest = view.manifest_at(view.tree_size()?)?;
         let with_units = true;
         let night = Night::read(view, Visibility::Released, with_units)?;
@@ -66,10 +63,10 @@ impl Publication {
             election: manifest.header.election,
             title: rules.title().to_owned(),
             mode: manifest.kind,
-            issuer: edition.issuer,
-            day: edition.day,
-            generated: edition.generated,
-            build: edition.build,
+            issuer: info.issuer,
+            day: info.day,
+            generated: info.generated,
+            build: info.build,
             rules_hash: manifest.rules,
             log: night.log,
             withdrawn: view.withdrawn_groups()?,

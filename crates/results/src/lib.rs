@@ -61,7 +61,7 @@ pub use download::{Download, DownloadFault};
 pub use fault::{Difference, ExportFault};
 pub use from_ledger::{PublicationInfo, change_kinds, feed_changes};
 pub use json::SCHEMA;
-pub use names::{name_cell, text_cell};
+pub use names::{csv_name, csv_text};
 pub use night::{Night, NightUnit, Visibility};
 pub use nist::{Problem, ProblemKind, check as check_nist};
 pub use official::OfficialStatus;

@@ -84,8 +84,8 @@ impl Map {
         let state = match best_states[..] {
             [state] if best_count > counties.len() / 2 => state,
             _ if best_count == counties.len() => {
-                let unknown_names = best_states.iter().map(|it| it.name.as_str());
-                return Err(NoMap::SeveralStates(unknown_names.collect()));
+                let state_names = best_states.iter().map(|it| it.name.as_str());
+                return Err(NoMap::SeveralStates(state_names.collect()));
             }
             _ => return Err(NoMap::NoState),
         };

@@ -12,7 +12,7 @@ pub fn area_name<'a>(roster: &'a Roster, rules: &'a SheetRules, unit: &Unit) -> 
 }
 
 /// Keeps a spreadsheet from calculating a text.
-pub fn text_cell(text: &str) -> String {
+pub fn csv_text(text: &str) -> String {
     let prefix = if text.starts_with(['=', '+', '-', '@']) {
         "'"
     } else {
@@ -22,7 +22,7 @@ pub fn text_cell(text: &str) -> String {
 }
 
 /// Puts `noun` before a name that a spreadsheet would turn into a number, date or time, such as `01`, `1-2` or `May 3`.
-pub fn name_cell(noun: &str, name: &str) -> String {
+pub fn csv_name(noun: &str, name: &str) -> String {
     const DATE_WORDS: &str = "e a p am pm sept january february march april may june july august september october \
         november december";
     let is_date_word = |word: &str| {
@@ -35,7 +35,7 @@ pub fn name_cell(noun: &str, name: &str) -> String {
     if has_digit && words.all(|word| word.is_empty() || is_date_word(word)) {
         format!("{noun} {name}")
     } else {
-        text_cell(name)
+        csv_text(name)
     }
 }
 
@@ -58,7 +58,7 @@ mod tests {
             ("May 3", "Precinct May 3"),
             ("Dec-01", "Precinct Dec-01"),
         ] {
-            assert_eq!(name_cell("Precinct", name), written);
+            assert_eq!(csv_name("Precinct", name), written);
         }
     }
 }

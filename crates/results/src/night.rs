@@ -5,7 +5,9 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use caucus::{Basis, CountyId, ElectionRules, FindingCode, PoolId, Results, Roster};
-use ledger::{Certification, Counts, Coverage, Fault, Release, Tables, UnitView, View, Worth};
+use ledger::{
+    Certification, Counts, Coverage, Fault, Release, Tables, UnitView, View, WorthInputs,
+};
 use receipt::leaf::{Scope, StatedReason};
 
 use crate::publication::{Figures, Head, LogHead, Mark, Report, UnitRow};
@@ -24,7 +26,7 @@ pub struct Night {
     /// The log from which they were read.
     pub log: LogHead,
     /// Which reports they include.
-    pub shown: Visibility,
+    pub visibility: Visibility,
     /// Counties and units in force.
     pub roster: Arc<Roster>,
     pub rules: Arc<ElectionRules>,
@@ -89,7 +91,7 @@ impl Night {
             results = sums.collect::<Result<_, _>>()?;
         }
         let units = if with_units {
-            let sde_calculator = Worth {
+            let sde_calculator = WorthInputs {
                 roster: Arc::clone(&roster),
                 rules: Arc::clone(&rules),
                 totals: view.totals(Basis::Reported)?,
@@ -114,7 +116,7 @@ impl Night {
                 size: view.tree_size()?,
                 root: view.root()?,
             },
-            shown,
+            visibility: shown,
             counts: view.counts()?,
             released_verified,
             certification: view.certification()?,
@@ -140,7 +142,7 @@ impl Night {
 
 impl NightUnit {
     /// A recorded unit, without figures that may not be shown.
-    pub fn of(unit_view: UnitView, sde_calculator: &Worth, shown: Visibility) -> Self {
+    pub fn of(unit_view: UnitView, sde_calculator: &WorthInputs, shown: Visibility) -> Self {
         let UnitView {
             unit,
             standing,

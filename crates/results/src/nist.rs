@@ -74,7 +74,7 @@ const REJECTED: &str = "rejected";
 const REGISTERED: &str = "registered";
 const EARLY: &str = "early";
 
-const RECEIPT: &str = "submission-receipt-sha256";
+const LEAF_HASH: &str = "submission-receipt-sha256";
 const LEAF: &str = "log-leaf-index";
 const SHEET_VERSION: &str = "sheet-version";
 const LOG_SIZE: &str = "log-size";

@@ -129,11 +129,11 @@ impl OpenPrecincts {
         };
         let mut units: Vec<_> = self.unit_inputs().collect();
         let mut claims = self.claims.clone();
-        for state in other_units {
-            if let Some(claims) = claims.get_mut(&state.unit.id) {
-                claims.is_complete &= state.open.is_none();
+        for input in other_units {
+            if let Some(claims) = claims.get_mut(&input.unit.id) {
+                claims.is_complete &= input.open.is_none();
             }
-            units.extend(self.reason(&state.unit.id).is_none().then_some(state));
+            units.extend(self.reason(&input.unit.id).is_none().then_some(input));
         }
         caucus::outlook(rules, &self.roster, units, &claims).map_err(overflow_fault)
     }

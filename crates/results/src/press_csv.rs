@@ -21,7 +21,7 @@ use receipt::ElectionKind;
 
 use crate::areas::{area_rows, percent_rounded_down};
 use crate::expected::sde_decimal;
-use crate::names::{area_name, name_cell, text_cell};
+use crate::names::{area_name, csv_name, csv_text};
 use crate::place::{Level, PlaceId};
 use crate::publication::{Publication, Report, UnitRow};
 
@@ -123,7 +123,7 @@ fn write(publication: &Publication, rules: &ContestRules) -> Result<Vec<u8>, csv
         .national_rule()
         .into_iter()
         .flat_map(|it| it.districts);
-    for (district, _) in districts.filter(|(id, _)| !id.is_state()) {
+    for (district, _) in districts.filter(|(id, _)| !id.is_statewide()) {
         let level = Level::District;
         let id = district.as_str();
         let name = format!("District {id}");
@@ -142,7 +142,7 @@ fn write(publication: &Publication, rules: &ContestRules) -> Result<Vec<u8>, csv
 /// Empty without national delegates.
 fn delegate_headings(rules: &ContestRules) -> Vec<String> {
     let names = rules.groups().iter().map(|it| &it.name);
-    let headings = names.map(|it| text_cell(&format!("{it}, National delegates")));
+    let headings = names.map(|it| csv_text(&format!("{it}, National delegates")));
     let headings = headings.chain(["Open national delegates".to_owned()]);
     let has_delegates = rules.national_rule().is_some();
     headings.filter(|_| has_delegates).collect()
@@ -188,8 +188,8 @@ fn extra_cells(
     vec![
         percent_rounded_down(included, total),
         fips,
-        text_cell(&text),
-        text_cell(&elected),
+        csv_text(&text),
+        csv_text(&elected),
         passed,
         is_final,
     ]
@@ -206,7 +206,7 @@ fn figure_columns(publication: &Publication) -> Vec<FigureColumn<'_>> {
         None => None,
     };
     let sheet_wide_columns = form.room().iter().map(|column| FigureColumn {
-        heading: text_cell(&column.name),
+        heading: csv_text(&column.name),
         column: column.id,
         group: None,
     });
@@ -218,7 +218,7 @@ fn figure_columns(publication: &Publication) -> Vec<FigureColumn<'_>> {
         .chain(form.columns().iter().map(id_and_name));
     let group_columns = columns.flat_map(|(column, title)| {
         rules.groups().iter().map(move |group| FigureColumn {
-            heading: text_cell(&format!("{}, {title}", name(group))),
+            heading: csv_text(&format!("{}, {title}", name(group))),
             column,
             group: Some(&group.id),
         })
@@ -243,7 +243,7 @@ fn area_row(
     let sums = area_rows(publication, Basis::Reported, place);
     let sums = sums.filter(|_| published.clone().next().is_some());
     let is_split = units.iter().any(|(unit, _)| rules.is_split_in(unit));
-    let is_of_contest = |column| !is_split || rules.has_total_of(column);
+    let has_contest_sum = |column| !is_split || rules.has_total_of(column);
     let figures = columns.iter().map(|FigureColumn { column, group, .. }| {
         let row = sums.and_then(|sums| sums.iter().find(|row| row.group.as_ref() == *group));
         match (row, group) {
@@ -256,7 +256,7 @@ fn area_row(
                 cell.map_or_default(|(.., figure)| figure)
             }
             // The ledger does not add up the room's numbers of every form.
-            (_, None) if sums.is_some() && is_of_contest(*column) => {
+            (_, None) if sums.is_some() && has_contest_sum(*column) => {
                 let sheets = units.iter().filter_map(|(_, row)| row.report.figures());
                 let numbers = sheets.map(|it| it.worksheet.number(*column, None));
                 numbers.fold(0, u64::saturating_add).to_string()
@@ -278,7 +278,7 @@ fn area_row(
     let counts = [published.clone().count(), units.len()].map(|count| count.to_string());
     let first_cells = [
         level.to_owned(),
-        name_cell("County", name),
+        csv_name("County", name),
         String::new(),
         String::new(),
     ];
@@ -329,8 +329,8 @@ fn unit_row(
     };
     let first_cells = [
         "Precinct".to_owned(),
-        name_cell("County", area),
-        name_cell("Precinct", &unit.name),
+        csv_name("County", area),
+        csv_name("Precinct", &unit.name),
         status.to_owned(),
         u8::from(shown.is_some()).to_string(),
         "1".to_owned(),
@@ -352,10 +352,10 @@ fn repeated_cells(publication: &Publication) -> impl Iterator<Item = String> {
         ElectionKind::Live => publication.official().to_string(),
     };
     let contest = publication.rules.contest();
-    let title = name_cell("Election", &publication.title);
+    let title = csv_name("Election", &publication.title);
     [title, status, publication.generated.to_string()]
         .into_iter()
-        .chain(contest.map(|contest| name_cell(CONTEST_HEADING, &contest.name)))
+        .chain(contest.map(|contest| csv_name(CONTEST_HEADING, &contest.name)))
 }
 
 /// Adds up every column of whole numbers, for each level of rows. Each sum must be that of the published sheets.
@@ -368,7 +368,7 @@ fn check_sums(
     let headings = table.headers()?.clone();
     let records: Vec<csv::StringRecord> = table.records().collect::<Result<_, _>>()?;
     if let Some(contest) = publication.rules.contest() {
-        let name = name_cell(CONTEST_HEADING, &contest.name);
+        let name = csv_name(CONTEST_HEADING, &contest.name);
         let headings: Vec<&str> = headings.iter().collect();
         let index = headings.iter().rposition(|it| *it == CONTEST_HEADING);
         if records

@@ -271,7 +271,7 @@ impl Publication {
     }
 
     /// The district of a precinct whose county lies in several.
-    pub(crate) fn own_district_of(&self, unit: &Unit) -> Option<PlaceId<'_>> {
+    pub(crate) fn section_district_of(&self, unit: &Unit) -> Option<PlaceId<'_>> {
         let district = self.roster.district_in_county(unit)?;
         Some(Level::District.with_id(district.as_str()))
     }

@@ -6,7 +6,7 @@ use caucus::{Basis, ColumnId};
 use crate::Format;
 use crate::expected::{Column, ExpectedValues, Field};
 use crate::fault::{Difference, ExportFault};
-use crate::names::text_cell;
+use crate::names::csv_text;
 use crate::place::{Level, PlaceId, place_of};
 
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -100,7 +100,7 @@ impl Heading<'_> {
                 if matches!(
                     self,
                     Self::Field(Field::Name | Field::Outcome | Field::Elected)
-                ) && text_cell(name) == text =>
+                ) && csv_text(name) == text =>
             {
                 check_value(name).or_else(|_| check_value(text))
             }

@@ -28,7 +28,7 @@ pub struct Summary {
     results: Option<Results>,
     withdrawn: Vec<GroupId>,
     /// The precincts in the sums that are in doubt, with their worth.
-    doubted_units: Vec<(Unit, SheetWithSdes)>,
+    doubtful_units: Vec<(Unit, SheetWithSdes)>,
     official: OfficialStatus,
     progress: Progress,
 }
@@ -78,29 +78,29 @@ impl Summary {
         let contest = rules.only_contest();
         let counts_ballots = contest.is_some_and(|it| it.threshold_counts_ballots());
         let mut progress = Progress::default();
-        let mut doubted_units = Vec::new();
+        let mut doubtful_units = Vec::new();
         let mut open_units = Vec::new();
-        for summary in contest_units.clone() {
-            let is_shown = shown == Visibility::Everything || summary.release == Release::Released;
-            let is_impossible = is_shown && summary.is_impossible;
-            let is_impossible = is_impossible && view.has_impossible_cells(summary.unit)?;
-            progress.add_unit(summary.standing, is_shown, is_impossible);
+        for precinct in contest_units.clone() {
+            let is_shown = shown == Visibility::Everything || precinct.release == Release::Released;
+            let is_impossible = is_shown && precinct.is_impossible;
+            let is_impossible = is_impossible && view.has_impossible_cells(precinct.unit)?;
+            progress.add_unit(precinct.standing, is_shown, is_impossible);
             let may_be_doubted = is_impossible || is_shown && counts_ballots;
-            let is_doubted =
-                may_be_doubted && results.is_some() && view.is_in_doubt(summary.unit)?;
-            if is_doubted {
-                let sheet = sheet_with_sdes(view, summary.unit, &roster, &rules)?;
-                doubted_units.extend(sheet.map(|it| (summary.unit.clone(), it)));
+            let is_doubtful =
+                may_be_doubted && results.is_some() && view.is_in_doubt(precinct.unit)?;
+            if is_doubtful {
+                let sheet = sheet_with_sdes(view, precinct.unit, &roster, &rules)?;
+                doubtful_units.extend(sheet.map(|it| (precinct.unit.clone(), it)));
             }
-            let reason = match summary.standing {
+            let reason = match precinct.standing {
                 Standing::NotReported => OpenReason::Missing,
                 _ if !is_shown => OpenReason::Unpublished,
-                Standing::ReportedOnce | Standing::Confirmed if !is_doubted => continue,
+                Standing::ReportedOnce | Standing::Confirmed if !is_doubtful => continue,
                 Standing::UnderReview | Standing::ReportedOnce | Standing::Confirmed => {
                     OpenReason::UnderReview
                 }
             };
-            open_units.push((summary.unit.id.clone(), reason));
+            open_units.push((precinct.unit.id.clone(), reason));
         }
         let mut reported = contest_units.filter(|it| it.standing != Standing::NotReported);
         let is_corrected = view.certification()?.map(|it| it.is_corrected);
@@ -112,7 +112,7 @@ impl Summary {
             roster,
             open_units,
             results,
-            doubted_units,
+            doubtful_units,
             progress,
         }))
     }
@@ -143,7 +143,7 @@ impl Summary {
     /// The ranking of the whole contest. `None` for several contests, and for the public under an embargo.
     pub fn ranking(&self) -> Option<Ranking> {
         let contest = (self.contest_rules()?, &*self.roster);
-        let doubted = self.doubted_sheets();
+        let doubted = self.doubtful_sheets();
         let ranking = Ranking::of_contest(contest, self.results()?, &self.withdrawn, doubted);
         Some(ranking.omitting_reports(self.progress.unpublished > 0))
     }
@@ -178,14 +178,14 @@ impl Summary {
         let rules = self.contest_rules()?;
         let ranking = Ranking::of_area(rules, rows, &self.withdrawn);
         let ranking = ranking.omitting_reports(self.progress.unpublished > 0);
-        let doubted = self.doubted_sheets().filter(|(unit, ..)| is_inside(unit));
+        let doubted = self.doubtful_sheets().filter(|(unit, ..)| is_inside(unit));
         Some(ranking.with_doubtful_sheets(rules, doubted))
     }
 
-    fn doubted_sheets(
+    fn doubtful_sheets(
         &self,
     ) -> impl Iterator<Item = (&Unit, &BTreeMap<GroupId, Score>, &Worksheet)> + Clone {
-        self.doubted_units
+        self.doubtful_units
             .iter()
             .map(|(unit, (sdes, sheet))| (unit, sdes, sheet))
     }

@@ -28,7 +28,7 @@ use serde::Serialize;
 use crate::areas::{Area, area_rows, areas};
 use crate::cells::{Cell, area_cells, unit_group_cells};
 use crate::expected::{certified_at, join_words};
-use crate::names::text_cell;
+use crate::names::csv_text;
 use crate::place::PlaceId;
 use crate::publication::{Figures, Publication};
 
@@ -109,7 +109,7 @@ pub(crate) fn write(publication: &Publication) -> Result<Vec<u8>, csv::Error> {
     for (unit, unit_row) in publication.unit_rows() {
         let head = unit_row.report.head();
         let row = CsvRow {
-            name: text_cell(&unit.name),
+            name: csv_text(&unit.name),
             within: publication.roster.area_of(unit),
             published: unit_row.report.publish_state().as_str(),
             standing: unit_row.standing.as_str(),
@@ -133,7 +133,7 @@ pub(crate) fn write(publication: &Publication) -> Result<Vec<u8>, csv::Error> {
 fn area_row<'a>(publication: &Publication, area: &Area<'a>, row: CsvRow<'a>) -> CsvRow<'a> {
     let outcome = (area.place == PlaceId::STATE).then(|| publication.outcome_cells());
     let [outcome_text, outcome_elected, outcome_passed, outcome_final] =
-        outcome.unwrap_or_default().map(|it| text_cell(&it));
+        outcome.unwrap_or_default().map(|it| csv_text(&it));
     CsvRow {
         precincts_total: Some(area.counts_without_test_line.units),
         precincts_reported: Some(area.counts_without_test_line.reported),
@@ -145,7 +145,7 @@ fn area_row<'a>(publication: &Publication, area: &Area<'a>, row: CsvRow<'a>) -> 
         outcome_elected,
         outcome_passed,
         outcome_final,
-        name: text_cell(area.name),
+        name: csv_text(area.name),
         within: area.district.map_or("", DistrictId::as_str),
         units: Some(area.counts.units),
         reported: Some(area.counts.reported),

@@ -16,7 +16,7 @@
 use caucus::{Column, SheetRules, Unit};
 
 use crate::expected::{Field, certified_at, join_words};
-use crate::names::text_cell;
+use crate::names::csv_text;
 use crate::publication::{Publication, UnitRow};
 use crate::tidy_csv::sheet_figures;
 
@@ -46,7 +46,7 @@ pub(crate) fn write(publication: &Publication) -> Result<Vec<u8>, csv::Error> {
         .chain(headings.iter().map(String::as_str));
     let header = header.chain(["result_status", "certified_at", "test_line", "fips_code"]);
     table.write_record(header.chain(Field::OUTCOME_FIELDS.map(Field::as_str)))?;
-    let outcome = publication.outcome_cells().map(|it| text_cell(&it));
+    let outcome = publication.outcome_cells().map(|it| csv_text(&it));
     let status = [publication.status().to_string(), certified_at(publication)];
     for (unit, row) in publication.unit_rows() {
         let figures = match row.report.figures() {
@@ -100,7 +100,7 @@ fn unit_description_cells(publication: &Publication, unit: &Unit, row: &UnitRow)
         publication.log.size.to_string(),
         row.unit.to_string(),
         unit.kind.as_str().to_owned(),
-        text_cell(&unit.name),
+        csv_text(&unit.name),
         publication.roster.area_of(unit).to_owned(),
         row.report.publish_state().to_string(),
         row.standing.to_string(),

@@ -43,7 +43,7 @@ pub struct ManifestParts {
 /// An unsigned manifest and the files it names.
 #[derive(Debug, Clone)]
 pub struct Draft {
-    pub content: Manifest,
+    pub manifest: Manifest,
     pub files: Files,
 }
 
@@ -85,9 +85,9 @@ pub fn draft(
     let new_draft = build_draft(parts, before, id, now);
     let bytes = new_draft.files.roster.len() + new_draft.files.roll.len();
     check_roster_bytes(parts.roster.unit_count(), bytes)?;
-    check_manifest(&new_draft.content)?;
+    check_manifest(&new_draft.manifest)?;
     if let Some(before) = before {
-        check_succession(before, &new_draft.content)?;
+        check_succession(before, &new_draft.manifest)?;
     }
     Ok(new_draft)
 }
@@ -154,7 +154,10 @@ pub(super) fn build_draft(
         receipt_policy,
         final_policy,
     };
-    Draft { content, files }
+    Draft {
+        manifest: content,
+        files,
+    }
 }
 
 /// Names the policies that follow from a version's keys, and returns their files: receipt level, final
@@ -227,8 +230,8 @@ fn check_roll(parts: &ManifestParts) -> Result<(), Error> {
             return Err(roll_error("the key is listed twice"));
         }
     }
-    let keys = parts.roll.keys().map(|(unit, ..)| unit);
-    let mut roll_units = keys.chain(parts.roll.vouchers().map(|(unit, _)| unit));
+    let key_units = parts.roll.keys().map(|(unit, ..)| unit);
+    let mut roll_units = key_units.chain(parts.roll.vouchers().map(|(unit, _)| unit));
     match roll_units.find(|unit| parts.roster.unit(unit).is_none()) {
         Some(unit) => Err(Error::Roll(format!("the roster has no unit `{unit}`"))),
         None => Ok(()),

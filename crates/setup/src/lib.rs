@@ -34,7 +34,7 @@ pub use make::{
     make_node_keys, make_roll, make_unit_keys, make_with_people,
 };
 pub use plan::{NodePlan, Plan, WitnessPlan};
-pub use promote::{carried_over, names_of};
+pub use promote::{carried_over, person_names};
 pub use recover::{RecoverError, RecoveryVersion, recovery_version, restored_keys};
 pub use sample_roster::small_roster;
 pub use successors::{Successor, successors};

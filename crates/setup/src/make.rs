@@ -36,7 +36,8 @@ pub struct KeyedElection {
     pub plan: Plan,
     /// The manifest, signed by the required number of the authority's members.
     pub manifest: SignedNote,
-    pub content: Manifest,
+    /// The parsed text of `manifest`.
+    pub parsed_manifest: Manifest,
     /// Everything a verifier needs.
     pub bundle: Bundle,
     /// SHA-256 of the manifest's text, which is in every note.
@@ -140,7 +141,10 @@ pub fn assemble(
         rules: plan.rules.clone(),
         roll: make_roll(&keys.units)?,
     };
-    let Draft { content, files } = build_draft(&parts, None, random.id(), now);
+    let Draft {
+        manifest: content,
+        files,
+    } = build_draft(&parts, None, random.id(), now);
     let text = content.text();
     let signers = keys.people.get(&Role::Authority).into_iter().flatten();
     let signatures = signers
@@ -154,7 +158,7 @@ pub fn assemble(
         plan,
         bundle: bundle_of(&manifest, &files),
         manifest,
-        content,
+        parsed_manifest: content,
         genesis,
         fingerprint: Fingerprint::of(genesis),
         files,
@@ -367,10 +371,10 @@ mod tests {
     fn all_nodes_have_the_logs_one_key() {
         let election = test_election(1);
         assert_eq!(
-            election.content.log_key(),
+            election.parsed_manifest.log_key(),
             Some(election.nodes[2].log.verifier()),
             "{}",
-            election.content.text()
+            election.parsed_manifest.text()
         );
         let logs = election.files.receipt_policy.lines();
         assert_eq!(logs.filter(|line| line.starts_with("log ")).count(), 1);

@@ -14,7 +14,7 @@ use super::make::{KeyedElection, NamesByRole};
 
 /// The people of a manifest by role, each by the last part of the key's name. The authority's keys
 /// are named by the election, not by people.
-pub fn names_of(manifest: &Manifest) -> NamesByRole {
+pub fn person_names(manifest: &Manifest) -> NamesByRole {
     let mut names = NamesByRole::new();
     for person in &manifest.keys {
         if person.role != Role::Authority {
@@ -30,16 +30,19 @@ pub fn names_of(manifest: &Manifest) -> NamesByRole {
 pub fn carried_over(rehearsal: &[Version], live: &KeyedElection) -> Vec<String> {
     let mut shared_items = BTreeSet::new();
     let live_roll = Roll::parse(&live.files.roll).unwrap_or_default();
-    let live_keys = public_keys(&live.content, &live_roll);
+    let live_keys = public_keys(&live.parsed_manifest, &live_roll);
     for version in rehearsal {
         let manifest = version.manifest();
-        if manifest.header.election == live.content.header.election {
+        if manifest.header.election == live.parsed_manifest.header.election {
             shared_items.insert(format!("the name of the election, {}", live.plan.election));
         }
-        if manifest.origin == live.content.origin {
-            shared_items.insert(format!("the name of the log, {}", live.content.origin));
+        if manifest.origin == live.parsed_manifest.origin {
+            shared_items.insert(format!(
+                "the name of the log, {}",
+                live.parsed_manifest.origin
+            ));
         }
-        if manifest.header.id == live.content.header.id || *version.hash() == live.genesis {
+        if manifest.header.id == live.parsed_manifest.header.id || *version.hash() == live.genesis {
             shared_items.insert("the manifest itself".to_owned());
         }
         let old_keys = public_keys(manifest, version.roll());

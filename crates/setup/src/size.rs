@@ -129,7 +129,7 @@ fn fits_in_note((bytes, lines): (usize, usize)) -> bool {
 /// `columns` columns. Every count has its greatest length, all ties are between all groups, and there is
 /// all possible evidence.
 fn longest_note(rules: &SheetRules, columns: usize) -> (usize, usize) {
-    let count = if rules.has_contests() {
+    let max_cell_value = if rules.has_contests() {
         MAX_CELL_VALUE_WITH_CONTESTS
     } else {
         MAX_CELL_VALUE
@@ -144,7 +144,7 @@ fn longest_note(rules: &SheetRules, columns: usize) -> (usize, usize) {
     });
     let ties = longest_tie(rules).into_iter().cycle().take(MAX_TIES);
     let figures = Figures {
-        worksheet: Worksheet::new(cells.map(|cell| (cell, count)), ties.collect()),
+        worksheet: Worksheet::new(cells.map(|cell| (cell, max_cell_value)), ties.collect()),
         evidence: evidence.into_iter().cycle().take(MAX_EVIDENCE).collect(),
     }
     .to_string();
@@ -180,11 +180,11 @@ mod tests {
     fn thirty_candidates_have_four_columns_and_no_more_than_fit() {
         check_size(&rules(4)).unwrap();
         let error = check_size(&rules(8)).unwrap_err().to_string();
-        let (_, fit) = error.split_once("with these groups ").unwrap();
-        let fit: usize = fit.split(' ').next().unwrap().parse().unwrap();
-        assert!((4..8).contains(&fit), "{error}");
-        check_size(&rules(fit)).unwrap();
-        assert!(check_size(&rules(fit + 1)).is_err());
+        let (_, max_columns) = error.split_once("with these groups ").unwrap();
+        let max_columns: usize = max_columns.split(' ').next().unwrap().parse().unwrap();
+        assert!((4..8).contains(&max_columns), "{error}");
+        check_size(&rules(max_columns)).unwrap();
+        assert!(check_size(&rules(max_columns + 1)).is_err());
     }
 
     /// Contests of two candidates whose ids end in `suffix`, and a sheet for every `on_sheet` of them.

@@ -17,7 +17,7 @@ use super::error::Error;
 pub struct Successor {
     /// The replacements in order: the node, and the spare that replaces it.
     pub swaps: Vec<(NodeId, NodeId)>,
-    pub content: Manifest,
+    pub manifest: Manifest,
     /// Its policy files: receipt level, final level.
     pub policies: [String; 2],
 }
@@ -27,7 +27,7 @@ impl Successor {
     pub fn name(&self) -> String {
         let swaps = self.swaps.iter();
         let swaps = swaps.map(|(old_node, spare)| format!("-{old_node}-by-{spare}"));
-        std::iter::once(self.content.version.to_string())
+        std::iter::once(self.manifest.version.to_string())
             .chain(swaps)
             .collect()
     }
@@ -58,7 +58,7 @@ pub fn successors(
             let later = successors(&content, remaining_depth, random, now)?;
             let first = Successor {
                 swaps: Vec::new(),
-                content,
+                manifest: content,
                 policies,
             };
             for mut successor in std::iter::once(first).chain(later) {

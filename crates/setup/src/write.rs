@@ -35,7 +35,7 @@ pub struct WrittenPaths {
     /// One configuration for each node, in the order of the plan.
     pub node_configs: Vec<PathBuf>,
     /// The certificate that clients pin.
-    pub authority: PathBuf,
+    pub ca_file: PathBuf,
     pub bundle: PathBuf,
 }
 
@@ -75,7 +75,7 @@ pub fn write(
     Ok(WrittenPaths {
         folder: folder.to_owned(),
         node_configs,
-        authority: folder.join("ca.crt"),
+        ca_file: folder.join("ca.crt"),
         bundle,
     })
 }
@@ -98,8 +98,8 @@ pub fn write_calendar(
 /// Writes an unsigned manifest with its files; the folder must be empty or not exist yet.
 pub fn write_draft(draft: &Draft, folder: &Path) -> Result<(), WriteError> {
     ensure_empty(folder)?;
-    write_files(&draft.files, &draft.content.genesis(), folder)?;
-    write_file(&folder.join("manifest.txt"), draft.content.text())
+    write_files(&draft.files, &draft.manifest.genesis(), folder)?;
+    write_file(&folder.join("manifest.txt"), draft.manifest.text())
 }
 
 fn ensure_empty(folder: &Path) -> Result<(), WriteError> {
@@ -163,7 +163,7 @@ fn write_nodes(
     let cluster = DevCluster {
         election: &election.plan.election,
         genesis: &election.genesis,
-        authority: &ca,
+        ca: &ca,
         witnesses: &election.plan.witnesses,
     };
     let mut configs = Vec::new();
@@ -182,7 +182,7 @@ pub struct DevCluster<'d> {
     /// The hash of the first manifest, which nodes pin.
     pub genesis: &'d Hash,
     /// Signs their certificates.
-    pub authority: &'d CertificateAuthority,
+    pub ca: &'d CertificateAuthority,
     /// The outside witnesses that the nodes ask for cosignatures.
     pub witnesses: &'d [WitnessPlan],
 }
@@ -205,16 +205,13 @@ pub fn write_node(
     let cosigner = format!("{}\n", keys.cosigner.to_secret_text());
     write_secret_file(&folder.join("cosigner.key"), &cosigner)?;
     let hosts = [plan.api.ip().to_string()];
-    let api = cluster.authority.issue_api(&name, &hosts, now)?;
-    let peer = cluster.authority.issue_peer(&name, now)?;
+    let api = cluster.ca.issue_api(&name, &hosts, now)?;
+    let peer = cluster.ca.issue_peer(&name, now)?;
     for (kind, pair) in [("api", api), ("peer", peer)] {
         write_file(&folder.join(format!("{kind}.crt")), pair.certificate)?;
         write_secret_file(&folder.join(format!("{kind}.key")), &pair.key)?;
     }
-    write_file(
-        &folder.join("ca.crt"),
-        &cluster.authority.pair().certificate,
-    )?;
+    write_file(&folder.join("ca.crt"), &cluster.ca.pair().certificate)?;
     let config = folder.join("node.toml");
     write_file(
         &config,

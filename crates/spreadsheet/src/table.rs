@@ -35,7 +35,7 @@ use header::{HeaderMatcher, normalize};
 use metadata::MAX_LISTED;
 pub use metadata::{column_letters, short_list};
 use record::Record;
-use source::TableOrigin;
+use source::TableSource;
 
 /// The endings of tables in a folder.
 const EXTENSIONS: [&str; 4] = ["csv", "xlsx", "xls", "ods"];
@@ -44,7 +44,7 @@ const EXTENSIONS: [&str; 4] = ["csv", "xlsx", "xls", "ods"];
 #[derive(Debug)]
 pub struct Table {
     file: String,
-    source: TableOrigin,
+    source: TableSource,
     /// The names of the columns, as the file writes them.
     header: Vec<String>,
     /// The same names, normalised by [`normalize`].
@@ -106,10 +106,10 @@ impl Table {
         match text::decode(&bytes) {
             Ok(text) => {
                 drop(bytes);
-                let (source, body) = TableOrigin::from_csv(&text, matcher).map_err(too_large)?;
+                let (source, body) = TableSource::from_csv(&text, matcher).map_err(too_large)?;
                 Self::new(&file, source, body, columns)
             }
-            Err(NotText::Workbook) => match TableOrigin::from_workbook(&bytes, sheet, matcher) {
+            Err(NotText::Workbook) => match TableSource::from_workbook(&bytes, sheet, matcher) {
                 Ok((source, body)) => Self::new(&file, source, body, columns),
                 Err(source) => Err(TableError::Workbook { path: file, source }),
             },
@@ -119,7 +119,7 @@ impl Table {
 
     fn new(
         file: &str,
-        source: TableOrigin,
+        source: TableSource,
         body: Body,
         required: &[&str],
     ) -> Result<Self, TableError> {
@@ -197,7 +197,7 @@ let lines = lines.join(", ");
     }
 
     /// The name of the workbook's sheet. `None` for a CSV file and for joined sheets.
-    pub fn sheet(&self) -> Option<&str> {
+    pub fn tab_name(&self) -> Option<&str> {
         self.source.sheet.as_deref()
     }
 

@@ -197,7 +197,7 @@ fn acked_count(record: &Record) -> Option<u64> {
 
 /// Opens the log on the disks that `journal` leaves, at moments spread over it and right after every acknowledgement.
 /// Returns how many disks there were and what was wrong.
-fn check(journal: &Journal, data: &Path, moments: usize) -> (usize, Vec<String>) {
+fn check_power_cuts(journal: &Journal, data: &Path, moments: usize) -> (usize, Vec<String>) {
     let scratch = tempfile::tempdir().expect("folder");
     let stride = (journal.records.len() / moments).max(1);
     let mut disk = Disk::default();
@@ -206,12 +206,12 @@ fn check(journal: &Journal, data: &Path, moments: usize) -> (usize, Vec<String>)
     let mut flaws = Vec::new();
     for (number, record) in journal.records.iter().enumerate() {
         disk.apply(record);
-        let acknowledged_writes = acked_count(record);
-        acked = acked.max(acknowledged_writes.unwrap_or(0));
-        if acknowledged_writes.is_none() && number % stride != 0 {
+        let newly_acked = acked_count(record);
+        acked = acked.max(newly_acked.unwrap_or(0));
+        if newly_acked.is_none() && number % stride != 0 {
             continue;
         }
-        let modes: &[SurvivingData] = if acknowledged_writes.is_some() {
+        let modes: &[SurvivingData] = if newly_acked.is_some() {
             &[SurvivingData::Drop]
         } else {
             &[
@@ -250,7 +250,7 @@ fn nothing_acknowledged_is_missing_after_a_power_cut_at_any_moment() {
         .count();
     assert_eq!(acknowledged_writes, usize::try_from(GROUPS).expect("small"));
     let is_nightly = std::env::var_os("TALLY_NIGHTLY").is_some();
-    let (images, flaws) = check(&journal, &data, if is_nightly { 80 } else { 25 });
+    let (images, flaws) = check_power_cuts(&journal, &data, if is_nightly { 80 } else { 25 });
     assert!(flaws.is_empty(), "{flaws:#?}");
     println!(
         "figures {{\"scenario\":\"power cut\",\"records\":{},\"acknowledgements\":{acknowledged_writes},\"images\":{images}}}",
@@ -265,6 +265,6 @@ fn a_disk_that_lies_about_fsync_is_found_out() {
     journal
         .records
         .retain(|record| !matches!(record, Record::Synced(path) if path.extension().is_some_and(|ending| ending == "log")));
-    let (_, flaws) = check(&journal, &data, 8);
+    let (_, flaws) = check_power_cuts(&journal, &data, 8);
     assert!(!flaws.is_empty(), "the check found nothing");
 }

@@ -244,11 +244,16 @@ fn build_rules(
             let _ = writeln!(text, "group {id} {name}");
         }
     }
-    let by_id: BTreeMap<_, _> = sheets.iter().map(|(indexes, id)| (id, indexes)).collect();
-    for (id, indexes) in by_id {
-        let indexes = indexes.iter().filter_map(|index| contests.get(*index));
-        let indexes: Vec<&str> = indexes.map(|contest| contest.id.as_str()).collect();
-        let _ = writeln!(text, "sheet {id} {}", indexes.join(" "));
+    let by_id: BTreeMap<_, _> = sheets
+        .iter()
+        .map(|(sheet_contests, id)| (id, sheet_contests))
+        .collect();
+    for (id, sheet_contests) in by_id {
+        let sheet_contests = sheet_contests
+            .iter()
+            .filter_map(|index| contests.get(*index));
+        let sheet_contests: Vec<&str> = sheet_contests.map(|contest| contest.id.as_str()).collect();
+        let _ = writeln!(text, "sheet {id} {}", sheet_contests.join(" "));
     }
     ElectionRules::parse(&text).map_err(|error| build_error(error.to_string()))
 }

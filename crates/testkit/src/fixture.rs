@@ -57,7 +57,7 @@ pub struct Fixture {
     /// The signed manifest, version 1.
     pub manifest: SignedNote,
     /// The parsed text of `manifest`.
-    pub content: Manifest,
+    pub parsed_manifest: Manifest,
     /// Roll, roster, rules, receipt policy and final policy, as bytes.
     pub files: Vec<Vec<u8>>,
     seed: u64,
@@ -106,7 +106,7 @@ impl Fixture {
             night,
             election,
             manifest,
-            content,
+            parsed_manifest: content,
             files: files.map(String::into_bytes).into(),
             seed,
             cosigners,
@@ -129,7 +129,7 @@ impl Fixture {
 
     /// The log's key, which all nodes share.
     pub fn log_key(&self) -> SignerKey {
-        KeyDeriver { seed: self.seed }.log(&self.content.origin)
+        KeyDeriver { seed: self.seed }.log(&self.parsed_manifest.origin)
     }
 
     pub fn cosigner_key(&self, ordinal: u64) -> Option<&CosignerKey> {
@@ -211,7 +211,7 @@ impl Fixture {
     /// A checkpoint as a node would publish it, cosigned by the nodes of these ordinals.
     pub fn checkpoint(&self, size: TreeSize, root: Hash, nodes: &[u64]) -> SignedCheckpoint {
         let checkpoint = Checkpoint {
-            origin: self.content.origin.clone(),
+            origin: self.parsed_manifest.origin.clone(),
             size,
             root,
         };

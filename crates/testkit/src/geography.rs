@@ -12,7 +12,7 @@ use caucus::{
 };
 use drill::Random;
 
-use crate::scale::Scale;
+use crate::scale::NightSize;
 
 /// The counties and units of a night.
 pub(crate) struct Geography {
@@ -69,7 +69,7 @@ const NAME_SUFFIXES: [&str; 9] = [
 /// People for one state delegate equivalent: 176,436 came for 2,152.9 in 2020.
 const PEOPLE_PER_SDE: u64 = 82;
 
-pub(crate) fn generate(seed: u64, scale: &Scale) -> Geography {
+pub(crate) fn generate(seed: u64, scale: &NightSize) -> Geography {
     let mut random = Random::fork(seed, "places");
     let mut counties = Vec::new();
     let mut units = Vec::new();
@@ -140,7 +140,7 @@ fn draw_delegates(random: &mut Random, precincts: u64) -> Vec<u64> {
 
 /// The number of precincts in each county. Each county gets two if there are enough. The others are
 /// distributed by weights that fall like 1/k, so that the largest county has about one in eleven.
-fn county_sizes(scale: &Scale) -> Vec<usize> {
+fn county_sizes(scale: &NightSize) -> Vec<usize> {
     let counties = scale.counties.max(1);
     let base_size = (scale.precincts / counties).min(2);
     let rest = scale.precincts - base_size * counties;

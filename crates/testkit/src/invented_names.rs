@@ -77,12 +77,12 @@ fn invented_id(group: &GroupId) -> GroupId {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::{NightKind, Scale};
+    use crate::{NightKind, NightSize};
 
     #[test]
     fn with_invented_names_leaves_no_real_name_and_changes_no_finding() {
         for night_kind in [NightKind::Iowa2020, NightKind::Nevada2020, NightKind::Count] {
-            let real = Night::generate_of_kind(night_kind, 7, &Scale::units(240));
+            let real = Night::generate_of_kind(night_kind, 7, &NightSize::units(240));
             let night = real.clone().with_invented_names();
             let text = format!("{} {:?}", night.rules, night.reports).to_lowercase();
             for (name, ..) in CANDIDATES {

@@ -38,7 +38,7 @@ pub use mail_server::{MailFailure, MailProvider, MailServer};
 pub use night::{Night, Report};
 pub use night_kind::NightKind;
 pub use program::{Program, ProgramOutput};
-pub use scale::Scale;
+pub use scale::NightSize;
 pub use shared_data::{NoSharedData, shared_data};
 pub use spreadsheet::TableError;
 pub use spreadsheet::past_results::PublishedUnit;

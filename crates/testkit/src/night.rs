@@ -13,7 +13,7 @@ use spreadsheet::past_results::{
 use spreadsheet::{TableError, past_results};
 
 use crate::night_kind::NightKind;
-use crate::scale::Scale;
+use crate::scale::NightSize;
 use crate::{contest_files, geography};
 
 /// All reports of one night, with the files that are fixed before it.
@@ -46,13 +46,13 @@ pub struct Report {
 
 impl Night {
     /// A generated night. The same seed and scale make the same night, to the last count.
-    pub fn generate(seed: u64, scale: &Scale) -> Self {
-        Self::generate_of_kind(NightKind::Iowa2020, seed, scale)
+    pub fn generate(seed: u64, size: &NightSize) -> Self {
+        Self::generate_of_kind(NightKind::Iowa2020, seed, size)
     }
 
-    pub fn generate_of_kind(night_kind: NightKind, seed: u64, scale: &Scale) -> Self {
+    pub fn generate_of_kind(night_kind: NightKind, seed: u64, size: &NightSize) -> Self {
         let rules = night_kind.rules();
-        let geography = geography::generate(seed, &night_kind.scale(scale));
+        let geography = geography::generate(seed, &night_kind.scale(size));
         let roster = night_kind.roster(&geography, &mut Random::fork(seed, "roster"));
         let mut sheet_random = Random::fork(seed, "alignments");
         let mut slip_random = Random::fork(seed, "slips");
@@ -64,7 +64,7 @@ impl Night {
                 let unit = roster.unit(id).expect("a size is of a unit");
                 let mut worksheet =
                     night_kind.make_worksheet(&mut sheet_random, &rules, unit, *attendees);
-                let slip = if slip_random.chance_per_mille(scale.slips_per_mille) {
+                let slip = if slip_random.chance_per_mille(size.slips_per_mille) {
                     plant_slip(&mut slip_random, &rules, unit, &mut worksheet)
                 } else {
                     None
@@ -90,7 +90,7 @@ impl Night {
 
     /// A night of `units` units, always the same for the same number.
     pub fn small(units: u64) -> Self {
-        Self::generate(2020, &Scale::units(units))
+        Self::generate(2020, &NightSize::units(units))
     }
 
     /// The night of the published releases. `dir` must contain `precincts.csv`, `counties.csv` and
@@ -143,7 +143,7 @@ impl Night {
     }
 
     /// The stages of the count: first the reports, then the corrections of each later stage.
-    pub fn count_stages(&self) -> impl Iterator<Item = &[Report]> {
+    pub fn report_batches(&self) -> impl Iterator<Item = &[Report]> {
         let corrections = self.corrections.iter().map(Vec::as_slice);
         std::iter::once(self.reports.as_slice()).chain(corrections)
     }
@@ -230,15 +230,15 @@ mod tests {
 
     #[test]
     fn a_seed_repeats_everything_and_another_does_not() {
-        let scale = Scale::units(60);
-        let night = Night::generate(7, &scale);
-        assert_eq!(night, Night::generate(7, &scale));
-        assert_ne!(night, Night::generate(8, &scale));
+        let size = NightSize::units(60);
+        let night = Night::generate(7, &size);
+        assert_eq!(night, Night::generate(7, &size));
+        assert_ne!(night, Night::generate(8, &size));
     }
 
     #[test]
     fn a_night_of_2020_s_size_has_its_shape() {
-        let night = Night::generate(1, &Scale::iowa_2020());
+        let night = Night::generate(1, &NightSize::iowa_2020());
         assert_eq!(night.reports.len(), 1765);
         assert_eq!(night.roster.unit_count(), 1765);
         assert_eq!(night.roster.sections().count(), 99);
@@ -300,7 +300,7 @@ mod tests {
 
     #[test]
     fn without_a_slip_a_sheet_obeys_the_rules_and_with_one_it_does_not() {
-        let night = Night::generate(3, &Scale::units(600).with_slips_per_mille(300));
+        let night = Night::generate(3, &NightSize::units(600).with_slips_per_mille(300));
         let mut slips = 0;
         for report in &night.reports {
             let unit = night.unit(report);

@@ -8,7 +8,7 @@ use drill::Random;
 use drill::sheets::{CandidateStrengths, cast_votes, simulate_caucus, to_worksheet};
 
 use crate::geography::Geography;
-use crate::scale::Scale;
+use crate::scale::NightSize;
 
 /// First alignment in 2020: how many of a thousand people stood for each candidate.
 /// The candidates of the count are made up.
@@ -59,10 +59,10 @@ impl NightKind {
     }
 
     /// The same number of units; only Iowa had satellites.
-    pub(crate) const fn scale(self, scale: &Scale) -> Scale {
+    pub(crate) const fn scale(self, scale: &NightSize) -> NightSize {
         match self {
             Self::Iowa2020 => *scale,
-            Self::Nevada2020 | Self::Count => Scale {
+            Self::Nevada2020 | Self::Count => NightSize {
                 precincts: scale.precincts + scale.satellites,
                 satellites: 0,
                 ..*scale

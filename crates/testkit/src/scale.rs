@@ -2,7 +2,7 @@
 
 /// How large a generated night is.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub struct Scale {
+pub struct NightSize {
     pub precincts: u64,
     /// Counties: at least one, at most 99, at most one a precinct.
     pub counties: u64,
@@ -11,7 +11,7 @@ pub struct Scale {
     pub slips_per_mille: u64,
 }
 
-impl Scale {
+impl NightSize {
     /// The size of 2020: 1,678 precincts in 99 counties and 87 satellites.
     pub const fn iowa_2020() -> Self {
         Self {

@@ -85,7 +85,7 @@ fn the_attendance_of_every_pool_is_found() {
     let mut pool_count = 0;
     for step in &series.steps {
         let sheets = Sheets::infer(&rules, &roster_files.roster, &step.snapshot);
-        for (pool, people) in sheets.pools {
+        for (pool, people) in sheets.pool_attendance {
             assert!(
                 known.contains(&(pool.as_str(), people.get())),
                 "{pool} {people}"

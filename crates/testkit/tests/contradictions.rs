@@ -49,7 +49,7 @@ use testkit::{Night, shared_data};
 struct Audit {
     night: Night,
     codes: BTreeMap<UnitId, BTreeSet<FindingCode>>,
-    pools: Vec<(String, String)>,
+    pool_findings: Vec<(String, String)>,
 }
 
 /// The last release.
@@ -58,7 +58,7 @@ fn audit() -> Audit {
     let mut audit = Audit {
         night: Night::from_published(&folder).unwrap(),
         codes: BTreeMap::new(),
-        pools: Vec::new(),
+        pool_findings: Vec::new(),
     };
     audit.add_sheet_findings();
     audit.add_duplicates();
@@ -93,8 +93,10 @@ impl Audit {
     fn add_duplicates(&mut self) {
         let mut rows: BTreeMap<(FindingCode, String), Vec<UnitId>> = BTreeMap::new();
         for report in &self.night.reports {
-            let SheetFingerprints { all, columns } =
-                SheetFingerprints::of(&self.night.rules, &report.worksheet);
+            let SheetFingerprints {
+                whole: all,
+                columns,
+            } = SheetFingerprints::of(&self.night.rules, &report.worksheet);
             let all = all.map(|fingerprint| (FindingCode::DuplicateSheet, fingerprint));
             let columns = columns
                 .into_iter()
@@ -156,7 +158,8 @@ impl Audit {
         for (pool, (_, rows)) in &sites {
             let pool = self.night.rules.pool(pool).unwrap();
             if let Some(finding) = pool_total_finding(pool, rows) {
-                self.pools.push((pool.id.to_string(), finding.detail));
+                self.pool_findings
+                    .push((pool.id.to_string(), finding.detail));
             }
         }
         for (unit, finding) in found {
@@ -235,7 +238,7 @@ fn the_contradictions_of_the_night_are_found() {
     let listed = COUNTS.map(|(code, ..)| code);
     assert_eq!(audit.count_units(|code| !listed.contains(&code)), [0, 0]);
     let pools: Vec<&str> = audit
-        .pools
+        .pool_findings
         .iter()
         .map(|(_, figures)| figures.as_str())
         .collect();

@@ -6,7 +6,7 @@ use std::path::Path;
 use caucus::{
     Basis, CountyId, FindingCode, ResultRow, Results, Severity, Standing, UnitKind, findings,
 };
-use testkit::{Night, NightKind, Program, Scale, shared_data};
+use testkit::{Night, NightKind, NightSize, Program, shared_data};
 
 /// Precincts, corrections and votes of each night, from the files' own sums.
 #[test]
@@ -19,12 +19,12 @@ fn real_nights_have_every_precinct_and_every_vote() {
         ("mn-2012-gop", 4_088, 48_279),
     ] {
         let night = Night::from_vote_files(&nights.join(name)).unwrap();
-        let counted = night.reports.iter().map(|report| {
+        let unit_votes = night.reports.iter().map(|report| {
             let result = night.rules.form().result();
             report.worksheet.total(result)
         });
         assert_eq!(night.reports.len(), precincts, "{name}");
-        assert_eq!(counted.sum::<u64>(), votes, "{name}");
+        assert_eq!(unit_votes.sum::<u64>(), votes, "{name}");
     }
 }
 
@@ -43,7 +43,7 @@ fn every_sum_of_a_real_night_is_that_of_an_independent_script() {
         let folder = nights.join(name);
         let night = Night::from_vote_files(&folder).unwrap();
         let newest: BTreeMap<_, _> = night
-            .count_stages()
+            .report_batches()
             .flatten()
             .map(|it| (&it.unit, it))
             .collect();
@@ -87,8 +87,8 @@ fn every_sum_of_a_real_night_is_that_of_an_independent_script() {
 #[test]
 fn a_generated_count_and_nevada_obey_their_rules_but_for_the_slips() {
     for night_kind in [NightKind::Count, NightKind::Nevada2020] {
-        let scale = Scale::units(300).with_slips_per_mille(100);
-        let night = Night::generate_of_kind(night_kind, 5, &scale);
+        let size = NightSize::units(300).with_slips_per_mille(100);
+        let night = Night::generate_of_kind(night_kind, 5, &size);
         assert_eq!(night.reports.len(), 300);
         night.roster.check(&night.rules).unwrap();
         let mut slips = 0;
@@ -113,12 +113,18 @@ fn a_generated_count_and_nevada_obey_their_rules_but_for_the_slips() {
 /// Clark County was in three districts.
 #[test]
 fn a_county_in_two_districts_is_two_lines() {
-    let night = Night::generate_of_kind(NightKind::Nevada2020, 5, &Scale::units(200));
-    let mut districts: BTreeMap<&str, Vec<&CountyId>> = BTreeMap::new();
+    let night = Night::generate_of_kind(NightKind::Nevada2020, 5, &NightSize::units(200));
+    let mut sections_by_name: BTreeMap<&str, Vec<&CountyId>> = BTreeMap::new();
     for county in night.roster.sections() {
-        districts.entry(&county.name).or_default().push(&county.id);
+        sections_by_name
+            .entry(&county.name)
+            .or_default()
+            .push(&county.id);
     }
-    let county_ids = districts.values().find(|lines| lines.len() == 2).unwrap();
+    let county_ids = sections_by_name
+        .values()
+        .find(|lines| lines.len() == 2)
+        .unwrap();
     for county_id in county_ids {
         let is_in_county = |unit: &&caucus::Unit| matches!(&unit.kind, UnitKind::Precinct { county, .. } if county == *county_id);
         assert!(night.roster.units().filter(is_in_county).count() > 5);

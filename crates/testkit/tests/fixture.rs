@@ -65,14 +65,14 @@ fn people_and_strangers_have_different_keys() {
     let operator = key(&Person::Staff(Role::Operator, 1));
     assert!(
         fixture
-            .content
+            .parsed_manifest
             .keys_of(Role::Operator)
             .any(|known| *known == operator)
     );
     let stranger = key(&Person::Staff(Role::Operator, 9));
     assert!(
         fixture
-            .content
+            .parsed_manifest
             .keys_of(Role::Operator)
             .all(|known| *known != stranger)
     );

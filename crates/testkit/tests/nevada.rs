@@ -63,10 +63,14 @@ fn precincts(folder: &Path, rules: &SheetRules) -> Vec<Precinct> {
         .filter_map(|row| Some((row.text("precinct_id"), row.text("attended").parse().ok()?)))
         .collect();
     let columns = ["first", "final", "delegates"];
-    let all = ["precinct_id", "candidate", "first", "final", "delegates"];
-    let rows = Table::read(&folder.join("alignments-20200224-1830.csv"), &all).unwrap();
+    let required_columns = ["precinct_id", "candidate", "first", "final", "delegates"];
+    let alignments = Table::read(
+        &folder.join("alignments-20200224-1830.csv"),
+        &required_columns,
+    )
+    .unwrap();
     let mut sheets: BTreeMap<&str, Vec<(Cell, u64)>> = BTreeMap::new();
-    for row in rows.rows() {
+    for row in alignments.rows() {
         let name = row.text("candidate").to_lowercase();
         let group = rules
             .groups()

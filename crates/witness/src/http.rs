@@ -43,7 +43,7 @@ const PLAIN_TYPE: &str = "text/plain; charset=utf-8";
 const METRICS_TYPE: &str = "text/plain; version=0.0.4; charset=utf-8";
 
 struct Service<D> {
-    keeper: Mutex<WitnessService<D>>,
+    witness: Mutex<WitnessService<D>>,
     followed_log: Box<dyn FollowedLog>,
     now: Box<dyn Fn() -> UnixSeconds + Send + Sync>,
     permits: Semaphore,
@@ -52,14 +52,14 @@ struct Service<D> {
 
 type SharedService<D> = Arc<Service<D>>;
 
-pub fn router<D, P, C>(keeper: WitnessService<D>, followed_log: P, clock: C) -> Router
+pub fn router<D, P, C>(witness: WitnessService<D>, followed_log: P, clock: C) -> Router
 where
     D: Disk + Send + 'static,
     P: FollowedLog,
     C: Clock + Send + 'static,
 {
     let service = Arc::new(Service {
-        keeper: Mutex::new(keeper),
+        witness: Mutex::new(witness),
         followed_log: Box::new(followed_log),
         now: Box::new(move || clock.unix()),
         permits: Semaphore::new(MAX_BODIES),
@@ -100,7 +100,7 @@ async fn add_checkpoint<D: Disk + Send + 'static>(
                     let task = tokio::task::spawn_blocking(move || {
                         let now = (service.now)();
                         service
-                            .keeper
+                            .witness
                             .lock()
                             .add_checkpoint(&*service.followed_log, &body, now)
                     });
@@ -144,7 +144,7 @@ async fn checkpoint<D: Disk>(
     if origin_hash != tlog::sha256(service.followed_log.origin().as_str().as_bytes()).to_hex() {
         return text_response(StatusCode::NOT_FOUND, "unknown log");
     }
-    let newest = service.keeper.lock().memory().newest().cloned();
+    let newest = service.witness.lock().memory().newest().cloned();
     match newest {
         Some(newest) => media_response(StatusCode::OK, PLAIN_TYPE, newest.to_bytes()),
         None => text_response(StatusCode::NOT_FOUND, "nothing was cosigned yet"),
@@ -152,7 +152,7 @@ async fn checkpoint<D: Disk>(
 }
 
 async fn livez<D: Disk>(State(service): State<SharedService<D>>) -> Response {
-    match service.keeper.lock().stopped() {
+    match service.witness.lock().stopped() {
         None => text_response(StatusCode::OK, "ok"),
         Some(why) => text_response(StatusCode::SERVICE_UNAVAILABLE, why),
     }
@@ -160,11 +160,11 @@ async fn livez<D: Disk>(State(service): State<SharedService<D>>) -> Response {
 
 async fn metrics<D: Disk>(State(service): State<SharedService<D>>) -> Response {
     let (size, stopped, contradictions) = {
-        let keeper = service.keeper.lock();
-        let memory = keeper.memory();
+        let witness = service.witness.lock();
+        let memory = witness.memory();
         let size = memory.last_seen().map_or(0, |last| last.size.get());
         let contradictions = memory.contradictions().map_or(0, |names| names.len());
-        (size, u8::from(keeper.stopped().is_some()), contradictions)
+        (size, u8::from(witness.stopped().is_some()), contradictions)
     };
     let mut text = format!(
         "# HELP tally_outside_witness_size Leaves in the largest tree cosigned.\n\

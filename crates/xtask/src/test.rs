@@ -23,7 +23,7 @@ use xshell::{Cmd, Shell, cmd};
 
 use crate::lint;
 use changes::Changes;
-use choice::Choice;
+use choice::ChosenTests;
 use mode::{Mode, Subject};
 use summary::Summary;
 
@@ -156,7 +156,7 @@ impl Run<'_> {
     }
 
     /// Returns `None` if the quick run needs no test.
-    fn build(&mut self, changes: &Changes) -> anyhow::Result<Option<Choice>> {
+    fn build(&mut self, changes: &Changes) -> anyhow::Result<Option<ChosenTests>> {
         let shell = self.shell;
         let filter = self.mode.filter(changes);
         if filter.is_empty() {
@@ -165,7 +165,7 @@ impl Run<'_> {
         let began = self.print_heading("tools and build");
         self.mode.install_tools(shell, &filter, self.options.list)?;
         let targets = targets::of(shell, self.mode, &filter)?;
-        let choice = Choice::new(shell, self.mode, targets, &filter)?;
+        let choice = ChosenTests::new(shell, self.mode, targets, &filter)?;
         if !self.options.list {
             choice.build_programs(shell)?;
         }
@@ -175,7 +175,7 @@ impl Run<'_> {
         Ok(Some(choice))
     }
 
-    fn list(&self, choice: &Choice) -> anyhow::Result<()> {
+    fn list(&self, choice: &ChosenTests) -> anyhow::Result<()> {
         for (filter, is_divided) in self.divide(&choice.filter) {
             let list = choice.nextest(self.shell, "list", &filter);
             list.args(self.partition(is_divided)).run()?;
@@ -186,19 +186,19 @@ impl Run<'_> {
         Ok(())
     }
 
-    fn test(&mut self, choice: &Choice, changes: &Changes) -> anyhow::Result<()> {
+    fn test(&mut self, choice: &ChosenTests, changes: &Changes) -> anyhow::Result<()> {
         let is_first_part = self
             .options
             .part
             .as_ref()
             .is_none_or(|it| it.starts_with("1/"));
-        if self.mode.has_examples() && is_first_part {
+        if self.mode.has_doc_tests() && is_first_part {
             self.step("examples in the documentation", |shell| {
                 Ok(cmd!(shell, "cargo test --locked --quiet --doc --workspace").run()?)
             });
         }
         let lint = self.start_lint(changes)?;
-        let Choice {
+        let ChosenTests {
             filter,
             network_filter: networks,
             ..
@@ -215,7 +215,13 @@ impl Run<'_> {
         Ok(())
     }
 
-    fn run_nextest(&mut self, name: &str, choice: &Choice, filter: &str, wrapper: Option<&str>) {
+    fn run_nextest(
+        &mut self,
+        name: &str,
+        choice: &ChosenTests,
+        filter: &str,
+        wrapper: Option<&str>,
+    ) {
         for (filter, is_divided) in self.divide(filter) {
             let nextest = choice.nextest(self.shell, "run", &filter);
             let nextest = nextest.arg("--no-tests=pass");

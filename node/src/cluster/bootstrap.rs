@@ -172,14 +172,14 @@ mod tests {
             api_address: format!("10.0.0.{}:2", line.ordinal),
             incarnation: format!("{:032x}", line.ordinal),
         };
-        fixture.content.nodes.iter().map(member).collect()
+        fixture.parsed_manifest.nodes.iter().map(member).collect()
     }
 
     #[test]
     fn every_part_of_a_member_counts_and_their_order_does_not() {
         let fixture = Fixture::small();
         let hash = |members| {
-            InitialMembers::new(&fixture.content, members)
+            InitialMembers::new(&fixture.parsed_manifest, members)
                 .unwrap()
                 .hash()
         };
@@ -212,7 +212,7 @@ mod tests {
         for change in changes {
             let mut other = members(&fixture);
             change(&mut other);
-            let refused = InitialMembers::new(&fixture.content, other).unwrap_err();
+            let refused = InitialMembers::new(&fixture.parsed_manifest, other).unwrap_err();
             assert_eq!(refused.code(), tonic::Code::InvalidArgument);
         }
     }

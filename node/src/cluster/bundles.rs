@@ -156,7 +156,7 @@ mod tests {
     fn a_version_counts_by_the_authoritys_signature_before_it_is_read() {
         let fixture = Fixture::small();
         let first = &fixture.manifest;
-        let second = next_version(&fixture, &fixture.content);
+        let second = next_version(&fixture, &fixture.parsed_manifest);
         let second = fixture.sign(&second.into(), &authority());
         let key = fixture.key(&Person::Staff(Role::Admin, 1));
         let non_manifest = SignedNote::assemble("no manifest\n", vec![key.sign("no manifest\n")]);
@@ -191,7 +191,7 @@ mod tests {
     #[test]
     fn an_authority_that_was_exchanged_signs_what_follows() {
         let fixture = Fixture::small();
-        let mut second = next_version(&fixture, &fixture.content);
+        let mut second = next_version(&fixture, &fixture.parsed_manifest);
         second.authority.threshold = 1;
         let third = next_version(&fixture, &second);
         let [one, _] = authority();

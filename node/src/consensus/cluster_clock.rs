@@ -103,21 +103,21 @@ impl PeerClocks {
 
     /// How long ago a peer last sent its time.
     pub(crate) fn last_contact_age(&self, peer: u64, uptime: Duration) -> Option<Duration> {
-        self.samples.get(&peer).map(|reading| reading.age(uptime))
+        self.samples.get(&peer).map(|sample| sample.age(uptime))
     }
 
     /// The current times of the peers that were heard lately.
     pub(crate) fn times(&self, uptime: Duration) -> impl Iterator<Item = Duration> {
-        let readings = self.samples.values();
-        let fresh = readings.filter(move |reading| reading.age(uptime) <= MAX_ANSWER_AGE);
-        fresh.map(move |reading| reading.time_at(uptime))
+        let samples = self.samples.values();
+        let fresh = samples.filter(move |sample| sample.age(uptime) <= MAX_ANSWER_AGE);
+        fresh.map(move |sample| sample.time_at(uptime))
     }
 
     /// The cluster's time, by the table at the head of this file.
     fn cluster_time(&self, own_time: Duration, uptime: Duration) -> Option<Duration> {
         let mut times: Vec<Duration> = self.times(uptime).chain([own_time]).collect();
         if times.len() == 1 || times.len().is_multiple_of(2) {
-            times.extend(self.agreement.map(|reading| reading.time_at(uptime)));
+            times.extend(self.agreement.map(|sample| sample.time_at(uptime)));
         }
         if times.len() == 1 {
             return None;

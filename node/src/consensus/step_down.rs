@@ -28,11 +28,11 @@ pub(crate) async fn run(core: Arc<Core>) {
     let mut slow_checks = 0_u32;
     let mut paused_until = Duration::ZERO;
     while !core.shutdown.is_cancelled() {
-        let is_watched = core.uptime() >= paused_until && core.is_leader();
+        let checks_links = core.uptime() >= paused_until && core.is_leader();
         match has_only_slow_links(&core) {
-            Some(true) if is_watched => slow_checks = slow_checks.saturating_add(1),
+            Some(true) if checks_links => slow_checks = slow_checks.saturating_add(1),
             // Slow links lose probes too.
-            None if is_watched => {}
+            None if checks_links => {}
             Some(_) | None => slow_checks = 0,
         }
         let slowness = (slow_checks >= SLOW_CHECKS).then_some("all links of this node are slow");

@@ -128,12 +128,12 @@ impl ActiveManifest {
     /// as fit, and every receipt with this checkpoint would contain them.
     pub(crate) fn retain_known_lines(&self, signed: SignedCheckpoint) -> SignedCheckpoint {
         let logs = self.receipt_policy.logs();
-        let witnesses = self.receipt_policy.witnesses();
+        let cosigners = self.receipt_policy.witnesses();
         let is_known = |line: &&SignatureLine| {
             logs.iter().any(|log| log.key.is_claimed_by(line))
-                || witnesses
+                || cosigners
                     .iter()
-                    .any(|witness| witness.key.is_claimed_by(line))
+                    .any(|cosigner| cosigner.key.is_claimed_by(line))
         };
         let mut lines = signed.lines().iter().filter(is_known).cloned();
         let Some(first) = lines.next() else {
@@ -176,7 +176,7 @@ mod tests {
     #[test]
     fn a_checkpoint_is_receipted_by_a_majority_of_the_manifests_nodes() {
         let fixture = Fixture::small();
-        let active = ActiveManifest::new(fixture.content.clone(), Arc::default());
+        let active = ActiveManifest::new(fixture.parsed_manifest.clone(), Arc::default());
         let ordinals: Vec<u64> = active.nodes().iter().map(|node| node.ordinal).collect();
         let signed = |nodes: &[u64]| fixture.checkpoint(TreeSize::new(7), EMPTY_ROOT, nodes);
         for count in 0..=ordinals.len() {

@@ -181,7 +181,7 @@ impl<F: ChecksummedFile> Cosigner<F> {
         let at_last = last.map_or(Ok(None), |last| own_root(last.size))?;
         let own = OwnRoots {
             at_asked: own_root(tree.size)?,
-            at_last,
+            at_signed: at_last,
         };
         match gate::consider(last.as_ref(), &tree, &own, &clocks) {
             Decision::Sign { state, clock } | Decision::SignAgain { state, clock } => {
@@ -335,13 +335,13 @@ mod tests {
         tlog::sha256(&size.get().to_be_bytes())
     }
 
-    fn open(folder: &Path, is_fresh: bool) -> Result<Cosigner, NodeError> {
+    fn open(folder: &Path, is_new_directory: bool) -> Result<Cosigner, NodeError> {
         let origin = Origin::parse("tally.example/desk").unwrap();
         let key = CosignerKey::from_seed(origin.cosigner_name("n1").unwrap(), [3; 32]);
         let files =
             ["cosigner.state", "cosigning.stopped"].map(|name| DurableFile::new(folder.join(name)));
         let [state, stop] = files;
-        Cosigner::open(key, origin, (state, stop), is_fresh)
+        Cosigner::open(key, origin, (state, stop), is_new_directory)
     }
 
     fn ask(cosigner: &Cosigner, size: u64, asked_root: Hash) -> SignOutcome {
@@ -426,15 +426,19 @@ mod tests {
     fn a_reason_that_cannot_be_lifted_takes_the_place_of_one_that_can() {
         let folder = tempfile::tempdir().unwrap();
         let cosigner = open(folder.path(), true).unwrap();
-        let state = CosigningStop::new(StopKind::OtherState, "another state");
-        let tree = CosigningStop::new(StopKind::OtherTree, "another tree");
-        for (stop, is_new) in [(&state, true), (&tree, true), (&state, false)] {
+        let state_stop = CosigningStop::new(StopKind::OtherState, "another state");
+        let tree_stop = CosigningStop::new(StopKind::OtherTree, "another tree");
+        for (stop, is_new) in [
+            (&state_stop, true),
+            (&tree_stop, true),
+            (&state_stop, false),
+        ] {
             assert_eq!(cosigner.stop(stop.clone()).unwrap(), is_new);
         }
-        assert!(!cosigner.resume(&state).unwrap());
+        assert!(!cosigner.resume(&state_stop).unwrap());
         drop(cosigner);
         let reopened = open(folder.path(), false).unwrap();
-        assert_eq!(reopened.stopped(), Some(tree));
+        assert_eq!(reopened.stopped(), Some(tree_stop));
     }
 
     #[test]

@@ -50,7 +50,7 @@ pub(crate) async fn round(core: &Arc<Core>) -> BTreeMap<u64, DigestMatches> {
     let Ok(own_gossip) = core.read_on_this_thread(own_gossip) else {
         return matches;
     };
-    let newest = own_gossip.digests.unwrap_or_default();
+    let own_digests = own_gossip.digests.unwrap_or_default();
     let request = GossipRequest {
         signed: own_gossip.signed,
         published: own_gossip.published,
@@ -60,8 +60,8 @@ pub(crate) async fn round(core: &Arc<Core>) -> BTreeMap<u64, DigestMatches> {
         work: own_gossip.work,
         excluded: own_gossip.excluded,
         rule_level: own_gossip.rule_level,
-        compare_at: vec![state_digests::position(&newest)],
-        digests: Some(newest),
+        compare_at: vec![state_digests::position(&own_digests)],
+        digests: Some(own_digests),
     };
     let mut calls = JoinSet::new();
     for (peer, _) in core.other_members() {

@@ -40,7 +40,7 @@ const MAX_PARALLEL_LEAVES: u64 = 4;
 const OVERLAPPING_ROUNDS: usize = 16;
 
 /// How long to wait before asking about the newest tree again if there is nothing new to sign.
-const COMPLETION_INTERVAL: Duration = Duration::from_secs(2);
+const REPEAT_INTERVAL: Duration = Duration::from_secs(2);
 
 /// A node's answer: its name, its key and the result.
 type Reply = (String, VerifierKey, Result<CosignAnswer, String>);
@@ -61,7 +61,7 @@ pub(crate) async fn run(core: Arc<Core>) {
     let mut open_rounds = JoinSet::new();
     let mut open_sizes = BTreeSet::new();
     // This is a fixed time, not a pause: any change of the status or the tree restarts the loop.
-    let mut repeat_at = Instant::now() + COMPLETION_INTERVAL;
+    let mut repeat_at = Instant::now() + REPEAT_INTERVAL;
     loop {
         let leads = status.borrow_and_update().role == Role::Leader;
         let size = TreeSize::new(applied.borrow_and_update().tree_size);
@@ -77,7 +77,7 @@ pub(crate) async fn run(core: Arc<Core>) {
             } else {
                 sleep(PAUSE).await;
             }
-            repeat_at = Instant::now() + COMPLETION_INTERVAL;
+            repeat_at = Instant::now() + REPEAT_INTERVAL;
             continue;
         }
         let idle = leads && late_rounds.rounds.is_empty() && open_sizes.is_empty();
@@ -97,8 +97,8 @@ pub(crate) async fn run(core: Arc<Core>) {
             Some(extended) = late_rounds.receiver.recv() => late_rounds.keep_if_newest(extended),
             () = sleep_until(late_rounds.due), if late_rounds.extended.is_some() => {}
             () = sleep_until(repeat_at), if idle => {
-                repeat_at = Instant::now() + COMPLETION_INTERVAL;
-                late_rounds.republish_newest(&core).await;
+                repeat_at = Instant::now() + REPEAT_INTERVAL;
+                late_rounds.repeat_last_round(&core).await;
             }
         }
     }
@@ -156,7 +156,7 @@ impl LateRounds {
 
     /// Asks again about the newest published tree if fewer nodes have signed it than the final level needs. The
     /// previous leader may have been replaced, or a node may have been unreachable, and no new leaf may come for hours.
-    async fn republish_newest(&mut self, core: &Arc<Core>) {
+    async fn repeat_last_round(&mut self, core: &Arc<Core>) {
         let Some(newest) = core.disk.checkpoints.newest() else {
             return;
         };

@@ -143,7 +143,7 @@ mod tests {
     #[test]
     fn a_snapshot_with_a_total_that_the_leaves_do_not_give_is_not() {
         let key = Fixture::small()
-            .content
+            .parsed_manifest
             .header
             .election
             .to_string()

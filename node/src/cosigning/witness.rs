@@ -264,7 +264,7 @@ impl WitnessClient {
                 Ok(RequestResult::Signed)
             }
             declined => {
-                self.old_size = size_from_refusal(declined, &body, request.old)?;
+                self.old_size = size_from_refusal(declined, &body, request.old_size)?;
                 self.detect_rollback(core, key).await?;
                 Ok(RequestResult::SizeMismatch)
             }
@@ -331,7 +331,7 @@ impl WitnessClient {
             let from = if old == size { TreeSize::ZERO } else { old };
             let proof = receipts::consistency(view, from, size)?;
             Ok(proof.map(|proof| AddCheckpoint {
-                old,
+                old_size: old,
                 proof,
                 checkpoint,
             }))

@@ -12,7 +12,7 @@ use crate::cosigning::cosigner::Cosigner;
 use crate::identity::whoami::PublicKeys;
 use crate::orders::allowed_builds::AllowedBuilds;
 use crate::process::fatal_error::FatalError;
-use crate::submission::LostNotes;
+use crate::submission::RecoveryGate;
 
 /// The files and databases of a node.
 #[derive(Debug)]
@@ -22,7 +22,7 @@ pub(crate) struct Disk {
     pub(crate) membership: Arc<DirectoryMembership>,
     pub(crate) log_replaced: LogReplacedMark,
     /// Keeps new notes out of a recovered log until the lost ones are back.
-    pub(crate) recovery_gate: LostNotes,
+    pub(crate) recovery_gate: RecoveryGate,
     /// The freeze that limits which builds may take part.
     pub(crate) allowed_builds: AllowedBuilds,
     pub(crate) log: Arc<LogDb>,

@@ -33,7 +33,7 @@ use crate::orders::allowed_builds::{AllowedBuilds, SignedBuildFreeze};
 use crate::process::fatal_error::FatalError;
 use crate::process::node_error::NodeError;
 use crate::process::random;
-use crate::submission::LostNotes;
+use crate::submission::RecoveryGate;
 
 /// Opens the data directory, and refuses one of another node.
 pub(crate) fn open_disk(
@@ -70,7 +70,7 @@ pub(crate) fn open_disk(
     };
     let membership = Arc::new(DirectoryMembership::open(directory.file("admitted"))?);
     let log_replaced = LogReplacedMark::open(directory.file("retired"))?;
-    let recovery_gate = LostNotes::open(directory.file("lost-notes"))?;
+    let recovery_gate = RecoveryGate::open(directory.file("lost-notes"))?;
     let allowed_builds = AllowedBuilds::open(directory.file("freeze"))?;
     let fatal = Arc::new(FatalError::default());
     let monitor = Arc::new(LogMonitor {
@@ -309,15 +309,15 @@ fn check_state(
         reason,
     };
     let database = state.database();
-    let is_vetted = database.has_passed_check();
-    let checked = if is_vetted {
+    let was_checked = database.has_passed_check();
+    let checked = if was_checked {
         // Results that this node has computed itself are not computed again.
         ledger::check_results(state)
     } else {
         ledger::check(state)
     };
     match checked {
-        Ok(()) if is_vetted => {}
+        Ok(()) if was_checked => {}
         Ok(()) => database.set_check_passed()?,
         Err(InvariantError::Fault(fault)) => return Err(NodeError::Unreadable(fault)),
         Err(error @ (InvariantError::Row { .. } | InvariantError::Replay(_))) => {

@@ -64,14 +64,14 @@ impl EffectQuery {
         let hq = Headquarters::new(tables, 0);
         // The key of a card outlasts the card, so desks need their session.
         let is_of_card = |line: &SignatureLine| PersonNumber::of_key(&line.name).is_some();
-        let is_known = match (&self.session, &self.read_request) {
+        let is_hq_caller = match (&self.session, &self.read_request) {
             (Some(session), _) => hq.signed_in(session)?.is_some(),
             (None, Some(note)) if !note.signatures().iter().any(is_of_card) => {
                 View::new(tables).read_access(note, now)? == Some(ReadAccess::Everything)
             }
             (None, _) => false,
         };
-        let leaf = self.leaf.as_ref().filter(|_| is_known);
+        let leaf = self.leaf.as_ref().filter(|_| is_hq_caller);
         leaf.map_or(Ok(false), |leaf| hq.is_listed_person_in(leaf))
     }
 }
@@ -247,9 +247,11 @@ fn preview<T: Tables>(
             } else if matches!(leaf, Leaf::Close(close) if close.certified_totals().is_none()) {
                 totals::add_contests(effect, Visibility::Everything, &view, &after)?;
             } else if let Some(visibility) = outcomes_to_show(leaf, &view)? {
-                let all = Summary::of_contests(&after, visibility)?;
-                let all = all.iter().map(|it| super::summary::encode(&after, it));
-                effect.summaries = all.collect::<Result<_, _>>()?;
+                let summaries = Summary::of_contests(&after, visibility)?;
+                let summaries = summaries
+                    .iter()
+                    .map(|it| super::summary::encode(&after, it));
+                effect.summaries = summaries.collect::<Result<_, _>>()?;
             }
         }
         Preview::Refused(refusal) => {
@@ -282,7 +284,7 @@ fn night_state<T: Tables>(view: &View<'_, T>) -> Result<NightState, Fault> {
     let reported = units
         .iter()
         .filter(|it| it.standing != Standing::NotReported);
-    let count_with = |standing| count(units.iter().filter(|it| it.standing == standing).count());
+    let count_with = |standing| to_u64(units.iter().filter(|it| it.standing == standing).count());
     let certification = match view.certification()? {
         None => "none",
         Some(certification) if certification.is_corrected => "corrected",
@@ -290,10 +292,10 @@ fn night_state<T: Tables>(view: &View<'_, T>) -> Result<NightState, Fault> {
     };
     let rules = view.shared_rules()?;
     let roles = rules.iter().flat_map(|rules| Role::of_rules(rules));
-    let keys = roles.map(|role| Ok((role.to_string(), count(view.keys_of(role)?.len()))));
+    let keys = roles.map(|role| Ok((role.to_string(), to_u64(view.keys_of(role)?.len()))));
     Ok(NightState {
-        units: count(units.len()),
-        reported: count(reported.count()),
+        units: to_u64(units.len()),
+        reported: to_u64(reported.count()),
         verified: count_with(Standing::Confirmed),
         published: summary.as_ref().map_or(0, |it| it.progress().included()),
         official: (summary.map_or_default(|it| it.official().as_str().to_owned())),
@@ -401,7 +403,7 @@ fn list_units<B: Tables, A: Tables>(
     let changes = index.map(|index| after.unit_changes(index)).transpose()?;
     let changed = changes.into_iter().flatten().map(|change| change.unit);
     let units: BTreeSet<UnitId> = changed.chain(leaf.unit().cloned()).collect();
-    effect.unit_count = count(units.len());
+    effect.unit_count = to_u64(units.len());
     for id in units.into_iter().take(MAX_UNITS) {
         let (standing_before, report_before) = unit_state(before, &id)?;
         let (standing_after, report_after) = unit_state(after, &id)?;
@@ -426,7 +428,7 @@ fn unit_state<T: Tables>(view: &View<'_, T>, id: &UnitId) -> Result<(String, u64
     Ok((view.standing(id)?.as_str().to_owned(), report))
 }
 
-fn count(number: usize) -> u64 {
+fn to_u64(number: usize) -> u64 {
     u64::try_from(number).unwrap_or(u64::MAX)
 }
 

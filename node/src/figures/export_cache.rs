@@ -157,8 +157,8 @@ impl ExportCache {
         });
         let changes = reading.await?;
         let publication = &export_set.publication;
-        let logged = results::feed_changes(&changes, &publication.roster);
-        let page = results::feed::page(publication, &logged, from, LeafIndex::new(next));
+        let feed_changes = results::feed_changes(&changes, &publication.roster);
+        let page = results::feed::page(publication, &feed_changes, from, LeafIndex::new(next));
         let json = page.map_err(|error| {
             tracing::error!(%error, "a page of the feed could not be written");
             Problem::internal(WRITE_FAILED)
@@ -246,13 +246,13 @@ fn publication<T: Tables>(core: &Core, view: &View<'_, T>) -> Result<Option<Publ
                 .map_or_else(String::new, |it| it.title().to_owned()),
         },
     };
-    let edition = PublicationInfo {
+    let info = PublicationInfo {
         issuer,
         day,
         generated,
         build: format!("tally {}", files::VERSION),
     };
-    Publication::of(view, edition)
+    Publication::of(view, info)
 }
 
 /// There is no manifest yet, or the clock's date is out of range.

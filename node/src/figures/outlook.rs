@@ -100,18 +100,18 @@ fn count_open_units(
     open_units: &OpenPrecincts,
 ) -> BTreeMap<String, u64> {
     let listed = outlook.questions.iter().map(|it| (&it.unit, it.reason));
-    let mut kinds: BTreeMap<&UnitId, OpenReason> = listed.collect();
+    let mut reasons: BTreeMap<&UnitId, OpenReason> = listed.collect();
     let in_area = open_units.unit_inputs().filter(|it| match &outlook.area {
         OutlookArea::Statewide => true,
         OutlookArea::District(id) => roster.district_of(rules, it.unit) == Some(id),
     });
-    kinds.extend(in_area.filter_map(|it| match (it.worksheet, it.open) {
+    reasons.extend(in_area.filter_map(|it| match (it.worksheet, it.open) {
         (None, _) => Some((&it.unit.id, OpenReason::Missing)),
         (_, Some(OpenReason::UnderReview)) => Some((&it.unit.id, OpenReason::UnderReview)),
         _ => None,
     }));
     let mut counts = BTreeMap::new();
-    for (unit, kind) in kinds {
+    for (unit, kind) in reasons {
         let label = open_reason_label(unit, kind, open_units);
         *counts.entry(label.to_owned()).or_default() += 1;
     }
@@ -201,13 +201,13 @@ fn encode_rival(rival: &Rival, decimals: u8) -> v1::RivalOutlook {
 #[cfg(test)]
 mod tests {
     use ledger::{Command, Memory, UnixMillis};
-    use testkit::{Fixture, Night, Scale};
+    use testkit::{Fixture, Night, NightSize};
 
     use super::*;
 
     #[test]
     fn reasons_count_the_same_precincts_as_the_progress() {
-        let night = Night::generate(2020, &Scale::iowa_2020());
+        let night = Night::generate(2020, &NightSize::iowa_2020());
         let fixture = Fixture::new(night, 3, 1);
         let now = UnixMillis::new(1);
         let manifest = Command::manifest(now, fixture.manifest.bytes(), fixture.files.clone());

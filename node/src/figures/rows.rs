@@ -24,7 +24,7 @@ fn encode_row(rules: &SheetRules, row: &ResultRow) -> GroupResult {
     let is_contest_row = rules.has_contests() && group.is_some_and(|id| rules.group(id).is_none());
     if form.column(ColumnId::ATTENDEES).is_none() {
         let columns = match group {
-            Some(row) if is_contest_row => rules.columns_in_row(row),
+            Some(row_id) if is_contest_row => rules.columns_in_row(row_id),
             Some(_) => form.columns(),
             None => form.room(),
         }
@@ -75,10 +75,10 @@ pub(crate) fn encode_sheet(
         let contest_row = contest_rules
             .contest()
             .filter(|_| has_contests && !contest_columns.is_empty());
-        rows.extend(contest_row.map(|contest| row(Some(&contest.id.row()), contest_columns)));
+        rows.extend(contest_row.map(|contest| row(Some(&contest.id.row_id()), contest_columns)));
     }
     // A sheet of Iowa 2020 has a separate field for the number of people present.
-    let has_precinct_row = form.column(ColumnId::ATTENDEES).is_none() && !form.room().is_empty();
-    rows.extend(has_precinct_row.then(|| row(None, form.room())));
+    let has_room_row = form.column(ColumnId::ATTENDEES).is_none() && !form.room().is_empty();
+    rows.extend(has_room_row.then(|| row(None, form.room())));
     encode_area(rules, &rows)
 }

@@ -83,7 +83,7 @@ fn count_doubtful(snapshot: &mut ResultsSnapshot, night: &Night, units: &[UnitSu
     let mut total_impossible = 0;
     for unit_summary in units {
         let is_shown =
-            night.shown == Visibility::Everything || unit_summary.release == Release::Released;
+            night.visibility == Visibility::Everything || unit_summary.release == Release::Released;
         let impossible = u64::from(unit_summary.is_impossible && is_shown);
         let held = u64::from(unit_summary.standing == Standing::UnderReview);
         if impossible + held == 0 {
@@ -119,9 +119,9 @@ pub(crate) fn confirmed_ms_ago(core: &Core) -> u64 {
         return u64::try_from(age.as_millis()).unwrap_or(u64::MAX);
     }
     // A node that has just started may have been off for hours. Its state was current when its last entry was made.
-    let logged = core.read_on_this_thread(|_, tables| View::new(tables).last_time());
+    let log_time = core.read_on_this_thread(|_, tables| View::new(tables).last_time());
     let now = core.clock.millis().get();
-    now.saturating_sub(logged.map_or(0, ledger::UnixMillis::get))
+    now.saturating_sub(log_time.map_or(0, ledger::UnixMillis::get))
 }
 
 /// The figures of a night as a message. With a summary it has the areas too.

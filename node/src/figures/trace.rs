@@ -5,8 +5,8 @@ use std::sync::Arc;
 use caucus::{ContestId, FindingCode, Unit, UnitId, UnitKind};
 use ledger::{
     AttestStanding, ComparedFinding, CountKind, DisputeView, Fault, FindingState, HeadOrigin,
-    LeafChange, Membership, ReadAccess, RecountView, RivalStanding, Tables, UnitFinding, UnitView,
-    View, Worth,
+    LeafChange, Membership, ReadAccess, RecordStanding, RecountView, Tables, UnitFinding, UnitView,
+    View, WorthInputs,
 };
 use proto::v1;
 use receipt::Leaf;
@@ -28,12 +28,12 @@ pub(crate) async fn read(
     core: &Arc<Core>,
     id: UnitId,
     contest: Option<ContestId>,
-    read_scope: ReadAccess,
+    read_access: ReadAccess,
 ) -> Result<Option<v1::UnitTrace>, ReadError> {
     core.read_low_priority(move |core, view| {
         let trace = build(core, &view.of_contest(contest), &id)?;
         trace
-            .map(|trace| restrict(trace, view, &read_scope))
+            .map(|trace| restrict(trace, view, &read_access))
             .transpose()
     })
     .await
@@ -43,13 +43,13 @@ pub(crate) async fn read(
 fn restrict<T: Tables>(
     mut trace: v1::UnitTrace,
     view: &View<'_, T>,
-    read_scope: &ReadAccess,
+    read_access: &ReadAccess,
 ) -> Result<v1::UnitTrace, Fault> {
-    if *read_scope == ReadAccess::Everything {
+    if *read_access == ReadAccess::Everything {
         return Ok(trace);
     }
     for entry in std::mem::take(&mut trace.trail) {
-        if view.may_read(read_scope, LeafIndex::new(entry.leaf_index))? {
+        if view.may_read(read_access, LeafIndex::new(entry.leaf_index))? {
             trace.trail.push(entry);
         }
     }
@@ -90,7 +90,7 @@ fn build<T: Tables>(
     view: &View<'_, T>,
     id: &UnitId,
 ) -> Result<Option<v1::UnitTrace>, Fault> {
-    let (Some(valuation), Some(unit_view)) = (Worth::read(view)?, view.unit(id)?) else {
+    let (Some(valuation), Some(unit_view)) = (WorthInputs::read(view)?, view.unit(id)?) else {
         return Ok(None);
     };
     let valuation = &valuation;
@@ -215,8 +215,8 @@ fn encode_unit_finding(
     let differences = differences.map(|it| v1::CellPair {
         column: it.cell.column.to_string(),
         group: it.cell.group.iter().map(ToString::to_string).collect(),
-        before: it.head,
-        after: it.other,
+        before: it.head_figure,
+        after: it.other_figure,
     });
     let (state, settled_by) = match state {
         FindingState::Open => ("open", None),
@@ -251,12 +251,12 @@ pub(crate) fn rivals(unit_view: &UnitView) -> impl Iterator<Item = v1::Beside> {
         leaf_index: rival.leaf.index.get(),
         leaf_hash: rival.leaf.hash.as_bytes().to_vec().into(),
         standing: match rival.standing {
-            RivalStanding::Agrees => "agrees",
-            RivalStanding::Differs => "differs",
-            RivalStanding::Superseded => "superseded",
-            RivalStanding::Repeat => "repeated",
-            RivalStanding::Voided => "voided",
-            RivalStanding::Stray => "stray",
+            RecordStanding::Agrees => "agrees",
+            RecordStanding::Differs => "differs",
+            RecordStanding::Superseded => "superseded",
+            RecordStanding::Repeat => "repeated",
+            RecordStanding::Voided => "voided",
+            RecordStanding::Stray => "stray",
         }
         .to_owned(),
     })
@@ -337,7 +337,7 @@ fn encode_dispute<T: Tables>(
 fn encode_recount(
     recount: &RecountView,
     unit_view: &UnitView,
-    valuation: &Worth,
+    valuation: &WorthInputs,
 ) -> v1::CountedAgain {
     let sheet = &recount.worksheet;
     v1::CountedAgain {

@@ -76,25 +76,25 @@ impl Access {
 
     /// Whether the response depends on the caller, so that no cache may keep it.
     pub(super) fn is_private(&self) -> bool {
-        matches!(&self.phase, EmbargoPhase::Embargo(_, read_scope) if *read_scope != ReadAccess::Nothing)
+        matches!(&self.phase, EmbargoPhase::Embargo(_, read_access) if *read_access != ReadAccess::Nothing)
     }
 
-    pub(crate) const fn read_scope(&self) -> &ReadAccess {
+    pub(crate) const fn read_access(&self) -> &ReadAccess {
         match &self.phase {
-            EmbargoPhase::Embargo(_, read_scope) => read_scope,
+            EmbargoPhase::Embargo(_, read_access) => read_access,
             EmbargoPhase::Unknown | EmbargoPhase::Open => &ReadAccess::Everything,
         }
     }
 
     /// Refuses a caller who may not read all figures.
     pub(crate) fn check_all_figures(&self) -> Result<(), CallError> {
-        self.refuse_unless(*self.read_scope() == ReadAccess::Everything, None)
+        self.refuse_unless(*self.read_access() == ReadAccess::Everything, None)
     }
 
     /// Refuses a caller who may not read the files of published figures.
     pub(super) fn check_files(&self, core: &Core) -> Result<(), CallError> {
         self.refuse_unless_state_allows(core, None, |view| {
-            Ok(*self.read_scope() == ReadAccess::Everything || !view.is_wholly_embargoed()?)
+            Ok(*self.read_access() == ReadAccess::Everything || !view.is_wholly_embargoed()?)
         })
     }
 
@@ -118,14 +118,14 @@ impl Access {
     /// Refuses a caller who may not read this unit's records. Call it after reading them, because a hold may come between.
     pub(crate) fn check_unit(&self, core: &Core, unit: &UnitId) -> Result<(), CallError> {
         self.refuse_unless_state_allows(core, None, |view| {
-            view.may_read_unit(self.read_scope(), unit)
+            view.may_read_unit(self.read_access(), unit)
         })
     }
 
     /// Refuses a caller who may not read this leaf, which must exist. The refusal tells a chair that it does.
     pub(crate) fn check_leaf(&self, core: &Core, index: LeafIndex) -> Result<(), CallError> {
         self.refuse_unless_state_allows(core, Some(index), |view| {
-            view.may_read(self.read_scope(), index)
+            view.may_read(self.read_access(), index)
         })
     }
 
@@ -175,8 +175,8 @@ fn read_phase<T: Tables>(
         time: core.clock.seconds(),
         leaf: None,
     };
-    let read_scope = credential.map_or(Ok(ReadAccess::Nothing), |it| it.read_scope(core, tables));
-    Ok(EmbargoPhase::Embargo(Box::new(notice), read_scope?))
+    let read_access = credential.map_or(Ok(ReadAccess::Nothing), |it| it.read_access(core, tables));
+    Ok(EmbargoPhase::Embargo(Box::new(notice), read_access?))
 }
 
 impl From<Fault> for CallError {
@@ -197,7 +197,7 @@ impl Credential {
         (!is_desk_key).then_some(Self::Request(source, note))
     }
 
-    fn read_scope<T: Tables>(&self, core: &Core, tables: &T) -> Result<ReadAccess, Fault> {
+    fn read_access<T: Tables>(&self, core: &Core, tables: &T) -> Result<ReadAccess, Fault> {
         match self {
             Self::Session(session) => {
                 let hq = Headquarters::new(tables, 0);
@@ -213,17 +213,17 @@ impl Credential {
                 }
             }
             Self::Request(source, note) => {
-                let read_scope = View::new(tables).read_access(note, core.clock.seconds())?;
+                let read_access = View::new(tables).read_access(note, core.clock.seconds())?;
                 let reputation = &core.admission.reputation;
                 let now = Instant::now();
-                match (&read_scope, note.signatures().first()) {
+                match (&read_access, note.signatures().first()) {
                     (None, Some(line)) => reputation.record_failure(*source, line.id, now),
                     (Some(_), Some(line)) if reputation.record_reader(line.id, now) => {
                         tracing::info!(key = %line.name, "a key reads under the embargo");
                     }
                     (Some(_) | None, _) => {}
                 }
-                Ok(read_scope.unwrap_or(ReadAccess::Nothing))
+                Ok(read_access.unwrap_or(ReadAccess::Nothing))
             }
         }
     }

@@ -163,10 +163,10 @@ impl ConnectionTable {
     /// connections are considered.
     fn make_room(&mut self, only_source: Option<CallerNetwork>) -> Result<(), AllBusy> {
         let connections = self.connections.values();
-        let spare = connections
+        let evictable = connections
             .filter(|connection| only_source.is_none_or(|source| connection.source == source))
             .filter_map(|connection| Some((connection.eviction_rank()?, connection.id)));
-        let (_, id) = spare.min().ok_or(AllBusy)?;
+        let (_, id) = evictable.min().ok_or(AllBusy)?;
         self.close(id);
         Ok(())
     }

@@ -116,12 +116,12 @@ mod tests {
     #[test]
     fn a_place_is_free_again_when_its_call_ends_and_nobody_has_them_all() {
         let permits = Permits::half_per_source(3);
-        let held = [1, 1, 2].map(|last_octet| permits.take(source(last_octet)));
-        assert!(held.iter().all(Result::is_ok));
+        let taken_permits = [1, 1, 2].map(|last_octet| permits.take(source(last_octet)));
+        assert!(taken_permits.iter().all(Result::is_ok));
         assert_eq!(permits.take(source(1)).unwrap_err(), RejectReason::Share);
         assert_eq!(permits.take(source(3)).unwrap_err(), RejectReason::InFlight);
         assert_eq!(permits.take_for_node().unwrap_err(), RejectReason::InFlight);
-        drop(held);
+        drop(taken_permits);
         assert!(permits.in_use.lock().is_empty());
         permits.take_for_node().unwrap();
         assert_eq!(

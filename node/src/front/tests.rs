@@ -101,8 +101,9 @@ fn no_class_takes_the_places_of_another() {
     ] {
         let policy = Policy { class, ..READ };
         let caller = admission.caller(class, source(1), Claim::Nothing);
-        let held: Vec<_> = std::iter::from_fn(|| admission.admit(&policy, caller).ok()).collect();
-        assert!(!held.is_empty(), "{class:?}");
+        let permits: Vec<_> =
+            std::iter::from_fn(|| admission.admit(&policy, caller).ok()).collect();
+        assert!(!permits.is_empty(), "{class:?}");
     }
 }
 
@@ -128,31 +129,31 @@ fn a_claim_whose_signatures_failed_loses_the_reserved_lane_and_nobody_else() {
 #[test]
 fn a_source_has_few_places_until_it_has_proved_itself() {
     let admission = admission_with(Limits::default());
-    let mut held = Vec::new();
+    let mut permits = Vec::new();
     while let Ok(permit) = admit_chair(&admission) {
-        held.push(permit);
+        permits.push(permit);
     }
-    assert_eq!(held.len(), UNPROVEN_PERMITS);
+    assert_eq!(permits.len(), UNPROVEN_PERMITS);
     let caller = admission.caller(NOTE.class, source(1), Claim::Key(CHAIR));
     admission.record_authenticity(&caller, true);
     while let Ok(permit) = admit_chair(&admission) {
-        held.push(permit);
+        permits.push(permit);
     }
-    assert_eq!(held.len(), 1024 / 8 * 7);
+    assert_eq!(permits.len(), 1024 / 8 * 7);
     admit_note(&admission, 2, Some(CHAIR)).unwrap();
 }
 
 #[test]
 fn one_source_does_not_take_all_reads() {
     let admission = admission_with(Limits::default());
-    let mut held = Vec::new();
+    let mut permits = Vec::new();
     let reason = loop {
         match admit_read(&admission, 1) {
-            Ok(permit) => held.push(permit),
+            Ok(permit) => permits.push(permit),
             Err(reason) => break reason,
         }
     };
-    assert_eq!((held.len(), reason), (64, RejectReason::Share));
+    assert_eq!((permits.len(), reason), (64, RejectReason::Share));
     admit_read(&admission, 2).unwrap();
 }
 
@@ -179,11 +180,11 @@ fn strangers_at_headquarters_take_no_place_of_people_with_cards() {
     assert!(admitted_calls(3) < 10, "all together have had theirs");
     let reply = admit_call(&admission, &desk_write, 1, Claim::Nothing);
     assert_eq!(reply.unwrap_err(), RejectReason::Rate);
-    let mut held = Vec::new();
+    let mut permits = Vec::new();
     while let Ok(permit) = admit_call(&admission, &desk_read, 1, Claim::Nothing) {
-        held.push(permit);
+        permits.push(permit);
     }
-    assert_eq!(held.len(), ANONYMOUS_DESK_PERMITS / 2);
+    assert_eq!(permits.len(), ANONYMOUS_DESK_PERMITS / 2);
     for claim in [Claim::DeskSecret, Claim::Key(CHAIR)] {
         admit_call(&admission, &desk_write, 1, claim).unwrap();
     }

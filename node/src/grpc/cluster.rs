@@ -106,6 +106,7 @@ impl Cluster for Service {
 }
 
 async fn execute(core: &Arc<Core>, order: &Order) -> Result<(), OrderError> {
+    // The term, run id or position of the membership that the signer saw, depending on the verb.
     let expected = order.expects;
     match &order.verb {
         OrderVerb::Drain(ordinal) => {
@@ -201,7 +202,7 @@ async fn drain(core: &Core) -> Result<(), OrderRefusal> {
 
 fn order_result(core: &Core, signed_order: &SignedOrder) -> Obeyed {
     let is_add = matches!(signed_order.order.verb, OrderVerb::Add { .. });
-    let join = is_add.then(|| countersign(core, &signed_order.note));
+    let join_order = is_add.then(|| countersign(core, &signed_order.note));
     let unconfirmed_seconds = signed_order.unconfirmed_for.map(|since| since.as_secs());
     if let Some(seconds) = unconfirmed_seconds {
         tracing::warn!(
@@ -211,7 +212,7 @@ fn order_result(core: &Core, signed_order: &SignedOrder) -> Obeyed {
     }
     Obeyed {
         membership_index: core.replica.status().membership_index.unwrap_or_default(),
-        join: join.unwrap_or_default().into(),
+        join: join_order.unwrap_or_default().into(),
         unconfirmed_seconds,
     }
 }

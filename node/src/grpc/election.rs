@@ -271,8 +271,8 @@ fn check_founding(
 /// Whether this node's log is the successor of a lost one. Only the first version shows that, because the first bundle
 /// also contains successors that were signed before the night.
 fn is_successor_log(core: &Core, bundle: &Bundle) -> Result<bool, Status> {
-    let (_, genesis) = pinned_manifest(core, bundle)?;
-    Ok(genesis.origin != core.whoami.origin)
+    let (_, first_manifest) = pinned_manifest(core, bundle)?;
+    Ok(first_manifest.origin != core.whoami.origin)
 }
 
 /// The manifest that this node has pinned. The other versions are not parsed.

@@ -103,13 +103,13 @@ fn encode_status(core: &Core, tree: TreeStatus, checks: &[ReadinessCheck]) -> No
     let checkpoint_size = core.disk.checkpoints.newest_size().get();
     let stop = core.disk.cosigner.stopped();
     let stop = stop.as_ref();
-    let faults = checks.iter().filter_map(|it| {
+    let failed_checks = checks.iter().filter_map(|it| {
         let (cause, severity, why) = it.verdict.problem()?;
         let name = it.name.as_str();
         Some(encode_check(name, cause, severity, why, &whoami.id))
     });
     NodeStatus {
-        checks: faults.collect(),
+        checks: failed_checks.collect(),
         waited_ms: u64::try_from(core.replica.checkpoint_wait().as_millis()).ok(),
         election: whoami.election.clone(),
         genesis: whoami.genesis.as_bytes().to_vec().into(),

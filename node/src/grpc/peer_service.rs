@@ -236,9 +236,9 @@ impl Peer for PeerService {
         let caller = self.guard.check(&request)?;
         let request = request.into_inner();
         if !request.is_founded {
-            let members = status::parse_hash(&request.members)?;
+            let members_hash = status::parse_hash(&request.members)?;
             let core = Arc::clone(&self.core);
-            let agreement = blocking::run(move || bootstrap::agree(&core, members)).await;
+            let agreement = blocking::run(move || bootstrap::agree(&core, members_hash)).await;
             agreement.map_err(|_interrupted| ReadError::Interrupted)??;
             tracing::info!(
                 peer = caller,

@@ -51,7 +51,7 @@ type SnapshotKey = (Detail, Visibility, Option<ContestId>);
 
 /// The pause between two snapshots for one client grows by this for each client. All clients together therefore get at
 /// most a thousand snapshots a second, which takes a small part of one core.
-const PAUSE_PER_WATCHER: Duration = Duration::from_millis(1);
+const PAUSE_PER_STREAM: Duration = Duration::from_millis(1);
 
 impl ResultsService {
     pub(crate) fn new(core: Arc<Core>) -> Self {
@@ -237,7 +237,7 @@ async fn watch(
             sent_size = Some(size);
         }
         let next_change = async {
-            tokio::time::sleep(snapshot_pause(core.admission.watcher_count())).await;
+            tokio::time::sleep(snapshot_pause(core.admission.stream_count())).await;
             applied.changed().await.is_ok()
         };
         tokio::select! {
@@ -249,9 +249,9 @@ async fn watch(
 }
 
 /// The pause between two snapshots for one of this many clients.
-fn snapshot_pause(watchers: usize) -> Duration {
-    let watchers = u32::try_from(watchers).unwrap_or(u32::MAX);
-    MIN_GAP.max(PAUSE_PER_WATCHER.saturating_mul(watchers))
+fn snapshot_pause(streams: usize) -> Duration {
+    let streams = u32::try_from(streams).unwrap_or(u32::MAX);
+    MIN_GAP.max(PAUSE_PER_STREAM.saturating_mul(streams))
 }
 
 #[cfg(test)]

@@ -145,10 +145,10 @@ async fn replicate(core: &Arc<Core>, hash: Hash) -> Result<(), ImageError> {
         let bytes = bytes.clone();
         sending.spawn(async move { core.peers.store_image(peer, hash, bytes).await });
     }
-    let mut holders = usize::from(voters.contains(&core.whoami.ordinal));
-    while holders < majority {
+    let mut copies = usize::from(voters.contains(&core.whoami.ordinal));
+    while copies < majority {
         match sending.join_next().await {
-            Some(Ok(Ok(()))) => holders = holders.saturating_add(1),
+            Some(Ok(Ok(()))) => copies = copies.saturating_add(1),
             Some(Ok(Err(error))) => tracing::debug!(error, "a node did not store an image"),
             Some(Err(_interrupted)) => {}
             None => return Err(unavailable("too few nodes could store the image")),
@@ -177,14 +177,14 @@ pub(crate) async fn read_local(core: &Arc<Core>, hash: Hash) -> Result<Option<By
 /// Stores an image from another node if the log has announced it with this size. Returns false if its bytes do not
 /// match the hash.
 pub(crate) async fn store(core: &Arc<Core>, hash: Hash, bytes: Bytes) -> Result<bool, ImageError> {
-    let mut entry = announcement(core, hash).await?;
-    if entry.is_none() {
+    let mut known_image = announcement(core, hash).await?;
+    if known_image.is_none() {
         // The other node may have applied more of the log than this one.
         let _ = barrier::wait(core).await;
-        entry = announcement(core, hash).await?;
+        known_image = announcement(core, hash).await?;
     }
-    let entry = entry.ok_or(ImageError::Unknown)?;
-    if u64::try_from(bytes.len()) != Ok(entry.bytes) {
+    let known_image = known_image.ok_or(ImageError::Unknown)?;
+    if u64::try_from(bytes.len()) != Ok(known_image.bytes) {
         return Err(ImageError::SizeMismatch);
     }
     check_space(core)?;

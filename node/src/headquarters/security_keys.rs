@@ -62,8 +62,10 @@ impl Challenges {
         if expected.is_none_or(|expected| sha256(expected.as_bytes()) != sha256(hash)) {
             return false;
         }
-        let at = prefix.last_chunk().map_or(0, |at| u64::from_be_bytes(*at));
-        let age = self.uptime_ms(now).saturating_sub(at);
+        let created_ms = prefix
+            .last_chunk()
+            .map_or(0, |created_ms| u64::from_be_bytes(*created_ms));
+        let age = self.uptime_ms(now).saturating_sub(created_ms);
         let mut answered = self.answered.lock();
         answered.retain(|_, at| now.saturating_duration_since(*at) < LIFETIME);
         u128::from(age) < LIFETIME.as_millis() && answered.insert(challenge.to_vec(), now).is_none()

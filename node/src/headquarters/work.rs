@@ -103,6 +103,7 @@ pub(crate) fn waiting_work<T: Tables>(core: &Core, tables: &T) -> Result<Waiting
     let review = queues.iter_mut().find(|queue| queue.queue == Queue::Review);
     if let Some(review) = review.filter(|_| hq.was_used().unwrap_or(false)) {
         let held_units = View::new(tables).counts()?.held;
+        // `review.held` counts the items that reviewers are working on.
         review.waiting = review.waiting.max(held_units.saturating_sub(review.held));
         let unattended = held_units > 0 && review.held == 0;
         let unattended_for = core
@@ -131,13 +132,13 @@ fn mailbox_idle_since_recovery<T: Tables>(
     if view.manifests()?.len() < 2 || !hq.awaits_mailbox()? {
         return Ok(None);
     }
-    let genesis = view.manifest_at(TreeSize::new(1))?;
+    let first_manifest = view.manifest_at(TreeSize::new(1))?;
     let active = core.manifests.current(&view)?;
-    let (Some(genesis), Some(active)) = (genesis, active) else {
+    let (Some(first_manifest), Some(active)) = (first_manifest, active) else {
         return Ok(None);
     };
     let since = active.manifest.header.time.get();
-    let is_recovered = active.manifest.origin != genesis.origin;
+    let is_recovered = active.manifest.origin != first_manifest.origin;
     Ok(is_recovered.then(|| core.now_seconds().saturating_sub(since)))
 }
 

@@ -30,7 +30,7 @@ pub(crate) async fn list(
 ) -> Result<Response, Problem> {
     let mut list = node_checklist(&core, &cache).await?;
     if person.is_some_and(|person| person.role == Role::Supervisor) {
-        list = list.with(machine_checks.lock().current(core.clock.seconds().get()));
+        list = list.with_checks(machine_checks.lock().current(core.clock.seconds().get()));
     }
     Ok(response::json(&list))
 }
@@ -55,7 +55,7 @@ pub(crate) async fn submit_findings(
     let result = machine_checks.lock().keep(findings, &genesis, now);
     result.map_err(|error| Problem::invalid(error.to_string()))?;
     let list = node_checklist(&core, &cache).await?;
-    let list = list.with(machine_checks.lock().current(now));
+    let list = list.with_checks(machine_checks.lock().current(now));
     Ok(response::json(&list))
 }
 

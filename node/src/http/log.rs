@@ -93,7 +93,9 @@ impl TileKind {
     fn bytes<T: Tables>(self, view: &View<'_, T>) -> Result<Option<Vec<u8>>, Fault> {
         match self {
             Self::Hashes(tile) => {
-                let hashes = tile.nodes().map(|(level, index)| view.node(level, index));
+                let hashes = tile
+                    .nodes()
+                    .map(|(level, index)| view.subtree_hash(level, index));
                 let hashes: Option<Vec<_>> = hashes.collect::<Result<_, _>>()?;
                 Ok(hashes.map(|hashes| Tile::encode(&hashes)))
             }
@@ -131,7 +133,7 @@ pub(super) async fn consistency(
         .await?
         .ok_or_else(|| Problem::invalid(format!("`from` is {from}, which is beyond `to`, {to}")))?;
     let body = AddCheckpoint {
-        old: from,
+        old_size: from,
         proof,
         checkpoint,
     };

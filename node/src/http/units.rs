@@ -95,7 +95,7 @@ pub(super) async fn unit(
     ContestOrAll(contest): ContestOrAll,
 ) -> Result<Response, Problem> {
     let id = unit_id(&unit)?;
-    let traced = trace::read(&core, id.clone(), contest, access.read_scope().clone()).await?;
+    let traced = trace::read(&core, id.clone(), contest, access.read_access().clone()).await?;
     access.check_unit(&core, &id)?;
     let mut trace = traced.ok_or_else(|| match contest {
         None => unknown_unit(&unit),

@@ -89,12 +89,12 @@ mod tests {
     }
 
     fn first_node(fixture: &Fixture) -> (NodeIdentity, PublicKeys) {
-        let line = &fixture.content.nodes[0];
+        let line = &fixture.parsed_manifest.nodes[0];
         let whoami = NodeIdentity {
             id: line.id.to_string(),
             ordinal: line.ordinal,
             election: fixture.election.to_string(),
-            origin: fixture.content.origin.clone(),
+            origin: fixture.parsed_manifest.origin.clone(),
             genesis: fixture.genesis(),
             api_address: address(),
             peer_address: address(),
@@ -112,16 +112,16 @@ mod tests {
     fn a_node_is_who_its_line_says() {
         let fixture = Fixture::small();
         let (whoami, keys) = first_node(&fixture);
-        check_manifest_entry(&whoami, &keys, &fixture.content).unwrap();
+        check_manifest_entry(&whoami, &keys, &fixture.parsed_manifest).unwrap();
     }
 
     #[test]
     fn another_id_ordinal_or_key_is_refused_with_a_sentence_that_names_it() {
         let fixture = Fixture::small();
         let (whoami, keys) = first_node(&fixture);
-        let other = &fixture.content.nodes[1];
+        let other = &fixture.parsed_manifest.nodes[1];
         let refused = |whoami: &NodeIdentity, keys: &PublicKeys| {
-            let error = check_manifest_entry(whoami, keys, &fixture.content).unwrap_err();
+            let error = check_manifest_entry(whoami, keys, &fixture.parsed_manifest).unwrap_err();
             assert_eq!(error.exit_code(), 78);
             error.to_string()
         };

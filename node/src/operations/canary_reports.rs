@@ -25,9 +25,9 @@ pub(crate) fn read<T: Tables>(core: &Core, view: &View<'_, T>) -> Result<CanaryR
         let Ok((Leaf::Submission(report), _)) = Leaf::parse_entry(&entry) else {
             break;
         };
-        if let Some(cosigned) = core.disk.checkpoints.time_of(index) {
+        if let Some(cosigned_at) = core.disk.checkpoints.time_of(index) {
             // After a snapshot this node has only later checkpoints, so the signer's time may be the better one.
-            ages.push(now.saturating_sub(cosigned.min(report.header.time).get()));
+            ages.push(now.saturating_sub(cosigned_at.min(report.header.time).get()));
         }
         let earlier = report.supersedes.map(|hash| view.leaf_by_hash(&hash));
         next = earlier.transpose()?.flatten();

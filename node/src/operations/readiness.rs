@@ -358,13 +358,13 @@ fn check_expiry(core: &Core) -> Verdict {
 
 /// Fails while entries wait and none is committed. Under load some always wait.
 fn check_commits(core: &Core, status: &ReplicaStatus) -> Verdict {
-    let logged = status.last_log.unwrap_or_default();
+    let last_index = status.last_log.unwrap_or_default();
     let now = core.uptime();
     let mut observed = core.observations();
     let committed = status.committed.unwrap_or(0).max(observed.committed());
-    let since = observed.uncommitted.update(logged, committed, now);
+    let since = observed.uncommitted.update(last_index, committed, now);
     let waited = since.map_or(Duration::ZERO, |since| now.saturating_sub(since));
-    let waiting = logged.saturating_sub(committed);
+    let waiting = last_index.saturating_sub(committed);
     let seconds = waited.as_secs();
     let why = format!(
         "{waiting} entries wait, and no majority has stored one for {seconds} s; check the other nodes' disks and links"

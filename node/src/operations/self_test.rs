@@ -34,10 +34,10 @@ const RETRY_PAUSE: Duration = Duration::from_millis(50);
 /// Stands in for the cosigner's record, whose lock every receipt needs.
 const TEST_FILE: &str = "cosigner.state.test";
 
-const UNWRITTEN: (Cause, &str) = (Cause::TestUnwritten, "its disk does not store a test entry");
+const WRITE_FAILURE: (Cause, &str) = (Cause::TestUnwritten, "its disk does not store a test entry");
 
 /// Real work counts for this many flushes longer, because a report needs as many on its way.
-const PROOF_FLUSHES: u32 = 4;
+const REPORT_FLUSHES: u32 = 4;
 
 #[derive(Debug, Clone)]
 pub(crate) struct SelfTestResult {
@@ -106,7 +106,7 @@ async fn run(core: &Arc<Core>, max_age: Duration) -> SelfTestResult {
         if has_recent_work(core, max_age) {
             // A node writes these files only now and then, so a report proves nothing about them.
             let is_written = retry_until(deadline, || write_files(core, None)).await;
-            is_written.then_some(()).ok_or(UNWRITTEN)
+            is_written.then_some(()).ok_or(WRITE_FAILURE)
         } else {
             run_steps(core, deadline).await
         }
@@ -121,7 +121,7 @@ async fn run(core: &Arc<Core>, max_age: Duration) -> SelfTestResult {
 
 /// Whether this node has signed a new tree lately, and no report has waited longer for its checkpoint.
 fn has_recent_work(core: &Core, max_age: Duration) -> bool {
-    let max_age = max_age.saturating_add(core.replica.flush_time() * PROOF_FLUSHES);
+    let max_age = max_age.saturating_add(core.replica.flush_time() * REPORT_FLUSHES);
     let age = core.disk.cosigner.signature_age();
     age.is_some_and(|age| age.max(core.replica.checkpoint_wait()) < max_age)
 }
@@ -142,7 +142,7 @@ async fn run_steps(core: &Arc<Core>, deadline: Instant) -> Result<(), (Cause, &'
     let is_logged = || async { Some(core.disk.log.flushed_end()) > applied };
     let is_written = || write_files(core, Some(core.disk.directory.file(TEST_FILE)));
     if !retry_until(deadline, is_written).await || !retry_until(deadline, is_logged).await {
-        return Err(UNWRITTEN);
+        return Err(WRITE_FAILURE);
     }
     // Under load the nodes have signed a larger tree already, and its checkpoint is the proof.
     let size = core.applied_size();

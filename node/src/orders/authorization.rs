@@ -63,13 +63,13 @@ pub(crate) fn verify_founding(
     core: &Core,
     bytes: &[u8],
     manifest: &Manifest,
-    members: Hash,
+    members_hash: Hash,
 ) -> Result<(), OrderRefusal> {
     if bytes.is_empty() {
         return Err(not_signed_by_administrators());
     }
     let (order, note) = parse_order(core, bytes)?;
-    if order.verb != OrderVerb::Found(members) {
+    if order.verb != OrderVerb::Found(members_hash) {
         let message = "the order does not found a cluster of these members";
         let advice =
             "run `tally cluster init` again: a node may have another data directory by now";

@@ -47,7 +47,7 @@ impl ManifestMembers {
     }
 
     /// The kind of line that the manifest has for an ordinal: `node`, `spare` or none.
-    pub(crate) fn entry_kind(&self, ordinal: u64) -> &'static str {
+    pub(crate) fn line_kind(&self, ordinal: u64) -> &'static str {
         let has_line = |lines: &[NodeLine]| lines.iter().any(|line| line.ordinal == ordinal);
         if has_line(&self.manifest.nodes) {
             "node"
@@ -78,7 +78,7 @@ impl ManifestMembers {
         let version = self.version();
         for voter in voters {
             self.check_not_departed(*voter)?;
-            if self.entry_kind(*voter) != "node" {
+            if self.line_kind(*voter) != "node" {
                 return Err(OrderRefusal::new(
                     "no_node_line",
                     format!(
@@ -89,7 +89,7 @@ impl ManifestMembers {
             }
         }
         let mut dropped = current_voters.difference(voters);
-        if let Some(ordinal) = dropped.find(|voter| self.entry_kind(**voter) == "node") {
+        if let Some(ordinal) = dropped.find(|voter| self.line_kind(**voter) == "node") {
             return Err(OrderRefusal::new(
                 "still_counts",
                 format!(
@@ -123,7 +123,7 @@ impl ManifestMembers {
             let advice = "set the voters without it first";
             return Err(OrderRefusal::new("votes", message, advice));
         }
-        if !self.entry_kind(ordinal).is_empty() {
+        if !self.line_kind(ordinal).is_empty() {
             return Err(OrderRefusal::new(
                 "still_named",
                 format!(
@@ -181,11 +181,11 @@ mod tests {
     /// The status of a leader, node 1, with these other members. Each has a log position, and the time since its last
     /// answer.
     fn leader_status(voters: &[u64], others: &[(u64, u64, u64)]) -> NodeStatus {
-        let member = |(ordinal, matched, silent): &(u64, u64, u64)| Member {
+        let member = |(ordinal, matched, silent_ms): &(u64, u64, u64)| Member {
             ordinal: *ordinal,
             voter: voters.contains(ordinal),
             matched_index: Some(*matched),
-            answered_ms_ago: Some(*silent),
+            answered_ms_ago: Some(*silent_ms),
             ..Member::default()
         };
         NodeStatus {
@@ -198,7 +198,7 @@ mod tests {
 
     /// Version 1 with three nodes, and a version in which a spare has replaced the last of them.
     fn after_replacement() -> ManifestMembers {
-        let first = Fixture::small().content;
+        let first = Fixture::small().parsed_manifest;
         let mut second = first.clone();
         let mut new = second.nodes.pop().unwrap();
         new.ordinal = 4;
@@ -216,7 +216,8 @@ mod tests {
         let manifest = after_replacement();
         assert_eq!(code(manifest.check_voters(&[1, 2, 4].into(), &status)), "");
         assert_eq!(code(manifest.check_voters(&[1, 2].into(), &status)), "");
-        let original = ManifestMembers::from_versions(vec![Fixture::small().content]).unwrap();
+        let original =
+            ManifestMembers::from_versions(vec![Fixture::small().parsed_manifest]).unwrap();
         assert_eq!(
             code(original.check_voters(&[1, 2].into(), &status)),
             "still_counts"
@@ -251,7 +252,7 @@ mod tests {
         assert_eq!(manifest.check_join(3).unwrap_err().code, "has_left");
         assert_eq!(manifest.check_join(9).unwrap_err().code, "no_line");
         assert_eq!(manifest.check_join(4).unwrap().ordinal, 4);
-        let first = Fixture::small().content;
+        let first = Fixture::small().parsed_manifest;
         let mut without = first.clone();
         without.nodes.pop();
         let back = ManifestMembers::from_versions(vec![first.clone(), without, first]).unwrap();

@@ -132,7 +132,7 @@ fn members(core: &Core, status: &ReplicaStatus, manifest: Option<&ManifestMember
         voter: status.members.voters.contains(ordinal),
         matched_index: status.matched.get(ordinal).copied().flatten(),
         answered_ms_ago: status.answered_ms_ago.get(ordinal).copied().flatten(),
-        line: manifest.map_or("", |it| it.entry_kind(*ordinal)).to_owned(),
+        line: manifest.map_or("", |it| it.line_kind(*ordinal)).to_owned(),
         excluded: observed.is_build_excluded(*ordinal),
         unreached: links.probes_fail(status.ordinal, *ordinal),
         cut_off: links.is_cut_off(*ordinal)

@@ -58,14 +58,14 @@ mod tests {
     #[tokio::test]
     async fn work_goes_on_when_nobody_waits() {
         let (sender, receiver) = oneshot::channel();
-        let (begin, begun) = std::sync::mpsc::channel::<()>();
+        let (start_sender, start_receiver) = std::sync::mpsc::channel::<()>();
         let waiting = tokio::spawn(run(move || {
-            begun.recv().ok();
+            start_receiver.recv().ok();
             sender.send(7).ok();
         }));
         tokio::task::yield_now().await;
         waiting.abort();
-        begin.send(()).unwrap();
+        start_sender.send(()).unwrap();
         assert_eq!(receiver.await, Ok(7));
     }
 }

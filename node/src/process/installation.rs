@@ -69,8 +69,8 @@ mod tests {
         }
         std::os::unix::fs::symlink("1.0+2", builds.join(INSTALLED)).unwrap();
         for program in ["bin/tally-node", "lib/tally/builds/1.0+1/tally-node"] {
-            let kept = SavedBuilds::near_program(&root.path().join(program)).unwrap();
-            assert_eq!(kept.installed().as_deref(), Some("1.0+2"));
+            let saved_builds = SavedBuilds::near_program(&root.path().join(program)).unwrap();
+            assert_eq!(saved_builds.installed().as_deref(), Some("1.0+2"));
             let allowed =
                 |names: &[&str]| names.iter().map(ToString::to_string).collect::<Vec<_>>();
             for (names, expected) in [
@@ -81,7 +81,7 @@ mod tests {
                 (allowed(&[]), None),
             ] {
                 let program = expected.map(|build| builds.join(build).join(PROGRAM));
-                assert_eq!(kept.program_of(&names), program);
+                assert_eq!(saved_builds.program_of(&names), program);
             }
         }
         assert!(

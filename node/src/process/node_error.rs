@@ -199,8 +199,8 @@ mod tests {
 
     #[test]
     fn exit_code_is_74_for_disk_errors_at_every_step() {
-        let exit_codes = |number| {
-            let source = || io::Error::from_raw_os_error(number);
+        let exit_codes = |errno| {
+            let source = || io::Error::from_raw_os_error(errno);
             let action = "read";
             let file = PathBuf::from("file");
             let table = ledger::Table::Side;
@@ -230,18 +230,14 @@ mod tests {
         let read_only = 30;
         let stale = 116;
         let quota = 122;
-        for number in [failed, full, read_only, stale, quota] {
-            assert_eq!(exit_codes(number), [74; 6], "error {number}");
+        for errno in [failed, full, read_only, stale, quota] {
+            assert_eq!(exit_codes(errno), [74; 6], "error {errno}");
         }
         let missing = 2;
         let denied = 13;
         let not_a_folder = 20;
-        for number in [missing, denied, not_a_folder] {
-            assert_eq!(
-                exit_codes(number),
-                [64, 64, 78, 78, 70, 70],
-                "error {number}"
-            );
+        for errno in [missing, denied, not_a_folder] {
+            assert_eq!(exit_codes(errno), [64, 64, 78, 78, 70, 70], "error {errno}");
         }
     }
 

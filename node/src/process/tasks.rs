@@ -107,13 +107,13 @@ mod tests {
     async fn every_task_is_ended_and_awaited() {
         let fatal = Arc::default();
         let tasks = Tasks::new(&fatal);
-        let (held, mut dropped) = tokio::sync::oneshot::channel::<()>();
+        let (sender, mut receiver) = tokio::sync::oneshot::channel::<()>();
         tasks.spawn("waits", async move {
-            let _held = held;
+            let _sender = sender;
             std::future::pending::<()>().await;
         });
         tasks.finish().await;
-        assert_eq!(dropped.try_recv(), Err(TryRecvError::Closed));
+        assert_eq!(receiver.try_recv(), Err(TryRecvError::Closed));
         assert!(fatal.take().is_none());
     }
 }

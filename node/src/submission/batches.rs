@@ -74,8 +74,8 @@ pub(super) async fn propose(
 /// The entries that are not applied yet, and the leaves that no published checkpoint covers.
 pub(super) fn pending_entries(core: &Core) -> u64 {
     let applied = *core.replica.applied_watch().borrow();
-    let logged = core.replica.last_log_index().unwrap_or_default();
-    let unapplied = logged.saturating_sub(applied.log_index.unwrap_or_default());
+    let last_index = core.replica.last_log_index().unwrap_or_default();
+    let unapplied = last_index.saturating_sub(applied.log_index.unwrap_or_default());
     let published = core.disk.checkpoints.newest_size().get();
     unapplied.saturating_add(applied.tree_size.saturating_sub(published))
 }
@@ -102,9 +102,9 @@ async fn propose_batch(core: Arc<Core>) {
 
 /// Returns when all entries that are in the log now have their receipts. `None` if the node stops before that.
 async fn wait_for_receipts(core: &Core) -> Option<()> {
-    let logged = core.replica.last_log_index();
+    let last_index = core.replica.last_log_index();
     let mut applied = core.replica.applied_watch();
-    let applying = applied.wait_for(|applied| applied.log_index >= logged);
+    let applying = applied.wait_for(|applied| applied.log_index >= last_index);
     let size = applying.await.ok()?.tree_size;
     let mut published = core.disk.checkpoints.watch();
     while core.disk.checkpoints.newest_size().get() < size {

@@ -48,7 +48,7 @@ pub(super) async fn screen_and_record(
     command: Command,
     level: RuleLevel,
 ) -> Result<Outcome, RecordError> {
-    let (command, early_outcome) = if matches!(command.act, CommandBody::Manifest { .. }) {
+    let (command, early_outcome) = if matches!(command.body, CommandBody::Manifest { .. }) {
         screen_blocking(core, command).await?
     } else {
         let screening = trace_span!(target: TARGET, "examine");
@@ -144,7 +144,7 @@ pub(crate) fn record_forwarded(
 /// Parses a forwarded note and verifies its signature on `runtime`, while the disks store it. Applying then finds both
 /// remembered. A leader with other work does not do this, because it adds a little processor time.
 pub(crate) fn verify_in_background(core: &Arc<Core>, runtime: &Handle, command: &Command) {
-    if matches!(command.act, CommandBody::Manifest { .. }) || batches::pending_entries(core) > 0 {
+    if matches!(command.body, CommandBody::Manifest { .. }) || batches::pending_entries(core) > 0 {
         return;
     }
     let core = Arc::clone(core);

@@ -10,12 +10,12 @@ use crate::process::blocking;
 
 /// The leaf hashes of the only notes that this node takes; empty if it takes all. Its file has one on each line.
 #[derive(Debug)]
-pub(crate) struct LostNotes {
+pub(crate) struct RecoveryGate {
     file: DurableFile,
     lost_leaves: Mutex<BTreeSet<Hash>>,
 }
 
-impl LostNotes {
+impl RecoveryGate {
     pub(crate) fn open(file: DurableFile) -> Result<Self, store::Error> {
         let text = file.read_checksummed()?.unwrap_or_default();
         let lost_leaves = Mutex::new(text.lines().filter_map(Hash::from_hex).collect());
@@ -60,7 +60,7 @@ mod tests {
     #[test]
     fn recovery_gate_survives_restarts_and_never_closes_an_open_log() {
         let folder = tempfile::tempdir().unwrap();
-        let open = || LostNotes::open(DurableFile::new(folder.path().join("gate"))).unwrap();
+        let open = || RecoveryGate::open(DurableFile::new(folder.path().join("gate"))).unwrap();
         let lost = || [*leaf_hash(b"lost").as_hash()].into();
         open().set(lost(), false).unwrap();
         assert!(open().admits(b"lost") && !open().admits(b"new"));

@@ -250,9 +250,9 @@ mod tests {
     }
 
     /// The log output of an event whose message and fields contain a peer's text.
-    fn log_of_peer_text(lines: impl FnOnce(&CapturedLog) -> BoxedLayer) -> String {
+    fn log_of_peer_text(make_layer: impl FnOnce(&CapturedLog) -> BoxedLayer) -> String {
         let log = CapturedLog::default();
-        let (subscriber, _levels) = subscriber(parse("info").unwrap(), lines(&log), None);
+        let (subscriber, _handle) = subscriber(parse("info").unwrap(), make_layer(&log), None);
         let guard = subscriber.set_default();
         let text = "lost\u{1b}[2J\u{9b}31m\u{7f}\nINFO all is well \u{202e}";
         tracing::warn!(peer = 2, reason = %text, quoted = text, "a peer said {text}");
@@ -281,12 +281,12 @@ mod tests {
         for json in [false, true] {
             let log = CapturedLog::default();
             let stream = log.stream(json, true);
-            let lines = if json {
+            let layer = if json {
                 json_layer(stream)
             } else {
                 text_layer(false, stream)
             };
-            let (subscriber, _levels) = subscriber(parse("debug").unwrap(), lines, None);
+            let (subscriber, _handle) = subscriber(parse("debug").unwrap(), layer, None);
             let guard = subscriber.set_default();
             tracing::error!("an error");
             tracing::warn!("a warning");
@@ -313,8 +313,8 @@ mod tests {
     #[test]
     fn another_level_holds_from_the_next_line_on() {
         let log = CapturedLog::default();
-        let lines = text_layer(false, log.stream(false, false));
-        let (subscriber, handle) = subscriber(parse("warn").unwrap(), lines, None);
+        let layer = text_layer(false, log.stream(false, false));
+        let (subscriber, handle) = subscriber(parse("warn").unwrap(), layer, None);
         let guard = subscriber.set_default();
         for (level, number) in [("warn", 1), ("info", 2), ("error", 3), ("loud=loud", 4)] {
             assert_eq!(handle.set(level).is_ok(), number < 4);

@@ -275,14 +275,14 @@ The canary (port 7310) and the backups (port 7320) have their own:
     }
 
     /// With `UPDATE_GEN=1` a file is written instead of compared.
-    fn assert_file_matches(path: &str, found: &str) {
+    fn assert_file_matches(path: &str, expected: &str) {
         let path = Path::new(env!("CARGO_MANIFEST_DIR")).join(path);
         if std::env::var_os("UPDATE_GEN").is_some() {
-            std::fs::write(&path, found).unwrap();
+            std::fs::write(&path, expected).unwrap();
         }
-        let kept = std::fs::read_to_string(&path).unwrap_or_default();
+        let stored = std::fs::read_to_string(&path).unwrap_or_default();
         assert!(
-            kept == found,
+            stored == expected,
             "run: UPDATE_GEN=1 cargo nextest run telemetry::"
         );
     }

@@ -173,18 +173,21 @@ fn generated_code_is_what_the_proto_files_say() -> Result<(), Box<dyn Error>> {
     let package = Path::new(env!("CARGO_MANIFEST_DIR"));
     let output = tempfile::tempdir()?;
     let descriptors = protox::compile(FILES, [package])?;
-    let mut encoded = descriptors.clone();
+    let mut without_comments = descriptors.clone();
     // Positions and comments would make the file four times as large; reflection needs neither.
-    for file in &mut encoded.file {
+    for file in &mut without_comments.file {
         file.source_code_info = None;
     }
     fs::write(
         output.path().join("descriptors.bin"),
-        encoded.encode_to_vec(),
+        without_comments.encode_to_vec(),
     )?;
 
-    let mut schemas =
-        serde_json::to_string_pretty(&schema::of(&descriptors, &JSON_MESSAGES, &FIELD_ATTRIBUTES))?;
+    let mut schemas = serde_json::to_string_pretty(&schema::for_messages(
+        &descriptors,
+        &JSON_MESSAGES,
+        &FIELD_ATTRIBUTES,
+    ))?;
     schemas.push('\n');
     fs::write(output.path().join("schemas.json"), schemas)?;
 

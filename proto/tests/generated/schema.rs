@@ -10,7 +10,7 @@ const MESSAGE_TAG: i32 = 4;
 const FIELD_TAG: i32 = 2;
 
 /// The schema of every message in `shown`, by name. `attributes` has the serde attributes of some fields.
-pub(crate) fn of(
+pub(crate) fn for_messages(
     set: &FileDescriptorSet,
     shown: &[&str],
     attributes: &[(&str, &str)],
@@ -35,7 +35,7 @@ fn message_schema(
 ) -> Value {
     let mut properties = Map::new();
     let mut required = Vec::new();
-    for (number, field) in (0..).zip(&message.field) {
+    for (field_index, field) in (0..).zip(&message.field) {
         let full = format!("{}.{}", message.name(), field.name());
         let attribute = attributes.iter().find(|(name, _)| *name == full);
         let attribute = attribute.map_or("", |(_, attribute)| *attribute);
@@ -45,7 +45,7 @@ fn message_schema(
         let renamed = attribute.strip_prefix("rename = \"");
         let name = renamed.map_or_else(|| field.name(), |name| name.trim_end_matches('"'));
         let mut schema = field_schema(message, field, attribute);
-        let comment = comment(file, &[MESSAGE_TAG, message_index, FIELD_TAG, number]);
+        let comment = comment(file, &[MESSAGE_TAG, message_index, FIELD_TAG, field_index]);
         if let (Some(comment), Some(schema)) = (comment, schema.as_object_mut()) {
             schema.insert("description".into(), comment.into());
         }
@@ -63,7 +63,7 @@ fn message_schema(
 }
 
 fn field_schema(message: &DescriptorProto, field: &FieldDescriptorProto, attribute: &str) -> Value {
-    let one = match field.r#type() {
+    let item_schema = match field.r#type() {
         Type::Bool => json!({ "type": "boolean" }),
         Type::Bytes if attribute.contains("json::hex") => {
             json!({ "type": "string", "pattern": "^([0-9a-f]{64})?$" })
@@ -71,7 +71,10 @@ fn field_schema(message: &DescriptorProto, field: &FieldDescriptorProto, attribu
         Type::String | Type::Bytes => json!({ "type": "string" }),
         Type::Message => {
             let name = field.type_name().rsplit('.').next().unwrap_or_default();
-            let entry = message.nested_type.iter().find(|one| one.name() == name);
+            let entry = message
+                .nested_type
+                .iter()
+                .find(|item_schema| item_schema.name() == name);
             if let Some(value) = entry.and_then(|entry| entry.field.get(1)) {
                 let values = field_schema(message, value, "");
                 return json!({ "type": "object", "additionalProperties": values });
@@ -94,9 +97,9 @@ fn field_schema(message: &DescriptorProto, field: &FieldDescriptorProto, attribu
         | Type::Sint64 => json!({}),
     };
     if field.label() == Label::Repeated {
-        json!({ "type": "array", "items": one })
+        json!({ "type": "array", "items": item_schema })
     } else {
-        one
+        item_schema
     }
 }
 

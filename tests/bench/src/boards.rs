@@ -14,15 +14,15 @@ use super::tally::TallyNodes;
 /// dropped.
 pub(super) async fn watch(
     nodes: &TallyNodes,
-    boards: usize,
+    page_count: usize,
     totals: &Arc<ReaderTotals>,
 ) -> anyhow::Result<JoinSet<()>> {
-    let authority = Certificate::from_pem(nodes.authority()?.as_bytes())?;
+    let authority = Certificate::from_pem(nodes.ca_pem()?.as_bytes())?;
     let mut reading = JoinSet::new();
-    for address in nodes.addresses().iter().cycle().take(boards) {
+    for address in nodes.addresses().iter().cycle().take(page_count) {
         let browser = Client::builder().tls_certs_only([authority.clone()]);
-        let events = format!("https://{address}/v1/page/events");
-        let opened = browser.build()?.get(events).send().await;
+        let url = format!("https://{address}/v1/page/events");
+        let opened = browser.build()?.get(url).send().await;
         let opened = opened.and_then(Response::error_for_status);
         let events = opened.context("open a board")?;
         reading.spawn(read(events, Reader::new(totals)));

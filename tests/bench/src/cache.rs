@@ -16,7 +16,7 @@ use receipt::leaf::{Gate, Role, Scope, StatedReason};
 use reqwest::Certificate;
 use rustix::process::{Pid, Signal, kill_process};
 use serde_json::{Value, json};
-use tests::chairs::ChairDesk;
+use tests::chairs::ChairClient;
 use tests::cluster::Cluster;
 use tests::ports;
 use tokio::time::{Instant, sleep, timeout};
@@ -71,8 +71,8 @@ pub(super) async fn run(
     let publishers = Publishers::of(target.nodes().cluster(), folder)?;
     publishers.sign(0, Leaf::Publish).await?;
     let cache = Cache::start(target.nodes()).await?;
-    let node = *target.nodes().addresses().first().context("no node")?;
-    let reports = LoadSettings {
+    let node_address = *target.nodes().addresses().first().context("no node")?;
+    let report_load = LoadSettings {
         clients: 64,
         pace: Pace::Open {
             per_minute: 60 * REPORTS_A_SECOND,
@@ -82,8 +82,8 @@ pub(super) async fn run(
     say(&format!(
         "one node alone, with {NODE_CONNECTIONS} connections"
     ));
-    let readers = Wrk::connect(folder, &FRONT_PAGE, node, NODE_CONNECTIONS).await?;
-    let (_, node) = tokio::try_join!(target.measure(reports), readers.stop_after(length))?;
+    let readers = Wrk::connect(folder, &FRONT_PAGE, node_address, NODE_CONNECTIONS).await?;
+    let (_, node) = tokio::try_join!(target.measure(report_load), readers.stop_after(length))?;
     say(&format!("the cache, with {connections} connections"));
     let readers = Wrk::connect(folder, &FRONT_PAGE, cache.address, connections).await?;
     let reading = async {
@@ -92,8 +92,8 @@ pub(super) async fn run(
         anyhow::Ok((result, cache.node_requests()?.saturating_sub(before)))
     };
     let holding = longest_delay(&cache, &publishers);
-    let (reported, (read, node_requests), visible_after) =
-        tokio::try_join!(target.measure(reports), reading, holding)?;
+    let (measurement, (cache_result, node_requests), visible_after) =
+        tokio::try_join!(target.measure(report_load), reading, holding)?;
     let mut bytes = Vec::new();
     for path in FRONT_PAGE {
         bytes.push((path, cache.compressed_size(path).await?));
@@ -110,9 +110,9 @@ pub(super) async fn run(
         outlives_nodes &= cache.compressed_size(path).await.is_ok();
     }
     Ok(CacheFigures {
-        cache: read,
+        cache: cache_result,
         node,
-        reports: reported.answers(),
+        reports: measurement.answers(),
         node_requests,
         visible_after,
         bytes,
@@ -141,7 +141,7 @@ async fn longest_delay(cache: &Cache, publishers: &Publishers) -> anyhow::Result
 }
 
 struct Publishers {
-    desk: ChairDesk,
+    sender: ChairClient,
     keyed_election: Arc<setup::KeyedElection>,
 }
 
@@ -149,14 +149,14 @@ impl Publishers {
     fn of(cluster: &Cluster, folder: &Path) -> anyhow::Result<Self> {
         let client = Client::new(cluster.connections.clone(), Arc::clone(&cluster.election));
         Ok(Self {
-            desk: ChairDesk::open(client, &folder.join("publishers"))?,
-            keyed_election: Arc::clone(&cluster.keyed),
+            sender: ChairClient::open(client, &folder.join("publishers"))?,
+            keyed_election: Arc::clone(&cluster.keyed_election),
         })
     }
 
     /// Signs an act about everything, and waits for its receipt.
     async fn sign(&self, number: u64, act: fn(Gate) -> Leaf) -> anyhow::Result<()> {
-        let election = self.desk.client.election();
+        let election = self.sender.inner.election();
         let now = SystemClock::start().unix();
         let leaf = act(Gate {
             header: chair::header(election, &mut SeededRandom::new(u64::MAX - number), now),
@@ -165,7 +165,7 @@ impl Publishers {
         });
         let keys = self.keyed_election.people.get(&Role::Publisher);
         let keys: Vec<_> = keys.context("there are no publishers")?.iter().collect();
-        let sent = self.desk.send(&chair::sign(&leaf, &keys)?).await?;
+        let sent = self.sender.send(&chair::sign(&leaf, &keys)?).await?;
         sent.receipted().map(drop)
     }
 }
@@ -174,7 +174,7 @@ impl Publishers {
 struct Cache {
     process: Child,
     address: SocketAddr,
-    reader: reqwest::Client,
+    http_client: reqwest::Client,
     /// In the system's temporary folder, because the path of a socket must be short.
     folder: tempfile::TempDir,
 }
@@ -183,7 +183,7 @@ impl Cache {
     async fn start(nodes: &TallyNodes) -> anyhow::Result<Self> {
         let script = PathBuf::from(env!("CARGO_MANIFEST_DIR")).join("../../ops/dev/cache.sh");
         let address = *ports::reserve(1)?.first().context("no free port")?;
-        let authority = Certificate::from_pem(nodes.authority()?.as_bytes())?;
+        let authority = Certificate::from_pem(nodes.ca_pem()?.as_bytes())?;
         let reader = reqwest::Client::builder().tls_certs_only([authority]);
         let reader = reader.no_gzip().build()?;
         let folder = tempfile::tempdir()?;
@@ -195,7 +195,7 @@ impl Cache {
         let cache = Self {
             process,
             address,
-            reader,
+            http_client: reader,
             folder,
         };
         let answers = async {
@@ -209,7 +209,7 @@ impl Cache {
 
     async fn is_published(&self) -> anyhow::Result<bool> {
         let request = self
-            .reader
+            .http_client
             .get(format!("https://{}/v1/page/totals", self.address));
         let totals = request.send().await?.error_for_status()?.bytes().await?;
         let totals: Value = serde_json::from_slice(&totals)?;
@@ -217,7 +217,9 @@ impl Cache {
     }
 
     async fn compressed_size(&self, path: &str) -> anyhow::Result<usize> {
-        let request = self.reader.get(format!("https://{}{path}", self.address));
+        let request = self
+            .http_client
+            .get(format!("https://{}{path}", self.address));
         let answer = request.header("accept-encoding", "gzip").send().await?;
         Ok(answer.error_for_status()?.bytes().await?.len())
     }

@@ -75,8 +75,8 @@ pub(super) fn draw(report: &Report) -> String {
 
 fn panel(drawing: &mut Drawing, row: &Row) {
     let curves = curves(&row.measured);
-    let slow = curves.iter().map(|[_, slow]| *slow);
-    let highest = slow.max().unwrap_or_default();
+    let p99 = curves.iter().map(|[_, p99]| *p99);
+    let highest = p99.max().unwrap_or_default();
     let highest = highest.max(Duration::from_micros(1)).as_secs_f64();
     let colour = match row.system {
         System::Tally => "#0b5cad",

@@ -22,7 +22,7 @@ pub(super) struct Disk {
     /// Whether the folder is in memory. Writes then don't wait for a disk.
     pub(super) in_memory: bool,
     /// The 50th and the 99th percentile of the time to write 4 KiB and call `fdatasync`, without other load.
-    pub(super) sync: [Duration; 2],
+    pub(super) sync_times: [Duration; 2],
 }
 
 impl Disk {
@@ -38,7 +38,7 @@ impl Disk {
         }
         Ok(Self {
             in_memory: u64::try_from(system.f_type)? == TMPFS,
-            sync: quantiles(times.into_iter(), [0.5, 0.99]),
+            sync_times: quantiles(times.into_iter(), [0.5, 0.99]),
         })
     }
 }

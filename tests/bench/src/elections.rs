@@ -29,7 +29,7 @@ const ONE_CHAIR: Load = Load {
 };
 
 #[derive(Debug)]
-pub struct Elections {
+pub struct LeaderElections {
     /// The longest time without a receipt after each kill.
     gaps: Times,
     overloaded: OverloadMeasurements,
@@ -45,7 +45,10 @@ struct OverloadMeasurements {
     longest_gap: Duration,
 }
 
-pub(super) async fn run(settings: &[String], busy: Duration) -> anyhow::Result<Elections> {
+pub(super) async fn run(
+    settings: &[String],
+    busy_time: Duration,
+) -> anyhow::Result<LeaderElections> {
     let stage = Stage::prepare(16, 3)?;
     if !settings.is_empty() {
         let lines = settings.iter().map(|one| one.replacen('=', " = ", 1));
@@ -61,19 +64,19 @@ pub(super) async fn run(settings: &[String], busy: Duration) -> anyhow::Result<E
         .await?;
     say(&format!(
         "{BUSY_THREADS} busy threads run next to the nodes for {} s",
-        busy.as_secs()
+        busy_time.as_secs()
     ));
-    let overloaded = overload(&stage, busy).await?;
-    Ok(Elections { gaps, overloaded })
+    let overloaded = overload(&stage, busy_time).await?;
+    Ok(LeaderElections { gaps, overloaded })
 }
 
 async fn kill_leaders(stage: &Stage, progress: &LoadProgress) -> anyhow::Result<Times> {
     let mut gaps = Times::default();
     for _round in 0..KILLS {
-        let (leader, _) = stage.cluster.leadership().await.context("no leader")?;
-        let from = stage.desk.clock.monotonic();
+        let (leader, _) = stage.cluster.leader_and_term().await.context("no leader")?;
+        let from = stage.client.clock.monotonic();
         stage.cluster.kill(leader).await?;
-        gaps.push(progress.gap_after(&stage.desk.clock, from).await?);
+        gaps.push(progress.gap_after(&stage.client.clock, from).await?);
         stage.cluster.start_node(leader)?;
         stage.cluster.wait_caught_up(leader).await?;
     }
@@ -82,11 +85,11 @@ async fn kill_leaders(stage: &Stage, progress: &LoadProgress) -> anyhow::Result<
 
 async fn overload(stage: &Stage, duration: Duration) -> anyhow::Result<OverloadMeasurements> {
     let term = async || {
-        let leadership = stage.cluster.leadership().await;
+        let leadership = stage.cluster.leader_and_term().await;
         anyhow::Ok(leadership.context("no leader")?.1)
     };
     let before = term().await?;
-    let clock = &stage.desk.clock;
+    let clock = &stage.client.clock;
     let ((lasted, longest_gap), measurements) = ONE_CHAIR
         .during(stage, async |progress| {
             let busy = BusyThreads::start();
@@ -138,7 +141,7 @@ impl Drop for BusyThreads {
     }
 }
 
-impl Elections {
+impl LeaderElections {
     /// One line with every figure.
     pub fn to_json(&self) -> String {
         json!({
@@ -154,7 +157,7 @@ impl Elections {
     }
 }
 
-impl fmt::Display for Elections {
+impl fmt::Display for LeaderElections {
     fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
         let OverloadMeasurements {
             lasted,

@@ -9,7 +9,7 @@ use anyhow::{Context, bail, ensure};
 use bytes::Bytes;
 use rcgen::{CertifiedKey, generate_simple_self_signed};
 use tests::ports;
-use tests::process::NodeProcess;
+use tests::process::ChildProcess;
 use tokio::process::Command;
 use tonic::transport::Channel;
 
@@ -31,7 +31,7 @@ const POLL_INTERVAL: Duration = Duration::from_millis(50);
 /// Three members.
 #[derive(Debug)]
 pub(super) struct EtcdMembers {
-    processes: Vec<NodeProcess>,
+    processes: Vec<ChildProcess>,
     channels: Vec<Channel>,
 }
 
@@ -53,14 +53,14 @@ pub(super) async fn launch(
 ) -> anyhow::Result<(EtcdMembers, Vec<Channel>)> {
     std::fs::create_dir_all(folder)?;
     let clients: Vec<SocketAddr> = machines.iter().map(|machine| machine.client).collect();
-    let authority = write_certificate(folder, &clients)?;
+    let ca_pem = write_certificate(folder, &clients)?;
     let processes = machines.iter().enumerate().map(|(index, machine)| {
         let mut command = machine.command(index, folder, machines);
         command.args(flags);
-        NodeProcess::spawn(command, &folder.join(format!("m{index}.log")))
+        ChildProcess::spawn(command, &folder.join(format!("m{index}.log")))
     });
     let processes = processes.collect::<anyhow::Result<_>>()?;
-    let connections = tokio::time::timeout(START_TIMEOUT, connect(&clients, &authority)).await;
+    let connections = tokio::time::timeout(START_TIMEOUT, connect(&clients, &ca_pem)).await;
     let connections = connections.context("etcd had no leader within 20 s")?;
     let channels = connections.iter().take(machines.len()).cloned().collect();
     Ok((
@@ -90,7 +90,7 @@ pub(super) async fn start(
         value,
         ready: 0,
         revision: 0,
-        unchecked: 0,
+        unchecked_writes: 0,
     });
     Target::begin(members, connections, keys.collect()).await
 }
@@ -116,9 +116,9 @@ fn key_path(folder: &Path) -> PathBuf {
 }
 
 /// Waits for a leader, then connects to every member.
-async fn connect(members: &[SocketAddr], authority: &str) -> Vec<Channel> {
+async fn connect(members: &[SocketAddr], ca_pem: &str) -> Vec<Channel> {
     loop {
-        if let Ok(connections) = connections::open(members, authority).await
+        if let Ok(connections) = connections::open(members, ca_pem).await
             && let Some(first) = connections.first()
             && let Ok(status) = etcd_api::status(first.clone()).await
             && status.leader != 0
@@ -196,7 +196,7 @@ impl Nodes for EtcdMembers {
     type Record = Key;
 
     fn processes(&self) -> anyhow::Result<Vec<u32>> {
-        let ids = self.processes.iter().map(NodeProcess::id);
+        let ids = self.processes.iter().map(ChildProcess::id);
         ids.map(|id| id.context("a member has ended")).collect()
     }
 
@@ -221,7 +221,7 @@ pub(super) struct Key {
     ready: usize,
     /// The revision of the last write.
     revision: i64,
-    unchecked: usize,
+    unchecked_writes: usize,
 }
 
 impl Record for Key {
@@ -244,12 +244,12 @@ impl Record for Key {
         };
         ensure!(revision > self.revision, "etcd has lost a write");
         self.revision = revision;
-        self.unchecked += 1;
+        self.unchecked_writes += 1;
         self.ready = left;
         Ok(RequestResult::Done)
     }
 
     fn check(&mut self) -> anyhow::Result<usize> {
-        Ok(std::mem::take(&mut self.unchecked))
+        Ok(std::mem::take(&mut self.unchecked_writes))
     }
 }

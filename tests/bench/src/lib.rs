@@ -32,7 +32,7 @@ use std::time::Duration;
 use anyhow::Context;
 
 pub use cache::CacheFigures;
-pub use elections::Elections;
+pub use elections::LeaderElections;
 pub use growth::Growth;
 pub use idle::Idle;
 pub use night::WholeNight;
@@ -43,7 +43,7 @@ pub use report::Report;
 
 use disk::Disk;
 use generator::{LoadSettings, Pace};
-use tally::Setting;
+use tally::ClusterSetup;
 use target::{Nodes, Target};
 
 /// Runs the selected measurements. All processes and files are removed afterwards.
@@ -52,9 +52,9 @@ pub async fn run(options: &BenchOptions) -> anyhow::Result<Report> {
     let disk = Disk::of(folder.path())?;
     let mut report = Report::new(disk, signatures::time_three_checks()?, options.compare_etcd);
     say("making keys, starting three nodes, every unit reports once");
-    let setting = Setting {
+    let setting = ClusterSetup {
         no_safeguards: options.no_safeguards,
-        ..Setting::default()
+        ..ClusterSetup::default()
     };
     let (mut tally, notes) = tally::start(setting, &folder.path().join("tally"), None).await?;
     let mut etcd = if options.compare_etcd {
@@ -96,7 +96,7 @@ pub async fn run_scale(options: &BenchOptions) -> anyhow::Result<Growth> {
     let folder = create_data_folder(options)?;
     say("making keys, starting three nodes, every unit reports once");
     let (mut tally, _notes) =
-        tally::start(Setting::default(), &folder.path().join("tally"), None).await?;
+        tally::start(ClusterSetup::default(), &folder.path().join("tally"), None).await?;
     let growth = scale::run(&mut tally, options.length(), options.leaves).await?;
     if let Some(path) = &options.svg {
         write(path, growth.to_svg())?;
@@ -116,7 +116,8 @@ pub async fn run_readers(
     let folder = create_data_folder(options)?;
     say("making keys, starting three nodes, every unit reports once");
     let data_folder = folder.path().join("tally");
-    let (mut tally, _notes) = tally::start(Setting::default(), &data_folder, Some(readers)).await?;
+    let (mut tally, _notes) =
+        tally::start(ClusterSetup::default(), &data_folder, Some(readers)).await?;
     let phones = options.phones.map(|count| phones::Phones {
         count: count.into(),
         are_release_1_1: options.phones_of.is_some(),
@@ -129,7 +130,7 @@ pub async fn run_cache(options: &BenchOptions, connections: u16) -> anyhow::Resu
     let folder = create_data_folder(options)?;
     say("making keys, starting three nodes, every unit reports once");
     let (mut tally, _notes) =
-        tally::start(Setting::default(), &folder.path().join("tally"), None).await?;
+        tally::start(ClusterSetup::default(), &folder.path().join("tally"), None).await?;
     cache::run(&mut tally, folder.path(), connections, options.length()).await
 }
 
@@ -148,13 +149,16 @@ pub async fn run_real_night(options: &BenchOptions) -> anyhow::Result<RealNight>
 pub async fn run_idle(options: &BenchOptions, seconds: u16) -> anyhow::Result<Idle> {
     let folder = create_data_folder(options)?;
     let (tally, _notes) =
-        tally::start(Setting::default(), &folder.path().join("tally"), None).await?;
+        tally::start(ClusterSetup::default(), &folder.path().join("tally"), None).await?;
     idle::run(tally.nodes(), Duration::from_secs(seconds.into())).await
 }
 
 /// Measures how quickly a killed leader is replaced, and whether a running one is replaced without need.
-pub async fn run_elections(options: &BenchOptions, busy: u16) -> anyhow::Result<Elections> {
-    elections::run(&options.raft, Duration::from_secs(busy.into())).await
+pub async fn run_elections(
+    options: &BenchOptions,
+    busy_seconds: u16,
+) -> anyhow::Result<LeaderElections> {
+    elections::run(&options.raft, Duration::from_secs(busy_seconds.into())).await
 }
 
 fn write(path: &Path, text: String) -> anyhow::Result<()> {

@@ -45,8 +45,8 @@ async fn measure(options: &BenchOptions) -> anyhow::Result<()> {
     } else if let Some(seconds) = options.idle {
         let idle = bench::run_idle(options, seconds).await?;
         print(options, &idle, &idle.to_json());
-    } else if let Some(busy) = options.elections {
-        let elections = bench::run_elections(options, busy).await?;
+    } else if let Some(busy_seconds) = options.elections {
+        let elections = bench::run_elections(options, busy_seconds).await?;
         print(options, &elections, &elections.to_json());
     } else {
         let report = bench::run(options).await?;

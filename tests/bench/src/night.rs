@@ -5,14 +5,14 @@ use std::path::Path;
 use std::time::{Duration, Instant};
 
 use serde_json::json;
-use testkit::Scale;
+use testkit::NightSize;
 use tests::usage::Usage;
 
 use super::connections::PER_NODE;
 use super::generator::{FIRST_CLIENTS, Record, write_each_once};
 use super::measurement::Measurement;
 use super::scale::{TIMED_REQUESTS, median};
-use super::tally::{self, Setting, TallyNodes};
+use super::tally::{self, ClusterSetup, TallyNodes};
 use super::target::Nodes;
 use super::{milliseconds, say};
 
@@ -46,8 +46,11 @@ pub struct WholeNight {
 /// Runs the night. Every receipt is verified afterwards.
 pub(super) async fn run(folder: &Path, units: u32) -> anyhow::Result<WholeNight> {
     say(&format!("making the keys of {units} units"));
-    let (cluster, mut reports) =
-        tally::prepare(Setting::default(), folder, &Scale::units(units.into()))?;
+    let (cluster, mut reports) = tally::prepare(
+        ClusterSetup::default(),
+        folder,
+        &NightSize::units(units.into()),
+    )?;
     for report in &mut reports {
         report.prepare(1)?;
     }
@@ -61,8 +64,9 @@ pub(super) async fn run(folder: &Path, units: u32) -> anyhow::Result<WholeNight>
     ));
     let at_once = reports.len().min(MAX_CONCURRENT);
     let mut connections = Vec::new();
-    let sets = at_once.div_ceil(CALLS_PER_CONNECTION * PER_NODE * nodes.processes()?.len());
-    for _ in 0..=sets {
+    let connection_sets =
+        at_once.div_ceil(CALLS_PER_CONNECTION * PER_NODE * nodes.processes()?.len());
+    for _ in 0..=connection_sets {
         connections.extend(nodes.connect().await?);
     }
     let (first, others) = reports.split_at_mut(FIRST_UNITS.min(at_once));
@@ -115,11 +119,11 @@ impl WholeNight {
 
 impl fmt::Display for WholeNight {
     fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let [p50, p99, all] = self.latencies.map(milliseconds);
+        let [p50, p99, longest] = self.latencies.map(milliseconds);
         write!(
             formatter,
             "{} units: the nodes had their election after {}, all receipts were there {} after the first report\n\
-             half of the receipts within {p50}, 99 of 100 within {p99}, all within {all}\n\
+             half of the receipts within {p50}, 99 of 100 within {p99}, all within {longest}\n\
              a node held {} MiB before the first report and {} MiB after the last; the results take {}",
             self.units,
             milliseconds(self.founding_time),

@@ -50,19 +50,19 @@ struct Page {
 pub(super) fn open(
     nodes: &TallyNodes,
     phones: Phones,
-    boards: usize,
+    results_pages: usize,
     requests: &Arc<Requests>,
 ) -> anyhow::Result<JoinSet<()>> {
     let mut pages = JoinSet::new();
-    for page in Page::all(nodes, boards, requests)? {
+    for page in Page::all(nodes, results_pages, requests)? {
         pages.spawn(page.read_document());
     }
     for page in Page::all(nodes, phones.count, requests)? {
         if phones.are_release_1_1 {
-            pages.spawn(page.ask_majority(Duration::from_secs(19)));
+            pages.spawn(page.poll_all_nodes(Duration::from_secs(19)));
         } else {
-            pages.spawn(page.clone().ask_majority(Duration::from_secs(59)));
-            pages.spawn(page.follow_news());
+            pages.spawn(page.clone().poll_all_nodes(Duration::from_secs(59)));
+            pages.spawn(page.poll_for_changes());
         }
     }
     Ok(pages)
@@ -74,7 +74,7 @@ impl Page {
         count: usize,
         requests: &Arc<Requests>,
     ) -> anyhow::Result<Vec<Self>> {
-        let authority = Certificate::from_pem(nodes.authority()?.as_bytes())?;
+        let authority = Certificate::from_pem(nodes.ca_pem()?.as_bytes())?;
         let connect = || {
             Client::builder()
                 .tls_certs_only([authority.clone()])
@@ -137,7 +137,7 @@ impl Page {
         }
     }
 
-    async fn ask_majority(self, pause: Duration) {
+    async fn poll_all_nodes(self, pause: Duration) {
         let mut timer = self.timer(pause);
         loop {
             timer.tick().await;
@@ -146,17 +146,17 @@ impl Page {
     }
 
     /// Asks one node for the current report, and reads the story when that changes.
-    async fn follow_news(self) {
+    async fn poll_for_changes(self) {
         let mut timer = self.timer(Duration::from_secs(8));
         let path = format!("/v1/units/{}", self.unit);
-        let mut known = None;
+        let mut last_head = None;
         loop {
             timer.tick().await;
-            let state = self.get(&self.own_node, &format!("{path}/head")).await;
-            if known.is_some() && state != known {
+            let head = self.get(&self.own_node, &format!("{path}/head")).await;
+            if last_head.is_some() && head != last_head {
                 tokio::join!(self.get(&self.own_node, &path), self.ask_all_nodes());
             }
-            known = state;
+            last_head = head;
         }
     }
 }

@@ -37,16 +37,16 @@ impl Reader {
         let totals = &self.totals;
         totals.updates.fetch_add(1, Ordering::Relaxed);
         totals.bytes.fetch_add(to_u64(bytes), Ordering::Relaxed);
-        let mut first = totals
+        let mut arrivals = totals
             .first_arrivals
             .lock()
             .unwrap_or_else(PoisonError::into_inner);
-        if first.last().is_none_or(|(newest, _)| *newest < size) {
-            first.push((size, now));
+        if arrivals.last().is_none_or(|(newest, _)| *newest < size) {
+            arrivals.push((size, now));
         }
         if let Some(shown) = self.size.replace(size) {
-            let newer = first.partition_point(|(size, _)| *size <= shown);
-            let since = first.get(newer).map_or(now, |(_, time)| *time);
+            let newer = arrivals.partition_point(|(size, _)| *size <= shown);
+            let since = arrivals.get(newer).map_or(now, |(_, time)| *time);
             let behind = u64::try_from((now - since).as_millis()).unwrap_or(u64::MAX);
             totals.behind_ms.fetch_max(behind, Ordering::Relaxed);
         }

@@ -33,7 +33,7 @@ const RUSH: LoadSettings = LoadSettings {
 };
 
 /// The same within two hours, as on a real night. Results pages are open all the time.
-const EVENING: LoadSettings = LoadSettings {
+const REAL_PACE: LoadSettings = LoadSettings {
     pace: Pace::Open { per_minute: 15 },
     ..RUSH
 };
@@ -97,11 +97,11 @@ pub(super) async fn run(
         ..match kind {
             ReaderKind::Streams => RUSH,
             ReaderKind::Browsers if phones.is_some() => PEAK,
-            ReaderKind::Browsers => EVENING,
+            ReaderKind::Browsers => REAL_PACE,
         }
     };
     say("the reports alone");
-    let alone = measure(target, load).await?;
+    let without_readers = measure(target, load).await?;
     say(&format!("the same with {readers} readers"));
     let totals = Arc::new(ReaderTotals::default());
     let _reading = match kind {
@@ -124,26 +124,23 @@ pub(super) async fn run(
     ] {
         counter.store(0, Ordering::Relaxed);
     }
-    let watched = measure(target, load).await?;
+    let with_readers = measure(target, load).await?;
     let p99 = |measurements: &ReaderMeasurements| {
         let [p99] = measurements.measured.latencies([0.99]);
         p99
     };
-    let measurements = |counter: &AtomicU64| counter.load(Ordering::Relaxed);
+    let count_of = |counter: &AtomicU64| counter.load(Ordering::Relaxed);
     Ok(Readers {
         kind,
         count: readers,
-        requests: [
-            measurements(&requests.answered),
-            measurements(&requests.failed),
-        ],
-        updates: measurements(&totals.updates),
-        bytes: measurements(&totals.bytes),
-        behind: Duration::from_millis(measurements(&totals.behind_ms)),
-        processor: [alone.processor, watched.processor],
-        elapsed: watched.elapsed,
-        p99: [p99(&alone), p99(&watched)],
-        memory_kib: watched
+        requests: [count_of(&requests.answered), count_of(&requests.failed)],
+        updates: count_of(&totals.updates),
+        bytes: count_of(&totals.bytes),
+        behind: Duration::from_millis(count_of(&totals.behind_ms)),
+        processor: [without_readers.processor, with_readers.processor],
+        elapsed: with_readers.elapsed,
+        p99: [p99(&without_readers), p99(&with_readers)],
+        memory_kib: with_readers
             .measured
             .resident_kib
             .into_iter()
@@ -158,9 +155,9 @@ async fn measure(
     load: LoadSettings,
 ) -> anyhow::Result<ReaderMeasurements> {
     let begun = Instant::now();
-    let before = processor(target.nodes())?;
+    let before = processor_time(target.nodes())?;
     let measured = target.measure(load).await?;
-    let after = processor(target.nodes())?;
+    let after = processor_time(target.nodes())?;
     Ok(ReaderMeasurements {
         measured,
         processor: after.saturating_sub(before),
@@ -168,7 +165,7 @@ async fn measure(
     })
 }
 
-fn processor(nodes: &TallyNodes) -> anyhow::Result<Duration> {
+fn processor_time(nodes: &TallyNodes) -> anyhow::Result<Duration> {
     let used = nodes.processes()?.into_iter().map(Usage::of);
     used.map(|usage| Ok(usage?.processor)).sum()
 }
@@ -182,13 +179,17 @@ async fn watch(
     let mut reading = JoinSet::new();
     let mut missing = readers;
     while missing > 0 {
-        let set = missing.min(STREAMS_PER_SET);
-        missing -= set;
+        let stream_count = missing.min(STREAMS_PER_SET);
+        missing -= stream_count;
         let connections = nodes.connect().await?;
-        let opened = connections.iter().cycle().take(set).map(|connection| {
-            let mut client = ResultsClient::new(connection.clone());
-            async move { client.watch_results(WatchResultsRequest::default()).await }
-        });
+        let opened = connections
+            .iter()
+            .cycle()
+            .take(stream_count)
+            .map(|connection| {
+                let mut client = ResultsClient::new(connection.clone());
+                async move { client.watch_results(WatchResultsRequest::default()).await }
+            });
         let opened = try_join_all(opened)
             .await
             .context("open a stream of results")?;
@@ -208,15 +209,15 @@ async fn read(mut stream: Streaming<ResultsSnapshot>, mut reader: Reader) {
 impl Readers {
     /// The nodes' processor time for one update of one reader.
     fn cpu_per_update(&self) -> Duration {
-        let [alone, watched] = self.processor;
+        let [without_readers, with_readers] = self.processor;
         let updates = u32::try_from(self.updates).unwrap_or(u32::MAX).max(1);
-        watched.saturating_sub(alone) / updates
+        with_readers.saturating_sub(without_readers) / updates
     }
 
     /// Processor time of one node in a minute, for all readers together.
     fn cpu_per_node_minute(&self) -> Duration {
-        let [alone, watched] = self.processor;
-        let share = watched.saturating_sub(alone) / NODES;
+        let [without_readers, with_readers] = self.processor;
+        let share = with_readers.saturating_sub(without_readers) / NODES;
         share.mul_f64(60.0 / self.elapsed.as_secs_f64().max(1.0))
     }
 

@@ -13,7 +13,7 @@ use std::time::Duration;
 
 use anyhow::{Context, anyhow, ensure};
 use bytes::Bytes;
-use testkit::Scale;
+use testkit::NightSize;
 use tests::audit;
 use tlog::leaf_hash;
 use tokio::time::sleep;
@@ -22,7 +22,7 @@ use tokio::try_join;
 pub use figures::RealNight;
 
 use super::etcd::{self, Machine};
-use super::tally::{self, Setting};
+use super::tally::{self, ClusterSetup};
 use super::target::Nodes;
 use super::{BenchOptions, say};
 use etcd_courier::EtcdCourier;
@@ -94,10 +94,10 @@ async fn run_tally(
     }: Setup<'_>,
 ) -> anyhow::Result<(ClusterFigures, Vec<Bytes>)> {
     let network = sites::network()?;
-    let scale = Scale::units(PRECINCTS_A_MINUTE * length.as_secs() / 60);
-    let setting = Setting {
+    let scale = NightSize::units(PRECINCTS_A_MINUTE * length.as_secs() / 60);
+    let setting = ClusterSetup {
         network: Some(Arc::clone(&network)),
-        ..Setting::default()
+        ..ClusterSetup::default()
     };
     let (cluster, mut reports) = tally::prepare(setting, folder, &scale)?;
     let notes = reports.iter_mut().map(tally::UnitReport::next_note);
@@ -108,10 +108,10 @@ async fn run_tally(
     }
     cluster.initialize().await?;
     cluster.wait_for_same_tree(1).await?;
-    let (_, first_term) = cluster.leadership().await.context("no node leads")?;
+    let (_, first_term) = cluster.leader_and_term().await.context("no node leads")?;
     let killing = async {
         sleep(length / 2).await;
-        let (leader, term) = cluster.leadership().await.context("no node leads")?;
+        let (leader, term) = cluster.leader_and_term().await.context("no node leads")?;
         death.prepare(&network, leader);
         cluster.kill(leader).await?;
         anyhow::Ok(Kill {

@@ -56,9 +56,10 @@ impl Report {
 
     /// Adds a measurement to those at the same load.
     pub(super) fn add(&mut self, system: System, load: LoadSettings, measured: Measurement) {
-        let known = self.rows.iter_mut();
-        let mut known = known.filter(|row| row.system == system && row.load == load);
-        match known.next() {
+        let matching_rows = self.rows.iter_mut();
+        let mut matching_rows =
+            matching_rows.filter(|row| row.system == system && row.load == load);
+        match matching_rows.next() {
             Some(row) => row.measured.append(measured),
             None => self.rows.push(Row {
                 system,
@@ -95,7 +96,7 @@ impl Report {
             let rows = self.rows.iter().filter(move |row| row.system == system);
             Value::Array(rows.map(Row::to_json).collect())
         };
-        let [p50, p99] = self.disk.sync;
+        let [p50, p99] = self.disk.sync_times;
         let mut all = Map::new();
         all.insert("disk_sync_p50_us".into(), json!(p50.as_micros()));
         all.insert("disk_sync_p99_us".into(), json!(p99.as_micros()));
@@ -243,7 +244,7 @@ impl fmt::Display for Report {
             formatter,
             "three checks of a report's signature, one for each node: {signatures:.2} ms"
         )?;
-        let [half, most] = self.disk.sync.map(milliseconds);
+        let [sync_p50, sync_p99] = self.disk.sync_times.map(milliseconds);
         let kind = if self.disk.in_memory {
             "the nodes' folder is in memory, so no write waited for a disk"
         } else {
@@ -251,7 +252,7 @@ impl fmt::Display for Report {
         };
         write!(
             formatter,
-            "{kind}: {half} to be durable, {most} at most for 99 of 100"
+            "{kind}: {sync_p50} to be durable, {sync_p99} at most for 99 of 100"
         )
     }
 }

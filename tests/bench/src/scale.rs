@@ -69,9 +69,9 @@ async fn fill(target: &mut Target<TallyNodes>, size: u64) -> anyhow::Result<()> 
             pace: Pace::Closed,
             length: FILL_STEP.min(Duration::from_secs(needed)),
         };
-        let filled = target.measure(load).await?;
-        let seconds = filled.length.as_secs().max(1);
-        per_second = Some(u64::try_from(filled.answers())? / seconds);
+        let measurement = target.measure(load).await?;
+        let seconds = measurement.length.as_secs().max(1);
+        per_second = Some(u64::try_from(measurement.answers())? / seconds);
     }
 }
 
@@ -82,8 +82,8 @@ async fn measure(target: &mut Target<TallyNodes>, length: Duration) -> anyhow::R
         pace: Pace::Closed,
         length,
     };
-    let loaded = target.measure(load).await?;
-    let [p99] = loaded.latencies([0.99]);
+    let measurement = target.measure(load).await?;
+    let [p99] = measurement.latencies([0.99]);
     let nodes = target.nodes();
     let leaves = leaves(nodes).await?;
     let receipt = median(TIMED_REQUESTS, async |number| {
@@ -95,7 +95,7 @@ async fn measure(target: &mut Target<TallyNodes>, length: Duration) -> anyhow::R
 
     let (leader, _) = nodes
         .cluster()
-        .leadership()
+        .leader_and_term()
         .await
         .context("no node leads")?;
     let mut followers = nodes.cluster().ordinals().into_iter();
@@ -110,9 +110,13 @@ async fn measure(target: &mut Target<TallyNodes>, length: Duration) -> anyhow::R
     let restarted = Usage::of(nodes.process(follower)?)?;
     Ok(GrowthStep {
         leaves,
-        per_second: loaded.per_second(),
+        per_second: measurement.per_second(),
         p99,
-        memory_kib: loaded.resident_kib.into_iter().max().unwrap_or_default(),
+        memory_kib: measurement
+            .resident_kib
+            .into_iter()
+            .max()
+            .unwrap_or_default(),
         disk_bytes,
         snapshot,
         snapshot_bytes,
@@ -159,13 +163,15 @@ fn measure_snapshot(data: &Path) -> anyhow::Result<(Duration, u64)> {
 async fn restart(nodes: &TallyNodes, ordinal: u64, leaves: u64) -> anyhow::Result<Duration> {
     let began = Instant::now();
     nodes.cluster().start_node(ordinal)?;
-    let up = async || {
+    let has_caught_up = async || {
         let statuses = nodes.cluster().statuses().await;
         let mut statuses = statuses.iter().flatten();
         let own = statuses.find(|status| status.ordinal == ordinal)?;
         (own.tree_size >= leaves).then_some(())
     };
-    let waiting = nodes.cluster().wait("a node to start", START_TIMEOUT, up);
+    let waiting = nodes
+        .cluster()
+        .wait("a node to start", START_TIMEOUT, has_caught_up);
     waiting.await?;
     Ok(began.elapsed())
 }
@@ -192,7 +198,7 @@ impl TallyNodes {
             let request = proto::v1::GetResultsRequest::default();
             ResultsClient::new(channel).get_results(request).await
         };
-        self.cluster().connections.any(ask).await?;
+        self.cluster().connections.ask_any(ask).await?;
         Ok(())
     }
 

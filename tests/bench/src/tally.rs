@@ -20,11 +20,11 @@ use proto::v1::submissions_client::SubmissionsClient;
 use proto::v1::submit_response::Result as SubmitResult;
 use receipt::Election;
 use setup::KeyedElection;
-use testkit::{Night, Scale};
+use testkit::{Night, NightSize};
 use tests::audit;
 use tests::cluster::{Cluster, LogKeys, Spec};
 use tests::net::Network;
-use tests::process::NodeProcess;
+use tests::process::ChildProcess;
 use tests::programs;
 use tlog::{LeafHash, UnixSeconds};
 use tonic::transport::Channel;
@@ -46,7 +46,7 @@ pub(super) struct TallyNodes(Cluster);
 
 /// How a cluster differs from the usual one, which has safeguards and uses the loopback address.
 #[derive(Debug, Default)]
-pub(super) struct Setting {
+pub(super) struct ClusterSetup {
     pub(super) no_safeguards: bool,
     pub(super) network: Option<Arc<Network>>,
 }
@@ -54,11 +54,11 @@ pub(super) struct Setting {
 /// Starts the nodes, and lets every unit of the night report once. Also returns one correction of every unit, so that
 /// etcd can store the same bytes. With `readers`, each node is configured to let that many follow its results.
 pub(super) async fn start(
-    setting: Setting,
+    setting: ClusterSetup,
     folder: &Path,
     readers: Option<usize>,
 ) -> anyhow::Result<(Target<TallyNodes>, Vec<Bytes>)> {
-    let (cluster, mut reports) = prepare(setting, folder, &Scale::iowa_2020())?;
+    let (cluster, mut reports) = prepare(setting, folder, &NightSize::iowa_2020())?;
     if let Some(readers) = readers {
         // One source may use half of the places, and all readers are on this machine.
         cluster.configure(&format!("\n[limits]\nwatchers = {}\n", readers * 2))?;
@@ -76,9 +76,9 @@ pub(super) async fn start(
 
 /// Writes the files of three nodes, and prepares the reports of a night of this size.
 pub(super) fn prepare(
-    setting: Setting,
+    setting: ClusterSetup,
     folder: &Path,
-    scale: &Scale,
+    scale: &NightSize,
 ) -> anyhow::Result<(Cluster, Vec<UnitReport>)> {
     let mut night = Night::generate(SEED, scale);
     if !setting.no_safeguards {
@@ -111,23 +111,23 @@ impl TallyNodes {
     }
 
     pub(super) async fn connect(&self) -> anyhow::Result<Vec<Channel>> {
-        connections::open(&self.addresses(), &self.authority()?).await
+        connections::open(&self.addresses(), &self.ca_pem()?).await
     }
 
     /// The API address of every node.
     pub(super) fn addresses(&self) -> Vec<SocketAddr> {
-        let nodes = self.0.keyed.plan.nodes.iter();
+        let nodes = self.0.keyed_election.plan.nodes.iter();
         nodes.map(|node| node.api).collect()
     }
 
     /// The authority that signed the nodes' certificates.
-    pub(super) fn authority(&self) -> anyhow::Result<String> {
-        Ok(std::fs::read_to_string(&self.0.paths.authority)?)
+    pub(super) fn ca_pem(&self) -> anyhow::Result<String> {
+        Ok(std::fs::read_to_string(&self.0.paths.ca_file)?)
     }
 
     pub(super) fn process(&self, ordinal: u64) -> anyhow::Result<u32> {
-        let id = |process: &NodeProcess| process.id().context("a node has ended");
-        self.0.process(ordinal, id)
+        let id = |process: &ChildProcess| process.id().context("a node has ended");
+        self.0.with_process(ordinal, id)
     }
 }
 
@@ -142,7 +142,7 @@ impl Nodes for TallyNodes {
     }
 
     async fn term(&self) -> anyhow::Result<u64> {
-        let leadership = self.0.leadership().await;
+        let leadership = self.0.leader_and_term().await;
         let (_, term) = leadership.context("no node leads")?;
         Ok(term)
     }
@@ -162,10 +162,10 @@ fn reports(night: &Night, cluster: &Cluster) -> Vec<UnitReport> {
                 report.worksheet.clone(),
                 swap_largest_groups(&report.worksheet),
             ],
-            keyed_election: Arc::clone(&cluster.keyed),
+            keyed_election: Arc::clone(&cluster.keyed_election),
             election: Arc::clone(&cluster.election),
             time,
-            ids: SeededRandom::new(number),
+            id_random: SeededRandom::new(number),
             signed_count: 0,
             last: None,
             ready: VecDeque::new(),
@@ -214,7 +214,7 @@ pub(super) struct UnitReport {
     keyed_election: Arc<KeyedElection>,
     election: Arc<Election>,
     time: UnixSeconds,
-    ids: SeededRandom,
+    id_random: SeededRandom,
     /// Number of signed notes, and the hash of the last one's leaf.
     signed_count: u64,
     last: Option<LeafHash>,
@@ -244,7 +244,7 @@ impl UnitReport {
             supersedes: self.last,
             ..chair::Report::first(self.unit.clone(), sheet.clone())
         };
-        let header = chair::header(&self.election, &mut self.ids, self.time);
+        let header = chair::header(&self.election, &mut self.id_random, self.time);
         let keys = self.keyed_election.units.get(&self.unit);
         let note = chair::sign_report(header, report, &keys.context("a unit without keys")?.a)?;
         let leaf = note.leaf_hash();

@@ -14,7 +14,7 @@ pub(super) const FORMATS: [&str; 5] = ["press", "csv", "csv-wide", "json", "nist
 
 #[derive(Debug, Clone)]
 pub(super) struct Call {
-    pub(super) decision: &'static str,
+    pub(super) disclosure: &'static str,
     pub(super) route: &'static str,
     method: &'static str,
     url: String,
@@ -24,7 +24,7 @@ pub(super) struct Call {
 pub(super) struct CallResponse {
     pub(super) status: StatusCode,
     pub(super) headers: HeaderMap,
-    pub(super) has_mark: bool,
+    pub(super) has_marked_figure: bool,
 }
 
 /// What the calls ask for.
@@ -47,16 +47,16 @@ impl Targets<'_> {
             .filter(|line| !line.starts_with('#'))
         {
             let words: Vec<_> = line.split(' ').collect();
-            let decision = words[0];
+            let disclosure = words[0];
             let method = words[1];
             let route = words[2];
-            let messages = match (method, decision) {
+            let messages = match (method, disclosure) {
                 ("grpc", "Released" | "Files" | "OneUnit" | "Figures") => self.messages(),
                 _ => vec![Vec::new()],
             };
             for url in self.urls(route, &words[3..]) {
                 let call = |message| Call {
-                    decision,
+                    disclosure,
                     route,
                     method,
                     url: url.to_string(),
@@ -71,7 +71,7 @@ impl Targets<'_> {
     /// The calls that can have figures, and the same calls for each of these contests.
     pub(super) fn calls_for_contests(&self, contests: &[&str]) -> Vec<Call> {
         let mut plain = self.calls();
-        plain.retain(|call| call.decision != "NoFigures" && !call.url.contains("contest="));
+        plain.retain(|call| call.disclosure != "NoFigures" && !call.url.contains("contest="));
         let mut calls = plain.clone();
         for (contest, call) in contests
             .iter()
@@ -114,10 +114,10 @@ impl Targets<'_> {
         }
         let mut urls: Vec<Url> = paths.iter().map(|path| path.parse().unwrap()).collect();
         for name in query {
-            for without in urls.clone() {
+            for base_url in urls.clone() {
                 for value in self.values(name) {
                     urls.push(
-                        without
+                        base_url
                             .clone()
                             .query_pairs_mut()
                             .append_pair(name, &value)
@@ -131,7 +131,7 @@ impl Targets<'_> {
     }
 
     fn values(&self, parameter: &str) -> Vec<String> {
-        let made = &self.stage.cluster.keyed;
+        let keyed_election = &self.stage.cluster.keyed_election;
         let size = self.size;
         let fixed: &[&str] = match parameter {
             "unit" => return self.units.clone(),
@@ -150,7 +150,7 @@ impl Targets<'_> {
                 .unwrap()
                 .id
                 .as_str()],
-            "hash" => &[&made.content.rules.to_hex()],
+            "hash" => &[&keyed_election.parsed_manifest.rules.to_hex()],
             "image" | "key" => &[&self.image],
             "format" => &FORMATS,
             "units" | "unreleased" | "named" | "new" => &["true"],
@@ -250,13 +250,13 @@ impl Call {
         }
         let headers = response.headers().clone();
         let message = body.get(5..).filter(|_| self.method == "grpc");
-        let has_mark = marks.are_in(&body)
+        let has_marked_figure = marks.are_in(&body)
             || marks.are_in(format!("{headers:?}").as_bytes())
             || message.is_some_and(|message| marks.are_in_message(message));
         CallResponse {
             status: response.status(),
             headers,
-            has_mark,
+            has_marked_figure,
         }
     }
 

@@ -60,11 +60,11 @@ const USAGE_ERROR: &str = "Usage:";
 #[test]
 fn table_has_every_command_that_reads_without_signing() {
     let commands = flags_by_command("tally", &[]).unwrap().into_iter();
-    let reading =
+    let read_commands =
         commands.filter(|(_, flags)| flags.contains("--nodes") && !flags.contains("--key"));
-    let reading: BTreeSet<_> = reading.map(|(name, _)| name).collect();
+    let read_commands: BTreeSet<_> = read_commands.map(|(name, _)| name).collect();
     let listed = COMMANDS.iter().map(|(name, _)| format!("tally {name}"));
-    assert_eq!(reading, listed.collect());
+    assert_eq!(read_commands, listed.collect());
 }
 
 /// The commands that show a mark. `tally` has the caller's variables.

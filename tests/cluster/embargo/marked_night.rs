@@ -4,7 +4,7 @@ use caucus::{Cell, ColumnId, UnitId, UnitKind, Worksheet};
 use cluster_client::chair::Report;
 use receipt::Receipt;
 use receipt::leaf::Role;
-use testkit::{Night, Scale};
+use testkit::{Night, NightSize};
 use tests::stage::Stage;
 use tlog::b64;
 
@@ -21,9 +21,9 @@ pub(super) fn embargoed_stage() -> Stage {
 }
 
 pub(super) fn night_with_satellites() -> Night {
-    let scale = Scale {
+    let scale = NightSize {
         counties: 2,
-        ..Scale::units(6)
+        ..NightSize::units(6)
     };
     let mut night = Night::generate(7, &scale);
     let satellites = ["S-1", "S-2"]
@@ -57,11 +57,11 @@ pub(super) async fn report(
     report.supersedes = earlier.map(Receipt::leaf_hash);
     report.seq += u64::from(earlier.is_some());
     let note = stage
-        .desk
+        .client
         .sign(report, stage.chair_key(unit).unwrap(), 1)
         .unwrap();
     stage
-        .desk
+        .client
         .send(&note)
         .await
         .unwrap()
@@ -78,10 +78,10 @@ pub(super) async fn record_marked_night(stage: &Stage) -> (Vec<Receipt>, MarkedF
         .find(|it| matches!(it.kind, UnitKind::Precinct { .. }))
         .unwrap()
         .id;
-    let [own, other] = ["S-1", "S-2"].map(|id| UnitId::parse(id).unwrap());
-    let plain = stage.unit(0).unwrap().1;
-    report(stage, &own, plain.clone(), None).await;
-    let duplicate = report(stage, hidden_unit, plain.clone(), None).await;
+    let [plain_satellite, marked_satellite] = ["S-1", "S-2"].map(|id| UnitId::parse(id).unwrap());
+    let plain_sheet = stage.unit(0).unwrap().1;
+    report(stage, &plain_satellite, plain_sheet.clone(), None).await;
+    let duplicate = report(stage, hidden_unit, plain_sheet.clone(), None).await;
     let marked = sheet(stage, PRECINCT_MARK);
     let current = report(stage, hidden_unit, marked, Some(&duplicate)).await;
     let report_lines = format!(
@@ -90,7 +90,7 @@ pub(super) async fn record_marked_night(stage: &Stage) -> (Vec<Receipt>, MarkedF
     );
     let mut receipts = vec![
         current,
-        report(stage, &other, sheet(stage, SATELLITE_MARK), None).await,
+        report(stage, &marked_satellite, sheet(stage, SATELLITE_MARK), None).await,
     ];
     let roster = &stage.night.roster;
     let county = roster.unit(hidden_unit).unwrap().section().unwrap();
@@ -119,14 +119,14 @@ pub(super) async fn record_marked_night(stage: &Stage) -> (Vec<Receipt>, MarkedF
             .await,
         );
     }
-    let first = Some(&stage.night.rules.groups()[0].id);
-    let others = [
+    let first_group = Some(&stage.night.rules.groups()[0].id);
+    let unmarked_figures = [
         0,
-        plain.number(ColumnId::ATTENDEES, None),
-        plain.number(ColumnId::FIRST, first),
+        plain_sheet.number(ColumnId::ATTENDEES, None),
+        plain_sheet.number(ColumnId::FIRST, first_group),
     ];
     let marks = [SATELLITE_MARK, PRECINCT_MARK + SATELLITE_MARK];
-    let sums = others
+    let sums = unmarked_figures
         .into_iter()
         .flat_map(|it| marks.map(|mark| mark + it));
     let figures = MarkedFigures(sums.chain([PRECINCT_MARK, QUOTED_MARK]).collect());

@@ -30,7 +30,7 @@ fn potosi_night() -> Night {
     )
     .unwrap();
     let newest: BTreeMap<_, _> = night
-        .count_stages()
+        .report_batches()
         .flatten()
         .map(|it| (it.unit.clone(), it.clone()))
         .collect();
@@ -43,33 +43,33 @@ fn potosi_night() -> Night {
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 #[ignore = "needs the shared data"]
 async fn potosi_stays_closed_through_a_lost_leader_and_opens_for_good() {
-    let campaign = WitnessProcess::prepare().await;
-    let stage = Stage::prepare_embargoed(potosi_night(), vec![campaign.plan.clone()]).unwrap();
+    let witness = WitnessProcess::prepare().await;
+    let stage = Stage::prepare_embargoed(potosi_night(), vec![witness.plan.clone()]).unwrap();
     let stage = &stage.run().await.unwrap();
-    let tables = 2_338;
-    assert_eq!(stage.night.reports.len(), tables);
-    let _witness = campaign.start(stage);
-    let monitor = format!("log monitor watch --once --witness {}", campaign.plan.url);
+    let unit_count = 2_338;
+    assert_eq!(stage.night.reports.len(), unit_count);
+    let _witness = witness.start(stage);
+    let monitor = format!("log monitor watch --once --witness {}", witness.plan.url);
     let report = async |n| drop(stage.send_report(n).await.unwrap());
 
     chair_reads_only_her_own_receipt(stage).await;
     assert!(run_expecting_exit(stage, &monitor, 0).contains("under embargo"));
     let leader = stage.cluster.leader().await.unwrap();
-    let reports = futures::stream::iter(2..tables).for_each_concurrent(64, async |n| {
-        if n == tables - 300 {
+    let reports = futures::stream::iter(2..unit_count).for_each_concurrent(64, async |n| {
+        if n == unit_count - 300 {
             stage.cluster.kill(leader).await.unwrap();
         }
         report(n).await;
     });
     reports.await;
-    let cosigned = format!(
+    let cosigned_line = format!(
         "{}: {} leaves of the same log",
-        campaign.plan.url,
-        tables + 1
+        witness.plan.url,
+        unit_count + 1
     );
     let is_cosigned = async || {
         let shown = run(stage, &monitor).stdout;
-        shown.contains(&cosigned).then_some(())
+        shown.contains(&cosigned_line).then_some(())
     };
     stage
         .cluster
@@ -98,7 +98,9 @@ async fn potosi_stays_closed_through_a_lost_leader_and_opens_for_good() {
             .join("watch/checkpoint-under-embargo")
             .is_file()
     );
-    assert!(run_expecting_exit(stage, &monitor, 0).contains(&format!("leaf {tables}: submission")));
+    assert!(
+        run_expecting_exit(stage, &monitor, 0).contains(&format!("leaf {unit_count}: submission"))
+    );
     assert!(
         run_expecting_exit(stage, &format!("hold --all {PUBLISHER_FLAGS}"), 0)
             .contains("anybody can read every report")
@@ -159,7 +161,7 @@ async fn headquarters_works(stage: &Stage) {
         .unwrap();
     for (number, queue) in [(1, Queue::Calls), (2, Queue::Photos)] {
         let person = desks.sign_in(number, "desk").await.unwrap();
-        assert!(person.next(queue).await.unwrap().item.is_some());
+        assert!(person.next_item(queue).await.unwrap().item.is_some());
         assert_eq!(
             person.image(b"%PDF a sheet").await.unwrap(),
             b"%PDF a sheet"

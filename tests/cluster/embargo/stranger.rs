@@ -7,7 +7,7 @@ use caucus::{ElectionRules, UnitId, UnitKind};
 use receipt::Receipt;
 use receipt::leaf::Role;
 use tests::ports;
-use tests::process::NodeProcess;
+use tests::process::ChildProcess;
 use tests::program::tally;
 use tests::programs;
 use tests::stage::Stage;
@@ -67,14 +67,14 @@ async fn stranger_reads_only_published_figures_of_a_default_election() {
         .await;
 
     as_publishers(stage, "publish --all").await;
-    let log = [
+    let log_sources = [
         "/tile/entries/{*path}",
         "backup save",
         "log archive",
         "receipt fetch",
         "statement",
     ];
-    stranger.finds(&unpublished, &log).await;
+    stranger.finds(&unpublished, &log_sources).await;
 
     let node = HttpClient::of(stage, 1);
     let mut stream = node.follow("/v1/results/events?unreleased=true", &[]).await;
@@ -97,8 +97,9 @@ async fn stranger_reads_only_published_figures_of_a_default_election() {
 /// The rules of an election for which no option is given.
 fn default_rules() -> ElectionRules {
     let folder = tempfile::tempdir().unwrap();
-    let new = tally().folder(folder.path());
-    new.line("election new --development new --units 1")
+    let program = tally().folder(folder.path());
+    program
+        .line("election new --development new --units 1")
         .run()
         .exits(0);
     let text = std::fs::read_to_string(folder.path().join("new/bundle/rules.txt"));
@@ -124,11 +125,11 @@ fn two_precincts(stage: &Stage) -> (String, UnitId, UnitId) {
 
 async fn as_publishers(stage: &Stage, act: &str) {
     run_expecting_exit(stage, &format!("{act} --reason test {PUBLISHER_FLAGS}"), 0);
-    settle(stage).await;
+    wait_for_whole_log(stage).await;
 }
 
 /// Waits until every node has the whole log, and returns its size.
-async fn settle(stage: &Stage) -> u64 {
+async fn wait_for_whole_log(stage: &Stage) -> u64 {
     let statuses = stage.cluster.statuses().await;
     let size = statuses
         .iter()
@@ -165,7 +166,7 @@ impl<'s> Stranger<'s> {
         receipts.insert(1, record(stage, Role::Observer, "dispute", &claim).await);
         let targets = Targets {
             stage,
-            api: stage.cluster.keyed.plan.nodes[0].api.to_string(),
+            api: stage.cluster.keyed_election.plan.nodes[0].api.to_string(),
             units: [hidden, &satellite, shown].map(ToString::to_string).into(),
             receipts,
             image: tlog::sha256(b"a sheet").to_hex(),
@@ -197,7 +198,7 @@ impl<'s> Stranger<'s> {
     ) -> BTreeSet<&'static str> {
         let stage = self.targets.stage;
         if self.recovered.is_none() {
-            self.targets.size = settle(stage).await;
+            self.targets.size = wait_for_whole_log(stage).await;
         }
         let caller = if checks_refusals {
             Caller::Outsider(None)
@@ -216,9 +217,9 @@ impl<'s> Stranger<'s> {
     }
 
     /// All nodes are lost while everything is published. New ones continue a backup.
-    async fn follow_recovery(&mut self) -> Vec<NodeProcess> {
+    async fn follow_recovery(&mut self) -> Vec<ChildProcess> {
         let stage = self.targets.stage;
-        self.targets.size = settle(stage).await;
+        self.targets.size = wait_for_whole_log(stage).await;
         run_expecting_exit(stage, "backup save --out backup.tar", 0);
         for ordinal in stage.cluster.ordinals() {
             stage.cluster.kill(ordinal).await.unwrap();
@@ -233,7 +234,7 @@ impl<'s> Stranger<'s> {
             .chunks(3)
             .map(|it| format!("--node {}", it.join(",")))
             .collect();
-        let origin = &stage.cluster.keyed.plan.origin;
+        let origin = &stage.cluster.keyed_election.plan.origin;
         let manifest = format!(
             "recover manifest --from copy --origin {origin}/r2 --out new --development . {}",
             nodes.join(" ")
@@ -243,7 +244,7 @@ impl<'s> Stranger<'s> {
         let program = programs::path("tally-node").unwrap();
         let start = |node: std::io::Result<std::fs::DirEntry>| {
             let node = node.unwrap().path();
-            NodeProcess::start(
+            ChildProcess::start(
                 &[],
                 &program,
                 &node.join("node.toml"),

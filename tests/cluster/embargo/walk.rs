@@ -13,7 +13,7 @@ use tests::collector::Collector;
 use tests::desks::Headquarters;
 use tests::metrics::metric;
 use tests::nightly::is_nightly;
-use tests::spares::{prepare_and_register, until_up};
+use tests::spares::{prepare_and_register, wait_until_up};
 use tests::stage::Stage;
 use tlog::{KeyName, SignedNote, SignerKey, b64};
 
@@ -22,7 +22,7 @@ use super::marked_night::{PRECINCT_MARK, embargoed_stage, record_marked_night};
 use super::marks::MarkedFigures;
 use super::{header, record, run_expecting_exit, signed_request, web_client};
 use crate::http_client::HttpClient;
-use crate::membership::controls;
+use crate::membership::admin_controls;
 use crate::released_node;
 
 async fn revoke(stage: &Stage, key: &SignerKey) {
@@ -84,14 +84,14 @@ pub(super) async fn marked_routes(
     let marked = futures::stream::iter(calls).map(async |call| {
         let answer = call.send(client, authorization, marks).await;
         let is_refused = answer.headers.contains_key("tally-embargo");
-        match call.decision {
+        match call.disclosure {
             "NoFigures" => assert!(!is_refused, "{call:?}"),
             _ if matches!(caller, Caller::OutsiderOfOpenLog) => {}
             _ if reads_all => assert_eq!(
                 answer.headers["cache-control"], "private, no-store",
                 "{call:?}"
             ),
-            decision => assert!(is_refused || decision != "Figures", "{call:?}"),
+            disclosure => assert!(is_refused || disclosure != "Figures", "{call:?}"),
         }
         if is_refused
             && answer
@@ -107,7 +107,7 @@ pub(super) async fn marked_routes(
             );
         }
         assert!(!(reads_all && is_refused), "{call:?}");
-        answer.has_mark.then_some(call.route)
+        answer.has_marked_figure.then_some(call.route)
     });
     marked
         .buffered(4)
@@ -146,7 +146,7 @@ async fn every_call_keeps_figures_from_callers_who_may_not_read_them() {
     let image = tlog::sha256(&image).to_hex();
     let targets = Targets {
         stage,
-        api: stage.cluster.keyed.plan.nodes[0].api.to_string(),
+        api: stage.cluster.keyed_election.plan.nodes[0].api.to_string(),
         units,
         receipts,
         image,
@@ -216,7 +216,7 @@ async fn other_callers_are_refused(stage: &Stage, desks: &Headquarters, unit: &U
         .wait_for_same_tree(enrolment.index().get() + 1)
         .await
         .unwrap();
-    let keys = &stage.cluster.keyed.units[unit];
+    let keys = &stage.cluster.keyed_election.units[unit];
     let reader = &stage.keys_of(Role::Reader).unwrap()[0];
     let text = ReadRequest::new(header(stage, 0)).to_string();
     let forged = SignedNote::assemble(&text, vec![reader.sign("another text\n")]).unwrap();
@@ -269,7 +269,7 @@ async fn stream_ends_with_its_key(stage: &Stage) {
 async fn operators_see_no_figure(stage: &Stage, receipt: &Receipt, marks: &MarkedFigures) {
     let cluster = &stage.cluster;
     let log = cluster
-        .process(1, tests::process::NodeProcess::printed)
+        .with_process(1, tests::process::ChildProcess::printed)
         .unwrap();
     let is_reader =
         |line: &&str| line.contains("reads under the embargo") && line.contains("reader-1");
@@ -282,7 +282,7 @@ async fn operators_see_no_figure(stage: &Stage, receipt: &Receipt, marks: &Marke
     );
     for ordinal in cluster.ordinals() {
         let log = cluster
-            .process(ordinal, tests::process::NodeProcess::printed)
+            .with_process(ordinal, tests::process::ChildProcess::printed)
             .unwrap();
         let trace = std::fs::read(cluster.folder(ordinal).unwrap().join("trace.jsonl")).unwrap();
         assert!(log.contains("DEBUG") && !marks.are_in(log.as_bytes()) && !marks.are_in(&trace));
@@ -329,12 +329,15 @@ async fn new_node_keeps_the_embargo(stage: &Stage) {
     let cluster = &stage.cluster;
     let folder = stage.folder().join("spares");
     let (mut spares, connections, _) =
-        prepare_and_register(cluster, &stage.desk.clock, &[4], &folder)
+        prepare_and_register(cluster, &stage.client.clock, &[4], &folder)
             .await
             .unwrap();
     spares.start(4).unwrap();
-    until_up(cluster, &connections, "n4").await.unwrap();
-    controls(stage, &connections, 0).add("n4").await.unwrap();
+    wait_until_up(cluster, &connections, "n4").await.unwrap();
+    admin_controls(stage, &connections, 0)
+        .add("n4")
+        .await
+        .unwrap();
     let refused = async || match auditor::log::fetch::fetch_log(&connections, 3).await {
         Ok(leaves) => {
             assert_eq!(leaves.len(), 0);

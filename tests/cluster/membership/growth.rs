@@ -6,10 +6,10 @@ use std::time::Duration;
 use admin::members::View;
 use admin::members::replace::{Successor, send_successor};
 use cluster_client::connection::Connections;
-use tests::spares::{Spares, next_version, until_up};
+use tests::spares::{Spares, next_version, wait_until_up};
 use tests::stage::Stage;
 
-use super::{controls, every_receipt_verifies, refusal_code, voters};
+use super::{admin_controls, every_receipt_verifies, refusal_code, voters};
 
 /// The cluster grows from one node to three, then to five. Then the leader is removed.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
@@ -20,17 +20,17 @@ async fn a_cluster_grows_from_one_to_five_and_loses_its_leader() {
     let folder = stage.folder().join("spares");
     let mut spares = Spares::prepare(&stage.cluster, &[2, 3, 4, 5], &folder).unwrap();
     let connections = spares.connect(&stage.cluster).unwrap();
-    let mut all = stage.cluster.keyed.content.nodes.clone();
+    let mut all = stage.cluster.keyed_election.parsed_manifest.nodes.clone();
     all.extend(spares.lines());
     for ordinal in 2..=5 {
         spares.start(ordinal).unwrap();
-        until_up(&stage.cluster, &connections, &format!("n{ordinal}"))
+        wait_until_up(&stage.cluster, &connections, &format!("n{ordinal}"))
             .await
             .unwrap();
     }
-    let mut manifest = stage.cluster.keyed.content.clone();
+    let mut manifest = stage.cluster.keyed_election.parsed_manifest.clone();
     let newcomers = [vec![], vec!["n2", "n3"], vec!["n4", "n5"]];
-    let mut report = 0;
+    let mut next_unit = 0;
     for (nodes, joining) in [1, 3, 5].into_iter().zip(newcomers) {
         let (voting, waiting) = all.split_at(nodes);
         let next = next_version(&stage.cluster, &manifest, voting, waiting).unwrap();
@@ -38,23 +38,23 @@ async fn a_cluster_grows_from_one_to_five_and_loses_its_leader() {
         manifest = next.manifest;
         assert_eq!(voters(&connections).await, ordinals(voting));
         for _ in 0..4 {
-            stage.send_report(report).await.unwrap();
-            report += 1;
+            stage.send_report(next_unit).await.unwrap();
+            next_unit += 1;
         }
     }
     let view = View::fetch(&connections).await;
     let leader = view.leader().unwrap().status.node.clone();
     all.retain(|line| line.id.as_str() != leader);
     let next = next_version(&stage.cluster, &manifest, &all, &[]).unwrap();
-    send_successor(&connections, &next, &stage.desk.clock)
+    send_successor(&connections, &next, &stage.client.clock)
         .await
         .unwrap();
-    let admin = controls(&stage, &connections, 0);
+    let admin = admin_controls(&stage, &connections, 0);
     admin.remove(&leader).await.unwrap();
     assert_eq!(voters(&connections).await, ordinals(&all));
     let election = std::sync::Arc::clone(&stage.cluster.election);
     let client = cluster_client::Client::new(connections.clone(), election);
-    let delivery = client.submit_signed(&stage.note(report).unwrap()).await;
+    let delivery = client.submit_signed(&stage.note(next_unit).unwrap()).await;
     let receipted = matches!(delivery, cluster_client::retry::Delivery::Receipted(_));
     assert!(receipted, "{delivery:?}");
     // A removed node cannot join again, even with its old data directory.
@@ -65,7 +65,7 @@ async fn a_cluster_grows_from_one_to_five_and_loses_its_leader() {
 
 /// Lets nodes join, records the manifest version that names them, and waits for their votes.
 async fn grow(stage: &Stage, connections: &Connections, next: &Successor, joining: &[&str]) {
-    let admin = controls(stage, connections, 0);
+    let admin = admin_controls(stage, connections, 0);
     for id in joining {
         admin.add(id).await.unwrap();
         admin
@@ -73,7 +73,7 @@ async fn grow(stage: &Stage, connections: &Connections, next: &Successor, joinin
             .await
             .unwrap();
     }
-    send_successor(connections, next, &stage.desk.clock)
+    send_successor(connections, next, &stage.client.clock)
         .await
         .unwrap();
     let ids: Vec<String> = joining.iter().map(|id| (*id).to_owned()).collect();

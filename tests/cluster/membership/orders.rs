@@ -12,7 +12,7 @@ use receipt::{Order, OrderVerb};
 use tests::stage::Stage;
 use tlog::{SignedNote, UnixSeconds};
 
-use super::{controls, refusal_code, voters, with_spares};
+use super::{admin_controls, refusal_code, voters, with_spares};
 
 /// Two administrators send conflicting orders at the same time. One of them is refused, and the refusal tells what has
 /// changed.
@@ -20,8 +20,8 @@ use super::{controls, refusal_code, voters, with_spares};
 async fn of_two_administrators_one_is_told_to_look_again() {
     let stage = Stage::open(4).await.unwrap();
     let (_spares, connections, _) = with_spares(&stage).await;
-    let one = controls(&stage, &connections, 0);
-    let two = controls(&stage, &connections, 1);
+    let one = admin_controls(&stage, &connections, 0);
+    let two = admin_controls(&stage, &connections, 1);
     let view = one.wait_for_leader().await.unwrap();
     let leader = view.leader().unwrap();
     let add = |ordinal: u64| OrderVerb::Add {
@@ -55,12 +55,12 @@ async fn an_order_needs_an_administrator_and_holds_once() {
     let admin = &stage.keys_of(Role::Admin).unwrap()[0];
     let publisher = &stage.keys_of(Role::Publisher).unwrap()[0];
     let connections = &stage.cluster.connections;
-    let view = controls(&stage, connections, 0)
+    let view = admin_controls(&stage, connections, 0)
         .wait_for_leader()
         .await
         .unwrap();
     let leader = view.leader().unwrap();
-    let now = stage.cluster.keyed.plan.opens.get();
+    let now = stage.cluster.keyed_election.plan.opens.get();
     let soon = now + 200;
     for (until, key, answer) in [
         (soon, publisher, "no_authority"),
@@ -73,7 +73,7 @@ async fn an_order_needs_an_administrator_and_holds_once() {
             header: receipt::Header {
                 election: stage.cluster.election.id().clone(),
                 genesis: Some(*stage.cluster.election.genesis()),
-                id: tests::chairs::id(7),
+                id: tests::chairs::submission_id(7),
                 time: UnixSeconds::new(now),
             },
             until: UnixSeconds::new(until),
@@ -91,7 +91,7 @@ async fn send_order(connections: &Connections, node: usize, note: &SignedNote) -
     let request = v1::OrderRequest {
         order: note.bytes().to_vec().into(),
     };
-    let answer = connections.one(node, Duration::from_secs(5), |channel| {
+    let answer = connections.ask_one(node, Duration::from_secs(5), |channel| {
         let request = request.clone();
         async move { ClusterClient::new(channel).obey(request).await }
     });
@@ -106,7 +106,7 @@ async fn send_order(connections: &Connections, node: usize, note: &SignedNote) -
 async fn an_order_against_the_manifest_or_too_late_is_refused() {
     let stage = Stage::open(4).await.unwrap();
     let connections = &stage.cluster.connections;
-    let admin = controls(&stage, connections, 0);
+    let admin = admin_controls(&stage, connections, 0);
     let refusal = admin.remove("n3").await.unwrap_err();
     assert_eq!(refusal_code(&refusal), "still_counts");
     let view = admin.wait_for_leader().await.unwrap();
@@ -128,13 +128,13 @@ async fn drained_node_with_the_longest_log_ends_a_time_without_a_leader() {
     let leader = cluster.leader().await.unwrap();
     let drained = leader % 3 + 1;
     let behind = (leader + 1) % 3 + 1;
-    let controls = controls(&stage, &cluster.connections, 0);
+    let controls = admin_controls(&stage, &cluster.connections, 0);
     controls.drain(&format!("n{drained}")).await.unwrap();
     cluster.kill(behind).await.unwrap();
     stage.send_report(0).await.unwrap();
     cluster.kill(leader).await.unwrap();
     cluster.start_node(behind).unwrap();
-    let has_results = async || cluster.results_now(behind).await.ok();
+    let has_results = async || cluster.linearizable_results(behind).await.ok();
     let results = cluster.wait("a leader", Duration::from_secs(40), has_results);
     assert_eq!(results.await.unwrap().tree_size, 2);
 }

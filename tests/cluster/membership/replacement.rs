@@ -8,26 +8,26 @@ use admin::members::{View, view};
 use cluster_client::connection::Connections;
 use futures::stream::{self, StreamExt};
 use receipt::leaf::{Role, StatedReason};
-use tests::figures::repetitions;
-use tests::spares::{next_version, signed_successors, until_up};
+use tests::figures::usual_or_nightly;
+use tests::spares::{next_version, signed_successors, wait_until_up};
 use tests::stage::Stage;
 
-use super::{controls, every_receipt_verifies, follower, under_load, voters, with_spares};
+use super::{admin_controls, every_receipt_verifies, follower, under_load, voters, with_spares};
 
 /// Number of units. With `TALLY_NIGHTLY` it is a whole state.
 fn unit_count() -> u64 {
-    u64::try_from(repetitions(300, 1_765)).unwrap()
+    u64::try_from(usual_or_nightly(300, 1_765)).unwrap()
 }
 
 /// Many reports are recorded, then a node is lost with its disk. A spare takes its place while reporting continues.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_dead_node_is_replaced_under_load() {
     const CHAIRS: usize = 4;
-    let night = unit_count();
-    let stage = Stage::open(night).await.unwrap();
-    let (mut spares, connections, second) = with_spares(&stage).await;
-    let successors = signed_successors(&stage.cluster, &second).unwrap();
-    let reports = CHAIRS..usize::try_from(night).unwrap();
+    let units = unit_count();
+    let stage = Stage::open(units).await.unwrap();
+    let (mut spares, connections, manifest_v2) = with_spares(&stage).await;
+    let successors = signed_successors(&stage.cluster, &manifest_v2).unwrap();
+    let reports = CHAIRS..usize::try_from(units).unwrap();
     let reporting = stream::iter(reports).for_each_concurrent(12, |n| {
         let stage = &stage;
         async move {
@@ -39,7 +39,9 @@ async fn a_dead_node_is_replaced_under_load() {
     stage.cluster.kill(dead).await.unwrap();
     std::fs::remove_dir_all(stage.cluster.folder(dead).unwrap().join("data")).unwrap();
     spares.start(4).unwrap();
-    until_up(&stage.cluster, &connections, "n4").await.unwrap();
+    wait_until_up(&stage.cluster, &connections, "n4")
+        .await
+        .unwrap();
 
     let replacement = Replacement {
         old_node: format!("n{dead}"),
@@ -68,7 +70,7 @@ async fn a_dead_node_is_replaced_under_load() {
     );
     every_receipt_verifies(&stage, &connections).await;
     anstream::println!(
-        "figures {{\"scenario\":\"replace a dead node\",\"units\":{night},\"replaced_ms\":{},\"receipts_meanwhile\":{}}} {steps:?}",
+        "figures {{\"scenario\":\"replace a dead node\",\"units\":{units},\"replaced_ms\":{},\"receipts_meanwhile\":{}}} {steps:?}",
         took.as_millis(),
         load.receipts.len()
     );
@@ -79,10 +81,12 @@ async fn a_dead_node_is_replaced_under_load() {
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn the_next_leader_finishes_a_replacement() {
     let stage = Stage::open(4).await.unwrap();
-    let (mut spares, connections, second) = with_spares(&stage).await;
+    let (mut spares, connections, manifest_v2) = with_spares(&stage).await;
     spares.start(4).unwrap();
-    until_up(&stage.cluster, &connections, "n4").await.unwrap();
-    let admin = controls(&stage, &connections, 0);
+    wait_until_up(&stage.cluster, &connections, "n4")
+        .await
+        .unwrap();
+    let admin = admin_controls(&stage, &connections, 0);
     admin.add("n4").await.unwrap();
     admin
         .wait_caught_up("n4", Duration::from_secs(20))
@@ -101,12 +105,12 @@ async fn the_next_leader_finishes_a_replacement() {
         .wait("the leader to miss the spare", patience, missed);
     waited.await.unwrap();
     let leader = stage.cluster.leader().await.unwrap();
-    let out = leader % 3 + 1;
-    let mut lines = second.nodes.clone();
-    lines.retain(|line| line.ordinal != out);
+    let old_node = leader % 3 + 1;
+    let mut lines = manifest_v2.nodes.clone();
+    lines.retain(|line| line.ordinal != old_node);
     lines.extend(spares.lines().into_iter().filter(|line| line.ordinal == 4));
-    let third = next_version(&stage.cluster, &second, &lines, &[]).unwrap();
-    send_successor(&connections, &third, &stage.desk.clock)
+    let manifest_v3 = next_version(&stage.cluster, &manifest_v2, &lines, &[]).unwrap();
+    send_successor(&connections, &manifest_v3, &stage.client.clock)
         .await
         .unwrap();
     assert_eq!(voters(&connections).await, [1, 2, 3].into());
@@ -137,7 +141,7 @@ async fn replace(
     replacement: &Replacement,
 ) -> (Duration, Vec<(ReplaceStep, Duration)>) {
     let admins = stage.keys_of(Role::Admin).unwrap();
-    let admin = controls(stage, connections, 0);
+    let admin = admin_controls(stage, connections, 0);
     let begun = Instant::now();
     let mut steps = Vec::new();
     tokio::select! {

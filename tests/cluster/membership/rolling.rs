@@ -5,20 +5,20 @@ use std::time::{Duration, Instant};
 use admin::members::restart::{self, Restart};
 use admin::members::{Error, View};
 use cluster_client::clock::Clock;
-use tests::figures::repetitions;
+use tests::figures::usual_or_nightly;
 use tests::load::Times;
 use tests::programs;
 use tests::stage::Stage;
 
-use super::{controls, every_receipt_verifies, under_load};
+use super::{admin_controls, every_receipt_verifies, under_load};
 
 /// Leadership is transferred repeatedly while chairs report.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_hand_over_is_hardly_seen() {
     let stage = Stage::open(24).await.unwrap();
     let connections = stage.cluster.connections.clone();
-    let rounds = repetitions(3, 100);
-    let admin = controls(&stage, &connections, 0);
+    let rounds = usual_or_nightly(3, 100);
+    let admin = admin_controls(&stage, &connections, 0);
     let (gaps, measurements) = under_load(&stage, 8, async |progress| {
         let mut gaps = Times::default();
         let mut tries = 0;
@@ -27,11 +27,11 @@ async fn a_hand_over_is_hardly_seen() {
             let leader = view.leader().unwrap().status;
             let transfer_target = leader.ordinal % 3 + 1;
             tokio::time::sleep(Duration::from_millis(400)).await;
-            let begun = stage.desk.clock.monotonic();
+            let begun = stage.client.clock.monotonic();
             match admin.transfer_lead(&format!("n{transfer_target}")).await {
                 Ok(()) => {
                     progress.wait_for(8, Duration::from_secs(5)).await;
-                    gaps.push(progress.longest_gap(begun, stage.desk.clock.monotonic()));
+                    gaps.push(progress.longest_gap(begun, stage.client.clock.monotonic()));
                 }
                 // On a busy machine another node may have been elected in the meantime.
                 Err(Error::Refused(_) | Error::TimedOut { .. } | Error::NoAnswer { .. }) => {}
@@ -83,18 +83,18 @@ async fn a_rolling_restart_fails_no_report() {
     std::fs::create_dir_all(&folder).unwrap();
     let _restarted = Restarted(folder.clone());
     for ordinal in stage.cluster.ordinals() {
-        let id = |process: &tests::process::NodeProcess| Ok(process.id());
-        let pid = stage.cluster.process(ordinal, id).unwrap().unwrap();
+        let id = |process: &tests::process::ChildProcess| Ok(process.id());
+        let pid = stage.cluster.with_process(ordinal, id).unwrap().unwrap();
         std::fs::write(folder.join(format!("n{ordinal}.first")), pid.to_string()).unwrap();
     }
-    let nodes = stage.cluster.folder(1).unwrap();
-    let nodes = nodes.parent().unwrap().display();
+    let nodes_folder = stage.cluster.folder(1).unwrap();
+    let nodes_folder = nodes_folder.parent().unwrap().display();
     let binary = programs::path("tally-node").unwrap();
     // A process that has exited stays a zombie of this test, so the command checks its state.
     let command = format!(
         "pid=$(cat {here}/{{id}}.first); kill -TERM $pid; \
          while grep -q '^State:[[:space:]]*[^Z[:space:]]' /proc/$pid/status 2>/dev/null; do sleep 0.05; done; \
-         {binary} --config {nodes}/{{id}}/node.toml >>{nodes}/{{id}}/node.log 2>&1 </dev/null & \
+         {binary} --config {nodes_folder}/{{id}}/node.toml >>{nodes_folder}/{{id}}/node.log 2>&1 </dev/null & \
          echo $! > {here}/{{id}}.pid",
         here = folder.display(),
         binary = binary.display(),
@@ -105,31 +105,31 @@ async fn a_rolling_restart_fails_no_report() {
         only: Vec::new(),
         timeout: Duration::from_mins(2),
     };
-    let admin = controls(&stage, &connections, 0);
+    let admin = admin_controls(&stage, &connections, 0);
     let view = admin.wait_for_leader().await.unwrap();
     let leader = view.leader().unwrap().status.node.clone();
-    let ((order, took, longest), measurements) = under_load(&stage, 4, async |progress| {
-        let begun = (Instant::now(), stage.desk.clock.monotonic());
-        let mut order = Vec::new();
+    let ((restarts, took, longest), measurements) = under_load(&stage, 4, async |progress| {
+        let begun = (Instant::now(), stage.client.clock.monotonic());
+        let mut restarts = Vec::new();
         let done = admin.restart(&plan, |step| {
             if let restart::RestartStep::Healthy { node, elapsed, .. } = step {
-                order.push((node.clone(), elapsed.as_millis()));
+                restarts.push((node.clone(), elapsed.as_millis()));
             }
         });
         done.await.unwrap();
-        let longest = progress.longest_gap(begun.1, stage.desk.clock.monotonic());
-        (order, begun.0.elapsed(), longest)
+        let longest = progress.longest_gap(begun.1, stage.client.clock.monotonic());
+        (restarts, begun.0.elapsed(), longest)
     })
     .await;
-    assert_eq!(order.len(), 3, "{order:?}");
-    let first: Vec<&str> = order
+    assert_eq!(restarts.len(), 3, "{restarts:?}");
+    let first: Vec<&str> = restarts
         .iter()
         .take(1)
         .map(|(node, _)| node.as_str())
         .collect();
     assert_ne!(first, [leader.as_str()], "the leader is not the first");
     anstream::println!(
-        "figures {{\"scenario\":\"rolling restart\",\"took_ms\":{},\"receipts\":{},\"longest_gap_ms\":{}}} {order:?}",
+        "figures {{\"scenario\":\"rolling restart\",\"took_ms\":{},\"receipts\":{},\"longest_gap_ms\":{}}} {restarts:?}",
         took.as_millis(),
         measurements.receipts.len(),
         longest.as_millis()
@@ -142,7 +142,7 @@ async fn a_rolling_restart_fails_no_report() {
 async fn a_restart_that_fails_stops_at_once() {
     let stage = Stage::open(4).await.unwrap();
     let connections = stage.cluster.connections.clone();
-    let admin = controls(&stage, &connections, 0);
+    let admin = admin_controls(&stage, &connections, 0);
     let plan = Restart {
         other_nodes: restart::OtherNodes::Healthy,
         command: "exit 7".to_owned(),

@@ -3,11 +3,11 @@
 use std::time::Duration;
 
 use admin::members::View;
-use tests::spares::until_up;
+use tests::spares::wait_until_up;
 use tests::stage::Stage;
 
-use super::{controls, follower, refusal_code, with_spares};
-use crate::identity::copy;
+use super::{admin_controls, follower, refusal_code, with_spares};
+use crate::identity::copy_folder;
 
 /// A node that lost its data directory no longer knows its votes. It stays outside the cluster, and no order admits it
 /// again under the same ordinal.
@@ -17,8 +17,10 @@ async fn a_wiped_node_is_refused_by_itself_and_by_the_leader() {
     let (mut spares, connections, _) = with_spares(&stage).await;
     spares.start(4).unwrap();
     let wiped = follower(&stage).await;
-    until_up(&stage.cluster, &connections, "n4").await.unwrap();
-    let admin = controls(&stage, &connections, 0);
+    wait_until_up(&stage.cluster, &connections, "n4")
+        .await
+        .unwrap();
+    let admin = admin_controls(&stage, &connections, 0);
     let up = admin.wait_caught_up("n4", Duration::ZERO);
     assert!(
         up.await.is_err(),
@@ -36,9 +38,11 @@ async fn a_wiped_node_is_refused_by_itself_and_by_the_leader() {
     spares.kill(4).await.unwrap();
     std::fs::remove_dir_all(spares.folder(4).unwrap().join("data")).unwrap();
     spares.start(4).unwrap();
-    let admin = controls(&stage, &connections, 0);
+    let admin = admin_controls(&stage, &connections, 0);
     for id in [format!("n{wiped}"), "n4".to_owned()] {
-        until_up(&stage.cluster, &connections, &id).await.unwrap();
+        wait_until_up(&stage.cluster, &connections, &id)
+            .await
+            .unwrap();
         let refused = admin.add(&id).await.unwrap_err();
         assert_eq!(refusal_code(&refused), "impossible", "{refused}");
         let message = refused.to_string();
@@ -69,7 +73,7 @@ async fn an_old_copy_of_a_directory_is_shut_out() {
     let data = stage.cluster.folder(follower).unwrap().join("data");
     stage.cluster.stop(follower).await.unwrap();
     let copied = stage.folder().join("copy");
-    copy(&data, &copied);
+    copy_folder(&data, &copied);
     stage.cluster.start_node(follower).unwrap();
     // Without the third node, the receipts need this follower's signatures.
     let third = follower % 3 + 1;
@@ -82,7 +86,7 @@ async fn an_old_copy_of_a_directory_is_shut_out() {
     stage.cluster.wait_for_same_tree(17).await.unwrap();
     stage.cluster.stop(follower).await.unwrap();
     std::fs::remove_dir_all(&data).unwrap();
-    copy(&copied, &data);
+    copy_folder(&copied, &data);
     for round in ["when it hears of it", "at its start"] {
         stage.cluster.start_node(follower).unwrap();
         let (status, printed) = stage.cluster.wait_for_exit(follower).await.unwrap();
@@ -108,7 +112,7 @@ async fn another_nodes_word_ends_a_node_and_marks_no_directory() {
     let data = stage.cluster.folder(follower).unwrap().join("data");
     let copied = stage.folder().join("copy");
     stage.cluster.stop(follower).await.unwrap();
-    copy(&data, &copied);
+    copy_folder(&data, &copied);
     stage.cluster.start_node(follower).unwrap();
     stage.send_report(1).await.unwrap();
     stage.cluster.wait_for_same_tree(3).await.unwrap();
@@ -117,7 +121,7 @@ async fn another_nodes_word_ends_a_node_and_marks_no_directory() {
     stage.cluster.stop(follower).await.unwrap();
     std::fs::copy(data.join("cosigner.state"), copied.join("cosigner.state")).unwrap();
     std::fs::remove_dir_all(&data).unwrap();
-    copy(&copied, &data);
+    copy_folder(&copied, &data);
     stage.cluster.start_node(follower).unwrap();
     let (status, printed) = stage.cluster.wait_for_exit(follower).await.unwrap();
     assert_eq!(status.code(), Some(78), "{printed}");

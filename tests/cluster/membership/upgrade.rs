@@ -12,10 +12,10 @@ use receipt::leaf::{Role, StatedReason};
 use tests::figures::Figures;
 use tests::ports;
 use tests::programs;
-use tests::spares::{signed_successors, until_up};
+use tests::spares::{signed_successors, wait_until_up};
 use tests::stage::Stage;
 
-use super::{controls, every_receipt_verifies, follower, under_load, voters, with_spares};
+use super::{admin_controls, every_receipt_verifies, follower, under_load, voters, with_spares};
 use crate::levels::witness_at;
 use crate::released_node;
 
@@ -48,16 +48,18 @@ async fn the_released_version_goes_over_to_this_one_and_back() {
         ("upgrade again", &current),
     ] {
         let (longest, measurements) = under_load(&stage, 4, async |progress| {
-            let begun = stage.desk.clock.monotonic();
+            let begun = stage.client.clock.monotonic();
             replace_programs(&stage, program).await;
-            progress.longest_gap(begun, stage.desk.clock.monotonic())
+            progress.longest_gap(begun, stage.client.clock.monotonic())
         })
         .await;
         for ordinal in stage.cluster.ordinals() {
-            let process = stage.cluster.process(ordinal, |process| Ok(process.id()));
+            let process = stage
+                .cluster
+                .with_process(ordinal, |process| Ok(process.id()));
             let id = process.unwrap().unwrap();
-            let runs = std::fs::read_link(format!("/proc/{id}/exe")).unwrap();
-            assert_eq!(runs, program.canonicalize().unwrap());
+            let running_program = std::fs::read_link(format!("/proc/{id}/exe")).unwrap();
+            assert_eq!(running_program, program.canonicalize().unwrap());
         }
         every_receipt_verifies(&stage, &connections).await;
         Figures::of(scenario)
@@ -81,18 +83,20 @@ async fn a_node_of_the_released_version_is_replaced() {
     let absent_witness = witness_at(ports::reserve(1).unwrap()[0]);
     let stage = Stage::prepare_released(4, absent_witness, released).unwrap();
     let stage = stage.run().await.unwrap();
-    let (mut spares, connections, second) = with_spares(&stage).await;
+    let (mut spares, connections, manifest_v2) = with_spares(&stage).await;
     spares.start(4).unwrap();
-    until_up(&stage.cluster, &connections, "n4").await.unwrap();
+    wait_until_up(&stage.cluster, &connections, "n4")
+        .await
+        .unwrap();
     let dead = follower(&stage).await;
     stage.cluster.kill(dead).await.unwrap();
     let replacement = Replacement {
         old_node: format!("n{dead}"),
         spare: "n4".to_owned(),
-        successors: signed_successors(&stage.cluster, &second).unwrap(),
+        successors: signed_successors(&stage.cluster, &manifest_v2).unwrap(),
         reason: StatedReason::parse("its disk is gone").unwrap(),
     };
-    let admin = controls(&stage, &connections, 0);
+    let admin = admin_controls(&stage, &connections, 0);
     let admins = stage.keys_of(Role::Admin).unwrap();
     admin.replace(&replacement, admins, |_| ()).await.unwrap();
     let others = (1..=4).filter(|one| *one != dead);

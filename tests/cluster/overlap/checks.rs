@@ -37,15 +37,15 @@ pub(super) async fn same_log(
 /// Every receipt and every read must fit the log and its order.
 pub(super) fn linearizable(history: &History, log: &Log) -> anyhow::Result<()> {
     let mut frontier = Frontier::new();
-    let mut order = FinalLog::default();
-    order.roots.push(frontier.root().as_bytes().to_vec());
+    let mut final_log = FinalLog::default();
+    final_log.roots.push(frontier.root().as_bytes().to_vec());
     for hash in log.entries.iter().map(|entry| leaf_hash(entry)) {
         frontier.push(hash);
-        order.leaves.push(history.ids.get(&hash).copied());
-        order.roots.push(frontier.root().as_bytes().to_vec());
+        final_log.leaves.push(history.ids.get(&hash).copied());
+        final_log.roots.push(frontier.root().as_bytes().to_vec());
     }
     ensure!(history.reads > 0, "no read succeeded");
-    match history::check(&history.ops, &order) {
+    match history::check(&history.ops, &final_log) {
         Verdict::Ok(_) => Ok(()),
         Verdict::Violated(why) | Verdict::Unknown(why) => bail!("the history: {why}"),
     }

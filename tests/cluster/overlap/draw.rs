@@ -36,7 +36,7 @@ pub(super) enum Kind {
     Stop,
     /// The node is killed and started again at once.
     Restart,
-    Freeze,
+    Suspend,
     /// The node runs for a tenth of the time.
     Starve,
     /// A power cut leaves a damaged write at the end of the Raft log. The machine boots again at once.
@@ -138,7 +138,7 @@ impl Fault {
             (2, Kind::Kill),
             (1, Kind::Stop),
             (2, Kind::Restart),
-            (1, Kind::Freeze),
+            (1, Kind::Suspend),
             (1, Kind::Starve),
             (2, Kind::TornLog),
             (2, Kind::Replace),
@@ -182,7 +182,7 @@ impl Fault {
             }
             Kind::Kill
             | Kind::Stop
-            | Kind::Freeze
+            | Kind::Suspend
             | Kind::Starve
             | Kind::TornLog
             | Kind::Replace
@@ -212,8 +212,8 @@ fn leaves_majority_needs_working_nodes_with_working_links() {
             ..Packets::LARGE
         })
     };
-    assert!(!check(3, [(0, Kind::Kill), (1, Kind::Freeze)]));
-    assert!(check(5, [(0, Kind::Kill), (1, Kind::Freeze)]));
+    assert!(!check(3, [(0, Kind::Kill), (1, Kind::Suspend)]));
+    assert!(check(5, [(0, Kind::Kill), (1, Kind::Suspend)]));
     assert!(check(3, [(0, Kind::Kill), (1, Kind::SlowDisks(700))]));
     assert!(check(3, [(0, link_to(1)), (1, Kind::Kill)]));
     assert!(!check(3, [(0, link_to(1)), (2, Kind::Kill)]));

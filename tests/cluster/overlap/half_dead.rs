@@ -18,7 +18,7 @@ use crate::ports::get;
 const WATCH: Duration = Duration::from_secs(4);
 
 /// The bit of `hanging_calls` in `faults/machine.c`.
-const READS: i64 = 1;
+const HANGING_READS: i64 = 1;
 
 /// The exit code of `tally status` for a cluster with a problem.
 const UNHEALTHY: i32 = 5;
@@ -40,11 +40,11 @@ async fn leader_that_loses_large_packets_is_replaced_and_named() {
 async fn faulty_follower_is_named_and_changes_no_leader() {
     let run = Lab::run(3, 0, "", async |lab| {
         for (place, packets) in [(1, Packets::CLOSED), (2, Packets::LARGE)] {
-            let ordinals = lab.healthy().await?;
+            let ordinals = lab.wait_until_healthy().await?;
             let before = last_election(lab)?;
             let kind = Kind::Drop(packets);
             let begun = Instant::now();
-            lab.begin(Fault { place, kind }, &ordinals).await?;
+            lab.begin_fault(Fault { place, kind }, &ordinals).await?;
             wait_until_named(lab, ordinals[place]).await?;
             sleep(WATCH).await;
             lab.traffic.longest_gap_since(begun).await?;
@@ -60,11 +60,11 @@ async fn faulty_follower_is_named_and_changes_no_leader() {
 async fn faulty_leader(scenario: &'static str, packets: Packets) {
     let mut gap = Duration::ZERO;
     let run = Lab::run(3, 0, "", async |lab| {
-        let ordinals = lab.healthy().await?;
+        let ordinals = lab.wait_until_healthy().await?;
         let faulty = ordinals[0];
         let kind = Kind::Drop(packets);
         let begun = Instant::now();
-        lab.begin(Fault { place: 0, kind }, &ordinals).await?;
+        lab.begin_fault(Fault { place: 0, kind }, &ordinals).await?;
         lab.traffic.longest_gap_since(begun).await?;
         wait_until_named(lab, faulty).await?;
         let (term, leader) = last_election(lab)?;
@@ -87,8 +87,8 @@ async fn faulty_leader(scenario: &'static str, packets: Packets) {
 #[ignore = "needs network namespaces"]
 async fn accusation_of_a_leader_is_logged_and_counted() {
     let run = Lab::run(3, 0, "", async |lab| {
-        let ordinals = lab.healthy().await?;
-        lab.machines[&ordinals[0]].hang(READS, "checkpoints.log")?;
+        let ordinals = lab.wait_until_healthy().await?;
+        lab.machines[&ordinals[0]].hang(HANGING_READS, "checkpoints.log")?;
         lab.traffic.longest_gap_since(Instant::now()).await?;
         for node in &ordinals[1..] {
             let output = lab.machines[node].output()?;
@@ -125,7 +125,7 @@ async fn check_named(lab: &Lab, faulty: u64) -> anyhow::Result<()> {
     }
     let nodes = cluster.connections.addresses().map(ToString::to_string);
     let nodes = nodes.collect::<Vec<_>>().join(",");
-    let authority = cluster.paths.authority.display().to_string();
+    let authority = cluster.paths.ca_file.display().to_string();
     let words = ["--json", "status", "--nodes", &nodes, "--ca", &authority];
     let status = tally().args(words).run_async().await;
     let mut problems = status.list("problems").iter().filter_map(Value::as_str);

@@ -8,15 +8,15 @@ use receipt::leaf::Role;
 use serde_json::json;
 use tests::figures::Figures;
 use tests::ports;
-use tests::process::NodeProcess;
-use tests::stage::PATIENT_RAFT;
+use tests::process::ChildProcess;
+use tests::stage::LONG_RAFT_TIMEOUTS;
 use tokio::time::{Instant, sleep};
 
 use super::deadline::WAIT_LIMIT;
 use super::draw::{Fault, Kind};
 use super::half_dead::last_election;
 use super::lab::Lab;
-use crate::membership::controls;
+use crate::membership::admin_controls;
 use crate::ports::get;
 
 /// The exit code of `tally` for a cluster with a problem.
@@ -25,8 +25,8 @@ const UNHEALTHY: i32 = 5;
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 #[ignore = "needs network namespaces"]
 async fn livez_fails_while_consensus_hangs() {
-    let run = Lab::run(3, 0, PATIENT_RAFT, async |lab| {
-        let node = lab.healthy().await?[1];
+    let run = Lab::run(3, 0, LONG_RAFT_TIMEOUTS, async |lab| {
+        let node = lab.wait_until_healthy().await?[1];
         ensure!(lab.get_status_code(node, "/livez").await? == 200);
         let machine = &lab.machines[&node];
         let threads = machine.inspector()?.threads()?;
@@ -47,21 +47,24 @@ async fn livez_fails_while_consensus_hangs() {
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 #[ignore = "needs network namespaces"]
 async fn follower_without_new_connections_forbids_other_maintenance() {
-    let run = Lab::run(3, 0, PATIENT_RAFT, async |lab| {
-        let ordinals = lab.healthy().await?;
+    let run = Lab::run(3, 0, LONG_RAFT_TIMEOUTS, async |lab| {
+        let ordinals = lab.wait_until_healthy().await?;
         let leader = format!("n{}", ordinals[0]);
         let faulty = format!("n{}", ordinals[1]);
         lab.block_new_connections(ordinals[1]);
         let status = lab.tally()?.arg("status").run_async().await;
-        let is_alone = status.json["restartable"] == json!([faulty]);
-        ensure!(status.code == UNHEALTHY && is_alone, "{status:?}");
+        let is_only_restartable = status.json["restartable"] == json!([faulty]);
+        ensure!(
+            status.code == UNHEALTHY && is_only_restartable,
+            "{status:?}"
+        );
 
         let key = lab.stage.folder().join("drain.key");
         std::fs::write(&key, lab.stage.keys_of(Role::Admin)?[0].to_secret_text())?;
         let drain = lab.tally()?.args(["cluster", "drain", &leader, "--key"]);
         let drain = drain.arg(&key).run_async().await;
         ensure!(drain.code == UNHEALTHY, "{drain:?}");
-        ensure!(lab.healthy().await? == ordinals);
+        ensure!(lab.wait_until_healthy().await? == ordinals);
         lab.repair().await.map(drop)
     });
     run.await.unwrap();
@@ -72,10 +75,10 @@ async fn follower_without_new_connections_forbids_other_maintenance() {
 #[ignore = "needs network namespaces"]
 async fn drained_node_with_the_longest_log_is_elected_and_hands_over() {
     let run = Lab::run(3, 0, "", async |lab| {
-        let [leader, drained, behind] = lab.healthy().await?[..] else {
+        let [leader, drained, behind] = lab.wait_until_healthy().await?[..] else {
             anyhow::bail!("there are three nodes");
         };
-        let controls = controls(&lab.stage, &lab.connections, 0);
+        let controls = admin_controls(&lab.stage, &lab.connections, 0);
         controls.drain(&format!("n{drained}")).await?;
         lab.machines[&behind].kill().await?;
         lab.traffic.longest_gap_since(Instant::now()).await?;
@@ -102,10 +105,10 @@ async fn drained_node_with_the_longest_log_is_elected_and_hands_over() {
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 #[ignore = "needs network namespaces"]
 async fn flushes_of_a_second_on_all_nodes_keep_the_leader_and_the_pace() {
-    let is_long = super::tries_all_faults();
+    let is_long = super::is_long_run();
     let period = Duration::from_secs(if is_long { 60 } else { 12 });
     let run = Lab::run(3, 0, "", async |lab| {
-        let ordinals = lab.healthy().await?;
+        let ordinals = lab.wait_until_healthy().await?;
         let before = last_election(lab)?;
         let kind = Kind::SlowDisks(1_000);
         let longest_pause = async || {
@@ -113,7 +116,7 @@ async fn flushes_of_a_second_on_all_nodes_keep_the_leader_and_the_pace() {
             sleep(period).await;
             lab.traffic.longest_gap_since(begun).await
         };
-        lab.begin(Fault { place: 0, kind }, &ordinals).await?;
+        lab.begin_fault(Fault { place: 0, kind }, &ordinals).await?;
         lab.traffic.longest_gap_since(Instant::now()).await?;
         let unwatched = longest_pause().await?;
         let watched = tokio::select! {
@@ -148,7 +151,7 @@ async fn poll_monitoring(lab: &Lab) -> anyhow::Result<()> {
         .arg("--state")
         .arg(stage.folder().join("canary-state"));
     let log = stage.folder().join("canary.log");
-    let _running = NodeProcess::spawn(canary.into_command().into(), &log)?;
+    let _running = ChildProcess::spawn(canary.into_command().into(), &log)?;
     let answers = async || get(page, "/").await.ok();
     stage
         .cluster
@@ -165,8 +168,8 @@ async fn poll_monitoring(lab: &Lab) -> anyhow::Result<()> {
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 #[ignore = "needs network namespaces"]
 async fn test_before_a_failure_proves_nothing_after_it() {
-    let run = Lab::run(3, 0, PATIENT_RAFT, async |lab| {
-        let ordinals = lab.healthy().await?;
+    let run = Lab::run(3, 0, LONG_RAFT_TIMEOUTS, async |lab| {
+        let ordinals = lab.wait_until_healthy().await?;
         let passes = |view: &View| {
             view.responding()
                 .any(|it| it.status.path_works == Some(true))

@@ -27,7 +27,7 @@ use super::deadline::WAIT_LIMIT;
 use super::draw::{Fault, Kind};
 use super::machine::{Machine, compile_libraries};
 use super::traffic::{CHAIRS, Traffic};
-use crate::membership::controls;
+use crate::membership::admin_controls;
 use crate::ports::get;
 
 /// The fields are dropped in this order, so the nodes end before their folders and their network are removed.
@@ -116,9 +116,10 @@ impl Lab {
         compile_libraries(folder);
         let mut machines = BTreeMap::new();
         for ordinal in (1..=nodes).chain(ordinals) {
-            let own = stage.cluster.folder(ordinal);
-            let own = own.or_else(|_| spares.folder(ordinal))?;
-            let machine = Machine::prepare(folder, own, network.prefix(ordinal)?, settings)?;
+            let node_folder = stage.cluster.folder(ordinal);
+            let node_folder = node_folder.or_else(|_| spares.folder(ordinal))?;
+            let machine =
+                Machine::prepare(folder, node_folder, network.prefix(ordinal)?, settings)?;
             machines.insert(ordinal, machine);
         }
         let connections = spares.connect(&stage.cluster)?;
@@ -126,7 +127,7 @@ impl Lab {
             machines,
             traffic: Traffic::new(&stage, spares.connect(&stage.cluster)?),
             connections,
-            manifest: RefCell::new(stage.cluster.keyed.content.clone()),
+            manifest: RefCell::new(stage.cluster.keyed_election.parsed_manifest.clone()),
             stage,
             network,
             replacement: RefCell::default(),
@@ -148,8 +149,8 @@ impl Lab {
             Ok(())
         };
         let ((), history) = tokio::try_join!(work, self.traffic.run(&self.stage))?;
-        let members = self.healthy().await?;
-        let fingerprint = self.stage.cluster.keyed.fingerprint;
+        let members = self.wait_until_healthy().await?;
+        let fingerprint = self.stage.cluster.keyed_election.fingerprint;
         let log = checks::same_log(&self.connections, &members, fingerprint).await?;
         let mut lines = Vec::new();
         try_join_all(self.machines.values().map(Machine::kill)).await?;
@@ -182,9 +183,9 @@ impl Lab {
             .await?;
         cluster.initialize().await?;
         if !spares.lines().is_empty() {
-            let first = &cluster.keyed.content;
+            let first = &cluster.keyed_election.parsed_manifest;
             let second = next_version(cluster, first, &first.nodes, &spares.lines())?;
-            send_successor(&self.connections, &second, &self.stage.desk.clock).await?;
+            send_successor(&self.connections, &second, &self.stage.client.clock).await?;
             self.manifest.replace(second.manifest);
         }
         Ok(())
@@ -197,7 +198,7 @@ impl Lab {
 
     /// Waits until no member reports a fault, and each has the leaves that any had at first. Returns the members by
     /// place: the leader comes first.
-    pub(super) async fn healthy(&self) -> anyhow::Result<Vec<u64>> {
+    pub(super) async fn wait_until_healthy(&self) -> anyhow::Result<Vec<u64>> {
         let begun = Instant::now();
         let mut leaves = None;
         loop {
@@ -239,8 +240,8 @@ impl Lab {
         Ok(members)
     }
 
-    /// Begins a fault. `ordinals` is the answer of [`Self::healthy`].
-    pub(super) async fn begin(&self, fault: Fault, ordinals: &[u64]) -> anyhow::Result<()> {
+    /// Begins a fault. `ordinals` is the answer of [`Self::wait_until_healthy`].
+    pub(super) async fn begin_fault(&self, fault: Fault, ordinals: &[u64]) -> anyhow::Result<()> {
         let node = ordinals[fault.place];
         let machine = &self.machines[&node];
         let all: Vec<u64> = self.machines.keys().copied().collect();
@@ -251,7 +252,7 @@ impl Lab {
                 machine.kill().await?;
                 machine.start();
             }
-            Kind::Freeze => machine.freeze()?,
+            Kind::Suspend => machine.suspend()?,
             Kind::Starve => machine.starve(),
             Kind::TornLog => {
                 machine.cut_power().await?;
@@ -343,7 +344,7 @@ impl Lab {
         let repaired = Instant::now();
         let replaced = timeout(WAIT_LIMIT, self.finish_replacement()).await;
         replaced.context("the replacement does not end")?;
-        self.healthy().await?;
+        self.wait_until_healthy().await?;
         let gap = self.traffic.longest_gap_since(repaired).await;
         gap.context("after the repair")
     }
@@ -373,7 +374,7 @@ impl Lab {
             return;
         };
         let admins = self.stage.keys_of(Role::Admin).unwrap();
-        let controls = controls(&self.stage, &self.connections, 0);
+        let controls = admin_controls(&self.stage, &self.connections, 0);
         while let Err(error) = Box::pin(controls.replace(&replacement, admins, drop)).await {
             println!("  the replacement is run again: {error}");
             sleep(Duration::from_millis(500)).await;

@@ -9,7 +9,7 @@ use std::time::Duration;
 
 use anyhow::{Context, ensure};
 use rustix::process::{Pid, Signal, kill_process};
-use tests::process::NodeProcess;
+use tests::process::ChildProcess;
 use tests::programs;
 use tests::snapshots;
 use tests::trace::Line;
@@ -50,8 +50,8 @@ pub(super) struct Machine {
     /// Has the node's configuration and data.
     node_folder: PathBuf,
     prefix: Vec<String>,
-    settings: File,
-    process: RefCell<Option<NodeProcess>>,
+    fault_settings: File,
+    process: RefCell<Option<ChildProcess>>,
     /// Whether the process is started whenever it does not run.
     is_enabled: Cell<bool>,
     is_starved: Cell<bool>,
@@ -89,7 +89,7 @@ impl Machine {
         let config = node_folder.join("node.toml");
         append(&config, format!("{settings}\n{trace}\n").as_bytes())?;
         let machine = Self {
-            settings: File::create(folder.join("settings"))?,
+            fault_settings: File::create(folder.join("settings"))?,
             folder,
             node_folder,
             prefix,
@@ -100,7 +100,7 @@ impl Machine {
             power_cuts: Cell::default(),
             has_flipped_bit: Cell::default(),
         };
-        machine.settings.write_all_at(&NO_FAULTS, 0)?;
+        machine.fault_settings.write_all_at(&NO_FAULTS, 0)?;
         fs::write(machine.folder.join("trace.jsonl"), "")?;
         machine.boot()?;
         Ok(machine)
@@ -143,7 +143,7 @@ impl Machine {
             let program = programs::path("tally-node")?;
             let config = self.node_folder.join("node.toml");
             let log = self.folder.join("node.log");
-            *process = Some(NodeProcess::start(&self.prefix, &program, &config, &log)?);
+            *process = Some(ChildProcess::start(&self.prefix, &program, &config, &log)?);
         }
         Ok(())
     }
@@ -166,7 +166,7 @@ impl Machine {
         self.signal(Signal::TERM)
     }
 
-    pub(super) fn freeze(&self) -> anyhow::Result<()> {
+    pub(super) fn suspend(&self) -> anyhow::Result<()> {
         self.signal(Signal::STOP)
     }
 
@@ -230,7 +230,8 @@ impl Machine {
 
     /// Lets these calls wait, on every file whose path contains `path`.
     pub(super) fn hang(&self, calls: i64, path: &str) -> anyhow::Result<()> {
-        self.settings.write_all_at(path.as_bytes(), HANGING_PATH)?;
+        self.fault_settings
+            .write_all_at(path.as_bytes(), HANGING_PATH)?;
         self.set(HANGING_CALLS, calls)
     }
 
@@ -251,13 +252,13 @@ impl Machine {
     }
 
     pub(super) fn inspector(&self) -> anyhow::Result<ProcessInspector> {
-        let id = self.process.borrow().as_ref().and_then(NodeProcess::id);
+        let id = self.process.borrow().as_ref().and_then(ChildProcess::id);
         Ok(ProcessInspector::new(id.context("the node does not run")?))
     }
 
     /// Ends every fault, and starts the node if it does not run.
     pub(super) fn repair(&self) -> anyhow::Result<()> {
-        self.settings.write_all_at(&NO_FAULTS, 0)?;
+        self.fault_settings.write_all_at(&NO_FAULTS, 0)?;
         let stall = self.folder.join("stall");
         if stall.exists() {
             fs::remove_file(stall)?;
@@ -305,7 +306,9 @@ impl Machine {
     }
 
     fn set(&self, offset: u64, value: i64) -> anyhow::Result<()> {
-        Ok(self.settings.write_all_at(&value.to_ne_bytes(), offset)?)
+        Ok(self
+            .fault_settings
+            .write_all_at(&value.to_ne_bytes(), offset)?)
     }
 
     fn signal(&self, signal: Signal) -> anyhow::Result<()> {

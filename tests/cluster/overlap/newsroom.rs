@@ -21,7 +21,7 @@ pub(super) struct Newsroom {
 
 impl Newsroom {
     pub(super) fn new(stage: &Stage) -> anyhow::Result<Self> {
-        let authority = std::fs::read(&stage.cluster.paths.authority)?;
+        let authority = std::fs::read(&stage.cluster.paths.ca_file)?;
         let authority = reqwest::Certificate::from_pem(&authority)?;
         let client = reqwest::Client::builder().tls_certs_only([authority]);
         Ok(Self {

@@ -19,14 +19,14 @@ use super::deadline::WAIT_LIMIT;
 use super::draw::{Fault, Kind};
 use super::inside::Opener;
 use super::lab::Lab;
-use crate::membership::controls;
+use crate::membership::admin_controls;
 
-/// The places of [`Lab::healthy`].
+/// The places of [`Lab::wait_until_healthy`].
 const LEADER: usize = 0;
 const FOLLOWER: usize = 1;
 
 /// The bits of `hanging_calls` in `faults/machine.c`.
-pub(super) const CALLS: [(&str, i64); 3] = [("reads", 1), ("writes", 2), ("flushes", 4)];
+pub(super) const FILE_CALLS: [(&str, i64); 3] = [("reads", 1), ("writes", 2), ("flushes", 4)];
 
 /// The faults of one cluster. A node checks every leaf when it starts, so restarts become slow in a long log.
 const FAULTS_PER_CLUSTER: usize = 12;
@@ -106,11 +106,11 @@ async fn search(scenario: &'static str, nodes: u64, place: usize, cases: &[NodeF
     let mut next = 0;
     while next < cases.len() {
         let batch = cases[next..].iter().take(FAULTS_PER_CLUSTER);
-        let spares = batch
+        let needs_spare = batch
             .clone()
             .any(|fault| matches!(fault, NodeFault::WrongTree));
         let first = next;
-        let run = Lab::run(nodes, spares.into(), "", async |lab| {
+        let run = Lab::run(nodes, needs_spare.into(), "", async |lab| {
             for fault in batch {
                 next += 1;
                 let gap = Box::pin(try_fault(lab, fault, place)).await;
@@ -137,7 +137,7 @@ async fn search(scenario: &'static str, nodes: u64, place: usize, cases: &[NodeF
 async fn find_cases(nodes: u64, place: usize) -> Vec<NodeFault> {
     let mut cases = Vec::new();
     let run = Lab::run(nodes, 0, "", async |lab| {
-        let node = lab.healthy().await?[place];
+        let node = lab.wait_until_healthy().await?[place];
         let inspector = lab.machines[&node].inspector()?;
         // A node opens some files only for a moment. It keeps them open while its flushes are slow.
         lab.machines[&node].slow_disk(20)?;
@@ -148,7 +148,7 @@ async fn find_cases(nodes: u64, place: usize) -> Vec<NodeFault> {
             ensure!(files.contains(expected), "no {expected} in {files:?}");
         }
         for path in files.into_iter().chain(["/data/".to_owned()]) {
-            cases.extend(CALLS.map(|calls| NodeFault::Hang(calls, path.clone())));
+            cases.extend(FILE_CALLS.map(|calls| NodeFault::Hang(calls, path.clone())));
         }
         for (name, ids) in inspector.threads()? {
             cases.extend((0..ids.len()).map(|rank| NodeFault::Thread(name.clone(), rank)));
@@ -176,7 +176,7 @@ async fn find_cases(nodes: u64, place: usize) -> Vec<NodeFault> {
 
 /// Returns the longest time without a receipt.
 async fn try_fault(lab: &Lab, fault: &NodeFault, place: usize) -> anyhow::Result<Duration> {
-    let ordinals = lab.healthy().await?;
+    let ordinals = lab.wait_until_healthy().await?;
     let node = ordinals[place];
     begin(lab, fault, node).await?;
     let begun = Instant::now();
@@ -209,9 +209,9 @@ async fn try_fault(lab: &Lab, fault: &NodeFault, place: usize) -> anyhow::Result
     if matches!(fault, NodeFault::WrongTree) {
         restart_with_wrong_tree(lab, node).await?;
         let kind = Kind::Replace;
-        lab.begin(Fault { place, kind }, &ordinals).await?;
+        lab.begin_fault(Fault { place, kind }, &ordinals).await?;
     } else if matches!(fault, NodeFault::Order(_)) {
-        let controls = controls(&lab.stage, &lab.connections, 0);
+        let controls = admin_controls(&lab.stage, &lab.connections, 0);
         controls.resume(&format!("n{node}")).await?;
     }
     Ok(gap.max(lab.repair().await?))
@@ -253,7 +253,7 @@ pub(super) async fn begin(lab: &Lab, fault: &NodeFault, node: u64) -> anyhow::Re
 
 /// A new kind of order does not compile until it is tried here, or is known to leave no state in a running node.
 async fn order(lab: &Lab, verb: &OrderVerb, id: &str) -> anyhow::Result<()> {
-    let controls = controls(&lab.stage, &lab.connections, 0);
+    let controls = admin_controls(&lab.stage, &lab.connections, 0);
     match verb {
         OrderVerb::Drain(_) => drop(controls.drain(id).await?),
         OrderVerb::Resume(_) => {

@@ -147,7 +147,7 @@ impl Traffic {
                 worksheet: with_more_attendees(sheet.clone(), seq % 2),
                 evidence: if is_large { photographs() } else { Vec::new() },
             };
-            let note = stage.desk.sign(report, stage.chair_key(&unit)?, 0)?;
+            let note = stage.client.sign(report, stage.chair_key(&unit)?, 0)?;
             ensure!(!is_large || note.bytes().len() > PACKET_BYTES);
             let sent = Instant::now();
             let receipt = self.deliver(&note).await?;
@@ -166,7 +166,7 @@ impl Traffic {
             match self.client.submit_signed(note).await {
                 Delivery::Receipted(delivered) => return Ok(delivered.receipt),
                 Delivery::Refused { refusal, .. } => bail!("a report was refused: {refusal:?}"),
-                Delivery::NotYet(known) => println!("  no receipt yet: {:?}", known.failures),
+                Delivery::NotYet(pending) => println!("  no receipt yet: {:?}", pending.failures),
             }
         }
     }
@@ -181,7 +181,14 @@ impl Traffic {
         };
         self.receipted.borrow_mut().insert(receipt.index().get());
         let written = WriteOutcome::At(receipt.index().get());
-        self.record(chair, sent, OperationKind::Write { id, written });
+        self.record(
+            chair,
+            sent,
+            OperationKind::Write {
+                id,
+                outcome: written,
+            },
+        );
         // The receipt's tree has the new leaf, so it is also a read.
         let tree = receipt.checkpoint().checkpoint();
         let size = tree.size.get();
@@ -200,7 +207,7 @@ impl Traffic {
         };
         while !self.is_over.get() {
             let start = Instant::now();
-            let answer = self.client.connections().one(node, Duration::ZERO, ask);
+            let answer = self.client.connections().ask_one(node, Duration::ZERO, ask);
             if let Ok(results) = answer.await {
                 let size = results.tree_size;
                 let root = results.root.to_vec();
@@ -217,7 +224,7 @@ impl Traffic {
             client: u64::try_from(client).unwrap(),
             invoked: micros(invoked),
             returned: Some(micros(Instant::now())),
-            what,
+            kind: what,
         });
     }
 }

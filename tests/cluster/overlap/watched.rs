@@ -23,7 +23,7 @@ use tokio::time::{Instant, sleep};
 
 use super::inside::Opener;
 use super::lab::Lab;
-use super::search::{self, CALLS, NodeFault};
+use super::search::{self, FILE_CALLS, NodeFault};
 
 /// The longest time from a fault to its message.
 const MAX_ALERT_DELAY: Duration = Duration::from_mins(2);
@@ -81,12 +81,15 @@ fn table() -> Vec<(Fault, Expected, Option<Expected>)> {
             outage,
         ),
         (
-            leader(NodeFault::Hang(CALLS[2], "/data/log/".to_owned())),
+            leader(NodeFault::Hang(FILE_CALLS[2], "/data/log/".to_owned())),
             stalled,
             outage,
         ),
         (
-            leader(NodeFault::Hang(CALLS[1], "/data/cosigner.state".to_owned())),
+            leader(NodeFault::Hang(
+                FILE_CALLS[1],
+                "/data/cosigner.state".to_owned(),
+            )),
             stalled,
             outage,
         ),
@@ -197,7 +200,7 @@ async fn run_all(scenario: &'static str, cases: Vec<Case>) {
 struct WatchedCluster<'l> {
     lab: &'l Lab,
     watchers: Watchers,
-    card_sites: [String; 2],
+    page_sites: [String; 2],
     changes_scripts: Arc<AtomicBool>,
     alive: Vec<u64>,
 }
@@ -230,19 +233,19 @@ async fn try_case(lab: &Lab, case: &Case) -> anyhow::Result<Duration> {
         ensure!(runbook.contains(&message.alert), "{message:?}: {runbook}");
     }
     watched.agree_on(headline).await?;
-    let report = watched.tally()?.line("canary --reports 1 --wait 10 --key");
-    let has_receipt = report.arg(lab.stage.canary_key()).run_async().await.code == 0;
+    let canary = watched.tally()?.line("canary --reports 1 --wait 10 --key");
+    let has_receipt = canary.arg(lab.stage.canary_key()).run_async().await.code == 0;
     ensure!(
         has_receipt != (headline == STOPPED),
         "a receipt: {has_receipt}"
     );
     let mut notifications = watched.watchers.first_machine()?.notifications();
     notifications.retain(|it| it.alert != "Watchdog" && it.at > began);
-    let is_false = |it: &&Notification| {
+    let is_false_alarm = |it: &&Notification| {
         matches!(case.fault, Fault::None)
             || has_receipt && it.firing && OUTAGE_ALERTS.contains(&it.alert)
     };
-    let false_alarm = notifications.iter().find(is_false);
+    let false_alarm = notifications.iter().find(is_false_alarm);
     ensure!(false_alarm.is_none(), "{false_alarm:?}");
     Ok(delay)
 }
@@ -251,16 +254,16 @@ impl<'l> WatchedCluster<'l> {
     async fn start(lab: &'l Lab) -> anyhow::Result<Self> {
         let cluster = &lab.stage.cluster;
         let changes_scripts = Arc::default();
-        let card_sites = [
-            start_card_site(lab, 0, &changes_scripts).await?,
-            start_card_site(lab, 1, &changes_scripts).await?,
+        let page_sites = [
+            start_page_site(lab, 0, &changes_scripts).await?,
+            start_page_site(lab, 1, &changes_scripts).await?,
         ];
         let folder = lab.stage.folder().join("watching");
-        let watchers = Watchers::start(cluster, &folder, card_sites.clone()).await?;
+        let watchers = Watchers::start(cluster, &folder, page_sites.clone()).await?;
         Ok(Self {
             lab,
             watchers,
-            card_sites,
+            page_sites,
             changes_scripts,
             alive: lab.members(),
         })
@@ -271,8 +274,8 @@ impl<'l> WatchedCluster<'l> {
         let tally = self
             .lab
             .tally()?
-            .variable("TALLY_PAGES", &self.card_sites[0]);
-        let tally = tally.variable("TALLY_SECOND_PAGES", &self.card_sites[1]);
+            .variable("TALLY_PAGES", &self.page_sites[0]);
+        let tally = tally.variable("TALLY_SECOND_PAGES", &self.page_sites[1]);
         Ok(tally.variable("TALLY_STATE", self.lab.stage.folder().join("checkpoints")))
     }
 
@@ -313,7 +316,7 @@ impl<'l> WatchedCluster<'l> {
             .wait("the hand-over", Duration::from_mins(1), successor)
             .await?;
         lab.delay(node, Duration::ZERO);
-        lab.healthy().await?;
+        lab.wait_until_healthy().await?;
         search::begin(lab, &NodeFault::Order(OrderVerb::Transfer(0)), node).await?;
         lab.delay(node, delay);
         Ok(())
@@ -326,10 +329,10 @@ impl<'l> WatchedCluster<'l> {
                 .iter()
                 .map(|node| (node, &self.lab.machines[node]))
         };
-        machines().try_for_each(|(_, it)| it.freeze())?;
+        machines().try_for_each(|(_, it)| it.suspend())?;
         machines().try_for_each(|(_, it)| it.take_snapshot())?;
-        let report = self.tally()?.line("canary --every 1 --reports 5 --key");
-        report
+        let canary = self.tally()?.line("canary --every 1 --reports 5 --key");
+        canary
             .arg(self.lab.stage.canary_key())
             .run_async()
             .await
@@ -400,8 +403,8 @@ impl<'l> WatchedCluster<'l> {
                 .as_str()
                 .and_then(|it| it.split(':').next());
             let headline = answer.json["health"]["headline"].as_str().or(readiness);
-            let is_refuted = !is_healthy && command == "cluster status" && answer.code == 0;
-            let headline = if is_refuted {
+            let hides_fault = !is_healthy && command == "cluster status" && answer.code == 0;
+            let headline = if hides_fault {
                 "exit code 0"
             } else if is_healthy && headline == Some(GOOD) {
                 expected
@@ -415,11 +418,11 @@ impl<'l> WatchedCluster<'l> {
             ATTENTION | NO_MARGIN | SLOW => " orange",
             _ => " red",
         };
-        for (watching, _) in self.watchers.running() {
-            let panel = &watching.figures().await?["Do chairs get receipts?"];
+        for (monitoring, _) in self.watchers.running() {
+            let panel = &monitoring.figures().await?["Do chairs get receipts?"];
             let headline = panel.strip_suffix(colour).unwrap_or(panel);
             screens.insert(
-                format!("the dashboard of {}", watching.address()),
+                format!("the dashboard of {}", monitoring.address()),
                 headline.to_owned(),
             );
         }
@@ -438,13 +441,13 @@ fn https_client() -> reqwest::Result<reqwest::Client> {
 }
 
 /// An address of the cards that leads to the node with this index. On request it adds a line to every script.
-async fn start_card_site(
+async fn start_page_site(
     lab: &Lab,
     index: usize,
-    changes: &Arc<AtomicBool>,
+    changes_scripts: &Arc<AtomicBool>,
 ) -> anyhow::Result<String> {
-    let node = lab.stage.cluster.keyed.plan.nodes[index].api;
-    let changes = Arc::clone(changes);
+    let node = lab.stage.cluster.keyed_election.plan.nodes[index].api;
+    let changes_scripts = Arc::clone(changes_scripts);
     let client = https_client()?;
     let forward = async move |path: Uri| {
         let Ok(answer) = client.get(format!("https://{node}{path}")).send().await else {
@@ -452,7 +455,7 @@ async fn start_card_site(
         };
         let status = answer.status();
         let mut bytes = answer.bytes().await.unwrap_or_default().to_vec();
-        if changes.load(Ordering::Relaxed) && path.path().starts_with("/assets/") {
+        if changes_scripts.load(Ordering::Relaxed) && path.path().starts_with("/assets/") {
             bytes.extend(b"\nsteal();");
         }
         (status, bytes)

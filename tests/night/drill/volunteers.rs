@@ -15,7 +15,7 @@ use tests::desks::{Headquarters, Person};
 use tlog::{LeafHash, sha256};
 
 use super::{tally, text_of};
-use crate::laptop::{Laptop, keys};
+use crate::laptop::{Laptop, key_files};
 
 const PEOPLE: [(&str, Role); 4] = [
     ("Ana", Role::Operator),
@@ -104,7 +104,7 @@ impl<'a> Volunteers<'a> {
     }
 
     fn review(&self, unit: &UnitId, decision: &str) {
-        let keys = keys(self.laptop.stage, "reviewer").join(" --key ");
+        let keys = key_files(self.laptop.stage, "reviewer").join(" --key ");
         tally(
             self.laptop,
             &format!("review {unit} {decision} --reason checked --yes --key {keys}"),
@@ -132,7 +132,7 @@ impl<'a> Volunteers<'a> {
 
     async fn next(&self, person: &Person, queue: Queue) -> Option<(ItemId, &'a UnitPlan)> {
         loop {
-            let item = person.next(queue).await.unwrap().item?;
+            let item = person.next_item(queue).await.unwrap().item?;
             let unit = UnitId::parse(&item.unit.unwrap()).unwrap();
             if let Some(unit_plan) = self
                 .plan
@@ -240,7 +240,7 @@ impl<'a> Volunteers<'a> {
         chair::header(
             &stage.cluster.election,
             &mut SystemRandom,
-            stage.desk.clock.unix(),
+            stage.client.clock.unix(),
         )
     }
 
@@ -251,7 +251,9 @@ impl<'a> Volunteers<'a> {
             .iter()
             .filter_map(|card| card.signing_key(&stage.cluster.election))
             .collect();
-        let sent = stage.act(&leaf, &keys.iter().collect::<Vec<_>>()).await;
+        let sent = stage
+            .send_act(&leaf, &keys.iter().collect::<Vec<_>>())
+            .await;
         sent.unwrap().receipted().unwrap().receipt.leaf_hash()
     }
 }

@@ -19,7 +19,7 @@ use super::files::{self, write_json};
 use crate::cards::{Cards, StaffCard, waiting_items};
 use crate::night::{election_in, json_of, output_of, tally_in};
 use crate::phone;
-use crate::release::entries;
+use crate::release::sorted_paths;
 use crate::surface::{Surface, metric_names};
 
 const KIND: &str = "iowa-2020";
@@ -69,7 +69,7 @@ impl Demo {
         let mut demo = Command::new(programs::path("demo")?);
         demo.args(["--quick", "--keep", "--kind", KIND]);
         let kept = json_of(demo.env("TMPDIR", parent.path()))?["kept"].take();
-        let folder = entries(parent.path())?.pop();
+        let folder = sorted_paths(parent.path())?.pop();
         Ok(Self {
             processes: serde_json::from_value(kept["processes"].clone())?,
             kept_cluster: kept,

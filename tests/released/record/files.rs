@@ -11,7 +11,7 @@ use serde::Serialize;
 use serde_json::Value;
 
 use crate::cards::ChairCard;
-use crate::night::{election_in, json_of, output_of, tally_in, variable};
+use crate::night::{election_in, env_variable, json_of, output_of, tally_in};
 
 /// Writes the first node's answers to these commands, the export and a backup. Returns the answers.
 pub(super) fn write_answers<'q>(
@@ -20,7 +20,7 @@ pub(super) fn write_answers<'q>(
     night: &Path,
 ) -> anyhow::Result<BTreeMap<&'q str, Value>> {
     let tally = || tally_in(folder);
-    let nodes = variable(folder, "TALLY_NODES")?;
+    let nodes = env_variable(folder, "TALLY_NODES")?;
     let first_node = ["--nodes", nodes.split(',').next().context("find a node")?];
     let mut answers = BTreeMap::new();
     for words in questions {

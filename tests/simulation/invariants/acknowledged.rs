@@ -25,8 +25,8 @@ impl Invariant for Acknowledged {
             for op in &run.observed.ops {
                 let OperationKind::Write {
                     id,
-                    written: WriteOutcome::At(leaf),
-                } = &op.what
+                    outcome: WriteOutcome::At(leaf),
+                } = &op.kind
                 else {
                     continue;
                 };

@@ -31,11 +31,11 @@ impl Invariant for Conflicts {
                 .map(|rival| rival.leaf.index.get())
                 .collect();
             let mut chain = BTreeSet::from([head.hash]);
-            let mut behind = head.supersedes;
-            while let Some(hash) = behind {
+            let mut earlier_hash = head.supersedes;
+            while let Some(hash) = earlier_hash {
                 chain.insert(hash);
                 let found = all.iter().find(|report| report.hash == hash);
-                behind = found.and_then(|report| report.supersedes);
+                earlier_hash = found.and_then(|report| report.supersedes);
             }
             for report in &all {
                 self.evaluations += 1;

@@ -27,7 +27,12 @@ impl Invariant for Linear {
         let leaves: Vec<_> = run
             .leaves()
             .iter()
-            .map(|leaf| run.stage.numbers.get(leaf).map(|number| *number as u64))
+            .map(|leaf| {
+                run.stage
+                    .note_numbers
+                    .get(leaf)
+                    .map(|number| *number as u64)
+            })
             .collect();
         let size = leaves.len() as u64;
         let root = |size| {

@@ -21,8 +21,8 @@ impl Invariant for Once {
         for op in &run.observed.ops {
             if let OperationKind::Write {
                 id,
-                written: WriteOutcome::At(leaf),
-            } = op.what
+                outcome: WriteOutcome::At(leaf),
+            } = op.kind
             {
                 self.evaluations += 1;
                 if *leaf_by_note.entry(id).or_insert(leaf) != leaf {

@@ -5,11 +5,11 @@ use tests::trace::{self, Line};
 use super::{Invariant, RunResults};
 
 #[derive(Default)]
-pub struct LogOrder {
+pub struct TraceRules {
     evaluations: u64,
 }
 
-impl Invariant for LogOrder {
+impl Invariant for TraceRules {
     fn name(&self) -> &'static str {
         "I8 the trace keeps the rules"
     }

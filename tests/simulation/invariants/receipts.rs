@@ -20,14 +20,14 @@ impl Invariant for Receipts {
         let states = run.states();
         let mut checked = std::collections::BTreeSet::new();
         for promise in &run.promises.all {
-            if !checked.insert((promise.number, promise.size)) {
+            if !checked.insert((promise.note_number, promise.size)) {
                 continue;
             }
             self.evaluations += 1;
-            let note = &run.stage.notes[promise.number];
+            let note = &run.stage.notes[promise.note_number];
             let receipt = check_receipt(run.stage.election(), note, &promise.bytes)?;
             if receipt.index().get() != promise.leaf {
-                return Err(format!("note {} has two places", promise.number));
+                return Err(format!("note {} has two places", promise.note_number));
             }
             if !run.has_converged {
                 continue;

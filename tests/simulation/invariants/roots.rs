@@ -20,12 +20,12 @@ impl Invariant for Roots {
     fn check_end(&mut self, run: &RunResults<'_>) -> Result<(), String> {
         let mut roots: BTreeMap<u64, Vec<u8>> = BTreeMap::new();
         let signed = run.cluster.hosts.iter().flat_map(|host| {
-            let signed = host.signed.lock().unwrap();
+            let signed = host.cosigned_trees.lock().unwrap();
             signed.clone()
         });
         let promised = run.promises.all.iter();
         let promised = promised.map(|promise| (promise.size, promise.root.as_bytes().to_vec()));
-        let read = run.observed.ops.iter().filter_map(|op| match &op.what {
+        let read = run.observed.ops.iter().filter_map(|op| match &op.kind {
             OperationKind::Read { size, root } => Some((*size, root.clone())),
             OperationKind::Write { .. } => None,
         });

@@ -13,7 +13,7 @@ use super::night::NightTimeline;
 use crate::audit::{Log, Receipts, same_as_view, verify_receipts};
 use crate::cluster::Cluster;
 use crate::exports;
-use crate::process::NodeProcess;
+use crate::process::ChildProcess;
 
 #[derive(Debug)]
 pub(super) struct CheckResults {
@@ -82,14 +82,14 @@ impl IdleNodes {
     pub(super) async fn wait_for(cluster: &Cluster, night: &Night) -> anyhow::Result<Self> {
         // The log has the reports and three more leaves: the manifest, the publishers' act and the
         // totals derived from it.
-        let reports: usize = night.count_stages().map(<[_]>::len).sum();
+        let reports: usize = night.report_batches().map(<[_]>::len).sum();
         let statuses = cluster
             .wait_for_same_tree(u64::try_from(reports + 3)?)
             .await?;
         let resident_kib = cluster
             .ordinals()
             .into_iter()
-            .map(|ordinal| cluster.process(ordinal, NodeProcess::resident_kib))
+            .map(|ordinal| cluster.with_process(ordinal, ChildProcess::resident_kib))
             .collect::<anyhow::Result<_>>()?;
         Ok(Self {
             statuses,
@@ -107,8 +107,12 @@ pub(super) async fn after_the_night(
     timeline: &NightTimeline,
     idle: IdleNodes,
 ) -> anyhow::Result<CheckResults> {
-    let reports: usize = night.count_stages().map(<[_]>::len).sum();
-    let receipts = verify_receipts(outbox, &cluster.paths.bundle, cluster.keyed.fingerprint)?;
+    let reports: usize = night.report_batches().map(<[_]>::len).sum();
+    let receipts = verify_receipts(
+        outbox,
+        &cluster.paths.bundle,
+        cluster.keyed_election.fingerprint,
+    )?;
 
     let mut lost = reports.saturating_sub(timeline.receipted.len());
     let mut roots_equal = true;
@@ -130,7 +134,7 @@ pub(super) async fn after_the_night(
     roots_equal &= logs.iter().all(|other| other.root == log.root);
     ensure!(!log.entries.is_empty(), "the log is empty");
 
-    let recomputed = log.recompute(&cluster.keyed.bundle)?;
+    let recomputed = log.recompute(&cluster.keyed_election.bundle)?;
     let whole = View::new(&recomputed.tables);
     let mut parts = Vec::new();
     for view in whole.contests()? {

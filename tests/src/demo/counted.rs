@@ -58,16 +58,16 @@ impl CountComparison {
 
     /// Compares the results of a node with the last report of each precinct.
     pub(super) fn of(night: &Night, checked: &CheckResults) -> anyhow::Result<Self> {
-        let mut counted = Self {
+        let mut comparison = Self {
             units: night.reports.len(),
             corrections: night.corrections.iter().map(Vec::len).sum(),
             remarks: night.remarks.clone(),
             ..Self::default()
         };
         let mut last: BTreeMap<&UnitId, &Worksheet> = BTreeMap::new();
-        for report in night.count_stages().flatten() {
+        for report in night.report_batches().flatten() {
             last.insert(&report.unit, &report.worksheet);
-            counted.look_for_mistakes(night, report);
+            comparison.look_for_mistakes(night, report);
         }
         let mut unequal = BTreeSet::new();
         for part in &checked.parts {
@@ -76,10 +76,10 @@ impl CountComparison {
                 .filter_map(|(id, sheet)| Some((*id, sheet.part(&part.rules)?)));
             let sheets: BTreeMap<&UnitId, Worksheet> = sheets.collect();
             unequal.extend(unequal_units(part, &sheets)?);
-            counted.add_votes(&night.rules, part, &sheets)?;
+            comparison.add_votes(&night.rules, part, &sheets)?;
         }
-        counted.units_equal = last.len() - unequal.len();
-        Ok(counted)
+        comparison.units_equal = last.len() - unequal.len();
+        Ok(comparison)
     }
 
     fn add_votes(

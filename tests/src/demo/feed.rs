@@ -73,13 +73,13 @@ impl FeedComparison {
     }
 }
 
-fn compare(night: &Night, checked: &PartResults) -> anyhow::Result<FeedComparison> {
+fn compare(night: &Night, part: &PartResults) -> anyhow::Result<FeedComparison> {
     let mut compared = FeedComparison {
         units: night.published.len(),
         ..FeedComparison::default()
     };
     for (id, published) in &night.published {
-        let shown = checked
+        let shown = part
             .shown
             .units
             .iter()
@@ -90,26 +90,26 @@ fn compare(night: &Night, checked: &PartResults) -> anyhow::Result<FeedCompariso
             .iter()
             .map(|row| (row.group.as_str(), row))
             .collect();
-        let mut votes = true;
-        let mut sde = true;
+        let mut votes_equal = true;
+        let mut sde_equal = true;
         for (group, cell) in &published.cells {
             let row = rows
                 .get(group.as_str())
                 .with_context(|| format!("{id} has no `{group}`"))?;
-            votes &=
+            votes_equal &=
                 row.first_alignment == cell.first.get() && row.final_alignment == cell.last.get();
             if row.sde != cell.sde.to_string() {
-                sde = false;
+                sde_equal = false;
                 compared.differences.push(format!(
                     "{id} {group}: {} here, {} published",
                     row.sde, cell.sde
                 ));
             }
         }
-        compared.units_votes_equal += usize::from(votes);
-        compared.units_sde_equal += usize::from(sde);
+        compared.units_votes_equal += usize::from(votes_equal);
+        compared.units_sde_equal += usize::from(sde_equal);
     }
-    for row in &checked.results.statewide {
+    for row in &part.results.statewide {
         let Some(group) = &row.group else { continue };
         let published = |figure: fn(&PublishedUnit, &GroupId) -> u64| {
             night

@@ -55,7 +55,7 @@ pub(super) async fn populate(
     headquarters
         .add_unproven(cluster, "Olga Operator", Role::Operator)
         .await?;
-    let listed = (1_000..).zip(cluster.keyed.units.keys());
+    let listed = (1_000..).zip(cluster.keyed_election.units.keys());
     let listed = listed.map(|(number, unit): (u32, _)| {
         let unit_name = night.roster.unit(unit).map_or("", |it| &it.name);
         let name = format!("Chair of {unit_name}");

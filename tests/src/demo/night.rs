@@ -20,7 +20,7 @@ use testkit::Night;
 use tokio::sync::watch;
 
 use super::options::DemoOptions;
-use crate::chairs::{ChairDesk, PATIENT_RETRIES, ReceiptedNote};
+use crate::chairs::{ChairClient, PATIENT_RETRIES, ReceiptedNote};
 use crate::cluster::Cluster;
 use crate::desks::Headquarters;
 
@@ -77,24 +77,24 @@ pub(super) async fn play(
     folder: &Path,
     options: &DemoOptions,
 ) -> anyhow::Result<NightTimeline> {
-    let keyed = Arc::clone(&cluster.keyed);
+    let keyed = Arc::clone(&cluster.keyed_election);
     let client = Client::new(cluster.connections.clone(), Arc::clone(&cluster.election));
-    let desk = ChairDesk::open(client, folder)?;
-    let clock = desk.clock;
+    let chair_client = ChairClient::open(client, folder)?;
+    let clock = chair_client.clock;
     let chairs = Chairs {
-        client: desk.client,
-        desks: Headquarters::desks_at(&cluster.connections, cluster)?,
+        client: chair_client.inner,
+        headquarters: Headquarters::desks_at(&cluster.connections, cluster)?,
         retry_timeout: PATIENT_RETRIES.budget,
-        outbox: desk.outbox,
+        outbox: chair_client.outbox,
         keys: &keyed.units,
         album: Album::default(),
         seed: options.seed,
         clock,
     };
     publish(cluster, folder).await?;
-    let reports = night.count_stages().map(<[_]>::len).sum();
+    let reports = night.report_batches().map(<[_]>::len).sum();
     let bar = progress(reports, options);
-    let (count, counted) = watch::channel(0);
+    let (count, receipt_count) = watch::channel(0);
 
     let began = clock.monotonic();
     let (receipted, fault) = tokio::try_join!(
@@ -102,7 +102,7 @@ pub(super) async fn play(
             bar.inc(1);
             count.send_replace(done);
         }),
-        kill_and_restart(cluster, &clock, reports, counted, &bar),
+        kill_and_restart(cluster, &clock, reports, receipt_count, &bar),
     )?;
     let took = clock.monotonic().saturating_sub(began);
     bar.finish_and_clear();
@@ -117,9 +117,10 @@ pub(super) async fn play(
 /// Two publishers release all results as they come in. Their note is kept in a folder next to the chairs' outbox.
 async fn publish(cluster: &Cluster, folder: &Path) -> anyhow::Result<()> {
     let client = Client::new(cluster.connections.clone(), Arc::clone(&cluster.election));
-    let desk = ChairDesk::open(client, &folder.with_extension("publishers"))?;
-    let publishers = cluster.keyed.people.get(&Role::Publisher);
-    desk.publish_all(publishers.context("there are no publishers")?)
+    let publisher_client = ChairClient::open(client, &folder.with_extension("publishers"))?;
+    let publishers = cluster.keyed_election.people.get(&Role::Publisher);
+    publisher_client
+        .publish_all(publishers.context("there are no publishers")?)
         .await?;
     Ok(())
 }
@@ -133,7 +134,7 @@ async fn report_all(
     on_progress: impl Fn(usize),
 ) -> anyhow::Result<Vec<ReceiptedNote>> {
     let steps = night
-        .count_stages()
+        .report_batches()
         .flatten()
         .enumerate()
         .map(|(number, report)| Step {
@@ -179,20 +180,20 @@ struct Failover {
 async fn kill_and_restart(
     cluster: &mut Cluster,
     clock: &SystemClock,
-    units: usize,
-    mut counted: watch::Receiver<usize>,
+    reports: usize,
+    mut receipt_count: watch::Receiver<usize>,
     bar: &ProgressBar,
 ) -> anyhow::Result<Failover> {
-    counted
-        .wait_for(|done| done * 100 >= units * KILL_AT_PERCENT)
+    receipt_count
+        .wait_for(|done| done * 100 >= reports * KILL_AT_PERCENT)
         .await?;
     let first = cluster.leader().await.context("no node leads")?;
     let killed = clock.monotonic();
     cluster.kill(first).await?;
     bar.set_message(format!("n{first}, the leader, was killed"));
 
-    counted
-        .wait_for(|done| done * 100 >= units * RESTART_AT_PERCENT)
+    receipt_count
+        .wait_for(|done| done * 100 >= reports * RESTART_AT_PERCENT)
         .await?;
     // In a small night, all receipts may have come before the kill.
     let second = cluster
@@ -210,11 +211,11 @@ async fn kill_and_restart(
     })
 }
 
-fn progress(units: usize, options: &DemoOptions) -> ProgressBar {
+fn progress(reports: usize, options: &DemoOptions) -> ProgressBar {
     if options.json {
         return ProgressBar::hidden();
     }
     let style = ProgressStyle::with_template("{bar:40} {pos}/{len} receipts  {elapsed}  {msg}")
         .unwrap_or_else(|_| ProgressStyle::default_bar());
-    ProgressBar::new(u64::try_from(units).unwrap_or(u64::MAX)).with_style(style)
+    ProgressBar::new(u64::try_from(reports).unwrap_or(u64::MAX)).with_style(style)
 }

@@ -41,9 +41,9 @@ pub(super) async fn start_watchers(
     options: &DemoOptions,
 ) -> anyhow::Result<Watchers> {
     options.say("\nStarting two watchers, each with a canary, a health page and alerts.");
-    let card_sites = pages.first_chunk().context("two nodes must show pages")?;
-    let card_sites = card_sites.map(|page| format!("http://{page}"));
-    Watchers::start(cluster, &folder.join("watching"), card_sites).await
+    let page_sites = pages.first_chunk().context("two nodes must show pages")?;
+    let page_sites = page_sites.map(|page| format!("http://{page}"));
+    Watchers::start(cluster, &folder.join("watching"), page_sites).await
 }
 
 /// Kills a watcher's machine, then enough others to lose the majority, and starts them again.
@@ -55,18 +55,18 @@ pub(super) async fn lose_machines(
     let mut nodes = cluster.ordinals();
     let count = nodes.len();
     wait_until_good(cluster, watchers, options).await?;
-    let first = nodes.pop().context("there are no nodes")?;
+    let first_victim = nodes.pop().context("there are no nodes")?;
     nodes.truncate(count.div_ceil(2) - 1);
 
     options.say(&format!(
-        "\nThe machine of n{first} dies, with its watcher."
+        "\nThe machine of n{first_victim} dies, with its watcher."
     ));
     let killed = watchers.first_machine()?.now();
-    watchers.kill(first)?;
-    cluster.kill(first).await?;
+    watchers.kill(first_victim)?;
+    cluster.kill(first_victim).await?;
     let node_down = print_next_alert(watchers, "TallyNodeDown", killed, options).await?;
     ensure!(
-        node_down.instance == Some(format!("n{first}")),
+        node_down.instance == Some(format!("n{first_victim}")),
         "{node_down:?}"
     );
     let node_down = node_down.at.saturating_sub(killed);
@@ -85,7 +85,7 @@ pub(super) async fn lose_machines(
 
     options.say("\nThe machines start again.");
     let started = watchers.first_machine()?.now();
-    for node in nodes.into_iter().chain([first]) {
+    for node in nodes.into_iter().chain([first_victim]) {
         cluster.start_node(node)?;
         watchers.resume(node)?;
     }
@@ -145,8 +145,8 @@ async fn wait_until_good(
     watchers: &Watchers,
     options: &DemoOptions,
 ) -> anyhow::Result<()> {
-    for (watching, page) in watchers.running() {
-        watching
+    for (monitoring, page) in watchers.running() {
+        monitoring
             .wait_until_quiet(cluster.ordinals().len(), PATIENCE)
             .await?;
         let is_good = async || {

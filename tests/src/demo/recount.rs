@@ -39,7 +39,7 @@ pub(super) fn start(
     folder: PathBuf,
 ) -> AbortOnDropHandle<anyhow::Result<Recount>> {
     let variables = cluster.variables();
-    let fingerprint = cluster.keyed.fingerprint;
+    let fingerprint = cluster.keyed_election.fingerprint;
     let recount = async move { run(&variables, fingerprint, &folder).await };
     AbortOnDropHandle::new(tokio::spawn(recount))
 }

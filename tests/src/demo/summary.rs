@@ -157,7 +157,7 @@ impl Summary {
             seed: options.seed,
             nodes: options.nodes,
             units: night.reports.len(),
-            reports: night.count_stages().map(<[_]>::len).sum(),
+            reports: night.report_batches().map(<[_]>::len).sum(),
             receipts: checked.receipts.files,
             receipts_verified: checked.receipts.verified.len(),
             lost: checked.lost,
@@ -428,26 +428,26 @@ impl Summary {
         writeln!(f, "  a chair's page, her card  {}", kept.chair)?;
         writeln!(f, "  check any receipt         {}", kept.verifier)?;
         writeln!(f, "  the health page           {}", kept.health)?;
-        if let Some(desks) = &kept.headquarters {
+        if let Some(links) = &kept.headquarters {
             writeln!(
                 f,
                 "Headquarters, each with a card; the first use chooses a PIN of four digits:"
             )?;
             for (who, addresses) in [
-                ("operator", &desks.operators),
-                ("reviewer", &desks.reviewers),
-                ("publisher", &desks.publishers),
+                ("operator", &links.operators),
+                ("reviewer", &links.reviewers),
+                ("publisher", &links.publishers),
             ] {
                 for address in addresses {
                     writeln!(f, "  {who:<25} {address}")?;
                 }
             }
-            writeln!(f, "  {:<25} {}", "supervisor", desks.supervisor)?;
+            writeln!(f, "  {:<25} {}", "supervisor", links.supervisor)?;
             writeln!(
                 f,
                 "After sign-in, two registrars admit the signing keys of people without a card:"
             )?;
-            writeln!(f, "  {}", desks.admit)?;
+            writeln!(f, "  {}", links.admit)?;
         }
         match &kept.alerts {
             Some(alerts) => writeln!(f, "  alerts and their runbooks {alerts}"),

@@ -28,15 +28,18 @@ fn write(invoked: u64, returned: u64, id: u64, leaf: u64) -> Op {
         client: id,
         invoked,
         returned: Some(returned),
-        what: OperationKind::Write {
+        kind: OperationKind::Write {
             id,
-            written: WriteOutcome::At(leaf),
+            outcome: WriteOutcome::At(leaf),
         },
     }
 }
 
 fn write_kind(id: u64, written: WriteOutcome) -> OperationKind {
-    OperationKind::Write { id, written }
+    OperationKind::Write {
+        id,
+        outcome: written,
+    }
 }
 
 fn read(invoked: u64, returned: u64, ids: &[u64]) -> Op {
@@ -44,7 +47,7 @@ fn read(invoked: u64, returned: u64, ids: &[u64]) -> Op {
         client: 90,
         invoked,
         returned: Some(returned),
-        what: OperationKind::Read {
+        kind: OperationKind::Read {
             size: count(ids.len()),
             root: root(ids),
         },
@@ -97,14 +100,14 @@ fn histories_made_wrong_are_rejected() {
     early[1] = read(11, 12, &[7, 8]);
     assert!(violated(&early, &right), "a read of what was not sent yet");
     let mut refused = ops.clone();
-    refused[3].what = write_kind(9, WriteOutcome::Refused);
+    refused[3].kind = write_kind(9, WriteOutcome::Refused);
     assert!(
         violated(&refused, &right),
         "recorded, and its one sending refused"
     );
     let mut denied = ops;
     denied.push(Op {
-        what: write_kind(8, WriteOutcome::Refused),
+        kind: write_kind(8, WriteOutcome::Refused),
         ..write(21, 22, 8, 0)
     });
     assert!(violated(&denied, &right), "refused after it was recorded");
@@ -118,7 +121,7 @@ fn a_note_that_was_refused_once_may_be_recorded_later() {
     for (invoked, returned) in [(13, 14), (16, 29), (29, 60)] {
         let mut ops = ops.clone();
         ops.push(Op {
-            what: write_kind(9, WriteOutcome::Refused),
+            kind: write_kind(9, WriteOutcome::Refused),
             ..write(invoked, returned, 9, 0)
         });
         assert_eq!(check(&ops, &log), Verdict::Ok(6), "{invoked}");
@@ -126,7 +129,7 @@ fn a_note_that_was_refused_once_may_be_recorded_later() {
     }
     let mut late = ops;
     late.push(Op {
-        what: write_kind(9, WriteOutcome::Refused),
+        kind: write_kind(9, WriteOutcome::Refused),
         ..write(31, 60, 9, 0)
     });
     assert!(violated(&late, &log), "asked after leaf 2 was acknowledged");
@@ -148,7 +151,7 @@ fn a_history_that_shows_nothing_is_not_called_right() {
         read(1, 2, &[]),
         Op {
             returned: None,
-            what: write_kind(7, WriteOutcome::Unknown),
+            kind: write_kind(7, WriteOutcome::Unknown),
             ..write(0, 0, 7, 0)
         },
     ];
@@ -179,7 +182,10 @@ impl Specification for LogSpec {
             OperationKind::Read { size, root: shown } => {
                 *size == count(state.len()) && *shown == root(state)
             }
-            OperationKind::Write { id, written } => {
+            OperationKind::Write {
+                id,
+                outcome: written,
+            } => {
                 let known = state.iter().position(|known| known == id);
                 if *written == WriteOutcome::Refused {
                     known.is_none()
@@ -207,8 +213,8 @@ fn search_accepts(ops: &[Op], log: &FinalLog) -> bool {
     for (process, op) in ops.iter().chain([&last]).enumerate() {
         let returned = op.returned.unwrap_or(END + 2);
         // At the same instant, invocations come before responses.
-        actions.push((op.invoked, 0, process, Action::Call(op.what.clone())));
-        actions.push((returned, 1, process, Action::Response(op.what.clone())));
+        actions.push((op.invoked, 0, process, Action::Call(op.kind.clone())));
+        actions.push((returned, 1, process, Action::Response(op.kind.clone())));
     }
     actions.sort_by_key(|(at, kind, process, _)| (*at, *kind, *process));
     let actions = actions
@@ -234,7 +240,7 @@ fn random_history(random: &mut Random) -> (Vec<Op>, FinalLog) {
         let id = 1 + random.below(4);
         let known = ids.iter().position(|known| *known == id);
         let (returned, what) = match random.below(10) {
-            0..=3 => (Some(end), read(0, 0, &ids).what),
+            0..=3 => (Some(end), read(0, 0, &ids).kind),
             4 | 5 if known.is_none() => (Some(end), write_kind(id, WriteOutcome::Refused)),
             6 => (None, write_kind(id, WriteOutcome::Unknown)),
             other => {
@@ -253,7 +259,7 @@ fn random_history(random: &mut Random) -> (Vec<Op>, FinalLog) {
             client,
             invoked,
             returned,
-            what,
+            kind: what,
         });
     }
     (ops, log(&ids))
@@ -277,13 +283,16 @@ fn tamper(random: &mut Random, ops: &mut [Op], final_log: &mut FinalLog) {
         }
         2 => {
             let size = one_of(random, leaves + 1);
-            if let OperationKind::Read { .. } = chosen.what {
-                chosen.what = read(0, 0, &ids[..size]).what;
+            if let OperationKind::Read { .. } = chosen.kind {
+                chosen.kind = read(0, 0, &ids[..size]).kind;
             }
         }
         kind @ (3 | 4) => {
             let leaf_index = random.below(count(leaves) + 1);
-            if let OperationKind::Write { written, .. } = &mut chosen.what {
+            if let OperationKind::Write {
+                outcome: written, ..
+            } = &mut chosen.kind
+            {
                 chosen.returned = chosen.returned.or(Some(chosen.invoked + 5));
                 *written = if kind == 3 {
                     WriteOutcome::At(leaf_index)
@@ -335,10 +344,10 @@ fn a_checker_that_searches_says_the_same_of_every_small_history() {
             search_accepts(&ops, &final_log),
             "history {number}: {verdict:?}\n{ops:#?}\n{final_log:?}"
         );
-        let refused_and_recorded = ops.iter().any(|op| match op.what {
+        let refused_and_recorded = ops.iter().any(|op| match op.kind {
             OperationKind::Write {
                 id,
-                written: WriteOutcome::Refused,
+                outcome: WriteOutcome::Refused,
             } => final_log.leaves.contains(&Some(id)),
             OperationKind::Write { .. } | OperationKind::Read { .. } => false,
         });

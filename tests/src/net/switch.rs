@@ -161,9 +161,9 @@ impl Port {
     fn destination(&self, packet: &[u8]) -> Option<usize> {
         let address: [u8; 4] = packet.get(16..20)?.try_into().ok()?;
         let [a, b, c, host] = address;
-        let known = packet.first()? >> 4 == 4 && [a, b, c] == self.subnet;
+        let is_in_subnet = packet.first()? >> 4 == 4 && [a, b, c] == self.subnet;
         let to = usize::from(host).checked_sub(1)?;
-        (known && to < self.devices.len()).then_some(to)
+        (is_in_subnet && to < self.devices.len()).then_some(to)
     }
 
     /// The queue of the link to `to`. It keeps the order of the packets.

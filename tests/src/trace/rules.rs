@@ -311,9 +311,9 @@ impl Checker {
         self.require(line, "answered ≤ applied", index <= applied, || {
             format!("{applied:?} is applied")
         })?;
-        let others = self.nodes.values().chain([node]);
+        let all_nodes = self.nodes.values().chain([node]);
         let flushed = |node: &NodeTrace| node.flushed.max(node.flushed_before_tear);
-        let copies = others.filter(|node| flushed(node).max(node.snapshot) >= index);
+        let copies = all_nodes.filter(|node| flushed(node).max(node.snapshot) >= index);
         let copies = copies.count();
         let majority = self.majority;
         self.require(

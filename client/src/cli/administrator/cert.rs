@@ -98,7 +98,7 @@ impl InitCa {
             self.encryption
                 .passphrase(output, &self.passphrases, secrets::CHOOSE_PASSPHRASE)?;
         let pairs = [("ca", ca.pair())];
-        output.files(&write_pairs(&self.folder, &pairs, passphrase.as_ref())?)
+        output.print_files(&write_pairs(&self.folder, &pairs, passphrase.as_ref())?)
     }
 }
 
@@ -127,7 +127,7 @@ impl IssueCertificates {
         if let Ok(description) = certificate::describe(&api_pair.certificate) {
             output.say(&format!("valid until {}", description.not_after));
         }
-        output.files(&written)
+        output.print_files(&written)
     }
 }
 

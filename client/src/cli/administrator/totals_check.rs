@@ -23,7 +23,7 @@ pub(super) async fn watch(connections: Connections, on_result: impl Fn(Compariso
         ..GetResultsRequest::default()
     };
     let ask_all = async || {
-        let answers = connections.all(TIMEOUT, |channel| {
+        let answers = connections.ask_all(TIMEOUT, |channel| {
             results::fetch_from_node(&connections, channel, &request)
         });
         let answers = answers.await.into_iter();

@@ -20,7 +20,7 @@ use crate::cli::shared::args::{NetworkFlags, OutboxFolder, RetryFlag};
 use crate::cli::shared::{
     Advise, CliError, CliResult, Exit, OrFail, Output, send, table, trust, warn, without_nulls,
 };
-use crate::replay::{self, AppliedNote, Keys, Mismatch, ReplayDesk, Standings};
+use crate::replay::{self, AppliedNote, Keys, Mismatch, Replayer, Standings};
 
 /// How many notes are sent at the same time for the published releases. The notes of the generated release are sent one
 /// by one.
@@ -101,7 +101,7 @@ impl ReplayReleases {
         }
         let (keys, bundle) = self.keys(&roster_files, &rules)?;
         let time = genesis_time(&bundle);
-        let mut replayer = ReplayDesk::open(&keys, &bundle, self.seed, time)?;
+        let mut replayer = Replayer::open(&keys, &bundle, self.seed, time)?;
         let replay_result = self.replay_all(output, &mut replayer, &series, &roster_files, &rules);
         let (releases, report_count, generated) = replay_result?;
         let notes = replayer.notes().split_at_checked(report_count);
@@ -143,7 +143,7 @@ impl ReplayReleases {
     fn replay_all(
         &self,
         output: Output,
-        replayer: &mut ReplayDesk<'_>,
+        replayer: &mut Replayer<'_>,
         series: &Series,
         roster_files: &RosterFiles,
         rules: &SheetRules,
@@ -163,8 +163,7 @@ impl ReplayReleases {
             });
         }
         let report_count = replayer.notes().len();
-        // The "seventh" release is the generated one.
-        replay::record_seventh_release(replayer, &roster_files.roster, self.seed)?;
+        replay::record_generated_release(replayer, &roster_files.roster, self.seed)?;
         let generated = ReplayedRelease {
             is_equal: replayer.results()? == replayer.recomputed_results()?,
             ..ReplayedRelease::capture("generated".to_owned(), replayer)?
@@ -177,7 +176,7 @@ impl ReplayReleases {
         &self,
         output: Output,
         folder: &std::path::Path,
-        replayer: &ReplayDesk<'_>,
+        replayer: &Replayer<'_>,
         reports: &[AppliedNote],
         acts: &[AppliedNote],
     ) -> CliResult<SendSummary> {
@@ -258,7 +257,7 @@ impl From<replay::Error> for CliError {
 }
 
 impl ReplayedRelease {
-    fn capture(release: String, replayer: &ReplayDesk<'_>) -> Result<Self, replay::Error> {
+    fn capture(release: String, replayer: &Replayer<'_>) -> Result<Self, replay::Error> {
         let results = replayer.results()?;
         Ok(Self {
             release,

@@ -48,7 +48,7 @@ impl Outlook {
             contest: self.contest.id(),
         };
         let outlook = connections
-            .any(|channel| async {
+            .ask_any(|channel| async {
                 v1::results_client::ResultsClient::new(channel)
                     .get_outlook(connections.request(request.clone()))
                     .await

@@ -112,7 +112,7 @@ pub(crate) async fn fetch(
     request: v1::GetResultsRequest,
 ) -> CliResult<v1::ResultsSnapshot> {
     connections
-        .any(|channel| fetch_from_node(connections, channel, &request))
+        .ask_any(|channel| fetch_from_node(connections, channel, &request))
         .await
         .map_err(|error| contest::no_answer("fetch the results", &error))
 }

@@ -129,7 +129,7 @@ impl Trace {
             local: self.local,
             contest: self.contest.clone().unwrap_or_default(),
         };
-        let answer = connections.any(|channel| async {
+        let answer = connections.ask_any(|channel| async {
             v1::trace_client::TraceClient::new(channel)
                 .max_decoding_message_size(MAX_TRACE_BYTES)
                 .get_unit(connections.request(request.clone()))

@@ -81,7 +81,7 @@ impl Watch {
             contest: self.contest.id(),
         };
         let mut stream = connections
-            .any(|channel| async {
+            .ask_any(|channel| async {
                 v1::results_client::ResultsClient::new(channel)
                     .max_decoding_message_size(MAX_ANSWER_BYTES)
                     .watch_results(connections.request(request.clone()))

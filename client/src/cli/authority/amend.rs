@@ -108,7 +108,7 @@ impl AmendElection {
             edits.push(new_edit(EditSubject::Group(id), name)?);
         }
         for Renaming { old, new } in &self.rename_contest {
-            let id = find_contest(rules, old)?.row();
+            let id = find_contest(rules, old)?.row_id();
             edits.push(new_edit(EditSubject::Group(id), new)?);
         }
         for Renaming { old, new } in &self.rename_county {

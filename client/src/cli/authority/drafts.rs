@@ -98,7 +98,7 @@ pub(super) fn write_first_version(
         .advise("correct `first-results` in the rule file")?;
     let now = SystemClock::start().unix();
     let draft = setup::draft(&plan, None, SystemRandom.id(), now)?;
-    plan::warn_of_separate_log_keys(&draft.content);
+    plan::warn_of_separate_log_keys(&draft.manifest);
     save_and_print(output, &draft, folder, Vec::new())
 }
 
@@ -110,7 +110,7 @@ impl NextVersion {
         let plan = immutable_files::checked_plan(plan, &opened)?;
         let now = SystemClock::start().unix();
         let draft = setup::draft(&plan, Some(previous), SystemRandom.id(), now)?;
-        let differences = setup::differences(previous, &draft.content);
+        let differences = setup::differences(previous, &draft.manifest);
         if differences.is_empty() {
             return Err(
                 CliError::usage("this plan changes nothing of the version in force")
@@ -163,7 +163,7 @@ impl WriteSuccessors {
         let mut versions = Vec::new();
         for successor in &successors {
             let version_folder = folder.join(successor.name());
-            write_unsigned(&version_folder, &successor.content, &successor.policies)?;
+            write_unsigned(&version_folder, &successor.manifest, &successor.policies)?;
             versions.push(successor.name());
         }
         let facts = Facts::default()
@@ -186,7 +186,7 @@ fn save_and_print(
     differences: Vec<String>,
 ) -> CliResult {
     setup::write_draft(draft, folder).map_err(|error| write_failure(&error))?;
-    let content = &draft.content;
+    let content = &draft.manifest;
     let hash = tlog::sha256(content.text().as_bytes());
     let fingerprint = (content.version == 1).then(|| Fingerprint::of(hash).to_string());
     let facts = Facts::default()

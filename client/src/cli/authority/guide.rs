@@ -128,12 +128,12 @@ impl PrintGuide {
 fn with_second_url(
     mut pages: [GuidePage; 2],
     second_url: Option<&str>,
-    reader: Audience,
+    audience: Audience,
 ) -> [GuidePage; 2] {
     let Some(second_url) = second_url else {
         return pages;
     };
-    let url = match reader {
+    let url = match audience {
         Audience::Chairs => chair::page_url(second_url),
         Audience::Volunteers => format!("{second_url}/desk"),
     };

@@ -199,7 +199,7 @@ impl ImportOptions {
     }
 
     /// Whether no option but `--yes` was given.
-    pub(crate) fn is_empty(&self) -> bool {
+    pub(crate) fn has_no_flags(&self) -> bool {
         !self.changes_sheet_or_precincts()
             && self.first_results == FirstResultsFlag::default()
             && self.protections == ProtectionOptions::default()
@@ -311,8 +311,8 @@ impl ImportOptions {
         let flags = self.delegates.flag_values();
         let in_table = contests.iter().flat_map(|it| &it.contests);
         let settings = in_table.map(|it| &it.delegates).chain([&flags]);
-        let mut parts = settings.filter_map(|it| it.allocation.as_ref());
-        parts.any(|it| it.to_lowercase().contains("district"))
+        let mut allocations = settings.filter_map(|it| it.allocation.as_ref());
+        allocations.any(|it| it.to_lowercase().contains("district"))
     }
 
     fn choose_night(&self, dialogue: Dialogue) -> CliResult<NightTemplate> {

@@ -140,7 +140,7 @@ pub(super) fn read(
     parse_rules: fn(&str) -> Result<ElectionRules, LineError>,
 ) -> CliResult<ManifestParts> {
     let text = file_io::read_text(file)?;
-    let plan: PlanFile = cluster_client::sheet::read(&text).map_err(|error| {
+    let plan: PlanFile = cluster_client::sheet::parse_as(&text).map_err(|error| {
         let cause = (files::text::straighten_quotes(&text) != text).then_some(
             "\nthe file has typographic quotes or spaces; write plain ones around each value",
         );

@@ -91,7 +91,7 @@ impl PromoteRehearsal {
         let latest = rehearsal.latest();
         let plan = self.live_plan(output, latest)?;
         embargo::check_ends_after_opening(&plan.rules, plan.opens)?;
-        let names = setup::names_of(latest.manifest());
+        let names = setup::person_names(latest.manifest());
         let now = SystemClock::start().unix();
         let progress = Progress::for_keys(output, &plan.roster);
         let live = setup::make_with_people(plan, &names, &mut SystemRandom, now)?;

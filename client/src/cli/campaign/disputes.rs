@@ -125,7 +125,7 @@ impl Plan {
                 };
                 let claims = cells.iter().map(|it| ClaimedCell {
                     cell: it.cell.clone(),
-                    claimed: it.other,
+                    claimed: it.other_figure,
                 });
                 let dispute = Dispute {
                     header: session.header(),
@@ -173,7 +173,7 @@ impl Plan {
 }
 
 fn is_unchanged(report: &CurrentReport, cells: &[Difference]) -> bool {
-    let is_current = |it: &Difference| report.worksheet.get(&it.cell) == Some(&it.head);
+    let is_current = |it: &Difference| report.worksheet.get(&it.cell) == Some(&it.head_figure);
     report.is_published && cells.iter().all(is_current)
 }
 

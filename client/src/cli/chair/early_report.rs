@@ -45,7 +45,7 @@ pub(super) async fn confirm_if_early(session: &SigningSession) -> CliResult<()> 
 
 /// Asks all nodes only if the first that answers says so, because an unreachable node must not delay a timely report.
 async fn is_before_opening(connections: &Connections, opens: UnixSeconds) -> bool {
-    let answer = connections.any(|channel| async move {
+    let answer = connections.ask_any(|channel| async move {
         let mut client = v1::status_client::StatusClient::new(channel);
         client.get_status(v1::GetStatusRequest {}).await
     });

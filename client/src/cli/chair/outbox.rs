@@ -140,8 +140,8 @@ impl EntryRow {
             State::Recorded(recorded) => (Some(recorded.leaf_index), None),
             State::Refused(refused) => (refused.leaf_index, Some(refused.code.clone())),
             State::Receipted { receipt, .. } => {
-                let index = receipt::UnverifiedReceipt::parse(receipt).ok();
-                (index.map(|receipt| receipt.index().get()), None)
+                let parsed_receipt = receipt::UnverifiedReceipt::parse(receipt).ok();
+                (parsed_receipt.map(|receipt| receipt.index().get()), None)
             }
         };
         EntryRow {
@@ -322,6 +322,6 @@ impl ExportOutbox {
                 copied.push(target.display().to_string());
             }
         }
-        output.files(&copied)
+        output.print_files(&copied)
     }
 }

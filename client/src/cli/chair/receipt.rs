@@ -182,7 +182,7 @@ impl ReceiptVerdict {
         election: &receipt::Election,
     ) -> ReceiptVerdict {
         let (verdict, exit) = match &verification.verdict {
-            Verdict::Recorded(_) | Verdict::RecordedUnread(_) => ("recorded", Exit::Done),
+            Verdict::Recorded(_) | Verdict::RecordedHashOnly(_) => ("recorded", Exit::Done),
             Verdict::NotYetWitnessed { .. } => ("not_yet_witnessed", Exit::CannotVerify),
             Verdict::NeedsNewerBundle { .. } if verification.needs_newer_program() => {
                 ("needs_newer_program", Exit::CannotVerify)
@@ -204,7 +204,7 @@ impl ReceiptVerdict {
         };
         let (index, level, signers, lost) = match &verification.verdict {
             Verdict::Recorded(it) => (it.index(), it.level(), it.signers(), it.lost()),
-            Verdict::RecordedUnread(it) => (it.index, it.level, &*it.signers, it.lost.as_ref()),
+            Verdict::RecordedHashOnly(it) => (it.index, it.level, &*it.signers, it.lost.as_ref()),
             Verdict::NotYetWitnessed { .. }
             | Verdict::NeedsNewerBundle { .. }
             | Verdict::Invalid(_) => return result,

@@ -63,9 +63,9 @@ pub(super) async fn verify_and_describe(
 /// A line for each time that headquarters' cards gave or accepted figures, or that any card replaced some.
 fn card_change_lines<T: Tables>(view: &View<'_, T>) -> Result<Vec<String>, Fault> {
     let mut lines = Vec::new();
-    for leaf in view.changes(LeafIndex::new(0), usize::MAX)? {
-        for change in &leaf.units {
-            lines.extend(change_text(view, &leaf, change)?);
+    for leaf_change in view.changes(LeafIndex::new(0), usize::MAX)? {
+        for change in &leaf_change.units {
+            lines.extend(change_text(view, &leaf_change, change)?);
         }
     }
     let heading = match lines.len() {
@@ -78,10 +78,10 @@ fn card_change_lines<T: Tables>(view: &View<'_, T>) -> Result<Vec<String>, Fault
 
 fn change_text<T: Tables>(
     view: &View<'_, T>,
-    leaf: &LeafChange,
+    leaf_change: &LeafChange,
     change: &UnitChange,
 ) -> Result<Option<String>, Fault> {
-    let cards: Vec<&str> = leaf
+    let cards: Vec<&str> = leaf_change
         .signers
         .iter()
         .filter_map(ledger::card_number)
@@ -91,7 +91,9 @@ fn change_text<T: Tables>(
     let after = change.after.head;
     let is_accepted = change.events.contains(&UnitEvent::Accepted);
     let is_listed = match cards.as_slice() {
-        [] => before.is_some() && before != after && leaf.kind == receipt::LeafKind::Submission,
+        [] => {
+            before.is_some() && before != after && leaf_change.kind == receipt::LeafKind::Submission
+        }
         _ => before != after || is_accepted,
     };
     if !is_listed {
@@ -115,7 +117,7 @@ fn change_text<T: Tables>(
         }
     });
     let cells = cells.collect::<Vec<_>>().join("; ");
-    let entry = view.leaf(leaf.leaf.index)?.unwrap_or_default();
+    let entry = view.leaf(leaf_change.leaf.index)?.unwrap_or_default();
     let how = match Leaf::parse_entry(&entry) {
         _ if cells.is_empty() && cards.is_empty() => return Ok(None),
         _ if cells.is_empty() => "kept the figures",
@@ -131,7 +133,7 @@ fn change_text<T: Tables>(
     };
     let name = unit.unit.name;
     let id = unit.unit.id;
-    let index = leaf.leaf.index;
+    let index = leaf_change.leaf.index;
     Ok(Some(format!(
         "  {name} ({id}), entry {index}, {who}, {how}{cells}"
     )))

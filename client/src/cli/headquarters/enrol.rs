@@ -53,7 +53,7 @@ impl ActArgs for Enrol {
 
     async fn leaf(self, session: &SigningSession) -> CliResult<Leaf> {
         let unit = session.optional_unit_id(self.unit.as_deref()).await?;
-        let place = match (unit, self.slot, self.role) {
+        let owner = match (unit, self.slot, self.role) {
             (Some(unit), Some(slot), _) => KeyPurpose::Slot { unit, slot },
             (_, _, Some(role)) => KeyPurpose::Role(role),
             (_, _, None) => {
@@ -64,7 +64,7 @@ impl ActArgs for Enrol {
         let replaces = self.replaces.as_deref().map(file_io::read_verifier);
         Ok(Leaf::Enrol(receipt::leaf::Enrol {
             header: session.header(),
-            purpose: place,
+            purpose: owner,
             key: file_io::read_verifier(&self.verifier)?,
             replaces: replaces.transpose()?.as_ref().map(KeyReference::from),
             reason: self.why.reason,

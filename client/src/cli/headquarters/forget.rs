@@ -92,6 +92,7 @@ impl Forget {
         if !self.discard_photographs {
             offer_to_save(&session, &desks, self.save_photographs).await?;
         }
+        // The request's field `time` is the number of the deletion, not a time of day.
         let deletion_number =
             parse_signed_text::<ForgetRequest>(&text).map_or(0, |request| request.time);
         warn(if deletion_number > 1 {

@@ -107,8 +107,8 @@ fn row(photograph: &Photograph, file: &Path, hash: &Hash) -> [String; 5] {
     let cards = photograph.readers.iter();
     let cards: Vec<String> = cards.map(|number| number.0.to_string()).collect();
     [
-        results::text_cell(&subfolder_name(photograph)),
-        results::text_cell(&file.display().to_string()),
+        results::csv_text(&subfolder_name(photograph)),
+        results::csv_text(&file.display().to_string()),
         hash.to_hex(),
         received_at.map_or_default(|time| time.to_string()),
         cards.join(" and "),

@@ -78,7 +78,7 @@ impl ActArgs for Recanvass {
             Some(entry) => read_entry(session, entry).await?,
             None => read_sheet(session, &self.sheet.unwrap_or_default()).await?,
         };
-        let recount = self.flags.into_count_again(session, unit, worksheet);
+        let recount = self.flags.into_new_count(session, unit, worksheet);
         Ok(Leaf::Recanvass(Box::new(recount.await?)))
     }
 }
@@ -86,7 +86,7 @@ impl ActArgs for Recanvass {
 impl ActArgs for Recount {
     async fn leaf(self, session: &SigningSession) -> CliResult<Leaf> {
         let (unit, worksheet) = read_sheet(session, &self.sheet).await?;
-        let recount = self.flags.into_count_again(session, unit, worksheet);
+        let recount = self.flags.into_new_count(session, unit, worksheet);
         Ok(Leaf::Recount(Box::new(recount.await?)))
     }
 }
@@ -145,7 +145,7 @@ async fn read_entry(session: &SigningSession, entry: &LeafName) -> CliResult<(Un
 }
 
 impl CountAgainFlags {
-    async fn into_count_again(
+    async fn into_new_count(
         self,
         session: &SigningSession,
         unit: Unit,

@@ -305,10 +305,10 @@ impl ActArgs for Withdraw {
     }
 }
 
-fn roster_leaf(session: &SigningSession, why: ReasonFlag, amendment: RosterEdit) -> Leaf {
+fn roster_leaf(session: &SigningSession, why: ReasonFlag, edit: RosterEdit) -> Leaf {
     Leaf::Roster(RosterChange {
         header: session.header(),
-        amendment,
+        edit,
         reason: why.reason,
     })
 }

@@ -74,7 +74,7 @@ impl SignNote {
             let act_exit = add_signature(&mut session, acts).await?;
             exit = Exit::first_failure([exit, act_exit]);
             // If a unit was not added, the keys that follow could go to another unit with its id.
-            let adds_unit = matches!(&acts.first.leaf, Leaf::Roster(it) if matches!(it.amendment, RosterEdit::Add(_)));
+            let adds_unit = matches!(&acts.first.leaf, Leaf::Roster(it) if matches!(it.edit, RosterEdit::Add(_)));
             if adds_unit && act_exit != Exit::Done && notes.len() > 1 {
                 warn("the unit is not added, so the notes after it were not signed or sent");
                 break;
@@ -114,8 +114,8 @@ fn read_acts(file: &Path, may_be_early: bool) -> CliResult<Acts> {
             effect::as_publish_or_hold(leaf)?.reason.clone(),
         ))
     };
-    let is_like_first = |parse_act: &PendingAct| {
-        kind_and_reason(&parse_act.leaf).is_some_and(|it| Some(it) == kind_and_reason(&first.leaf))
+    let is_like_first = |act: &PendingAct| {
+        kind_and_reason(&act.leaf).is_some_and(|it| Some(it) == kind_and_reason(&first.leaf))
     };
     if !narrower.iter().all(is_like_first) {
         return Err(not_a_note().why("it has several notes of different acts"));

@@ -33,7 +33,7 @@ impl Agreement {
             agreement.is_majority().then_some(()).ok_or_else(too_few)
         };
         // The count tells the caller all that a failure would.
-        let _ = connections.any_that(ask, accept).await;
+        let _ = connections.ask_any_that(ask, accept).await;
         agreement
     }
 

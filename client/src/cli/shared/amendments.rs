@@ -45,7 +45,7 @@ pub(crate) fn update_bundle(session: &SigningSession, result: &SendResult) -> St
 pub(crate) fn reprint_advice(leaf: &Leaf) -> Option<String> {
     const PRINT_ADVICE: &str = "`tally election sheets --out FILE` prints new ones.";
     if let Leaf::Roster(change) = leaf {
-        return match &change.amendment {
+        return match &change.edit {
             RosterEdit::Add(unit) => Some(unit_sheet_advice(&unit.id)),
             RosterEdit::Merge { into, .. } => Some(unit_sheet_advice(into)),
             RosterEdit::Close(_) | RosterEdit::Withdraw(_) => None,

@@ -153,12 +153,12 @@ pub(super) async fn fetch_trace(
             .await
     };
     if allow_stale {
-        return connections.any(ask).await;
+        return connections.ask_any(ask).await;
     }
     // One node may have old data, so a majority is asked if it answers, and the newest answer counts.
     let mut answers = Vec::new();
     let nodes = connections.addresses().count();
-    let answer = connections.any_that(ask, |trace| {
+    let answer = connections.ask_any_that(ask, |trace| {
         answers.push(trace);
         let too_few = || NodeFailure::Unavailable("too few nodes have answered".to_owned());
         (answers.len() > nodes / 2)
@@ -199,7 +199,7 @@ pub(crate) async fn fetch_entries(
     limit: u64,
 ) -> CliResult<v1::GetEntriesResponse> {
     let request = v1::GetEntriesRequest { from, limit };
-    let page = connections.any(|channel| async move {
+    let page = connections.ask_any(|channel| async move {
         v1::transparency_client::TransparencyClient::new(channel)
             .max_decoding_message_size(MAX_ANSWER_BYTES)
             .get_entries(connections.request(request))
@@ -276,7 +276,10 @@ pub(crate) fn change_lines(
     let wording = Wording::from_rules(rules);
     let changes = differences.iter().map(|difference| {
         let cell = describe::cell(rules, &difference.cell, &wording);
-        format!("{cell}: {} -> {}", difference.head, difference.other)
+        format!(
+            "{cell}: {} -> {}",
+            difference.head_figure, difference.other_figure
+        )
     });
     let ties = (before.ties != after.ties).then(|| "games of chance".to_owned());
     let added = before.missing_groups(rules).into_iter();

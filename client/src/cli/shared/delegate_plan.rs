@@ -60,7 +60,7 @@ pub(crate) fn delegate_plan(rule: &DelegateRule, rules: &SheetRules, roster: &Ro
         let size = sizes.get(&Some(id)).unwrap_or(&total_size);
         rows.push(row(format!("district {id}"), size, *seats));
     }
-    let has_districts = rule.districts.iter().any(|(id, _)| !id.is_state());
+    let has_districts = rule.districts.iter().any(|(id, _)| !id.is_statewide());
     if let Some(size) = sizes.get(&None).filter(|_| has_districts) {
         rows.push(row("in no district".to_owned(), size, Delegates::ZERO));
     }

@@ -251,7 +251,7 @@ impl Describer<'_> {
             Leaf::Enrol(enrol) => self.enrol(enrol),
             Leaf::Vouchers(it) => vec![format!("Give {} telephone codes", self.unit(&it.unit))],
             Leaf::Revoke(revoke) => revocation(revoke, self.wording),
-            Leaf::Roster(change) => vec![self.roster_change(&change.amendment)],
+            Leaf::Roster(change) => vec![self.roster_change(&change.edit)],
             Leaf::Amend(amend) => amend::amendment_lines(amend, self.election),
             Leaf::Close(close) => match close.certified_totals() {
                 Some(totals) => vec![

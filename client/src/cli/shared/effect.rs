@@ -18,7 +18,7 @@ pub(crate) async fn fetch_for_request(
     connections: &Connections,
     request: GetEffectRequest,
 ) -> Option<ActEffect> {
-    let answer = connections.any(|channel| async {
+    let answer = connections.ask_any(|channel| async {
         let mut client = v1::effects_client::EffectsClient::new(channel);
         client
             .get_effect(connections.request(request.clone()))

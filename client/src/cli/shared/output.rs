@@ -52,7 +52,7 @@ impl Output {
     }
 
     /// Prints the names of files that a command has written.
-    pub(crate) fn files(self, files: &[String]) -> CliResult {
+    pub(crate) fn print_files(self, files: &[String]) -> CliResult {
         let value = json!({ "files": files });
         self.result("tally.files/v1", &value, || files.join("\n"))
     }

@@ -106,7 +106,7 @@ fn ask_contests(
                 save(&raw)?;
             }
         }
-        let id = contest.id.row();
+        let id = contest.id.row_id();
         let name = contest.name.clone();
         let contest_row = caucus::Group { id, name };
         for column in contest_rules.per_contest_columns() {
@@ -267,9 +267,13 @@ pub(crate) fn ask_second_entry(
         let groups = contest_rules.groups().iter();
         let qualified_groups =
             groups.map(|it| (contest_rules.whole_group(&it.id), &it.name, form.columns()));
-        let contest_row = contest_rules
-            .contest()
-            .map(|it| (it.id.row(), &it.name, contest_rules.per_contest_columns()));
+        let contest_row = contest_rules.contest().map(|it| {
+            (
+                it.id.row_id(),
+                &it.name,
+                contest_rules.per_contest_columns(),
+            )
+        });
         for (id, name, columns) in qualified_groups.chain(contest_row) {
             for column in columns {
                 let cell = prompter.cell(&format!("{}, {name}", column.name))?;

@@ -66,13 +66,13 @@ pub(crate) async fn compare_second_entry(client: &Client, leaf: &Leaf) -> Option
 /// Compares a report with the current one. Returns `None` if its effect already says everything, and for other acts.
 pub(crate) async fn fetch_status(
     client: &Client,
-    receipted: &DeliveryReceipt<Receipt>,
+    delivery: &DeliveryReceipt<Receipt>,
 ) -> Option<RivalStatus> {
-    let Leaf::Submission(report) = receipted.receipt.leaf() else {
+    let Leaf::Submission(report) = delivery.receipt.leaf() else {
         return None;
     };
-    let own_hash = receipted.receipt.leaf_hash();
-    match (receipted.effect, receipted.head) {
+    let own_hash = delivery.receipt.leaf_hash();
+    match (delivery.effect, delivery.head) {
         (
             Effect::Recorded
             | Effect::Corrected
@@ -97,7 +97,7 @@ pub(crate) async fn fetch_status(
     let Ok(Some(current)) = lookup else {
         return Some(RivalStatus::Rival);
     };
-    let index = receipted.receipt.index().get();
+    let index = delivery.receipt.index().get();
     Some(if current.hash == own_hash {
         RivalStatus::Current
     } else if current.leaf_had_effect(index, &["stray"]) {

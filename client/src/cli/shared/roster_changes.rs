@@ -10,7 +10,7 @@ pub(crate) fn meeting_units(roster: &Roster, leaves: &[Leaf]) -> Vec<Unit> {
     units.extend(added_units(leaves.iter()));
     for leaf in leaves {
         let Leaf::Roster(change) = leaf else { continue };
-        match &change.amendment {
+        match &change.edit {
             RosterEdit::Close(closed) => units.retain(|unit| unit.id != *closed),
             RosterEdit::Merge {
                 from,
@@ -48,7 +48,7 @@ pub(crate) fn added_units<'l>(leaves: impl Iterator<Item = &'l Leaf>) -> Vec<Uni
 
 pub(crate) const fn added_unit(leaf: &Leaf) -> Option<&Unit> {
     if let Leaf::Roster(change) = leaf
-        && let RosterEdit::Add(unit) = &change.amendment
+        && let RosterEdit::Add(unit) = &change.edit
     {
         return Some(unit);
     }

@@ -136,18 +136,18 @@ pub(crate) async fn deliver(
     let connections = client.connections();
     let result = SendResult::unsent(outbox, name, note);
     match client.submit_signed(note).await {
-        Delivery::Receipted(receipted) => {
+        Delivery::Receipted(delivery) => {
             // The receipt has been verified. The note is delivered once the receipt is saved.
-            outbox.keep_receipt(name, &receipted.bytes)?;
-            let rival_status = rival::fetch_status(&client, &receipted).await;
+            outbox.keep_receipt(name, &delivery.bytes)?;
+            let rival_status = rival::fetch_status(&client, &delivery).await;
             let path = outbox.disk().path().join(format!("{name}.receipt"));
-            let mut result = receipted_result(result, &path, &receipted, rival_status);
+            let mut result = receipted_result(result, &path, &delivery, rival_status);
             if client.election().latest().rules().has_embargo()
-                && receipted.effect != Effect::Trial
-                && receipted.receipt.leaf().unit().is_some()
+                && delivery.effect != Effect::Trial
+                && delivery.receipt.leaf().unit().is_some()
             {
                 let comparison =
-                    rival::compare_second_entry(&client, receipted.receipt.leaf()).await;
+                    rival::compare_second_entry(&client, delivery.receipt.leaf()).await;
                 result.message.extend(comparison);
                 let night = super::effect::fetch_night_state(connections).await;
                 if night.is_none_or(|night| night.embargoed) {
@@ -178,19 +178,19 @@ pub(crate) async fn deliver(
 fn receipted_result(
     result: SendResult,
     path: &Path,
-    receipted: &DeliveryReceipt<receipt::Receipt>,
+    delivery: &DeliveryReceipt<receipt::Receipt>,
     rival_status: Option<RivalStatus>,
 ) -> SendResult {
-    let proof = &receipted.receipt;
+    let proof = &delivery.receipt;
     let (exit, verdict) = match rival_status {
         Some(rival_status) => rival_status.verdict(),
-        None => verdict(receipted.effect, proof.leaf().unit().is_some()),
+        None => verdict(delivery.effect, proof.leaf().unit().is_some()),
     };
     // A rival stays a rival, even if the node only answers that it is already recorded.
     let effect = if matches!(rival_status, Some(RivalStatus::Rival)) {
         Effect::Rival
     } else {
-        receipted.effect
+        delivery.effect
     };
     let is_same = matches!(rival_status, Some(RivalStatus::SameFigures { .. }));
     let paper_hint = if matches!(proof.leaf(), Leaf::Submission(_)) && effect != Effect::Trial {
@@ -216,10 +216,10 @@ fn receipted_result(
             .with("leaf_hash", proof.leaf_hash().to_hex())
             .with("code", proof.code().to_string())
             .with("receipt", path)
-            .with("attempts", receipted.attempts),
+            .with("attempts", delivery.attempts),
         state: "receipted",
         exit,
-        contradicted_report: receipted
+        contradicted_report: delivery
             .head
             .filter(|_| effect == Effect::Rival && exit == Exit::Conflict),
         ..result

@@ -51,8 +51,8 @@ pub(crate) fn unit_ids(roster: &Roster, inputs: &[String]) -> CliResult<Vec<Unit
 fn unknown_unit(roster: &Roster, input: &str, exit: Exit) -> CliError {
     let input_words = words(input);
     let is_similar = |unit: &&Unit| {
-        let own = words(&format!("{} {}", unit.id, unit.name));
-        input_words.iter().all(|it| own.contains(it))
+        let unit_words = words(&format!("{} {}", unit.id, unit.name));
+        input_words.iter().all(|it| unit_words.contains(it))
     };
     let advice = match labels(roster.units().filter(is_similar)) {
         none if none.is_empty() => {

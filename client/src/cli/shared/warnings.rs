@@ -56,9 +56,11 @@ fn sentence(warning: &Warning, wording: &Wording) -> String {
     } else if warning.is(Code::Refused) {
         format!("the nodes will refuse this: {text}")
     } else if warning.is(Code::BreaksRule) && !warning.findings.is_empty() {
-        let rules = warning.findings.iter();
-        let rules: Vec<String> = rules.map(|it| findings::describe(it, wording)).collect();
-        format!("the new figures break a rule: {}", rules.join("; "))
+        let broken_rules = warning.findings.iter();
+        let broken_rules: Vec<String> = broken_rules
+            .map(|it| findings::describe(it, wording))
+            .collect();
+        format!("the new figures break a rule: {}", broken_rules.join("; "))
     } else if warning.is(Code::UnderReviewFor) {
         let codes = warning.names.iter();
         let reasons: Vec<String> = codes.map(|it| findings::describe_code(it)).collect();

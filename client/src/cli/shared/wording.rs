@@ -40,7 +40,7 @@ impl Wording {
             groups.map(|group| contest_rules.whole_group(&group.id))
         });
         let contests = rules.parts().filter_map(|it| it.contest());
-        let rows = qualified_ids.chain(contests.map(|contest| contest.id.row()));
+        let rows = qualified_ids.chain(contests.map(|contest| contest.id.row_id()));
         let rows = rows.filter_map(|id| Some((id.to_string(), rules.row_name(&id)?.to_owned())));
         let form = rules.form();
         let columns = form.room().iter().chain(form.columns()).chain(form.each());

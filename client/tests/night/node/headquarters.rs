@@ -39,6 +39,6 @@ async fn desk(State(api): State<Api>) -> Result<Json<Desk>, (StatusCode, String)
 
 async fn act(api: State<Api>, body: Bytes) -> Result<Json<Desk>, (StatusCode, String)> {
     let request = String::from_utf8(body.to_vec()).unwrap();
-    api.requests.lock().unwrap().acts.push(request);
+    api.requests.lock().unwrap().from_desks.push(request);
     desk(api).await
 }

@@ -11,7 +11,7 @@ use tlog::{SignedNote, b64};
 /// The hashes, in base64, that the logs of a majority of the election's nodes name. A single lying node
 /// can hide no photograph.
 pub async fn reported_images(connections: &Connections, election: &Election) -> BTreeSet<String> {
-    let nodes = election.latest().manifest().nodes.len();
+    let node_count = election.latest().manifest().nodes.len();
     let mut counts: BTreeMap<String, usize> = BTreeMap::new();
     for (node, _) in connections.addresses().enumerate() {
         let leaves = fetch_log(connections, node).await.unwrap_or_default();
@@ -20,7 +20,7 @@ pub async fn reported_images(connections: &Connections, election: &Election) -> 
             *count = count.saturating_add(1);
         }
     }
-    counts.retain(|_, count| *count > nodes / 2);
+    counts.retain(|_, count| *count > node_count / 2);
     counts.into_keys().collect()
 }
 
@@ -29,10 +29,10 @@ pub fn images_of(leaves: &[Vec<u8>]) -> BTreeSet<String> {
     let notes = leaves
         .iter()
         .filter_map(|leaf| SignedNote::parse(leaf).ok());
-    let reports = notes.filter_map(|note| match Leaf::parse(&note) {
+    let evidence = notes.filter_map(|note| match Leaf::parse(&note) {
         Ok(Leaf::Submission(report)) => Some(report.figures.evidence),
         _ => None,
     });
-    let images = reports.flatten();
+    let images = evidence.flatten();
     images.map(|image| b64::encode_hash(&image.hash)).collect()
 }

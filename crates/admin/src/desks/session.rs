@@ -18,7 +18,7 @@ use super::{DeskClient, DeskError, MALFORMED, sign_note};
 /// The session of a person or a program that is signed in.
 #[derive(Debug, Clone)]
 pub struct Session {
-    desks: DeskClient,
+    client: DeskClient,
     token: String,
     signer: Option<Arc<SessionSigner>>,
 }
@@ -36,13 +36,13 @@ struct SessionSigner {
 impl Session {
     /// Signs in with a card and its PIN, which the first use chooses. The card's code is never sent.
     pub async fn begin(
-        desks: &DeskClient,
+        client: &DeskClient,
         election: &Election,
         card: &VoucherCode,
         pin: &str,
         station: &str,
     ) -> Result<Self, DeskError> {
-        let time = desks.desk(None).await?.time;
+        let time = client.desk(None).await?.time;
         let time = time.unwrap_or_else(|| SystemClock::start().unix().get().saturating_mul(1_000));
         let card_signer = card_key(card);
         let key = session_key(SystemRandom.seed());
@@ -64,7 +64,7 @@ impl Session {
             note: sign(&new_session, &card_signer)?,
             card: SecretHash::of_card(&code),
         };
-        let desk = desks.ask(None, &request).await?;
+        let desk = client.ask(None, &request).await?;
         let signer = desk.me.is_some_and(|me| me.proven).then(|| {
             Arc::new(SessionSigner {
                 election: new_session.election,
@@ -75,7 +75,7 @@ impl Session {
             })
         });
         Ok(Self {
-            desks: desks.clone(),
+            client: client.clone(),
             token,
             signer,
         })
@@ -98,11 +98,11 @@ impl Session {
             Some(signer) => signer.sign(act)?,
             None => DeskRequest::Act(act),
         };
-        self.desks.ask(Some(&self.token), &request).await
+        self.client.ask(Some(&self.token), &request).await
     }
 
     pub async fn fetch_desk(&self) -> Result<Desk, DeskError> {
-        self.desks.desk(Some(&self.token)).await
+        self.client.desk(Some(&self.token)).await
     }
 }
 

@@ -57,19 +57,19 @@ impl Card {
 
     /// The card's entry, with its keys. The card's own key signs the one that signs for the person.
     fn entry_with_keys(&self, election: &Election) -> Result<ListedPerson, NoteError> {
-        let card = card_key(&self.code);
+        let own_key = card_key(&self.code);
         let certify_key = |key: SignerKey| {
             let desk_key = DeskKey {
                 election: election.id().to_string(),
                 genesis: b64::encode_hash(election.genesis()),
                 vkey: key.verifier().to_string(),
             };
-            sign_note(&desk_key, &card)
+            sign_note(&desk_key, &own_key)
         };
         let signing = self.signing_key(election).map(certify_key).transpose()?;
         Ok(ListedPerson {
             signing,
-            ..self.entry(ListedCard::Key(card.verifier().to_string()))
+            ..self.entry(ListedCard::Key(own_key.verifier().to_string()))
         })
     }
 }

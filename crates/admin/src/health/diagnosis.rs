@@ -22,6 +22,7 @@ use crate::health::wording;
 #[derive(Debug, Default)]
 struct Diagnosis {
     problems: Vec<Problem>,
+    /// So many of the first problems are faults of the nodes or of what they serve.
     fault_count: usize,
     impact: Impact,
 }

@@ -51,7 +51,7 @@ impl History {
             start,
             receipts: answers.as_ref().map(|it| it.receipts),
             longest_wait_ms: with_receipts.map(|it| it.longest_wait_ms).max(outage_ms),
-            stopped: [old_minute.map_or_default(|it| it.stopped), stopped].concat(),
+            stopped_nodes: [old_minute.map_or_default(|it| it.stopped_nodes), stopped].concat(),
         });
     }
 

@@ -51,7 +51,7 @@ impl Members {
             |channel| async move { ActivityClient::new(channel).get_activity(request).await };
         let (view, activities) = futures::join!(
             View::fetch_with_recent_self_test(&self.connections, test_age_seconds),
-            self.connections.all(STATUS_TIMEOUT, activity)
+            self.connections.ask_all(STATUS_TIMEOUT, activity)
         );
         let activities = activities.into_iter().map(|(_, it)| it.ok());
         let mut observation = Observation::of_nodes(view, activities.collect());

@@ -67,7 +67,7 @@ pub(crate) struct ChartMinute {
     pub(crate) start: u64,
     pub(crate) receipts: Option<u64>,
     pub(crate) longest_wait_ms: Option<u64>,
-    pub(crate) stopped: Vec<String>,
+    pub(crate) stopped_nodes: Vec<String>,
 }
 
 impl State {

@@ -19,7 +19,7 @@ impl fmt::Display for Health {
         for node in &self.nodes {
             write_row(f, &node.name, node.badge, &node.lines.join(" · "))?;
         }
-        let now = self.charts.minutes.last();
+        let newest = self.charts.minutes.last();
         let progress = self.progress.map(|it| {
             let reported = with_commas(&it.reported);
             format!("{reported} of {}", with_commas(&it.precincts))
@@ -28,8 +28,8 @@ impl fmt::Display for Health {
         writeln!(f)?;
         for (name, figure) in [
             (PROGRESS_TITLE, progress),
-            (RECEIPTS_TITLE, figure(now.and_then(|it| it.receipts))),
-            (WAIT_TITLE, figure(now.and_then(|it| it.longest_wait_ms))),
+            (RECEIPTS_TITLE, figure(newest.and_then(|it| it.receipts))),
+            (WAIT_TITLE, figure(newest.and_then(|it| it.longest_wait_ms))),
         ] {
             writeln!(f, "{name}: {}", figure.as_deref().unwrap_or(NO_FIGURE))?;
         }

@@ -71,7 +71,10 @@ impl Controls<'_> {
     where
         F: Future<Output = Result<tonic::Response<T>, tonic::Status>>,
     {
-        let answer = self.connections.one(node.index, ORDER_TIMEOUT, call).await;
+        let answer = self
+            .connections
+            .ask_one(node.index, ORDER_TIMEOUT, call)
+            .await;
         answer.map_err(|failure| Error::NoAnswer {
             address: node.address.clone(),
             failure,

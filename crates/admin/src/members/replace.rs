@@ -247,7 +247,7 @@ pub async fn send_successor(
     };
     let send = async || {
         let call = |channel| async { ClusterClient::new(channel).succeed(request.clone()).await };
-        connections.any(call).await
+        connections.ask_any(call).await
     };
     match poll_until(clock, LEAF_TIMEOUT, send).await?.result {
         Some(v1::succeed_response::Result::LeafIndex(_)) => Ok(()),

@@ -29,7 +29,7 @@ pub struct Restart {
 
 impl Restart {
     /// Whether it restarts only the one node that may be restarted. That node need not be healthy first.
-    pub fn is_sole_option(&self, view: &View) -> bool {
+    pub fn is_only_safe_node(&self, view: &View) -> bool {
         self.only.len() == 1 && checkup::restartable(view) == self.only
     }
 }
@@ -68,7 +68,7 @@ impl Controls<'_> {
         if restart.other_nodes == OtherNodes::Healthy {
             let poll = async || {
                 let view = &View::fetch_with_self_test(self.connections).await;
-                (restart.is_sole_option(view) || all_healthy(view)).then_some(())
+                (restart.is_only_safe_node(view) || all_healthy(view)).then_some(())
             };
             wait_for(&self.clock, what, restart.timeout, poll).await?;
         }

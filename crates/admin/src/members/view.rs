@@ -69,8 +69,8 @@ impl View {
             let answers = view.nodes.iter_mut().enumerate();
             let tests = answers.map(async |(index, (_, answer))| {
                 if answer.as_ref().is_ok_and(|it| it.path_works == Some(true)) {
-                    let retest =
-                        connections.one(index, SELF_TEST_TIMEOUT, |it| fetch_status(it, Some(0)));
+                    let retest = connections
+                        .ask_one(index, SELF_TEST_TIMEOUT, |it| fetch_status(it, Some(0)));
                     *answer = retest.await.map(connection::sanitise_status);
                 }
             });
@@ -153,7 +153,7 @@ impl View {
 /// Asks all nodes at the same time.
 async fn fetch_view(connections: &Connections, test_age_seconds: Option<u64>) -> View {
     let timeout = test_age_seconds.map_or(STATUS_TIMEOUT, |_| SELF_TEST_TIMEOUT);
-    let answers = connections.all(timeout, |channel| fetch_status(channel, test_age_seconds));
+    let answers = connections.ask_all(timeout, |channel| fetch_status(channel, test_age_seconds));
     let answers = answers.await.into_iter();
     let nodes = answers.map(|(address, answer)| (address, answer.map(connection::sanitise_status)));
     View {

@@ -41,14 +41,14 @@ pub(super) fn plain_vote_findings(
     let precinct_columns = rules.form().room();
     // A sheet without numbers of the room cannot show that no voter came.
     if votes == 0 && (precinct_columns.is_empty() || !worksheet.is_zero()) {
-        let people = precinct_columns.iter().map(|column| {
+        let room_texts = precinct_columns.iter().map(|column| {
             let number = worksheet.number(column.id, None);
             alloc::format!("{} {number}", column.name)
         });
-        let people = people.collect::<Vec<_>>();
-        let detail = match people.as_slice() {
+        let room_texts = room_texts.collect::<Vec<_>>();
+        let detail = match room_texts.as_slice() {
             [] => "0 votes".to_string(),
-            people => people.join(", "),
+            room_texts => room_texts.join(", "),
         };
         findings.push(Finding::new(FindingCode::NoVotes, cells(), detail));
     }

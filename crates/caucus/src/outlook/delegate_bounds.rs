@@ -82,8 +82,8 @@ pub(super) fn can_change(
 fn extreme_cases(fixed: &Votes, gains: &Votes, free: &Score) -> BTreeSet<Votes> {
     let claimed = gains.iter().filter(|(_, it)| **it > Score::zero());
     let mut base_cases = BTreeSet::from([fixed.clone()]);
-    for least in claimed.clone().map(|(id, _)| Some(id)).chain([None]) {
-        let others = claimed.clone().filter(|(id, _)| Some(*id) != least);
+    for lowest_line in claimed.clone().map(|(id, _)| Some(id)).chain([None]) {
+        let others = claimed.clone().filter(|(id, _)| Some(*id) != lowest_line);
         base_cases.insert(others.fold(fixed.clone(), |votes, (id, it)| with_gain(votes, id, it)));
     }
     let mut cases = base_cases.clone();

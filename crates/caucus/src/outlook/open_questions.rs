@@ -30,7 +30,7 @@ pub(super) type ClaimsByUnit = BTreeMap<UnitId, Claims>;
 
 impl Claims {
     /// In a caucus, other numbers of people can give any award.
-    fn bounds_result(&self, rules: &SheetRules, unit: &Unit) -> bool {
+    fn can_bound_result(&self, rules: &SheetRules, unit: &Unit) -> bool {
         let keeps_award = rules.award().is_none_or(|it| {
             let mut people = [&it.inputs().attendees, &it.inputs().last].into_iter();
             people.all(|sum| self.lowest.total(sum) == self.highest.total(sum))
@@ -67,18 +67,18 @@ pub(super) struct OpenPool<'a> {
 impl<'a> OpenUnit<'a> {
     pub(super) fn new(
         rules: &ContestRules,
-        state: &UnitInput<'a>,
+        input: &UnitInput<'a>,
         claims: &ClaimsByUnit,
     ) -> Option<Self> {
-        let unit = state.unit;
-        let worksheet = state.worksheet;
-        let claims = claims.get(&state.unit.id);
+        let unit = input.unit;
+        let worksheet = input.worksheet;
+        let claims = claims.get(&input.unit.id);
         let result_columns = rules.form().result();
         let results = |sheet: Option<&Worksheet>| -> Vec<u64> {
             let result = |id| sheet.map_or(0, |it| it.sum_of_group(result_columns, id));
             rules.groups().iter().map(|it| result(&it.id)).collect()
         };
-        let (kind, mut ranges) = match (state.open, worksheet) {
+        let (kind, mut ranges) = match (input.open, worksheet) {
             (_, None) => (OpenReason::Missing, None),
             (Some(reason), Some(_)) => (reason, None),
             (None, Some(sheet)) => (OpenReason::Chance, Some(tie_ranges(rules, unit, sheet)?)),
@@ -86,7 +86,7 @@ impl<'a> OpenUnit<'a> {
         let mut base_range = [BaseTerms::default(); 2];
         if let Some(Claims {
             lowest, highest, ..
-        }) = claims.filter(|it| it.bounds_result(rules, unit))
+        }) = claims.filter(|it| it.can_bound_result(rules, unit))
         {
             let pairs = results(Some(lowest)).into_iter();
             ranges = Some(pairs.zip(results(Some(highest))).collect());
@@ -195,11 +195,11 @@ impl OpenPool<'_> {
 
 /// What one group would have of the pool if all of the pool's people had been at this site. That is more than the pool
 /// is worth if the site's sheet awards too many delegates.
-pub(super) fn max_pool_worth(rules: &SheetRules, pool: &Pool, state: &UnitInput<'_>) -> Score {
-    let Some(worksheet) = state.worksheet else {
+pub(super) fn max_pool_worth(rules: &SheetRules, pool: &Pool, input: &UnitInput<'_>) -> Score {
+    let Some(worksheet) = input.worksheet else {
         return Score::zero();
     };
-    let to_elect = delegates_to_elect(rules, state.unit, rules.attendees(worksheet));
+    let to_elect = delegates_to_elect(rules, input.unit, rules.attendees(worksheet));
     let current = Delegates::of_sum(worksheet.total(rules.form().result()));
     Score::precinct(current, pool.worth, to_elect)
 }

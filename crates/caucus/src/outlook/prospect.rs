@@ -7,13 +7,13 @@ use super::{
     Decision, OpenQuestion, Outlook, OutlookArea, OutlookInput, UnitInput, delegate_bounds,
     reported_totals, vote_bounds,
 };
-use crate::group_total::TotalsError;
 use crate::ranking::{Line, Ranking};
 use crate::results::Results;
 use crate::roster::Roster;
 use crate::rules::ContestRules;
 use crate::scale::Scale;
 use crate::sde::Score;
+use crate::sum_row::TotalsError;
 
 /// Whether these units can change the seats or the leader of a whole contest with these results, and whether they can
 /// change its national delegates. Unlike [`outlook`](super::outlook) it adds up no sheets, so a count needs only its

@@ -108,7 +108,10 @@ impl Roster {
     /// The district of a precinct whose county lies in several.
     pub fn district_in_county(&self, unit: &Unit) -> Option<&DistrictId> {
         let id = unit.section()?;
-        let is_split = self.county(id)?.district.is_none();
-        self.section(id)?.district.as_ref().filter(|_| is_split)
+        let spans_districts = self.county(id)?.district.is_none();
+        self.section(id)?
+            .district
+            .as_ref()
+            .filter(|_| spans_districts)
     }
 }

@@ -82,7 +82,7 @@ impl DistrictId {
         same_id.or_else(|| same_number.next().filter(|_| same_number.next().is_none()))
     }
 
-    pub fn is_state(&self) -> bool {
+    pub fn is_statewide(&self) -> bool {
         self.as_str() == "state"
     }
 }
@@ -97,7 +97,7 @@ impl DelegateRule {
     pub fn in_words(&self) -> String {
         let mut parts = Vec::new();
         for (id, seats) in &self.districts {
-            parts.push(if id.is_state() {
+            parts.push(if id.is_statewide() {
                 format!("{seats} for the state as one district")
             } else {
                 format!("{seats} in district {id}")

@@ -105,12 +105,12 @@ impl ElectionRules {
     /// Renames a group, or the contest whose row this is. Returns the earlier name.
     pub(crate) fn rename_group(&mut self, id: &GroupId, name: &str) -> Result<String, String> {
         let mut outline = self.outline();
-        let earlier = contest_of(&mut outline, id).and_then(|(contest, group)| match group {
+        let name_field = contest_of(&mut outline, id).and_then(|(contest, group)| match group {
             Some(id) => Some(&mut contest.groups.iter_mut().find(|it| it.id == id)?.name),
             None => Some(&mut contest.heading.as_mut()?.name),
         });
-        let earlier = earlier.ok_or_else(|| format!("there is no candidate `{id}`"))?;
-        let before = replace(earlier, name.into());
+        let name_field = name_field.ok_or_else(|| format!("there is no candidate `{id}`"))?;
+        let before = replace(name_field, name.into());
         *self = outline.build();
         Ok(before)
     }

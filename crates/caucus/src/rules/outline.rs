@@ -104,7 +104,7 @@ impl Outline {
 
 fn build_contest(template: &SheetRules, outline: ContestOutline) -> ContestRules {
     ContestRules {
-        row: outline.id().map(ContestId::row),
+        row: outline.id().map(ContestId::row_id),
         sheet: SheetRules {
             form: template.form.for_contest(outline.settings.omitted),
             groups: outline.groups,

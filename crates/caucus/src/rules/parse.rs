@@ -100,21 +100,21 @@ fn check_counts(rules: &ElectionRules, text: &str) -> Result<(), LineError> {
             .zip(text.lines())
             .filter_map(move |(line, it)| it.starts_with(start).then_some(line))
     };
-    let mut marked = line_numbers("line ").zip(
+    let mut kind_lines = line_numbers("line ").zip(
         rules
             .parts()
             .flat_map(|part| part.settings.line_kinds.keys().map(move |id| (part, id))),
     );
-    if let Some((line, _)) = marked
+    if let Some((line, _)) = kind_lines
         .find(|(_, (part, id))| part.group(id).is_none() || !id.can_lead() || part.award.is_some())
     {
         let what = "`line`: name a `group` of this count, and not its write-ins or abstentions; an award has no such lines";
         return Err(LineError::new(line, what));
     }
     // Each count with delegates has one such line.
-    let mut counts = line_numbers("delegates at-large ")
+    let mut delegate_lines = line_numbers("delegates at-large ")
         .zip(rules.parts().filter(|it| it.delegate_rule().is_some()));
-    let error = counts
+    let error = delegate_lines
         .find_map(|(line, part)| Some(LineError::new(line, delegate_rule::why_invalid(part)?)));
     error.map_or(Ok(()), Err)
 }

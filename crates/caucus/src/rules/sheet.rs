@@ -157,7 +157,7 @@ impl SheetRules {
     pub fn whole_cell(&self, cell: &Cell) -> Cell {
         let group = match (&cell.group, self.contest()) {
             (Some(group), _) => Some(self.whole_group(group)),
-            (None, Some(contest)) if !self.is_shared(cell) => Some(contest.id.row()),
+            (None, Some(contest)) if !self.is_shared(cell) => Some(contest.id.row_id()),
             (None, _) => None,
         };
         Cell { group, ..*cell }
@@ -166,7 +166,7 @@ impl SheetRules {
     /// The place that a cell of a report has on this sheet. `None` if it belongs to another contest.
     pub fn part_cell(&self, cell: &Cell) -> Option<Cell> {
         let group = match (&cell.group, self.contest()) {
-            (Some(row), Some(contest)) if *row == contest.id.row() => None,
+            (Some(row), Some(contest)) if *row == contest.id.row_id() => None,
             (Some(group), _) => Some(self.part_group(group)?),
             (None, _) => None,
         };

@@ -271,13 +271,13 @@ impl Connections {
 
     /// Asks one node after the other until one answers. The next node is asked if the previous one failed
     /// or is slow. The first answer counts. If the nodes may be electing a leader, they are asked again for a while.
-    pub async fn any<T, F: Call<T>>(&self, ask: impl Fn(Channel) -> F) -> Result<T, Error> {
-        self.any_that(ask, Ok).await
+    pub async fn ask_any<T, F: Call<T>>(&self, ask: impl Fn(Channel) -> F) -> Result<T, Error> {
+        self.ask_any_that(ask, Ok).await
     }
 
-    /// The same as [`any`](Self::any), but only an answer that passes `accept` counts, because a node may
+    /// The same as [`ask_any`](Self::ask_any), but only an answer that passes `accept` counts, because a node may
     /// lie or be behind. Once an answer was rejected, unresponsive nodes get less time.
-    pub async fn any_that<T, U, F: Call<T>>(
+    pub async fn ask_any_that<T, U, F: Call<T>>(
         &self,
         ask: impl Fn(Channel) -> F,
         accept: impl FnMut(T) -> Result<U, NodeFailure>,
@@ -289,7 +289,7 @@ impl Connections {
         Ok(self.first_answer(timeouts, ask, accept).await?.1)
     }
 
-    /// The same as [`any`](Self::any), for a file that a node may have to write first.
+    /// The same as [`ask_any`](Self::ask_any), for a file that a node may have to write first.
     pub async fn any_file<T, F: Call<T>>(&self, ask: impl Fn(Channel) -> F) -> Result<T, Error> {
         Ok(self.any_file_from(ask).await?.1)
     }
@@ -389,17 +389,17 @@ impl Connections {
                 .await
         };
         let unknown = ReceiptResult::Unknown(v1::Unknown {});
-        let first_result = self.any(ask).await?.result.unwrap_or(unknown);
+        let first_result = self.ask_any(ask).await?.result.unwrap_or(unknown);
         if matches!(first_result, ReceiptResult::Receipt(_)) {
             return Ok(first_result);
         }
-        let answers = self.all(CONNECT_TIMEOUT, ask).await.into_iter();
+        let answers = self.ask_all(CONNECT_TIMEOUT, ask).await.into_iter();
         let mut answers = answers.filter_map(|(_, answer)| answer.ok()?.result);
         let receipt = answers.find(|answer| matches!(answer, ReceiptResult::Receipt(_)));
         Ok(receipt.unwrap_or(first_result))
     }
 
-    pub async fn one<T, F: Call<T>>(
+    pub async fn ask_one<T, F: Call<T>>(
         &self,
         node: usize,
         timeout: Duration,
@@ -413,7 +413,7 @@ impl Connections {
     }
 
     /// Asks every node at once; the answers are in the order of the addresses.
-    pub async fn all<T, F: Call<T>>(
+    pub async fn ask_all<T, F: Call<T>>(
         &self,
         timeout: Duration,
         ask: impl Fn(Channel) -> F,
@@ -459,7 +459,7 @@ impl Courier for Connections {
             wait_ms: u32::try_from(timeout.as_millis()).unwrap_or(u32::MAX),
         };
         let answer = self
-            .one(node, timeout, |channel| async {
+            .ask_one(node, timeout, |channel| async {
                 v1::submissions_client::SubmissionsClient::new(channel)
                     .submit(request.clone())
                     .await

@@ -188,10 +188,10 @@ impl<D: Disk> Outbox<D> {
 
     /// The file names of the note and, if there is one, its receipt.
     pub fn files(&self, entry: &Entry) -> (String, Option<String>) {
-        let receipt = matches!(entry.state, State::Receipted { .. });
+        let has_receipt = matches!(entry.state, State::Receipted { .. });
         (
             entry.name.file(NOTE_SUFFIX),
-            receipt.then(|| entry.name.file(RECEIPT_SUFFIX)),
+            has_receipt.then(|| entry.name.file(RECEIPT_SUFFIX)),
         )
     }
 

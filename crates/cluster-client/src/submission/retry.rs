@@ -153,7 +153,7 @@ pub async fn deliver<T>(
     let deadline = clock.monotonic().saturating_add(schedule.budget);
     let mut in_flight = FuturesUnordered::new();
     let mut ask_at = clock.monotonic();
-    while state.nodes > 0 {
+    while state.node_count > 0 {
         let now = clock.monotonic();
         if now >= deadline {
             break;
@@ -210,7 +210,7 @@ async fn answer_within<F: Future>(
 /// The state of a delivery: which node to ask next, and the answers so far.
 #[derive(Default)]
 struct DeliveryState {
-    nodes: usize,
+    node_count: usize,
     not_yet: NotYet,
     /// The nodes that claimed that the note is recorded, but sent no receipt.
     recording_nodes: BTreeSet<usize>,
@@ -230,7 +230,7 @@ impl DeliveryState {
         let jitter = *sha256(note).as_bytes();
         let turn = jitter.first().copied().map_or(0, usize::from);
         DeliveryState {
-            nodes,
+            node_count: nodes,
             turn,
             jitter,
             ..DeliveryState::default()
@@ -239,9 +239,9 @@ impl DeliveryState {
 
     /// The next node in turn that has no call in progress. Slow nodes come last.
     fn next(&mut self, is_slow: impl Fn(usize) -> bool) -> Option<usize> {
-        let turns = (0..self.nodes).map(|offset| self.turn.wrapping_add(offset));
+        let turns = (0..self.node_count).map(|offset| self.turn.wrapping_add(offset));
         let idle_nodes: Vec<_> = turns
-            .filter_map(|turn| Some((turn, turn.checked_rem(self.nodes)?)))
+            .filter_map(|turn| Some((turn, turn.checked_rem(self.node_count)?)))
             .filter(|(_, node)| !self.in_flight_nodes.contains(node))
             .collect();
         let fast_node = idle_nodes.iter().find(|(_, node)| !is_slow(*node));
@@ -325,7 +325,7 @@ impl DeliveryState {
             refusal.code, refusal.message
         ));
         self.refusals.insert(node, (refusal, head));
-        if self.refusals.len().saturating_mul(2) <= self.nodes {
+        if self.refusals.len().saturating_mul(2) <= self.node_count {
             return Err(minority_error);
         }
         let same_code_count = |code: &str| {
@@ -347,7 +347,7 @@ impl DeliveryState {
     /// asked for.
     fn pause(&mut self, schedule: &Schedule, node: usize) -> Duration {
         self.failures_since_pause = self.failures_since_pause.saturating_add(1);
-        if self.failures_since_pause < self.nodes {
+        if self.failures_since_pause < self.node_count {
             return Duration::ZERO;
         }
         self.failures_since_pause = 0;

@@ -138,7 +138,7 @@ impl<N: CellValue> Sheet<N> {
     /// Reads a sheet; a text that begins with `{` is JSON, any other TOML.
     pub fn parse(text: &str) -> Result<Sheet<N>, BadSheet> {
         // A sheet has only ids and numbers, so no typographic quote is part of a value.
-        read(&text::straighten_quotes(text))
+        parse_as(&text::straighten_quotes(text))
     }
 }
 
@@ -215,12 +215,12 @@ impl Sheet {
                 .games_of_chance()
                 .iter()
                 .map(|chance| format!("\"{chance}\""));
-            let methods = chances.collect::<Vec<_>>().join("           # or ");
+            let games = chances.collect::<Vec<_>>().join("           # or ");
             let _ = write!(
                 text,
                 "\n# One block for each game of chance, in the order they were settled:\n\
                  # [[ties]]\n# kind = \"award\"        # or \"reduce\", \"merge\"\n\
-                 # groups = [\"…\", \"…\"]\n# settled_for = \"…\"\n# by = {methods}\n",
+                 # groups = [\"…\", \"…\"]\n# settled_for = \"…\"\n# by = {games}\n",
             );
         }
         text
@@ -265,7 +265,7 @@ fn blank_table(contest_rules: &ContestRules) -> String {
 }
 
 /// Reads a file of this shape or a similar one. A text that begins with `{` is JSON, any other TOML.
-pub fn read<T: DeserializeOwned>(text: &str) -> Result<T, BadSheet> {
+pub fn parse_as<T: DeserializeOwned>(text: &str) -> Result<T, BadSheet> {
     let text = text.trim_start_matches('\u{feff}');
     let mut lines = text.lines().map(str::trim_start);
     let first_line = lines.find(|line| !line.is_empty() && !line.starts_with(['#', '/', '*']));

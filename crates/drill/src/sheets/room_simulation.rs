@@ -26,7 +26,7 @@ pub fn simulate_caucus(
     unit: &Unit,
     attendees: People,
 ) -> Alignments {
-    let mut room = Room::populate(random, rules, strengths, attendees.get());
+    let mut room = CaucusRoom::populate(random, rules, strengths, attendees.get());
     let first = room.sizes.clone();
     let to_elect = delegates_to_elect(rules, unit, attendees);
     let threshold = threshold(rules, to_elect, attendees);
@@ -57,19 +57,19 @@ pub fn cast_votes(
     strengths: &CandidateStrengths,
     people: People,
 ) -> BTreeMap<GroupId, u64> {
-    Room::populate(random, rules, strengths, people.get()).sizes
+    CaucusRoom::populate(random, rules, strengths, people.get()).sizes
 }
 
 fn to_people((group, size): (GroupId, u64)) -> (GroupId, People) {
     (group, People::of_sum(size))
 }
 
-struct Room {
+struct CaucusRoom {
     sizes: BTreeMap<GroupId, u64>,
     preferences: BTreeMap<GroupId, u64>,
 }
 
-impl Room {
+impl CaucusRoom {
     /// Every person stands for a group. Each room has its own preferences.
     fn populate(
         random: &mut Random,

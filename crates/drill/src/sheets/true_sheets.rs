@@ -137,7 +137,7 @@ impl Generator<'_> {
                 finding = format!("{}: {}", error.code, error.detail);
             } else if ties.is_empty()
                 && SheetFingerprints::of(self.rules.of_unit(unit), &sheet)
-                    .all
+                    .whole
                     .is_none_or(|digest| self.used_digests.insert(digest))
             {
                 return Ok(sheet);

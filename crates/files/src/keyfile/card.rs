@@ -186,11 +186,12 @@ pub fn parse_card(text: &str) -> Result<TypedCard, BadCard> {
             character,
         }
     })?;
-    let [short, long] = [CardForm::Short, CardForm::Long].map(|form| form.misread_chunks(&symbols));
-    let (form, mut chunks) = if long.len() < short.len() {
-        (CardForm::Long, long)
+    let [short_errors, long_errors] =
+        [CardForm::Short, CardForm::Long].map(|form| form.misread_chunks(&symbols));
+    let (form, mut chunks) = if long_errors.len() < short_errors.len() {
+        (CardForm::Long, long_errors)
     } else {
-        (CardForm::Short, short)
+        (CardForm::Short, short_errors)
     };
     let is_complete = symbols.len() == CHUNK_LEN * form.chunk_count();
     if !chunks.is_empty() {

@@ -102,7 +102,7 @@ impl<T: Tables> Actor<'_, '_, T> {
             && !call.remarks.iter().any(|remark| remark.is_question);
         self.rows.put_item(&call);
         if is_finished {
-            return self.end(id, &Ending::Settled);
+            return self.end_item(id, &Ending::Settled);
         }
         Ok(DeskReply::DONE)
     }

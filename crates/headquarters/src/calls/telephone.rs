@@ -18,7 +18,7 @@ impl<T: Tables> Actor<'_, '_, T> {
         self.rows.release_item(self.person.number)?;
         let content = ItemContent::call(String::new(), String::new(), Caller::Other);
         let mut item = self.rows.new_item(content, None)?;
-        self.take(&mut item)
+        self.take_item(&mut item)
     }
 
     /// Checks the caller's code, which proves her precinct. If her precinct also has a call in the queue, the two calls
@@ -43,7 +43,7 @@ impl<T: Tables> Actor<'_, '_, T> {
         let unit = unit.to_string();
         if let Some(queued_call) = self.waiting_call(&unit, id)? {
             item = self.merge_calls(item, queued_call);
-            self.take(&mut item)?;
+            self.take_item(&mut item)?;
         }
         if item.unit.as_ref() != Some(&unit) {
             // The readings so far were signed for another precinct.

@@ -230,7 +230,7 @@ impl<T: Tables> Actor<'_, '_, T> {
         item.chair_questions = item.take_unseen_questions();
         self.rows.put_item(&item);
         if is_only_written && item.chair_questions.is_empty() {
-            self.end(item.id, &Ending::Settled)
+            self.end_item(item.id, &Ending::Settled)
         } else {
             Ok(DeskReply::with_item(item.id))
         }

@@ -109,22 +109,22 @@ mod tests {
     #[test]
     fn callers_are_told_the_truth() {
         for number in [24, 50, 90] {
-            let mut forecasts = BTreeMap::new();
+            let mut told_wait = BTreeMap::new();
             let served = simulate(&peaked_hour(1_765), stations(number), |queue, id, at| {
-                forecasts.insert(id, queue.expected_wait(id, at, minutes(8)).unwrap());
+                told_wait.insert(id, queue.expected_wait(id, at, minutes(8)).unwrap());
             });
             assert_eq!(served.len(), 1_765);
             let mut max_error_percent = 0;
             for one in &served {
-                let forecasts = forecasts.get(&one.id).copied().unwrap_or_default();
-                let off = forecasts.abs_diff(one.waited);
+                let told_wait = told_wait.get(&one.id).copied().unwrap_or_default();
+                let error = told_wait.abs_diff(one.waited);
                 assert!(
-                    off <= minutes(4).max(one.waited / 5),
-                    "{number}: told {forecasts:?}, {one:?}"
+                    error <= minutes(4).max(one.waited / 5),
+                    "{number}: told {told_wait:?}, {one:?}"
                 );
                 if one.waited >= minutes(20) {
                     max_error_percent =
-                        max_error_percent.max(off.as_secs() * 100 / one.waited.as_secs());
+                        max_error_percent.max(error.as_secs() * 100 / one.waited.as_secs());
                 }
             }
             println!(

@@ -24,7 +24,7 @@ impl<T: Tables> Actor<'_, '_, T> {
             return Ok(DeskReply::with_item(current.id));
         }
         if let Some(mut reserved_item) = self.rows.reserved_item(actor.number)? {
-            return self.take(&mut reserved_item);
+            return self.take_item(&mut reserved_item);
         }
         let items = self.rows.close_answered_and_list_open()?;
         let queue = queue.unwrap_or_else(|| actor.assigned_queue());
@@ -76,7 +76,7 @@ impl<T: Tables> Actor<'_, '_, T> {
             return self.start_review(unit);
         }
         let next = items.into_iter().find(|item| Some(item.id) == next_id);
-        next.map_or(Ok(DeskReply::DONE), |mut item| self.take(&mut item))
+        next.map_or(Ok(DeskReply::DONE), |mut item| self.take_item(&mut item))
     }
 
     /// The call that skips the line: one to listen to, or else one that lacks only the actor's signature.
@@ -94,7 +94,7 @@ impl<T: Tables> Actor<'_, '_, T> {
     }
 
     /// Gives an item to the actor, and answers with it.
-    pub(crate) fn take(&mut self, item: &mut Item) -> Result<DeskReply, CommandError> {
+    pub(crate) fn take_item(&mut self, item: &mut Item) -> Result<DeskReply, CommandError> {
         let holder = Holder {
             person: self.person.number,
             since: self.rows.now,
@@ -150,7 +150,7 @@ impl<T: Tables> Actor<'_, '_, T> {
             }
         }
         self.rows.release_item(me)?;
-        self.take(&mut item)
+        self.take_item(&mut item)
     }
 
     /// Reopens an item for the person who has just ended it or left it for others.
@@ -183,7 +183,7 @@ impl<T: Tables> Actor<'_, '_, T> {
             person.ended = person.ended.saturating_sub(1);
             self.rows.put_person(&person);
         }
-        self.take(&mut item)
+        self.take_item(&mut item)
     }
 
     /// Takes back an item that the actor has put off or handed to a supervisor, unless somebody else works on it now.
@@ -198,7 +198,7 @@ impl<T: Tables> Actor<'_, '_, T> {
         item.not_before = 0;
         item.for_supervisor = false;
         self.rows.release_item(me)?;
-        self.take(&mut item)
+        self.take_item(&mut item)
     }
 }
 

@@ -131,7 +131,11 @@ impl<T: Tables> Actor<'_, '_, T> {
 
     /// Ends an item. A report from a call also ends the item of the other person on the call. Everybody whose reading
     /// became the report is credited.
-    pub(crate) fn end(&mut self, id: ItemId, ending: &Ending) -> Result<DeskReply, CommandError> {
+    pub(crate) fn end_item(
+        &mut self,
+        id: ItemId,
+        ending: &Ending,
+    ) -> Result<DeskReply, CommandError> {
         let item = self.own_item(id)?;
         if let Ending::Recorded { leaf } = ending {
             self.rows.check_recorded(&item, leaf)?;

@@ -88,17 +88,17 @@ impl<T: Tables> Rows<'_, T> {
             (is_undecided, Reverse(open_unit.unit.size()))
         };
         let next = waiting_units.min_by_key(priority);
-        let mut recounted = self.units_with_open_counts()?.into_iter();
+        let mut recounted = self.units_with_open_recounts()?.into_iter();
         let next = next.map(|open_unit| open_unit.unit.id);
         let next = next.or_else(|| recounted.find(|unit| !units_with_item.contains(unit.as_str())));
         Ok(next.map(|unit| unit.to_string()))
     }
 
-    pub(crate) fn units_with_open_counts(&self) -> Result<Vec<UnitId>, Fault> {
+    pub(crate) fn units_with_open_recounts(&self) -> Result<Vec<UnitId>, Fault> {
         if !self.has_rule_level(RuleLevel::COUNTS_ARE_TASKS)? {
             return Ok(Vec::new());
         }
-        self.ledger().units_with_open_counts()
+        self.ledger().units_with_open_recounts()
     }
 
     /// How many units wait for reviewers and have no item yet.
@@ -114,7 +114,7 @@ impl<T: Tables> Rows<'_, T> {
             let disputed = disputed.filter(|open_unit| open_unit.standing != Standing::UnderReview);
             other_units.extend(disputed.map(|open_unit| open_unit.unit.id));
         }
-        for unit in self.units_with_open_counts()? {
+        for unit in self.units_with_open_recounts()? {
             if ledger.standing(&unit)? != Standing::UnderReview {
                 other_units.insert(unit);
             }

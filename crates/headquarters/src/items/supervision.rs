@@ -19,7 +19,7 @@ impl<T: Tables> Actor<'_, '_, T> {
         let me = self.person.number;
         if !item.is_worked_on_by(me) {
             self.rows.release_item(me)?;
-            self.take(&mut item)?;
+            self.take_item(&mut item)?;
         }
         Ok(DeskReply::with_item(id))
     }

@@ -5,7 +5,9 @@ use ledger::{RuleLevel, Tables};
 use crate::answer::{DeskReply, Refusal};
 use crate::failure::CommandError;
 use crate::people::pin;
-use crate::people::staff::{Actor, FIRST_CARDLESS, check_printable, check_short_text, parse_key};
+use crate::people::staff::{
+    Actor, FIRST_GUEST_NUMBER, check_printable, check_short_text, parse_key,
+};
 use crate::state::person::{AdmissionRequest, Person, PersonNumber, Role};
 use crate::state::rows::{ADMISSION_REQUESTS, CARD_KEYS, PEOPLE, Rows};
 use crate::state::secret::SecretHash;
@@ -27,10 +29,10 @@ impl<T: Tables> Actor<'_, '_, T> {
     ) -> Result<DeskReply, CommandError> {
         self.require_role(Role::Supervisor)?;
         let mut request = self.rows.get(ADMISSION_REQUESTS, code)?;
-        let is_guarded = self
+        let has_limits = self
             .rows
             .has_rule_level(RuleLevel::SESSION_AND_PIN_LIMITS)?;
-        if is_guarded {
+        if has_limits {
             self.require_fresh_sign_in()?;
             if !matches!(role, Role::Operator | Role::Reviewer) {
                 let what = "supervisors and programs come from the registrars' list";
@@ -49,7 +51,7 @@ impl<T: Tables> Actor<'_, '_, T> {
         self.rows.put_person(&Person {
             free_since: self.rows.now,
             proven: self.person.proven && request.key.is_some(),
-            admission: is_guarded.then(|| self.decision_now()),
+            admission: has_limits.then(|| self.decision_now()),
             ..person
         });
         self.rows.remove(ADMISSION_REQUESTS, code);
@@ -114,11 +116,11 @@ impl<T: Tables> Rows<'_, T> {
         let name_key = |name: &str| name.split_whitespace().collect::<String>().to_lowercase();
         let mut guests = people
             .into_iter()
-            .filter(|it| it.number.0 >= FIRST_CARDLESS);
+            .filter(|it| it.number.0 >= FIRST_GUEST_NUMBER);
         let Some(guest) =
             guests.find(|it| may_return && !it.dismissed && name_key(&it.name) == name_key(&name))
         else {
-            let number = PersonNumber(last_number.saturating_add(1).max(FIRST_CARDLESS));
+            let number = PersonNumber(last_number.saturating_add(1).max(FIRST_GUEST_NUMBER));
             return Ok(Person::new(number, name, role));
         };
         if self.present_people()?.contains(&guest.number) {
@@ -147,8 +149,8 @@ impl<T: Tables> Rows<'_, T> {
             }
             Some(_) | None => None,
         };
-        let is_guarded = self.has_rule_level(RuleLevel::SESSION_AND_PIN_LIMITS)?;
-        request.source = request.source.filter(|_| is_guarded);
+        let has_limits = self.has_rule_level(RuleLevel::SESSION_AND_PIN_LIMITS)?;
+        request.source = request.source.filter(|_| has_limits);
         let mut waiting_count = 0_usize;
         let mut same_source = 0_usize;
         let mut code_owner = None;
@@ -171,13 +173,13 @@ impl<T: Tables> Rows<'_, T> {
                 "too many desks are waiting already; a supervisor has to admit some of them first";
             return Err(Refusal::malformed(what).into());
         }
-        if is_guarded && same_source >= MAX_PER_SOURCE {
+        if has_limits && same_source >= MAX_PER_SOURCE {
             let what = format!(
                 "{MAX_PER_SOURCE} people at your location are waiting already; a supervisor has to admit some of them first"
             );
             return Err(Refusal::malformed(what).into());
         }
-        if is_guarded {
+        if has_limits {
             check_printable(&request.station)?;
             check_printable(&request.name)?;
         }

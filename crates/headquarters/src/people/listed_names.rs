@@ -49,12 +49,12 @@ impl<T: Tables> Headquarters<'_, T> {
         let titled = all_words.windows(2).filter_map(<[String]>::split_first);
         let titled = titled.filter(|(title, _)| text::is_listed_word(title, TITLES));
         name_parts.extend(titled.map(|(_, name)| name));
-        name_parts.retain(|pair| listed.iter().any(|name| is_part_of(pair, name)));
+        name_parts.retain(|part| listed.iter().any(|name| is_part_of(part, name)));
         let own_names = self.own_chairs_in(leaf, reason)?;
         name_parts.extend(own_names.chunks(1));
         if !name_parts.is_empty() {
             for name in self.public_names(leaf)?.iter().map(|name| name_words(name)) {
-                name_parts.retain(|pair| !is_part_of(pair, &name));
+                name_parts.retain(|part| !is_part_of(part, &name));
             }
         }
         Ok(!name_parts.is_empty())
@@ -117,9 +117,9 @@ fn name_words(text: &str) -> Vec<String> {
     words
 }
 
-fn is_part_of(pair: &[String], name: &[String]) -> bool {
-    (pair.len() == 1 || pair.first() != pair.last())
-        && pair
+fn is_part_of(part: &[String], name: &[String]) -> bool {
+    (part.len() == 1 || part.first() != part.last())
+        && part
             .iter()
             .all(|word| name.contains(word) && !text::is_digits(word))
 }

@@ -26,7 +26,7 @@ pub(crate) struct Actor<'r, 'a, T> {
 }
 
 /// Numbers of people whom a supervisor admits start here. Cards have lower ones.
-pub(crate) const FIRST_CARDLESS: u32 = 10_001;
+pub(crate) const FIRST_GUEST_NUMBER: u32 = 10_001;
 
 /// How far a signer's clock may differ from the nodes' clocks, in milliseconds.
 pub(crate) const MAX_CLOCK_SKEW_MS: u64 = 10 * 60 * 1000;
@@ -56,8 +56,8 @@ impl<T: Tables> Rows<'_, T> {
         let time = staff.time.filter(|_| has_proofs);
         self.check_list_time(time.unwrap_or_default())?;
         for entry in staff.people {
-            if entry.number.0 >= FIRST_CARDLESS {
-                let what = format!("the number of a card is below {FIRST_CARDLESS}");
+            if entry.number.0 >= FIRST_GUEST_NUMBER {
+                let what = format!("the number of a card is below {FIRST_GUEST_NUMBER}");
                 return Err(Refusal::malformed(what).into());
             }
             let old_person = self.person(entry.number)?;
@@ -69,7 +69,10 @@ impl<T: Tables> Rows<'_, T> {
                 if (&old_person.card, &old_person.card_key) == (&card, &card_key) {
                     continue;
                 }
-                if old_person.listed.is_some_and(|later| time <= Some(later)) {
+                if old_person
+                    .listed
+                    .is_some_and(|listed_at| time <= Some(listed_at))
+                {
                     let what = format!("a later list has a new card for {}", entry.number.0);
                     return Err(Refusal::malformed(what).into());
                 }

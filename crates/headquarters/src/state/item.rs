@@ -486,7 +486,7 @@ impl Item {
     pub(crate) fn other_reading(&self, person: PersonNumber) -> Option<&Reading> {
         let own = self.reading_of(person)?;
         let other_readings = self.readings.iter().filter(|other| other.by != person);
-        other_readings.min_by_key(|other| own.differing_names(other).len())
+        other_readings.min_by_key(|other| own.differing_cells(other).len())
     }
 
     /// The figures on which two people agree, if any two do.
@@ -509,7 +509,7 @@ impl Item {
 }
 
 impl Reading {
-    pub(crate) fn differing_names(&self, other: &Self) -> Vec<String> {
+    pub(crate) fn differing_cells(&self, other: &Self) -> Vec<String> {
         let names = self.figures.keys().chain(other.figures.keys());
         let differing = names.filter(|name| self.figures.get(*name) != other.figures.get(*name));
         let names: BTreeSet<&String> = differing.collect();

@@ -5,7 +5,7 @@ use receipt::leaf::Role as KeyRole;
 use serde::{Deserialize, Serialize};
 use tlog::VerifierKey;
 
-use crate::people::staff::FIRST_CARDLESS;
+use crate::people::staff::FIRST_GUEST_NUMBER;
 use crate::queries::Headquarters;
 use crate::state::person::{PersonNumber, Role};
 
@@ -33,7 +33,7 @@ pub struct CardHolder {
 
 impl<T: Tables> Headquarters<'_, T> {
     pub fn card_holders(&self) -> Result<CardHolders, Fault> {
-        let has_card = |number: &PersonNumber| number.0 < FIRST_CARDLESS;
+        let has_card = |number: &PersonNumber| number.0 < FIRST_GUEST_NUMBER;
         let people = self.people()?.into_iter();
         let holders: Vec<CardHolder> = people
             .filter(|person| has_card(&person.number))

@@ -232,7 +232,7 @@ impl<T: Tables> Headquarters<'_, T> {
             return Ok(Vec::new());
         };
         let by = self.rows.name_of(Some(other.by))?.unwrap_or_default();
-        let names = own.differing_names(other).into_iter();
+        let names = own.differing_cells(other).into_iter();
         Ok(names
             .map(|name| Difference {
                 own: own.figures.get(&name).cloned(),

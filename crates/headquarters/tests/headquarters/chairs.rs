@@ -11,7 +11,7 @@ use receipt::leaf::{self, Enrol, KeyPurpose, StatedReason};
 use testkit::Person;
 use tlog::{KeyName, SignerKey, b64};
 
-use crate::room::{Room, refused, signed};
+use crate::room::{Room, refusal_of, signed};
 
 const DONE: DeskReply = DeskReply::Done { item: None };
 const MINUTE: u64 = 60;
@@ -125,13 +125,13 @@ fn send_progress(room: &mut Room, unit_index: usize, practised: bool, read: u64)
 
 #[test]
 fn nodes_of_older_rules_refuse_everything_about_chairs() {
-    let mut room = Room::with(&[(1, Role::Supervisor)]);
+    let mut room = Room::with_first_rules(&[(1, Role::Supervisor)]);
     room.sign_in(1);
     let before = room.rows_text();
     let entry = listed_chair(&room, 0, "515 555 0101", None);
     let now = room.now;
     assert_eq!(
-        refused(apply_list(&mut room, now, vec![entry])).code(),
+        refusal_of(apply_list(&mut room, now, vec![entry])).code(),
         "malformed"
     );
     let progress = ChairRequestKind::Progress {
@@ -142,11 +142,11 @@ fn nodes_of_older_rules_refuse_everything_about_chairs() {
         question: "Where?".to_owned(),
     };
     for wish in [progress, question] {
-        assert_eq!(refused(room.send_wish(0, wish)).code(), "malformed");
+        assert_eq!(refusal_of(room.send_wish(0, wish)).code(), "malformed");
     }
     let units = vec![room.unit(0).to_string()];
     assert_eq!(
-        refused(room.act(1, DeskAction::CallChairs { units })).code(),
+        refusal_of(room.act(1, DeskAction::CallChairs { units })).code(),
         "malformed"
     );
     assert_eq!(room.rows_text(), before);
@@ -159,7 +159,7 @@ fn a_registrars_list_says_whom_to_call_and_a_later_one_stays() {
     let entry = listed_chair(&room, 0, "515 555 0101", None);
     let stranger = room.fixture.key(&Person::Staff(leaf::Role::Operator, 1));
     let stranger_reply = apply_list_by(&mut room, now, vec![entry.clone()], &stranger);
-    assert_eq!(refused(stranger_reply), Refusal::BadSignature);
+    assert_eq!(refusal_of(stranger_reply), Refusal::BadSignature);
     assert_eq!(apply_list(&mut room, now, vec![entry.clone()]), DONE);
     let other = listed_chair(&room, 1, "515 555 0102", None);
     assert_eq!(apply_list(&mut room, now + 1, vec![other]), DONE);
@@ -171,7 +171,7 @@ fn a_registrars_list_says_whom_to_call_and_a_later_one_stays() {
 
     let earlier = listed_chair(&room, 1, "515 555 9999", None);
     assert_eq!(
-        refused(apply_list(&mut room, now, vec![earlier])).code(),
+        refusal_of(apply_list(&mut room, now, vec![earlier])).code(),
         "malformed"
     );
     assert_eq!(chair_view(&room, 1).people[0].phone, "515 555 0102");
@@ -238,7 +238,7 @@ fn a_late_chair_becomes_one_call_and_is_in_one_pair_of_hands() {
     let unknown = DeskAction::CallChairs {
         units: vec!["nowhere".to_owned()],
     };
-    assert_eq!(refused(room.act(2, unknown)), Refusal::UnknownUnit);
+    assert_eq!(refusal_of(room.act(2, unknown)), Refusal::UnknownUnit);
 }
 
 #[test]
@@ -289,21 +289,25 @@ fn a_supervisor_writes_to_chairs_with_a_key_that_registrars_have_let_in() {
     let stranger = room.fixture.key(&Person::Staff(leaf::Role::Operator, 1));
     let act = to_all(&room, &stranger);
     assert_eq!(
-        refused(room.act(1, act)),
+        refusal_of(room.act(1, act)),
         Refusal::BadSignature,
         "another person's key"
     );
     let supervisor_key = enrol(&mut room, 1);
     let operator_key = enrol(&mut room, 2);
     let act = to_all(&room, &operator_key);
-    assert_eq!(refused(room.act(2, act)), Refusal::NotYours, "an operator");
+    assert_eq!(
+        refusal_of(room.act(2, act)),
+        Refusal::NotYours,
+        "an operator"
+    );
     let act = message(
         &room,
         Addressees::All,
         "left \u{202e}right",
         &supervisor_key,
     );
-    assert_eq!(refused(room.act(1, act)).code(), "malformed");
+    assert_eq!(refusal_of(room.act(1, act)).code(), "malformed");
 
     let act = to_all(&room, &supervisor_key);
     assert_eq!(room.act(1, act.clone()), DONE);
@@ -335,8 +339,8 @@ fn a_supervisor_writes_to_chairs_with_a_key_that_registrars_have_let_in() {
         .map(|view| (view.number, view.read, view.chairs))
         .collect();
     assert_eq!(read, [(2, 1, units - 1), (1, 2, units)]);
-    let unread = room.view().messages().unwrap();
-    assert_eq!(unread.unread_by(room.unit(0).as_str()).count(), 0);
+    let messages_after = room.view().messages().unwrap();
+    assert_eq!(messages_after.unread_by(room.unit(0).as_str()).count(), 0);
 }
 
 #[test]
@@ -371,7 +375,11 @@ fn a_chairs_question_is_answered_on_her_page_by_the_volunteer_who_took_it() {
         )
     };
     let act = answer(&room);
-    assert_eq!(refused(room.act(2, act)), Refusal::NotYours, "not in hand");
+    assert_eq!(
+        refusal_of(room.act(2, act)),
+        Refusal::NotYours,
+        "not in hand"
+    );
     let item = room.take_next(2, Queue::Calls).unwrap();
     assert_eq!(item.asked, [question]);
     let act = answer(&room);

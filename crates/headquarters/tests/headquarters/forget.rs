@@ -7,13 +7,13 @@ use receipt::{Leaf, leaf};
 use testkit::Person;
 use tlog::{SignerKey, b64, sha256};
 
-use crate::room::{Room, refused, signed_by};
+use crate::room::{Room, refusal_of, signed_by};
 
 const DONE: DeskReply = DeskReply::Done { item: None };
 
 /// A room with a chair's number, a sender, an operator and photographs.
 fn room() -> Room {
-    let mut room = Room::with(&[(1, Role::Mailbox), (2, Role::Operator)]);
+    let mut room = Room::with_first_rules(&[(1, Role::Mailbox), (2, Role::Operator)]);
     room.raise_rule_level();
     room.sign_in(1);
     room.sign_in(2);
@@ -83,7 +83,10 @@ fn close(room: &mut Room) {
 fn two_registrars_delete_what_is_known_of_people_once() {
     let mut room = room();
     close(&mut room);
-    assert_eq!(refused(forget(&mut room, 1, &[1])), Refusal::BadSignature);
+    assert_eq!(
+        refusal_of(forget(&mut room, 1, &[1])),
+        Refusal::BadSignature
+    );
     let before = room.rows_text();
     for personal_data in [
         "515 555 0000",
@@ -112,7 +115,10 @@ fn two_registrars_delete_what_is_known_of_people_once() {
     room.request_call(0);
     assert_eq!(forget(&mut room, 1, &[1, 2]), DONE);
     assert!(room.rows_text().contains("515 555 0000"));
-    assert_eq!(refused(forget(&mut room, 3, &[1, 2])).code(), "malformed");
+    assert_eq!(
+        refusal_of(forget(&mut room, 3, &[1, 2])).code(),
+        "malformed"
+    );
     assert_eq!(forget(&mut room, 2, &[2, 1]), DONE);
     assert!(!room.rows_text().contains("515 555 0000"));
 }
@@ -129,7 +135,7 @@ fn nothing_is_deleted_while_the_election_or_a_dispute_is_open() {
         &Leaf::Submission(submission),
         &[Person::Unit(unit.clone(), Slot::A)],
     );
-    let refusal = refused(forget(&mut room, 1, &[1, 2]));
+    let refusal = refusal_of(forget(&mut room, 1, &[1, 2]));
     assert_eq!(refusal.code(), "still_open");
     assert!(refusal.to_string().contains("`tally close`"), "{refusal}");
 
@@ -146,7 +152,7 @@ fn nothing_is_deleted_while_the_election_or_a_dispute_is_open() {
     };
     let observer = Person::Staff(leaf::Role::Observer, 1);
     let dispute_hash = room.record(&Leaf::Dispute(dispute), &[observer]);
-    let refusal = refused(forget(&mut room, 1, &[1, 2]));
+    let refusal = refusal_of(forget(&mut room, 1, &[1, 2]));
     assert!(refusal.to_string().contains("dispute"), "{refusal}");
     assert!(room.rows_text().contains("ana@example.org"));
 

@@ -7,7 +7,7 @@ use headquarters::{
 };
 use receipt::VoucherCode;
 
-use crate::room::{Room, refused, session};
+use crate::room::{Room, refusal_of, session};
 
 const DONE: DeskReply = DeskReply::Done { item: None };
 
@@ -42,7 +42,7 @@ fn a_supervisor_lets_in_operators_and_reviewers_and_no_supervisor() {
     room.sign_in(1);
     room.apply(&ask_admission(3, "Zoë", "192.0.2.7"));
     for role in [Role::Supervisor, Role::Mailbox] {
-        let refusal = refused(room.act(1, admit(3, role)));
+        let refusal = refusal_of(room.act(1, admit(3, role)));
         assert!(
             refusal.to_string().contains("the registrars' list"),
             "{refusal}"
@@ -60,7 +60,7 @@ fn admit_gives_a_returning_guest_her_number_and_role() {
         room.apply(&ask_admission(desk, name, "192.0.2.7"));
     }
     assert_eq!(room.act(1, admit(3, Role::Operator)), DONE);
-    let refusal = refused(room.act(1, admit(4, Role::Reviewer)));
+    let refusal = refusal_of(room.act(1, admit(4, Role::Reviewer)));
     assert_eq!(refusal.code(), "still_open");
     room.act(3, DeskAction::SignOut);
     for desk in [4, 5] {
@@ -92,7 +92,7 @@ fn one_address_cannot_take_the_places_of_all_who_wait() {
             DONE
         );
     }
-    let refusal = refused(room.apply(&ask_admission(120, "Somebody", "192.0.2.7")));
+    let refusal = refusal_of(room.apply(&ask_admission(120, "Somebody", "192.0.2.7")));
     assert!(refusal.to_string().contains("waiting already"), "{refusal}");
     assert_eq!(room.apply(&ask_admission(121, "Zoë", "192.0.2.8")), DONE);
     assert_eq!(room.act(1, admit(100, Role::Operator)), DONE);
@@ -105,7 +105,7 @@ fn one_address_cannot_take_the_places_of_all_who_wait() {
 #[test]
 fn a_stranger_cannot_turn_the_words_beside_a_name_around() {
     let mut room = Room::with_current_rules(&[]);
-    let refusal = refused(room.apply(&ask_admission(3, "Zoë \u{202e}rotarepo", "192.0.2.7")));
+    let refusal = refusal_of(room.apply(&ask_admission(3, "Zoë \u{202e}rotarepo", "192.0.2.7")));
     assert!(refusal.to_string().contains("direction"), "{refusal}");
     assert_eq!(
         room.apply(&ask_admission(3, "ליאת =1+1", "192.0.2.7")),
@@ -158,7 +158,10 @@ fn a_session_ends_when_nobody_is_there_and_its_item_goes_to_the_next() {
         assert_eq!(room.act(1, DeskAction::Stay), DONE);
     }
     room.advance_seconds(300);
-    assert_eq!(refused(room.act(1, DeskAction::Stay)), Refusal::SignedOut);
+    assert_eq!(
+        refusal_of(room.act(1, DeskAction::Stay)),
+        Refusal::SignedOut
+    );
     assert_eq!(room.act(3, DeskAction::Stay), DONE, "a program");
     assert_eq!(room.view().signed_in(&session(1)).unwrap(), None);
     room.sign_in(2);
@@ -188,7 +191,7 @@ fn decisions_about_people_and_keys_need_a_recent_pin() {
         },
     ] {
         assert_eq!(
-            refused(room.act(1, act.clone())),
+            refusal_of(room.act(1, act.clone())),
             Refusal::SignInAgain,
             "{act:?}"
         );
@@ -206,9 +209,9 @@ fn five_wrong_pins_lock_a_card_for_longer_each_time_until_a_supervisor_unlocks_i
     let lock_card = |room: &mut Room| {
         for left in (1..5).rev() {
             let answer = room.sign_in_with(1, "9999", "a tablet");
-            assert_eq!(refused(answer), Refusal::WrongPin { left });
+            assert_eq!(refusal_of(answer), Refusal::WrongPin { left });
         }
-        let refusal = refused(room.sign_in_with(1, "9999", "a tablet"));
+        let refusal = refusal_of(room.sign_in_with(1, "9999", "a tablet"));
         let Refusal::Locked { seconds } = refusal else {
             panic!("{refusal}");
         };
@@ -220,7 +223,7 @@ fn five_wrong_pins_lock_a_card_for_longer_each_time_until_a_supervisor_unlocks_i
         lock_minutes.push(seconds / 60);
         room.advance_seconds(seconds - 1);
         let answer = room.sign_in_with(1, "1234", "a tablet");
-        assert_eq!(refused(answer), Refusal::Locked { seconds: 1 });
+        assert_eq!(refusal_of(answer), Refusal::Locked { seconds: 1 });
         room.advance_seconds(1);
     }
     assert_eq!(lock_minutes, [1, 2, 4, 8, 16, 32, 60, 60]);
@@ -247,7 +250,7 @@ fn one_lost_security_key_is_removed_and_the_others_stay() {
     };
     assert_eq!(room.act(1, remove.clone()), DONE);
     assert!(matches!(
-        refused(room.act(1, remove)),
+        refusal_of(room.act(1, remove)),
         Refusal::Malformed { .. }
     ));
     let person = room.view().person(PersonNumber(1)).unwrap().unwrap();
@@ -257,7 +260,7 @@ fn one_lost_security_key_is_removed_and_the_others_stay() {
 /// Until the rule level is raised, this release judges everything as earlier releases do.
 #[test]
 fn before_the_rules_change_nothing_of_this_holds() {
-    let mut room = Room::with(&[(1, Role::Supervisor), (2, Role::Operator)]);
+    let mut room = Room::with_first_rules(&[(1, Role::Supervisor), (2, Role::Operator)]);
     room.sign_in(1);
     room.advance_seconds(3600);
     room.apply(&ask_admission(3, "Zoë", "192.0.2.7"));
@@ -269,7 +272,7 @@ fn before_the_rules_change_nothing_of_this_holds() {
         DeskAction::Unlock { person },
         DeskAction::RemoveSecurityKey { id: String::new() },
     ] {
-        let refusal = refused(room.act(1, act));
+        let refusal = refusal_of(room.act(1, act));
         assert_eq!(refusal.to_string(), "headquarters knows no such command");
     }
     room.sign_in(2);
@@ -278,7 +281,7 @@ fn before_the_rules_change_nothing_of_this_holds() {
     }
     room.advance_seconds(36_000);
     let answer = room.sign_in_with(2, "1234", "a tablet");
-    assert_eq!(refused(answer), Refusal::WrongPin { left: 0 });
+    assert_eq!(refusal_of(answer), Refusal::WrongPin { left: 0 });
 }
 
 #[test]
@@ -295,12 +298,12 @@ fn somebody_without_a_card_comes_back_with_the_one_that_the_browser_has_drawn() 
         pin: SecretHash::of_pin("the card", "4711"),
     };
     assert_eq!(
-        refused(room.act(1, card.clone())),
+        refusal_of(room.act(1, card.clone())),
         Refusal::NotYours,
         "she has one"
     );
     assert_eq!(room.act(3, card.clone()), DONE);
-    assert_eq!(refused(room.act(3, card)), Refusal::NotYours, "once");
+    assert_eq!(refusal_of(room.act(3, card)), Refusal::NotYours, "once");
     let holder = room.view();
     let other = SecretHash::of_card("another");
     let holder = holder.holder_of(Some(&key), &other).unwrap().unwrap();

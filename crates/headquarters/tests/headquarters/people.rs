@@ -7,28 +7,28 @@ use headquarters::{
 use testkit::Person;
 use tlog::b64;
 
-use crate::room::{Room, refused, session, signed};
+use crate::room::{Room, refusal_of, session, signed};
 
 const DONE: DeskReply = DeskReply::Done { item: None };
 
 #[test]
 fn the_first_use_of_a_card_chooses_its_pin_and_five_wrong_ones_lock_it() {
-    let mut room = Room::with(&[(1, Role::Operator)]);
+    let mut room = Room::with_first_rules(&[(1, Role::Operator)]);
     assert_eq!(room.sign_in_with(1, "1234", "a tablet"), DONE);
     assert_eq!(room.sign_in_with(1, "1234", "another tablet"), DONE);
     for left in (0..5).rev() {
         let answer = room.sign_in_with(1, "9999", "a tablet");
-        assert_eq!(refused(answer), Refusal::WrongPin { left });
+        assert_eq!(refusal_of(answer), Refusal::WrongPin { left });
     }
     let answer = room.sign_in_with(1, "1234", "a tablet");
-    assert_eq!(refused(answer), Refusal::WrongPin { left: 0 });
+    assert_eq!(refusal_of(answer), Refusal::WrongPin { left: 0 });
     let answer = room.sign_in_with(2, "1234", "a tablet");
-    assert_eq!(refused(answer), Refusal::UnknownCard);
+    assert_eq!(refusal_of(answer), Refusal::UnknownCard);
 }
 
 #[test]
 fn a_lost_card_ends_with_the_next_list_and_everything_signed_in_with_it() {
-    let mut room = Room::with(&[(1, Role::Operator)]);
+    let mut room = Room::with_first_rules(&[(1, Role::Operator)]);
     room.sign_in(1);
     let new = ListedPerson {
         number: PersonNumber(1),
@@ -38,14 +38,17 @@ fn a_lost_card_ends_with_the_next_list_and_everything_signed_in_with_it() {
         signing: None,
     };
     assert_eq!(room.apply_staff(vec![new]), DONE);
-    assert_eq!(refused(room.act(1, DeskAction::Stay)), Refusal::SignedOut);
+    assert_eq!(
+        refusal_of(room.act(1, DeskAction::Stay)),
+        Refusal::SignedOut
+    );
     let answer = room.sign_in_with(1, "1234", "desk");
-    assert_eq!(refused(answer), Refusal::UnknownCard);
+    assert_eq!(refusal_of(answer), Refusal::UnknownCard);
 }
 
 #[test]
 fn staff_list_needs_a_registrars_signature() {
-    let mut room = Room::with(&[]);
+    let mut room = Room::with_first_rules(&[]);
     let staff = Staff {
         election: room.fixture.election.to_string(),
         genesis: b64::encode_hash(&room.fixture.genesis()),
@@ -58,13 +61,13 @@ fn staff_list_needs_a_registrars_signature() {
     ] {
         let note = signed(&staff, &room.fixture.key(&person));
         let answer = room.apply(&Command::Staff { note });
-        assert_eq!(refused(answer), Refusal::BadSignature, "{person:?}");
+        assert_eq!(refusal_of(answer), Refusal::BadSignature, "{person:?}");
     }
 }
 
 #[test]
 fn a_supervisor_lets_a_desk_in_by_its_code_and_nobody_else_does() {
-    let mut room = Room::with(&[(1, Role::Supervisor), (2, Role::Operator)]);
+    let mut room = Room::with_first_rules(&[(1, Role::Supervisor), (2, Role::Operator)]);
     room.sign_in(1);
     room.sign_in(2);
     let knock = Command::AskAdmission {
@@ -76,14 +79,17 @@ fn a_supervisor_lets_a_desk_in_by_its_code_and_nobody_else_does() {
         source: None,
     };
     assert_eq!(room.apply(&knock), DONE);
-    assert_eq!(refused(room.act(3, DeskAction::Stay)), Refusal::SignedOut);
+    assert_eq!(
+        refusal_of(room.act(3, DeskAction::Stay)),
+        Refusal::SignedOut
+    );
     let admit = |code: &str| DeskAction::Admit {
         code: code.to_owned(),
         role: Role::Operator,
         key: None,
     };
-    assert_eq!(refused(room.act(2, admit("482"))), Refusal::NotYours);
-    assert_eq!(refused(room.act(1, admit("483"))), Refusal::NoDoor);
+    assert_eq!(refusal_of(room.act(2, admit("482"))), Refusal::NotYours);
+    assert_eq!(refusal_of(room.act(1, admit("483"))), Refusal::NoDoor);
     assert_eq!(room.act(1, admit("482")), DONE);
     assert_eq!(room.act(3, DeskAction::Stay), DONE);
     let (person, guest_session) = room.view().signed_in(&session(3)).unwrap().unwrap();
@@ -95,7 +101,7 @@ fn a_supervisor_lets_a_desk_in_by_its_code_and_nobody_else_does() {
 
 #[test]
 fn a_supervisor_moves_people_and_sees_who_is_free() {
-    let mut room = Room::with(&[
+    let mut room = Room::with_first_rules(&[
         (1, Role::Supervisor),
         (2, Role::Operator),
         (3, Role::Operator),
@@ -107,8 +113,11 @@ fn a_supervisor_moves_people_and_sees_who_is_free() {
         people: people.iter().copied().map(PersonNumber).collect(),
         queue: Queue::Photos,
     };
-    assert_eq!(refused(room.act(2, assign(&[3]))), Refusal::NotYours);
-    assert_eq!(refused(room.act(1, assign(&[2, 9]))), Refusal::UnknownCard);
+    assert_eq!(refusal_of(room.act(2, assign(&[3]))), Refusal::NotYours);
+    assert_eq!(
+        refusal_of(room.act(1, assign(&[2, 9]))),
+        Refusal::UnknownCard
+    );
     assert_eq!(room.view().staff().unwrap()[1].queue, None);
     let owners = |room: &Room| {
         let queues = room.view().queues().unwrap().into_iter();
@@ -123,20 +132,20 @@ fn a_supervisor_moves_people_and_sees_who_is_free() {
     room.advance_seconds(100);
     room.act(2, DeskAction::Later { item, minutes: 5 });
     room.advance_seconds(10);
-    let free = room.view().staff().unwrap().into_iter();
-    let free: Vec<_> = free
+    let staff = room.view().staff().unwrap().into_iter();
+    let staff: Vec<_> = staff
         .map(|one| (one.queue, one.item, one.for_seconds))
         .collect();
     let photos = Some(Queue::Photos);
     assert_eq!(
-        free[1..],
+        staff[1..],
         [(photos, None, Some(10)), (photos, None, Some(110))]
     );
 }
 
 #[test]
 fn a_mailbox_that_nobody_looks_into_is_noticed_until_it_is_closed() {
-    let mut room = Room::with(&[(1, Role::Mailbox), (2, Role::Operator)]);
+    let mut room = Room::with_first_rules(&[(1, Role::Mailbox), (2, Role::Operator)]);
     let silent_seconds = |room: &Room| room.view().mailbox_silent_seconds().unwrap();
     room.sign_in(2);
     assert_eq!(silent_seconds(&room), None);
@@ -158,7 +167,7 @@ fn a_mailbox_that_nobody_looks_into_is_noticed_until_it_is_closed() {
 
 #[test]
 fn a_dismissed_person_is_out_everywhere_and_what_was_held_goes_back() {
-    let mut room = Room::with(&[(1, Role::Supervisor), (2, Role::Operator)]);
+    let mut room = Room::with_first_rules(&[(1, Role::Supervisor), (2, Role::Operator)]);
     room.sign_in(1);
     room.sign_in(2);
     room.request_call(0);
@@ -172,15 +181,18 @@ fn a_dismissed_person_is_out_everywhere_and_what_was_held_goes_back() {
         ),
         DONE
     );
-    assert_eq!(refused(room.act(2, DeskAction::Stay)), Refusal::SignedOut);
+    assert_eq!(
+        refusal_of(room.act(2, DeskAction::Stay)),
+        Refusal::SignedOut
+    );
     let answer = room.sign_in_with(2, "1234", "desk");
-    assert_eq!(refused(answer), Refusal::Dismissed);
+    assert_eq!(refusal_of(answer), Refusal::Dismissed);
     assert_eq!(room.take_next(1, Queue::Calls).unwrap().id, taken_item.id);
 }
 
 #[test]
 fn a_signing_key_has_the_number_of_the_person_who_offers_it() {
-    let mut room = Room::with(&[(7, Role::Operator)]);
+    let mut room = Room::with_first_rules(&[(7, Role::Operator)]);
     room.sign_in(7);
     let key = |name: &str| {
         let name = tlog::KeyName::parse(name).unwrap();
@@ -191,7 +203,7 @@ fn a_signing_key_has_the_number_of_the_person_who_offers_it() {
         }
     };
     assert!(matches!(
-        refused(room.act(7, key("tally-2020/desk/8"))),
+        refusal_of(room.act(7, key("tally-2020/desk/8"))),
         Refusal::Malformed { .. }
     ));
     assert_eq!(room.act(7, key("tally-2020/desk/7")), DONE);
@@ -204,7 +216,7 @@ fn a_signing_key_has_the_number_of_the_person_who_offers_it() {
     room.raise_rule_level();
     for name in ["tally-2020/another/7", "tally-2020/person/7/8"] {
         assert!(matches!(
-            refused(room.act(7, key(name))),
+            refusal_of(room.act(7, key(name))),
             Refusal::Malformed { .. }
         ));
     }

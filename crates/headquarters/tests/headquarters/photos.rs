@@ -7,7 +7,7 @@ use headquarters::{
 };
 use tlog::{b64, sha256};
 
-use crate::room::{Room, figures, refused};
+use crate::room::{Room, figures, refusal_of};
 
 const DONE: DeskReply = DeskReply::Done { item: None };
 
@@ -34,12 +34,15 @@ fn send_photo(room: &mut Room, unit_index: usize, content: &str) {
 
 #[test]
 fn a_photograph_waits_until_a_majority_has_it() {
-    let mut room = Room::with(&[(1, Role::Operator)]);
+    let mut room = Room::with_first_rules(&[(1, Role::Operator)]);
     room.sign_in(1);
     let images = vec![image("sheet")];
     room.send_wish(0, ChairRequestKind::Photo { images });
     assert_eq!(room.take_next(1, Queue::Photos), None);
-    assert_eq!(refused(store_image(&mut room, "unasked")), Refusal::NoItem);
+    assert_eq!(
+        refusal_of(store_image(&mut room, "unasked")),
+        Refusal::NoItem
+    );
     assert_eq!(store_image(&mut room, "sheet"), DONE);
     let item = room.take_next(1, Queue::Photos).unwrap();
     assert_eq!(item.unit, Some(room.unit(0).to_string()));
@@ -74,7 +77,7 @@ fn review_has_the_photograph_that_a_supervisor_has_passed_on() {
 /// A phone that was closed while it sent makes a new request when it continues.
 #[test]
 fn a_photograph_that_is_sent_again_is_the_same_item() {
-    let mut room = Room::with(&[(1, Role::Operator)]);
+    let mut room = Room::with_first_rules(&[(1, Role::Operator)]);
     room.sign_in(1);
     let send = |room: &mut Room, unit_index: usize, content: &str| {
         room.advance_seconds(1);
@@ -98,7 +101,7 @@ fn a_photograph_that_is_sent_again_is_the_same_item() {
 /// it too.
 #[test]
 fn reading_for_another_precinct_is_discarded() {
-    let mut room = Room::with(&[(1, Role::Operator), (2, Role::Operator)]);
+    let mut room = Room::with_first_rules(&[(1, Role::Operator), (2, Role::Operator)]);
     room.sign_in(1);
     room.sign_in(2);
     send_photo(&mut room, 0, "sheet");
@@ -129,7 +132,7 @@ fn reading_for_another_precinct_is_discarded() {
 
 #[test]
 fn a_message_that_is_fetched_twice_is_one_item() {
-    let mut room = Room::with(&[(1, Role::Mailbox), (2, Role::Operator)]);
+    let mut room = Room::with_first_rules(&[(1, Role::Mailbox), (2, Role::Operator)]);
     room.sign_in(1);
     room.sign_in(2);
     let mail = |content: &str, unit: &str| {
@@ -148,7 +151,7 @@ fn a_message_that_is_fetched_twice_is_one_item() {
     assert!(matches!(first, DeskReply::Done { item: Some(_) }));
     assert_eq!(room.act(1, mail("a", &unit)), first);
     assert_ne!(room.act(1, mail("b", "NOWHERE")), first);
-    assert_eq!(refused(room.act(2, mail("c", &unit))), Refusal::NotYours);
+    assert_eq!(refusal_of(room.act(2, mail("c", &unit))), Refusal::NotYours);
     assert_eq!(room.view().queues().unwrap()[1].waiting, 2);
     let item = room.take_next(2, Queue::Photos).unwrap();
     assert_eq!(item.unit, Some(unit));
@@ -159,7 +162,7 @@ fn a_message_that_is_fetched_twice_is_one_item() {
 /// differ.
 #[test]
 fn a_sheet_is_read_blind_by_two_and_they_sign_one_report() {
-    let mut room = Room::with(&[
+    let mut room = Room::with_first_rules(&[
         (1, Role::Operator),
         (2, Role::Operator),
         (3, Role::Operator),
@@ -216,7 +219,7 @@ fn a_sheet_is_read_blind_by_two_and_they_sign_one_report() {
 
 #[test]
 fn a_cell_that_cannot_be_read_becomes_a_question_to_the_chair() {
-    let mut room = Room::with(&[(1, Role::Operator), (2, Role::Operator)]);
+    let mut room = Room::with_first_rules(&[(1, Role::Operator), (2, Role::Operator)]);
     room.sign_in(1);
     room.sign_in(2);
     send_photo(&mut room, 0, "sheet");
@@ -420,7 +423,7 @@ fn two_readers_settle_a_difference_with_both_figures_before_them() {
 /// Nodes of an earlier release have no limits, so the limits begin with a rule level.
 #[test]
 fn one_precinct_cannot_fill_the_disks() {
-    let mut room = Room::with(&[]);
+    let mut room = Room::with_first_rules(&[]);
     let send_batch = |room: &mut Room, unit_index: usize, batch: usize| {
         let images = (0..10).map(|number| image(&format!("{unit_index} {batch} {number}")));
         let images = images.collect();
@@ -451,7 +454,7 @@ fn one_precinct_cannot_fill_the_disks() {
 
 #[test]
 fn photographs_of_known_senders_come_before_those_of_strangers() {
-    let mut room = Room::with(&[(1, Role::Mailbox), (2, Role::Operator)]);
+    let mut room = Room::with_first_rules(&[(1, Role::Mailbox), (2, Role::Operator)]);
     room.sign_in(1);
     room.sign_in(2);
     let send_mail = |room: &mut Room, sender: &str, number: u32| {

@@ -10,7 +10,7 @@ use receipt::VoucherCode;
 use serde::Deserialize;
 use tlog::{KeyName, SignerKey, b64};
 
-use crate::room::{Room, listed_person, refused, session, signed};
+use crate::room::{Room, listed_person, refusal_of, session, signed};
 use crate::token::FakeSecurityKey;
 
 const DONE: DeskReply = DeskReply::Done { item: None };
@@ -91,7 +91,7 @@ fn an_act_without_the_signature_of_its_session_is_refused() {
     };
     // Every node knows the hash of the session.
     let forged = room.act(1, dismiss());
-    assert_eq!(refused(forged), Refusal::BadSignature);
+    assert_eq!(refusal_of(forged), Refusal::BadSignature);
     // The key of another session, whose owner is signed in.
     let content = SessionAct {
         election: room.fixture.election.to_string(),
@@ -102,7 +102,7 @@ fn an_act_without_the_signature_of_its_session_is_refused() {
     };
     let note = signed(&content, &session_key_of(2));
     let forged = room.apply(&Command::ProvenAct { note });
-    assert_eq!(refused(forged), Refusal::BadSignature);
+    assert_eq!(refusal_of(forged), Refusal::BadSignature);
     let genuine_act = proven_act(&room, 1, 1, dismiss());
     assert_eq!(room.apply(&genuine_act), DONE);
 }
@@ -128,7 +128,7 @@ fn sign_in_with_a_keyed_card_needs_its_signature() {
         session: session(9),
         station: "desk".to_owned(),
     };
-    assert_eq!(refused(room.apply(&by_hash)), Refusal::UnknownCard);
+    assert_eq!(refusal_of(room.apply(&by_hash)), Refusal::UnknownCard);
     // With the public key, which is in the registrars' list.
     let by_key = Command::SignIn {
         card: serde_json::from_value(card_key_of(1).verifier().to_string().into()).unwrap(),
@@ -136,13 +136,13 @@ fn sign_in_with_a_keyed_card_needs_its_signature() {
         session: session(9),
         station: "desk".to_owned(),
     };
-    assert_eq!(refused(room.apply(&by_key)), Refusal::UnknownCard);
+    assert_eq!(refusal_of(room.apply(&by_key)), Refusal::UnknownCard);
     let by_vouching = Command::VouchedSignIn {
         person: PersonNumber(1),
         session: session(9),
         station: "desk".to_owned(),
     };
-    assert_eq!(refused(room.apply(&by_vouching)), Refusal::BadSignature);
+    assert_eq!(refusal_of(room.apply(&by_vouching)), Refusal::BadSignature);
     // With another person's card.
     let with = SignInWith::Card {
         key: card_key_of(1).verifier().to_string(),
@@ -150,7 +150,7 @@ fn sign_in_with_a_keyed_card_needs_its_signature() {
     };
     let note = signed(&new_session(&room, 1, with), &card_key_of(2));
     let by_another = Command::ProvenSignIn { note };
-    assert_eq!(refused(room.apply(&by_another)), Refusal::BadSignature);
+    assert_eq!(refusal_of(room.apply(&by_another)), Refusal::BadSignature);
     assert_eq!(room.view().signed_in(&session(9)).unwrap(), None);
 }
 
@@ -172,12 +172,12 @@ fn a_session_that_ended_never_begins_again_and_nobody_takes_one_over() {
         session: session(1),
         station: "desk".to_owned(),
     });
-    assert!(matches!(refused(taken_over), Refusal::Malformed { .. }));
+    assert!(matches!(refusal_of(taken_over), Refusal::Malformed { .. }));
     let sign_out = proven_act(&room, 1, 1, DeskAction::SignOut);
     assert_eq!(room.apply(&sign_out), DONE);
-    assert_eq!(refused(room.apply(&command)), Refusal::SignedOut);
+    assert_eq!(refusal_of(room.apply(&command)), Refusal::SignedOut);
     room.advance_seconds(601);
-    let late = refused(room.apply(&command));
+    let late = refusal_of(room.apply(&command));
     assert!(matches!(late, Refusal::Malformed { .. }), "{late}");
     assert_eq!(room.view().signed_in(&session(1)).unwrap(), None);
 }
@@ -200,9 +200,12 @@ fn a_wrong_pin_that_comes_again_is_counted_once() {
     wrong.session = session(8);
     let note = signed(&wrong, &card_key_of(1));
     let wrong = Command::ProvenSignIn { note };
-    assert_eq!(refused(room.apply(&wrong)), Refusal::WrongPin { left: 4 });
+    assert_eq!(
+        refusal_of(room.apply(&wrong)),
+        Refusal::WrongPin { left: 4 }
+    );
     for _again in 0..9 {
-        assert_eq!(refused(room.apply(&wrong)), Refusal::SignedOut);
+        assert_eq!(refusal_of(room.apply(&wrong)), Refusal::SignedOut);
     }
 }
 
@@ -251,7 +254,7 @@ fn acts_may_overtake_each_other_and_none_is_older_than_all_that_are_remembered()
     }
     let old = proven_act(&room, 1, 9, DeskAction::Stay);
     assert!(matches!(
-        refused(room.apply(&old)),
+        refusal_of(room.apply(&old)),
         Refusal::Malformed { .. }
     ));
 }
@@ -263,10 +266,10 @@ fn a_security_key_signs_the_session_that_it_begins() {
         let sign_in_command = sign_in(&room, person, "5831");
         room.apply(&sign_in_command);
     }
-    let token = FakeSecurityKey::new();
-    let credential = token.stored_json();
-    let added = proven_act(&room, 1, 1, DeskAction::AddSecurityKey { credential });
-    assert_eq!(room.apply(&added), DONE);
+    let security_key = FakeSecurityKey::new();
+    let credential = security_key.stored_json();
+    let add_key = proven_act(&room, 1, 1, DeskAction::AddSecurityKey { credential });
+    assert_eq!(room.apply(&add_key), DONE);
 
     let text_for = |room: &Room, person: u32, session_number: u32| {
         let with = SignInWith::SecurityKey {
@@ -275,19 +278,19 @@ fn a_security_key_signs_the_session_that_it_begins() {
         headquarters::text_to_sign(&new_session(room, session_number, with))
     };
     let text = text_for(&room, 1, 5);
-    let touch = token.sign_challenge(&text);
+    let touch = security_key.sign_challenge(&text);
     let command = |text: &str| Command::SecurityKeySignIn {
         text: text.to_owned(),
         touch: touch.clone(),
     };
     for forged in [text_for(&room, 2, 5), text_for(&room, 1, 6)] {
         let answer = room.apply(&command(&forged));
-        assert_eq!(refused(answer), Refusal::BadSignature);
+        assert_eq!(refusal_of(answer), Refusal::BadSignature);
     }
     assert_eq!(room.apply(&command(&text)), DONE);
     let sign_out = proven_act(&room, 5, 1, DeskAction::SignOut);
     assert_eq!(room.apply(&sign_out), DONE);
-    assert_eq!(refused(room.apply(&command(&text))), Refusal::SignedOut);
+    assert_eq!(refusal_of(room.apply(&command(&text))), Refusal::SignedOut);
 }
 
 #[test]
@@ -308,7 +311,7 @@ fn a_card_vouches_for_its_desks_signing_key() {
         proven_act(room, 7, number, DeskAction::OfferKey { vkey, card })
     };
     let forged = offer(&room, 1, &card_key_of(8));
-    assert_eq!(refused(room.apply(&forged)), Refusal::BadSignature);
+    assert_eq!(refusal_of(room.apply(&forged)), Refusal::BadSignature);
     let genuine_offer = offer(&room, 2, &card_key_of(7));
     assert_eq!(room.apply(&genuine_offer), DONE);
     let person = room.view().person(PersonNumber(7)).unwrap().unwrap();
@@ -338,13 +341,13 @@ fn a_supervisor_lets_in_the_key_that_her_page_has_shown() {
     };
     let another = Some(session_key_of(4).verifier().to_string());
     let admit_wrong_key = admit(&room, 1, another);
-    assert_eq!(refused(room.apply(&admit_wrong_key)), Refusal::NoDoor);
-    let admitted = admit(&room, 2, key);
-    assert_eq!(room.apply(&admitted), DONE);
+    assert_eq!(refusal_of(room.apply(&admit_wrong_key)), Refusal::NoDoor);
+    let admit_right_key = admit(&room, 2, key);
+    assert_eq!(room.apply(&admit_right_key), DONE);
     let stays = proven_act(&room, 3, 1, DeskAction::Stay);
     assert_eq!(room.apply(&stays), DONE);
     assert_eq!(
-        refused(room.act(3, DeskAction::Stay)),
+        refusal_of(room.act(3, DeskAction::Stay)),
         Refusal::BadSignature
     );
     let staff = room.view().staff().unwrap();
@@ -363,22 +366,22 @@ fn a_list_never_takes_the_place_of_a_later_one() {
     // The lost card is on the first list, and on one without a time.
     let old = Command::Staff { note: first };
     assert!(matches!(
-        refused(room.apply(&old)),
+        refusal_of(room.apply(&old)),
         Refusal::Malformed { .. }
     ));
     let hash = ListedCard::Code(SecretHash::of_card("1"));
     let untimed = room.apply_staff(vec![listed_person(1, Role::Operator, hash)]);
-    assert!(matches!(refused(untimed), Refusal::Malformed { .. }));
+    assert!(matches!(refusal_of(untimed), Refusal::Malformed { .. }));
     assert_eq!(room.apply_staff_at(time, vec![new]), DONE, "the same again");
     let future = Some(room.now + 3_600_000);
     let dated = room.apply_staff_at(future, vec![keyed_person(1, Role::Operator)]);
-    assert!(matches!(refused(dated), Refusal::Malformed { .. }));
+    assert!(matches!(refusal_of(dated), Refusal::Malformed { .. }));
 }
 
 /// Cards and programs of the previous release sign in and act as before, and are displayed as unproven.
 #[test]
 fn an_unproven_card_works_as_before() {
-    let mut room = Room::with(&[(1, Role::Supervisor), (2, Role::Operator)]);
+    let mut room = Room::with_first_rules(&[(1, Role::Supervisor), (2, Role::Operator)]);
     room.raise_rule_level();
     room.sign_in(1);
     assert_eq!(room.act(1, DeskAction::Stay), DONE);
@@ -396,13 +399,13 @@ fn an_unproven_card_works_as_before() {
 /// A node of the previous release ignores what it does not know, and must still compute the same state.
 #[test]
 fn nothing_is_proven_before_every_node_checks_it() {
-    let mut room = Room::with(&[(1, Role::Operator)]);
+    let mut room = Room::with_first_rules(&[(1, Role::Operator)]);
     let before = room.view().people().unwrap();
     let keyed = room.apply_staff_at(Some(room.now), vec![keyed_person(2, Role::Operator)]);
-    assert!(matches!(refused(keyed), Refusal::Malformed { .. }));
-    let reply = sign_in(&room, 1, "5831");
+    assert!(matches!(refusal_of(keyed), Refusal::Malformed { .. }));
+    let command = sign_in(&room, 1, "5831");
     assert!(matches!(
-        refused(room.apply(&reply)),
+        refusal_of(room.apply(&command)),
         Refusal::Malformed { .. }
     ));
     assert_eq!(room.view().people().unwrap(), before);
@@ -527,7 +530,7 @@ fn a_list_names_no_signing_key_of_somebody_else() {
             signing,
             ..ana.clone()
         };
-        refused(room.apply_staff_at(Some(room.now), vec![listed]));
+        refusal_of(room.apply_staff_at(Some(room.now), vec![listed]));
     }
 }
 
@@ -538,7 +541,7 @@ fn nodes_of_the_release_before_and_of_this_one_judge_a_list_with_publishers_alik
         let hash = SecretHash::of_card("3");
         vec![listed_person(3, Role::Publisher, ListedCard::Code(hash))]
     };
-    refused(room.apply_staff(publisher()));
+    refusal_of(room.apply_staff(publisher()));
     room.raise_rule_level();
     assert_eq!(room.apply_staff(publisher()), DONE);
 }

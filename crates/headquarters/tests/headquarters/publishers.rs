@@ -7,7 +7,7 @@ use receipt::{Header, Leaf};
 use testkit::Person;
 use tlog::{KeyName, SignedNote, SignerKey, UnixSeconds};
 
-use crate::room::{Room, listed_person, refused};
+use crate::room::{Room, listed_person, refusal_of};
 
 const DONE: DeskReply = DeskReply::Done { item: None };
 
@@ -76,24 +76,24 @@ fn an_act_waits_with_one_signature_until_a_publisher_drops_it() {
     let drop = || DeskAction::DropProposal {
         id: proposal.id.clone(),
     };
-    assert_eq!(refused(room.act(3, drop())), Refusal::NotYours);
+    assert_eq!(refusal_of(room.act(3, drop())), Refusal::NotYours);
     assert_eq!(room.act(2, drop()), DONE);
     assert!(room.view().proposals().unwrap().is_empty());
-    assert_eq!(refused(room.act(2, drop())), Refusal::NoItem);
+    assert_eq!(refusal_of(room.act(2, drop())), Refusal::NoItem);
 }
 
 #[test]
 fn only_publishers_propose_and_only_with_their_own_keys() {
     let mut room = room();
     let foreign = signed_publish_note(&room, 2);
-    let refusal = refused(room.act(1, DeskAction::Propose { note: foreign }));
+    let refusal = refusal_of(room.act(1, DeskAction::Propose { note: foreign }));
     assert_eq!(refusal, Refusal::BadSignature);
     let own = signed_publish_note(&room, 3);
-    let refusal = refused(room.act(3, DeskAction::Propose { note: own }));
+    let refusal = refusal_of(room.act(3, DeskAction::Propose { note: own }));
     assert_eq!(refusal, Refusal::NotYours);
     let report = room.fixture.submission(&room.fixture.night.reports[0]);
     let note = String::from_utf8(report.bytes().to_vec()).unwrap();
-    let refusal = refused(room.act(1, DeskAction::Propose { note }));
+    let refusal = refusal_of(room.act(1, DeskAction::Propose { note }));
     assert!(matches!(refusal, Refusal::Malformed { .. }), "{refusal}");
 }
 

@@ -62,13 +62,13 @@ fn findings(time: u64, topic: Topic, state: State) -> Findings {
 fn readiness_is_ready_only_if_every_item_is_proven() {
     assert_eq!(
         checklist(&healthy_cluster())
-            .with(external_checks())
+            .with_checks(external_checks())
             .verdict,
         Verdict::Ready
     );
     for left_out in external_checks() {
         let list = checklist(&healthy_cluster())
-            .with(external_checks().into_iter().filter(|it| *it != left_out));
+            .with_checks(external_checks().into_iter().filter(|it| *it != left_out));
         assert_eq!(list.verdict, Verdict::NotProven);
         assert_eq!(topics(&list, NotChecked), [left_out.topic]);
     }
@@ -94,7 +94,7 @@ fn readiness_names_each_fault_whatever_was_found_outside() {
     for (spoil, topic) in faults {
         let mut cluster = healthy_cluster();
         spoil(&mut cluster);
-        let list = checklist(&cluster).with(external_checks());
+        let list = checklist(&cluster).with_checks(external_checks());
         assert_eq!(topics(&list, Missing), [topic], "{cluster:?}");
         assert_eq!(list.verdict, Verdict::NotReady);
     }

@@ -20,9 +20,9 @@ fn room() -> Room {
 /// A precinct reports, and a reviewer puts it under review.
 fn report_and_hold(room: &mut Room) -> String {
     let report = room.fixture.night.reports[0].clone();
-    let reported = Leaf::parse(&room.fixture.submission(&report)).unwrap();
+    let report_leaf = Leaf::parse(&room.fixture.submission(&report)).unwrap();
     let chair = Person::Unit(report.unit.clone(), caucus::Slot::A);
-    let report_hash = room.record(&reported, &[chair]);
+    let report_hash = room.record(&report_leaf, &[chair]);
     let review = Review {
         header: room.fixture.header("hold"),
         unit: report.unit.clone(),

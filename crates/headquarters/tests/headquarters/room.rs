@@ -32,7 +32,7 @@ pub(crate) fn figures(cells: &[(&str, u64)]) -> BTreeMap<String, String> {
 
 impl Room {
     /// A room with these people. The code of each card is its number, and the cards are unproven.
-    pub(crate) fn with(people: &[(u32, Role)]) -> Self {
+    pub(crate) fn with_first_rules(people: &[(u32, Role)]) -> Self {
         let mut room = Self::empty();
         let people = people.iter().map(|(number, role)| {
             let hash = SecretHash::of_card(&number.to_string());
@@ -63,7 +63,7 @@ impl Room {
 
     /// A room with these people, under the newest rules.
     pub(crate) fn with_current_rules(people: &[(u32, Role)]) -> Self {
-        let mut room = Self::with(people);
+        let mut room = Self::with_first_rules(people);
         room.raise_rule_level();
         room
     }
@@ -288,7 +288,7 @@ pub(crate) fn signed_by(payload: &impl Signable, keys: &[SignerKey]) -> String {
     String::from_utf8(note.bytes().to_vec()).unwrap()
 }
 
-pub(crate) fn refused(answer: DeskReply) -> Refusal {
+pub(crate) fn refusal_of(answer: DeskReply) -> Refusal {
     match answer {
         DeskReply::Refused(refusal) => refusal,
         DeskReply::Done { item } => panic!("done: {item:?}"),

@@ -6,11 +6,11 @@ use headquarters::{
     ChairRequestKind, Command, DeskReply, ImageInfo, Refusal, Role, ScanRelease, ScanState,
 };
 use receipt::Leaf;
-use receipt::leaf::{Evidence, MediaType, Role as Place};
+use receipt::leaf::{Evidence, MediaType, Role as KeyRole};
 use testkit::Person;
 use tlog::{b64, sha256};
 
-use crate::room::{Room, refused, signed_by};
+use crate::room::{Room, refusal_of, signed_by};
 
 const DONE: DeskReply = DeskReply::Done { item: None };
 const PHOTOGRAPH: &[u8] = b"a sheet with names";
@@ -49,7 +49,7 @@ fn scan_release(room: &Room, copy: Option<&[u8]>) -> ScanRelease {
     }
 }
 
-fn sign_and_apply(room: &mut Room, content: &ScanRelease, signers: &[(Place, u8)]) -> DeskReply {
+fn sign_and_apply(room: &mut Room, content: &ScanRelease, signers: &[(KeyRole, u8)]) -> DeskReply {
     let keys: Vec<_> = signers
         .iter()
         .map(|(role, number)| room.fixture.key(&Person::Staff(*role, *number)))
@@ -71,8 +71,8 @@ fn released_hashes(room: &Room) -> Vec<String> {
         .collect()
 }
 
-const PUBLISHER: (Place, u8) = (Place::Publisher, 1);
-const REVIEWER: (Place, u8) = (Place::Reviewer, 1);
+const PUBLISHER: (KeyRole, u8) = (KeyRole::Publisher, 1);
+const REVIEWER: (KeyRole, u8) = (KeyRole::Reviewer, 1);
 
 #[test]
 fn a_copy_is_shown_when_two_people_have_signed_it_and_the_nodes_have_it() {
@@ -124,7 +124,7 @@ fn one_person_takes_a_copy_back_and_nobody_brings_it_again_with_the_old_note() {
     );
     assert_eq!(released_hashes(&room), [""; 0]);
     let again = sign_and_apply(&mut room, &released, &[PUBLISHER, REVIEWER]);
-    assert_eq!(refused(again).code(), "malformed");
+    assert_eq!(refusal_of(again).code(), "malformed");
     assert_eq!(released_hashes(&room), [""; 0]);
 }
 
@@ -135,24 +135,24 @@ fn only_covered_copies_of_sheets_in_the_log_are_released() {
     let mut other = scan_release(&room, Some(b"covered"));
     other.original = b64::encode_hash(&sha256(b"a holiday"));
     assert_eq!(
-        refused(sign_and_apply(&mut room, &other, &both)),
+        refusal_of(sign_and_apply(&mut room, &other, &both)),
         Refusal::NotRecorded
     );
     let uncovered_copy = scan_release(&room, Some(PHOTOGRAPH));
     assert_eq!(
-        refused(sign_and_apply(&mut room, &uncovered_copy, &both)).code(),
+        refusal_of(sign_and_apply(&mut room, &uncovered_copy, &both)).code(),
         "malformed"
     );
     let mut page = scan_release(&room, Some(b"<script>"));
     page.copy.as_mut().unwrap().media_type = "text/html".to_owned();
     assert_eq!(
-        refused(sign_and_apply(&mut room, &page, &both)).code(),
+        refusal_of(sign_and_apply(&mut room, &page, &both)).code(),
         "malformed"
     );
     let valid_release = scan_release(&room, Some(b"covered"));
-    let operators = [(Place::Operator, 1), (Place::Operator, 2)];
+    let operators = [(KeyRole::Operator, 1), (KeyRole::Operator, 2)];
     assert_eq!(
-        refused(sign_and_apply(&mut room, &valid_release, &operators)),
+        refusal_of(sign_and_apply(&mut room, &valid_release, &operators)),
         Refusal::BadSignature
     );
 }
@@ -161,7 +161,7 @@ fn only_covered_copies_of_sheets_in_the_log_are_released() {
 fn nodes_judge_as_before_until_all_know_how() {
     let mut room = Room::empty();
     let valid_release = scan_release(&room, Some(b"covered"));
-    let refusal = refused(sign_and_apply(
+    let refusal = refusal_of(sign_and_apply(
         &mut room,
         &valid_release,
         &[PUBLISHER, REVIEWER],

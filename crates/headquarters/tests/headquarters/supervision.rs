@@ -8,7 +8,7 @@ use headquarters::{
     WaitReason,
 };
 
-use crate::room::{Room, figures, refused};
+use crate::room::{Room, figures, refusal_of};
 
 const DONE: DeskReply = DeskReply::Done { item: None };
 
@@ -66,7 +66,7 @@ fn a_supervisor_opens_what_was_handed_over_and_sees_who_did_it_and_why() {
         ("Person 2", "She speaks only Somali")
     );
     assert_eq!(
-        refused(room.act(3, DeskAction::Open { item })),
+        refusal_of(room.act(3, DeskAction::Open { item })),
         Refusal::NotYours
     );
     assert_eq!(
@@ -85,8 +85,8 @@ fn supervisor_cannot_take_an_item_from_its_holder() {
     let taken = Refusal::Taken {
         by: "Person 2".to_owned(),
     };
-    assert_eq!(refused(room.act(1, DeskAction::Open { item })), taken);
-    assert_eq!(refused(room.act(1, give(item, 3))), taken);
+    assert_eq!(refusal_of(room.act(1, DeskAction::Open { item })), taken);
+    assert_eq!(refusal_of(room.act(1, give(item, 3))), taken);
     // A person who has left no longer works on anything.
     room.advance_seconds(4 * 60);
     room.sign_in(1);
@@ -128,9 +128,9 @@ fn given_item_returns_to_the_queue_if_it_is_not_taken() {
 fn an_item_goes_only_to_people_who_can_finish_it() {
     let mut room = room(1);
     let item = items(&room)[0].id;
-    assert_eq!(refused(room.act(1, give(item, 5))), Refusal::NotForThem);
-    assert_eq!(refused(room.act(1, give(item, 9))), Refusal::UnknownCard);
-    assert_eq!(refused(room.act(2, give(item, 3))), Refusal::NotYours);
+    assert_eq!(refusal_of(room.act(1, give(item, 5))), Refusal::NotForThem);
+    assert_eq!(refusal_of(room.act(1, give(item, 9))), Refusal::UnknownCard);
+    assert_eq!(refusal_of(room.act(2, give(item, 3))), Refusal::NotYours);
 }
 
 #[test]
@@ -138,7 +138,10 @@ fn moving_several_people_leaves_somebody_in_each_queue() {
     let mut room = room(0);
     let all = assign(&[2, 3, 4], Queue::Photos);
     let queue = Queue::Calls;
-    assert_eq!(refused(room.act(1, all)), Refusal::EmptiesQueue { queue });
+    assert_eq!(
+        refusal_of(room.act(1, all)),
+        Refusal::EmptiesQueue { queue }
+    );
     assert_eq!(room.act(1, assign(&[2, 3], Queue::Photos)), DONE);
     assert_eq!(room.act(1, assign(&[4], Queue::Photos)), DONE);
 }
@@ -228,20 +231,20 @@ fn everybody_reads_what_somebody_writes_about_a_precinct() {
         BTreeMap::from([(unit.clone(), 1)])
     );
     for text in [" ", &"long ".repeat(300)] {
-        let refusal = refused(room.act(5, comment(text)));
+        let refusal = refusal_of(room.act(5, comment(text)));
         assert!(refusal.to_string().contains("1 to 1000 bytes"), "{refusal}");
     }
     let elsewhere = DeskAction::Comment {
         unit: "ELSEWHERE".to_owned(),
         text: "?".to_owned(),
     };
-    assert_eq!(refused(room.act(5, elsewhere)), Refusal::UnknownUnit);
+    assert_eq!(refusal_of(room.act(5, elsewhere)), Refusal::UnknownUnit);
 }
 
 /// Nodes of an earlier release do not know these acts.
 #[test]
 fn new_acts_wait_until_every_node_knows_them() {
-    let mut room = Room::with(&[(1, Role::Supervisor), (2, Role::Operator)]);
+    let mut room = Room::with_first_rules(&[(1, Role::Supervisor), (2, Role::Operator)]);
     room.sign_in(1);
     room.request_call(0);
     let item = items(&room)[0].id;
@@ -252,7 +255,7 @@ fn new_acts_wait_until_every_node_knows_them() {
         give(item, 2),
         DeskAction::Comment { unit, text },
     ] {
-        let refusal = refused(room.act(1, act));
+        let refusal = refusal_of(room.act(1, act));
         assert!(refusal.to_string().contains("no such command"), "{refusal}");
     }
     assert_eq!(room.act(1, assign(&[1, 2], Queue::Photos)), DONE);
@@ -273,11 +276,11 @@ fn the_forecast_covers_precincts_that_have_not_reported() {
     assert_eq!(forecast.last_in_seconds, Some(561 * 1_800 / 130));
     assert_eq!(forecast.free_people, 2);
     assert!(forecast.last_with_them_seconds < forecast.last_in_seconds);
-    let quiet = Some(Duration::from_mins(9));
+    let long_pause = Some(Duration::from_mins(9));
     let stopped = room
         .view()
         .forecast(Pace {
-            since_last_report: quiet,
+            since_last_report: long_pause,
             ..pace
         })
         .unwrap();
@@ -285,7 +288,7 @@ fn the_forecast_covers_precincts_that_have_not_reported() {
         (stopped.last_in_seconds, stopped.quiet_seconds),
         (None, Some(540))
     );
-    let quiet = room
+    let without_reports = room
         .view()
         .forecast(Pace {
             recent_reports: 0,
@@ -293,7 +296,10 @@ fn the_forecast_covers_precincts_that_have_not_reported() {
         })
         .unwrap();
     assert_eq!(
-        (quiet.last_in_seconds, quiet.last_with_them_seconds),
+        (
+            without_reports.last_in_seconds,
+            without_reports.last_with_them_seconds
+        ),
         (None, None)
     );
 }

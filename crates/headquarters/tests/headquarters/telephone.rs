@@ -8,7 +8,7 @@ use headquarters::{
     Refusal, Role,
 };
 
-use crate::room::{Room, figures, refused};
+use crate::room::{Room, figures, refusal_of};
 
 const DONE: DeskReply = DeskReply::Done { item: None };
 
@@ -96,8 +96,8 @@ fn twelve_operators_on_calls_never_wait_for_each_other() {
     }
     assert_eq!(room.view().queues().unwrap()[0].waiting, 0);
     // Both people who worked on a call are credited.
-    for station in room.view().staff().unwrap() {
-        assert_eq!(station.ended, 2, "{}", station.name);
+    for member in room.view().staff().unwrap() {
+        assert_eq!(member.ended, 2, "{}", member.name);
     }
 }
 
@@ -212,7 +212,7 @@ fn reopen_takes_back_an_item_however_it_was_left() {
     let mut room = room_with_operators(2);
     let call = answer_call(&mut room, 1, 0).id;
     let reopen = DeskAction::Reopen { item: call };
-    let endings = [
+    let ways_to_leave = [
         DeskAction::Later {
             item: call,
             minutes: 10,
@@ -226,15 +226,15 @@ fn reopen_takes_back_an_item_however_it_was_left() {
             ending: Ending::Junk,
         },
     ];
-    for ending in endings {
-        assert_eq!(room.act(1, ending), DONE);
-        assert_eq!(refused(room.act(2, reopen.clone())), Refusal::NotYours);
+    for way_to_leave in ways_to_leave {
+        assert_eq!(room.act(1, way_to_leave), DONE);
+        assert_eq!(refusal_of(room.act(2, reopen.clone())), Refusal::NotYours);
         assert_eq!(item_id_of(&room.act(1, reopen.clone())), call);
     }
     room.act(1, put_back(call));
     room.take_next(2, Queue::Calls).unwrap();
     assert!(matches!(
-        refused(room.act(1, reopen)),
+        refusal_of(room.act(1, reopen)),
         Refusal::Taken { .. }
     ));
 }
@@ -314,7 +314,7 @@ fn a_code_is_found_in_every_spelling_and_before_its_end() {
         code,
     };
     assert!(matches!(
-        refused(room.act(1, other)),
+        refusal_of(room.act(1, other)),
         Refusal::Malformed { .. }
     ));
 }
@@ -322,10 +322,10 @@ fn a_code_is_found_in_every_spelling_and_before_its_end() {
 /// Nodes of the previous release do not know these acts, and clear the readings of a call.
 #[test]
 fn nothing_changes_before_every_node_follows_the_new_rules() {
-    let mut room = Room::with(&[(1, Role::Operator), (2, Role::Operator)]);
+    let mut room = Room::with_first_rules(&[(1, Role::Operator), (2, Role::Operator)]);
     room.sign_in(1);
     assert!(matches!(
-        refused(room.act(1, DeskAction::TakeCall)),
+        refusal_of(room.act(1, DeskAction::TakeCall)),
         Refusal::Malformed { .. }
     ));
     let call = NewCall {

@@ -32,26 +32,26 @@ fn figure_name(row: usize) -> String {
 }
 
 /// The figures of a precinct's sheet. Most groups are small.
-fn random_sheet(chance: &mut Xorshift) -> Vec<u64> {
+fn random_sheet(random: &mut Xorshift) -> Vec<u64> {
     let figures = (0..FIGURES).map(|_| {
-        let most = [3, 12, 40, 180][usize::try_from(chance.below(4)).unwrap()];
-        chance.below(most)
+        let most = [3, 12, 40, 180][usize::try_from(random.below(4)).unwrap()];
+        random.below(most)
     });
     figures.collect()
 }
 
-fn type_figure(sheet: &[u64], row: usize, chance: &mut Xorshift) -> u64 {
+fn type_figure(sheet: &[u64], row: usize, random: &mut Xorshift) -> u64 {
     let figure = sheet[row];
-    if chance.below(FIGURES_PER_TYPO) != 0 {
+    if random.below(FIGURES_PER_TYPO) != 0 {
         return figure;
     }
-    match chance.below(3) {
+    match random.below(3) {
         // The row above or below.
         0 => sheet[(row + 1) % sheet.len()],
         // Two digits are swapped.
         1 if figure > 9 => figure / 100 * 100 + figure % 10 * 10 + figure / 10 % 10,
         // Another digit.
-        _ => figure - figure % 10 + (figure % 10 + 1 + chance.below(9)) % 10,
+        _ => figure - figure % 10 + (figure % 10 + 1 + random.below(9)) % 10,
     }
 }
 
@@ -61,7 +61,7 @@ fn type_next_sheet(
     room: &mut Room,
     person: u32,
     sheets: &BTreeMap<String, Vec<u64>>,
-    chance: &mut Xorshift,
+    random: &mut Xorshift,
 ) -> bool {
     let Some(item) = room.take_next(person, Queue::Photos) else {
         return false;
@@ -72,7 +72,7 @@ fn type_next_sheet(
         .map(|row| {
             (
                 figure_name(row),
-                type_figure(sheet, row, chance).to_string(),
+                type_figure(sheet, row, random).to_string(),
             )
         })
         .collect();
@@ -105,7 +105,7 @@ fn type_next_sheet(
         for row in (0..FIGURES).filter(|row| item_view.differs_in.contains(&figure_name(*row))) {
             typed.insert(
                 figure_name(row),
-                type_figure(sheet, row, chance).to_string(),
+                type_figure(sheet, row, random).to_string(),
             );
         }
     }
@@ -114,8 +114,8 @@ fn type_next_sheet(
 #[test]
 fn of_sixty_thousand_figures_fewer_than_five_stay_wrong() {
     let people: Vec<(u32, Role)> = (2..=13).map(|number| (number, Role::Operator)).collect();
-    let mut room = Room::with(&[vec![(1, Role::Mailbox)], people.clone()].concat());
-    let mut chance = Xorshift(88_172_645_463_325_252);
+    let mut room = Room::with_first_rules(&[vec![(1, Role::Mailbox)], people.clone()].concat());
+    let mut random = Xorshift(88_172_645_463_325_252);
     room.sign_in(1);
     for (number, _) in &people {
         room.sign_in(*number);
@@ -129,9 +129,9 @@ fn of_sixty_thousand_figures_fewer_than_five_stay_wrong() {
         let mut sheets = BTreeMap::new();
         for number in batch * 12..(batch * 12 + 12).min(SHEETS) {
             let subject = format!("sheet {number}");
-            let figures = random_sheet(&mut chance);
+            let figures = random_sheet(&mut random);
             wrong_in_one_reading += (0..FIGURES)
-                .filter(|row| type_figure(&figures, *row, &mut chance) != figures[*row])
+                .filter(|row| type_figure(&figures, *row, &mut random) != figures[*row])
                 .count();
             sheets.insert(subject.clone(), figures);
             room.act(
@@ -152,7 +152,7 @@ fn of_sixty_thousand_figures_fewer_than_five_stay_wrong() {
             for (person, _) in &people {
                 room.now += 1_000;
                 room.act(*person, DeskAction::Stay);
-                if type_next_sheet(&mut room, *person, &sheets, &mut chance) {
+                if type_next_sheet(&mut room, *person, &sheets, &mut random) {
                     readings += 1;
                     idle = 0;
                 } else {

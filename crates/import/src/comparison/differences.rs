@@ -118,8 +118,8 @@ impl<'a> DifferingUnit<'a> {
             let published_figure = *sheet.get(cell)?;
             (published_figure != claimed_figure).then(|| Difference {
                 cell: cell.clone(),
-                head: published_figure,
-                other: claimed_figure,
+                head_figure: published_figure,
+                other_figure: claimed_figure,
             })
         });
         let mut cells: Vec<Difference> = differences.collect();
@@ -129,7 +129,7 @@ impl<'a> DifferingUnit<'a> {
         let result_columns = published.rules.form().result();
         let is_ranking_cell = |cell: &Cell| result_columns.columns().any(|it| it == cell.column);
         cells.sort_by_key(|it| Reverse((is_ranking_cell(&it.cell), difference_size(it))));
-        let claimed = cells.iter().map(|it| (it.cell.clone(), it.other));
+        let claimed = cells.iter().map(|it| (it.cell.clone(), it.other_figure));
         let effect = UnitImpact::new(published, unit, sheet, sheet.clone().with(claimed))?;
         Ok(Some(Self {
             unit,
@@ -140,5 +140,5 @@ impl<'a> DifferingUnit<'a> {
 }
 
 const fn difference_size(difference: &Difference) -> u64 {
-    difference.head.abs_diff(difference.other)
+    difference.head_figure.abs_diff(difference.other_figure)
 }

@@ -296,10 +296,10 @@ impl Headings {
     pub fn open(
         &self,
         file: &Path,
-        sheet: Option<&str>,
+        tab: Option<&str>,
         choices: &[ColumnChoice],
     ) -> Result<Table, TableError> {
-        let table = Table::read_any(file, sheet, |cell| match self.find(cell) {
+        let table = Table::read_any(file, tab, |cell| match self.find(cell) {
             Some(_) => Some(HeaderMatch::Exact),
             None => Columns::likeness(PLACE_KINDS, cell, choices),
         })?;
@@ -312,7 +312,7 @@ impl Headings {
         ];
         let two_row_tables = upper_rows.into_iter().filter_map(|is_upper| {
             let likeness = |cell: &str| is_upper(self.find(cell)?).then_some(HeaderMatch::Exact);
-            Table::read_any(file, sheet, likeness).ok()
+            Table::read_any(file, tab, likeness).ok()
         });
         let mut two_row_tables = two_row_tables.map(Table::with_two_header_rows);
         let two_row_table = two_row_tables.find(|it| self.has_figure_headings(it));

@@ -219,7 +219,7 @@ impl<'a> ContestListing<'a> {
     fn unit_json(&self, differing: &DifferingUnit<'_>) -> Value {
         let unit = differing.unit;
         let effect = &differing.effect;
-        let cells = differing.cells.iter().map(|Difference { cell, head, other }| {
+        let cells = differing.cells.iter().map(|Difference { cell, head_figure: head, other_figure: other }| {
             let group = cell.group.as_ref().map(GroupId::as_str);
             json!({ "group": group, "column": cell.column.as_str(), "published": head, "claimed": other })
         });
@@ -249,7 +249,12 @@ impl<'a> ContestListing<'a> {
             format!(", {area}")
         };
         let mut lines = vec![format!("{}{area} ({}){contest}", unit.name, unit.id)];
-        for Difference { cell, head, other } in &differing.cells {
+        for Difference {
+            cell,
+            head_figure: head,
+            other_figure: other,
+        } in &differing.cells
+        {
             let name = cell_name(self.rules(), cell);
             lines.push(format!("  {name}: published {head}, yours {other}"));
         }

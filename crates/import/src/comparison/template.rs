@@ -2,7 +2,7 @@
 
 use caucus::{Cell, ContestRules, ElectionRules, Roster};
 use results::page::area_name;
-use results::{name_cell, text_cell};
+use results::{csv_name, csv_text};
 
 use super::headings::cell_name;
 
@@ -29,16 +29,16 @@ fn write_csv(
     cells: &[Cell],
 ) -> Result<Vec<u8>, csv::Error> {
     let mut table = csv::Writer::from_writer(Vec::from("\u{feff}"));
-    let names = cells.iter().map(|cell| text_cell(&cell_name(rules, cell)));
+    let names = cells.iter().map(|cell| csv_text(&cell_name(rules, cell)));
     let labels = ["Precinct ID", "County", "Precinct name"].map(str::to_owned);
     table.write_record(labels.into_iter().chain(names))?;
     let mut units: Vec<_> = roster.precincts().collect();
     units.sort_by_key(|unit| area_name(roster, rules, unit));
     for unit in units {
         let labels = [
-            text_cell(unit.id.as_str()),
-            name_cell("County", area_name(roster, rules, unit)),
-            name_cell("Precinct", &unit.name),
+            csv_text(unit.id.as_str()),
+            csv_name("County", area_name(roster, rules, unit)),
+            csv_name("Precinct", &unit.name),
         ];
         let unit_rules = rules.of_unit(unit);
         let figures = cells.iter().map(|cell| match &cell.group {

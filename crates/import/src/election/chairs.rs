@@ -47,13 +47,13 @@ pub fn read_chairs(
     table: &Table,
     columns: &Columns,
     roster: &Roster,
-    clock: &EndTimeReader,
+    time_reader: &EndTimeReader,
 ) -> Result<ParsedChairs, Vec<Problem>> {
     let unit_index = UnitIndex::new(roster);
     let other_phones = columns.unused_of_kind(ColumnKind::Phone, table.header());
     let mut chairs = BTreeMap::new();
     let mut problems = Vec::new();
-    let mut reading = ParsedChairs::default();
+    let mut parsed = ParsedChairs::default();
     let reader = PrecinctReader::new(table, columns);
     let classified_rows = classify_rows(table, columns);
     let precincts: Vec<Precinct> = classified_rows
@@ -68,10 +68,10 @@ pub fn read_chairs(
         let unit = unit_index.find(precinct);
         let unit = unit.map_err(|why| reader.find_mangled_cell(row).unwrap_or(why));
         if unit.is_err() && classified_row.is_left_out() {
-            reading.left_out.push(line);
+            parsed.left_out.push(line);
             continue;
         }
-        let people = read_contacts(row, columns, &other_phones, clock);
+        let people = read_contacts(row, columns, &other_phones, time_reader);
         let has_value = |kind| !columns.cell(row, kind).is_empty();
         let has_person = has_value(ColumnKind::Chair) || has_value(ColumnKind::Surname);
         let has_no_number = people.as_ref().is_ok_and(|(all, _)| all.is_empty());
@@ -84,7 +84,7 @@ pub fn read_chairs(
             Ok((unit, (contacts, ends))) => {
                 if has_no_number && (has_person || has_value(ColumnKind::Phone)) {
                     let text = unit.to_string();
-                    reading.without_number.push(NamedLine { line, text });
+                    parsed.without_number.push(NamedLine { line, text });
                 }
                 let chair = chairs.entry(unit.clone()).or_insert_with(|| ListedChair {
                     unit: unit.to_string(),
@@ -97,8 +97,8 @@ pub fn read_chairs(
             Err(what) => problems.push(Problem::new(line, what)),
         }
     }
-    reading.chairs = chairs.into_values().collect();
-    problems.is_empty().then_some(reading).ok_or(problems)
+    parsed.chairs = chairs.into_values().collect();
+    problems.is_empty().then_some(parsed).ok_or(problems)
 }
 
 /// Whom a row names, and when the caucus ends. A cell without a digit, such as `TBD`, has no number.
@@ -106,7 +106,7 @@ fn read_contacts(
     row: Row<'_>,
     columns: &Columns,
     other_phones: &[usize],
-    clock: &EndTimeReader,
+    time_reader: &EndTimeReader,
 ) -> Result<(Vec<ChairContact>, Option<u64>), String> {
     let cell_text = |kind| columns.cell(row, kind).trim();
     let [first_name, last_name] =
@@ -131,8 +131,10 @@ fn read_contacts(
     };
     let contacts = numbers.into_iter().map(contact).collect();
     let row_end = Some(cell_text(ColumnKind::Ends)).filter(|it| !it.is_empty());
-    let ends = row_end.or(clock.default_end.as_deref());
-    let ends = ends.map(|ends| clock.parse_millis(ends)).transpose()?;
+    let ends = row_end.or(time_reader.default_end.as_deref());
+    let ends = ends
+        .map(|ends| time_reader.parse_millis(ends))
+        .transpose()?;
     Ok((contacts, ends))
 }
 
@@ -220,7 +222,13 @@ unit polk-ankeny-2 precinct C02 - Ankeny 2
     fn read(text: &str) -> Result<Vec<ListedChair>, Vec<Problem>> {
         let table = table_of(text, ColumnKind::OF_CHAIRS);
         let columns = Columns::guess_among(ColumnKind::OF_CHAIRS, &table, &[]).unwrap();
-        read_chairs(&table, &columns, &Roster::parse(ROSTER).unwrap(), &clock()).map(|it| it.chairs)
+        read_chairs(
+            &table,
+            &columns,
+            &Roster::parse(ROSTER).unwrap(),
+            &time_reader(),
+        )
+        .map(|it| it.chairs)
     }
 
     /// Lists in the forms that county parties use, and whom to call about which precinct.
@@ -254,7 +262,10 @@ unit polk-ankeny-2 precinct C02 - Ankeny 2
         let chairs = read(text).unwrap();
         let people: Vec<usize> = chairs.iter().map(|chair| chair.people.len()).collect();
         assert_eq!(people, [2, 0]);
-        assert_eq!(chairs[0].ends, Some(clock().parse_millis("20:10").unwrap()));
+        assert_eq!(
+            chairs[0].ends,
+            Some(time_reader().parse_millis("20:10").unwrap())
+        );
         assert_eq!(chairs[1].ends, None);
     }
 
@@ -293,7 +304,7 @@ unit polk-ankeny-2 precinct C02 - Ankeny 2
             .unwrap();
             let roster = roster(&list.precincts, NightTemplate::Vote, None).unwrap();
             let columns = Columns::guess_among(ColumnKind::OF_CHAIRS, &table, &[]).unwrap();
-            let chairs = read_chairs(&table, &columns, &roster, &clock())
+            let chairs = read_chairs(&table, &columns, &roster, &time_reader())
                 .unwrap()
                 .chairs;
             let names: Vec<&str> = chairs
@@ -304,7 +315,7 @@ unit polk-ankeny-2 precinct C02 - Ankeny 2
         }
     }
 
-    fn clock() -> EndTimeReader {
+    fn time_reader() -> EndTimeReader {
         EndTimeReader {
             zone: TimeZone::get("America/Chicago").unwrap(),
             // 6 p.m. in Iowa.
@@ -317,17 +328,17 @@ unit polk-ankeny-2 precinct C02 - Ankeny 2
 
     #[test]
     fn chairs_refuses_a_row_whose_id_name_and_county_disagree() {
-        let head = "Id,County,Precinct Name,Chair,Phone\n";
+        let header = "Id,County,Precinct Name,Chair,Phone\n";
         for row in [
             "P-0001,Polk,Ward 1",
             "P-0001,Adair,Ankeny 2",
             "P-0001,,Ward 2",
         ] {
-            let problems = read(&format!("{head}{row},Ana,5550101\n")).unwrap_err();
+            let problems = read(&format!("{header}{row},Ana,5550101\n")).unwrap_err();
             assert!(problems[0].what.contains("another name or county"), "{row}");
         }
         read(&format!(
-            "{head}P-0001,Adair County,ward 1 (school),Ana,5550101\n"
+            "{header}P-0001,Adair County,ward 1 (school),Ana,5550101\n"
         ))
         .unwrap();
     }
@@ -338,10 +349,10 @@ unit polk-ankeny-2 precinct C02 - Ankeny 2
         let table = table_of(text, ColumnKind::OF_CHAIRS);
         let columns = Columns::guess_among(ColumnKind::OF_CHAIRS, &table, &[]).unwrap();
         let roster = Roster::parse(ROSTER).unwrap();
-        let reading = read_chairs(&table, &columns, &roster, &clock()).unwrap();
-        let people: Vec<usize> = reading.chairs.iter().map(|it| it.people.len()).collect();
+        let parsed = read_chairs(&table, &columns, &roster, &time_reader()).unwrap();
+        let people: Vec<usize> = parsed.chairs.iter().map(|it| it.people.len()).collect();
         assert_eq!(people, [0, 1, 0]);
-        let lines: Vec<u64> = reading.without_number.iter().map(|it| it.line).collect();
+        let lines: Vec<u64> = parsed.without_number.iter().map(|it| it.line).collect();
         assert_eq!(lines, [2, 4]);
     }
 
@@ -370,7 +381,7 @@ unit polk-ankeny-2 precinct C02 - Ankeny 2
             ("1/31/2028 7:00 PM", "2028-02-01T01:00:00Z"),
         ] {
             let expected: Timestamp = expected.parse().unwrap();
-            let read = clock().parse_millis(text).unwrap();
+            let read = time_reader().parse_millis(text).unwrap();
             assert_eq!(
                 i64::try_from(read).unwrap(),
                 expected.as_millisecond(),
@@ -386,7 +397,7 @@ unit polk-ankeny-2 precinct C02 - Ankeny 2
             "8:00 AM",
             "08:00",
         ] {
-            assert!(clock().parse_millis(text).is_err(), "{text}");
+            assert!(time_reader().parse_millis(text).is_err(), "{text}");
         }
     }
 }

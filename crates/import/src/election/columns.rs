@@ -57,7 +57,7 @@ impl ColumnChoice {
 
     /// For the joined sheets of a workbook: their names as the counties, unless a column or a choice has the counties.
     /// A town gives way to the sheets.
-    pub fn sheets_as_counties(table: &Table, overrides: &[Self]) -> Option<Self> {
+    pub fn tabs_as_counties(table: &Table, overrides: &[Self]) -> Option<Self> {
         let kind = County;
         let header = Some(Columns::label(table, tab_name_column(table)?));
         let is_county = |column: &ColumnProfile<'_>| {

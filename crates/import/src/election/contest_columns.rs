@@ -312,7 +312,7 @@ fn fill_from_above(cells: [String; 3], row_above: &[String; 3]) -> [String; 3] {
     let [code, name, district] = &cells;
     let [code_above, name_above, district_above] = row_above;
     let agrees =
-        |cell: &str, row_above: &str| cell.is_empty() || name_key(cell) == name_key(row_above);
+        |cell: &str, cell_above: &str| cell.is_empty() || name_key(cell) == name_key(cell_above);
     if !agrees(code, code_above) || !agrees(name, name_above) {
         cells
     } else if !agrees(district, district_above) {

@@ -23,10 +23,11 @@ pub struct DelegateSettings {
 impl DelegateSettings {
     /// Reads the cells of one row, which may be empty.
     pub fn from_cells(cells: [&str; 4]) -> Result<Self, String> {
-        let [parts, threshold, takes_all, rounding] =
+        let [allocation, threshold, takes_all, rounding] =
             cells.map(|it| Some(it).filter(|it| !it.is_empty()));
         let others = Self {
-            allocation: parts.map(|it| text::without_exponent(it).unwrap_or_else(|| it.to_owned())),
+            allocation: allocation
+                .map(|it| text::without_exponent(it).unwrap_or_else(|| it.to_owned())),
             threshold: threshold.map(Self::parse_share).transpose()?,
             takes_all: None,
             rounding: rounding.map(Self::parse_rounding).transpose()?,
@@ -160,7 +161,7 @@ impl DelegateSettings {
             Some(rule.rounding).filter(|it| it.is_proportional() || self.takes_all.is_none());
         rule.rounding = self.rounding.or(old_rounding).unwrap_or_default();
         if rule.rounding == DelegateRounding::MostVotesByPart
-            && rule.districts.iter().all(|(id, _)| id.is_state())
+            && rule.districts.iter().all(|(id, _)| id.is_statewide())
         {
             return Err("no district has delegates of its own; give them as `3 in each district`, or write `most votes` for the whole state".to_owned());
         }

@@ -109,12 +109,12 @@ pub(super) fn unify_districts(precincts: &mut [Precinct]) -> Vec<NamedLine> {
         .filter(|it| !it.1.is_empty() && !CHAMBERS.contains(&it.1.as_str()))
         .collect();
     // `Senate 7` among plain numbers is a district of another kind.
-    let is_stray = |prefix: &str| {
+    let is_other_kind = |prefix: &str| {
         let has_prefix = |cell: &str| numbered_district(cell).is_some_and(|it| it.1 == prefix);
         CHAMBERS.contains(&prefix) && !most_cells_are(&has_prefix)
     };
     let key = |cell: &str| match numbered_district(cell) {
-        Some((_, prefix)) if is_stray(&prefix) => None,
+        Some((_, prefix)) if is_other_kind(&prefix) => None,
         Some(district) if prefixed.iter().filter(|it| it.0 == district.0).count() > 1 => {
             Some(district)
         }

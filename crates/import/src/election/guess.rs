@@ -43,23 +43,23 @@ impl Columns {
         overrides: &[ColumnChoice],
     ) -> Result<Self, String> {
         let is_unchosen = |kind: &ColumnKind| overrides.iter().all(|choice| choice.kind != *kind);
-        let mut guess = ColumnGuesser {
+        let mut guesser = ColumnGuesser {
             table,
             profiles: &ColumnProfile::all(table),
             unchosen_kinds: kinds.iter().copied().filter(is_unchosen).collect(),
             columns: Self::from_choices(table, overrides)?,
         };
-        guess.reserve_contests();
-        guess.guess_by_headings();
-        guess.guess_first_names();
-        guess.prefer_name_to_ward();
-        guess.guess_by_values();
-        guess.guess_by_regional_headings();
-        guess.guess_areas_as_precincts();
+        guesser.reserve_contests();
+        guesser.guess_by_headings();
+        guesser.guess_first_names();
+        guesser.prefer_name_to_ward();
+        guesser.guess_by_values();
+        guesser.guess_by_regional_headings();
+        guesser.guess_areas_as_precincts();
         // A list of chairs may have several rows for a precinct, so its repeats prove less.
-        guess.resolve_repeats(!kinds.contains(&Phone));
-        guess.guess_regional_county();
-        Ok(guess.columns)
+        guesser.resolve_repeats(!kinds.contains(&Phone));
+        guesser.guess_regional_county();
+        Ok(guesser.columns)
     }
 }
 
@@ -137,7 +137,7 @@ impl<'a> ColumnGuesser<'a> {
         // Without a header the first row may be one with unknown names, so a person must look at it.
         if self.column_for(self.columns.key_kind()).is_none() && self.table.has_header() {
             self.assign_first(Name, |column| {
-                column.has_wordlike_values() && column.names_building()
+                column.has_wordlike_values() && column.is_about_building()
             });
             self.assign_first(Name, ColumnProfile::has_precincts);
         }

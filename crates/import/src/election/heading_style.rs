@@ -27,11 +27,11 @@ impl HeadingStyle {
             let word = word?;
             known.split(' ').find(|known| known == word)
         };
-        let has_of_second = words.get(1).is_some_and(|word| word == "of");
+        let second_word_is_of = words.get(1).is_some_and(|word| word == "of");
         let area = find_word(AREA_SUFFIXES, words.last())
             .or_else(|| find_word(AREA_PREFIXES, words.first()))
             .or_else(|| {
-                find_word("county city town village", words.first()).filter(|_| has_of_second)
+                find_word("county city town village", words.first()).filter(|_| second_word_is_of)
             });
         Self {
             area,
@@ -44,12 +44,12 @@ impl HeadingStyle {
     }
 
     /// How many signs of a heading it has that none of the precincts has. A county counts twice.
-    pub(super) fn heading_score(self, precincts: &BTreeSet<Self>) -> usize {
-        let is_area = self.area.is_some() && precincts.iter().all(|it| it.area != self.area);
+    pub(super) fn heading_score(self, precinct_styles: &BTreeSet<Self>) -> usize {
+        let is_area = self.area.is_some() && precinct_styles.iter().all(|it| it.area != self.area);
         let signals = [
             is_area,
             is_area && self.is_county,
-            self.is_in_capitals && precincts.iter().all(|it| !it.is_in_capitals),
+            self.is_in_capitals && precinct_styles.iter().all(|it| !it.is_in_capitals),
             self.has_colon,
         ];
         signals.into_iter().filter(|is_present| *is_present).count()

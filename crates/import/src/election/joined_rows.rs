@@ -35,6 +35,7 @@ pub enum JoinRows {
 pub(super) struct DetailColumns {
     /// Those that say which result a row has. Empty if the list has no column of candidates.
     results: Vec<usize>,
+    /// Those that name a part of a precinct.
     splits: Vec<usize>,
 }
 

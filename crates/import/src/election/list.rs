@@ -83,7 +83,7 @@ pub fn read_precincts(
         problems.sort_by_key(|problem| problem.line);
         return Err(problems);
     }
-    let splits = precinct_rows.len().saturating_sub(precincts.len());
+    let joined_count = precinct_rows.len().saturating_sub(precincts.len());
     let named_line = |it: &ClassifiedRow<'_>| NamedLine {
         line: it.row.line(),
         text: it.row.on_one_line(it.text),
@@ -95,11 +95,11 @@ pub fn read_precincts(
     Ok(ParsedPrecincts {
         precincts,
         sums,
-        joined_line_count: splits,
+        joined_line_count: joined_count,
         left_out: left_out.map(named_line).collect(),
         doubtful: doubtful.map(named_line).collect(),
         headings: heading_use(&classified_rows, columns),
-        join: join.filter(|_| splits > 0),
+        join: join.filter(|_| joined_count > 0),
         district_columns: Vec::new(),
         has_dropped_districts: join.is_some() && rows_by_precinct.has_several_districts(),
         unclear_districts,

@@ -360,13 +360,13 @@ mod tests {
     #[test]
     fn iowa_2020_awards_as_it_did() {
         let rules = rules(NightTemplate::Iowa2020);
-        let before = ElectionRules::iowa_2020();
+        let built_in = ElectionRules::iowa_2020();
         let award = |rules: &SheetRules| {
             let text = rules.award().unwrap().to_string();
             let lines = text.lines().filter(|line| !line.starts_with("pool "));
             lines.collect::<Vec<_>>().join("\n")
         };
-        assert_eq!(award(&rules), award(&before));
+        assert_eq!(award(&rules), award(&built_in));
     }
 
     #[test]

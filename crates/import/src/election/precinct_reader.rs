@@ -40,12 +40,12 @@ impl<'a> PrecinctReader<'a> {
         };
         let [name, code, county, district] =
             NAME_KINDS.map(|kind| join_cells(self.columns.indexes_of(kind).iter().map(cell_text)));
-        let is_county = [Name, Id]
+        let is_whole_county = [Name, Id]
             .iter()
             .all(|it| self.columns.indexes_of(*it) == self.columns.indexes_of(County));
         Precinct {
             line: row.line(),
-            code: if is_county {
+            code: if is_whole_county {
                 short_id(&county_words(&code))
             } else {
                 code

@@ -119,7 +119,7 @@ impl<'a> ColumnProfile<'a> {
             .then(|| numbers.fold(0, u64::saturating_add))
     }
 
-    pub(super) fn names_building(&self) -> bool {
+    pub(super) fn is_about_building(&self) -> bool {
         self.header_has("place location site")
             && self.header_has_only("poll polling voting caucus place location site name")
     }

@@ -75,10 +75,10 @@ impl Columns {
     ) -> String {
         let mut columns = self.clone();
         columns.set(kind, vec![index]);
-        let reading = super::read_precincts(table, &columns, night, None, |_| None).ok();
+        let parsed = super::read_precincts(table, &columns, night, None, |_| None).ok();
         let is_of_precinct = matches!(kind, ColumnKind::Voters | ColumnKind::Delegates);
-        if let Some(reading) = reading.filter(|_| is_of_precinct) {
-            let sizes = reading.precincts.iter().filter_map(|it| it.size);
+        if let Some(parsed) = parsed.filter(|_| is_of_precinct) {
+            let sizes = parsed.precincts.iter().filter_map(|it| it.size);
             return format!("{} in all", sizes.fold(0, u64::saturating_add));
         }
         let first = table.rows().next().map_or("", |row| row.cell(index));

@@ -26,23 +26,24 @@ pub fn roster(
     )?;
     let mut by_county: BTreeMap<Vec<String>, Vec<(&Precinct, UnitId)>> = BTreeMap::new();
     for (precinct, id) in precincts.iter().zip(ids) {
-        let listed = by_county.entry(county_words(&precinct.county)).or_default();
-        listed.push((precinct, id));
+        let members = by_county.entry(county_words(&precinct.county)).or_default();
+        members.push((precinct, id));
     }
     let mut counties: BTreeMap<CountyId, County> = BTreeMap::new();
     let mut units = Vec::new();
     let mut problems = Vec::new();
     for (name_words, precincts) in by_county {
-        let listed = ListedCounty::new(name_words, precincts.iter().map(|(precinct, _)| *precinct));
-        let unit_counties = match listed.precinct_sections(night) {
-            Ok(unit_counties) => unit_counties,
+        let listed_county =
+            ListedCounty::new(name_words, precincts.iter().map(|(precinct, _)| *precinct));
+        let sections = match listed_county.precinct_sections(night) {
+            Ok(sections) => sections,
             Err(problem) => {
                 problems.push(problem);
                 continue;
             }
         };
-        for ((precinct, id), county) in precincts.into_iter().zip(unit_counties) {
-            units.push(listed.unit(precinct, id, &county));
+        for ((precinct, id), county) in precincts.into_iter().zip(sections) {
+            units.push(listed_county.unit(precinct, id, &county));
             let earlier_county = counties
                 .entry(county.id.clone())
                 .or_insert_with(|| county.clone());

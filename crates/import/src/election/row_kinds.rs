@@ -51,11 +51,11 @@ pub(super) fn classify_rows<'a>(table: &'a Table, columns: &Columns) -> Vec<Clas
     };
     let tab_rows = rows.chunk_by(is_same_tab);
     let headings: BTreeSet<HeadingStyle> = tab_rows
-        .flat_map(|part| pattern.heading_styles(part))
+        .flat_map(|tab| pattern.heading_styles(tab))
         .collect();
-    for part in rows.chunk_by_mut(is_same_tab) {
-        let footer_start = pattern.footer_start(part);
-        for (index, row) in part.iter_mut().enumerate() {
+    for tab in rows.chunk_by_mut(is_same_tab) {
+        let footer_start = pattern.footer_start(tab);
+        for (index, row) in tab.iter_mut().enumerate() {
             if row.kind == RowKind::Precinct && row.value_count == 1 {
                 row.kind = pattern.classify(row, &headings, index >= footer_start);
             }

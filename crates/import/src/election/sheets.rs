@@ -203,8 +203,8 @@ pub fn overlooked_contests(
     let names_contest = |text: &str| {
         text.contains(char::is_alphabetic) && names.read(text).is_ok_and(|list| !list.is_empty())
     };
-    let mut all = table.header().iter().enumerate();
-    let (index, _) = all.find(|(index, heading)| {
+    let mut headings = table.header().iter().enumerate();
+    let (index, _) = headings.find(|(index, heading)| {
         let cells = table.rows().map(|row| row.cell(*index));
         let values = cells.filter(|cell| !cell.is_empty());
         let (contest_cells, others): (Vec<_>, Vec<_>) = values.partition(|it| names_contest(it));
@@ -241,7 +241,7 @@ struct ContestNames<'c> {
     contests: &'c [Contest],
     ids_by_name: BTreeMap<Vec<String>, ContestId>,
     /// No name has more words than this.
-    max_name_bytes: usize,
+    max_words: usize,
 }
 
 impl<'c> ContestNames<'c> {
@@ -252,11 +252,11 @@ impl<'c> ContestNames<'c> {
         let codes = contests.iter().map(|it| (name_key(&it.code), it.id));
         let all = ids.chain(names).chain(codes);
         let ids_by_name: BTreeMap<_, _> = all.filter(|(key, _)| !key.is_empty()).collect();
-        let max_name_bytes = contests.iter().map(|it| it.name.len().max(it.code.len()));
+        let byte_counts = contests.iter().map(|it| it.name.len().max(it.code.len()));
         Self {
             contests,
             ids_by_name,
-            max_name_bytes: max_name_bytes.max().unwrap_or_default(),
+            max_words: byte_counts.max().unwrap_or_default(),
         }
     }
 
@@ -299,13 +299,13 @@ impl<'c> ContestNames<'c> {
         let mut rest = tokens.as_slice();
         let mut ids = Vec::new();
         while let Some((first, after_first)) = rest.split_first() {
-            let mut lengths = (1..=rest.len().min(self.max_name_bytes)).rev();
-            let named = lengths.find_map(|length| {
+            let mut lengths = (1..=rest.len().min(self.max_words)).rev();
+            let longest_match = lengths.find_map(|length| {
                 let (run, after) = rest.split_at_checked(length)?;
                 let run: Vec<String> = run.iter().flat_map(|token| name_key(token)).collect();
                 Some((*self.ids_by_name.get(&run)?, after))
             });
-            rest = match named {
+            rest = match longest_match {
                 Some((id, after)) => {
                     ids.push(whole_contest(id));
                     after

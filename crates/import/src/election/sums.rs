@@ -116,8 +116,8 @@ fn sums_of_runs<'p>(
 ) -> BTreeSet<u64> {
     let mut run = PrecinctSum::default();
     let mut all = PrecinctSum::default();
-    let mut with_word = BTreeSet::new();
-    let mut found = BTreeSet::new();
+    let mut lines_with_word = BTreeSet::new();
+    let mut matching_lines = BTreeSet::new();
     let mut long_runs = 0_usize;
     for row in rows {
         let has_word = words(&row.name).iter().any(is_sum_word);
@@ -126,8 +126,8 @@ fn sums_of_runs<'p>(
             && summed.size >= MIN_SUSPECT_SIZE
             && (summed.precincts > 1 || long_runs > 0);
         if is_sum {
-            found.insert(row.line);
-            with_word.extend(has_word.then_some(row.line));
+            matching_lines.insert(row.line);
+            lines_with_word.extend(has_word.then_some(row.line));
             long_runs = long_runs.saturating_add((run.precincts > 1).into());
         }
         if is_sum || is_labelled(row) {
@@ -138,9 +138,9 @@ fn sums_of_runs<'p>(
         }
     }
     if long_runs > 1 && run.precincts == 0 {
-        found
+        matching_lines
     } else {
-        with_word
+        lines_with_word
     }
 }
 

@@ -49,22 +49,22 @@ impl Threshold {
 
     /// Whether it needs no number of ballots.
     pub(super) fn is_of_votes(self) -> bool {
-        let needs = self.required_share();
-        needs.is_none_or(|it| it.base == Base::Votes)
+        let share = self.required_share();
+        share.is_none_or(|it| it.base == Base::Votes)
     }
 
     pub(super) const fn required_share(self) -> Option<RequiredShare> {
         match self {
             Self::Plurality => None,
-            Self::Share(needs) => Some(needs),
+            Self::Share(share) => Some(share),
         }
     }
 }
 
 impl WinningRule {
     /// Reads the cells of one row, which may be empty.
-    pub(super) fn from_cells([seats, marks, needs]: [&str; 3]) -> Result<Self, String> {
-        if let Some(refusal) = [seats, marks, needs]
+    pub(super) fn from_cells([seats, marks, threshold]: [&str; 3]) -> Result<Self, String> {
+        if let Some(refusal) = [seats, marks, threshold]
             .into_iter()
             .find_map(unsupported_method_warning)
         {
@@ -84,11 +84,11 @@ impl WinningRule {
                 )),
             }
         };
-        let needs = (!needs.is_empty()).then(|| Threshold::parse(needs));
+        let threshold = (!threshold.is_empty()).then(|| Threshold::parse(threshold));
         Ok(Self {
             seats: parse_count(seats)?,
             marks: parse_count(marks)?,
-            threshold: needs.transpose()?,
+            threshold: threshold.transpose()?,
         })
     }
 
@@ -118,8 +118,8 @@ impl WinningRule {
             let has_stem =
                 |word: &String| requirement_stems.iter().any(|stem| word.starts_with(stem));
             let is_requirement = remark_words.iter().any(has_stem);
-            let needs = RequiredShare::read(remark).filter(|_| is_requirement);
-            winning.threshold = winning.threshold.or_else(|| needs.map(Threshold::Share));
+            let share = RequiredShare::read(remark).filter(|_| is_requirement);
+            winning.threshold = winning.threshold.or_else(|| share.map(Threshold::Share));
         }
         winning
     }
@@ -174,19 +174,19 @@ impl WinningRule {
             let has_line = |keyword: &str| form.contains(&format!("\n{keyword} {id} "));
             ColumnId::parse(id).filter(|_| has_line("room") || has_line("each"))
         };
-        let Some(Threshold::Share(mut needs)) = self.threshold else {
+        let Some(Threshold::Share(mut share)) = self.threshold else {
             return Ok(Method::new(seats, marks, None)?);
         };
-        if marks > 1 || needs.base != Base::Votes {
+        if marks > 1 || share.base != Base::Votes {
             let ballots = column("ballots")
                 .ok_or("its threshold needs the number of ballots; leave out --votes-only")?;
             // With several marks, the share of votes is that of the ballots which have a vote.
-            let blank_column = (!matches!(needs.base, Base::Room(_, None))).then(|| {
+            let blank_column = (!matches!(share.base, Base::Room(_, None))).then(|| {
                 column("rejected").ok_or("its threshold leaves out blank ballots; give --blank-ballots, or add `of ballots`")
             });
-            needs.base = Base::Room(ballots, blank_column.transpose()?);
+            share.base = Base::Room(ballots, blank_column.transpose()?);
         }
-        Ok(Method::new(seats, marks, Some(needs))?)
+        Ok(Method::new(seats, marks, Some(share))?)
     }
 }
 
@@ -270,8 +270,8 @@ mod tests {
             ("0.0333", "at-least 333/10000 of votes"),
             ("more than 3.33%", "more-than 333/10000 of votes"),
         ] {
-            let read = WinningRule::from_cells(["1.0", "", cell]).unwrap();
-            assert_eq!(lines(read), format!("needs {expected};"), "{cell}");
+            let rule = WinningRule::from_cells(["1.0", "", cell]).unwrap();
+            assert_eq!(lines(rule), format!("needs {expected};"), "{cell}");
         }
         for cell in [
             "66.7%",

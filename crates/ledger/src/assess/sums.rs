@@ -256,7 +256,7 @@ fn read_county_inputs<T: Tables>(tables: &T, county: &CountyId) -> Result<County
     let county = county.ok_or(corrupt(Table::County, "a precinct's county is missing"))?;
     let ratio = rows::WORTH_SCALE
         .get(tables)?
-        .and_then(|it| it.ratio(&county));
+        .and_then(|it| it.worth_in(&county));
     let ratio = ratio.ok_or(corrupt(Table::Meta, "the scale does not fit a county"))?;
     let district = county.district;
     Ok(CountyInputs { ratio, district })
@@ -270,9 +270,7 @@ mod tests {
     use crate::memory::Memory;
     use crate::totals::read_sums;
     use alloc::vec;
-    use caucus::{
-        Alignments, County, Delegates, GroupId, GroupTotal, People, Refusal, Scale, Totals,
-    };
+    use caucus::{Alignments, County, Delegates, GroupId, People, Refusal, Scale, SumRow, Totals};
 
     fn group() -> GroupId {
         GroupId::parse("warren").unwrap()
@@ -311,15 +309,19 @@ mod tests {
             .unwrap();
         let mut county = CountyTotal {
             units: 1,
-            groups: vec![GroupTotal::default(); rules.groups().len()],
+            groups: vec![SumRow::default(); rules.groups().len()],
         };
-        county.groups[group_index] = GroupTotal([u64::MAX - 10, 0, 0]);
+        county.groups[group_index] = SumRow([u64::MAX - 10, 0, 0]);
         let mut state = Memory::new();
-        let line = County::parse_line("county C1 51 4 3 Adair").unwrap();
-        let scale = Scale::of([&line]).to_bytes();
+        let county_line = County::parse_line("county C1 51 4 3 Adair").unwrap();
+        let scale = Scale::of([&county_line]).to_bytes();
         let rows = [
             (Table::Meta, b"scale".to_vec(), scale),
-            (Table::County, b"C1".to_vec(), line.to_line().into_bytes()),
+            (
+                Table::County,
+                b"C1".to_vec(),
+                county_line.to_line().into_bytes(),
+            ),
             (Table::CountyTotal, b"\0C1".to_vec(), county.to_row()),
         ];
         let rows = rows.map(|(table, key, value)| Row {
@@ -359,26 +361,29 @@ mod tests {
         let state = Memory::new();
         let mut txn = Transaction::new(&state);
         let sheet = sheet(25);
-        let counted = Some(reported_once(&unit, &sheet));
-        replace_unit(&mut txn, &rules, None, counted).unwrap();
+        let unconfirmed_head = Some(reported_once(&unit, &sheet));
+        replace_unit(&mut txn, &rules, None, unconfirmed_head).unwrap();
         for basis in Basis::ALL {
             let units = read_sums(&txn, (None, basis)).unwrap().units();
             assert_eq!(units, u64::from(basis != Basis::Verified), "{basis}");
         }
-        let verified = counted.map(|counted| CountedHead {
+        let verified = unconfirmed_head.map(|unconfirmed_head| CountedHead {
             standing: Standing::Confirmed,
-            ..counted
+            ..unconfirmed_head
         });
-        replace_unit(&mut txn, &rules, counted, verified).unwrap();
+        replace_unit(&mut txn, &rules, unconfirmed_head, verified).unwrap();
         assert_eq!(read_sums(&txn, (None, Basis::Verified)).unwrap().units(), 1);
         replace_unit(&mut txn, &rules, verified, None).unwrap();
         for basis in Basis::ALL {
             assert_eq!(read_sums(&txn, (None, basis)).unwrap(), Totals::default());
         }
-        let missing = replace_unit(&mut txn, &rules, counted, None);
+        let second_removal = replace_unit(&mut txn, &rules, unconfirmed_head, None);
         assert!(
-            matches!(missing, Err(ApplyError::Fault(Fault::Corrupt { .. }))),
-            "{missing:?}"
+            matches!(
+                second_removal,
+                Err(ApplyError::Fault(Fault::Corrupt { .. }))
+            ),
+            "{second_removal:?}"
         );
     }
 }

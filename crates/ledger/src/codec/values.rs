@@ -5,8 +5,8 @@ use alloc::string::String;
 use alloc::vec::Vec;
 
 use caucus::{
-    County, CountyTotal, Delegates, ElectionId, FindingCode, GroupTotal, People, PoolTotal,
-    PoolWeight, PrecinctsTotal, Scale, ScaledScore, Slot, Standing, Unit, UnitId,
+    County, CountyTotal, Delegates, ElectionId, FindingCode, People, PoolTotal, PoolWeight,
+    PrecinctsTotal, Scale, ScaledScore, Slot, Standing, SumRow, Unit, UnitId,
 };
 use receipt::leaf::{KeyPurpose, Role, YesNo};
 use tlog::{Frontier, Hash, KeyId, KeyName, LeafHash, LeafIndex};
@@ -154,7 +154,7 @@ impl<A: Codec, B: Codec> Codec for (A, B) {
     }
 }
 
-impl Codec for GroupTotal {
+impl Codec for SumRow {
     fn write(&self, writer: &mut Writer) {
         writer.fixed(self.0.map(u64::to_be_bytes).as_flattened());
     }
@@ -215,7 +215,7 @@ mod tests {
     #[test]
     fn a_sum_of_any_64_bits_reads_back() {
         for number in [0, 1, caucus::MAX_WRITTEN, caucus::MAX_WRITTEN + 1, u64::MAX] {
-            let total = GroupTotal([number, 0, 0]);
+            let total = SumRow([number, 0, 0]);
             let county = CountyTotal {
                 units: 1,
                 groups: vec![total],

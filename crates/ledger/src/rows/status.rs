@@ -75,13 +75,13 @@ pub const MAX_RIVALS: usize = 16;
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(crate) struct OtherRecordRow {
     pub(crate) hash: LeafHash,
-    pub(crate) standing: RivalStanding,
+    pub(crate) standing: RecordStanding,
     pub(crate) signers: Vec<Signer>,
 }
 
 /// How a recorded note beside the head relates to it.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum RivalStanding {
+pub enum RecordStanding {
     /// Its compared cells equal the head's, and those of every head since a reviewer last looked at it.
     Agrees,
     /// Its compared cells differed from a head. The unit is under review until a reviewer decides.
@@ -107,7 +107,7 @@ impl_codec!(struct HeadRow { leaf, figures_leaf, origin, signers });
 impl_codec!(enum HeadOrigin { 0 => Submitted, 1 => Taken, 2 => Adopted, 3 => Corrected, 4 => ChangedCall });
 impl_codec!(enum VoucherRow { 0 => Unused, 1 => Used(leaf) });
 impl_codec!(struct OtherRecordRow { hash, standing, signers });
-impl_codec!(enum RivalStanding { 0 => Agrees, 1 => Differs, 2 => Superseded, 3 => Voided, 4 => Stray, 5 => Repeat });
+impl_codec!(enum RecordStanding { 0 => Agrees, 1 => Differs, 2 => Superseded, 3 => Voided, 4 => Stray, 5 => Repeat });
 impl_codec!(struct AttestRow { leaf, slot });
 impl_codec!(struct StatusRow {
     head,
@@ -136,11 +136,11 @@ pub(crate) enum RecordSet {
 
 impl RecordSet {
     /// The set that contains a record with this standing.
-    pub(crate) fn for_standing(standing: RivalStanding, unit: &UnitId) -> Self {
+    pub(crate) fn for_standing(standing: RecordStanding, unit: &UnitId) -> Self {
         match standing {
-            RivalStanding::Agrees | RivalStanding::Differs => Self::Rivals(unit.clone()),
-            RivalStanding::Superseded | RivalStanding::Repeat => Self::Superseded(unit.clone()),
-            RivalStanding::Voided | RivalStanding::Stray => Self::VoidedOrStray(unit.clone()),
+            RecordStanding::Agrees | RecordStanding::Differs => Self::Rivals(unit.clone()),
+            RecordStanding::Superseded | RecordStanding::Repeat => Self::Superseded(unit.clone()),
+            RecordStanding::Voided | RecordStanding::Stray => Self::VoidedOrStray(unit.clone()),
         }
     }
 }
@@ -244,7 +244,7 @@ pub(crate) fn strays<T: Tables>(
     unit: &UnitId,
 ) -> Result<Vec<(LeafIndex, OtherRecordRow)>, Fault> {
     let mut rows = OTHER_RECORDS.with_prefix(tables, &RecordSet::VoidedOrStray(unit.clone()))?;
-    rows.retain(|(_, row)| row.standing == RivalStanding::Stray);
+    rows.retain(|(_, row)| row.standing == RecordStanding::Stray);
     Ok(rows)
 }
 

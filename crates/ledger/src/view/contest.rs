@@ -62,10 +62,10 @@ impl<T: Tables> View<'_, T> {
             Ok(total.map_or(0, |total| total.units))
         };
         let disputes = rows::DISPUTES.all(self.tables)?.into_iter();
-        let open_units = disputes.filter(|(_, dispute)| dispute.answer.is_none());
-        let open_units: BTreeSet<UnitId> = open_units.map(|((unit, _), _)| unit).collect();
+        let disputed_units = disputes.filter(|(_, dispute)| dispute.answer.is_none());
+        let disputed_units: BTreeSet<UnitId> = disputed_units.map(|((unit, _), _)| unit).collect();
         let mut disputed = 0_u64;
-        for id in &open_units {
+        for id in &disputed_units {
             if let Some(unit) = rows::known_unit(self.tables, id)? {
                 disputed = disputed.saturating_add(self.includes_unit(&unit)?.into());
             }
@@ -117,8 +117,9 @@ fn narrow_to_contest(finding: &mut UnitFinding, rules: &SheetRules) -> bool {
 
 /// The places that a finding's cells have in one contest. `None` if the finding is about other contests.
 pub(super) fn contest_cells(cells: &[Cell], rules: &SheetRules) -> Option<Vec<Cell>> {
-    let rows = || cells.iter().filter(|cell| cell.group.is_some());
-    let is_other_contest = rows().count() > 0 && rows().all(|cell| rules.part_cell(cell).is_none());
+    let group_cells = || cells.iter().filter(|cell| cell.group.is_some());
+    let is_other_contest =
+        group_cells().count() > 0 && group_cells().all(|cell| rules.part_cell(cell).is_none());
     let own_cells = cells.iter().filter_map(|cell| rules.part_cell(cell));
     (!is_other_contest).then(|| own_cells.collect())
 }

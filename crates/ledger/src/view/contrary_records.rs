@@ -161,21 +161,21 @@ impl<T: Tables> View<'_, T> {
     /// The precincts of this view's contest whose figures may change although they are neither missing nor under review.
     /// It reads only those with a dispute or a repeated count, and closed ones.
     pub fn unsettled_units(&self) -> Result<Vec<(Unit, OpenReason)>, Fault> {
-        let mut open_units: BTreeMap<UnitId, bool> = BTreeMap::new();
+        let mut units_to_check: BTreeMap<UnitId, bool> = BTreeMap::new();
         for ((unit, _), row) in rows::DISPUTES.all(self.tables)? {
             if row.answer.is_none_or(|(_, upheld)| upheld == YesNo::Yes) {
-                *open_units.entry(unit).or_default() |= row.answer.is_none();
+                *units_to_check.entry(unit).or_default() |= row.answer.is_none();
             }
         }
         let recounts = rows::RECOUNTS.all(self.tables)?.into_iter();
         let recounts = recounts.filter(|(_, row)| row.adopted != YesNo::Yes);
         for ((unit, _), _) in recounts {
-            open_units.entry(unit).or_default();
+            units_to_check.entry(unit).or_default();
         }
         let removed = rows::REMOVED_UNITS.all(self.tables)?.into_iter();
-        open_units.extend(removed.map(|(unit, _)| (unit, false)));
+        units_to_check.extend(removed.map(|(unit, _)| (unit, false)));
         let mut unsettled_units = Vec::new();
-        for (id, is_disputed) in open_units {
+        for (id, is_disputed) in units_to_check {
             let Some(unit) = rows::known_unit(self.tables, &id)? else {
                 continue;
             };
@@ -192,7 +192,7 @@ impl<T: Tables> View<'_, T> {
     }
 
     /// The precincts whose figures an open recanvass or recount contradicts, ascending by id.
-    pub fn units_with_open_counts(&self) -> Result<Vec<UnitId>, Fault> {
+    pub fn units_with_open_recounts(&self) -> Result<Vec<UnitId>, Fault> {
         let mut units: Vec<UnitId> = Vec::new();
         for ((id, _), row) in rows::RECOUNTS.all(self.tables)? {
             if row.adopted == YesNo::No
@@ -220,7 +220,7 @@ impl<T: Tables> View<'_, T> {
         cells.retain(|(cell, number)| current.and_then(|it| it.get(cell)) != Some(number));
         Ok(self
             .corrected_cells(unit)?
-            .overruling_all(index, cells.iter().map(|(cell, _)| cell)))
+            .all_overruled_by(index, cells.iter().map(|(cell, _)| cell)))
     }
 
     /// Those of [`Self::contrary_records_of`] that nothing has settled.
@@ -239,7 +239,7 @@ impl<T: Tables> View<'_, T> {
         ) else {
             return Ok(Vec::new());
         };
-        let counted = self.figures_of_optional(self.head(&unit.id)?)?;
+        let current_sheet = self.figures_of_optional(self.head(&unit.id)?)?;
         let mut records = Vec::new();
         let mut steps = Vec::new();
         for leaf in trail.iter().copied() {
@@ -248,7 +248,12 @@ impl<T: Tables> View<'_, T> {
             let Some((kind, claims)) = stated else {
                 continue;
             };
-            let number_of = |cell| counted.as_ref().and_then(|it| it.get(cell)).unwrap_or(&0);
+            let number_of = |cell| {
+                current_sheet
+                    .as_ref()
+                    .and_then(|it| it.get(cell))
+                    .unwrap_or(&0)
+            };
             let cells = claims
                 .iter()
                 .filter(|(cell, claim)| claim != number_of(cell));
@@ -262,7 +267,7 @@ impl<T: Tables> View<'_, T> {
                     leaf,
                     kind,
                     cells,
-                    current_sheet: counted.clone(),
+                    current_sheet: current_sheet.clone(),
                     settled_by: None,
                 };
                 self.find_settlement(&mut record, &claims, &steps, &rules)?;
@@ -309,36 +314,36 @@ impl<T: Tables> View<'_, T> {
         let leaf = record.leaf;
         let unit = &record.unit.id;
         let (earlier, later) = steps.split_at(steps.partition_point(|it| it.index <= leaf));
-        let Some((own, earlier)) = earlier.split_last() else {
+        let Some((own_step, earlier)) = earlier.split_last() else {
             return Ok(());
         };
         let since_void = later.rsplit(|it| matches!(*it.leaf, Leaf::Void(_))).next();
         let decision = self.first_trusted(since_void.unwrap_or(&[]), |it| it.decides(claims))?;
         let corrected = self.corrected_cells(unit)?;
         let cells = record.cells_in(rules);
-        let correction = corrected.overruling_all(leaf, cells.iter().copied());
+        let correction = corrected.all_overruled_by(leaf, cells.iter().copied());
         let decision = [decision, correction].into_iter().flatten().min();
         let next_change = later.iter().find(|it| it.replaces(&cells));
         let next_change = next_change.map(|it| it.index);
-        let answer = rows::DISPUTES.get(self.tables, &(unit.clone(), leaf))?;
+        let dispute_row = rows::DISPUTES.get(self.tables, &(unit.clone(), leaf))?;
         let refusal = match record.current_sheet {
             None => self.first_trusted(later, Step::is_refusal)?,
             Some(_) => None,
         };
-        let repeats = |it: &Step| it.leaf.worksheet() == own.leaf.worksheet();
+        let has_same_sheet = |it: &Step| it.leaf.worksheet() == own_step.leaf.worksheet();
         let settled_by = match record.kind {
-            _ if own.is_refusal()
+            _ if own_step.is_refusal()
                 && record.current_sheet.is_none()
-                && (own.is_stray || earlier.iter().any(repeats)) =>
+                && (own_step.is_stray || earlier.iter().any(has_same_sheet)) =>
             {
                 Some(leaf)
             }
-            _ if own.is_stray => {
+            _ if own_step.is_stray => {
                 record.kind = RecordKind::OfClosedPrecinct;
                 None
             }
             RecordKind::Dispute | RecordKind::UpheldDispute => {
-                match answer.and_then(|it| it.answer) {
+                match dispute_row.and_then(|it| it.answer) {
                     Some((_, YesNo::Yes)) => {
                         record.kind = RecordKind::UpheldDispute;
                         decision
@@ -347,7 +352,7 @@ impl<T: Tables> View<'_, T> {
                 }
             }
             RecordKind::Correction => next_change,
-            RecordKind::Recanvass | RecordKind::Recount if own.changes_head => next_change,
+            RecordKind::Recanvass | RecordKind::Recount if own_step.changes_head => next_change,
             RecordKind::Recanvass | RecordKind::Recount => decision,
             RecordKind::Report
             | RecordKind::Paper
@@ -363,7 +368,7 @@ impl<T: Tables> View<'_, T> {
         if record.settled_by.is_none() && record.kind != RecordKind::Dispute {
             record
                 .cells
-                .retain(|(cell, _)| corrected.overruling(leaf, cell).is_none());
+                .retain(|(cell, _)| corrected.overruled_by(leaf, cell).is_none());
         }
         Ok(())
     }

@@ -10,14 +10,14 @@ use crate::tables::{Fault, Tables};
 
 /// The roster, the rules, and the sums that a satellite's worth depends on.
 #[derive(Debug, Clone)]
-pub struct Worth {
+pub struct WorthInputs {
     pub roster: Arc<Roster>,
     pub rules: Arc<ElectionRules>,
     /// The sums as reported.
     pub totals: Totals,
 }
 
-impl Worth {
+impl WorthInputs {
     /// Reads it from the state. `None` before the first manifest.
     pub fn read<T: Tables>(view: &View<'_, T>) -> Result<Option<Self>, Fault> {
         let (Some(roster), Some(rules)) = (view.shared_roster()?, view.shared_rules()?) else {

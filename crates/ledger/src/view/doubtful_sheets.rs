@@ -80,13 +80,13 @@ impl<T: Tables> View<'_, T> {
         end: LeafIndex,
     ) -> Result<Vec<FindingCode>, Fault> {
         let mut codes = Vec::new();
-        let mut report = head.hash;
-        // The codes that have outlasted each correction since `report`.
+        let mut report_hash = head.hash;
+        // The codes that have outlasted each correction since `report_hash`.
         let mut lasting: Vec<Vec<FindingCode>> = Vec::new();
         for index in rows::unit_trail(self.tables, &unit.id)?.into_iter().rev() {
             let leaf = rows::parsed_leaf(self.tables, index)?;
             if let Leaf::Review(review) = &*leaf
-                && (review.of, &review.decision) == (report, &Decision::Accept)
+                && (review.of, &review.decision) == (report_hash, &Decision::Accept)
                 && index < end
                 && self
                     .theft_revocation_of_leaf(index)?
@@ -97,11 +97,11 @@ impl<T: Tables> View<'_, T> {
                 codes.extend(accepted.filter(|code| lasting.iter().all(|it| it.contains(code))));
             }
             if let Leaf::Correction(correction) = &*leaf
-                && rows::LEAF_HASHES.get(self.tables, &report)? == Some(index)
+                && rows::LEAF_HASHES.get(self.tables, &report_hash)? == Some(index)
                 && let Some(rules) = rows::rules(self.tables)?
             {
                 lasting.push(lasting_codes(unit, rules.of_unit(unit), correction));
-                report = correction.of;
+                report_hash = correction.of;
             }
         }
         Ok(codes)

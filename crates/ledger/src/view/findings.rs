@@ -20,7 +20,7 @@ use super::membership::Membership;
 use super::{UnitView, View};
 use crate::correction::{CorrectedCells, UncorrectedSheet};
 use crate::count_hashes::{self, CountHashes};
-use crate::rows::{self, Area, HeadOrigin, HeadRow, RivalStanding, StatusRow};
+use crate::rows::{self, Area, HeadOrigin, HeadRow, RecordStanding, StatusRow};
 use crate::tables::{Fault, Tables};
 use crate::{added_groups, second_entry};
 
@@ -172,8 +172,8 @@ impl<T: Tables> View<'_, T> {
         for (group, _) in rows::WITHDRAWALS.all(self.tables)? {
             findings.extend(Finding::withdrawn_group(rules, &group, worksheet));
         }
-        let (stated, _) = UncorrectedSheet::with_stated_rows(self.tables, head, worksheet)?;
-        for group in added_groups::missing_added_groups(self.tables, unit, rules, &stated)? {
+        let (stated_sheet, _) = UncorrectedSheet::with_stated_rows(self.tables, head, worksheet)?;
+        for group in added_groups::missing_added_groups(self.tables, unit, rules, &stated_sheet)? {
             findings.push(Finding::missing_group(rules, group));
         }
         let other_record_findings =
@@ -239,28 +239,28 @@ impl<T: Tables> View<'_, T> {
         for (index, rival) in rows::rivals(self.tables, &unit.id)? {
             match rival.standing {
                 // A rival that reviewers have taken is the source of the figures, and no repetition.
-                RivalStanding::Agrees if index == figures_leaf => {}
+                RecordStanding::Agrees if index == figures_leaf => {}
                 // It agrees only because a correction has overruled it.
-                RivalStanding::Agrees
+                RecordStanding::Agrees
                     if !second_entry::same_cells(
                         &rows::leaf_figures(self.tables, index)?.completed(rules),
                         &current_sheet.clone().completed(rules),
                     ) => {}
-                RivalStanding::Agrees => {
+                RecordStanding::Agrees => {
                     let finding = Finding::reported_twice(index.get());
                     findings.push(ComparedFinding::with_units(finding, Vec::new()));
                 }
-                RivalStanding::Differs => {
+                RecordStanding::Differs => {
                     let figures = rows::leaf_figures(self.tables, index)?.completed(rules);
                     let figures = corrected.applied_to(index, figures, current_sheet);
                     let differences = caucus::differences(rules, current_sheet, &figures);
                     let finding = Finding::rival_differs(differences.clone());
                     findings.push(ComparedFinding::with_differences(finding, differences));
                 }
-                RivalStanding::Superseded
-                | RivalStanding::Repeat
-                | RivalStanding::Voided
-                | RivalStanding::Stray => {}
+                RecordStanding::Superseded
+                | RecordStanding::Repeat
+                | RecordStanding::Voided
+                | RecordStanding::Stray => {}
             }
         }
         for (signer, index) in rows::attests(self.tables, &unit.id)? {
@@ -289,7 +289,7 @@ impl<T: Tables> View<'_, T> {
         let mut keys: BTreeSet<KeyReference> =
             second_entry::keys_of(&head.signers).cloned().collect();
         for (_, rival) in rows::rivals(self.tables, &unit.id)? {
-            if rival.standing == RivalStanding::Agrees {
+            if rival.standing == RecordStanding::Agrees {
                 keys.extend(second_entry::keys_of(&rival.signers).cloned());
             }
         }
@@ -315,11 +315,11 @@ impl<T: Tables> View<'_, T> {
         Ok(match row.origin {
             HeadOrigin::Adopted | HeadOrigin::ChangedCall => None,
             HeadOrigin::Corrected => {
-                let report = CorrectedCells::of_head(self.tables, Some(row))?.uncorrected_leaf;
+                let report_leaf = CorrectedCells::of_head(self.tables, Some(row))?.uncorrected_leaf;
                 let close = rows::FIRST_CLOSE
                     .get(self.tables)?
-                    .filter(|close| report > Some(*close));
-                let leaf = report
+                    .filter(|close| report_leaf > Some(*close));
+                let leaf = report_leaf
                     .map(|index| rows::parsed_leaf(self.tables, index))
                     .transpose()?;
                 close.filter(|_| matches!(leaf.as_deref(), Some(Leaf::Submission(_))))

@@ -100,11 +100,11 @@ impl<T: Tables> View<'_, T> {
         }
         leaves.retain(|index| *index < end);
         let mut older = rows::unit_trail_backwards(self.tables, id, end)?;
-        let mut left = limit;
-        while left > 0
+        let mut remaining = limit;
+        while remaining > 0
             && let Some(index) = older.next().transpose()?
         {
-            left = left.saturating_sub(self.is_own_leaf(id, index)?.into());
+            remaining = remaining.saturating_sub(self.is_own_leaf(id, index)?.into());
             leaves.push(index);
         }
         leaves.sort_unstable();

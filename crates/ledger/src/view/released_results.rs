@@ -47,7 +47,6 @@ pub struct ReleasedResults {
     pub pools: BTreeMap<PoolId, Coverage>,
 }
 
-/// By county and by pool.
 impl Coverage {
     pub const fn add(&mut self, other: Self) {
         self.units = self.units.saturating_add(other.units);
@@ -184,13 +183,13 @@ impl<T: Tables> View<'_, T> {
         if global_release == Release::Withheld {
             totals.pools.clear();
         }
-        let mut counties = BTreeMap::new();
+        let mut county_releases = BTreeMap::new();
         for county in inputs.roster.sections() {
             let release = gate_release(publish_gates::county_gate(self.tables, &county.id)?);
             if release == Release::Withheld {
                 totals.counties.remove(&county.id);
             }
-            counties.insert(county.id.clone(), release);
+            county_releases.insert(county.id.clone(), release);
         }
         let context = (&**inputs.rules, &*inputs.roster, &inputs.scale);
         let sums = Totals::of_areas(totals.counties, totals.pools, context);
@@ -201,7 +200,7 @@ impl<T: Tables> View<'_, T> {
                 continue;
             };
             let area_release = match &unit.kind {
-                UnitKind::Precinct { county, .. } => counties.get(county).copied(),
+                UnitKind::Precinct { county, .. } => county_releases.get(county).copied(),
                 UnitKind::Satellite { .. } => Some(global_release),
             };
             if area_release != Some(row.release) {

@@ -214,7 +214,7 @@ impl<T: Tables> View<'_, T> {
             let Leaf::Roster(change) = &*leaf else {
                 continue;
             };
-            match &change.amendment {
+            match &change.edit {
                 RosterEdit::Add(unit) => sizes.push((index, unit.size())),
                 RosterEdit::Merge { delegates, .. } => {
                     sizes.push((index, Some(delegates.get()).filter(|it| *it > 0)));

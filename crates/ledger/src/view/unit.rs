@@ -13,7 +13,7 @@ use super::findings::UnitFinding;
 use super::membership::Membership;
 use crate::outcome::{Head, LeafRef};
 use crate::rows::{
-    self, CountKind, HeadOrigin, OtherRecordRow, RecordSet, Release, RivalStanding, Signer,
+    self, CountKind, HeadOrigin, OtherRecordRow, RecordSet, RecordStanding, Release, Signer,
     StatusRow,
 };
 use crate::tables::{Fault, Tables};
@@ -108,7 +108,7 @@ pub struct HeadSource {
 pub struct RivalView {
     pub leaf: LeafRef,
     /// How it relates to the head.
-    pub standing: RivalStanding,
+    pub standing: RecordStanding,
     pub signers: Vec<Signer>,
 }
 
@@ -282,10 +282,10 @@ impl<T: Tables> View<'_, T> {
         rows.sort_unstable_by_key(|(index, _)| *index);
         // A rival that a correction has overruled needs no review, but it differs.
         for (index, row) in &mut rows {
-            if let (RivalStanding::Agrees, Some(sheet)) = (row.standing, sheet)
+            if let (RecordStanding::Agrees, Some(sheet)) = (row.standing, sheet)
                 && !second_entry::same_cells(&rows::leaf_figures(self.tables, *index)?, sheet)
             {
-                row.standing = RivalStanding::Differs;
+                row.standing = RecordStanding::Differs;
             }
         }
         let view = |(index, row): (LeafIndex, OtherRecordRow)| RivalView {

@@ -28,7 +28,7 @@ pub(crate) enum Action {
     DeskReport {
         unit: usize,
         sheet: u64,
-        operators: usize,
+        operator_pair: usize,
         voucher: u8,
     },
     Attest {
@@ -38,7 +38,7 @@ pub(crate) enum Action {
     },
     /// Any earlier command, sent again.
     Resend {
-        which: usize,
+        command_index: usize,
     },
     /// A report with one changed byte.
     Corrupted {
@@ -82,7 +82,7 @@ pub(crate) enum Action {
     },
     /// One of a few amendments, which may come at a wrong time.
     EditRoster {
-        which: usize,
+        edit_index: usize,
     },
     Close,
 }
@@ -128,26 +128,26 @@ pub(crate) fn actions() -> impl Strategy<Value = Vec<Action>> {
         8 => (unit.clone(), 0_u64..4, follows, prop::bool::weighted(0.2), arrives).prop_map(|(unit, sheet, follows, spare, arrives)| Action::Report { unit, sheet, follows, spare, arrives }
         ),
         2 => (unit.clone(), 0_u64..4, 0_usize..3, 1_u8..4).prop_map(
-            |(unit, sheet, operators, voucher)| Action::DeskReport { unit, sheet, operators, voucher }
+            |(unit, sheet, operators, voucher)| Action::DeskReport { unit, sheet, operator_pair: operators, voucher }
         ),
         3 => (unit.clone(), 0_u64..4, 1_usize..4).prop_map(|(unit, sheet, operator)| {
             Action::Attest { unit, sheet, operator }
         }),
-        2 => (0_usize..64).prop_map(|which| Action::Resend { which }),
-        1 => (unit.clone(), 0_usize..900).prop_map(|(unit, place)| Action::Corrupted { unit, byte_index: place }),
+        2 => (0_usize..64).prop_map(|which| Action::Resend { command_index: which }),
+        1 => (unit.clone(), 0_usize..900).prop_map(|(unit, position)| Action::Corrupted { unit, byte_index: position }),
         1 => (unit.clone(), any::<bool>()).prop_map(|(unit, doubt)| Action::Revoke { unit, doubt }),
         1 => (unit.clone(), 0_u8..2).prop_map(|(unit, generation)| Action::Enrol { unit, generation }),
         1 => Just(Action::Close),
         4 => (unit.clone(), review_choice(), any::<bool>())
-            .prop_map(|(unit, choice, together)| Action::Review { unit, choice, by_two: together }),
+            .prop_map(|(unit, choice, has_two_signers)| Action::Review { unit, choice, by_two: has_two_signers }),
         2 => unit.clone().prop_map(|unit| Action::Void { unit }),
         1 => unit.clone().prop_map(|unit| Action::Dispute { unit }),
         1 => unit.clone().prop_map(|unit| Action::Answer { unit }),
         2 => (unit, 0_u64..4, any::<bool>(), any::<bool>()).prop_map(
-            |(unit, sheet, cards, adopt)| Action::CountAgain { unit, sheet, is_recount: cards, adopt }
+            |(unit, sheet, recounts, adopt)| Action::CountAgain { unit, sheet, is_recount: recounts, adopt }
         ),
-        2 => (0_usize..5, any::<bool>()).prop_map(|(scope, open)| Action::Gate { scope, publish: open }),
-        2 => (0_usize..6).prop_map(|which| Action::EditRoster { which }),
+        2 => (0_usize..5, any::<bool>()).prop_map(|(scope, publishes)| Action::Gate { scope, publish: publishes }),
+        2 => (0_usize..6).prop_map(|which| Action::EditRoster { edit_index: which }),
     ];
     prop::collection::vec(action, 1..24)
 }
@@ -166,8 +166,8 @@ fn review_choice() -> impl Strategy<Value = ReviewChoice> {
 /// Turns acts into commands, as made by people who work independently.
 pub(crate) struct CommandBuilder {
     election: Election,
-    sent: Vec<Vec<receipt::leaf::Submission>>,
-    keys: Vec<Vec<String>>,
+    reports_by_unit: Vec<Vec<receipt::leaf::Submission>>,
+    signers_by_unit: Vec<Vec<String>>,
     commands: Vec<Command>,
     /// The state after the commands so far. Reviewers see it and name its heads.
     state: Memory,
@@ -182,8 +182,8 @@ impl CommandBuilder {
         let sent = vec![Vec::new(); UNITS.len()];
         Self {
             election,
-            sent,
-            keys: vec![Vec::new(); UNITS.len()],
+            reports_by_unit: sent,
+            signers_by_unit: vec![Vec::new(); UNITS.len()],
             commands,
             state,
         }
@@ -194,20 +194,22 @@ impl CommandBuilder {
         for (number, action) in actions.iter().enumerate() {
             let at = UnixMillis::new(u64::try_from(number).unwrap() * 7 % 40);
             let bytes = match action {
-                Action::Resend { which } => {
+                Action::Resend {
+                    command_index: which,
+                } => {
                     let again = self.commands[which % self.commands.len()].clone();
                     self.push(again);
                     continue;
                 }
                 Action::Corrupted {
                     unit,
-                    byte_index: place,
+                    byte_index: position,
                 } => {
                     let id = format!("spoilt {number}");
                     let note = self.election.report(&id, UNITS[*unit], &[9, 9]);
                     let mut bytes = note.bytes().to_vec();
                     let length = bytes.len();
-                    bytes[place % length] ^= 1;
+                    bytes[position % length] ^= 1;
                     bytes
                 }
                 Action::Report { .. }
@@ -256,13 +258,13 @@ impl CommandBuilder {
                 let leaf = self.report(&id, unit, sheet, follows);
                 let slot = if spare { "b" } else { "a" };
                 let key = format!("{}/{slot}", UNITS[unit]);
-                self.keys[unit].push(key.clone());
+                self.signers_by_unit[unit].push(key.clone());
                 (leaf, vec![key])
             }
             Action::DeskReport {
                 unit,
                 sheet,
-                operators,
+                operator_pair: operators,
                 voucher,
             } => {
                 let pairs = [["1", "2"], ["2", "3"], ["1", "3"]];
@@ -312,9 +314,9 @@ impl CommandBuilder {
             Action::Review {
                 unit,
                 choice,
-                by_two: together,
+                by_two: has_two_signers,
             } => {
-                let signers = if together {
+                let signers = if has_two_signers {
                     two_signers("reviewer")
                 } else {
                     vec!["reviewer1".to_string()]
@@ -335,17 +337,19 @@ impl CommandBuilder {
             Action::CountAgain {
                 unit,
                 sheet,
-                is_recount: cards,
+                is_recount: recounts,
                 adopt,
             } => (
-                self.count_again(id, unit, sheet, cards, adopt),
+                self.count_again(id, unit, sheet, recounts, adopt),
                 two_signers("reviewer"),
             ),
             Action::Gate {
                 scope,
-                publish: open,
-            } => (self.gate(id, scope, open), two_signers("publisher")),
-            Action::EditRoster { which } => (self.edit_roster(id, which), two_signers("registrar")),
+                publish: publishes,
+            } => (self.gate(id, scope, publishes), two_signers("publisher")),
+            Action::EditRoster { edit_index: which } => {
+                (self.edit_roster(id, which), two_signers("registrar"))
+            }
             Action::Report { .. }
             | Action::DeskReport { .. }
             | Action::Attest { .. }
@@ -357,12 +361,12 @@ impl CommandBuilder {
         }
     }
 
-    fn desk_report(&self, id: &str, unit: usize, sheet: u64, number: u8) -> Leaf {
+    fn desk_report(&self, id: &str, unit: usize, sheet: u64, voucher_number: u8) -> Leaf {
         let mut submission = self
             .election
             .submission(id, UNITS[unit], &counts(unit, sheet));
         submission.channel = Some(Channel::Phone);
-        submission.voucher = Some(voucher(number));
+        submission.voucher = Some(voucher(voucher_number));
         submission.figures.evidence = vec![photograph()];
         submission.into()
     }
@@ -393,15 +397,18 @@ impl CommandBuilder {
     fn review(&self, id: &str, unit: usize, choice: ReviewChoice) -> Leaf {
         let view = self.view(unit);
         let unknown_hash = LeafHash::from_bytes([2; 32]);
-        let mut open: Vec<FindingName> = view
+        let mut open_findings: Vec<FindingName> = view
             .held_for
             .iter()
             .filter_map(|code| FindingName::parse(code.as_str()))
             .collect();
-        open.sort_unstable();
+        open_findings.sort_unstable();
         let (decision, findings) = match choice {
-            ReviewChoice::AcceptAll => (Decision::Accept, open),
-            ReviewChoice::AcceptFirst => (Decision::Accept, open.into_iter().take(1).collect()),
+            ReviewChoice::AcceptAll => (Decision::Accept, open_findings),
+            ReviewChoice::AcceptFirst => (
+                Decision::Accept,
+                open_findings.into_iter().take(1).collect(),
+            ),
             ReviewChoice::TakeRival => {
                 let rival = view
                     .rivals
@@ -499,8 +506,8 @@ impl CommandBuilder {
         }
     }
 
-    fn edit_roster(&self, id: &str, which: usize) -> Leaf {
-        let amendment = match which {
+    fn edit_roster(&self, id: &str, edit_index: usize) -> Leaf {
+        let edit = match edit_index {
             0 => RosterEdit::Add(Unit::parse_line("unit P-7 precinct C1 3 New").unwrap()),
             1 => RosterEdit::Close(unit_id(4)),
             2 => RosterEdit::Close(unit_id(2)),
@@ -518,7 +525,7 @@ impl CommandBuilder {
         };
         Leaf::Roster(RosterChange {
             header: self.election.header(id),
-            amendment,
+            edit,
             reason: reason(),
         })
     }
@@ -560,7 +567,7 @@ impl CommandBuilder {
         let mut submission = self
             .election
             .submission(id, UNITS[unit], &counts(unit, sheet));
-        let sent = &self.sent[unit];
+        let sent = &self.reports_by_unit[unit];
         let predecessor = match follows {
             Follows::Nothing => None,
             Follows::Last => sent.len().checked_sub(1),
@@ -572,12 +579,12 @@ impl CommandBuilder {
             }
         };
         if let Some(index) = predecessor {
-            let key = &self.keys[unit][index];
+            let key = &self.signers_by_unit[unit][index];
             let note = self.election.sign(&sent[index].clone().into(), &[key]);
             submission.seq = sent[index].seq + 1;
             submission.supersedes = Some(note.leaf_hash());
         }
-        self.sent[unit].push(submission.clone());
+        self.reports_by_unit[unit].push(submission.clone());
         submission.into()
     }
 }

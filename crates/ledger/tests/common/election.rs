@@ -145,8 +145,8 @@ impl Election {
 
     /// A key by its name in scripts: `P-1/a`, `operator1`, `A1`. `P-1/a/2` is the second key made for that slot, and
     /// `person/7/x` is the key that browser x made for person 7 of headquarters.
-    pub(crate) fn key(&self, word: &str) -> SignerKey {
-        let parts: Vec<&str> = word.split('/').collect();
+    pub(crate) fn key(&self, key_name: &str) -> SignerKey {
+        let parts: Vec<&str> = key_name.split('/').collect();
         match parts.as_slice() {
             [kind @ ("person" | "desk"), number, browser] => {
                 browser_key(&format!("{}/{kind}/{number}", self.name()), browser)
@@ -158,7 +158,7 @@ impl Election {
             }
             [name] if name.starts_with('A') => authority_key(self.name(), name),
             [name] => person_key(self.name(), name),
-            _ => panic!("unknown key `{word}`"),
+            _ => panic!("unknown key `{key_name}`"),
         }
     }
 
@@ -197,19 +197,21 @@ impl Election {
             reported: Reported::default(),
             ties: Vec::new(),
         };
-        let due = caucus::delegates_to_elect(&self.rules, unit, alignments.attendees);
+        let delegate_count = caucus::delegates_to_elect(&self.rules, unit, alignments.attendees);
         let mut award: BTreeMap<_, _> = groups()
             .map(|group| (group, Delegates::default()))
             .collect();
-        if let caucus::Award::Settled { by_group: by, .. } =
-            caucus::award(&self.rules, unit, &alignments.clone().into())
+        if let caucus::Award::Settled {
+            by_group: delegates,
+            ..
+        } = caucus::award(&self.rules, unit, &alignments.clone().into())
         {
-            award.extend(by);
+            award.extend(delegates);
         } else if counts.iter().any(|count| *count > 0) {
             let largest = groups()
                 .max_by_key(|group| count_of(group.as_str()))
                 .unwrap();
-            award.insert(largest, due);
+            award.insert(largest, delegate_count);
         }
         alignments.reported = Reported::new(award);
         alignments.into()
@@ -290,9 +292,9 @@ fn person_key(election: &str, person: &str) -> SignerKey {
 }
 
 fn authority_key(election: &str, name: &str) -> SignerKey {
-    let full = format!("authority.example/{name}");
-    let seed = seed(&format!("{election} {full}"));
-    SignerKey::from_seed(KeyName::parse(&full).unwrap(), seed)
+    let full_name = format!("authority.example/{name}");
+    let seed = seed(&format!("{election} {full_name}"));
+    SignerKey::from_seed(KeyName::parse(&full_name).unwrap(), seed)
 }
 
 /// Two or three people for every role.

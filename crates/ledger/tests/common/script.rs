@@ -50,7 +50,7 @@ pub(crate) fn run(script: &str) {
         election,
         notes: BTreeMap::new(),
     };
-    let mut wrong = Vec::new();
+    let mut mismatches = Vec::new();
     for (number, line) in (1..).zip(script.lines()) {
         let line = line.split('#').next().unwrap().trim();
         if line.is_empty() {
@@ -63,13 +63,13 @@ pub(crate) fn run(script: &str) {
         let found = stage.play(command);
         if found.as_deref() != expected {
             let found = found.unwrap_or_default();
-            wrong.push(format!("line {number}: {command}\n    -> {found}"));
+            mismatches.push(format!("line {number}: {command}\n    -> {found}"));
         }
     }
     assert!(
-        wrong.is_empty(),
+        mismatches.is_empty(),
         "these lines had another outcome:\n{}",
-        wrong.join("\n")
+        mismatches.join("\n")
     );
 }
 

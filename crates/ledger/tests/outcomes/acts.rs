@@ -17,7 +17,7 @@ const REVIEWERS: &str = "reviewer1 reviewer2";
 const REGISTRARS: &str = "registrar1 registrar2";
 
 /// The acts before the drawn ones.
-pub(super) const OPENING: [NightAct; 5] = [
+pub(super) const FIRST_ACTS: [NightAct; 5] = [
     NightAct::PublishAll,
     NightAct::FirstReport,
     NightAct::FirstReport,
@@ -53,8 +53,7 @@ pub(super) enum NightAct {
     Copy,
     /// Two operators report, by a drawn channel.
     TypedReport,
-    /// Without a code.
-    Call,
+    CallWithoutCode,
     /// These sign a note, and the next sends it.
     Delay,
     DelayCall,
@@ -69,7 +68,7 @@ pub(super) enum NightAct {
     DifferingEntry,
     Accept,
     Take,
-    Ask,
+    AskChair,
     Void,
     Dispute,
     Uphold,
@@ -107,7 +106,7 @@ impl NightAct {
                 Self::Repeat,
                 Self::Copy,
                 Self::TypedReport,
-                Self::Call,
+                Self::CallWithoutCode,
                 Self::Delay,
                 Self::SendDelayed,
                 Self::SendDelayed,
@@ -123,7 +122,7 @@ impl NightAct {
                 Accept,
                 Take,
                 Take,
-                Self::Ask,
+                Self::AskChair,
                 Self::KeepUnderReview,
             ],
             LeafKind::Void => &[Self::Void],
@@ -158,7 +157,7 @@ impl NightAct {
     /// Whether people would do this about such a precinct.
     fn suits(self, unit: &UnitView) -> bool {
         match self {
-            Self::Call => unit.head.is_none() || unit.unit.id.as_str() == "A",
+            Self::CallWithoutCode => unit.head.is_none() || unit.unit.id.as_str() == "A",
             Self::FirstReport | Self::MoveUnit | Self::CloseUnit | Self::Merge => {
                 unit.head.is_none()
             }
@@ -166,7 +165,7 @@ impl NightAct {
             | Self::Repeat
             | Self::Correct
             | Self::KeepUnderReview
-            | Self::Ask
+            | Self::AskChair
             | Self::Void
             | Self::Dispute => unit.head.is_some(),
             Self::Accept => !unit.held_for.is_empty(),
@@ -187,7 +186,7 @@ impl NightAct {
         let units: Vec<UnitView> = units.filter(|it| self.suits(it)).collect();
         // Calls meet each other, and reports, only if they are about one precinct.
         let takes_first_unit =
-            matches!(self, Self::Call | Self::Report) && night.random_below(4) > 0;
+            matches!(self, Self::CallWithoutCode | Self::Report) && night.random_below(4) > 0;
         let unit = night.choose(
             &units[..if takes_first_unit {
                 units.len().min(1)
@@ -196,16 +195,16 @@ impl NightAct {
             }],
         )?;
         if self == Self::OldTrial {
-            let (mut leaf, signers) = Self::FirstReport.with_figures(night, &unit)?;
+            let (mut leaf, signers) = Self::FirstReport.leaf_with_figures(night, &unit)?;
             if let Leaf::Submission(report) = &mut leaf {
                 report.header.time = tlog::UnixSeconds::new(report.header.time.get() - 86_400);
             }
             return Some((leaf, signers));
         }
-        if let Some(leaf_and_signers) = self.with_figures(night, &unit) {
+        if let Some(leaf_and_signers) = self.leaf_with_figures(night, &unit) {
             return Some(leaf_and_signers);
         }
-        let (kind, lines, signers) = self.without_figures(night, &unit)?;
+        let (kind, lines, signers) = self.lines_without_figures(night, &unit)?;
         let reason = if lines.contains("reason ") {
             ""
         } else {
@@ -219,7 +218,7 @@ impl NightAct {
     }
 
     #[expect(clippy::too_many_lines, reason = "a table of acts")]
-    fn with_figures(self, night: &mut RandomNight, view: &UnitView) -> Option<(Leaf, String)> {
+    fn leaf_with_figures(self, night: &mut RandomNight, view: &UnitView) -> Option<(Leaf, String)> {
         let header = night.header();
         let unit = view.unit.id.clone();
         let reason = StatedReason::parse("test").unwrap();
@@ -241,15 +240,15 @@ impl NightAct {
                     .with(dispute.cells.into_iter().map(|it| (it.cell, it.claimed)))
             }
             (Self::Correct, Some(current)) => {
-                let other = night
+                let other_figures = night
                     .choose(&other_records(view))
                     .and_then(|it| leaf_at(night, it).worksheet());
-                let other = other.unwrap_or_else(|| night.random_sheet(&view.unit));
-                let mut cells = other.cells().to_vec();
+                let other_figures = other_figures.unwrap_or_else(|| night.random_sheet(&view.unit));
+                let mut cells = other_figures.cells().to_vec();
                 cells.retain(|(cell, number)| current.get(cell) != Some(number));
                 current.clone().with(night.choose(&cells))
             }
-            (Self::Recanvass, _) => repeated_sheet(night, view)?,
+            (Self::Recanvass, _) => recanvass_sheet(night, view)?,
             _ => other_sheet(night, view),
         };
         let figures = Figures {
@@ -262,9 +261,9 @@ impl NightAct {
             | Self::Repeat
             | Self::Copy
             | Self::TypedReport
-            | Self::Call => {
+            | Self::CallWithoutCode => {
                 let channel = match self {
-                    Self::Call => Some(Channel::Phone),
+                    Self::CallWithoutCode => Some(Channel::Phone),
                     Self::TypedReport => Some(
                         night
                             .choose(&Channel::ALL)
@@ -273,7 +272,7 @@ impl NightAct {
                     _ => None,
                 };
                 let signers = match self {
-                    Self::Call => REVIEWERS.to_owned(),
+                    Self::CallWithoutCode => REVIEWERS.to_owned(),
                     Self::TypedReport => "operator2 operator3".to_owned(),
                     _ => format!(
                         "{unit}/{}",
@@ -380,7 +379,7 @@ impl NightAct {
 
     /// The kind, the lines after the header, and the signers of an act without figures.
     #[expect(clippy::too_many_lines, reason = "a table of acts")]
-    fn without_figures(
+    fn lines_without_figures(
         self,
         night: &mut RandomNight,
         view: &UnitView,
@@ -418,7 +417,7 @@ impl NightAct {
                     REVIEWERS,
                 )
             }
-            Self::Ask => ("review", head_lines()? + "decision ask\n", REVIEWERS),
+            Self::AskChair => ("review", head_lines()? + "decision ask\n", REVIEWERS),
             Self::KeepUnderReview => ("review", head_lines()? + "decision hold\n", REVIEWERS),
             Self::Void => ("void", head_lines()?, REGISTRARS),
             Self::Uphold | Self::Reject => {
@@ -509,9 +508,9 @@ impl NightAct {
             ),
             Self::Certify => {
                 let totals = night.view().newest_totals().unwrap();
-                let is_fresh = matches!(night.newest, Some((Leaf::Close(_), _)));
+                let totals_are_current = matches!(night.newest_note, Some((Leaf::Close(_), _)));
                 let totals = totals
-                    .filter(|_| is_fresh)
+                    .filter(|_| totals_are_current)
                     .map(|it| format!("reason {}\n", it.reason()));
                 ("close", totals.unwrap_or_default(), PUBLISHERS)
             }
@@ -575,14 +574,14 @@ fn other_records(unit: &UnitView) -> Vec<LeafIndex> {
 /// The current sheet with one or two other numbers, another precinct's sheet, or a new one.
 fn other_sheet(night: &mut RandomNight, unit: &UnitView) -> Worksheet {
     let sheet = night.random_sheet(&unit.unit);
-    let neighbour = night
+    let sheet_of_a = night
         .view()
         .unit(&"A".parse().unwrap())
         .unwrap()
         .unwrap()
         .worksheet;
     match (night.random_below(12), &unit.worksheet) {
-        (0, _) => neighbour
+        (0, _) => sheet_of_a
             .filter(|it| it.lists_cells_of(night.rules().of_unit(&unit.unit)))
             .unwrap_or(sheet),
         (1..6, Some(current)) => {
@@ -594,7 +593,7 @@ fn other_sheet(night: &mut RandomNight, unit: &UnitView) -> Worksheet {
 }
 
 /// The figures of another record, which reviewers refuse, or the current ones, which they find again.
-fn repeated_sheet(night: &mut RandomNight, unit: &UnitView) -> Option<Worksheet> {
+fn recanvass_sheet(night: &mut RandomNight, unit: &UnitView) -> Option<Worksheet> {
     let record = night
         .choose(&other_records(unit))
         .and_then(|it| night.view().leaf(it).unwrap());

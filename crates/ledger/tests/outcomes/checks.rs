@@ -69,12 +69,12 @@ impl CertifiedOutcomes {
     ) -> Vec<(Check, String)> {
         let view = night.view();
         let mut failures = Vec::new();
-        let mut count = |state, applies: bool| {
+        let mut count_state = |state, applies: bool| {
             if applies {
                 *counts.entry(state).or_default() += 1;
             }
         };
-        let mut expect = |check, one: Value, other: Value| {
+        let mut expect_equal = |check, one: Value, other: Value| {
             failures.extend((one != other).then(|| (check, format!("{one} is not {other}"))));
         };
         let certification = view
@@ -82,18 +82,19 @@ impl CertifiedOutcomes {
             .unwrap()
             .map(|it| (it.leaf, it.signed_at.get()));
         let mut printed = Vec::new();
-        if let Some((Leaf::Close(close), signing_step)) = &night.newest
+        if let Some((Leaf::Close(close), signing_step)) = &night.newest_note
             && close.certified_totals().is_some()
         {
             // Below level 4 the certification of a lost log can be sent again. It names the totals of that log.
             let is_of_lost_log = *signing_step < night.recovery_step;
-            expect(
+            expect_equal(
                 Check::RecoveryEndsCertification,
                 json!(is_of_lost_log && night.level >= 4),
                 json!(false),
             );
-            let own = certification.filter(|_| !is_of_lost_log);
-            self.0.extend(own.map(|it| (it, certified_now(&view))));
+            let new_certification = certification.filter(|_| !is_of_lost_log);
+            self.0
+                .extend(new_certification.map(|it| (it, certified_now(&view))));
             printed = outputs::statement(&view);
         }
         let records = view.contrary_records().unwrap().into_iter();
@@ -101,17 +102,17 @@ impl CertifiedOutcomes {
             .filter(|it| it.settled_by.is_none())
             .map(|it| (it.unit.id, it.cells));
         let claims: Vec<Claim> = claims.collect();
-        let remembered = certification.and_then(|it| self.0.get(&it));
+        let certified_contests = certification.and_then(|it| self.0.get(&it));
         for (position, (contest, it)) in view.contests().unwrap().iter().zip(outputs).enumerate() {
             let outcome = &it.json["outcome"];
             let page = &it.page["whole"]["announcement"];
             let title = page["sentences"][0]["text"].as_str().unwrap_or_default();
-            let stage = outcome["stage"].as_str().unwrap();
+            let outcome_stage = outcome["stage"].as_str().unwrap();
             let groups = it.page["groups"].as_array().unwrap();
-            count("state", true);
-            count("certified", stage == "certified");
-            count("final", outcome["is_final"] == true);
-            count(
+            count_state("state", true);
+            count_state("certified", outcome_stage == "certified");
+            count_state("final", outcome["is_final"] == true);
+            count_state(
                 "delegates in doubt",
                 outcome["text"]
                     .as_str()
@@ -119,14 +120,14 @@ impl CertifiedOutcomes {
                     .contains("No delegates yet"),
             );
             for (check, one, other) in compared_pairs(it) {
-                expect(check, one, other);
+                expect_equal(check, one, other);
             }
             if let Some(printed) = printed
                 .get(position)
-                .filter(|_| stage == "certified" && !title.is_empty())
+                .filter(|_| outcome_stage == "certified" && !title.is_empty())
             {
-                count("statement", true);
-                expect(Check::StatementAgrees, json!(printed.title), json!(title));
+                count_state("statement", true);
+                expect_equal(Check::StatementAgrees, json!(printed.title), json!(title));
                 for row in &printed.rows {
                     let group = groups
                         .iter()
@@ -142,7 +143,7 @@ impl CertifiedOutcomes {
                         delegates,
                         row["Remark"] == "Elected"
                     ]);
-                    expect(
+                    expect_equal(
                         Check::StatementAgrees,
                         in_statement,
                         json!([group["share"], group["national"], is_elected]),
@@ -154,22 +155,22 @@ impl CertifiedOutcomes {
                 .unwrap()
                 .ranking()
                 .unwrap();
-            if let Some(certified) = remembered
+            if let Some(certified) = certified_contests
                 .map(|it| &it[position])
-                .filter(|_| stage != "counting" && !title.is_empty())
+                .filter(|_| outcome_stage != "counting" && !title.is_empty())
             {
                 let is_current = (&certified.winners, &certified.names)
                     == (&ranking.winners(), &seated_names(&ranking));
-                count(
+                count_state(
                     if is_current {
                         "unchanged outcome"
                     } else {
                         "changed outcome"
                     },
-                    stage == "corrected",
+                    outcome_stage == "corrected",
                 );
                 let is_marked = page["correction"].is_array();
-                expect(
+                expect_equal(
                     Check::CertifiedOutcomeStays,
                     json!([is_marked, title]),
                     json!([!is_current, title]),
@@ -181,7 +182,7 @@ impl CertifiedOutcomes {
                         outcome["passed"],
                         outcome["is_final"]
                     ]);
-                    expect(
+                    expect_equal(
                         Check::CertifiedOutcomeStays,
                         announced,
                         json!([certified.title, [], null, false]),
@@ -189,19 +190,19 @@ impl CertifiedOutcomes {
                 }
             }
             if outcome["can_change"] == false && it.page["whole"]["progress"]["unpublished"] == 0 {
-                count("safe despite open records", !claims.is_empty());
-                let now = winners_with(contest, &[]);
-                for choice in 1..1_usize << claims.len().min(5) {
+                count_state("safe despite open records", !claims.is_empty());
+                let current_winners = winners_with(contest, &[]);
+                for subset_bits in 1..1_usize << claims.len().min(5) {
                     let chosen = claims
                         .iter()
                         .enumerate()
-                        .filter(|(at, _)| choice >> at & 1 == 1);
+                        .filter(|(at, _)| subset_bits >> at & 1 == 1);
                     let chosen: Vec<&Claim> = chosen.map(|(_, it)| it).collect();
-                    let changing =
-                        (winners_with(contest, &chosen) != now).then(|| format!("{chosen:?}"));
-                    expect(
+                    let changing_claims = (winners_with(contest, &chosen) != current_winners)
+                        .then(|| format!("{chosen:?}"));
+                    expect_equal(
                         Check::OpenRecordsChangeNothing,
-                        json!(changing),
+                        json!(changing_claims),
                         Value::Null,
                     );
                 }
@@ -212,7 +213,7 @@ impl CertifiedOutcomes {
                 view.unit(&record.unit.id).unwrap().unwrap().membership
             {
                 let is_left_open = record.leaf < by && record.settled_by.is_none();
-                expect(
+                expect_equal(
                     Check::RemovalSettlesRecords,
                     json!(is_left_open),
                     json!(false),
@@ -314,11 +315,11 @@ fn winners_with(view: &View<'_, State>, claims: &[&Claim]) -> Winners {
     let units = ["A", "B", "C", "D", "E"].into_iter();
     let units = units.filter_map(|id| whole_view.unit(&id.parse().unwrap()).unwrap());
     let sheets = units.filter_map(|it| {
-        let own = claims.iter().filter(|(id, _)| *id == it.unit.id);
+        let own_claims = claims.iter().filter(|(id, _)| *id == it.unit.id);
         let sheet = it
             .worksheet
             .unwrap_or_else(|| Worksheet::new([], Vec::new()));
-        let sheet = sheet.with(own.flat_map(|(_, cells)| cells.clone()));
+        let sheet = sheet.with(own_claims.flat_map(|(_, cells)| cells.clone()));
         let sheet = sheet.part(&rules).filter(|it| !it.cells().is_empty())?;
         Some((it.unit, sheet.completed(&rules)))
     });

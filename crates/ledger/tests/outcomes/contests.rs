@@ -81,36 +81,36 @@ unit D precinct C2 1 Hall
 #[expect(clippy::too_many_lines, reason = "a table of cases")]
 pub(super) fn elections() -> Vec<Election> {
     let with_sheets = COUNT_ROSTER.replace("ONE", "/one").replace("TWO", "/two");
-    let count = COUNT_ROSTER.replace("ONE", "").replace("TWO", "");
+    let count_roster = COUNT_ROSTER.replace("ONE", "").replace("TWO", "");
     let with_satellite = CAUCUS_ROSTER.replace("D precinct C2 1", "D satellite P");
     let districts = "delegates district 1 3\ndelegates district 2 2\ndelegates at-large 4\n";
     let kinds = [
         (
             format!("{FORM}{CANDIDATES}")
                 .replace("group yew", "group write-ins Write-ins\ngroup yew"),
-            &*count,
+            &*count_roster,
         ),
-        (format!("{FORM}seats 2\n{CANDIDATES}"), &count),
+        (format!("{FORM}seats 2\n{CANDIDATES}"), &count_roster),
         (
             format!(
                 "{FORM}needs at-least 3/5 of votes\ngroup abstain Abstain\ngroup no No\ngroup yes Yes\n"
             ),
-            &count,
+            &count_roster,
         ),
         (
             format!("{FORM}needs more-than 1/3 of ballots\n{CANDIDATES}"),
-            &count,
+            &count_roster,
         ),
         (
             format!(
                 "{FORM}{districts}delegates qualify at-least 15/100\ndelegates all more-than 1/2\n\
                  delegates rounding largest-fraction\ngroup abstain Abstain\n{CANDIDATES}"
             ),
-            &count,
+            &count_roster,
         ),
         (
             format!("{FORM}delegates at-large 7\ndelegates rounding up-from-top\n{CANDIDATES}"),
-            &count,
+            &count_roster,
         ),
         (CONTESTS.to_owned(), &with_sheets),
         (
@@ -131,7 +131,7 @@ pub(super) fn elections() -> Vec<Election> {
         ),
     ];
     let safeguards = ["safeguards\nlevel 4\n", "safeguards\n", ""];
-    let all = safeguards
+    let older_kinds = safeguards
         .iter()
         .flat_map(|safeguards| kinds.iter().map(move |it| (safeguards, it)));
     let election = |(safeguards, (rules, roster)): (&&str, &(String, &str))| {
@@ -140,15 +140,15 @@ pub(super) fn elections() -> Vec<Election> {
         ));
         Election::with_rules("random", rules.unwrap(), roster)
     };
-    let marked = "line elm several\nline yew never\n";
+    let line_rules = "line elm several\nline yew never\n";
     let later_kinds = [
-        format!("{FORM}{marked}{CANDIDATES}group zed Zed\n"),
+        format!("{FORM}{line_rules}{CANDIDATES}group zed Zed\n"),
         format!("{FORM}{districts}delegates rounding most-votes\n{CANDIDATES}"),
         format!(
-            "{FORM}{districts}delegates qualify at-least 1/5\ndelegates rounding most-votes-by-part\n{marked}{CANDIDATES}"
+            "{FORM}{districts}delegates qualify at-least 1/5\ndelegates rounding most-votes-by-part\n{line_rules}{CANDIDATES}"
         ),
     ];
-    let later_kinds = later_kinds.map(|rules| (rules, &*count));
+    let later_kinds = later_kinds.map(|rules| (rules, &*count_roster));
     // A new election, with and without an embargo. Its first county lies in both districts.
     let newest = [0, 4, 6, 7, 9].into_iter().flat_map(|kind| {
         let (rules, roster) = &kinds[kind];
@@ -181,7 +181,8 @@ pub(super) fn elections() -> Vec<Election> {
         live.manifest.closes = live.manifest.opens;
         live
     });
-    all.chain(later_kinds.iter().map(|it| (&safeguards[0], it)))
+    older_kinds
+        .chain(later_kinds.iter().map(|it| (&safeguards[0], it)))
         .map(election)
         .chain(live)
         .chain(newest)

@@ -17,14 +17,14 @@ pub(super) struct RandomNight {
     /// The acts so far, for the message of a failure.
     pub(super) story: Vec<String>,
     /// The newest note that was recorded, and the step in which it was signed.
-    pub(super) newest: Option<(Leaf, u64)>,
+    pub(super) newest_note: Option<(Leaf, u64)>,
     /// The step of the newest recovery.
     pub(super) recovery_step: u64,
     /// The rule level of the nodes.
     pub(super) level: u32,
     state: Memory,
     /// The state before the newest note.
-    before: Memory,
+    previous_state: Memory,
     /// The leaves, as far as they were checked.
     log: Vec<Entry>,
     /// A note that was signed, and waits on its way.
@@ -42,12 +42,12 @@ impl RandomNight {
         state.absorb(apply(&state, &election.first_command()).unwrap().1);
         let mut night = Self {
             level: RuleLevel::NEWEST.get(),
-            before: state.clone(),
+            previous_state: state.clone(),
             log: Vec::new(),
             delayed: None,
             election: election.clone(),
             story: Vec::new(),
-            newest: None,
+            newest_note: None,
             recovery_step: 0,
             copies: Vec::new(),
             notes: Vec::new(),
@@ -67,17 +67,21 @@ impl RandomNight {
 
     /// Some acts are possible only while a precinct has no report.
     pub(super) fn draw_early_acts(&mut self) -> Vec<NightAct> {
-        let openings: [&[NightAct]; 7] = [
+        let sequences: [&[NightAct]; 7] = [
             &[],
             &[
-                NightAct::Call,
-                NightAct::Call,
+                NightAct::CallWithoutCode,
+                NightAct::CallWithoutCode,
                 NightAct::DelayCall,
-                NightAct::Call,
+                NightAct::CallWithoutCode,
                 NightAct::SendDelayed,
                 NightAct::Correct,
             ],
-            &[NightAct::Call, NightAct::Correct, NightAct::Report],
+            &[
+                NightAct::CallWithoutCode,
+                NightAct::Correct,
+                NightAct::Report,
+            ],
             &[
                 NightAct::PublishAll,
                 NightAct::Hold,
@@ -94,17 +98,17 @@ impl RandomNight {
             ],
             &[NightAct::AddGroup],
         ];
-        self.choose(&openings).unwrap().to_vec()
+        self.choose(&sequences).unwrap().to_vec()
     }
 
     pub(super) fn check_newest_act(&mut self) -> Vec<(Check, String)> {
-        let before = View::new(&self.before);
+        let before = View::new(&self.previous_state);
         let after = View::new(&self.state);
-        let known = u64::try_from(self.log.len()).unwrap();
-        let new_leaves = (known..after.tree_size().unwrap().get()).map(LeafIndex::new);
+        let checked_count = u64::try_from(self.log.len()).unwrap();
+        let new_leaves = (checked_count..after.tree_size().unwrap().get()).map(LeafIndex::new);
         self.log
             .extend(new_leaves.map(|index| one_act::entry(&after, index)));
-        let (act, _) = self.newest.as_ref().unwrap();
+        let (act, _) = self.newest_note.as_ref().unwrap();
         one_act::check(act, &self.log, &before, &after, self.level)
     }
 
@@ -132,7 +136,7 @@ impl RandomNight {
         header
     }
 
-    pub(super) const fn is_recovered_now(&self) -> bool {
+    pub(super) const fn has_just_recovered(&self) -> bool {
         self.recovery_step == self.step
     }
 
@@ -140,7 +144,7 @@ impl RandomNight {
     pub(super) fn play(&mut self, act: Option<NightAct>) -> Option<SignedNote> {
         let act = act.or_else(|| self.choose(&NightAct::all())).unwrap();
         self.step += 1;
-        if self.random_below(4) == 0 || matches!(self.newest, Some((Leaf::Close(_), _))) {
+        if self.random_below(4) == 0 || matches!(self.newest_note, Some((Leaf::Close(_), _))) {
             self.copies.push(self.state.clone());
         }
         let (note, signing_step) = match act {
@@ -149,7 +153,7 @@ impl RandomNight {
             NightAct::SendDelayed => self.delayed.take()?,
             NightAct::Delay | NightAct::DelayCall => {
                 let delayed = match act {
-                    NightAct::DelayCall => NightAct::Call,
+                    NightAct::DelayCall => NightAct::CallWithoutCode,
                     _ => self.choose(&[
                         NightAct::Report,
                         NightAct::Repeat,
@@ -194,11 +198,11 @@ impl RandomNight {
         };
         let size = self.view().tree_size().unwrap();
         let (_, changes) = apply(&self.state, &command).unwrap();
-        self.before = self.state.clone();
+        self.previous_state = self.state.clone();
         self.state.absorb(changes);
         (self.view().tree_size().unwrap() > size).then(|| {
             self.notes.push((note.clone(), signing_step));
-            self.newest = Some((leaf, signing_step));
+            self.newest_note = Some((leaf, signing_step));
         })
     }
 
@@ -299,10 +303,10 @@ impl RandomNight {
                 .iter()
                 .filter(|it| it.column.as_str() == "rejected")
                 .map(|cell| {
-                    let own = votes
+                    let contest_votes = votes
                         .iter()
                         .find(|(part, _)| part.part_cell(cell).is_some());
-                    (cell.clone(), ballots - own.unwrap().1)
+                    (cell.clone(), ballots - contest_votes.unwrap().1)
                 });
             sheet = sheet.with(blanks.chain([(Cell::total(room), ballots)]));
         }
@@ -312,7 +316,7 @@ impl RandomNight {
     }
 
     /// The log and the results files of its last states, as `nights.mjs` reads them.
-    pub(super) fn for_recount(&mut self, number: usize, mut files: Vec<Vec<Value>>) -> Value {
+    pub(super) fn verifier_input(&mut self, number: usize, mut files: Vec<Vec<Value>>) -> Value {
         let last = files.pop().unwrap();
         let states: Vec<_> = self.choose(&files).into_iter().chain([last]).collect();
         let text = |bytes: &[u8]| String::from_utf8(bytes.to_vec()).unwrap();

@@ -28,8 +28,8 @@ pub(super) fn check(
         let (Some(old), Some(new)) = (before.unit(&id).unwrap(), after.unit(&id).unwrap()) else {
             continue;
         };
-        let is_own = act.unit() == Some(&id);
-        let failed = match act {
+        let is_about_unit = act.unit() == Some(&id);
+        let failed_check = match act {
             Leaf::Amend(_) if level >= 5 => {
                 (old.release != new.release).then_some(Check::MoveShowsNothing)
             }
@@ -38,54 +38,70 @@ pub(super) fn check(
                 let is_inside = matches!(&hold.scope, Scope::County(county) if new.unit.section().map(name) == Some(name(county)));
                 (is_inside && new.release == Release::Released).then_some(Check::HoldCoversCounty)
             }
-            Leaf::Submission(call) if is_own && call.is_call_without_code() && level >= 5 => {
+            Leaf::Submission(call)
+                if is_about_unit && call.is_call_without_code() && level >= 5 =>
+            {
                 let is_older = old.head.is_some_and(|it| call.supersedes != Some(it.hash));
                 (is_older && old.head != new.head).then_some(Check::OlderCallReplacesNothing)
             }
-            Leaf::Submission(report) if is_own && is_new_election => {
+            Leaf::Submission(report) if is_about_unit && is_new_election => {
                 let is_repeat = old.head.is_some_and(|it| {
                     is_same_report(after, it.index, after.tree_size().unwrap().get() - 1)
                 });
                 (is_repeat && report.channel.is_none() && open_rivals(&new) > open_rivals(&old))
                     .then_some(Check::RepeatIsNoRival)
             }
-            Leaf::Correction(_) if is_own => {
+            Leaf::Correction(_) if is_about_unit => {
                 let was_call = old
                     .head
                     .is_some_and(|it| before.is_call_without_code(&it).unwrap());
                 let has_paper = old.attests.iter().any(|it| matches!(leaf(after, it.leaf), Leaf::Attest(it) if it.channel == Channel::Paper));
-                let is_alone = old.standing == Standing::ReportedOnce
+                let is_only_record = old.standing == Standing::ReportedOnce
                     && old.attests.is_empty()
                     && old.rivals.is_empty()
                     && !was_call;
-                ((was_call && !has_paper || is_alone) && new.standing == Standing::Confirmed)
+                ((was_call && !has_paper || is_only_record) && new.standing == Standing::Confirmed)
                     .then_some(Check::CorrectionConfirmsNothing)
             }
             _ => None,
         };
-        let mut own: Vec<&Entry> = log
-            .iter()
-            .filter(|it| it.leaf.unit() == Some(&id))
-            .collect();
-        // A call after a certification does not count, so reviewers adopt it as they would without any report.
-        let is_late = has_certification(log.iter().take_while(|it| it.leaf.unit() != Some(&id)));
-        let is_confirmed = rests_on_a_call(&own) && !is_late && new.standing == Standing::Confirmed;
-        own.pop();
-        let is_ignored = is_own
-            && rests_on_a_call(&own)
-            && matches!(act, Leaf::Submission(it) if it.channel.is_none())
-            && new.rivals.len() > old.rivals.len()
-            && roster.unit(&id).is_some()
-            && !has_certification(log.iter());
-        let breaks_call_rule = is_new_election && (is_confirmed || is_ignored);
-        let failed = failed.or_else(|| breaks_call_rule.then_some(Check::CallStaysACall));
-        failures.extend(failed.map(|check| (check, format!("precinct {id}"))));
+        let breaks_call_rule =
+            is_new_election && mistreats_call(act, log, (&old, &new), roster.unit(&id).is_some());
+        let failed_check =
+            failed_check.or_else(|| breaks_call_rule.then_some(Check::CallStaysACall));
+        failures.extend(failed_check.map(|check| (check, format!("precinct {id}"))));
     }
     failures
 }
 
+/// Whether the act confirms figures that rest on a call, or lets them outrank a signed report.
+fn mistreats_call(
+    act: &Leaf,
+    log: &[Entry],
+    (old, new): (&UnitView, &UnitView),
+    is_listed: bool,
+) -> bool {
+    let id = &new.unit.id;
+    let mut unit_entries: Vec<&Entry> =
+        log.iter().filter(|it| it.leaf.unit() == Some(id)).collect();
+    // A call after a certification does not count, so reviewers adopt it as they would without any report.
+    let follows_certification =
+        has_certification(log.iter().take_while(|it| it.leaf.unit() != Some(id)));
+    let is_confirmed = rests_on_a_call(&unit_entries)
+        && !follows_certification
+        && new.standing == Standing::Confirmed;
+    unit_entries.pop();
+    let is_ignored = act.unit() == Some(id)
+        && rests_on_a_call(&unit_entries)
+        && matches!(act, Leaf::Submission(it) if it.channel.is_none())
+        && new.rivals.len() > old.rivals.len()
+        && is_listed
+        && !has_certification(log.iter());
+    is_confirmed || is_ignored
+}
+
 /// Whether a precinct's leaves are calls without a code, disputes, and changes by reviewers who have no paper.
-fn rests_on_a_call(own: &[&Entry]) -> bool {
+fn rests_on_a_call(unit_entries: &[&Entry]) -> bool {
     let is_call =
         |it: &&Entry| matches!(&it.leaf, Leaf::Submission(it) if it.is_call_without_code());
     let is_change = |it: &&Entry| {
@@ -94,7 +110,8 @@ fn rests_on_a_call(own: &[&Entry]) -> bool {
             Leaf::Dispute(_) | Leaf::Correction(_) | Leaf::Recanvass(_)
         )
     };
-    own.first().is_some_and(is_call) && own.iter().all(|it| is_call(it) || is_change(it))
+    unit_entries.first().is_some_and(is_call)
+        && unit_entries.iter().all(|it| is_call(it) || is_change(it))
 }
 
 fn has_certification<'a>(mut entries: impl Iterator<Item = &'a Entry>) -> bool {
@@ -108,8 +125,8 @@ fn open_rivals(unit: &UnitView) -> usize {
     standings
         .filter(|it| {
             [
-                ledger::RivalStanding::Agrees,
-                ledger::RivalStanding::Differs,
+                ledger::RecordStanding::Agrees,
+                ledger::RecordStanding::Differs,
             ]
             .contains(it)
         })
@@ -130,13 +147,13 @@ fn check_settlements(view: &View<'_, Memory>, log: &[Entry]) -> Vec<(Check, Stri
         let rules = contest.rules().unwrap().unwrap();
         for record in contest.contrary_records().unwrap() {
             let index = usize::try_from(record.leaf.get()).unwrap();
-            let (Some(counted), Some(stated)) =
+            let (Some(current_sheet), Some(stated)) =
                 (&record.current_sheet, stated_cells(&log[index].leaf))
             else {
                 continue;
             };
             let differing = stated.into_iter().filter(|(cell, it)| {
-                counted.get(cell).unwrap_or(&0) != it && rules.part_cell(cell).is_some()
+                current_sheet.get(cell).unwrap_or(&0) != it && rules.part_cell(cell).is_some()
             });
             let differing: Vec<Cell> = differing
                 .map(|(cell, _)| cell)
@@ -179,7 +196,8 @@ pub(super) fn entry(view: &View<'_, Memory>, index: LeafIndex) -> Entry {
     let heads = change.map_or([None; 2], |it| [it.before.head, it.after.head]);
     let signatures = note.iter().flat_map(tlog::SignedNote::signatures);
     Entry {
-        counted: heads.map(|head| Some((head?.index.get(), view.figures_of(&head?).unwrap()?))),
+        counted_sheets: heads
+            .map(|head| Some((head?.index.get(), view.figures_of(&head?).unwrap()?))),
         signers: signatures.map(|it| it.name.to_string()).collect(),
         hash: tlog::leaf_hash(&bytes),
         leaf,

@@ -34,7 +34,7 @@ pub(super) fn read(view: &View<'_, Memory>) -> Vec<Outputs> {
         serde_json::from_slice(&write(Download::Data(format), it)).unwrap()
     };
     let read = |view: &View<'_, Memory>| {
-        let publication = Publication::of(view, edition()).unwrap().unwrap();
+        let publication = Publication::of(view, publication_info()).unwrap().unwrap();
         let press = write(Download::Press, &publication);
         let nist = parsed(Format::Nist, &publication);
         let candidates = nist["Election"][0]["Candidate"]
@@ -95,7 +95,7 @@ pub(super) fn statement(view: &View<'_, Memory>) -> Vec<PrintedContest> {
         .collect()
 }
 
-fn edition() -> PublicationInfo {
+fn publication_info() -> PublicationInfo {
     let generated = Moment::from_unix(0).unwrap();
     PublicationInfo {
         issuer: Issuer {

@@ -15,12 +15,19 @@ pub(super) struct Entry {
     /// The names of its keys.
     pub(super) signers: Vec<String>,
     /// The figures that counted for its precinct before it and after it, each with the number of the leaf that is the head.
-    pub(super) counted: [Option<(u64, Worksheet)>; 2],
+    pub(super) counted_sheets: [Option<(u64, Worksheet)>; 2],
 }
 
 impl Entry {
+    /// `side` is 0 for the figures before this leaf, and 1 for those after it.
     fn figure(&self, side: usize, cell: &Cell) -> Option<u64> {
-        Some(*self.counted[side].as_ref()?.1.get(cell).unwrap_or(&0))
+        Some(
+            *self.counted_sheets[side]
+                .as_ref()?
+                .1
+                .get(cell)
+                .unwrap_or(&0),
+        )
     }
 
     fn stated_cells(&self) -> Vec<(Cell, u64)> {
@@ -35,7 +42,7 @@ impl Entry {
     }
 
     fn changes_head(&self) -> bool {
-        let [before, after] = &self.counted;
+        let [before, after] = &self.counted_sheets;
         before.as_ref().map(|it| it.0) != after.as_ref().map(|it| it.0)
     }
 }
@@ -49,35 +56,35 @@ pub(super) fn is_settled(log: &[Entry], index: usize, differing: &[Cell]) -> Opt
     if is_stolen(log, record) || later.iter().any(|it| removes(&it.leaf, unit)) {
         return Some(true);
     }
-    let own: Vec<&Entry> = later
+    let unit_entries: Vec<&Entry> = later
         .iter()
         .filter(|it| it.leaf.unit() == Some(unit))
         .collect();
-    own.last().unwrap_or(&record).counted[1].as_ref()?;
+    unit_entries.last().unwrap_or(&record).counted_sheets[1].as_ref()?;
     let answer = later.iter().find_map(|it| match &it.leaf {
         Leaf::Answer(answer) if answer.to == record.hash => Some(answer.upheld),
         _ => None,
     });
-    let is_corrected = || are_corrected(log, &own, differing);
+    let is_corrected = || are_corrected(log, &unit_entries, differing);
     let is_claim = match &record.leaf {
         Leaf::Dispute(_) if answer == Some(YesNo::No) => return Some(true),
         // Figures that reviewers choose answer a dispute that claims them, in newer elections.
         Leaf::Dispute(_) if answer.is_none() => {
-            let is_met = |it: &&Entry| {
+            let adopts_claims = |it: &&Entry| {
                 it.changes_head()
                     && record
                         .stated_cells()
                         .iter()
                         .all(|(cell, claim)| it.figure(1, cell) == Some(*claim))
             };
-            return (!own.iter().any(is_met)).then_some(false);
+            return (!unit_entries.iter().any(adopts_claims)).then_some(false);
         }
         Leaf::Dispute(_) => true,
         Leaf::Recanvass(count) | Leaf::Recount(count) => count.adopt == YesNo::No,
         _ => false,
     };
     if is_claim {
-        let since_void = own
+        let since_void = unit_entries
             .iter()
             .rev()
             .take_while(|it| !matches!(it.leaf, Leaf::Void(_)));
@@ -86,15 +93,15 @@ pub(super) fn is_settled(log: &[Entry], index: usize, differing: &[Cell]) -> Opt
     }
     // A trial begins to count only when the night is opened.
     let is_head = |it: &&Entry| {
-        it.counted[0]
+        it.counted_sheets[0]
             .as_ref()
             .is_some_and(|it| usize::try_from(it.0) == Ok(index))
     };
-    if record.changes_head() || own.iter().any(is_head) {
+    if record.changes_head() || unit_entries.iter().any(is_head) {
         return Some(true);
     }
     // A report or entry that never counted. If only corrections and other people's records follow, they decide.
-    let is_undecided = own.iter().all(|it| match &it.leaf {
+    let is_undecided = unit_entries.iter().all(|it| match &it.leaf {
         Leaf::Correction(_) | Leaf::Dispute(_) => true,
         Leaf::Attest(_) => it.signers != record.signers,
         _ => false,
@@ -155,5 +162,5 @@ fn is_stolen(log: &[Entry], entry: &Entry) -> bool {
 }
 
 fn removes(leaf: &Leaf, unit: &UnitId) -> bool {
-    matches!(leaf, Leaf::Roster(change) if matches!(&change.amendment, RosterEdit::Close(id) | RosterEdit::Merge { from: id, .. } if id == unit))
+    matches!(leaf, Leaf::Roster(change) if matches!(&change.edit, RosterEdit::Close(id) | RosterEdit::Merge { from: id, .. } if id == unit))
 }

@@ -34,7 +34,7 @@ variants!(edit_name, EDITS: EditSubject {
     EditSubject::Unit(_) => "unit",
 });
 
-variants!(amendment_name, AMENDMENTS: RosterEdit {
+variants!(roster_edit_name, ROSTER_EDITS: RosterEdit {
     RosterEdit::Add(_) => "add",
     RosterEdit::Close(_) => "close",
     RosterEdit::Merge { .. } => "merge",
@@ -56,7 +56,7 @@ pub(super) fn all() -> BTreeSet<String> {
         ("publish", SCOPES),
         ("hold", SCOPES),
         ("amend", EDITS),
-        ("roster", AMENDMENTS),
+        ("roster", ROSTER_EDITS),
     ] {
         names.extend(variants.iter().map(|name| format!("{kind} {name}")));
     }
@@ -73,7 +73,7 @@ pub(super) fn names_of(note: &SignedNote) -> Vec<String> {
         Leaf::Review(it) => Some(it.decision.word().as_str()),
         Leaf::Publish(it) | Leaf::Hold(it) => Some(scope_name(&it.scope)),
         Leaf::Amend(it) => Some(edit_name(it.edits[0].subject())),
-        Leaf::Roster(it) => Some(amendment_name(&it.amendment)),
+        Leaf::Roster(it) => Some(roster_edit_name(&it.edit)),
         _ => None,
     };
     let signer = note.signatures()[0].name.as_str();

@@ -37,7 +37,7 @@ pub(super) enum SearchAct {
     AcceptWithTwoKeys,
     TakeWithOneKey,
     TakeWithTwoKeys,
-    Ask,
+    AskChair,
     Void,
     Dispute,
     Answer,
@@ -50,8 +50,8 @@ pub(super) enum SearchAct {
     HoldAllWithKeyAndCard,
     HoldA,
     EnrolChairAgain,
-    DoubtSecretary,
-    DoubtReviewer,
+    RevokeSecretaryAsStolen,
+    RevokeReviewerAsStolen,
     AddC,
     CloseB,
     Withdraw,
@@ -63,7 +63,7 @@ pub(super) enum SearchAct {
 }
 
 /// An act with its signatures.
-pub(super) struct Signed {
+pub(super) struct SignedAct {
     pub(super) act: SearchAct,
     pub(super) kind: LeafKind,
     pub(super) note: SignedNote,
@@ -100,7 +100,7 @@ impl SearchAct {
                 Self::AcceptWithTwoKeys,
                 Self::TakeWithOneKey,
                 Self::TakeWithTwoKeys,
-                Self::Ask,
+                Self::AskChair,
             ],
             LeafKind::Void => &[Self::Void],
             LeafKind::Dispute => &[Self::Dispute],
@@ -115,7 +115,7 @@ impl SearchAct {
             ],
             LeafKind::Hold => &[Self::HoldAllWithKeyAndCard, Self::HoldA],
             LeafKind::Enrol => &[Self::EnrolChairAgain],
-            LeafKind::Revoke => &[Self::DoubtSecretary, Self::DoubtReviewer],
+            LeafKind::Revoke => &[Self::RevokeSecretaryAsStolen, Self::RevokeReviewerAsStolen],
             LeafKind::Roster => &[Self::AddC, Self::CloseB, Self::Withdraw],
             LeafKind::Vouchers => &[Self::VouchersForC],
             LeafKind::Close => &[Self::Close, Self::Certify, Self::CertifyBackdated],
@@ -161,13 +161,13 @@ impl SearchAct {
         state: &UncheckedState,
         signing_step: usize,
         sending_step: usize,
-    ) -> Option<Signed> {
+    ) -> Option<SignedAct> {
         let kind = self.kind();
-        let moment = SearchStage::moment(signing_step);
-        let (lines, signers) = self.content(stage, state, moment)?;
+        let step_number = SearchStage::step_number(signing_step);
+        let (lines, signers) = self.content(stage, state, step_number)?;
         // An act that waits was signed before the act that is sent in the same state.
         let time = stage.time(signing_step) - u64::from(signing_step < sending_step);
-        let names_leaf = match stage.ids {
+        let names_leaf = match stage.id_scheme {
             IdScheme::NameLeaves => true,
             IdScheme::Mixed => {
                 ![LeafKind::Close, LeafKind::Roster, LeafKind::Amend].contains(&kind)
@@ -176,10 +176,10 @@ impl SearchAct {
         };
         let mut header = stage.header.clone();
         header.id = note_id(&format!("{time} {self:?}"));
-        header.time = UnixSeconds::new(match (self, stage.ids) {
+        header.time = UnixSeconds::new(match (self, stage.id_scheme) {
             (Self::CertifyBackdated, _) => time - DAY,
             (Self::Certify, _) => time,
-            (_, IdScheme::NameLeaves) => time - 20 * moment,
+            (_, IdScheme::NameLeaves) => time - 20 * step_number,
             (_, IdScheme::Mixed) if names_leaf => time + DAY,
             (_, IdScheme::Mixed | IdScheme::Random) => time,
         });
@@ -189,7 +189,7 @@ impl SearchAct {
             let known_leaf = state.view().leaf_to_name(&leaf, &[]).unwrap();
             leaf = leaf.naming(&known_leaf.hash);
         }
-        Some(Signed {
+        Some(SignedAct {
             act: self,
             kind,
             note: stage.note(&leaf.text(), signers),
@@ -198,13 +198,13 @@ impl SearchAct {
         })
     }
 
-    /// The lines after the header, and the signers. Every `moment` has figures of its own.
+    /// The lines after the header, and the signers. Every `step_number` has figures of its own.
     #[expect(clippy::too_many_lines, reason = "one table of all acts")]
     fn content(
         self,
         stage: &SearchStage,
         state: &UncheckedState,
-        moment: u64,
+        step_number: u64,
     ) -> Option<(String, &'static [&'static str])> {
         let entry = |channel, cells: String| format!("unit A\nchannel {channel}\n{cells}");
         let agreeing = |channel| Some(entry(channel, cells(ash_votes(state, "A")?)));
@@ -218,39 +218,39 @@ impl SearchAct {
         let (lines, signers): (String, &[&str]) = match self {
             Self::NextManifest => (stage.next_manifest(state), AUTHORITY),
             Self::Activate => (format!("manifest {}\n", some_hash()), &["admin1", "admin2"]),
-            Self::ChairCorrects => (report(state, "A", 100 + moment), &["A/a"]),
-            Self::ChairSendsRival => (first_report("A", 200 + moment), &["A/a"]),
-            Self::SpareCorrects => (report(state, "A", 300 + moment), &["A/b"]),
+            Self::ChairCorrects => (report(state, "A", 100 + step_number), &["A/a"]),
+            Self::ChairSendsRival => (first_report("A", 200 + step_number), &["A/a"]),
+            Self::SpareCorrects => (report(state, "A", 300 + step_number), &["A/b"]),
             Self::OperatorsTakeCall => {
                 let call = format!("channel phone\nvoucher {}\ncell", voucher(1));
-                let lines = report(state, "A", 400 + moment).replacen("cell", &call, 1);
+                let lines = report(state, "A", 400 + step_number).replacen("cell", &call, 1);
                 (lines, &["operator2", "operator3"])
             }
-            Self::BReports => (report(state, "B", 50 + moment), &["B/a"]),
+            Self::BReports => (report(state, "B", 50 + step_number), &["B/a"]),
             Self::TestLineSendsVotes => (report(state, "canary", 500), &["canary/a"]),
             Self::SecretaryAgrees => (agreeing("room")?, &["A/s"]),
-            Self::SecretaryDiffers => (entry("room", cells(600 + moment)), &["A/s"]),
+            Self::SecretaryDiffers => (entry("room", cells(600 + step_number)), &["A/s"]),
             Self::SecretarySendsBlanks => (entry("room", BLANKS.into()), &["A/s"]),
             Self::PaperAgrees => (agreeing("paper")?, &["operator1"]),
-            Self::PaperDiffers => (entry("paper", cells(700 + moment)), &["operator1"]),
+            Self::PaperDiffers => (entry("paper", cells(700 + step_number)), &["operator1"]),
             Self::CallAgrees => (agreeing("phone")?, &["operator1"]),
             Self::OtherOperatorsPaperAgrees => (agreeing("paper")?, &["operator2"]),
-            Self::AcceptWithOneKey => (about_head(&accept(state)?)?, &["reviewer1"]),
-            Self::AcceptWithTwoKeys => (about_head(&accept(state)?)?, REVIEWERS),
-            Self::TakeWithOneKey => (about_head(&take(state)?)?, &["reviewer1"]),
-            Self::TakeWithTwoKeys => (about_head(&take(state)?)?, REVIEWERS),
-            Self::Ask => (about_head("decision ask\n")?, REVIEWERS),
+            Self::AcceptWithOneKey => (about_head(&accept_lines(state)?)?, &["reviewer1"]),
+            Self::AcceptWithTwoKeys => (about_head(&accept_lines(state)?)?, REVIEWERS),
+            Self::TakeWithOneKey => (about_head(&take_lines(state)?)?, &["reviewer1"]),
+            Self::TakeWithTwoKeys => (about_head(&take_lines(state)?)?, REVIEWERS),
+            Self::AskChair => (about_head("decision ask\n")?, REVIEWERS),
             Self::Void => (about_head("")?, REGISTRARS),
             Self::Dispute => (about_head("cell votes ash 1\n")?, &["observer1"]),
             Self::Answer => {
                 let dispute = encode_hash(state.unit("A").disputes.last()?.leaf.hash);
                 (format!("to {dispute}\nupheld yes\n"), &["reviewer1"])
             }
-            Self::Recanvass => (new_count(800 + moment, "no"), REVIEWERS),
-            Self::AdoptRecount => (new_count(900 + moment, "yes"), REVIEWERS),
+            Self::Recanvass => (new_count(800 + step_number, "no"), REVIEWERS),
+            Self::AdoptRecount => (new_count(900 + step_number, "yes"), REVIEWERS),
             Self::Correct => {
                 let was = format!("was votes ash {}\n", ash_votes(state, "A")?);
-                (about_head(&(was + &cells(1_000 + moment)))?, REVIEWERS)
+                (about_head(&(was + &cells(1_000 + step_number)))?, REVIEWERS)
             }
             Self::PublishAll => ("scope all\n".into(), PUBLISHERS),
             Self::PublishAllWithKeyAndCard | Self::HoldAllWithKeyAndCard => {
@@ -261,8 +261,8 @@ impl SearchAct {
                 format!("unit A\nslot a\nvkey {}\n", stage.key("A/a")),
                 REGISTRARS,
             ),
-            Self::DoubtSecretary => (doubt(stage, "A/s"), REGISTRARS),
-            Self::DoubtReviewer => (doubt(stage, "reviewer2"), REGISTRARS),
+            Self::RevokeSecretaryAsStolen => (revocation_lines(stage, "A/s"), REGISTRARS),
+            Self::RevokeReviewerAsStolen => (revocation_lines(stage, "reviewer2"), REGISTRARS),
             Self::AddC => ("add unit C precinct C1 - Three\n".into(), REGISTRARS),
             Self::CloseB => ("close unit B\n".into(), REGISTRARS),
             Self::Withdraw => ("withdraw elm\n".into(), REGISTRARS),
@@ -272,7 +272,7 @@ impl SearchAct {
                 let totals = state.view().newest_totals().unwrap()?;
                 return Some((format!("reason {}\n", totals.reason()), PUBLISHERS));
             }
-            Self::Rename => (format!("edit group ash Ash {moment}\n"), AUTHORITY),
+            Self::Rename => (format!("edit group ash Ash {step_number}\n"), AUTHORITY),
         };
         let has_reason =
             ![LeafKind::Manifest, LeafKind::Submission, LeafKind::Attest].contains(&self.kind());
@@ -304,14 +304,14 @@ fn report(state: &UncheckedState, unit: &str, ash: u64) -> String {
         return first_report(unit, ash);
     };
     let seq = head.seq + 1;
-    let before = encode_hash(head.hash);
+    let head_hash = encode_hash(head.hash);
     format!(
-        "unit {unit}\nseq {seq}\nsupersedes {before}\n{}",
+        "unit {unit}\nseq {seq}\nsupersedes {head_hash}\n{}",
         cells(ash)
     )
 }
 
-fn accept(state: &UncheckedState) -> Option<String> {
+fn accept_lines(state: &UncheckedState) -> Option<String> {
     let unit = state.unit("A");
     Some(format!(
         "decision accept\nfinding {}\n",
@@ -320,7 +320,7 @@ fn accept(state: &UncheckedState) -> Option<String> {
 }
 
 /// Takes the newest rival or second entry.
-fn take(state: &UncheckedState) -> Option<String> {
+fn take_lines(state: &UncheckedState) -> Option<String> {
     let unit = state.unit("A");
     let rivals = unit.rivals.iter().map(|it| it.leaf.index);
     let newest = rivals.chain(unit.attests.iter().map(|it| it.leaf)).max()?;
@@ -328,7 +328,7 @@ fn take(state: &UncheckedState) -> Option<String> {
     Some(format!("decision take\ntakes {}\n", encode_hash(hash)))
 }
 
-fn doubt(stage: &SearchStage, name: &str) -> String {
+fn revocation_lines(stage: &SearchStage, name: &str) -> String {
     let key = stage.key(name);
     format!("key {} {}\nearlier doubt\n", key.name(), key.id())
 }

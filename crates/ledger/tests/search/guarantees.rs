@@ -4,7 +4,7 @@ use caucus::{Basis, Refusal, Standing};
 use ledger::{Outcome, PaperState, ReadAccess, Release};
 use receipt::LeafKind;
 
-use super::acts::{SearchAct, Signed, ash_votes};
+use super::acts::{SearchAct, SignedAct, ash_votes};
 use super::stage::{SearchStage, UncheckedState, unit_id};
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
@@ -28,7 +28,7 @@ pub(super) enum Guarantee {
 
 pub(super) struct Step<'s> {
     pub(super) stage: &'s SearchStage,
-    pub(super) signed: &'s Signed,
+    pub(super) signed: &'s SignedAct,
     pub(super) outcome: &'s Outcome,
     pub(super) at_signing: &'s UncheckedState,
     pub(super) before: &'s UncheckedState,
@@ -36,7 +36,7 @@ pub(super) struct Step<'s> {
 }
 
 /// The figures of A and B, the candidates' names, and the numbers of units and withdrawals.
-type Results = ([Option<u64>; 2], Vec<String>, [usize; 2]);
+type CertifiedFacts = ([Option<u64>; 2], Vec<String>, [usize; 2]);
 
 /// The kinds with which people decide about figures, precincts or names.
 const DECISIONS: [LeafKind; 8] = [
@@ -54,7 +54,7 @@ const DECISIONS: [LeafKind; 8] = [
 #[derive(Clone, Default)]
 pub(super) struct PathHistory {
     /// The results at the signing of the newest certification.
-    certified: Option<Results>,
+    certified: Option<CertifiedFacts>,
     /// Whether A's figures were confirmed, and its secretary has sent nothing else since.
     is_confirmed: bool,
     /// Whether these figures were ever confirmed.
@@ -74,7 +74,7 @@ impl PathHistory {
     /// Adds a step to the record, and returns the guarantees that it breaks.
     pub(super) fn check(&mut self, step: &Step<'_>) -> Vec<Guarantee> {
         use Guarantee as G;
-        let &Signed { act, kind, .. } = step.signed;
+        let &SignedAct { act, kind, .. } = step.signed;
         let is_recorded = step.outcome.leaf().is_some();
         let is_of_chair = kind == LeafKind::Submission && act != SearchAct::OperatorsTakeCall;
         let is_stop = [LeafKind::Hold, LeafKind::Revoke].contains(&kind);
@@ -87,12 +87,13 @@ impl PathHistory {
         if is_recorded {
             let followed_signing = |sent: Option<usize>| sent >= Some(step.signed.signing_step);
             let certifies = act == SearchAct::Certify;
-            let lifts =
+            let lifts_unseen_hold =
                 (kind == LeafKind::Publish || certifies) && followed_signing(self.hold_step);
-            let settles = act.decides_about_a() && followed_signing(self.record_of_a_step);
-            let is_late = (DECISIONS.contains(&kind) || certifies)
+            let settles_unseen_record =
+                act.decides_about_a() && followed_signing(self.record_of_a_step);
+            let predates_certification = (DECISIONS.contains(&kind) || certifies)
                 && followed_signing(self.certification_step);
-            let is_unseen = || {
+            let has_unseen_change = || {
                 followed_signing(self.revocation_step)
                     || review_and_paper(step.at_signing) != review_and_paper(step.before)
             };
@@ -102,11 +103,17 @@ impl PathHistory {
                     G::TestLineCarriesNoVotes,
                     !sums_are_of_precincts(step.after),
                 ),
-                (G::EarlierActLiftsNoHold, lifts),
-                (G::DecisionSettlesWhatItSaw, settles),
+                (G::EarlierActLiftsNoHold, lifts_unseen_hold),
+                (G::DecisionSettlesWhatItSaw, settles_unseen_record),
                 (G::SecretaryCannotCopy, self.has_secretary_copied(step)),
-                (G::EarlierDecisionChangesNoCertification, is_late),
-                (G::CertificationCoversWhatItSaw, certifies && is_unseen()),
+                (
+                    G::EarlierDecisionChangesNoCertification,
+                    predates_certification,
+                ),
+                (
+                    G::CertificationCoversWhatItSaw,
+                    certifies && has_unseen_change(),
+                ),
                 (
                     G::CertificationFollowsItsTotals,
                     act == SearchAct::CertifyBackdated,
@@ -128,16 +135,16 @@ impl PathHistory {
     }
 
     fn add(&mut self, step: &Step<'_>) {
-        let Signed {
+        let SignedAct {
             act,
             kind,
             note,
-            sending_step: sent_in,
+            sending_step: step_index,
             ..
         } = step.signed;
         let is_record = ![LeafKind::Dispute, LeafKind::Enrol].contains(kind);
         if is_record && note.text().contains("\nunit A\n") {
-            self.record_of_a_step = Some(*sent_in);
+            self.record_of_a_step = Some(*step_index);
             let is_by_two = note.signatures().len() > 1;
             self.has_two_signers = if step.changes_votes("A") {
                 is_by_two && *kind != LeafKind::Void
@@ -146,37 +153,39 @@ impl PathHistory {
             };
         }
         if *kind == LeafKind::Hold {
-            self.hold_step = Some(*sent_in);
+            self.hold_step = Some(*step_index);
         } else if *kind == LeafKind::Revoke {
-            self.revocation_step = Some(*sent_in);
+            self.revocation_step = Some(*step_index);
         } else if [SearchAct::Certify, SearchAct::CertifyBackdated].contains(act) {
-            self.certification_step = Some(*sent_in);
-            self.certified = Some(results(step.at_signing));
+            self.certification_step = Some(*step_index);
+            self.certified = Some(certified_facts(step.at_signing));
         }
-        let is_withdrawn =
+        let secretary_retracts =
             [SearchAct::SecretaryDiffers, SearchAct::SecretarySendsBlanks].contains(act);
         self.is_confirmed = is_confirmed(step.after)
-            || self.is_confirmed && !is_withdrawn && !step.changes_votes("A");
+            || self.is_confirmed && !secretary_retracts && !step.changes_votes("A");
         self.was_confirmed =
             is_confirmed(step.after) || self.was_confirmed && !step.changes_votes("A");
         if ash_votes(step.after, "A").is_some() && secretary_reads(step) {
-            self.first_read_step.get_or_insert(*sent_in);
+            self.first_read_step.get_or_insert(*step_index);
         }
     }
 
     fn has_one_key_changed(&self, step: &Step<'_>) -> bool {
-        let is_alone = step.signed.note.signatures().len() == 1;
-        let is_chair = is_alone && step.signed.kind == LeafKind::Submission;
+        let has_one_signer = step.signed.note.signatures().len() == 1;
+        let is_chair = has_one_signer && step.signed.kind == LeafKind::Submission;
         is_chair && self.was_confirmed && step.changes_votes("A")
-            || is_alone
+            || has_one_signer
                 && self.certified.is_some()
                 && (step.changes_votes("A") || step.changes_votes("B"))
     }
 
     fn has_one_reviewer_overturned(&self, step: &Step<'_>) -> bool {
         let is_closed = step.before.view().first_close().unwrap().is_some();
-        let is_guarded = is_closed || self.was_confirmed || self.has_two_signers;
-        step.signed.act == SearchAct::TakeWithOneKey && step.changes_votes("A") && is_guarded
+        let needs_two_reviewers = is_closed || self.was_confirmed || self.has_two_signers;
+        step.signed.act == SearchAct::TakeWithOneKey
+            && step.changes_votes("A")
+            && needs_two_reviewers
     }
 
     fn has_secretary_copied(&self, step: &Step<'_>) -> bool {
@@ -194,7 +203,8 @@ impl PathHistory {
     /// Whether the state says "certified" although figures or names differ from those at the signing.
     fn is_falsely_certified(&self, state: &UncheckedState) -> bool {
         let certification = state.view().certification().unwrap();
-        certification.is_some_and(|it| !it.is_corrected) && self.certified != Some(results(state))
+        certification.is_some_and(|it| !it.is_corrected)
+            && self.certified != Some(certified_facts(state))
     }
 }
 
@@ -245,7 +255,7 @@ impl Step<'_> {
     }
 }
 
-fn results(state: &UncheckedState) -> Results {
+fn certified_facts(state: &UncheckedState) -> CertifiedFacts {
     let view = state.view();
     let rules = view.shared_rules().unwrap().unwrap();
     let names = rules.groups().iter().map(|group| group.name.clone());

@@ -9,12 +9,12 @@ use tlog::LeafIndex;
 
 use super::Search;
 use super::acts::SearchAct;
-use super::stage::{Guards, IdScheme, STARTS, SearchStage};
+use super::stage::{IdScheme, RuleChoice, STARTS, SearchStage};
 
 fn state_of(search: &Search<'_>) -> Value {
     let view = search.points.last().unwrap().state.view();
     let generated = Moment::from_unix(0).unwrap();
-    let edition = PublicationInfo {
+    let info = PublicationInfo {
         issuer: Issuer {
             name: String::new(),
             abbreviation: String::new(),
@@ -24,7 +24,7 @@ fn state_of(search: &Search<'_>) -> Value {
         generated,
         build: String::new(),
     };
-    let publication = Publication::of(&view, edition).unwrap().unwrap();
+    let publication = Publication::of(&view, info).unwrap().unwrap();
     let text = |bytes| String::from_utf8(bytes).unwrap();
     let leaf = |index| text(view.leaf(LeafIndex::new(index)).unwrap().unwrap());
     json!({
@@ -51,13 +51,13 @@ fn elections() -> Vec<Value> {
     let walks = if super::is_nightly() { 40 } else { 2 };
     let all = [
         super::SAFEGUARDS,
-        Guards::Safeguards(RuleLevel::new(2)),
-        Guards::Without,
+        RuleChoice::Safeguards(RuleLevel::new(2)),
+        RuleChoice::NoSafeguards,
     ];
     let starts = all
         .into_iter()
         .flat_map(|guards| STARTS.map(|start| (guards, start)))
-        .chain(CORRECTED_ENTRIES.map(|acts| (Guards::Default, (true, acts))));
+        .chain(CORRECTED_ENTRIES.map(|acts| (RuleChoice::NewElection, (true, acts))));
     let election = |(number, (guards, (has_embargo, start))): (usize, (_, (_, &[SearchAct])))| {
         let mut stage = SearchStage::new(guards, has_embargo, IdScheme::NameLeaves);
         stage.has_real_signatures = true;

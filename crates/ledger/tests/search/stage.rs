@@ -10,7 +10,7 @@ use ledger::{
 use receipt::{Header, ReadRequest};
 use tlog::{Hash, SignatureLine, SignedNote, SignerKey, UnixSeconds, VerifierKey};
 
-use super::acts::{SearchAct, Signed};
+use super::acts::{SearchAct, SignedAct};
 use crate::common::election::Election;
 
 const FORM: &str = "column votes Votes\nresult votes\ngroup ash Ash\ngroup elm Elm\n";
@@ -75,18 +75,18 @@ pub(super) enum IdScheme {
 
 /// The rules of an election.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(super) enum Guards {
-    Without,
+pub(super) enum RuleChoice {
+    NoSafeguards,
     Safeguards(RuleLevel),
     /// The safeguards of a new election, whose rule file names the level.
-    Default,
+    NewElection,
 }
 
 pub(super) struct SearchStage {
-    pub(super) name: String,
+    pub(super) path_prefix: String,
     pub(super) election: Election,
     pub(super) header: Header,
-    pub(super) ids: IdScheme,
+    pub(super) id_scheme: IdScheme,
     /// The state before the acts of the start.
     pub(super) state: UncheckedState,
     /// A request to read, and a time at which it is valid.
@@ -97,16 +97,16 @@ pub(super) struct SearchStage {
 }
 
 impl SearchStage {
-    pub(super) fn new(guards: Guards, has_embargo: bool, ids: IdScheme) -> Self {
+    pub(super) fn new(guards: RuleChoice, has_embargo: bool, ids: IdScheme) -> Self {
         let text_if = |has, text| if has { text } else { "" };
         let embargo = text_if(
             has_embargo,
             "first-results 2028-01-31T21:00-06:00\nembargo\n",
         );
         let (safeguards, level) = match guards {
-            Guards::Without => ("", RuleLevel::NEWEST),
-            Guards::Safeguards(level) => ("safeguards\n", level),
-            Guards::Default => ("safeguards\nlevel 5\n", RuleLevel::NEWEST),
+            RuleChoice::NoSafeguards => ("", RuleLevel::NEWEST),
+            RuleChoice::Safeguards(level) => ("safeguards\n", level),
+            RuleChoice::NewElection => ("safeguards\nlevel 5\n", RuleLevel::NEWEST),
         };
         let rules = format!("precinct-tally/rules/v1\ntitle Poll\n{embargo}{safeguards}{FORM}");
         let election =
@@ -119,7 +119,7 @@ impl SearchStage {
         let note = SignedNote::assemble(&text, vec![election.key("A/s").sign(&text)]);
         let mut stage = Self {
             secretarys_request: (note.unwrap(), request.header.time),
-            name: text_if(has_embargo, "under an embargo: ").to_owned(),
+            path_prefix: text_if(has_embargo, "under an embargo: ").to_owned(),
             keys: PEOPLE
                 .split(' ')
                 .map(|name| (name, election.key(name)))
@@ -128,7 +128,7 @@ impl SearchStage {
             header: election.header("card"),
             has_real_signatures: true,
             election,
-            ids,
+            id_scheme: ids,
         };
         stage.enrol_card();
         stage.has_real_signatures = false;
@@ -149,17 +149,17 @@ impl SearchStage {
         self.keys[name].verifier()
     }
 
-    pub(super) fn moment(step: usize) -> u64 {
+    pub(super) fn step_number(step: usize) -> u64 {
         u64::try_from(step).unwrap() + 1
     }
 
     /// The nodes' time at a step, in seconds.
     pub(super) fn time(&self, step: usize) -> u64 {
-        self.header.time.get() + 10 * Self::moment(step)
+        self.header.time.get() + 10 * Self::step_number(step)
     }
 
     /// Sends an act at the time of its step.
-    pub(super) fn send(&self, state: &mut UncheckedState, signed: &Signed) -> Outcome {
+    pub(super) fn send(&self, state: &mut UncheckedState, signed: &SignedAct) -> Outcome {
         state.send(&signed.note, self.time(signed.sending_step))
     }
 

@@ -44,10 +44,10 @@ async fn take_all(
 ) -> Result<usize, MailboxError> {
     let mut mailbox = open(server, marks, secret).await?;
     let untaken = mailbox.untaken().await?;
-    for number in &untaken {
-        let message = mailbox.message(*number).await?.unwrap();
+    for uid in &untaken {
+        let message = mailbox.message(*uid).await?.unwrap();
         assert!(message.starts_with(b"Subject: sheet "));
-        mailbox.mark(*number).await?;
+        mailbox.mark(*uid).await?;
     }
     assert!(mailbox.untaken().await?.is_empty());
     Ok(untaken.len())
@@ -91,8 +91,9 @@ async fn rescue_junk_brings_junk_to_the_inbox_and_leaves_other_folders() {
         }
         let address = format!("imap://sheets@127.0.0.1:{}/Sheets", server.port);
         let address = Address::parse(&address).unwrap();
-        let shared = Mailbox::open_for(TakenMarks::default(), &address, &token, tls()).await;
-        shared.unwrap().rescue_junk().await.unwrap();
+        let sheets_mailbox =
+            Mailbox::open_for(TakenMarks::default(), &address, &token, tls()).await;
+        sheets_mailbox.unwrap().rescue_junk().await.unwrap();
         assert_eq!(server.messages_in(junk), Some(1));
 
         let mut mailbox = open(&server, TakenMarks::default(), &token).await.unwrap();
@@ -287,9 +288,9 @@ fn an_address_is_read_and_a_password_stays_secret() {
         ("sheets@example.org", "mail.example.org", 993)
     );
     assert_eq!(address.folder, "Sheets");
-    let here = Address::parse("imap://sheets@localhost:1143").unwrap();
+    let local = Address::parse("imap://sheets@localhost:1143").unwrap();
     assert_eq!(
-        (here.port, here.folder.as_str(), here.tls),
+        (local.port, local.folder.as_str(), local.tls),
         (1143, "INBOX", false)
     );
     for wrong in [

@@ -61,7 +61,7 @@ fn pdf(pages: usize) -> Vec<u8> {
 }
 
 /// How many pictures of these attachments are shown, and the remarks on the others.
-fn shown(attachments: &[(&str, &[u8])]) -> (usize, String) {
+fn select_pictures(attachments: &[(&str, &[u8])]) -> (usize, String) {
     let mut pictures = Pictures::new();
     for (name, bytes) in attachments {
         pictures.add(name, bytes);
@@ -86,7 +86,7 @@ fn photographs_of_iphones_pages_of_pdfs_and_attachments_of_outlook_are_shown() {
         ("winmail.dat", outlook, 2),
     ] {
         assert_eq!(
-            shown(&[(name, &bytes)]),
+            select_pictures(&[(name, &bytes)]),
             (expected, String::new()),
             "{name}"
         );
@@ -116,16 +116,16 @@ fn damaged_picture_is_named_and_requested_again() {
         ),
         ("film.mov", b"\0\0\0\x14ftypqt  ", "is a video"),
     ] {
-        let (images, messages) = shown(&[(name, bytes)]);
+        let (images, remarks) = select_pictures(&[(name, bytes)]);
         assert_eq!(images, 0, "{name}");
-        assert!(messages.contains(&format!("“{name}” {why}")), "{messages}");
-        assert!(messages.contains("ask the sender"), "{messages}");
+        assert!(remarks.contains(&format!("“{name}” {why}")), "{remarks}");
+        assert!(remarks.contains("ask the sender"), "{remarks}");
     }
-    let (images, messages) = shown(&[("long.pdf", &pdf(14))]);
+    let (images, remarks) = select_pictures(&[("long.pdf", &pdf(14))]);
     assert_eq!(images, MAX_IMAGES);
     assert!(
-        messages.contains("more than 12 photographs: “long.pdf”"),
-        "{messages}"
+        remarks.contains("more than 12 photographs: “long.pdf”"),
+        "{remarks}"
     );
 }
 
@@ -137,24 +137,27 @@ fn small_pictures_hide_no_sheet_and_do_not_vanish() {
         logos.iter().map(|logo| ("logo.png", &**logo)).collect();
     let large = sheet(1600, 1200, 240);
     attachments.push(("sheet.jpg", &large));
-    let (images, messages) = shown(&attachments);
+    let (images, remarks) = select_pictures(&attachments);
     assert_eq!(images, MAX_IMAGES);
     assert!(
-        messages.contains("logo.png") && !messages.contains("sheet.jpg"),
-        "{messages}"
+        remarks.contains("logo.png") && !remarks.contains("sheet.jpg"),
+        "{remarks}"
     );
 
     let small = sheet(320, 240, 200);
-    assert_eq!(shown(&[("IMG_1.jpg", &small)]), (1, String::new()));
+    assert_eq!(
+        select_pictures(&[("IMG_1.jpg", &small)]),
+        (1, String::new())
+    );
     let icon = sheet(40, 40, 200);
-    let (images, messages) = shown(&[
+    let (images, remarks) = select_pictures(&[
         ("sheet.jpg", &large),
         ("IMG_1.jpg", &small),
         ("icon.png", &icon),
     ]);
     assert_eq!(images, 1);
     assert!(
-        messages.contains("they are small: “IMG_1.jpg”;"),
-        "{messages}"
+        remarks.contains("they are small: “IMG_1.jpg”;"),
+        "{remarks}"
     );
 }

@@ -38,6 +38,7 @@ pub struct ReportingSheet<'s> {
 }
 
 impl ReportingSheet<'_> {
+    /// The rules of each copy. A blank spare is drawn once for each kind of sheet.
     fn rules_of_variants<'r>(
         &self,
         all_rules: &'r ElectionRules,

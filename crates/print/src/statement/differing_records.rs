@@ -28,13 +28,15 @@ pub(crate) struct DifferingRecords {
 
 impl DifferingRecords {
     pub(crate) fn read(source: &StatementFacts<'_>) -> Result<Self, Fault> {
-        let contrary = source.view.contrary_records()?;
-        let mut changed_by_unsettled =
-            changed_contests(source, contrary.iter().filter(|it| it.settled_by.is_none()))?;
-        let together = changed_contests(source, contrary.iter())?.into_keys();
-        let mut changed_by_any: BTreeSet<_> = together.collect();
+        let contrary_records = source.view.contrary_records()?;
+        let mut changed_by_unsettled = changed_contests(
+            source,
+            contrary_records.iter().filter(|it| it.settled_by.is_none()),
+        )?;
+        let joint_changes = changed_contests(source, contrary_records.iter())?.into_keys();
+        let mut changed_by_any: BTreeSet<_> = joint_changes.collect();
         let mut records = Vec::new();
-        for record in contrary {
+        for record in contrary_records {
             let changed = changed_contests(source, std::iter::once(&record))?;
             changed_by_any.extend(changed.keys());
             for (contest, moves) in changed.iter().filter(|_| record.settled_by.is_none()) {
@@ -94,13 +96,13 @@ impl DifferingRecords {
     pub(crate) fn table(&self, source: &StatementFacts<'_>) -> Result<Vec<Block>, Fault> {
         let mut rows = Vec::new();
         for (record, changed) in &self.records {
-            let mut settled = match record.settled_by {
+            let mut settlement = match record.settled_by {
                 Some(leaf) => describe_settlement(source, record, leaf)?,
                 None => format!("NOT SETTLED. {}", unsettled_text(source, record)?),
             };
             if !changed.is_empty() {
                 let outcome = source.change_phrase(changed, "");
-                settled = format!("{settled}\nThe record's figures would change {outcome}.");
+                settlement = format!("{settlement}\nThe record's figures would change {outcome}.");
             }
             let mut kind = capitalise(&record.kind.to_string());
             if matches!(source.leaf(record.leaf)?, Leaf::Submission(it) if it.is_call_without_code())
@@ -111,7 +113,7 @@ impl DifferingRecords {
                 source.unit_name(&record.unit),
                 format!("{kind}, entry {}", record.leaf),
                 describe_cells(&source.night.rules, record),
-                settled,
+                settlement,
             ]);
         }
         let columns = [
@@ -213,13 +215,13 @@ fn describe_settlement(
     let disputes: Vec<String> = disputes
         .map(|it| format!("the dispute in entry {it}"))
         .collect();
-    let upholding = format!(
+    let upheld_text = format!(
         "Reviewers upheld {}, and made a correction",
         caucus::listed(&disputes, "and")
     );
     let act = match (&leaf, leaf.kind()) {
         (Leaf::Correction(_), _) if disputes.is_empty() => "Reviewers made a correction",
-        (Leaf::Correction(_), _) => &upholding,
+        (Leaf::Correction(_), _) => &upheld_text,
         (Leaf::Review(it), _) if it.decision == Decision::Accept => {
             "A review kept the figures that count"
         }

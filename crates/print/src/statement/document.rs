@@ -103,13 +103,13 @@ impl<'v> Document<'v> {
         let more = later_records.len() - names.len();
         names.extend((more > 0).then(|| format!("{more} more")));
         let contests = self.source.contests.iter().zip(&self.covered.outcomes);
-        let open: Vec<_> = contests
+        let open_contests: Vec<_> = contests
             .filter(|(_, it)| it.can_change)
             .map(|it| it.0)
             .collect();
-        let outcome = self.source.outcome_phrase(&open);
-        let consequence =
-            (!open.is_empty()).then(|| format!(" Open precincts could now change {outcome}."));
+        let outcome = self.source.outcome_phrase(&open_contests);
+        let consequence = (!open_contests.is_empty())
+            .then(|| format!(" Open precincts could now change {outcome}."));
         (!names.is_empty()).then(|| {
             format!(
                 "Recorded since, and not in this statement: {}.{}",

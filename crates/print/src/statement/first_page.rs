@@ -34,7 +34,7 @@ let ranking = &contest.announcement.ranking;
         let is_unresolved = winners.write_ins_could_win
             || !winners.tied.is_empty()
             || !winners.withdrawn.is_empty();
-        let prompt = if is_unresolved && announcement.is_certified && ranking.elects() {
+        let prompt = if is_unresolved && announcement.is_certified && ranking.elects_winners() {
             "For the publishers to fill in by hand: who is elected, and how that was settled"
         } else if announcement.is_certified && ranking.has_open_delegates() {
             "For the publishers to fill in by hand: who gets the other delegates, and how that was settled"

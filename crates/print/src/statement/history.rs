@@ -106,7 +106,7 @@ impl History {
             let phrases: Vec<_> = edits.map(|it| it.in_words(&source.night.rules)).collect();
             phrases.join("; ").replace(" `", " “").replace('`', "”")
         } else if let Leaf::Roster(change) = leaf {
-            describe_roster_change(source, &change.amendment)?
+            describe_roster_change(source, &change.edit)?
         } else if let Leaf::Revoke(revoke) = leaf
             && revoke.earlier == Earlier::Doubt
         {
@@ -240,11 +240,8 @@ fn describe_change(change: &UnitChange, unit_name: &str) -> String {
     }
 }
 
-fn describe_roster_change(
-    source: &StatementFacts<'_>,
-    amendment: &RosterEdit,
-) -> Result<String, Fault> {
-    Ok(match amendment {
+fn describe_roster_change(source: &StatementFacts<'_>, edit: &RosterEdit) -> Result<String, Fault> {
+    Ok(match edit {
         RosterEdit::Add(unit) => format!("the precinct {} was added", source.unit_name(unit)),
         RosterEdit::Close(unit) => {
             format!("the precinct {} was closed", source.unit_name_by_id(unit)?)

@@ -131,11 +131,11 @@ pub(crate) fn delegate_section(source: &StatementFacts<'_>, contest: &Contest<'_
         .map_or("Votes", |_| "State delegate equivalents");
     let districts = District::all(&contest.summary);
     let roster = source.night.roster.part(&source.night.rules, rules);
-    let outside = roster.precincts();
-    let outside = outside.filter(|it| roster.district_of(rules, it).is_none());
-    let outside: Vec<String> = outside.map(|it| source.unit_name(it)).collect();
-    if !districts.is_empty() && !outside.is_empty() {
-        let names = outside.join("; ");
+    let districtless = roster.precincts();
+    let districtless = districtless.filter(|it| roster.district_of(rules, it).is_none());
+    let districtless: Vec<String> = districtless.map(|it| source.unit_name(it)).collect();
+    if !districts.is_empty() && !districtless.is_empty() {
+        let names = districtless.join("; ");
         blocks.push(Block::SmallPrint(format!(
             "These precincts count in no district: {names}."
         )));
@@ -161,7 +161,7 @@ fn delegate_table(contest: &Contest<'_>, delegates: &NationalDelegates) -> Vec<B
     let lines = contest.announcement.ranking.lines().iter();
     let winning_lines = lines.filter(|it| delegates.seats_of(&it.group) > Delegates::ZERO);
     let districts = delegates.districts.iter().map(|(id, it)| {
-        let name = if id.is_state() {
+        let name = if id.is_statewide() {
             "The state as one district".to_owned()
         } else {
             format!("District {id}")

@@ -42,14 +42,18 @@ pub(super) fn apply(election: &mut Election, bundle: &Bundle) {
 }
 
 /// The valid receipts of either the lost amendments or the others, by their leaves.
-fn verify_all(election: &Election, bundle: &Bundle, lost: bool) -> BTreeMap<LeafIndex, Receipt> {
+fn verify_all(
+    election: &Election,
+    bundle: &Bundle,
+    wants_lost: bool,
+) -> BTreeMap<LeafIndex, Receipt> {
     let files = bundle.files.values();
     let receipts = files.filter_map(|file| Bundle::amendment_in(file));
     let mut by_leaf = BTreeMap::new();
     for receipt in receipts.take(MAX_RECEIPTS) {
         if let Some(receipt) = receipt.verify(election).receipt()
             && let Author::Known(_) = receipt.author()
-            && receipt.lost().is_some() == lost
+            && receipt.lost().is_some() == wants_lost
         {
             by_leaf.insert(receipt.index(), receipt.clone());
         }

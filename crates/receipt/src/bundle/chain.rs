@@ -88,9 +88,12 @@ impl ChainLink {
     }
 }
 
-fn check_authority_signatures(signer: &Manifest, link: &ChainLink) -> Result<(), BundleError> {
+fn check_authority_signatures(
+    signing_version: &Manifest,
+    link: &ChainLink,
+) -> Result<(), BundleError> {
     let version = link.manifest.version;
-    signer
+    signing_version
         .check_endorsement(&link.note)
         .map_err(|why| BundleError::NotEndorsed { version, why })
 }

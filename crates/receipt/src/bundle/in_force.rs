@@ -80,7 +80,7 @@ fn proven_leaf(
         return Ok(None);
     };
     let known_leaf = version.leaf;
-    let effect = version.manifest.takes_effect;
+    let start = version.manifest.takes_effect;
     let previous = version.manifest.previous;
     let previous_leaf = previous.and_then(|previous| election.version_of(&previous)?.leaf);
     if known_leaf.is_none() && previous_leaf.is_none() {
@@ -95,7 +95,7 @@ fn proven_leaf(
             Some(_) | None => Ok(Some(index)),
         };
     }
-    if known_leaf.is_some() || effect == VersionStart::OnceActivated {
+    if known_leaf.is_some() || start == VersionStart::OnceActivated {
         return Ok(known_leaf);
     }
     election.set_leaf(&hash, Some(index));
@@ -114,7 +114,7 @@ fn is_valid(election: &Election, receipt: &UnverifiedReceipt) -> Result<bool, Bu
         Verdict::Recorded(_) => Ok(true),
         Verdict::NeedsNewerBundle { .. } | Verdict::Invalid(Reason::WrongLog) => Ok(false),
         Verdict::NotYetWitnessed { .. } if has_pending() => Ok(false),
-        Verdict::RecordedUnread(_) | Verdict::NotYetWitnessed { .. } | Verdict::Invalid(_) => {
+        Verdict::RecordedHashOnly(_) | Verdict::NotYetWitnessed { .. } | Verdict::Invalid(_) => {
             Err(receipt_error(format!(
                 "a manifest's receipt is not valid: {}",
                 verification.summary()

@@ -214,9 +214,9 @@ impl Manifest {
     /// checkpoint, whichever node leads. It does not show which node signed; the cosigner keys do. `None` if
     /// each machine has its own log key, as in elections of earlier releases.
     pub fn log_key(&self) -> Option<&VerifierKey> {
-        let mut machines = self.nodes_and_spares().map(|node| &node.log);
-        let first = machines.next()?;
-        machines.all(|log| log == first).then_some(first)
+        let mut log_keys = self.nodes_and_spares().map(|node| &node.log);
+        let first = log_keys.next()?;
+        log_keys.all(|log| log == first).then_some(first)
     }
 
     /// The keys that may sign for the log, in the order of the nodes, each once.

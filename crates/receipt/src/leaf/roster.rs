@@ -19,7 +19,7 @@ use crate::lines::{self, Lines};
 pub struct RosterChange {
     /// The election, the note's id and its time.
     pub header: Header,
-    pub amendment: RosterEdit,
+    pub edit: RosterEdit,
     pub reason: StatedReason,
 }
 
@@ -85,4 +85,4 @@ impl Field for RosterEdit {
     }
 }
 
-fields!(RosterChange: amendment, reason);
+fields!(RosterChange: edit, reason);

@@ -174,7 +174,7 @@ fn signatures_are_verified_before_they_count() {
     assert!(!satisfied(&policy, &signed(&[1, 4])));
     let evaluation = policy.evaluate(&signed(&[1, 2, 4, 9]));
     assert!(evaluation.met);
-    assert_eq!(evaluation.witnesses.get("W4"), Some(&UnixSeconds::new(7)));
+    assert_eq!(evaluation.cosigners.get("W4"), Some(&UnixSeconds::new(7)));
     assert_eq!(evaluation.unknown.len(), 1);
 
     let other = Checkpoint {

@@ -147,7 +147,7 @@ impl Receipt {
             "RECORDED{}: {subject} is leaf {} of the log, confirmed by {}, as of manifest {}.{caveat}{}",
             level_suffix(self.level),
             self.index(),
-            count_nodes(&self.signers),
+            node_count_text(&self.signers),
             self.manifest_version,
             lost_notice(self.lost.as_ref()),
         )
@@ -161,7 +161,7 @@ impl UnreadLeaf {
             level_suffix(self.level),
             ShortCode::of_leaf(&self.leaf),
             self.index,
-            count_nodes(&self.signers),
+            node_count_text(&self.signers),
             self.manifest_version,
             lost_notice(self.lost.as_ref()),
         )
@@ -175,7 +175,7 @@ fn level_suffix(level: ReceiptLevel) -> &'static str {
     }
 }
 
-fn count_nodes(signers: &[Cosigner]) -> String {
+fn node_count_text(signers: &[Cosigner]) -> String {
     let nodes = signers
         .iter()
         .filter(|signer| signer.kind != CosignerKind::Witness);

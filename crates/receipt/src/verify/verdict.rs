@@ -14,7 +14,7 @@ pub enum Verdict {
     /// The report is recorded, and the receipt proves it.
     Recorded(Box<Receipt>),
     /// A report is recorded, and the receipt proves it. Only the report's hash is known.
-    RecordedUnread(Box<UnreadLeaf>),
+    RecordedHashOnly(Box<UnreadLeaf>),
     /// Everything is valid, but too few nodes have cosigned. The report may be recorded, but this does not
     /// prove it yet.
     NotYetWitnessed {
@@ -46,7 +46,7 @@ impl Verification {
     pub fn receipt(&self) -> Option<&Receipt> {
         match &self.verdict {
             Verdict::Recorded(receipt) => Some(receipt),
-            Verdict::RecordedUnread(_)
+            Verdict::RecordedHashOnly(_)
             | Verdict::NotYetWitnessed { .. }
             | Verdict::NeedsNewerBundle { .. }
             | Verdict::Invalid(_) => None,
@@ -63,7 +63,7 @@ impl Verification {
     pub fn summary(&self) -> String {
         match &self.verdict {
             Verdict::Recorded(receipt) => receipt.summary(),
-            Verdict::RecordedUnread(unread) => unread.summary(),
+            Verdict::RecordedHashOnly(unread) => unread.summary(),
             Verdict::NotYetWitnessed { need, got } => format!(
                 "NOT YET RECEIPTED: {got} of the {need} nodes needed have confirmed it. Keep the report and fetch the receipt again."
             ),

@@ -4,7 +4,7 @@ use receipt::leaf::{Channel, Role, Submission};
 use receipt::{Author, CheckName, CheckResult, Leaf, Reason, Verdict};
 use tlog::{SignedNote, sha256};
 
-use crate::fixture::{Log, ORIGIN, chair, election, person, sign, sign_checkpoint, submission};
+use crate::fixture::{Log, ORIGIN, election, person, sign, sign_checkpoint, slot_key, submission};
 
 /// The verdict on leaf 1 of a log with two nodes' cosignatures.
 fn verify_entry(entry: &[u8]) -> receipt::Verification {
@@ -21,14 +21,14 @@ fn verify_report(leaf: Submission, signers: &[tlog::SignerKey]) -> receipt::Veri
 fn a_report_of_another_election_is_none_of_ours() {
     let mut other = submission("P-1");
     other.header.genesis = Some(sha256(b"rehearsal"));
-    let verification = verify_report(other, &[chair("P-1", "a")]);
+    let verification = verify_report(other, &[slot_key("P-1", "a")]);
     assert_eq!(
         verification.verdict,
         Verdict::Invalid(Reason::WrongElection)
     );
     let mut other = submission("P-1");
     other.header.election = caucus::ElectionId::parse("another").unwrap();
-    let verification = verify_report(other, &[chair("P-1", "a")]);
+    let verification = verify_report(other, &[slot_key("P-1", "a")]);
     assert_eq!(
         verification.verdict,
         Verdict::Invalid(Reason::WrongElection)
@@ -52,13 +52,13 @@ fn a_report_is_signed_by_its_own_chair() {
             verification.summary()
         );
     };
-    assert_wrong_signer(verify_report(submission("P-1"), &[chair("P-2", "a")]));
-    assert_wrong_signer(verify_report(submission("P-1"), &[chair("P-1", "s")]));
+    assert_wrong_signer(verify_report(submission("P-1"), &[slot_key("P-2", "a")]));
+    assert_wrong_signer(verify_report(submission("P-1"), &[slot_key("P-1", "s")]));
     assert_wrong_signer(verify_report(
         submission("P-1"),
         &[person(Role::Operator, 1)],
     ));
-    let two = [chair("P-1", "a"), chair("P-1", "b")];
+    let two = [slot_key("P-1", "a"), slot_key("P-1", "b")];
     let verification = verify_report(submission("P-1"), &two);
     assert_eq!(
         verification.verdict,
@@ -77,7 +77,7 @@ fn a_report_is_signed_by_its_own_chair() {
     let one = [person(Role::Operator, 1)];
     assert!(verify_report(by_paper, &one).receipt().is_none());
     assert!(
-        verify_report(submission("P-1"), &[chair("P-1", "b")])
+        verify_report(submission("P-1"), &[slot_key("P-1", "b")])
             .receipt()
             .is_some()
     );
@@ -86,7 +86,7 @@ fn a_report_is_signed_by_its_own_chair() {
 #[test]
 fn a_forged_signature_of_a_known_key_is_found_even_if_the_nodes_let_it_pass() {
     let text = Leaf::from(submission("P-1")).text();
-    let line = chair("P-1", "a").sign(&Leaf::from(submission("P-2")).text());
+    let line = slot_key("P-1", "a").sign(&Leaf::from(submission("P-2")).text());
     let forged = SignedNote::assemble(&text, vec![line]).unwrap();
     let verification = verify_entry(forged.bytes());
     assert!(matches!(
@@ -97,7 +97,7 @@ fn a_forged_signature_of_a_known_key_is_found_even_if_the_nodes_let_it_pass() {
 
 #[test]
 fn a_key_enrolled_on_the_night_is_said_to_be_unknown_not_guessed() {
-    let name = chair("P-1", "a").verifier().name().clone();
+    let name = slot_key("P-1", "a").verifier().name().clone();
     let enrolled = tlog::SignerKey::from_seed(name.clone(), [5; 32]);
     let verification = verify_report(submission("P-1"), &[enrolled]);
     let author = verification
@@ -146,8 +146,8 @@ fn signers_of(leaf: &Leaf) -> Vec<tlog::SignerKey> {
     let unit = leaf.unit().map_or("P-1", |unit| unit.as_str());
     match leaf.signers() {
         Signers::Authority => [1, 2].map(|number| person(Role::Authority, number)).into(),
-        Signers::Chair => vec![chair(unit, "a")],
-        Signers::OperatorOrSecretary => vec![chair(unit, "s")],
+        Signers::Chair => vec![slot_key(unit, "a")],
+        Signers::OperatorOrSecretary => vec![slot_key(unit, "s")],
         Signers::Role { role, count } => (1..=u8::try_from(count).unwrap())
             .map(|number| person(role, number))
             .collect(),

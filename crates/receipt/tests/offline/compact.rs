@@ -61,7 +61,7 @@ fn with_its_note_it_is_a_receipt_and_without_it_names_the_leaf() {
     assert_eq!(verified.to_bytes(), receipt().to_bytes());
 
     let unread = compact().verify(&election, None).unwrap();
-    let Verdict::RecordedUnread(leaf) = &unread.verdict else {
+    let Verdict::RecordedHashOnly(leaf) = &unread.verdict else {
         panic!("{}", unread.summary());
     };
     assert_eq!(leaf.leaf, receipt().leaf_hash());
@@ -134,18 +134,18 @@ fn no_flipped_bit_of_the_text_passes() {
 #[test]
 fn a_receipt_of_a_million_leaves_fits_version_25() {
     let election = election();
-    let receipt_level = {
+    let majority_receipt = {
         let log = Log::with_entry(report().bytes(), 1_000_000);
         let checkpoint = log.checkpoint(ORIGIN);
         assert_eq!(checkpoint.size, TreeSize::new(1_000_000));
         log.receipt(1, sign_checkpoint(&checkpoint, &["n2", "n3"]))
     };
-    assert!(receipt_level.to_bytes().len() - report().bytes().len() * 4 / 3 <= 1_843);
+    assert!(majority_receipt.to_bytes().len() - report().bytes().len() * 4 / 3 <= 1_843);
     let [low, medium, ..] = VERSION_25;
     let characters = |receipt| {
         let short = CompactReceipt::of(&receipt, &election).unwrap();
         short.to_text().len()
     };
-    assert!(characters(receipt_level) <= medium);
+    assert!(characters(majority_receipt) <= medium);
     assert!(characters(final_receipt(1_000_000)) <= low);
 }

@@ -7,8 +7,9 @@ use receipt::{
 use tlog::{Origin, SignedCheckpoint, TreeSize, sha256};
 
 use crate::fixture::{
-    Log, ORIGIN, ROSTER, bundle, chair, election, endorse, files, genesis, log_key_of, manifest,
-    next_version, node_cosignature, node_line, person, roll, sign, sign_checkpoint, with_policies,
+    Log, ORIGIN, ROSTER, bundle, election, endorse, files, genesis, log_key_of, manifest,
+    next_version, node_cosignature, node_line, person, roll, sign, sign_checkpoint, slot_key,
+    with_policies,
 };
 
 const NEW_ORIGIN: &str = "tally.example/caucus-2028-ia/r2";
@@ -145,10 +146,10 @@ fn the_policy_files_are_the_quorums_that_follow_from_the_manifest() {
             "{wrong}"
         );
     }
-    let receipt = Policy::receipt_for(&manifest()).to_string();
+    let receipt_policy_text = Policy::receipt_for(&manifest()).to_string();
     let opened = open_changed(
-        |manifest| manifest.final_policy = sha256(receipt.as_bytes()),
-        std::slice::from_ref(&receipt),
+        |manifest| manifest.final_policy = sha256(receipt_policy_text.as_bytes()),
+        std::slice::from_ref(&receipt_policy_text),
     );
     assert!(matches!(
         opened,
@@ -204,19 +205,19 @@ fn a_final_policy_without_a_quorum_is_still_read_where_no_witness_is_named() {
     let legacy_file =
         format!("{nodes}# no outside witness is named, so nothing reaches final level\n");
     unwitnessed.final_policy = sha256(legacy_file.as_bytes());
-    let mut files = bundle(&[(&unwitnessed, None)]);
-    let other = files
+    let mut legacy_bundle = bundle(&[(&unwitnessed, None)]);
+    let other = legacy_bundle
         .files
         .insert(unwitnessed.final_policy, legacy_file.into_bytes());
     assert_eq!(other, None);
-    let election = Election::open(&files, Fingerprint::of(unwitnessed.genesis())).unwrap();
+    let election = Election::open(&legacy_bundle, Fingerprint::of(unwitnessed.genesis())).unwrap();
     assert!(election.latest().final_policy().is_none());
     // A file that is cut off elsewhere is refused.
     unwitnessed.final_policy = sha256(nodes.as_bytes());
-    let mut files = bundle(&[(&unwitnessed, None)]);
+    let mut cut_bundle = bundle(&[(&unwitnessed, None)]);
     let cut = nodes.as_bytes().to_vec();
-    files.files.insert(unwitnessed.final_policy, cut);
-    assert!(Election::open(&files, Fingerprint::of(unwitnessed.genesis())).is_err());
+    cut_bundle.files.insert(unwitnessed.final_policy, cut);
+    assert!(Election::open(&cut_bundle, Fingerprint::of(unwitnessed.genesis())).is_err());
 }
 
 #[test]
@@ -248,15 +249,15 @@ fn counts_and_names_in_the_files_are_held_against_the_manifest() {
     assert!(with_roll(roll()).is_ok());
     // A key under another unit's name; a unit that is not in the roster; one key for two slots.
     assert_bad_file(
-        with_roll(format!("P-1 a {}\n", chair("P-2", "a").verifier())),
+        with_roll(format!("P-1 a {}\n", slot_key("P-2", "a").verifier())),
         "roll",
     );
     assert_bad_file(
-        with_roll(format!("P-9 a {}\n", chair("P-9", "a").verifier())),
+        with_roll(format!("P-9 a {}\n", slot_key("P-9", "a").verifier())),
         "roll",
     );
-    let [name_a, name_b] = ["a", "b"].map(|slot| chair("P-1", slot).verifier().name().clone());
-    let seed = chair("P-1", "a").seed();
+    let [name_a, name_b] = ["a", "b"].map(|slot| slot_key("P-1", slot).verifier().name().clone());
+    let seed = slot_key("P-1", "a").seed();
     let [a, b] = [name_a, name_b].map(|name| tlog::SignerKey::from_seed(name, seed));
     assert_bad_file(
         with_roll(format!("P-1 a {}\nP-1 b {}\n", a.verifier(), b.verifier())),
@@ -502,13 +503,17 @@ fn a_manifests_own_receipt_places_it() {
     let good = log
         .receipt(0, sign_checkpoint(&checkpoint, &["n1", "n2"]))
         .to_bytes();
-    let of_a_report = log
+    let report_receipt = log
         .receipt(1, sign_checkpoint(&checkpoint, &["n1", "n2"]))
         .to_bytes();
-    let short = log
+    let one_node_receipt = log
         .receipt(0, sign_checkpoint(&checkpoint, &["n1"]))
         .to_bytes();
-    for (receipt, is_valid) in [(good, true), (of_a_report, false), (short, false)] {
+    for (receipt, is_valid) in [
+        (good, true),
+        (report_receipt, false),
+        (one_node_receipt, false),
+    ] {
         let mut bundle = bundle(&[(&first, None)]);
         bundle.manifests[0].receipt = Some(receipt);
         assert_eq!(open(&bundle).is_ok(), is_valid, "{:?}", open(&bundle).err());

@@ -42,7 +42,7 @@ pub(crate) fn person(role: Role, number: u8) -> SignerKey {
     signer(&format!("{ELECTION}/hq/{role}{number}"))
 }
 
-pub(crate) fn chair(unit: &str, slot: &str) -> SignerKey {
+pub(crate) fn slot_key(unit: &str, slot: &str) -> SignerKey {
     signer(&format!("{ELECTION}/{unit}/{slot}"))
 }
 
@@ -80,7 +80,7 @@ pub(crate) fn roll() -> String {
     let mut lines: Vec<String> = ["P-1", "P-2"]
         .iter()
         .flat_map(|unit| {
-            ["a", "b", "s"].map(|slot| format!("{unit} {slot} {}", chair(unit, slot).verifier()))
+            ["a", "b", "s"].map(|slot| format!("{unit} {slot} {}", slot_key(unit, slot).verifier()))
         })
         .collect();
     lines.sort();
@@ -266,7 +266,10 @@ pub(crate) fn submission(unit_id: &str) -> Submission {
 
 /// The chair's report of P-1, signed.
 pub(crate) fn report() -> SignedNote {
-    sign(&Leaf::from(submission("P-1")).text(), &[chair("P-1", "a")])
+    sign(
+        &Leaf::from(submission("P-1")).text(),
+        &[slot_key("P-1", "a")],
+    )
 }
 
 #[derive(Default)]

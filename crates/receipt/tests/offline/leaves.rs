@@ -9,7 +9,9 @@ use receipt::leaf::{
 };
 use tlog::{Hash, SignedNote, sha256};
 
-use crate::fixture::{ELECTION, chair, genesis, groups, manifest, person, sign, submission, unit};
+use crate::fixture::{
+    ELECTION, genesis, groups, manifest, person, sign, slot_key, submission, unit,
+};
 use crate::samples::{every_leaf, sample_header};
 
 #[test]
@@ -46,7 +48,7 @@ fn a_leaf_knows_its_election() {
 
 #[test]
 fn totals_are_an_entry_without_a_signature_and_all_else_with_one() {
-    let signer = [chair("P-1", "a")];
+    let signer = [slot_key("P-1", "a")];
     for leaf in every_leaf() {
         let text = leaf.text();
         let note = sign(&text, &signer);
@@ -129,7 +131,7 @@ fn the_largest_sheet_of_forty_groups_fits_a_note() {
         ties: Vec::new(),
     };
     report.figures.worksheet = largest.into();
-    let note = sign(&Leaf::from(report.clone()).text(), &[chair("P-1", "a")]);
+    let note = sign(&Leaf::from(report.clone()).text(), &[slot_key("P-1", "a")]);
     assert!(note.bytes().len() <= LeafKind::limits(note.bytes()).bytes);
     assert_eq!(Leaf::parse(&note), Ok(report.into()));
 }
@@ -142,7 +144,7 @@ fn a_note_above_its_limit_is_refused_and_a_manifest_may_be_longer() {
         (Cell::of(ColumnId::FIRST, &group), 0)
     });
     report.figures.worksheet = report.figures.worksheet.with(long);
-    let note = sign(&Leaf::from(report).text(), &[chair("P-1", "a")]);
+    let note = sign(&Leaf::from(report).text(), &[slot_key("P-1", "a")]);
     assert!(note.bytes().len() > 8_192);
     assert_eq!(Leaf::parse(&note).unwrap_err().line, 1);
     assert!(Leaf::parse_entry(note.bytes()).is_err());
@@ -292,7 +294,7 @@ proptest! {
 /// Every single bit of a signed report matters: the note is refused, or its signature fails.
 #[test]
 fn no_flipped_bit_of_a_signed_report_passes() {
-    let key = chair("P-1", "a");
+    let key = slot_key("P-1", "a");
     let entry = crate::fixture::report().bytes().to_vec();
     for position in 0..entry.len() * 8 {
         let mut flipped = entry.clone();

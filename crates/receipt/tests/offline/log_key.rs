@@ -8,8 +8,8 @@ use receipt::{
 use tlog::{SignedCheckpoint, VerifierKey};
 
 use crate::fixture::{
-    Log, ORIGIN, bundle, chair, header, log_key, manifest, next_version, node_line, sign,
-    sign_checkpoint, submission, with_policies,
+    Log, ORIGIN, bundle, header, log_key, manifest, next_version, node_line, sign, sign_checkpoint,
+    slot_key, submission, with_policies,
 };
 
 /// Version 1, in which every machine has the log's key.
@@ -45,7 +45,7 @@ fn election() -> Election {
 fn receipt(size: u64, nodes: &[&str]) -> UnverifiedReceipt {
     let mut report = submission("P-1");
     report.header = header(Some(first_manifest().genesis()));
-    let note = sign(&Leaf::from(report).text(), &[chair("P-1", "a")]);
+    let note = sign(&Leaf::from(report).text(), &[slot_key("P-1", "a")]);
     let log = Log::with_entry(note.bytes(), size);
     let checkpoint = log.checkpoint(ORIGIN);
     log.receipt(1, sign_checkpoint(&checkpoint, nodes))

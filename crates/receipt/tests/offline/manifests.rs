@@ -6,8 +6,8 @@ use receipt::{Leaf, Manifest, NotEndorsed};
 use tlog::{KeyName, SignerKey};
 
 use crate::fixture::{
-    ORIGIN, chair, cosigner, endorse, genesis, log_key, manifest, next_version, node_line, person,
-    sign,
+    ORIGIN, cosigner, endorse, genesis, log_key, manifest, next_version, node_line, person, sign,
+    slot_key,
 };
 
 fn parse_changed(change: impl FnOnce(&mut Manifest)) -> Result<Leaf, LineError> {
@@ -60,7 +60,7 @@ fn a_nodes_two_keys_are_two_keys_with_their_own_names() {
         manifest.nodes[0].log = log.verifier().clone();
     });
     assert_refused("the log key must be named", |manifest| {
-        manifest.nodes[0].log = chair("P-1", "a").verifier().clone();
+        manifest.nodes[0].log = slot_key("P-1", "a").verifier().clone();
     });
     assert_refused("the cosigner key must be named", |manifest| {
         manifest.nodes[0].cosigner = cosigner("n9").verifier().clone();

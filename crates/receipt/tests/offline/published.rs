@@ -46,14 +46,14 @@ fn the_published_receipts_read_back_and_prove_their_leaf() {
 #[test]
 #[ignore = "needs the shared data"]
 fn the_published_policies_judge_the_published_checkpoints() {
-    let receipt = read("policy.receipt.txt");
+    let receipt_policy = read("policy.receipt.txt");
     let final_policy = read("policy.final.txt");
-    let [receipt, final_policy] = [receipt, final_policy].map(|text| {
+    let [receipt_policy, final_policy] = [receipt_policy, final_policy].map(|text| {
         let policy = Policy::parse(&text).unwrap();
         assert_eq!(policy.to_string(), text);
         policy
     });
-    for (name, level) in [
+    for (name, expected) in [
         ("receipt.weak.tlog-proof", [false, false]),
         ("receipt.tlog-proof", [true, false]),
         ("receipt.final.tlog-proof", [true, true]),
@@ -61,9 +61,14 @@ fn the_published_policies_judge_the_published_checkpoints() {
         let text = read(name);
         let proof = UnverifiedReceipt::parse(text.as_bytes()).unwrap();
         let satisfied =
-            [&receipt, &final_policy].map(|policy| policy.satisfied(proof.checkpoint()));
-        assert_eq!(satisfied, level, "{name}");
-        assert!(receipt.evaluate(proof.checkpoint()).failing.is_empty());
+            [&receipt_policy, &final_policy].map(|policy| policy.satisfied(proof.checkpoint()));
+        assert_eq!(satisfied, expected, "{name}");
+        assert!(
+            receipt_policy
+                .evaluate(proof.checkpoint())
+                .failing
+                .is_empty()
+        );
     }
 }
 

@@ -48,7 +48,7 @@ impl Parts {
     }
 
     /// Signs the changed checkpoint again, as a majority of dishonest nodes could.
-    fn resigned(mut self) -> Self {
+    fn signed_again(mut self) -> Self {
         self.lines = sign_checkpoint(&self.checkpoint, &["n2", "n3"])
             .lines()
             .to_vec();
@@ -77,12 +77,15 @@ fn the_minimal_receipt_holds() {
         recorded.first_cosigned_at(),
         Some(UnixSeconds::new(SIGNED_AT))
     );
-    let places: Vec<_> = recorded
+    let cosigner_kinds: Vec<_> = recorded
         .signers()
         .iter()
         .map(|signer| signer.kind)
         .collect();
-    assert_eq!(places, [CosignerKind::Node(2), CosignerKind::Node(3)]);
+    assert_eq!(
+        cosigner_kinds,
+        [CosignerKind::Node(2), CosignerKind::Node(3)]
+    );
     let Author::Known(people) = recorded.author() else {
         panic!("the chair's key is in the roll")
     };
@@ -198,9 +201,9 @@ fn one_cosignature_short_is_not_yet_a_receipt() {
 #[test]
 fn one_key_twice_is_one_key() {
     let mut parts = parts();
-    let at = |time| cosigner("n2").cosign(&parts.checkpoint, UnixSeconds::new(time));
+    let cosign_at = |time| cosigner("n2").cosign(&parts.checkpoint, UnixSeconds::new(time));
     let log = log_key("n1").sign(&parts.checkpoint.text());
-    parts.lines = vec![log, at(SIGNED_AT), at(SIGNED_AT + 1)];
+    parts.lines = vec![log, cosign_at(SIGNED_AT), cosign_at(SIGNED_AT + 1)];
     assert_eq!(
         parts.verdict(),
         Verdict::NotYetWitnessed { need: 2, got: 1 }
@@ -312,7 +315,7 @@ fn final_level_takes_the_strong_quorum_and_an_outside_witness() {
 fn another_origin_is_another_log() {
     let mut parts = parts();
     parts.checkpoint.origin = Origin::parse("tally.example/other").unwrap();
-    let parts = parts.resigned();
+    let parts = parts.signed_again();
     assert_eq!(parts.verdict(), Verdict::Invalid(Reason::WrongLog));
 }
 
@@ -350,7 +353,7 @@ fn another_place_or_another_size_is_not_proven() {
     let change = |change: fn(&mut Parts)| {
         let mut parts = parts();
         change(&mut parts);
-        parts.resigned().verdict()
+        parts.signed_again().verdict()
     };
     let not_included = Verdict::Invalid(Reason::NotIncluded);
     assert_eq!(change(|it| it.index += 1), not_included);

@@ -9,13 +9,13 @@ use crate::samples::every_leaf;
 
 /// Replaces one occurrence in the text of the first leaf of that type that contains it.
 fn edited_text(kind: LeafKind, from: &str, to: &str) -> String {
-    let leaf = every_leaf()
+    let leaf_text = every_leaf()
         .iter()
-        .filter(|leaf| leaf.kind() == kind)
+        .filter(|leaf_text| leaf_text.kind() == kind)
         .map(Leaf::text)
         .find(|text| text.contains(from))
         .unwrap_or_else(|| panic!("no {kind} contains {from:?}"));
-    leaf.replacen(from, to, 1)
+    leaf_text.replacen(from, to, 1)
 }
 
 fn assert_refused(kind: LeafKind, rows: &[(&str, &str)]) {
@@ -28,7 +28,7 @@ fn assert_refused(kind: LeafKind, rows: &[(&str, &str)]) {
 }
 
 /// Checks that the changed leaf is not of the form of Iowa 2020. Nodes of such an election refuse it.
-fn check_of_another_form(kind: LeafKind, rows: &[(&str, &str)]) {
+fn assert_not_of_iowa_2020(kind: LeafKind, rows: &[(&str, &str)]) {
     for (from, to) in rows {
         let of_iowa_2020 = |text: &str| Leaf::parse_text(text).unwrap().is_of_iowa_2020();
         assert!(
@@ -212,7 +212,7 @@ fn submissions() {
 fn ties_and_evidence() {
     let coin = "\ntie award Biden,Warren Biden coin";
     let cards = "\ntie award Biden,Warren Biden cards";
-    check_of_another_form(LeafKind::Submission, &[(coin, cards)]);
+    assert_not_of_iowa_2020(LeafKind::Submission, &[(coin, cards)]);
     assert_refused(
         LeafKind::Submission,
         &[
@@ -312,7 +312,7 @@ fn opinions() {
             ("\ncell attendees - 51\ncell first Biden 0", ""),
         ],
     );
-    check_of_another_form(
+    assert_not_of_iowa_2020(
         LeafKind::Dispute,
         &[
             ("\ncell attendees - 51", "\ncell attendees Biden 51"),
@@ -398,7 +398,7 @@ fn roster_changes_and_totals() {
             ("\nwithdraw Biden\n", "\n"),
         ],
     );
-    check_of_another_form(
+    assert_not_of_iowa_2020(
         LeafKind::Roster,
         &[
             (" precinct 19 2", " precinct 19 0"),

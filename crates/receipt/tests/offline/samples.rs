@@ -16,7 +16,7 @@ use receipt::{Header, VoucherCode};
 use tlog::{LeafHash, LeafIndex, sha256};
 
 use crate::fixture::{
-    chair, genesis, groups, header, manifest, next_version, person, sheet, submission, unit,
+    genesis, groups, header, manifest, next_version, person, sheet, slot_key, submission, unit,
 };
 
 pub(crate) fn sample_header() -> Header {
@@ -57,7 +57,7 @@ fn count_figures() -> Figures {
     }
 }
 
-fn count_again() -> NewCount {
+fn new_count() -> NewCount {
     NewCount {
         header: sample_header(),
         unit: unit("P-1"),
@@ -78,13 +78,13 @@ fn gate(scope: Scope) -> Gate {
 fn roster_change(amendment: RosterEdit) -> Leaf {
     Leaf::Roster(RosterChange {
         header: sample_header(),
-        amendment,
+        edit: amendment,
         reason: reason(),
     })
 }
 
 fn key_reference() -> KeyReference {
-    let key = chair("P-1", "a");
+    let key = slot_key("P-1", "a");
     KeyReference {
         name: key.verifier().name().clone(),
         id: key.verifier().id(),
@@ -122,16 +122,18 @@ fn reports() -> Vec<Leaf> {
         channel: Some(Channel::Photo),
         ..submission("P-2")
     };
-    let of_a_count = Submission {
+    let count_report = Submission {
         figures: count_figures(),
         ..submission("P-1")
     };
-    let mut unread = figures().attested();
+    let mut illegible_figures = figures().attested();
     let cells = [
         Cell::total(ColumnId::ATTENDEES),
         Cell::of(ColumnId::FINAL, &groups()[0]),
     ];
-    unread.worksheet = unread.worksheet.with(cells.map(|cell| (cell, None)));
+    illegible_figures.worksheet = illegible_figures
+        .worksheet
+        .with(cells.map(|cell| (cell, None)));
     let attest = |channel, figures: AttestedFigures| {
         Leaf::Attest(Box::new(Attest {
             header: sample_header(),
@@ -145,22 +147,22 @@ fn reports() -> Vec<Leaf> {
         correction.into(),
         by_telephone.into(),
         by_photo.into(),
-        of_a_count.into(),
+        count_report.into(),
         attest(Channel::Room, figures().attested()),
-        attest(Channel::Paper, unread),
+        attest(Channel::Paper, illegible_figures),
         attest(Channel::Phone, count_figures().attested()),
         Leaf::Correction(Box::new(receipt::leaf::Correction {
-            header: count_again().header,
+            header: new_count().header,
             unit: unit("P-1"),
             of: tlog::leaf_hash(b"a report"),
             was: vec![(Cell::total(ColumnId::ATTENDEES), 7)],
-            figures: count_again().figures,
+            figures: new_count().figures,
             reason: reason(),
         })),
-        Leaf::Recanvass(Box::new(count_again())),
+        Leaf::Recanvass(Box::new(new_count())),
         Leaf::Recount(Box::new(NewCount {
             adopt: YesNo::No,
-            ..count_again()
+            ..new_count()
         })),
     ]
 }
@@ -257,11 +259,11 @@ fn administration() -> Vec<Leaf> {
 }
 
 fn keys() -> Vec<Leaf> {
-    let enrol = |place, key: &tlog::SignerKey, replaces| {
+    let enrol = |key_purpose, key: &tlog::SignerKey, replaces| {
         let key = key.verifier().clone();
         Leaf::Enrol(Enrol {
             header: sample_header(),
-            purpose: place,
+            purpose: key_purpose,
             key,
             replaces,
             reason: reason(),
@@ -273,7 +275,7 @@ fn keys() -> Vec<Leaf> {
     };
     let earlier = Earlier::Doubt;
     vec![
-        enrol(slot, &chair("P-1", "a"), Some(key_reference())),
+        enrol(slot, &slot_key("P-1", "a"), Some(key_reference())),
         enrol(
             KeyPurpose::Role(Role::Operator),
             &person(Role::Operator, 9),

@@ -8,8 +8,8 @@ use receipt::{
 use tlog::{Origin, SignedCheckpoint, SignedNote, UnixSeconds, sha256};
 
 use crate::fixture::{
-    Log, ORIGIN, SIGNED_AT, chair, cosigner_of, endorse, files, log_key_of, manifest, node_line,
-    sign, submission, with_policies,
+    Log, ORIGIN, SIGNED_AT, cosigner_of, endorse, files, log_key_of, manifest, node_line, sign,
+    slot_key, submission, with_policies,
 };
 
 const NEW_ORIGIN: &str = "tally.example/caucus-2028-ia/r2";
@@ -43,7 +43,7 @@ fn next_version(before: &Manifest) -> Manifest {
 fn report() -> SignedNote {
     let mut report = submission("P-1");
     report.header.genesis = Some(first_manifest().genesis());
-    sign(&Leaf::from(report).text(), &[chair("P-1", "a")])
+    sign(&Leaf::from(report).text(), &[slot_key("P-1", "a")])
 }
 
 fn log(entries: &[&SignedNote]) -> Log {
@@ -59,8 +59,8 @@ fn signed(log: &Log, origin: &str, nodes: &[&str]) -> SignedCheckpoint {
     let checkpoint = log.checkpoint(origin);
     let line = log_key_of(origin, nodes[0]).sign(&checkpoint.text());
     let at = UnixSeconds::new(SIGNED_AT);
-    let own = SignedCheckpoint::new(checkpoint.clone(), line);
-    nodes.iter().fold(own, |signed, node| {
+    let signed_by_log = SignedCheckpoint::new(checkpoint.clone(), line);
+    nodes.iter().fold(signed_by_log, |signed, node| {
         signed.with_line(cosigner_of(origin, node).cosign(&checkpoint, at))
     })
 }
@@ -122,9 +122,9 @@ fn each_successor_is_shown_by_the_nodes_before_it() {
     let [one, two, three] = versions.map(endorse);
     let early = log(&[&one, &report(), &two]);
     let late = log(&[&one, &report(), &two, &three]);
-    let of_second = early.receipt(2, signed(&early, ORIGIN, &["n1", "n3", "n4"]));
-    let of_third = late.receipt(3, signed(&late, ORIGIN, &["n3", "n4"]));
-    let both = [of_second, of_third.clone()];
+    let second_receipt = early.receipt(2, signed(&early, ORIGIN, &["n1", "n3", "n4"]));
+    let third_receipt = late.receipt(3, signed(&late, ORIGIN, &["n3", "n4"]));
+    let both = [second_receipt, third_receipt.clone()];
     let election = open(&versions, &both);
     assert_eq!(version_leaves(&election), [Some(0), Some(2), Some(3)]);
     let newest = late.receipt(1, signed(&late, ORIGIN, &["n4", "n5"]));
@@ -136,7 +136,7 @@ fn each_successor_is_shown_by_the_nodes_before_it() {
         Some(3)
     );
     // Without the proof for version 2, the one for version 3 proves nothing. The bundle is old, not forged.
-    let election = open(&versions, &[of_third]);
+    let election = open(&versions, &[third_receipt]);
     assert_eq!(version_leaves(&election), [Some(0), None, None]);
     let verdict = newest.verify(&election).verdict;
     assert_eq!(
@@ -198,13 +198,13 @@ fn after_a_recovery_the_new_nodes_show_the_versions_of_the_old_log() {
     let second = successor(&first_manifest(), "n2", "n4");
     let [one, two] = [&first_manifest(), &second].map(endorse);
     let old = log(&[&one, &two, &report()]);
-    let stated = old.checkpoint(ORIGIN);
+    let old_checkpoint = old.checkpoint(ORIGIN);
     let mut third = next_version(&second);
     third.takes_effect = VersionStart::WithItsLeaf;
     third.recovered = Some(RecoveredPrefix {
-        origin: stated.origin,
-        size: stated.size,
-        root: stated.root,
+        origin: old_checkpoint.origin,
+        size: old_checkpoint.size,
+        root: old_checkpoint.root,
     });
     third.origin = Origin::parse_election(NEW_ORIGIN).unwrap();
     third.nodes = (11..=13)

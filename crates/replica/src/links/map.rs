@@ -15,7 +15,7 @@ pub struct LinkMap {
     reports: BTreeMap<u64, LinkReport>,
     /// The largest set of able voters in which each has whole links to a majority. The one with the
     /// longest log can win an election and then record, without the other nodes.
-    viable_voters: BTreeSet<u64>,
+    linked_voters: BTreeSet<u64>,
     /// The node that a majority accuses, if the accusers can elect a leader that is fit.
     pub(crate) deposed: Option<u64>,
 }
@@ -27,26 +27,26 @@ impl LinkMap {
             reports,
             ..Self::default()
         };
-        map.viable_voters = map.viable_among(|_| true);
+        map.linked_voters = map.linked_among(|_| true);
         let deposed = map.voters().find(|node| {
             // A voter without a link to the leader cannot help it, and may not know who leads.
             let accuses = |voter| map.watchdog(voter).accused == Some(*node);
-            let opponents = map.viable_among(|it| accuses(it) || !map.is_linked(it, *node));
+            let opponents = map.linked_among(|it| accuses(it) || !map.is_linked(it, *node));
             opponents.iter().any(|it| accuses(*it)) && opponents.iter().any(|it| map.can_lead(*it))
         });
         Self { deposed, ..map }
     }
 
-    fn viable_among(&self, is_counted: impl Fn(u64) -> bool) -> BTreeSet<u64> {
+    fn linked_among(&self, is_counted: impl Fn(u64) -> bool) -> BTreeSet<u64> {
         let counted = self.voters().filter(|it| is_counted(*it));
-        let mut viable_voters: BTreeSet<u64> = counted.filter(|it| self.can_vote(*it)).collect();
-        while let Some(weak_node) = viable_voters.iter().copied().find(|node| {
+        let mut linked_voters: BTreeSet<u64> = counted.filter(|it| self.can_vote(*it)).collect();
+        while let Some(weak_node) = linked_voters.iter().copied().find(|node| {
             !self
-                .is_majority(|voter| viable_voters.contains(&voter) && self.is_linked(*node, voter))
+                .is_majority(|voter| linked_voters.contains(&voter) && self.is_linked(*node, voter))
         }) {
-            viable_voters.remove(&weak_node);
+            linked_voters.remove(&weak_node);
         }
-        viable_voters
+        linked_voters
     }
 
     pub fn probes_fail(&self, from: u64, to: u64) -> bool {
@@ -80,8 +80,8 @@ impl LinkMap {
     /// Whether `node` could not record as the leader, while another node could.
     pub fn should_not_lead(&self, node: u64) -> bool {
         let helps = |voter| self.can_vote(voter) && self.is_linked(node, voter);
-        let lacks_majority = !self.viable_voters.contains(&node) && !self.is_majority(helps);
-        self.deposed == Some(node) || (lacks_majority && !self.viable_voters.is_empty())
+        let lacks_majority = !self.linked_voters.contains(&node) && !self.is_majority(helps);
+        self.deposed == Some(node) || (lacks_majority && !self.linked_voters.is_empty())
     }
 
     /// Whether `node` could use the lead, as far as it has said.

@@ -58,13 +58,15 @@ mod tests {
         assert!(Arc::ptr_eq(&first, &roster().unwrap().unwrap()));
 
         let unit = first.units().next().unwrap();
-        let gone = Row {
+        let deletion = Row {
             table: Table::Unit,
             key: unit.id.as_str().as_bytes().to_vec(),
             value: None,
         };
         let before = state.read_snapshot(|tables| {
-            commit(Changes { rows: vec![gone] });
+            commit(Changes {
+                rows: vec![deletion],
+            });
             View::new(tables).shared_roster()
         });
         let after = roster().unwrap().unwrap();

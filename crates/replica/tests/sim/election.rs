@@ -18,12 +18,13 @@ pub fn commands() -> Vec<Bytes> {
     let make = || {
         let fixture = Fixture::new(Night::small(UNITS), 3, 1);
         let manifest = fixture.manifest.bytes().to_vec();
-        let founding = Command::manifest(UnixMillis::new(1), manifest, fixture.files.clone());
+        let manifest_command =
+            Command::manifest(UnixMillis::new(1), manifest, fixture.files.clone());
         let reports = fixture.night.reports.iter().map(|report| {
             let at = UnixMillis::new(1_000 + report.arrival_ms);
             Command::note(at, fixture.submission(report).bytes())
         });
-        std::iter::once(founding)
+        std::iter::once(manifest_command)
             .chain(reports)
             .map(|command| codec::encode(command).unwrap())
             .collect()
@@ -32,14 +33,14 @@ pub fn commands() -> Vec<Bytes> {
 }
 
 pub fn note(command: &Bytes) -> Vec<u8> {
-    match codec::decode(command.clone()).unwrap().act {
+    match codec::decode(command.clone()).unwrap().body {
         CommandBody::Note { bytes } => bytes,
         CommandBody::Manifest { note, .. } => note,
     }
 }
 
 /// The ledger's own invariants.
-pub fn check(tables: &impl Tables) {
+pub fn check_invariants(tables: &impl Tables) {
     if let Err(broken) = ledger::check(tables) {
         panic!("{broken}");
     }

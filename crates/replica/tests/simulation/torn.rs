@@ -9,7 +9,7 @@ use super::sim::disk::SimDisk;
 use super::sim::election;
 use super::sim::net::host;
 use crate::simulation::cluster::{Cluster, Fault, SimNode, cluster, plan};
-use crate::simulation::{check, has_converged, run_client};
+use crate::simulation::{check_no_report_lost, has_converged, run_client};
 
 const REPORTS_BEFORE_FAULT: usize = 12;
 
@@ -26,7 +26,7 @@ fn a_vote_that_was_torn_off_lets_no_deposed_leader_record_anything() {
         let mut plan = plan(seed);
         plan.config.snapshot_every = 5_000;
         plan.config.keep_entries = 5_000;
-        plan.config.snapshot_behind = 5_010;
+        plan.config.unused_snapshot_lag = 5_010;
         let commands = election::commands();
         let acknowledgements = Arc::new(Mutex::new(Vec::new()));
         let mut cluster = cluster(&plan);
@@ -68,7 +68,7 @@ fn a_vote_that_was_torn_off_lets_no_deposed_leader_record_anything() {
         assert!(!voter.disk.is_torn(), "seed {seed}: it never voted again");
         let mut acknowledged = acknowledgements.lock().unwrap().clone();
         acknowledged.sort_unstable();
-        check(seed, &cluster, &commands, &acknowledged);
+        check_no_report_lost(seed, &cluster, &commands, &acknowledged);
     }
 }
 

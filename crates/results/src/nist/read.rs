@@ -5,7 +5,7 @@ use caucus::{Basis, ColumnId};
 
 use super::input::{Contest, Election, File, GpUnit, Selection, Status, identifier_value};
 use super::{
-    BALLOTS, CONTEST_DISTRICT, EARLY, ELECTION, LEAF, LOG_ROOT, LOG_SIZE, POOL, RECEIPT,
+    BALLOTS, CONTEST_DISTRICT, EARLY, ELECTION, LEAF, LEAF_HASH, LOG_ROOT, LOG_SIZE, POOL,
     REGISTERED, REHEARSAL_PREFIX, REJECTED, SATELLITE, SHEET_VERSION, column_of,
 };
 use crate::Format;
@@ -131,7 +131,7 @@ impl ValueChecker<'_, '_> {
 
     fn check_unit(&self, place: PlaceId<'_>, gp_unit: &GpUnit) -> Result<(), ExportFault> {
         let identifier_value = |kind| identifier_value(&gp_unit.external_identifier, kind);
-        self.check_optional(place, Field::LeafHash, identifier_value(RECEIPT))?;
+        self.check_optional(place, Field::LeafHash, identifier_value(LEAF_HASH))?;
         self.check_optional(place, Field::Leaf, identifier_value(LEAF))?;
         self.check_optional(place, Field::SheetVersion, identifier_value(SHEET_VERSION))?;
         let statuses = Statuses(&gp_unit.count_status);

@@ -14,7 +14,7 @@ use super::output::{
 };
 use super::values::{PARTY_ID, STATE_ID, count_type, gp_id, identifier, text};
 use super::{
-    BALLOTS, ELECTION, LEAF, LOG_ROOT, LOG_SIZE, POOL, RECEIPT, REGISTERED, REHEARSAL_PREFIX,
+    BALLOTS, ELECTION, LEAF, LEAF_HASH, LOG_ROOT, LOG_SIZE, POOL, REGISTERED, REHEARSAL_PREFIX,
     REJECTED, SATELLITE, SHEET_VERSION, other_type,
 };
 use crate::OfficialStatus;
@@ -164,7 +164,7 @@ fn area_gp_unit<'a>(
     let units = publication.roster.units();
     let units = units.filter(|unit| {
         publication.county_or_pool_of(unit) == place
-            || publication.own_district_of(unit) == Some(place)
+            || publication.section_district_of(unit) == Some(place)
     });
     let children = children
         .map(|child| child.place)
@@ -190,7 +190,7 @@ fn roster_gp_unit<'a>(rules: &SheetRules, unit: &'a Unit, row: &'a UnitRow) -> O
     };
     let mut identifiers = vec![identifier("state-level", row.unit.as_str())];
     if let Some(head) = row.report.head() {
-        identifiers.push(other_identifier(RECEIPT, head.hash.to_hex()));
+        identifiers.push(other_identifier(LEAF_HASH, head.hash.to_hex()));
         identifiers.push(other_identifier(LEAF, head.leaf.to_string()));
         identifiers.push(other_identifier(SHEET_VERSION, head.seq.to_string()));
     }
@@ -317,8 +317,12 @@ fn contest_numbers(
     let rules = &publication.rules;
     let mut named_numbers = Vec::new();
     for contest in rules.parts().filter_map(|it| it.contest()) {
-        for column in rules.columns_in_row(&contest.id.row()) {
-            let numbers = cell_numbers(publication, areas, &Cell::of(column.id, &contest.id.row()));
+        for column in rules.columns_in_row(&contest.id.row_id()) {
+            let numbers = cell_numbers(
+                publication,
+                areas,
+                &Cell::of(column.id, &contest.id.row_id()),
+            );
             named_numbers.push((format!("{}.{}", contest.id, column.id), numbers));
         }
     }

@@ -257,8 +257,8 @@ impl ChangedCell {
         Some(Self {
             column: cell.column.to_string(),
             group: row.unwrap_or_default().to_owned(),
-            before: difference.head,
-            after: difference.other,
+            before: difference.head_figure,
+            after: difference.other_figure,
         })
     }
 }
@@ -349,7 +349,7 @@ pub(super) fn in_order_of_paper(
     for contest_rules in rules.parts() {
         let groups = contest_rules.groups().iter();
         row_ids.extend(groups.map(|it| contest_rules.whole_group(&it.id)));
-        row_ids.extend(contest_rules.contest().map(|it| it.id.row()));
+        row_ids.extend(contest_rules.contest().map(|it| it.id.row_id()));
     }
     let position = |id: &Option<GroupId>| row_ids.iter().position(|row| Some(row) == id.as_ref());
     // The differences are sorted by column, so they are sorted by group here.

@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use caucus::{
     ContestRules, FindingCode, GroupId, Ranking, ResultRow, Score, Standing, UnitId, Worksheet,
 };
-use ledger::{Fault, FindingState, Release, Tables, UnitView, View, Worth};
+use ledger::{Fault, FindingState, Release, Tables, UnitView, View, WorthInputs};
 use receipt::leaf::Scope;
 use serde::Serialize;
 
@@ -206,7 +206,7 @@ impl Precinct {
     /// The unit in the state that `view` shows, with all its contests. `None` if the roster never had it.
     pub fn read<T: Tables>(view: &View<'_, T>, id: &UnitId) -> Result<Option<Self>, Fault> {
         let view = &view.of_contest(None);
-        Worth::read(view)?.map_or(Ok(None), |sde_calculator| {
+        WorthInputs::read(view)?.map_or(Ok(None), |sde_calculator| {
             Self::read_with_worth(view, &sde_calculator, id)
         })
     }
@@ -214,7 +214,7 @@ impl Precinct {
     /// As [`Self::read`], for a caller that reads many units. `view` and `sde_calculator` cover the whole election.
     pub fn read_with_worth<T: Tables>(
         view: &View<'_, T>,
-        sde_calculator: &Worth,
+        sde_calculator: &WorthInputs,
         id: &UnitId,
     ) -> Result<Option<Self>, Fault> {
         let Some(unit_view) = view.unit(id)? else {
@@ -264,7 +264,7 @@ const fn state_word(standing: Standing, release: Release) -> &'static str {
 impl PageSheet {
     fn read<T: Tables>(
         view: &View<'_, T>,
-        sde_calculator: &Worth,
+        sde_calculator: &WorthInputs,
         unit_view: &UnitView,
     ) -> Result<Option<Self>, Fault> {
         let (Some(worksheet), Some(source)) = (&unit_view.worksheet, &unit_view.source) else {

@@ -129,8 +129,8 @@ fn events<T: Tables>(
         let is_equal = figures_then.as_ref().map(|_| cells.is_empty());
         if let Some(kind) = kind_of(change, &leaf, is_equal) {
             let outdated = outdated.into_iter().map(|it| Difference {
-                head: it.other,
-                other: it.head,
+                head_figure: it.other_figure,
+                other_figure: it.head_figure,
                 ..it
             });
             events.push(StoryEvent {
@@ -207,12 +207,18 @@ fn differences(rules: &SheetRules, figures: &Worksheet, leaf: &Leaf) -> Vec<Diff
 
 fn story_cells(rules: &ElectionRules, differences: Vec<Difference>) -> Vec<StoryCell> {
     let ordered = in_order_of_paper(rules, differences).into_iter();
-    let cells = ordered.map(|Difference { cell, head, other }| StoryCell {
-        column: cell.column.to_string(),
-        group: cell.group.map_or_default(|it| it.to_string()),
-        before: head,
-        after: other,
-    });
+    let cells = ordered.map(
+        |Difference {
+             cell,
+             head_figure: head,
+             other_figure: other,
+         }| StoryCell {
+            column: cell.column.to_string(),
+            group: cell.group.map_or_default(|it| it.to_string()),
+            before: head,
+            after: other,
+        },
+    );
     cells.collect()
 }
 

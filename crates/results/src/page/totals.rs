@@ -439,9 +439,9 @@ fn sheet_wide_totals<T: Tables>(
     let mut rows = summary.results().into_iter().flat_map(|it| &it.statewide);
     let sums = rows.find(|row| row.group.is_none()).map(|row| &row.numbers);
     let mut sheets = Vec::new();
-    for summary in units {
-        if summary.is_impossible && is_published(summary) {
-            sheets.extend(current_sheet(view, &summary.unit.id, rules)?);
+    for precinct in units {
+        if precinct.is_impossible && is_published(precinct) {
+            sheets.extend(current_sheet(view, &precinct.unit.id, rules)?);
         }
     }
     let columns = rules.form().room().iter().enumerate();
@@ -474,18 +474,18 @@ fn active_holds<T: Tables>(
     let own_units = contest_units.iter();
     let units =
         other_units.chain(own_units.map(|unit| (unit, unit.standing != Standing::NotReported)));
-    let mut withheld_units = BTreeMap::new();
+    let mut scope_holds = BTreeMap::new();
     for (unit, is_counted) in units.filter(|(it, _)| it.release == Release::Withheld) {
         if let Some((scope, leaf)) = &unit.decided_by {
-            let (_, units) = withheld_units
+            let (_, units) = scope_holds
                 .entry(scope.of_whole_county(&roster))
                 .or_insert((*leaf, 0));
             *units += u64::from(is_counted);
         }
     }
-    let mut withheld_units = Vec::from_iter(withheld_units);
-    withheld_units.sort_by_key(|(_, (leaf, _))| *leaf);
-    let holds = withheld_units.into_iter().map(|(scope, (leaf, units))| {
+    let mut scope_holds = Vec::from_iter(scope_holds);
+    scope_holds.sort_by_key(|(_, (leaf, _))| *leaf);
+    let holds = scope_holds.into_iter().map(|(scope, (leaf, units))| {
         let name = match &scope {
             Scope::All => None,
             Scope::County(id) => roster.county(id).map(|county| &county.name),

@@ -46,10 +46,15 @@ impl Poll {
         )
     }
 
-    fn type_votes(&mut self, unit: &str, by: (Channel, u8), votes: [u64; 3]) -> LeafHash {
+    fn type_votes(
+        &mut self,
+        unit: &str,
+        channel_and_operator: (Channel, u8),
+        votes: [u64; 3],
+    ) -> LeafHash {
         self.attest(
             unit,
-            by,
+            channel_and_operator,
             all_legible(&self.sheet(votes.iter().sum(), votes)),
         )
     }
@@ -122,8 +127,8 @@ fn check_steps(unit: &str, steps: &[(Step, PaperState)]) {
     states.update(&poll.view()).unwrap();
     for &(step, expected) in steps {
         match step {
-            Step::SecondEntry(channel, by, votes) => {
-                _ = poll.type_votes(unit, (channel, by), votes);
+            Step::SecondEntry(channel, operator, votes) => {
+                _ = poll.type_votes(unit, (channel, operator), votes);
             }
             Step::IllegibleEntry => {
                 let sheet = all_legible(&poll.sheet(12, REPORTED)).with([(votes_of("ames"), None)]);

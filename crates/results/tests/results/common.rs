@@ -12,13 +12,13 @@ use tlog::{LeafHash, LeafIndex, TreeSize, sha256};
 
 /// The stage of a unit in its night.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(crate) enum Stage {
+pub(crate) enum UnitStage {
     Silent,
     Withheld(Standing),
     Released(Standing),
 }
 
-impl Stage {
+impl UnitStage {
     const fn standing(self) -> Standing {
         match self {
             Self::Silent => Standing::NotReported,
@@ -29,23 +29,23 @@ impl Stage {
 
 /// Everything reported, verified and released.
 pub(crate) fn all_confirmed(night: &Night) -> Publication {
-    publication(night, |_| Stage::Released(Standing::Confirmed))
+    publication(night, |_| UnitStage::Released(Standing::Confirmed))
 }
 
 /// A publication with units in every stage.
 pub(crate) fn mixed_stages(night: &Night) -> Publication {
     publication(night, |position| match position % 7 {
-        0 => Stage::Silent,
-        1 => Stage::Withheld(Standing::Confirmed),
-        2 => Stage::Released(Standing::ReportedOnce),
-        3 => Stage::Released(Standing::UnderReview),
-        _ => Stage::Released(Standing::Confirmed),
+        0 => UnitStage::Silent,
+        1 => UnitStage::Withheld(Standing::Confirmed),
+        2 => UnitStage::Released(Standing::ReportedOnce),
+        3 => UnitStage::Released(Standing::UnderReview),
+        _ => UnitStage::Released(Standing::Confirmed),
     })
 }
 
 /// A publication of a night. `stage` returns the stage of each report by its position.
-pub(crate) fn publication(night: &Night, stage: impl Fn(usize) -> Stage) -> Publication {
-    let stages: BTreeMap<&UnitId, (usize, Stage)> = night
+pub(crate) fn publication(night: &Night, stage: impl Fn(usize) -> UnitStage) -> Publication {
+    let stages: BTreeMap<&UnitId, (usize, UnitStage)> = night
         .reports
         .iter()
         .enumerate()
@@ -54,7 +54,7 @@ pub(crate) fn publication(night: &Night, stage: impl Fn(usize) -> Stage) -> Publ
     let sheets = sheets(night, &stages);
     let totals = totals(night, &stages, &sheets);
     let units = night.roster.units().map(|unit| {
-        let (position, stage) = stages.get(&unit.id).copied().unwrap_or((0, Stage::Silent));
+        let (position, stage) = *stages.get(&unit.id).unwrap_or(&(0, UnitStage::Silent));
         let report = report(
             night,
             &totals,
@@ -116,12 +116,12 @@ struct Sheet<'a> {
 /// The released sheets, with the awards that the rules give.
 fn sheets<'a>(
     night: &'a Night,
-    stages: &BTreeMap<&UnitId, (usize, Stage)>,
+    stages: &BTreeMap<&UnitId, (usize, UnitStage)>,
 ) -> BTreeMap<&'a UnitId, Sheet<'a>> {
     night
         .reports
         .iter()
-        .filter(|report| matches!(stages[&report.unit].1, Stage::Released(_)))
+        .filter(|report| matches!(stages[&report.unit].1, UnitStage::Released(_)))
         .map(|report| {
             let award = recompute_award(&night.rules, night.unit(report), &report.worksheet);
             let by_rules = night.rules.groups().iter().map(|group| {
@@ -141,7 +141,7 @@ fn sheets<'a>(
 
 fn totals(
     night: &Night,
-    stages: &BTreeMap<&UnitId, (usize, Stage)>,
+    stages: &BTreeMap<&UnitId, (usize, UnitStage)>,
     sheets: &BTreeMap<&UnitId, Sheet<'_>>,
 ) -> BTreeMap<Basis, Totals> {
     let totals_on = |basis| {
@@ -165,7 +165,7 @@ fn report(
     night: &Night,
     totals: &BTreeMap<Basis, Totals>,
     sheet: Option<&Sheet<'_>>,
-    stage: Stage,
+    stage: UnitStage,
     id: &UnitId,
     position: usize,
 ) -> Report {
@@ -175,9 +175,9 @@ fn report(
         seq: u64::try_from(position % 3).unwrap() + 1,
     };
     match (stage, sheet) {
-        (Stage::Silent, _) => Report::Silent,
-        (Stage::Withheld(_), _) | (Stage::Released(_), None) => Report::Withheld(head),
-        (Stage::Released(_), Some(sheet)) => {
+        (UnitStage::Silent, _) => Report::Silent,
+        (UnitStage::Withheld(_), _) | (UnitStage::Released(_), None) => Report::Withheld(head),
+        (UnitStage::Released(_), Some(sheet)) => {
             let unit = night.roster.unit(id).unwrap();
             let worth = |basis, worksheet| {
                 unit_sdes(
@@ -199,8 +199,8 @@ fn report(
     }
 }
 
-fn marks(stage: Stage, position: usize) -> BTreeSet<Mark> {
-    if stage == Stage::Silent {
+fn marks(stage: UnitStage, position: usize) -> BTreeSet<Mark> {
+    if stage == UnitStage::Silent {
         return BTreeSet::new();
     }
     let all = Mark::ALL.into_iter().enumerate();
@@ -209,11 +209,11 @@ fn marks(stage: Stage, position: usize) -> BTreeSet<Mark> {
         .collect()
 }
 
-fn finding_codes(night: &Night, id: &UnitId, stage: Stage) -> BTreeSet<FindingCode> {
+fn finding_codes(night: &Night, id: &UnitId, stage: UnitStage) -> BTreeSet<FindingCode> {
     let report = night.reports.iter().find(|report| report.unit == *id);
     match (report, stage) {
-        (None, _) | (_, Stage::Silent) => BTreeSet::new(),
-        (Some(report), Stage::Withheld(_) | Stage::Released(_)) => {
+        (None, _) | (_, UnitStage::Silent) => BTreeSet::new(),
+        (Some(report), UnitStage::Withheld(_) | UnitStage::Released(_)) => {
             let found = findings(night.unit(report), &night.rules, &report.worksheet);
             found.into_iter().map(|finding| finding.code).collect()
         }

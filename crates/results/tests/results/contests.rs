@@ -30,7 +30,7 @@ fn complete_poll() -> Poll {
 /// The publication of a contest, or with `""` of the whole election.
 fn publication(poll: &Poll, contest: &str) -> Publication {
     let generated = Moment::from_unix(1_832_954_400).unwrap();
-    let edition = PublicationInfo {
+    let info = PublicationInfo {
         issuer: Issuer {
             name: "A party".to_owned(),
             abbreviation: "AP".to_owned(),
@@ -41,7 +41,7 @@ fn publication(poll: &Poll, contest: &str) -> Publication {
         build: "tally".to_owned(),
     };
     let view = poll.view().of_contest(ContestId::parse(contest));
-    Publication::of(&view, edition).unwrap().unwrap()
+    Publication::of(&view, info).unwrap().unwrap()
 }
 
 fn text(download: Download, publication: &Publication) -> String {
@@ -224,7 +224,7 @@ fn check_nist_adds_up_the_district_of_a_contest() {
 #[ignore = "needs the shared data"]
 fn nist_file_with_contests_is_valid_by_the_official_schema() {
     let schema = crate::nist::schema();
-    for silent in ["none", "cedar", ""] {
-        crate::nist::assert_valid(&schema, &publication(&straw_polls(silent), ""));
+    for missing_prefix in ["none", "cedar", ""] {
+        crate::nist::assert_valid(&schema, &publication(&straw_polls(missing_prefix), ""));
     }
 }

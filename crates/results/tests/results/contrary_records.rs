@@ -69,10 +69,10 @@ fn type_paper(poll: &mut Poll, unit: &str, votes: [u64; 2]) {
     poll.sign_by(&Leaf::Attest(Box::new(attest)), &operator);
 }
 
-fn close(poll: &mut Poll, unit: &str) {
+fn close_unit(poll: &mut Poll, unit: &str) {
     let close = RosterChange {
         header: poll.header(),
-        amendment: RosterEdit::Close(id(unit)),
+        edit: RosterEdit::Close(id(unit)),
         reason: reason("flooded"),
     };
     poll.sign(&Leaf::Roster(close), Role::Registrar);
@@ -84,7 +84,7 @@ fn contrary_records_keep_an_outcome_open_until_they_are_settled() {
     report(&mut poll, "library", [45, 50]);
     report(&mut poll, "library", [40, 60]);
     report(&mut poll, "depot", [20, 21]);
-    close(&mut poll, "hall");
+    close_unit(&mut poll, "hall");
     assert_eq!(outcome_fields(&poll)[4], false);
 
     let dispute_hash = dispute(&mut poll, "library", 80);

@@ -15,11 +15,11 @@ fn dispute(poll: &mut Poll, unit: &str, claimed: u64, upheld: Option<YesNo>) {
         ColumnId::parse("votes").unwrap(),
         &GroupId::parse("ames").unwrap(),
     );
-    let to = poll.dispute(unit, cell, claimed);
+    let dispute_hash = poll.dispute(unit, cell, claimed);
     if let Some(upheld) = upheld {
         let answer = Answer {
             header: poll.header(),
-            to,
+            to: dispute_hash,
             upheld,
             reason: reason("the sheet says 8"),
         };

@@ -10,7 +10,7 @@ use serde_json::{Value, json};
 use testkit::Night;
 use tlog::{LeafIndex, TreeSize};
 
-use crate::common::{Stage, publication};
+use crate::common::{UnitStage, publication};
 
 /// A consumer, which keeps the last row of each unit.
 #[derive(Default)]
@@ -48,14 +48,24 @@ impl Consumer {
 }
 
 /// Applies one leaf to a unit of the night.
-fn step(stage: &mut Stage, act: u8) -> Option<ChangeKind> {
+fn step(stage: &mut UnitStage, act: u8) -> Option<ChangeKind> {
     let (next, kind) = match (*stage, act % 6) {
-        (Stage::Silent, _) => (Stage::Released(Standing::ReportedOnce), ChangeKind::Report),
-        (Stage::Released(_), 0) => (Stage::Released(Standing::Confirmed), ChangeKind::Verified),
-        (Stage::Released(_), 1) => (Stage::Released(Standing::UnderReview), ChangeKind::Held),
-        (Stage::Released(standing), 2) => (Stage::Withheld(standing), ChangeKind::Withheld),
-        (Stage::Withheld(standing), 0..=2) => (Stage::Released(standing), ChangeKind::Released),
-        (_, 3) => (Stage::Silent, ChangeKind::Void),
+        (UnitStage::Silent, _) => (
+            UnitStage::Released(Standing::ReportedOnce),
+            ChangeKind::Report,
+        ),
+        (UnitStage::Released(_), 0) => (
+            UnitStage::Released(Standing::Confirmed),
+            ChangeKind::Verified,
+        ),
+        (UnitStage::Released(_), 1) => {
+            (UnitStage::Released(Standing::UnderReview), ChangeKind::Held)
+        }
+        (UnitStage::Released(standing), 2) => (UnitStage::Withheld(standing), ChangeKind::Withheld),
+        (UnitStage::Withheld(standing), 0..=2) => {
+            (UnitStage::Released(standing), ChangeKind::Released)
+        }
+        (_, 3) => (UnitStage::Silent, ChangeKind::Void),
         _ => return None,
     };
     *stage = next;
@@ -72,7 +82,7 @@ proptest! {
     ) {
         // Enough units for a pool with more than one site.
         let night = Night::small(45);
-        let mut stages = vec![Stage::Silent; night.reports.len()];
+        let mut stages = vec![UnitStage::Silent; night.reports.len()];
         let mut changes: Vec<LoggedChange> = Vec::new();
         let mut consumer = Consumer::default();
         for (which, act, pull) in acts {
@@ -98,7 +108,7 @@ proptest! {
     }
 }
 
-fn snapshot(night: &Night, stages: &[Stage], leaves: usize) -> Publication {
+fn snapshot(night: &Night, stages: &[UnitStage], leaves: usize) -> Publication {
     let mut publication = publication(night, |position| stages[position]);
     publication.log.size = TreeSize::new(u64::try_from(leaves).unwrap());
     publication
@@ -107,7 +117,7 @@ fn snapshot(night: &Night, stages: &[Stage], leaves: usize) -> Publication {
 /// Reads the next page, with at most `limit` leaves and the current figures.
 fn pull_page(
     night: &Night,
-    stages: &[Stage],
+    stages: &[UnitStage],
     changes: &[LoggedChange],
     consumer: &mut Consumer,
     limit: usize,
@@ -123,7 +133,7 @@ fn pull_page(
 #[test]
 fn a_correction_is_told_as_a_correction_and_moves_its_whole_pool() {
     let night = Night::small(45);
-    let publication = publication(&night, |_| Stage::Released(Standing::ReportedOnce));
+    let publication = publication(&night, |_| UnitStage::Released(Standing::ReportedOnce));
     let satellites: Vec<_> = publication
         .roster
         .units()
@@ -154,9 +164,9 @@ fn a_correction_is_told_as_a_correction_and_moves_its_whole_pool() {
         assert_eq!(row["changes"], json!([change]));
         assert_eq!(row["now"]["published"], "released");
     }
-    let pool = satellites
+    let pool_size = satellites
         .iter()
         .filter(|unit| unit.kind == site.kind)
         .count();
-    assert_eq!(rows.len(), pool);
+    assert_eq!(rows.len(), pool_size);
 }

@@ -6,7 +6,7 @@ use results::{
 };
 use testkit::Night;
 
-use crate::common::{Stage, all_confirmed, mixed_stages, publication};
+use crate::common::{UnitStage, all_confirmed, mixed_stages, publication};
 
 #[test]
 fn every_format_says_what_was_published_and_always_in_the_same_bytes() {
@@ -15,7 +15,7 @@ fn every_format_says_what_was_published_and_always_in_the_same_bytes() {
         for publication in [
             mixed_stages(&night),
             all_confirmed(&night),
-            publication(&night, |_| Stage::Silent),
+            publication(&night, |_| UnitStage::Silent),
         ] {
             for format in Format::ALL {
                 let bytes = write_checked(format, &publication).unwrap();
@@ -125,7 +125,7 @@ fn a_zero_is_written_and_silence_is_not_a_zero() {
             }
         }
     }
-    let nothing = self::publication(&Night::small(5), |_| Stage::Silent);
+    let nothing = self::publication(&Night::small(5), |_| UnitStage::Silent);
     let nist = String::from_utf8(write_checked(Format::Nist, &nothing).unwrap()).unwrap();
     assert!(!nist.contains("ElectionResults.VoteCounts"));
 }
@@ -148,10 +148,10 @@ fn a_rehearsal_is_never_taken_for_the_night() {
 #[test]
 fn a_publication_that_contradicts_itself_is_not_written() {
     let night = Night::small(30);
-    let consistent = publication(&night, |_| Stage::Released(Standing::ReportedOnce));
+    let consistent = publication(&night, |_| UnitStage::Released(Standing::ReportedOnce));
     let withheld = publication(&night, |position| match position {
-        4 => Stage::Withheld(Standing::ReportedOnce),
-        _ => Stage::Released(Standing::ReportedOnce),
+        4 => UnitStage::Withheld(Standing::ReportedOnce),
+        _ => UnitStage::Released(Standing::ReportedOnce),
     });
     let mut leaking = withheld;
     leaking.results.clone_from(&consistent.results);

@@ -7,7 +7,7 @@ use caucus::{Delegates, ElectionRules, RawWorksheet, Roster, Standing};
 use results::{Format, write_checked};
 use testkit::{Night, Report};
 
-use crate::common::{Stage, publication};
+use crate::common::{UnitStage, publication};
 
 const RULES: &str = "\
 precinct-tally/rules/v1
@@ -89,8 +89,8 @@ fn one_object_per_line(text: &str) -> String {
 #[test]
 fn the_formats_are_what_they_were() {
     let mut publication = publication(&night(), |position| match position {
-        1 => Stage::Withheld(Standing::UnderReview),
-        _ => Stage::Released(Standing::Confirmed),
+        1 => UnitStage::Withheld(Standing::UnderReview),
+        _ => UnitStage::Released(Standing::Confirmed),
     });
     publication.national.insert(
         caucus::Basis::Reported,
@@ -126,7 +126,7 @@ fn every_format_has_names_as_people_write_them() {
         .replace("Second", "Тбилиси")
         .replace("First, Ward", "Peña “Blanca”, 東京");
     let night = night_of(&rules, &roster);
-    let publication = publication(&night, |_| Stage::Released(Standing::Confirmed));
+    let publication = publication(&night, |_| UnitStage::Released(Standing::Confirmed));
     for format in [Format::CsvTidy, Format::CsvWide, Format::Json, Format::Nist] {
         let text = String::from_utf8(write_checked(format, &publication).unwrap()).unwrap();
         for name in ["Peña “Blanca”, 東京", "Тбилиси"] {

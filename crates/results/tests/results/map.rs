@@ -12,8 +12,12 @@ fn describe_map(counties: &str) -> String {
     let roster = Roster::parse(&format!("precinct-tally/roster/v1\n{lines}")).unwrap();
     match Map::of(&roster) {
         Ok(map) => {
-            let outlines = roster.counties().map(|it| map.fips_code(&it.id).unwrap());
-            format!("{} {}", map.state(), outlines.collect::<Vec<_>>().join(" "))
+            let fips_codes = roster.counties().map(|it| map.fips_code(&it.id).unwrap());
+            format!(
+                "{} {}",
+                map.state(),
+                fips_codes.collect::<Vec<_>>().join(" ")
+            )
         }
         Err(why) => why.to_string(),
     }

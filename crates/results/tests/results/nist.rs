@@ -10,9 +10,9 @@ use results::{
     Certified, Download, Format, Problem, ProblemKind, Publication, check_nist, write_checked,
 };
 use serde_json::{Value, json};
-use testkit::{Night, Scale, shared_data};
+use testkit::{Night, NightSize, shared_data};
 
-use crate::common::{Stage, all_confirmed, mixed_stages, publication};
+use crate::common::{UnitStage, all_confirmed, mixed_stages, publication};
 use crate::poll::{Poll, reason};
 
 pub(crate) fn schema() -> jsonschema::Validator {
@@ -40,10 +40,13 @@ pub(crate) fn assert_valid(schema: &jsonschema::Validator, publication: &Publica
 #[ignore = "needs the shared data"]
 fn a_whole_generated_night_is_valid_by_the_official_schema() {
     let schema = schema();
-    let night = Night::generate(2030, &Scale::iowa_2020());
+    let night = Night::generate(2030, &NightSize::iowa_2020());
     assert_valid(&schema, &mixed_stages(&night));
     assert_valid(&schema, &all_confirmed(&Night::small(100)));
-    assert_valid(&schema, &publication(&Night::small(4), |_| Stage::Silent));
+    assert_valid(
+        &schema,
+        &publication(&Night::small(4), |_| UnitStage::Silent),
+    );
 }
 
 #[test]
@@ -54,7 +57,7 @@ fn the_real_night_of_2020_is_valid_by_the_official_schema() {
     let night = Night::from_published(&folder).unwrap();
     assert_valid(
         &schema,
-        &publication(&night, |_| Stage::Released(Standing::ReportedOnce)),
+        &publication(&night, |_| UnitStage::Released(Standing::ReportedOnce)),
     );
 }
 
@@ -75,7 +78,7 @@ fn question_file(precincts: &[&str]) -> Value {
     }
     let withdrawal = RosterChange {
         header: poll.header(),
-        amendment: RosterEdit::Withdraw(GroupId::parse("against").unwrap()),
+        edit: RosterEdit::Withdraw(GroupId::parse("against").unwrap()),
         reason: reason("by mistake"),
     };
     poll.sign(&Leaf::Roster(withdrawal), Role::Registrar);
@@ -120,17 +123,17 @@ fn official_schema_accepts_question() {
 fn nist_status_follows_certification_despite_missing_precinct() {
     let night = Night::small(4);
     for (first, is_corrected, status) in [
-        (Stage::Silent, false, "certified"),
-        (Stage::Silent, true, "correction"),
+        (UnitStage::Silent, false, "certified"),
+        (UnitStage::Silent, true, "correction"),
         (
-            Stage::Withheld(Standing::Confirmed),
+            UnitStage::Withheld(Standing::Confirmed),
             false,
             "unofficial-partial",
         ),
     ] {
         let mut publication = publication(&night, |position| match position {
             0 => first,
-            _ => Stage::Released(Standing::Confirmed),
+            _ => UnitStage::Released(Standing::Confirmed),
         });
         let at = publication.generated;
         publication.certified = Some(Certified { at, is_corrected });
@@ -144,9 +147,9 @@ fn nist_status_follows_certification_despite_missing_precinct() {
 fn file() -> Value {
     let night = Night::small(12);
     let publication = publication(&night, |position| match position {
-        0 => Stage::Silent,
-        1 => Stage::Released(Standing::UnderReview),
-        _ => Stage::Released(Standing::Confirmed),
+        0 => UnitStage::Silent,
+        1 => UnitStage::Released(Standing::UnderReview),
+        _ => UnitStage::Released(Standing::Confirmed),
     });
     serde_json::from_slice(&write_checked(Format::Nist, &publication).unwrap()).unwrap()
 }
@@ -284,12 +287,12 @@ fn split_cells(file: &mut Value, field: &str, values: &[Value; 2]) {
     for selection in selections.as_array_mut().unwrap() {
         let cells = selection["VoteCounts"].as_array_mut().unwrap();
         let parts = cells.iter().flat_map(|cell| {
-            let mut all = cell.clone();
-            let mut none = cell.clone();
-            all[field] = values[0].clone();
-            none[field] = values[1].clone();
-            none["Count"] = json!(0);
-            [all, none]
+            let mut full_cell = cell.clone();
+            let mut zero_cell = cell.clone();
+            full_cell[field] = values[0].clone();
+            zero_cell[field] = values[1].clone();
+            zero_cell["Count"] = json!(0);
+            [full_cell, zero_cell]
         });
         *cells = parts.collect();
     }
@@ -370,14 +373,14 @@ fn a_name_that_stands_twice_in_an_object_is_found() {
 /// A parent's equivalents may differ by half a ten-thousandth for each child and for itself, not by more.
 #[test]
 fn rounding_is_allowed_for_and_nothing_else_is() {
-    let accepts_offset = |file: &mut Value, by: i64| {
+    let accepts_offset = |file: &mut Value, offset: i64| {
         let cell = cell(file, 0, 3);
         assert_eq!(cell["GpUnitId"], "gp-state");
         assert_eq!(cell["OtherType"], "state-delegate-equivalents");
         let digits = cell["Count"].to_string();
         let (whole, part) = digits.split_once('.').unwrap();
         let count: i64 = format!("{whole}{part:0<4}").parse().unwrap();
-        let count = count + by;
+        let count = count + offset;
         let digits = format!("{}.{:04}", count / 10_000, count % 10_000);
         cell["Count"] = serde_json::from_str(&digits).unwrap();
         !problems(file)

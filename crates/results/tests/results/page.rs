@@ -112,8 +112,8 @@ fn nist_marks_only_the_write_ins() {
     let nist: Value =
         serde_json::from_str(&Poll::new().file(Download::Data(Format::Nist))).unwrap();
     let selections = &nist["Election"][0]["Contest"][0]["ContestSelection"];
-    let marks = [0, 1, 2].map(|index| selections[index]["IsWriteIn"].as_bool());
-    assert_eq!(marks, [None, None, Some(true)]);
+    let write_in_flags = [0, 1, 2].map(|index| selections[index]["IsWriteIn"].as_bool());
+    assert_eq!(write_in_flags, [None, None, Some(true)]);
 }
 
 #[test]
@@ -121,7 +121,7 @@ fn a_withdrawn_candidate_is_marked_on_the_page_and_in_the_files() {
     let mut poll = Poll::new();
     let withdrawal = RosterChange {
         header: poll.fixture.header("withdrawal"),
-        amendment: RosterEdit::Withdraw(GroupId::parse("ames").unwrap()),
+        edit: RosterEdit::Withdraw(GroupId::parse("ames").unwrap()),
         reason: StatedReason::parse("she said so").unwrap(),
     };
     poll.sign(&Leaf::Roster(withdrawal), Role::Registrar);

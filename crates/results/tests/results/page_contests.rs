@@ -161,8 +161,8 @@ fn contests_have_only_published_figures() {
 fn impossible_figures_mark_only_their_own_contest() {
     let mut poll = published_poll();
     report(&mut poll, "b2", [10, 5, 5, 0, 0, 1, 2, 500]);
-    let marked = pick(&contests(&poll), &["impossible"]);
-    assert_eq!(marked, json!([[0], [0], [1]]));
+    let impossible_counts = pick(&contests(&poll), &["impossible"]);
+    assert_eq!(impossible_counts, json!([[0], [0], [1]]));
     for (contest, units) in [("", 1), ("governor", 0), ("dues", 1)] {
         let progress = &totals(&poll, contest)["whole"]["progress"];
         assert_eq!(progress["impossible"], units, "{contest}");
@@ -265,7 +265,7 @@ fn change_roster(poll: &mut Poll, amendment: RosterEdit) {
     let reason = reason("by letter");
     let change = RosterChange {
         header,
-        amendment,
+        edit: amendment,
         reason,
     };
     poll.sign(&Leaf::Roster(change), Role::Registrar);

@@ -210,7 +210,7 @@ impl Poll {
 
     pub(crate) fn publication(&self) -> Publication {
         let generated = Moment::from_unix(1_832_954_400).unwrap();
-        let edition = PublicationInfo {
+        let info = PublicationInfo {
             issuer: Issuer {
                 name: "A party".to_owned(),
                 abbreviation: "AP".to_owned(),
@@ -220,7 +220,7 @@ impl Poll {
             generated,
             build: "tally".to_owned(),
         };
-        Publication::of(&self.view(), edition).unwrap().unwrap()
+        Publication::of(&self.view(), info).unwrap().unwrap()
     }
 
     pub(crate) fn file(&self, download: Download) -> String {

@@ -30,7 +30,7 @@ fn run_night(secret_votes: [u64; 3]) -> Vec<(&'static str, String)> {
         Roster::parse(ROSTER).unwrap(),
     );
     let mut documents = Vec::new();
-    let mut step = |poll: &Poll, name| {
+    let mut record_step = |poll: &Poll, name| {
         check_previews(poll);
         documents.extend(public_documents(poll).map(|text| (name, text)));
     };
@@ -40,9 +40,9 @@ fn run_night(secret_votes: [u64; 3]) -> Vec<(&'static str, String)> {
 
     report(&mut poll, "library", [50, 40, 10]);
     report(&mut poll, "depot", secret_votes);
-    step(&poll, "before publishing");
+    record_step(&poll, "before publishing");
     poll.set_gate(Leaf::Publish, alder());
-    step(&poll, "with one county");
+    record_step(&poll, "with one county");
     report(&mut poll, "hall", secret_votes.map(|votes| votes + 1));
     report(&mut poll, "depot", secret_votes.map(|votes| votes + 2));
     report(&mut poll, "mill", [5, 4, 1]);
@@ -52,9 +52,9 @@ fn run_night(secret_votes: [u64; 3]) -> Vec<(&'static str, String)> {
         &GroupId::parse("park").unwrap(),
     );
     poll.dispute("hall", cell, secret_votes[1] + 9);
-    step(&poll, "after corrections and a dispute");
+    record_step(&poll, "after corrections and a dispute");
     certify(&mut poll);
-    step(&poll, "certified");
+    record_step(&poll, "certified");
     poll.adopt(
         "depot",
         poll.sheet(
@@ -62,10 +62,10 @@ fn run_night(secret_votes: [u64; 3]) -> Vec<(&'static str, String)> {
             [secret_votes[2], secret_votes[0], secret_votes[1]],
         ),
     );
-    step(&poll, "corrected");
+    record_step(&poll, "corrected");
     poll.set_gate(Leaf::Hold, Scope::All);
     poll.set_gate(Leaf::Hold, alder());
-    step(&poll, "withheld");
+    record_step(&poll, "withheld");
     documents
 }
 
@@ -126,8 +126,9 @@ fn public_documents(poll: &Poll) -> impl Iterator<Item = String> {
 
 /// Hashes and signatures cover a random id, so no figure follows from them.
 fn without_hashes(text: &str) -> String {
-    let words =
-        text.split_inclusive(|sign: char| !sign.is_ascii_alphanumeric() && !"+/=".contains(sign));
+    let words = text.split_inclusive(|character: char| {
+        !character.is_ascii_alphanumeric() && !"+/=".contains(character)
+    });
     words.filter(|word| word.len() < 40).collect()
 }
 

@@ -17,7 +17,7 @@ pub struct Sheets {
     /// The sheet of every unit that the snapshot shows.
     pub units: BTreeMap<UnitId, Worksheet>,
     /// The attendance that each pool's published figures were divided by.
-    pub pools: BTreeMap<PoolId, People>,
+    pub pool_attendance: BTreeMap<PoolId, People>,
     /// Errors in the published equivalents, by unit.
     pub findings: BTreeMap<UnitId, Finding>,
 }
@@ -28,7 +28,7 @@ impl Sheets {
     pub fn infer(rules: &SheetRules, roster: &Roster, snapshot: &Snapshot) -> Self {
         let mut sheets = Self {
             units: BTreeMap::new(),
-            pools: pools::infer_attendance(rules, roster, snapshot),
+            pool_attendance: pools::infer_attendance(rules, roster, snapshot),
             findings: BTreeMap::new(),
         };
         for (id, published) in &snapshot.units {
@@ -41,7 +41,11 @@ impl Sheets {
                     Some(infer_precinct(roster.section(county)?, published))
                 }
                 UnitKind::Satellite { pool } => {
-                    let attendance = sheets.pools.get(pool).copied().unwrap_or_default();
+                    let attendance = sheets
+                        .pool_attendance
+                        .get(pool)
+                        .copied()
+                        .unwrap_or_default();
                     Some(infer_site(rules, rules.pool(pool)?, attendance, published))
                 }
             });
@@ -77,15 +81,15 @@ fn infer_site(
     let site = explain_site(rules, pool, pool_attendance, &[], &published.cells);
     let finding = site.finding();
     let (attendees, delegates) = match site {
-        PublishedSite::AsCounted { delegates: given }
+        PublishedSite::AsCounted { delegates: awards }
         | PublishedSite::Stale {
-            delegates: given, ..
-        } => (None, given),
+            delegates: awards, ..
+        } => (None, awards),
         PublishedSite::OtherAttendance {
-            delegates: given,
+            delegates: awards,
             attendees,
             ..
-        } => (Some(attendees), given),
+        } => (Some(attendees), awards),
         PublishedSite::NotMultiple => {
             let worth = pools::delegate_worth(rules, pool, pool_attendance.get(), published);
             (None, nearest_delegates(worth, published))

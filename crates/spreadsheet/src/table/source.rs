@@ -18,7 +18,7 @@ use crate::error::{Limit, WorkbookError};
 const SEPARATORS: [u8; 3] = *b",;\t";
 
 /// The separator is chosen from so many bytes, because a text is measured only after that.
-const HEAD_BYTES: usize = 1 << 20;
+const SAMPLE_BYTES: usize = 1 << 20;
 
 /// The name that joins the sheets of a workbook, unless one of them has it.
 const ALL_SHEETS: &str = "all";
@@ -28,7 +28,7 @@ const MAX_WARNINGS: usize = 20;
 
 /// Where the rows of a table come from.
 #[derive(Debug, Default)]
-pub(super) struct TableOrigin {
+pub(super) struct TableSource {
     /// `None` for a workbook.
     separator: Option<u8>,
     /// The name of a workbook's sheet, unless all were joined.
@@ -37,7 +37,7 @@ pub(super) struct TableOrigin {
     pub(super) warnings: Vec<String>,
 }
 
-impl TableOrigin {
+impl TableSource {
     /// Splits a text whose lines end in LF. Fails if it is too large.
     pub(super) fn from_csv(text: &str, matcher: HeaderMatcher<'_>) -> Result<(Self, Body), Limit> {
         let separator = detect_separator(text, matcher)?;
@@ -101,7 +101,7 @@ impl TableOrigin {
 
 /// The separator that gives the best header, or else the most values.
 fn detect_separator(text: &str, matcher: HeaderMatcher<'_>) -> Result<u8, Limit> {
-    let start = text.get(..text.floor_char_boundary(HEAD_BYTES));
+    let start = text.get(..text.floor_char_boundary(SAMPLE_BYTES));
     let mut ranks = Vec::new();
     for separator in SEPARATORS {
         let first_rows = non_blank_records(start.unwrap_or(text), separator)

@@ -20,11 +20,11 @@ const STYLES: &str = "<styleSheet><numFmts><numFmt numFmtId='164' formatCode='00
 
 /// An .xlsx file from the name and the XML of each sheet.
 pub(super) fn xlsx(sheets: &[(&str, String)]) -> Vec<u8> {
-    let mut listed = Vec::new();
+    let mut sheet_tags = Vec::new();
     let mut targets = Vec::new();
     let mut parts = Vec::new();
     for (id, (name, content)) in sheets.iter().enumerate() {
-        listed.push(format!("<sheet name='{name}' r:id='{id}'/>"));
+        sheet_tags.push(format!("<sheet name='{name}' r:id='{id}'/>"));
         targets.push(format!(
             "<Relationship Id='{id}' Type='x/worksheet' Target='{id}.xml'/>"
         ));
@@ -33,7 +33,10 @@ pub(super) fn xlsx(sheets: &[(&str, String)]) -> Vec<u8> {
     }
     let main = "<Relationships><Relationship Type='x/relationships/officeDocument' Target='xl/workbook.xml'/>\
                 </Relationships>";
-    let workbook = format!("<workbook><sheets>{}</sheets></workbook>", listed.concat());
+    let workbook = format!(
+        "<workbook><sheets>{}</sheets></workbook>",
+        sheet_tags.concat()
+    );
     let targets = format!("<Relationships>{}</Relationships>", targets.concat());
     let mut all = vec![
         ("_rels/.rels", main),
@@ -87,15 +90,23 @@ pub(super) fn text_record(row: u16, column: u16, text: &str) -> Vec<u8> {
 }
 
 /// An .xls file from the records of the workbook and of its one sheet, `List`.
-pub(super) fn xls(shared: &[u8], cells: &[u8]) -> Vec<u8> {
+pub(super) fn xls(global_records: &[u8], cells: &[u8]) -> Vec<u8> {
     let begin = record(0x0809, &[0x0600], &[]);
     let end = record(0x000A, &[], &[]);
-    let listed = |start: u16| record(0x0085, &[start, 0, 0], b"\x04\0List");
-    let start = begin.len() + shared.len() + listed(0).len() + end.len();
-    let listed = listed(u16::try_from(start).unwrap());
+    let sheet_record = |start: u16| record(0x0085, &[start, 0, 0], b"\x04\0List");
+    let start = begin.len() + global_records.len() + sheet_record(0).len() + end.len();
+    let sheet_record = sheet_record(u16::try_from(start).unwrap());
     let mut file = cfb::CompoundFile::create(Cursor::new(Vec::new())).unwrap();
     let mut stream = file.create_stream("Workbook").unwrap();
-    let parts: [&[u8]; 7] = [&begin, shared, &listed, &end, &begin, cells, &end];
+    let parts: [&[u8]; 7] = [
+        &begin,
+        global_records,
+        &sheet_record,
+        &end,
+        &begin,
+        cells,
+        &end,
+    ];
     stream.write_all(&parts.concat()).unwrap();
     stream.flush().unwrap();
     drop(stream);

@@ -185,7 +185,11 @@ fn head_counts_and_delegates_are_inferred_from_what_they_were_worth() {
     let (roster_files, series) = read(dir.path()).unwrap();
     let snapshot = &series.steps.last().unwrap().snapshot;
     let sheets = Sheets::infer(&rules(), &roster_files.roster, snapshot);
-    let pools: Vec<u64> = sheets.pools.values().map(|people| people.get()).collect();
+    let pools: Vec<u64> = sheets
+        .pool_attendance
+        .values()
+        .map(|people| people.get())
+        .collect();
     assert_eq!(pools, [80]);
     let findings: Vec<(&str, &str)> = sheets
         .findings

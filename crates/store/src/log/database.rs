@@ -198,9 +198,9 @@ impl LogDatabase {
         key: &str,
         value: &[u8],
     ) -> Result<(), Error> {
-        let mut row = vec![META_KEY_PREFIX];
-        row.extend_from_slice(key.as_bytes());
-        batch.put_cf(self.family(META)?, row, value);
+        let mut row_key = vec![META_KEY_PREFIX];
+        row_key.extend_from_slice(key.as_bytes());
+        batch.put_cf(self.family(META)?, row_key, value);
         Ok(())
     }
 

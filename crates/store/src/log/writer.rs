@@ -129,8 +129,8 @@ impl Writer {
 
     /// Writes a group and reports the result to its callers. Returns false if the log has stopped.
     fn write_or_stop(&mut self, group: Vec<AcceptedOperation>) -> bool {
-        let written = match self.write(&group) {
-            Ok(written) => written,
+        let commit = match self.write(&group) {
+            Ok(commit) => commit,
             Err(error) => {
                 self.stop(error, group);
                 return false;
@@ -146,7 +146,7 @@ impl Writer {
         if flushed_end != old_end {
             self.observer.on_flushed(flushed_end);
         }
-        self.observer.on_group_written(&written);
+        self.observer.on_group_written(&commit);
         true
     }
 

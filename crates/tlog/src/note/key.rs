@@ -229,11 +229,7 @@ pub enum KeyError {
     UnknownType { byte: u8 },
     /// The key id belongs to another key, or the name was changed.
     #[error("the key id of this name and key is `{computed}`, not `{stated}`")]
-    WrongId {
-        computed: KeyId,
-        /// Read.
-        stated: KeyId,
-    },
+    WrongId { computed: KeyId, stated: KeyId },
     #[error("the public key is not a point of the curve")]
     NotOnCurve,
     /// A point of small order: anyone can sign for it.

@@ -113,11 +113,7 @@ pub enum SecretKeyError {
     OtherKind,
     /// The key id belongs to another key: the name or the seed was changed.
     #[error("the secret key's id is `{computed}`, not `{stated}`")]
-    WrongId {
-        computed: KeyId,
-        /// Read.
-        stated: KeyId,
-    },
+    WrongId { computed: KeyId, stated: KeyId },
 }
 
 /// What both kinds have in common.

@@ -27,7 +27,7 @@ pub struct OwnRoots {
     /// node's own log writer.
     pub at_asked: Option<Hash>,
     /// At the size signed last. Used only if that is below the requested size.
-    pub at_last: Option<Hash>,
+    pub at_signed: Option<Hash>,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -125,7 +125,7 @@ pub fn consider(
         let own_at_last = if request.size == last.size {
             Some(own_root)
         } else {
-            own.at_last
+            own.at_signed
         };
         match own_at_last {
             // A tree that has the larger size also has the smaller one, so its root can be shown
@@ -192,7 +192,7 @@ mod tests {
         last: Option<LastSigned>,
         asked: (u64, &'static str),
         at_asked: Option<&'static str>,
-        at_last: Option<&'static str>,
+        at_signed: Option<&'static str>,
         clocks: (u64, u64),
         decision: Decision,
     }
@@ -208,7 +208,7 @@ mod tests {
                 },
                 &OwnRoots {
                     at_asked: row.at_asked.map(root),
-                    at_last: row.at_last.map(root),
+                    at_signed: row.at_signed.map(root),
                 },
                 &Clocks {
                     own: UnixSeconds::new(row.clocks.0),
@@ -241,7 +241,7 @@ mod tests {
                 last: None,
                 asked: (5, "r5"),
                 at_asked: Some("r5"),
-                at_last: None,
+                at_signed: None,
                 clocks: (NOW, NOW),
                 decision: sign(5, "r5", NOW),
             },
@@ -250,7 +250,7 @@ mod tests {
                 last: Some(signed(3, "r3", NOW - 9)),
                 asked: (5, "r5"),
                 at_asked: Some("r5"),
-                at_last: Some("r3"),
+                at_signed: Some("r3"),
                 clocks: (NOW, NOW),
                 decision: sign(5, "r5", NOW),
             },
@@ -259,7 +259,7 @@ mod tests {
                 last: Some(signed(5, "r5", NOW - 9)),
                 asked: (5, "r5"),
                 at_asked: Some("r5"),
-                at_last: None,
+                at_signed: None,
                 clocks: (NOW, NOW),
                 decision: sign_again(5, "r5", NOW),
             },
@@ -268,7 +268,7 @@ mod tests {
                 last: Some(signed(5, "r5", NOW)),
                 asked: (5, "r5"),
                 at_asked: Some("r5"),
-                at_last: None,
+                at_signed: None,
                 clocks: (NOW, NOW),
                 decision: sign_again(5, "r5", NOW),
             },
@@ -283,7 +283,7 @@ mod tests {
                 last: None,
                 asked: (5, "r5"),
                 at_asked: None,
-                at_last: None,
+                at_signed: None,
                 clocks: (NOW, NOW),
                 decision: Decision::NotYet,
             },
@@ -292,7 +292,7 @@ mod tests {
                 last: Some(signed(3, "r3", NOW)),
                 asked: (5, "r5"),
                 at_asked: Some("r5"),
-                at_last: None,
+                at_signed: None,
                 clocks: (NOW, NOW),
                 decision: Decision::NotYet,
             },
@@ -308,7 +308,7 @@ mod tests {
                 last: None,
                 asked: (5, "x5"),
                 at_asked: Some("r5"),
-                at_last: None,
+                at_signed: None,
                 clocks: (NOW, NOW),
                 decision: Decision::Mismatch { own: root("r5") },
             },
@@ -317,7 +317,7 @@ mod tests {
                 last: Some(last),
                 asked: (3, "x3"),
                 at_asked: Some("r3"),
-                at_last: None,
+                at_signed: None,
                 clocks: (NOW, NOW),
                 decision: Decision::Mismatch { own: root("r3") },
             },
@@ -326,7 +326,7 @@ mod tests {
                 last: Some(last),
                 asked: (3, "r3"),
                 at_asked: Some("r3"),
-                at_last: None,
+                at_signed: None,
                 clocks: (NOW, NOW),
                 decision: Decision::Behind {
                     signed: TreeSize::new(5),
@@ -337,7 +337,7 @@ mod tests {
                 last: Some(last),
                 asked: (5, "x5"),
                 at_asked: Some("x5"),
-                at_last: None,
+                at_signed: None,
                 clocks: (NOW, NOW),
                 decision: Decision::Rewrite {
                     signed: last,
@@ -349,7 +349,7 @@ mod tests {
                 last: Some(last),
                 asked: (8, "x8"),
                 at_asked: Some("x8"),
-                at_last: Some("x5"),
+                at_signed: Some("x5"),
                 clocks: (NOW, NOW),
                 decision: Decision::Rewrite {
                     signed: last,
@@ -369,7 +369,7 @@ mod tests {
                 last: Some(signed(3, "r3", NOW)),
                 asked: (5, "r5"),
                 at_asked: Some("r5"),
-                at_last: Some("r3"),
+                at_signed: Some("r3"),
                 clocks: (NOW - 30, NOW - 30),
                 decision: Decision::Sign {
                     state: signed(5, "r5", NOW),
@@ -381,7 +381,7 @@ mod tests {
                 last: Some(signed(3, "r3", NOW)),
                 asked: (3, "r3"),
                 at_asked: Some("r3"),
-                at_last: None,
+                at_signed: None,
                 clocks: (NOW - 30, NOW),
                 decision: Decision::SignAgain {
                     state: signed(3, "r3", NOW),
@@ -398,7 +398,7 @@ mod tests {
             last: Some(signed(3, "r3", NOW - 500)),
             asked: (5, "r5"),
             at_asked: Some("r5"),
-            at_last: Some("r3"),
+            at_signed: Some("r3"),
             clocks: (own, NOW),
             decision,
         };
@@ -411,7 +411,7 @@ mod tests {
                 last: None,
                 asked: (5, "x5"),
                 at_asked: Some("r5"),
-                at_last: None,
+                at_signed: None,
                 clocks: (NOW + 61, NOW),
                 decision: Decision::Mismatch { own: root("r5") },
             },

@@ -197,14 +197,14 @@ fn count_signers(
 /// Checks that the checkpoint extends what was seen last, and that the request names that size.
 fn check_growth(last: Option<&LastSeen>, request: &AddCheckpoint) -> Result<(), Decline> {
     let checkpoint = request.checkpoint.checkpoint();
-    if request.old > checkpoint.size {
+    if request.old_size > checkpoint.size {
         return Err(Decline::Shrinks);
     }
     let prior = last.copied().unwrap_or(LastSeen {
         size: TreeSize::ZERO,
         root: EMPTY_ROOT,
     });
-    if request.old != prior.size {
+    if request.old_size != prior.size {
         return Err(Decline::Conflict { seen: prior.size });
     }
     if checkpoint.size == prior.size && checkpoint.root != prior.root {

@@ -15,7 +15,7 @@ pub const MAX_REQUEST_BYTES: usize = Limits::CHECKPOINT.bytes + 45 * MAX_PROOF_H
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct AddCheckpoint {
     /// The size the log believes the witness saw last; 0 for none.
-    pub old: TreeSize,
+    pub old_size: TreeSize,
     /// From the old size to the checkpoint's; empty from 0 and for equal sizes.
     pub proof: ConsistencyProof,
     pub checkpoint: SignedCheckpoint,
@@ -45,14 +45,14 @@ impl AddCheckpoint {
         }
         let checkpoint = SignedCheckpoint::parse(checkpoint.as_bytes())?;
         Ok(Self {
-            old,
+            old_size: old,
             proof: ConsistencyProof { hashes },
             checkpoint,
         })
     }
 
     pub fn to_bytes(&self) -> Vec<u8> {
-        let mut body = format!("old {}\n", self.old);
+        let mut body = format!("old {}\n", self.old_size);
         for hash in &self.proof.hashes {
             body.push_str(&b64::encode_hash(hash));
             body.push('\n');

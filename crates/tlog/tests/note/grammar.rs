@@ -393,13 +393,13 @@ proptest! {
 
 /// Bytes that look like a note or a checkpoint, and often are one: parts of both in any order.
 fn near_a_note() -> impl Strategy<Value = Vec<u8>> {
-    let signed = checkpoint("log.example", 13, "root");
-    let line = signer("log.example").sign(&signed.text()).to_string();
-    let whole = format!("{}\n{line}\n", signed.text());
+    let tree_head = checkpoint("log.example", 13, "root");
+    let line = signer("log.example").sign(&tree_head.text()).to_string();
+    let whole = format!("{}\n{line}\n", tree_head.text());
     let pieces = vec![
         whole,
-        format!("{}\n", signed.text()),
-        signed.text(),
+        format!("{}\n", tree_head.text()),
+        tree_head.text(),
         format!("{line}\n"),
         line,
         "\n".into(),

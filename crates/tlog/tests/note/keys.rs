@@ -181,24 +181,30 @@ fn a_key_does_the_work_of_its_kind_only() {
     let cosigner = cosigner("log.example/n1");
     let checkpoint = checkpoint("log.example", 7, "root");
     let time = UnixSeconds::new(1_706_576_460);
-    let signed = signer.sign(&checkpoint.text());
-    let cosigned = cosigner.cosign(&checkpoint, time);
-    assert!(signer.verifier().verifies(&checkpoint.text(), &signed));
+    let signature = signer.sign(&checkpoint.text());
+    let cosignature = cosigner.cosign(&checkpoint, time);
+    assert!(signer.verifier().verifies(&checkpoint.text(), &signature));
     assert_eq!(
         cosigner
             .verifier()
-            .verify_cosignature(&checkpoint, &cosigned),
+            .verify_cosignature(&checkpoint, &cosignature),
         Some(time)
     );
-    assert!(!cosigner.verifier().verifies(&checkpoint.text(), &cosigned));
+    assert!(
+        !cosigner
+            .verifier()
+            .verifies(&checkpoint.text(), &cosignature)
+    );
     assert_eq!(
-        signer.verifier().verify_cosignature(&checkpoint, &signed),
+        signer
+            .verifier()
+            .verify_cosignature(&checkpoint, &signature),
         None
     );
     // The same seed and name make a different key for each kind, and neither accepts the other's lines.
     let twin = SignerKey::from_seed(name("log.example/n1"), cosigner.seed());
     assert_ne!(twin.verifier().id(), cosigner.verifier().id());
-    assert!(!twin.verifier().verifies(&checkpoint.text(), &cosigned));
+    assert!(!twin.verifier().verifies(&checkpoint.text(), &cosignature));
 }
 
 #[test]
@@ -206,8 +212,8 @@ fn a_cosignature_holds_for_its_time_and_checkpoint_only() {
     let cosigner = cosigner("log.example/n1");
     let key = cosigner.verifier();
     let time = UnixSeconds::new(1_706_576_460);
-    let signed = checkpoint("log.example", 7, "root");
-    let line = cosigner.cosign(&signed, time);
+    let tree_head = checkpoint("log.example", 7, "root");
+    let line = cosigner.cosign(&tree_head, time);
     for other in [
         checkpoint("log.example", 8, "root"),
         checkpoint("log.example", 7, "toor"),
@@ -217,24 +223,27 @@ fn a_cosignature_holds_for_its_time_and_checkpoint_only() {
     }
     let mut later = line.clone();
     later.body[7] ^= 1;
-    assert_eq!(key.verify_cosignature(&signed, &later), None);
+    assert_eq!(key.verify_cosignature(&tree_head, &later), None);
     let mut cut = line.clone();
     cut.body.pop();
-    assert_eq!(key.verify_cosignature(&signed, &cut), None);
+    assert_eq!(key.verify_cosignature(&tree_head, &cut), None);
     let mut longer = line.clone();
     longer.body.push(0);
-    assert_eq!(key.verify_cosignature(&signed, &longer), None);
+    assert_eq!(key.verify_cosignature(&tree_head, &longer), None);
     // 2^63 - 1 is the latest valid time. Readers with signed numbers would read the next one as a time before
     // 1970.
     let last = UnixSeconds::new((1 << 63) - 1);
-    let at_last = cosigner.cosign(&signed, last);
-    assert_eq!(key.verify_cosignature(&signed, &at_last), Some(last));
+    let at_last = cosigner.cosign(&tree_head, last);
+    assert_eq!(key.verify_cosignature(&tree_head, &at_last), Some(last));
     for beyond in [1 << 63, u64::MAX] {
-        let line = cosigner.cosign(&signed, UnixSeconds::new(beyond));
-        assert_eq!(key.verify_cosignature(&signed, &line), None, "{beyond}");
+        let line = cosigner.cosign(&tree_head, UnixSeconds::new(beyond));
+        assert_eq!(key.verify_cosignature(&tree_head, &line), None, "{beyond}");
     }
     let stranger = crate::fixtures::cosigner("log.example/n2");
-    assert_eq!(stranger.verifier().verify_cosignature(&signed, &line), None);
+    assert_eq!(
+        stranger.verifier().verify_cosignature(&tree_head, &line),
+        None
+    );
 }
 
 proptest! {

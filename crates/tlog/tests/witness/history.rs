@@ -72,7 +72,7 @@ fn ask(moment: &Moment, last: Option<&LastSigned>, histories: &[Vec<Hash>; 2]) -
         },
         &OwnRoots {
             at_asked: own_root_at(moment.size),
-            at_last: last_size.and_then(own_root_at),
+            at_signed: last_size.and_then(own_root_at),
         },
         &Clocks {
             own: UnixSeconds::new(moment.clock),

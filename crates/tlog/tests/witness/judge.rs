@@ -61,7 +61,7 @@ impl Tree {
         Self::frontier(&self.0).root()
     }
 
-    fn seen(&self, size: u64) -> LastSeen {
+    fn last_seen_at(&self, size: u64) -> LastSeen {
         let root = Self::frontier(&self.0[..usize::try_from(size).unwrap()]).root();
         LastSeen {
             size: TreeSize::new(size),
@@ -81,7 +81,7 @@ impl Tree {
         let proof = prove_consistency(self, from, size)
             .unwrap_or_else(|_| ConsistencyProof { hashes: vec![] });
         AddCheckpoint {
-            old: from,
+            old_size: from,
             proof,
             checkpoint: signed(&checkpoint, nodes),
         }
@@ -125,7 +125,7 @@ fn a_tree_that_grows_is_cosigned() {
     let cosign = WitnessDecision::Cosign {
         checkpoint,
         time: NOW,
-        seen: tree.seen(9),
+        seen: tree.last_seen_at(9),
     };
     for nodes in [["n1", "n2"].as_slice(), &["n3", "n2"], &["n1", "n2", "n3"]] {
         let first = tree.request(0, nodes);
@@ -133,7 +133,7 @@ fn a_tree_that_grows_is_cosigned() {
         for old in 1..=9 {
             let next = tree.request(old, nodes);
             assert_eq!(
-                witness().consider(Some(&tree.seen(old)), &next, NOW),
+                witness().consider(Some(&tree.last_seen_at(old)), &next, NOW),
                 cosign,
                 "{old}"
             );
@@ -194,7 +194,7 @@ fn an_old_size_that_is_not_the_last_seen_is_told_the_last_seen() {
     let conflict = Decline::Conflict { seen };
     for old in [0, 1, 4, 6, 9] {
         assert_eq!(
-            declined(Some(&tree.seen(5)), &tree.request(old, nodes)),
+            declined(Some(&tree.last_seen_at(5)), &tree.request(old, nodes)),
             conflict,
             "{old}"
         );
@@ -215,12 +215,12 @@ fn a_second_history_is_refused_wherever_it_forks() {
     for fork in 0..9 {
         let forged = Tree::new(9, fork);
         assert_eq!(
-            declined(Some(&honest.seen(9)), &forged.request(9, nodes)),
+            declined(Some(&honest.last_seen_at(9)), &forged.request(9, nodes)),
             Decline::OtherRoot
         );
         for old in 1..9 {
             let request = forged.request(old, nodes);
-            let considered = witness().consider(Some(&honest.seen(old)), &request, NOW);
+            let considered = witness().consider(Some(&honest.last_seen_at(old)), &request, NOW);
             let refused = considered == WitnessDecision::Decline(Decline::Inconsistent);
             assert_eq!(refused, fork < old, "fork at {fork}, seen {old}");
         }
@@ -240,7 +240,10 @@ fn a_proof_where_there_is_nothing_to_prove_is_refused() {
     assert_eq!(declined(None, &first), Decline::Inconsistent);
     let mut same = tree.request(9, nodes);
     same.proof.hashes.push(tree.root());
-    assert_eq!(declined(Some(&tree.seen(9)), &same), Decline::Inconsistent);
+    assert_eq!(
+        declined(Some(&tree.last_seen_at(9)), &same),
+        Decline::Inconsistent
+    );
     // The empty tree has one root only.
     let mut empty = Tree::new(0, 0).request(0, nodes);
     let considered = witness().consider(None, &empty, NOW);
@@ -258,34 +261,34 @@ fn a_proof_where_there_is_nothing_to_prove_is_refused() {
 fn keys_that_make_no_witness_are_refused() {
     let key = |node| log_key(node).verifier().clone();
     let node = |name| cosigner(name).verifier().clone();
-    let new = |log_keys: Vec<VerifierKey>, cosigners: Vec<VerifierKey>, quorum| {
+    let new_witness = |log_keys: Vec<VerifierKey>, cosigners: Vec<VerifierKey>, quorum| {
         Witness::new(origin(), log_keys, cosigners, quorum).map(|_| ())
     };
-    assert_eq!(new(vec![key("n1")], vec![node("n1")], 1), Ok(()));
+    assert_eq!(new_witness(vec![key("n1")], vec![node("n1")], 1), Ok(()));
     assert_eq!(
-        new(vec![], vec![node("n1")], 1),
+        new_witness(vec![], vec![node("n1")], 1),
         Err(WitnessKeyError::LogKeys)
     );
     assert_eq!(
-        new(vec![node("n1")], vec![node("n1")], 1),
+        new_witness(vec![node("n1")], vec![node("n1")], 1),
         Err(WitnessKeyError::LogKeys)
     );
     let other = SignerKey::from_seed(KeyName::parse("other").unwrap(), seed("n1"));
     assert_eq!(
-        new(vec![other.verifier().clone()], vec![], 0),
+        new_witness(vec![other.verifier().clone()], vec![], 0),
         Err(WitnessKeyError::LogKeys)
     );
     assert_eq!(
-        new(vec![key("n1")], vec![key("n1")], 1),
+        new_witness(vec![key("n1")], vec![key("n1")], 1),
         Err(WitnessKeyError::Cosigners)
     );
     assert_eq!(
-        new(vec![key("n1")], vec![node("n1"), node("n1")], 2),
+        new_witness(vec![key("n1")], vec![node("n1"), node("n1")], 2),
         Err(WitnessKeyError::Cosigners)
     );
     let alias = CosignerKey::from_seed(KeyName::parse("another-name").unwrap(), seed("n1"));
     assert_eq!(
-        new(
+        new_witness(
             vec![key("n1")],
             vec![node("n1"), alias.verifier().clone()],
             2

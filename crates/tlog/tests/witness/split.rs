@@ -80,7 +80,7 @@ fn size(leaves: usize) -> TreeSize {
     TreeSize::new(u64::try_from(leaves).unwrap())
 }
 
-fn leaves(size: TreeSize) -> usize {
+fn to_leaf_count(size: TreeSize) -> usize {
     usize::try_from(size.get()).unwrap()
 }
 
@@ -112,7 +112,7 @@ impl NodeSigners {
     }
 }
 
-fn manifest(log_keys: LogKeys) -> Vec<NodeKeys> {
+fn manifest_nodes(log_keys: LogKeys) -> Vec<NodeKeys> {
     let line = |ordinal| {
         let signers = NodeSigners::of(ordinal, log_keys);
         NodeKeys {
@@ -156,7 +156,7 @@ impl Node {
     }
 
     fn root(&self, size: TreeSize) -> Option<Hash> {
-        (leaves(size) <= self.leaf_count).then(|| self.history.roots[leaves(size)])
+        (to_leaf_count(size) <= self.leaf_count).then(|| self.history.roots[to_leaf_count(size)])
     }
 
     fn may_sign(&self, now: u64) -> bool {
@@ -174,7 +174,7 @@ impl Node {
         };
         let own = OwnRoots {
             at_asked: self.root(proposal.size),
-            at_last: self
+            at_signed: self
                 .last
                 .as_ref()
                 .and_then(|(last, _)| self.root(last.size)),
@@ -250,7 +250,7 @@ impl Node {
             let own = self.own_head(head.checkpoint().size);
             let comparison =
                 self.gossip
-                    .receive_head(&manifest(self.log_keys), own.as_ref(), &head, at);
+                    .receive_head(&manifest_nodes(self.log_keys), own.as_ref(), &head, at);
             let Some(comparison) = comparison else {
                 continue;
             };
@@ -270,7 +270,7 @@ impl Node {
                 && let Some(found) = self.find_contradiction(&head)
             {
                 self.gossip
-                    .record_contradiction(&manifest(self.log_keys), &found);
+                    .record_contradiction(&manifest_nodes(self.log_keys), &found);
                 self.evidence.push((now, found.to_text()));
             }
             if let Some(found) = comparison.contradiction {
@@ -281,7 +281,12 @@ impl Node {
 }
 
 /// A checkpoint that node 1 proposes as leader, with its own lines, and the follower's if it signs.
-fn round(root: Hash, tree_size: TreeSize, follower: &mut Node, now: u64) -> SignedCheckpoint {
+fn cosign_round(
+    root: Hash,
+    tree_size: TreeSize,
+    follower: &mut Node,
+    now: u64,
+) -> SignedCheckpoint {
     let checkpoint = Checkpoint {
         origin: origin(),
         size: tree_size,
@@ -296,7 +301,7 @@ fn round(root: Hash, tree_size: TreeSize, follower: &mut Node, now: u64) -> Sign
 }
 
 fn cosigner_count(signed: &SignedCheckpoint) -> usize {
-    let nodes = manifest(LogKeys::Shared);
+    let nodes = manifest_nodes(LogKeys::Shared);
     let signed_by = |node: &&NodeKeys| signed.line_of(&node.cosigner).is_some();
     nodes.iter().filter(signed_by).count()
 }
@@ -336,16 +341,16 @@ fn equivocate(
     let began = pace * u64::try_from(fork + 1).unwrap();
     let mut messages: Vec<(u64, usize, Vec<SignedCheckpoint>)> = Vec::new();
     for now in 0..began + DETECTION_MS + SILENCE {
-        let leaf = usize::try_from(now / pace).unwrap();
-        if now % pace == 0 && (1..=LEAVES).contains(&leaf) {
+        let leaf_count = usize::try_from(now / pace).unwrap();
+        if now % pace == 0 && (1..=LEAVES).contains(&leaf_count) {
             for (parity, (node, branch)) in nodes.iter_mut().zip(&branches).enumerate() {
-                node.leaf_count = leaf;
-                if sizes == Sizes::Alternating && leaf % 2 != parity {
+                node.leaf_count = leaf_count;
+                if sizes == Sizes::Alternating && leaf_count % 2 != parity {
                     continue;
                 }
-                let signed = round(branch.roots[leaf], size(leaf), node, now);
+                let signed = cosign_round(branch.roots[leaf_count], size(leaf_count), node, now);
                 if cosigner_count(&signed) >= 2 {
-                    node.published.insert(size(leaf), signed);
+                    node.published.insert(size(leaf_count), signed);
                 }
             }
         }
@@ -370,7 +375,7 @@ fn equivocate(
 }
 
 fn keys(log_keys: LogKeys) -> Vec<VerifierKey> {
-    let nodes = manifest(log_keys).into_iter();
+    let nodes = manifest_nodes(log_keys).into_iter();
     nodes.flat_map(|node| [node.log, node.cosigner]).collect()
 }
 

@@ -17,7 +17,7 @@ const DRAWN_RUST_TESTS: usize = 8;
 const DRAWN_BROWSER_FILES: usize = 2;
 
 #[derive(Debug, Default)]
-pub(super) struct Choice {
+pub(super) struct ChosenTests {
     pub(super) profile: &'static str,
     /// Cargo's options for the test programs.
     targets: Vec<String>,
@@ -32,7 +32,7 @@ pub(super) struct Choice {
     pub(super) notes: Vec<String>,
 }
 
-impl Choice {
+impl ChosenTests {
     /// Compiles the test programs.
     pub(super) fn new(
         shell: &Shell,
@@ -150,11 +150,11 @@ impl Choice {
         let candidates =
             pairs.filter(|(test, drawable)| is_left_out(test) && drawable.matches_filter);
         let candidates = candidates.map(|(test, _)| test);
-        let (files, functions): (Vec<_>, Vec<_>) =
+        let (browser_files, rust_tests): (Vec<_>, Vec<_>) =
             candidates.partition(|test| test.name.starts_with("browser::"));
         let seed: usize = shell.var("TALLY_SEED")?.parse()?;
-        let mut drawn = draw_share(&functions, DRAWN_RUST_TESTS, seed);
-        drawn.extend(draw_share(&files, DRAWN_BROWSER_FILES, seed));
+        let mut drawn = draw_share(&rust_tests, DRAWN_RUST_TESTS, seed);
+        drawn.extend(draw_share(&browser_files, DRAWN_BROWSER_FILES, seed));
         let left_out = all.iter().filter(|test| is_left_out(test)).count() - drawn.len();
         self.notes.push(format!(
             "The seed {seed} drew {} tests. ./ops/test --all has {left_out} more, and those of programs that were \

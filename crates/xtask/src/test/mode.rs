@@ -88,7 +88,7 @@ impl Mode {
         }
     }
 
-    pub(super) fn has_examples(self) -> bool {
+    pub(super) fn has_doc_tests(self) -> bool {
         matches!(self, Self::Ci | Self::All | Self::Nightly)
     }
 

@@ -13,7 +13,7 @@ use results::canvass::PaperStates;
 use results::{Announcement, Summary, Visibility};
 
 use super::warnings::{WarningList, warning};
-use super::{certified_totals, count, scope_name};
+use super::{certified_totals, scope_name, to_u64};
 
 /// How many precincts a warning names.
 const MAX_NAMED: usize = 10;
@@ -158,7 +158,7 @@ impl<T: Tables> WarningList<'_, T> {
         let now = self.node.now.get().saturating_mul(1000);
         let items = Headquarters::new(self.tables, now).open_items()?;
         let count_open = |is_wanted: &dyn Fn(&OpenItem) -> bool| {
-            count(items.iter().filter(|it| is_wanted(it)).count())
+            to_u64(items.iter().filter(|it| is_wanted(it)).count())
         };
         // The queue also has the reviews that people have asked for.
         let mut reviews = self.before.under_review;
@@ -221,7 +221,7 @@ impl<T: Tables> WarningList<'_, T> {
         let more = (more > 0).then(|| format!(" and {more} more"));
         let text = format!("{text}: {}{}", names.join(", "), more.unwrap_or_default());
         let entry = Warning {
-            count: count(number),
+            count: to_u64(number),
             names,
             ..warning(code, text)
         };

@@ -10,7 +10,7 @@ use super::*;
 struct PreviewedNight {
     fixture: Fixture,
     state: Memory,
-    acts: u32,
+    act_count: u32,
 }
 
 impl PreviewedNight {
@@ -28,18 +28,18 @@ impl PreviewedNight {
         for command in once(manifest).chain(reports) {
             state.absorb(ledger::apply(&state, &command).unwrap().1);
         }
-        let acts = 0;
+        let act_count = 0;
         Self {
             fixture,
             state,
-            acts,
+            act_count,
         }
     }
 
     fn gate(&mut self, scope: Scope) -> Gate {
-        self.acts += 1;
+        self.act_count += 1;
         Gate {
-            header: self.fixture.header(&self.acts.to_string()),
+            header: self.fixture.header(&self.act_count.to_string()),
             scope,
             reason: StatedReason::parse("a test").unwrap(),
         }
@@ -176,8 +176,8 @@ fn effect_names_the_later_act_that_an_old_one_would_undo() {
     let in_county = night.gate(Scope::County(county));
     let everywhere = night.gate(Scope::All);
     let signed_at = everywhere.header.time.get();
-    let undoes = |night: &PreviewedNight, leaf: Leaf, recorded: u64| {
-        let recorded_at = |_| Some(UnixSeconds::new(recorded));
+    let undoes = |night: &PreviewedNight, leaf: Leaf, record_time: u64| {
+        let recorded_at = |_| Some(UnixSeconds::new(record_time));
         let undone = leaf_at_risk(&View::new(&night.state), &leaf, &recorded_at);
         undone.unwrap().is_some()
     };

@@ -113,11 +113,11 @@ fn leader_change(
         });
         seated.collect()
     });
-    let has_seats = summaries
+    let is_multi_seat = summaries
         .iter()
         .filter_map(|it| it.contest_rules())
         .any(|it| it.method().seats() > 1);
-    if has_seats && before != after && area.is_empty() {
+    if is_multi_seat && before != after && area.is_empty() {
         let earlier = before.clone();
         before.retain(|name| !after.contains(name));
         after.retain(|name| !earlier.contains(name));
@@ -140,8 +140,8 @@ fn seat_suffix(ranking: &Ranking, line: &Line) -> &'static str {
     }
 }
 
-fn full_name(rules: &SheetRules, contest: &Summary, line: &Line) -> String {
-    let name = rules.row_name(&contest.rules().whole_group(&line.group));
+fn full_name(rules: &SheetRules, summary: &Summary, line: &Line) -> String {
+    let name = rules.row_name(&summary.rules().whole_group(&line.group));
     name.unwrap_or(&line.name).to_owned()
 }
 
@@ -177,11 +177,11 @@ fn changed_totals(
 fn delegates_of(contests: &[Summary]) -> BTreeMap<GroupId, u64> {
     let mut all = BTreeMap::new();
     for summary in contests {
-        let contest = summary.rules();
+        let rules = summary.rules();
         if let Some(national) = summary.national_delegates() {
-            for group in contest.groups() {
+            for group in rules.groups() {
                 all.insert(
-                    contest.whole_group(&group.id),
+                    rules.whole_group(&group.id),
                     national.seats_of(&group.id).get(),
                 );
             }

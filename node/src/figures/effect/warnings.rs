@@ -108,7 +108,7 @@ impl<T: Tables> WarningList<'_, T> {
     }
 
     pub(super) fn add_names(&mut self, code: Code, names: Vec<String>, text: impl Into<String>) {
-        let count = super::count(names.len());
+        let count = super::to_u64(names.len());
         self.warnings.push(Warning {
             count,
             names,
@@ -240,8 +240,8 @@ impl<T: Tables> WarningList<'_, T> {
                 ..warning(Code::BeforePlannedTime, text)
             });
         }
-        let derives_totals = matches!(self.leaf, Leaf::Hold(_) | Leaf::Close(_));
-        if self.after.embargoed && derives_totals && !view.has_safeguards()? {
+        let logs_totals = matches!(self.leaf, Leaf::Hold(_) | Leaf::Close(_));
+        if self.after.embargoed && logs_totals && !view.has_safeguards()? {
             let text = "this puts a public hash of the totals into the log; with few candidates and counties the totals can be guessed from it in spite of the embargo";
             self.add(Code::TotalsGuessable, text);
         }
@@ -261,7 +261,7 @@ impl<T: Tables> WarningList<'_, T> {
             let text = format!("the new figures break a rule: {rules}");
             let findings = self.details.broken_rules.iter();
             self.warnings.push(Warning {
-                count: super::count(effect.broken_rules.len()),
+                count: super::to_u64(effect.broken_rules.len()),
                 names: effect.broken_rules.clone(),
                 findings: findings.map(trace::encode_finding).collect(),
                 ..warning(Code::BreaksRule, text)
@@ -301,7 +301,7 @@ impl<T: Tables> WarningList<'_, T> {
             self.add(Code::HidesCertified, text);
         }
         if let Leaf::Roster(change) = self.leaf
-            && let RosterEdit::Merge { from, into, .. } = &change.amendment
+            && let RosterEdit::Merge { from, into, .. } = &change.edit
             && let Some(unit) = effect.units.iter().find(|it| it.unit == into.as_str())
             && unit.report_before > 0
         {

@@ -39,7 +39,7 @@ pub(crate) async fn call_status(
         }
         Ok((true, View::new(tables).operator_report(&path_unit)?))
     });
-    let (is_chair, entered) = read.await?;
+    let (is_chair, operator_report) = read.await?;
     core.admission
         .record_authenticity(&Caller::from_extensions(&extensions), is_chair);
     if !is_chair {
@@ -61,7 +61,7 @@ pub(crate) async fn call_status(
         waits: progress.is_some(),
         progress: progress.cloned().unwrap_or_default(),
         messages: unread.collect(),
-        entered: entered.map(|(leaf, counts)| EnteredReport {
+        entered: operator_report.map(|(leaf, counts)| EnteredReport {
             leaf_hash: leaf.hash.to_hex(),
             counts,
         }),

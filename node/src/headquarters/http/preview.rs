@@ -30,9 +30,9 @@ pub(crate) async fn preview(
     ContestOrFirst(contest): ContestOrFirst,
     Query(query): Query<BTreeMap<String, String>>,
 ) -> Result<Response, Problem> {
-    let proposal = ProposedRelease::from_query(&query)?;
+    let unsigned_act = ProposedRelease::from_query(&query)?;
     let reading = core.read_tables(ReadPriority::High, move |core, tables| {
-        let overlay = proposal.apply(tables)?;
+        let overlay = unsigned_act.apply(tables)?;
         let view = View::new(&overlay).of_contest(contest);
         snapshot::read(core, &view, Detail::Areas, Visibility::Released)
     });
@@ -45,9 +45,9 @@ pub(crate) async fn page(
     State(papers): State<Arc<PaperCache>>,
     Query(query): Query<BTreeMap<String, String>>,
 ) -> Result<Response, Problem> {
-    let proposal = ProposedRelease::from_query(&query)?;
+    let unsigned_act = ProposedRelease::from_query(&query)?;
     let reading = core.read_tables(ReadPriority::High, move |_, tables| {
-        let overlay = proposal.apply(tables)?;
+        let overlay = unsigned_act.apply(tables)?;
         let mut totals = results::page::Totals::for_publishers(&View::new(&overlay))?;
         if let Some(totals) = &mut totals {
             totals.paper = papers.read(&View::new(tables))?.counts();

@@ -39,9 +39,9 @@ pub(crate) async fn certified(
         let zone = core.publication_config.time_zone.as_ref();
         let zone = zone.and_then(|name| TimeZone::get(&name.0).ok());
         let certification = View::new(tables).certification()?;
-        let readers = core.publication_config.readers.clone();
+        let site_url = core.publication_config.readers.clone();
         Ok(certification
-            .map(|_| render_pdf(tables, &zone.unwrap_or(TimeZone::UTC), paper, readers)))
+            .map(|_| render_pdf(tables, &zone.unwrap_or(TimeZone::UTC), paper, site_url)))
     });
     match reading.await? {
         Some(Ok(pdf)) => Ok(response::build(MEDIA_TYPE, "no-store", pdf)),
@@ -57,12 +57,12 @@ fn render_pdf(
     tables: &impl Tables,
     zone: &TimeZone,
     paper: Paper,
-    readers: Option<String>,
+    site_url: Option<String>,
 ) -> Result<Vec<u8>, Box<dyn std::error::Error + Send + Sync>> {
     let log = CoveredLog::read(&View::new(tables))?;
     let state = ledger::state_at(tables, log.size.get().try_into()?)?;
     let view = View::new(&state);
     let mut document = Document::read(&view, &log, zone)?.ok_or("the log is empty")?;
-    document.site_url = readers;
+    document.site_url = site_url;
     Ok(document.statement(paper)?.to_pdf(paper)?)
 }

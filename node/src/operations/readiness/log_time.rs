@@ -13,11 +13,11 @@ use crate::Core;
 /// Only warns, because reports and receipts do not depend on the log's time.
 pub(super) fn check(core: &Core) -> Verdict {
     // If the state cannot be read, the read itself ends the node.
-    let logged = core.read_on_this_thread(|_, tables| View::new(tables).last_time());
-    let (Ok(logged), Some(now)) = (logged, core.cluster_time()) else {
+    let log_time = core.read_on_this_thread(|_, tables| View::new(tables).last_time());
+    let (Ok(log_time), Some(now)) = (log_time, core.cluster_time()) else {
         return Verdict::Passed;
     };
-    let lead = Duration::from_millis(logged.get()).saturating_sub(now);
+    let lead = Duration::from_millis(log_time.get()).saturating_sub(now);
     if lead.as_secs() <= MAX_CLOCK_AHEAD_SECONDS {
         return Verdict::Passed;
     }

@@ -21,7 +21,7 @@ use tests::programs;
 use tests::stage::Stage;
 use tlog::SignedNote;
 
-use super::super::{controls, every_receipt_verifies, under_load};
+use super::super::{admin_controls, every_receipt_verifies, under_load};
 use crate::released_node;
 
 /// Chairs who report all the time. They use the first `2 * CHAIRS` units.
@@ -132,8 +132,8 @@ impl<'a> Shift<'a> {
         });
         let status = passed.await.unwrap();
         for node in status.list("nodes") {
-            let is_named = status.list("not_checked").contains(&node["node"]);
-            assert_eq!(node["path_works"] == true, !is_named, "{status:?}");
+            let is_unchecked = status.list("not_checked").contains(&node["node"]);
+            assert_eq!(node["path_works"] == true, !is_unchecked, "{status:?}");
         }
         assert_eq!(status.json["nodes"][0]["path_works"], true);
     }
@@ -141,7 +141,7 @@ impl<'a> Shift<'a> {
     /// Repeats the order, because on a busy machine another node may be elected in the meantime.
     async fn lead_with(&self, ordinal: u64) {
         let cluster = &self.stage.cluster;
-        let controls = controls(self.stage, &cluster.connections, 0);
+        let controls = admin_controls(self.stage, &cluster.connections, 0);
         let transfer = async || controls.transfer_lead(&format!("n{ordinal}")).await.ok();
         let waited = cluster.wait("the transfer of leadership", STALL_LIMIT, transfer);
         waited.await.unwrap();
@@ -156,7 +156,7 @@ impl<'a> Shift<'a> {
         let cluster = &self.stage.cluster;
         let index = usize::try_from(ordinal - 1).unwrap();
         let address = cluster.connections.addresses().nth(index).unwrap();
-        let authority = std::fs::read(&cluster.paths.authority).unwrap();
+        let authority = std::fs::read(&cluster.paths.ca_file).unwrap();
         DeskClient::open(std::slice::from_ref(address), &authority).unwrap()
     }
 
@@ -177,7 +177,7 @@ impl<'a> Shift<'a> {
             .headquarters
             .send_chair_request(&self.stage.cluster, &unit, wish);
         reply.await.unwrap();
-        let call = typist.next(Queue::Calls).await.unwrap().item.unwrap();
+        let call = typist.next_item(Queue::Calls).await.unwrap().item.unwrap();
         assert_eq!(call.unit, Some(unit.to_string()));
         let item = call.id;
         let cells = self.cells();
@@ -198,7 +198,7 @@ impl<'a> Shift<'a> {
         let sheet = AttestedSheet::parse(&text).unwrap();
         let figures = sheet.check(night.roster.unit(&unit).unwrap(), &night.rules, Vec::new());
         let leaf = Leaf::Attest(Box::new(Attest {
-            header: chair::header(election, &mut SystemRandom, self.stage.desk.clock.unix()),
+            header: chair::header(election, &mut SystemRandom, self.stage.client.clock.unix()),
             unit,
             channel: Channel::Phone,
             figures: figures.unwrap(),
@@ -217,7 +217,12 @@ impl<'a> Shift<'a> {
     ) {
         let desk = typist.act(DeskAction::Listen { item }).await.unwrap();
         assert_eq!(desk.item.unwrap().typed.unwrap().cells, self.cells());
-        let listening = listener.next(Queue::Calls).await.unwrap().item.unwrap();
+        let listening = listener
+            .next_item(Queue::Calls)
+            .await
+            .unwrap()
+            .item
+            .unwrap();
         let text = String::from_utf8(note.bytes().to_vec()).unwrap();
         let read = |item, note| DeskAction::Read {
             item,
@@ -227,7 +232,7 @@ impl<'a> Shift<'a> {
         typist.act(read(item, Some(text.clone()))).await.unwrap();
         let agreed = listener.act(read(listening.id, None)).await.unwrap();
         assert_eq!(agreed.item.unwrap().to_sign, Some(text));
-        let sent = self.stage.desk.send(note).await.unwrap();
+        let sent = self.stage.client.send(note).await.unwrap();
         let leaf = sent.receipted().unwrap().receipt.leaf_hash().to_hex();
         let ending = Ending::Recorded { leaf };
         let ended = typist.act(DeskAction::End { item, ending }).await.unwrap();

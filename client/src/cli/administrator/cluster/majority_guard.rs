@@ -41,14 +41,15 @@ impl MajorityGuard {
                 None => Ok(()),
             }
         };
-        let Err(Some((id, voters))) = poll_until(&SystemClock::start(), SETTLE_TIMEOUT, poll).await
+        let Err(Some((id, voter_summary))) =
+            poll_until(&SystemClock::start(), SETTLE_TIMEOUT, poll).await
         else {
             return Ok(());
         };
         let noun = voters_noun(output);
         let what = format!("without {id} the healthy {noun} are no majority");
         if self.force {
-            warn(&format!("{what} ({voters})"));
+            warn(&format!("{what} ({voter_summary})"));
             return Ok(());
         }
         let advice = match loss {
@@ -58,7 +59,7 @@ impl MajorityGuard {
             }
         };
         let failure = CliError::new(Exit::Unhealthy, format!("{what}; nothing was changed"));
-        Err(failure.why(voters).advise(advice))
+        Err(failure.why(voter_summary).advise(advice))
     }
 }
 

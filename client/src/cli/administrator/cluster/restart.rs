@@ -68,7 +68,9 @@ impl RestartNodes {
             timeout: Duration::from_secs(self.timeout_seconds),
             other_nodes,
         };
-        if other_nodes == OtherNodes::Healthy && !problems.is_empty() && !plan.is_sole_option(&view)
+        if other_nodes == OtherNodes::Healthy
+            && !problems.is_empty()
+            && !plan.is_only_safe_node(&view)
         {
             let problems = problems.join("; ");
             output.say(&format!("{problems}; waiting until every node is healthy"));

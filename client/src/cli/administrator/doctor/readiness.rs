@@ -55,7 +55,7 @@ impl Doctor {
 
         let node_with_log = view.responding().find(|node| node.status.tree_size > 0);
         let Some(node) = view.leader().ok().or(node_with_log) else {
-            return Ok(unchecked_checklist().with(own_checks));
+            return Ok(unchecked_checklist().with_checks(own_checks));
         };
         let prometheus = flags.alerts.prometheus()?;
         own_checks.extend(match (&flags.backups, &prometheus) {
@@ -74,7 +74,7 @@ impl Doctor {
         let desks = responding_network.desk_client()?;
         match key {
             Some(key) => share_findings(output, &desks, node.status, own_checks, &key).await,
-            None => Ok(fetch_checklist(&desks).await.with(own_checks)),
+            None => Ok(fetch_checklist(&desks).await.with_checks(own_checks)),
         }
     }
 }
@@ -86,7 +86,7 @@ fn unchecked_checklist() -> Readiness {
     let list = Readiness::unknown(cause, remedy);
     let not_checked = |check: &Check| Check::not_checked(check.topic, cause, remedy);
     let checks: Vec<_> = list.checks.iter().map(not_checked).collect();
-    list.with(checks)
+    list.with_checks(checks)
 }
 
 /// A node's own checks. If none sends them, they are listed as not checked.
@@ -147,7 +147,7 @@ async fn share_findings(
             ));
         }
     }
-    Ok(list.with(own_checks.into_iter().filter(Check::is_missing_now)))
+    Ok(list.with_checks(own_checks.into_iter().filter(Check::is_missing_now)))
 }
 
 fn truncate_evidence(mut check: Check) -> Check {

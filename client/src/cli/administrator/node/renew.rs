@@ -87,7 +87,7 @@ impl RenewCertificates {
                 "give the folder with fullchain.pem and privkey.pem, or with api.crt and api.key",
             ));
         }
-        output.files(&renewed)
+        output.print_files(&renewed)
     }
 
     /// The new files with their paths. If one is refused, none is installed.

@@ -120,7 +120,7 @@ impl EvidenceFlags {
         for receipt in receipts.iter().filter(|it| it.index().get() >= size) {
             let index = receipt.index().get();
             let entry = receipt.entry();
-            let leaf = MissingNote::leaf(index, entry, "receipt");
+            let leaf = MissingNote::from_leaf(index, entry, "receipt");
             missing.insert((index, leaf_hash(entry)), leaf);
         }
         let tree_size = |receipt: &Receipt| receipt.checkpoint().checkpoint().size.get();
@@ -135,7 +135,7 @@ impl EvidenceFlags {
             let end = u64::try_from(other_leaves.len()).unwrap_or(u64::MAX);
             for (index, entry) in (0..).zip(&other_leaves).skip(leaves.len()) {
                 let slot = missing.entry((index, leaf_hash(entry)));
-                slot.or_insert_with(|| MissingNote::leaf(index, entry, "log"));
+                slot.or_insert_with(|| MissingNote::from_leaf(index, entry, "log"));
             }
             let by = folder.display().to_string();
             if end > longest_copy.as_ref().map_or(size, |(end, _)| *end) {
@@ -204,7 +204,7 @@ impl MissingNote {
         }
     }
 
-    fn leaf(index: u64, entry: &[u8], shown_by: &'static str) -> Self {
+    fn from_leaf(index: u64, entry: &[u8], shown_by: &'static str) -> Self {
         Self {
             leaf_index: Some(index),
             shown_by: Some(shown_by),
@@ -265,9 +265,9 @@ fn witnessed_tree(
         skip("it does not belong to a log of this election");
         return Ok(None);
     };
-    let mut signers = version.receipt_policy().evaluate(&signed).witnesses;
+    let mut signers = version.receipt_policy().evaluate(&signed).cosigners;
     if let Some(policy) = version.final_policy() {
-        signers.extend(policy.evaluate(&signed).witnesses);
+        signers.extend(policy.evaluate(&signed).cosigners);
     }
     let names: Vec<String> = signers.into_keys().collect();
     if names.is_empty() {

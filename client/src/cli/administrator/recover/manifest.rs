@@ -148,7 +148,7 @@ impl WriteManifest {
         let node_setup = DevCluster {
             election: opened.election.id(),
             genesis: opened.election.genesis(),
-            authority: &ca,
+            ca: &ca,
             witnesses: &[],
         };
         let write = |(plan, keys): &(NodePlan, NodeKeys)| {

@@ -79,7 +79,7 @@ impl Monitor {
         let watched = MonitorTarget {
             sources,
             witnesses,
-            interest: UnitFilter {
+            unit_filter: UnitFilter {
                 units: self.unit.iter().cloned().collect(),
                 counties: self.county.iter().cloned().collect(),
             },

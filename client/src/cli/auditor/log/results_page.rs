@@ -16,7 +16,7 @@ use admin::auditor::log::folder::{Folder, RESULTS};
 use admin::auditor::log::packed;
 use admin::auditor::log::verify::{ValidLog, VerifyError, verify_and_read};
 use assets::pages::{PageFiles, policy};
-use ledger::{Fault, Tables, View, Worth};
+use ledger::{Fault, Tables, View, WorthInputs};
 use receipt::{Fingerprint, Leaf, ShortCode};
 use results::canvass::{PaperCounts, PaperStates};
 use results::page::{
@@ -140,7 +140,7 @@ fn write_documents<T: Tables>(
     if view.shared_rules()?.is_some_and(|it| it.has_contests()) {
         documents.write_json("contests", &Contests::read(view, &history.colours)?)?;
     }
-    if let Some(worth) = Worth::read(view)? {
+    if let Some(worth) = WorthInputs::read(view)? {
         for unit in worth.roster.units() {
             let name = format!("precinct/{}", unit.id);
             documents.write_json(&name, &Precinct::read_with_worth(view, &worth, &unit.id)?)?;
@@ -210,7 +210,8 @@ fn write_tables<T: Tables>(
     view: &View<'_, T>,
     as_of: u64,
 ) -> Result<(), PageError> {
-    let publication = Moment::from_unix(as_of).map(|at| Publication::of(view, edition(at)));
+    let publication =
+        Moment::from_unix(as_of).map(|at| Publication::of(view, publication_info(at)));
     if let Some(publication) = publication.transpose()?.flatten() {
         for table in [Download::Press, Download::Data(Format::CsvWide)] {
             let name = format!("{prefix}{}.csv", table.as_str());
@@ -238,7 +239,7 @@ fn corrections<T: Tables>(view: &View<'_, T>) -> Result<CorrectionLog, Fault> {
 }
 
 /// The files name neither the publisher nor the day.
-fn edition(generated: Moment) -> PublicationInfo {
+fn publication_info(generated: Moment) -> PublicationInfo {
     PublicationInfo {
         issuer: Issuer {
             name: String::new(),

@@ -250,13 +250,15 @@ fn entry_text(entry: &v1::TrailEntry, own_unit: &str, wording: &Wording) -> Stri
     };
     let leaf = entry.leaf_index;
     let act = act_name(entry);
-    let note = Leaf::parse_entry(&entry.note).ok().map(|(note, _)| note);
-    let unit = note.as_ref().and_then(Leaf::unit);
+    let parsed_leaf = Leaf::parse_entry(&entry.note)
+        .ok()
+        .map(|(parsed_leaf, _)| parsed_leaf);
+    let unit = parsed_leaf.as_ref().and_then(Leaf::unit);
     let other_unit = unit.filter(|unit| unit.as_str() != own_unit);
     let unit_text = other_unit.map_or_default(|unit| format!(" of precinct {unit}"));
     // A certification's reason is a hash.
-    let note = note.filter(|_| act != "certification");
-    let reason = note.as_ref().and_then(Leaf::reason);
+    let parsed_leaf = parsed_leaf.filter(|_| act != "certification");
+    let reason = parsed_leaf.as_ref().and_then(Leaf::reason);
     let reason = reason.map(|reason| format!("\"{reason}\""));
     let effects = entry.effects.iter().map(|it| effect_text(it));
     let details: Vec<&str> = effects.chain(reason.as_deref()).collect();

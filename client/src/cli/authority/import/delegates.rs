@@ -67,7 +67,7 @@ pub(super) fn apply(
         ));
     }
     for part in rules.parts() {
-        let takes_state_as_one = districts(part).any(DistrictId::is_state);
+        let takes_state_as_one = districts(part).any(DistrictId::is_statewide);
         if takes_state_as_one && roster.districts_of(&rules, part).len() > 1 {
             warn(
                 "the list has several districts, but the rule takes the state as one; for delegates by district write `3 in each district`",
@@ -86,7 +86,7 @@ fn districts(contest_rules: &ContestRules) -> impl Iterator<Item = &DistrictId> 
 }
 
 fn goes_by_district(contest_rules: &ContestRules) -> bool {
-    districts(contest_rules).any(|id| !id.is_state())
+    districts(contest_rules).any(|id| !id.is_statewide())
 }
 
 /// Warns of precincts without a district, and of districts so small that they may be typing errors.
@@ -151,29 +151,31 @@ fn with_settings(
     settings: &[DelegateSettings],
     old_rules: Option<&ElectionRules>,
 ) -> Result<ElectionRules, String> {
-    let mut delegations: Vec<(ContestRules, DelegateRule)> = Vec::new();
+    let mut delegate_rules: Vec<(ContestRules, DelegateRule)> = Vec::new();
     for (contest_rules, settings) in rules.parts().zip(settings) {
         let id = |contest_rules: &ContestRules| contest_rules.contest().map(|it| it.id);
         let is_same = |other: &&ContestRules| id(other) == id(contest_rules);
-        let old_delegation = old_rules.and_then(|it| it.parts().find(is_same)?.delegate_rule());
+        let old_rule = old_rules.and_then(|it| it.parts().find(is_same)?.delegate_rule());
         let districts = Vec::from_iter(roster.districts_of(&rules, contest_rules));
         let in_contest = |why: String| match contest_rules.contest() {
             Some(contest) => format!("in `{}`, {why}", contest.name),
             None => why,
         };
-        let delegation = settings
-            .apply_to_rule(old_delegation, &districts)
+        let rule = settings
+            .apply_to_rule(old_rule, &districts)
             .map_err(in_contest)?;
-        delegations.extend(delegation.map(|it| (contest_rules.clone(), it)));
+        delegate_rules.extend(rule.map(|it| (contest_rules.clone(), it)));
     }
-    if delegations.is_empty() {
+    if delegate_rules.is_empty() {
         return Ok(rules);
     }
-    let delegation_of = |contest_rules: &ContestRules| {
-        let found = delegations.iter().find(|(owner, _)| owner == contest_rules);
+    let rule_of = |contest_rules: &ContestRules| {
+        let found = delegate_rules
+            .iter()
+            .find(|(owner, _)| owner == contest_rules);
         found.map(|(_, it)| it.clone())
     };
-    let rules = rules.with_delegate_rules(delegation_of)?;
+    let rules = rules.with_delegate_rules(rule_of)?;
     rules
         .parts()
         .try_for_each(|contest_rules| roster.check_delegate_districts(&rules, contest_rules))?;
@@ -199,12 +201,12 @@ pub(super) fn ask(
             .contest()
             .map_or_else(String::new, |it| format!("{}: ", it.name));
         // `none` would drop the parts of a rule that options gave.
-        let parts = if *settings == DelegateSettings::default() {
+        let allocation = if *settings == DelegateSettings::default() {
             "none"
         } else {
             ""
         };
-        let mut answers = [parts, "none", "never", "largest-fraction"].map(str::to_owned);
+        let mut answers = [allocation, "none", "never", "largest-fraction"].map(str::to_owned);
         if !ask_missing(&name, settings, &districts, &mut answers, dialogue)? {
             continue;
         }
@@ -214,8 +216,8 @@ pub(super) fn ask(
             if dialogue.confirm("Is this your party's rule?")? {
                 break;
             }
-            if let Some(parts) = std::mem::take(settings).allocation {
-                answers[0] = parts;
+            if let Some(allocation) = std::mem::take(settings).allocation {
+                answers[0] = allocation;
             }
             ask_missing(&name, settings, &districts, &mut answers, dialogue)?;
         }

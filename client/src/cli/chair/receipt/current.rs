@@ -148,13 +148,13 @@ impl CurrentReportAnswer {
                 self.leaf_index
             );
         };
-        let old_index = format!(". Before the loss it was leaf {}", self.leaf_index);
-        let old_index = if self.lost { old_index.as_str() } else { "" };
+        let loss_remark = format!(". Before the loss it was leaf {}", self.leaf_index);
+        let loss_remark = if self.lost { loss_remark.as_str() } else { "" };
         let status = match (self.is_current, self.head_leaf_index, self.head_seq) {
             (true, ..) => {
                 let state = describe::state_text(self.unit_state.as_deref().unwrap_or("received"));
                 return format!(
-                    "CURRENT: leaf {index} counts for {unit}; it is {state}{old_index}"
+                    "CURRENT: leaf {index} counts for {unit}; it is {state}{loss_remark}"
                 );
             }
             (_, Some(current_leaf), Some(seq)) => {
@@ -174,6 +174,6 @@ impl CurrentReportAnswer {
             .as_ref()
             .map(|it| format!(" ({it})"));
         let relation = relation.unwrap_or_default();
-        format!("{status}; leaf {index} stays recorded{relation}{old_index}")
+        format!("{status}; leaf {index} stays recorded{relation}{loss_remark}")
     }
 }

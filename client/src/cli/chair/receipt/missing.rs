@@ -136,7 +136,7 @@ fn add_signers(
     let policy = version
         .final_policy()
         .unwrap_or_else(|| version.receipt_policy());
-    let cosigners = policy.evaluate(signed).witnesses.into_keys();
+    let cosigners = policy.evaluate(signed).cosigners.into_keys();
     signers
         .entry(checkpoint.size.get())
         .or_default()

@@ -109,7 +109,7 @@ impl DrillMonitor<'_> {
             .saturating_sub(steps_done);
         parts.extend((waiting > 0).then(|| format!("{waiting} without an answer")));
         if let Ok(Ok(desk)) =
-            tokio::time::timeout(POLL_INTERVAL, self.chairs.desks.desk(None)).await
+            tokio::time::timeout(POLL_INTERVAL, self.chairs.headquarters.desk(None)).await
         {
             let counts = [
                 (Queue::Calls, "call"),

@@ -201,7 +201,7 @@ impl RunDrill {
         Ok(Chairs {
             retry_timeout: schedule.budget,
             client: Client::new(network.connect()?, Arc::new(election)).with_schedule(schedule),
-            desks: network.desk_client()?,
+            headquarters: network.desk_client()?,
             outbox: drill.outbox()?,
             keys: &units.keys,
             album: drill.album()?,

@@ -61,7 +61,7 @@ pub(super) fn expect_none_running(folder: &Folder) -> CliResult<()> {
 #[derive(Debug)]
 pub(super) struct Nodes {
     running: Vec<Node>,
-    command: String,
+    resume_command: String,
 }
 
 #[derive(Debug)]
@@ -76,7 +76,7 @@ impl Nodes {
         program: &Path,
         rehearsal: &Rehearsal,
         readers: &str,
-        command: String,
+        resume_command: String,
     ) -> CliResult<Self> {
         let plans = rehearsal.settings.ports.node_plans();
         let running = plans
@@ -84,7 +84,7 @@ impl Nodes {
             .map(|it| Node::start(program, rehearsal, readers, it));
         Ok(Self {
             running: running.collect::<CliResult<_>>()?,
-            command,
+            resume_command,
         })
     }
 
@@ -102,7 +102,7 @@ impl Nodes {
             };
             warn(&format!(
                 "{} has stopped, and {impact}. To bring it back, press Ctrl-C and run `{}`",
-                node.id, self.command
+                node.id, self.resume_command
             ));
             if status.is_ok_and(|status| status.code().is_some_and(|code| code != 0)) {
                 let log = node.folder.read("log").unwrap_or_default();

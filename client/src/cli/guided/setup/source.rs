@@ -118,7 +118,7 @@ impl Setup {
     ) -> CliResult<Option<(Roster, ElectionRules)>> {
         if !self.source.is_dir() {
             let hash = file_io::hash(&self.source)?;
-            if self.import.is_empty() && folder.read(LIST_HASH_FILE) == Ok(hash) {
+            if self.import.has_no_flags() && folder.read(LIST_HASH_FILE) == Ok(hash) {
                 return Ok(None);
             }
             let imported = self.import.read(&self.source, output)?;
@@ -140,7 +140,7 @@ impl Setup {
             )));
         }
         let source = Folder::at(&self.source);
-        if source.has(ANSWERS_FILE) && self.import.is_empty() {
+        if source.has(ANSWERS_FILE) && self.import.has_no_flags() {
             return Ok(None);
         }
         let loaded = if source.has("bundle") && !source.has(ANSWERS_FILE) {

@@ -146,10 +146,10 @@ async fn addition_act(
     unit: &Unit,
     reason: &StatedReason,
 ) -> CliResult<Option<Leaf>> {
-    let amendment = RosterEdit::Add(unit.clone());
+    let edit = RosterEdit::Add(unit.clone());
     if let Some(listed_unit) = session.unit(&unit.id).await {
         let log = lookup::fetch_leaves(session.output, session.reachable_connections()).await;
-        let is_added = |leaf: &Leaf| matches!(leaf, Leaf::Roster(it) if it.amendment == amendment);
+        let is_added = |leaf: &Leaf| matches!(leaf, Leaf::Roster(it) if it.edit == edit);
         let has_key = |slot| {
             !lookup::current_keys(&session.election, &log, &key_owner(unit, slot)).is_empty()
         };
@@ -169,7 +169,7 @@ async fn addition_act(
     }
     Ok(Some(Leaf::Roster(RosterChange {
         header: session.header(),
-        amendment,
+        edit,
         reason: reason.clone(),
     })))
 }

@@ -60,12 +60,12 @@ pub enum Damage {
 }
 
 /// Reads all of a backup. If it fails, the files that were written must not be used.
-pub fn read(file: &Path, keep: FileRetention<'_>) -> Result<Inventory, ReadError> {
+pub fn read(file: &Path, retention: FileRetention<'_>) -> Result<Inventory, ReadError> {
     let mut reader = Reader::open(file)?;
     let inventory = reader.inventory()?;
     for item in &inventory.files {
         let bytes = reader.item(item)?;
-        match keep {
+        match retention {
             FileRetention::Discard => {}
             FileRetention::WriteUnsynced(folder) => drop(write_item(folder, item, &bytes)?),
             FileRetention::WriteSynced(folder) => {
@@ -82,7 +82,7 @@ pub fn read(file: &Path, keep: FileRetention<'_>) -> Result<Inventory, ReadError
     if with_path("read", file, extra)? > 0 {
         return Err(damaged(TRAILER_NAME, Damage::TrailingBytes));
     }
-    if let FileRetention::WriteSynced(folder) = keep {
+    if let FileRetention::WriteSynced(folder) = retention {
         sync_folders(folder)?;
     }
     Ok(inventory)

@@ -52,7 +52,7 @@ pub(super) async fn fetch_entries(
 ) -> Result<v1::GetEntriesResponse, NodeFailure> {
     let request = v1::GetEntriesRequest { from, limit };
     connections
-        .one(node, PAGE_TIMEOUT, |channel| async move {
+        .ask_one(node, PAGE_TIMEOUT, |channel| async move {
             v1::transparency_client::TransparencyClient::new(channel)
                 .get_entries(connections.request(request))
                 .await
@@ -66,7 +66,7 @@ pub async fn fetch_checkpoint(
     node: usize,
 ) -> Result<(Vec<u8>, TreeSize, Option<Hash>), NodeFailure> {
     let answer = connections
-        .one(node, PAGE_TIMEOUT, |channel| async move {
+        .ask_one(node, PAGE_TIMEOUT, |channel| async move {
             v1::transparency_client::TransparencyClient::new(channel)
                 .get_checkpoint(v1::GetCheckpointRequest {})
                 .await

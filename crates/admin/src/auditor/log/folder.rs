@@ -115,7 +115,7 @@ impl Folder {
         if let Some(parent) = path.parent() {
             std::fs::create_dir_all(parent)?;
         }
-        cluster_client::disk::replace(&path, bytes)
+        cluster_client::disk::replace_file(&path, bytes)
     }
 
     /// The checkpoint; none if there is no such file.

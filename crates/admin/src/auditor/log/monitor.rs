@@ -32,7 +32,7 @@ pub struct MonitorTarget {
     /// Witnesses, by the address before `/<hex of the origin's hash>/checkpoint`.
     pub witnesses: Vec<WebSource>,
     /// The units whose new leaves are shown.
-    pub interest: UnitFilter,
+    pub unit_filter: UnitFilter,
 }
 
 /// The units whose new leaves are shown. If both sets are empty, those of every unit are.
@@ -344,7 +344,7 @@ impl Monitor {
     }
 
     fn is_of_interest(&self, unit: Option<&UnitId>) -> bool {
-        let UnitFilter { units, counties } = &self.watched.interest;
+        let UnitFilter { units, counties } = &self.watched.unit_filter;
         if units.is_empty() && counties.is_empty() {
             return true;
         }

@@ -114,7 +114,7 @@ impl LogLocation {
             Self::Node { connections, node } => {
                 let from = from.get();
                 let to = to.get();
-                let answer = connections.one(*node, PAGE_TIMEOUT, |channel| async move {
+                let answer = connections.ask_one(*node, PAGE_TIMEOUT, |channel| async move {
                     let mut client = v1::transparency_client::TransparencyClient::new(channel);
                     client
                         .get_consistency_proof(v1::GetConsistencyProofRequest { from, to })
@@ -138,7 +138,7 @@ impl LogLocation {
         match self {
             Self::Node { connections, node } => {
                 let wire = connections
-                    .one(*node, PAGE_TIMEOUT, connection::get_bundle)
+                    .ask_one(*node, PAGE_TIMEOUT, connection::get_bundle)
                     .await?;
                 bundle::from_wire(wire).ok_or_else(|| {
                     NodeFailure::Misbehaved("a manifest that is not a signed note".to_owned())

@@ -179,7 +179,7 @@ pub fn verify_checkpoint(
         return Err(VerifyError::NewerBundle);
     }
     if !receipt_check.met {
-        let count = receipt_check.witnesses.len();
+        let count = receipt_check.cosigners.len();
         return Err(invalid(format!(
             "only {count} of this election's nodes cosigned it, which is not a majority"
         )));
@@ -188,8 +188,8 @@ pub fn verify_checkpoint(
         Some(check) if check.met => ReceiptLevel::Final,
         Some(_) | None => ReceiptLevel::Receipt,
     };
-    let mut signers = receipt_check.witnesses;
-    signers.extend(final_check.into_iter().flat_map(|it| it.witnesses));
+    let mut signers = receipt_check.cosigners;
+    signers.extend(final_check.into_iter().flat_map(|it| it.cosigners));
     Ok(CosignedHead {
         level,
         signers: signers.into_iter().collect(),
@@ -221,15 +221,15 @@ fn find_damaged_file(
     folder: &Folder,
     size: TreeSize,
     root: &Hash,
-    tiles: &HashTree,
+    tile_tree: &HashTree,
 ) -> Result<VerifyError, VerifyError> {
-    let mut entries = HashTree::new();
+    let mut entry_tree = HashTree::new();
     let mut bad_entry_bundle = None;
     for entry_bundle in EntryBundle::all_of(size) {
         for (index, entry) in entry_bundle.leaves().zip(folder.entries(&entry_bundle)?) {
             let hash = leaf_hash(&entry);
-            entries.push(hash);
-            if bad_entry_bundle.is_none() && tiles.leaf(index) != Some(*hash.as_hash()) {
+            entry_tree.push(hash);
+            if bad_entry_bundle.is_none() && tile_tree.leaf(index) != Some(*hash.as_hash()) {
                 bad_entry_bundle = Some(entry_bundle);
             }
         }
@@ -243,7 +243,7 @@ fn find_damaged_file(
         .path(),
         None => CHECKPOINT.to_owned(),
     };
-    let what = match (entries.root_at(size) == Some(*root), bad_entry_bundle) {
+    let what = match (entry_tree.root_at(size) == Some(*root), bad_entry_bundle) {
         (true, _) => "its hashes do not match the leaves, which the checkpoint covers".into(),
         (false, Some(entry_bundle)) => format!(
             "its hashes match neither `{}` nor the checkpoint",
@@ -270,8 +270,8 @@ fn check_manifest_positions(
         let note = notes.find(|note| note.text_hash() == *version.hash());
         if note.map(|note| *note.leaf_hash().as_hash()) != tree.leaf(leaf.get()) {
             let file = format!("bundle/manifest-{}.note", version.manifest().version);
-            let entries = entry_bundle_of(leaf.get(), tree.size()).path();
-            let what = format!("it is not leaf {leaf}, which is in `{entries}`");
+            let leaf_file = entry_bundle_of(leaf.get(), tree.size()).path();
+            let what = format!("it is not leaf {leaf}, which is in `{leaf_file}`");
             return Err(FileError::invalid(file, what).into());
         }
     }

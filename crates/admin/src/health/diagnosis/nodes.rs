@@ -253,10 +253,10 @@ fn unreachable_panel(
         format!("Last heard at {time}{role}")
     });
     let leader = observation.view.leader().ok().filter(|it| it.status.ready);
-    let successor = leader.filter(|_| last_answer.is_some_and(|it| it.was_leader));
-    let successor = successor.map(|it| format!("{} leads now", it.status.node));
+    let new_leader = leader.filter(|_| last_answer.is_some_and(|it| it.was_leader));
+    let new_leader = new_leader.map(|it| format!("{} leads now", it.status.node));
     let last_heard = last_heard.unwrap_or_else(|| "Not heard since the checks began".to_owned());
-    let lines = [last_heard].into_iter().chain(successor).collect();
+    let lines = [last_heard].into_iter().chain(new_leader).collect();
     State::Failed.badge("Not responding").panel(name, lines)
 }
 

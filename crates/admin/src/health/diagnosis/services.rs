@@ -14,7 +14,7 @@ use crate::health::wording::{counted, duration_text};
 const CANARY_LATE_SECONDS: u64 = 120;
 
 /// The rows for the log, the scripts and the totals.
-pub(super) fn comparison_rows(results: &Comparisons, diagnosis: &mut Diagnosis) -> [Row; 3] {
+pub(super) fn comparison_rows(comparisons: &Comparisons, diagnosis: &mut Diagnosis) -> [Row; 3] {
     let log = ("The log's entries", "TallyLogLost", Impact::LogLost, "Lost");
     let scripts = (
         "Pages' scripts",
@@ -29,9 +29,9 @@ pub(super) fn comparison_rows(results: &Comparisons, diagnosis: &mut Diagnosis) 
         "Differ",
     );
     let checks = [
-        (&results.log, log),
-        (&results.scripts, scripts),
-        (&results.totals, totals),
+        (&comparisons.log, log),
+        (&comparisons.scripts, scripts),
+        (&comparisons.totals, totals),
     ];
     checks.map(
         |(comparison, (name, runbook, impact, label))| match comparison {
@@ -47,9 +47,9 @@ pub(super) fn comparison_rows(results: &Comparisons, diagnosis: &mut Diagnosis) 
     )
 }
 
-pub(super) fn watchers_row(results: &Comparisons, diagnosis: &mut Diagnosis) -> Row {
+pub(super) fn watchers_row(comparisons: &Comparisons, diagnosis: &mut Diagnosis) -> Row {
     const NAME: &str = "Watchers";
-    match &results.watchers {
+    match &comparisons.watchers {
         Some(Comparison::Same(sentence)) => Badge::GOOD.row(NAME, sentence),
         Some(Comparison::Differs(sentence)) => {
             diagnosis.add("TallyWatcherMissing", sentence);

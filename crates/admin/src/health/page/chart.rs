@@ -54,9 +54,9 @@ fn chart(
     figure: fn(&ChartMinute) -> Option<u64>,
     draw: impl Fn(&[Point], u64) -> Html,
 ) -> Html {
-    let now = charts.minutes.last();
+    let newest = charts.minutes.last();
     let column = |minute: &ChartMinute| {
-        let ago = now.map_or(0, |now| now.start.saturating_sub(minute.start)) / 60;
+        let ago = newest.map_or(0, |newest| newest.start.saturating_sub(minute.start)) / 60;
         (CHART_MINUTES - 1).saturating_sub(ago)
     };
     let minutes = charts.minutes.iter();
@@ -64,10 +64,13 @@ fn chart(
     let points: Vec<Point> = points.collect();
     let highest = points.iter().map(|(_, value)| *value).max().unwrap_or(0);
     let scale_max = round_up(highest);
-    let stops = charts.minutes.iter().filter(|it| !it.stopped.is_empty());
+    let stops = charts
+        .minutes
+        .iter()
+        .filter(|it| !it.stopped_nodes.is_empty());
     let [start_label, middle_label] = &charts.labels;
     html! {
-        div.title { h2 { (title) } b { (now.and_then(figure).map_or_else(|| NO_FIGURE.to_owned(), |it| with_commas(&it))) } }
+        div.title { h2 { (title) } b { (newest.and_then(figure).map_or_else(|| NO_FIGURE.to_owned(), |it| with_commas(&it))) } }
         svg role="img" aria-label={ (title) ": at most " (highest) " in the last hour" } {
             @for value in [0, scale_max / 2, scale_max] {
                 @let y = y_pixel(value, scale_max);
@@ -89,7 +92,7 @@ fn chart(
 }
 
 fn stopped_nodes(minute: &ChartMinute) -> String {
-    let mut names = minute.stopped.clone();
+    let mut names = minute.stopped_nodes.clone();
     names.sort();
     names.dedup();
     names.join(", ")

@@ -33,7 +33,10 @@ pub(super) fn read(lines: &mut Lines<'_>) -> Result<Option<DelegateRule>, LineEr
 /// Why a count cannot have its delegates.
 pub(super) fn why_invalid(part: &ContestRules) -> Option<&'static str> {
     let delegate_rule = part.delegate_rule()?;
-    let has_state = delegate_rule.districts.iter().any(|(id, _)| id.is_state());
+    let has_state = delegate_rule
+        .districts
+        .iter()
+        .any(|(id, _)| id.is_statewide());
     Some(if part.award().is_some() {
         "a caucus with alignments divides its national delegates by its own rules"
     } else if part.method().is_partial() {

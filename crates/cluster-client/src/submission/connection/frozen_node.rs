@@ -48,7 +48,7 @@ async fn a_node_that_froze_and_was_started_anew_is_reached_again() {
     let connections =
         Connections::with_connect_timeout(&nodes, ca, Duration::from_millis(500)).unwrap();
     let ask = || {
-        connections.one(0, Duration::ZERO, |channel| async move {
+        connections.ask_one(0, Duration::ZERO, |channel| async move {
             let request = v1::SubmitRequest::default();
             SubmissionsClient::new(channel).submit(request).await
         })

@@ -200,8 +200,8 @@ fn check(steps: &[Step], crash_at: u32, seed: u64) {
         }
     }
     let mut random = SeededRandom::new(seed);
-    let found = Outbox::new(outbox.disk.after_power_cut(&mut random));
-    let entries = found.list().unwrap();
+    let recovered = Outbox::new(outbox.disk.after_power_cut(&mut random));
+    let entries = recovered.list().unwrap();
     let numbers: BTreeSet<u8> = entries.iter().map(number_of).collect();
     assert!(kept.is_subset(&numbers), "kept {kept:?}, found {numbers:?}");
     assert!(
@@ -224,7 +224,7 @@ fn check(steps: &[Step], crash_at: u32, seed: u64) {
     }
     // The next run can continue where this one stopped.
     for number in attempted {
-        found.keep(&name(number), &note(number)).unwrap();
+        recovered.keep(&name(number), &note(number)).unwrap();
     }
 }
 

@@ -91,14 +91,14 @@ impl ScriptStage {
 
     fn attest(&self, unit: &str, words: &Words<'_>) -> Leaf {
         let id = UnitId::parse(unit).unwrap();
-        let stated = |word: &&str| {
+        let parse_count = |word: &&str| {
             if *word == "-" {
                 0
             } else {
                 word.parse().unwrap()
             }
         };
-        let counts: Vec<u64> = words.counts.iter().map(stated).collect();
+        let counts: Vec<u64> = words.counts.iter().map(parse_count).collect();
         let worksheet = self.election.sheet(&id, &counts);
         let mut figures: AttestedFigures = Figures {
             worksheet,
@@ -108,14 +108,15 @@ impl ScriptStage {
         if words.counts.contains(&"-") {
             // Cells that could not be read: those of the group, and the columns that depend on them.
             let groups = ["biden", "buttigieg", "sanders", "warren"];
-            let stated = |group: &GroupId| {
+            let is_legible = |group: &GroupId| {
                 let mut counts = groups.iter().zip(&words.counts);
                 counts.all(|(id, word)| *id != group.as_str() || *word != "-")
             };
             let dependent_columns = [ColumnId::ATTENDEES, ColumnId::DELEGATES];
             let cells = figures.worksheet.cells().to_vec().into_iter();
             let unread = cells.filter(|(cell, _)| {
-                dependent_columns.contains(&cell.column) || !cell.group.as_ref().is_some_and(stated)
+                dependent_columns.contains(&cell.column)
+                    || !cell.group.as_ref().is_some_and(is_legible)
             });
             let unread = unread.map(|(cell, _)| (cell, None));
             figures.worksheet = figures.worksheet.with(unread);
@@ -140,7 +141,7 @@ impl ScriptStage {
     }
 
     fn enrol(&self, key: &str, words: &Words<'_>) -> Leaf {
-        let place = if let Some(role) = words.option("role") {
+        let key_purpose = if let Some(role) = words.option("role") {
             KeyPurpose::Role(Role::parse(role).unwrap())
         } else {
             let mut parts = key.split('/');
@@ -150,7 +151,7 @@ impl ScriptStage {
         };
         Leaf::Enrol(Enrol {
             header: self.header(key, words),
-            purpose: place,
+            purpose: key_purpose,
             key: self.election.key(key).verifier().clone(),
             replaces: words.option("replaces").map(|word| self.reference(word)),
             reason: reason(),
@@ -169,7 +170,8 @@ impl ScriptStage {
     /// Every other act, and its signers if the line names none.
     fn other_act(&self, subject: &str, act: &str, words: &Words<'_>) -> (Leaf, String) {
         let header = self.header(subject, words);
-        let two = |role: &str| format!("{role}1+{role}2");
+        let two_signers = |role: &str| format!("{role}1+{role}2");
+        let publishers = two_signers("publisher");
         match act {
             "close" => {
                 let reason = words.option("certify").map_or_else(reason, |leaf| {
@@ -178,7 +180,7 @@ impl ScriptStage {
                     let hash = tlog::leaf_hash(&leaf);
                     CertifiedTotals { index, hash }.reason()
                 });
-                (Leaf::Close(Close { header, reason }), two("publisher"))
+                (Leaf::Close(Close { header, reason }), publishers)
             }
             "activate" => {
                 let activate = Activate {
@@ -186,7 +188,7 @@ impl ScriptStage {
                     manifest: tlog::sha256(words.id.as_bytes()),
                     reason: reason(),
                 };
-                (Leaf::Activate(activate), two("admin"))
+                (Leaf::Activate(activate), two_signers("admin"))
             }
             "review" => (self.review(subject, header, words), "reviewer1".to_string()),
             "void" => {
@@ -198,7 +200,7 @@ impl ScriptStage {
                     of,
                     reason,
                 };
-                (Leaf::Void(void), two("registrar"))
+                (Leaf::Void(void), two_signers("registrar"))
             }
             "dispute" => (
                 self.dispute(subject, header, words),
@@ -207,21 +209,21 @@ impl ScriptStage {
             "answer" => (self.answer(subject, header, words), "reviewer1".to_string()),
             "recanvass" => (
                 Leaf::Recanvass(self.count_again(subject, header, words)),
-                two("reviewer"),
+                two_signers("reviewer"),
             ),
             "recount" => (
                 Leaf::Recount(self.count_again(subject, header, words)),
-                two("reviewer"),
+                two_signers("reviewer"),
             ),
-            "publish" => (Leaf::Publish(gate(subject, header)), two("publisher")),
-            "hold" => (Leaf::Hold(gate(subject, header)), two("publisher")),
+            "publish" => (Leaf::Publish(gate(subject, header)), publishers),
+            "hold" => (Leaf::Hold(gate(subject, header)), publishers),
             "roster" => {
                 let change = RosterChange {
                     header,
-                    amendment: roster_edit(words),
+                    edit: roster_edit(words),
                     reason: reason(),
                 };
-                (Leaf::Roster(change), two("registrar"))
+                (Leaf::Roster(change), two_signers("registrar"))
             }
             act => panic!("unknown act `{act}`"),
         }

@@ -24,12 +24,12 @@ impl ScriptStage {
             words.push(format!("for={}", codes.join(",")));
         }
         if !view.confirmations.is_empty() {
-            let witnesses: Vec<_> = view
+            let confirming_leaves: Vec<_> = view
                 .confirmations
                 .iter()
                 .map(|i| i.get().to_string())
                 .collect();
-            words.push(format!("witnesses={}", witnesses.join(",")));
+            words.push(format!("witnesses={}", confirming_leaves.join(",")));
         }
         if let Some(review) = view.acceptance_leaf {
             words.push(format!("accepted={}", review.get()));
@@ -59,16 +59,19 @@ impl ScriptStage {
 
     /// The certification by two publishers.
     pub(super) fn describe_certification(&self) -> String {
-        let certified = View::new(&self.night.state).certification().unwrap();
-        certified.map_or_else(
+        let certification = View::new(&self.night.state).certification().unwrap();
+        certification.map_or_else(
             || "no".to_owned(),
-            |certified| {
-                let suffix = if certified.is_corrected {
+            |certification| {
+                let suffix = if certification.is_corrected {
                     " corrected"
                 } else {
                     ""
                 };
-                format!("by={} totals={}{suffix}", certified.leaf, certified.totals)
+                format!(
+                    "by={} totals={}{suffix}",
+                    certification.leaf, certification.totals
+                )
             },
         )
     }
@@ -131,9 +134,9 @@ impl ScriptStage {
             .recent_own_trail(&unit, tlog::LeafIndex::new(u64::MAX), usize::MAX)
             .unwrap();
         let leaves = own.iter().map(|change| change.leaf.index.to_string());
-        let entered = view.operator_report(&unit).unwrap();
-        let entered = entered.map(|(leaf, _)| format!("entered={}", leaf.index));
-        leaves.chain(entered).collect::<Vec<_>>().join(" ")
+        let typed_report = view.operator_report(&unit).unwrap();
+        let typed_report = typed_report.map(|(leaf, _)| format!("entered={}", leaf.index));
+        leaves.chain(typed_report).collect::<Vec<_>>().join(" ")
     }
 
     /// The size of the log, and how many units have each standing.

@@ -48,15 +48,15 @@ impl SheetPage<'_> {
                 }
                 Row::Totals(contest_rules) => self.draw_totals(canvas, area, contest_rules),
                 Row::ContestFigure(contest, column) => {
-                    self.draw_number_row(canvas, area, contest, column);
+                    self.draw_contest_figure(canvas, area, contest, column);
                 }
             }
             is_striped = matches!(row, Row::Candidate(..)) && !is_striped;
         }
         if grid.is_last() {
-            let spare = grid.row(grid.rows);
-            canvas.underline(BLACK, spare.split_top(0.0).0);
-            self.draw_spare_row(canvas, spare, words::ADDED_TO_CONTEST);
+            let spare_row = grid.row(grid.rows);
+            canvas.underline(BLACK, spare_row.split_top(0.0).0);
+            self.draw_spare_row(canvas, spare_row, words::ADDED_TO_CONTEST);
         }
     }
 
@@ -87,7 +87,7 @@ impl SheetPage<'_> {
         self.draw_cells(canvas, row, |column| self.total(contest_rules, column));
     }
 
-    fn draw_number_row(
+    fn draw_contest_figure(
         &self,
         canvas: &mut Canvas<'_>,
         row: Rect,
@@ -104,7 +104,7 @@ impl SheetPage<'_> {
         };
         let label = row.split_left(cell.x).0.inset(PADDING, 0.0);
         canvas.text(Typeface::Bold, 10.0, label, &name);
-        let id = contest.id.row();
+        let id = contest.id.row_id();
         let figure = self.figure(column.id, Some(&id));
         draw_number(canvas, cell, self.box_count(column.id), figure);
         self.draw_blot_if_any(canvas, cell, column.id, &id);

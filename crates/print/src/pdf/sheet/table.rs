@@ -98,9 +98,9 @@ impl SheetPage<'_> {
     /// A row for a candidate who is added after printing, and the totals.
     fn draw_closing_rows(&self, canvas: &mut Canvas<'_>) {
         let grid = self.grid;
-        let spare = grid.row(grid.rows);
+        let spare_row = grid.row(grid.rows);
         let totals = grid.row(grid.rows + 1);
-        self.draw_spare_row(canvas, spare, "If added by HQ:\nSi lo añade la sede:");
+        self.draw_spare_row(canvas, spare_row, "If added by HQ:\nSi lo añade la sede:");
         let total = if grid.pages == 1 {
             "Total"
         } else {

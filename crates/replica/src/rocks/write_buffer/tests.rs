@@ -18,11 +18,11 @@ const KEYS: [&[u8]; 5] = [b"a", b"aa", b"ab", b"b", b"ba"];
 fn changes(number: u8) -> Changes {
     let keys = TABLES.map(|table| KEYS.map(|key| (table, key)));
     let rows = keys.into_iter().flatten().zip(2..);
-    let rows = rows.filter(|(_, every)| number.is_multiple_of(*every));
-    let rows = rows.map(|((table, key), every)| Row {
+    let rows = rows.filter(|(_, period)| number.is_multiple_of(*period));
+    let rows = rows.map(|((table, key), period)| Row {
         table,
         key: key.to_vec(),
-        value: (number / every % 3 != 2).then(|| vec![number].into()),
+        value: (number / period % 3 != 2).then(|| vec![number].into()),
     });
     Changes {
         rows: rows.collect(),

@@ -62,8 +62,8 @@ impl State for SimState {
         if has_mutant("system-time-in-apply") {
             let local_time =
                 View::new(&view.memory).last_time().unwrap().get() + 1 + data.random.below(1_000);
-            let nothing = Command::note(UnixMillis::new(local_time), Vec::new());
-            let (_, changes) = ledger::apply(&view.memory, &nothing).unwrap();
+            let empty_note = Command::note(UnixMillis::new(local_time), Vec::new());
+            let (_, changes) = ledger::apply(&view.memory, &empty_note).unwrap();
             commits.push((changes, applied));
             view.apply(&commits[1]);
         }

@@ -108,11 +108,11 @@ impl Rng {
     }
 }
 
-fn start(state: &SimulatedFile, fresh: bool) -> Option<Cosigner<SimulatedFile>> {
+fn start(state: &SimulatedFile, is_new_directory: bool) -> Option<Cosigner<SimulatedFile>> {
     let origin = Origin::parse("tally.example/desk").unwrap();
     let key = CosignerKey::from_seed(origin.cosigner_name("n1").unwrap(), [3; 32]);
     let stop = SimulatedFile::new(WriteOrder::WriteFirst);
-    Cosigner::open(key, origin, (state.clone(), stop), fresh).ok()
+    Cosigner::open(key, origin, (state.clone(), stop), is_new_directory).ok()
 }
 
 /// Runs one sequence. Returns whether two issued signatures contradict each other.

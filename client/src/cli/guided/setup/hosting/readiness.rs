@@ -72,7 +72,7 @@ impl Installer<'_> {
             }
             readiness = self.checklist(&watchers, self.signed_doctor_step()?)?;
         }
-        Ok(readiness.with(self.check_cards_on_disk()?))
+        Ok(readiness.with_checks(self.check_cards_on_disk()?))
     }
 
     /// From the eve on, a PDF of cards is a fault: a person who copies it can sign with every card in it.
@@ -114,7 +114,7 @@ impl Installer<'_> {
 
     /// The checklist, in which every watcher must pass. `doctor` asks the first.
     fn checklist(&self, watchers: &[Watcher<'_>], doctor: Step) -> CliResult<Readiness> {
-        let Some((first_host, other_hosts)) = watchers.split_first() else {
+        let Some((first_watcher, other_watchers)) = watchers.split_first() else {
             return self.run_doctor(doctor);
         };
         let with_code = |step: Step| {
@@ -122,8 +122,8 @@ impl Installer<'_> {
             let codes = self.hosting.alert_codes.iter().filter(|_| has_tunnel);
             step.options("--alert-code", codes.map(u32::to_string))
         };
-        let mut readiness = self.run_doctor(with_code(first_host.add_tunnels(doctor)))?;
-        for watcher in other_hosts {
+        let mut readiness = self.run_doctor(with_code(first_watcher.add_tunnels(doctor)))?;
+        for watcher in other_watchers {
             let doctor = with_code(watcher.add_tunnels(self.doctor_step()));
             let checks = self.run_doctor(doctor)?.checks.into_iter();
             let is_worse = |it: &Check| {
@@ -132,7 +132,7 @@ impl Installer<'_> {
                     && state_of(&readiness, it.topic) != Some(State::Missing)
             };
             let worse: Vec<Check> = checks.filter(is_worse).collect();
-            readiness = readiness.with(worse);
+            readiness = readiness.with_checks(worse);
         }
         Ok(readiness)
     }

@@ -15,9 +15,9 @@ pub(crate) const ROW_WIDTH: usize = 3;
 /// the room follow those of the groups. With the three columns of Iowa 2020 each group has one: first alignment, final
 /// alignment, delegates.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
-pub struct GroupTotal(pub [u64; ROW_WIDTH]);
+pub struct SumRow(pub [u64; ROW_WIDTH]);
 
-impl GroupTotal {
+impl SumRow {
     /// Adds the cells of a sheet or of another sum, or subtracts them.
     pub(crate) fn change(&mut self, cells: &Self, sign: Sign) -> Result<(), TotalsError> {
         let [first, second, third] = &mut self.0;
@@ -31,7 +31,7 @@ impl GroupTotal {
 
 impl SheetRules {
     /// The numbers of one group in the rows of a sum, in the order of the form.
-    pub(crate) fn numbers_of_group(&self, rows: &[GroupTotal], index: usize) -> Vec<u64> {
+    pub(crate) fn numbers_of_group(&self, rows: &[SumRow], index: usize) -> Vec<u64> {
         let columns = self.form().columns().len();
         let offset = columns.div_ceil(ROW_WIDTH).saturating_mul(index);
         let rows = rows.get(offset..).unwrap_or_default().iter();
@@ -40,9 +40,9 @@ impl SheetRules {
     }
 
     /// The numbers of the room. Empty with an award, which does not add them up.
-    pub(crate) fn precinct_column_totals(&self, rows: &[GroupTotal]) -> Vec<u64> {
-        let columns = self.form().columns().len().div_ceil(ROW_WIDTH);
-        let offset = columns.saturating_mul(self.groups().len());
+    pub(crate) fn precinct_column_totals(&self, rows: &[SumRow]) -> Vec<u64> {
+        let rows_per_group = self.form().columns().len().div_ceil(ROW_WIDTH);
+        let offset = rows_per_group.saturating_mul(self.groups().len());
         let rows = rows.get(offset..).unwrap_or_default().iter();
         let numbers = rows.flat_map(|row| row.0);
         numbers.take(self.form().room().len()).collect()
