@@ -174,7 +174,7 @@ fn check_documentation(shell: &Shell) -> anyhow::Result<()> {
     // With --examples, Cargo selects the same features as for Clippy. The pattern leaves out the program xtask, whose
     // pages would overwrite those of its library.
     let command = cmd!(shell, "cargo doc --workspace --lib --bin [!x]* --examples")
-        .args(["--no-deps", "--locked", "--quiet"])
+        .args(["--no-deps", "--locked", "--quiet", "--keep-going"])
         .env("RUSTDOC", shell.current_dir().join("ops/dev/rustdoc.sh"))
         .env("RUSTDOCFLAGS", "-D warnings")
         // `cargo clippy` sets these two. With the same values, Cargo reuses the crates that Clippy has checked.

@@ -30,6 +30,9 @@ use summary::Summary;
 /// Each part of a nightly run has this test, which takes its share of the evenings from `TALLY_PART`.
 const IN_EVERY_PART: &str = "binary_id(tests::simulation) & test(#fresh_seeds*)";
 
+/// Even at the lowest priority, a compiler on the other core can double the processor time that these tests measure.
+const COMPARE_TIMES: &str = "package(tests) & test(/^(busy|old_log|overload|soak)::/)";
+
 #[derive(Debug, clap::Args)]
 #[command(group = ArgGroup::new("mode"), group = ArgGroup::new("long").args(["all", "nightly", "only"]))]
 #[command(group = ArgGroup::new("of_changes").args(["ci", "quick"]))]
@@ -203,9 +206,15 @@ impl Run<'_> {
             network_filter: networks,
             ..
         } = choice;
-        self.run_nextest("tests", choice, &format!("({filter}) - ({networks})"), None);
+        let ordinary = format!("({filter}) - ({networks})");
         if let Some(lint) = lint {
+            let beside_lint = format!("{ordinary} - ({COMPARE_TIMES})");
+            self.run_nextest("tests", choice, &beside_lint, None);
             self.step("the rest of the lint", |_| lint.finish());
+            let after_lint = format!("{ordinary} & {COMPARE_TIMES}");
+            self.run_nextest("tests that compare times", choice, &after_lint, None);
+        } else {
+            self.run_nextest("tests", choice, &ordinary, None);
         }
         // These have time limits, so everything else has ended.
         if choice.has_network_tests() {
