@@ -34,13 +34,9 @@ fn every_metric_asked_for_exists() {
         "crates/admin/src/health/metrics.rs",
     ]
     .map(|file| fs::read_to_string(root.join(file)).unwrap());
-    // The name is either in the text that is written, or a separate string argument of the function that writes it.
     let written = sources.iter().flat_map(|text| {
         let shipped = text.split("#[cfg(test)]").next().unwrap();
-        let types = shipped.split("# TYPE ").skip(1);
-        let types = types.filter_map(|kind| kind.split(' ').next());
-        let types = types.filter(|name| name.starts_with("tally_"));
-        types.chain(shipped.split('"').filter(|word| word.starts_with("tally_")))
+        shipped.split('"').filter(|word| word.starts_with("tally_"))
     });
     let written: BTreeSet<&str> = written.collect();
     let manual = fs::read_to_string(root.join("docs/metrics.md")).unwrap();

@@ -171,7 +171,8 @@ fn questions_about_an_election_go_through_the_dialogue() {
     let cli = Path::new(env!("CARGO_MANIFEST_DIR")).join("../client/src/cli");
     let mut grep = Command::new("grep");
     grep.args(["-rlE", r"dialoguer|ask_with_default|ask_or_parse\("])
-        .args(["authority", "guided", "--exclude-dir=hosting"]);
+        .args(["authority", "guided"])
+        .args(["--exclude=hosting.rs", "--exclude-dir=hosting"]);
     let output = grep.current_dir(cli).output().unwrap();
     assert_eq!(output.status.code(), Some(1), "{output:?}");
 }

@@ -151,6 +151,6 @@ columns! {
     FinalAlignment of People;
     /// Delegates as the chair wrote them (R13: never altered).
     Reported of Delegates;
-    /// Delegates as the rules give them, see [`crate::recomputed`].
+    /// Delegates as the rules give them, see [`crate::recompute_award`].
     RecomputedAward of Delegates;
 }

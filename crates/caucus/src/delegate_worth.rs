@@ -33,7 +33,7 @@ impl DelegateWorth {
         Delegates::new(u64::try_from(count).ok()?)
     }
 
-    /// As [`DelegateWorth::nearest`], but only if the worth of this number rounds to exactly the published decimals.
+    /// As [`DelegateWorth::nearest_delegates`], but only if the worth of this number rounds to exactly the published decimals.
     /// Halves are rounded up, as everywhere.
     pub fn exact_delegates(self, published: RoundedScore) -> Option<Delegates> {
         let count = self.nearest_delegates(published)?;
@@ -41,7 +41,7 @@ impl DelegateWorth {
         (RoundedScore::of_fraction(scaled, self.denom) == Some(published)).then_some(count)
     }
 
-    /// As [`DelegateWorth::nearest`], but only if the worth of this number is within a hundredth of a delegate of what
+    /// As [`DelegateWorth::nearest_delegates`], but only if the worth of this number is within a hundredth of a delegate of what
     /// was published.
     pub(crate) fn nearest_if_close(self, published: RoundedScore) -> Option<Delegates> {
         let count = self.nearest_delegates(published)?;

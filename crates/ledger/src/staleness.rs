@@ -1,6 +1,6 @@
 //! What the signers of an act had seen, and whether a later leaf has overtaken the act.
 //!
-//! An act [names](receipt::Header::name) the newest leaf that its first signer was shown. Offline signers name none.
+//! An act [names](receipt::Header::name_leaf) the newest leaf that its first signer was shown. Offline signers name none.
 //! They count as having seen the leaves that were signed and recorded before their time. If the rule file names level 5,
 //! they have seen no hold, barrier or recovery, because their clock may be ahead.
 //!

@@ -356,7 +356,7 @@ macro_rules! signed_leaves {
                 }
             }
 
-            /// The same leaf, with an id that [names](Header::name) the leaf `latest`.
+            /// The same leaf, with an id that [names](Header::name_leaf) the leaf `latest`.
             #[must_use]
             pub fn naming(mut self, latest: &tlog::LeafHash) -> Self {
                 match &mut self {

@@ -17,7 +17,7 @@ pub struct Header {
     pub genesis: Option<Hash>,
     /// 128 bits that the signer chooses, of which at least the last 64 are random. A retry is recognised by this id.
     pub id: SubmissionId,
-    /// The time that the signer claims. With safeguards it decides about an act that [names](Header::name) no leaf.
+    /// The time that the signer claims. With safeguards it decides about an act that [names](Header::name_leaf) no leaf.
     pub time: UnixSeconds,
 }
 
@@ -38,7 +38,7 @@ impl Header {
         self.id = SubmissionId::from_bytes(id);
     }
 
-    /// The first bytes of the hash of the leaf that the id [names](Header::name). In other ids they are random.
+    /// The first bytes of the hash of the leaf that the id [names](Header::name_leaf). In other ids they are random.
     pub fn named_leaf_prefix(&self) -> &[u8] {
         self.id.as_bytes().split_at(Self::HASH_PREFIX_LEN).0
     }
