@@ -102,7 +102,7 @@ impl ElectionRules {
         before
     }
 
-    /// Renames a group, or the contest whose row this is. Returns the earlier name.
+    /// Renames a group, or the contest whose row this is. Returns the name that it had.
     pub(crate) fn rename_group(&mut self, id: &GroupId, name: &str) -> Result<String, String> {
         let mut outline = self.outline();
         let name_field = contest_of(&mut outline, id).and_then(|(contest, group)| match group {
