@@ -28,7 +28,8 @@ const READS: [&str; 23] = [
     "/v1/contests",
     "/v1/exports/csv",
     "/v1/exports/press",
-    "/v1/feed",
+    // The young log must fill this page too.
+    "/v1/feed?limit=100",
     "/v1/headquarters",
     "/v1/outlook",
     "/v1/page/changes",
