@@ -29,7 +29,7 @@ pub fn folder() -> anyhow::Result<&'static Path> {
 fn build() -> anyhow::Result<PathBuf> {
     let root = Path::new(env!("CARGO_MANIFEST_DIR")).join("..");
     // nextest gives each test a process. Only one of them may install the packages of the pages.
-    let lock = File::open(root.join("Cargo.lock"))?;
+    let lock = File::open(root.join("ops/pages"))?;
     lock.lock()?;
     run(Command::new(root.join("ops/pages")).arg("tools"))?;
     let mut cargo = Command::new(env!("CARGO"));

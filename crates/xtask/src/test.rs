@@ -30,7 +30,7 @@ use summary::Summary;
 /// Each part of a nightly run has this test, which takes its share of the evenings from `TALLY_PART`.
 const IN_EVERY_PART: &str = "binary_id(tests::simulation) & test(#fresh_seeds*)";
 
-/// Even at the lowest priority, a compiler on the other core can double the processor time that these tests measure.
+/// These compare times, which a compiler on the other core changes even at the lowest priority.
 const COMPARE_TIMES: &str = "package(tests) & test(/^(busy|old_log|overload|soak)::/)";
 
 #[derive(Debug, clap::Args)]
