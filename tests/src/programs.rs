@@ -9,9 +9,9 @@ use anyhow::{Context, anyhow, ensure};
 
 /// The demo and the benchmark use the programs in their own folder.
 pub fn path(name: &str) -> anyhow::Result<PathBuf> {
-    let beside = std::env::current_exe()?.with_file_name(name);
-    if beside.is_file() {
-        return Ok(beside);
+    let sibling = std::env::current_exe()?.with_file_name(name);
+    if sibling.is_file() {
+        return Ok(sibling);
     }
     Ok(folder()?.join(name))
 }

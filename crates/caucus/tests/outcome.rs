@@ -127,7 +127,8 @@ proptest! {
         voters in [0..3_u64, 0..2],
     ) {
         let rules = rules(KINDS[kind].0, KINDS[kind].1);
-        let (ballots, roster) = (ballots(rules.first_contest()), roster(voters));
+        let ballots = ballots(rules.first_contest());
+        let roster = roster(voters);
         let zero = vec![0; ballots[0].len()];
         let cast = ballots.iter().zip(&weights).flat_map(|(it, weight)| (0..weight.pow(3) / 3).map(move |_| it));
         let certain_sums = cast.fold(zero.clone(), |sum, it| add_numbers(&sum, it));

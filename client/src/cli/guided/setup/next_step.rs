@@ -36,7 +36,7 @@ pub(super) const SETUP_COMPUTER: &str = "the computer with the election's folder
 
 #[derive(Debug, Serialize)]
 pub(super) struct NextStep {
-    /// Sentences that say what is done so far.
+    /// Sentences that name the finished steps of setup.
     pub(super) state: Vec<String>,
     #[serde(rename = "next")]
     pub(super) stage: Stage,
