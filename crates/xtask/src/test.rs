@@ -30,9 +30,6 @@ use summary::Summary;
 /// Each part of a nightly run has this test, which takes its share of the evenings from `TALLY_PART`.
 const IN_EVERY_PART: &str = "binary_id(tests::simulation) & test(#fresh_seeds*)";
 
-/// These compare times, which a compiler on the other core changes even at the lowest priority.
-const COMPARE_TIMES: &str = "package(tests) & test(/^(busy|old_log|overload|soak)::/)";
-
 #[derive(Debug, clap::Args)]
 #[command(group = ArgGroup::new("mode"), group = ArgGroup::new("long").args(["all", "nightly", "only"]))]
 #[command(group = ArgGroup::new("of_changes").args(["ci", "quick"]))]
@@ -207,14 +204,9 @@ impl Run<'_> {
             ..
         } = choice;
         let ordinary = format!("({filter}) - ({networks})");
+        self.run_nextest("tests", choice, &ordinary, None);
         if let Some(lint) = lint {
-            let beside_lint = format!("{ordinary} - ({COMPARE_TIMES})");
-            self.run_nextest("tests", choice, &beside_lint, None);
             self.step("the rest of the lint", |_| lint.finish());
-            let after_lint = format!("{ordinary} & {COMPARE_TIMES}");
-            self.run_nextest("tests that compare times", choice, &after_lint, None);
-        } else {
-            self.run_nextest("tests", choice, &ordinary, None);
         }
         // These have time limits, so everything else has ended.
         if choice.has_network_tests() {
