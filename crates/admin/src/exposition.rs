@@ -37,10 +37,15 @@ pub fn counters(name: &str, help: &str, label: &str, series: &[(&str, u64)]) -> 
     })
 }
 
+#[expect(
+    clippy::expect_used,
+    reason = "only an invalid name or an empty family fails, and all names are constants"
+)]
 fn encode<M: Collector>(metric: prometheus::Result<M>, fill: impl FnOnce(&M)) -> String {
-    let families = metric.inspect(fill).map(|metric| metric.collect());
-    let text = families.and_then(|families| TextEncoder.encode_to_string(&families));
-    text.unwrap_or_default()
+    let mut families = metric.inspect(fill).expect("a valid name").collect();
+    families.retain(|family| !family.get_metric().is_empty());
+    let text = TextEncoder.encode_to_string(&families);
+    text.expect("a family with series")
 }
 
 #[cfg(test)]
@@ -56,5 +61,10 @@ mod tests {
             text.ends_with("up{name=\"\\\"Añasco\\\"\u{a0}\t\\n\"} 1\n"),
             "{text}"
         );
+    }
+
+    #[test]
+    fn gauges_without_a_series_are_left_out() {
+        assert_eq!(gauges("up", "Up.", ["name"], []), "");
     }
 }
