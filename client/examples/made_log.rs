@@ -33,6 +33,6 @@ fn main() {
         "{} leaves\ntally log verify --from {} --fingerprint {}",
         signed.checkpoint().size,
         folder.display(),
-        fixture.fingerprint().code()
+        fixture.fingerprint().short_code()
     );
 }

@@ -11,19 +11,19 @@
 //! A note's hash does not depend on its place in a log. So the notes that were applied in memory are sent
 //! to a cluster unchanged and in the same order.
 
-mod amendments;
-mod desk;
 mod generated_release;
 mod generator;
 mod keys;
 mod releases;
+mod replayer;
+mod roster_edits;
 mod sheets;
 
-pub use desk::{AppliedNote, Replayer, Standings};
 pub use generated_release::record_generated_release;
 pub use keys::Keys;
 pub(crate) use keys::unit_keys;
 pub use releases::{Mismatch, replay_release};
+pub use replayer::{AppliedNote, Replayer, Standings};
 
 use caucus::{Refusal, UnitId};
 use receipt::leaf::Role;

@@ -10,7 +10,7 @@ mod spellings;
 mod tables;
 
 use caucus::{ElectionRules, Roster, SheetRules, UnitId, Worksheet};
-use import::comparison::{Choices, Counts, Headings, Layout, PublishedSheets};
+use import::comparison::{Choices, ClaimedFigures, Headings, Layout, PublishedSheets};
 use proto::v1::{GroupResult, UnitResult};
 
 /// Reads a text as a campaign's file: its figures, and the columns that were not read.
@@ -19,20 +19,23 @@ fn read(
     roster: &Roster,
     text: &str,
     sheet_column: Option<&str>,
-) -> Result<(Counts, Vec<String>), String> {
+) -> Result<(ClaimedFigures, Vec<String>), String> {
     let file = tempfile::NamedTempFile::new().unwrap();
     std::fs::write(&file, text).unwrap();
     let headings = Headings::of(rules);
-    let table = headings.open(file.path(), None, &[]).unwrap();
+    let table = headings.read_table(file.path(), None, &[]).unwrap();
     let choices = Choices {
         sheet_column: sheet_column.map(str::to_owned),
         ..Choices::default()
     };
     let layout = Layout::of(&table, &headings, rules, &choices)?;
-    Ok((Counts::read(&layout, roster).0, layout.unread_columns()))
+    Ok((
+        ClaimedFigures::read(&layout, roster).0,
+        layout.unread_columns(),
+    ))
 }
 
-fn counts(published: &PublishedSheets, text: &str) -> Counts {
+fn counts(published: &PublishedSheets, text: &str) -> ClaimedFigures {
     let (counts, unread) = read(&published.rules, &published.roster, text, None).unwrap();
     assert_eq!((&counts.left_out[..], &unread[..]), (&[][..], &[][..]));
     counts

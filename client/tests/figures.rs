@@ -12,7 +12,7 @@ mod made;
 use std::time::Instant;
 
 use admin::auditor::log::folder::Folder;
-use admin::auditor::log::packed;
+use admin::auditor::log::folder_bundle;
 use admin::auditor::log::verify::verify;
 use mimalloc::MiMalloc;
 
@@ -54,7 +54,7 @@ fn a_log_is_verified_in_bounded_memory() {
     forget_peak();
     let begun = Instant::now();
     let folder = Folder::at(log_dir.path());
-    let (bundle, election) = packed::open(&folder, Some(fingerprint)).unwrap();
+    let (bundle, election) = folder_bundle::open(&folder, Some(fingerprint)).unwrap();
     let verified = verify(&folder, &bundle, &election).unwrap();
     let took = begun.elapsed();
     let peak = peak_kib();

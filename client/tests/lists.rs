@@ -31,7 +31,7 @@ impl Folder {
         let mut command = tally().folder(&self.0);
         for (at, piece) in arguments.split('\'').enumerate() {
             command = if at % 2 == 0 {
-                command.line(piece)
+                command.arg_line(piece)
             } else {
                 command.arg(piece)
             };

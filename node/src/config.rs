@@ -322,7 +322,7 @@ pub enum ConfigError {
 
 impl Config {
     /// The origins of `pages.nodes`.
-    pub(crate) fn http_origins(&self) -> Vec<String> {
+    pub(crate) fn local_page_origins(&self) -> Vec<String> {
         let nodes = self.pages.iter().flat_map(|pages| &pages.nodes);
         nodes.map(|node| format!("http://{}", node.get())).collect()
     }

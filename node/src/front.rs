@@ -54,7 +54,7 @@ use tokio::sync::{OwnedSemaphorePermit, Semaphore};
 pub(crate) use self::middleware::is_grpc;
 pub(crate) use self::permits::Permit;
 use self::permits::Permits;
-use self::policy::{Class, IMAGE_PART, Policy, SMALL_BODY};
+use self::policy::{CallPolicy, Class, IMAGE_PART, SMALL_BODY};
 use self::reputation::Reputation;
 use crate::config::Limits;
 use crate::front::rate::{RateLimit, quota};
@@ -263,7 +263,11 @@ impl Admission {
 
     /// Admits a call whose request has arrived, or returns why not. Reads are still admitted while the node drains or
     /// its disk is full.
-    pub(crate) fn admit(&self, policy: &Policy, caller: Caller) -> Result<Permit, RejectReason> {
+    pub(crate) fn admit(
+        &self,
+        policy: &CallPolicy,
+        caller: Caller,
+    ) -> Result<Permit, RejectReason> {
         let rejection = self.write_rejection().filter(|_| policy.writes);
         let permit = match rejection {
             Some(reason) => Err(reason),
@@ -272,7 +276,7 @@ impl Admission {
         self.count_rejection(caller.lane, permit)
     }
 
-    fn take_permit(&self, policy: &Policy, caller: Caller) -> Result<Permit, RejectReason> {
+    fn take_permit(&self, policy: &CallPolicy, caller: Caller) -> Result<Permit, RejectReason> {
         let source = caller.source;
         match policy.class {
             Class::Submission(_) if caller.lane == Lane::Submit => {
@@ -308,7 +312,9 @@ impl Admission {
     /// from its source was authentic.
     fn take_known(&self, permits: &Arc<Permits>, caller: Caller) -> Result<Permit, RejectReason> {
         let source = caller.source;
-        if caller.claim == Claim::DeskSecret || self.reputation.is_proven(source, Instant::now()) {
+        if caller.claim == Claim::DeskSecret
+            || self.reputation.sent_authentic(source, Instant::now())
+        {
             permits.take(source)
         } else {
             permits.take_within(source, UNPROVEN_PERMITS)

@@ -28,7 +28,7 @@ use axum::Router;
 use axum::extract::{FromRef, Request};
 use axum::response::{IntoResponse, Redirect, Response};
 use axum::routing::{MethodRouter, get};
-use headquarters::readiness::SharedFindings;
+use headquarters::readiness::DoctorChecks;
 use parking_lot::Mutex;
 use tonic::Status;
 
@@ -40,7 +40,7 @@ use crate::figures::export_cache::ExportCache;
 use crate::figures::paper_cache::PaperCache;
 use crate::figures::timeline_reader::TimelineReader;
 use crate::front::is_grpc;
-use crate::front::policy::{PAGE, PROBE, Policy, RoutePolicies};
+use crate::front::policy::{CallPolicy, PAGE, PROBE, RoutePolicies};
 use crate::front::problem::Problem;
 use crate::headquarters::http::desk_cache::DeskCache;
 
@@ -62,7 +62,7 @@ pub(crate) struct AppState {
     timeline: Arc<TimelineReader>,
     desk_cache: Arc<DeskCache>,
     challenges: Arc<Challenges>,
-    machine_checks: Arc<Mutex<SharedFindings>>,
+    machine_checks: Arc<Mutex<DoctorChecks>>,
     certificate: Arc<TlsIdentity>,
 }
 
@@ -101,10 +101,10 @@ macro_rules! impl_from_ref {
 
 impl_from_ref!(core: Core, exports: ExportCache, results: ResultsCache, events: EventCache, page: PageCache,
     papers: PaperCache, timeline: TimelineReader, desk_cache: DeskCache, challenges: Challenges,
-    machine_checks: Mutex<SharedFindings>, certificate: TlsIdentity);
+    machine_checks: Mutex<DoctorChecks>, certificate: TlsIdentity);
 
 /// The pages and health checks, which are not for programs.
-fn pages() -> Vec<(&'static str, Policy, MethodRouter<AppState>)> {
+fn pages() -> Vec<(&'static str, CallPolicy, MethodRouter<AppState>)> {
     let page = PAGE.no_figures();
     let probe = PROBE.no_figures();
     vec![

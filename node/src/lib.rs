@@ -139,7 +139,7 @@ pub(crate) struct Core {
     /// The error that ends the node, set once.
     pub(crate) fatal: Arc<FatalError>,
     /// Whether other members expect an earlier data directory of this node.
-    pub(crate) lost_directory: Arc<AtomicBool>,
+    pub(crate) has_lost_directory: Arc<AtomicBool>,
     /// Lets one request to cosign at a time wait for the disk.
     pub(crate) signing_permit: DiskPermits,
     /// Limits the threads that read and write photographs.
@@ -203,8 +203,8 @@ impl Core {
         Self {
             publication_config: config.publisher.clone(),
             desk_networks: config.desks.clone(),
-            page_origins: [config.api.pages.clone(), config.http_origins()].concat(),
-            http_origins: config.http_origins(),
+            page_origins: [config.api.pages.clone(), config.local_page_origins()].concat(),
+            http_origins: config.local_page_origins(),
             run_id,
             request_ids: RequestIds::new(&whoami.id, run_id),
             clock,
@@ -229,7 +229,7 @@ impl Core {
             bundle_throttle: Throttle::new(),
             shutdown: CancellationToken::new(),
             fatal: Arc::clone(&disk.fatal),
-            lost_directory: Arc::default(),
+            has_lost_directory: Arc::default(),
             disk,
             signing_permit: DiskPermits::new(1),
             image_permits: DiskPermits::new(IMAGE_THREADS),

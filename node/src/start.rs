@@ -461,7 +461,7 @@ fn peer_guard(core: &Core) -> PeerGuard {
         tlog::b64::encode_hash(&whoami.genesis),
         whoami.ordinal,
         Incarnations::new(core.disk.incarnation.to_string(), lookup)
-            .with_lost_flag(Arc::clone(&core.lost_directory)),
+            .with_lost_flag(Arc::clone(&core.has_lost_directory)),
         membership::peer_check(Arc::clone(&core.disk.membership), check_name),
     )
 }

@@ -2,7 +2,7 @@
 
 /// The metadata that asks a node to test the path of a report. Its value is the age in seconds up to which a test that
 /// has passed is not repeated.
-pub const TEST_AGE_HEADER: &str = "tally-test-age";
+pub const SELF_TEST_HEADER: &str = "tally-test-age";
 
 caucus::words! {
     /// What a check that has not passed means for its node.

@@ -150,7 +150,7 @@ async fn node_without_a_majority_gives_figures_only_to_callers_who_say_local() {
     reader.expect_refusals().await;
     let path = format!("/v1/receipts/{}", receipt.leaf_hash().to_hex());
     reader.wait_for(&path, StatusCode::OK).await;
-    let run = |line| cluster.tally().folder(stage.folder()).line(line).run();
+    let run = |line| cluster.tally().folder(stage.folder()).arg_line(line).run();
     run("backup save --out last.tar").exits(0);
     let refused = run("log archive copy").printed();
     assert!(refused.contains("may be behind"), "{refused}");
@@ -184,7 +184,7 @@ async fn change_of_leader_refuses_no_reader() {
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn empty_node_redirects_visitors_to_a_ready_node_of_its_election() {
     let stage = Stage::open(2).await.unwrap();
-    let other_election = Stage::prepare(3, 1).unwrap().run().await.unwrap();
+    let other_election = Stage::prepare(3, 1).unwrap().start().await.unwrap();
     let cluster = &stage.cluster;
     stage.send_report(0).await.unwrap();
     cluster.kill(1).await.unwrap();

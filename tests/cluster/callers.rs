@@ -160,7 +160,7 @@ async fn no_method_writes_without_credentials() {
     assert!(answered_calls > 0);
     assert_eq!(protected_states(&stage, 2).await, before);
     for ordinal in stage.cluster.ordinals() {
-        let operations = stage.cluster.operations(ordinal).unwrap();
+        let operations = stage.cluster.operations_address(ordinal).unwrap();
         for path in ["/metrics", "/livez", "/readyz", "/version"] {
             let answer = reqwest::Client::new()
                 .post(format!("http://{operations}{path}"))
@@ -261,7 +261,7 @@ async fn below_the_disk_floor_a_node_only_answers_reads() {
     stage.cluster.wait_for_same_tree(1).await.unwrap();
     let read = http.get(format!("https://{api}/checkpoint")).send().await;
     assert_eq!(read.unwrap().status(), 200);
-    let results = stage.cluster.results(1).await.unwrap();
+    let results = stage.cluster.local_results(1).await.unwrap();
     assert_eq!(results.tree_size, 1);
 }
 

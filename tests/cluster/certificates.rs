@@ -31,10 +31,10 @@ fn node_name<'a>(election: &'a ElectionId, ordinal: u64, id: &'a str) -> NodeNam
     }
 }
 
-async fn is_signed_by(stage: &Stage, authority: &str) -> bool {
-    let authority = reqwest::Certificate::from_pem(authority.as_bytes()).unwrap();
+async fn is_signed_by(stage: &Stage, ca: &str) -> bool {
+    let ca = reqwest::Certificate::from_pem(ca.as_bytes()).unwrap();
     let http = reqwest::Client::builder()
-        .tls_certs_only([authority])
+        .tls_certs_only([ca])
         .build()
         .unwrap();
     let api = stage.cluster.keyed_election.plan.nodes[0].api;
@@ -172,7 +172,7 @@ async fn expired_certificate_in_a_chain_is_named() {
     // A running node would keep its last certificate.
     restart(&mut stage, 2).await;
     let expiry_check = async || {
-        let status = stage.cluster.tally().line("--json status");
+        let status = stage.cluster.tally().arg_line("--json status");
         let status = status.run_async().await;
         let check = &status.json["nodes"][1]["checks"][0];
         (check["cause"] == "certificate_expired").then(|| (status.code, check["node"].clone()))

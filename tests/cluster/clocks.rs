@@ -4,7 +4,7 @@
 use std::time::Duration;
 
 use anyhow::{Context, ensure};
-use tests::figures::{self, Figures};
+use tests::figures::{self, TestMeasurements};
 use tests::load::Load;
 use tests::stage::Stage;
 
@@ -45,7 +45,9 @@ async fn run_with_wrong_clock(
             let before = stage.cluster.leader_and_term().await.context("no leader")?;
             for _round in 0..figures::usual_or_nightly(3, 20) {
                 ensure!(
-                    progress.wait_for(RECEIPTS_PER_ROUND, STALL_TIMEOUT).await,
+                    progress
+                        .wait_for_receipts(RECEIPTS_PER_ROUND, STALL_TIMEOUT)
+                        .await,
                     "nothing is reported"
                 );
             }
@@ -57,7 +59,7 @@ async fn run_with_wrong_clock(
         .await
         .unwrap();
     nothing_is_lost(&stage, measurements.receipts.len()).await;
-    Figures::of(scenario)
+    TestMeasurements::of(scenario)
         .count("receipts", measurements.receipts.len())
         .print();
 }
@@ -68,7 +70,7 @@ async fn run_with_clock_shift(scenario: &'static str, shift: &str) {
     // Only the time of day is shifted. Timers are unchanged.
     let prefix = ["env", &library, &shift, "FAKETIME_DONT_FAKE_MONOTONIC=1"];
     run_with_wrong_clock(scenario, 2, &prefix, async |stage| {
-        let (_, metrics) = get(stage.cluster.operations(1)?, "/metrics").await?;
+        let (_, metrics) = get(stage.cluster.operations_address(1)?, "/metrics").await?;
         let skew = metrics
             .lines()
             .find(|line| line.starts_with("tally_peer_clock_skew_seconds{peer=\"n2\"}"))

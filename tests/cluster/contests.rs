@@ -13,7 +13,7 @@ use crate::http_client::HttpClient;
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn routes_and_commands_answer_for_the_named_contest() {
     let stage = Stage::prepare_night_of(Night::straw_polls(), 1).unwrap();
-    let stage = stage.run().await.unwrap();
+    let stage = stage.start().await.unwrap();
     for n in 0..stage.night.reports.len() {
         stage.send_report(n).await.unwrap();
     }
@@ -127,7 +127,7 @@ async fn check_timeline(stage: &Stage, node: &HttpClient) {
 #[track_caller]
 fn output_of(stage: &Stage, line: &str, code: i32) -> String {
     let tally = stage.cluster.tally().folder(stage.folder());
-    tally.line(line).run().exits(code).printed()
+    tally.arg_line(line).run().exits(code).printed()
 }
 
 fn check_commands(stage: &Stage) {

@@ -23,7 +23,7 @@ const REWRITTEN: &str = "its own tree no longer begins with the tree it signed\n
 
 /// Runs `tally cluster` with these arguments. Returns its exit code and its line of JSON.
 async fn cluster_command(stage: &Stage, words: &[&str]) -> (i32, Value) {
-    let tally = stage.cluster.tally().line("--json cluster");
+    let tally = stage.cluster.tally().arg_line("--json cluster");
     let answer = tally.args(words).run_async().await;
     (answer.code, answer.only_json())
 }

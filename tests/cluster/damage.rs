@@ -18,7 +18,7 @@ use std::path::{Path, PathBuf};
 use std::time::Duration;
 
 use ledger::RuleLevel;
-use tests::figures::Figures;
+use tests::figures::TestMeasurements;
 use tests::metrics::metric;
 use tests::stage::Stage;
 
@@ -100,7 +100,7 @@ impl DamageRig {
         const REPORTS: u64 = 12;
         let stage = Stage::prepare(2 * REPORTS, 3).unwrap();
         stage.configure(lines).unwrap();
-        let stage = stage.run().await.unwrap();
+        let stage = stage.start().await.unwrap();
         for n in 0..12 {
             stage.send_report(n).await.unwrap();
         }
@@ -277,7 +277,7 @@ impl DamageRig {
     }
 
     fn print_figures(&self, scenario: &'static str) {
-        Figures::of(scenario)
+        TestMeasurements::of(scenario)
             .count("rows", self.cases)
             .count("refused", self.refused)
             .count("rebuilt", self.rebuilt)
@@ -286,7 +286,7 @@ impl DamageRig {
 
     /// Checks the metric that an alert uses.
     async fn expect_set_aside_metric(&self, what: &str) {
-        let operations = self.stage.cluster.operations(1).unwrap();
+        let operations = self.stage.cluster.operations_address(1).unwrap();
         let (_, metrics) = super::ports::get(operations, "/metrics").await.unwrap();
         assert!(metrics.contains("\ntally_states_set_aside 1"), "{what}");
     }

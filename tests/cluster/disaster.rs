@@ -26,7 +26,7 @@ struct TallyCall(Program);
 
 impl TallyCall {
     fn of(verb: &str) -> TallyCall {
-        TallyCall(tally().arg("--json").line(verb))
+        TallyCall(tally().arg("--json").arg_line(verb))
     }
 
     fn with(self, flag: &str, value: impl AsRef<OsStr>) -> TallyCall {
@@ -93,7 +93,7 @@ struct RecoveredNodes {
 async fn recover_from(stage: &Stage, copy: &Path) -> RecoveredNodes {
     let cluster = &stage.cluster;
     let folder = stage.folder().join("recovery");
-    let mut manifest = TallyCall::of("recover manifest")
+    let mut command = TallyCall::of("recover manifest")
         .with("--origin", "tally.example/rehearsal-2028/r2")
         .with("--from", copy)
         .with("--out", &folder)
@@ -106,9 +106,9 @@ async fn recover_from(stage: &Stage, copy: &Path) -> RecoveredNodes {
         .map(ToString::to_string)
         .collect();
     for node in ports.chunks(3) {
-        manifest = manifest.with("--node", node.join(","));
+        command = command.with("--node", node.join(","));
     }
-    let written = manifest.run_ok().await;
+    let written = command.run_ok().await;
     let binary = programs::path("tally-node").unwrap();
     let nodes = written
         .list("node_configs")
@@ -230,7 +230,7 @@ fn keep_unsent(stage: &Stage, n: usize) {
     let unsent = stage.note(n).unwrap();
     let leaf = Leaf::parse(&unsent).unwrap();
     let name = EntryName::new(leaf.unit().unwrap().as_str(), &leaf.header().unwrap().id);
-    stage.client.outbox.keep(&name, unsent.bytes()).unwrap();
+    stage.client.outbox.store(&name, unsent.bytes()).unwrap();
 }
 
 /// Deletes the only receipt of a unit.

@@ -18,7 +18,7 @@ use admin::auditor;
 use cluster_client::answer::NodeFailure;
 use tests::audit::{Log, verify_receipts};
 use tests::cluster::Cluster;
-use tests::figures::Figures;
+use tests::figures::TestMeasurements;
 use tests::stage::Stage;
 use tests::volume::Volume;
 
@@ -135,7 +135,7 @@ async fn a_node_whose_fsync_fails_ends_and_acknowledges_nothing_more() {
         } else {
             "disk: fsync of a follower fails"
         };
-        Figures::of(scenario)
+        TestMeasurements::of(scenario)
             .count("failed_calls", log.lines().count())
             .count("reports_meanwhile", 4)
             .time("ended_and_reported", took)
@@ -227,7 +227,7 @@ async fn a_node_without_room_ends_and_the_others_go_on() {
     rig.start();
     wait_for_same_tree(&stage.cluster, &[0, 1, 2], size).await;
     nothing_is_lost(stage, &[0, 1, 2], reports).await;
-    Figures::of("disk: no room")
+    TestMeasurements::of("disk: no room")
         .count("reports_meanwhile", reports - 2)
         .time("ended", took)
         .print();
@@ -262,7 +262,7 @@ async fn a_leader_without_room_hands_over() {
         stage.send_report(n).await.unwrap();
     }
     wait_for_same_tree(cluster, &[0, 1, 2], 5).await;
-    Figures::of("disk: a leader without room")
+    TestMeasurements::of("disk: a leader without room")
         .time("handed_over", took)
         .print();
 }
@@ -285,7 +285,7 @@ async fn a_node_whose_file_system_turns_read_only_ends_and_the_others_go_on() {
     rig.start();
     wait_for_same_tree(&stage.cluster, &[0, 1, 2], 9).await;
     nothing_is_lost(stage, &[0, 1, 2], 8).await;
-    Figures::of("disk: read only")
+    TestMeasurements::of("disk: read only")
         .count("reports_meanwhile", 5)
         .time("ended_and_reported", took)
         .print();

@@ -36,7 +36,7 @@ fn leaf(stage: &Stage, kind: &str, lines: &str) -> Leaf {
 }
 
 /// Records an act that all people of a role sign.
-async fn record(stage: &Stage, role: Role, kind: &str, lines: &str) -> Receipt {
+async fn record_act(stage: &Stage, role: Role, kind: &str, lines: &str) -> Receipt {
     let keys: Vec<_> = stage.keys_of(role).unwrap().iter().collect();
     let sent = stage.send_act(&leaf(stage, kind, lines), &keys).await;
     sent.unwrap().receipted().unwrap().receipt
@@ -55,7 +55,10 @@ fn web_client(stage: &Stage) -> reqwest::Client {
 /// Runs a command of `tally` in the election's folder.
 fn run(stage: &Stage, line: &str) -> testkit::ProgramOutput {
     let tally = stage.cluster.tally().variable("TALLY_OUTBOX", "laptop");
-    tally.folder(&stage.cluster.paths.folder).line(line).run()
+    tally
+        .folder(&stage.cluster.paths.folder)
+        .arg_line(line)
+        .run()
 }
 
 /// Runs a command that must end with this code, and returns all that it prints.

@@ -58,9 +58,9 @@ async fn a_killed_leader_loses_nothing() {
         let leader = stage.cluster.leader().await.unwrap();
         let numbers = [0, 1, 2, 3, 4, 5].map(|n| round * 6 + n);
         let notes = numbers.map(|n| stage.note(n).unwrap());
-        let desk = &stage.client;
+        let client = &stage.client;
         let cluster = &stage.cluster;
-        let reports = futures::future::try_join_all(notes.iter().map(|note| desk.send(note)));
+        let reports = futures::future::try_join_all(notes.iter().map(|note| client.send(note)));
         let (sent, killed) = tokio::join!(reports, cluster.kill(leader));
         killed.unwrap();
         for one in sent.unwrap() {
@@ -113,7 +113,7 @@ async fn a_minority_acknowledges_nothing() {
         answer.is_err(),
         "a single node of three recorded a report: {answer:?}"
     );
-    let operations = stage.cluster.operations(3).unwrap();
+    let operations = stage.cluster.operations_address(3).unwrap();
     let readyz_code = stage
         .cluster
         .wait("not ready", Duration::from_secs(5), async || {
@@ -126,7 +126,7 @@ async fn a_minority_acknowledges_nothing() {
         super::ports::get(operations, "/livez").await.unwrap().0,
         200
     );
-    let results = stage.cluster.results(3).await.unwrap();
+    let results = stage.cluster.local_results(3).await.unwrap();
     assert!(!results.linearizable && results.leader_heard_ms_ago > 0);
 
     stage.cluster.start_node(1).unwrap();
@@ -142,9 +142,9 @@ async fn a_stopped_leader_hands_over() {
     stage.send_report(0).await.unwrap();
     let leader = stage.cluster.leader().await.unwrap();
     let notes = [1, 2, 3, 4].map(|n| stage.note(n).unwrap());
-    let desk = &stage.client;
+    let client = &stage.client;
     let cluster = &stage.cluster;
-    let reports = futures::future::try_join_all(notes.iter().map(|note| desk.send(note)));
+    let reports = futures::future::try_join_all(notes.iter().map(|note| client.send(note)));
     let (sent, status) = tokio::join!(reports, cluster.stop(leader));
     let status = status.unwrap();
     assert!(status.success(), "{status}");
@@ -178,7 +178,7 @@ async fn a_node_that_was_away_catches_up() {
     );
     stage.cluster.start_node(follower).unwrap();
     nothing_is_lost(&stage, 16).await;
-    let one = stage.cluster.results(leader).await.unwrap();
-    let other = stage.cluster.results(follower).await.unwrap();
+    let one = stage.cluster.local_results(leader).await.unwrap();
+    let other = stage.cluster.local_results(follower).await.unwrap();
     assert_eq!((one.statewide, one.units), (other.statewide, other.units));
 }

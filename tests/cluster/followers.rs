@@ -21,7 +21,7 @@ fn comparable_fields(snapshot: ResultsSnapshot) -> ResultsSnapshot {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_follower_sees_each_report_with_its_unit() {
-    let stage = Stage::prepare(4, 1).unwrap().run().await.unwrap();
+    let stage = Stage::prepare(4, 1).unwrap().start().await.unwrap();
     let follow = |channel| async move {
         let request = WatchResultsRequest {
             units: true,

@@ -34,7 +34,7 @@ fn controls(stage: &Stage) -> Controls<'_> {
     Controls {
         connections: &cluster.connections,
         election: &cluster.election,
-        key: cluster.administrator().unwrap(),
+        key: cluster.admin_key().unwrap(),
         clock: SystemClock::start(),
     }
 }

@@ -63,7 +63,7 @@ async fn wait_for_page(
     path: &str,
     is_expected: impl Fn(&str) -> bool,
 ) -> Result<(), String> {
-    let operations = stage.cluster.operations(ordinal).unwrap();
+    let operations = stage.cluster.operations_address(ordinal).unwrap();
     let mut last = String::new();
     let shown = stage.cluster.wait("the page", TIMEOUT, async || {
         last = get(operations, path).await.ok()?.1;

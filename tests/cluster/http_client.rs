@@ -87,7 +87,7 @@ impl HttpClient {
         self.ask(Method::GET, path, &accept, &[]).await
     }
 
-    pub(crate) async fn post(&self, headers: &[(&str, &str)], note: &[u8]) -> HttpResponse {
+    pub(crate) async fn post_note(&self, headers: &[(&str, &str)], note: &[u8]) -> HttpResponse {
         self.ask(Method::POST, "/v1/submissions", headers, note)
             .await
     }

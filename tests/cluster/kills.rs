@@ -8,8 +8,8 @@ use cluster_client::clock::Clock;
 use proto::v1;
 use proto::v1::results_client::ResultsClient;
 use rustix::process::Signal;
-use tests::figures::{self, Figures};
-use tests::load::{Load, RESUMED_AFTER, STALL_LIMIT, Times};
+use tests::figures::{self, TestMeasurements};
+use tests::load::{Load, RECEIPTS_TO_RESUME, STALL_LIMIT, Times};
 use tests::stage::Stage;
 
 use super::failover::nothing_is_lost;
@@ -22,7 +22,7 @@ const ROUNDS: usize = 20;
 const UNITS: u64 = 16;
 
 pub(crate) async fn stage(nodes: u64) -> Stage {
-    Stage::prepare(UNITS, nodes).unwrap().run().await.unwrap()
+    Stage::prepare(UNITS, nodes).unwrap().start().await.unwrap()
 }
 
 /// Kills and restarts `rounds` nodes, either always the leader or always a follower. Returns the pauses, the changes of
@@ -38,7 +38,9 @@ async fn kill_again_and_again(
             let mut changes = 0;
             for _round in 0..rounds {
                 anyhow::ensure!(
-                    progress.wait_for(RESUMED_AFTER, STALL_LIMIT).await,
+                    progress
+                        .wait_for_receipts(RECEIPTS_TO_RESUME, STALL_LIMIT)
+                        .await,
                     "nothing is reported"
                 );
                 let (leader, term) = stage.cluster.leader_and_term().await.context("no leader")?;
@@ -92,7 +94,7 @@ async fn leaders_die(scenario: &'static str, nodes: u64) {
         changes >= rounds,
         "a leader was killed and none was elected"
     );
-    Figures::of(scenario)
+    TestMeasurements::of(scenario)
         .times("write_gap", &gaps)
         .count("receipts", receipts)
         .print();
@@ -113,7 +115,7 @@ async fn a_killed_follower_changes_no_leader() {
     let rounds = figures::usual_or_nightly(2, 50);
     let (gaps, changes, receipts) = kill_in_many_clusters(3, rounds, false).await;
     assert_eq!(changes, 0, "a follower's death changed the leader");
-    Figures::of("follower_killed")
+    TestMeasurements::of("follower_killed")
         .times("write_gap", &gaps)
         .count("receipts", receipts)
         .print();
@@ -127,7 +129,9 @@ async fn a_leader_that_stood_still_is_replaced_and_comes_back_as_a_follower() {
     let (gap, measurements) = Load::steady()
         .during(&stage, async |progress| {
             anyhow::ensure!(
-                progress.wait_for(RESUMED_AFTER, STALL_LIMIT).await,
+                progress
+                    .wait_for_receipts(RECEIPTS_TO_RESUME, STALL_LIMIT)
+                    .await,
                 "nothing is reported"
             );
             let (leader, term) = stage.cluster.leader_and_term().await.context("no leader")?;
@@ -162,7 +166,9 @@ async fn a_leader_that_stood_still_is_replaced_and_comes_back_as_a_follower() {
         .await
         .unwrap();
     nothing_is_lost(&stage, measurements.receipts.len()).await;
-    Figures::of("leader_frozen").time("write_gap", gap).print();
+    TestMeasurements::of("leader_frozen")
+        .time("write_gap", gap)
+        .print();
 }
 
 /// A chair's correction begins with such a read.
@@ -200,7 +206,9 @@ async fn leaders_that_die_one_after_the_other_lose_nothing() {
                 tokio::time::sleep(Duration::from_millis(400)).await;
             }
             anyhow::ensure!(
-                progress.wait_for(RESUMED_AFTER, STALL_LIMIT).await,
+                progress
+                    .wait_for_receipts(RECEIPTS_TO_RESUME, STALL_LIMIT)
+                    .await,
                 "it did not recover"
             );
             Ok(killed)
@@ -208,7 +216,7 @@ async fn leaders_that_die_one_after_the_other_lose_nothing() {
         .await
         .unwrap();
     nothing_is_lost(&stage, measurements.receipts.len()).await;
-    Figures::of("crash_loop")
+    TestMeasurements::of("crash_loop")
         .count("killed", killed)
         .count("receipts", measurements.receipts.len())
         .print();
@@ -235,7 +243,9 @@ async fn a_starved_node(scenario: &'static str, leads: bool) {
     let (new_terms, measurements) = Load::steady()
         .during(&stage, async |progress| {
             anyhow::ensure!(
-                progress.wait_for(RESUMED_AFTER, STALL_LIMIT).await,
+                progress
+                    .wait_for_receipts(RECEIPTS_TO_RESUME, STALL_LIMIT)
+                    .await,
                 "nothing is reported"
             );
             let (leader, before) = stage.cluster.leader_and_term().await.context("no leader")?;
@@ -250,7 +260,9 @@ async fn a_starved_node(scenario: &'static str, leads: bool) {
             .await?;
             anyhow::ensure!(progress.count() > reported, "nothing got through");
             anyhow::ensure!(
-                progress.wait_for(RESUMED_AFTER, STALL_LIMIT).await,
+                progress
+                    .wait_for_receipts(RECEIPTS_TO_RESUME, STALL_LIMIT)
+                    .await,
                 "it did not recover"
             );
             let (_, after) = stage.cluster.leader_and_term().await.context("no leader")?;
@@ -263,7 +275,7 @@ async fn a_starved_node(scenario: &'static str, leads: bool) {
         "a starved follower changed the leader"
     );
     nothing_is_lost(&stage, measurements.receipts.len()).await;
-    Figures::of(scenario)
+    TestMeasurements::of(scenario)
         .count("terms", usize::try_from(new_terms).unwrap())
         .count("receipts", measurements.receipts.len())
         .print();

@@ -115,7 +115,7 @@ fn program(folder: &tempfile::TempDir) -> tokio::process::Command {
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn witness_that_is_beyond_the_last_checkpoint_of_all_nodes_gets_newer_ones() {
     let mut witness = WitnessProcess::prepare().await;
-    let stage = Stage::open_with(3, vec![witness.plan.clone()])
+    let stage = Stage::open_with_witnesses(3, vec![witness.plan.clone()])
         .await
         .unwrap();
     let cluster = &stage.cluster;
@@ -177,7 +177,7 @@ async fn witness_that_is_beyond_the_last_checkpoint_of_all_nodes_gets_newer_ones
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_campaigns_witness_makes_receipts_final_also_after_a_change_of_leader() {
     let witness = WitnessProcess::prepare().await;
-    let stage = Stage::open_with(12, vec![witness.plan.clone()])
+    let stage = Stage::open_with_witnesses(12, vec![witness.plan.clone()])
         .await
         .unwrap();
     let mut running = witness.start(&stage);
@@ -247,9 +247,10 @@ async fn a_campaigns_witness_makes_receipts_final_also_after_a_change_of_leader(
 async fn receipts_become_final_on_every_node_while_reports_keep_coming() {
     const UNITS: usize = 400;
     let witness = WitnessProcess::prepare().await;
-    let stage = Stage::open_with(u64::try_from(UNITS).unwrap(), vec![witness.plan.clone()])
-        .await
-        .unwrap();
+    let stage =
+        Stage::open_with_witnesses(u64::try_from(UNITS).unwrap(), vec![witness.plan.clone()])
+            .await
+            .unwrap();
     let _running = witness.start(&stage);
     let first = stage.send_report(0).await.unwrap().receipt;
     let request = v1::GetReceiptRequest {
@@ -306,7 +307,7 @@ async fn receipts_become_final_on_every_node_while_reports_keep_coming() {
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_witness_that_refuses_or_is_away_costs_no_receipt() {
     let (requests, plan, serving) = start_404_witness().await;
-    let stage = Stage::open_with(12, vec![plan]).await.unwrap();
+    let stage = Stage::open_with_witnesses(12, vec![plan]).await.unwrap();
     for n in 0..3 {
         stage.send_report(n).await.unwrap();
     }
@@ -354,7 +355,7 @@ async fn upgrade_waits_for(stage: &Stage, file: &str, nodes: &[&str], witnesses:
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn the_commands_name_who_has_not_signed() {
     let witness = WitnessProcess::prepare().await;
-    let stage = Stage::open_with(12, vec![witness.plan.clone()])
+    let stage = Stage::open_with_witnesses(12, vec![witness.plan.clone()])
         .await
         .unwrap();
     let receipt = stage.send_report(0).await.unwrap().receipt;

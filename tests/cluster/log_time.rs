@@ -42,7 +42,7 @@ async fn report_through(stage: &Stage, ordinal: u64, n: usize) {
 
 /// Waits until a node's checks contain these words.
 async fn wait_for_check(stage: &Stage, ordinal: u64, words: &str) {
-    let operations = stage.cluster.operations(ordinal).unwrap();
+    let operations = stage.cluster.operations_address(ordinal).unwrap();
     let shown = stage.cluster.wait(words, PATIENCE, async || {
         let (_, checks) = get(operations, "/readyz?verbose").await.ok()?;
         checks.contains(words).then_some(())
@@ -59,7 +59,7 @@ async fn wait_until_heard(stage: &Stage, peer: u64, is_expected: fn(f64) -> bool
         .into_iter()
         .filter(|it| *it != peer)
     {
-        let operations = stage.cluster.operations(ordinal).unwrap();
+        let operations = stage.cluster.operations_address(ordinal).unwrap();
         let value = stage.cluster.wait(&series, PATIENCE, async || {
             let (_, metrics) = get(operations, "/metrics").await.ok()?;
             let skew = metrics.lines().find_map(|it| it.strip_prefix(&series))?;
@@ -76,8 +76,8 @@ async fn hours_ahead(stage: &Stage, ordinal: u64) -> u64 {
     let data = stage.cluster.folder(ordinal).unwrap().join("data");
     let state = RocksState::open(&store::DataDir::lock(&data).unwrap()).unwrap();
     let logged = View::new(&state).last_time().unwrap().get() / 1_000;
-    let lead = (logged + 1_800).checked_sub(SystemClock::start().unix().get());
-    lead.expect("the log's time is behind") / 3_600
+    let ahead_seconds = (logged + 1_800).checked_sub(SystemClock::start().unix().get());
+    ahead_seconds.expect("the log's time is behind") / 3_600
 }
 
 /// Each clock in turn jumps, so the leader's does too. The commands follow the jump at once, before the next gossip.
@@ -146,7 +146,7 @@ async fn log_time_follows_the_majority_and_is_named_when_ahead() {
         let output = answer.exits(5).stdout;
         assert!(output.contains("TallyLogTimeAhead"), "{output}");
     }
-    let operations = stage.cluster.operations(leader).unwrap();
+    let operations = stage.cluster.operations_address(leader).unwrap();
     let (_, metrics) = get(operations, "/metrics").await.unwrap();
     assert!(metrics.contains("tally_check_failed{check=\"log_time\"} 1"));
     assert_eq!(hours_ahead(stage, leader).await, 1);

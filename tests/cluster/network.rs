@@ -8,7 +8,7 @@ use std::time::Duration;
 use anyhow::{Context, ensure};
 use cluster_client::clock::Clock;
 use futures::future::join_all;
-use tests::figures::{self, Figures};
+use tests::figures::{self, TestMeasurements};
 use tests::load::{Load, LoadProgress, Times};
 use tests::net::Network;
 use tests::net::link::Link;
@@ -43,13 +43,13 @@ impl Lab {
         let (done, measurements) = Load::steady()
             .during(&self.stage, async |progress| {
                 ensure!(
-                    progress.wait_for(RESUMED_RECEIPTS, PATIENCE).await,
+                    progress.wait_for_receipts(RESUMED_RECEIPTS, PATIENCE).await,
                     "nothing is reported"
                 );
                 let done = work(progress).await?;
                 self.network.heal();
                 ensure!(
-                    progress.wait_for(RESUMED_RECEIPTS, PATIENCE).await,
+                    progress.wait_for_receipts(RESUMED_RECEIPTS, PATIENCE).await,
                     "it did not recover"
                 );
                 Ok(done)
@@ -117,7 +117,7 @@ async fn an_isolated_leader_is_replaced_and_confirms_nothing() {
         })
         .await;
     assert!(lab.network.packet_counts().dropped > 0, "nothing was cut");
-    Figures::of("leader_isolated")
+    TestMeasurements::of("leader_isolated")
         .times("write_gap", &gaps)
         .print();
 }
@@ -152,7 +152,7 @@ async fn a_follower_isolated_and_healed_changes_no_leader() {
         .await;
     assert!(lab.network.packet_counts().dropped > 0, "nothing was cut");
     let (cut, healed) = gaps;
-    Figures::of("follower_isolated")
+    TestMeasurements::of("follower_isolated")
         .times("write_gap_cut", &cut)
         .times("write_gap_healed", &healed)
         .print();
@@ -177,7 +177,7 @@ async fn a_link_that_is_dead_one_way_stops_nobody() {
         })
         .await;
     assert!(lab.network.packet_counts().dropped > 0, "nothing was cut");
-    Figures::of("one_way_cuts")
+    TestMeasurements::of("one_way_cuts")
         .times("write_gap", &gaps)
         .print();
 }
@@ -197,10 +197,10 @@ async fn without_a_quorum_nothing_is_acknowledged_and_healing_is_enough() {
             tokio::time::sleep(Duration::from_secs(3)).await;
             ensure!(progress.count() == before, "a minority gave a receipt");
             for ordinal in lab.stage.cluster.ordinals() {
-                let operations = lab.stage.cluster.operations(ordinal)?;
+                let operations = lab.stage.cluster.operations_address(ordinal)?;
                 ensure!(get(operations, "/livez").await?.0 == 200, "alive");
                 ensure!(get(operations, "/readyz").await?.0 == 503, "not ready");
-                let stale = lab.stage.cluster.results(ordinal).await?;
+                let stale = lab.stage.cluster.local_results(ordinal).await?;
                 ensure!(
                     !stale.linearizable && stale.leader_heard_ms_ago > 1_000,
                     "old results without their age"
@@ -208,11 +208,14 @@ async fn without_a_quorum_nothing_is_acknowledged_and_healing_is_enough() {
             }
             let healed = lab.now();
             lab.network.heal();
-            ensure!(progress.wait_for(1, PATIENCE).await, "it did not recover");
+            ensure!(
+                progress.wait_for_receipts(1, PATIENCE).await,
+                "it did not recover"
+            );
             Ok(lab.now().saturating_sub(healed))
         })
         .await;
-    Figures::of("quorum_lost")
+    TestMeasurements::of("quorum_lost")
         .time("recovery", recovered)
         .print();
 }
@@ -251,7 +254,7 @@ async fn five_nodes_joined_by_one_stay_a_cluster() {
         })
         .await;
     assert!(lab.network.packet_counts().dropped > 0, "nothing was cut");
-    Figures::of("bridge_of_five")
+    TestMeasurements::of("bridge_of_five")
         .times("write_gap", &gaps)
         .print();
 }
@@ -277,7 +280,7 @@ async fn nodes_that_drop_out_in_turn_and_come_back_in_another_lose_nothing() {
                 tokio::time::sleep(Duration::from_millis(300)).await;
             }
             ensure!(
-                progress.wait_for(RESUMED_RECEIPTS, PATIENCE).await,
+                progress.wait_for_receipts(RESUMED_RECEIPTS, PATIENCE).await,
                 "it did not recover"
             );
         }
@@ -313,7 +316,7 @@ async fn links_that_come_and_go_do_not_stop_reporting() {
         })
         .await;
     assert!(lab.network.packet_counts().dropped > 0, "nothing was cut");
-    Figures::of("flapping_links")
+    TestMeasurements::of("flapping_links")
         .count("terms", usize::try_from(changes).unwrap())
         .count("receipts", receipts)
         .print();
@@ -340,7 +343,7 @@ async fn slow_links_change_no_leader() {
         lab.network.packet_counts().delayed > 0,
         "nothing was delayed"
     );
-    Figures::of("slow_links_10ms")
+    TestMeasurements::of("slow_links_10ms")
         .time("write_gap", gap)
         .print();
 }
@@ -357,7 +360,7 @@ async fn jitter_between_distant_nodes_changes_no_leader() {
     let network = Arc::new(Network::open(3, 2020).unwrap());
     let stage = Stage::prepare_in(Arc::clone(&network), 16, 3).unwrap();
     stage.configure(&setup::raft_timeouts(40)).unwrap();
-    let stage = stage.run().await.unwrap();
+    let stage = stage.start().await.unwrap();
     let lab = Lab { stage, network };
     let gap = lab
         .under_load(async |progress| {
@@ -374,7 +377,9 @@ async fn jitter_between_distant_nodes_changes_no_leader() {
             Ok(gap)
         })
         .await;
-    Figures::of("jitter_10ms").time("write_gap", gap).print();
+    TestMeasurements::of("jitter_10ms")
+        .time("write_gap", gap)
+        .print();
 }
 
 /// Ten reports come within 300 ms, and a round trip takes 200 ms. If each cosigning round waited for the one before it,
@@ -385,7 +390,7 @@ async fn cosigning_rounds_overlap_between_distant_nodes() {
     let network = Arc::new(Network::open(3, 2020).unwrap());
     let stage = Stage::prepare_in(Arc::clone(&network), 16, 3).unwrap();
     stage.configure(LONG_RAFT_TIMEOUTS).unwrap();
-    let stage = stage.run().await.unwrap();
+    let stage = stage.start().await.unwrap();
     let lab = Lab { stage, network };
     lab.stage.send_report(10).await.unwrap();
     lab.set_all_links(Link::slow(Duration::from_millis(100)));
@@ -441,5 +446,7 @@ async fn lossy_links_lose_no_report() {
         .await;
     let count = lab.network.packet_counts();
     assert!(count.dropped > 0 && count.doubled > 0, "{count:?}");
-    Figures::of("lossy_links").times("write_gap", &gaps).print();
+    TestMeasurements::of("lossy_links")
+        .times("write_gap", &gaps)
+        .print();
 }

@@ -10,7 +10,7 @@ use cluster_client::chair;
 use cluster_client::clock::Clock as _;
 use cluster_client::random::SystemRandom;
 use cluster_client::retry::Courier as _;
-use tests::figures::Figures;
+use tests::figures::TestMeasurements;
 use tests::stage::{LONG_RAFT_TIMEOUTS, Stage};
 use tlog::{Hash, LeafHash};
 
@@ -123,8 +123,8 @@ async fn cost_of(stage: &Stage, work: impl Future<Output = ()>) -> Duration {
 async fn costs(stage: &Stage, pages: SocketAddr) -> Vec<Duration> {
     let mut costs = vec![Vec::new(); READS.len() + 1];
     for _ in 0..RUNS {
-        let canary = stage.cluster.tally().line("canary --reports 1 --key");
-        let canary = canary.arg(stage.canary_key());
+        let canary = stage.cluster.tally().arg_line("canary --reports 1 --key");
+        let canary = canary.arg(stage.canary_key_file());
         let report = async { drop(canary.run_async().await.exits(0)) };
         costs[0].push(cost_of(stage, report).await);
         for (path, costs) in READS.iter().zip(&mut costs[1..]) {
@@ -146,7 +146,7 @@ async fn routine_reads_cost_the_same_after_weeks_of_the_canary() {
     let stage = Stage::prepare_with_canary(None, 3, 3).unwrap();
     stage.configure(LONG_RAFT_TIMEOUTS).unwrap();
     let pages = stage.cluster.enable_pages().unwrap()[0];
-    let stage = stage.run().await.unwrap();
+    let stage = stage.start().await.unwrap();
     stage.send_report(0).await.unwrap();
     let publishers = stage.keys_of(receipt::leaf::Role::Publisher).unwrap();
     stage.client.publish_all(publishers).await.unwrap();
@@ -156,7 +156,7 @@ async fn routine_reads_cost_the_same_after_weeks_of_the_canary() {
     add_canary_reports(&stage, pages, old).await.unwrap();
     let after = costs(&stage, pages).await;
 
-    Figures::of("canary_processor_time")
+    TestMeasurements::of("canary_processor_time")
         .count("reports", usize::try_from(old).unwrap())
         .time("young", before[0])
         .time("old", after[0])

@@ -128,7 +128,7 @@ async fn the_timeline_ends_with_the_results_and_tells_what_a_correction_changed(
     let publishers = stage.keys_of(Role::Publisher).unwrap();
     stage.client.publish_all(publishers).await.unwrap();
     let client = HttpClient::of(&stage, 2);
-    let timeline = timeline_of(&client, 5).await;
+    let timeline = wait_for_timeline(&client, 5).await;
     let results = client.get("/v1/results").await.json();
     let newest = timeline["moments"].as_array().unwrap().last().unwrap();
     for count in ["units_reported", "units_verified"] {
@@ -179,18 +179,18 @@ async fn outlook_uses_only_released_figures() {
     let results = client.get("/v1/results").await.json();
     assert_eq!(results["units_released"], 2, "{results}");
     let leaves = results["tree_size"].as_u64().unwrap();
-    let released = answer_of(&client, "/v1/outlook", leaves).await;
+    let released = wait_for_answer(&client, "/v1/outlook", leaves).await;
     assert_eq!(margin(&released), margin(&everything));
     assert_eq!(released["unreleased"], false);
 }
 
 /// The timeline, once the log has at least `leaves` leaves.
-async fn timeline_of(client: &HttpClient, leaves: u64) -> Value {
-    answer_of(client, "/v1/timeline", leaves).await
+async fn wait_for_timeline(client: &HttpClient, leaves: u64) -> Value {
+    wait_for_answer(client, "/v1/timeline", leaves).await
 }
 
 /// The answer, once the log has at least `leaves` leaves. Nodes may answer with slightly older figures.
-async fn answer_of(client: &HttpClient, path: &str, leaves: u64) -> Value {
+async fn wait_for_answer(client: &HttpClient, path: &str, leaves: u64) -> Value {
     let request = async {
         loop {
             let answer = client.get(path).await.json();

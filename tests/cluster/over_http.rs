@@ -87,8 +87,8 @@ async fn a_note_is_handed_in_over_http() {
     let mut effects = Vec::new();
     for ordinal in stage.cluster.ordinals() {
         let client = HttpClient::of(&stage, ordinal);
-        let plain = client.post(&[], note.bytes()).await;
-        let in_json = client.post(&json, &wrapped).await;
+        let plain = client.post_note(&[], note.bytes()).await;
+        let in_json = client.post_note(&json, &wrapped).await;
         for output in [plain, in_json] {
             assert_eq!(output.status, StatusCode::OK, "{}", output.text());
             effects.push(output.header("tally-effect").to_owned());
@@ -98,7 +98,7 @@ async fn a_note_is_handed_in_over_http() {
             assert!(verification.receipt().is_some());
         }
         let accept = client
-            .post(&[("accept", "application/json")], note.bytes())
+            .post_note(&[("accept", "application/json")], note.bytes())
             .await;
         let receipt = cluster_client::form::from_json(&accept.body).unwrap();
         assert_eq!(receipt.entry(), note.bytes());
@@ -118,7 +118,7 @@ async fn a_note_is_handed_in_over_http() {
 
 /// A refusal has a fitting HTTP status and says why.
 async fn check_refusals(stage: &Stage, client: &HttpClient, json: &[(&str, &str)]) {
-    let output = client.post(&[], b"junk").await;
+    let output = client.post_note(&[], b"junk").await;
     assert_eq!(output.status, StatusCode::UNPROCESSABLE_ENTITY);
     let refusal = output.json();
     assert_eq!(refusal["status"], "refused");
@@ -129,16 +129,16 @@ async fn check_refusals(stage: &Stage, client: &HttpClient, json: &[(&str, &str)
     let other = stage.note(1).unwrap();
     let changed = String::from_utf8(other.bytes().to_vec()).unwrap();
     let changed = changed.replacen("\ntime ", "\ntime 1", 1);
-    let output = client.post(&[], changed.as_bytes()).await;
+    let output = client.post_note(&[], changed.as_bytes()).await;
     assert_eq!(output.status, StatusCode::UNPROCESSABLE_ENTITY);
     assert_eq!(output.json()["code"], "bad_signature");
 
-    let output = client.post(&[], &[b'x'; 9_000]).await;
+    let output = client.post_note(&[], &[b'x'; 9_000]).await;
     assert_eq!(output.status, StatusCode::PAYLOAD_TOO_LARGE);
     assert_eq!(output.json()["code"], "too_large");
-    let output = client.post(&[], &vec![b'x'; 20_000]).await;
+    let output = client.post_note(&[], &vec![b'x'; 20_000]).await;
     assert_eq!(output.status, StatusCode::PAYLOAD_TOO_LARGE);
-    let output = client.post(json, b"{\"text\":\"junk\"}").await;
+    let output = client.post_note(json, b"{\"text\":\"junk\"}").await;
     output.assert_refused(StatusCode::BAD_REQUEST, "send the note itself");
     let output = client.get("/v1/submissions").await;
     assert_eq!(output.status, StatusCode::METHOD_NOT_ALLOWED);
@@ -170,10 +170,10 @@ async fn recorded_is_not_receipted() {
         "status": "recorded-not-receipted", "index": 1, "leaf_hash": hash.to_hex(),
     });
     let client = HttpClient::of(&stage, 1);
-    let mut output = client.post(&[], note.bytes()).await;
+    let mut output = client.post_note(&[], note.bytes()).await;
     // The nodes have just restarted. As chairs' programs do, the test sends the note again until a node accepts it.
     while output.status == StatusCode::SERVICE_UNAVAILABLE {
-        output = client.post(&[], note.bytes()).await;
+        output = client.post_note(&[], note.bytes()).await;
     }
     assert_eq!(output.status, StatusCode::ACCEPTED, "{}", output.text());
     assert_eq!(output.json(), expected);
@@ -211,7 +211,7 @@ const STOPPED: &str = "stopped for a test of receipts that are not there yet\nch
 async fn the_status_is_answered_however_often_it_is_asked_for() {
     let stage = Stage::prepare_stable_leader(40)
         .unwrap()
-        .run()
+        .start()
         .await
         .unwrap();
     let leader = stage.cluster.leader().await.unwrap();

@@ -24,7 +24,7 @@ mod watched;
 use std::time::Duration;
 
 use anyhow::Context;
-use tests::figures::{self, Figures};
+use tests::figures::{self, TestMeasurements};
 use tests::load::Times;
 use tokio::time::{Instant, sleep};
 
@@ -42,7 +42,7 @@ const SPARES: u64 = 3;
 
 /// The measurements of all draws so far.
 #[derive(Default)]
-struct Totals {
+struct DrawTotals {
     /// For each draw that leaves a majority, the longest time without a receipt.
     gaps: Times,
     /// For each draw, the longest time without a receipt after the repair.
@@ -62,7 +62,7 @@ async fn drawn_faults_lose_nothing_and_stop_no_majority() {
     assert!([3, 5].contains(&nodes), "TALLY_FAULTS_NODES is 3 or 5");
     let draws = (first..).take(count);
     let draws: Vec<Draw> = draws.map(|number| Draw::new(seed, number, nodes)).collect();
-    let mut totals = Totals::default();
+    let mut totals = DrawTotals::default();
     let mut rest = draws.as_slice();
     while !rest.is_empty() {
         let (batch, later) = rest.split_at(fit_in_one_cluster(rest));
@@ -77,7 +77,7 @@ async fn drawn_faults_lose_nothing_and_stop_no_majority() {
         });
         rest = later;
     }
-    Figures::of("drawn_faults")
+    TestMeasurements::of("drawn_faults")
         .count("seed", usize::try_from(seed).unwrap())
         .count("nodes", usize::try_from(nodes).unwrap())
         .count("draws", count)
@@ -115,7 +115,7 @@ fn fit_in_one_cluster(draws: &[Draw]) -> usize {
     draws.take_while(fits).count()
 }
 
-async fn run_cluster(draws: &[Draw], totals: &mut Totals) -> anyhow::Result<()> {
+async fn run_cluster(draws: &[Draw], totals: &mut DrawTotals) -> anyhow::Result<()> {
     let Draw { seed, nodes, .. } = draws[0];
     let spares = draws.iter().map(|draw| u64::from(draw.needs_spare())).sum();
     // With a short Raft log, nodes catch up from snapshots.
@@ -133,7 +133,7 @@ async fn run_cluster(draws: &[Draw], totals: &mut Totals) -> anyhow::Result<()> 
     Ok(())
 }
 
-async fn run_draw(lab: &Lab, draw: &Draw, totals: &mut Totals) -> anyhow::Result<()> {
+async fn run_draw(lab: &Lab, draw: &Draw, totals: &mut DrawTotals) -> anyhow::Result<()> {
     let ordinals = lab.wait_until_healthy().await?;
     println!("{draw}; the places have the nodes {ordinals:?}");
     lab.begin_fault(draw.first, &ordinals).await?;

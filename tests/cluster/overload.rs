@@ -344,7 +344,7 @@ struct Measurements {
 async fn ten_times_as_much_junk_does_not_keep_chairs_waiting() {
     let stage = Stage::prepare_stable_leader(64)
         .unwrap()
-        .run()
+        .start()
         .await
         .unwrap();
     let junk = Arc::new(Junk::make(&stage).unwrap());

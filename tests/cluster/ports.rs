@@ -52,7 +52,7 @@ async fn operations_see_the_truth() {
     }
     stage.cluster.wait_for_same_tree(4).await.unwrap();
     for ordinal in stage.cluster.ordinals() {
-        let operations = stage.cluster.operations(ordinal).unwrap();
+        let operations = stage.cluster.operations_address(ordinal).unwrap();
         assert_eq!(get(operations, "/livez").await.unwrap().0, 200);
         assert_eq!(get(operations, "/readyz").await.unwrap().0, 200);
         let (code, metrics) = get(operations, "/metrics").await.unwrap();

@@ -269,10 +269,10 @@ async fn a_stranger_fetches_what_to_verify_with() {
     stage.send_report(0).await.unwrap();
     stage.cluster.wait_for_same_tree(2).await.unwrap();
     let client = HttpClient::of(&stage, 2);
-    let setup = &stage.cluster.keyed_election;
+    let keyed_election = &stage.cluster.keyed_election;
 
     let list = client.get("/v1/manifests").await;
-    let genesis = setup.genesis.to_hex();
+    let genesis = keyed_election.genesis.to_hex();
     let expected = serde_json::json!([{ "version": 1, "leaf": 0, "hash": genesis }]);
     assert_eq!(list.json(), expected);
     list.expect_ok("application/json", "no-cache");
@@ -280,20 +280,20 @@ async fn a_stranger_fetches_what_to_verify_with() {
         .get("/v1/manifests/1")
         .await
         .expect_ok(TEXT, "no-cache");
-    assert_eq!(note, setup.manifest.bytes());
+    assert_eq!(note, keyed_election.manifest.bytes());
     assert_eq!(
         SignedNote::parse_within(&note, tlog::Limits::MANIFEST)
             .unwrap()
             .text_hash(),
-        setup.genesis
+        keyed_election.genesis
     );
     let response = client.get("/v1/manifests/2").await;
     response.assert_refused(StatusCode::NOT_FOUND, "version 2");
     let response = client.get("/v1/manifests/one").await;
     response.assert_refused(StatusCode::BAD_REQUEST, "a number");
 
-    assert!(setup.bundle.files.len() >= 5);
-    for (hash, bytes) in &setup.bundle.files {
+    assert!(keyed_election.bundle.files.len() >= 5);
+    for (hash, bytes) in &keyed_election.bundle.files {
         let response = client.get(&format!("/v1/files/{}", hash.to_hex())).await;
         assert_eq!(&response.expect_ok(TEXT, IMMUTABLE), bytes);
     }

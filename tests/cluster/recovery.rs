@@ -14,8 +14,8 @@ use receipt::{Election, Receipt};
 use testkit::Program;
 use tests::process::ChildProcess;
 use tests::programs;
+use tests::recovery_nodes::RecoveryNodes;
 use tests::stage::Stage;
-use tests::succession::Succession;
 use tlog::{Frontier, LeafIndex, leaf_hash};
 
 /// Number of reports before and after the copy was made.
@@ -27,7 +27,7 @@ struct Loss {
     copy: Vec<Vec<u8>>,
     receipts: Vec<Receipt>,
     /// New nodes for the copy. They are not started.
-    succession: Succession,
+    new_nodes: RecoveryNodes,
 }
 
 /// Copies the log, records further reports and then kills every node.
@@ -49,18 +49,18 @@ async fn everything_is_lost() -> Loss {
     }
     assert_eq!(copy.len(), COPIED + 1);
     let folder = stage.folder().join("recovery");
-    let succession = Succession::prepare(&stage.cluster, &copy, &folder).unwrap();
+    let new_nodes = RecoveryNodes::prepare(&stage.cluster, &copy, &folder).unwrap();
     Loss {
         stage,
         copy,
         receipts,
-        succession,
+        new_nodes,
     }
 }
 
-fn start(succession: &Succession) -> Vec<ChildProcess> {
+fn start(new_nodes: &RecoveryNodes) -> Vec<ChildProcess> {
     let binary = programs::path("tally-node").unwrap();
-    succession
+    new_nodes
         .configs
         .iter()
         .map(|config| {
@@ -72,37 +72,37 @@ fn start(succession: &Succession) -> Vec<ChildProcess> {
 
 async fn try_recover(
     stage: &Stage,
-    succession: &Succession,
+    new_nodes: &RecoveryNodes,
     connections: &Connections,
     copy: &[Vec<u8>],
 ) -> Result<(), cluster::Error> {
     let election =
-        Election::open(&succession.bundle, stage.cluster.keyed_election.fingerprint).unwrap();
+        Election::open(&new_nodes.bundle, stage.cluster.keyed_election.fingerprint).unwrap();
     let start = cluster::ClusterStart {
         connections,
-        bundle: &succession.bundle,
+        bundle: &new_nodes.bundle,
         election: &election,
-        key: stage.cluster.administrator().unwrap(),
+        key: stage.cluster.admin_key().unwrap(),
     };
     let clock = cluster_client::clock::SystemClock::start();
-    start.recover(&succession.manifest, copy, &clock).await
+    start.recover(&new_nodes.manifest, copy, &clock).await
 }
 
 async fn recover(
     stage: &Stage,
-    succession: &Succession,
+    new_nodes: &RecoveryNodes,
     connections: &Connections,
     copy: &[Vec<u8>],
 ) {
-    let started = try_recover(stage, succession, connections, copy).await;
+    let started = try_recover(stage, new_nodes, connections, copy).await;
     started.unwrap();
 }
 
 /// Long enough for an election, but short if no answer comes.
-fn short_schedule() -> cluster_client::retry::Schedule {
-    cluster_client::retry::Schedule {
+fn short_schedule() -> cluster_client::retry::RetrySchedule {
+    cluster_client::retry::RetrySchedule {
         budget: Duration::from_secs(2),
-        ..cluster_client::retry::Schedule::default()
+        ..cluster_client::retry::RetrySchedule::default()
     }
 }
 
@@ -113,21 +113,21 @@ fn verified(receipt: &Receipt, election: &Election) -> Receipt {
 }
 
 /// The second verifier, written in TypeScript, marks the same receipts as lost.
-fn second_verifier_agrees(stage: &Stage, succession: &Succession, receipts: &[Receipt]) {
+fn second_verifier_agrees(stage: &Stage, new_nodes: &RecoveryNodes, receipts: &[Receipt]) {
     let root = std::path::Path::new(env!("CARGO_MANIFEST_DIR")).join("..");
     let build = Program::new(root.join("ops/dev/verifier.sh")).arg("build");
     build.run().exits(0);
     let folder = stage.folder().join("second");
     let bundle = folder.join("bundle");
     std::fs::create_dir_all(&bundle).unwrap();
-    cluster_client::bundle::write_folder(&succession.bundle, &bundle).unwrap();
+    cluster_client::bundle::write_folder(&new_nodes.bundle, &bundle).unwrap();
     for (n, receipt) in receipts.iter().enumerate() {
         let file = folder.join(format!("{n}.receipt"));
         std::fs::write(&file, receipt.to_bytes()).unwrap();
         let verify = Program::new("node").arg(root.join("client/verifier/bin/verify.mjs"));
         let verify = verify.arg(&file).arg("--bundle").arg(&bundle);
         let pinned = format!("--fingerprint {}", stage.cluster.keyed_election.fingerprint);
-        let output = verify.line(&pinned).run().exits(0).stdout;
+        let output = verify.arg_line(&pinned).run().exits(0).stdout;
         assert_eq!(output.contains("LOST SINCE"), n >= COPIED, "{output}");
     }
 }
@@ -138,11 +138,11 @@ async fn after_total_loss_the_log_goes_on_and_the_receipts_prove_what_is_missing
         stage,
         copy,
         receipts,
-        succession,
+        new_nodes,
     } = everything_is_lost().await;
-    let nodes = start(&succession);
-    let connections = succession.connect().unwrap();
-    recover(&stage, &succession, &connections, &copy).await;
+    let nodes = start(&new_nodes);
+    let connections = new_nodes.connect().unwrap();
+    recover(&stage, &new_nodes, &connections, &copy).await;
 
     // The new log starts with the recovered leaves, unchanged. The manifest version follows.
     let entries = auditor::log::fetch::fetch_log(&connections, 1)
@@ -162,13 +162,13 @@ async fn after_total_loss_the_log_goes_on_and_the_receipts_prove_what_is_missing
 
     // Old receipts are valid with the new bundle. Receipts of leaves that the copy lacks prove the loss.
     let election =
-        Election::open(&succession.bundle, stage.cluster.keyed_election.fingerprint).unwrap();
+        Election::open(&new_nodes.bundle, stage.cluster.keyed_election.fingerprint).unwrap();
     for (n, receipt) in receipts.iter().enumerate() {
-        let lost = verified(receipt, &election).lost().cloned();
+        let lost = verified(receipt, &election).lost_in_recovery().cloned();
         assert_eq!(lost.is_some(), n >= COPIED, "report {n}");
     }
 
-    second_verifier_agrees(&stage, &succession, &receipts);
+    second_verifier_agrees(&stage, &new_nodes, &receipts);
 
     // The missing notes are submitted again, byte for byte, and get receipts of the new log.
     let election = Arc::new(election);
@@ -181,9 +181,9 @@ async fn after_total_loss_the_log_goes_on_and_the_receipts_prove_what_is_missing
         };
         assert_eq!(again.receipt.entry(), receipt.entry());
         let origin = &again.receipt.checkpoint().checkpoint().origin;
-        assert_eq!(*origin, succession.manifest.origin);
-        assert_eq!(again.receipt.lost(), None);
-        assert!(again.receipt.checkpoint().checkpoint().size.get() > succession.size());
+        assert_eq!(*origin, new_nodes.manifest.origin);
+        assert_eq!(again.receipt.lost_in_recovery(), None);
+        assert!(again.receipt.checkpoint().checkpoint().size.get() > new_nodes.recovered_size());
     }
     let entries = auditor::log::fetch::fetch_log(&connections, 0)
         .await
@@ -200,17 +200,17 @@ async fn nothing_comes_between_the_recovered_leaves() {
         stage,
         copy,
         receipts,
-        succession,
+        new_nodes,
     } = everything_is_lost().await;
-    let nodes = start(&succession);
-    let connections = succession.connect().unwrap();
+    let nodes = start(&new_nodes);
+    let connections = new_nodes.connect().unwrap();
     // The copy is incomplete. The manifest version names more leaves, so the recovery is refused at the end.
     let short = &copy[..4];
-    let broken = try_recover(&stage, &succession, &connections, short).await;
+    let broken = try_recover(&stage, &new_nodes, &connections, short).await;
     broken.unwrap_err();
 
     let election = Arc::new(
-        Election::open(&succession.bundle, stage.cluster.keyed_election.fingerprint).unwrap(),
+        Election::open(&new_nodes.bundle, stage.cluster.keyed_election.fingerprint).unwrap(),
     );
     let note = tlog::SignedNote::parse(receipts[COPIED].entry()).unwrap();
     let client = Client::new(connections.clone(), election).with_schedule(short_schedule());
@@ -227,12 +227,15 @@ async fn nothing_comes_between_the_recovered_leaves() {
         assert!(size.get() <= 4);
     }
 
-    recover(&stage, &succession, &connections, &copy).await;
+    recover(&stage, &new_nodes, &connections, &copy).await;
     let cluster_client::retry::Delivery::Receipted(again) = client.submit_signed(&note).await
     else {
         panic!("the log does not go on");
     };
-    assert_eq!(again.receipt.index(), LeafIndex::new(succession.size() + 1));
+    assert_eq!(
+        again.receipt.index(),
+        LeafIndex::new(new_nodes.recovered_size() + 1)
+    );
     drop(nodes);
 }
 
@@ -241,14 +244,14 @@ async fn nothing_comes_between_the_recovered_leaves() {
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn an_old_node_that_comes_back_is_retired() {
     let Loss {
-        stage, succession, ..
+        stage, new_nodes, ..
     } = everything_is_lost().await;
     for ordinal in stage.cluster.ordinals() {
         stage.cluster.start_node(ordinal).unwrap();
     }
     stage.cluster.wait_for_answers().await.unwrap();
     stage.send_report(COPIED + LATER).await.unwrap();
-    for (address, answer) in cluster::retire(&stage.cluster.connections, &succession.bundle).await {
+    for (address, answer) in cluster::retire(&stage.cluster.connections, &new_nodes.bundle).await {
         answer.unwrap_or_else(|trouble| panic!("{address}: {trouble}"));
     }
     let note = stage.note(COPIED + LATER + 1).unwrap();

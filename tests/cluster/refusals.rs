@@ -24,7 +24,11 @@ async fn recorded_state(stage: &Stage) -> (u64, Vec<u8>, Vec<u8>, proto::v1::Res
         .unwrap()
         .tree_size;
     let statuses = stage.cluster.wait_for_same_tree(size).await.unwrap();
-    let mut results = stage.cluster.results(statuses[0].ordinal).await.unwrap();
+    let mut results = stage
+        .cluster
+        .local_results(statuses[0].ordinal)
+        .await
+        .unwrap();
     results.leader_heard_ms_ago = 0;
     (
         statuses[0].tree_size,
@@ -244,7 +248,7 @@ async fn used_ids_and_vouchers_are_refused_by_name() {
     bare.figures.evidence = vec![Evidence {
         hash: Hash::from_bytes([3; 32]),
         media_type: MediaType::parse("image/jpeg").unwrap(),
-        bytes: 1234,
+        byte_count: 1234,
     }];
     record(&stage, &signed(bare, &operators)).await;
 }

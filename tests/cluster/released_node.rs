@@ -5,7 +5,7 @@ use std::path::PathBuf;
 use testkit::Program;
 
 /// Does not build the node, because that takes longer than a test may run.
-pub(crate) fn newest() -> PathBuf {
+pub(crate) fn newest_binary() -> PathBuf {
     let commit = include_str!("../released/releases.txt")
         .lines()
         .next_back()

@@ -35,7 +35,7 @@ async fn old_copy_is_refused_after_the_others_have_restarted() {
     let stage = Stage::open(3).await.unwrap();
     let [leader, old, third] = leader_and_followers(&stage).await;
     let cluster = &stage.cluster;
-    cluster.snapshot(&[old]).unwrap();
+    cluster.snapshot_disks(&[old]).unwrap();
     cluster.stop(third).await.unwrap();
     stage.send_report(0).await.unwrap();
     cluster.kill(old).await.unwrap();
@@ -53,7 +53,7 @@ async fn old_copy_is_refused_after_a_change_of_leader() {
     let stage = Stage::open(1).await.unwrap();
     let [_, old, third] = leader_and_followers(&stage).await;
     let cluster = &stage.cluster;
-    cluster.snapshot(&[old]).unwrap();
+    cluster.snapshot_disks(&[old]).unwrap();
     let is_tested = async || {
         let view = View::fetch_with_recent_self_test(&cluster.connections, 0).await;
         let passed = view
@@ -78,14 +78,14 @@ async fn node_with_the_lost_history_keeps_running_and_serves_it() {
     let stage = Stage::open(6).await.unwrap();
     let [leader, old, third] = leader_and_followers(&stage).await;
     let cluster = &stage.cluster;
-    cluster.snapshot(&[old]).unwrap();
+    cluster.snapshot_disks(&[old]).unwrap();
     cluster.kill(third).await.unwrap();
     for n in 0..3 {
         stage.send_report(n).await.unwrap();
     }
-    let lost = cluster.results(leader).await.unwrap();
+    let lost = cluster.local_results(leader).await.unwrap();
     cluster.stop(leader).await.unwrap();
-    cluster.restore(&[old]).await.unwrap();
+    cluster.restore_disks(&[old]).await.unwrap();
     cluster.start_node(third).unwrap();
     stage.send_report(3).await.unwrap();
     cluster.start_node(leader).unwrap();
@@ -102,7 +102,7 @@ async fn node_with_the_lost_history_keeps_running_and_serves_it() {
         .await
         .unwrap();
     tokio::time::sleep(Duration::from_secs(3)).await;
-    assert_eq!(cluster.results(leader).await.unwrap().root, lost.root);
+    assert_eq!(cluster.local_results(leader).await.unwrap().root, lost.root);
     for node in [leader, old, third] {
         let printed = cluster.with_process(node, ChildProcess::printed).unwrap();
         assert!(!printed.contains("panicked"), "{printed}");

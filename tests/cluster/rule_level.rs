@@ -41,11 +41,11 @@ async fn a_new_cluster_begins_with_the_newest_rules() {
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 #[ignore = "runs with ./ops/test --only ops"]
 async fn an_upgraded_cluster_changes_its_rules_when_every_node_knows_them() {
-    let released = released_node::newest();
+    let released = released_node::newest_binary();
     let current = programs::path("tally-node").unwrap();
     let absent_witness = witness_at(ports::reserve(1).unwrap()[0]);
-    let stage = Stage::prepare_released(4, absent_witness, released.clone()).unwrap();
-    let stage = stage.run().await.unwrap();
+    let stage = Stage::prepare_old_release(4, absent_witness, released.clone()).unwrap();
+    let stage = stage.start().await.unwrap();
     stage.send_report(0).await.unwrap();
     let cluster = &stage.cluster;
     stage.configure(AT_ONCE).unwrap();

@@ -5,7 +5,7 @@ use std::time::Duration;
 
 use anyhow::Context;
 use cluster_client::clock::Clock;
-use tests::figures::{self, Figures};
+use tests::figures::{self, TestMeasurements};
 use tests::load::{Load, STALL_LIMIT};
 use tests::stage::Stage;
 use tests::trace;
@@ -19,7 +19,7 @@ const CHAIRS: usize = 48;
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn four_fifths_of_the_load_it_can_take_change_no_leader() {
     let units = u64::try_from(2 * CHAIRS).unwrap();
-    let stage = Stage::prepare(units, 3).unwrap().run().await.unwrap();
+    let stage = Stage::prepare(units, 3).unwrap().start().await.unwrap();
     let full = Load {
         chairs: CHAIRS,
         pause: Duration::ZERO,
@@ -28,7 +28,7 @@ async fn four_fifths_of_the_load_it_can_take_change_no_leader() {
         .during(&stage, async |progress| {
             let measured = figures::usual_or_nightly(4, 16) * CHAIRS;
             anyhow::ensure!(
-                progress.wait_for(measured, 3 * STALL_LIMIT).await,
+                progress.wait_for_receipts(measured, 3 * STALL_LIMIT).await,
                 "nothing is reported"
             );
             Ok(())
@@ -47,7 +47,7 @@ async fn four_fifths_of_the_load_it_can_take_change_no_leader() {
     let seconds = u64::try_from(figures::usual_or_nightly(5, 600)).unwrap();
     let stage = Stage::prepare(units, 3).unwrap();
     enable_traces(&stage);
-    let stage = stage.run().await.unwrap();
+    let stage = stage.start().await.unwrap();
     let ((gap, terms), measurements) = steady
         .during(&stage, async |progress| {
             let before = stage.cluster.leader_and_term().await.context("no leader")?;
@@ -64,7 +64,7 @@ async fn four_fifths_of_the_load_it_can_take_change_no_leader() {
     let lines = stop_and_read_traces(&stage).await;
     let traced = lines.len();
     trace::check(lines, 3).unwrap_or_else(|broken| panic!("{broken}"));
-    Figures::of("soak")
+    TestMeasurements::of("soak")
         .count("seconds", usize::try_from(seconds).unwrap())
         .count("receipts", measurements.receipts.len())
         .count("receipts_at_full_load", full_receipts)

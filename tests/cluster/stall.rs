@@ -8,7 +8,7 @@ use std::sync::atomic::{AtomicUsize, Ordering};
 use std::time::Duration;
 
 use futures::future::join_all;
-use tests::figures::{Figures, usual_or_nightly};
+use tests::figures::{TestMeasurements, usual_or_nightly};
 use tests::load::Times;
 use tests::metrics::metric;
 use tests::nightly::is_nightly;
@@ -74,10 +74,10 @@ impl StalledNight {
 
     /// Checks that the stalled node answers and shows the stall. Then gives its disk back. `/livez` may fail only
     /// if the stall can reach the state.
-    async fn recover(&self, victim: u64, reaches_state: bool) {
+    async fn end_stall(&self, victim: u64, reaches_state: bool) {
         let stage = &self.nodes.stage;
         let cluster = &stage.cluster;
-        let operations = stage.cluster.operations(victim).unwrap();
+        let operations = stage.cluster.operations_address(victim).unwrap();
         let livez = reqwest::get(format!("http://{operations}/livez"));
         let livez = tokio::time::timeout(PATIENCE, livez).await;
         let status = livez.expect("`/livez` hangs").unwrap().status();
@@ -108,10 +108,10 @@ impl StalledNight {
         if is_nightly() {
             sleep_until(begun + Duration::from_secs(10)).await;
         }
-        self.recover(victim, file.starts_with("/data/s")).await;
+        self.end_stall(victim, file.starts_with("/data/s")).await;
         let quick = took.iter().filter(|took| **took <= QUICK).count();
         let who = if of_leader { "leader" } else { "follower" };
-        Figures::of("stall")
+        TestMeasurements::of("stall")
             .count(&format!("{who} at {file}: receipts within 2 s"), quick)
             .times("receipt", &took.into_iter().collect::<Times>())
             .print();
@@ -149,8 +149,8 @@ async fn stalled_leader_that_cannot_apply_is_replaced() {
     let took = join_all(chairs).await.into_iter().flatten();
     let (leader, _) = night.nodes.stage.cluster.leader_and_term().await.unwrap();
     assert_ne!(leader, victim);
-    night.recover(victim, true).await;
-    Figures::of("stall: a busy leader")
+    night.end_stall(victim, true).await;
+    TestMeasurements::of("stall: a busy leader")
         .times("receipt", &took.collect::<Times>())
         .print();
 }
@@ -168,7 +168,7 @@ async fn backup_of_a_lone_survivor_has_every_cosigned_report_or_counts_the_rest(
     }
     cluster.kill(leader).await.unwrap();
 
-    let save = cluster.tally().line("--json backup save --out");
+    let save = cluster.tally().arg_line("--json backup save --out");
     let saved = save
         .arg(stage.folder().join("survivor.tar"))
         .run()

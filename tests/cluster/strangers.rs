@@ -11,8 +11,8 @@ use proto::v1;
 use receipt::leaf::{Earlier, KeyReference, Revoke, Role, StatedReason};
 use receipt::{Election, Leaf, PersonKey};
 use tests::process::ChildProcess;
+use tests::recovery_nodes::RecoveryNodes;
 use tests::stage::Stage;
-use tests::succession::Succession;
 use tlog::{KeyName, SignedNote, SignerKey};
 use tokio::time::Instant;
 
@@ -221,9 +221,9 @@ async fn a_revoked_administrator_founds_no_successor() {
         stage.cluster.kill(ordinal).await.unwrap();
     }
     let folder = stage.folder().join("recovery");
-    let succession = Succession::prepare(&stage.cluster, &copy, &folder).unwrap();
+    let new_nodes = RecoveryNodes::prepare(&stage.cluster, &copy, &folder).unwrap();
     let listed = |key: &SignerKey| {
-        let mut admins = succession.manifest.keys_of(Role::Admin);
+        let mut admins = new_nodes.manifest.keys_of(Role::Admin);
         admins.any(|admin| admin == key.verifier())
     };
     assert!(listed(revoked), "the version does not know better");
@@ -232,19 +232,19 @@ async fn a_revoked_administrator_founds_no_successor() {
         let log = config.with_file_name("node.log");
         ChildProcess::start(&[], &binary, config, &log).unwrap()
     };
-    let nodes: Vec<_> = succession.configs.iter().map(start).collect();
-    let connections = succession.connect().unwrap();
+    let nodes: Vec<_> = new_nodes.configs.iter().map(start).collect();
+    let connections = new_nodes.connect().unwrap();
     let fingerprint = stage.cluster.keyed_election.fingerprint;
-    let election = Election::open(&succession.bundle, fingerprint).unwrap();
+    let election = Election::open(&new_nodes.bundle, fingerprint).unwrap();
     let clock = SystemClock::start();
     let begin = async |key| {
         let start = ClusterStart {
             connections: &connections,
-            bundle: &succession.bundle,
+            bundle: &new_nodes.bundle,
             election: &election,
             key,
         };
-        start.recover(&succession.manifest, &copy, &clock).await
+        start.recover(&new_nodes.manifest, &copy, &clock).await
     };
     let refused = begin(revoked).await;
     let Err(Error::Refused(refused)) = refused else {

@@ -4,7 +4,7 @@
 use std::io::Write as _;
 
 use anyhow::Context;
-use tests::figures::{self, Figures};
+use tests::figures::{self, TestMeasurements};
 use tests::load::Load;
 use tests::stage::Stage;
 use tests::trace::{self, Line};
@@ -47,7 +47,7 @@ pub(super) async fn stop_and_read_traces(stage: &Stage) -> Vec<Line> {
 async fn the_traces_of_nodes_that_are_killed_keep_the_rules() {
     let stage = Stage::prepare(UNITS, NODES).unwrap();
     enable_traces(&stage);
-    let stage = stage.run().await.unwrap();
+    let stage = stage.start().await.unwrap();
     let rounds = figures::usual_or_nightly(2, 20);
     let ((), measurements) = Load::steady()
         .during(&stage, async |progress| {
@@ -92,7 +92,7 @@ async fn the_traces_of_nodes_that_are_killed_keep_the_rules() {
     // Without the flush events, the same traces must violate the rules.
     let unflushed = lines.iter().filter(|line| line.event != "flushed");
     assert!(trace::check(unflushed.cloned().collect(), 3).is_err());
-    Figures::of("traces")
+    TestMeasurements::of("traces")
         .count("lines", lines.len())
         .count(
             "rules_applied",

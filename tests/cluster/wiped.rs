@@ -7,7 +7,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use cluster_client::Client;
-use cluster_client::retry::{Delivery, Schedule};
+use cluster_client::retry::{Delivery, RetrySchedule};
 use proto::v1;
 use tests::metrics::metric;
 use tests::stage::Stage;
@@ -61,7 +61,7 @@ async fn wipe(stage: &Stage, ordinal: u64) -> String {
     status(stage, ordinal).await.incarnation
 }
 
-fn request(stage: &Stage, incarnations: &BTreeMap<u64, String>) -> v1::InitRequest {
+fn founding_request(stage: &Stage, incarnations: &BTreeMap<u64, String>) -> v1::InitRequest {
     let founding = stage.cluster.founding_call().unwrap();
     let clock = cluster_client::clock::SystemClock::start();
     founding
@@ -101,16 +101,16 @@ async fn assert_outside(stage: &Stage, ordinal: u64) {
         ("uninitialized", 0, 0, 0),
         "node {ordinal}"
     );
-    let operations = stage.cluster.operations(ordinal).unwrap();
+    let operations = stage.cluster.operations_address(ordinal).unwrap();
     assert_eq!(get(operations, "/readyz").await.unwrap().0, 503);
 }
 
 fn impatient_client(stage: &Stage) -> Client {
     let connections = stage.cluster.connections.clone();
     let client = Client::new(connections, Arc::clone(&stage.cluster.election));
-    client.with_schedule(Schedule {
+    client.with_schedule(RetrySchedule {
         budget: ELECTION_WAIT,
-        ..Schedule::default()
+        ..RetrySchedule::default()
     })
 }
 
@@ -123,7 +123,7 @@ async fn cluster_starts_only_by_an_administrators_order() {
         stage.cluster.start_node(ordinal).unwrap();
     }
     let incarnations = fetch_incarnations(&stage).await;
-    let init_request = request(&stage, &incarnations);
+    let init_request = founding_request(&stage, &incarnations);
     let with_order = |order: &[u8]| v1::InitRequest {
         order: order.to_vec().into(),
         ..init_request.clone()
@@ -186,10 +186,10 @@ async fn a_wiped_node_gets_no_place_by_any_order() {
     says_that_it_must_be_replaced(&stage, wiped).await;
     let mut client = election_client(&stage, wiped);
     // The request names the old incarnation, so the node refuses it.
-    let old = request(&stage, &before);
+    let old = founding_request(&stage, &before);
     client.admit(old.clone()).await.unwrap_err();
     client.init(old).await.unwrap_err();
-    let new = request(&stage, &after);
+    let new = founding_request(&stage, &after);
     // With its new incarnation the node is admitted and waits for a cluster to start, but none starts.
     client.admit(new.clone()).await.unwrap();
     assert!(status(&stage, wiped).await.admitted);
@@ -253,7 +253,7 @@ async fn wiped_nodes_found_no_second_cluster() {
     for ordinal in [1, 2] {
         incarnations.insert(ordinal, wipe(&stage, ordinal).await);
     }
-    let request = request(&stage, &incarnations);
+    let request = founding_request(&stage, &incarnations);
     for third in ["away", "there"] {
         for ordinal in [1, 2] {
             let mut client = election_client(&stage, ordinal);

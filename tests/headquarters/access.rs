@@ -62,7 +62,7 @@ async fn session_reads_under_an_embargo_only_while_its_key_is_in_force() {
     let night = Night::generate(7, &NightSize::units(2));
     let stage = Stage::prepare_embargoed(night, Vec::new()).unwrap();
     stage.configure(LONG_RAFT_TIMEOUTS).unwrap();
-    let stage = stage.run().await.unwrap();
+    let stage = stage.start().await.unwrap();
     stage.send_report(0).await.unwrap();
     let headquarters = Headquarters::open(&stage.cluster, &PEOPLE).await.unwrap();
     let operator = headquarters.sign_in(1, "desk 1").await.unwrap();

@@ -33,7 +33,7 @@ fn mail(number: usize) -> DeskAction {
 }
 
 /// Everyone types as fast as the nodes answer. Returns the number of keystrokes that were shown as saved.
-async fn keystrokes(desks: &[(Person, ItemId)]) -> usize {
+async fn type_and_count(desks: &[(Person, ItemId)]) -> usize {
     let begun = Instant::now();
     let typing = desks.iter().map(|(person, item)| async move {
         let mut saved_count = 0_usize;
@@ -67,12 +67,12 @@ async fn long_queue_slows_no_desk() {
         desks.push((person, item));
     }
     let waiting = usual_or_nightly(WAITING.0, WAITING.1);
-    let before = keystrokes(&desks).await;
+    let before = type_and_count(&desks).await;
     // Eight requests at a time are faster than one after the other.
     let mails = stream::iter(DESKS..DESKS + waiting).map(|number| mailbox.act(mail(number)));
     let replies: Vec<_> = mails.buffer_unordered(8).try_collect().await.unwrap();
     assert_eq!(replies.len(), waiting);
-    let after = keystrokes(&desks).await;
+    let after = type_and_count(&desks).await;
     println!(
         "figures {{\"desks\":{DESKS},\"waiting\":{waiting},\"kept\":{before},\"kept_while_all_waits\":{after}}}"
     );

@@ -71,5 +71,5 @@ async fn before_certifying(night: &LiveNight) -> String {
 /// The messages and the result of a command, as people see them.
 async fn printed(night: &LiveNight, line: &str) -> String {
     let tally = night.cluster.tally().folder(&night.folder);
-    tally.line(line).run_async().await.exits(0).printed()
+    tally.arg_line(line).run_async().await.exits(0).printed()
 }

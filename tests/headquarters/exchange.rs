@@ -93,7 +93,7 @@ async fn a_mailbox_that_cannot_be_read_is_not_called_read() {
 
 /// An item with announced photographs of these sizes that are never uploaded. Announced photographs count towards the
 /// limits.
-fn announced(number: u8, sizes: &[u64]) -> DeskAction {
+fn mail_announcing(number: u8, sizes: &[u64]) -> DeskAction {
     let images = (0_u8..).zip(sizes).map(|(index, bytes)| ImageInfo {
         bytes: *bytes,
         ..ImageInfo::of("image/jpeg", &[number, index])
@@ -121,7 +121,10 @@ async fn a_mail_beyond_the_limits_is_an_item_that_says_so() {
     let headquarters = Headquarters::open(&stage.cluster, &people).await.unwrap();
     // 256 MiB are accepted from one sender. After these items less than 1 KiB is left.
     let second = headquarters.sign_in(2, "mailbox").await.unwrap();
-    second.act(announced(0, &[12 * MIB; 16])).await.unwrap();
+    second
+        .act(mail_announcing(0, &[12 * MIB; 16]))
+        .await
+        .unwrap();
     let rest = [
         12 * MIB,
         12 * MIB,
@@ -130,7 +133,7 @@ async fn a_mail_beyond_the_limits_is_an_item_that_says_so() {
         12 * MIB,
         4 * MIB - 1_000,
     ];
-    second.act(announced(1, &rest)).await.unwrap();
+    second.act(mail_announcing(1, &rest)).await.unwrap();
 
     let unit = stage.unit(0).unwrap().0;
     let mails = [mail(unit.as_str(), 0).into_bytes()];

@@ -8,7 +8,7 @@ use std::time::{Duration, Instant};
 use headquarters::{ChairContact, ChairRequestKind, DeskAction, ImageInfo, Mail, Role};
 use testkit::ProgramOutput;
 use tests::desks::Headquarters;
-use tests::figures::Figures;
+use tests::figures::TestMeasurements;
 use tests::stage::Stage;
 use tlog::{b64, sha256};
 
@@ -67,7 +67,7 @@ fn data_on_disk(stage: &Stage, ordinal: u64) -> Vec<String> {
 }
 
 /// Runs `tally` with two keys of a role.
-async fn signed_by(stage: &Stage, role: &str, words: &[&str]) -> ProgramOutput {
+async fn run_signed_by(stage: &Stage, role: &str, words: &[&str]) -> ProgramOutput {
     let folder = stage.cluster.paths.folder.join("keys").join(role);
     let keys = fs::read_dir(folder).unwrap().map(|key| key.unwrap().path());
     let mut keys: Vec<PathBuf> = keys
@@ -100,7 +100,7 @@ async fn add_personal_data(stage: &Stage) {
         name: PERSON.to_owned(),
         phone: LISTED_NUMBER.to_owned(),
     };
-    let listed = headquarters.list_chairs(&stage.cluster, std::iter::once((&unit, contact)));
+    let listed = headquarters.upload_chair_list(&stage.cluster, std::iter::once((&unit, contact)));
     listed.await.unwrap();
     let own = picture(1);
     let sent = headquarters.send_photograph(&stage.cluster, &unit, "image/jpeg", &own);
@@ -136,7 +136,7 @@ async fn nothing_is_deleted_while_the_election_is_open(stage: &Stage) {
             is_everywhere(stage).then_some(())
         });
     spread.await.unwrap();
-    let refusal = signed_by(stage, "registrar", &["headquarters", "forget"]).await;
+    let refusal = run_signed_by(stage, "registrar", &["headquarters", "forget"]).await;
     refusal.exits(4);
     assert!(is_everywhere(stage));
 }
@@ -169,7 +169,7 @@ async fn personal_data_leaves_every_disk_also_of_a_node_that_was_down() {
         .find(|ordinal| *ordinal != leader);
     let down = down.unwrap();
     stage.cluster.kill(down).await.unwrap();
-    let closed = signed_by(
+    let closed = run_signed_by(
         &stage,
         "publisher",
         &["close", "--reason", "all is counted"],
@@ -180,7 +180,7 @@ async fn personal_data_leaves_every_disk_also_of_a_node_that_was_down() {
     // With --yes the photographs are saved, as with Enter.
     let records = stage.folder().join("photographs");
     let words = ["headquarters", "forget", "--wait", "30"];
-    let forgotten = signed_by(&stage, "registrar", &words).await.exits(0);
+    let forgotten = run_signed_by(&stage, "registrar", &words).await.exits(0);
     let took = begun.elapsed();
     check_saved_photographs(&stage, &records);
     assert!(forgotten.stdout.contains("private/images"));
@@ -207,7 +207,7 @@ async fn personal_data_leaves_every_disk_also_of_a_node_that_was_down() {
     });
     gone.await.unwrap();
     stage.send_report(1).await.unwrap();
-    Figures::of("forget")
+    TestMeasurements::of("forget")
         .time("nodes_that_run", took)
         .time("node_that_was_down", begun.elapsed())
         .print();
@@ -219,6 +219,6 @@ async fn personal_data_leaves_every_disk_also_of_a_node_that_was_down() {
         stage.cluster.wait_caught_up(ordinal).await.unwrap();
     }
     stage.send_report(2).await.unwrap();
-    let again = signed_by(&stage, "registrar", &words).await.exits(0);
+    let again = run_signed_by(&stage, "registrar", &words).await.exits(0);
     assert!(again.list("missing").is_empty(), "{:?}", again.json);
 }

@@ -100,5 +100,8 @@ async fn a_photograph_outlives_the_node_that_took_it_in() {
     let ana = headquarters.sign_in(1, "desk 1").await.unwrap();
     let desk = ana.next_item(Queue::Photos).await.unwrap();
     assert_eq!(desk.item.unwrap().unit, Some(unit.to_string()));
-    assert!(ana.image(&image).await.unwrap() == image, "other bytes");
+    assert!(
+        ana.fetch_image(&image).await.unwrap() == image,
+        "other bytes"
+    );
 }

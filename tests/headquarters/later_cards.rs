@@ -28,9 +28,9 @@ async fn added_unit_reports_with_its_cards(night: &LiveNight) {
         .run_ok(&format!("{ADD} 5 --print-cards 5.pdf {REGISTRARS}"))
         .await;
     assert_eq!(night.run_ok("sheet 5").await.json["name"], "Annex");
-    let sheets = sheets(night, "5.pdf");
-    for (sheet, slot) in sheets.iter().step_by(2).zip(["a", "b", "s"]) {
-        type_card(night, sheet, &format!("5/{slot}"), &format!("{slot}.key"));
+    let pages = pdf_page_texts(night, "5.pdf");
+    for (page, slot) in pages.iter().step_by(2).zip(["a", "b", "s"]) {
+        type_card(night, page, &format!("5/{slot}"), &format!("{slot}.key"));
     }
     write_sheet(night, "5", 3);
     night.run_ok("submit sheet.json --key a.key --yes").await;
@@ -49,7 +49,12 @@ async fn replacement_has_name_and_address(night: &LiveNight) {
             "key replace --unit 5 --print-card new.pdf --reason lost {REGISTRARS} --yes"
         ))
         .await;
-    type_card(night, &sheets(night, "new.pdf")[0], "5/a", "new.key");
+    type_card(
+        night,
+        &pdf_page_texts(night, "new.pdf")[0],
+        "5/a",
+        "new.key",
+    );
     for (key, votes, code) in [("a", 4, 4), ("new", 5, 0), ("b", 6, 0), ("new", 7, 6)] {
         write_sheet(night, "5", votes);
         let sent = night
@@ -98,7 +103,7 @@ async fn refused_addition_enrols_no_key(night: &LiveNight) {
 }
 
 async fn telephone_code_works_once(night: &LiveNight) {
-    let code = card_chunks(&sheets(night, "6.pdf")[1])[0].replace(' ', "");
+    let code = card_chunks(&pdf_page_texts(night, "6.pdf")[1])[0].replace(' ', "");
     let call = format!("submit sheet.json --channel phone --voucher {code} {OPERATORS} --yes");
     write_sheet(night, "6", 8);
     night.run_ok(&call).await;
@@ -130,7 +135,7 @@ async fn printed_sheets_follow_the_roster(night: &LiveNight) {
             .await;
     }
     night.run_ok("election sheets --out all.pdf").await;
-    let all = sheets(night, "all.pdf").concat();
+    let all = pdf_page_texts(night, "all.pdf").concat();
     let printed = [1, 7, 8, 9].map(|unit| all.contains(&format!("ID: {unit}\n")));
     assert_eq!(printed, [true, true, false, false]);
     // More voters need a further box for each figure.
@@ -153,7 +158,7 @@ fn write_sheet(night: &LiveNight, unit: &str, votes: u32) {
 }
 
 /// The text of each sheet of a PDF, with a line for each piece that is drawn.
-fn sheets(night: &LiveNight, pdf: &str) -> Vec<String> {
+fn pdf_page_texts(night: &LiveNight, pdf: &str) -> Vec<String> {
     let pdf = std::fs::read(night.folder.path().join(pdf)).unwrap();
     let text_of = |stream: &str| {
         stream
@@ -184,12 +189,12 @@ fn drawn_text(line: &str) -> Option<String> {
 }
 
 /// The groups or codes of a sheet. Each is drawn just before its number.
-fn card_chunks(sheet: &str) -> Vec<&str> {
+fn card_chunks(page: &str) -> Vec<&str> {
     let is_number = |line: &str| {
         line.strip_suffix('.')
             .is_some_and(|it| it.parse::<u8>().is_ok())
     };
-    let pairs = sheet.lines().zip(sheet.lines().skip(1));
+    let pairs = page.lines().zip(page.lines().skip(1));
     pairs
         .filter(|(_, next)| is_number(next))
         .map(|(group, _)| group)
@@ -197,12 +202,12 @@ fn card_chunks(sheet: &str) -> Vec<&str> {
 }
 
 /// Checks a card's name and address, and turns its groups into a key file.
-fn type_card(night: &LiveNight, sheet: &str, name_suffix: &str, file: &str) {
+fn type_card(night: &LiveNight, page: &str, name_suffix: &str, file: &str) {
     assert!(
-        sheet.contains("Annex, Birch") && sheet.contains(&format!("{PAGES}/report")),
-        "{sheet}"
+        page.contains("Annex, Birch") && page.contains(&format!("{PAGES}/report")),
+        "{page}"
     );
-    let name = sheet
+    let name = page
         .split_whitespace()
         .find(|word| word.ends_with(name_suffix));
     let tally = night.cluster.tally().folder(&night.folder);
@@ -215,8 +220,8 @@ fn type_card(night: &LiveNight, sheet: &str, name_suffix: &str, file: &str) {
         "--out",
         file,
     ]);
-    let (_, after_label) = sheet.split_once("key id:").expect(sheet);
+    let (_, after_label) = page.split_once("key id:").expect(page);
     let tally = tally.args(["--key-id", after_label.split_whitespace().next().unwrap()]);
-    let typed = card_chunks(sheet).join(" ") + "\n";
+    let typed = card_chunks(page).join(" ") + "\n";
     tally.arg("--quiet").input(&typed).run().exits(0);
 }

@@ -8,7 +8,7 @@ use headquarters::{Queue, Role};
 use image::{ImageFormat, Rgb, RgbImage};
 use rustix::process::Signal;
 use tests::desks::Headquarters;
-use tests::figures::Figures;
+use tests::figures::TestMeasurements;
 use tests::nightly::is_nightly;
 use tests::process::ChildProcess;
 use tests::stage::Stage;
@@ -102,7 +102,7 @@ async fn every_mail_becomes_one_item_none_is_lost_and_none_comes_twice() {
     let has_succeeded = wait_for_success(&mut second).await;
     assert!(has_succeeded, "{}", second.printed().unwrap());
     let waiting = headquarters.queues().await.unwrap()[1].waiting;
-    Figures::of("mailbox")
+    TestMeasurements::of("mailbox")
         .count("mails", usize::try_from(mails).unwrap())
         .count("items", usize::try_from(waiting).unwrap())
         .time("took", begun.elapsed())

@@ -16,7 +16,7 @@ async fn desks_open_in_the_networks_of_headquarters_only() {
     let stage = Stage::prepare(3, 3).unwrap();
     let networks = format!("\n[desks]\nnetworks = [\"{INSIDE}/32\"]\n");
     stage.configure(&networks).unwrap();
-    let stage = stage.run().await.unwrap();
+    let stage = stage.start().await.unwrap();
     let authority = std::fs::read(&stage.cluster.paths.ca_file).unwrap();
     let node = stage.cluster.keyed_election.plan.nodes[0].api.to_string();
     let ask = async |from: Option<IpAddr>, path: &str| {

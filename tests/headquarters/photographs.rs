@@ -30,7 +30,7 @@ async fn send_picture(stage: &Stage, headquarters: &Headquarters) -> Result<(), 
 }
 
 /// Connects to the first node as the second one.
-fn first_node(stage: &Stage) -> PeerClient<Channel> {
+fn first_node_client(stage: &Stage) -> PeerClient<Channel> {
     let folder = stage.cluster.folder(2).unwrap();
     let read = |name: &str| fs::read(folder.join(name)).unwrap();
     let tls = ClientTlsConfig::new()
@@ -56,7 +56,7 @@ fn incarnation_of(stage: &Stage, ordinal: u64) -> String {
 async fn a_node_takes_from_another_only_what_the_log_has_announced() {
     let stage = Stage::open(2).await.unwrap();
     let headquarters = Headquarters::open(&stage.cluster, &[]).await.unwrap();
-    let mut node = first_node(&stage);
+    let mut node = first_node_client(&stage);
     let genesis = b64::encode_hash(stage.cluster.election.genesis());
     let incarnations = [1, 2].map(|ordinal| incarnation_of(&stage, ordinal));
     let mut store = async |bytes: &[u8], hashed: &[u8]| {
@@ -108,7 +108,7 @@ async fn reports_go_on_where_photographs_have_no_room() {
     stage
         .configure("[limits]\nfree_bytes_for_reports = 9000000000000000000\n")
         .unwrap();
-    let stage = stage.run().await.unwrap();
+    let stage = stage.start().await.unwrap();
     let headquarters = Headquarters::open(&stage.cluster, &[]).await.unwrap();
     let why = send_picture(&stage, &headquarters).await.unwrap_err();
     assert!(

@@ -55,7 +55,7 @@ async fn listed_people_are_refused_before_a_signature_and_hidden_from_strangers(
         (unit, ChairContact { name, phone })
     });
     headquarters
-        .list_chairs(&stage.cluster, chairs.into_iter())
+        .upload_chair_list(&stage.cluster, chairs.into_iter())
         .await
         .unwrap();
 

@@ -13,8 +13,8 @@ use testkit::{MailProvider, MailServer};
 use tests::desks::Headquarters;
 use tests::process::ChildProcess;
 use tests::programs;
+use tests::recovery_nodes::RecoveryNodes;
 use tests::stage::Stage;
-use tests::succession::Succession;
 
 use super::mailbox::{mail, photograph, until, wait_for_success};
 
@@ -33,23 +33,23 @@ async fn lose_and_recover(stage: &Stage) -> Recovered {
         stage.cluster.kill(ordinal).await.unwrap();
     }
     let folder = stage.folder().join("recovery");
-    let succession = Succession::prepare(&stage.cluster, &copy, &folder).unwrap();
+    let new_nodes = RecoveryNodes::prepare(&stage.cluster, &copy, &folder).unwrap();
     let binary = programs::path("tally-node").unwrap();
     let start = |config: &PathBuf| {
         ChildProcess::start(&[], &binary, config, &config.with_file_name("node.log")).unwrap()
     };
-    let running = succession.configs.iter().map(start).collect();
-    let connections = succession.connect().unwrap();
+    let running = new_nodes.configs.iter().map(start).collect();
+    let connections = new_nodes.connect().unwrap();
     let election =
-        Election::open(&succession.bundle, stage.cluster.keyed_election.fingerprint).unwrap();
+        Election::open(&new_nodes.bundle, stage.cluster.keyed_election.fingerprint).unwrap();
     let recovery = ClusterStart {
         connections: &connections,
-        bundle: &succession.bundle,
+        bundle: &new_nodes.bundle,
         election: &election,
-        key: stage.cluster.administrator().unwrap(),
+        key: stage.cluster.admin_key().unwrap(),
     };
     let clock = cluster_client::clock::SystemClock::start();
-    let recovering = recovery.recover(&succession.manifest, &copy, &clock);
+    let recovering = recovery.recover(&new_nodes.manifest, &copy, &clock);
     recovering.await.unwrap();
     Recovered {
         election,

@@ -62,7 +62,7 @@ pub(crate) struct LiveNight {
 impl LiveNight {
     pub(crate) async fn open() -> LiveNight {
         let LiveNight { cluster, folder } = LiveNight::prepare();
-        let cluster = cluster.begin().await.unwrap();
+        let cluster = cluster.start_prepared().await.unwrap();
         LiveNight { cluster, folder }
     }
 
@@ -94,7 +94,7 @@ impl LiveNight {
 
     /// A call of `tally --json` in the night's folder.
     fn tally(&self, line: &str) -> Program {
-        let tally = self.cluster.tally().folder(&self.folder).line(line);
+        let tally = self.cluster.tally().folder(&self.folder).arg_line(line);
         let tally = tally.arg("--json").variable("TALLY_OUTBOX", "outbox");
         tally.variable("TALLY_PAGES", PAGES)
     }
@@ -295,7 +295,7 @@ async fn tie_is_exported_and_certified(night: &LiveNight) {
     );
     let certified = night.run_ok(&format!("certify {PUBLISHERS} --yes")).await;
     assert_eq!(certified.json["night"]["certification"], "certified");
-    let trace = night.cluster.tally().line("trace 3");
+    let trace = night.cluster.tally().arg_line("trace 3");
     let trace = trace.run_async().await.stdout;
     assert!(trace.contains(" certification by "), "{trace}");
 }

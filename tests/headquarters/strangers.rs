@@ -68,7 +68,7 @@ fn knock(number: usize) -> DeskRequest {
 }
 
 /// Number of log entries, once all nodes have the same.
-async fn entries(stage: &Stage) -> u64 {
+async fn raft_entry_count(stage: &Stage) -> u64 {
     let same = async || {
         let statuses = stage.cluster.statuses().await;
         let entries = statuses
@@ -115,7 +115,7 @@ fn forged(stage: &Stage) -> DeskRequest {
 async fn invented_cards_sessions_and_signatures_never_reach_the_log() {
     let stage = Stage::open(4).await.unwrap();
     let (headquarters, _ana) = open_and_sign_in(&stage).await;
-    let before = entries(&stage).await;
+    let before = raft_entry_count(&stage).await;
     let card = VoucherCode::from_bytes([77; 10]);
     let attempt = Session::begin(
         &headquarters.desks,
@@ -157,7 +157,7 @@ async fn invented_cards_sessions_and_signatures_never_reach_the_log() {
         "figures {}",
         serde_json::json!({ "scenario": "invented", "answers": format!("{answers:?}") })
     );
-    assert_eq!(entries(&stage).await, before, "{answers:?}");
+    assert_eq!(raft_entry_count(&stage).await, before, "{answers:?}");
     let expected = [("card", 403), ("session", 401), ("signature", 403)];
     assert_eq!(answers, expected.map(|kind| (kind, 60)).into());
 }
@@ -168,7 +168,7 @@ async fn strangers_are_slowed_down_and_people_with_cards_and_chairs_are_not() {
     let (mut headquarters, ana) = open_and_sign_in(&stage).await;
     let jo = headquarters.add_unproven(&stage.cluster, "Jo", Role::Operator);
     let jo = jo.await.unwrap();
-    let before = entries(&stage).await;
+    let before = raft_entry_count(&stage).await;
     let client = SingleNodeClient::of(&stage, 1);
     let knocks: Vec<DeskRequest> = (0..KNOCKS).map(knock).collect();
     let answers = join_all(knocks.iter().map(|knock| client.ask(&[], knock))).await;
@@ -176,7 +176,7 @@ async fn strangers_are_slowed_down_and_people_with_cards_and_chairs_are_not() {
         .iter()
         .filter(|status| **status == StatusCode::TOO_MANY_REQUESTS);
     let turned_away = turned_away.count();
-    let written = entries(&stage).await - before;
+    let written = raft_entry_count(&stage).await - before;
     println!(
         "figures {}",
         serde_json::json!({ "scenario": "knocks", "asked": KNOCKS, "turned_away": turned_away, "written": written })

@@ -8,7 +8,7 @@ use anyhow::ensure;
 use futures::future::try_join_all;
 use headquarters::{ChairRequestKind, DeskAction, Queue, Role};
 use tests::desks::{Headquarters, Person};
-use tests::figures::{Figures, usual_or_nightly};
+use tests::figures::{TestMeasurements, usual_or_nightly};
 use tests::load::Load;
 use tests::metrics::metric;
 use tests::stage::Stage;
@@ -16,7 +16,7 @@ use tests::stage::Stage;
 const DESKS: usize = 3;
 
 /// Chairs who report at the same time, each a few times a second.
-const CHAIRS: Load = Load {
+const CHAIR_LOAD: Load = Load {
     chairs: 4,
     pause: Duration::from_millis(200),
 };
@@ -30,12 +30,12 @@ const DIFFERENCES: [&str; 4] = [
 ];
 
 /// Signs in three people, each with an assigned call.
-async fn desks(stage: &Stage) -> anyhow::Result<Vec<Person>> {
+async fn sign_in_typists(stage: &Stage) -> anyhow::Result<Vec<Person>> {
     let headquarters =
         Headquarters::open(&stage.cluster, &[("Ana", Role::Operator); DESKS]).await?;
     let mut desks = Vec::new();
     for number in 0..DESKS {
-        let (unit, _) = stage.unit(2 * CHAIRS.chairs + number)?;
+        let (unit, _) = stage.unit(2 * CHAIR_LOAD.chairs + number)?;
         let call = ChairRequestKind::Call {
             phone: "515 555 0100".to_owned(),
             caller: "the chair".to_owned(),
@@ -85,11 +85,11 @@ async fn desks_type_while_chairs_report_and_every_node_goes_on_signing() {
     let seconds = usual_or_nightly(15, 600);
     let duration = Duration::from_secs(seconds.try_into().unwrap());
     let stage = Stage::open(12).await.unwrap();
-    let desks = desks(&stage).await.unwrap();
-    let working = CHAIRS.during(&stage, async |_| type_for(&desks, duration).await);
+    let desks = sign_in_typists(&stage).await.unwrap();
+    let working = CHAIR_LOAD.during(&stage, async |_| type_for(&desks, duration).await);
     let (acts, measurements) = working.await.unwrap();
     check_nodes_agree(&stage).await.unwrap();
-    Figures::of("desks that type")
+    TestMeasurements::of("desks that type")
         .count("desks", DESKS)
         .count("seconds", seconds)
         .count("acts", acts)
@@ -111,7 +111,7 @@ async fn a_position_that_is_told_late_is_taken_for_no_difference() {
         stage.cluster.start_with_prefix(ordinal, &late).unwrap();
     }
     stage.cluster.initialize().await.unwrap();
-    let desks = desks(&stage).await.unwrap();
+    let desks = sign_in_typists(&stage).await.unwrap();
     // Nodes compare their states every second.
     type_for(&desks, Duration::from_secs(8)).await.unwrap();
     check_nodes_agree(&stage).await.unwrap();

@@ -4,9 +4,9 @@ use std::time::Duration;
 
 use serde_json::Value;
 use testkit::{Night, NightSize};
-use tests::figures::Figures;
+use tests::figures::TestMeasurements;
 
-use crate::guide::{OPERATIONS, run_blocks, run_in_shell};
+use crate::guide::{OPERATIONS_PAGE, run_blocks, run_in_shell};
 use crate::machine::{Machine, wait_until};
 use crate::party::{Party, SETUP_ANSWERS, without_prompts};
 
@@ -30,7 +30,7 @@ fn write_rehearsal(party: &Party) {
 }
 
 /// Waits for the line of `tally drill run` that has these words.
-fn line_with(laptop: &Machine, words: &str) -> String {
+fn wait_for_line(laptop: &Machine, words: &str) -> String {
     let output = || laptop.run("sleep 1; cat output");
     assert!(
         wait_until(Duration::from_mins(3), || output().contains(words)),
@@ -62,18 +62,18 @@ fn drill_of_a_whole_night_passes_the_system_with_the_leader_switched_off() {
     });
     run_in_shell(
         laptop,
-        &line_with(laptop, "headquarters chairs").replace("REGISTRAR", "holders/ana/registrar"),
+        &wait_for_line(laptop, "headquarters chairs").replace("REGISTRAR", "holders/ana/registrar"),
     );
 
-    let cue = line_with(laptop, "Switch off the leading node");
+    let cue = wait_for_line(laptop, "Switch off the leading node");
     let leader = *party
         .machines
         .keys()
         .find(|name| cue.contains(*name))
         .unwrap();
     party.machines.remove(leader).unwrap().cut_power();
-    line_with(laptop, "Switch it on again");
-    line_with(laptop, "The chairs have finished");
+    wait_for_line(laptop, "Switch it on again");
+    wait_for_line(laptop, "The chairs have finished");
     println!(
         "{}",
         run_in_shell(
@@ -99,7 +99,7 @@ fn drill_of_a_whole_night_passes_the_system_with_the_leader_switched_off() {
         (number("/kinds/0/flagged"), number("/kinds/0/repaired")),
         (number("/kinds/0/planted"), 0)
     );
-    Figures::of("a drill of 1,765 precincts in four minutes")
+    TestMeasurements::of("a drill of 1,765 precincts in four minutes")
         .count("receipts", number("/receipts/verified").try_into().unwrap())
         .time("p99", Duration::from_millis(number("/receipt_p99_ms")))
         .time(
@@ -118,7 +118,7 @@ fn the_election_replaces_the_drill(party: &Party) {
         output.contains("A drill runs on n1, n2, n3") && output.contains("NOT READY: 6 of 8"),
         "{output}"
     );
-    assert!(party.get_receipt() < 100);
+    assert!(party.send_test_report() < 100);
     for machine in party.machines.values() {
         machine.run("test ! -e /etc/letsencrypt/archive/tally/cert2.pem; ! grep --recursive poll-drill /etc/tally");
     }
@@ -138,7 +138,7 @@ fn the_election_replaces_the_drill(party: &Party) {
     run_blocks(
         &party.laptop,
         "desk",
-        &OPERATIONS.replace("\ndone", " || true\ndone").replace(
+        &OPERATIONS_PAGE.replace("\ndone", " || true\ndone").replace(
             "\ntally backup save --out b",
             "\n! tally backup save --out b",
         ),

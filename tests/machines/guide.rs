@@ -2,14 +2,14 @@
 
 use std::time::{Duration, Instant};
 
-use tests::figures::Figures;
+use tests::figures::TestMeasurements;
 use tests::manual;
 
 use crate::machine::{Machine, wait_until};
 use crate::party::Party;
 
-pub(crate) const BY_HAND: &str = include_str!("../../docs/by-hand.md");
-pub(crate) const OPERATIONS: &str = include_str!("../../docs/operations.md");
+pub(crate) const BY_HAND_PAGE: &str = include_str!("../../docs/by-hand.md");
+pub(crate) const OPERATIONS_PAGE: &str = include_str!("../../docs/operations.md");
 
 /// The longest time until the health page shows a change.
 const ALERT_WITHIN: Duration = Duration::from_mins(2);
@@ -21,7 +21,7 @@ const SAVE_SHELL: &str =
     "\n{ export -p; declare -f; umask -p; printf 'cd %q\\n' \"$PWD\"; } > ~/.shell\n";
 
 /// Creates a package with a later version on the desk, like the next release.
-pub(crate) const NEXT_RELEASE: &str = "dpkg-deb --raw-extract tally_*.deb next
+pub(crate) const MAKE_NEXT_RELEASE: &str = "dpkg-deb --raw-extract tally_*.deb next
 sed --in-place 's/^\\(Version: .*+\\)./\\19/' next/DEBIAN/control
 dpkg-deb -Zgzip -z1 --build next .
 ";
@@ -96,7 +96,7 @@ fn install_by_hand(party: &Party) -> usize {
     run_blocks(
         &party.laptop,
         "desk",
-        &BY_HAND
+        &BY_HAND_PAGE
             .replace("## 5.", &election)
             .replace("7 days 19:00", "11 hours"),
         |section| section.starts_with(|first: char| first.is_ascii_digit()),
@@ -109,7 +109,7 @@ fn bare_machines_become_a_cluster_by_hand_and_bare_again() {
     let mut party = Party::rent();
     let started = Instant::now();
     let blocks = install_by_hand(&party);
-    Figures::of("from bare machines to a cluster, by hand")
+    TestMeasurements::of("from bare machines to a cluster, by hand")
         .time("installed", started.elapsed())
         .count("blocks_pasted", blocks)
         .print();
@@ -136,7 +136,7 @@ fn bare_machines_become_a_cluster_by_hand_and_bare_again() {
 }
 
 pub(crate) fn remove_everything(party: &Party) {
-    run_blocks(&party.laptop, "desk", OPERATIONS, |section| {
+    run_blocks(&party.laptop, "desk", OPERATIONS_PAGE, |section| {
         section == "Remove everything"
     });
     for machine in party.machines.values() {

@@ -78,7 +78,7 @@ impl Internet {
     }
 
     /// Opens an address as a phone does, which trusts only the public authority.
-    pub(crate) fn open(&self, address: &str) -> String {
+    pub(crate) fn browse(&self, address: &str) -> String {
         self.outside.run(&format!(
             "curl --silent --show-error --fail --max-time 20 --cacert public.crt {address}"
         ))

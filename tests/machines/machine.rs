@@ -122,7 +122,7 @@ impl Machine {
     }
 
     /// A command of this computer that uses the machine's network, with a name server on its loopback.
-    pub(crate) fn with_network(&self, program: &str) -> Command {
+    pub(crate) fn command_in_network(&self, program: &str) -> Command {
         self.write("resolv.conf", "nameserver 127.0.0.1\n");
         let systemd_pid = self.first_process().unwrap().as_raw_nonzero().to_string();
         let resolver = self.folder.join("changes/root/resolv.conf");

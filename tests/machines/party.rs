@@ -158,7 +158,7 @@ impl Party {
     }
 
     /// Returns the index of its leaf.
-    pub(crate) fn get_receipt(&self) -> u64 {
+    pub(crate) fn send_test_report(&self) -> u64 {
         let sent = run_in_shell(
             &self.laptop,
             "tally canary --key canary.key --reports 1 --json",
@@ -201,7 +201,7 @@ impl Party {
                 &json!({ "chair": { "note": note } }).to_string(),
             );
             self.internet
-                .open("--json @request.json https://report.example/v1/headquarters/acts");
+                .browse("--json @request.json https://report.example/v1/headquarters/acts");
         }
     }
 

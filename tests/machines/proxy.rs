@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use crate::guide::{BY_HAND, run_blocks};
+use crate::guide::{BY_HAND_PAGE, run_blocks};
 use crate::machine::{Host, wait_until};
 use crate::package;
 
@@ -27,7 +27,7 @@ fn haproxy_passes_callers_on_with_the_shipped_file() {
     node.run(SET_UP);
     package::install(&proxy);
     proxy.write("ca.crt", &node.run("cat election/ca.crt"));
-    run_blocks(&proxy, "proxy", BY_HAND, |_| true);
+    run_blocks(&proxy, "proxy", BY_HAND_PAGE, |_| true);
     for port in [443, 8443] {
         let ask = format!(
             "curl --silent --cacert ca.crt --connect-to ::127.0.0.1:{port} https://10.32.0.11/v1/status | grep '\"node\":\"n1\"'"

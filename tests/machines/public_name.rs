@@ -2,12 +2,12 @@
 
 use std::time::{Duration, Instant};
 
-use tests::figures::Figures;
+use tests::figures::TestMeasurements;
 
-use crate::guide::{NEXT_RELEASE, remove_everything, run_in_shell};
+use crate::guide::{MAKE_NEXT_RELEASE, remove_everything, run_in_shell};
 use crate::machine::wait_until;
 use crate::party::{LIST_ARGUMENTS, NODES, Party, SETUP_ANSWERS};
-use crate::straw_poll::EARLIER_PACKAGE;
+use crate::straw_poll::MAKE_EARLIER_PACKAGE;
 
 const RENEW: &str = "certbot renew --force-renewal --no-random-sleep-on-renew";
 const PATIENCE: Duration = Duration::from_mins(1);
@@ -21,7 +21,7 @@ fn address_of(node: &str) -> String {
 
 /// The certificate with which a node serves the results under this name. The test fails if a phone would refuse it.
 pub(crate) fn certificate_at(party: &Party, node: &str, name: &str) -> String {
-    party.internet.open(&format!(
+    party.internet.browse(&format!(
         "--resolve {name}:443:{} --write-out '%{{certs}}' --output /dev/null https://{name}/v1/page/totals",
         address_of(node)
     ))
@@ -35,7 +35,7 @@ pub(crate) fn renew(party: &Party, node: &str, name: &str) {
 }
 
 /// How long a new browser needs for the results and the check of a receipt, if the DNS names this node first.
-pub(crate) fn first_visit(
+pub(crate) fn time_first_visit(
     party: &Party,
     engine: &str,
     first: &str,
@@ -43,7 +43,7 @@ pub(crate) fn first_visit(
 ) -> Result<Duration, String> {
     let mut nodes = NODES;
     nodes.sort_by_key(|it| *it != first);
-    let mut visit = party.internet.outside.with_network("node");
+    let mut visit = party.internet.outside.command_in_network("node");
     let visit = visit
         .arg(crate::root().join("client/web/test/public-name.mjs"))
         .args([engine, "https://results.example", code])
@@ -62,8 +62,8 @@ pub(crate) fn first_visit(
     milliseconds.map(Duration::from_millis)
 }
 
-pub(crate) fn receipt_code(party: &Party) -> String {
-    let leaf = party.get_receipt();
+pub(crate) fn new_receipt_code(party: &Party) -> String {
+    let leaf = party.send_test_report();
     let script = format!(
         "tally receipt fetch {leaf} --out ~/{leaf}.receipt >&2; tally receipt code ~/{leaf}.receipt --json"
     );
@@ -96,14 +96,14 @@ fn machines_of_release_1_2_renew_after_the_upgrade_and_the_public_name_blocks_no
         let git = testkit::Program::new("git").folder(crate::root());
         laptop.write(
             name,
-            &git.line(&format!("show cc25e8dc:ops/{name}"))
+            &git.arg_line(&format!("show cc25e8dc:ops/{name}"))
                 .run()
                 .exits(0)
                 .stdout,
         );
         scripts.extend(["install ", name, " earlier/usr/share/tally\n"]);
     }
-    laptop.run(&EARLIER_PACKAGE.replace("install tally-node earlier/usr/bin", &scripts));
+    laptop.run(&MAKE_EARLIER_PACKAGE.replace("install tally-node earlier/usr/bin", &scripts));
     let answers = SETUP_ANSWERS.replace("--readers results.example", "");
     party.setup(&format!("{LIST_ARGUMENTS} {answers} --ssh-user admin"));
     n1.run("grep 'authenticator = standalone' /etc/letsencrypt/renewal/tally.conf");
@@ -111,7 +111,7 @@ fn machines_of_release_1_2_renew_after_the_upgrade_and_the_public_name_blocks_no
     // The authority gets an address at which nothing answers.
     let outside = &party.internet.outside;
     outside.run("cp /etc/hosts hosts; sed --in-place '/results.example/d' /etc/hosts; echo 10.32.0.15 results.example >> /etc/hosts");
-    laptop.run(&format!("mv today.deb tally_1.deb; {NEXT_RELEASE}"));
+    laptop.run(&format!("mv today.deb tally_1.deb; {MAKE_NEXT_RELEASE}"));
     let output = party.setup("live --package tally_*+9*.deb --readers results.example");
     assert_eq!(
         output
@@ -146,19 +146,19 @@ fn machines_of_release_1_2_renew_after_the_upgrade_and_the_public_name_blocks_no
 }
 
 /// Whether a reader's connection to the node is refused.
-fn is_closed(party: &Party, node: &str) -> bool {
+fn is_port_closed(party: &Party, node: &str) -> bool {
     let script = format!("curl --silent --insecure --max-time 0.3 https://{node}.example/livez");
     party.internet.outside.try_run(&script).status.code() == Some(7)
 }
 
 /// Freezes a node, and waits until its port is closed. Returns how long that took.
-fn freeze(party: &Party, node: &str) -> Duration {
+fn suspend_node(party: &Party, node: &str) -> Duration {
     // The restart gives the visit a whole period of systemd's watchdog.
     party.machines[node].run(&format!(
         "systemctl restart tally-node@{node}; systemctl kill --signal STOP tally-node@{node}"
     ));
     let frozen = Instant::now();
-    assert!(wait_until(PATIENCE, || is_closed(party, node)));
+    assert!(wait_until(PATIENCE, || is_port_closed(party, node)));
     frozen.elapsed()
 }
 
@@ -168,14 +168,14 @@ fn freeze(party: &Party, node: &str) -> Duration {
 fn three_browsers_meet_a_dead_a_stopped_a_frozen_and_an_empty_node() {
     let mut party = Party::rent();
     party.install();
-    let code = receipt_code(&party);
+    let code = new_receipt_code(&party);
     let visit = |party: &Party, fault: &str, engines: &[&str]| {
-        let mut figures = Figures::of("a first visit to the public name");
+        let mut figures = TestMeasurements::of("a first visit to the public name");
         for engine in engines {
             if fault == "frozen" {
-                figures = figures.time(&format!("closed_{engine}"), freeze(party, "n1"));
+                figures = figures.time(&format!("closed_{engine}"), suspend_node(party, "n1"));
             }
-            let time = first_visit(party, engine, "n1", &code);
+            let time = time_first_visit(party, engine, "n1", &code);
             println!("{fault}, {engine}: {time:?}");
             let time = time.unwrap();
             assert!(time <= FIRST_VISIT, "{fault}, {engine}");
@@ -193,12 +193,12 @@ fn three_browsers_meet_a_dead_a_stopped_a_frozen_and_an_empty_node() {
     let n1 = &party.machines["n1"];
     party.machines["n2"].run("timeout 5 bash -c ': < /dev/tcp/n1.example/7101'");
     n1.run("systemctl kill --signal CONT tally-node@n1");
-    assert!(wait_until(PATIENCE, || !is_closed(&party, "n1")));
+    assert!(wait_until(PATIENCE, || !is_port_closed(&party, "n1")));
     certificate_at(&party, "n1", "results.example");
     n1.run("systemctl stop tally-node@n1");
     visit(&party, "stopped", &all);
     n1.run("rm -r /var/lib/tally/n1; systemctl start tally-node@n1");
-    assert!(!is_closed(&party, "n1"));
+    assert!(!is_port_closed(&party, "n1"));
     visit(&party, "empty", &all);
 
     for backup in ["/dev/null", "$(ls backups/*.tar | tail --lines 1)"] {

@@ -3,7 +3,7 @@
 use crate::guide::run_in_shell;
 use crate::party::Party;
 
-pub(crate) const RECOVERY: &str = include_str!("../../docs/recovery.md");
+pub(crate) const RECOVERY_PAGE: &str = include_str!("../../docs/recovery.md");
 
 #[test]
 #[ignore = "runs with ./ops/test --only ops; needs root to run containers"]
@@ -12,7 +12,7 @@ fn the_manual_adds_a_node_and_recovers_on_bare_machines() {
     party.install();
     party.destroy("n1");
     party.add_machine("n5");
-    party.run_blocks(RECOVERY, |section| section == "Without a spare");
+    party.run_blocks(RECOVERY_PAGE, |section| section == "Without a spare");
     assert!(run_in_shell(&party.laptop, "tally status").contains("n5.example:443"));
 
     for name in ["n2", "n3", "n5"] {
@@ -23,10 +23,10 @@ fn the_manual_adds_a_node_and_recovers_on_bare_machines() {
     let output = party.setup(".");
     assert!(output.contains("n2: its node's files are gone"), "{output}");
     party.machines["n2"].run("! test -e /etc/tally");
-    party.run_blocks(RECOVERY, |section| {
+    party.run_blocks(RECOVERY_PAGE, |section| {
         section.starts_with(|first: char| first.is_ascii_digit())
     });
-    party.get_receipt();
+    party.send_test_report();
     let output = party.setup(".");
     assert!(!output.contains("a recent backup"), "{output}");
     assert!(
@@ -36,7 +36,7 @@ fn the_manual_adds_a_node_and_recovers_on_bare_machines() {
     assert!(
         party
             .internet
-            .open("https://report.example/report")
+            .browse("https://report.example/report")
             .contains("/assets/")
     );
 }
@@ -55,7 +55,7 @@ fn the_manual_recovers_all_that_the_one_survivor_has() {
         for text in one two; do echo $text > $(echo $text | sha256sum | head --bytes 64); done
         echo damaged > $(echo three | sha256sum | head --bytes 64)",
     );
-    let last_leaf = (0..3).map(|_| party.get_receipt()).max().unwrap();
+    let last_leaf = (0..3).map(|_| party.send_test_report()).max().unwrap();
     run_in_shell(
         &party.laptop,
         &format!(
@@ -72,10 +72,10 @@ fn the_manual_recovers_all_that_the_one_survivor_has() {
         "{output}"
     );
 
-    party.run_blocks(RECOVERY, |section| {
+    party.run_blocks(RECOVERY_PAGE, |section| {
         section.starts_with(|first: char| first.is_ascii_digit())
     });
-    assert!(party.get_receipt() > last_leaf);
+    assert!(party.send_test_report() > last_leaf);
     run_in_shell(
         &party.laptop,
         "tally log archive after; tally log verify --from after",

@@ -2,18 +2,20 @@
 
 use std::time::{Duration, Instant};
 
-use tests::figures::Figures;
+use tests::figures::TestMeasurements;
 
 use crate::guide::{
-    NEXT_RELEASE, OPERATIONS, RESTORE_SHELL, remove_everything, run_blocks, run_in_shell,
+    MAKE_NEXT_RELEASE, OPERATIONS_PAGE, RESTORE_SHELL, remove_everything, run_blocks, run_in_shell,
 };
 use crate::machine::wait_until;
 use crate::package;
 use crate::party::{LIST_ARGUMENTS, NODES, Party, SETUP_ANSWERS, WATCHERS, without_prompts};
-use crate::public_name::{certificate_at, first_visit, receipt_code, renew, without_power};
-use crate::recovery::RECOVERY;
+use crate::public_name::{
+    certificate_at, new_receipt_code, renew, time_first_visit, without_power,
+};
+use crate::recovery::RECOVERY_PAGE;
 
-const READERS: &str = include_str!("../../docs/readers.md");
+const READERS_PAGE: &str = include_str!("../../docs/readers.md");
 
 const UNMET_DEPENDENCY: &str = "mkdir -p newer/DEBIAN
 dpkg-deb --field tally_1.deb | sed 's/^Depends: .*/Depends: adduser, libc6 (>= 99)/' > newer/DEBIAN/control
@@ -32,7 +34,7 @@ fn setup_gets_past_faults_and_kills_to_ready_and_any_machine_may_die() {
     let started = Instant::now();
     setup_is_killed_after_each_machine(&party);
     party.become_ready(WATCHERS);
-    Figures::of("from three bare machines to READY, with three kills")
+    TestMeasurements::of("from three bare machines to READY, with three kills")
         .time("ready", started.elapsed())
         .print();
     strangers_need_only_the_public_authority(&party);
@@ -122,10 +124,10 @@ fn strangers_need_only_the_public_authority(party: &Party) {
     for name in ["report", "report2", "n3"] {
         let page = party
             .internet
-            .open(&format!("https://{name}.example/report"));
+            .browse(&format!("https://{name}.example/report"));
         assert!(page.contains("/assets/"), "{page}");
     }
-    let status = party.internet.open("https://n3.example/v1/status");
+    let status = party.internet.browse("https://n3.example/v1/status");
     assert!(
         status.contains("report2.example") && status.contains("n1.example:443"),
         "{status}"
@@ -135,7 +137,7 @@ fn strangers_need_only_the_public_authority(party: &Party) {
         certificate_at(party, node, "results.example");
     }
     for name in ["results", "report2"] {
-        let redirect = party.internet.open(&format!(
+        let redirect = party.internet.browse(&format!(
             "--output /dev/null --write-out '%{{redirect_url}}' http://{name}.example/check"
         ));
         assert_eq!(redirect, format!("https://{name}.example/check"));
@@ -173,16 +175,16 @@ fn all_else_is_closed(party: &Party) {
 
 fn a_power_cut_brings_a_receipt_and_an_alert(party: &mut Party, name: &'static str) {
     party.internet.forget_alerts();
-    let code = receipt_code(party);
+    let code = new_receipt_code(party);
     without_power(party, name, |party| {
-        party.get_receipt();
+        party.send_test_report();
         let doctor = run_in_shell(&party.laptop, "tally doctor || true");
         assert!(
             doctor.contains("gives readers no current results: at 10.32.0.1"),
             "{doctor}"
         );
-        let visit = first_visit(party, "chromium", name, &code).unwrap();
-        Figures::of("a first visit to the public name without its first machine")
+        let visit = time_first_visit(party, "chromium", name, &code).unwrap();
+        TestMeasurements::of("a first visit to the public name without its first machine")
             .time(name, visit)
             .print();
         party
@@ -215,13 +217,13 @@ fn a_restore_of_all_machines_is_noticed(party: &Party) {
     let stop = "systemctl stop tally-node@ID tally-canary tally-backup";
     on_all(stop);
     on_all("cp --archive /var/lib/tally snapshot; systemctl start tally-node@ID");
-    party.get_receipt();
+    party.send_test_report();
     party.expect_ready(".");
     on_all(stop);
     on_all(
         "rm -rf /var/lib/tally /var/lib/tally-{canary,backups}; cp --archive snapshot /var/lib/tally; systemctl start tally-node@ID",
     );
-    party.get_receipt();
+    party.send_test_report();
     let (code, output) = party.try_setup(".");
     assert!(
         code == Some(10) && output.contains("the log has lost entries"),
@@ -239,7 +241,7 @@ fn the_manual_brings_in_the_spare_and_upgrades() {
     let cache = party.internet.rent(&party.host, "cache");
     cache.run("sed --in-place 's/^.* results.example/10.32.0.17 results.example/' /etc/hosts");
     package::install(&cache);
-    run_blocks(&cache, "cache", READERS, |_| true);
+    run_blocks(&cache, "cache", READERS_PAGE, |_| true);
     cache.run("certbot renew --force-renewal --no-random-sleep-on-renew");
 
     party.destroy("n1");
@@ -247,34 +249,34 @@ fn the_manual_brings_in_the_spare_and_upgrades() {
         assert!(
             party
                 .internet
-                .open("--location https://results.example/check")
+                .browse("--location https://results.example/check")
                 .contains("/assets/")
         );
     }
     party.add_machine("n4");
     party.laptop.run("echo 10.32.0.14 n4.example >> /etc/hosts");
-    party.run_blocks(RECOVERY, |section| section == "With a spare");
+    party.run_blocks(RECOVERY_PAGE, |section| section == "With a spare");
     party.edit_dns("s/^.* results.example/10.32.0.17 results.example/; s/n1 report.example/n1/; s/10.32.0.14 n4.example.*/& report.example/");
     party.expect_ready(".");
     party.machines["n2"].run("test ! -e /etc/letsencrypt/live/tally-public");
     assert!(
         party
             .internet
-            .open("https://report.example/report")
+            .browse("https://report.example/report")
             .contains("/assets/")
     );
     assert!(
         party
             .internet
-            .open("https://results.example/v1/page/counties")
+            .browse("https://results.example/v1/page/counties")
             .contains("counties")
     );
 
     run_in_shell(
         &party.laptop,
-        &format!("(cd ..; {NEXT_RELEASE} mv tally_1.deb old.deb)"),
+        &format!("(cd ..; {MAKE_NEXT_RELEASE} mv tally_1.deb old.deb)"),
     );
-    party.run_blocks(OPERATIONS, |section| {
+    party.run_blocks(OPERATIONS_PAGE, |section| {
         section == "Restart or upgrade every node"
     });
     for machine in party.machines.values() {
@@ -318,7 +320,7 @@ fn machines_that_are_40_ms_apart_get_timeouts_that_cause_no_election() {
     );
     assert_eq!(reports.matches("its receipt after").count(), seconds);
     assert_eq!(terms(), before);
-    Figures::of("reports at 40 ms between the machines")
+    TestMeasurements::of("reports at 40 ms between the machines")
         .count("receipts", seconds)
         .count("elections", 0)
         .print();
@@ -360,7 +362,7 @@ fn the_phone_hears_of_each_missing_watcher(party: &mut Party) {
         assert!(
             party
                 .internet
-                .open(link.unwrap())
+                .browse(link.unwrap())
                 .contains("A watcher is missing")
         );
         page_opens(party);

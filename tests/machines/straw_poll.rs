@@ -2,7 +2,7 @@
 
 use serde_json::Value;
 
-use crate::guide::{BY_HAND, NEXT_RELEASE, run_blocks, run_in_shell};
+use crate::guide::{BY_HAND_PAGE, MAKE_NEXT_RELEASE, run_blocks, run_in_shell};
 use crate::machine::Machine;
 use crate::party::{LIST_ARGUMENTS, PASSPHRASES, PRECINCTS, Party, SETUP_ANSWERS, without_prompts};
 use crate::released_node;
@@ -12,7 +12,7 @@ const PAGE: &str = include_str!("../../docs/election.md");
 const NO_PAGES: &str = "has no pages";
 
 /// Puts the file `tally-node` into the desk's package, with an earlier version. Today's package is kept.
-pub(crate) const EARLIER_PACKAGE: &str = "mv tally_1.deb today.deb
+pub(crate) const MAKE_EARLIER_PACKAGE: &str = "mv tally_1.deb today.deb
 dpkg-deb --raw-extract today.deb earlier
 install tally-node earlier/usr/bin
 sed --in-place 's/^Version: .*/Version: 1.0/' earlier/DEBIAN/control
@@ -104,8 +104,10 @@ fn install_by_printed_lines(party: &Party) {
 #[ignore = "runs with ./ops/test --only ops; needs root to run containers"]
 fn a_cluster_of_released_nodes_is_upgraded_and_setup_changes_nothing() {
     let party = Party::rent();
-    party.laptop.copy(&released_node::newest(), "tally-node");
-    party.laptop.run(EARLIER_PACKAGE);
+    party
+        .laptop
+        .copy(&released_node::newest_binary(), "tally-node");
+    party.laptop.run(MAKE_EARLIER_PACKAGE);
     install_by_printed_lines(&party);
     let version_of =
         |machine: &Machine| machine.run("/proc/$(pgrep --exact tally-node)/exe --version");
@@ -114,10 +116,10 @@ fn a_cluster_of_released_nodes_is_upgraded_and_setup_changes_nothing() {
     run_in_shell(
         &party.laptop,
         &format!(
-            "mv today.deb tally_1.deb; {NEXT_RELEASE} cp tally_*+9*.deb live; cd live; . ./tally.env; cp holders/ana/admin.key admin-1.key"
+            "mv today.deb tally_1.deb; {MAKE_NEXT_RELEASE} cp tally_*+9*.deb live; cd live; . ./tally.env; cp holders/ana/admin.key admin-1.key"
         ),
     );
-    run_blocks(&party.laptop, "desk", BY_HAND, |section| {
+    run_blocks(&party.laptop, "desk", BY_HAND_PAGE, |section| {
         ["1. Fill in", "Upgrade"].contains(&section)
     });
     assert!(party.machines.values().all(|it| version_of(it) != earlier));
@@ -134,14 +136,14 @@ fn a_cluster_of_released_nodes_is_upgraded_and_setup_changes_nothing() {
     );
     assert_eq!(state(), before);
 
-    run_blocks(&party.laptop, "desk", BY_HAND, |section| {
+    run_blocks(&party.laptop, "desk", BY_HAND_PAGE, |section| {
         section == "Nodes that run already" || section.starts_with(['6', '8'])
     });
-    party.get_receipt();
+    party.send_test_report();
     assert!(
         party
             .internet
-            .open("https://report.example/report")
+            .browse("https://report.example/report")
             .contains("/assets/")
     );
 }

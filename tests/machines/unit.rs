@@ -2,7 +2,7 @@
 
 use std::time::{Duration, Instant};
 
-use tests::figures::Figures;
+use tests::figures::TestMeasurements;
 
 use crate::machine::{Host, Machine, wait_until};
 use crate::{package, services};
@@ -45,16 +45,16 @@ fn a_node_starts_by_its_unit_and_gives_receipts_after_a_power_cut() {
     machine.run(SET_UP);
     machine.run("systemctl enable --now tally-node@n1");
     machine.run(". election/tally.env; tally cluster init --key election/keys/admin/admin-1.key");
-    get_receipt(&machine);
+    send_test_report(&machine);
     let received = started.elapsed();
     services::check(&machine);
 
     machine.reboot();
-    get_receipt(&machine);
+    send_test_report(&machine);
     machine.cut_power();
     let machine = host.boot("n1");
-    get_receipt(&machine);
-    Figures::of("a booted machine")
+    send_test_report(&machine);
+    TestMeasurements::of("a booted machine")
         .time("booted", booted)
         .time("installed", installed)
         .time("first_receipt", received)
@@ -63,7 +63,7 @@ fn a_node_starts_by_its_unit_and_gives_receipts_after_a_power_cut() {
     expect_public_certificate(&machine);
 }
 
-fn get_receipt(machine: &Machine) {
+fn send_test_report(machine: &Machine) {
     machine.run(". election/tally.env; tally canary --reports 1 --key election/chairs/canary.key");
 }
 

@@ -18,7 +18,7 @@ pub(crate) fn compare_and_dispute(laptop: &Laptop<'_>) {
     };
     let compare = ["compare", path.to_str().unwrap()];
     write("");
-    let compared = laptop.json(&compare, 0);
+    let compared = laptop.run_json(&compare, 0);
     let cell =
         json!({ "group": null, "column": "attendees", "published": present, "claimed": 9000 });
     assert_eq!(compared["differences"][0]["cells"], json!([cell]));
@@ -26,21 +26,21 @@ pub(crate) fn compare_and_dispute(laptop: &Laptop<'_>) {
 
     let key = &key_files(laptop.stage, "observer")[0];
     let without_yes = [&compare[..], &["--dispute", "our count", "--key", key]].concat();
-    laptop.json(&without_yes, 130);
+    laptop.run_json(&without_yes, 130);
     let dispute = [&without_yes[..], &["--yes"]].concat();
-    laptop.json(&[&dispute[..], &["--dry-run"]].concat(), 0);
+    laptop.run_json(&[&dispute[..], &["--dry-run"]].concat(), 0);
     assert_eq!(
-        laptop.json(&dispute, 0)["disputes"][0]["sent"]["state"],
+        laptop.run_json(&dispute, 0)["disputes"][0]["sent"]["state"],
         "receipted"
     );
     let other = Laptop {
         stage: laptop.stage,
         outbox: laptop.stage.folder().join("campaign"),
     };
-    assert_eq!(other.json(&dispute, 0)["cells_disputed_before"], 1);
+    assert_eq!(other.run_json(&dispute, 0)["cells_disputed_before"], 1);
     write("8000");
-    other.json(&dispute, 0);
-    let traced = laptop.json(&["trace", unit.as_str()], 0);
+    other.run_json(&dispute, 0);
+    let traced = laptop.run_json(&["trace", unit.as_str()], 0);
     let claims: Value = traced["disputes"]
         .as_array()
         .unwrap()
@@ -55,8 +55,8 @@ fn exports_do_not_differ(laptop: &Laptop<'_>) {
     for format in ["csv", "csv-wide", "press"] {
         let path = laptop.stage.folder().join(format!("compared-{format}.csv"));
         let path = path.to_str().unwrap();
-        laptop.json(&["export", "--format", format, "--out", path], 0);
-        let compared = laptop.json(&["compare", path], 0);
+        laptop.run_json(&["export", "--format", format, "--out", path], 0);
+        let compared = laptop.run_json(&["compare", path], 0);
         assert_eq!(compared["cells_compared"], cells, "{format}: {compared}");
         assert_eq!(compared["differences"], json!([]), "{format}");
     }

@@ -22,7 +22,7 @@ fn tally(laptop: &Laptop<'_>, line: &str, code: i32) -> Value {
         .split(' ')
         .map(|word| word.replace('@', &folder))
         .collect();
-    laptop.json(&words.iter().map(String::as_str).collect::<Vec<_>>(), code)
+    laptop.run_json(&words.iter().map(String::as_str).collect::<Vec<_>>(), code)
 }
 
 fn text_of(pdf: &Path) -> String {
@@ -79,7 +79,7 @@ fn verdicts(score: &Value) -> [&Value; 2] {
 async fn drill_survives_a_kill_and_its_score_follows_headquarters_and_the_nodes() {
     let stage = &Stage::prepare_stable_leader(20)
         .unwrap()
-        .run()
+        .start()
         .await
         .unwrap();
     let laptop = &Laptop {
@@ -116,7 +116,7 @@ async fn drill_survives_a_kill_and_its_score_follows_headquarters_and_the_nodes(
         .as_u64()
         .unwrap();
     assert_eq!(
-        stage.cluster.results(1).await.unwrap().tree_size,
+        stage.cluster.local_results(1).await.unwrap().tree_size,
         size_before + receipts,
         "a note was recorded twice"
     );

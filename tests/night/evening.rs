@@ -12,7 +12,7 @@ use crate::laptop::{Laptop, write_sheet};
 fn not_sent_and_safe(laptop: &Laptop<'_>, submit: &[&str]) {
     let output = laptop.tally(submit).exits(3).stdout;
     assert!(output.contains("Not sent yet. It is safe here"), "{output}");
-    let listed = laptop.json(&["outbox", "list"], 0);
+    let listed = laptop.run_json(&["outbox", "list"], 0);
     assert_eq!(listed["entries"].as_array().unwrap().len(), 1, "{listed}");
 }
 
@@ -23,28 +23,28 @@ fn check_receipt(laptop: &Laptop<'_>, folder: &Path) {
         .map(|file| file.unwrap().path())
         .find(|file| file.extension().is_some_and(|e| e == "receipt"))
         .unwrap();
-    let checked = laptop.json(&["receipt", "verify", receipt.to_str().unwrap()], 0);
+    let checked = laptop.run_json(&["receipt", "verify", receipt.to_str().unwrap()], 0);
     assert_eq!(checked["receipts"][0]["verdict"], "recorded", "{checked}");
     let mut bytes = std::fs::read(&receipt).unwrap();
     let middle = bytes.len() / 2;
     bytes[middle] = if bytes[middle] == b'A' { b'B' } else { b'A' };
     let forged = folder.join("forged.receipt");
     std::fs::write(&forged, bytes).unwrap();
-    laptop.json(&["receipt", "verify", forged.to_str().unwrap()], 10);
+    laptop.run_json(&["receipt", "verify", forged.to_str().unwrap()], 10);
 }
 
 /// A correction with the same figures changes nothing. With other figures it replaces the current report.
 fn a_correction(laptop: &Laptop<'_>, path: &str, key: &str) {
     let correct = ["correct", path, "--key", key, "--yes"];
-    let same = laptop.json(&correct, 0);
+    let same = laptop.run_json(&correct, 0);
     assert_eq!(same["effect"], "unchanged", "{same}");
     let (unit, worksheet) = laptop.stage.unit(0).unwrap();
     let sheet =
         serde_json::to_string(&Sheet::of(&unit, &with_more_attendees(worksheet, 1))).unwrap();
     std::fs::write(path, sheet).unwrap();
-    let corrected = laptop.json(&correct, 0);
+    let corrected = laptop.run_json(&correct, 0);
     assert_eq!(corrected["effect"], "corrected", "{corrected}");
-    let results = laptop.json(&["results", "--units"], 0);
+    let results = laptop.run_json(&["results", "--units"], 0);
     assert_eq!(results["units_reported"], 1, "{results}");
 }
 
@@ -76,13 +76,13 @@ async fn an_evening() {
         outbox: outbox.clone(),
     };
     let admin = stage.cluster.admin_key_file();
-    laptop.json(&["cluster", "init", "--key", admin.to_str().unwrap()], 0);
-    let sent = laptop.json(&["outbox", "send"], 0);
+    laptop.run_json(&["cluster", "init", "--key", admin.to_str().unwrap()], 0);
+    let sent = laptop.run_json(&["outbox", "send"], 0);
     assert_eq!(sent["sent"][0]["state"], "receipted", "{sent}");
     check_receipt(&laptop, &folder);
-    let results = laptop.json(&["results", "--units"], 0);
+    let results = laptop.run_json(&["results", "--units"], 0);
     assert_eq!(results["units_reported"], 1, "{results}");
-    let status = laptop.json(&["status"], 0);
+    let status = laptop.run_json(&["status"], 0);
     assert_eq!(status["nodes"].as_array().unwrap().len(), 3, "{status}");
     a_correction(&laptop, path, key);
 
@@ -95,7 +95,7 @@ async fn an_evening() {
     };
     let path = path.to_str().unwrap();
     let key = key.to_str().unwrap();
-    let sent = laptop.json(&["submit", path, "--key", key, "--yes"], 0);
+    let sent = laptop.run_json(&["submit", path, "--key", key, "--yes"], 0);
     assert_eq!(sent["effect"], "recorded", "{sent}");
-    laptop.json(&["status"], 5);
+    laptop.run_json(&["status"], 5);
 }

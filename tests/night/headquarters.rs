@@ -11,7 +11,7 @@ use tests::stage::Stage;
 use crate::laptop::{Laptop, key_files, results_row, write_sheet};
 
 /// Writes the report of unit `n`, optionally with too few attendees.
-fn report(laptop: &Laptop<'_>, n: usize, folder: &Path, fewer_signed_in: bool) -> String {
+fn submit_report(laptop: &Laptop<'_>, n: usize, folder: &Path, fewer_signed_in: bool) -> String {
     let (path, key) = write_sheet(laptop.stage, n, folder);
     let (unit, worksheet) = laptop.stage.unit(n).unwrap();
     if fewer_signed_in {
@@ -24,7 +24,7 @@ fn report(laptop: &Laptop<'_>, n: usize, folder: &Path, fewer_signed_in: bool) -
     }
     let path = path.to_str().unwrap();
     let key = key.to_str().unwrap();
-    laptop.json(&["submit", path, "--key", key, "--yes"], 0);
+    laptop.run_json(&["submit", path, "--key", key, "--yes"], 0);
     unit.to_string()
 }
 
@@ -37,7 +37,7 @@ fn strings<'v>(value: &'v Value, list: &str) -> Vec<&'v str> {
 fn review_and_dispute(laptop: &Laptop<'_>, held_unit: &str) {
     let reviewers = key_files(laptop.stage, "reviewer");
     let observer = &key_files(laptop.stage, "observer")[0];
-    let traced = laptop.json(&["trace", held_unit], 0);
+    let traced = laptop.run_json(&["trace", held_unit], 0);
     assert_eq!(traced["receipt"]["state"], "verified", "{traced}");
     assert_eq!(traced["unit"]["standing"], "held", "{traced}");
     let open = strings(&traced["unit"], "findings");
@@ -54,9 +54,9 @@ fn review_and_dispute(laptop: &Laptop<'_>, held_unit: &str) {
     review.extend(["--key", &reviewers[0], "--accept"]);
     // A code that is not open is refused.
     let wrong = [review.clone(), vec!["E_column_swap"]].concat();
-    assert_eq!(laptop.json(&wrong, 4)["refusal"]["code"], "not_open");
+    assert_eq!(laptop.run_json(&wrong, 4)["refusal"]["code"], "not_open");
     review.extend(&open);
-    laptop.json(&review, 0);
+    laptop.run_json(&review, 0);
     assert_eq!(results_row(laptop, held_unit)["standing"], "verified");
 
     let dispute = [
@@ -68,7 +68,7 @@ fn review_and_dispute(laptop: &Laptop<'_>, held_unit: &str) {
         "we counted seven",
     ];
     let dispute = [&dispute[..], &["--key", observer, "--yes"]].concat();
-    let disputed = laptop.json(&dispute, 0);
+    let disputed = laptop.run_json(&dispute, 0);
     assert_eq!(results_row(laptop, held_unit)["marks"][0], "disputed");
     let leaf = disputed["leaf_index"].as_u64().unwrap().to_string();
     let answer = [
@@ -80,14 +80,14 @@ fn review_and_dispute(laptop: &Laptop<'_>, held_unit: &str) {
         "the photo says otherwise",
     ];
     let answer = [&answer[..], &["--key", &reviewers[1], "--yes"]].concat();
-    laptop.json(&answer, 0);
+    laptop.run_json(&answer, 0);
     assert!(strings(&results_row(laptop, held_unit), "marks").is_empty());
 }
 
 /// No results are shown before two publishers release them. The files match the results page.
 fn publish_and_export(laptop: &Laptop<'_>, folder: &Path) {
     let publishers = key_files(laptop.stage, "publisher");
-    let before = laptop.json(&["results", "--units"], 0);
+    let before = laptop.run_json(&["results", "--units"], 0);
     assert_eq!(before["units_released"], 0, "{before}");
     assert_eq!(before["statewide"][0]["first_alignment"], 0, "{before}");
     assert!(before["units"][0]["groups"].as_array().unwrap().is_empty());
@@ -104,20 +104,20 @@ fn publish_and_export(laptop: &Laptop<'_>, folder: &Path) {
         "--key",
     ];
     let first = [&first[..], &[&publishers[0], "--sign-only", half_signed]].concat();
-    laptop.json(&first, 0);
-    laptop.json(&["sign", half_signed, "--key", &publishers[1], "--yes"], 0);
-    let after = laptop.json(&["results", "--units"], 0);
+    laptop.run_json(&first, 0);
+    laptop.run_json(&["sign", half_signed, "--key", &publishers[1], "--yes"], 0);
+    let after = laptop.run_json(&["results", "--units"], 0);
     assert_eq!(after["units_released"], after["units_reported"], "{after}");
 
     for format in ["csv", "csv-wide", "json", "nist"] {
         let file: PathBuf = folder.join(format);
         let file = file.to_str().unwrap();
-        laptop.json(&["export", "--format", format, "--out", file], 0);
+        laptop.run_json(&["export", "--format", format, "--out", file], 0);
         assert!(!std::fs::read(file).unwrap().is_empty());
     }
     let nist = folder.join("nist");
     let nist = nist.to_str().unwrap();
-    assert_eq!(laptop.json(&["check-export", nist], 0)["holds"], true);
+    assert_eq!(laptop.run_json(&["check-export", nist], 0)["holds"], true);
 
     let pages = laptop.tally(&["feed", "--cursor", "0"]).stdout;
     let page: Value = serde_json::from_str(pages.lines().next().unwrap()).unwrap();
@@ -145,7 +145,7 @@ async fn nist_export_after_a_review_fits_the_official_schema() {
 
 /// The outlook shows the open questions next to the margin. Here these are the units that have not reported.
 fn check_outlook(laptop: &Laptop<'_>) {
-    let outlook = laptop.json(&["outlook"], 0);
+    let outlook = laptop.run_json(&["outlook"], 0);
     let state = &outlook["contests"][0];
     assert_eq!(state["id"], "state", "{outlook}");
     assert_eq!(state["units_open"], 2, "{outlook}");
@@ -168,8 +168,8 @@ fn check_recount(laptop: &Laptop<'_>, folder: &Path, unit: &str) {
         "--yes",
     ];
     let keys = ["--key", &reviewers[0], "--key", &reviewers[1]];
-    laptop.json(&[&recount[..], &keys[..]].concat(), 0);
-    let traced = laptop.json(&["trace", unit], 0);
+    laptop.run_json(&[&recount[..], &keys[..]].concat(), 0);
+    let traced = laptop.run_json(&["trace", unit], 0);
     assert_eq!(traced["origin"], "adopted", "{traced}");
     assert_eq!(traced["counted_again"][0]["kind"], "recount", "{traced}");
     assert!(strings(&traced["unit"], "marks").contains(&"recounted"));
@@ -182,9 +182,9 @@ fn publish_a_reviewed_night(stage: &Stage) -> Laptop<'_> {
         stage,
         outbox: folder.join("headquarters"),
     };
-    let held_unit = report(&laptop, 0, folder, true);
+    let held_unit = submit_report(&laptop, 0, folder, true);
     for n in 1..4 {
-        report(&laptop, n, folder, false);
+        submit_report(&laptop, n, folder, false);
     }
     review_and_dispute(&laptop, &held_unit);
     publish_and_export(&laptop, folder);
@@ -199,6 +199,6 @@ async fn a_night_at_headquarters() {
     crate::campaign::compare_and_dispute(&laptop);
     let (unit, _) = stage.unit(1).unwrap();
     check_recount(&laptop, stage.folder(), unit.as_str());
-    let verified = laptop.json(&["log", "verify"], 0);
+    let verified = laptop.run_json(&["log", "verify"], 0);
     assert_eq!(verified["holds"], true, "{verified}");
 }

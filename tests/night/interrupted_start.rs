@@ -43,7 +43,7 @@ async fn wait_for(
         .unwrap()
 }
 
-async fn request(stage: &Stage, start: ClusterStart<'_>) -> v1::InitRequest {
+async fn founding_request(stage: &Stage, start: ClusterStart<'_>) -> v1::InitRequest {
     let all = wait_for(stage, start.connections, |_| true)
         .await
         .into_iter();
@@ -63,7 +63,7 @@ async fn request(stage: &Stage, start: ClusterStart<'_>) -> v1::InitRequest {
 #[expect(clippy::too_many_lines, reason = "one night, step by step")]
 async fn recovery_is_closed_and_at_the_newest_level_after_every_interruption() {
     let stage = Stage::prepare_night_of(night(), 3).unwrap();
-    let stage = stage.run().await.unwrap();
+    let stage = stage.start().await.unwrap();
     let folders = Folders::of(&stage);
     let laptop = laptop(&stage);
     let submit = |n, flags: &[&str], exit| {
@@ -75,7 +75,7 @@ async fn recovery_is_closed_and_at_the_newest_level_after_every_interruption() {
             key.to_str().unwrap(),
             "--yes",
         ];
-        laptop.json(&[&words[..], flags].concat(), exit)
+        laptop.run_json(&[&words[..], flags].concat(), exit)
     };
     submit(0, &[], 0);
     sign_as(
@@ -85,7 +85,7 @@ async fn recovery_is_closed_and_at_the_newest_level_after_every_interruption() {
         0,
     );
     stage.cluster.wait_for_same_tree(4).await.unwrap();
-    laptop.json(&["log", "archive", &folders.copy], 0);
+    laptop.run_json(&["log", "archive", &folders.copy], 0);
     let leaves = auditor::log::fetch::fetch_log(&stage.cluster.connections, 0)
         .await
         .unwrap();
@@ -103,7 +103,7 @@ async fn recovery_is_closed_and_at_the_newest_level_after_every_interruption() {
     let connections = &Connections::open(&addresses, &authority).unwrap();
     let bundle = &cluster_client::bundle::read_folder(folders.bundle.as_ref()).unwrap();
     let election = &Election::open(bundle, stage.cluster.keyed_election.fingerprint).unwrap();
-    let key = stage.cluster.administrator().unwrap();
+    let key = stage.cluster.admin_key().unwrap();
     let start = ClusterStart {
         connections,
         bundle,
@@ -120,7 +120,7 @@ async fn recovery_is_closed_and_at_the_newest_level_after_every_interruption() {
     for count in 0..leaves.len() {
         let entries = leaves[..count].iter().map(|it| it.clone().into()).collect();
         let parts = [
-            v1::recover_request::Part::Start(request(&stage, start).await),
+            v1::recover_request::Part::Start(founding_request(&stage, start).await),
             v1::recover_request::Part::Leaves(v1::Leaves { entries }),
         ];
         let parts = parts.map(|part| v1::RecoverRequest { part: Some(part) });
@@ -167,13 +167,13 @@ async fn recovery_is_closed_and_at_the_newest_level_after_every_interruption() {
     let admin = &key_files(&stage, "admin")[0];
     let again = ["recover", "start", "--from", &folders.copy, "--key", admin];
     for recorded in [2, 0] {
-        let started = laptop.json(&[&again[..], &cluster_options].concat(), 0);
+        let started = laptop.run_json(&[&again[..], &cluster_options].concat(), 0);
         assert_eq!(started["refill"]["recorded"], recorded, "{started}");
     }
     submit(3, &cluster_options, 0);
-    let public = laptop.json(&["results", "--nodes", &nodes], 0);
+    let public = laptop.run_json(&["results", "--nodes", &nodes], 0);
     assert_eq!(public["units_released"], 0, "{public}");
-    laptop.json(&[&["log", "verify"][..], &cluster_options].concat(), 0);
+    laptop.run_json(&[&["log", "verify"][..], &cluster_options].concat(), 0);
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
@@ -184,14 +184,14 @@ async fn init_starts_at_the_newest_level_if_the_cluster_was_founded_before() {
         cluster.start_node(ordinal).unwrap();
     }
     let connections = &cluster.connections;
-    let key = cluster.administrator().unwrap();
+    let key = cluster.admin_key().unwrap();
     let start = ClusterStart {
         connections,
         bundle: &cluster.keyed_election.bundle,
         election: &cluster.election,
         key,
     };
-    let request = request(&stage, start).await;
+    let request = founding_request(&stage, start).await;
     let patience = Duration::from_secs(40);
     let admitted = connections.ask_all(patience, |channel| {
         let request = request.clone();

@@ -26,8 +26,8 @@ impl Files {
     }
 
     /// Writes the public half of a key into a file.
-    fn public_half(&self, laptop: &Laptop<'_>, key: &str, name: &str) -> String {
-        let shown = laptop.json(&["key", "show", key], 0);
+    fn write_public_half(&self, laptop: &Laptop<'_>, key: &str, name: &str) -> String {
+        let shown = laptop.run_json(&["key", "show", key], 0);
         let file = self.path_of(name);
         std::fs::write(&file, shown["verifier"].as_str().unwrap()).unwrap();
         file
@@ -56,7 +56,7 @@ fn replace(laptop: &Laptop<'_>, key_options: &[&str], out: &str, registrars: &[S
     words.extend_from_slice(key_options);
     words.extend(["--reason", "lost on the night"]);
     words.extend(registrars.iter().flat_map(|key| ["--key", key.as_str()]));
-    laptop.json(&words, 0)
+    laptop.run_json(&words, 0)
 }
 
 /// The two registrars use separate machines. The chair uses the same laptop throughout.
@@ -90,21 +90,21 @@ async fn a_lost_chairs_key_is_replaced_and_the_new_one_reports() {
     assert!(std::fs::read(&pdf).unwrap().starts_with(b"%PDF"));
     // With one signature nothing has changed, and the new key is still unknown.
     let submit = ["submit", &path, "--yes", "--key"];
-    let refused = second.json(&[&submit[..], &[&new]].concat(), 4);
+    let refused = second.run_json(&[&submit[..], &[&new]].concat(), 4);
     assert_eq!(refusal_code(&refused), "unknown_key", "{refused}");
 
-    let signed = second.json(&["sign", note, "--key", &registrars[1], "--yes"], 0);
+    let signed = second.run_json(&["sign", note, "--key", &registrars[1], "--yes"], 0);
     assert_eq!(signed["act"], "enrol", "{signed}");
     assert_eq!(signed["state"], "receipted", "{signed}");
-    let refused = chair.json(&[&submit[..], &[&old]].concat(), 4);
+    let refused = chair.run_json(&[&submit[..], &[&old]].concat(), 4);
     assert_eq!(refusal_code(&refused), "revoked_key", "{refused}");
     // The laptop and the figures are the same, but the new report is signed with the new key.
-    let sent = chair.json(&[&submit[..], &[&new]].concat(), 0);
+    let sent = chair.run_json(&[&submit[..], &[&new]].concat(), 0);
     assert_eq!(sent["effect"], "recorded", "{sent}");
     let receipt = sent["receipt"].as_str().unwrap();
-    let checked = chair.json(&["receipt", "verify", receipt], 0);
+    let checked = chair.run_json(&["receipt", "verify", receipt], 0);
     assert_eq!(checked["receipts"][0]["verdict"], "recorded", "{checked}");
-    assert_eq!(chair.json(&["log", "verify"], 0)["holds"], true);
+    assert_eq!(chair.run_json(&["log", "verify"], 0)["holds"], true);
 }
 
 /// The reports of a stolen key stay under review until the chair confirms them with the new key. When the new key is
@@ -123,7 +123,7 @@ async fn a_stolen_key_is_revoked_and_what_it_signed_is_held() {
     let (path, old) = write_sheet(&stage, 0, &files.0);
     let path = text(&path);
     let old = text(&old);
-    laptop.json(&["submit", &path, "--key", &old, "--yes"], 0);
+    laptop.run_json(&["submit", &path, "--key", &old, "--yes"], 0);
     assert_eq!(results_row(&laptop, unit.as_str())["standing"], "received");
 
     let new = files.path_of("new.key");
@@ -133,16 +133,16 @@ async fn a_stolen_key_is_revoked_and_what_it_signed_is_held() {
     assert_eq!(replaced["sent"][1]["act"], "revoke", "{replaced}");
     assert_eq!(results_row(&laptop, unit.as_str())["standing"], "held");
     write_larger_sheet(&stage, 0, &path, 1);
-    let refused = laptop.json(&["correct", &path, "--key", &old, "--yes"], 4);
+    let refused = laptop.run_json(&["correct", &path, "--key", &old, "--yes"], 4);
     assert_eq!(refusal_code(&refused), "revoked_key", "{refused}");
-    let corrected = laptop.json(&["correct", &path, "--key", &new, "--yes"], 0);
+    let corrected = laptop.run_json(&["correct", &path, "--key", &new, "--yes"], 0);
     assert_eq!(corrected["effect"], "corrected", "{corrected}");
 
     let newest = files.path_of("newest.key");
     let again = replace(&laptop, &["--unit", unit.as_str()], &newest, two);
     assert_eq!(again["replaces"], replaced["id"], "{again}");
     write_larger_sheet(&stage, 0, &path, 2);
-    let refused = laptop.json(&["correct", &path, "--key", &new, "--yes"], 4);
+    let refused = laptop.run_json(&["correct", &path, "--key", &new, "--yes"], 4);
     assert_eq!(refusal_code(&refused), "revoked_key", "{refused}");
 }
 
@@ -166,7 +166,7 @@ async fn a_report_by_telephone_needs_two_operators_and_uses_up_its_voucher() {
         let mut words = vec![verb, &path, "--channel", "phone", "--yes"];
         words.extend(["--voucher", voucher]);
         words.extend(signers.iter().flat_map(|key| ["--key", key.as_str()]));
-        laptop.json(&words, exit)
+        laptop.run_json(&words, exit)
     };
     let own_codes = vouchers(0);
     let others = vouchers(1);
@@ -176,7 +176,7 @@ async fn a_report_by_telephone_needs_two_operators_and_uses_up_its_voucher() {
     let sent = phone("submit", 0, &own_codes[0], &operators[..2], 0);
     assert_eq!(sent["effect"], "recorded", "{sent}");
     let receipt = sent["receipt"].as_str().unwrap();
-    laptop.json(&["receipt", "verify", receipt], 0);
+    laptop.run_json(&["receipt", "verify", receipt], 0);
 
     write_larger_sheet(
         &stage,
@@ -201,10 +201,10 @@ async fn the_last_two_registrars_stay_and_a_stolen_registrars_key_is_replaced() 
     };
     let mut registrars = key_files(&stage, "registrar");
     let revoke = |key: &str, signers: &[&str], exit: i32| {
-        let file = files.public_half(&laptop, key, "revoked.pub");
+        let file = files.write_public_half(&laptop, key, "revoked.pub");
         let mut words = vec!["revoke", "--verifier", &file, "--reason", "gone", "--yes"];
         words.extend(signers.iter().flat_map(|key| ["--key", *key]));
-        laptop.json(&words, exit)
+        laptop.run_json(&words, exit)
     };
     while let [first, second, .., last] = registrars.as_slice() {
         revoke(last, &[first, second], 0);
@@ -230,7 +230,7 @@ async fn the_last_two_registrars_stay_and_a_stolen_registrars_key_is_replaced() 
             "--yes",
         ];
         let keys = ["--key", signers[0], "--key", signers[1]];
-        laptop.json(&[&close[..], &keys[..]].concat(), exit)
+        laptop.run_json(&[&close[..], &keys[..]].concat(), exit)
     };
     assert_eq!(refusal_code(&close([first, second], 4)), "revoked_key");
     assert_eq!(close([first, &new], 0)["state"], "receipted");
@@ -278,7 +278,7 @@ async fn a_lost_operators_key_is_replaced() {
     ];
     let submit_with = |second: &str, exit: i32| {
         let keys = ["--key", &operators[0], "--key", second];
-        laptop.json(&[&submit[..], &keys[..]].concat(), exit)
+        laptop.run_json(&[&submit[..], &keys[..]].concat(), exit)
     };
     assert_eq!(refusal_code(&submit_with(&operators[1], 4)), "revoked_key");
     assert_eq!(submit_with(&new, 0)["effect"], "recorded");
@@ -328,7 +328,7 @@ async fn a_lost_administrators_key_is_replaced() {
         "--key",
         &registrars[0],
     ];
-    let wrong = laptop.json(&[&words[..], &rest[..]].concat(), 2);
+    let wrong = laptop.run_json(&[&words[..], &rest[..]].concat(), 2);
     assert!(wrong.to_string().contains("hq/admin-1"), "{wrong}");
     assert!(!Path::new(&other).exists());
 }

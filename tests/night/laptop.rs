@@ -30,7 +30,7 @@ impl Laptop<'_> {
     }
 
     /// Runs `tally --json`, expects this exit code, and parses the answer.
-    pub(crate) fn json(&self, words: &[&str], code: i32) -> Value {
+    pub(crate) fn run_json(&self, words: &[&str], code: i32) -> Value {
         let answer = self.program(words).arg("--json").run();
         answer.exits(code).only_json()
     }
@@ -66,7 +66,7 @@ pub(crate) fn key_files(stage: &Stage, role: &str) -> Vec<String> {
 
 /// The unit's row in the results, including unreleased ones.
 pub(crate) fn results_row(laptop: &Laptop<'_>, unit: &str) -> Value {
-    let results = laptop.json(&["results", "--units", "--unreleased"], 0);
+    let results = laptop.run_json(&["results", "--units", "--unreleased"], 0);
     let mut units = results["units"].as_array().unwrap().iter();
     units.find(|row| row["unit"] == unit).unwrap().clone()
 }

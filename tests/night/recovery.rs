@@ -50,7 +50,7 @@ async fn everything_is_lost(stage: &Stage, folders: &Folders) {
     let size = u64::try_from(COPIED + 1).unwrap();
     stage.cluster.wait_for_same_tree(size).await.unwrap();
     let laptop = laptop(stage);
-    laptop.json(&["log", "archive", &folders.copy], 0);
+    laptop.run_json(&["log", "archive", &folders.copy], 0);
     for n in COPIED..COPIED + LATER {
         stage.send_report(n).await.unwrap();
     }
@@ -69,11 +69,11 @@ pub(crate) fn laptop(stage: &Stage) -> Laptop<'_> {
 /// Lists the missing leaves, using only the receipts.
 fn check_missing_leaves(laptop: &Laptop<'_>, folders: &Folders) {
     let list = ["recover", "list", "--from", &folders.copy];
-    let alone = laptop.json(&list, 0);
+    let alone = laptop.run_json(&list, 0);
     assert_eq!(alone["leaves"], COPIED + 1, "{alone}");
     assert!(alone["missing"].as_array().unwrap().is_empty(), "{alone}");
     let with_receipts = [&list[..], &["--receipts", &folders.receipts]].concat();
-    let listed = laptop.json(&with_receipts, 0);
+    let listed = laptop.run_json(&with_receipts, 0);
     let missing = listed["missing"].as_array().unwrap();
     assert_eq!(missing.len(), LATER, "{listed}");
     assert_eq!(listed["unaccounted"], 0, "{listed}");
@@ -106,7 +106,7 @@ pub(crate) fn start_new_nodes(
     words.extend(["--origin", &origin, "--out", &folders.recovery]);
     words.extend(["--development", &development]);
     words.extend(triples.iter().flat_map(|three| ["--node", three.as_str()]));
-    let answer = laptop.json(&words, 0);
+    let answer = laptop.run_json(&words, 0);
     assert_eq!(answer["signed"], true, "{answer}");
     let binary = programs::path("tally-node").unwrap();
     let start = |config: &Value| {
@@ -141,7 +141,7 @@ fn check_first_lost(laptop: &Laptop<'_>, folders: &Folders, nodes: &str, exit: i
         own.then_some(path)
     });
     let words = ["receipt", "current", &receipt.unwrap(), "--nodes", nodes];
-    laptop.json(&words, exit)
+    laptop.run_json(&words, exit)
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
@@ -153,7 +153,7 @@ async fn from_a_copy_and_receipts_to_a_new_log_that_verifies() {
     check_missing_leaves(&laptop, &folders);
     let (nodes, running) = start_new_nodes(&laptop, &folders);
     let cluster_options = ["--bundle", &folders.bundle, "--nodes", &nodes];
-    let run = |words: &[&str]| laptop.json(&[words, &cluster_options[..]].concat(), 0);
+    let run = |words: &[&str]| laptop.run_json(&[words, &cluster_options[..]].concat(), 0);
 
     let admin = stage.cluster.admin_key_file();
     let key = admin.to_str().unwrap();
@@ -162,7 +162,7 @@ async fn from_a_copy_and_receipts_to_a_new_log_that_verifies() {
     assert_eq!(started["leaves"], COPIED + 1, "{started}");
     let results = || {
         let words = ["results", "--units", "--unreleased", "--nodes", &nodes];
-        laptop.json(&words, 0)
+        laptop.run_json(&words, 0)
     };
     let before = results();
     assert_eq!(before["units_reported"], COPIED, "{before}");
@@ -194,7 +194,7 @@ async fn from_a_copy_and_receipts_to_a_new_log_that_verifies() {
     assert_eq!(receipts.len(), LATER);
     for receipt in &receipts {
         let verify = ["receipt", "verify", receipt, "--bundle", &folders.bundle];
-        let checked = laptop.json(&verify, 0);
+        let checked = laptop.run_json(&verify, 0);
         assert_eq!(checked["receipts"][0]["verdict"], "recorded", "{checked}");
     }
     // A second run adds no leaf.
@@ -218,13 +218,13 @@ async fn old_nodes_that_come_back_are_retired_by_command() {
     let next = COPIED + LATER;
     stage.send_report(next).await.unwrap();
     let laptop = laptop(&stage);
-    let retired = laptop.json(&["recover", "retire", "--bundle", &folders.bundle], 0);
+    let retired = laptop.run_json(&["recover", "retire", "--bundle", &folders.bundle], 0);
     assert_eq!(retired["retired"].as_array().unwrap().len(), 3, "{retired}");
     let (path, key) = crate::laptop::write_sheet(&stage, next + 1, stage.folder());
     let path = path.display().to_string();
     let key = key.display().to_string();
     let submit = ["submit", &path, "--key", &key, "--yes", "--wait", "3"];
-    let sent = laptop.json(&submit, 3);
+    let sent = laptop.run_json(&submit, 3);
     assert_eq!(sent["state"], "waiting", "{sent}");
 }
 
@@ -233,7 +233,7 @@ async fn recovery_from_a_backup_keeps_the_embargo() {
     let night = Night::generate(7, &NightSize::units(5));
     let stage = Stage::prepare_embargoed(night, Vec::new())
         .unwrap()
-        .run()
+        .start()
         .await
         .unwrap();
     let folders = Folders::of(&stage);
@@ -243,7 +243,7 @@ async fn recovery_from_a_backup_keeps_the_embargo() {
     }
     let reader = &key_files(&stage, "reader")[0];
     let backup = &format!("{}.tar", folders.copy);
-    laptop.json(
+    laptop.run_json(
         &["backup", "save", "--out", backup, "--read-key", reader],
         0,
     );
@@ -252,7 +252,7 @@ async fn recovery_from_a_backup_keeps_the_embargo() {
     for ordinal in stage.cluster.ordinals() {
         stage.cluster.kill(ordinal).await.unwrap();
     }
-    laptop.json(&["backup", "restore", backup, "--out", &folders.copy], 0);
+    laptop.run_json(&["backup", "restore", backup, "--out", &folders.copy], 0);
     let (nodes, _running) = start_new_nodes(&laptop, &folders);
     let cluster_options = ["--bundle", &folders.bundle, "--nodes", &nodes];
     let start = [
@@ -265,8 +265,8 @@ async fn recovery_from_a_backup_keeps_the_embargo() {
     ];
     retry_start(&laptop, &[&start[..], &cluster_options].concat()).await;
     let results = ["results", "--unreleased", "--nodes", &nodes];
-    laptop.json(&results, 4);
-    let read = laptop.json(&[&results[..], &["--read-key", reader]].concat(), 0);
+    laptop.run_json(&results, 4);
+    let read = laptop.run_json(&[&results[..], &["--read-key", reader]].concat(), 0);
     assert_eq!(
         (&read["units_reported"], &read["embargoed"]),
         (&COPIED.into(), &true.into())
@@ -291,7 +291,7 @@ fn amend_and_certify(laptop: &Laptop<'_>) {
     std::fs::write(&path, serde_json::to_string(&sheet).unwrap()).unwrap();
     let path = path.to_str().unwrap();
     let key = key.to_str().unwrap();
-    laptop.json(&["submit", path, "--key", key, "--yes"], 0);
+    laptop.run_json(&["submit", path, "--key", key, "--yes"], 0);
     sign_as(
         laptop,
         "publisher",
@@ -304,7 +304,7 @@ fn amend_and_certify(laptop: &Laptop<'_>) {
     let text = std::fs::read_to_string(path).unwrap();
     std::fs::write(path, text.replace(unit.as_str(), other.as_str())).unwrap();
     let key = key.replace(unit.as_str(), other.as_str());
-    laptop.json(&["submit", path, "--key", &key, "--yes"], 6);
+    laptop.run_json(&["submit", path, "--key", &key, "--yes"], 6);
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
@@ -312,11 +312,11 @@ async fn recovery_restores_an_added_candidate_and_publishes_nothing() {
     let mut night = Night::generate_of_kind(testkit::NightKind::Count, 7, &NightSize::units(6));
     night.rules = night.rules.with_safeguards();
     let stage = Stage::prepare_night_of(night, 3).unwrap();
-    let stage = stage.run().await.unwrap();
+    let stage = stage.start().await.unwrap();
     let folders = Folders::of(&stage);
     let laptop = laptop(&stage);
     stage.cluster.wait_for_same_tree(1).await.unwrap();
-    laptop.json(&["log", "archive", &folders.copy], 0);
+    laptop.run_json(&["log", "archive", &folders.copy], 0);
     amend_and_certify(&laptop);
     for ordinal in stage.cluster.ordinals() {
         stage.cluster.kill(ordinal).await.unwrap();
@@ -342,7 +342,7 @@ async fn recovery_restores_an_added_candidate_and_publishes_nothing() {
         "--out",
         &folders.new_receipts,
     ];
-    let refilled = laptop.json(&[&refill[..], &cluster_options].concat(), 4);
+    let refilled = laptop.run_json(&[&refill[..], &cluster_options].concat(), 4);
     assert_eq!(refilled["not_sent"], serde_json::json!([]), "{refilled}");
     let listed = refilled["sign_again"].to_string();
     assert!(
@@ -357,11 +357,11 @@ async fn recovery_restores_an_added_candidate_and_publishes_nothing() {
         &[&["certify"], &cluster_options[..]].concat(),
         0,
     );
-    let refilled = laptop.json(&[&refill[..], &cluster_options].concat(), 4);
+    let refilled = laptop.run_json(&[&refill[..], &cluster_options].concat(), 4);
     assert_eq!(refilled["after_certification"], serde_json::json!([]));
     assert!(!refilled.to_string().contains("the certification"));
-    let all = laptop.json(&["results", "--unreleased", "--nodes", &nodes], 0);
+    let all = laptop.run_json(&["results", "--unreleased", "--nodes", &nodes], 0);
     assert_eq!(all["units_reported"], 1, "{all}");
-    let public = laptop.json(&["results", "--nodes", &nodes], 0);
+    let public = laptop.run_json(&["results", "--nodes", &nodes], 0);
     assert_eq!(public["units_released"], 0, "{public}");
 }

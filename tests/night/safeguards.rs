@@ -27,13 +27,13 @@ fn laptop(stage: &Stage) -> Laptop<'_> {
 pub(crate) fn sign_as(laptop: &Laptop<'_>, role: &str, words: &[&str], code: i32) -> Value {
     let keys = key_files(laptop.stage, role);
     let signers = ["--key", &keys[0], "--key", &keys[1], "--yes"];
-    laptop.json(&[words, &signers].concat(), code)
+    laptop.run_json(&[words, &signers].concat(), code)
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn first_report_after_a_certification_waits_for_two_reviewers() {
     let stage = Stage::prepare_night_of(night(), 3).unwrap();
-    let stage = stage.run().await.unwrap();
+    let stage = stage.start().await.unwrap();
     let laptop = laptop(&stage);
     stage.send_report(0).await.unwrap();
     sign_as(&laptop, "publisher", &["close", "--reason", "done"], 0);
@@ -48,7 +48,7 @@ async fn first_report_after_a_certification_waits_for_two_reviewers() {
         errors.contains("changes no figure unless reviewers"),
         "{errors}"
     );
-    let reported = || laptop.json(&["results", "--unreleased"], 0)["units_reported"].clone();
+    let reported = || laptop.run_json(&["results", "--unreleased"], 0)["units_reported"].clone();
     assert_eq!(reported(), 1);
 
     let recanvass = ["recanvass", path, "--adopt", "--reason", "found late"];
@@ -74,11 +74,11 @@ async fn second_entry_does_not_take_the_lead_from_accepted_figures() {
     let ballots = Cell::total(ColumnId::parse("ballots").unwrap());
     night.reports[0].worksheet = true_sheet.clone().with([(ballots, 1)]);
     let stage = Stage::prepare_night_of(night, 3).unwrap();
-    let stage = stage.run().await.unwrap();
+    let stage = stage.start().await.unwrap();
     let laptop = laptop(&stage);
     stage.send_report(0).await.unwrap();
     let has_leader = || {
-        let results = laptop.json(&["results", "--unreleased"], 0);
+        let results = laptop.run_json(&["results", "--unreleased"], 0);
         !results.to_string().contains("No leader yet")
     };
     assert!(!has_leader());
@@ -100,7 +100,7 @@ async fn second_entry_does_not_take_the_lead_from_accepted_figures() {
     .unwrap();
     let operator = &key_files(&stage, "operator")[0];
     let attest = ["attest", path.to_str().unwrap(), "--channel", "paper"];
-    laptop.json(&[&attest[..], &["--key", operator, "--yes"]].concat(), 0);
+    laptop.run_json(&[&attest[..], &["--key", operator, "--yes"]].concat(), 0);
     assert_eq!(results_row(&laptop, unit.as_str())["standing"], "held");
     assert!(has_leader());
 }
@@ -108,7 +108,7 @@ async fn second_entry_does_not_take_the_lead_from_accepted_figures() {
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn embargo_outlasts_a_saved_publish_and_keeps_files_private() {
     let stage = Stage::prepare_embargoed(night(), Vec::new()).unwrap();
-    let stage = stage.run().await.unwrap();
+    let stage = stage.start().await.unwrap();
     let laptop = laptop(&stage);
     let named = |name: &str| stage.folder().join(name).display().to_string();
     stage.send_report(0).await.unwrap();
@@ -116,28 +116,28 @@ async fn embargo_outlasts_a_saved_publish_and_keeps_files_private() {
     let saved = named("saved.note");
     let publish = ["publish", "--all", "--reason", "time"];
     let first = ["--key", &publishers[0], "--sign-only", &saved, "--yes"];
-    laptop.json(&[&publish[..], &first].concat(), 0);
+    laptop.run_json(&[&publish[..], &first].concat(), 0);
     sign_as(
         &laptop,
         "publisher",
         &["hold", "--all", "--reason", "stop"],
         0,
     );
-    laptop.json(&["sign", &saved, "--key", &publishers[1], "--yes"], 4);
-    laptop.json(&["results", "--unreleased"], 4);
+    laptop.run_json(&["sign", &saved, "--key", &publishers[1], "--yes"], 4);
+    laptop.run_json(&["results", "--unreleased"], 4);
 
     let archive = named("archive");
     let statement = named("statement.pdf");
     let reader = ["--read-key", &key_files(&stage, "reader")[0]];
-    laptop.json(&[&["log", "archive", &archive], &reader[..]].concat(), 0);
+    laptop.run_json(&[&["log", "archive", &archive], &reader[..]].concat(), 0);
     sign_as(&laptop, "publisher", &["certify"], 0);
     let write = ["statement", "--out", &statement];
-    laptop.json(&[&write[..], &reader].concat(), 0);
+    laptop.run_json(&[&write[..], &reader].concat(), 0);
     let others_read = |path: &str| std::fs::metadata(path).unwrap().mode() & 0o077 != 0;
     assert!(!others_read(&archive) && !others_read(&statement));
 
     sign_as(&laptop, "publisher", &publish, 0);
-    laptop.json(&["log", "archive", &archive], 0);
+    laptop.run_json(&["log", "archive", &archive], 0);
     assert!(others_read(&archive));
 
     let verifier = Program::new(xtask::root().join("ops/dev/verifier.sh"));
@@ -157,14 +157,14 @@ async fn embargo_outlasts_a_saved_publish_and_keeps_files_private() {
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn refusal_and_question_come_before_the_passphrase() {
     let stage = Stage::prepare_night_of(night(), 3).unwrap();
-    let stage = stage.run().await.unwrap();
+    let stage = stage.start().await.unwrap();
     let laptop = laptop(&stage);
     let passphrase = stage.folder().join("passphrase");
     std::fs::write(&passphrase, "a long enough passphrase\n").unwrap();
     let publishers = key_files(&stage, "publisher");
     for key in &publishers[..2] {
         let file = passphrase.to_str().unwrap();
-        laptop.json(&["key", "encrypt", key, "--passphrase-file", file], 0);
+        laptop.run_json(&["key", "encrypt", key, "--passphrase-file", file], 0);
     }
     let one = &publishers[0];
     let other = &publishers[1];

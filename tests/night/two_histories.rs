@@ -23,7 +23,7 @@ fn start_backups(stage: &Stage, metrics: SocketAddr, nodes: &[&str]) -> ChildPro
     let keep = stage
         .cluster
         .tally()
-        .line(&words)
+        .arg_line(&words)
         .args(nodes)
         .folder(stage.folder());
     ChildProcess::spawn(keep.into_command().into(), &stage.folder().join("keep.log")).unwrap()
@@ -77,7 +77,7 @@ async fn lose_two_reports(laptop: &Laptop<'_>, metrics: SocketAddr) -> PathBuf {
     let stage = laptop.stage;
     let cluster = &laptop.stage.cluster;
     stage.send_report(0).await.unwrap();
-    cluster.snapshot(&[1, 2, 3]).unwrap();
+    cluster.snapshot_disks(&[1, 2, 3]).unwrap();
     let service = start_backups(stage, metrics, &[]);
     stage.send_report(1).await.unwrap();
     wait_for_metric(stage, metrics, "tally_backup_leaves 3").await;
@@ -87,7 +87,7 @@ async fn lose_two_reports(laptop: &Laptop<'_>, metrics: SocketAddr) -> PathBuf {
     let backups = files_with_extension(&stage.folder().join("backups"), "tar").unwrap();
     stage.send_report(2).await.unwrap();
 
-    cluster.restore(&[1, 2, 3]).await.unwrap();
+    cluster.restore_disks(&[1, 2, 3]).await.unwrap();
     let _service = start_backups(stage, metrics, &[]);
     wait_for_metric(stage, metrics, "tally_backup_log_lost 1").await;
     // These chairs hand in no outbox.
@@ -121,16 +121,16 @@ async fn restored_nodes_raise_the_alarm_and_a_recovery_joins_both_histories() {
     assert_eq!(verdicts(&laptop, &[]), ["CURRENT", "LOST", "LOST"]);
 
     let first_backup = first_backup.to_str().unwrap();
-    laptop.json(
+    laptop.run_json(
         &["backup", "restore", first_backup, "--out", &folders.copy],
         0,
     );
     let (nodes, _running) = start_new_nodes(&laptop, &folders);
     let second_log = stage.folder().join("second").display().to_string();
     let file = format!("{second_log}.tar");
-    laptop.json(&["recover", "retire", "--bundle", &folders.bundle], 0);
-    laptop.json(&["backup", "save", "--out", &file], 0);
-    laptop.json(&["backup", "restore", &file, "--out", &second_log], 0);
+    laptop.run_json(&["recover", "retire", "--bundle", &folders.bundle], 0);
+    laptop.run_json(&["backup", "save", "--out", &file], 0);
+    laptop.run_json(&["backup", "restore", &file, "--out", &second_log], 0);
     let cluster_options = ["--bundle", &folders.bundle, "--nodes", &nodes];
     let start = ["recover", "start", "--from", &folders.copy];
     let outboxes = collect_outboxes(&stage);
@@ -152,13 +152,13 @@ async fn restored_nodes_raise_the_alarm_and_a_recovery_joins_both_histories() {
     laptop
         .tally(&[&swapped[..], &rest, &cluster_options].concat())
         .exits(10);
-    let started = laptop.json(&[&start[..], &sources, &rest, &cluster_options].concat(), 0);
+    let started = laptop.run_json(&[&start[..], &sources, &rest, &cluster_options].concat(), 0);
     assert_eq!(started["refill"]["sent"], 4, "{started}");
     assert_eq!(verdicts(&laptop, &cluster_options), ["CURRENT"; 3]);
-    let repeated = laptop.json(&[&start[..], &sources, &rest, &cluster_options].concat(), 0);
+    let repeated = laptop.run_json(&[&start[..], &sources, &rest, &cluster_options].concat(), 0);
     assert_eq!(repeated["refill"]["recorded"], 0, "{repeated}");
     submit(&laptop, 6, &cluster_options);
-    let results = laptop.json(&["results", "--unreleased", "--nodes", &nodes], 0);
+    let results = laptop.run_json(&["results", "--unreleased", "--nodes", &nodes], 0);
     assert_eq!(results["units_reported"], 7, "{results}");
 
     let _service = start_backups(&stage, metrics, &cluster_options);
@@ -171,12 +171,12 @@ async fn refill_names_the_report_of_a_revoked_key_and_the_lost_certification() {
     let mut night = Night::generate_of_kind(NightKind::Count, 7, &NightSize::units(3));
     night.rules = night.rules.with_safeguards();
     let stage = Stage::prepare_night_of(night, 3).unwrap();
-    let stage = stage.run().await.unwrap();
+    let stage = stage.start().await.unwrap();
     let folders = Folders::of(&stage);
     let laptop = laptop(&stage);
     stage.send_report(0).await.unwrap();
     stage.cluster.wait_for_same_tree(2).await.unwrap();
-    laptop.json(&["log", "archive", &folders.copy], 0);
+    laptop.run_json(&["log", "archive", &folders.copy], 0);
     let (unit, _) = stage.unit(1).unwrap();
     let stolen = stage.folder().join("stolen.pub").display().to_string();
     let verifier = stage.chair_key(&unit).unwrap().verifier();

@@ -8,7 +8,7 @@ use std::time::Duration;
 
 use assets::runbooks::limits;
 use testkit::Program;
-use tests::figures::Figures;
+use tests::figures::TestMeasurements;
 use tests::stage::Stage;
 use tests::watching::{Monitoring, Notification};
 
@@ -57,7 +57,7 @@ fn every_metric_asked_for_exists() {
 }
 
 /// The text of each rule, by the alert's name.
-fn rules() -> BTreeMap<String, String> {
+fn alert_rules() -> BTreeMap<String, String> {
     let rules = fs::read_to_string(xtask::root().join("ops/prometheus/rules/alerts.yml")).unwrap();
     let rules = rules.split("- alert: ").skip(1);
     rules
@@ -71,7 +71,7 @@ fn every_alert_has_a_first_step_and_a_runbook() {
     let folder = xtask::root().join("ops/runbooks");
     let index = fs::read_to_string(folder.join("README.md")).unwrap();
     let mut files = BTreeSet::from([OsString::from("README.md")]);
-    for (alert, rule) in rules() {
+    for (alert, rule) in alert_rules() {
         let (_, file) = rule.split_once("runbook: ops/runbooks/").unwrap();
         let file = file.lines().next().unwrap();
         for part in [
@@ -111,7 +111,7 @@ fn every_alert_has_a_first_step_and_a_runbook() {
 
 #[test]
 fn alerts_have_the_limits_of_the_verdict() {
-    let rules = rules();
+    let rules = alert_rules();
     for (alert, comparison, limit) in [
         ("TallyCertificateExpiring", "<", limits::CERTIFICATE_SECONDS),
         (
@@ -222,7 +222,7 @@ async fn the_dead_mans_switch_hears_each_minute() {
     let first = first.await.unwrap().at;
     let second = monitoring.wait_for_alert("a second sign", patience, after(first));
     let second = second.await.unwrap().at;
-    Figures::of("dead man's switch")
+    TestMeasurements::of("dead man's switch")
         .time("between", second.saturating_sub(first))
         .print();
 }

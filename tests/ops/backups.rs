@@ -17,7 +17,7 @@ async fn the_newest_backups_are_kept() {
     let folder = stage.folder().join("backups");
     let address = ports::reserve(1).unwrap()[0];
     let keep = format!("backup keep --every 1 --copies 2 --metrics {address} --to");
-    let keep = stage.cluster.tally().line(&keep).arg(&folder);
+    let keep = stage.cluster.tally().arg_line(&keep).arg(&folder);
     let log = stage.folder().join("backups.log");
     let running = ChildProcess::spawn(keep.into_command().into(), &log).unwrap();
     let list_backups = || -> Vec<PathBuf> {
@@ -46,7 +46,7 @@ async fn the_newest_backups_are_kept() {
     drop(running);
     let newest = list_backups().pop().unwrap();
     let fingerprint = stage.cluster.keyed_election.fingerprint.to_string();
-    let verify = tally().line("--json backup verify").arg(newest);
+    let verify = tally().arg_line("--json backup verify").arg(newest);
     let proof = verify.args(["--fingerprint", &fingerprint]).run_async();
     assert_eq!(proof.await.exits(0).number("leaves"), 2);
 }

@@ -53,7 +53,7 @@ async fn every_panel_has_data_and_every_figure_is_true() {
     let expect = async |what: &str, expected: &[(&str, &str)]| {
         let mut shown = BTreeMap::new();
         let waited = night.cluster.wait(what, PATIENCE, async || {
-            shown = monitoring.figures().await.unwrap();
+            shown = monitoring.dashboard_figures().await.unwrap();
             let is_shown = |(title, end): &(&str, &str)| shown[*title].ends_with(end);
             expected.iter().all(is_shown).then_some(())
         });
@@ -107,7 +107,7 @@ fn start_backups(night: &CanaryNight, monitoring: &Monitoring) -> ChildProcess {
     let keep = night
         .cluster
         .tally()
-        .line(&format!("backup keep --metrics {backups} --to"));
+        .arg_line(&format!("backup keep --metrics {backups} --to"));
     let keep = keep.arg(night.path("backups")).into_command();
     monitoring
         .write_targets("backups.yml", &[("backups".to_owned(), backups)])

@@ -26,7 +26,7 @@ pub(crate) struct CanaryNight {
     /// Where each node serves its pages.
     pub(crate) pages: Vec<SocketAddr>,
     /// Where the canary serves its metrics and the health page.
-    pub(crate) canary: SocketAddr,
+    pub(crate) canary_address: SocketAddr,
     pub(crate) generated: testkit::Night,
     folder: tempfile::TempDir,
 }
@@ -53,8 +53,8 @@ impl CanaryNight {
         let cluster = cluster.unwrap();
         Self {
             pages: cluster.enable_pages().unwrap(),
-            cluster: cluster.begin().await.unwrap(),
-            canary: ports::reserve(1).unwrap()[0],
+            cluster: cluster.start_prepared().await.unwrap(),
+            canary_address: ports::reserve(1).unwrap()[0],
             generated,
             folder,
         }
@@ -75,9 +75,9 @@ impl CanaryNight {
 
     /// Starts the canary with only these options.
     pub(crate) fn run_canary_only_with(&self, options: &str) -> ChildProcess {
-        let words = format!("canary --metrics {} {options}", self.canary);
+        let words = format!("canary --metrics {} {options}", self.canary_address);
         let key = self.path("election/chairs/canary.key");
-        let canary = self.cluster.tally().line(&words).arg("--key").arg(key);
+        let canary = self.cluster.tally().arg_line(&words).arg("--key").arg(key);
         let canary = canary.arg("--state").arg(self.path("canary-state"));
         ChildProcess::spawn(canary.into_command().into(), &self.path("canary.log")).unwrap()
     }
@@ -113,7 +113,7 @@ impl CanaryNight {
 async fn a_canary_tells_prometheus_whether_chairs_get_receipts() {
     let night = CanaryNight::start(3, 0).await;
     let cluster = &night.cluster;
-    let address = night.canary;
+    let address = night.canary_address;
     let running = night.run_canary("--every 1 --wait 2");
     let shows = async |parts: &[&str]| {
         let shown = async || {
@@ -184,7 +184,7 @@ async fn two_canaries_get_every_receipt_and_leave_no_rival() {
         let canary = night
             .cluster
             .tally()
-            .line("canary --every 1 --reports 4 --key");
+            .arg_line("canary --every 1 --reports 4 --key");
         canary
             .arg(night.path("election/chairs/canary.key"))
             .run_async()
@@ -200,7 +200,7 @@ async fn two_canaries_get_every_receipt_and_leave_no_rival() {
     let trace = night
         .cluster
         .tally()
-        .line("--json trace canary")
+        .arg_line("--json trace canary")
         .run_async()
         .await;
     assert_eq!(trace.json["findings"], serde_json::json!([]));

@@ -82,7 +82,7 @@ async fn three_nodes_run_from_the_image() {
     std::fs::write(&script, text).unwrap();
     run("chmod", &[OsStr::new("755"), script.as_os_str()]);
     stage.cluster.set_node_binary(script);
-    let stage = stage.run().await.unwrap();
+    let stage = stage.start().await.unwrap();
     for n in 0..3 {
         stage.send_report(n).await.unwrap();
     }

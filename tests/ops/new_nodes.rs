@@ -39,7 +39,7 @@ async fn replace_node(night: &CanaryNight) -> (spares::Spares, String) {
     let controls = Controls {
         connections: &connections,
         election: &cluster.election,
-        key: cluster.administrator().unwrap(),
+        key: cluster.admin_key().unwrap(),
         clock,
     };
     let admins = &cluster.keyed_election.people[&Role::Admin];
@@ -55,7 +55,7 @@ async fn replace_node(night: &CanaryNight) -> (spares::Spares, String) {
 
 /// Runs a command in the night's folder, and returns its answer.
 fn tally(night: &CanaryNight, line: &str) -> Value {
-    let program = night.cluster.tally().arg("--json").line(line);
+    let program = night.cluster.tally().arg("--json").arg_line(line);
     let answer = program.folder(night.path("")).run();
     answer.exits(0).only_json()
 }
@@ -91,7 +91,7 @@ fn recover(night: &CanaryNight) -> (Vec<ChildProcess>, String) {
 async fn run_canary(night: &CanaryNight, nodes: &str) -> ChildProcess {
     let canary = night.run_canary_only_with(&format!("--every 1 --nodes {nodes}"));
     let has_compared = async || {
-        let page = reqwest::get(format!("http://{}/", night.canary)).await;
+        let page = reqwest::get(format!("http://{}/", night.canary_address)).await;
         let page = page.ok()?.text().await.ok()?;
         let has_sent = canary.printed().ok()?.contains("leaf");
         (has_sent && page.contains("has kept all")).then_some(())
@@ -132,7 +132,10 @@ async fn replaced_node_and_recovery_raise_no_alarm_about_the_log() {
     drop(canary);
     let start = format!("recover start --from copy --bundle new/bundle --nodes {nodes} --key");
     let is_started = async || {
-        let start = cluster.tally().line(&start).arg(cluster.admin_key_file());
+        let start = cluster
+            .tally()
+            .arg_line(&start)
+            .arg(cluster.admin_key_file());
         (start.folder(night.path("")).run().code == 0).then_some(())
     };
     let (_canary, started) = tokio::join!(

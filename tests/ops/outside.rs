@@ -11,7 +11,7 @@ use axum::Router;
 use axum::http::Uri;
 use cluster_client::clock::{Clock as _, SystemClock};
 use rustix::process::Signal;
-use tests::figures::Figures;
+use tests::figures::TestMeasurements;
 use tests::ports;
 use tests::process::ChildProcess;
 use tests::watching::{Monitoring, Notification};
@@ -28,7 +28,7 @@ const HOUR: i64 = 3_600;
 pub(crate) async fn start_monitoring(night: &CanaryNight) -> Monitoring {
     let folder = night.path("watching");
     let monitoring = Monitoring::start(&night.cluster, &folder).await.unwrap();
-    let targets = format!("- targets: [\"{}\"]", night.canary);
+    let targets = format!("- targets: [\"{}\"]", night.canary_address);
     fs::write(folder.join("canaries.yml"), targets).unwrap();
     monitoring
 }
@@ -122,7 +122,7 @@ async fn each_fault_that_people_meet_reaches_the_pager() {
         }
     };
     let await_alerts = async {
-        let mut figures = Figures::of("alerts after their faults");
+        let mut figures = TestMeasurements::of("alerts after their faults");
         for (alert, content) in [
             ("TallyReportsStopped", "none has reported for 4"),
             (
@@ -217,11 +217,11 @@ async fn restored_nodes_changed_scripts_and_an_old_certificate_raise_alerts() {
         None
     );
 
-    cluster.snapshot(&[1, 2, 3]).unwrap();
+    cluster.snapshot_disks(&[1, 2, 3]).unwrap();
     night.send(0, |_| {}).await;
     let size = cluster.linearizable_results(1).await.unwrap().tree_size;
     let remembers = async || {
-        let page = reqwest::get(format!("http://{}/", night.canary))
+        let page = reqwest::get(format!("http://{}/", night.canary_address))
             .await
             .ok()?;
         let page = page.text().await.ok()?;
@@ -233,8 +233,8 @@ async fn restored_nodes_changed_scripts_and_an_old_certificate_raise_alerts() {
         .unwrap();
     let began = monitoring.now();
     shorten_certificate(&night);
-    cluster.restore(&[1, 2, 3]).await.unwrap();
-    let mut figures = Figures::of("alerts after a restore");
+    cluster.restore_disks(&[1, 2, 3]).await.unwrap();
+    let mut figures = TestMeasurements::of("alerts after a restore");
     for (alert, receiver) in [
         ("TallyLogLost", "pager"),
         ("TallyAddressCertificateExpiring", "desk"),

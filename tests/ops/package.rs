@@ -75,7 +75,7 @@ async fn the_package_installs_holds_a_night_and_leaves() {
 
     let mut stage = Stage::prepare(4, 3).unwrap();
     stage.cluster.set_node_binary(node.clone());
-    let stage = stage.run().await.unwrap();
+    let stage = stage.start().await.unwrap();
     for n in 0..3 {
         stage.send_report(n).await.unwrap();
     }

@@ -34,7 +34,7 @@ const PER_CALLER: usize = 15;
 async fn event_streams_end_when_their_node_freezes() {
     let stage = Stage::prepare(3, 3).unwrap();
     trust_the_proxy(&stage);
-    let stage = stage.run().await.unwrap();
+    let stage = stage.start().await.unwrap();
     let addresses = ports::reserve(3).unwrap();
     let nodes = &stage.cluster.keyed_election.plan.nodes;
     let haproxy = start_haproxy(&stage, &addresses, &[0, 1, 2].map(|node| nodes[node].api));
@@ -74,7 +74,7 @@ async fn a_node_tells_the_callers_of_a_proxy_apart() {
     trust_the_proxy(&stage);
     let limits = format!("\n[limits]\nconnections = {CONNECTIONS}\n");
     stage.configure(&limits).unwrap();
-    let stage = stage.run().await.unwrap();
+    let stage = stage.start().await.unwrap();
     let addresses = ports::reserve(3).unwrap();
     let first = stage.cluster.keyed_election.plan.nodes[0].api;
     let haproxy = start_haproxy(&stage, &addresses, &[first; 3]);
@@ -108,7 +108,7 @@ async fn a_node_tells_the_callers_of_a_proxy_apart() {
 async fn survivor_without_a_majority_serves_both_pages() {
     let stage = Stage::prepare(3, 3).unwrap();
     trust_the_proxy(&stage);
-    let stage = stage.run().await.unwrap();
+    let stage = stage.start().await.unwrap();
     let cluster = &stage.cluster;
     let addresses = ports::reserve(3).unwrap();
     let [first, second] =
@@ -116,7 +116,7 @@ async fn survivor_without_a_majority_serves_both_pages() {
     for ordinal in [2, 3] {
         cluster.kill(ordinal).await.unwrap();
     }
-    let readyz = format!("http://{}/readyz", cluster.operations(1).unwrap());
+    let readyz = format!("http://{}/readyz", cluster.operations_address(1).unwrap());
     let status = async |query| {
         reqwest::get(format!("{readyz}{query}"))
             .await

@@ -100,10 +100,11 @@ async fn a_test_alert_completes_the_list(cluster: &Cluster) {
     let watchdog = monitoring.wait_for_alert("the watchdog", PATIENCE, |it| it.alert == "Watchdog");
     watchdog.await.unwrap();
     until_exit(cluster, &format!("{prometheus} --test-alert"), 11).await;
-    let page = monitoring.wait_for_alert("the test", PATIENCE, |it| it.alert == "TallyTestAlert");
-    let page = page.await.unwrap();
-    assert_eq!(page.receiver, "pager");
-    let code = page
+    let pager_alert =
+        monitoring.wait_for_alert("the test", PATIENCE, |it| it.alert == "TallyTestAlert");
+    let pager_alert = pager_alert.await.unwrap();
+    assert_eq!(pager_alert.receiver, "pager");
+    let code = pager_alert
         .summary
         .trim_end_matches('.')
         .rsplit(' ')
@@ -140,7 +141,7 @@ async fn doctor(cluster: &Cluster, flags: &str) -> (i32, Readiness) {
 
 /// Runs `tally` in the election's folder. The nodes' authority stands in for a public one.
 async fn run_tally(cluster: &Cluster, line: &str) -> ProgramOutput {
-    let tally = cluster.tally().folder(&cluster.paths.folder).line(line);
+    let tally = cluster.tally().folder(&cluster.paths.folder).arg_line(line);
     let tally = tally.variable("SSL_CERT_FILE", &cluster.paths.ca_file);
     tally.variable("TALLY_OUTBOX", "outbox").run_async().await
 }

@@ -69,7 +69,7 @@ fn runbook_commands() -> Vec<RunbookCommand> {
 
 async fn run_tally(stage: &Stage, typed: &str) -> ProgramOutput {
     let tally = stage.cluster.tally().folder(stage.folder());
-    tally.line(typed).run_async().await
+    tally.arg_line(typed).run_async().await
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
@@ -77,7 +77,7 @@ async fn every_command_of_a_runbook_does_what_it_is_given_for() {
     let stage = Stage::open(3).await.unwrap();
     stage.send_report(0).await.unwrap();
     let (unit, _) = stage.unit(0).unwrap();
-    let operations = stage.cluster.operations(1).unwrap().to_string();
+    let operations = stage.cluster.operations_address(1).unwrap().to_string();
     let log = stage.cluster.folder(1).unwrap().join("node.log");
     let placeholders = [
         ("UNIT", unit.as_str()),

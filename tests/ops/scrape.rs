@@ -6,7 +6,7 @@ use std::os::unix::fs::PermissionsExt as _;
 use std::process::{Command, Stdio};
 use std::time::{Duration, Instant};
 
-use tests::figures::Figures;
+use tests::figures::TestMeasurements;
 use tests::load::Times;
 use tests::stage::Stage;
 use tests::watching::Monitoring;
@@ -23,7 +23,7 @@ async fn a_scrape_is_small_and_promtool_finds_nothing_wrong_with_it() {
         for n in 0..3 {
             stage.send_report(n).await.unwrap();
         }
-        let operations = stage.cluster.operations(1).unwrap();
+        let operations = stage.cluster.operations_address(1).unwrap();
         let prometheus = reqwest::Client::new();
         let scrape = async || {
             let address = format!("http://{operations}/metrics");
@@ -40,7 +40,7 @@ async fn a_scrape_is_small_and_promtool_finds_nothing_wrong_with_it() {
             scrape().await;
             scrapes.push(begun.elapsed());
         }
-        Figures::of("scrape")
+        TestMeasurements::of("scrape")
             .count("units", usize::try_from(units).unwrap())
             .count("series", *series_counts.last().unwrap())
             .times("scrape", &scrapes)
@@ -68,14 +68,14 @@ async fn protected_metrics_are_read_with_the_token_alone() {
         fs::write(&file, format!("{token}\n")).unwrap();
         fs::set_permissions(&file, Permissions::from_mode(0o600)).unwrap();
     }
-    let stage = stage.run().await.unwrap();
+    let stage = stage.start().await.unwrap();
 
     let authority = fs::read(&stage.cluster.paths.ca_file).unwrap();
     let client = reqwest::Client::builder()
         .tls_certs_only([reqwest::Certificate::from_pem(&authority).unwrap()])
         .build()
         .unwrap();
-    let operations = stage.cluster.operations(1).unwrap();
+    let operations = stage.cluster.operations_address(1).unwrap();
     for (page, sent, expected) in [
         ("metrics", None, 401),
         ("metrics", Some("wrong"), 401),

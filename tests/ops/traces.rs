@@ -12,7 +12,7 @@ async fn a_report_is_one_trace_from_the_door_through_the_leader_to_the_receipt()
     let stage = Stage::prepare(6, 3).unwrap();
     let collecting = format!("\n[log]\n{}", collector.setting());
     stage.configure(&collecting).unwrap();
-    let stage = stage.run().await.unwrap();
+    let stage = stage.start().await.unwrap();
     // Each report goes to another node first, so some are forwarded.
     for n in 0..6 {
         stage.send_report(n).await.unwrap();

@@ -12,7 +12,7 @@ const ROUNDS: u32 = 400;
 /// The log's signature, two cosignatures and the chair's signature.
 const SIGNATURES: u32 = 4;
 
-fn timed(mut work: impl FnMut(u32)) -> Duration {
+fn fastest_time(mut work: impl FnMut(u32)) -> Duration {
     // The fastest round counts, because other load on the machine can only add time.
     let times = (0..ROUNDS).cycle().take(2_000).map(|round| {
         let began = Instant::now();
@@ -28,7 +28,7 @@ fn a_receipt_costs_little_more_than_its_signatures() {
     let files: Vec<_> = (1..=u64::from(ROUNDS))
         .map(|index| log.receipt(index, &[1, 2]).to_bytes())
         .collect();
-    let receipt_time = timed(|round| {
+    let receipt_time = fastest_time(|round| {
         let bytes = &files[usize::try_from(round).unwrap()];
         let receipt = receipt::UnverifiedReceipt::parse(bytes).unwrap();
         assert!(black_box(receipt.verify(&log.election)).receipt().is_some());
@@ -41,7 +41,7 @@ fn a_receipt_costs_little_more_than_its_signatures() {
         .keys_of(receipt::leaf::Role::Authority)
         .collect();
     let key = keys.iter().find(|key| key.is_claimed_by(line)).unwrap();
-    let signature_time = timed(|_| assert!(black_box(key.verifies(note.text(), line))));
+    let signature_time = fastest_time(|_| assert!(black_box(key.verifies(note.text(), line))));
     println!(
         "one receipt of a night of 1,765 units: {} us to read and verify; one signature of a manifest: {} us",
         receipt_time.as_micros(),

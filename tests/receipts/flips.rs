@@ -80,7 +80,7 @@ fn every_bit_of_one_qr_code() {
 fn every_bit_of_one_manifest() {
     let log = Log::of_night(12, 3);
     let bundle = log.fixture.bundle();
-    let pinned_genesis = log.fixture.fingerprint();
+    let fingerprint = log.fixture.fingerprint();
     let bytes = log.fixture.manifest.bytes();
     let flips = (0..bytes.len()).flat_map(|at| {
         let bits = if usual_or_nightly(1, 8) == 1 {
@@ -105,7 +105,7 @@ fn every_bit_of_one_manifest() {
             files: bundle.files.clone(),
         };
         assert!(
-            Election::open(&changed, pinned_genesis).is_err(),
+            Election::open(&changed, fingerprint).is_err(),
             "bit {position}"
         );
     }
@@ -193,7 +193,7 @@ fn sampled_bits_of_a_nights_receipts() {
                 receipt.checkpoint().checkpoint()
             );
             assert_eq!(
-                (accepted.signers().len(), verification.ignored.len()),
+                (accepted.cosigners().len(), verification.ignored.len()),
                 (2, 1)
             );
             weakened += 1;

@@ -41,7 +41,7 @@ pub(super) struct StoredCluster {
     /// For each node, the stored address of each listener, by its section in `node.toml`.
     listeners: Vec<BTreeMap<String, SocketAddr>>,
     /// The address that replaces each stored one.
-    replacements: BTreeMap<SocketAddr, SocketAddr>,
+    free_addresses: BTreeMap<SocketAddr, SocketAddr>,
 }
 
 impl StoredCluster {
@@ -58,7 +58,7 @@ impl StoredCluster {
         let mut cluster = Self {
             processes: Vec::new(),
             night,
-            replacements: stored.into_iter().copied().zip(free).collect(),
+            free_addresses: stored.into_iter().copied().zip(free).collect(),
             listeners,
         };
         for folder in folders {
@@ -103,12 +103,12 @@ impl StoredCluster {
     /// The URL of a path at the first node's listener `api`, `pages` or `operations`.
     pub(super) fn url(&self, listener: &str, path: &str) -> String {
         let scheme = if listener == "api" { "https" } else { "http" };
-        let address = self.replacements[&self.listeners[0][listener]];
+        let address = self.free_addresses[&self.listeners[0][listener]];
         format!("{scheme}://{address}{path}")
     }
 
     pub(super) fn http_client(&self) -> anyhow::Result<reqwest::Client> {
-        let authority = reqwest::Certificate::from_pem(&self.authority()?)?;
+        let authority = reqwest::Certificate::from_pem(&self.ca_pem()?)?;
         let builder = reqwest::Client::builder().tls_certs_only([authority]);
         Ok(builder.timeout(PATIENCE).no_proxy().build()?)
     }
@@ -120,11 +120,11 @@ impl StoredCluster {
 
     pub(super) fn desks(&self) -> anyhow::Result<DeskClient> {
         let addresses = self.listeners.iter().map(|node| {
-            let address = self.replacements[&node["api"]];
+            let address = self.free_addresses[&node["api"]];
             NodeAddress::parse(&address.to_string())
         });
         let addresses = addresses.collect::<Result<Vec<_>, _>>()?;
-        Ok(DeskClient::open(&addresses, &self.authority()?)?)
+        Ok(DeskClient::open(&addresses, &self.ca_pem()?)?)
     }
 
     /// Waits until `tally status` finds no fault. Fails at once if a node has ended.
@@ -143,13 +143,13 @@ impl StoredCluster {
         }
     }
 
-    fn authority(&self) -> anyhow::Result<Vec<u8>> {
+    fn ca_pem(&self) -> anyhow::Result<Vec<u8>> {
         Ok(fs::read(self.night.path("election/ca.crt"))?)
     }
 
     /// `STORED=FREE` for each port.
     pub(super) fn port_pairs(&self) -> Vec<String> {
-        let pairs = self.replacements.iter();
+        let pairs = self.free_addresses.iter();
         pairs
             .map(|(stored, free)| format!("{}={}", stored.port(), free.port()))
             .collect()

@@ -8,11 +8,11 @@ use std::time::Duration;
 
 use caucus::SubmissionId;
 use cluster_client::answer::{NodeAnswer, NodeFailure};
-use cluster_client::check_receipt;
 use cluster_client::clock::Clock;
 use cluster_client::disk::Disk;
 use cluster_client::outbox::{EntryName, Outbox, UnprovenRecord};
-use cluster_client::retry::{Courier, Delivery, Schedule, SlowNodes, deliver};
+use cluster_client::retry::{Courier, Delivery, RetrySchedule, SlowNodes, deliver};
+use cluster_client::verify_receipt_for;
 use ledger::Outcome;
 use receipt::Receipt;
 use testkit::Random;
@@ -20,7 +20,7 @@ use tests::history::{Op, OperationKind, WriteOutcome};
 use tlog::UnixSeconds;
 use tokio::time::{sleep, timeout};
 
-use crate::place::{HostState, now_micros};
+use crate::host_state::{HostState, now_micros};
 use crate::promises::Promises;
 use crate::stage::SimulationStage;
 use crate::wire::{self, NoAnswer, Request, Submit};
@@ -171,7 +171,7 @@ pub struct SharedClientState {
     pub hosts: Vec<HostState>,
     pub seed: u64,
     /// How many of a thousand deliveries are interrupted by a power cut of the laptop.
-    pub cuts_per_mille: u64,
+    pub laptop_cuts_per_mille: u64,
     /// The pause between two notes of one chair, in milliseconds.
     pub pause_ms: u64,
 }
@@ -191,7 +191,7 @@ pub async fn chair(
     });
     if number == 0 {
         let name = entry_name_of(0);
-        outbox.keep(&name, clients.stage.notes[0].bytes())?;
+        outbox.store(&name, clients.stage.notes[0].bytes())?;
         while clients
             .send_entry(number, &outbox, &name, &mut generator)
             .await
@@ -206,7 +206,7 @@ pub async fn chair(
         ))
         .await;
         let name = entry_name_of(index);
-        outbox.keep(&name, note.bytes())?;
+        outbox.store(&name, note.bytes())?;
         // From here on the note must be sent, whatever happens to the laptop.
         loop {
             let open: Vec<_> = outbox
@@ -242,7 +242,7 @@ pub async fn administrator(
     let mut generator = Random::new(clients.seed * 47);
     let outbox = Outbox::new(Laptop::default());
     let name = entry_name_of(number);
-    outbox.keep(&name, clients.stage.notes[number].bytes())?;
+    outbox.store(&name, clients.stage.notes[number].bytes())?;
     while clients.send_entry(98, &outbox, &name, &mut generator).await {}
     Ok(())
 }
@@ -264,11 +264,11 @@ impl SharedClientState {
     ) -> bool {
         let bytes = outbox.disk().read(&format!("{name}.note")).unwrap();
         let number = self.note_number(&bytes);
-        let schedule = Schedule {
+        let schedule = RetrySchedule {
             budget: Duration::from_secs(6),
             cosignature_wait: Duration::from_millis(900),
             hedge_delay: Duration::from_millis(300),
-            ..Schedule::default()
+            ..RetrySchedule::default()
         };
         let connections = NodeConnections {
             nodes: self.stage.host_count as usize,
@@ -283,7 +283,7 @@ impl SharedClientState {
             &bytes,
             |receipt| self.verify_receipt(number, receipt),
         );
-        let cut = generator.below(1_000) < self.cuts_per_mille;
+        let cut = generator.below(1_000) < self.laptop_cuts_per_mille;
         let time_limit = Duration::from_millis(if cut { 1 + generator.below(40) } else { 60_000 });
         let Ok(delivery) = timeout(time_limit, delivering).await else {
             outbox.disk().lose_power();
@@ -296,7 +296,7 @@ impl SharedClientState {
                 let index = receipted.receipt.index().get();
                 self.record_write(client, invoked, number, WriteOutcome::At(index));
                 self.observed.lock().unwrap().receipted.insert(number);
-                outbox.keep_receipt(name, &receipted.bytes).unwrap();
+                outbox.store_receipt(name, &receipted.bytes).unwrap();
                 false
             }
             Delivery::Refused { refusal, .. } => {
@@ -321,7 +321,7 @@ impl SharedClientState {
     /// Verifies a receipt, and checks on the disks that its promise is kept.
     fn verify_receipt(&self, number: usize, bytes: &[u8]) -> Result<Receipt, String> {
         let note = &self.stage.notes[number];
-        let receipt = check_receipt(self.stage.election(), note, bytes)?;
+        let receipt = verify_receipt_for(self.stage.election(), note, bytes)?;
         let mut promises = self.promises.lock().unwrap();
         promises.record(number, note.bytes(), &receipt, &self.hosts);
         Ok(receipt)

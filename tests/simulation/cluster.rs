@@ -9,8 +9,8 @@ use replica::{ReplicaStatus, Role};
 use testkit::Random;
 
 use crate::host;
+use crate::host_state::{HostState, Trace};
 use crate::nemesis::leads;
-use crate::place::{HostState, Trace};
 use crate::replacement::Replacement;
 use crate::sim::disk::SimDisk;
 use crate::sim::net::host as host_name;
@@ -177,7 +177,7 @@ impl Cluster {
     pub fn crash(&mut self, node: u64) {
         self.sim.crash(host_name(node));
         let host = self.host(node);
-        host.running.lock().unwrap().take();
+        host.running_replica.lock().unwrap().take();
         host.exit_reason.lock().unwrap().take();
         host.disk.lose_power();
         self.down.insert(node);

@@ -8,10 +8,10 @@ use std::time::Duration;
 use replica::interfaces::{Lane, Transport};
 use replica::{Error, PeerNode, Replica, ReplicaConfig, fetch_missing_state};
 
-use crate::damage::FaultyPeer;
-use crate::desk::NodeService;
+use crate::faulty_peer::FaultyPeer;
+use crate::host_state::{HostCommand, HostState, Tracer};
 use crate::large_loss::LargeLoss;
-use crate::place::{HostCommand, HostState, Tracer};
+use crate::node_service::NodeService;
 use crate::sim::has_mutant;
 use crate::sim::net::{self, SimTransport, host};
 use crate::stage::SimulationStage;
@@ -98,7 +98,7 @@ async fn run_node(
         replica.initialize(members.collect()).await?;
     }
     let service = NodeService::open(&host, &stage, replica.clone(), tracer, is_first_start)?;
-    *host.running.lock().unwrap() = Some(replica.clone());
+    *host.running_replica.lock().unwrap() = Some(replica.clone());
     tokio::spawn(execute_orders(host.clone(), replica.clone()));
     tokio::spawn(Arc::clone(&service).run_rounds());
     if !has_mutant("leader-not-judged") {

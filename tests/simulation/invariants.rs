@@ -3,19 +3,19 @@
 
 mod acknowledged;
 mod conflicts;
+mod current_reports;
 mod flushed;
 mod identical;
 mod linear;
 mod once;
-mod order;
 mod receipts;
 mod roots;
 mod states;
-mod tally;
+mod trace_rules;
 
 use crate::chairs::Observations;
 use crate::cluster::Cluster;
-use crate::place::Line;
+use crate::host_state::TracedEvent;
 use crate::promises::Promises;
 use crate::sim::disk::SimState;
 use crate::stage::SimulationStage;
@@ -45,7 +45,7 @@ pub struct RunResults<'a> {
     /// The verified receipts.
     pub promises: &'a Promises,
     /// The trace of all nodes.
-    pub lines: &'a [Line],
+    pub lines: &'a [TracedEvent],
     /// Whether all nodes agreed at the end. If not, their states may differ.
     pub has_converged: bool,
 }
@@ -80,8 +80,8 @@ pub fn all() -> Vec<Box<dyn Invariant>> {
         Box::new(linear::Linear::default()),
         Box::new(identical::Identical::default()),
         Box::new(once::Once::default()),
-        Box::new(tally::Tally::default()),
-        Box::new(order::TraceRules::default()),
+        Box::new(current_reports::CurrentReports::default()),
+        Box::new(trace_rules::TraceRules::default()),
         Box::new(conflicts::Conflicts::default()),
         Box::new(states::States::default()),
     ]

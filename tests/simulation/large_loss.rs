@@ -7,7 +7,7 @@ use std::sync::atomic::Ordering::Relaxed;
 use futures::stream::{BoxStream, StreamExt};
 use prost::Message;
 
-use crate::place::HostState;
+use crate::host_state::HostState;
 use crate::stage::SimulationStage;
 
 /// The largest message that arrives, in bytes. Every report is larger.
@@ -28,7 +28,7 @@ impl LargeLoss {
     /// Returns the message at once, or never if it is lost.
     pub async fn pass<M: Message>(&self, message: M) -> M {
         let is_lossy = {
-            let nodes = self.stage.losing_large.lock().unwrap();
+            let nodes = self.stage.large_loss_nodes.lock().unwrap();
             nodes.contains(&self.host.ordinal) || nodes.contains(&self.peer)
         };
         if is_lossy && message.encoded_len() > LARGEST {

@@ -37,28 +37,25 @@
 
 mod chairs;
 mod cluster;
-// The schedule of a run's faults.
-mod course;
+mod fault_schedule;
 // A connection that damages snapshots.
-mod damage;
-// The service of a simulated node.
-mod desk;
 mod disaster;
+mod faulty_peer;
+mod node_service;
 // The conditions that last during a fault.
-mod harm;
+mod conditions;
 mod host;
 mod invariants;
 mod large_loss;
 mod mutants;
 // The kinds of faults, and how each is caused.
+mod host_state;
 mod nemesis;
 mod panics;
-// The state of a simulated host.
-mod place;
 mod promises;
 mod replacement;
 // The simulated headquarters.
-mod room;
+mod operator;
 mod run;
 mod seeds;
 #[path = "../../crates/replica/tests/sim/lib.rs"]

@@ -12,7 +12,7 @@ use tests::nightly::is_nightly;
 
 use crate::nemesis::FaultKind;
 use crate::seeds;
-use crate::swarm::first_kind;
+use crate::swarm::first_fault_kind;
 
 /// Each defect, with a description.
 pub const MUTANTS: [(&str, &str); 18] = [
@@ -117,7 +117,7 @@ fn find_failing_seed(mutant: &'static str) -> MutantResult {
         by: String::new(),
     };
     let needed = needed_fault(mutant);
-    let suitable = (1..).filter(|seed| needed.is_none_or(|kind| kind == first_kind(*seed)));
+    let suitable = (1..).filter(|seed| needed.is_none_or(|kind| kind == first_fault_kind(*seed)));
     seeds::run(suitable.take(MOST_SEEDS), Some(mutant), |result| {
         caught.seeds += 1;
         if let Some(wrong) = &result.violation {

@@ -7,8 +7,8 @@ use replica::Role;
 use testkit::Random;
 
 use crate::cluster::Cluster;
-use crate::harm::Condition;
-use crate::place::{HostCommand, HostState};
+use crate::conditions::Condition;
+use crate::host_state::{HostCommand, HostState};
 use crate::replacement::Replacement;
 use crate::torn;
 
@@ -36,7 +36,7 @@ pub enum FaultKind {
     /// Nodes are cut off one by one, and reconnected in another order.
     Swizzle,
     /// Messages between two nodes are delayed, and then all arrive.
-    Hold,
+    DelayMessages,
     /// The fsyncs of one node take very long.
     SlowDisk,
     /// An fsync of one node fails. The node exits and starts again.
@@ -79,7 +79,7 @@ impl FaultKind {
         Self::OneWay,
         Self::Bridge,
         Self::Swizzle,
-        Self::Hold,
+        Self::DelayMessages,
         Self::SlowDisk,
         Self::DiskError,
         Self::Wipe,
@@ -106,7 +106,7 @@ impl FaultKind {
         !self.replaces() && !matches!(self, Self::Wipe)
     }
 
-    /// Whether the cluster's service is checked during it, if it is the only fault (`course.rs`).
+    /// Whether the cluster's service is checked during it, if it is the only fault (`fault_schedule.rs`).
     pub const fn is_judged_alone(self) -> bool {
         self.stalls_leader()
             || matches!(self, Self::IsolateFollower | Self::Bridge | Self::LargeLoss)
@@ -129,7 +129,7 @@ impl FaultKind {
             Self::OneWay => "one_way",
             Self::Bridge => "bridge",
             Self::Swizzle => "swizzle",
-            Self::Hold => "hold",
+            Self::DelayMessages => "hold",
             Self::SlowDisk => "slow_disk",
             Self::DiskError => "disk_error",
             Self::Wipe => "wipe",
@@ -162,7 +162,7 @@ impl FaultKind {
             | Self::Partition
             | Self::OneWay
             | Self::Swizzle
-            | Self::Hold
+            | Self::DelayMessages
             | Self::SlowDisk
             | Self::DiskError
             | Self::Wipe
@@ -230,7 +230,7 @@ pub fn inject(
             let few = order.take(1 + generator.below(cluster.plan.nodes) as usize);
             few.flat_map(|node| isolate(cluster, node)).collect()
         }
-        FaultKind::Hold => {
+        FaultKind::DelayMessages => {
             let (one, other) = cluster.pair(generator)?;
             vec![Condition::Delay(one, other)]
         }
@@ -340,7 +340,7 @@ pub fn effect_count(cluster: &Cluster, kind: FaultKind) -> u64 {
         | FaultKind::OneWay
         | FaultKind::Bridge
         | FaultKind::Swizzle
-        | FaultKind::Hold => sum(|host| host.failed_calls.load(Relaxed)),
+        | FaultKind::DelayMessages => sum(|host| host.failed_calls.load(Relaxed)),
         FaultKind::SlowDisk => sum(|host| host.disk.slow_fsyncs()),
         FaultKind::DiskError => sum(|host| host.disk.failures()),
         FaultKind::Wipe => sum(|host| host.refused_starts.load(Relaxed)),

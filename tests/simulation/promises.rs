@@ -8,7 +8,7 @@
 use receipt::{CosignerKind, Receipt};
 use tlog::Hash;
 
-use crate::place::{HostState, now_micros};
+use crate::host_state::{HostState, now_micros};
 use crate::sim::disk::SimDisk;
 
 /// A receipt that a client has verified.
@@ -50,7 +50,7 @@ impl Promises {
     /// Records a verified receipt, and checks its signers' disks.
     pub fn record(&mut self, number: usize, note: &[u8], receipt: &Receipt, hosts: &[HostState]) {
         let nodes = receipt
-            .signers()
+            .cosigners()
             .iter()
             .filter_map(|signer| match signer.kind {
                 CosignerKind::Node(ordinal) => Some(ordinal),

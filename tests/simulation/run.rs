@@ -10,15 +10,15 @@ use tokio::task::spawn_local;
 
 use crate::chairs::{self, Observations, SharedClientState};
 use crate::cluster::Cluster;
-use crate::course::FaultSchedule;
+use crate::fault_schedule::FaultSchedule;
+use crate::host_state::Trace;
 use crate::invariants::{self, Invariant, RunResults};
 use crate::nemesis::Counts;
 use crate::panics::Panics;
-use crate::place::Trace;
 use crate::promises::Promises;
 use crate::stage::SimulationStage;
 use crate::swarm::{Plan, SNAPSHOT_DEADLINE_MS, plan};
-use crate::{disaster, harm, room};
+use crate::{conditions, disaster, operator};
 
 /// After the last fault is removed, the cluster must recover within this time, in virtual
 /// milliseconds.
@@ -82,7 +82,7 @@ pub fn run(seed: u64) -> Report {
             if schedule.is_over() && now >= plan.heal_at + schedule.delay_ms {
                 cluster.damage_snapshots(false);
                 cluster.sim.set_fail_rate(0.0);
-                harm::impose(&mut cluster, &[]);
+                conditions::impose(&mut cluster, &[]);
                 healing = Some(HealingPhase::new(now));
             }
         }
@@ -150,7 +150,7 @@ fn client_state(plan: &Plan, stage: &Arc<SimulationStage>, cluster: &Cluster) ->
         promises: Arc::new(Mutex::new(promises)),
         hosts: cluster.hosts.clone(),
         seed: plan.seed,
-        cuts_per_mille: plan.cuts_per_mille,
+        laptop_cuts_per_mille: plan.laptop_cuts_per_mille,
         pause_ms: plan.pause_ms,
     }
 }
@@ -185,7 +185,7 @@ fn start_clients(cluster: &mut Cluster, clients: &SharedClientState) -> Arc<Mute
             }));
         }
         all.push(spawn_local(chairs::repeater(clients.clone())));
-        all.push(spawn_local(room::run_operator(clients.clone())));
+        all.push(spawn_local(operator::run_operator(clients.clone())));
         for number in 0..2 {
             all.push(spawn_local(chairs::reader(clients.clone(), number)));
         }
@@ -344,10 +344,11 @@ fn effects(
     cluster: &Cluster,
     observations: &Observations,
     promises: &Promises,
-    lines: &[crate::place::Line],
+    lines: &[crate::host_state::TracedEvent],
 ) -> BTreeMap<String, u64> {
     use std::sync::atomic::Ordering::Relaxed;
-    let sum = |of: fn(&crate::place::HostState) -> u64| cluster.hosts.iter().map(of).sum::<u64>();
+    let sum =
+        |of: fn(&crate::host_state::HostState) -> u64| cluster.hosts.iter().map(of).sum::<u64>();
     let events = |name: &str| lines.iter().filter(|line| line.3.name() == name).count() as u64;
     [
         ("leaders", events("leads")),

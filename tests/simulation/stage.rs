@@ -9,7 +9,7 @@ use receipt::{BundledManifest, Election, Manifest, NodeId, NodeLine, Policy};
 use testkit::{Fixture, Night, Person, Random};
 use tlog::{CosignerKey, LeafIndex, Origin, SignedNote, TreeSize, UnixSeconds, leaf_hash, sha256};
 
-use crate::place::HostState;
+use crate::host_state::HostState;
 use crate::sim::disk::SimState;
 use crate::sim::net::host;
 
@@ -25,7 +25,7 @@ pub struct SimulationStage {
     /// The manifest's second version, if a node is replaced.
     pub successor: Option<Successor>,
     /// Nodes that can neither send nor receive large messages now.
-    pub losing_large: Mutex<BTreeSet<u64>>,
+    pub large_loss_nodes: Mutex<BTreeSet<u64>>,
     /// All notes. The first is the manifest, and the last its successor if there is one. A note's
     /// number is its index here.
     pub notes: Vec<SignedNote>,
@@ -77,7 +77,7 @@ impl SimulationStage {
             nodes,
             host_count: nodes + u64::from(successor.is_some()),
             successor,
-            losing_large: Mutex::default(),
+            large_loss_nodes: Mutex::default(),
             notes,
             host_states: Mutex::default(),
             fixture,
@@ -169,7 +169,7 @@ impl Successor {
         content.nodes.push(NodeLine {
             ordinal: spare,
             id: NodeId::parse(&host(spare)).unwrap(),
-            log: fixture.log_key().verifier().clone(),
+            log_key: fixture.log_key().verifier().clone(),
             cosigner: cosigner(&content.origin, spare).verifier().clone(),
         });
         let receipt_policy = Policy::receipt_for(&content).to_string().into_bytes();

@@ -12,7 +12,7 @@ use tlog::Hash;
 use tlog::witness::gossip::{DigestPosition as Position, StateComparison, StateMismatches};
 use tokio::time::sleep;
 
-use crate::place::{HostState, now_micros};
+use crate::host_state::{HostState, now_micros};
 use crate::sim::disk::SimState;
 use crate::sim::has_mutant;
 use crate::wire::{self, Digest, Request};
@@ -35,7 +35,7 @@ pub fn digests(replica: &Replica<SimState>, entry: u64) -> Vec<Digest> {
     let at_entry = at_entry.map(|digest| (entry, digest));
     let both = newest.into_iter().chain(at_entry);
     let digest = |(after, digest): (u64, Hash)| Digest {
-        after,
+        after_entry: after,
         digest: digest.as_bytes().to_vec(),
     };
     both.map(digest).collect()
@@ -51,7 +51,7 @@ pub async fn compare(host: HostState, replica: Replica<SimState>, nodes: u64) {
                 continue;
             };
             let request = Request {
-                compare_after: Some(own.after),
+                compare_after: Some(own.after_entry),
                 ..Request::default()
             };
             let Ok(answer) = wire::ask(other, &request, PERIOD).await else {
@@ -59,13 +59,13 @@ pub async fn compare(host: HostState, replica: Replica<SimState>, nodes: u64) {
             };
             let mut equal = BTreeMap::new();
             for theirs in answer.digests {
-                let known = if theirs.after == own.after {
+                let known = if theirs.after_entry == own.after_entry {
                     Hash::from_slice(&own.digest)
                 } else {
-                    replica.side_digest_after(theirs.after)
+                    replica.side_digest_after(theirs.after_entry)
                 };
                 let digests = known.zip(Hash::from_slice(&theirs.digest));
-                let position = Position::Entry(theirs.after);
+                let position = Position::Entry(theirs.after_entry);
                 equal.extend(digests.map(|(own, theirs)| (position, own == theirs)));
             }
             host.comparisons.fetch_add(equal.len() as u64, Relaxed);

@@ -28,7 +28,7 @@ pub struct Plan {
     /// Pause between two notes of one chair, in milliseconds.
     pub pause_ms: u64,
     /// How many of a thousand deliveries are interrupted by a power cut of the laptop.
-    pub cuts_per_mille: u64,
+    pub laptop_cuts_per_mille: u64,
     /// The kinds of faults in this run.
     pub kinds: Vec<FaultKind>,
     /// The node that the spare replaces, if one of the kinds is a replacement.
@@ -61,7 +61,7 @@ const GROUPS: usize = 6;
 /// Derives the settings from a seed.
 pub fn plan(seed: u64) -> Plan {
     let mut generator = Random::new(seed ^ 0x0074_616c_6c79);
-    let first = first_kind(seed);
+    let first = first_fault_kind(seed);
     let mut nodes = [3, 3, 5][generator.below(3) as usize];
     if first == FaultKind::Bridge {
         nodes = 5;
@@ -140,7 +140,7 @@ pub fn plan(seed: u64) -> Plan {
         chairs,
         // The pause is chosen so that chairs report as long as there are faults.
         pause_ms: (end_ms * chairs / NOTES).saturating_sub(60).max(40),
-        cuts_per_mille: [0, 60][generator.below(2) as usize],
+        laptop_cuts_per_mille: [0, 60][generator.below(2) as usize],
         kinds,
         replaced_node: replaced,
         faults,
@@ -149,7 +149,7 @@ pub fn plan(seed: u64) -> Plan {
 }
 
 /// The first kind of fault of a run. It rotates with the seeds, so that each occurs regularly.
-pub const fn first_kind(seed: u64) -> FaultKind {
+pub const fn first_fault_kind(seed: u64) -> FaultKind {
     FaultKind::ALL[(seed % FaultKind::ALL.len() as u64) as usize]
 }
 

@@ -36,7 +36,7 @@ async fn step(replica: &Replica<SimState>, stage: &SimulationStage) -> Result<()
         return Ok(());
     }
     // A new leader may not have applied the newest manifest yet.
-    replica.read_barrier().await?;
+    replica.linearize_read().await?;
     let size = TreeSize::new(replica.applied_watch().borrow().tree_size);
     let nodes = stage.nodes_at(replica.state(), size).iter();
     let nodes: BTreeSet<u64> = nodes.map(|node| node.ordinal).collect();

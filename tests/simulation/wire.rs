@@ -29,7 +29,7 @@ pub struct Request {
     #[prost(bool, tag = "4")]
     pub read_index: bool,
     #[prost(message, optional, tag = "5")]
-    pub cosign: Option<Head>,
+    pub cosign: Option<TreeHead>,
     #[prost(bytes = "vec", tag = "6")]
     pub publish: Vec<u8>,
     /// A command for headquarters, for the leader.
@@ -53,7 +53,7 @@ pub struct Submit {
 
 /// A size and a root.
 #[derive(Clone, PartialEq, Message)]
-pub struct Head {
+pub struct TreeHead {
     /// Number of leaves.
     #[prost(uint64, tag = "1")]
     pub size: u64,
@@ -67,7 +67,7 @@ pub struct Head {
 pub struct Digest {
     /// The entry's index.
     #[prost(uint64, tag = "1")]
-    pub after: u64,
+    pub after_entry: u64,
     #[prost(bytes = "vec", tag = "2")]
     pub digest: Vec<u8>,
 }
@@ -81,7 +81,7 @@ pub struct Response {
     pub receipt: Vec<u8>,
     /// The current tree.
     #[prost(message, optional, tag = "3")]
-    pub head: Option<Head>,
+    pub head: Option<TreeHead>,
     #[prost(uint64, optional, tag = "4")]
     pub index: Option<u64>,
     #[prost(string, tag = "5")]

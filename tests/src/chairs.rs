@@ -11,7 +11,7 @@ use cluster_client::clock::{Clock, SystemClock};
 use cluster_client::disk::Directory;
 use cluster_client::outbox::{EntryName, Outbox};
 use cluster_client::random::Random;
-use cluster_client::retry::{Delivery, Schedule};
+use cluster_client::retry::{Delivery, RetrySchedule};
 use cluster_client::{Client, chair};
 use receipt::leaf::{Gate, Scope, StatedReason};
 use receipt::{Leaf, Receipt};
@@ -19,7 +19,7 @@ use rehearsal::deliver;
 use tlog::{SignedNote, SignerKey, UnixSeconds, sha256};
 
 /// A schedule with retries that outlast a change of leader.
-pub const PATIENT_RETRIES: Schedule = Schedule {
+pub const PATIENT_RETRIES: RetrySchedule = RetrySchedule {
     budget: Duration::from_secs(30),
     cosignature_wait: Duration::from_secs(2),
     hedge_delay: Duration::from_millis(700),
@@ -136,7 +136,7 @@ impl ChairClient {
     /// Keeps a signed note in the outbox, sends it, verifies its receipt and keeps the receipt.
     pub async fn send(&self, note: &SignedNote) -> anyhow::Result<SendResult> {
         let name = name_of(note)?;
-        self.outbox.keep(&name, note.bytes())?;
+        self.outbox.store(&name, note.bytes())?;
         let sent = self.clock.monotonic();
         match deliver(&self.inner, &self.outbox, &name, note).await? {
             Delivery::Receipted(delivered) => Ok(SendResult::Receipted(Box::new(ReceiptedNote {

@@ -115,7 +115,7 @@ fn with_own_log_keys(
 impl Cluster {
     /// Creates the election, starts every node, and opens the log with the manifest.
     pub async fn start(spec: Spec) -> anyhow::Result<Self> {
-        Self::prepare(spec)?.begin().await
+        Self::prepare(spec)?.start_prepared().await
     }
 
     /// Adds these lines to the configuration of every node.
@@ -146,7 +146,7 @@ impl Cluster {
     }
 
     /// Starts every node of a prepared cluster, and opens the log with the manifest.
-    pub async fn begin(self) -> anyhow::Result<Self> {
+    pub async fn start_prepared(self) -> anyhow::Result<Self> {
         for ordinal in self.ordinals() {
             self.start_node(ordinal)?;
         }
@@ -226,12 +226,12 @@ impl Cluster {
             connections: &self.connections,
             bundle: &self.keyed_election.bundle,
             election: &self.election,
-            key: self.administrator()?,
+            key: self.admin_key()?,
         })
     }
 
     /// The key of an administrator, who may open the log and change the members.
-    pub fn administrator(&self) -> anyhow::Result<&SignerKey> {
+    pub fn admin_key(&self) -> anyhow::Result<&SignerKey> {
         let admins = self.keyed_election.people.get(&Role::Admin);
         admins
             .and_then(|admins| admins.first())
@@ -261,7 +261,7 @@ impl Cluster {
     }
 
     /// The address where a node serves metrics and health checks.
-    pub fn operations(&self, ordinal: u64) -> anyhow::Result<SocketAddr> {
+    pub fn operations_address(&self, ordinal: u64) -> anyhow::Result<SocketAddr> {
         Ok(self.plan_of(ordinal)?.operations)
     }
 
@@ -401,7 +401,7 @@ impl Cluster {
     }
 
     /// A node's results from its own state, including unreleased ones.
-    pub async fn results(&self, ordinal: u64) -> anyhow::Result<v1::ResultsSnapshot> {
+    pub async fn local_results(&self, ordinal: u64) -> anyhow::Result<v1::ResultsSnapshot> {
         self.results_from(ordinal, true).await
     }
 

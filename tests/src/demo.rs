@@ -51,7 +51,7 @@ pub async fn run(options: &DemoOptions) -> anyhow::Result<Summary> {
     ));
     let cluster = prepare_cluster(options, &night, &folder)?;
     let pages = cluster.enable_pages()?;
-    let mut cluster = cluster.begin().await?;
+    let mut cluster = cluster.start_prepared().await?;
     let outbox = folder.path.join("outbox");
     let timeline = night::play(&mut cluster, &night, &outbox, options).await?;
     let idle = check::IdleNodes::wait_for(&cluster, &night).await?;

@@ -147,7 +147,7 @@ impl Headquarters {
     }
 
     /// A registrar uploads the chairs' phone list, with one person for each of these precincts.
-    pub async fn list_chairs(
+    pub async fn upload_chair_list(
         &self,
         cluster: &Cluster,
         chairs: impl Iterator<Item = (&UnitId, ChairContact)>,
@@ -222,7 +222,7 @@ impl Person {
     }
 
     /// Fetches an image. `bytes` is the image that is expected; its hash names it.
-    pub async fn image(&self, bytes: &[u8]) -> anyhow::Result<Vec<u8>> {
+    pub async fn fetch_image(&self, bytes: &[u8]) -> anyhow::Result<Vec<u8>> {
         Ok(self.desks.image(self.token(), &sha256(bytes)).await?)
     }
 }

@@ -30,7 +30,7 @@ async fn fetch_contest(
         let request = request.clone();
         async move { ExportsClient::new(channel).get_export(request).await }
     };
-    let mut stream = cluster.connections.any_file(ask).await?;
+    let mut stream = cluster.connections.ask_any_file(ask).await?;
     let mut head = None;
     let mut file = Vec::new();
     while let Some(chunk) = stream.message().await? {

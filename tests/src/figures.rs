@@ -9,12 +9,12 @@ use crate::nightly::is_nightly;
 
 /// The measurements of one scenario.
 #[derive(Debug)]
-pub struct Figures {
+pub struct TestMeasurements {
     scenario: &'static str,
     values: Map<String, Value>,
 }
 
-impl Figures {
+impl TestMeasurements {
     /// Starts without figures.
     pub fn of(scenario: &'static str) -> Self {
         Self {

@@ -18,7 +18,7 @@ use crate::stage::Stage;
 const SEED: u64 = 11;
 
 /// After this many receipts, reporting counts as resumed.
-pub const RESUMED_AFTER: usize = 20;
+pub const RECEIPTS_TO_RESUME: usize = 20;
 /// After this time without receipts, a test fails because the cluster did not recover.
 pub const STALL_LIMIT: Duration = Duration::from_secs(20);
 
@@ -78,7 +78,7 @@ impl LoadProgress {
     }
 
     /// Waits for `more` further receipts. Returns false if they take longer than `patience`.
-    pub async fn wait_for(&self, more: usize, patience: Duration) -> bool {
+    pub async fn wait_for_receipts(&self, more: usize, patience: Duration) -> bool {
         let wanted = self.count() + more;
         let deadline = tokio::time::Instant::now() + patience;
         while self.count() < wanted {
@@ -93,7 +93,8 @@ impl LoadProgress {
     /// The longest time without a receipt, from `from` until reporting has resumed.
     pub async fn gap_after(&self, clock: &impl Clock, from: Duration) -> anyhow::Result<Duration> {
         ensure!(
-            self.wait_for(RESUMED_AFTER, STALL_LIMIT).await,
+            self.wait_for_receipts(RECEIPTS_TO_RESUME, STALL_LIMIT)
+                .await,
             "no receipts within {} s",
             STALL_LIMIT.as_secs()
         );

@@ -6,7 +6,7 @@ use crate::stage::Stage;
 
 /// The value of a node's metric without labels, rounded to an integer.
 pub async fn metric(stage: &Stage, ordinal: u64, name: &str) -> anyhow::Result<u64> {
-    let operations = stage.cluster.operations(ordinal)?;
+    let operations = stage.cluster.operations_address(ordinal)?;
     let answer = reqwest::get(format!("http://{operations}/metrics")).await?;
     let text = answer.error_for_status()?.text().await?;
     let mut lines = text.lines();

@@ -32,7 +32,7 @@ pub fn put_back(node_folder: &Path) -> anyhow::Result<()> {
 
 impl Cluster {
     /// Copies the data of these running nodes at one moment.
-    pub fn snapshot(&self, nodes: &[u64]) -> anyhow::Result<()> {
+    pub fn snapshot_disks(&self, nodes: &[u64]) -> anyhow::Result<()> {
         let signal = |signal| {
             let mut nodes = nodes.iter();
             nodes.try_for_each(|node| self.with_process(*node, |it| it.signal(signal)))
@@ -45,7 +45,7 @@ impl Cluster {
     }
 
     /// Kills these nodes, and starts them on their snapshots.
-    pub async fn restore(&self, nodes: &[u64]) -> anyhow::Result<()> {
+    pub async fn restore_disks(&self, nodes: &[u64]) -> anyhow::Result<()> {
         for node in nodes {
             self.kill(*node).await?;
             put_back(&self.folder(*node)?)?;

@@ -53,19 +53,22 @@ pub fn with_canary(roster: &Roster) -> Result<Roster, String> {
 impl Stage {
     /// Starts three nodes for a night of `units`.
     pub async fn open(units: u64) -> anyhow::Result<Self> {
-        Self::open_with(units, Vec::new()).await
+        Self::open_with_witnesses(units, Vec::new()).await
     }
 
     /// Starts three nodes that use these outside witnesses.
-    pub async fn open_with(units: u64, witnesses: Vec<WitnessPlan>) -> anyhow::Result<Self> {
+    pub async fn open_with_witnesses(
+        units: u64,
+        witnesses: Vec<WitnessPlan>,
+    ) -> anyhow::Result<Self> {
         Self::prepare_with(units, 3, witnesses, None, LogKeys::Shared)?
-            .run()
+            .start()
             .await
     }
 
     /// Starts `nodes` nodes in a simulated network.
     pub async fn open_in(network: Arc<Network>, units: u64, nodes: u64) -> anyhow::Result<Self> {
-        Self::prepare_in(network, units, nodes)?.run().await
+        Self::prepare_in(network, units, nodes)?.start().await
     }
 
     /// Prepares `nodes` nodes in a simulated network. Starts none of them.
@@ -84,7 +87,7 @@ impl Stage {
         Self::prepare_night(night, nodes, Vec::new(), network, LogKeys::Shared)
     }
 
-    pub fn canary_key(&self) -> PathBuf {
+    pub fn canary_key_file(&self) -> PathBuf {
         self.folder().join("election/chairs/canary.key")
     }
 
@@ -94,8 +97,8 @@ impl Stage {
     }
 
     /// Starts every node and opens the log.
-    pub async fn run(self) -> anyhow::Result<Self> {
-        let cluster = self.cluster.begin().await?;
+    pub async fn start(self) -> anyhow::Result<Self> {
+        let cluster = self.cluster.start_prepared().await?;
         Ok(Self { cluster, ..self })
     }
 
@@ -116,7 +119,7 @@ impl Stage {
 
     /// Prepares three nodes that run a released program, each with a log key of its own, as early elections have. Starts
     /// none of them.
-    pub fn prepare_released(
+    pub fn prepare_old_release(
         units: u64,
         witness: WitnessPlan,
         program: PathBuf,

@@ -174,7 +174,7 @@ impl Monitoring {
     }
 
     /// The text and the colour of each single figure on the dashboards, by its title.
-    pub async fn figures(&self) -> anyhow::Result<BTreeMap<String, String>> {
+    pub async fn dashboard_figures(&self) -> anyhow::Result<BTreeMap<String, String>> {
         let mut node = Command::new("node");
         node.arg(ops().join("../tests/grafana/figures.mjs"))
             .arg(format!("http://{}", self.prometheus));
@@ -312,7 +312,7 @@ fn configure_prometheus(
     }
     fs::write(folder.join("prometheus.yml"), shipped)?;
     let targets = cluster.ordinals().into_iter().zip(&cluster.keyed_election.plan.nodes).map(|(node, plan)| {
-        let address = cluster.operations(node)?.to_string();
+        let address = cluster.operations_address(node)?.to_string();
         Ok(json!({ "targets": [address], "labels": { "instance": format!("n{node}"), "site": format!("https://{}", plan.api) } }))
     });
     let targets: Vec<Value> = targets.collect::<anyhow::Result<_>>()?;

@@ -411,7 +411,7 @@ impl ShowFingerprint {
         let facts = Facts::default()
             .with("fingerprint", fingerprint.to_string())
             // The older, shorter form of the fingerprint, which earlier elections published.
-            .with("short_code", fingerprint.code().to_string())
+            .with("short_code", fingerprint.short_code().to_string())
             .with("genesis", b64::encode_hash(genesis));
         output.result("tally.fingerprint/v1", &facts, || {
             format!("{fingerprint}\n{}", b64::encode_hash(genesis))
@@ -442,7 +442,7 @@ impl ShowElection {
             .with("groups", groups.collect::<Vec<_>>())
             .with("candidates", contests::candidates(rules));
         facts = contests::with_contests(facts, rules, latest.roster())
-            .with_nonempty("how_won", contests::winning_rules(rules, latest.roster()))
+            .with_nonempty("how_won", contests::how_won_lines(rules, latest.roster()))
             .with_nonempty("embargo", embargo::in_words(rules))
             .with("safeguards", rules.has_safeguards())
             .with_nonempty("amended", edits.collect::<Vec<_>>())

@@ -9,8 +9,8 @@ use caucus::{ContestId, ContestRules, ElectionRules, Roster, UnitId};
 use clap::Args;
 use cluster_client::connection::Connections;
 use import::comparison::{
-    AddedRows, Choices, Comparison, ContestListing, Counts, Headings, Layout, Listing, PLACE_KINDS,
-    PublishedSheets, contest_template, template,
+    AddedRows, Choices, ClaimedFigures, Comparison, ContestListing, Headings, Layout, Listing,
+    PLACE_KINDS, PublishedSheets, contest_template, template,
 };
 use import::election::ColumnChoice;
 use import::table::check_table;
@@ -103,7 +103,7 @@ impl Compare {
         let (published, tree_size) = fetch(connections, &session.election).await?;
         let headings =
             Headings::with_default_contest(&published.rules, contest.and_then(contest_id));
-        let table = headings.open(&self.file, self.sheet.as_deref(), &self.columns);
+        let table = headings.read_table(&self.file, self.sheet.as_deref(), &self.columns);
         let table = check_table(table, &self.file, "figures", warn)?;
         let choices = Choices {
             precinct_choices: self.columns.clone(),
@@ -111,7 +111,7 @@ impl Compare {
         };
         let layout = Layout::of(&table, &headings, &published.rules, &choices)
             .map_err(|why| self.unusable_file().why(why))?;
-        let (counts, summed_rows) = self.counts(&layout, &published.roster)?;
+        let (counts, summed_rows) = self.read_counts(&layout, &published.roster)?;
         let contests = self.by_contest(&counts, &published, contest)?;
         let comparisons = contests
             .iter()
@@ -183,10 +183,10 @@ impl Compare {
     /// The campaign's and the published figures of each contest that the file has, or of the election if it has none.
     fn by_contest(
         &self,
-        counts: &Counts,
+        counts: &ClaimedFigures,
         published: &PublishedSheets,
         contest: Option<&ContestRules>,
-    ) -> CliResult<Vec<(Counts, PublishedSheets)>> {
+    ) -> CliResult<Vec<(ClaimedFigures, PublishedSheets)>> {
         let PublishedSheets { rules, roster, .. } = published;
         let selected = rules.parts().filter(|contest_rules| {
             contest.is_none_or(|contest| contest_id(contest) == contest_id(contest_rules))
@@ -231,8 +231,12 @@ impl Compare {
     }
 
     /// The figures of the units that `--unit` names, and the rows that were summed. Fails if that leaves nothing to compare.
-    fn counts(&self, layout: &Layout<'_>, roster: &Roster) -> CliResult<(Counts, Vec<AddedRows>)> {
-        let (mut counts, summed_rows) = Counts::read(layout, roster);
+    fn read_counts(
+        &self,
+        layout: &Layout<'_>,
+        roster: &Roster,
+    ) -> CliResult<(ClaimedFigures, Vec<AddedRows>)> {
+        let (mut counts, summed_rows) = ClaimedFigures::read(layout, roster);
         if counts.units.is_empty() && counts.left_out.is_empty() {
             return Err(self
                 .unusable_file()
@@ -284,8 +288,8 @@ async fn fetch(
         ..v1::GetResultsRequest::default()
     };
     // All units take a node as long as a file does.
-    let results =
-        connections.any_file(|channel| results::fetch_from_node(connections, channel, &request));
+    let results = connections
+        .ask_any_file(|channel| results::fetch_from_node(connections, channel, &request));
     let results = results
         .await
         .map_err(|error| trust::no_answer("fetch the results", &error))?;

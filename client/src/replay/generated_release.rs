@@ -12,7 +12,7 @@ use receipt::leaf::{Close, Decision, Earlier, KeyReference, Revoke, Role, Scope,
 
 use super::generator::{Change, Generator, reason};
 use super::sheets::with_extra_voter;
-use super::{Error, Replayer, amendments};
+use super::{Error, Replayer, roster_edits};
 
 /// Records the generated release after the units of `roster` have reported.
 pub fn record_generated_release(
@@ -27,7 +27,7 @@ pub fn record_generated_release(
     generator.void_wrong_report()?;
     generator.dispute_and_recount()?;
     generator.replace_keys()?;
-    amendments::record_all(&mut generator)?;
+    roster_edits::record_all(&mut generator)?;
     generator.publish_and_close()
 }
 

@@ -2,10 +2,10 @@
 
 use caucus::{AwardRules, ColumnId, GroupId, Roster, SheetRules, unit_sdes};
 use receipt::Leaf;
-use spreadsheet::past_results::{Sheets, Snapshot, Step, arrivals};
+use spreadsheet::past_results::{InferredSheets, Snapshot, Step, arrivals};
 
 use super::Error;
-use super::desk::Replayer;
+use super::replayer::Replayer;
 use super::sheets::first_report;
 
 /// A figure that differs from the published one.
@@ -28,7 +28,7 @@ pub fn replay_release(
     roster: &Roster,
     step: &Step,
 ) -> Result<Vec<Mismatch>, Error> {
-    let sheets = Sheets::infer(rules, roster, &step.snapshot);
+    let sheets = InferredSheets::infer(rules, roster, &step.snapshot);
     for arrival in arrivals(&step.snapshot) {
         let sheet = sheets.units.get(&arrival.unit);
         if let Some(sheet) = sheet.filter(|_| step.added.contains(&arrival.unit)) {

@@ -46,6 +46,6 @@ pub(super) fn photo(unit: &UnitId) -> Option<Evidence> {
     Some(Evidence {
         hash: sha256(format!("photograph of the sheet of {unit}").as_bytes()),
         media_type: MediaType::parse("image/jpeg")?,
-        bytes: 1_048_576,
+        byte_count: 1_048_576,
     })
 }

@@ -14,7 +14,7 @@ fn nodes_are_told_the_day_and_the_time_zone_of_the_caucuses() {
     ] {
         let folder = tempfile::tempdir().unwrap();
         tally()
-            .line("election new --development night --units 3")
+            .arg_line("election new --development night --units 3")
             .args(["--opens", OPENS])
             .args(zone.iter().flat_map(|zone| ["--time-zone", zone]))
             .folder(&folder)

@@ -30,7 +30,7 @@ fn import_summary(stage: &CeremonyStage) -> String {
         format!("{} {}{method}: {}", contest.id, contest.name, ids.join(" "))
     });
     let units = roster.units();
-    let sheets = units.filter_map(|it| Some(format!("{}/{}", it.id, it.sheet()?)));
+    let sheets = units.filter_map(|it| Some(format!("{}/{}", it.id, it.sheet_id()?)));
     let sheets = Some(sheets.collect::<Vec<_>>().join(" ")).filter(|all| !all.is_empty());
     contests.chain(sheets).collect::<Vec<_>>().join("; ")
 }

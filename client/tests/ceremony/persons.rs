@@ -106,7 +106,7 @@ impl Night {
             certification: view
                 .certification()
                 .unwrap()
-                .map(|it| (it.leaf.get(), it.is_corrected)),
+                .map(|it| (it.leaf.get(), it.has_changed_since)),
         }
     }
 
@@ -206,7 +206,7 @@ impl Night {
             }
         }
         let findings: BTreeSet<_> = precinct
-            .held_for
+            .review_codes
             .iter()
             .map(|it| format!("finding {it}\n"))
             .collect();
@@ -218,7 +218,7 @@ impl Night {
                 about_head(&format!("decision accept\n{findings}")),
             ));
         }
-        let records = precinct.rivals.iter().map(|it| it.leaf.index);
+        let records = precinct.other_records.iter().map(|it| it.leaf.index);
         for index in records
             .chain(precinct.attests.iter().map(|it| it.leaf))
             .filter(|_| head.is_some())
@@ -239,7 +239,7 @@ impl Night {
         let view = View::new(self);
         let size = view.tree_size().unwrap().get();
         let genesis = b64::encode_hash(&self.genesis);
-        let time = view.opening().unwrap().unwrap().get() + size;
+        let time = view.opening_time().unwrap().unwrap().get() + size;
         let text = format!(
             "precinct-tally/{kind}/v1\nelection poll\ngenesis {genesis}\nid {size:032x}\ntime {time}\n{lines}"
         );
@@ -293,7 +293,7 @@ impl Night {
             node.cosigner = CosignerKey::from_seed(cosigner, seed("cosigner"))
                 .verifier()
                 .clone();
-            node.log = log.verifier().clone();
+            node.log_key = log.verifier().clone();
         }
         let policies = [
             Policy::receipt_for(&manifest).to_string(),
@@ -351,7 +351,8 @@ impl Night {
         let precinct = View::new(self).unit(&unit()).unwrap().unwrap();
         let records = View::new(self).open_records_of(&precinct.unit).unwrap();
         let records: BTreeSet<_> = records.iter().map(|it| it.kind.to_string()).collect();
-        let entries = [precinct.rivals.len(), precinct.attests.len()].map(|count| count.min(1));
+        let entries =
+            [precinct.other_records.len(), precinct.attests.len()].map(|count| count.min(1));
         let observation = PublicState {
             certification: self
                 .public_state()
@@ -361,7 +362,7 @@ impl Night {
         };
         format!(
             "{observation:?} {:?} {records:?} {entries:?}",
-            precinct.held_for
+            precinct.review_codes
         )
     }
 }

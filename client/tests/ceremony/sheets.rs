@@ -29,11 +29,11 @@ fn overlap(one: Edges, other: Edges) -> bool {
     one[0] < other[2] && other[0] < one[2] && one[1] < other[3] && other[1] < one[3]
 }
 
-fn rules(night: NightTemplate, candidates: usize) -> ElectionRules {
+fn rules(template: NightTemplate, candidates: usize) -> ElectionRules {
     let names: Vec<String> = (0..candidates)
         .map(|number| format!("Zoë Dvořák{number}"))
         .collect();
-    night
+    template
         .rules(&names, &BallotOptions::default(), WinningRule::default())
         .unwrap()
 }
@@ -205,14 +205,14 @@ fn check_sheet(
 
 #[test]
 fn sheet_of_each_night_is_one_page_whose_code_locates_every_cell() {
-    for (night, paper) in NightTemplate::ALL
+    for (template, paper) in NightTemplate::ALL
         .into_iter()
         .zip([LETTER, A4, LETTER, A4, LETTER])
     {
         assert_eq!(
-            check_sheet(&rules(night, 13), "P-0001", "Ames 1", paper),
+            check_sheet(&rules(template, 13), "P-0001", "Ames 1", paper),
             1,
-            "{night:?}"
+            "{template:?}"
         );
     }
 }
@@ -314,8 +314,8 @@ fn check_contests(text: &str, county_and_sheet: &str) -> Vec<String> {
                 name.split(' ').all(|word| text_in(0, 520).contains(word)),
                 "{name}"
             );
-            for (county_and_sheet, cell) in (1..).zip(cells.iter().rev()) {
-                let left = 520 - county_and_sheet * width;
+            for (position, cell) in (1..).zip(cells.iter().rev()) {
+                let left = 520 - position * width;
                 assert_eq!(
                     text_in(left, left + width),
                     figures.get(cell).unwrap().to_string()

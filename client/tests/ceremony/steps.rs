@@ -44,7 +44,7 @@ impl CeremonyStage {
     /// Runs the program with `input` on its standard input.
     fn run_with(&self, line: &str, input: &str) -> ProgramOutput {
         let tally = tally().without_variables().folder(&self.folder);
-        tally.line(line).input(input).run()
+        tally.arg_line(line).input(input).run()
     }
 
     /// Runs a command that must succeed. Returns its JSON objects, one from each line.

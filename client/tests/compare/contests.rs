@@ -1,7 +1,7 @@
 //! Files of an election with contests.
 
 use caucus::{ContestId, ElectionRules, Roster};
-use import::comparison::{Counts, contest_template, template};
+use import::comparison::{ClaimedFigures, contest_template, template};
 
 use super::read;
 
@@ -39,7 +39,7 @@ fn election() -> (ElectionRules, Roster) {
     )
 }
 
-pub(super) fn cells(counts: &Counts) -> Vec<String> {
+pub(super) fn cells(counts: &ClaimedFigures) -> Vec<String> {
     let cells = counts.units.iter().flat_map(|(unit, cells)| {
         cells.iter().map(move |(cell, figure)| {
             let row = cell.group.as_ref().map_or("-", |row| row.as_str());

@@ -1,6 +1,6 @@
 //! Rows that split one count, and rows that only look so.
 
-use import::comparison::{Choices, Counts, Headings, Layout};
+use import::comparison::{Choices, ClaimedFigures, Headings, Layout};
 
 use super::tables::read_as_lines;
 use super::{roster, vote_rules};
@@ -142,9 +142,9 @@ fn read_names_the_added_rows() {
     let text = "id,Mode,Best\na1,Early,1\na1,Mail,2\na1,Total,3\np1,Mail,4\n";
     std::fs::write(&file, text).unwrap();
     let headings = Headings::of(&rules);
-    let table = headings.open(file.path(), None, &[]).unwrap();
+    let table = headings.read_table(file.path(), None, &[]).unwrap();
     let layout = Layout::of(&table, &headings, &rules, &Choices::default()).unwrap();
-    let (_, summed_rows) = Counts::read(&layout, &roster());
+    let (_, summed_rows) = ClaimedFigures::read(&layout, &roster());
     assert_eq!(
         serde_json::to_string(&summed_rows).unwrap(),
         r#"[{"column":"Mode","lines":[2,3],"totals":[4]}]"#

@@ -5,7 +5,7 @@ use std::net::TcpListener;
 use caucus::{ElectionRules, Roster, Worksheet};
 use drill::sheets::{complete, first_error, generate};
 use drill::{Channel, Mistake, Plan};
-use import::comparison::{Choices, Counts, Headings, Layout};
+use import::comparison::{Choices, ClaimedFigures, Headings, Layout};
 use import::election::{BallotOptions, NightTemplate as Template, WinningRule};
 use testkit::{Night, NightKind, NightSize, shared_data};
 
@@ -74,17 +74,17 @@ pub(super) fn check_plan(rules: &ElectionRules, plan: &Plan) {
 #[test]
 fn plan_of_every_night_has_every_kind_of_mistake() {
     let candidates = ["Ana Ruiz", "Jo Park", "Bo Best"].map(str::to_owned);
-    for night in Template::ALL {
+    for template in Template::ALL {
         let ballot = BallotOptions {
             blank: true,
-            write_ins: !night.elects_delegates(),
+            write_ins: !template.elects_delegates(),
             ..BallotOptions::default()
         };
-        let rules = night
+        let rules = template
             .rules(&candidates, &ballot, WinningRule::default())
             .unwrap();
         let roster = roster(
-            if night.elects_delegates() {
+            if template.elects_delegates() {
                 NightKind::Nevada2020
             } else {
                 NightKind::Count
@@ -97,7 +97,7 @@ fn plan_of_every_night_has_every_kind_of_mistake() {
         for kind in Mistake::ALL {
             assert!(
                 plan.units.iter().any(|it| it.mistake == Some(kind)),
-                "{night:?}: {kind:?}"
+                "{template:?}: {kind:?}"
             );
         }
         let no_photos = plan_of(5, &rules, &sheets, false);
@@ -187,7 +187,7 @@ fn plan_of_minnesota_2012_has_its_own_votes() {
     } = Night::read(&folder).unwrap();
     let headings = Headings::of(&rules);
     let table = headings
-        .open(&folder.join("votes-20120207.csv"), None, &[])
+        .read_table(&folder.join("votes-20120207.csv"), None, &[])
         .unwrap();
     let layout = Layout::of(
         &table,
@@ -199,7 +199,7 @@ fn plan_of_minnesota_2012_has_its_own_votes() {
         },
     )
     .unwrap();
-    let cells_by_unit = Counts::read(&layout, &roster).0.units;
+    let cells_by_unit = ClaimedFigures::read(&layout, &roster).0.units;
     let sheets: Vec<_> = cells_by_unit
         .iter()
         .map(|(id, cells)| (roster.unit(id).unwrap().clone(), complete(&rules, cells)))
@@ -219,7 +219,7 @@ fn plan_of_minnesota_2012_has_its_own_votes() {
 #[test]
 fn drill_refuses_a_live_election_before_it_connects() {
     let folder = tempfile::tempdir().unwrap();
-    let run = |line: &str| tally().folder(&folder).line(line).run();
+    let run = |line: &str| tally().folder(&folder).arg_line(line).run();
     let Night { rules, roster, .. } = Night::small(2);
     std::fs::write(folder.path().join("rules.txt"), rules.to_string()).unwrap();
     std::fs::write(folder.path().join("roster.txt"), roster.to_string()).unwrap();

@@ -5,7 +5,7 @@ use std::path::Path;
 
 use admin::auditor::log::archive::{Archive, ArchiveError, ArchiveUpdate};
 use admin::auditor::log::folder::{CHECKPOINT, Folder};
-use admin::auditor::log::{packed, verify};
+use admin::auditor::log::{folder_bundle, verify};
 use receipt::Election;
 use testkit::Fixture;
 use tlog::{EntryBundle, Tile, TreeSize};
@@ -27,7 +27,7 @@ async fn follow(path: &Path, server: &FolderServer, election: &Election) -> Arch
 
 fn verify_folder(path: &Path, fixture: &Fixture) -> verify::ValidLog {
     let folder = Folder::at(path);
-    let (bundle, election) = packed::open(&folder, Some(fixture.fingerprint())).unwrap();
+    let (bundle, election) = folder_bundle::open(&folder, Some(fixture.fingerprint())).unwrap();
     verify::verify(&folder, &bundle, &election).unwrap()
 }
 

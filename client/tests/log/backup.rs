@@ -6,7 +6,7 @@ use admin::auditor::backup::{
     BackupFacts, Damage, FileRetention, Inventory, ReadError, WriteError, read, write,
 };
 use admin::auditor::log::folder::Folder;
-use admin::auditor::log::packed;
+use admin::auditor::log::folder_bundle;
 use admin::auditor::log::verify::{verify, verify_checkpoint};
 use testkit::Fixture;
 use tlog::{TreeSize, UnixSeconds};
@@ -61,7 +61,7 @@ fn backup_reads_back_and_its_log_verifies() {
         );
     }
     let copy = Folder::at(&out);
-    let (bundle, election) = packed::open(&copy, Some(fixture.fingerprint())).unwrap();
+    let (bundle, election) = folder_bundle::open(&copy, Some(fixture.fingerprint())).unwrap();
     let verified = verify(&copy, &bundle, &election).unwrap();
     assert_eq!(verified.root, inventory.root);
 }

@@ -5,7 +5,7 @@ use std::path::Path;
 
 use admin::auditor::backup::{BackupFacts, write};
 use admin::auditor::log::folder::Folder;
-use admin::auditor::log::packed;
+use admin::auditor::log::folder_bundle;
 use admin::auditor::log::verify::{VerifyError, verify, verify_checkpoint};
 use cluster_client::bundle::write_folder;
 use receipt::leaf::{Activate, Role, StatedReason};
@@ -123,7 +123,7 @@ fn an_old_backup_holds_whatever_bundle_was_kept() {
     let file = folder.path().join("night.tar");
     replaced.write_log(true, &log);
     let fingerprint = replaced.fixture.fingerprint();
-    let (_, election) = packed::open(&Folder::at(&log), Some(fingerprint)).unwrap();
+    let (_, election) = folder_bundle::open(&Folder::at(&log), Some(fingerprint)).unwrap();
     let signed = Folder::at(&log).checkpoint().unwrap().unwrap();
     let facts = BackupFacts {
         election: &election,
@@ -202,7 +202,8 @@ fn a_successor_that_nobody_activated_refutes_the_log() {
     let folder = tempfile::tempdir().unwrap();
     replaced.write_log(false, folder.path());
     let log = Folder::at(folder.path());
-    let (bundle, election) = packed::open(&log, Some(replaced.fixture.fingerprint())).unwrap();
+    let (bundle, election) =
+        folder_bundle::open(&log, Some(replaced.fixture.fingerprint())).unwrap();
     let error = verify(&log, &bundle, &election).unwrap_err();
     let VerifyError::Rules { source, .. } = &error else {
         panic!("{error:?}")

@@ -347,7 +347,7 @@ fn statement_and_verify_show_each_contest_with_its_own_precincts() {
         assert!(text.contains(expected), "{expected} in {text}");
     }
     let (exit, output) = run(
-        tally().without_variables().line("log verify --from ."),
+        tally().without_variables().arg_line("log verify --from ."),
         &first,
     );
     let output = output.split_whitespace().collect::<Vec<_>>().join(" ");
@@ -394,12 +394,12 @@ fn reason(text: &str) -> StatedReason {
 /// Runs the command in a copy of the log, and returns its exit code and its output.
 fn statement(copy: &TempDir, zone: &str) -> (i32, String) {
     let tally = tally().without_variables().variable("TZ", zone);
-    run(tally.line("statement --from ."), copy)
+    run(tally.arg_line("statement --from ."), copy)
 }
 
 fn statement_with(copy: &TempDir, flags: &str) -> (i32, String) {
-    let tally = tally().without_variables().line("statement --from .");
-    run(tally.line(flags), copy)
+    let tally = tally().without_variables().arg_line("statement --from .");
+    run(tally.arg_line(flags), copy)
 }
 
 fn pdf_of(copy: &TempDir) -> Vec<u8> {
@@ -407,7 +407,10 @@ fn pdf_of(copy: &TempDir) -> Vec<u8> {
 }
 
 fn text_of(copy: &TempDir) -> String {
-    let (_, text) = run(Program::new("pdftotext").line("-raw statement.pdf -"), copy);
+    let (_, text) = run(
+        Program::new("pdftotext").arg_line("-raw statement.pdf -"),
+        copy,
+    );
     text.split_whitespace().collect::<Vec<_>>().join(" ")
 }
 

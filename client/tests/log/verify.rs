@@ -3,8 +3,8 @@
 use std::path::{Path, PathBuf};
 
 use admin::auditor::log::folder::{CHECKPOINT, Folder};
+use admin::auditor::log::folder_bundle;
 use admin::auditor::log::hashes::HashTree;
-use admin::auditor::log::packed;
 use admin::auditor::log::verify::{ValidLog, VerifyError, verify};
 use ledger::{Command, Memory, UnixMillis, View, apply};
 use receipt::leaf::{Close, Role, StatedReason};
@@ -17,7 +17,7 @@ use crate::tally;
 
 fn verify_folder(path: &Path, fixture: &Fixture) -> Result<ValidLog, VerifyError> {
     let folder = Folder::at(path);
-    let (bundle, election) = packed::open(&folder, Some(fixture.fingerprint()))?;
+    let (bundle, election) = folder_bundle::open(&folder, Some(fixture.fingerprint()))?;
     verify(&folder, &bundle, &election)
 }
 
@@ -82,8 +82,8 @@ fn a_night_in_files_is_the_night_in_memory() {
     let verified = verify_folder(folder.path(), &fixture).unwrap();
     let view = View::new(&memory);
     assert_eq!(verified.root, view.root().unwrap());
-    assert_eq!(verified.reported, view.counts().unwrap().reported);
-    assert_eq!(verified.held, view.counts().unwrap().held);
+    assert_eq!(verified.reported, view.unit_counts().unwrap().reported);
+    assert_eq!(verified.held, view.unit_counts().unwrap().held);
     let results = view.results(caucus::Basis::Reported).unwrap().unwrap();
     assert_eq!(verified.statewide, results.statewide);
     assert!(!verified.statewide.is_empty());
@@ -133,7 +133,7 @@ fn verify_asks_for_an_update_at_a_leaf_of_an_invented_kind() {
     )
     .unwrap();
 
-    let verify = tally().line("log verify --from").arg(folder.path());
+    let verify = tally().arg_line("log verify --from").arg(folder.path());
     let text = verify.run().exits(11).stderr;
     assert!(
         text.contains("leaf 8 is of the kind `coin-toss/v1`"),

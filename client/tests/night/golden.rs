@@ -67,7 +67,7 @@ fn receipts_of_a_seeded_night_are_what_they_were() {
     assert_eq!(good.index(), LeafIndex::new(2));
     assert_eq!(
         verdict(&lonely),
-        Verdict::NotYetWitnessed { need: 2, got: 1 }
+        Verdict::TooFewCosigners { need: 2, got: 1 }
     );
     check("good.receipt", &good.to_bytes());
     check("lonely.receipt", &lonely.to_bytes());

@@ -157,7 +157,10 @@ async fn a_status_shows_a_nodes_words_on_one_line() {
     let addresses: Vec<String> = nodes.iter().map(|node| node.address.to_string()).collect();
     let addresses = addresses.join(",");
     for command in [&["cluster", "status"][..], &["status"], &["doctor"]] {
-        let program = tally().folder(&folder).args(command).line("--ca ca.crt");
+        let program = tally()
+            .folder(&folder)
+            .args(command)
+            .arg_line("--ca ca.crt");
         let shown = program.args(["--nodes", &addresses]).run().stdout;
         assert!(shown.contains("all is well"), "{shown}");
         assert!(!shown.contains('\u{1b}'), "{shown:?}");
@@ -194,7 +197,7 @@ async fn a_doctor_says_which_pages_phones_refuse() {
         let program = tally().folder(&folder).variable(ca_variable, "ca.crt");
         let address = nodes[0].address;
         let line = format!("--json doctor --ca ca.crt --nodes {address} --page {page}");
-        let output = program.line(&line).run().only_json();
+        let output = program.arg_line(&line).run().only_json();
         let checks = output["checks"].as_array().unwrap();
         let phones_check = checks.iter().find(|check| check["check"] == "phones");
         phones_check.unwrap().clone()

@@ -54,7 +54,7 @@ pub(crate) struct Responses {
     pub(crate) status: v1::NodeStatus,
     /// Its answer to every administrator's order. It accepts the order without carrying it out. After a drain it
     /// reports a new process, as if it had been restarted immediately.
-    pub(crate) order: Result<v1::Obeyed, v1::Refusal>,
+    pub(crate) order_answer: Result<v1::Obeyed, v1::Refusal>,
     /// The answers of headquarters, or an HTTP status with a body.
     pub(crate) desk: Result<Desk, (u16, String)>,
 }
@@ -166,7 +166,7 @@ fn start_as(
         Responses {
             behaviour,
             status: machine::status(&night, ordinal),
-            order: Ok(v1::Obeyed::default()),
+            order_answer: Ok(v1::Obeyed::default()),
             desk: Ok(headquarters::empty_desk(&night)),
         }
     };

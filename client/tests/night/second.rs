@@ -125,7 +125,7 @@ fn first_verdict(bytes: &[u8], election: &Election) -> Value {
     let (verdict, reason, level) = match &verification.verdict {
         Verdict::Recorded(receipt) => ("recorded", None, Some(receipt.level().to_string())),
         Verdict::RecordedHashOnly(unread) => ("recorded", None, Some(unread.level.to_string())),
-        Verdict::NotYetWitnessed { .. } => ("not_yet_witnessed", None, None),
+        Verdict::TooFewCosigners { .. } => ("not_yet_witnessed", None, None),
         Verdict::NeedsNewerBundle { .. } if verification.needs_newer_program() => {
             ("needs_newer_program", None, None)
         }
@@ -148,7 +148,7 @@ fn reason_code(reason: &Reason) -> &'static str {
         Reason::WrongElection => "wrong_election",
         Reason::BadSignature { .. } => "bad_signature",
         Reason::WrongSigner { .. } => "wrong_signer",
-        Reason::WrongCount { .. } => "wrong_count",
+        Reason::WrongSignerCount { .. } => "wrong_count",
     }
 }
 
@@ -290,7 +290,7 @@ fn both_verifiers_ask_for_an_update_for_an_invented_kind() {
         &["node", second.to_str().unwrap()],
     ] {
         let program = Program::new(line[0]).args(&line[1..]).folder(&folder);
-        let program = program.line("new.receipt --bundle bundle");
+        let program = program.arg_line("new.receipt --bundle bundle");
         let text = program.run().exits(11).printed();
         assert!(
             text.contains("pdate this program") && text.contains("`coin-toss/v1`"),

@@ -12,7 +12,7 @@ use cluster_client::Client;
 use cluster_client::answer::Effect;
 use cluster_client::bundle::{FetchError, fetch};
 use cluster_client::connection::{Connections, NodeAddress};
-use cluster_client::retry::{Delivery, Schedule};
+use cluster_client::retry::{Delivery, RetrySchedule};
 use cluster_client::sheet::Sheet;
 use proto::v1::GetStatusRequest;
 use proto::v1::status_client::StatusClient;
@@ -37,10 +37,10 @@ fn connect(addresses: &[SocketAddr], authority: &CertificateAuthority) -> Connec
 
 fn impatient_client(connections: Connections, night: &Arc<Mutex<LedgerNight>>) -> Client {
     let election = Arc::new(night.lock().unwrap().election.clone());
-    Client::new(connections, election).with_schedule(Schedule {
+    Client::new(connections, election).with_schedule(RetrySchedule {
         budget: Duration::from_secs(2),
         hedge_delay: Duration::from_millis(100),
-        ..Schedule::default()
+        ..RetrySchedule::default()
     })
 }
 
@@ -268,7 +268,7 @@ async fn the_program_ends_with_a_receipt_that_verifies_offline() {
     let receipt = sent["receipt"].as_str().unwrap();
     let bundle = format!(
         "box/bundle-{}",
-        night.lock().unwrap().setup.fingerprint.code()
+        night.lock().unwrap().setup.fingerprint.short_code()
     );
     let (exit, verified) = run_json_in(
         folder.path(),
@@ -378,7 +378,7 @@ async fn a_nodes_words_steer_no_terminal() {
             "submit sheet.json --key a.key --yes --outbox box --nodes {nodes} --ca ca.crt \
              --wait 3 --fingerprint {fingerprint}"
         );
-        let answer = tally().folder(&folder).args(json).line(&words).run();
+        let answer = tally().folder(&folder).args(json).arg_line(&words).run();
         (answer.code, answer.stdout + &answer.stderr)
     };
     // If the other two nodes do not answer, the refusal of one node is not final. If it is the only configured node, it

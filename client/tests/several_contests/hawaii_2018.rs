@@ -23,7 +23,7 @@ fn assert_headline(ledger: &Ledger, contest: &str, expected: &str) {
 #[ignore = "needs the shared data"]
 fn every_export_has_all_28_totals_and_no_sheet_has_a_finding() {
     let ledger = ledger_without("");
-    assert_eq!(ledger.whole().counts().unwrap().reported, 249);
+    assert_eq!(ledger.whole().unit_counts().unwrap().reported, 249);
     for unit in ledger.fixture.night.roster.units() {
         assert!(
             ledger.unit(unit.id.as_str()).findings.is_empty(),

@@ -78,7 +78,7 @@ fn every_export_has_all_57_totals_and_no_unit_is_under_review() {
     let ledger = Ledger::of(night());
     let Night { rules, roster, .. } = &ledger.fixture.night;
     assert_eq!((rules.parts().count(), rules.sheets().count()), (21, 21));
-    let counts = ledger.whole().counts().unwrap();
+    let counts = ledger.whole().unit_counts().unwrap();
     assert_eq!((counts.reported, counts.held), (1_681, 0));
     let findings = roster
         .units()
@@ -102,16 +102,16 @@ fn house_district_is_decided_by_its_own_precincts() {
     let mut ledger = Ledger::of(night);
     assert_eq!(reporting_counts(&ledger, "hd72"), [26, 27]);
     assert_eq!(
-        outlook_of(&ledger, "hd72").decision,
+        outlook_of(&ledger, "hd72").lead_decision,
         Decision::NotDecidableYet
     );
-    assert_eq!(outlook_of(&ledger, "hd57").decision, Decision::Decided);
+    assert_eq!(outlook_of(&ledger, "hd57").lead_decision, Decision::Decided);
 
     ledger.report(&last.unit, last.worksheet);
     assert_eq!(reporting_counts(&ledger, "hd72"), [27, 27]);
     let hd72 = outlook_of(&ledger, "hd72");
     assert_eq!(
-        (hd72.leader.as_str(), hd72.decision),
+        (hd72.leader.as_str(), hd72.lead_decision),
         ("mindy-benson", Decision::Decided)
     );
     assert_eq!(Score::decimal(&hd72.rivals[0].margin, 1), "10.0");

@@ -27,7 +27,7 @@ fn add_votes(sheet: Worksheet, row: &str, more: i64) -> Worksheet {
 #[test]
 fn one_vote_too_many_starts_a_review_that_names_the_contest() {
     let mut ledger = Ledger::of(generated_night(1));
-    let counts = ledger.whole().counts().unwrap();
+    let counts = ledger.whole().unit_counts().unwrap();
     assert_eq!((counts.reported, counts.held), (12, 0));
 
     let unit = ledger.unit("alder-001");
@@ -37,7 +37,7 @@ fn one_vote_too_many_starts_a_review_that_names_the_contest() {
     );
     let unit = ledger.unit("alder-001");
     assert_eq!(unit.standing, Standing::UnderReview);
-    assert_eq!(ledger.whole().counts().unwrap().held, 1);
+    assert_eq!(ledger.whole().unit_counts().unwrap().held, 1);
     let open = unit
         .findings
         .iter()
@@ -139,7 +139,7 @@ fn every_file_reads_a_split_contest_without_blank_ballots() {
         report.worksheet = Worksheet::new(cells.map(fewer), Vec::new());
     }
     let ledger = Ledger::of(night);
-    assert_eq!(ledger.whole().counts().unwrap().held, 0);
+    assert_eq!(ledger.whole().unit_counts().unwrap().held, 0);
     let totals: Vec<files::Totals> = files::downloads()
         .map(|it| files::totals(&ledger, it))
         .collect();

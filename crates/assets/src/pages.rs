@@ -18,7 +18,7 @@ static REMOVE_SECRET_HASH: LazyLock<String> =
     LazyLock::new(|| b64::encode_hash(&tlog::sha256(REMOVE_SECRET_SCRIPT.as_bytes())));
 
 /// The content security policy of a page, wherever it is served: it may run its own scripts and connect to `origins`.
-pub fn policy(origins: &[String]) -> String {
+pub fn security_policy(origins: &[String]) -> String {
     let origins: String = origins.iter().flat_map(|it| [" ", it.as_str()]).collect();
     let policy = include_str!("../../../client/web/pages/policy.txt").trim();
     let policy = policy.replace("{{secret}}", &REMOVE_SECRET_HASH);

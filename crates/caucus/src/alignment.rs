@@ -9,9 +9,9 @@ use alloc::vec::Vec;
 use core::iter::once;
 
 use crate::column::{Cell, ColumnId};
-use crate::count::{Delegates, People};
 use crate::form::Sum;
 use crate::id::GroupId;
+use crate::quantity::{Delegates, People};
 use crate::rules::{AwardRules, SheetRules};
 use crate::tie::Tie;
 use crate::worksheet::Worksheet;

@@ -6,11 +6,11 @@ use alloc::vec::Vec;
 use alloc::{format, vec};
 use core::iter::once;
 
-use crate::count::Delegates;
 use crate::headline::{Sentence, format_margin};
 use crate::id::GroupId;
 use crate::outlook::OpenReason;
 use crate::phrases::{counted, listed, with_commas};
+use crate::quantity::Delegates;
 use crate::ranking::{Line, Measure, Ranking, Seat, Winners};
 
 impl Ranking {
@@ -308,7 +308,7 @@ impl Ranking {
     /// A line's votes beside those that the threshold demands.
     fn threshold_sentence(&self, line: &Line, is_final: bool) -> Option<Sentence> {
         let threshold_text = self.method().threshold()?.in_words();
-        let threshold = self.threshold()?;
+        let threshold = self.votes_needed()?;
         let numbers = [line.total.floor(), threshold.base, threshold.votes];
         let [votes, base, needed] = numbers.map(|it| with_commas(&it));
         let name = self.join_names([line], "");

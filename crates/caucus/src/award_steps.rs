@@ -9,8 +9,8 @@ use alloc::vec::Vec;
 use core::cmp::Ordering;
 use core::fmt;
 
-use crate::count::{Delegates, People};
 use crate::id::GroupId;
+use crate::quantity::{Delegates, People};
 use crate::rules::{HalfRounding, Rounding, Share};
 use crate::tie::{Chance, Tie, TieKind};
 

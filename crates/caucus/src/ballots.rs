@@ -44,7 +44,7 @@ impl BaseTerms {
 impl ContestRules {
     /// Whether only some voters of this unit have this contest.
     pub fn is_split_in(&self, unit: &Unit) -> bool {
-        self.is_split_on(unit.sheet())
+        self.is_split_on(unit.sheet_id())
     }
 
     /// The seats and the threshold of this count, for people: `2 seats, vote for up to 2`. Empty for the default.

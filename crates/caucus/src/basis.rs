@@ -2,7 +2,7 @@
 
 use alloc::vec::Vec;
 
-use crate::count::{Delegates, People};
+use crate::quantity::{Delegates, People};
 use crate::recomputed_award::recompute_award;
 use crate::roster::Unit;
 use crate::rules::SheetRules;

@@ -1,6 +1,6 @@
 //! Converts published state delegate equivalents back to whole delegates, with integers only.
 
-use crate::count::Delegates;
+use crate::quantity::Delegates;
 use crate::rounded_sde::RoundedScore;
 
 /// The worth of one delegate of a unit, as a fraction.

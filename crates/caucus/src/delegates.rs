@@ -12,8 +12,8 @@ use alloc::vec::Vec;
 
 use crate::alignment::{Alignments, Reported};
 use crate::award_steps::{self, StepLog, people_text};
-use crate::count::{Delegates, People};
 use crate::id::GroupId;
+use crate::quantity::{Delegates, People};
 use crate::roster::{Unit, UnitKind};
 use crate::rules::{AwardRules, SheetRules};
 use crate::tie::TieKind;

@@ -133,7 +133,7 @@ impl Edit {
 
 /// The rows whose names must differ from that of `row`, with their names.
 fn sibling_names<'a>(rules: &'a ElectionRules, row: &GroupId) -> Vec<(&'a GroupId, &'a String)> {
-    let contest_rules = match ContestId::split_row(row).filter(|_| rules.has_contests()) {
+    let contest_rules = match ContestId::parse_row(row).filter(|_| rules.has_contests()) {
         None => rules.only_contest(),
         Some((_, None)) => {
             return rules

@@ -10,7 +10,7 @@ use alloc::string::{String, ToString};
 use alloc::vec::Vec;
 
 use crate::column::{Cell, ColumnId};
-use crate::count::People;
+use crate::quantity::People;
 pub use codes::FindingCode;
 
 crate::words! {

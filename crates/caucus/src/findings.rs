@@ -13,10 +13,10 @@ use core::iter::Peekable;
 
 use crate::alignment::Alignments;
 use crate::column::{Cell, ColumnId};
-use crate::count::{Delegates, People};
 use crate::delegates::{Award, award_before_ties, delegates_to_elect};
 use crate::finding::{Finding, FindingCode};
 use crate::id::GroupId;
+use crate::quantity::{Delegates, People};
 use crate::roster::Unit;
 use crate::rules::{AwardRules, ContestRules, ElectionRules, SheetRules};
 use crate::viability::{Threshold, threshold};

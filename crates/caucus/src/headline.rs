@@ -127,7 +127,7 @@ impl Ranking {
     pub(crate) fn threshold_line(&self) -> Option<&Line> {
         let seated = take_prefix(self.candidates(), |it| it.seat != Seat::Outranked);
         let short = seated.iter().find(|it| it.seat == Seat::BelowThreshold);
-        self.threshold()
+        self.votes_needed()
             .and_then(|_| short.or_else(|| seated.last()))
     }
 
@@ -135,7 +135,7 @@ impl Ranking {
     /// across the threshold. `None` without a threshold.
     pub fn share_of_base(&self, line: &Line) -> Option<String> {
         let threshold = self.method().threshold()?;
-        let needed = self.threshold()?;
+        let needed = self.votes_needed()?;
         let yes_line = self.yes_line();
         let threshold_applies = yes_line.map_or_else(|| line.can_lead(), |it| it == line);
         let thresholds = Vec::from_iter(threshold_applies.then_some(threshold));
@@ -200,7 +200,7 @@ impl Ranking {
     fn threshold_verdict(&self, line: &Line) -> Option<Sentence> {
         let verb = self.yes_line().map_or("win", |_| "pass");
         let threshold = self.method().threshold()?.in_words();
-        let needed = self.threshold()?;
+        let needed = self.votes_needed()?;
         let votes = line.total.floor();
         let (kind, verdict) = match (votes >= needed.votes, verb) {
             (true, "pass") => ("passes", "Enough"),

@@ -184,7 +184,7 @@ impl ContestId {
     }
 
     /// The contest of a report's row, and the group in it. The result has a meaning only in an election with contests.
-    pub fn split_row(row: &GroupId) -> Option<(Self, Option<GroupId>)> {
+    pub fn parse_row(row: &GroupId) -> Option<(Self, Option<GroupId>)> {
         Some(match row.as_str().split_once('.') {
             Some((contest, group)) => (Self::parse(contest)?, Some(GroupId::parse(group).ok()?)),
             None => (Self::parse(row.as_str())?, None),

@@ -41,7 +41,6 @@ mod award_steps;
 mod ballots;
 mod basis;
 mod column;
-mod count;
 mod cross_checks;
 mod delegate_worth;
 mod delegates;
@@ -60,6 +59,7 @@ mod national_words;
 mod outlook;
 mod phrases;
 mod published_checks;
+mod quantity;
 mod ranking;
 mod recomputed_award;
 mod refusal;
@@ -84,7 +84,6 @@ mod worksheet;
 pub use alignment::{Alignments, FinalAlignment, FirstAlignment, RecomputedAward, Reported};
 pub use basis::{Basis, BasisSheet};
 pub use column::{Cell, Column, ColumnId};
-pub use count::{Delegates, MAX_DELEGATES, MAX_WRITTEN, People, parse_number};
 pub use cross_checks::{
     Difference, SheetFingerprints, differences, silent_while_neighbours_report,
 };
@@ -111,9 +110,10 @@ pub use phrases::{
     counted, counted_as, listed, name_with_withdrawal, with_commas, with_full_stops,
 };
 pub use published_checks::{
-    PublishedFigure, PublishedRow, PublishedSite, changed_after_publication, empty_row_finding,
+    PublishedFigure, PublishedRow, SiteExplanation, changed_after_publication, empty_row_finding,
     explain_precinct, explain_site, pool_total_finding,
 };
+pub use quantity::{Delegates, MAX_DELEGATES, MAX_WRITTEN, People, parse_number};
 pub use ranking::{Line, Ranking, Seat, VotesNeeded, Winners};
 pub use recomputed_award::{AwardByRules, recompute_award};
 pub use refusal::{ReadValue, Refusal, RefusalClass, WriteValue};

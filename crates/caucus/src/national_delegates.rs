@@ -9,10 +9,10 @@ use alloc::format;
 use alloc::string::{String, ToString};
 use alloc::vec::Vec;
 
-use crate::count::Delegates;
 use crate::id::{DistrictId, GroupId};
 use crate::line_kind::LineKind;
 use crate::phrases::listed;
+use crate::quantity::Delegates;
 use crate::results::{ResultRow, Results};
 use crate::roster::{Roster, Unit};
 use crate::rules::{
@@ -129,7 +129,7 @@ impl ContestRules {
         from_award.or_else(|| {
             Some(DelegateRule {
                 never_winning: never_winning.collect(),
-                ..self.delegate_rule()?.clone()
+                ..self.count_delegate_rule()?.clone()
             })
         })
     }
@@ -288,7 +288,7 @@ impl Roster {
     ) -> BTreeSet<&'r DistrictId> {
         let contest = part.contest().map(|contest| contest.id);
         let has_part = |it: &&Unit| contest.is_none_or(|id| rules.of_unit(it).part(id).is_some());
-        let units = self.precincts().filter(has_part);
+        let units = self.real_units().filter(has_part);
         units.filter_map(|it| self.district_of(rules, it)).collect()
     }
 
@@ -299,7 +299,7 @@ impl Roster {
         part: &ContestRules,
     ) -> Result<(), String> {
         let in_rules = part
-            .delegate_rule()
+            .count_delegate_rule()
             .into_iter()
             .flat_map(|it| &it.districts);
         let mut in_rules: BTreeSet<&DistrictId> = in_rules.map(|(id, _)| id).collect();

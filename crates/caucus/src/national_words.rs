@@ -5,11 +5,11 @@ use alloc::string::{String, ToString};
 use alloc::vec::Vec;
 use alloc::{format, vec};
 
-use crate::count::Delegates;
 use crate::headline::Sentence;
 use crate::id::{DistrictId, GroupId};
 use crate::national_delegates::{Apportionment, NationalDelegates, OpenSeats, Votes};
 use crate::phrases::{counted_as, listed, with_commas};
+use crate::quantity::Delegates;
 use crate::ranking::{Line, Ranking};
 use crate::rules::{DelegateRounding, RequiredShare};
 use crate::sde::Score;

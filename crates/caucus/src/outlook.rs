@@ -29,9 +29,9 @@ use alloc::collections::BTreeMap;
 use alloc::vec::Vec;
 
 use crate::basis::Basis;
-use crate::count::Delegates;
 use crate::delegates::delegates_to_elect;
 use crate::id::{CountyId, DistrictId, GroupId, PoolId, UnitId};
+use crate::quantity::Delegates;
 use crate::ranking::Ranking;
 use crate::results::Results;
 use crate::roster::{County, Roster, Unit, UnitKind};
@@ -164,7 +164,7 @@ pub struct Outlook {
     /// All other groups, the smallest margin first.
     pub rivals: Vec<Rival>,
     /// Decided if no rival can overtake the leader, and neither can the write-ins.
-    pub decision: Decision,
+    pub lead_decision: Decision,
     /// The open questions, the largest first, sized against the rival that is nearest to overtaking.
     pub questions: Vec<OpenQuestion>,
     /// How many of them have no bound, because it is not known how many people may vote there. While there are any,
@@ -181,7 +181,7 @@ pub struct Outlook {
 impl Outlook {
     /// The decision that people read.
     pub fn outcome_decision(&self) -> Decision {
-        self.outcome.unwrap_or(self.decision)
+        self.outcome.unwrap_or(self.lead_decision)
     }
 
     /// The groups that share the largest total; empty if one group leads.
@@ -354,7 +354,7 @@ impl<'a> OutlookInput<'a> {
         let is_decided = |(_, rival): &(usize, Rival)| rival.decision == Decision::Decided;
         Some(Outlook {
             leader: top.group.clone(),
-            decision: Decision::decided_if(rivals.iter().all(is_decided)),
+            lead_decision: Decision::decided_if(rivals.iter().all(is_decided)),
             rivals: rivals.into_iter().map(|(_, rival)| rival).collect(),
             questions: questions.unwrap_or_default(),
             unbounded_count: unbounded,

@@ -12,10 +12,10 @@ use core::fmt;
 
 use crate::alignment::Reported;
 use crate::column::{Cell, ColumnId};
-use crate::count::{Delegates, MAX_DELEGATES, People};
 use crate::delegate_worth::DelegateWorth;
 use crate::finding::{Finding, FindingCode};
 use crate::id::GroupId;
+use crate::quantity::{Delegates, MAX_DELEGATES, People};
 use crate::roster::County;
 use crate::rounded_sde::RoundedScore;
 use crate::rules::{Pool, SheetRules};
@@ -39,7 +39,7 @@ pub type PublishedRow = BTreeMap<GroupId, PublishedFigure>;
 
 /// The explanation of a satellite's published row.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub enum PublishedSite {
+pub enum SiteExplanation {
     /// The worth follows from the people counted.
     AsCounted { delegates: Reported },
     /// The worth follows from an earlier attendance of its pool, not from the current one.
@@ -117,15 +117,15 @@ pub fn explain_site(
     pool_attendees: People,
     earlier: &[People],
     row: &PublishedRow,
-) -> PublishedSite {
+) -> SiteExplanation {
     let explain = |attendees, pool_size| infer_delegates(rules, pool, attendees, pool_size, row);
     let counted = People::sum(row.values().map(|figure| figure.first));
     if let Some(delegates) = explain(counted, pool_attendees) {
-        return PublishedSite::AsCounted { delegates };
+        return SiteExplanation::AsCounted { delegates };
     }
     for pool_size in earlier {
         if let Some(delegates) = explain(counted, *pool_size) {
-            return PublishedSite::Stale {
+            return SiteExplanation::Stale {
                 delegates,
                 pool_attendees: *pool_size,
                 current_attendees: pool_attendees,
@@ -140,7 +140,7 @@ pub fn explain_site(
             continue;
         };
         let is_right_sum = delegates.total() == rules.satellite_delegates(attendees);
-        let site = PublishedSite::OtherAttendance {
+        let site = SiteExplanation::OtherAttendance {
             delegates,
             attendees,
             counted,
@@ -150,7 +150,7 @@ pub fn explain_site(
         }
         fallback.get_or_insert(site);
     }
-    fallback.unwrap_or(PublishedSite::NotMultiple)
+    fallback.unwrap_or(SiteExplanation::NotMultiple)
 }
 
 /// The delegates whose worth rounds to exactly these decimals at a site of `attendees` in a pool of `pool_size` (R9). `None`
@@ -180,7 +180,7 @@ fn infer_delegates(
     Some(Reported::new(delegates))
 }
 
-impl PublishedSite {
+impl SiteExplanation {
     /// Delegates by group, if the row could be explained.
     pub const fn delegates(&self) -> Option<&Reported> {
         match self {

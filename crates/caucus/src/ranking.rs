@@ -215,7 +215,8 @@ impl Ranking {
         let mut ranking = Self {
             lines: lines.collect(),
             delegate_thresholds: thresholds.into_iter().flatten().flatten().collect(),
-            has_abstentions_in_base: part.delegate_rule().is_none() && base != Some(Base::Votes),
+            has_abstentions_in_base: part.count_delegate_rule().is_none()
+                && base != Some(Base::Votes),
             measure,
             doubtful_units: Vec::new(),
             omits_reports: false,
@@ -266,7 +267,7 @@ impl Ranking {
                 .collect::<Vec<_>>()
         };
         let is_contested = self.candidates().len() > usize::from(self.method.seats())
-            || self.threshold().is_some();
+            || self.votes_needed().is_some();
         let with = self.winners();
         let without = without_doubtful.winners();
         let have_write_ins = with.write_ins_could_win || without.write_ins_could_win;
@@ -320,7 +321,7 @@ impl Ranking {
         self.method
     }
 
-    pub fn threshold(&self) -> Option<VotesNeeded> {
+    pub fn votes_needed(&self) -> Option<VotesNeeded> {
         let base = self.base.net();
         let threshold = self.method.threshold()?;
         let votes = threshold.votes_needed(base);
@@ -364,7 +365,7 @@ impl Ranking {
         let seats = usize::from(self.method.seats());
         let write_ins = self.write_in_votes();
         let last = self.candidates().get(seats.saturating_sub(1));
-        winners.write_ins_could_win = write_ins >= self.threshold().map_or(1, |it| it.votes)
+        winners.write_ins_could_win = write_ins >= self.votes_needed().map_or(1, |it| it.votes)
             && last.is_none_or(|it| Score::of_number(write_ins) >= it.total);
         for line in self.candidates() {
             // She is among those with at least her votes, and so is each person whom the write-ins could bring there.
@@ -421,7 +422,7 @@ impl Ranking {
         let last = total(seats.saturating_sub(1));
         let next = total(seats);
         let has_votes = total(0) > Score::zero();
-        let needed = Score::of_number(self.threshold().map_or(0, |it| it.votes));
+        let needed = Score::of_number(self.votes_needed().map_or(0, |it| it.votes));
         for line in &mut self.lines {
             let seat = if line.total >= needed {
                 Seat::Winning

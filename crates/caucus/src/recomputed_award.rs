@@ -8,9 +8,9 @@ use alloc::collections::BTreeMap;
 
 use crate::alignment::{Alignments, RecomputedAward, Reported};
 use crate::award_steps::StepLog;
-use crate::count::Delegates;
 use crate::delegates::{Award, TieToBreak, delegates_to_elect, settled_award};
 use crate::id::GroupId;
+use crate::quantity::Delegates;
 use crate::roster::Unit;
 use crate::rules::SheetRules;
 use crate::tie::TieKind;
@@ -93,7 +93,7 @@ fn certain_part(tie: TieToBreak) -> AwardByRules {
 mod tests {
     use super::*;
     use crate::ElectionRules;
-    use crate::count::People;
+    use crate::quantity::People;
     use crate::tie::{Chance, Tie};
     use alloc::vec::Vec;
 

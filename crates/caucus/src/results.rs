@@ -4,10 +4,10 @@ use alloc::collections::BTreeMap;
 use alloc::vec::Vec;
 
 use crate::basis::Basis;
-use crate::count::{Delegates, People};
 use crate::delegates::delegates_to_elect;
 use crate::form::Sum;
 use crate::id::{CountyId, DistrictId, GroupId, PoolId};
+use crate::quantity::{Delegates, People};
 use crate::roster::{County, Roster, Unit, UnitKind};
 use crate::rules::{ContestRules, Pool, SheetRules};
 use crate::scale::Scale;

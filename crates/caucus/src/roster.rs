@@ -7,9 +7,9 @@ use alloc::string::{String, ToString};
 use alloc::vec::Vec;
 use core::fmt;
 
-use crate::count::{Delegates, MAX_DELEGATES, parse_number};
 use crate::id::{CountyId, DistrictId, PoolId, SheetId, UnitId};
 use crate::line_reader::{LineError, Lines, field, parse_name};
+use crate::quantity::{Delegates, MAX_DELEGATES, parse_number};
 use crate::rules::{ElectionRules, SheetRules, parse_district};
 use crate::sde::Score;
 
@@ -277,7 +277,7 @@ impl Roster {
     }
 
     /// The units that people count, ascending by id: all but those of the test line.
-    pub fn precincts(&self) -> impl Iterator<Item = &Unit> {
+    pub fn real_units(&self) -> impl Iterator<Item = &Unit> {
         self.units().filter(|unit| !self.is_test_line(unit))
     }
 
@@ -325,7 +325,7 @@ impl Roster {
     }
 
     /// The first satellite whose pool the rules do not have, if there is one.
-    pub fn unknown_pool(&self, rules: &SheetRules) -> Option<&Unit> {
+    pub fn unit_without_pool(&self, rules: &SheetRules) -> Option<&Unit> {
         self.units().find(|unit| match &unit.kind {
             UnitKind::Precinct { .. } => false,
             UnitKind::Satellite { pool } => rules.pool(pool).is_none(),
@@ -462,7 +462,7 @@ impl Unit {
     }
 
     /// The sheet that its line names.
-    pub const fn sheet(&self) -> Option<&SheetId> {
+    pub const fn sheet_id(&self) -> Option<&SheetId> {
         match &self.kind {
             UnitKind::Precinct { sheet, .. } => sheet.as_ref(),
             UnitKind::Satellite { .. } => None,
@@ -484,7 +484,7 @@ impl Unit {
             }
             UnitKind::Satellite { .. } => {}
         }
-        match self.sheet() {
+        match self.sheet_id() {
             // A part does not know the sheets.
             Some(sheet) if rules.contest().is_none() && rules.sheet(sheet).is_none() => Err(
                 alloc::format!("the rules have no sheet `{sheet}` for precinct `{id}`"),
@@ -501,7 +501,7 @@ impl Unit {
         let Self { id, kind, name } = self;
         match kind {
             UnitKind::Precinct { county, size, .. } => {
-                let sheet = self.sheet().map(|id| alloc::format!("/{id}"));
+                let sheet = self.sheet_id().map(|id| alloc::format!("/{id}"));
                 let sheet = sheet.unwrap_or_default();
                 let size = size.map_or_else(|| "-".to_string(), |size| size.to_string());
                 alloc::format!("unit {id} precinct {county}{sheet} {size} {name}")
@@ -514,7 +514,9 @@ impl Unit {
 impl ElectionRules {
     /// The rules with only the contests on this unit's sheet.
     pub fn of_unit(&self, unit: &Unit) -> &Self {
-        unit.sheet().and_then(|id| self.sheet(id)).unwrap_or(self)
+        unit.sheet_id()
+            .and_then(|id| self.sheet(id))
+            .unwrap_or(self)
     }
 }
 
@@ -552,7 +554,11 @@ unit sat-1111 satellite OOS Tucson, AZ - Flowing Wells Library
         let again = Roster::new(roster.sections().cloned(), roster.units().cloned()).unwrap();
         assert_eq!(again, roster);
         assert_eq!(roster.unit_count(), 3);
-        assert!(roster.unknown_pool(&ElectionRules::iowa_2020()).is_none());
+        assert!(
+            roster
+                .unit_without_pool(&ElectionRules::iowa_2020())
+                .is_none()
+        );
     }
 
     #[test]
@@ -574,7 +580,9 @@ unit sat-1111 satellite OOS Tucson, AZ - Flowing Wells Library
     #[test]
     fn a_pool_that_the_rules_lack_is_named() {
         let roster = Roster::parse(&TEXT.replace("OOS", "Mars")).unwrap();
-        let unit = roster.unknown_pool(&ElectionRules::iowa_2020()).unwrap();
+        let unit = roster
+            .unit_without_pool(&ElectionRules::iowa_2020())
+            .unwrap();
         assert_eq!(unit.id.as_str(), "sat-1111");
     }
 

@@ -2,7 +2,7 @@
 
 use core::fmt;
 
-use crate::count::parse_number;
+use crate::quantity::parse_number;
 
 /// Ten-thousandths in a whole.
 const SCALE: u128 = 10_000;

@@ -25,8 +25,8 @@ mod write;
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use crate::count::Delegates;
 use crate::id::{DistrictId, GroupId};
+use crate::quantity::Delegates;
 pub use award::{
     AwardInputs, AwardRules, AwardVariant, HalfRounding, Pool, Rounding, SatelliteStep, Share,
     ViabilityRule, ViabilityStep,
@@ -78,9 +78,9 @@ pub struct NationalRules {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::count::People;
     use crate::iowa::IOWA_2020;
     use crate::local_time::LocalTime;
+    use crate::quantity::People;
     use crate::telephone::Telephone;
     use alloc::string::ToString;
 

@@ -11,7 +11,7 @@ use alloc::vec::Vec;
 use num_bigint::{BigInt, BigUint};
 use num_traits::{CheckedAdd, CheckedDiv, CheckedMul, CheckedSub, One};
 
-use crate::count::Delegates;
+use crate::quantity::Delegates;
 use crate::roster::County;
 use crate::sde::{BigRational, Score};
 

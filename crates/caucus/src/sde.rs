@@ -8,7 +8,7 @@ use num_bigint::BigInt;
 use num_rational::Ratio;
 use num_traits::{CheckedAdd, CheckedDiv, CheckedMul, CheckedSub, Zero};
 
-use crate::count::{Delegates, People};
+use crate::quantity::{Delegates, People};
 
 pub(crate) type BigRational = Ratio<BigInt>;
 

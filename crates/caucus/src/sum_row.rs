@@ -2,7 +2,7 @@
 
 use alloc::vec::Vec;
 
-use crate::count::{Delegates, People};
+use crate::quantity::{Delegates, People};
 use crate::rules::SheetRules;
 use crate::scale::ScaledScore;
 

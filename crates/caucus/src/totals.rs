@@ -12,8 +12,8 @@ use alloc::collections::BTreeMap;
 use alloc::vec::Vec;
 
 use crate::basis::{Basis, BasisSheet};
-use crate::count::{Delegates, People};
 use crate::id::{CountyId, DistrictId, PoolId};
+use crate::quantity::{Delegates, People};
 use crate::roster::{Roster, Unit, UnitKind};
 use crate::rules::SheetRules;
 use crate::scale::{Scale, ScaledScore, ScaledWorth};

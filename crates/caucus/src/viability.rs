@@ -1,6 +1,6 @@
 //! The viability threshold (R2): how many people a group needs.
 
-use crate::count::{Delegates, People};
+use crate::quantity::{Delegates, People};
 use crate::rules::{Rounding, Share, SheetRules, ViabilityRule};
 
 /// What a group needs in one unit.

@@ -5,9 +5,9 @@ use alloc::vec::Vec;
 
 use crate::alignment::Alignments;
 use crate::award_steps::{StepLog, join_groups, people_text};
-use crate::count::{Delegates, People};
 use crate::delegates::{Award, delegates_to_elect, settled_award};
 use crate::phrases::counted;
+use crate::quantity::{Delegates, People};
 use crate::roster::{Unit, UnitKind};
 use crate::rules::SheetRules;
 use crate::worksheet::Worksheet;

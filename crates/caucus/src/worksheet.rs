@@ -10,9 +10,9 @@ use alloc::vec::Vec;
 use core::cmp::Ordering;
 
 use crate::column::{Cell, Column, ColumnId};
-use crate::count::MAX_WRITTEN;
 use crate::form::Sum;
 use crate::id::GroupId;
+use crate::quantity::MAX_WRITTEN;
 use crate::roster::Unit;
 use crate::rules::{AwardRules, ContestRules, ElectionRules, SheetRules};
 use crate::tie::{Chance, MAX_TIES, Tie, TieKind};

@@ -8,7 +8,7 @@
 
 use caucus::{Alignments, Award, ElectionRules, GroupId, People, TieKind, Unit, Worksheet, award};
 
-use crate::second::{CountResult, IOWA, RuleNumbers, second_award, to_count_result};
+use crate::second::{IOWA, RuleNumbers, SecondAward, second_award, to_second_award};
 
 /// Rules as a file and as the numbers that the second implementation takes.
 struct RuleVariant {
@@ -217,11 +217,11 @@ fn compare(seed: u64, cases: u64) -> AwardCounts {
         };
         let other = second_award(*numbers, to_elect, attendees, &ids, &sizes);
         assert_eq!(
-            to_count_result(&answer),
+            to_second_award(&answer),
             other,
             "seed {seed}, case {case}: {to_elect} delegates, {attendees} people, {sizes:?}, {numbers:?}"
         );
-        if let CountResult::Awarded { tied, winners, .. } = &other {
+        if let SecondAward::Awarded { tied, winners, .. } = &other {
             assert!(*winners < tied.len() || tied.is_empty());
         }
         counts.record(&answer);

@@ -22,10 +22,14 @@ mod ranking;
 mod second;
 
 /// Tries this many cases with `TALLY_NIGHTLY`, and a quarter of them otherwise. Each seed draws new ones.
-fn config_with_cases(nightly: u32) -> proptest::test_runner::Config {
+fn config_with_cases(nightly_cases: u32) -> proptest::test_runner::Config {
     let is_nightly = std::env::var_os("TALLY_NIGHTLY").is_some();
     proptest::test_runner::Config {
-        cases: if is_nightly { nightly } else { nightly / 4 },
+        cases: if is_nightly {
+            nightly_cases
+        } else {
+            nightly_cases / 4
+        },
         failure_persistence: None,
         ..Default::default()
     }

@@ -172,7 +172,7 @@ fn threshold_counts_abstentions_only_among_ballots() {
         let poll = Poll::new(&format!("needs more-than 1/2 of {base}\n"), ANSWERS, "0");
         assert_eq!(
             poll.ranking(&[[300, 105, 75, 120]])
-                .threshold()
+                .votes_needed()
                 .unwrap()
                 .votes,
             needed
@@ -192,7 +192,7 @@ fn a_tied_seat_is_undecided_although_first_place_is_decided() {
         .collect();
     assert_eq!(seats, [Seat::Winning, Seat::Tied, Seat::Tied]);
     let outlook = poll.outlook(&sheet);
-    assert_eq!(outlook.decision, Decision::Decided);
+    assert_eq!(outlook.lead_decision, Decision::Decided);
     assert_eq!(outlook.outcome, Some(Decision::NotDecidableYet));
 }
 

@@ -319,7 +319,7 @@ fn a_margin_is_decided_only_above_what_is_open() {
             case.sheet = case.sheet.take().map(|sheet| with_delegates(sheet, awards));
         }
         let outlook = statewide(&night);
-        assert_eq!(outlook.decision, decision, "{line}");
+        assert_eq!(outlook.lead_decision, decision, "{line}");
         assert_eq!(outlook.leader.as_str(), "bennet");
         assert_eq!(outlook.rivals[0].margin.fraction_text(), "3/2");
         assert_eq!(outlook.questions[0].reason, OpenReason::UnderReview);
@@ -338,7 +338,7 @@ fn outlook_does_not_call_a_reversible_lead_decided() {
         unit_case("unit P-2 precinct C 8 Two", None, Standing::NotReported),
     ];
     let before = statewide(&night);
-    assert_eq!(before.decision, Decision::NotDecidableYet);
+    assert_eq!(before.lead_decision, Decision::NotDecidableYet);
     assert_eq!(before.questions[0].unit.as_str(), "P-2");
     assert_eq!(before.questions[0].max_swing.fraction_text(), "3/1");
     night[1] = unit_case(
@@ -348,7 +348,7 @@ fn outlook_does_not_call_a_reversible_lead_decided() {
     );
     let after = statewide(&night);
     assert_ne!(after.leader, before.leader);
-    assert_eq!(after.decision, Decision::Decided);
+    assert_eq!(after.lead_decision, Decision::Decided);
 }
 
 #[test]

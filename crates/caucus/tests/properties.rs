@@ -16,7 +16,7 @@ use caucus::{
 };
 use proptest::prelude::*;
 
-use crate::second::{CountResult, IOWA, second_award, to_count_result};
+use crate::second::{IOWA, SecondAward, second_award, to_second_award};
 
 fn people(count: u64) -> People {
     People::new(count).unwrap()
@@ -164,8 +164,8 @@ proptest! {
         let mut rotated = sizes.clone();
         rotated.rotate_left(rotation);
         let ids: Vec<&GroupId> = rules.groups().iter().map(|group| &group.id).collect();
-        let original = to_count_result(&award(&rules, &unit, &sheet(&rules, attendees, &sizes, &[])));
-        let reordered = to_count_result(&award(&rules, &unit, &sheet(&rules, attendees, &rotated, &[])));
+        let original = to_second_award(&award(&rules, &unit, &sheet(&rules, attendees, &sizes, &[])));
+        let reordered = to_second_award(&award(&rules, &unit, &sheet(&rules, attendees, &rotated, &[])));
         let to_elect = delegates_to_elect(&rules, &unit, people(attendees)).get();
         prop_assert_eq!(&reordered, &second_award(IOWA, to_elect, attendees, &ids, &rotated));
         let unrotate = |group: &GroupId| {
@@ -173,12 +173,12 @@ proptest! {
             ids[(index + rotation) % 12].clone()
         };
         let reordered = match reordered {
-            CountResult::Awarded { certain, tied, winners } => CountResult::Awarded {
+            SecondAward::Awarded { certain, tied, winners } => SecondAward::Awarded {
                 certain: certain.iter().map(|(group, count)| (unrotate(group), *count)).collect(),
                 tied: tied.iter().map(unrotate).collect(),
                 winners,
             },
-            same @ (CountResult::WholeRoom | CountResult::NobodyViable | CountResult::NobodyCame) => same,
+            same @ (SecondAward::WholeRoom | SecondAward::NobodyViable | SecondAward::NobodyCame) => same,
         };
         prop_assert_eq!(original, reordered);
     }

@@ -7,7 +7,7 @@
 
 use caucus::{
     County, ElectionRules, FindingCode, GroupId, People, PublishedFigure, PublishedRow,
-    PublishedSite, RoundedScore, changed_after_publication, empty_row_finding, explain_precinct,
+    RoundedScore, SiteExplanation, changed_after_publication, empty_row_finding, explain_precinct,
     explain_site, pool_total_finding,
 };
 
@@ -92,7 +92,7 @@ fn a_site_s_worth_follows_from_its_head_count_and_its_pool_s() {
     assert_eq!((counts, counted.finding()), (vec![3, 1], None));
     // As of 1,100 in the pool: 4*16/(1100*4) = 0.0145.
     let stale = site(&[("biden", 12, 12, "0.0436"), ("sanders", 4, 4, "0.0145")]);
-    assert!(matches!(stale, PublishedSite::Stale { .. }), "{stale:?}");
+    assert!(matches!(stale, SiteExplanation::Stale { .. }), "{stale:?}");
     assert_eq!(
         stale.finding().unwrap().for_headquarters(),
         "E_stale_pool_share: as of 1100 people in the pool, there are 1187"

@@ -139,7 +139,7 @@ fn counted_leaves_the_test_line_out_of_state_and_district() {
     assert_eq!(votes(&counted.statewide), [60, 90]);
     assert_eq!(votes(counted.districts.values().next().unwrap()), [60, 90]);
     assert_eq!(counted.counties, raw.counties);
-    assert!(roster.precincts().map(|it| it.id.as_str()).eq(["mill"]));
+    assert!(roster.real_units().map(|it| it.id.as_str()).eq(["mill"]));
 }
 
 #[test]
@@ -147,5 +147,5 @@ fn precincts_of_a_caucus_keep_a_real_county_without_delegates() {
     let roster = "precinct-tally/roster/v1\ncounty alder 5 0 - Alder\ncounty canary 1 0 - Test line\n\
                   unit canary precinct canary 1 Test line\nunit mill precinct alder 5 Mill\n";
     let roster = Roster::parse(roster).unwrap();
-    assert!(roster.precincts().map(|it| it.id.as_str()).eq(["mill"]));
+    assert!(roster.real_units().map(|it| it.id.as_str()).eq(["mill"]));
 }

@@ -13,7 +13,7 @@ use caucus::{Award, GroupId, TieKind};
 
 /// The result of the counts alone.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub(crate) enum CountResult {
+pub(crate) enum SecondAward {
     /// One delegate, no groups.
     WholeRoom,
     NobodyViable,
@@ -48,13 +48,13 @@ pub(crate) fn second_award(
     attendees: u64,
     ids: &[&GroupId],
     sizes: &[u64],
-) -> CountResult {
+) -> SecondAward {
     if attendees == 0 {
-        return CountResult::NobodyCame;
+        return SecondAward::NobodyCame;
     }
     let step = usize::try_from(to_elect.clamp(1, 4) - 1).unwrap();
     let Some((numerator, denominator)) = numbers.shares[step] else {
-        return CountResult::WholeRoom;
+        return SecondAward::WholeRoom;
     };
     // If the threshold is rounded down, a group may be less than one person short of the share.
     let tolerance = if numbers.rounds_up {
@@ -68,7 +68,7 @@ pub(crate) fn second_award(
         .map(|(index, size)| (index, *size))
         .collect();
     if viable.is_empty() {
-        return CountResult::NobodyViable;
+        return SecondAward::NobodyViable;
     }
     let seats = usize::try_from(to_elect).unwrap();
     let mut claims = Vec::new();
@@ -98,7 +98,7 @@ fn grant(
     granted: usize,
     viable: &[(usize, u64)],
     ids: &[&GroupId],
-) -> CountResult {
+) -> SecondAward {
     let mut certain = vec![0; ids.len()];
     for (index, _) in viable {
         certain[*index] = floor;
@@ -120,7 +120,7 @@ fn grant(
         }
     }
     let certain = ids.iter().zip(certain).filter(|(_, count)| *count > 0);
-    CountResult::Awarded {
+    SecondAward::Awarded {
         certain: certain.map(|(id, count)| ((*id).clone(), count)).collect(),
         tied,
         winners,
@@ -128,14 +128,14 @@ fn grant(
 }
 
 /// The first implementation's result in the types of the second.
-pub(crate) fn to_count_result(award: &Award) -> CountResult {
+pub(crate) fn to_second_award(award: &Award) -> SecondAward {
     match award {
-        Award::OneDelegate { .. } => CountResult::WholeRoom,
-        Award::NobodyViable { .. } => CountResult::NobodyViable,
-        Award::NoAttendees => CountResult::NobodyCame,
+        Award::OneDelegate { .. } => SecondAward::WholeRoom,
+        Award::NobodyViable { .. } => SecondAward::NobodyViable,
+        Award::NoAttendees => SecondAward::NobodyCame,
         Award::Settled {
             by_group: seats, ..
-        } => CountResult::Awarded {
+        } => SecondAward::Awarded {
             certain: seats
                 .iter()
                 .map(|(group, count)| (group.clone(), count.get()))
@@ -154,7 +154,7 @@ pub(crate) fn to_count_result(award: &Award) -> CountResult {
                 let lost = if tied.contains(group) { lost } else { 0 };
                 (group.clone(), count.get() - lost)
             });
-            CountResult::Awarded {
+            SecondAward::Awarded {
                 certain: certain.filter(|(_, count)| *count > 0).collect(),
                 tied,
                 winners,

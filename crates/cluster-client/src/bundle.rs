@@ -60,7 +60,7 @@ pub fn write_folder(bundle: &Bundle, folder: &Path) -> io::Result<()> {
         if let Some(receipt) = &bundled.receipt {
             replace_file(&folder.join(format!("{name}.receipt")), receipt)?;
         }
-        for (file_kind, hash) in files_by_role(&manifest) {
+        for (file_kind, hash) in files_by_kind(&manifest) {
             names.entry(hash).or_insert_with(|| match &code_suffix {
                 None => file_name(file_kind, manifest.version),
                 Some(code) => format!("{file_kind}-{}-{code}.txt", manifest.version),
@@ -106,7 +106,7 @@ pub fn amendment_name(leaf: LeafIndex) -> String {
 }
 
 /// The files that a manifest names, each with the name of its role.
-pub fn files_by_role(manifest: &Manifest) -> [(&'static str, Hash); 5] {
+pub fn files_by_kind(manifest: &Manifest) -> [(&'static str, Hash); 5] {
     [
         ("roster", manifest.roster.hash),
         ("rules", manifest.rules),

@@ -26,5 +26,5 @@ pub mod shell;
 pub mod submission;
 pub mod text_repair;
 
-pub use submission::client::{Client, check_receipt, verify_receipt};
+pub use submission::client::{Client, verify_receipt, verify_receipt_for};
 pub use submission::{answer, attested, chair, connection, outbox, retry, sheet, typed};

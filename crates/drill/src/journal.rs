@@ -89,7 +89,7 @@ impl Journal {
         steps.collect()
     }
 
-    pub fn receipts(&self) -> usize {
+    pub fn receipt_count(&self) -> usize {
         let steps = self.steps().into_values();
         steps.filter(|(_, step)| step.leaf.is_some()).count()
     }

@@ -116,7 +116,7 @@ impl Plan {
     }
 
     /// When the leading node is to be switched off, and when on again.
-    pub fn outage(&self) -> (Duration, Duration) {
+    pub fn planned_outage(&self) -> (Duration, Duration) {
         (self.length() / 3, self.length() * 2 / 3)
     }
 }

@@ -221,7 +221,7 @@ impl<'a> DraftPlan<'a> {
             Mistake::WrongPrecinct => {
                 let mut next = self.sheets.iter().skip(index + 1);
                 let (_, neighbours_paper) =
-                    next.find(|(other, _)| other.sheet() == unit.sheet())?;
+                    next.find(|(other, _)| other.sheet_id() == unit.sheet_id())?;
                 neighbours_paper.clone()
             }
         };

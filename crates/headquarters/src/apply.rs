@@ -103,7 +103,7 @@ fn execute<T: Tables>(rows: &mut Rows<'_, T>, command: Command) -> Result<DeskRe
         }
         Command::Chairs { note } => rows.apply_chair_list(&note),
         Command::Forget { note } => rows.delete_personal_data(&note),
-        Command::Scan { note } => rows.release_scan(&note),
+        Command::Scan { note } => rows.apply_scan_note(&note),
         Command::ImageStored { image } => rows.mark_stored(&image),
         // [`apply`] handles this command before it gets here, because it creates its own rows.
         Command::ProvenAct { .. } => Err(Refusal::BadSignature.into()),

@@ -68,7 +68,7 @@ impl<T: Tables> Rows<'_, T> {
             let why = "the election is open: two publishers end it with `tally close`";
             return Ok(Some(why.to_owned()));
         }
-        Ok(match ledger.counts()?.disputed {
+        Ok(match ledger.unit_counts()?.disputed {
             0 => None,
             1 => Some("a dispute about one precinct has no answer yet".to_owned()),
             units => Some(format!(

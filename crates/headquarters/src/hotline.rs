@@ -1,6 +1,6 @@
 //! The phone calls of caucus night: their order, their waiting times and the number of stations that they need.
 //!
-//! [`Queue`] decides the order. [`simulate`] simulates a night of calls with it, and [`Plan`] forecasts the waiting times
+//! [`CallQueue`] decides the order. [`simulate`] simulates a night of calls with it, and [`Plan`] forecasts the waiting times
 //! before the night, when stations can still be added. [`MissingReports`] estimates when the last report arrives. This
 //! module has no clock. The caller passes all times, as the time since a fixed moment such as the opening of the lines.
 
@@ -12,6 +12,6 @@ mod staffing;
 
 pub use missing_reports::MissingReports;
 pub use plan::{Forecast, Plan};
-pub use queue::{CallId, CallStatistics, Lane, Queue};
+pub use queue::{CallId, CallQueue, CallStatistics, Lane};
 pub use simulation::{Call, ServedCall, simulate};
 pub use staffing::Staffing;

@@ -251,7 +251,7 @@ impl<'a, T: Tables> Headquarters<'a, T> {
     }
 
     /// A text that changes whenever the log or headquarters' work does. `None` while the rule level counts no changes.
-    pub fn version(&self) -> Result<Option<String>, Fault> {
+    pub fn desk_version(&self) -> Result<Option<String>, Fault> {
         let leaves = self.rows.ledger().tree_size()?;
         let changes = self.rows.get(CHANGE_COUNT, "")?;
         Ok(changes.map(|changes| format!("{leaves}.{changes}")))
@@ -274,7 +274,7 @@ impl<'a, T: Tables> Headquarters<'a, T> {
         let present = self.rows.present_people()?;
         let mut people = self.rows.all(PEOPLE)?;
         people.retain(|person| present.contains(&person.number));
-        let [chair_calls, other_calls, photos, reviews] = self.rows.counts()?.ended;
+        let [chair_calls, other_calls, photos, reviews] = self.rows.item_counts()?.ended;
         let unassigned_reviews = self.rows.unassigned_reviews(&items)?;
         let queues = Queue::ALL.into_iter().map(|queue| {
             let ended = match queue {
@@ -400,7 +400,7 @@ impl<'a, T: Tables> Headquarters<'a, T> {
             }
         }
         let present = self.rows.present_people()?;
-        let queue = call_order::queue(&items, &self.rows.counts()?, &present);
+        let queue = call_order::queue(&items, &self.rows.item_counts()?, &present);
         let now = Duration::from_millis(self.rows.now);
         let calls = items.iter().filter(|item| item.is_chair_call());
         let progress_by_unit = calls.filter_map(|call| {

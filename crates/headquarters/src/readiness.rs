@@ -14,7 +14,7 @@ mod people;
 use serde::{Deserialize, Serialize};
 
 pub use cluster::{CanaryReports, ClusterFacts};
-pub use findings::{Findings, SharedFindings, UnusableFindings};
+pub use findings::{DoctorChecks, Findings, UnusableFindings};
 pub use people::{CountyChairs, Headcount, RoleCards};
 
 /// What is proven before the night, and what is missing.

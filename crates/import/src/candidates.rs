@@ -11,8 +11,8 @@ use spreadsheet::{HeaderMatch, Table};
 
 use crate::election::{
     BallotOptions, CandidateColumns, Contest, ContestColumns, DelegateSettings, NightTemplate,
-    Sheets, WinningRule, candidate_heading_rank, doubtful_line_warnings, is_no_candidate,
-    is_question, proposed_kind,
+    Sheets, WinningRule, candidate_heading_rank, doubtful_line_warnings, guess_line_kind,
+    is_blank_or_sum, is_question,
 };
 use crate::error::{ListError, Result};
 use crate::{Warn, names};
@@ -39,7 +39,7 @@ pub fn clean_names(names: &[String]) -> Result<Vec<String>> {
 }
 
 pub fn rules_of_contests(
-    night: NightTemplate,
+    template: NightTemplate,
     contests: &[Contest],
     sheets: &Sheets,
     (ballot, kinds): (&BallotOptions, &LineKinds),
@@ -47,7 +47,7 @@ pub fn rules_of_contests(
 ) -> Result<ElectionRules> {
     let name_lists: Vec<&[String]> = contests.iter().map(|it| it.candidates.as_slice()).collect();
     warn_of_non_candidates(&name_lists, kinds, warn);
-    let rules = night.rules_of_contests(contests, sheets, ballot);
+    let rules = template.rules_of_contests(contests, sheets, ballot);
     rules.map(|it| with_kinds(it, kinds)).map_err(|why| {
         let mentions_threshold = why.contains("threshold");
         let failure = ListError::new("cannot make a rule file").why([why]);
@@ -62,7 +62,7 @@ pub fn rules_of_contests(
 }
 
 pub fn rules_of_one_contest(
-    night: NightTemplate,
+    template: NightTemplate,
     names: &[String],
     (ballot, kinds): (&BallotOptions, &LineKinds),
     winning: WinningRule,
@@ -70,7 +70,7 @@ pub fn rules_of_one_contest(
 ) -> Result<ElectionRules> {
     warn_of_non_candidates(&[names], kinds, warn);
     let rules_error = |why| ListError::new("cannot make a rule file").why([why]);
-    let rules = night.rules(names, ballot, winning);
+    let rules = template.rules(names, ballot, winning);
     let rules = rules.map_err(rules_error)?;
     names::parse_rules(&rules.to_string()).map_err(|error| rules_error(error.what))?;
     Ok(with_kinds(rules, kinds))
@@ -82,7 +82,7 @@ pub type LineKinds = BTreeMap<String, LineKind>;
 fn with_kinds(rules: ElectionRules, kinds: &LineKinds) -> ElectionRules {
     rules.with_line_kinds(|line| {
         let stated = kinds.get(&line.name).copied();
-        stated.unwrap_or_else(|| proposed_kind(&line.name))
+        stated.unwrap_or_else(|| guess_line_kind(&line.name))
     })
 }
 
@@ -97,7 +97,7 @@ fn warn_of_non_candidates(contests: &[&[String]], kinds: &LineKinds, warn: Warn)
         warn(&warning);
     }
     let names = contests.iter().copied().flatten().map(String::as_str);
-    let non_candidates: BTreeSet<&str> = names.filter(|name| is_no_candidate(name)).collect();
+    let non_candidates: BTreeSet<&str> = names.filter(|name| is_blank_or_sum(name)).collect();
     if !non_candidates.is_empty() {
         warn(&format!(
             "these are no candidates, and are left out: {}; chairs report a ballot without a valid vote as blank or rejected",

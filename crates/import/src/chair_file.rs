@@ -60,12 +60,12 @@ impl<'f> ChairFile<'f> {
         GuessedColumns::new(&self.table, &self.columns, ColumnKind::OF_CHAIRS)
     }
 
-    /// Reads the chairs. A list without people is refused, unless it is meant to `remove` them.
+    /// Reads the chairs. A list without people is refused, unless it is meant to `may_remove` them.
     pub fn read(
         &self,
         roster: &Roster,
         time_reader: &EndTimeReader,
-        remove: bool,
+        may_remove: bool,
         warn: Warn,
     ) -> Result<Vec<ListedChair>> {
         let parsed = election::read_chairs(&self.table, &self.columns, roster, time_reader)
@@ -75,7 +75,7 @@ impl<'f> ChairFile<'f> {
             })?;
         warn_of_skipped(&parsed, warn);
         let chairs = parsed.chairs;
-        if chairs.is_empty() || !remove && chairs.iter().all(|chair| chair.people.is_empty()) {
+        if chairs.is_empty() || !may_remove && chairs.iter().all(|chair| chair.people.is_empty()) {
             let file = self.file.display();
             let what = format!("`{file}` has no people; nothing was loaded");
             return Err(ListError::new(what).advise(

@@ -5,13 +5,14 @@
 //! a node's results ─► PublishedSheets ─────────────────┴─► Comparison, with an Effect for each unit
 //! ```
 //!
-//! With contests, headings and counts have the cells of whole reports. [`Counts::part`] gives one contest's share, and
+//! With contests, headings and counts have the cells of whole reports. [`ClaimedFigures::part`] gives one contest's share, and
 //! each contest has its own published sheets and its own comparison.
 //!
 //! An empty cell is no figure. Every other row, column or cell that is not compared is named, and so are the rows that
 //! are added up.
 
 mod blank;
+mod breakdown;
 mod cells;
 mod contest_name;
 mod counts;
@@ -23,10 +24,9 @@ mod listing;
 mod names;
 mod occurrences;
 mod published;
-mod splits;
 mod template;
 
-pub use counts::{Counts, LeftOut};
+pub use counts::{ClaimedFigures, LeftOut};
 pub use differences::{Comparison, DifferingUnit};
 pub use effect::{Shift, UnitImpact};
 pub use headings::{Headings, PLACE_KINDS, cell_name};

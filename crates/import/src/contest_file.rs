@@ -6,7 +6,7 @@ use spreadsheet::Table;
 
 use crate::Warn;
 use crate::election::{
-    self, ColumnChoice, ColumnKind, Columns, Contest, ContestColumns, ContestMarks, Precinct,
+    self, ColumnChoice, ColumnKind, Columns, Contest, ContestAssignment, ContestColumns, Precinct,
     Problem, SheetProblems, Sheets,
 };
 use crate::error::{ListError, Result};
@@ -60,20 +60,20 @@ impl<'f> ContestFile<'f> {
     }
 
     /// Finds the columns of a list of precincts that mark contests. Refuses a further column that names contests.
-    pub(crate) fn find_marks(
+    pub(crate) fn find_assignment(
         &self,
         table: &Table,
         columns: &mut Columns,
         overrides: &[ColumnChoice],
-    ) -> Result<ContestMarks> {
+    ) -> Result<ContestAssignment> {
         let is_chosen = overrides.iter().any(|it| it.kind == ColumnKind::Contests);
         if is_chosen && columns.index_of(ColumnKind::Contests).is_none() {
-            return Ok(ContestMarks::default());
+            return Ok(ContestAssignment::default());
         }
-        let marks = ContestMarks::find(table, columns, &self.contests);
+        let assignment = ContestAssignment::find(table, columns, &self.contests);
         let missed_column = election::overlooked_contests(table, columns, &self.contests);
         let Some(column) = missed_column.filter(|_| !is_chosen) else {
-            return Ok(marks);
+            return Ok(assignment);
         };
         let what = format!(
             "the column `{column}` seems to say which contests a precinct has; nothing was written"
@@ -91,10 +91,10 @@ impl<'f> ContestFile<'f> {
         list_file: &Path,
         precincts: &mut [Precinct],
         columns: &Columns,
-        marks: &ContestMarks,
+        assignment: &ContestAssignment,
     ) -> Result<ContestsAndSheets> {
         let mut contests = self.contests.clone();
-        match election::assign_sheets(precincts, columns, marks, &mut contests) {
+        match election::assign_sheets(precincts, columns, assignment, &mut contests) {
             Ok(sheets) => Ok((contests, sheets)),
             Err(SheetProblems::OfPrecincts(problems)) => Err(lines_error(list_file, &problems)),
             Err(SheetProblems::OfContests(problems)) => Err(lines_error(self.file, &problems)),

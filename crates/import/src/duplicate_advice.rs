@@ -99,16 +99,21 @@ impl PrecinctFile<'_> {
         join: Option<JoinRows>,
     ) -> Option<Roster> {
         let choices: Vec<ColumnChoice> = self.choices.iter().chain(extra_choice).cloned().collect();
-        let columns = Columns::guess(&self.table, self.night, &choices).ok()?;
-        let parsed =
-            election::read_precincts(&self.table, &columns, self.night, join, names::find_fault);
-        election::roster(&parsed.ok()?.precincts, self.night, None).ok()
+        let columns = Columns::guess(&self.table, self.night_kind, &choices).ok()?;
+        let parsed = election::read_precincts(
+            &self.table,
+            &columns,
+            self.night_kind,
+            join,
+            names::find_fault,
+        );
+        election::roster(&parsed.ok()?.precincts, self.night_kind, None).ok()
     }
 
     /// `6 precincts with 1200 voters`.
     fn describe(&self, roster: &Roster) -> String {
         let precincts = counted(roster.unit_count(), "precinct");
-        let has_delegates = self.night.elects_delegates();
+        let has_delegates = self.night_kind.elects_delegates();
         let noun = if has_delegates { "delegate" } else { "voter" };
         let sizes = roster.units().filter_map(Unit::size);
         match sizes.reduce(u64::saturating_add) {

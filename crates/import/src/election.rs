@@ -15,13 +15,14 @@
 mod candidate_columns;
 mod candidates;
 mod chairs;
+mod column_doubts;
 mod column_kind;
 mod columns;
 mod contest;
+mod contest_assignment;
 mod contest_columns;
 mod contest_counties;
 mod contest_ids;
-mod contest_marks;
 mod contest_row;
 mod contest_warnings;
 mod contests;
@@ -39,7 +40,6 @@ mod precinct;
 mod precinct_reader;
 mod previous_ids;
 mod profile;
-mod rival_columns;
 mod roster;
 mod row_kinds;
 mod separation;
@@ -52,15 +52,16 @@ mod winning;
 
 pub use candidate_columns::CandidateColumns;
 pub use candidates::{
-    candidate_heading_rank, groups, is_no_candidate, is_question, is_write_ins, new_candidate_id,
-    proposed_kind, truncated_id,
+    candidate_heading_rank, groups, guess_line_kind, is_blank_or_sum, is_question, is_write_ins,
+    new_candidate_id, truncated_id,
 };
 pub use chairs::{EndTimeReader, ParsedChairs, read_chairs};
+pub use column_doubts::{ColumnDoubt, PossibleColumn};
 pub use column_kind::ColumnKind;
 pub use columns::{ColumnChoice, Columns};
 pub use contest::{Contest, Sheets};
+pub use contest_assignment::ContestAssignment;
 pub use contest_columns::{ContestColumns, TableDoubts};
-pub use contest_marks::ContestMarks;
 pub use contest_warnings::{doubtful_line_warnings, seats_warning};
 pub use contests::contests;
 pub use delegates::DelegateSettings;
@@ -70,7 +71,6 @@ pub use list::{HeadingUse, ParsedPrecincts, read_precincts};
 pub use night::{BallotOptions, NightTemplate};
 pub use phone::numbers as phone_numbers;
 pub use precinct::{NamedLine, Precinct};
-pub use rival_columns::{ColumnDoubt, RivalColumn};
 pub use roster::{roster, with_canary};
 pub use separation::{Separation, separations};
 pub use sheets::{

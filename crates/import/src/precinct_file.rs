@@ -9,8 +9,8 @@ use spreadsheet::Table;
 
 use crate::contest_file::{ContestFile, ContestsAndSheets};
 use crate::election::{
-    self, ColumnChoice, ColumnDoubt, ColumnKind, Columns, ContestMarks, JoinRows, NightTemplate,
-    ParsedPrecincts, Precinct, Problem,
+    self, ColumnChoice, ColumnDoubt, ColumnKind, Columns, ContestAssignment, JoinRows,
+    NightTemplate, ParsedPrecincts, Precinct, Problem,
 };
 use crate::error::{ListError, Result};
 use crate::table::{
@@ -26,10 +26,10 @@ const MAX_LISTED: usize = 8;
 pub struct PrecinctFile<'a> {
     file: &'a Path,
     pub(crate) table: Table,
-    pub(crate) night: NightTemplate,
+    pub(crate) night_kind: NightTemplate,
     pub(crate) choices: Vec<ColumnChoice>,
     pub(crate) columns: Columns,
-    contests: Option<(&'a ContestFile<'a>, ContestMarks)>,
+    contests: Option<(&'a ContestFile<'a>, ContestAssignment)>,
 }
 
 impl<'a> PrecinctFile<'a> {
@@ -37,15 +37,16 @@ impl<'a> PrecinctFile<'a> {
     pub fn open(
         file: &'a Path,
         (tab, overrides): (Option<&str>, &[ColumnChoice]),
-        night: NightTemplate,
+        night_kind: NightTemplate,
         contests: Option<&'a ContestFile<'a>>,
         warn: Warn,
     ) -> Result<Self> {
         let kinds = ("precincts", ColumnKind::OF_PRECINCTS);
         let table = read_list(file, tab, kinds, overrides, warn)?;
         let choices = with_tabs_as_counties(&table, tab, overrides);
-        let mut columns = guess_columns(&table, night, &choices)?;
-        let contests = contests.map(|it| Ok((it, it.find_marks(&table, &mut columns, overrides)?)));
+        let mut columns = guess_columns(&table, night_kind, &choices)?;
+        let contests =
+            contests.map(|it| Ok((it, it.find_assignment(&table, &mut columns, overrides)?)));
         let contests = contests.transpose()?;
         if contests.is_none()
             && let Some(index) = columns.remove(ColumnKind::Contests).first()
@@ -58,7 +59,7 @@ impl<'a> PrecinctFile<'a> {
         Ok(Self {
             file,
             table,
-            night,
+            night_kind,
             choices,
             columns,
             contests,
@@ -71,7 +72,7 @@ impl<'a> PrecinctFile<'a> {
         let kinds = [Voters, StateDelegates, Convention, Delegates].into_iter();
         kinds
             .filter(|kind| !self.is_chosen(*kind))
-            .find_map(|kind| self.columns.doubt(&self.table, self.night, kind))
+            .find_map(|kind| self.columns.doubt(&self.table, self.night_kind, kind))
     }
 
     /// Reads this kind from the column that a person has chosen, or from none.
@@ -99,7 +100,7 @@ impl<'a> PrecinctFile<'a> {
 
     /// The guess, for a person to confirm.
     pub fn guessed_columns(&self) -> GuessedColumns {
-        let mut kinds = self.night.columns().to_vec();
+        let mut kinds = self.night_kind.columns().to_vec();
         kinds.extend(self.contests.as_ref().map(|_| ColumnKind::Contests));
         GuessedColumns::new(&self.table, &self.columns, &kinds)
     }
@@ -112,19 +113,19 @@ impl<'a> PrecinctFile<'a> {
     ) -> Result<(ParsedPrecincts, Roster, ContestsAndSheets)> {
         let file = self.file;
         let columns = &self.columns;
-        let night = self.night;
+        let night_kind = self.night_kind;
         let mut parsed =
-            election::read_precincts(&self.table, columns, night, join, names::find_fault)
+            election::read_precincts(&self.table, columns, night_kind, join, names::find_fault)
                 .map_err(|problems| lines_error(file, &problems))?;
         if !self.is_chosen(ColumnKind::District) {
-            parsed.district_columns = Columns::district_rivals(&self.table);
+            parsed.district_columns = Columns::district_options(&self.table);
         }
         let sheets = match &self.contests {
             Some((it, marks)) => it.assign_sheets(file, &mut parsed.precincts, columns, marks)?,
             None => ContestsAndSheets::default(),
         };
         let precincts = &parsed.precincts;
-        let roster = election::roster(precincts, night, previous)
+        let roster = election::roster(precincts, night_kind, previous)
             .map_err(|problems| self.roster_error(join, precincts, &problems))?;
         // Checks the names as `tally election new` will.
         names::parse_roster(&roster.to_string()).map_err(|error| {
@@ -160,21 +161,25 @@ impl<'a> PrecinctFile<'a> {
     }
 }
 
-fn guess_columns(table: &Table, night: NightTemplate, choices: &[ColumnChoice]) -> Result<Columns> {
+fn guess_columns(
+    table: &Table,
+    night_kind: NightTemplate,
+    choices: &[ColumnChoice],
+) -> Result<Columns> {
     let column_error = |what: &str, remedy: &str| {
         let advice = format!("{remedy}; `tally election import --help` lists every WHAT");
         ListError::new(what)
             .why([describe_columns(table)])
             .advise(advice)
     };
-    let columns = Columns::guess(table, night, choices)
+    let columns = Columns::guess(table, night_kind, choices)
         .map_err(|what| column_error(&what, "correct --column WHAT=HEADER or leave it out"))?;
     let remedy = if table.tab_name().is_some() {
         "if another sheet has the list, give --sheet NAME; otherwise add the column, or name it with --column WHAT=HEADER"
     } else {
         "add the column to the list, or name it with --column WHAT=HEADER"
     };
-    match columns.describe_missing(night) {
+    match columns.describe_missing(night_kind) {
         Some(what) => Err(column_error(what, remedy)),
         None => Ok(columns),
     }
@@ -199,7 +204,7 @@ pub fn warn_of_id_changes(
 }
 
 fn warn_of_missing(roster: &Roster, other: &Roster, what: &str, warn: Warn) {
-    let mut missing: Vec<_> = roster.precincts().collect();
+    let mut missing: Vec<_> = roster.real_units().collect();
     missing.retain(|unit| other.unit(&unit.id).is_none());
     let listed = missing.iter().take(MAX_LISTED);
     let labels = listed.map(|unit| format!("{} (`{}`)", unit.name, unit.id));

@@ -12,7 +12,7 @@ use crate::examined::ExaminedNote;
 use crate::intake::{self, Admission, AuthenticAct};
 use crate::old_rules::compatible_refusal;
 use crate::outcome::Outcome;
-use crate::rows::{self, CountKind, Release};
+use crate::rows::{self, RecountKind, Release};
 use crate::tables::{Fault, Tables};
 use crate::transaction::Transaction;
 use crate::{
@@ -38,7 +38,7 @@ pub fn apply<T: Tables>(tables: &T, command: &Command) -> Result<(Outcome, Chang
 /// this state, and only [`apply()`] can decide about it. Otherwise this is the outcome that `apply` would give.
 ///
 /// It costs less than `apply`, and keeps notes that would be refused out of the log.
-pub fn screen<T: Tables>(tables: &T, command: &Command) -> Result<Option<Outcome>, Fault> {
+pub fn precheck<T: Tables>(tables: &T, command: &Command) -> Result<Option<Outcome>, Fault> {
     let examined = ExaminedNote::from_cache(tables, command.note_bytes());
     Ok(match intake::admit(tables, examined)? {
         Admission::Authentic(_) => None,
@@ -103,9 +103,9 @@ pub(crate) fn dispatch<T: Tables>(
         Leaf::Void(void) => review::void(txn, act, void),
         Leaf::Dispute(dispute) => dispute::dispute(txn, act, dispute),
         Leaf::Answer(answer) => dispute::answer(txn, act, answer),
-        Leaf::Recanvass(count) => recount::record(txn, act, count, CountKind::Recanvass),
-        Leaf::Recount(count) => recount::record(txn, act, count, CountKind::Recount),
-        Leaf::Correction(correction) => correction::record(txn, act, correction),
+        Leaf::Recanvass(count) => recount::record(txn, act, count, RecountKind::Recanvass),
+        Leaf::Recount(count) => recount::record(txn, act, count, RecountKind::Recount),
+        Leaf::CellCorrection(correction) => correction::record(txn, act, correction),
         Leaf::Publish(gate) => publish::set_gate(txn, act, gate, Release::Released),
         Leaf::Hold(gate) => {
             trials::open_night(txn, gate)?;

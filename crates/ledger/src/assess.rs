@@ -18,9 +18,9 @@ use tlog::{Hash, LeafIndex};
 
 use crate::apply_error::ApplyError;
 use crate::correction::{CorrectedCells, UncorrectedSheet};
-use crate::count_hashes::{self, CountHashes};
 use crate::rows::history::{UnitEvent, UnitState};
-use crate::rows::{self, Counts, HeadRow, RecordSet, RecordStanding, Signer, StatusRow};
+use crate::rows::{self, HeadRow, RecordSet, RecordStanding, Signer, StatusRow, UnitCounts};
+use crate::sheet_hashes::{self, SheetHashes};
 use crate::tables::{Fault, Table, Tables, corrupt};
 use crate::transaction::Transaction;
 use crate::{added_groups, call_without_code, second_entry};
@@ -61,7 +61,7 @@ pub(crate) fn update_changed_unit<T: Tables>(
     };
     let hashes = |status: &StatusRow, figures: Option<&Worksheet>| {
         let head = status.head.as_ref().zip(figures);
-        head.map(|(head, figures)| CountHashes::of_head(txn, rules.of_unit(unit), head, figures))
+        head.map(|(head, figures)| SheetHashes::of_head(txn, rules.of_unit(unit), head, figures))
             .transpose()
     };
     let new_hashes = hashes(&status, figures)?;
@@ -71,7 +71,7 @@ pub(crate) fn update_changed_unit<T: Tables>(
     }
 
     let hash = new_hashes.as_ref().and_then(|it| it.whole_sheet);
-    let duplicates = count_hashes::duplicates(txn, &unit.id, hash)?;
+    let duplicates = sheet_hashes::duplicates(txn, &unit.id, hash)?;
     let last_copy_leaf = duplicates.iter().map(|(_, leaf)| *leaf).max();
     let duplicate_leaf = last_copy_leaf
         .zip(new_hashes)
@@ -91,7 +91,7 @@ pub(crate) fn update_changed_unit<T: Tables>(
     sums::replace_unit(txn, rules, old_head, new_head)?;
     if !is_same_head {
         let old_hash = old_hashes.and_then(|it| it.whole_sheet);
-        let old_duplicates = count_hashes::duplicates(txn, &unit.id, old_hash)?;
+        let old_duplicates = sheet_hashes::duplicates(txn, &unit.id, old_hash)?;
         update_duplicates(txn, rules, old_hash, old_duplicates)?;
         update_duplicates(txn, rules, hash, duplicates)?;
     }
@@ -115,15 +115,15 @@ fn old_figures<T: Tables>(
 fn replace_hashes<T: Tables>(
     txn: &mut Transaction<'_, T>,
     unit: &UnitId,
-    old_hashes: Option<&CountHashes>,
-    new_hashes: Option<&CountHashes>,
+    old_hashes: Option<&SheetHashes>,
+    new_hashes: Option<&SheetHashes>,
 ) {
-    for hash in old_hashes.into_iter().flat_map(CountHashes::iter) {
-        txn.delete(rows::COUNT_HASHES, &(hash, unit.clone()));
+    for hash in old_hashes.into_iter().flat_map(SheetHashes::iter) {
+        txn.delete(rows::SHEET_HASHES, &(hash, unit.clone()));
     }
     if let Some(new_hashes) = new_hashes {
         for hash in new_hashes.iter() {
-            txn.put(rows::COUNT_HASHES, &(hash, unit.clone()), new_hashes.leaf);
+            txn.put(rows::SHEET_HASHES, &(hash, unit.clone()), new_hashes.leaf);
         }
     }
 }
@@ -137,7 +137,7 @@ fn update_duplicates<T: Tables>(
 ) -> Result<(), ApplyError> {
     for (duplicate, _) in duplicates {
         let status = rows::status(txn, &duplicate)?;
-        let other_units = count_hashes::duplicates(txn, &duplicate, hash)?;
+        let other_units = sheet_hashes::duplicates(txn, &duplicate, hash)?;
         let is_open = status.open_codes.contains(&FindingCode::DuplicateSheet);
         let is_unchanged = is_open != other_units.is_empty();
         if is_unchanged
@@ -193,7 +193,7 @@ fn reassess<T: Tables>(
     if let Some(leaf) = status.question_leaf {
         reasons.raise(FindingCode::QuestionOpen, leaf);
     }
-    if let Some(leaf) = status.hold_leaf {
+    if let Some(leaf) = status.review_hold_leaf {
         reasons.raise(FindingCode::HeldByReview, leaf);
     }
     let mut comparison = Comparison {
@@ -359,13 +359,13 @@ pub(crate) fn adjust_disputed_count<T: Tables>(
     adjust: impl Fn(u64) -> Option<u64>,
 ) -> Result<(), Fault> {
     let counts = rows::UNIT_COUNTS.get(txn)?.unwrap_or_default();
-    let counts = adjust(counts.disputed).map(|disputed| Counts { disputed, ..counts });
+    let counts = adjust(counts.disputed).map(|disputed| UnitCounts { disputed, ..counts });
     put_unit_counts(txn, counts)
 }
 
 fn put_unit_counts<T: Tables>(
     txn: &mut Transaction<'_, T>,
-    counts: Option<Counts>,
+    counts: Option<UnitCounts>,
 ) -> Result<(), Fault> {
     let counts = counts.ok_or(corrupt(Table::Meta, "a count is below zero"))?;
     txn.set(rows::UNIT_COUNTS, counts);

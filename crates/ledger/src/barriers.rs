@@ -25,7 +25,7 @@ pub(crate) fn newest<T: Tables>(tables: &T, act: &Leaf) -> Result<Option<LeafInd
         | Leaf::Answer(_)
         | Leaf::Recanvass(_)
         | Leaf::Recount(_)
-        | Leaf::Correction(_)
+        | Leaf::CellCorrection(_)
         | Leaf::Void(_)
         | Leaf::Roster(_)
         | Leaf::Amend(_) => certification(),
@@ -96,6 +96,6 @@ fn ends_certification(leaf: &Leaf) -> bool {
                 | Leaf::Void(_)
                 | Leaf::Recanvass(_)
                 | Leaf::Recount(_)
-                | Leaf::Correction(_)
+                | Leaf::CellCorrection(_)
         )
 }

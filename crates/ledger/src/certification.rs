@@ -2,7 +2,7 @@
 //! close, so it is read from the leaves.
 
 use receipt::Leaf;
-use receipt::leaf::{CertifiedTotals, Scope};
+use receipt::leaf::{Scope, TotalsRef};
 use tlog::{LeafIndex, UnixSeconds};
 
 use crate::rows;
@@ -40,7 +40,7 @@ pub(crate) fn read_certification<T: Tables>(
 /// Whether the log had these totals before the leaf `leaf`.
 pub(crate) fn has_totals<T: Tables>(
     tables: &T,
-    totals: &CertifiedTotals,
+    totals: &TotalsRef,
     leaf: LeafIndex,
 ) -> Result<bool, Fault> {
     Ok(totals.index < leaf

@@ -6,7 +6,7 @@ use alloc::collections::BTreeMap;
 use alloc::vec::Vec;
 
 use caucus::{Cell, Difference, ElectionRules, FindingCode, Refusal, Unit, Worksheet};
-use receipt::leaf::{AttestedFigures, Correction, Decision, Leaf};
+use receipt::leaf::{AttestedFigures, CellCorrection, Decision, Leaf};
 use tlog::LeafIndex;
 
 use crate::apply_error::ApplyError;
@@ -21,7 +21,7 @@ use crate::{assess, call_without_code, dispute, publish_gates, review, second_en
 pub(crate) fn record<T: Tables>(
     txn: &mut Transaction<'_, T>,
     act: &AuthenticAct,
-    correction: &Correction,
+    correction: &CellCorrection,
 ) -> Result<Outcome, ApplyError> {
     let (unit, mut status, old_head) =
         review::require_unit_head(txn, &correction.unit, correction.of)?;
@@ -59,7 +59,7 @@ pub(crate) fn record<T: Tables>(
         origin: if stays_call {
             HeadOrigin::ChangedCall
         } else {
-            HeadOrigin::Corrected
+            HeadOrigin::CellsCorrected
         },
         signers,
     });
@@ -120,7 +120,7 @@ fn lasting_accepted_codes<T: Tables>(
 pub(crate) fn lasting_codes(
     unit: &Unit,
     rules: &ElectionRules,
-    correction: &Correction,
+    correction: &CellCorrection,
 ) -> Vec<FindingCode> {
     let after = &correction.figures.worksheet;
     let findings = caucus::findings(unit, rules, after);
@@ -242,11 +242,15 @@ impl CorrectedCells {
     /// A correction that a stolen key has signed overrules nothing.
     pub(crate) fn of_head<T: Tables>(tables: &T, head: Option<&HeadRow>) -> Result<Self, Fault> {
         let mut cells = BTreeMap::new();
-        let head =
-            head.filter(|it| matches!(it.origin, HeadOrigin::Corrected | HeadOrigin::ChangedCall));
+        let head = head.filter(|it| {
+            matches!(
+                it.origin,
+                HeadOrigin::CellsCorrected | HeadOrigin::ChangedCall
+            )
+        });
         let mut next = head.map(|it| it.leaf.index);
         while let Some(index) = next
-            && let Leaf::Correction(correction) = &*rows::parsed_leaf(tables, index)?
+            && let Leaf::CellCorrection(correction) = &*rows::parsed_leaf(tables, index)?
         {
             if !second_entry::is_signed_by_stolen_key(tables, index)? {
                 for (cell, _) in &correction.was {

@@ -16,7 +16,7 @@ use crate::tables::{Fault, Table, Tables};
 pub(crate) const FIRST_FULL_PUBLISH: NamedRow<LeafIndex> = NamedRow::new(Table::Meta, "opened");
 
 /// The newest hold that has closed an open log. Its reason can quote only figures that were public.
-pub(crate) const CLOSING_HOLD: NamedRow<LeafIndex> = NamedRow::new(Table::Meta, "closing-hold");
+pub(crate) const EMBARGOING_HOLD: NamedRow<LeafIndex> = NamedRow::new(Table::Meta, "closing-hold");
 
 /// Whether the rules have an embargo that follows each publish and hold.
 pub(crate) fn can_return<T: Tables>(tables: &T) -> Result<bool, Fault> {

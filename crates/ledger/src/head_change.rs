@@ -51,8 +51,8 @@ impl<'c> HeadChange<'c> {
             head: self.head,
             // A reviewer's question is about the old head and ends with it. A reviewer's hold ends only when a
             // reviewer settles it.
-            hold_leaf: old_status
-                .hold_leaf
+            review_hold_leaf: old_status
+                .review_hold_leaf
                 .filter(|hold| lifting_leaf < Some(*hold)),
             changed_after_shown: if was_published {
                 Some(self.leaf)
@@ -82,9 +82,10 @@ impl<'c> HeadChange<'c> {
                 self.figures
                     .is_some_and(|it| !second_entry::same_cells(it, &old_figures))
             }
-            (Some(HeadOrigin::Submitted | HeadOrigin::Taken | HeadOrigin::Corrected) | None, _) => {
-                false
-            }
+            (
+                Some(HeadOrigin::Submitted | HeadOrigin::Taken | HeadOrigin::CellsCorrected) | None,
+                _,
+            ) => false,
         };
         Ok(self.figures.filter(|_| decides))
     }

@@ -27,7 +27,7 @@ use tlog::{Frontier, Hash, LeafIndex, ProveError};
 use crate::assess::sums::CountedHead;
 use crate::memory::Memory;
 use crate::replay::{self, ReplayError};
-use crate::rows::{self, Counts, HeadOrigin, HeadRow};
+use crate::rows::{self, HeadOrigin, HeadRow, UnitCounts};
 use crate::tables::{Fault, RowSource, Table, Tables};
 use crate::totals::{self, HeldUnits};
 use crate::view::View;
@@ -76,7 +76,10 @@ pub fn check_results<T: Tables>(tables: &T) -> Result<(), InvariantError> {
     let size = view.tree_size()?;
     let root = view.root()?;
     if view.root_of_tree_nodes(size)? != root {
-        return Err(violation(Table::Node, "the root does not match the nodes"));
+        return Err(violation(
+            Table::TreeNode,
+            "the root does not match the nodes",
+        ));
     }
     let statuses = rows::STATUSES.all(tables)?.into_iter();
     let current_reports = statuses.filter_map(|(_, status)| status.head);
@@ -135,7 +138,7 @@ fn check_tree<T: Tables>(tables: &T, leaves: &[Vec<u8>]) -> Result<(), Invariant
             node_count = node_count.saturating_add(1);
             if rows::TREE_NODES.get(tables, &(node.level, node.index))? != Some(node.hash) {
                 let what = "a node is not the hash of its children";
-                return Err(violation(Table::Node, what));
+                return Err(violation(Table::TreeNode, what));
             }
         }
     }
@@ -144,7 +147,10 @@ fn check_tree<T: Tables>(tables: &T, leaves: &[Vec<u8>]) -> Result<(), Invariant
         return Err(violation(Table::Meta, what));
     }
     if rows::TREE_NODES.all(tables)?.len() != node_count {
-        return Err(violation(Table::Node, "there are nodes of missing leaves"));
+        return Err(violation(
+            Table::TreeNode,
+            "there are nodes of missing leaves",
+        ));
     }
     Ok(())
 }
@@ -160,7 +166,7 @@ fn check_heads<T: Tables>(tables: &T) -> Result<(), InvariantError> {
         return Err(violation(Table::UnitStatus, what));
     };
     let mut counted_heads = Vec::new();
-    let mut counts = Counts::default();
+    let mut counts = UnitCounts::default();
     for (id, status) in statuses {
         counts = counts
             .plus_unit(status.standing())
@@ -274,7 +280,7 @@ fn checked_figures<T: Tables>(
             (HeadOrigin::Submitted, Leaf::Submission(submission)) => {
                 submission.seq == row.leaf.seq && row.figures_leaf == row.leaf.index
             }
-            (HeadOrigin::Corrected | HeadOrigin::ChangedCall, Leaf::Correction(_)) => {
+            (HeadOrigin::CellsCorrected | HeadOrigin::ChangedCall, Leaf::CellCorrection(_)) => {
                 row.figures_leaf == row.leaf.index
             }
             (
@@ -290,7 +296,7 @@ fn checked_figures<T: Tables>(
                 HeadOrigin::Submitted
                 | HeadOrigin::Taken
                 | HeadOrigin::Adopted
-                | HeadOrigin::Corrected
+                | HeadOrigin::CellsCorrected
                 | HeadOrigin::ChangedCall,
                 _,
             ) => false,

@@ -55,7 +55,6 @@ mod codec;
 mod command;
 mod contact_details;
 mod correction;
-mod count_hashes;
 mod dispute;
 mod embargo;
 mod examined;
@@ -83,6 +82,7 @@ mod roster;
 mod rows;
 mod rule_level;
 mod second_entry;
+mod sheet_hashes;
 mod side_state;
 mod signers;
 mod staleness;
@@ -95,7 +95,7 @@ mod trials;
 mod value;
 mod view;
 
-pub use apply::{apply, apply_examined, screen};
+pub use apply::{apply, apply_examined, precheck};
 pub use changes::{Changes, EMPTY_DIGEST, Row};
 pub use close::results_file;
 pub use command::{Command, CommandBody, UnixMillis};
@@ -108,11 +108,11 @@ pub use old_rules::rule_level_refusal;
 pub use outcome::{Effect, Head, LeafRef, Outcome};
 pub use overlay::Overlay;
 pub use person_keys::card_number;
-pub use preview::{Preview, as_if_decided, as_if_signed};
+pub use preview::{Preview, as_if_gates_set, as_if_signed};
 pub use replay::{Absorb, Replay, ReplayError, replay};
 pub use rows::history::{UnitEvent, UnitState};
 pub use rows::{
-    CountKind, Counts, HeadOrigin, MAX_RIVALS, RecordStanding, Release, Signer, UnitChange,
+    HeadOrigin, MAX_RIVALS, RecordStanding, RecountKind, Release, Signer, UnitChange, UnitCounts,
 };
 pub use rule_level::RuleLevel;
 pub use side_state::{KEPT_REFUSALS_PER_KEY, raise_rule_level};
@@ -122,7 +122,7 @@ pub use value::{CachedValue, Value};
 pub use view::{
     AmendView, AttestStanding, AttestView, Certification, ComparedFinding, ContraryRecord,
     Coverage, DisputeView, FindingState, GateView, HeadSource, LeafChange, ManifestVersion, Mark,
-    Marks, Membership, OpenUnit, Paper, PaperState, ReadAccess, RecordKind, RecountView, Recovery,
-    ReleasedResults, RivalView, Scenario, ScopeException, UnitFinding, UnitSummary, UnitView, View,
-    VoucherView, WorthInputs,
+    Marks, OpenUnit, OtherRecordView, Paper, PaperState, ReadAccess, RecordKind, RecountView,
+    Recovery, ReleasedResults, RosterStatus, Scenario, ScopeException, UnitFinding, UnitSummary,
+    UnitView, View, VoucherView, WorthInputs,
 };

@@ -143,7 +143,7 @@ fn check_node_identities<T: Tables>(
                 if earlier.origin == manifest.origin {
                     (new.ordinal == old.ordinal || new.id == old.id) && new != old
                 } else {
-                    new.log.public_bytes() == old.log.public_bytes()
+                    new.log_key.public_bytes() == old.log_key.public_bytes()
                         || new.cosigner.public_bytes() == old.cosigner.public_bytes()
                 }
             };

@@ -4,7 +4,7 @@ use alloc::string::ToString as _;
 
 use caucus::{ColumnId, Refusal};
 use receipt::Leaf;
-use receipt::leaf::{Amend, Correction, KeyPurpose, Role, RosterEdit, Vouchers};
+use receipt::leaf::{Amend, CellCorrection, KeyPurpose, Role, RosterEdit, Vouchers};
 
 use crate::rows;
 use crate::rule_level::RuleLevel;
@@ -19,8 +19,8 @@ pub fn rule_level_refusal<T: Tables>(tables: &T, note: &[u8]) -> Result<Option<R
         RuleLevel::AMENDMENTS
     } else if Vouchers::has_heading(note) {
         RuleLevel::ADDED_VOUCHERS
-    } else if Correction::has_heading(note) {
-        RuleLevel::CORRECTIONS
+    } else if CellCorrection::has_heading(note) {
+        RuleLevel::CELL_CORRECTIONS
     } else {
         return Ok(None);
     };
@@ -50,7 +50,7 @@ pub(crate) fn unsupported_syntax<T: Tables>(
     tables: &T,
     leaf: &Leaf,
 ) -> Result<Option<&'static str>, Fault> {
-    if !leaf.is_of_iowa_2020()
+    if !leaf.fits_first_release()
         && let Some(rules) = rows::rules(tables)?
         && rules.form().column(ColumnId::ATTENDEES).is_some()
     {
@@ -58,7 +58,7 @@ pub(crate) fn unsupported_syntax<T: Tables>(
     }
     if let Leaf::Roster(change) = leaf
         && let RosterEdit::Add(unit) = &change.edit
-        && unit.sheet().is_some()
+        && unit.sheet_id().is_some()
         && !rows::rules(tables)?.is_some_and(|rules| rules.has_contests())
     {
         return Ok(Some("all precincts of this election have the same sheet"));

@@ -164,7 +164,7 @@ mod tests {
     fn rows() -> impl Strategy<Value = Changes> {
         let key = prop::collection::vec(0_u8..3, 0..3);
         let value = prop::option::of(prop::collection::vec(any::<u8>(), 0..2));
-        let table = prop::sample::select(vec![Table::Unit, Table::Rival]);
+        let table = prop::sample::select(vec![Table::Unit, Table::OtherRecord]);
         let row = (table, key, value).prop_map(|(table, key, value)| Row {
             table,
             key,

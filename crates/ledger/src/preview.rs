@@ -40,7 +40,7 @@ pub fn as_if_signed<'a, T: Tables>(tables: &'a T, leaf: &Leaf) -> Result<Preview
 }
 
 /// The state as if publishers released or withheld these scopes now, so that pages can preview the change.
-pub fn as_if_decided<'a, 's, T: Tables>(
+pub fn as_if_gates_set<'a, 's, T: Tables>(
     tables: &'a T,
     scopes: impl IntoIterator<Item = &'s Scope>,
     release: Release,

@@ -43,7 +43,7 @@ pub(crate) fn set_gate<T: Tables>(
     let was_log_open = !embargo::is_in_force(txn)?;
     publish_gates::set_release(txn, scope, old_row, (release, leaf.index))?;
     if was_log_open && embargo::is_in_force(txn)? {
-        txn.set(embargo::CLOSING_HOLD, leaf.index);
+        txn.set(embargo::EMBARGOING_HOLD, leaf.index);
     }
     if (release, scope) == (Release::Released, &Scope::All)
         && embargo::can_return(txn)?

@@ -12,7 +12,7 @@ use crate::head_change::{HeadChange, RivalsToReset};
 use crate::intake::AuthenticAct;
 use crate::outcome::Outcome;
 use crate::rows::history::UnitEvent;
-use crate::rows::{self, CountKind, HeadOrigin, HeadRow, RecountRow};
+use crate::rows::{self, HeadOrigin, HeadRow, RecountKind, RecountRow};
 use crate::rule_level::RuleLevel;
 use crate::tables::Tables;
 use crate::transaction::Transaction;
@@ -24,7 +24,7 @@ pub(crate) fn record<T: Tables>(
     txn: &mut Transaction<'_, T>,
     act: &AuthenticAct,
     count: &NewCount,
-    kind: CountKind,
+    kind: RecountKind,
 ) -> Result<Outcome, ApplyError> {
     let rules = rows::rules(txn)?.ok_or(Refusal::NoManifest)?;
     let has_votes = !count.figures.worksheet.is_zero();
@@ -49,13 +49,13 @@ pub(crate) fn record<T: Tables>(
     };
     txn.put(rows::RECOUNTS, &(unit.id.clone(), leaf.index), row);
     let event = match kind {
-        CountKind::Recanvass => UnitEvent::Recanvassed,
-        CountKind::Recount => UnitEvent::Recounted,
+        RecountKind::Recanvass => UnitEvent::Recanvassed,
+        RecountKind::Recount => UnitEvent::Recounted,
     };
     txn.add_event(&unit.id, event);
     if count.adopt == YesNo::Yes {
         let old_seq = old_status.head().map_or(0, |head| head.seq);
-        let stays_call = kind == CountKind::Recanvass
+        let stays_call = kind == RecountKind::Recanvass
             && RuleLevel::CALLS_NEED_PAPER.is_in_rule_file(txn)?
             && call_without_code::remains_call(txn, &unit.id, &old_status, &count.figures)?;
         txn.add_event(&unit.id, UnitEvent::Adopted);

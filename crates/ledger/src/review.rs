@@ -37,7 +37,7 @@ pub(crate) fn review<T: Tables>(
                 status.question_leaf = Some(leaf.index);
                 txn.add_event(&unit.id, UnitEvent::Asked);
             } else {
-                status.hold_leaf = Some(leaf.index);
+                status.review_hold_leaf = Some(leaf.index);
                 txn.add_event(&unit.id, UnitEvent::HeldByReview);
             }
             finish_review(txn, act, leaf, &unit, status)
@@ -215,7 +215,7 @@ fn promote<T: Tables>(
 ) -> Result<HeadRow, ApplyError> {
     let content = rows::parsed_leaf(txn, index)?;
     let Leaf::Submission(submission) = &*content else {
-        return Err(corrupt(Table::Rival, "a rival is not a submission").into());
+        return Err(corrupt(Table::OtherRecord, "a rival is not a submission").into());
     };
     if let Some(predecessor) = submission.supersedes {
         submit::link_predecessor(txn, unit, predecessor)?;

@@ -139,7 +139,7 @@ fn merge<T: Tables>(
         }
         (None, _) | (_, None) => return Err(bad_amendment("a satellite cannot be merged")),
     };
-    if from.sheet() != into.sheet() {
+    if from.sheet_id() != into.sheet_id() {
         return Err(bad_amendment("the two precincts have different sheets"));
     }
     if rules.award().is_some() && !(1..=MAX_DELEGATES).contains(&delegates.get()) {
@@ -157,7 +157,7 @@ fn merge<T: Tables>(
         kind: UnitKind::Precinct {
             county,
             size,
-            sheet: into.sheet().cloned(),
+            sheet: into.sheet_id().cloned(),
         },
         ..into.clone()
     };

@@ -33,8 +33,8 @@ use crate::command::UnixMillis;
 use crate::outcome::LeafRef;
 use crate::tables::{Fault, Table, Tables, corrupt, parse_cached, read_rules};
 
-pub use acts::{CountKind, Release};
-pub use counts::Counts;
+pub use acts::{RecountKind, Release};
+pub use counts::UnitCounts;
 pub use history::UnitChange;
 pub use key::Signer;
 pub use status::{HeadOrigin, MAX_RIVALS, RecordStanding};
@@ -54,7 +54,7 @@ pub(crate) type SumsKey = (Option<ContestId>, Basis);
 /// Leaf → its exact bytes.
 pub(crate) const LEAVES: TypedTable<LeafIndex, RawBytes> = TypedTable::new(Table::Leaf);
 /// Level and place of a complete subtree → its hash.
-pub(crate) const TREE_NODES: TypedTable<(u8, u64), Hash> = TypedTable::new(Table::Node);
+pub(crate) const TREE_NODES: TypedTable<(u8, u64), Hash> = TypedTable::new(Table::TreeNode);
 /// A note's text → its leaf.
 pub(crate) const TEXTS: TypedTable<Hash, LeafIndex> = TypedTable::new(Table::Text);
 pub(crate) const LEAF_HASHES: TypedTable<LeafHash, LeafIndex> = TypedTable::new(Table::LeafHash);
@@ -66,7 +66,7 @@ pub(crate) const UNITS: TypedTable<UnitId, Unit> = TypedTable::cached(Table::Uni
 pub(crate) const STATUSES: TypedTable<UnitId, StatusRow> = TypedTable::cached(Table::UnitStatus);
 /// The records beside a head: rivals, predecessors, voided heads, strays and trials.
 pub(crate) const OTHER_RECORDS: TypedTable<(RecordSet, LeafIndex), OtherRecordRow> =
-    TypedTable::new(Table::Rival);
+    TypedTable::new(Table::OtherRecord);
 /// The predecessors that heads' chains name and that have not arrived.
 pub(crate) const AWAITED_LEAVES: TypedTable<(UnitId, LeafHash), ()> =
     TypedTable::new(Table::Awaited);
@@ -113,8 +113,8 @@ pub(crate) const WITHDRAWALS: TypedTable<GroupId, LeafIndex> = TypedTable::new(T
 /// How many units are on the roster in force.
 pub(crate) const AREA_UNITS: TypedTable<Area, u64> = TypedTable::new(Table::AreaUnits);
 /// A hash of counts and a unit → the leaf of the unit's head.
-pub(crate) const COUNT_HASHES: TypedTable<(Hash, UnitId), LeafIndex> =
-    TypedTable::new(Table::CountHash);
+pub(crate) const SHEET_HASHES: TypedTable<(Hash, UnitId), LeafIndex> =
+    TypedTable::new(Table::SheetHash);
 /// The leaves about a unit, a county or everything: one row, however many units an act concerns.
 pub(crate) const TRAILS: TypedTable<(Scope, LeafIndex), ()> = TypedTable::new(Table::Trail);
 /// The units that a leaf changed, before and after.
@@ -133,7 +133,7 @@ pub(crate) const AMENDMENTS: NamedRow<Vec<(LeafIndex, Vec<Option<String>>)>> =
 /// The common denominator of the worth of all counties' delegates.
 pub(crate) const WORTH_SCALE: NamedRow<Scale> = NamedRow::new(Table::Meta, "scale");
 pub(crate) const MANIFEST_VERSION: NamedRow<u64> = NamedRow::new(Table::Meta, "version");
-pub(crate) const UNIT_COUNTS: NamedRow<Counts> = NamedRow::new(Table::Meta, "counts");
+pub(crate) const UNIT_COUNTS: NamedRow<UnitCounts> = NamedRow::new(Table::Meta, "counts");
 pub(crate) const FIRST_CLOSE: NamedRow<LeafIndex> = NamedRow::new(Table::Meta, "closed");
 /// When the night opens, in Unix seconds. Only elections with [trials](crate::trials) have this row.
 pub(crate) const OPENING: NamedRow<u64> = NamedRow::new(Table::Meta, "opening");
@@ -308,7 +308,7 @@ pub(crate) fn parsed_leaf_by_ref<T: Tables>(
 
 pub(crate) fn leaf_ref<T: Tables>(tables: &T, index: LeafIndex) -> Result<LeafRef, Fault> {
     let hash = TREE_NODES.get(tables, &(0, index.get()))?;
-    let hash = hash.ok_or(corrupt(Table::Node, "a leaf's own node is missing"))?;
+    let hash = hash.ok_or(corrupt(Table::TreeNode, "a leaf's own node is missing"))?;
     Ok(LeafRef::new(index, LeafHash::from_hash(hash)))
 }
 

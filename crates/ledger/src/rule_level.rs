@@ -86,7 +86,7 @@ impl RuleLevel {
     pub(crate) const PUBLICATIONS_END: Self = Self(5);
 
     /// Reviewers change single cells with leaves of the kind `correction`.
-    pub const CORRECTIONS: Self = Self(5);
+    pub const CELL_CORRECTIONS: Self = Self(5);
 
     /// A later record also overtakes a call without a code, an answer, and the refusal of a report.
     pub(crate) const MORE_ACTS_GO_STALE: Self = Self(5);
@@ -95,7 +95,7 @@ impl RuleLevel {
     pub(crate) const DISTINCT_REFUSAL_CODES: Self = Self(5);
 
     /// Headquarters: a count that was not adopted is a task.
-    pub const COUNTS_ARE_TASKS: Self = Self(5);
+    pub const RECOUNTS_ARE_TASKS: Self = Self(5);
 
     /// Headquarters: a chair's report ends her reminder, and a blank call ends when its operator leaves it.
     pub const NEEDLESS_CALLS_END: Self = Self(5);
@@ -113,7 +113,7 @@ impl RuleLevel {
     pub const REVIEWS_KEEP_PHOTOGRAPHS: Self = Self(5);
 
     /// Headquarters: a photograph that one person has read comes first.
-    pub const SECOND_READERS_FIRST: Self = Self(5);
+    pub const SECOND_READINGS_FIRST: Self = Self(5);
 
     /// Headquarters: a person who is admitted again under her name is the same person.
     pub const READMISSION_KEEPS_PERSON: Self = Self(5);

@@ -216,7 +216,7 @@ fn decided_unit<T: Tables>(tables: &T, act: &Leaf) -> Result<Option<UnitId>, Fau
                 || more_go_stale && rows::status(tables, &count.unit)?.head.is_none()
         }
         Leaf::Submission(report) => more_go_stale && report.is_call_without_code(),
-        Leaf::Void(_) | Leaf::Correction(_) => true,
+        Leaf::Void(_) | Leaf::CellCorrection(_) => true,
         Leaf::Publish(gate) => return Ok(unit_of(&gate.scope).cloned()),
         Leaf::Answer(answer) => {
             let dispute = rows::LEAF_HASHES
@@ -255,7 +255,7 @@ fn quoted_leaves(act: &Leaf) -> Vec<LeafHash> {
     let mut hashes = Vec::new();
     if let Leaf::Void(void) = act {
         hashes.push(void.of);
-    } else if let Leaf::Correction(correction) = act {
+    } else if let Leaf::CellCorrection(correction) = act {
         hashes.push(correction.of);
     } else if let Leaf::Submission(call) = act {
         hashes.extend(call.supersedes);

@@ -58,7 +58,7 @@ tables! {
     /// Leaf index → the leaf's exact bytes.
     Leaf = 2, "leaf", Leaves;
     /// Tree level and index → the hash of that complete subtree.
-    Node = 3, "node", Leaves;
+    TreeNode = 3, "node", Leaves;
     /// Hash of a note's text → leaf index.
     Text = 4, "text", Leaves;
     /// Leaf hash → leaf index.
@@ -74,7 +74,7 @@ tables! {
     UnitStatus = 9, "unit_sheet", Leaves;
     /// Unit id and leaf index → a recorded note beside the head: a rival, a predecessor that arrived late, a voided
     /// head, or a note for a closed or merged unit.
-    Rival = 10, "rival", Leaves;
+    OtherRecord = 10, "rival", Leaves;
     /// Unit id and leaf hash → a predecessor that the head's chain names and that has not arrived.
     Awaited = 11, "awaited", Leaves;
     /// Unit id and key → leaf index of that signer's newest attestation.
@@ -120,7 +120,7 @@ tables! {
     /// County or pool → how many units it has on the roster in force.
     AreaUnits = 45, "area_units", Leaves;
     /// Hash of the counts that two heads may share, and unit id → the leaf of the unit's head.
-    CountHash = 46, "print", Leaves;
+    SheetHash = 46, "print", Leaves;
     /// Unit, county or everything, and leaf index → nothing: the leaves about that scope.
     Trail = 47, "trail", Leaves;
     /// Leaf index → what the leaf did to which units.

@@ -38,13 +38,14 @@ pub(crate) fn update_opening<T: Tables>(
 }
 
 /// When the night opens, by the manifest or by the publishers. `None` if the election has no trials.
-pub(crate) fn opening<T: Tables>(tables: &T) -> Result<Option<UnixSeconds>, Fault> {
+pub(crate) fn opening_time<T: Tables>(tables: &T) -> Result<Option<UnixSeconds>, Fault> {
     Ok(rows::OPENING.get(tables)?.map(UnixSeconds::new))
 }
 
 /// Whether a report or second entry with this header is a trial. The canary's never are.
 pub(crate) fn is_trial<T: Tables>(tables: &T, unit: &Unit, header: &Header) -> Result<bool, Fault> {
-    let is_early = opening(tables)?.is_some_and(|it| header.time < Manifest::end_of_trials(it));
+    let is_early =
+        opening_time(tables)?.is_some_and(|it| header.time < Manifest::end_of_trials(it));
     Ok(is_early && !rows::is_test_line(tables, unit)?)
 }
 
@@ -103,7 +104,7 @@ pub(crate) fn outcome_of_resent<T: Tables>(
     known_outcome: Outcome,
 ) -> Result<Outcome, Fault> {
     if let Some(leaf) = known_outcome.leaf()
-        && opening(tables)?.is_some()
+        && opening_time(tables)?.is_some()
         && let Some(unit) = intake::subject_unit(&*rows::parsed_leaf_by_ref(tables, &leaf)?)
         && rows::OTHER_RECORDS.has(tables, &(RecordSet::Trials(unit.clone()), leaf.index))?
     {
@@ -145,7 +146,7 @@ pub(crate) fn recent<T: Tables>(
 
 /// Whether this hold opens a night that is not open yet.
 pub(crate) fn is_opened_by<T: Tables>(tables: &T, hold: &Gate) -> Result<bool, Fault> {
-    Ok(hold.opens_night() && Some(hold.header.time) < opening(tables)?)
+    Ok(hold.opens_night() && Some(hold.header.time) < opening_time(tables)?)
 }
 
 /// Opens the night, if this hold does. The changes belong to the hold's leaf, which the caller appends.

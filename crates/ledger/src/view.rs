@@ -10,10 +10,10 @@ mod doubtful_sheets;
 mod embargo;
 mod findings;
 mod history;
-mod membership;
 mod paper;
 mod recovery;
 mod released_results;
+mod roster_status;
 mod scenario;
 mod scope_exceptions;
 mod summary;
@@ -43,16 +43,16 @@ pub use delegate_worth::WorthInputs;
 pub use embargo::ReadAccess;
 pub use findings::{ComparedFinding, FindingState, UnitFinding};
 pub use history::LeafChange;
-pub use membership::Membership;
 pub use paper::{Paper, PaperState};
 pub use recovery::Recovery;
 pub use released_results::{Coverage, GateView, ReleasedResults};
+pub use roster_status::RosterStatus;
 pub use scenario::Scenario;
 pub use scope_exceptions::ScopeException;
 pub use summary::UnitSummary;
 pub use unit::{
-    AttestStanding, AttestView, DisputeView, HeadSource, Mark, Marks, OpenUnit, RecountView,
-    RivalView, UnitView,
+    AttestStanding, AttestView, DisputeView, HeadSource, Mark, Marks, OpenUnit, OtherRecordView,
+    RecountView, UnitView,
 };
 
 use crate::apply_error::ApplyError;
@@ -60,7 +60,7 @@ use crate::changes::EMPTY_DIGEST;
 use crate::command::UnixMillis;
 use crate::keys;
 use crate::outcome::{Head, LeafRef};
-use crate::rows::{self, Counts, VoucherRow};
+use crate::rows::{self, UnitCounts, VoucherRow};
 use crate::rule_level::RuleLevel;
 use crate::tables::{Fault, Table, Tables, corrupt};
 use crate::totals::{self, HeldUnits};
@@ -231,7 +231,7 @@ impl<'a, T: Tables> View<'a, T> {
     }
 
     /// How many units have each standing.
-    pub fn counts(&self) -> Result<Counts, Fault> {
+    pub fn unit_counts(&self) -> Result<UnitCounts, Fault> {
         if self.contest.is_some() {
             return self.counts_of_contest();
         }
@@ -254,7 +254,7 @@ impl<'a, T: Tables> View<'a, T> {
     }
 
     /// As [`View::results`], [without the test line](Results::for_readers). People read these.
-    pub fn counted_results(&self, basis: Basis) -> Result<Option<Results>, Fault> {
+    pub fn results_for_readers(&self, basis: Basis) -> Result<Option<Results>, Fault> {
         let results = self.results(basis)?.zip(self.shared_roster()?);
         Ok(results.map(|(results, roster)| results.for_readers(&roster)))
     }
@@ -505,6 +505,6 @@ impl<T: Tables> Nodes for StoredNodes<'_, T> {
 
     fn node(&self, level: u8, index: u64) -> Result<Hash, Fault> {
         let node = rows::TREE_NODES.get(self.0, &(level, index))?;
-        node.ok_or(corrupt(Table::Node, "a node of the tree is missing"))
+        node.ok_or(corrupt(Table::TreeNode, "a node of the tree is missing"))
     }
 }

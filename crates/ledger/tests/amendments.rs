@@ -125,8 +125,14 @@ fn certification_is_corrected_by_a_name_but_not_by_the_telephone_or_the_test_lin
             stage.send(&close(&stage, totals.reason()), &publishers),
             "applied"
         );
-        let is_corrected =
-            |stage: &AmendmentStage| stage.view().certification().unwrap().unwrap().is_corrected;
+        let is_corrected = |stage: &AmendmentStage| {
+            stage
+                .view()
+                .certification()
+                .unwrap()
+                .unwrap()
+                .has_changed_since
+        };
         assert_eq!(stage.amend("edit telephone 515 555 0100"), "applied");
         assert_eq!(
             stage.report(stage.draft("canary", &[500, 0, 0])),
@@ -218,7 +224,7 @@ fn report_without_an_added_candidate_is_under_review_until_it_is_corrected() {
     }));
     assert_eq!(stage.report(incomplete), "recorded");
     assert_eq!(stage.send(&second_entry, &["P-1/s"]), "applied");
-    assert_eq!(stage.unit("P-1").held_for, [FindingCode::MissingGroup]);
+    assert_eq!(stage.unit("P-1").review_codes, [FindingCode::MissingGroup]);
 
     let mut complete_report = stage.draft("P-1", &[]);
     complete_report.figures.worksheet = stage.unit("P-1").worksheet.unwrap();

@@ -1,10 +1,10 @@
 //! Shared parts of the ledger's tests: a made-up election, and a state that is checked at every step.
 
 // Random acts for the tests of properties.
-pub(crate) mod cast;
 pub(crate) mod election;
-pub(crate) mod recount;
+pub(crate) mod random_acts;
 pub(crate) mod script;
+pub(crate) mod second_verifier;
 pub(crate) mod timed;
 
 use ledger::{

@@ -148,7 +148,7 @@ fn report_counts_in_the_contests_of_its_sheet_and_a_correction_moves_no_other() 
     assert_eq!(stage.totals("house12"), [20, 30, 57, 7]);
     assert_eq!(stage.totals(""), [5, 4, 17, 45, 20, 30]);
     assert_eq!(stage.view("dues").units().unwrap().len(), 3);
-    assert_eq!(stage.view("dues").counts().unwrap().reported, 1);
+    assert_eq!(stage.view("dues").unit_counts().unwrap().reported, 1);
     assert_eq!(stage.unit("dues", "P-1"), None);
 }
 
@@ -166,7 +166,8 @@ fn error_in_one_contest_puts_the_unit_under_review_in_all_of_its_contests() {
     let mut stage = ContestsStage::new();
     stage.report("P-2", [57, 16, 36, 5, 21, 30, 7]);
     stage.report("P-3", [5, 2, 3, 0, 0, 0, 5]);
-    let held = ["", "governor", "dues", "house12"].map(|id| stage.view(id).counts().unwrap().held);
+    let held =
+        ["", "governor", "dues", "house12"].map(|id| stage.view(id).unit_counts().unwrap().held);
     assert_eq!(held, [1, 1, 1, 0]);
     let findings_in = |contest, unit| {
         let findings = stage.unit(contest, unit).unwrap().findings.into_iter();
@@ -281,10 +282,10 @@ fn added_candidate_is_missed_only_on_sheets_with_her_contest() {
     stage.report("P-1", VALID);
     stage.report("P-2", VALID);
     assert_eq!(
-        stage.unit("", "P-1").unwrap().held_for,
+        stage.unit("", "P-1").unwrap().review_codes,
         [FindingCode::MissingGroup]
     );
-    assert_eq!(stage.unit("", "P-2").unwrap().held_for, []);
+    assert_eq!(stage.unit("", "P-2").unwrap().review_codes, []);
     assert_eq!(stage.totals("house12"), [0, 20, 30, 57, 7]);
 }
 

@@ -118,7 +118,7 @@ fn correction_of_the_levy_settles_nothing_about_the_governor() {
     );
     assert_eq!(correct(&mut night, "levy.no 20", [60, 40, 21]), "applied");
     assert_eq!(open_records(&night), ["recount 2", "second entry 1"]);
-    assert_eq!(unit(&night, "A").held_for, [FindingCode::AttestDiffers]);
+    assert_eq!(unit(&night, "A").review_codes, [FindingCode::AttestDiffers]);
     assert_eq!(night.view().units_with_open_recounts().unwrap().len(), 1);
 
     assert_eq!(correct(&mut night, "gov.ash 60", [25, 40, 21]), "applied");
@@ -268,6 +268,6 @@ fn correction_of_the_levy_gives_no_figure_for_an_added_candidate() {
             act_on_head(&mut night, "correction", &lines, &REVIEWERS),
             "applied"
         );
-        assert_eq!(unit(&night, "A").held_for, held_for);
+        assert_eq!(unit(&night, "A").review_codes, held_for);
     }
 }

@@ -1,7 +1,7 @@
 //! The embargo: when it ends, and what each key reads until then.
 
 use caucus::{Basis, LocalTime, Refusal, Standing, UnitId};
-use ledger::{Memory, Outcome, ReadAccess, Release, View, as_if_decided};
+use ledger::{Memory, Outcome, ReadAccess, Release, View, as_if_gates_set};
 use receipt::leaf::{Attest, Channel, KeyReference, Leaf, Role, Scope};
 use receipt::{PersonKey, ReadRequest};
 use tlog::{LeafIndex, SignedNote, UnixSeconds, sha256};
@@ -124,7 +124,8 @@ fn older_embargo_ends_only_with_a_publish_of_all_and_never_returns() {
             Ok(is_in_force),
             "{kind} {scope}"
         );
-        let preview = as_if_decided(&stage.night.state, [&Scope::All], Release::Withheld).unwrap();
+        let preview =
+            as_if_gates_set(&stage.night.state, [&Scope::All], Release::Withheld).unwrap();
         assert_eq!(View::new(&preview).is_embargoed(), Ok(is_in_force));
     }
 }

@@ -107,7 +107,7 @@ mod tests {
         }
         let last_report = chain.pop().unwrap();
         for (position, note) in chain.iter().rev().enumerate() {
-            let counter = ScanCounter(&night.state, Cell::new(0), Table::Rival);
+            let counter = ScanCounter(&night.state, Cell::new(0), Table::OtherRecord);
             let (outcome, changes) = apply(&counter, &command(note)).unwrap();
             let expected = if position == 0 {
                 "recorded"
@@ -121,7 +121,10 @@ mod tests {
         assert_eq!(night.apply(&command(&last_report)).name(), "corrected");
         let unit = UnitId::parse("P-1").unwrap();
         let view = View::new(&night.state).unit(&unit).unwrap().unwrap();
-        assert_eq!(view.rivals.len(), 38, "they are recorded, too");
-        assert!(view.rivals.is_sorted_by_key(|rival| rival.leaf.index));
+        assert_eq!(view.other_records.len(), 38, "they are recorded, too");
+        assert!(
+            view.other_records
+                .is_sorted_by_key(|rival| rival.leaf.index)
+        );
     }
 }

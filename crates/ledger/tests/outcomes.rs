@@ -22,7 +22,7 @@ use std::io::Write as _;
 use checks::{CertifiedOutcomes, Check};
 use night::RandomNight;
 
-use crate::common::recount::{self, ROOT};
+use crate::common::second_verifier::{self, ROOT};
 
 /// The acts that are drawn after the first reports.
 const DRAWN_ACTS: usize = 24;
@@ -37,7 +37,7 @@ fn random_nights_have_one_outcome_in_every_output() {
     let seed = env_number("TALLY_SEED").unwrap_or_else(|| seed_file.trim().parse().unwrap());
     let elections = contests::elections();
     let nights = env_number("TALLY_NIGHTS").unwrap_or(2 * elections.len());
-    let mut recount = recount::start("nights.mjs");
+    let mut recount = second_verifier::start("nights.mjs");
     let mut recount_input = recount.stdin.take().unwrap();
 
     let mut broken: BTreeMap<Check, (usize, String)> = BTreeMap::new();

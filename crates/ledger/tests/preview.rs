@@ -3,7 +3,7 @@
 #[cfg(test)]
 mod tests {
     use caucus::CountyId;
-    use ledger::{Effect, Release, View, as_if_decided};
+    use ledger::{Effect, Release, View, as_if_gates_set};
     use receipt::Leaf;
     use receipt::leaf::{Gate, Scope, StatedReason};
 
@@ -27,7 +27,7 @@ mod tests {
 
         let signed_view = View::new(&night.state);
         let [adair, polk] = ["C1", "C2"].map(|id| Scope::County(CountyId::parse(id).unwrap()));
-        let preview = as_if_decided(&night.state, [&adair], Release::Withheld).unwrap();
+        let preview = as_if_gates_set(&night.state, [&adair], Release::Withheld).unwrap();
         let view = View::new(&preview);
 
         assert_eq!(view.gate(&adair).unwrap().release, Release::Withheld);

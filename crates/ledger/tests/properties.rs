@@ -13,8 +13,8 @@ mod tests {
     use receipt::{Leaf, ShortCode};
     use tlog::{Hash, LeafIndex, TreeSize};
 
-    use crate::common::cast::{Action, CommandBuilder, actions};
     use crate::common::election::Election;
+    use crate::common::random_acts::{Action, CommandBuilder, actions};
     use crate::common::{CheckedNight, leaf_rows};
 
     fn leaves(state: &Memory) -> Vec<Vec<u8>> {
@@ -217,12 +217,12 @@ mod tests {
             for basis in Basis::ALL {
                 prop_assert_eq!(one.totals(basis).unwrap(), other.totals(basis).unwrap());
             }
-            prop_assert_eq!(one.counts().unwrap(), other.counts().unwrap());
+            prop_assert_eq!(one.unit_counts().unwrap(), other.unit_counts().unwrap());
             for unit in election.roster.units() {
                 let (one, other) =
                     (one.unit(&unit.id).unwrap().unwrap(), other.unit(&unit.id).unwrap().unwrap());
                 prop_assert_eq!(one.standing, other.standing);
-                prop_assert_eq!(one.held_for, other.held_for);
+                prop_assert_eq!(one.review_codes, other.review_codes);
                 prop_assert_eq!(one.worksheet, other.worksheet);
                 prop_assert_eq!(one.head.map(|head| head.hash), other.head.map(|head| head.hash));
             }

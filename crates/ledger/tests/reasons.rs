@@ -28,7 +28,7 @@ fn act(election: &Election, kind: LeafKind, reason: &str) -> Option<Leaf> {
             let figures = election.submission("a", "P-1", &[50, 30, 20]).figures;
             format!("unit P-1\n{figures}adopt no\n")
         }
-        LeafKind::Correction => {
+        LeafKind::CellCorrection => {
             let figures = election.submission("a", "P-1", &[50, 30, 20]).figures;
             format!("unit P-1\nof {hash}\nwas attendees - 7\n{figures}")
         }
@@ -67,7 +67,7 @@ fn every_act_with_contact_details_is_refused_before_the_log_and_in_its_preview()
             .filter_map(|kind| act(&election, kind, reason))
         {
             let note = election.sign(&leaf, &PUBLISHERS);
-            let screened = ledger::screen(&night.state, &command(&note)).unwrap();
+            let screened = ledger::precheck(&night.state, &command(&note)).unwrap();
             let Some(ledger::Outcome::Refused { refusal, .. }) = screened else {
                 panic!("{leaf}");
             };

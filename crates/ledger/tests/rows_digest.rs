@@ -2,7 +2,7 @@
 
 #[cfg(test)]
 mod tests {
-    use crate::common::cast::{CommandBuilder, actions};
+    use crate::common::random_acts::{CommandBuilder, actions};
     use ledger::{Memory, Table, apply};
     use proptest::strategy::{Strategy, ValueTree};
     use proptest::test_runner::TestRunner;

@@ -143,7 +143,7 @@ impl<'s> Search<'s> {
 
 /// The guarantees that some path breaks, each with such a path. `walks` paths follow each start.
 fn search(
-    guards: RuleChoice,
+    rule_choice: RuleChoice,
     ids: IdScheme,
     depth: usize,
     walks: usize,
@@ -151,7 +151,7 @@ fn search(
     let mut broken = BTreeMap::new();
     let acts = SearchAct::all();
     for (number, (has_embargo, start)) in STARTS.into_iter().enumerate() {
-        let stage = SearchStage::new(guards, has_embargo, ids);
+        let stage = SearchStage::new(rule_choice, has_embargo, ids);
         let mut search = Search::after(&stage, start);
         search.explore(0, depth);
         for path in 0..walks {

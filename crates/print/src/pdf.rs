@@ -17,7 +17,7 @@ use qrcode::types::QrResult;
 
 use self::fonts::{Fonts, OBJECTS_PER_FONT, Typeface};
 
-pub use guide::{Guide, Section};
+pub use guide::{Guide, GuideSection};
 pub use sheet::{PrintedSheets, ReportingSheet, banner, sheets, sheets_with_spare_kinds};
 
 /// The size of the sheets.

@@ -28,7 +28,7 @@ fn main() -> ExitCode {
             match verification.verdict {
                 Verdict::Recorded(_) | Verdict::RecordedHashOnly(_) => ExitCode::SUCCESS,
                 Verdict::Invalid(_) => ExitCode::from(10),
-                Verdict::NotYetWitnessed { .. } | Verdict::NeedsNewerBundle { .. } => {
+                Verdict::TooFewCosigners { .. } | Verdict::NeedsNewerBundle { .. } => {
                     ExitCode::from(11)
                 }
             }

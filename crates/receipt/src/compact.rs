@@ -348,8 +348,8 @@ impl Signer {
             // Each content has exactly one text, so a key that several nodes have is named by the first of
             // them.
             Self::Log(ordinal) => {
-                let key = &manifest.node(ordinal.into())?.log;
-                let first = manifest.nodes.iter().find(|node| node.log == *key)?;
+                let key = &manifest.node(ordinal.into())?.log_key;
+                let first = manifest.nodes.iter().find(|node| node.log_key == *key)?;
                 (first.ordinal == u64::from(ordinal)).then_some(key)
             }
             Self::Node(ordinal) => Some(&manifest.node(ordinal.into())?.cosigner),
@@ -365,7 +365,7 @@ fn signer_of(version: &Version, line: &SignatureLine) -> Option<Signer> {
         let ordinal = u8::try_from(node.ordinal)
             .ok()
             .filter(|ordinal| u64::from(*ordinal) <= MAX_ORDINAL)?;
-        if node.log.is_claimed_by(line) {
+        if node.log_key.is_claimed_by(line) {
             return Some(Signer::Log(ordinal));
         }
         if node.cosigner.is_claimed_by(line) {

@@ -196,7 +196,7 @@ impl Version {
 
     /// The key of a unit's slot from the roll. `None` also if the key is unsafe: nothing may be verified with
     /// such a key.
-    pub fn chair_key(&self, unit: &UnitId, slot: Slot) -> Option<VerifierKey> {
+    pub fn key_of_slot(&self, unit: &UnitId, slot: Slot) -> Option<VerifierKey> {
         parse_ed25519_key(self.roll.key(unit, slot)?)
     }
 }

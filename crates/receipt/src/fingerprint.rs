@@ -58,7 +58,7 @@ impl Fingerprint {
     }
 
     /// The short code, for file names and conversation.
-    pub fn code(&self) -> ShortCode {
+    pub fn short_code(&self) -> ShortCode {
         match &self.0 {
             PinnedHash::Whole(hash) => ShortCode::of(hash),
             PinnedHash::LongCode(bytes) => ShortCode::from_prefix(bytes),
@@ -92,12 +92,12 @@ mod tests {
         let other = tlog::sha256(b"other");
         let whole = Fingerprint::parse(&b64::encode_hash(&genesis)).unwrap();
         let code = Fingerprint::parse(&whole.to_string().to_lowercase()).unwrap();
-        let short = Fingerprint::parse(&whole.code().to_string()).unwrap();
+        let short = Fingerprint::parse(&whole.short_code().to_string()).unwrap();
         assert_eq!(whole, Fingerprint::of(genesis));
         for pinned in [whole, code, short] {
             assert!(pinned.matches(&genesis));
             assert!(!pinned.matches(&other));
-            assert_eq!(pinned.code(), whole.code());
+            assert_eq!(pinned.short_code(), whole.short_code());
         }
         assert_eq!(code.to_string(), whole.to_string());
         assert_eq!(
@@ -118,7 +118,7 @@ mod tests {
         let published = Fingerprint::parse(&published).unwrap();
         assert!(published.matches(&genesis));
         assert!(!published.matches(&twin));
-        assert!(Fingerprint::of(genesis).code().matches(&twin));
+        assert!(Fingerprint::of(genesis).short_code().matches(&twin));
     }
 
     /// 34 symbols in groups of four. The first 16 are those of the short code, so that people can compare the
@@ -127,7 +127,7 @@ mod tests {
     fn the_published_code_begins_like_the_short_one() {
         let whole = Fingerprint::of(tlog::sha256(b"one"));
         let published = whole.to_string();
-        let short = whole.code().to_string();
+        let short = whole.short_code().to_string();
         assert_eq!(published.len(), 34 + 8);
         let both = published.chars().zip(short.chars());
         assert!(both.take(20).all(|(one, other)| one == other));

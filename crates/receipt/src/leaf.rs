@@ -27,11 +27,11 @@ use caucus::{Cell, ColumnId, ElectionId, LineError, MAX_DELEGATES, UnitId, UnitK
 use tlog::{Hash, Limits, NoteError, SignedNote};
 
 pub use amend::Amend;
-pub use correction::Correction;
+pub use correction::CellCorrection;
 pub use figures::{
     AttestedFigures, CellNumber, Channel, Evidence, Figures, MAX_EVIDENCE, MediaType,
 };
-pub use gate::{Activate, CertifiedTotals, Close, Gate, Scope};
+pub use gate::{Activate, Close, Gate, Scope, TotalsRef};
 pub use header::{Header, KeyReference, Role, StatedReason, YesNo};
 pub(crate) use keys::parse_ed25519_key;
 pub use keys::{Earlier, Enrol, KeyPurpose, Revoke};
@@ -84,7 +84,7 @@ caucus::words! {
         /// Corrects names, the title or the telephone number, or adds a group.
         Amend "amend",
         /// Changes single cells of a unit's figures.
-        Correction "correction",
+        CellCorrection "correction",
     }
 }
 
@@ -127,7 +127,7 @@ pub enum Leaf {
     Close(Close),
     Totals(DerivedTotals),
     Amend(Amend),
-    Correction(Box<Correction>),
+    CellCorrection(Box<CellCorrection>),
 }
 
 impl Leaf {
@@ -211,7 +211,7 @@ impl Leaf {
             Self::Revoke(leaf) => Some(&leaf.reason),
             Self::Roster(leaf) => Some(&leaf.reason),
             Self::Amend(leaf) => Some(&leaf.reason),
-            Self::Correction(leaf) => Some(&leaf.reason),
+            Self::CellCorrection(leaf) => Some(&leaf.reason),
             Self::Close(leaf) => Some(&leaf.reason),
             Self::Manifest(_) | Self::Submission(_) | Self::Attest(_) | Self::Totals(_) => None,
         }
@@ -268,7 +268,7 @@ impl Leaf {
             Some(&leaf.figures)
         } else if let Self::Recanvass(leaf) | Self::Recount(leaf) = self {
             Some(&leaf.figures)
-        } else if let Self::Correction(leaf) = self {
+        } else if let Self::CellCorrection(leaf) = self {
             Some(&leaf.figures)
         } else {
             None
@@ -279,7 +279,7 @@ impl Leaf {
     /// with cards, and a precinct that it adds elects delegates. Nodes of the first release refuse any other
     /// leaf as malformed. In an election with Iowa 2020 sheets, nodes of every release do. Later kinds
     /// of leaves pass here, because the rule level decides about them.
-    pub fn is_of_iowa_2020(&self) -> bool {
+    pub fn fits_first_release(&self) -> bool {
         if let Self::Attest(leaf) = self {
             leaf.figures.fit_first_release()
         } else if let Self::Dispute(leaf) = self {
@@ -308,7 +308,7 @@ impl Leaf {
             Self::Attest(leaf) => Some(&leaf.unit),
             Self::Review(leaf) => Some(&leaf.unit),
             Self::Void(leaf) => Some(&leaf.unit),
-            Self::Correction(leaf) => Some(&leaf.unit),
+            Self::CellCorrection(leaf) => Some(&leaf.unit),
             Self::Dispute(leaf) => Some(&leaf.unit),
             Self::Recanvass(leaf) | Self::Recount(leaf) => Some(&leaf.unit),
             Self::Manifest(_)
@@ -396,7 +396,7 @@ signed_leaves! {
     Roster = RosterChange;
     Close = Close;
     Amend = Amend;
-    Correction = Correction;
+    CellCorrection = CellCorrection;
 }
 
 fn read_header(kind: LeafKind, lines: &mut Lines<'_>) -> Result<Header, LineError> {

@@ -44,6 +44,6 @@ pub use policy::{Evaluation, Policy, PolicyLog, PolicyWitness};
 pub use proof_file::{ReceiptError, UnverifiedReceipt};
 pub use read_request::ReadRequest;
 pub use verify::{
-    Author, Check, CheckName, CheckResult, Cosigner, CosignerKind, Reason, Receipt, ReceiptLevel,
-    Signatory, UnreadLeaf, Verdict, Verification,
+    Author, Check, CheckName, CheckResult, Cosigner, CosignerKind, HashOnlyLeaf, Reason, Receipt,
+    ReceiptLevel, Signatory, Verdict, Verification,
 };

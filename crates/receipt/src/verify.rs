@@ -25,7 +25,7 @@ use crate::proof_file::UnverifiedReceipt;
 
 pub use author::{Author, Signatory};
 pub use check::{Check, CheckName, CheckResult, Reason};
-pub use receipt::{Cosigner, CosignerKind, Receipt, ReceiptLevel, UnreadLeaf};
+pub use receipt::{Cosigner, CosignerKind, HashOnlyLeaf, Receipt, ReceiptLevel};
 pub use verdict::{Verdict, Verification};
 
 impl UnverifiedReceipt {
@@ -79,23 +79,23 @@ impl ReceiptParts<'_> {
                 Verdict::NeedsNewerBundle { manifest_version }
             }
             (Some(&Reason::TooFewNodes { need, got }), ..) => {
-                Verdict::NotYetWitnessed { need, got }
+                Verdict::TooFewCosigners { need, got }
             }
             (Some(reason), ..) => Verdict::Invalid(reason.clone()),
             (None, Some(entry), Some(leaf)) => Verdict::Recorded(Box::new(Receipt {
                 unverified: self.with_entry(entry),
                 leaf,
                 level: signatures.level,
-                signers: signatures.signers,
+                cosigners: signatures.signers,
                 author,
                 manifest_version,
                 lost: self.recovery_that_lost_leaf(election),
             })),
-            (None, None, _) => Verdict::RecordedHashOnly(Box::new(UnreadLeaf {
+            (None, None, _) => Verdict::RecordedHashOnly(Box::new(HashOnlyLeaf {
                 leaf: self.leaf_hash,
                 index: self.index,
                 level: signatures.level,
-                signers: signatures.signers,
+                cosigners: signatures.signers,
                 manifest_version,
                 lost: self.recovery_that_lost_leaf(election),
             })),

@@ -159,7 +159,7 @@ impl Chairs<'_> {
             chair_key
         };
         let note = chair::sign(&leaf, &[key])?;
-        self.outbox.keep(&name, note.bytes())?;
+        self.outbox.store(&name, note.bytes())?;
         Ok(Some((name, note)))
     }
 

@@ -41,7 +41,7 @@ impl Handouts<'_> {
     pub fn write(&self) -> Result<(), FolderError> {
         const FOOTER: &str = "Do not show this to headquarters. All figures are for practice.";
         let drill = self.drill;
-        let blocks = [self.timetable(), self.answers()].concat();
+        let blocks = [self.timetable(), self.answer_key()].concat();
         drill.write_pdf(DRILL_LEADER_PDF, &rehearsal_document(FOOTER, blocks))?;
         let units = drill.saved.plan.units.iter();
         let calls = units.filter_map(|unit_plan| Some((unit_plan.player.as_ref()?, unit_plan)));
@@ -87,7 +87,7 @@ impl Handouts<'_> {
             ),
         ];
         if drill.saved.outage {
-            let (off, on) = plan.outage();
+            let (off, on) = plan.planned_outage();
             rows.push(row(&format_clock(off), "Switch off the leading node; the screen names it. Do not announce it, and note when the alert arrives."));
             rows.push(row(&format_clock(on), "Switch it on again."));
         }
@@ -124,7 +124,7 @@ impl Handouts<'_> {
         ]
     }
 
-    fn answers(&self) -> Vec<Block> {
+    fn answer_key(&self) -> Vec<Block> {
         let rows = self.drill.saved.plan.units.iter().filter_map(|unit_plan| {
             let mistake = words::task_label(Task::Planted(unit_plan.mistake?)).to_owned();
             Some([

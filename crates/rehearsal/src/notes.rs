@@ -65,7 +65,7 @@ pub async fn deliver(
 ) -> Result<Delivery<Receipt>, outbox::Error> {
     let delivery = client.submit_signed(note).await;
     match &delivery {
-        Delivery::Receipted(delivered) => outbox.keep_receipt(name, &delivered.bytes)?,
+        Delivery::Receipted(delivered) => outbox.store_receipt(name, &delivered.bytes)?,
         Delivery::Refused { refusal, .. } => outbox.mark_refused(name, refusal)?,
         Delivery::NotYet(_) => {}
     }

@@ -49,7 +49,7 @@ impl Album {
             Some(Evidence {
                 hash: sha256(&picture),
                 media_type: MediaType::parse(JPEG)?,
-                bytes: picture.len().try_into().ok()?,
+                byte_count: picture.len().try_into().ok()?,
             })
         });
         let mut evidence: Vec<Evidence> = files.collect();

@@ -3,9 +3,9 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use caucus::{SubmissionId, UnitId};
-use cluster_client::check_receipt;
 use cluster_client::outbox::{Entry, State};
 use cluster_client::random::Random as _;
+use cluster_client::verify_receipt_for;
 use drill::Step;
 use drill::score::{ReceiptsCheck, Records, UnitRecord, UnitVersion};
 use ledger::{Fault, Release, Tables, View};
@@ -86,7 +86,7 @@ pub fn check_receipts(
             continue;
         };
         let note = SignedNote::parse(note).map_err(|error| error.to_string());
-        match note.and_then(|note| check_receipt(election, &note, receipt)) {
+        match note.and_then(|note| verify_receipt_for(election, &note, receipt)) {
             Ok(receipt) if view.leaf_by_hash(&receipt.leaf_hash())? == Some(receipt.index()) => {
                 check.verified += 1;
             }

@@ -18,7 +18,7 @@ impl<S: State> Replica<S> {
         if status.role != Role::Leader {
             return Ok(());
         }
-        let target = self.successor(&status).ok_or(Error::Unavailable {
+        let target = self.next_leader(&status).ok_or(Error::Unavailable {
             what: "no other voter answers and can lead",
         })?;
         self.hand_over(target, status.term).await
@@ -87,7 +87,7 @@ impl<S: State> Replica<S> {
 
     /// Among the voters that answer and can lead: one that was not deposed last, then one with a quick
     /// disk, then the one with the longest log, then the one that answered last.
-    fn successor(&self, status: &ReplicaStatus) -> Option<u64> {
+    fn next_leader(&self, status: &ReplicaStatus) -> Option<u64> {
         let links = self.links();
         let own_id = status.ordinal;
         let max_wait = self.inner.config.probe_period.as_millis();

@@ -126,7 +126,7 @@ struct Inner<S: State> {
     config: ReplicaConfig,
     inbound: Inbound<S>,
     status: watch::Receiver<ReplicaStatus>,
-    read_barriers: CoalescedReadIndex<Result<(), Error>>,
+    read_rounds: CoalescedReadIndex<Result<(), Error>>,
     /// Background tasks that end with consensus: the status reporter, the probes, the switch for elections, the watch
     /// on the leader, the task that saves the members in the log and, while the log is torn, its recovery.
     tasks: Mutex<Vec<JoinHandle<()>>>,
@@ -207,7 +207,7 @@ impl<S: State> Replica<S> {
                 watchdog: WatchdogState::default(),
                 config,
                 status,
-                read_barriers: CoalescedReadIndex::default(),
+                read_rounds: CoalescedReadIndex::default(),
                 tasks: Mutex::new(tasks),
                 is_shutting_down: AtomicBool::new(false),
             }),
@@ -242,12 +242,12 @@ impl<S: State> Replica<S> {
     /// Returns once this node's state includes everything that was recorded on any node before the
     /// call. This works only on the leader. It confirms with a majority that it still leads, once
     /// for all calls that arrive at the same time.
-    pub async fn read_barrier(&self) -> Result<(), Error> {
+    pub async fn linearize_read(&self) -> Result<(), Error> {
         // Joins the round of another caller or starts one. In a box, as `write` is: callers nest
         // this future deeply, and compilers lay out only so many futures within each other.
         let read = Box::pin(
             self.inner
-                .read_barriers
+                .read_rounds
                 .join(async || self.ensure_linearizable().await),
         );
         let call = timeout(self.inner.config.proposal_deadline, read).await;

@@ -386,13 +386,13 @@ async fn wait_until_purged(nodes: &[Node], index: u64, manifest_command: &Comman
 async fn check_hand_over(nodes: &[Node]) {
     let leads = |node: &&Node| node.replica().status().role == Role::Leader;
     let leader = nodes.iter().find(leads).unwrap();
-    leader.replica().read_barrier().await.unwrap();
+    leader.replica().linearize_read().await.unwrap();
     let begun = Instant::now();
     leader.replica().transfer_leadership().await.unwrap();
     println!("handed over in {} ms", begun.elapsed().as_millis());
     assert_ne!(leader.replica().status().role, Role::Leader);
     assert!(matches!(
-        leader.replica().read_barrier().await,
+        leader.replica().linearize_read().await,
         Err(Error::NotLeader { .. })
     ));
 }

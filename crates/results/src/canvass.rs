@@ -95,7 +95,7 @@ impl Canvass {
             return Ok(None);
         };
         let mut units = Vec::with_capacity(roster.unit_count());
-        for unit in roster.precincts() {
+        for unit in roster.real_units() {
             units.extend(UnitRecords::read(view, unit, shown)?);
         }
         let counts: PaperCounts = units.iter().map(|unit| unit.paper.state).collect();
@@ -179,7 +179,10 @@ impl UnitRecords {
 
     /// An unsigned sheet is `missing` like a lost one. Only the reviewers' reason tells them apart.
     fn reason<T: Tables>(&self, view: &View<'_, T>) -> Result<Option<String>, Fault> {
-        let is_held = self.unit_view.held_for.contains(&FindingCode::HeldByReview);
+        let is_held = self
+            .unit_view
+            .review_codes
+            .contains(&FindingCode::HeldByReview);
         if !is_held || self.paper.overruled_by.is_some() {
             return overrule_reason(view, &self.paper);
         }

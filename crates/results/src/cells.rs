@@ -6,10 +6,10 @@ use caucus::{Basis, ColumnId, GroupId, ResultRow, SheetRules};
 use crate::expected::sde_decimal;
 use crate::publication::Figures;
 
-pub(crate) type Cell = (Basis, ColumnId, String);
+pub(crate) type ExportCell = (Basis, ColumnId, String);
 
 /// One group's figures in an area, or the room's.
-pub(crate) fn area_cells(rules: &SheetRules, basis: Basis, row: &ResultRow) -> Vec<Cell> {
+pub(crate) fn area_cells(rules: &SheetRules, basis: Basis, row: &ResultRow) -> Vec<ExportCell> {
     let columns = match &row.group {
         Some(_) => rules.form().columns(),
         None => rules.form().room(),
@@ -28,10 +28,10 @@ pub(crate) fn unit_group_cells(
     rules: &SheetRules,
     figures: &Figures,
     group: &GroupId,
-) -> Vec<Cell> {
+) -> Vec<ExportCell> {
     let sheet = &figures.worksheet;
     let columns = rules.form().columns().iter();
-    let mut cells: Vec<Cell> = columns
+    let mut cells: Vec<ExportCell> = columns
         .map(|column| {
             let number = sheet.number(column.id, Some(group));
             (Basis::Reported, column.id, number.to_string())

@@ -13,7 +13,7 @@ use crate::areas::{Area, area_rows, areas, areas_of};
 use crate::expected::{Column, Field, Key};
 use crate::fault::{Difference, ExportFault};
 use crate::place::{Level, PlaceId};
-use crate::publication::{Figures, Publication, Report};
+use crate::publication::{Figures, Publication, ShownReport};
 
 /// The sums of one group in one area, or of the room.
 #[derive(Default)]
@@ -44,7 +44,7 @@ pub(crate) fn check(publication: &Publication, format: Format) -> Result<(), Exp
         return Err(ExportFault::of_file(format, Difference::Inconsistent(what)));
     }
     for row in &publication.units {
-        let is_silent = matches!(row.report, Report::Silent);
+        let is_silent = matches!(row.report, ShownReport::Silent);
         if is_silent != (row.standing == Standing::NotReported) {
             let key = Key {
                 place: Level::Unit.with_id(row.unit.as_str()),

@@ -194,7 +194,7 @@ impl<'a> ExpectedValues<'a> {
             for row in rows {
                 let column = Column::Cell(*basis, ColumnId::DELEGATES, row.group.as_str());
                 expected.add(
-                    Level::NationalDelegates.with_id(&row.part),
+                    Level::NationalDelegates.with_id(&row.category),
                     column,
                     row.delegates,
                 );
@@ -229,7 +229,7 @@ impl<'a> ExpectedValues<'a> {
         self.add_field(document, Field::Build, publication.build.as_str());
         self.add_field(document, Field::RulesHash, publication.rules_hash.to_hex());
         self.add_field(document, Field::Issuer, publication.issuer.name.as_str());
-        self.add_field(document, Field::ResultStatus, publication.status());
+        self.add_field(document, Field::ResultStatus, publication.file_status());
         if let Some(certified) = publication.certified {
             self.add_field(document, Field::CertifiedAt, certified.at);
         }

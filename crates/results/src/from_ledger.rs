@@ -10,7 +10,7 @@ use receipt::leaf::{LeafKind, Scope};
 use crate::announcement::Announcement;
 use crate::day::{Day, Moment};
 use crate::feed::{ChangeKind, LoggedChange};
-use crate::map::Map;
+use crate::map::CountyMap;
 use crate::night::{Night, Visibility};
 use crate::publication::{Certified, Issuer, NationalRow, Publication};
 use crate::summary::Summary;
@@ -43,8 +43,8 @@ impl Publication {
             .iter()
             .filter(|it| it.basis != Basis::Recomputed || rules.award().is_some());
         let contest = rules.only_contest();
-        let delegate_rule = contest.and_then(|it| it.national_rule());
-        let summary = delegate_rule.map(|_| Summary::read(view, Visibility::Released));
+        let national_rule = contest.and_then(|it| it.national_rule());
+        let summary = national_rule.map(|_| Summary::read(view, Visibility::Released));
         let reported_delegates = summary
             .transpose()?
             .flatten()
@@ -75,12 +75,12 @@ impl Publication {
             certified: night.certification.and_then(|certification| {
                 Some(Certified {
                     at: Moment::from_unix(certification.signed_at.get())?,
-                    is_corrected: certification.is_corrected,
+                    is_corrected: certification.has_changed_since,
                 })
             }),
             results: results.map(|results| (results.basis, results)).collect(),
             outcomes: Announcement::of_contests(view, Visibility::Released)?,
-            map: whole_roster.and_then(|it| Map::of(&it).ok()),
+            map: whole_roster.and_then(|it| CountyMap::of(&it).ok()),
             roster: Arc::unwrap_or_clone(night.roster),
             rules,
         }))
@@ -93,7 +93,7 @@ impl Publication {
         Some(
             self.rules
                 .only_contest()?
-                .delegate_rule()?
+                .count_delegate_rule()?
                 .total()
                 .get()
                 .saturating_sub(assigned_count),
@@ -108,14 +108,14 @@ fn national_rows(
     delegates: Option<&NationalDelegates>,
 ) -> Option<Vec<NationalRow>> {
     let districts = rules.national_rule()?.districts.into_iter();
-    let parts = districts.map(|(id, _)| id.to_string());
-    let parts = parts.chain(["at-large", "leaders"].map(str::to_owned));
+    let categories = districts.map(|(id, _)| id.to_string());
+    let categories = categories.chain(["at-large", "leaders"].map(str::to_owned));
     let mut allocations = delegates.iter().flat_map(|it| it.allocations());
     let mut rows = Vec::new();
-    for part in parts {
+    for category in categories {
         let seats = allocations.next();
         rows.extend(rules.groups().iter().map(|group| NationalRow {
-            part: part.clone(),
+            category: category.clone(),
             group: group.id.clone(),
             delegates: seats.map_or_default(|it| it.seats_of(&group.id)),
         }));

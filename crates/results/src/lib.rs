@@ -70,7 +70,7 @@ pub use press_csv::PressFault;
 pub use progress::Progress;
 pub use publication::{
     Certified, Figures, Head, Issuer, LogHead, Mark, NationalRow, Publication, PublishState,
-    Report, UnitRow,
+    ShownReport, UnitRow,
 };
 pub use summary::{Summary, precincts};
 

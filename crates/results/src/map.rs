@@ -40,7 +40,7 @@ struct State {
 
 /// The FIPS code of each county of an election, by which the page finds its outline.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub struct Map {
+pub struct CountyMap {
     state: &'static str,
     fips_codes: BTreeMap<CountyId, &'static str>,
 }
@@ -64,9 +64,9 @@ pub enum NoMap {
     SeveralStates(Vec<&'static str>),
 }
 
-impl Map {
+impl CountyMap {
     pub fn of(roster: &Roster) -> Result<Self, NoMap> {
-        let areas: BTreeSet<&str> = roster.precincts().map(|it| roster.area_of(it)).collect();
+        let areas: BTreeSet<&str> = roster.real_units().map(|it| roster.area_of(it)).collect();
         let counties: Vec<&County> = roster
             .counties()
             .filter(|it| areas.contains(it.id.as_str()))

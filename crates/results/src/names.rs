@@ -44,7 +44,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn as_name_keeps_names_text_in_a_spreadsheet() {
+    fn csv_name_keeps_names_text_in_a_spreadsheet() {
         for (name, written) in [
             ("Peñasco 4", "Peñasco 4"),
             ("1st Ward", "1st Ward"),

@@ -6,11 +6,11 @@ use std::sync::Arc;
 
 use caucus::{Basis, CountyId, ElectionRules, FindingCode, PoolId, Results, Roster};
 use ledger::{
-    Certification, Counts, Coverage, Fault, Release, Tables, UnitView, View, WorthInputs,
+    Certification, Coverage, Fault, Release, Tables, UnitCounts, UnitView, View, WorthInputs,
 };
 use receipt::leaf::{Scope, StatedReason};
 
-use crate::publication::{Figures, Head, LogHead, Mark, Report, UnitRow};
+use crate::publication::{Figures, Head, LogHead, Mark, ShownReport, UnitRow};
 
 /// Which reports the results include.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
@@ -31,7 +31,7 @@ pub struct Night {
     pub roster: Arc<Roster>,
     pub rules: Arc<ElectionRules>,
     /// How many units have reported, are verified, under review and disputed, released or not.
-    pub counts: Counts,
+    pub counts: UnitCounts,
     /// How many units are released and verified.
     pub released_verified: u64,
     /// The sums without the test line, one entry for each basis.
@@ -87,18 +87,18 @@ impl Night {
         }
         if shown == Visibility::Everything {
             let sums = Basis::ALL.into_iter();
-            let sums = sums.filter_map(|basis| view.counted_results(basis).transpose());
+            let sums = sums.filter_map(|basis| view.results_for_readers(basis).transpose());
             results = sums.collect::<Result<_, _>>()?;
         }
         let units = if with_units {
-            let sde_calculator = WorthInputs {
+            let worth_inputs = WorthInputs {
                 roster: Arc::clone(&roster),
                 rules: Arc::clone(&rules),
                 totals: view.totals(Basis::Reported)?,
             };
             let units = roster.units();
             let units = units.filter_map(|unit| view.unit(&unit.id).transpose());
-            let units = units.map(|unit| Ok(NightUnit::of(unit?, &sde_calculator, shown)));
+            let units = units.map(|unit| Ok(NightUnit::of(unit?, &worth_inputs, shown)));
             Some(units.collect::<Result<_, _>>()?)
         } else {
             None
@@ -117,7 +117,7 @@ impl Night {
                 root: view.root()?,
             },
             visibility: shown,
-            counts: view.counts()?,
+            counts: view.unit_counts()?,
             released_verified,
             certification: view.certification()?,
             withheld,
@@ -142,7 +142,7 @@ impl Night {
 
 impl NightUnit {
     /// A recorded unit, without figures that may not be shown.
-    pub fn of(unit_view: UnitView, sde_calculator: &WorthInputs, shown: Visibility) -> Self {
+    pub fn of(unit_view: UnitView, worth_inputs: &WorthInputs, shown: Visibility) -> Self {
         let UnitView {
             unit,
             standing,
@@ -157,14 +157,14 @@ impl NightUnit {
         let may_show = shown == Visibility::Everything || release == Release::Released;
         let sheet = unit_view.worksheet.zip(unit_view.recomputed);
         let figures = sheet.filter(|_| may_show).map(|(worksheet, recomputed)| {
-            let recomputed_sheet = sde_calculator.recomputed_sheet(&worksheet, &recomputed);
-            let rules = sde_calculator.rules.of_unit(&unit);
+            let recomputed_sheet = worth_inputs.recomputed_sheet(&worksheet, &recomputed);
+            let rules = worth_inputs.rules.of_unit(&unit);
             let sdes_of = |sheet| {
                 caucus::unit_sdes(
                     &unit,
                     sheet,
-                    &sde_calculator.totals,
-                    &sde_calculator.roster,
+                    &worth_inputs.totals,
+                    &worth_inputs.roster,
                     rules,
                 )
             };
@@ -183,14 +183,14 @@ impl NightUnit {
                 marks: unit_view.marks.names().filter_map(Mark::parse).collect(),
                 findings: findings.map(|it| it.finding.code).collect(),
                 report: match (head, figures) {
-                    (None, _) => Report::Silent,
-                    (Some(head), None) => Report::Withheld(head),
-                    (Some(head), Some(figures)) => Report::Released(head, figures),
+                    (None, _) => ShownReport::Silent,
+                    (Some(head), None) => ShownReport::Withheld(head),
+                    (Some(head), Some(figures)) => ShownReport::Released(head, figures),
                 },
             },
             release,
-            held_for: unit_view.held_for,
-            rivals: unit_view.rivals.len(),
+            held_for: unit_view.review_codes,
+            rivals: unit_view.other_records.len(),
         }
     }
 }

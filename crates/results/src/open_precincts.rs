@@ -182,7 +182,7 @@ impl OpenPrecincts {
         self.read_claims(view, summary, &FULLY_OPEN)?;
         // In a caucus any other sheet may lack a game of chance.
         let mut others = Vec::new();
-        for unit in summary.roster.precincts() {
+        for unit in summary.roster.real_units() {
             if rules.award().is_some() && self.reason(&unit.id).is_none() {
                 others.push((unit, current_sheet(view, &unit.id, rules)?));
             }

@@ -37,7 +37,7 @@ pub use precinct::{Precinct, Precincts, Scan};
 pub use story::{Story, StoryCell, StoryEvent};
 pub use totals::{Counties, Totals};
 
-pub use crate::map::{Map, NoMap};
+pub use crate::map::{CountyMap, NoMap};
 pub use crate::names::area_name;
 
 use caucus::Standing;

@@ -23,7 +23,7 @@ use crate::areas::{area_rows, percent_rounded_down};
 use crate::expected::sde_decimal;
 use crate::names::{area_name, csv_name, csv_text};
 use crate::place::{Level, PlaceId};
-use crate::publication::{Publication, Report, UnitRow};
+use crate::publication::{Publication, ShownReport, UnitRow};
 
 const BYTE_ORDER_MARK: &[u8] = "\u{feff}".as_bytes();
 
@@ -266,7 +266,7 @@ fn area_row(
     });
     let withheld = units
         .iter()
-        .filter(|(_, it)| matches!(it.report, Report::Withheld(_)));
+        .filter(|(_, it)| matches!(it.report, ShownReport::Withheld(_)));
     let note = note_on_sum(impossible.count(), withheld.count());
     let level = if place == PlaceId::STATE {
         "Total"
@@ -303,11 +303,11 @@ fn unit_row(
     (unit, row): UnitWithRow<'_>,
 ) -> Vec<String> {
     let status = match (&row.report, row.standing) {
-        (Report::Silent, _) | (_, Standing::NotReported) => "Not reported",
-        (Report::Withheld(_), _) => "Not published",
-        (Report::Released(..), Standing::ReportedOnce) => "Reported once",
-        (Report::Released(..), Standing::Confirmed) => "Confirmed",
-        (Report::Released(..), Standing::UnderReview) => "Under review",
+        (ShownReport::Silent, _) | (_, Standing::NotReported) => "Not reported",
+        (ShownReport::Withheld(_), _) => "Not published",
+        (ShownReport::Released(..), Standing::ReportedOnce) => "Reported once",
+        (ShownReport::Released(..), Standing::Confirmed) => "Confirmed",
+        (ShownReport::Released(..), Standing::UnderReview) => "Under review",
     };
     let shown = row.report.figures();
     let figures = columns.iter().map(|column| match (shown, column.group) {

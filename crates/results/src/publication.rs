@@ -17,7 +17,7 @@ use tlog::{Hash, LeafHash, LeafIndex, TreeSize};
 
 use crate::announcement::Announcement;
 use crate::day::{Day, Moment};
-use crate::map::Map;
+use crate::map::CountyMap;
 use crate::official::OfficialStatus;
 use crate::place::{Level, PlaceId};
 
@@ -54,7 +54,7 @@ pub struct Publication {
     /// The outcome of each contest. Under an embargo there is none.
     pub outcomes: Vec<Announcement>,
     /// The counties' FIPS codes, if they are those of one US state.
-    pub map: Option<Map>,
+    pub map: Option<CountyMap>,
 }
 
 /// A certification of the results by two publishers.
@@ -88,13 +88,13 @@ pub struct UnitRow {
     /// Its findings: errors, and facts worth knowing.
     pub findings: BTreeSet<FindingCode>,
     /// What is shown of its sheet.
-    pub report: Report,
+    pub report: ShownReport,
 }
 
 /// What is shown of a unit's sheet. A withheld report has no field for figures, so they cannot be published
 /// by mistake.
 #[derive(Debug, Clone, PartialEq)]
-pub enum Report {
+pub enum ShownReport {
     /// The unit has no current report.
     Silent,
     /// The unit has a current report, and its figures are not released.
@@ -125,7 +125,7 @@ pub struct Figures {
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct NationalRow {
     /// The part, as the rules name it: a district's id, `at-large`, `leaders`.
-    pub part: String,
+    pub category: String,
     pub group: GroupId,
     pub delegates: Delegates,
 }
@@ -185,7 +185,7 @@ impl Publication {
     }
 
     /// The same, as data files state it. They call results unofficial while a part of them is withheld.
-    pub(crate) fn status(&self) -> &'static str {
+    pub(crate) fn file_status(&self) -> &'static str {
         match self.official() {
             OfficialStatus::Withheld => OfficialStatus::Unofficial.as_str(),
             other @ (OfficialStatus::Unofficial
@@ -284,7 +284,7 @@ impl Publication {
     }
 }
 
-impl Report {
+impl ShownReport {
     pub const fn publish_state(&self) -> PublishState {
         match self {
             Self::Silent => PublishState::Silent,

@@ -71,7 +71,7 @@ impl Summary {
         let contest_units = contest_units.filter(|it| roster.unit(&it.unit.id).is_some());
         let results = match shown {
             _ if rules.has_contests() => None,
-            Visibility::Everything => view.counted_results(Basis::Reported)?,
+            Visibility::Everything => view.results_for_readers(Basis::Reported)?,
             Visibility::Released if view.is_wholly_embargoed()? => None,
             Visibility::Released => view.released_results(Basis::Reported)?.map(|it| it.results),
         };
@@ -103,7 +103,7 @@ impl Summary {
             open_units.push((precinct.unit.id.clone(), reason));
         }
         let mut reported = contest_units.filter(|it| it.standing != Standing::NotReported);
-        let is_corrected = view.certification()?.map(|it| it.is_corrected);
+        let is_corrected = view.certification()?.map(|it| it.has_changed_since);
         let is_any_withheld = reported.any(|it| it.release == Release::Withheld);
         Ok(Some(Self {
             official: OfficialStatus::new(is_corrected, is_any_withheld),

@@ -26,7 +26,7 @@ use caucus::{Basis, DistrictId, GroupId, SheetRules};
 use serde::Serialize;
 
 use crate::areas::{Area, area_rows, areas};
-use crate::cells::{Cell, area_cells, unit_group_cells};
+use crate::cells::{ExportCell, area_cells, unit_group_cells};
 use crate::expected::{certified_at, join_words};
 use crate::names::csv_text;
 use crate::place::PlaceId;
@@ -75,7 +75,7 @@ type LabelledFigure<'a> = (Basis, &'a str, Cow<'a, str>, String);
 
 pub(crate) fn write(publication: &Publication) -> Result<Vec<u8>, csv::Error> {
     let mut table = crate::csv_table();
-    let result_status = publication.status();
+    let result_status = publication.file_status();
     let base_row = |level, place| CsvRow {
         election: publication.election.as_str(),
         mode: publication.mode.as_str(),
@@ -103,7 +103,11 @@ pub(crate) fn write(publication: &Publication) -> Result<Vec<u8>, csv::Error> {
         for row in rows {
             let group = row.group.as_str();
             let figure = (*basis, group, "delegates".into(), row.delegates.to_string());
-            write_rows(&mut table, base_row("national", &row.part), vec![figure])?;
+            write_rows(
+                &mut table,
+                base_row("national", &row.category),
+                vec![figure],
+            )?;
         }
     }
     for (unit, unit_row) in publication.unit_rows() {
@@ -177,7 +181,7 @@ pub(crate) fn sheet_figures<'a>(
     sheet_wide.chain(undecided).chain(groups).collect()
 }
 
-fn group_figures(group: &str, cells: Vec<Cell>) -> impl Iterator<Item = LabelledFigure<'_>> {
+fn group_figures(group: &str, cells: Vec<ExportCell>) -> impl Iterator<Item = LabelledFigure<'_>> {
     let cells = cells.into_iter();
     cells.map(move |(basis, column, figure)| (basis, group, column.to_string().into(), figure))
 }

@@ -47,7 +47,10 @@ pub(crate) fn write(publication: &Publication) -> Result<Vec<u8>, csv::Error> {
     let header = header.chain(["result_status", "certified_at", "test_line", "fips_code"]);
     table.write_record(header.chain(Field::OUTCOME_FIELDS.map(Field::as_str)))?;
     let outcome = publication.outcome_cells().map(|it| csv_text(&it));
-    let status = [publication.status().to_string(), certified_at(publication)];
+    let status = [
+        publication.file_status().to_string(),
+        certified_at(publication),
+    ];
     for (unit, row) in publication.unit_rows() {
         let figures = match row.report.figures() {
             Some(figures) => {

@@ -94,7 +94,7 @@ pub fn draft(
 
 /// Checks that the roster fits the rules, and that every sheet fits into a note.
 pub(super) fn check_roster_fit(roster: &Roster, rules: &ElectionRules) -> Result<(), Error> {
-    if let Some(unit) = roster.unknown_pool(rules) {
+    if let Some(unit) = roster.unit_without_pool(rules) {
         return Err(Error::UnknownPool(unit.id.clone()));
     }
     roster

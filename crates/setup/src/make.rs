@@ -13,7 +13,7 @@ use tlog::{CosignerKey, Hash, KeyName, Origin, SignedNote, SignerKey, UnixSecond
 use super::draft::{Draft, Files, ManifestParts, build_draft, check_roster_fit, hash};
 use super::error::Error;
 use super::plan::{NodePlan, Plan};
-use super::size::check_units;
+use super::size::check_roster_size;
 
 /// How many people of each role are made: as many as must sign an act together, and one more if one may
 /// be lost on the night.
@@ -215,7 +215,7 @@ pub fn make_unit_keys(
     vouchers_per_unit: u8,
     random: &mut impl Random,
 ) -> Result<BTreeMap<UnitId, UnitKeys>, Error> {
-    check_units(roster, election.as_str(), vouchers_per_unit)?;
+    check_roster_size(roster, election.as_str(), vouchers_per_unit)?;
     let mut units = BTreeMap::new();
     for unit in roster.units() {
         let mut key = |slot: Slot| {
@@ -271,7 +271,7 @@ impl NodeKeys {
         NodeLine {
             ordinal: self.ordinal,
             id: self.id.clone(),
-            log: self.log.verifier().clone(),
+            log_key: self.log.verifier().clone(),
             cosigner: self.cosigner.verifier().clone(),
         }
     }

@@ -60,7 +60,7 @@ pub fn carried_over(rehearsal: &[Version], live: &KeyedElection) -> Vec<String> 
 fn public_keys(manifest: &Manifest, roll: &Roll) -> Vec<(String, String)> {
     let people = manifest.keys.iter().map(|person| person.key.to_string());
     let machines = manifest.nodes.iter().chain(&manifest.spares);
-    let machines = machines.flat_map(|node| [node.log.to_string(), node.cosigner.to_string()]);
+    let machines = machines.flat_map(|node| [node.log_key.to_string(), node.cosigner.to_string()]);
     let chairs = roll.keys().map(|(_, _, vkey)| vkey.to_owned());
     let split = |vkey: String| {
         let mut parts = vkey.splitn(3, '+').map(str::to_owned);

@@ -93,7 +93,7 @@ mod tests {
         let rules = ElectionRules::iowa_2020();
         let roster = small_roster(24, &rules).unwrap();
         assert_eq!(roster.unit_count(), 24);
-        assert!(roster.unknown_pool(&rules).is_none());
+        assert!(roster.unit_without_pool(&rules).is_none());
         let satellites = roster
             .units()
             .filter(|unit| matches!(unit.kind, UnitKind::Satellite { .. }))

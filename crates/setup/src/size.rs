@@ -37,7 +37,7 @@ const NOTE_OVERHEAD: (usize, usize) = {
 const MAX_ROSTER_AND_ROLL_BYTES: usize = 15 * 1024 * 1024 - 256 * 1024;
 
 /// Refuses a roster that is too large with the keys and vouchers that an election of this name would have.
-pub fn check_units(roster: &Roster, election: &str, vouchers: u8) -> Result<(), Error> {
+pub fn check_roster_size(roster: &Roster, election: &str, vouchers: u8) -> Result<(), Error> {
     let roll_bytes = roster.units().map(|unit| {
         let id_bytes = unit.id.as_str().len();
         // `<id> a <election>/<id>/a+<key id>+<key>` and `<id> v <hash>`
@@ -140,7 +140,7 @@ fn longest_note(rules: &SheetRules, columns: usize) -> (usize, usize) {
     let evidence = MediaType::parse("image/of-a-sheet-by-mail").map(|media_type| Evidence {
         hash: tlog::sha256(b""),
         media_type,
-        bytes: MAX_CELL_VALUE,
+        byte_count: MAX_CELL_VALUE,
     });
     let ties = longest_tie(rules).into_iter().cycle().take(MAX_TIES);
     let figures = Figures {

@@ -10,7 +10,7 @@
 //! the order of their numbers, with what each adds and changes. Columns are found by name and can have any order.
 //! Columns that are not named above are ignored.
 //!
-//! A release contains less than a chair reports, so [`Sheets`] infers the rest. Attendance was never published. It is
+//! A release contains less than a chair reports, so [`InferredSheets`] infers the rest. Attendance was never published. It is
 //! inferred as the total of a unit's first alignment, or of the final one if the first is empty. If a satellite's
 //! published equivalents imply another head count, that one is used. Delegates were published only as equivalents, so
 //! the nearest whole number of delegates is used. Coin tosses were not published at all, so sheets with ties lack their
@@ -33,11 +33,11 @@ mod sheets;
 mod snapshot;
 
 pub use arrivals::{Arrival, arrivals};
-pub use audit::{Audit, ExactSdes, FindingSubject, Fraction, LocatedFinding, ReproducedAwards};
+pub use audit::{Audit, ExactSdes, FindingSubject, LocatedFinding, MatchRate, ReproducedAwards};
 pub use batch_time::BatchTime;
 pub use night_count::{CountSnapshot, NightCount, has_vote_files, is_vote_file};
 pub use published::PublishedUnit;
 pub use roster_files::RosterFiles;
 pub use series::{Series, Step, snapshot_files};
-pub use sheets::Sheets;
+pub use sheets::InferredSheets;
 pub use snapshot::{Equivalents, Snapshot};

@@ -43,6 +43,6 @@ pub use hashed_files::{HashedFiles, TransferState};
 pub use identity::{Identity, Incarnation};
 pub use log::{
     BootId, Bounds, Callback, Entry, GroupCommit, LogDb, LogObserver, LogOptions, Position,
-    PurgePoint, Recovery,
+    PurgePoint, TailState,
 };
 pub use state::{Change, CopiedFile, RowVisitor, StateDb, StateSnapshot, StateStore};

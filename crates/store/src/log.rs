@@ -90,7 +90,7 @@ pub struct Bounds {
 
 /// The condition of the log when it was opened.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum Recovery {
+pub enum TailState {
     /// Complete, as far as this node alone can tell.
     Clean,
     /// A power cut tore the last write, and the log now ends before it. The lost part may have been
@@ -149,11 +149,11 @@ pub struct LogOptions {
 /// Calls return at once, with two exceptions. Reading entries older than the cache reads the disk.
 /// Writing waits for space if 32 MiB are queued because the disk does not keep up.
 #[derive(derive_more::Debug)]
-#[debug("LogDb({recovery:?}, {:?})", self.flushed_end())]
+#[debug("LogDb({tail_state:?}, {:?})", self.flushed_end())]
 pub struct LogDb {
     shared: Arc<SharedQueue>,
     disk: Arc<LogDatabase>,
-    recovery: Recovery,
+    tail_state: TailState,
     writer: Mutex<Option<JoinHandle<()>>>,
 }
 
@@ -167,7 +167,7 @@ impl LogDb {
     ///
     /// Reads every entry: indexes must have no gap, terms must not fall, each checksum must match,
     /// and the log must not end before the mark. Otherwise this fails with [`Error::Damaged`] or
-    /// [`Error::ForeignDirectory`], unless a power cut tore the end ([`Recovery::TornTail`]).
+    /// [`Error::ForeignDirectory`], unless a power cut tore the end ([`TailState::TornTail`]).
     pub fn open(
         directory: &DataDir,
         identity: &Identity,
@@ -185,7 +185,7 @@ impl LogDb {
         write_step: WriteStep,
     ) -> Result<Self, Error> {
         let log = check::open(directory, identity, options.boot)?;
-        let recovery = log.mark.recovery;
+        let tail_state = log.mark.tail_state;
         let purged = log
             .stored_bounds
             .purged
@@ -209,14 +209,14 @@ impl LogDb {
         Ok(Self {
             shared,
             disk,
-            recovery,
+            tail_state,
             writer: Mutex::new(Some(thread)),
         })
     }
 
     /// The condition of the log when it was opened.
-    pub fn recovery(&self) -> Recovery {
-        self.recovery
+    pub fn tail_state(&self) -> TailState {
+        self.tail_state
     }
 
     /// Appends entries after the last one. They are readable when this returns, and durable when
@@ -271,7 +271,7 @@ impl LogDb {
         self.disk.rewrite()
     }
 
-    /// Ends [`Recovery::TornTail`] for good. The log and its small values must again have
+    /// Ends [`TailState::TornTail`] for good. The log and its small values must again have
     /// everything that this node may have acknowledged.
     pub fn set_repaired(&self, done: Callback) {
         self.shared.submit(Operation::SetRepaired { done });

@@ -9,7 +9,7 @@ use std::process::{Child, Command, Stdio};
 use std::sync::Arc;
 
 use bytes::Bytes;
-use store::{BootId, DataDir, Entry, Identity, Incarnation, LogDb, LogOptions, Recovery};
+use store::{BootId, DataDir, Entry, Identity, Incarnation, LogDb, LogOptions, TailState};
 
 const FOLDER_VARIABLE: &str = "STORE_KILL_TEST_FOLDER";
 
@@ -84,7 +84,7 @@ fn nothing_acknowledged_is_missing_after_sigkill() {
         acknowledged = acknowledged.max(numbers.max());
 
         let (log, _directory) = open(folder.path());
-        assert_eq!(log.recovery(), Recovery::Clean);
+        assert_eq!(log.tail_state(), TailState::Clean);
         let kept = log.read(0..u64::MAX, usize::MAX).expect("read");
         let last = kept.last().map(|entry| entry.index);
         assert!(

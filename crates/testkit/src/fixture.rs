@@ -78,7 +78,7 @@ impl Fixture {
         let node_lines = cosigners.iter().map(|(ordinal, cosigner)| NodeLine {
             ordinal: *ordinal,
             id: node_id(*ordinal),
-            log: keys.log(&origin).verifier().clone(),
+            log_key: keys.log(&origin).verifier().clone(),
             cosigner: cosigner.verifier().clone(),
         });
         let mut content = keys.manifest(&election, &origin, node_lines.collect());

@@ -12,7 +12,7 @@ use caucus::{
 };
 use drill::Random;
 
-use crate::scale::NightSize;
+use crate::night_size::NightSize;
 
 /// The counties and units of a night.
 pub(crate) struct Geography {
@@ -69,13 +69,13 @@ const NAME_SUFFIXES: [&str; 9] = [
 /// People for one state delegate equivalent: 176,436 came for 2,152.9 in 2020.
 const PEOPLE_PER_SDE: u64 = 82;
 
-pub(crate) fn generate(seed: u64, scale: &NightSize) -> Geography {
+pub(crate) fn generate(seed: u64, size: &NightSize) -> Geography {
     let mut random = Random::fork(seed, "places");
     let mut counties = Vec::new();
     let mut units = Vec::new();
     let mut attendance = BTreeMap::new();
-    let mut delegate_counts = draw_delegates(&mut random, scale.precincts);
-    for (index, precincts) in county_sizes(scale).into_iter().enumerate() {
+    let mut delegate_counts = draw_delegates(&mut random, size.precincts);
+    for (index, precincts) in county_sizes(size).into_iter().enumerate() {
         let prefix = format!("c{:02}", index + 1);
         let delegate_counts: Vec<u64> = delegate_counts
             .drain(..precincts.min(delegate_counts.len()))
@@ -83,7 +83,7 @@ pub(crate) fn generate(seed: u64, scale: &NightSize) -> Geography {
         let county = make_county(
             &mut random,
             index,
-            scale.counties,
+            size.counties,
             delegate_counts.iter().sum(),
         );
         for (number, delegates) in (1_u64..).zip(delegate_counts) {
@@ -104,7 +104,7 @@ pub(crate) fn generate(seed: u64, scale: &NightSize) -> Geography {
         }
         counties.push(county);
     }
-    for (number, pool) in (1_u64..).zip(pools(scale.satellites)) {
+    for (number, pool) in (1_u64..).zip(pools(size.satellites)) {
         let unit = Unit {
             id: UnitId::parse(&format!("sat-{number:03}")).expect("a short token"),
             kind: UnitKind::Satellite {
@@ -140,10 +140,10 @@ fn draw_delegates(random: &mut Random, precincts: u64) -> Vec<u64> {
 
 /// The number of precincts in each county. Each county gets two if there are enough. The others are
 /// distributed by weights that fall like 1/k, so that the largest county has about one in eleven.
-fn county_sizes(scale: &NightSize) -> Vec<usize> {
-    let counties = scale.counties.max(1);
-    let base_size = (scale.precincts / counties).min(2);
-    let rest = scale.precincts - base_size * counties;
+fn county_sizes(size: &NightSize) -> Vec<usize> {
+    let counties = size.counties.max(1);
+    let base_size = (size.precincts / counties).min(2);
+    let rest = size.precincts - base_size * counties;
     let weights: Vec<u64> = (0..counties).map(|k| 1_000_000 / (k + 3)).collect();
     let sum: u64 = weights.iter().sum();
     let mut assigned = 0;

@@ -7,13 +7,13 @@ use caucus::{ElectionRules, Roster, Unit, UnitId, Worksheet};
 use drill::Random;
 use drill::sheets::{Slip, plant_slip};
 use spreadsheet::past_results::{
-    NightCount, PublishedUnit, RosterFiles, Sheets, Snapshot, arrivals, has_vote_files,
+    InferredSheets, NightCount, PublishedUnit, RosterFiles, Snapshot, arrivals, has_vote_files,
     snapshot_files,
 };
 use spreadsheet::{TableError, past_results};
 
 use crate::night_kind::NightKind;
-use crate::scale::NightSize;
+use crate::night_size::NightSize;
 use crate::{contest_files, geography};
 
 /// All reports of one night, with the files that are fixed before it.
@@ -52,7 +52,7 @@ impl Night {
 
     pub fn generate_of_kind(night_kind: NightKind, seed: u64, size: &NightSize) -> Self {
         let rules = night_kind.rules();
-        let geography = geography::generate(seed, &night_kind.scale(size));
+        let geography = geography::generate(seed, &night_kind.adapt_size(size));
         let roster = night_kind.roster(&geography, &mut Random::fork(seed, "roster"));
         let mut sheet_random = Random::fork(seed, "alignments");
         let mut slip_random = Random::fork(seed, "slips");
@@ -103,7 +103,7 @@ impl Night {
             .last()
             .expect("`snapshot_files` refuses an empty folder");
         let snapshot = Snapshot::read(last_snapshot, &roster_files, &rules)?;
-        let mut sheets = Sheets::infer(&rules, &roster_files.roster, &snapshot).units;
+        let mut sheets = InferredSheets::infer(&rules, &roster_files.roster, &snapshot).units;
         let report = |arrival: past_results::Arrival| Report {
             worksheet: sheets
                 .remove(&arrival.unit)
@@ -242,7 +242,7 @@ mod tests {
         assert_eq!(night.reports.len(), 1765);
         assert_eq!(night.roster.unit_count(), 1765);
         assert_eq!(night.roster.sections().count(), 99);
-        assert!(night.roster.unknown_pool(&night.rules).is_none());
+        assert!(night.roster.unit_without_pool(&night.rules).is_none());
         let mut delegate_counts: Vec<u64> = night
             .roster
             .units()

@@ -8,7 +8,7 @@ use drill::Random;
 use drill::sheets::{CandidateStrengths, cast_votes, simulate_caucus, to_worksheet};
 
 use crate::geography::Geography;
-use crate::scale::NightSize;
+use crate::night_size::NightSize;
 
 /// First alignment in 2020: how many of a thousand people stood for each candidate.
 /// The candidates of the count are made up.
@@ -59,7 +59,7 @@ impl NightKind {
     }
 
     /// The same number of units; only Iowa had satellites.
-    pub(crate) const fn scale(self, scale: &NightSize) -> NightSize {
+    pub(crate) const fn adapt_size(self, scale: &NightSize) -> NightSize {
         match self {
             Self::Iowa2020 => *scale,
             Self::Nevada2020 | Self::Count => NightSize {

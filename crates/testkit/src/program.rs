@@ -29,7 +29,7 @@ impl Program {
     }
 
     /// Adds the words of a line. Every space ends a word: there are no quotes.
-    pub fn line(self, line: &str) -> Self {
+    pub fn arg_line(self, line: &str) -> Self {
         self.args(line.split_whitespace())
     }
 

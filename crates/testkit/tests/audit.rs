@@ -9,7 +9,7 @@
 )]
 
 use caucus::{ElectionRules, FindingCode};
-use spreadsheet::past_results::{Audit, Fraction, RosterFiles, Series, Sheets, Snapshot};
+use spreadsheet::past_results::{Audit, InferredSheets, MatchRate, RosterFiles, Series, Snapshot};
 use testkit::shared_data;
 
 fn read() -> (ElectionRules, RosterFiles, Series) {
@@ -31,8 +31,8 @@ fn audit(releases: usize) -> Audit {
         .unwrap()
 }
 
-fn fraction(matching: u64, total: u64) -> Fraction {
-    Fraction { matching, total }
+fn fraction(matching: u64, total: u64) -> MatchRate {
+    MatchRate { matching, total }
 }
 
 /// Units, and the sums of both alignments.
@@ -84,7 +84,7 @@ fn the_attendance_of_every_pool_is_found() {
     ];
     let mut pool_count = 0;
     for step in &series.steps {
-        let sheets = Sheets::infer(&rules, &roster_files.roster, &step.snapshot);
+        let sheets = InferredSheets::infer(&rules, &roster_files.roster, &step.snapshot);
         for (pool, people) in sheets.pool_attendance {
             assert!(
                 known.contains(&(pool.as_str(), people.get())),

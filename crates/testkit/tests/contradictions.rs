@@ -39,9 +39,9 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use caucus::{
-    Alignments, FindingCode, People, PoolId, PublishedRow, PublishedSite, Severity,
-    SheetFingerprints, UnitId, UnitKind, empty_row_finding, explain_precinct, explain_site,
-    findings, pool_total_finding,
+    Alignments, FindingCode, People, PoolId, PublishedRow, Severity, SheetFingerprints,
+    SiteExplanation, UnitId, UnitKind, empty_row_finding, explain_precinct, explain_site, findings,
+    pool_total_finding,
 };
 use testkit::{Night, shared_data};
 
@@ -144,7 +144,7 @@ impl Audit {
             let row = &self.night.published[&report.unit].cells;
             let alignments = Alignments::of(&self.night.rules, &report.worksheet);
             let site = explain_site(&self.night.rules, pool, *people, &[], row);
-            if let PublishedSite::OtherAttendance { attendees, .. } = &site {
+            if let SiteExplanation::OtherAttendance { attendees, .. } = &site {
                 assert_eq!(*attendees, alignments.attendees, "{}", report.unit);
             }
             assert_eq!(

@@ -26,7 +26,7 @@ fn every_report_is_signed_by_the_chair_on_the_roll() {
             panic!("a submission was signed");
         };
         assert_eq!(submission.figures.worksheet, report.worksheet);
-        let chair = election.first().chair_key(&report.unit, Slot::A).unwrap();
+        let chair = election.first().key_of_slot(&report.unit, Slot::A).unwrap();
         let [line] = note.signatures() else {
             panic!("one signature was made");
         };
@@ -55,7 +55,7 @@ fn a_receipt_over_two_leaves_verifies_with_a_majority_and_not_without() {
         receipt.verify(&election).verdict
     };
     assert!(matches!(verdict(&[1, 3]), Verdict::Recorded(_)));
-    assert!(matches!(verdict(&[2]), Verdict::NotYetWitnessed { .. }));
+    assert!(matches!(verdict(&[2]), Verdict::TooFewCosigners { .. }));
 }
 
 #[test]

@@ -226,7 +226,7 @@ fn two_implementations_agree_on_every_real_unit() {
         let attendance = alignments.attendees.get();
         let other = second::second_award(second::IOWA, delegates, attendance, &ids, &sizes);
         let answer = award(&night.rules, unit, sheet);
-        assert_eq!(second::to_count_result(&answer), other, "{}", unit.id);
+        assert_eq!(second::to_second_award(&answer), other, "{}", unit.id);
         tied += u32::from(matches!(answer, Award::TieToBreak(_)));
     }
     assert!(tied > 100);
@@ -245,7 +245,7 @@ fn a_release_makes_files_and_an_order() {
         ElectionRules::parse(&night.rules.to_string()).unwrap(),
         night.rules
     );
-    assert!(night.roster.unknown_pool(&night.rules).is_none());
+    assert!(night.roster.unit_without_pool(&night.rules).is_none());
     let unit = UnitId::parse("19153-DM-080").unwrap();
     assert!(night.roster.unit(&unit).is_some());
     assert!(night.reports.is_sorted_by_key(|report| report.arrival_ms));

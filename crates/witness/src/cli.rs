@@ -23,9 +23,9 @@ use tokio::net::TcpListener;
 use tokio::signal::unix::{SignalKind, signal};
 
 use super::http::{router, serve};
-use super::keeper::WitnessService;
 use super::memory::{Memory, MemoryError};
 use super::pin::{CosignPolicy, FollowedLog};
+use super::service::WitnessService;
 
 /// How often the bundle is read again, so that a new manifest is followed.
 const RELOAD_INTERVAL: Duration = Duration::from_secs(30);

@@ -29,8 +29,8 @@ use tlog::witness::{Decline, MAX_REQUEST_BYTES};
 use tokio::net::TcpListener;
 use tokio::sync::Semaphore;
 
-use super::keeper::{WitnessReply, WitnessService};
 use super::pin::FollowedLog;
+use super::service::{WitnessReply, WitnessService};
 
 /// How many bodies are read at the same time; further requests get the answer 503. A log sends one
 /// request at a time.
@@ -152,7 +152,7 @@ async fn checkpoint<D: Disk>(
 }
 
 async fn livez<D: Disk>(State(service): State<SharedService<D>>) -> Response {
-    match service.witness.lock().stopped() {
+    match service.witness.lock().stop_reason() {
         None => text_response(StatusCode::OK, "ok"),
         Some(why) => text_response(StatusCode::SERVICE_UNAVAILABLE, why),
     }
@@ -164,7 +164,11 @@ async fn metrics<D: Disk>(State(service): State<SharedService<D>>) -> Response {
         let memory = witness.memory();
         let size = memory.last_seen().map_or(0, |last| last.size.get());
         let contradictions = memory.contradictions().map_or(0, |names| names.len());
-        (size, u8::from(witness.stopped().is_some()), contradictions)
+        (
+            size,
+            u8::from(witness.stop_reason().is_some()),
+            contradictions,
+        )
     };
     let mut text = format!(
         "# HELP tally_outside_witness_size Leaves in the largest tree cosigned.\n\

@@ -4,7 +4,7 @@
 //! ```text
 //! pin      the log's keys and the quorum of its nodes, from the manifest
 //! memory   the key and the largest tree cosigned, stored durably before a signature is sent
-//! keeper   answers one request after another, and keeps contradictions
+//! service   answers one request after another, and keeps contradictions
 //! http     the HTTP paths, with limits on bodies and on how many are read at the same time
 //! cli      the command line of `tally-witness`
 //! ```
@@ -14,12 +14,12 @@
 
 mod cli;
 mod http;
-mod keeper;
 mod memory;
 mod pin;
+mod service;
 
 pub use cli::run;
 pub use http::{router, serve};
-pub use keeper::{WitnessReply, WitnessService};
 pub use memory::{Memory, MemoryError};
 pub use pin::{CosignPolicy, FollowedLog, cosign_policy_of};
+pub use service::{WitnessReply, WitnessService};

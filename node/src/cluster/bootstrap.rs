@@ -111,7 +111,10 @@ impl InitialMembers {
         let peers = peers.filter(|(ordinal, _)| **ordinal != core.whoami.ordinal);
         let mut level = RuleLevel::NEWEST;
         for (ordinal, node) in peers {
-            let response = core.peers.agree(*ordinal, node, hash, is_founded).await;
+            let response = core
+                .peers
+                .request_agreement(*ordinal, node, hash, is_founded)
+                .await;
             level = level.min(response.map_err(|why| {
                 Status::failed_precondition(format!(
                     "the cluster was not founded because node {ordinal} does not agree: {why}"

@@ -42,7 +42,7 @@ async fn follow_manifest(core: &Arc<Core>) {
         return;
     };
     // A newer version may already be active, because a new leader may not have applied all entries yet.
-    let is_current = core.replica.read_barrier().await.is_ok();
+    let is_current = core.replica.linearize_read().await.is_ok();
     let members = core.read(|_, view| ManifestMembers::read(view)).await;
     let (true, Ok(Some(members))) = (is_current, members) else {
         return;

@@ -64,7 +64,7 @@ fn to_millis(time: Duration) -> UnixMillis {
 pub(crate) struct PeerClocks {
     samples: BTreeMap<u64, ClockSample>,
     /// The last time on which a peer and this node agreed. It decides between two clocks that differ later.
-    agreement: Option<ClockSample>,
+    last_agreed: Option<ClockSample>,
 }
 
 /// A time of day, and when this node learned it.
@@ -97,7 +97,7 @@ impl PeerClocks {
         self.samples.insert(peer, ClockSample { time, uptime });
         if time.abs_diff(own_time).as_secs() <= MAX_CLOCK_AHEAD_SECONDS {
             let time = time.min(own_time);
-            self.agreement = Some(ClockSample { time, uptime });
+            self.last_agreed = Some(ClockSample { time, uptime });
         }
     }
 
@@ -117,7 +117,7 @@ impl PeerClocks {
     fn cluster_time(&self, own_time: Duration, uptime: Duration) -> Option<Duration> {
         let mut times: Vec<Duration> = self.times(uptime).chain([own_time]).collect();
         if times.len() == 1 || times.len().is_multiple_of(2) {
-            times.extend(self.agreement.map(|sample| sample.time_at(uptime)));
+            times.extend(self.last_agreed.map(|sample| sample.time_at(uptime)));
         }
         if times.len() == 1 {
             return None;

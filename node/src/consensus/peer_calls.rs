@@ -219,7 +219,7 @@ impl PeerCalls {
 
     /// Asks a member for the highest rule level that it supports. Unless the cluster `is_founded`, it must also agree to
     /// a new cluster of these members.
-    pub(crate) async fn agree(
+    pub(crate) async fn request_agreement(
         &self,
         peer: u64,
         node: &PeerNode,

@@ -83,7 +83,7 @@ pub(crate) fn reason_not_to_lead(core: &Core) -> Option<&'static str> {
     } else if core.admission.is_disk_full() {
         Some("the disk is nearly full")
     } else {
-        let stop = core.disk.cosigner.stopped();
+        let stop = core.disk.cosigner.stop_reason();
         stop.map(|_| "this node has stopped cosigning")
     }
 }

@@ -15,7 +15,7 @@ pub(crate) async fn run(core: Arc<Core>) {
     let mut applied = core.replica.applied_watch();
     loop {
         let state = Arc::clone(core.replica.state());
-        if let Ok(Err(error)) = blocking::run(move || state.write()).await {
+        if let Ok(Err(error)) = blocking::run(move || state.write_pending()).await {
             return core.fail_on_disk_error(&error);
         }
         sleep(PAUSE).await;

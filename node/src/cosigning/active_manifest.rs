@@ -81,7 +81,7 @@ impl ActiveManifest {
     pub(crate) fn node_keys(&self) -> Vec<NodeKeys> {
         let keys = |node: &NodeLine| NodeKeys {
             ordinal: node.ordinal,
-            log: node.log.clone(),
+            log: node.log_key.clone(),
             cosigner: node.cosigner.clone(),
         };
         self.nodes().iter().map(keys).collect()
@@ -112,7 +112,7 @@ impl ActiveManifest {
     /// Verifies the nodes' lines now, so that later checks find them remembered.
     pub(crate) fn preverify(&self, signed: &SignedCheckpoint) {
         for node in self.nodes() {
-            self.is_signed_by(signed, &node.log);
+            self.is_signed_by(signed, &node.log_key);
             self.is_signed_by(signed, &node.cosigner);
         }
     }

@@ -57,7 +57,7 @@ impl CompletionTracker {
             .is_some_and(|signed| *signed >= size)
     }
 
-    pub(crate) fn record_caller(&self, node: u64, now: Duration) {
+    pub(crate) fn record_forward(&self, node: u64, now: Duration) {
         self.0.lock().forwarded_at.insert(node, now);
     }
 

@@ -167,7 +167,7 @@ impl<F: ChecksummedFile> Cosigner<F> {
         on_sign: impl FnOnce(&Event),
     ) -> Result<SignOutcome, CosignError> {
         let files = self.files.lock();
-        if self.stopped().is_some() {
+        if self.stop_reason().is_some() {
             return Ok(SignOutcome::Stopped);
         }
         let last = self.memory.lock().last;
@@ -226,7 +226,7 @@ impl<F: ChecksummedFile> Cosigner<F> {
         drop(memory);
         let files = self.files.lock();
         // Another reason may have replaced this one meanwhile.
-        if let Some(newest) = self.stopped() {
+        if let Some(newest) = self.stop_reason() {
             files.stop.replace_checksummed(&newest.to_text())?;
         }
         Ok(true)
@@ -235,7 +235,7 @@ impl<F: ChecksummedFile> Cosigner<F> {
     /// Signs again if it has stopped for exactly this reason. Returns whether it resumed.
     pub fn resume(&self, lifted_stop: &CosigningStop) -> Result<bool, store::Error> {
         let files = self.files.lock();
-        if self.stopped().as_ref() != Some(lifted_stop) {
+        if self.stop_reason().as_ref() != Some(lifted_stop) {
             return Ok(false);
         }
         // This comes before the next signature. After a crash, the node is either still stopped or has resumed.
@@ -249,7 +249,7 @@ impl<F: ChecksummedFile> Cosigner<F> {
         Ok(removed.is_some())
     }
 
-    pub fn stopped(&self) -> Option<CosigningStop> {
+    pub fn stop_reason(&self) -> Option<CosigningStop> {
         self.memory.lock().stopped.clone()
     }
 
@@ -404,7 +404,7 @@ mod tests {
             ask(&reopened, 7, root(TreeSize::new(7))),
             SignOutcome::Stopped
         ));
-        assert_eq!(reopened.stopped(), Some(stop));
+        assert_eq!(reopened.stop_reason(), Some(stop));
     }
 
     #[test]
@@ -417,7 +417,7 @@ mod tests {
         assert!(cosigner.resume(&stop).unwrap());
         drop(cosigner);
         let reopened = open(folder.path(), false).unwrap();
-        assert_eq!(reopened.stopped(), None);
+        assert_eq!(reopened.stop_reason(), None);
         let answer = ask(&reopened, 7, root(TreeSize::new(7)));
         assert!(matches!(answer, SignOutcome::Signed(_)));
     }
@@ -438,7 +438,7 @@ mod tests {
         assert!(!cosigner.resume(&state_stop).unwrap());
         drop(cosigner);
         let reopened = open(folder.path(), false).unwrap();
-        assert_eq!(reopened.stopped(), Some(tree_stop));
+        assert_eq!(reopened.stop_reason(), Some(tree_stop));
     }
 
     #[test]

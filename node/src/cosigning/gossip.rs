@@ -67,12 +67,12 @@ pub(crate) async fn round(core: &Arc<Core>) -> BTreeMap<u64, DigestMatches> {
     for (peer, _) in core.other_members() {
         let core = Arc::clone(core);
         let mut request = request.clone();
-        let disputed = state_digests::disputed_positions(&core, peer);
-        request.compare_at.extend(disputed);
+        let to_recheck = state_digests::recheck_positions(&core, peer);
+        request.compare_at.extend(to_recheck);
         calls.spawn(async move {
             match core.peers.gossip(peer, request).await {
                 Ok(peer_gossip) => {
-                    core.observations().record_answer(core.uptime());
+                    core.observations().record_peer_answer(core.uptime());
                     record_presence(&core, peer, &peer_gossip);
                     let confirmation_age = core.observations().confirmation_age(core.uptime());
                     let disk = &core.disk;
@@ -154,7 +154,7 @@ pub(crate) fn handle_request(
     let is_starting = peer_gossip.digests.is_none();
     core.replica
         .read_status(|it| core.peer_records.record_acknowledged(it));
-    core.observations().record_call(core.uptime());
+    core.observations().record_peer_call(core.uptime());
     record_presence(core, from, &peer_gossip);
     core.read_tables(ReadPriority::Immediate, move |core, tables| {
         compare(core, tables, from, peer_gossip)?;
@@ -404,7 +404,7 @@ fn compare_signed<T: Tables>(
     }
     core.peer_records.record_signed(from, &signed);
     let verdict = tree_heads::evaluate(core, view, &signed)?;
-    Ok(verdict.and_then(|verdict| verdict.own))
+    Ok(verdict.and_then(|verdict| verdict.with_own_tree))
 }
 
 /// Acts on a comparison of states. This node stops cosigning if a majority has another state.
@@ -438,7 +438,7 @@ fn handle_comparison<T: Tables>(
     };
     if core.state_agreement(active.nodes().len()) == MajorityStatus::Outvoted {
         // If a signed head also contradicts this node, the state differs because the tree does.
-        if core.gossip().is_disputed() {
+        if core.gossip().is_contradicted() {
             let reason = "a majority of the nodes holds another tree than this one";
             core.stop_cosigning(StopKind::OtherTree, reason);
         } else {

@@ -11,7 +11,7 @@ use ledger::{Fault, Tables, View};
 use receipt::{ReceiptLevel, UnverifiedReceipt};
 use tlog::{ConsistencyProof, LeafHash, LeafIndex, ProveError, TreeSize};
 
-use crate::consensus::barrier;
+use crate::consensus::read_barrier;
 use crate::cosigning::checkpoints::log_if_unreadable;
 use crate::{Core, ReadError, ReadPriority};
 
@@ -42,7 +42,7 @@ pub(crate) async fn locate(core: &Arc<Core>, hash: LeafHash) -> Result<LeafLocat
         return Ok(LeafLocation::At(index));
     }
     let is_complete = core.gives_receipts() && !core.disk.recovery_gate.is_closed();
-    if !is_complete || barrier::wait(core).await.is_err() {
+    if !is_complete || read_barrier::wait(core).await.is_err() {
         return Ok(LeafLocation::NotOnThisNode);
     }
     Ok(read()

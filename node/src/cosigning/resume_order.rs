@@ -25,7 +25,7 @@ const RETRY_PAUSE: Duration = Duration::from_millis(250);
 
 /// Resumes cosigning on this node if its state equals that of a majority.
 pub(crate) async fn execute(core: &Arc<Core>) -> Result<(), OrderError> {
-    let Some(stop) = core.disk.cosigner.stopped() else {
+    let Some(stop) = core.disk.cosigner.stop_reason() else {
         let message = "this node has not stopped cosigning";
         return Err(
             OrderRefusal::new("cosigns", message, "check `tally cluster cosigning`").into(),

@@ -121,7 +121,7 @@ fn propagate_panic<T>(result: Result<T, JoinError>) -> Option<T> {
 }
 
 /// Asks the nodes to sign a published tree again, as a test. Returns whether a majority has signed.
-pub(crate) async fn sign_again(core: &Arc<Core>, size: TreeSize) -> bool {
+pub(crate) async fn test_signing(core: &Arc<Core>, size: TreeSize) -> bool {
     Round::run(core, size).await.is_some()
 }
 

@@ -9,7 +9,7 @@ use parking_lot::Mutex;
 use proto::raft::GossipResponse;
 use replica::ReplicaStatus;
 use replica::rocks::{RocksLog, RocksState};
-use store::{LogDb, Recovery};
+use store::{LogDb, TailState};
 use tlog::{SignedCheckpoint, TreeSize, VerifierKey};
 
 use crate::NodeError;
@@ -115,7 +115,7 @@ pub(crate) fn detect(
     // A torn log may lack acknowledged entries too, and gets them again before it votes.
     let own_end = replica::last_stored(&RocksLog::new(Arc::clone(log)), state).ok()?;
     let acknowledged = answer.caller_stored;
-    (log.recovery() == Recovery::Clean && own_end < acknowledged).then(|| {
+    (log.tail_state() == TailState::Clean && own_end < acknowledged).then(|| {
         StaleEvidence::Hearsay(NodeError::Identity {
             what: format!(
                 "this data directory is an old copy, says the node with the ordinal {peer}: it has acknowledged log \

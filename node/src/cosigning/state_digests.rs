@@ -48,7 +48,7 @@ pub(crate) fn position(digests: &Digests) -> StatePosition {
 }
 
 /// The positions at which the state differed from `peer`'s and must be compared again.
-pub(crate) fn disputed_positions(core: &Core, peer: u64) -> impl Iterator<Item = StatePosition> {
+pub(crate) fn recheck_positions(core: &Core, peer: u64) -> impl Iterator<Item = StatePosition> {
     let open = core.gossip().positions_to_recheck(peer).into_iter();
     open.map(|place| match place {
         DigestPosition::Leaves(size) => StatePosition {

@@ -34,7 +34,7 @@ pub(crate) fn evaluate<T: Tables>(
         .gossip()
         .receive_head(&keys, own.as_ref(), head, core.uptime());
     if let Some(verdict) = &verdict {
-        if verdict.own == Some(Comparison::Differs)
+        if verdict.with_own_tree == Some(Comparison::Differs)
             && let Some(contradiction) = find_contradiction(core, view, &active, head)?
         {
             core.gossip().record_contradiction(&keys, &contradiction);
@@ -146,7 +146,7 @@ fn handle_verdict(
             "this node's own key has signed two histories: a snapshot was restored, or the key is in other hands",
         );
     }
-    if verdict.own != Some(Comparison::Differs) {
+    if verdict.with_own_tree != Some(Comparison::Differs) {
         return;
     }
     core.metrics.root_mismatch.increment();
@@ -172,7 +172,7 @@ fn handle_verdict(
 fn evidence_label(active: &ActiveManifest, contradiction: &Contradiction) -> String {
     let signers = contradiction.double_signers();
     let nodes = active.nodes().iter();
-    let nodes = nodes.filter(|it| signers.contains(&it.log) || signers.contains(&it.cosigner));
+    let nodes = nodes.filter(|it| signers.contains(&it.log_key) || signers.contains(&it.cosigner));
     nodes.fold(contradiction.size().to_string(), |label, node| {
         format!("{label}-{}", node.id)
     })

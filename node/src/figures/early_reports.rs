@@ -17,7 +17,7 @@ pub(super) fn find<T: Tables>(core: &Core, view: &View<'_, T>) -> Result<Vec<Ear
     };
     let opens = active.manifest.opens;
     // Publishers who opened the night have seen the reports before it.
-    if view.opening()?.is_some_and(|opening| opening < opens) {
+    if view.opening_time()?.is_some_and(|opening| opening < opens) {
         return Ok(Vec::new());
     }
     let checkpoints = &core.disk.checkpoints;

@@ -17,7 +17,7 @@ use proto::v1::{
     ActEffect, ActToSign, EarlyReport, Exception, GetEffectRequest, NightState, UnitEffect,
 };
 use receipt::Leaf;
-use receipt::leaf::{CertifiedTotals, Decision, Enrol, Gate, Role, Scope, YesNo};
+use receipt::leaf::{Decision, Enrol, Gate, Role, Scope, TotalsRef, YesNo};
 use results::{Summary, Visibility};
 use tlog::{LeafIndex, SignatureLine, SignedNote, UnixSeconds, sha256};
 
@@ -128,7 +128,7 @@ fn compute<T: Tables>(
         effect.totals_outdated = !view.are_totals_current(&totals)?;
     }
     let mut details = PreviewDetails::default();
-    let mut at_risk = None;
+    let mut to_undo = None;
     if let Some(recorded_leaf) = view.leaf_by_text(&sha256(leaf.text().as_bytes()))? {
         effect.recorded = true;
         list_units(&mut effect, &leaf, Some(recorded_leaf.index), &view, &view)?;
@@ -136,8 +136,8 @@ fn compute<T: Tables>(
         effect.refusal = Refusal::PrivateData.to_string();
         details.refusal = Some(Refusal::PrivateData);
     } else {
-        at_risk = leaf_at_risk(&view, &leaf, node.recorded_at)?;
-        effect.undoes = at_risk.map_or(0, |(_, time)| time.get());
+        to_undo = leaf_to_undo(&view, &leaf, node.recorded_at)?;
+        effect.undoes = to_undo.map_or(0, |(_, time)| time.get());
         details = preview(tables, &leaf, &extra_scopes, &mut effect)?;
     }
     let warnings = WarningList {
@@ -149,7 +149,7 @@ fn compute<T: Tables>(
         before: &before,
         after: effect.after.as_ref().unwrap_or(&before),
         details: &details,
-        leaf_at_risk: at_risk.map(|(index, _)| index),
+        leaf_at_risk: to_undo.map(|(index, _)| index),
         warnings: Vec::new(),
     };
     let mut warnings = warnings.finish()?;
@@ -225,7 +225,7 @@ fn preview<T: Tables>(
     match ledger::as_if_signed(tables, leaf)? {
         Preview::Recorded(tables_after) => {
             let release = release_decision(leaf).map_or(Release::Withheld, |(_, release)| release);
-            let overlay = ledger::as_if_decided(&tables_after, extra_scopes, release)?;
+            let overlay = ledger::as_if_gates_set(&tables_after, extra_scopes, release)?;
             let after = View::new(&overlay);
             let index = LeafIndex::new(effect.tree_size);
             effect.after = Some(night_state(&after)?);
@@ -233,7 +233,7 @@ fn preview<T: Tables>(
             if let Leaf::Review(_)
             | Leaf::Recanvass(_)
             | Leaf::Recount(_)
-            | Leaf::Correction(_)
+            | Leaf::CellCorrection(_)
             | Leaf::Void(_)
             | Leaf::Submission(_) = leaf
                 && let Some(unit) = leaf.unit()
@@ -287,7 +287,7 @@ fn night_state<T: Tables>(view: &View<'_, T>) -> Result<NightState, Fault> {
     let count_with = |standing| to_u64(units.iter().filter(|it| it.standing == standing).count());
     let certification = match view.certification()? {
         None => "none",
-        Some(certification) if certification.is_corrected => "corrected",
+        Some(certification) if certification.has_changed_since => "corrected",
         Some(_) => "certified",
     };
     let rules = view.shared_rules()?;
@@ -318,7 +318,7 @@ const fn release_decision(leaf: &Leaf) -> Option<(&Gate, Release)> {
     }
 }
 
-fn certified_totals(leaf: &Leaf) -> Option<CertifiedTotals> {
+fn certified_totals(leaf: &Leaf) -> Option<TotalsRef> {
     if let Leaf::Close(close) = leaf {
         close.certified_totals()
     } else {
@@ -329,7 +329,7 @@ fn certified_totals(leaf: &Leaf) -> Option<CertifiedTotals> {
 /// The newest act or record that `leaf` would undo, and when it was recorded, unless its signers had seen it. If `leaf`
 /// names no leaf, times decide. An act's own time is only that of its first signature; it counts where this node lacks
 /// the checkpoint.
-fn leaf_at_risk<T: Tables>(
+fn leaf_to_undo<T: Tables>(
     view: &View<'_, T>,
     leaf: &Leaf,
     recorded_at: &dyn Fn(LeafIndex) -> Option<UnixSeconds>,
@@ -358,7 +358,7 @@ fn leaf_at_risk<T: Tables>(
 fn settled_unit(leaf: &Leaf) -> Option<&UnitId> {
     if let Leaf::Recanvass(recount) | Leaf::Recount(recount) = leaf {
         (recount.adopt == YesNo::Yes).then_some(&recount.unit)
-    } else if let Leaf::Correction(correction) = leaf {
+    } else if let Leaf::CellCorrection(correction) = leaf {
         Some(&correction.unit)
     } else if let Leaf::Review(review) = leaf {
         matches!(review.decision, Decision::Accept | Decision::Take(_)).then_some(&review.unit)
@@ -370,7 +370,7 @@ fn settled_unit(leaf: &Leaf) -> Option<&UnitId> {
 /// The newest of a unit's current report, its rivals and its second entries.
 fn newest_record<T: Tables>(view: &View<'_, T>, unit: &UnitId) -> Result<Option<LeafIndex>, Fault> {
     Ok(view.unit(unit)?.and_then(|unit| {
-        let rivals = unit.rivals.iter().map(|rival| rival.leaf.index);
+        let rivals = unit.other_records.iter().map(|rival| rival.leaf.index);
         let second_entries = unit.attests.iter().map(|attest| attest.leaf);
         let head = unit.head.map(|head| head.index);
         rivals.chain(second_entries).chain(head).max()

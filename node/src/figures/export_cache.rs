@@ -152,10 +152,10 @@ impl ExportCache {
         let next = cursor.saturating_add(limit).min(size);
         let leaf_count = usize::try_from(next.saturating_sub(cursor)).unwrap_or(0);
         let from = LeafIndex::new(cursor);
-        let reading = self.core.read_low_priority(move |_, view| {
+        let lookup = self.core.read_low_priority(move |_, view| {
             filter_by_contest(view, contest, view.changes(from, leaf_count)?)
         });
-        let changes = reading.await?;
+        let changes = lookup.await?;
         let publication = &export_set.publication;
         let feed_changes = results::feed_changes(&changes, &publication.roster);
         let page = results::feed::page(publication, &feed_changes, from, LeafIndex::new(next));

@@ -41,7 +41,7 @@ pub(crate) fn read<T: Tables>(
         return Ok(answer);
     };
     let mut unit_views: Vec<UnitView> = Vec::with_capacity(roster.unit_count());
-    for unit in roster.precincts() {
+    for unit in roster.real_units() {
         unit_views.extend(view.unit(&unit.id)?);
     }
     let open_units = OpenPrecincts::read(view, &summary)?;
@@ -176,7 +176,7 @@ fn encode_area(
         name,
         leader: leader.unwrap_or_default(),
         tied,
-        decided: outlook.decision == Decision::Decided,
+        decided: outlook.lead_decision == Decision::Decided,
         rivals: rivals.collect(),
         units: units.collect(),
         units_open: u64::try_from(outlook.questions.len()).unwrap_or(u64::MAX),

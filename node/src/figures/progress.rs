@@ -30,7 +30,7 @@ pub(crate) struct LastChange {
 impl Progress {
     pub(crate) fn read<T: Tables>(view: &View<'_, T>) -> Result<Self, Fault> {
         let roster = view.shared_roster()?;
-        let counts = view.counts()?;
+        let counts = view.unit_counts()?;
         let mut units = roster.iter().flat_map(|roster| roster.units());
         let canary = units.find(|unit| unit.id.is_canary());
         let canary = canary.map(|unit| view.standing(&unit.id)).transpose()?;

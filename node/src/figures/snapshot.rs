@@ -150,7 +150,7 @@ fn encode(
         national: national_results.unwrap_or_default(),
         national_open: rules
             .only_contest()
-            .and_then(|it| it.delegate_rule())
+            .and_then(|it| it.count_delegate_rule())
             .map(|rule| {
                 let open = national.map_or_else(|| rule.total(), NationalDelegates::open_seats);
                 open.get()
@@ -160,7 +160,7 @@ fn encode(
             leaf_index: certification.leaf.get(),
             totals_leaf: certification.totals.get(),
             time: certification.signed_at.get(),
-            corrected: certification.is_corrected,
+            corrected: certification.has_changed_since,
         }),
         ..ResultsSnapshot::default()
     };

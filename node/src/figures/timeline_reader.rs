@@ -24,11 +24,11 @@ impl TimelineReader {
         let mut timeline = self.0.lock().await;
         loop {
             let mut next = timeline.clone();
-            let reading = core.read_low_priority(move |core, view| {
+            let lookup = core.read_low_priority(move |core, view| {
                 let flow = read_more(core, view, &mut next)?;
                 Ok((next, flow))
             });
-            let (next, flow) = reading.await?;
+            let (next, flow) = lookup.await?;
             *timeline = next;
             if flow.is_break() {
                 return Ok(timeline.clone());

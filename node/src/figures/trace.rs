@@ -4,9 +4,9 @@ use std::sync::Arc;
 
 use caucus::{ContestId, FindingCode, Unit, UnitId, UnitKind};
 use ledger::{
-    AttestStanding, ComparedFinding, CountKind, DisputeView, Fault, FindingState, HeadOrigin,
-    LeafChange, Membership, ReadAccess, RecordStanding, RecountView, Tables, UnitFinding, UnitView,
-    View, WorthInputs,
+    AttestStanding, ComparedFinding, DisputeView, Fault, FindingState, HeadOrigin, LeafChange,
+    ReadAccess, RecordStanding, RecountKind, RecountView, RosterStatus, Tables, UnitFinding,
+    UnitView, View, WorthInputs,
 };
 use proto::v1;
 use receipt::Leaf;
@@ -80,7 +80,7 @@ const fn origin_word(origin: HeadOrigin) -> &'static str {
         HeadOrigin::Submitted => "submitted",
         HeadOrigin::Taken => "taken",
         HeadOrigin::Adopted => "adopted",
-        HeadOrigin::Corrected => "corrected",
+        HeadOrigin::CellsCorrected => "corrected",
         HeadOrigin::ChangedCall => "changed_call",
     }
 }
@@ -113,7 +113,7 @@ fn build<T: Tables>(
         pool,
         district: district.map_or_default(ToString::to_string),
         roster_line: unit_view.unit.to_line(),
-        open: unit_view.membership == Membership::InForce,
+        open: unit_view.roster_status == RosterStatus::InForce,
         head: unit_view.head.map(Into::into),
         settled: view.is_settled(unit)?,
         findings: findings(view, &unit_view)?,
@@ -247,7 +247,7 @@ pub(super) fn encode_finding(finding: &caucus::Finding) -> v1::Finding {
 
 /// The recorded reports that are not the current one.
 pub(crate) fn rivals(unit_view: &UnitView) -> impl Iterator<Item = v1::Beside> {
-    unit_view.rivals.iter().map(|rival| v1::Beside {
+    unit_view.other_records.iter().map(|rival| v1::Beside {
         leaf_index: rival.leaf.index.get(),
         leaf_hash: rival.leaf.hash.as_bytes().to_vec().into(),
         standing: match rival.standing {
@@ -288,7 +288,7 @@ fn other_reports<T: Tables>(
         let is_open = |leaf| {
             open_records
                 .iter()
-                .any(|it| it.leaf == leaf && it.is_repeated_count())
+                .any(|it| it.leaf == leaf && it.is_contrary_recount())
         };
         let counts = unit_view
             .recounts
@@ -342,8 +342,8 @@ fn encode_recount(
     let sheet = &recount.worksheet;
     v1::CountedAgain {
         kind: match recount.kind {
-            CountKind::Recanvass => "recanvass",
-            CountKind::Recount => "recount",
+            RecountKind::Recanvass => "recanvass",
+            RecountKind::Recount => "recount",
         }
         .to_owned(),
         leaf_index: recount.leaf.index.get(),

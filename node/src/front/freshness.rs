@@ -9,7 +9,7 @@ use axum::http::request::Parts;
 
 use super::CallError;
 use crate::Core;
-use crate::consensus::barrier;
+use crate::consensus::read_barrier;
 
 /// How long a leader's confirmation lasts. Nodes get one twice a second, and this outlasts an election of a leader.
 const MAX_AGE: Duration = Duration::from_secs(4);
@@ -49,7 +49,7 @@ impl Freshness {
         if self == Self::Local || is_current(core) {
             return Ok(());
         }
-        let is_confirmed = barrier::wait(core).await.is_ok() && is_current(core);
+        let is_confirmed = read_barrier::wait(core).await.is_ok() && is_current(core);
         is_confirmed.then_some(()).ok_or(CallError::MayBeBehind)
     }
 

@@ -24,7 +24,7 @@ use super::cross_origin::{self, EXPOSED_HEADERS};
 use super::freshness::{Freshness, is_current};
 use super::origin::is_own_page;
 use super::policy::{
-    ARRIVAL_TIMEOUT, Class, Disclosure, NoteTransport, OPERATIONS, Policy, RequestBody,
+    ARRIVAL_TIMEOUT, CallPolicy, Class, Disclosure, NoteTransport, OPERATIONS, RequestBody,
     RoutePolicies, UNKNOWN,
 };
 use super::problem::Problem;
@@ -131,7 +131,7 @@ async fn handle(port: &PortKind, id: HeaderValue, request: Request, next: Next) 
 /// Lets the service answer an admitted request.
 async fn call_service(
     core: &Core,
-    policy: &Policy,
+    policy: &CallPolicy,
     request: Request,
     next: Next,
 ) -> Result<Response, CallError> {
@@ -180,12 +180,12 @@ impl PortKind {
         }
     }
 
-    fn policy(&self, request: &Request) -> Policy {
+    fn policy(&self, request: &Request) -> CallPolicy {
         match self {
             Self::Api(.., policies) => {
                 let route = request.extensions().get::<MatchedPath>();
                 let route_policy = || policies.get(route?.as_str()).copied();
-                let policy = Policy::for_method(request.uri().path()).or_else(route_policy);
+                let policy = CallPolicy::for_method(request.uri().path()).or_else(route_policy);
                 policy.unwrap_or(UNKNOWN)
             }
             Self::Operations(_) => OPERATIONS,
@@ -194,7 +194,7 @@ impl PortKind {
 
     /// Whether the web page that sent this call may do so. Pages of other web sites may read public data and submit
     /// notes, because notes are signed.
-    fn allows_calling_page(&self, policy: &Policy, request: &Request) -> bool {
+    fn allows_calling_page(&self, policy: &CallPolicy, request: &Request) -> bool {
         let is_open_to_all = !policy.writes || policy.any_origin;
         is_open_to_all || is_own_page(request.headers(), request.uri(), || self.addresses())
     }
@@ -215,7 +215,7 @@ impl Core {
     /// Waits for the request and takes a permit for it. Adds the caller to the request for the service.
     async fn admit(
         self: &Arc<Self>,
-        policy: &Policy,
+        policy: &CallPolicy,
         source: CallerNetwork,
         request: Request,
     ) -> Result<(Request, Permit), CallError> {

@@ -10,7 +10,7 @@ use std::time::Duration;
     clippy::struct_excessive_bools,
     reason = "the independent columns of a table"
 )]
-pub(crate) struct Policy {
+pub(crate) struct CallPolicy {
     /// The class whose permits the call uses.
     pub(crate) class: Class,
     /// The form and size of its request.
@@ -46,7 +46,7 @@ pub(crate) enum Disclosure {
     Figures,
 }
 
-pub(crate) type RoutePolicies = BTreeMap<&'static str, Policy>;
+pub(crate) type RoutePolicies = BTreeMap<&'static str, CallPolicy>;
 
 /// Classes of calls. Calls of one class share their permits, and no class can use another's.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -112,7 +112,7 @@ const ORDER_TIMEOUT: Duration = Duration::from_secs(45);
 /// How long a slow client may take to read the response.
 const TOTAL_TIMEOUT: Duration = Duration::from_mins(1);
 
-const READ: Policy = Policy {
+const READ: CallPolicy = CallPolicy {
     class: Class::Read,
     request: RequestBody::Whole(SMALL_BODY),
     response_timeout: Some(RESPONSE_TIMEOUT),
@@ -124,67 +124,67 @@ const READ: Policy = Policy {
     is_admitted_if_behind: false,
 };
 
-const RESULTS: Policy = Policy {
+const RESULTS: CallPolicy = CallPolicy {
     needs_election: true,
     ..READ
 };
 
 /// Requests that chairs need while many people read results.
-pub(crate) const CHAIR_READ: Policy = Policy {
+pub(crate) const CHAIR_READ: CallPolicy = CallPolicy {
     class: Class::ChairRead,
     any_origin: true,
     ..READ
 };
 
 /// A receipt is as true on a node that is behind, and a chair must get it from any node.
-pub(crate) const RECEIPT: Policy = Policy {
+pub(crate) const RECEIPT: CallPolicy = CallPolicy {
     is_admitted_if_behind: true,
     ..CHAIR_READ.one_unit()
 };
 
 /// A method whose request has the field `local`. Without it, the service asks a majority for each call.
-const CONFIRMED_BY_SERVICE: Policy = Policy {
+const CONFIRMED_BY_SERVICE: CallPolicy = CallPolicy {
     is_admitted_if_behind: true,
     ..RESULTS
 };
 
-const RESULTS_STREAM: Policy = Policy {
+const RESULTS_STREAM: CallPolicy = CallPolicy {
     class: Class::ResultsStream,
     total_timeout: None,
     ..RESULTS
 };
 
 /// Data that people at headquarters read.
-pub(crate) const DESK: Policy = Policy {
+pub(crate) const DESK: CallPolicy = CallPolicy {
     class: Class::Desk,
     ..RESULTS
 };
 
-pub(crate) const DESK_WRITE: Policy = Policy {
+pub(crate) const DESK_WRITE: CallPolicy = CallPolicy {
     writes: true,
     ..DESK
 };
 
-const NOTE: Policy = Policy {
+const NOTE: CallPolicy = CallPolicy {
     class: Class::Submission(NoteTransport::Grpc),
     writes: true,
     ..RESULTS
 };
 
-const MANIFESTS: Policy = Policy {
+const MANIFESTS: CallPolicy = CallPolicy {
     class: Class::Manifest,
     request: RequestBody::Whole(LARGE_BODY),
     response_timeout: Some(ORDER_TIMEOUT),
     ..READ
 };
 
-const ORDER: Policy = Policy {
+const ORDER: CallPolicy = CallPolicy {
     class: Class::Order,
     response_timeout: Some(ORDER_TIMEOUT),
     ..READ
 };
 
-const FOUNDING: Policy = Policy {
+const FOUNDING: CallPolicy = CallPolicy {
     class: Class::Founding,
     request: RequestBody::Whole(LARGE_BODY),
     response_timeout: None,
@@ -192,64 +192,64 @@ const FOUNDING: Policy = Policy {
     ..READ
 };
 
-pub(crate) const PROBE: Policy = Policy {
+pub(crate) const PROBE: CallPolicy = CallPolicy {
     class: Class::Probe,
     ..READ
 };
 
 /// The log and its files over HTTP.
-pub(crate) const PUBLIC: Policy = Policy {
+pub(crate) const PUBLIC: CallPolicy = CallPolicy {
     any_origin: true,
     ..READ
 };
 
 /// Results, which exist only with an election.
-pub(crate) const PUBLIC_RESULTS: Policy = Policy {
+pub(crate) const PUBLIC_RESULTS: CallPolicy = CallPolicy {
     needs_election: true,
     ..PUBLIC
 };
 
 /// A page or a part of one. It is available even if the node has no election.
-pub(crate) const PAGE: Policy = Policy {
+pub(crate) const PAGE: CallPolicy = CallPolicy {
     class: Class::Page,
     ..READ
 };
 
 /// Streams of results for programs and for pages of other web sites.
-pub(crate) const EVENTS: Policy = Policy {
+pub(crate) const EVENTS: CallPolicy = CallPolicy {
     any_origin: true,
     ..RESULTS_STREAM
 };
 
 /// Data that a chair's page needs to fill in a sheet.
-pub(crate) const CHAIR_FORM: Policy = Policy {
+pub(crate) const CHAIR_FORM: CallPolicy = CallPolicy {
     needs_election: true,
     ..CHAIR_READ
 };
 
 /// A part of a photograph.
-pub(crate) const PHOTOGRAPH: Policy = Policy {
+pub(crate) const PHOTOGRAPH: CallPolicy = CallPolicy {
     class: Class::Photograph,
     request: RequestBody::Whole(IMAGE_PART),
     ..DESK_WRITE
 };
 
 /// A note over HTTP. If the node that served a page is unreachable, the page sends its note to another node.
-pub(crate) const POSTED_NOTE: Policy = Policy {
+pub(crate) const POSTED_NOTE: CallPolicy = CallPolicy {
     class: Class::Submission(NoteTransport::Http),
     any_origin: true,
     ..NOTE
 };
 
-pub(crate) const OPERATIONS: Policy = Policy {
+pub(crate) const OPERATIONS: CallPolicy = CallPolicy {
     class: Class::Operations,
     ..READ.no_figures()
 };
 
 /// The rules for unknown paths, which get an error response.
-pub(super) const UNKNOWN: Policy = PROBE.no_figures();
+pub(super) const UNKNOWN: CallPolicy = PROBE.no_figures();
 
-pub(crate) const METHODS: [(&str, Policy); 27] = [
+pub(crate) const METHODS: [(&str, CallPolicy); 27] = [
     ("/tally.v1.Submissions/Submit", NOTE.no_figures()),
     ("/tally.v1.Receipts/GetReceipt", RECEIPT),
     (
@@ -261,8 +261,11 @@ pub(crate) const METHODS: [(&str, Policy); 27] = [
         RESULTS_STREAM.published_only(),
     ),
     ("/tally.v1.Results/GetOutlook", CONFIRMED_BY_SERVICE),
-    ("/tally.v1.Exports/GetExport", CONFIRMED_BY_SERVICE.files()),
-    ("/tally.v1.Exports/GetFeed", RESULTS.files()),
+    (
+        "/tally.v1.Exports/GetExport",
+        CONFIRMED_BY_SERVICE.published_files(),
+    ),
+    ("/tally.v1.Exports/GetFeed", RESULTS.published_files()),
     ("/tally.v1.Canvass/GetCanvass", CONFIRMED_BY_SERVICE),
     ("/tally.v1.Effects/GetEffect", RESULTS.published_only()),
     ("/tally.v1.Trace/GetUnit", CONFIRMED_BY_SERVICE.one_unit()),
@@ -283,7 +286,7 @@ pub(crate) const METHODS: [(&str, Policy); 27] = [
     ("/tally.v1.Election/Init", FOUNDING.no_figures()),
     (
         "/tally.v1.Election/Recover",
-        Policy {
+        CallPolicy {
             request: RequestBody::Stream,
             ..FOUNDING.no_figures()
         },
@@ -293,7 +296,7 @@ pub(crate) const METHODS: [(&str, Policy); 27] = [
     ("/tally.v1.Cluster/Join", MANIFESTS.no_figures()),
     (
         "/tally.v1.Cluster/Succeed",
-        Policy {
+        CallPolicy {
             writes: true,
             ..MANIFESTS.no_figures()
         },
@@ -301,14 +304,14 @@ pub(crate) const METHODS: [(&str, Policy); 27] = [
     ("/grpc.health.v1.Health/Check", PROBE.no_figures()),
     (
         "/grpc.health.v1.Health/Watch",
-        Policy {
+        CallPolicy {
             total_timeout: None,
             ..PROBE.no_figures()
         },
     ),
     (
         "/grpc.reflection.v1.ServerReflection/ServerReflectionInfo",
-        Policy {
+        CallPolicy {
             request: RequestBody::Stream,
             total_timeout: None,
             ..PROBE.no_figures()
@@ -316,7 +319,7 @@ pub(crate) const METHODS: [(&str, Policy); 27] = [
     ),
 ];
 
-impl Policy {
+impl CallPolicy {
     /// The same rules for a call that shows [`Disclosure::NoFigures`].
     pub(crate) const fn no_figures(self) -> Self {
         self.disclosing(Disclosure::NoFigures)
@@ -328,7 +331,7 @@ impl Policy {
     }
 
     /// The same rules for a call that shows [`Disclosure::Files`].
-    pub(crate) const fn files(self) -> Self {
+    pub(crate) const fn published_files(self) -> Self {
         self.disclosing(Disclosure::Files)
     }
 

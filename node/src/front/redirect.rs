@@ -14,7 +14,7 @@ use futures::stream::FuturesOrdered;
 use reqwest::{Certificate, Client, Url};
 use tokio::sync::Mutex;
 
-use super::policy::{Class, Policy};
+use super::policy::{CallPolicy, Class};
 use crate::Core;
 use crate::config::Config;
 use crate::identity::tls::TlsIdentity;
@@ -48,7 +48,7 @@ pub(super) struct Visit {
 impl Visit {
     /// `None` for caches and for scripts of pages, which ask the next node themselves, and for callers with a
     /// credential, which a redirect would drop.
-    pub(super) fn from_request(policy: &Policy, request: &Request) -> Option<Self> {
+    pub(super) fn from_request(policy: &CallPolicy, request: &Request) -> Option<Self> {
         let headers = request.headers();
         let is_file = policy.class == Class::Read && policy.any_origin && policy.needs_election;
         let mode = headers.get("sec-fetch-mode");

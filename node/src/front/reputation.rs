@@ -81,7 +81,7 @@ impl Reputation {
     }
 
     /// Whether an authentic note came from this source lately.
-    pub(super) fn is_proven(&self, source: CallerNetwork, now: Instant) -> bool {
+    pub(super) fn sent_authentic(&self, source: CallerNetwork, now: Instant) -> bool {
         is_recent(
             self.0.lock().proven_sources.peek(&source),
             PROVEN_PERIOD,
@@ -141,13 +141,13 @@ mod tests {
         let reputation = Reputation::default();
         let now = Instant::now();
         let here = source(1);
-        assert!(!reputation.is_proven(here, now));
+        assert!(!reputation.sent_authentic(here, now));
         reputation.record_authentic(here, Some(CHAIR), now);
-        assert!(reputation.is_proven(here, now));
+        assert!(reputation.sent_authentic(here, now));
         for _ in 0..MAX_FAILURES {
             reputation.record_failure(here, CHAIR, now);
         }
         assert!(!reputation.is_suspect(here, CHAIR, now));
-        assert!(!reputation.is_proven(here, now + PROVEN_PERIOD));
+        assert!(!reputation.sent_authentic(here, now + PROVEN_PERIOD));
     }
 }

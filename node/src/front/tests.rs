@@ -7,7 +7,7 @@ use crate::telemetry;
 
 const CHAIR: KeyId = KeyId::from_bytes([1; 4]);
 
-const NOTE: Policy = Policy {
+const NOTE: CallPolicy = CallPolicy {
     class: Class::Submission(NoteTransport::Grpc),
     request: policy::RequestBody::Whole(SMALL_BODY),
     response_timeout: None,
@@ -18,7 +18,7 @@ const NOTE: Policy = Policy {
     ..policy::OPERATIONS
 };
 
-const READ: Policy = Policy {
+const READ: CallPolicy = CallPolicy {
     class: Class::Read,
     writes: false,
     ..NOTE
@@ -61,7 +61,7 @@ fn admit_note(
 /// Requests a permit for a call from a source that makes this claim.
 fn admit_call(
     admission: &Admission,
-    policy: &Policy,
+    policy: &CallPolicy,
     last_octet: u8,
     claim: Claim,
 ) -> Result<Permit, RejectReason> {
@@ -99,7 +99,7 @@ fn no_class_takes_the_places_of_another() {
         Class::Probe,
         Class::Operations,
     ] {
-        let policy = Policy { class, ..READ };
+        let policy = CallPolicy { class, ..READ };
         let caller = admission.caller(class, source(1), Claim::Nothing);
         let permits: Vec<_> =
             std::iter::from_fn(|| admission.admit(&policy, caller).ok()).collect();
@@ -162,11 +162,11 @@ fn one_source_does_not_take_all_reads() {
 #[test]
 fn strangers_at_headquarters_take_no_place_of_people_with_cards() {
     let admission = admission_with(Limits::default());
-    let desk_write = Policy {
+    let desk_write = CallPolicy {
         class: Class::Desk,
         ..NOTE
     };
-    let desk_read = Policy {
+    let desk_read = CallPolicy {
         writes: false,
         ..desk_write
     };

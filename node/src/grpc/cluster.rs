@@ -138,7 +138,7 @@ async fn execute(core: &Arc<Core>, order: &Order) -> Result<(), OrderError> {
 
 /// The manifest's entries for nodes and spares, according to the leader's current log.
 async fn manifest_members(core: &Arc<Core>) -> Result<ManifestMembers, Status> {
-    let confirmed = core.replica.read_barrier().await;
+    let confirmed = core.replica.linearize_read().await;
     confirmed.map_err(|error| {
         let leader = submission::leader_address(core);
         status::unconfirmed(&error).with_leader(leader)

@@ -87,10 +87,10 @@ impl Election for Service {
             clippy::redundant_closure,
             reason = "the function alone is not general enough over the borrow of the view"
         )]
-        let reading = self
+        let lookup = self
             .core
             .read_with(ReadPriority::High, |core, view| bundle::read(core, view));
-        let bundle = reading.await?;
+        let bundle = lookup.await?;
         if bundle.manifests.is_empty() {
             return Err(CallError::NoElection.into());
         }

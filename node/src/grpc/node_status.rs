@@ -6,7 +6,7 @@ use std::time::Duration;
 use crate::telemetry::Label as _;
 use futures::future::OptionFuture;
 use ledger::{RuleLevel, View};
-use proto::health::{Cause, Severity, TEST_AGE_HEADER};
+use proto::health::{Cause, SELF_TEST_HEADER, Severity};
 use proto::v1::node_status::{Check, Embargo};
 use proto::v1::status_server::Status as StatusService;
 use proto::v1::{GetStatusRequest, NodeStatus};
@@ -29,7 +29,7 @@ impl StatusService for Service {
         request: Request<GetStatusRequest>,
     ) -> Result<Response<NodeStatus>, Status> {
         let core = &self.core;
-        let max_test_age = request.metadata().get(TEST_AGE_HEADER);
+        let max_test_age = request.metadata().get(SELF_TEST_HEADER);
         let max_test_age = max_test_age.and_then(|seconds| seconds.to_str().ok()?.parse().ok());
         let self_testing = max_test_age
             .map(|seconds| self_test::recent_result(core, Duration::from_secs(seconds)));
@@ -101,7 +101,7 @@ fn encode_status(core: &Core, tree: TreeStatus, checks: &[ReadinessCheck]) -> No
     let whoami = &core.whoami;
     let members = tree.members.as_ref();
     let checkpoint_size = core.disk.checkpoints.newest_size().get();
-    let stop = core.disk.cosigner.stopped();
+    let stop = core.disk.cosigner.stop_reason();
     let stop = stop.as_ref();
     let failed_checks = checks.iter().filter_map(|it| {
         let (cause, severity, why) = it.verdict.problem()?;

@@ -83,7 +83,7 @@ impl Peer for PeerService {
     ) -> Result<Response<ForwardResponse>, Status> {
         let caller = self.guard.check(&request)?;
         let core = &self.core;
-        core.completions.record_caller(caller, core.uptime());
+        core.completions.record_forward(caller, core.uptime());
         let _permit = core.admission.admit_forwarded().map_err(Problem::from)?;
         let span = trace_span!(target: traces::TARGET, "forwarded", otel.kind = "server");
         let parent = request.metadata().get(traces::HEADER);
@@ -171,7 +171,7 @@ impl Peer for PeerService {
         request: Request<ReadIndexRequest>,
     ) -> Result<Response<ReadIndexResponse>, Status> {
         self.guard.check(&request)?;
-        let result = match self.core.replica.read_barrier().await {
+        let result = match self.core.replica.linearize_read().await {
             Ok(()) => {
                 let applied = self.core.replica.applied_watch().borrow().log_index;
                 read_index_response::Result::LogIndex(applied.unwrap_or_default())

@@ -40,9 +40,9 @@ impl Service {
             }
             Leaf::TextHash(bytes) => {
                 let hash = status::parse_hash(&bytes)?;
-                let reading =
+                let lookup =
                     core.read_with(ReadPriority::High, move |_, view| view.leaf_by_text(&hash));
-                let leaf = reading.await?;
+                let leaf = lookup.await?;
                 Ok(leaf.map_or(LeafLocation::NotOnThisNode, |leaf| {
                     LeafLocation::At(leaf.index)
                 }))

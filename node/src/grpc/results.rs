@@ -103,7 +103,7 @@ pub(super) async fn catch_up_unless_local(core: &Arc<Core>, local: bool) -> Resu
     if local {
         return Ok(());
     }
-    let confirmed = crate::consensus::barrier::wait(core).await;
+    let confirmed = crate::consensus::read_barrier::wait(core).await;
     confirmed.map_err(|error| status::unconfirmed(&error).into())
 }
 
@@ -176,7 +176,7 @@ impl ResultsService {
             0 => DEFAULT_UNITS,
             requested => requested.min(MAX_UNITS),
         };
-        let reading = self.core.read_low_priority(move |_, view| {
+        let lookup = self.core.read_low_priority(move |_, view| {
             let contest_view = view.of_contest(contest);
             let visibility = Visibility::Everything;
             let mut outlook = outlook::read(&contest_view, visibility, OpenUnitFilter::All, limit)?;
@@ -185,7 +185,7 @@ impl ResultsService {
             }
             Ok(outlook)
         });
-        let mut outlook = reading.await?;
+        let mut outlook = lookup.await?;
         outlook.linearizable = !request.local;
         Ok(Response::new(outlook))
     }

@@ -25,8 +25,8 @@ impl Transparency for Service {
         _request: Request<GetCheckpointRequest>,
     ) -> Result<Response<GetCheckpointResponse>, Status> {
         let core = &self.core;
-        let reading = core.read_low_priority(|_, view| Ok((view.tree_size()?, view.root()?)));
-        let (size, root) = reading.await?;
+        let lookup = core.read_low_priority(|_, view| Ok((view.tree_size()?, view.root()?)));
+        let (size, root) = lookup.await?;
         let newest = core.disk.checkpoints.newest();
         Ok(Response::new(GetCheckpointResponse {
             checkpoint: newest.map_or_default(|it| it.to_bytes().into()),

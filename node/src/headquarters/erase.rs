@@ -109,7 +109,12 @@ async fn erase(
     // The deletions must be in the database before it is rewritten.
     let rocks_state = Arc::clone(core.replica.state());
     let database = Arc::clone(state);
-    run_rewrite(move || rocks_state.write().and_then(|()| database.rewrite())).await?;
+    run_rewrite(move || {
+        rocks_state
+            .write_pending()
+            .and_then(|()| database.rewrite())
+    })
+    .await?;
     truncate_log(core).await?;
     let log = Arc::clone(&core.disk.log);
     run_rewrite(move || log.rewrite()).await?;

@@ -13,7 +13,7 @@ use tlog::{Hash, b64};
 use tokio::task::JoinSet;
 
 use super::work::{RemainingWork, read, record, wait_for_check};
-use crate::consensus::barrier;
+use crate::consensus::read_barrier;
 use crate::process::node_error::error_chain;
 use crate::submission::RecordError;
 use crate::{Core, ReadError};
@@ -180,7 +180,7 @@ pub(crate) async fn store(core: &Arc<Core>, hash: Hash, bytes: Bytes) -> Result<
     let mut known_image = announcement(core, hash).await?;
     if known_image.is_none() {
         // The other node may have applied more of the log than this one.
-        let _ = barrier::wait(core).await;
+        let _ = read_barrier::wait(core).await;
         known_image = announcement(core, hash).await?;
     }
     let known_image = known_image.ok_or(ImageError::Unknown)?;

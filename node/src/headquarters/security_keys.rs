@@ -137,7 +137,7 @@ mod tests {
 
     #[test]
     fn challenges_that_nobody_answers_keep_no_key_out() {
-        let token = FakeKey(SignerKey::from_seed(KeyName::parse("a").unwrap(), [7; 32]));
+        let fake_key = FakeKey(SignerKey::from_seed(KeyName::parse("a").unwrap(), [7; 32]));
         let challenges = Challenges::default();
         let now = Instant::now();
         let first = challenges.new_challenge(now).unwrap();
@@ -146,28 +146,35 @@ mod tests {
         }
         assert!(
             challenges
-                .accept_key(&token.register(&first), now)
+                .accept_key(&fake_key.register(&first), now)
                 .is_some()
         );
         let last = challenges.new_challenge(now).unwrap();
-        assert!(challenges.accept_key(&token.register(&last), now).is_some());
+        assert!(
+            challenges
+                .accept_key(&fake_key.register(&last), now)
+                .is_some()
+        );
     }
 
     #[test]
     fn a_challenge_is_answered_once_and_by_a_touch() {
-        let token = FakeKey(SignerKey::from_seed(KeyName::parse("a").unwrap(), [7; 32]));
+        let fake_key = FakeKey(SignerKey::from_seed(KeyName::parse("a").unwrap(), [7; 32]));
         let challenges = Challenges::default();
         let now = Instant::now();
         let challenge = challenges.new_challenge(now).unwrap();
-        let added = token.register(&challenge);
+        let added = fake_key.register(&challenge);
         let credential = challenges.accept_key(&added, now).unwrap();
         assert_eq!(credential.site, "report.example");
         assert_eq!(challenges.accept_key(&added, now), None, "answered twice");
         let late = challenges.new_challenge(now).unwrap();
         let after = now + LIFETIME;
-        assert_eq!(challenges.accept_key(&token.register(&late), after), None);
+        assert_eq!(
+            challenges.accept_key(&fake_key.register(&late), after),
+            None
+        );
         for length in [0, 32, 56] {
-            let unissued = token.register(&b64::encode(vec![1; length]));
+            let unissued = fake_key.register(&b64::encode(vec![1; length]));
             assert_eq!(
                 challenges.accept_key(&unissued, now),
                 None,

@@ -16,7 +16,7 @@ use tlog::TreeSize;
 use tokio::sync::watch;
 use tokio::time::sleep;
 
-use crate::consensus::barrier;
+use crate::consensus::read_barrier;
 use crate::submission::{RecordError, check_log_is_open, run_on_leader, unavailable};
 use crate::{Core, ReadError, ReadPriority};
 
@@ -29,7 +29,7 @@ pub(crate) fn submit<'a>(
     Box::pin(async move {
         if find_refusal(core, command).await?.is_some() {
             // This node may not have applied a card, a session or a key that the other nodes already have.
-            let result = barrier::wait(core).await;
+            let result = read_barrier::wait(core).await;
             result.map_err(|error| unavailable(core, error.to_string()))?;
             if let Some(refusal) = find_refusal(core, command).await? {
                 return Ok(DeskReply::Refused(refusal));
@@ -102,7 +102,7 @@ pub(crate) fn waiting_work<T: Tables>(core: &Core, tables: &T) -> Result<Waiting
     let mut queues = hq.queues()?;
     let review = queues.iter_mut().find(|queue| queue.queue == Queue::Review);
     if let Some(review) = review.filter(|_| hq.was_used().unwrap_or(false)) {
-        let held_units = View::new(tables).counts()?.held;
+        let held_units = View::new(tables).unit_counts()?.held;
         // `review.held` counts the items that reviewers are working on.
         review.waiting = review.waiting.max(held_units.saturating_sub(review.held));
         let unattended = held_units > 0 && review.held == 0;

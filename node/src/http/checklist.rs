@@ -6,7 +6,7 @@ use axum::body::Bytes;
 use axum::extract::State;
 use axum::http::StatusCode;
 use axum::response::Response;
-use headquarters::readiness::{ClusterFacts, Findings, Readiness, SharedFindings};
+use headquarters::readiness::{ClusterFacts, DoctorChecks, Findings, Readiness};
 use headquarters::{Role, parse_signed_text};
 use parking_lot::Mutex;
 use tlog::{SignedNote, b64};
@@ -25,7 +25,7 @@ use crate::{Core, ReadPriority};
 pub(crate) async fn list(
     State(core): State<Arc<Core>>,
     State(cache): State<Arc<DeskCache>>,
-    State(machine_checks): State<Arc<Mutex<SharedFindings>>>,
+    State(machine_checks): State<Arc<Mutex<DoctorChecks>>>,
     DeskUser(person): DeskUser,
 ) -> Result<Response, Problem> {
     let mut list = node_checklist(&core, &cache).await?;
@@ -39,7 +39,7 @@ pub(crate) async fn list(
 pub(crate) async fn submit_findings(
     State(core): State<Arc<Core>>,
     State(cache): State<Arc<DeskCache>>,
-    State(machine_checks): State<Arc<Mutex<SharedFindings>>>,
+    State(machine_checks): State<Arc<Mutex<DoctorChecks>>>,
     body: Bytes,
 ) -> Result<Response, Problem> {
     let malformed = || Problem::invalid("this is not a signed note with findings");
@@ -52,7 +52,7 @@ pub(crate) async fn submit_findings(
     }
     let genesis = b64::encode_hash(&core.whoami.genesis);
     let now = core.clock.seconds().get();
-    let result = machine_checks.lock().keep(findings, &genesis, now);
+    let result = machine_checks.lock().store(findings, &genesis, now);
     result.map_err(|error| Problem::invalid(error.to_string()))?;
     let list = node_checklist(&core, &cache).await?;
     let list = list.with_checks(machine_checks.lock().current(now));
@@ -61,10 +61,10 @@ pub(crate) async fn submit_findings(
 
 async fn node_checklist(core: &Arc<Core>, cache: &DeskCache) -> Result<Readiness, Problem> {
     let headcount = cache.headcount(core).await?;
-    let reading = core.read_with(ReadPriority::High, |core, view| {
+    let lookup = core.read_with(ReadPriority::High, |core, view| {
         Ok((canary_reports::read(core, view)?, view.has_safeguards()?))
     });
-    let (canary, has_safeguards) = reading.await?;
+    let (canary, has_safeguards) = lookup.await?;
     let checks = health::current_checks(core).await;
     let faults = checks
         .iter()

@@ -31,11 +31,11 @@ impl CompressedJson {
         contest: Option<ContestId>,
         read: impl FnOnce(&Core, &View<'_, TablesSnapshot<'_>>) -> Result<V, Fault> + Send + 'static,
     ) -> Result<(u64, Self), Problem> {
-        let reading = core.read_low_priority(move |core, view| {
+        let lookup = core.read_low_priority(move |core, view| {
             let view = &view.of_contest(contest);
             Ok((view.tree_size()?.get(), Self::json(&read(core, view)?)))
         });
-        let (size, json) = reading.await?;
+        let (size, json) = lookup.await?;
         let json = json.map_err(|error| Problem::internal(error.to_string()))?;
         Ok((size, json))
     }

@@ -27,10 +27,10 @@ pub(super) struct ManifestVersion {
 
 /// `GET /v1/manifests`
 pub(super) async fn manifests(State(core): State<Arc<Core>>) -> Result<Response, Problem> {
-    let reading = core.read_with(ReadPriority::High, |_, view| {
+    let lookup = core.read_with(ReadPriority::High, |_, view| {
         Ok((view.manifests()?, view.amendments()?))
     });
-    let (versions, amendments) = reading.await?;
+    let (versions, amendments) = lookup.await?;
     let versions = versions.iter().map(|version| ManifestVersion {
         version: version.version,
         leaf: version.index.get(),
@@ -55,12 +55,12 @@ pub(super) async fn manifest(
 ) -> Result<Response, Problem> {
     let number = tlog::parse_decimal(&version)
         .ok_or_else(|| Problem::invalid("a manifest's version is a number, from 1"))?;
-    let reading = core.read_with(ReadPriority::High, move |_, view| {
+    let lookup = core.read_with(ReadPriority::High, move |_, view| {
         let versions = view.manifests()?;
         let found = versions.iter().find(|version| version.version == number);
         found.map_or(Ok(None), |version| view.leaf(version.index))
     });
-    let note = reading.await?.map(response::text);
+    let note = lookup.await?.map(response::text);
     note.ok_or_else(|| Problem::not_found(format!("there is no manifest of version {number}")))
 }
 
@@ -72,8 +72,8 @@ pub(super) async fn file(
     let hash = Hash::from_hex(&hash).ok_or_else(|| {
         Problem::invalid("a file is named by its SHA-256: 64 lower-case hex digits")
     })?;
-    let reading = core.read_with(ReadPriority::High, move |_, view| view.file(&hash));
-    let file = reading.await?;
+    let lookup = core.read_with(ReadPriority::High, move |_, view| view.file(&hash));
+    let file = lookup.await?;
     let file = file.ok_or_else(|| Problem::not_found("no manifest binds a file of that hash"))?;
     Ok(response::build(TEXT, IMMUTABLE, file))
 }

@@ -23,7 +23,7 @@ use tokio::time::{Instant, sleep, sleep_until};
 use super::results::visibility;
 use super::results_page::PageCache;
 use crate::Core;
-use crate::consensus::barrier;
+use crate::consensus::read_barrier;
 use crate::figures::Detail;
 use crate::figures::contest_query::{ContestOrAll, ContestOrFirst};
 use crate::figures::response_cache::ResponseCache;
@@ -149,7 +149,7 @@ impl Subscriber {
             let tree_size = self.applied.borrow_and_update().tree_size;
             let is_behind = self.last_sent > Some(tree_size);
             if is_behind && !self.is_confirmed {
-                self.is_confirmed = barrier::wait(&self.core).await.is_ok();
+                self.is_confirmed = read_barrier::wait(&self.core).await.is_ok();
                 if self.is_confirmed {
                     continue;
                 }

@@ -44,7 +44,7 @@ pub(super) async fn entries(
 
 async fn tile_response(core: Arc<Core>, path: &str) -> Result<Response, Problem> {
     let kind = TileKind::parse(path)?;
-    let reading = core.read_low_priority(move |core, view| {
+    let lookup = core.read_low_priority(move |core, view| {
         let published_size = core.disk.checkpoints.newest_size_within(view.tree_size()?);
         let bytes = if kind.fits(published_size) {
             kind.bytes(view)?
@@ -53,7 +53,7 @@ async fn tile_response(core: Arc<Core>, path: &str) -> Result<Response, Problem>
         };
         Ok((published_size, bytes))
     });
-    let (published_size, bytes) = reading.await?;
+    let (published_size, bytes) = lookup.await?;
     let tile = bytes.map(|bytes| response::build(BYTES, IMMUTABLE, bytes));
     tile.ok_or_else(|| {
         Problem::not_found(format!(
@@ -128,8 +128,8 @@ pub(super) async fn consistency(
         )
     })?;
     let to = checkpoint.checkpoint().size;
-    let reading = core.read_low_priority(move |_, view| receipts::consistency(view, from, to));
-    let proof = reading
+    let lookup = core.read_low_priority(move |_, view| receipts::consistency(view, from, to));
+    let proof = lookup
         .await?
         .ok_or_else(|| Problem::invalid(format!("`from` is {from}, which is beyond `to`, {to}")))?;
     let body = AddCheckpoint {

@@ -86,12 +86,12 @@ pub(super) async fn status(
     // The size is read before the manifest. Pages take a log with leaves and without `rehearsal` for a live election.
     let tree_size = core.applied_size().get();
     let active = core.active_manifest_now()?;
-    let reading = core.read_with(crate::ReadPriority::High, |_, view| {
+    let lookup = core.read_with(crate::ReadPriority::High, |_, view| {
         let title = view.shared_rules()?.map(|rules| rules.title().to_owned());
         Ok((title, view.is_embargoed()?))
     });
     // A node that cannot read its state still tells pages where the other nodes are.
-    let (title, embargoed) = reading.await.unwrap_or_default();
+    let (title, embargoed) = lookup.await.unwrap_or_default();
     let rehearsal = active.is_some_and(|active| active.is_rehearsal());
     let nodes = core.api_addresses();
     let node = NodeJson {

@@ -234,12 +234,12 @@ pub(super) async fn current_report(
     Path(unit): Path<String>,
 ) -> Result<Response, Problem> {
     let id = unit_id(&unit)?;
-    let reading = core.read_with(ReadPriority::High, move |_, view| {
+    let lookup = core.read_with(ReadPriority::High, move |_, view| {
         let unit_view = view.unit(&id)?;
         let contests = unit_view.as_ref().map(|it| differing_contests(view, it));
         Ok((unit_view, contests.transpose()?, view.has_certification()?))
     });
-    let (unit_view, contests, certified) = reading.await?;
+    let (unit_view, contests, certified) = lookup.await?;
     let current = unit_view.and_then(|unit_view| Some((unit_view.head?, unit_view)));
     let (head, unit_view) =
         current.ok_or_else(|| Problem::not_found(format!("no report counts for `{unit}` here")))?;

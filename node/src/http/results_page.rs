@@ -138,7 +138,7 @@ pub(super) async fn precinct(
     cache_headers: ResultsCacheHeaders,
 ) -> Result<Response, Problem> {
     let id = unit_id(&unit)?;
-    let reading = core.read_tables(ReadPriority::Low, move |_, tables| {
+    let lookup = core.read_tables(ReadPriority::Low, move |_, tables| {
         let Some(mut precinct) = Precinct::read(&View::new(tables), &id)? else {
             return Ok(None);
         };
@@ -149,7 +149,7 @@ pub(super) async fn precinct(
         }));
         Ok(Some(precinct))
     });
-    let response = reading.await?.map(|it| response::json(&it));
+    let response = lookup.await?.map(|it| response::json(&it));
     let not_found = || Problem::not_found(format!("the roster has no unit `{unit}`"));
     Ok((cache_headers.for_page(), response.ok_or_else(not_found)).into_response())
 }

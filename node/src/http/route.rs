@@ -11,7 +11,7 @@ use tower_http::CompressionLevel;
 use tower_http::compression::CompressionLayer;
 
 use super::AppState;
-use crate::front::policy::Policy;
+use crate::front::policy::CallPolicy;
 use crate::front::response::JSON;
 
 pub(super) const TEXT: &str = "text/plain";
@@ -19,7 +19,7 @@ pub(super) const TEXT: &str = "text/plain";
 #[derive(Debug, Clone)]
 pub(super) struct Route {
     pub(super) path: &'static str,
-    pub(super) policy: Policy,
+    pub(super) policy: CallPolicy,
     pub(super) handler: MethodRouter<AppState>,
     pub(super) method: &'static str,
     pub(super) summary: &'static str,
@@ -61,7 +61,7 @@ pub(super) enum Schema {
 impl Route {
     pub(super) fn get<T: 'static>(
         path: &'static str,
-        policy: Policy,
+        policy: CallPolicy,
         handler: impl Handler<T, AppState>,
     ) -> Self {
         Self::new("get", path, policy, routing::get(handler))
@@ -69,7 +69,7 @@ impl Route {
 
     pub(super) fn post<T: 'static>(
         path: &'static str,
-        policy: Policy,
+        policy: CallPolicy,
         handler: impl Handler<T, AppState>,
     ) -> Self {
         Self::new("post", path, policy, routing::post(handler))
@@ -78,7 +78,7 @@ impl Route {
     fn new(
         method: &'static str,
         path: &'static str,
-        policy: Policy,
+        policy: CallPolicy,
         handler: MethodRouter<AppState>,
     ) -> Self {
         Self {

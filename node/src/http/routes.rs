@@ -128,7 +128,7 @@ fn results() -> Vec<Route> {
             )
             .contest_query()
             .returns_json("Timeline"),
-        Route::get("/v1/feed", PUBLIC_RESULTS.files(), feed::page)
+        Route::get("/v1/feed", PUBLIC_RESULTS.published_files(), feed::page)
             .summary("The changes since a leaf: `precinct-tally/feed/v1`")
             .contest_query()
             .query(
@@ -142,7 +142,7 @@ fn results() -> Vec<Route> {
                 "The most leaves on the page; 0, the default, is the largest page",
             )
             .returns_json("FeedPage"),
-        Route::get("/v1/exports/{format}", PUBLIC_RESULTS.files(), feed::file)
+        Route::get("/v1/exports/{format}", PUBLIC_RESULTS.published_files(), feed::file)
             .summary("The results as a file; `nist` has all contests, the others have one")
             .contest_query()
             .returns(&[200], JSON, Object)
@@ -225,9 +225,13 @@ fn units() -> Vec<Route> {
                 "Only the figures of this contest; by default all, with ids such as `governor.ash`",
             )
             .returns_json("Unit"),
-        Route::get("/v1/scans/{image}", PUBLIC_RESULTS.files(), scans::scan)
-            .summary("A released copy of a paper sheet, on which names are covered")
-            .returns_bytes(&COPY_MEDIA_TYPES),
+        Route::get(
+            "/v1/scans/{image}",
+            PUBLIC_RESULTS.published_files(),
+            scans::scan,
+        )
+        .summary("A released copy of a paper sheet, on which names are covered")
+        .returns_bytes(&COPY_MEDIA_TYPES),
         Route::get(
             "/v1/units/{unit}/head",
             CHAIR_READ.no_figures(),

@@ -173,7 +173,10 @@ fn content_policy(nodes: &[String], plain_origins: &[String]) -> String {
     let nodes = nodes.iter().map(|node| format!("https://{node}"));
     let origins: Vec<String> = nodes.chain(plain_origins.iter().cloned()).collect();
     // This directive works only in a header. Pages from other servers have the rest in their text.
-    format!("{}; frame-ancestors 'none'", pages::policy(&origins))
+    format!(
+        "{}; frame-ancestors 'none'",
+        pages::security_policy(&origins)
+    )
 }
 
 #[cfg(test)]

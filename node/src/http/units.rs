@@ -184,7 +184,7 @@ pub(super) async fn sheet(
         };
         let active = core.manifests.current(view)?;
         let delegates_or_voters = unit.size();
-        let opening = view.opening()?;
+        let opening = view.opening_time()?;
         let opens = opening.or_else(|| active.as_ref().map(|it| it.manifest.opens));
         let opens = opens.unwrap_or_default().get();
         let rehearsal = active.is_some_and(|active| active.is_rehearsal());

@@ -62,7 +62,7 @@ pub(crate) fn check_manifest_entry(
             "put this election's key at `keys.log`",
         );
     }
-    if line.log != keys.log {
+    if line.log_key != keys.log {
         return mismatch(
             format!("the log key is not the one the manifest names for `{id}`"),
             "put the key at `keys.log` that all nodes have, or in an older election this node's own",
@@ -102,7 +102,7 @@ mod tests {
         (
             whoami,
             PublicKeys {
-                log: line.log.clone(),
+                log: line.log_key.clone(),
                 cosigner: line.cosigner.clone(),
             },
         )

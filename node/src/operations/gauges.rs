@@ -44,7 +44,7 @@ pub(crate) async fn measure(core: &Arc<Core>) {
     let last_checkpoint_at = core.observations().last_checkpoint_at;
     let age = last_checkpoint_at.map(|at| core.uptime().saturating_sub(at));
     metrics.checkpoint_age.set(age.unwrap_or_default());
-    let is_stopped = core.disk.cosigner.stopped().is_some();
+    let is_stopped = core.disk.cosigner.stop_reason().is_some();
     metrics.cosigning_stopped.set(u64::from(is_stopped));
     let checks = readiness::checks(core);
     metrics.ready.set(u64::from(readiness::all_passed(&checks)));
@@ -55,8 +55,8 @@ pub(crate) async fn measure(core: &Arc<Core>) {
     measure_units(core).await;
     measure_queues(core).await;
     measure_chairs(core).await;
-    let reading = core.read(|core, view| embargo::status(view, core.clock.seconds()));
-    if let Ok(embargo) = reading.await {
+    let lookup = core.read(|core, view| embargo::status(view, core.clock.seconds()));
+    if let Ok(embargo) = lookup.await {
         let overdue = embargo.map_or(0, |embargo| embargo.overdue_seconds);
         metrics.embargo_overdue.set(overdue);
     }
@@ -73,10 +73,10 @@ async fn measure_chairs(core: &Arc<Core>) {
     let seconds_left = opens.saturating_sub(core.clock.seconds().get());
     let mut counties = Vec::new();
     if (1..=CHAIR_COUNT_SECONDS).contains(&seconds_left) {
-        let reading = core.read_tables(ReadPriority::Immediate, |core, tables| {
+        let lookup = core.read_tables(ReadPriority::Immediate, |core, tables| {
             Headquarters::new(tables, core.now().get()).chairs_by_county()
         });
-        counties = reading.await.unwrap_or_default();
+        counties = lookup.await.unwrap_or_default();
     }
     // A renamed county must not keep its old series.
     metrics.chairs.clear();
@@ -92,10 +92,10 @@ async fn measure_chairs(core: &Arc<Core>) {
 
 /// Measures how long calls, photographs and reviews have waited for headquarters.
 async fn measure_queues(core: &Arc<Core>) {
-    let reading = core.read_tables(ReadPriority::Immediate, |core, tables| {
+    let lookup = core.read_tables(ReadPriority::Immediate, |core, tables| {
         work::waiting_work(core, tables)
     });
-    let Ok(waiting) = reading.await else {
+    let Ok(waiting) = lookup.await else {
         return;
     };
     let idle_seconds = waiting.mailbox_idle_seconds.unwrap_or_default();

@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use replica::LeaderHealthSource;
 
-use crate::consensus::{barrier, step_down};
+use crate::consensus::{read_barrier, step_down};
 use crate::{Core, submission};
 
 /// Judges the leader for as long as the node runs.
@@ -25,6 +25,7 @@ impl LeaderHealthSource for NodeHealthSource<'_> {
     }
 
     async fn test_leader(&self) -> bool {
-        submission::record_test_entry(self.0).await.is_ok() && barrier::wait(self.0).await.is_ok()
+        submission::record_test_entry(self.0).await.is_ok()
+            && read_barrier::wait(self.0).await.is_ok()
     }
 }

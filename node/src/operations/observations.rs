@@ -146,12 +146,12 @@ impl Observations {
         present.count()
     }
 
-    pub(crate) fn record_call(&mut self, now: Duration) {
+    pub(crate) fn record_peer_call(&mut self, now: Duration) {
         self.last_call = Some(now);
         self.uncalled_since = None;
     }
 
-    pub(crate) fn record_answer(&mut self, now: Duration) {
+    pub(crate) fn record_peer_answer(&mut self, now: Duration) {
         let is_called = |at: Duration| now.saturating_sub(at) <= MAX_ANSWER_AGE;
         if !self.last_call.is_some_and(is_called) {
             self.uncalled_since.get_or_insert(now);
@@ -269,14 +269,14 @@ mod tests {
     #[test]
     fn a_node_that_others_answer_and_never_call_is_unreached() {
         let mut observed = Observations::default();
-        observed.record_answer(at(1));
+        observed.record_peer_answer(at(1));
         assert!(!observed.is_unreachable(at(2)));
         assert!(observed.is_unreachable(at(6)));
-        observed.record_call(at(7));
+        observed.record_peer_call(at(7));
         assert!(!observed.is_unreachable(at(7)));
-        observed.record_answer(at(12));
+        observed.record_peer_answer(at(12));
         assert!(!observed.is_unreachable(at(100)), "called until then");
-        observed.record_answer(at(100));
+        observed.record_peer_answer(at(100));
         assert!(!observed.is_unreachable(at(101)));
         assert!(observed.is_unreachable(at(105)));
     }

@@ -19,7 +19,7 @@ use replica::{PeerNode, ReplicaStatus};
 use tlog::witness::gossip::MajorityStatus;
 
 use crate::Core;
-use crate::consensus::barrier;
+use crate::consensus::read_barrier;
 use crate::identity::whoami::NodeIdentity;
 use clock::ClockLead;
 
@@ -89,7 +89,7 @@ pub(crate) async fn refresh(core: &Arc<Core>) -> Vec<ReadinessCheck> {
     let confirmation_error = if core.replica.read_status(|status| status.leader.is_none()) {
         Some("no leader confirms it".to_owned())
     } else {
-        let result = barrier::wait(core).await;
+        let result = read_barrier::wait(core).await;
         result.err().map(|error| error.to_string())
     };
     core.observations().confirmation_error = confirmation_error;
@@ -113,7 +113,7 @@ pub(crate) fn checks(core: &Core) -> Vec<ReadinessCheck> {
     let check = |name, verdict| ReadinessCheck { name, verdict };
     let is_stopping = core.shutdown.is_cancelled();
     let running = Verdict::failed_if(is_stopping, Cause::Stopping, "shutting down");
-    let lost_directory = core.lost_directory.load(Ordering::Relaxed);
+    let lost_directory = core.has_lost_directory.load(Ordering::Relaxed);
     let directory = check_initialized(initialized, lost_directory, &core.whoami.id);
     let lacks_vote = initialized && !status.members.voters.contains(&status.ordinal);
     let member = Verdict::failed_if(lacks_vote, Cause::NoVote, "no vote");
@@ -237,7 +237,7 @@ fn check_lag(entries: u64, stuck: bool) -> Verdict {
 
 /// Whether this node signs the trees that cosigning rounds send it.
 fn check_cosigning(core: &Core) -> Verdict {
-    if let Some(stop) = core.disk.cosigner.stopped() {
+    if let Some(stop) = core.disk.cosigner.stop_reason() {
         return Verdict::Failed(Cause::CosigningStopped, stop.reason);
     }
     // If the state cannot be read, the node ends anyway; this check does not report it.

@@ -17,7 +17,7 @@ use store::DurableFile;
 use tokio::sync::Mutex;
 use tokio::time::{Instant, sleep, sleep_until, timeout_at};
 
-use crate::consensus::barrier;
+use crate::consensus::read_barrier;
 use crate::cosigning::rounds;
 use crate::process::disk_permits::DiskPermits;
 use crate::{Core, submission};
@@ -135,7 +135,11 @@ async fn run_steps(core: &Arc<Core>, deadline: Instant) -> Result<(), (Cause, &'
         core.replica.record_unanswered_report();
         return Err((Cause::TestUnrecorded, "no leader records a test entry"));
     }
-    if !retry_until(deadline, || async { barrier::wait(core).await.is_ok() }).await {
+    if !retry_until(deadline, || async {
+        read_barrier::wait(core).await.is_ok()
+    })
+    .await
+    {
         return Err((Cause::TestUnapplied, "it does not apply a test entry"));
     }
     let applied = core.replica.applied_watch().borrow().log_index;
@@ -151,7 +155,7 @@ async fn run_steps(core: &Arc<Core>, deadline: Instant) -> Result<(), (Cause, &'
     let is_signed = || async {
         !core.is_leader()
             || checkpoints.newest_size() > old_size
-            || (size == old_size && rounds::sign_again(core, size).await)
+            || (size == old_size && rounds::test_signing(core, size).await)
     };
     if !retry_until(deadline, is_signed).await {
         return Err((Cause::TestUnsigned, "no majority signs its tree in a test"));
@@ -165,7 +169,7 @@ async fn write_files(core: &Arc<Core>, test_file: Option<DurableFile>) -> bool {
     let task_core = Arc::clone(core);
     let writing = core.self_tester.disk.run(move || {
         let write = || {
-            task_core.replica.state().write()?;
+            task_core.replica.state().write_pending()?;
             task_core.disk.checkpoints.write()?;
             Ok::<_, io::Error>(test_file.map_or(Ok(()), |file| file.replace(b"test\n"))?)
         };

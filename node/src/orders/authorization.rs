@@ -9,7 +9,7 @@ use tlog::{Hash, SignedNote, UnixSeconds, VerifierKey};
 
 use super::{OrderError, OrderRefusal};
 use crate::Core;
-use crate::consensus::barrier;
+use crate::consensus::read_barrier;
 use crate::identity::whoami;
 use crate::orders::administrators::{self, signed_by};
 
@@ -33,7 +33,7 @@ pub(crate) struct SignedOrder {
 /// tells the administrator so.
 pub(crate) async fn verify(core: &Arc<Core>, bytes: &[u8]) -> Result<SignedOrder, OrderError> {
     let (order, note) = parse_unexpired(core, bytes)?;
-    let confirmed = barrier::wait(core).await;
+    let confirmed = read_barrier::wait(core).await;
     let uptime = core.uptime();
     let age = core.observations().confirmation_age(uptime);
     let unconfirmed_for = confirmed.is_err().then_some(age.unwrap_or(uptime));
@@ -144,7 +144,7 @@ pub(crate) fn verify_join(
         return Err(not_signed_by_administrators());
     };
     let manifest: &Manifest = version.manifest();
-    let log_keys = manifest.nodes.iter().map(|node| &node.log);
+    let log_keys = manifest.nodes.iter().map(|node| &node.log_key);
     if !signed_by(&note, manifest.keys_of(Role::Admin)) || !signed_by(&note, log_keys) {
         let message =
             "an administrator of the manifest and a node of it must both have signed the order";

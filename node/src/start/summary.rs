@@ -13,7 +13,10 @@ pub(crate) async fn summary(core: &Arc<Core>) -> String {
     let checks = readiness::checks(core);
     let counts = core.read(|_, view| {
         let roster = view.shared_roster()?;
-        Ok((view.counts()?.reported, roster.map(|it| it.unit_count())))
+        Ok((
+            view.unit_counts()?.reported,
+            roster.map(|it| it.unit_count()),
+        ))
     });
     let reports = match counts.await {
         Ok((reported, Some(units))) => Some((reported, u64::try_from(units).unwrap_or(u64::MAX))),

@@ -53,11 +53,11 @@ pub(super) async fn screen_and_record(
     } else {
         let screening = trace_span!(target: TARGET, "examine");
         let early_outcome = screening
-            .in_scope(|| core.read_on_this_thread(|_, tables| ledger::screen(tables, &command)));
+            .in_scope(|| core.read_on_this_thread(|_, tables| ledger::precheck(tables, &command)));
         (command, early_outcome.map_err(RecordError::stopped)?)
     };
     let authentic = early_outcome.is_none();
-    if let Some(outcome) = early_outcome.filter(is_final) {
+    if let Some(outcome) = early_outcome.filter(is_conclusive) {
         return Ok(outcome);
     }
     let refused = core.read_on_this_thread(|_, tables| {
@@ -132,7 +132,7 @@ pub(crate) fn record_forwarded(
                 screen_blocking(core, command).await.map_err(to_fatal)?;
             command = screened;
             match early_outcome {
-                Some(outcome) if is_final(&outcome) => return Ok(outcome),
+                Some(outcome) if is_conclusive(&outcome) => return Ok(outcome),
                 Some(_doubtful) => return recheck_and_propose(core, command, level).await,
                 None => {}
             }
@@ -150,9 +150,9 @@ pub(crate) fn verify_in_background(core: &Arc<Core>, runtime: &Handle, command: 
     let core = Arc::clone(core);
     let command = command.clone();
     // If the state cannot be read, the read itself ends the node.
-    runtime.spawn(
-        async move { core.read_on_this_thread(|_, tables| ledger::screen(tables, &command)) },
-    );
+    runtime.spawn(async move {
+        core.read_on_this_thread(|_, tables| ledger::precheck(tables, &command))
+    });
 }
 
 /// The rule level that another node requests. This is only possible while the cluster has no manifest of its own. Later
@@ -193,7 +193,7 @@ async fn screen_blocking(
     let task_core = Arc::clone(core);
     let screening = crate::process::blocking::run(move || {
         let state = task_core.replica.state();
-        let early_outcome = state.read_snapshot(|tables| ledger::screen(tables, &command));
+        let early_outcome = state.read_snapshot(|tables| ledger::precheck(tables, &command));
         early_outcome.map(|early_outcome| (command, early_outcome))
     });
     let span = trace_span!(target: TARGET, "examine");
@@ -209,7 +209,7 @@ async fn recheck_and_propose(
     command: Command,
     level: RuleLevel,
 ) -> Result<Outcome, replica::Error> {
-    core.replica.read_barrier().await?;
+    core.replica.linearize_read().await?;
     match screen_blocking(core, command).await.map_err(to_fatal)? {
         (_, Some(outcome)) => Ok(outcome),
         (command, None) => core.replica.propose_with_level(command, level).await,
@@ -228,7 +228,7 @@ fn to_fatal(error: RecordError) -> replica::Error {
 
 /// Whether an outcome of [`ledger::screen`] is final for every state: the note already is a leaf, or can never be
 /// accepted. In other cases a newer state may contain the missing key or unit.
-fn is_final(outcome: &Outcome) -> bool {
+fn is_conclusive(outcome: &Outcome) -> bool {
     match outcome {
         Outcome::Recorded { .. } => true,
         Outcome::Refused { refusal, .. } => refusal.class().is_final(),
@@ -266,7 +266,7 @@ mod tests {
     }
 
     fn screen(memory: &Memory, bytes: &[u8]) -> Option<Outcome> {
-        ledger::screen(memory, &Command::note(NOW, bytes)).unwrap()
+        ledger::precheck(memory, &Command::note(NOW, bytes)).unwrap()
     }
 
     #[test]
@@ -279,7 +279,7 @@ mod tests {
         let (_outcome, changes) = ledger::apply(&memory, &command).unwrap();
         memory.absorb(changes);
         let known = screen(&memory, note.bytes()).unwrap();
-        assert!(known.leaf().is_some() && is_final(&known), "{known:?}");
+        assert!(known.leaf().is_some() && is_conclusive(&known), "{known:?}");
     }
 
     /// If any bit is flipped, the note stays out of the log.
@@ -307,8 +307,8 @@ mod tests {
         let fixture = Fixture::small();
         let note = fixture.submission(&fixture.night.reports[0]);
         let doubtful = screen(&Memory::new(), note.bytes()).unwrap();
-        assert!(!is_final(&doubtful), "{doubtful:?}");
+        assert!(!is_conclusive(&doubtful), "{doubtful:?}");
         let junk = screen(&Memory::new(), b"not a note").unwrap();
-        assert!(is_final(&junk), "{junk:?}");
+        assert!(is_conclusive(&junk), "{junk:?}");
     }
 }

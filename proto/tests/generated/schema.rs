@@ -74,7 +74,7 @@ fn field_schema(message: &DescriptorProto, field: &FieldDescriptorProto, attribu
             let entry = message
                 .nested_type
                 .iter()
-                .find(|item_schema| item_schema.name() == name);
+                .find(|nested| nested.name() == name);
             if let Some(value) = entry.and_then(|entry| entry.field.get(1)) {
                 let values = field_schema(message, value, "");
                 return json!({ "type": "object", "additionalProperties": values });

@@ -184,8 +184,8 @@ impl Cache {
         let script = PathBuf::from(env!("CARGO_MANIFEST_DIR")).join("../../ops/dev/cache.sh");
         let address = *ports::reserve(1)?.first().context("no free port")?;
         let authority = Certificate::from_pem(nodes.ca_pem()?.as_bytes())?;
-        let reader = reqwest::Client::builder().tls_certs_only([authority]);
-        let reader = reader.no_gzip().build()?;
+        let client = reqwest::Client::builder().tls_certs_only([authority]);
+        let client = client.no_gzip().build()?;
         let folder = tempfile::tempdir()?;
         let process = std::process::Command::new(script)
             .arg(&nodes.cluster().paths.folder)
@@ -195,7 +195,7 @@ impl Cache {
         let cache = Self {
             process,
             address,
-            http_client: reader,
+            http_client: client,
             folder,
         };
         let answers = async {

@@ -5,7 +5,7 @@ use std::fmt::Write;
 use std::time::Duration;
 
 use super::measurement::{Measurement, quantiles};
-use super::report::{Report, Row, System};
+use super::report::{BenchReport, Row, System};
 
 /// Number of intervals that a measurement is divided into.
 const INTERVALS: u32 = 100;
@@ -65,7 +65,7 @@ impl Drawing {
     }
 }
 
-pub(super) fn draw(report: &Report) -> String {
+pub(super) fn draw(report: &BenchReport) -> String {
     let mut drawing = Drawing::default();
     for row in &report.rows {
         panel(&mut drawing, row);

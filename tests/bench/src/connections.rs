@@ -11,8 +11,8 @@ pub(super) const PER_NODE: usize = 4;
 
 /// Connects to every node. Adjacent connections in the list lead to different nodes. Each node must present a
 /// certificate signed by this authority.
-pub(super) async fn open(nodes: &[SocketAddr], authority: &str) -> anyhow::Result<Vec<Channel>> {
-    let tls = ClientTlsConfig::new().ca_certificate(Certificate::from_pem(authority));
+pub(super) async fn open(nodes: &[SocketAddr], ca_pem: &str) -> anyhow::Result<Vec<Channel>> {
+    let tls = ClientTlsConfig::new().ca_certificate(Certificate::from_pem(ca_pem));
     let mut connections = Vec::new();
     for node in nodes.iter().cycle().take(nodes.len() * PER_NODE) {
         let endpoint = Endpoint::from_shared(format!("https://{node}"))?

@@ -6,12 +6,12 @@ mod cache;
 mod chart;
 mod connections;
 mod disk;
-mod elections;
 mod etcd;
 mod etcd_api;
 mod generator;
 mod growth;
 mod idle;
+mod leader_elections;
 mod measurement;
 mod night;
 mod options;
@@ -32,14 +32,14 @@ use std::time::Duration;
 use anyhow::Context;
 
 pub use cache::CacheFigures;
-pub use elections::LeaderElections;
 pub use growth::Growth;
 pub use idle::Idle;
+pub use leader_elections::LeaderElections;
 pub use night::WholeNight;
 pub use options::BenchOptions;
-pub use readers::{ReaderKind, Readers};
+pub use readers::{ReaderCost, ReaderKind};
 pub use real_night::RealNight;
-pub use report::Report;
+pub use report::BenchReport;
 
 use disk::Disk;
 use generator::{LoadSettings, Pace};
@@ -47,10 +47,10 @@ use tally::ClusterSetup;
 use target::{Nodes, Target};
 
 /// Runs the selected measurements. All processes and files are removed afterwards.
-pub async fn run(options: &BenchOptions) -> anyhow::Result<Report> {
+pub async fn run(options: &BenchOptions) -> anyhow::Result<BenchReport> {
     let folder = create_data_folder(options)?;
     let disk = Disk::of(folder.path())?;
-    let mut report = Report::new(disk, signatures::time_three_checks()?, options.compare_etcd);
+    let mut report = BenchReport::new(disk, signatures::time_three_checks()?, options.compare_etcd);
     say("making keys, starting three nodes, every unit reports once");
     let setting = ClusterSetup {
         no_safeguards: options.no_safeguards,
@@ -112,7 +112,7 @@ pub async fn run_readers(
     options: &BenchOptions,
     kind: ReaderKind,
     readers: usize,
-) -> anyhow::Result<Readers> {
+) -> anyhow::Result<ReaderCost> {
     let folder = create_data_folder(options)?;
     say("making keys, starting three nodes, every unit reports once");
     let data_folder = folder.path().join("tally");
@@ -158,7 +158,7 @@ pub async fn run_elections(
     options: &BenchOptions,
     busy_seconds: u16,
 ) -> anyhow::Result<LeaderElections> {
-    elections::run(&options.raft, Duration::from_secs(busy_seconds.into())).await
+    leader_elections::run(&options.raft, Duration::from_secs(busy_seconds.into())).await
 }
 
 fn write(path: &Path, text: String) -> anyhow::Result<()> {
@@ -167,7 +167,7 @@ fn write(path: &Path, text: String) -> anyhow::Result<()> {
 
 /// Measures one load, prints a summary and adds it to the report.
 async fn measure<N: Nodes>(
-    report: &mut Report,
+    report: &mut BenchReport,
     target: &mut Target<N>,
     round: u8,
     load: LoadSettings,

@@ -52,7 +52,7 @@ const STREAMS_PER_SET: usize = 500;
 
 /// The measurements without readers and with them.
 #[derive(Debug)]
-pub struct Readers {
+pub struct ReaderCost {
     kind: ReaderKind,
     count: usize,
     /// The answered and the failed requests of phones and of precincts' pages.
@@ -91,7 +91,7 @@ pub(super) async fn run(
     kind: ReaderKind,
     (readers, phones): (usize, Option<Phones>),
     length: Duration,
-) -> anyhow::Result<Readers> {
+) -> anyhow::Result<ReaderCost> {
     let load = LoadSettings {
         length,
         ..match kind {
@@ -130,7 +130,7 @@ pub(super) async fn run(
         p99
     };
     let count_of = |counter: &AtomicU64| counter.load(Ordering::Relaxed);
-    Ok(Readers {
+    Ok(ReaderCost {
         kind,
         count: readers,
         requests: [count_of(&requests.answered), count_of(&requests.failed)],
@@ -206,7 +206,7 @@ async fn read(mut stream: Streaming<ResultsSnapshot>, mut reader: Reader) {
     }
 }
 
-impl Readers {
+impl ReaderCost {
     /// The nodes' processor time for one update of one reader.
     fn cpu_per_update(&self) -> Duration {
         let [without_readers, with_readers] = self.processor;
@@ -246,7 +246,7 @@ impl Readers {
     }
 }
 
-impl fmt::Display for Readers {
+impl fmt::Display for ReaderCost {
     fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
         let [p99_alone, p99] = self.p99.map(milliseconds);
         write!(

@@ -5,7 +5,7 @@
 mod chairs;
 mod etcd_courier;
 mod figures;
-mod sites;
+mod machines;
 
 use std::path::Path;
 use std::sync::Arc;
@@ -27,7 +27,7 @@ use super::target::Nodes;
 use super::{BenchOptions, say};
 use etcd_courier::EtcdCourier;
 use figures::{ClusterFigures, Kill, Nights, PUT_FLOOR, RECEIPT_FLOOR};
-use sites::{Death, NODES, ROUND_TRIP_MS};
+use machines::{Death, NODES, ROUND_TRIP_MS};
 
 /// So many precincts report in a minute.
 const PRECINCTS_A_MINUTE: u64 = 4_100;
@@ -35,7 +35,7 @@ const PRECINCTS_A_MINUTE: u64 = 4_100;
 /// Runs the night on Tally, and then on etcd if the options ask for it.
 pub(super) async fn run(folder: &Path, options: &BenchOptions) -> anyhow::Result<RealNight> {
     let length = Duration::from_secs(options.night_seconds.into());
-    let slow_disk = sites::slow_disk_prefix(folder)?;
+    let slow_disk = machines::slow_disk_prefix(folder)?;
     let nights = async |name: &str, death| {
         say(&format!("the leader is {name}"));
         let setup = Setup {
@@ -93,13 +93,13 @@ async fn run_tally(
         death,
     }: Setup<'_>,
 ) -> anyhow::Result<(ClusterFigures, Vec<Bytes>)> {
-    let network = sites::network()?;
-    let scale = NightSize::units(PRECINCTS_A_MINUTE * length.as_secs() / 60);
+    let network = machines::network()?;
+    let night_size = NightSize::units(PRECINCTS_A_MINUTE * length.as_secs() / 60);
     let setting = ClusterSetup {
         network: Some(Arc::clone(&network)),
         ..ClusterSetup::default()
     };
-    let (cluster, mut reports) = tally::prepare(setting, folder, &scale)?;
+    let (cluster, mut reports) = tally::prepare(setting, folder, &night_size)?;
     let notes = reports.iter_mut().map(tally::UnitReport::next_note);
     let notes = notes.collect::<anyhow::Result<Vec<_>>>()?;
     cluster.configure(&setup::raft_timeouts(ROUND_TRIP_MS))?;
@@ -127,7 +127,7 @@ async fn run_tally(
     for exchange in &exchanges {
         let verified = audit::verify_one(&cluster.election, &exchange.receipt);
         let (leaf, _) = verified.map_err(|reason| anyhow!("a receipt: {reason}"))?;
-        let sent = notes.get(exchange.report).map(|note| leaf_hash(note));
+        let sent = notes.get(exchange.report_index).map(|note| leaf_hash(note));
         ensure!(sent == Some(leaf), "a receipt is for another report");
     }
     Ok((ClusterFigures::new(&exchanges, kill, RECEIPT_FLOOR)?, notes))
@@ -143,7 +143,7 @@ async fn run_etcd(
     flags: &[String],
     notes: &[Bytes],
 ) -> anyhow::Result<ClusterFigures> {
-    let network = sites::network()?;
+    let network = machines::network()?;
     let machines = (1..=NODES).map(|ordinal| {
         let [client, peer, _] = network.addresses(ordinal)?;
         let mut prefix = network.prefix(ordinal)?;

@@ -36,7 +36,7 @@ pub(super) struct Row {
 
 /// The result of a run.
 #[derive(Debug)]
-pub struct Report {
+pub struct BenchReport {
     disk: Disk,
     /// The time of three checks of a report's signature.
     signature_time: Duration,
@@ -44,7 +44,7 @@ pub struct Report {
     pub(super) rows: Vec<Row>,
 }
 
-impl Report {
+impl BenchReport {
     pub(super) const fn new(disk: Disk, signature_time: Duration, compares_etcd: bool) -> Self {
         Self {
             disk,
@@ -182,15 +182,15 @@ impl Row {
         let [p50, p99, p999] = measured.latencies([0.5, 0.99, 0.999]).map(milliseconds);
         let largest_kib = measured.resident_kib.iter().max().copied();
         let repeated = measured.retries.values().sum::<u64>();
-        let mut notes = Vec::new();
+        let mut remarks = Vec::new();
         if measured.leader_changes > 0 {
-            notes.push(format!("leader changed {} ×", measured.leader_changes));
+            remarks.push(format!("leader changed {} ×", measured.leader_changes));
         }
         if repeated > 0 {
-            notes.push(format!("{repeated} sent again"));
+            remarks.push(format!("{repeated} sent again"));
         }
         if measured.ended_early {
-            notes.push("ended early: all prepared reports were sent".to_owned());
+            remarks.push("ended early: all prepared reports were sent".to_owned());
         }
         [
             self.load.to_string(),
@@ -204,12 +204,12 @@ impl Row {
                 measured.cpu_per_request().as_secs_f64() * 1000.0
             ),
             format!("{} MiB", largest_kib.unwrap_or_default() / 1024),
-            notes.join(", "),
+            remarks.join(", "),
         ]
     }
 }
 
-impl fmt::Display for Report {
+impl fmt::Display for BenchReport {
     fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
         let mut table = Table::new();
         table.load_style(presets::NOTHING);

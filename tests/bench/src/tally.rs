@@ -78,9 +78,9 @@ pub(super) async fn start(
 pub(super) fn prepare(
     setting: ClusterSetup,
     folder: &Path,
-    scale: &NightSize,
+    night_size: &NightSize,
 ) -> anyhow::Result<(Cluster, Vec<UnitReport>)> {
-    let mut night = Night::generate(SEED, scale);
+    let mut night = Night::generate(SEED, night_size);
     if !setting.no_safeguards {
         night.rules = night.rules.with_safeguards();
     }
@@ -103,7 +103,7 @@ pub(super) fn prepare(
 impl TallyNodes {
     /// Starts the nodes, and waits until the election is founded.
     pub(super) async fn begin(cluster: Cluster) -> anyhow::Result<Self> {
-        Ok(Self(cluster.begin().await?))
+        Ok(Self(cluster.start_prepared().await?))
     }
 
     pub(super) const fn cluster(&self) -> &Cluster {

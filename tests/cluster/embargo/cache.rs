@@ -7,7 +7,7 @@ use receipt::leaf::Role;
 use rustix::process::{Pid, Signal, kill_process};
 
 use super::marked_night::{embargoed_stage, record_marked_night};
-use super::{record, signed_request, web_client};
+use super::{record_act, signed_request, web_client};
 
 /// Stops nginx with its workers, also if the test fails.
 struct Nginx(Child);
@@ -22,7 +22,7 @@ impl Drop for Nginx {
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 #[ignore = "needs nginx"]
 async fn cache_gets_no_figure_with_a_readers_key_and_keeps_no_refusal() {
-    let stage = &embargoed_stage().run().await.unwrap();
+    let stage = &embargoed_stage().start().await.unwrap();
     let (_, marks) = record_marked_night(stage).await;
     let address = tests::ports::reserve(1).unwrap()[0];
     let folder = tempfile::tempdir().unwrap();
@@ -57,7 +57,7 @@ async fn cache_gets_no_figure_with_a_readers_key_and_keeps_no_refusal() {
             .await;
         assert_eq!(answer.unwrap(), (status, false), "{path}");
     }
-    record(stage, Role::Publisher, "publish", "scope all\nreason end").await;
+    record_act(stage, Role::Publisher, "publish", "scope all\nreason end").await;
     for (path, _) in paths {
         let has_figures = async || ask(path).await.filter(|answer| *answer == (200, true));
         stage

@@ -84,7 +84,7 @@ pub(super) fn run_all(
             let counts = format!("id,{candidate} final\n{}", counts.collect::<String>());
             std::fs::write(parent.path().join("counts.csv"), counts).unwrap();
             let line = format!("{name} {words}");
-            let printed = tally().folder(&folder).line(&line).run().printed();
+            let printed = tally().folder(&folder).arg_line(&line).run().printed();
             assert!(!printed.contains(USAGE_ERROR), "{line}: {printed}");
             if marks.are_in(printed.as_bytes()) || has_marked_file(&folder, marks) {
                 found.insert(*name);

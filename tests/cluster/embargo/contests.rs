@@ -10,7 +10,7 @@ use tests::stage::Stage;
 use super::calls::Targets;
 use super::marks::MarkedFigures;
 use super::walk::{Caller, marked_routes};
-use super::{record, run_expecting_exit, signed_request};
+use super::{record_act, run_expecting_exit, signed_request};
 use crate::http_client::HttpClient;
 
 /// Marked votes in the first contest, in one that only some precincts have, and in the last.
@@ -47,7 +47,7 @@ fn marked_night() -> Night {
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn no_contest_shows_a_figure_before_the_embargo_ends() {
     let stage = Stage::prepare_embargoed(marked_night(), Vec::new()).unwrap();
-    let stage = &stage.run().await.unwrap();
+    let stage = &stage.start().await.unwrap();
     let (unit, sheet) = stage.unit(0).unwrap();
     let figures = sheet.cells().iter().map(|(_, number)| *number);
     let marks = MarkedFigures(figures.filter(|number| *number > 0).collect());
@@ -91,7 +91,7 @@ async fn overview_and_log_open_when_the_embargo_ends(stage: &Stage, marks: &Mark
     assert_eq!(has_leaders().await, [false; 3]);
     run_expecting_exit(stage, "log verify", 4);
 
-    record(
+    record_act(
         stage,
         Role::Publisher,
         "publish",

@@ -9,7 +9,7 @@ use tests::stage::Stage;
 use tlog::b64;
 
 use super::marks::MarkedFigures;
-use super::record;
+use super::record_act;
 
 /// The figures of a precinct and of a satellite, and the one that reasons quote.
 pub(super) const PRECINCT_MARK: u64 = 731_947;
@@ -21,11 +21,11 @@ pub(super) fn embargoed_stage() -> Stage {
 }
 
 pub(super) fn night_with_satellites() -> Night {
-    let scale = NightSize {
+    let night_size = NightSize {
         counties: 2,
         ..NightSize::units(6)
     };
-    let mut night = Night::generate(7, &scale);
+    let mut night = Night::generate(7, &night_size);
     let satellites = ["S-1", "S-2"]
         .map(|id| caucus::Unit::parse_line(&format!("unit {id} satellite CD1 Site {id}")).unwrap());
     let units = night.roster.units().cloned().chain(satellites);
@@ -34,7 +34,7 @@ pub(super) fn night_with_satellites() -> Night {
 }
 
 /// A sheet on which all these people have chosen the first candidate.
-pub(super) fn sheet(stage: &Stage, people: u64) -> Worksheet {
+pub(super) fn unanimous_sheet(stage: &Stage, people: u64) -> Worksheet {
     let rules = &stage.night.rules;
     let number = |cell: &Cell| match &cell.group {
         Some(group) if *group != rules.groups()[0].id => 0,
@@ -82,16 +82,15 @@ pub(super) async fn record_marked_night(stage: &Stage) -> (Vec<Receipt>, MarkedF
     let plain_sheet = stage.unit(0).unwrap().1;
     report(stage, &plain_satellite, plain_sheet.clone(), None).await;
     let duplicate = report(stage, hidden_unit, plain_sheet.clone(), None).await;
-    let marked = sheet(stage, PRECINCT_MARK);
+    let marked = unanimous_sheet(stage, PRECINCT_MARK);
     let current = report(stage, hidden_unit, marked, Some(&duplicate)).await;
     let report_lines = format!(
         "unit {hidden_unit}\nof {}",
         b64::encode_hash(current.leaf_hash().as_hash())
     );
-    let mut receipts = vec![
-        current,
-        report(stage, &marked_satellite, sheet(stage, SATELLITE_MARK), None).await,
-    ];
+    let marked = unanimous_sheet(stage, SATELLITE_MARK);
+    let satellite_receipt = report(stage, &marked_satellite, marked, None).await;
+    let mut receipts = vec![current, satellite_receipt];
     let roster = &stage.night.roster;
     let county = roster.unit(hidden_unit).unwrap().section().unwrap();
     for (role, kind, lines) in [
@@ -110,7 +109,7 @@ pub(super) async fn record_marked_night(stage: &Stage) -> (Vec<Receipt>, MarkedF
         (Role::Publisher, "hold", format!("scope unit {hidden_unit}")),
     ] {
         receipts.push(
-            record(
+            record_act(
                 stage,
                 role,
                 kind,

@@ -45,7 +45,7 @@ fn potosi_night() -> Night {
 async fn potosi_stays_closed_through_a_lost_leader_and_opens_for_good() {
     let witness = WitnessProcess::prepare().await;
     let stage = Stage::prepare_embargoed(potosi_night(), vec![witness.plan.clone()]).unwrap();
-    let stage = &stage.run().await.unwrap();
+    let stage = &stage.start().await.unwrap();
     let unit_count = 2_338;
     assert_eq!(stage.night.reports.len(), unit_count);
     let _witness = witness.start(stage);
@@ -163,7 +163,7 @@ async fn headquarters_works(stage: &Stage) {
         let person = desks.sign_in(number, "desk").await.unwrap();
         assert!(person.next_item(queue).await.unwrap().item.is_some());
         assert_eq!(
-            person.image(b"%PDF a sheet").await.unwrap(),
+            person.fetch_image(b"%PDF a sheet").await.unwrap(),
             b"%PDF a sheet"
         );
     }

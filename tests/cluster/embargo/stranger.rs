@@ -15,11 +15,11 @@ use tlog::b64;
 
 use super::calls::Targets;
 use super::marked_night::{
-    PRECINCT_MARK, QUOTED_MARK, SATELLITE_MARK, night_with_satellites, report, sheet,
+    PRECINCT_MARK, QUOTED_MARK, SATELLITE_MARK, night_with_satellites, report, unanimous_sheet,
 };
 use super::marks::MarkedFigures;
 use super::walk::{Caller, marked_routes};
-use super::{commands, record, run, run_expecting_exit};
+use super::{commands, record_act, run, run_expecting_exit};
 use crate::http_client::HttpClient;
 
 /// The figure of the county that is published first, and one that arrives during the hold.
@@ -36,7 +36,7 @@ async fn stranger_reads_only_published_figures_of_a_default_election() {
     night.rules = default_rules();
     let stage = &Stage::prepare_night_of(night, 3)
         .unwrap()
-        .run()
+        .start()
         .await
         .unwrap();
     let (county, shown, hidden) = two_precincts(stage);
@@ -81,7 +81,8 @@ async fn stranger_reads_only_published_figures_of_a_default_election() {
     while !stream.chunk().await.unwrap().unwrap().ends_with(b"\n\n") {}
     as_publishers(stage, "hold --all").await;
     let earlier = stranger.targets.receipts.last().cloned();
-    let late = report(stage, &shown, sheet(stage, LATE_MARK), earlier.as_ref()).await;
+    let late_sheet = unanimous_sheet(stage, LATE_MARK);
+    let late = report(stage, &shown, late_sheet, earlier.as_ref()).await;
     stranger.targets.receipts.push(late);
     assert!(!stream.text().await.unwrap().contains("event: results"));
     stranger.finds_nothing(&all, "during a hold").await;
@@ -99,7 +100,7 @@ fn default_rules() -> ElectionRules {
     let folder = tempfile::tempdir().unwrap();
     let program = tally().folder(folder.path());
     program
-        .line("election new --development new --units 1")
+        .arg_line("election new --development new --units 1")
         .run()
         .exits(0);
     let text = std::fs::read_to_string(folder.path().join("new/bundle/rules.txt"));
@@ -157,13 +158,16 @@ impl<'s> Stranger<'s> {
             (&satellite, SATELLITE_MARK),
             (shown, SHOWN_MARK),
         ] {
-            receipts.push(report(stage, unit, sheet(stage, people), None).await);
+            receipts.push(report(stage, unit, unanimous_sheet(stage, people), None).await);
         }
         let report_hash = b64::encode_hash(receipts[0].leaf_hash().as_hash());
         let claim = format!(
             "unit {hidden}\nof {report_hash}\ncell attendees - {QUOTED_MARK}\nreason it is {QUOTED_MARK}"
         );
-        receipts.insert(1, record(stage, Role::Observer, "dispute", &claim).await);
+        receipts.insert(
+            1,
+            record_act(stage, Role::Observer, "dispute", &claim).await,
+        );
         let targets = Targets {
             stage,
             api: stage.cluster.keyed_election.plan.nodes[0].api.to_string(),
@@ -235,11 +239,11 @@ impl<'s> Stranger<'s> {
             .map(|it| format!("--node {}", it.join(",")))
             .collect();
         let origin = &stage.cluster.keyed_election.plan.origin;
-        let manifest = format!(
+        let manifest_command = format!(
             "recover manifest --from copy --origin {origin}/r2 --out new --development . {}",
             nodes.join(" ")
         );
-        run_expecting_exit(stage, &manifest, 0);
+        run_expecting_exit(stage, &manifest_command, 0);
         let folder = stage.cluster.paths.folder.join("new");
         let program = programs::path("tally-node").unwrap();
         let start = |node: std::io::Result<std::fs::DirEntry>| {

@@ -20,14 +20,14 @@ use tlog::{KeyName, SignedNote, SignerKey, b64};
 use super::calls::{Call, Targets};
 use super::marked_night::{PRECINCT_MARK, embargoed_stage, record_marked_night};
 use super::marks::MarkedFigures;
-use super::{header, record, run_expecting_exit, signed_request, web_client};
+use super::{header, record_act, run_expecting_exit, signed_request, web_client};
 use crate::http_client::HttpClient;
 use crate::membership::admin_controls;
 use crate::released_node;
 
 async fn revoke(stage: &Stage, key: &SignerKey) {
     let key = KeyReference::from(key.verifier());
-    record(
+    record_act(
         stage,
         Role::Registrar,
         "revoke",
@@ -200,7 +200,7 @@ async fn stage_with_logs(collector: &Collector) -> Stage {
             collector.setting()
         ))
         .unwrap();
-    stage.run().await.unwrap()
+    stage.start().await.unwrap()
 }
 
 async fn other_callers_are_refused(stage: &Stage, desks: &Headquarters, unit: &UnitId) {
@@ -210,7 +210,7 @@ async fn other_callers_are_refused(stage: &Stage, desks: &Headquarters, unit: &U
         "role operator\nvkey {}\nreason desk",
         browser_key.verifier()
     );
-    let enrolment = record(stage, Role::Registrar, "enrol", &lines).await;
+    let enrolment = record_act(stage, Role::Registrar, "enrol", &lines).await;
     stage
         .cluster
         .wait_for_same_tree(enrolment.index().get() + 1)
@@ -292,7 +292,7 @@ async fn operators_see_no_figure(stage: &Stage, receipt: &Receipt, marks: &Marke
         ));
     }
     let folder = &cluster.paths.folder;
-    let operations = cluster.operations(1).unwrap();
+    let operations = cluster.operations_address(1).unwrap();
     std::fs::write(folder.join("odd.receipt"), receipt.to_bytes()).unwrap();
     run_expecting_exit(
         stage,
@@ -360,7 +360,9 @@ async fn new_node_keeps_the_embargo(stage: &Stage) {
 async fn released_and_current_nodes_keep_one_embargo() {
     let stage = embargoed_stage();
     let cluster = &stage.cluster;
-    cluster.start_program(1, &released_node::newest()).unwrap();
+    cluster
+        .start_program(1, &released_node::newest_binary())
+        .unwrap();
     cluster.start_node(2).unwrap();
     cluster.start_node(3).unwrap();
     cluster.initialize().await.unwrap();

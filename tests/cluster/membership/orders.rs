@@ -41,8 +41,8 @@ async fn of_two_administrators_one_is_told_to_look_again() {
     };
     assert_eq!(refusal_code(&refused), "overtaken");
     let message = refused.to_string();
-    let joined = view::voters(View::fetch(&connections).await.leader().unwrap().status);
-    assert_eq!(joined, [1, 2, 3].into());
+    let voters_now = view::voters(View::fetch(&connections).await.leader().unwrap().status);
+    assert_eq!(voters_now, [1, 2, 3].into());
     assert!(message.contains("follow without a vote"), "{message}");
     assert!(done.membership_index > known_index);
 }

@@ -30,7 +30,7 @@ async fn a_hand_over_is_hardly_seen() {
             let begun = stage.client.clock.monotonic();
             match admin.transfer_lead(&format!("n{transfer_target}")).await {
                 Ok(()) => {
-                    progress.wait_for(8, Duration::from_secs(5)).await;
+                    progress.wait_for_receipts(8, Duration::from_secs(5)).await;
                     gaps.push(progress.longest_gap(begun, stage.client.clock.monotonic()));
                 }
                 // On a busy machine another node may have been elected in the meantime.

@@ -9,7 +9,7 @@ use std::path::Path;
 use admin::members::replace::Replacement;
 use cluster_client::clock::Clock as _;
 use receipt::leaf::{Role, StatedReason};
-use tests::figures::Figures;
+use tests::figures::TestMeasurements;
 use tests::ports;
 use tests::programs;
 use tests::spares::{signed_successors, wait_until_up};
@@ -22,10 +22,10 @@ use crate::released_node;
 /// Replaces the program of every node, the leader's last.
 async fn replace_programs(stage: &Stage, program: &Path) {
     let cluster = &stage.cluster;
-    let mut order = cluster.ordinals();
+    let mut ordinals = cluster.ordinals();
     let leader = cluster.leader().await.unwrap();
-    order.sort_by_key(|ordinal| *ordinal == leader);
-    for ordinal in order {
+    ordinals.sort_by_key(|ordinal| *ordinal == leader);
+    for ordinal in ordinals {
         let status = cluster.stop(ordinal).await.unwrap();
         assert!(status.success(), "n{ordinal}: {status}");
         cluster.start_program(ordinal, program).unwrap();
@@ -36,11 +36,11 @@ async fn replace_programs(stage: &Stage, program: &Path) {
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 #[ignore = "runs with ./ops/test --only ops"]
 async fn the_released_version_goes_over_to_this_one_and_back() {
-    let released = released_node::newest();
+    let released = released_node::newest_binary();
     let current = programs::path("tally-node").unwrap();
     let absent_witness = witness_at(ports::reserve(1).unwrap()[0]);
-    let stage = Stage::prepare_released(24, absent_witness, released.clone()).unwrap();
-    let stage = stage.run().await.unwrap();
+    let stage = Stage::prepare_old_release(24, absent_witness, released.clone()).unwrap();
+    let stage = stage.start().await.unwrap();
     let connections = stage.cluster.connections.clone();
     for (scenario, program) in [
         ("upgrade", &current),
@@ -62,7 +62,7 @@ async fn the_released_version_goes_over_to_this_one_and_back() {
             assert_eq!(running_program, program.canonicalize().unwrap());
         }
         every_receipt_verifies(&stage, &connections).await;
-        Figures::of(scenario)
+        TestMeasurements::of(scenario)
             .count("receipts", measurements.receipts.len())
             .time("longest_gap", longest)
             .print();
@@ -79,10 +79,10 @@ async fn the_released_version_goes_over_to_this_one_and_back() {
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 #[ignore = "runs with ./ops/test --only ops"]
 async fn a_node_of_the_released_version_is_replaced() {
-    let released = released_node::newest();
+    let released = released_node::newest_binary();
     let absent_witness = witness_at(ports::reserve(1).unwrap()[0]);
-    let stage = Stage::prepare_released(4, absent_witness, released).unwrap();
-    let stage = stage.run().await.unwrap();
+    let stage = Stage::prepare_old_release(4, absent_witness, released).unwrap();
+    let stage = stage.start().await.unwrap();
     let (mut spares, connections, manifest_v2) = with_spares(&stage).await;
     spares.start(4).unwrap();
     wait_until_up(&stage.cluster, &connections, "n4")

@@ -8,7 +8,7 @@ use std::time::Duration;
 
 use testkit::Random;
 
-use super::packets::Packets;
+use super::packets::PacketLoss;
 
 /// The faults that are in force at the same time.
 #[derive(Debug, Clone, Copy)]
@@ -57,7 +57,7 @@ pub(super) enum Kind {
     WrongClock(i64),
     /// The links to the other nodes lose 30 % of their packets.
     Lossy,
-    Drop(Packets),
+    Drop(PacketLoss),
 }
 
 impl Draw {
@@ -132,8 +132,8 @@ impl Fault {
         let [place, peer] = [place, peer].map(|place| usize::try_from(place).unwrap());
         let flush_ms = *random.pick(&[150, 700]).unwrap();
         let kinds = [
-            (14, Kind::Drop(Packets::draw(random, peer))),
-            (1, Kind::Drop(Packets::CUT)),
+            (14, Kind::Drop(PacketLoss::draw(random, peer))),
+            (1, Kind::Drop(PacketLoss::CUT)),
             (1, Kind::Lossy),
             (2, Kind::Kill),
             (1, Kind::Stop),
@@ -177,7 +177,7 @@ impl Fault {
         let has_node = group.contains(&self.place);
         match self.kind {
             Kind::Restart | Kind::SlowDisk(_) | Kind::SlowDisks(_) => false,
-            Kind::Drop(Packets { ports, peer, .. }) => {
+            Kind::Drop(PacketLoss { ports, peer, .. }) => {
                 has_node && (ports.has_api() || peer.is_none_or(|peer| group.contains(&peer)))
             }
             Kind::Kill
@@ -207,9 +207,9 @@ fn leaves_majority_needs_working_nodes_with_working_links() {
         draw.leaves_majority()
     };
     let link_to = |peer| {
-        Kind::Drop(Packets {
+        Kind::Drop(PacketLoss {
             peer: Some(peer),
-            ..Packets::LARGE
+            ..PacketLoss::LARGE
         })
     };
     assert!(!check(3, [(0, Kind::Kill), (1, Kind::Suspend)]));

@@ -4,18 +4,18 @@ use std::time::Duration;
 
 use anyhow::{Context, ensure};
 use serde_json::Value;
-use tests::figures::Figures;
+use tests::figures::TestMeasurements;
 use tests::program::tally;
 use tokio::time::{Instant, sleep};
 
 use super::deadline::WAIT_LIMIT;
 use super::draw::{Fault, Kind};
 use super::lab::Lab;
-use super::packets::Packets;
+use super::packets::PacketLoss;
 use crate::ports::get;
 
 /// How long a fault lasts after the cluster has reacted to it. It is enough for many elections.
-const WATCH: Duration = Duration::from_secs(4);
+const OBSERVATION_TIME: Duration = Duration::from_secs(4);
 
 /// The bit of `hanging_calls` in `faults/machine.c`.
 const HANGING_READS: i64 = 1;
@@ -26,30 +26,30 @@ const UNHEALTHY: i32 = 5;
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 #[ignore = "needs network namespaces"]
 async fn leader_that_takes_no_connections_is_replaced_and_named() {
-    faulty_leader("leader_closed", Packets::CLOSED).await;
+    faulty_leader("leader_closed", PacketLoss::CLOSED).await;
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 #[ignore = "needs network namespaces"]
 async fn leader_that_loses_large_packets_is_replaced_and_named() {
-    faulty_leader("leader_loses_large_packets", Packets::LARGE).await;
+    faulty_leader("leader_loses_large_packets", PacketLoss::LARGE).await;
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 #[ignore = "needs network namespaces"]
 async fn faulty_follower_is_named_and_changes_no_leader() {
     let run = Lab::run(3, 0, "", async |lab| {
-        for (place, packets) in [(1, Packets::CLOSED), (2, Packets::LARGE)] {
+        for (place, packets) in [(1, PacketLoss::CLOSED), (2, PacketLoss::LARGE)] {
             let ordinals = lab.wait_until_healthy().await?;
-            let before = last_election(lab)?;
+            let before = last_raft_election(lab)?;
             let kind = Kind::Drop(packets);
             let begun = Instant::now();
             lab.begin_fault(Fault { place, kind }, &ordinals).await?;
             wait_until_named(lab, ordinals[place]).await?;
-            sleep(WATCH).await;
+            sleep(OBSERVATION_TIME).await;
             lab.traffic.longest_gap_since(begun).await?;
             lab.repair().await?;
-            let after = last_election(lab)?;
+            let after = last_raft_election(lab)?;
             ensure!(before == after, "{kind:?}: from {before:?} to {after:?}");
         }
         Ok(())
@@ -57,7 +57,7 @@ async fn faulty_follower_is_named_and_changes_no_leader() {
     run.await.unwrap();
 }
 
-async fn faulty_leader(scenario: &'static str, packets: Packets) {
+async fn faulty_leader(scenario: &'static str, packets: PacketLoss) {
     let mut gap = Duration::ZERO;
     let run = Lab::run(3, 0, "", async |lab| {
         let ordinals = lab.wait_until_healthy().await?;
@@ -67,16 +67,16 @@ async fn faulty_leader(scenario: &'static str, packets: Packets) {
         lab.begin_fault(Fault { place: 0, kind }, &ordinals).await?;
         lab.traffic.longest_gap_since(begun).await?;
         wait_until_named(lab, faulty).await?;
-        let (term, leader) = last_election(lab)?;
+        let (term, leader) = last_raft_election(lab)?;
         ensure!(leader != faulty, "n{faulty} still leads");
-        sleep(WATCH).await;
+        sleep(OBSERVATION_TIME).await;
         gap = lab.traffic.longest_gap_since(begun).await?;
         let again = terms_led(lab, faulty)?.into_iter().find(|led| *led > term);
         ensure!(again.is_none(), "n{faulty} led again, in term {again:?}");
         lab.repair().await.map(drop)
     });
     let counts = run.await.unwrap();
-    Figures::of(scenario)
+    TestMeasurements::of(scenario)
         .time("write_gap", gap)
         .count("receipts", counts.receipts)
         .print();
@@ -93,7 +93,8 @@ async fn accusation_of_a_leader_is_logged_and_counted() {
         for node in &ordinals[1..] {
             let output = lab.machines[node].output()?;
             let lines = output.matches("this node accuses the leader").count();
-            let (_, metrics) = get(lab.stage.cluster.operations(*node)?, "/metrics").await?;
+            let (_, metrics) =
+                get(lab.stage.cluster.operations_address(*node)?, "/metrics").await?;
             let metric = format!("tally_raft_leader_accusations_total {lines}\n");
             ensure!(
                 lines > 0 && metrics.contains(&metric),
@@ -119,7 +120,7 @@ async fn wait_until_named(lab: &Lab, faulty: u64) -> anyhow::Result<()> {
 async fn check_named(lab: &Lab, faulty: u64) -> anyhow::Result<()> {
     let cluster = &lab.stage.cluster;
     for node in cluster.ordinals() {
-        let (code, text) = get(cluster.operations(node)?, "/readyz").await?;
+        let (code, text) = get(cluster.operations_address(node)?, "/readyz").await?;
         let expected = if node == faulty { 503 } else { 200 };
         ensure!(code == expected, "`/readyz` of n{node}: {code} {text}");
     }
@@ -135,7 +136,7 @@ async fn check_named(lab: &Lab, faulty: u64) -> anyhow::Result<()> {
 }
 
 /// The term and the ordinal of the newest leader. The traces also cover a node that takes no connections.
-pub(super) fn last_election(lab: &Lab) -> anyhow::Result<(u64, u64)> {
+pub(super) fn last_raft_election(lab: &Lab) -> anyhow::Result<(u64, u64)> {
     let mut elections = Vec::new();
     for node in lab.machines.keys().copied() {
         elections.extend(terms_led(lab, node)?.into_iter().map(|term| (term, node)));

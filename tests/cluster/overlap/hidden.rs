@@ -6,7 +6,7 @@ use admin::members::{View, health};
 use anyhow::{Context, ensure};
 use receipt::leaf::Role;
 use serde_json::json;
-use tests::figures::Figures;
+use tests::figures::TestMeasurements;
 use tests::ports;
 use tests::process::ChildProcess;
 use tests::stage::LONG_RAFT_TIMEOUTS;
@@ -14,7 +14,7 @@ use tokio::time::{Instant, sleep};
 
 use super::deadline::WAIT_LIMIT;
 use super::draw::{Fault, Kind};
-use super::half_dead::last_election;
+use super::half_dead::last_raft_election;
 use super::lab::Lab;
 use crate::membership::admin_controls;
 use crate::ports::get;
@@ -90,7 +90,7 @@ async fn drained_node_with_the_longest_log_is_elected_and_hands_over() {
             .wait("its start", WAIT_LIMIT, answers)
             .await?;
         lab.traffic.longest_gap_since(Instant::now()).await?;
-        let leads = async || (last_election(lab).ok()?.1 == behind).then_some(());
+        let leads = async || (last_raft_election(lab).ok()?.1 == behind).then_some(());
         lab.stage
             .cluster
             .wait("the hand-over", WAIT_LIMIT, leads)
@@ -109,7 +109,7 @@ async fn flushes_of_a_second_on_all_nodes_keep_the_leader_and_the_pace() {
     let period = Duration::from_secs(if is_long { 60 } else { 12 });
     let run = Lab::run(3, 0, "", async |lab| {
         let ordinals = lab.wait_until_healthy().await?;
-        let before = last_election(lab)?;
+        let before = last_raft_election(lab)?;
         let kind = Kind::SlowDisks(1_000);
         let longest_pause = async || {
             let begun = Instant::now();
@@ -123,7 +123,7 @@ async fn flushes_of_a_second_on_all_nodes_keep_the_leader_and_the_pace() {
             Err(error) = poll_monitoring(lab) => Err(error),
             pause = longest_pause() => pause,
         }?;
-        Figures::of("flushes_1s")
+        TestMeasurements::of("flushes_1s")
             .time("unwatched_gap", unwatched)
             .time("watched_gap", watched)
             .print();
@@ -132,7 +132,7 @@ async fn flushes_of_a_second_on_all_nodes_keep_the_leader_and_the_pace() {
             "looking delays receipts"
         );
         lab.repair().await?;
-        let after = last_election(lab)?;
+        let after = last_raft_election(lab)?;
         ensure!(before == after, "from {before:?} to {after:?}");
         Ok(())
     });
@@ -145,8 +145,8 @@ async fn poll_monitoring(lab: &Lab) -> anyhow::Result<()> {
     let page = ports::reserve(1)?[0];
     let canary = lab
         .tally()?
-        .line(&format!("canary --every 10 --metrics {page}"));
-    let canary = canary.arg("--key").arg(stage.canary_key());
+        .arg_line(&format!("canary --every 10 --metrics {page}"));
+    let canary = canary.arg("--key").arg(stage.canary_key_file());
     let canary = canary
         .arg("--state")
         .arg(stage.folder().join("canary-state"));

@@ -47,7 +47,7 @@ pub(super) struct Lab {
 }
 
 /// The calls that the checks have covered.
-pub(super) struct Counts {
+pub(super) struct CheckedCalls {
     pub(super) receipts: usize,
     pub(super) reads: usize,
 }
@@ -60,7 +60,7 @@ impl Lab {
         spares: u64,
         settings: &str,
         work: impl AsyncFnOnce(&Self) -> anyhow::Result<()>,
-    ) -> anyhow::Result<Counts> {
+    ) -> anyhow::Result<CheckedCalls> {
         let folder = tempfile::Builder::new().prefix("tally-faults-").tempdir()?;
         let (lab, spares) = Self::prepare(folder.path(), nodes, spares, settings)?;
         let supervised = try_join_all(lab.machines.values().map(Machine::supervise));
@@ -140,7 +140,7 @@ impl Lab {
         &self,
         spares: &Spares,
         work: impl AsyncFnOnce(&Self) -> anyhow::Result<()>,
-    ) -> anyhow::Result<Counts> {
+    ) -> anyhow::Result<CheckedCalls> {
         self.initialize(spares).await?;
         let work = async {
             self.traffic.longest_gap_since(Instant::now()).await?;
@@ -162,7 +162,7 @@ impl Lab {
             checks::linearizable(&history, &log)?;
             checks::traces(lines, members.len())?;
         }
-        Ok(Counts {
+        Ok(CheckedCalls {
             receipts: history.ids.len(),
             reads: history.reads,
         })
@@ -267,7 +267,7 @@ impl Lab {
                 self.traffic.longest_gap_since(Instant::now()).await?;
                 // The nodes tell each other once a second what they have signed.
                 sleep(Duration::from_secs(2)).await;
-                machine.refuse_snapshot().await?;
+                machine.expect_snapshot_refused().await?;
                 self.begin_replacement(node)?;
             }
             Kind::StalledDisk => machine.stall_disk()?,

@@ -23,7 +23,7 @@ use crate::switched::compile;
 const LIBRARIES: [&str; 2] = ["machine", "stall"];
 
 /// The exit code of a node that finds its own state inconsistent.
-const FAILED: i32 = 70;
+const STATE_INCONSISTENT: i32 = 70;
 /// The exit code of a node whose disk has failed.
 const DISK_FAILED: i32 = 74;
 /// The exit code of a node with a torn log that reaches too few others.
@@ -102,7 +102,7 @@ impl Machine {
         };
         machine.fault_settings.write_all_at(&NO_FAULTS, 0)?;
         fs::write(machine.folder.join("trace.jsonl"), "")?;
-        machine.boot()?;
+        machine.write_boot_id()?;
         Ok(machine)
     }
 
@@ -126,8 +126,8 @@ impl Machine {
         {
             let expected = self.expected_exit.get();
             // A flipped bit can end the node at any moment, and can reach the disk before that.
-            let has_noticed_bit =
-                self.has_flipped_bit.get() && matches!(status.code(), Some(FAILED | MUST_NOT_RUN));
+            let has_noticed_bit = self.has_flipped_bit.get()
+                && matches!(status.code(), Some(STATE_INCONSISTENT | MUST_NOT_RUN));
             let is_expected = expected.is_some() && status.code() == expected;
             ensure!(
                 is_expected || has_noticed_bit,
@@ -183,7 +183,7 @@ impl Machine {
         append(&logs.max().context("no write-ahead log")?, TORN_WRITE)?;
         self.expected_exit.set(Some(LOG_TORN));
         self.power_cuts.set(self.power_cuts.get() + 1);
-        self.boot()
+        self.write_boot_id()
     }
 
     pub(super) fn take_snapshot(&self) -> anyhow::Result<()> {
@@ -193,7 +193,7 @@ impl Machine {
     }
 
     /// Starts the node once on its snapshot, and demands that it ends.
-    pub(super) async fn refuse_snapshot(&self) -> anyhow::Result<()> {
+    pub(super) async fn expect_snapshot_refused(&self) -> anyhow::Result<()> {
         self.kill().await?;
         snapshots::put_back(&self.node_folder)?;
         self.expected_exit.set(Some(MUST_NOT_RUN));
@@ -300,7 +300,7 @@ impl Machine {
         Ok(())
     }
 
-    fn boot(&self) -> anyhow::Result<()> {
+    fn write_boot_id(&self) -> anyhow::Result<()> {
         let id = format!("boot-{}\n", self.power_cuts.get());
         Ok(fs::write(self.folder.join("boot_id"), id)?)
     }

@@ -15,7 +15,7 @@ pub(super) struct Newsroom {
     cursor: u64,
     last_event: u64,
     /// The leaves of the reports in the feed, in their order.
-    pub(super) reports: Vec<u64>,
+    pub(super) report_leaves: Vec<u64>,
     pub(super) events: usize,
 }
 
@@ -28,7 +28,7 @@ impl Newsroom {
             client: client.timeout(PATIENCE).build()?,
             cursor: 0,
             last_event: 0,
-            reports: Vec::new(),
+            report_leaves: Vec::new(),
             events: 0,
         })
     }
@@ -60,7 +60,7 @@ impl Newsroom {
         let reports = changes.filter(|it| it["kind"] == "report" || it["kind"] == "correction");
         let mut leaves: Vec<u64> = reports.filter_map(|it| it["leaf"].as_u64()).collect();
         leaves.sort_unstable();
-        self.reports.extend(leaves);
+        self.report_leaves.extend(leaves);
         self.cursor = next;
         Ok(())
     }

@@ -6,7 +6,7 @@ use tests::net::{API_PORT, CLIENT, PEER_PORT};
 
 /// The packets that a node loses.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(super) struct Packets {
+pub(super) struct PacketLoss {
     pub(super) direction: Direction,
     pub(super) ports: Ports,
     /// The place of the only node at the other end. Without it, the fault affects all.
@@ -38,7 +38,7 @@ pub(super) enum Ports {
     OwnPeerAndApi,
 }
 
-impl Packets {
+impl PacketLoss {
     /// A firewall lets no connection in. The node's own calls pass.
     pub(super) const CLOSED: Self = Self {
         direction: Direction::In,

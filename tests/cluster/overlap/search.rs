@@ -11,7 +11,7 @@ use receipt::OrderVerb;
 use serde_json::Value;
 use testkit::Random;
 use tests::audit::Log;
-use tests::figures::Figures;
+use tests::figures::TestMeasurements;
 use tests::load::Times;
 use tokio::time::{Instant, sleep};
 
@@ -127,7 +127,7 @@ async fn search(scenario: &'static str, nodes: u64, place: usize, cases: &[NodeF
         }
     }
     assert!(failures.is_empty(), "{failures:#?}");
-    Figures::of(scenario)
+    TestMeasurements::of(scenario)
         .count("faults", gaps.count())
         .time("longest_gap", gaps.percentile(100))
         .print();
@@ -178,7 +178,7 @@ async fn find_cases(nodes: u64, place: usize) -> Vec<NodeFault> {
 async fn try_fault(lab: &Lab, fault: &NodeFault, place: usize) -> anyhow::Result<Duration> {
     let ordinals = lab.wait_until_healthy().await?;
     let node = ordinals[place];
-    begin(lab, fault, node).await?;
+    begin_node_fault(lab, fault, node).await?;
     let begun = Instant::now();
     sleep(ONSET).await;
     let gap = lab.traffic.longest_gap_since(begun).await;
@@ -217,7 +217,11 @@ async fn try_fault(lab: &Lab, fault: &NodeFault, place: usize) -> anyhow::Result
     Ok(gap.max(lab.repair().await?))
 }
 
-pub(super) async fn begin(lab: &Lab, fault: &NodeFault, node: u64) -> anyhow::Result<()> {
+pub(super) async fn begin_node_fault(
+    lab: &Lab,
+    fault: &NodeFault,
+    node: u64,
+) -> anyhow::Result<()> {
     let machine = &lab.machines[&node];
     let inspector = lab.machines[&node].inspector()?;
     match fault {

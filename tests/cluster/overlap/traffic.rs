@@ -83,7 +83,7 @@ impl Traffic {
         following
             .await
             .context("the feed does not reach the last report")??;
-        let feed_reports = newsroom.reports;
+        let feed_reports = newsroom.report_leaves;
         ensure!(
             feed_reports.iter().eq(&receipted),
             "the feed has {feed_reports:?} of {receipted:?}"
@@ -233,7 +233,7 @@ fn photographs() -> Vec<Evidence> {
     let photograph = |number| Evidence {
         hash: sha256(&[number]),
         media_type: MediaType::parse("image/jpeg").unwrap(),
-        bytes: 250_000,
+        byte_count: 250_000,
     };
     let mut all: Vec<Evidence> = (0..PHOTOGRAPHS).map(photograph).collect();
     all.sort_by_key(|one| tlog::b64::encode_hash(&one.hash));

@@ -14,7 +14,7 @@ use axum::http::{StatusCode, Uri};
 use futures::{StreamExt, stream};
 use receipt::OrderVerb;
 use testkit::{Program, Random};
-use tests::figures::Figures;
+use tests::figures::TestMeasurements;
 use tests::snapshots;
 use tests::watchers::{self, Watchers};
 use tests::watching::Notification;
@@ -53,7 +53,7 @@ enum Fault {
     /// The machine of this node dies, with its monitoring.
     Death(u64),
     /// Only the monitoring of this node's machine dies, as with a machine of `--monitor`.
-    Monitor(u64),
+    MonitorDeath(u64),
     /// The leader's packets are late. It hands over by itself, and is slow again after it has got the lead back.
     SlowLeader,
     EmptyNode,
@@ -111,7 +111,11 @@ fn table() -> Vec<(Fault, Expected, Option<Expected>)> {
         (Fault::Death(1), at_risk, death),
         (Fault::Death(2), (NO_MARGIN, "TallyWatcherMissing"), death),
         (Fault::Death(3), at_risk, death),
-        (Fault::Monitor(3), (ATTENTION, "TallyWatcherMissing"), None),
+        (
+            Fault::MonitorDeath(3),
+            (ATTENTION, "TallyWatcherMissing"),
+            None,
+        ),
         (Fault::SlowLeader, (SLOW, "TallyLeaderSlow"), None),
         (Fault::EmptyNode, at_risk, outage),
         (Fault::LostLog, lost, Some(lost)),
@@ -187,7 +191,7 @@ async fn run_all(scenario: &'static str, cases: Vec<Case>) {
     let outcomes: Vec<_> = runs.buffer_unordered(4).collect().await;
     let failures: Vec<_> = outcomes.iter().filter_map(|it| it.as_ref().err()).collect();
     assert!(failures.is_empty(), "{failures:#?}");
-    Figures::of(scenario)
+    TestMeasurements::of(scenario)
         .count("cases", cases.len())
         .time(
             "longest_time_to_the_phone",
@@ -233,8 +237,15 @@ async fn try_case(lab: &Lab, case: &Case) -> anyhow::Result<Duration> {
         ensure!(runbook.contains(&message.alert), "{message:?}: {runbook}");
     }
     watched.agree_on(headline).await?;
-    let canary = watched.tally()?.line("canary --reports 1 --wait 10 --key");
-    let has_receipt = canary.arg(lab.stage.canary_key()).run_async().await.code == 0;
+    let canary = watched
+        .tally()?
+        .arg_line("canary --reports 1 --wait 10 --key");
+    let has_receipt = canary
+        .arg(lab.stage.canary_key_file())
+        .run_async()
+        .await
+        .code
+        == 0;
     ensure!(
         has_receipt != (headline == STOPPED),
         "a receipt: {has_receipt}"
@@ -287,13 +298,13 @@ impl<'l> WatchedCluster<'l> {
             .await?;
         match fault {
             Fault::None => {}
-            Fault::Leader(node_fault) => search::begin(lab, node_fault, leader).await?,
+            Fault::Leader(node_fault) => search::begin_node_fault(lab, node_fault, leader).await?,
             Fault::Death(node) => {
                 self.alive.retain(|it| it != node);
                 self.watchers.kill(*node)?;
                 lab.machines[node].kill().await?;
             }
-            Fault::Monitor(node) => self.watchers.kill(*node)?,
+            Fault::MonitorDeath(node) => self.watchers.kill(*node)?,
             Fault::SlowLeader => self.slow_down_twice(leader).await?,
             Fault::EmptyNode => {
                 lab.machines[&leader].kill().await?;
@@ -317,7 +328,7 @@ impl<'l> WatchedCluster<'l> {
             .await?;
         lab.delay(node, Duration::ZERO);
         lab.wait_until_healthy().await?;
-        search::begin(lab, &NodeFault::Order(OrderVerb::Transfer(0)), node).await?;
+        search::begin_node_fault(lab, &NodeFault::Order(OrderVerb::Transfer(0)), node).await?;
         lab.delay(node, delay);
         Ok(())
     }
@@ -331,9 +342,9 @@ impl<'l> WatchedCluster<'l> {
         };
         machines().try_for_each(|(_, it)| it.suspend())?;
         machines().try_for_each(|(_, it)| it.take_snapshot())?;
-        let canary = self.tally()?.line("canary --every 1 --reports 5 --key");
+        let canary = self.tally()?.arg_line("canary --every 1 --reports 5 --key");
         canary
-            .arg(self.lab.stage.canary_key())
+            .arg(self.lab.stage.canary_key_file())
             .run_async()
             .await
             .exits(0);
@@ -398,7 +409,7 @@ impl<'l> WatchedCluster<'l> {
         // The commands cannot see the watchers, and must say that chairs get receipts.
         let is_healthy = [GOOD, ATTENTION].contains(&expected);
         for command in ["status", "cluster status", "doctor", "doctor --readiness"] {
-            let answer = self.tally()?.line(command).run_async().await;
+            let answer = self.tally()?.arg_line(command).run_async().await;
             let readiness = answer.json["checks"][0]["says"]
                 .as_str()
                 .and_then(|it| it.split(':').next());
@@ -419,7 +430,7 @@ impl<'l> WatchedCluster<'l> {
             _ => " red",
         };
         for (monitoring, _) in self.watchers.running() {
-            let panel = &monitoring.figures().await?["Do chairs get receipts?"];
+            let panel = &monitoring.dashboard_figures().await?["Do chairs get receipts?"];
             let headline = panel.strip_suffix(colour).unwrap_or(panel);
             screens.insert(
                 format!("the dashboard of {}", monitoring.address()),

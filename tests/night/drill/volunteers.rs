@@ -29,7 +29,7 @@ pub(super) struct Volunteers<'a> {
     plan: &'a Plan,
     headquarters: Headquarters,
     /// The second entries from photographs.
-    typed: BTreeMap<UnitId, LeafHash>,
+    second_entries: BTreeMap<UnitId, LeafHash>,
 }
 
 impl<'a> Volunteers<'a> {
@@ -50,7 +50,7 @@ impl<'a> Volunteers<'a> {
             laptop,
             plan,
             headquarters,
-            typed: BTreeMap::new(),
+            second_entries: BTreeMap::new(),
         }
     }
 
@@ -79,7 +79,7 @@ impl<'a> Volunteers<'a> {
         let reviewer = self.headquarters.sign_in(3, "desk 3").await.unwrap();
         while let Some((item, unit_plan)) = self.next(&reviewer, Queue::Review).await {
             let unit = &unit_plan.unit.id;
-            if unit != overlooked && self.typed.contains_key(unit) {
+            if unit != overlooked && self.second_entries.contains_key(unit) {
                 self.take_photographed_figures(unit);
             } else {
                 self.accept(unit);
@@ -89,7 +89,10 @@ impl<'a> Volunteers<'a> {
     }
 
     pub(super) fn take_photographed_figures(&self, unit: &UnitId) {
-        self.review(unit, &format!("--take {}", self.typed[unit].to_hex()));
+        self.review(
+            unit,
+            &format!("--take {}", self.second_entries[unit].to_hex()),
+        );
     }
 
     fn accept(&self, unit: &UnitId) {
@@ -156,7 +159,7 @@ impl<'a> Volunteers<'a> {
                 .join(format!("drill/photographs/{unit}.1.jpg")),
         )
         .unwrap();
-        assert_eq!(operator.image(&picture).await.unwrap(), picture);
+        assert_eq!(operator.fetch_image(&picture).await.unwrap(), picture);
         if unit_plan.blotted_cell().is_some() {
             return;
         }
@@ -164,17 +167,17 @@ impl<'a> Volunteers<'a> {
         let evidence = vec![Evidence {
             hash: sha256(&picture),
             media_type,
-            bytes: picture.len().try_into().unwrap(),
+            byte_count: picture.len().try_into().unwrap(),
         }];
         let figures = Figures {
             worksheet: unit_plan.paper.clone(),
             evidence,
         };
         if is_silent {
-            self.sign(
+            self.sign_and_send(
                 Submission {
                     figures,
-                    ..self.report(unit_plan, Channel::Photo)
+                    ..self.submission(unit_plan, Channel::Photo)
                 }
                 .into(),
                 2,
@@ -187,8 +190,10 @@ impl<'a> Volunteers<'a> {
                 channel: Channel::Photo,
                 figures: figures.attested(),
             };
-            self.typed
-                .insert(unit, self.sign(Leaf::Attest(Box::new(attest)), 1).await);
+            self.second_entries.insert(
+                unit,
+                self.sign_and_send(Leaf::Attest(Box::new(attest)), 1).await,
+            );
         }
     }
 
@@ -206,10 +211,10 @@ impl<'a> Volunteers<'a> {
                 .unwrap();
             assert_eq!(code.find(' '), Some(3), "groups of three: {code}");
             let voucher = Some(receipt::VoucherCode::parse(code).unwrap());
-            self.sign(
+            self.sign_and_send(
                 Submission {
                     voucher,
-                    ..self.report(unit_plan, Channel::Phone)
+                    ..self.submission(unit_plan, Channel::Phone)
                 }
                 .into(),
                 2,
@@ -219,7 +224,7 @@ impl<'a> Volunteers<'a> {
         }
     }
 
-    fn report(&self, unit_plan: &UnitPlan, channel: Channel) -> Submission {
+    fn submission(&self, unit_plan: &UnitPlan, channel: Channel) -> Submission {
         let figures = Figures {
             worksheet: unit_plan.paper.clone(),
             evidence: Vec::new(),
@@ -245,7 +250,7 @@ impl<'a> Volunteers<'a> {
     }
 
     /// So many operators sign with their cards.
-    async fn sign(&self, leaf: Leaf, operators: usize) -> LeafHash {
+    async fn sign_and_send(&self, leaf: Leaf, operators: usize) -> LeafHash {
         let stage = self.laptop.stage;
         let keys: Vec<_> = self.headquarters.cards[..operators]
             .iter()

@@ -25,7 +25,7 @@ use crate::surface::{Surface, metric_names};
 const KIND: &str = "iowa-2020";
 
 /// The commands whose answers are stored.
-const QUESTIONS: [&str; 4] = ["results", "outlook", "trace c01-001", "trace c03-001"];
+const STORED_COMMANDS: [&str; 4] = ["results", "outlook", "trace c01-001", "trace c03-001"];
 
 /// The unit whose chair's card and correction are stored.
 const UNIT: &str = "c01-002";
@@ -45,7 +45,7 @@ pub(super) async fn record(release: &Path) -> anyhow::Result<()> {
     let mut demo = Demo::run()?;
     phone::record(demo.of_first_node("pages")?, &demo.folder, &night)?;
     write_json(&night.join("cards.json"), &demo.use_cards().await?)?;
-    files::write_answers(&demo.folder, &QUESTIONS, &night)?;
+    files::write_answers(&demo.folder, &STORED_COMMANDS, &night)?;
     let blank = output_of(tally_in(&demo.folder)?.args(["sheet", UNIT]))?;
     fs::write(night.join("sheet.toml"), with_one_supporter(&blank))?;
     demo.record_surface(release).await?;

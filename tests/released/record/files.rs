@@ -16,14 +16,14 @@ use crate::night::{election_in, env_variable, json_of, output_of, tally_in};
 /// Writes the first node's answers to these commands, the export and a backup. Returns the answers.
 pub(super) fn write_answers<'q>(
     folder: &Path,
-    questions: &[&'q str],
+    commands: &[&'q str],
     night: &Path,
 ) -> anyhow::Result<BTreeMap<&'q str, Value>> {
     let tally = || tally_in(folder);
     let nodes = env_variable(folder, "TALLY_NODES")?;
     let first_node = ["--nodes", nodes.split(',').next().context("find a node")?];
     let mut answers = BTreeMap::new();
-    for words in questions {
+    for words in commands {
         let answer = json_of(tally()?.args(words.split(' ')).args(first_node))?;
         answers.insert(*words, answer);
     }

@@ -48,7 +48,7 @@ const UNIT: &str = "alder-library";
 const MILL: &str = "alder-mill";
 
 /// The commands whose answers are stored.
-const QUESTIONS: [&str; 10] = [
+const STORED_COMMANDS: [&str; 10] = [
     "results",
     "results --unreleased --contest governor",
     "results --unreleased --contest house",
@@ -95,7 +95,7 @@ pub(super) fn record(night: &Path, publication: Publication) -> anyhow::Result<(
         as_publishers(tally_in(folder)?, &["close", "--reason", "all is counted"])?;
         as_publishers(tally_in(folder)?, &["certify"])?;
     }
-    let answers = files::write_answers(folder, &QUESTIONS, night)?;
+    let answers = files::write_answers(folder, &STORED_COMMANDS, night)?;
     check_answers(&answers, publication)?;
     fs::write(night.join("sheet.toml"), sheet(UNIT, 110))?;
     let cards = Cards {

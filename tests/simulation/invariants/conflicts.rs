@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 
 use ledger::View;
 
-use super::tally::reports_by_unit;
+use super::current_reports::reports_by_unit;
 use super::{Invariant, RunResults};
 
 #[derive(Default)]
@@ -27,7 +27,7 @@ impl Invariant for Conflicts {
             let shown = view.unit(&unit).unwrap();
             let shown: BTreeSet<u64> = shown
                 .iter()
-                .flat_map(|unit| &unit.rivals)
+                .flat_map(|unit| &unit.other_records)
                 .map(|rival| rival.leaf.index.get())
                 .collect();
             let mut chain = BTreeSet::from([head.hash]);

@@ -1,6 +1,6 @@
 //! No receipt without k flushed copies: when a receipt is verified, every signer must have the entry on disk, safe from
 //! a power cut (`promises.rs` checks this). The same applies to each earlier step: a reported flush, a vote and a
-//! cosignature (`place.rs`, `desk.rs`).
+//! cosignature (`host_state.rs`, `node_service.rs`).
 //!
 //! The disks are read at the moment of the receipt, so that a later flush cannot hide a false claim.
 

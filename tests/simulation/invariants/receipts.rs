@@ -1,7 +1,7 @@
 //! Every receipt that was verified during the run is still valid at the end, and its root is the
 //! final log's root at that size.
 
-use cluster_client::check_receipt;
+use cluster_client::verify_receipt_for;
 use tlog::TreeSize;
 
 use super::{Invariant, RunResults};
@@ -25,7 +25,7 @@ impl Invariant for Receipts {
             }
             self.evaluations += 1;
             let note = &run.stage.notes[promise.note_number];
-            let receipt = check_receipt(run.stage.election(), note, &promise.bytes)?;
+            let receipt = verify_receipt_for(run.stage.election(), note, &promise.bytes)?;
             if receipt.index().get() != promise.leaf {
                 return Err(format!("note {} has two places", promise.note_number));
             }

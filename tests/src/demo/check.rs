@@ -149,7 +149,7 @@ pub(super) async fn after_the_night(
         totals_equal_recomputed: parts.iter().all(|part| part.is_same_on_all_nodes),
         exports,
         parts,
-        units_held: whole.counts()?.held,
+        units_held: whole.unit_counts()?.held,
         statuses: idle.statuses,
         resident_kib: idle.resident_kib,
     })

@@ -62,7 +62,7 @@ pub(super) async fn populate(
         let phone = format!("515 555 {number}");
         (unit, ChairContact { name, phone })
     });
-    headquarters.list_chairs(cluster, listed).await?;
+    headquarters.upload_chair_list(cluster, listed).await?;
     for (number, report) in night.reports.iter().take(CALLS).enumerate() {
         let call = ChairRequestKind::Call {
             phone: format!("515 555 01{number:02}"),

@@ -181,7 +181,8 @@ impl Summary {
             results: checked.parts.first().map_or_default(results),
             contests: checked.parts.iter().filter_map(ContestTotals::of).collect(),
             delegates: (checked.parts.first().filter(|it| {
-                it.rules.contest().is_none() && it.rules.first_contest().delegate_rule().is_some()
+                it.rules.contest().is_none()
+                    && it.rules.first_contest().count_delegate_rule().is_some()
             }))
             .map(headline),
             feed,

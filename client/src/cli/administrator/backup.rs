@@ -78,13 +78,13 @@ fn inventory_json(file: &Path, inventory: &Inventory) -> Value {
         "kind": inventory.kind.to_string(),
         "fingerprint": Fingerprint::of(inventory.genesis).to_string(),
         "origin": inventory.origin.to_string(),
-        "manifest": inventory.manifest,
+        "manifest": inventory.manifest_version,
         "taken": inventory.taken_at.get(),
         "leaves": inventory.size.get(),
         "root": inventory.root.to_hex(),
         "level": inventory.level.as_str(),
         "files": inventory.files.len(),
-        "bytes": inventory.bytes(),
+        "bytes": inventory.total_bytes(),
     })
 }
 
@@ -105,9 +105,9 @@ fn describe(inventory: &Inventory) -> String {
         inventory.size,
         inventory.root.to_hex(),
         inventory.level.as_str(),
-        inventory.manifest,
+        inventory.manifest_version,
         inventory.files.len(),
-        inventory.bytes(),
+        inventory.total_bytes(),
     )
 }
 
@@ -146,8 +146,8 @@ pub(crate) fn verify_file(file: &Path, trust: &BundleFlags) -> CliResult<(Invent
 }
 
 /// Reads a whole backup. If a file in it is damaged, the failure names the file.
-fn read_backup(file: &Path, keep: FileRetention<'_>) -> CliResult<Inventory> {
-    read(file, keep).map_err(|error| match &error {
+fn read_backup(file: &Path, retention: FileRetention<'_>) -> CliResult<Inventory> {
+    read(file, retention).map_err(|error| match &error {
         ReadError::Disk(_) => {
             CliError::usage(format!("cannot read `{}`", file.display())).caused_by(&error)
         }
@@ -184,8 +184,8 @@ fn verify_unpacked(
     let is_consistent = inventory.genesis == *election.genesis()
         && inventory.election == *election.id()
         && inventory.kind == election.kind()
-        && manifest == Some(verified.manifest)
-        && inventory.manifest == verified.manifest
+        && manifest == Some(verified.manifest_version)
+        && inventory.manifest_version == verified.manifest_version
         && inventory.size == verified.size
         && inventory.root == verified.root
         && inventory.level == verified.level;

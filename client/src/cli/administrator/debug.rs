@@ -6,7 +6,7 @@ use std::io::{self, Read as _, Seek as _, SeekFrom};
 use std::net::{IpAddr, ToSocketAddrs as _};
 use std::path::{Path, PathBuf};
 
-use admin::auditor::backup::archive;
+use admin::auditor::backup::tar_of_texts;
 use admin::auditor::log::source::WebSource;
 use admin::health;
 use admin::members::View;
@@ -97,7 +97,7 @@ impl DebugBundle {
         for (_, text) in &mut texts {
             *text = redaction.apply(text);
         }
-        let bytes = archive(&texts)
+        let bytes = tar_of_texts(&texts)
             .ok_or_else(|| CliError::new(Exit::Failed, "a name is too long for the archive"))?;
         file_io::write_private(&self.out, &bytes)?;
         let file = self.out.display().to_string();

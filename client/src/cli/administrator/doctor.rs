@@ -9,7 +9,7 @@ mod health;
 pub(super) mod monitoring;
 mod readiness;
 
-use admin::health::Site;
+use admin::health::WebSite;
 use admin::members::View;
 use admin::members::checkup::{self, Check, Verdict};
 use admin::members::health::untested_nodes;
@@ -53,7 +53,7 @@ pub(crate) struct Doctor {
         hide_env_values = true,
         value_name = "URL"
     )]
-    results_site: Option<Site>,
+    results_site: Option<WebSite>,
     #[command(flatten)]
     readiness_flags: readiness::ReadinessFlags,
     #[command(flatten)]
@@ -178,7 +178,7 @@ impl Checkup {
 }
 
 /// Whether readers get current results.
-async fn check_results_site(site: &Site, ca_pem: &[u8]) -> Check {
+async fn check_results_site(site: &WebSite, ca_pem: &[u8]) -> Check {
     let fault = admin::health::check_results(site, ca_pem).await.err();
     let problem = fault.map(|cause| format!("{site} gives readers no current results: {cause}"));
     let passed = format!("{site} gives readers current results");

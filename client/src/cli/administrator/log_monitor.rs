@@ -226,7 +226,7 @@ impl LogMonitor {
     }
 
     fn file_name(&self) -> String {
-        format!("checkpoints-{}.json", self.fingerprint.code())
+        format!("checkpoints-{}.json", self.fingerprint.short_code())
     }
 }
 

@@ -114,7 +114,7 @@ impl RecoverCommand {
 /// What the publishers must do after a recovery.
 async fn publication_advice(connections: &Connections) -> &'static str {
     match effect::fetch_night_state(connections).await {
-        Some(night) if night.published == 0 && !night.shows_reports => {
+        Some(state) if state.published == 0 && !state.shows_reports => {
             "nothing is published; publishers check the results, then run `tally publish`"
         }
         Some(_) => {

@@ -6,7 +6,7 @@ use std::convert::Infallible;
 use std::time::Duration;
 
 use admin::health;
-use admin::health::{Comparison, Download, FileResponse, Site};
+use admin::health::{Comparison, Download, FileResponse, WebSite};
 use admin::members::View;
 use admin::members::checkup::{Check, Verdict};
 use cluster_client::connection::{Connections, NodeAddress};
@@ -49,7 +49,7 @@ pub(super) async fn check(page_hosts: &[NodeAddress], ca_pem: &[u8], view: &View
 
 /// Compares these sites until it is dropped, and tells each result.
 pub(super) async fn watch(
-    sites: Vec<Site>,
+    sites: Vec<WebSite>,
     ca_pem: Vec<u8>,
     connections: Connections,
     on_result: impl Fn(Comparison),
@@ -62,7 +62,7 @@ pub(super) async fn watch(
 
 /// Other scripts are expected during an upgrade.
 pub(super) async fn compare_once(
-    sites: &[Site],
+    sites: &[WebSite],
     ca_pem: &[u8],
     connections: &Connections,
 ) -> Comparison {
@@ -97,7 +97,7 @@ fn must_serve_our_scripts(view: &View) -> bool {
 
 /// The machines behind these named sites whose files differ or could not be compared.
 async fn differences(
-    sites: Vec<(String, Result<Site, &'static str>)>,
+    sites: Vec<(String, Result<WebSite, &'static str>)>,
     ca_pem: &[u8],
 ) -> Vec<(String, Difference)> {
     let expected: BTreeMap<String, Vec<u8>> = page_files::uncompressed_files().collect();

@@ -2,7 +2,7 @@
 
 use std::str::FromStr;
 
-use admin::health::{Comparisons, Monitor, Site, Targets, Verdict};
+use admin::health::{Comparisons, Monitor, Targets, Verdict, WebSite};
 use admin::members::View;
 use futures::future::OptionFuture;
 use receipt::Fingerprint;
@@ -15,7 +15,7 @@ use crate::cli::shared::{CliResult, Exit, NetworkFlags, OrFail, file_io};
 /// Asks the nodes. If `card_sites` is empty, the cards' addresses are those of the environment.
 pub(super) async fn fetch(
     network: &NetworkFlags,
-    mut card_sites: Vec<Site>,
+    mut card_sites: Vec<WebSite>,
 ) -> CliResult<(View, Verdict)> {
     let connections = network.connect()?;
     let ca_pem = file_io::read(network.ca_file()?)?;

@@ -3,7 +3,7 @@
 use std::net::SocketAddr;
 use std::path::PathBuf;
 
-use admin::health::{Monitor, Site, Targets};
+use admin::health::{Monitor, Targets, WebSite};
 use clap::Args;
 
 use crate::cli::shared::{CliResult, Exit, NetworkFlags, OrFail, Output, file_io, listener};
@@ -14,7 +14,7 @@ use crate::cli::shared::{CliResult, Exit, NetworkFlags, OrFail, Output, file_io,
 pub(crate) struct WatchFlags {
     /// The first address on the cards. The chairs' page is loaded from every machine behind it.
     #[arg(long, env = "TALLY_PAGES", hide_env_values = true, value_name = "URL")]
-    pages: Option<Site>,
+    pages: Option<WebSite>,
     /// The second address on the cards.
     #[arg(
         long,
@@ -22,7 +22,7 @@ pub(crate) struct WatchFlags {
         hide_env_values = true,
         value_name = "URL"
     )]
-    second_pages: Option<Site>,
+    second_pages: Option<WebSite>,
     /// The address at which the public reads the results.
     #[arg(
         id = "readers",
@@ -31,7 +31,7 @@ pub(crate) struct WatchFlags {
         hide_env_values = true,
         value_name = "URL"
     )]
-    results_site: Option<Site>,
+    results_site: Option<WebSite>,
     /// The folder of the backups.
     #[arg(
         long,
@@ -72,14 +72,14 @@ impl WatchFlags {
         Ok(monitor)
     }
 
-    pub(super) fn card_sites(&self) -> Vec<Site> {
+    pub(super) fn card_sites(&self) -> Vec<WebSite> {
         let card_sites = self.pages.iter().chain(&self.second_pages);
         card_sites.cloned().collect()
     }
 
     /// The given flags as lines for a service's file of settings.
     pub(super) fn env_lines(&self) -> String {
-        let text = |site: &Option<Site>| site.as_ref().map(Site::to_string);
+        let text = |site: &Option<WebSite>| site.as_ref().map(WebSite::to_string);
         let backups = self.backups.as_ref().map(|it| it.display().to_string());
         let variables = [
             ("PAGES", text(&self.pages)),

@@ -12,7 +12,7 @@ use cluster_client::disk::folder_of;
 use serde_json::{Value, json};
 use spreadsheet::TableError;
 use spreadsheet::past_results::{
-    Audit as AuditResult, Equivalents, FindingSubject, Fraction, LocatedFinding, RosterFiles,
+    Audit as AuditResult, Equivalents, FindingSubject, LocatedFinding, MatchRate, RosterFiles,
     Series, Snapshot, snapshot_files,
 };
 
@@ -128,9 +128,9 @@ impl Audit {
         let findings = findings
             .filter(|(code, _)| occurs_in_release(**code))
             .map(names);
-        let share = |fraction: Fraction| json!({ "reproduced": fraction.matching, "of": fraction.total, "percent": fraction.percent() });
+        let share = |fraction: MatchRate| json!({ "reproduced": fraction.matching, "of": fraction.total, "percent": fraction.percent() });
         let exact =
-            |fraction: Fraction| json!({ "exact": fraction.matching, "of": fraction.total });
+            |fraction: MatchRate| json!({ "exact": fraction.matching, "of": fraction.total });
         let reproduction = &audit.reproduction;
         let exact_sdes = &audit.exact_sdes;
         without_nulls(json!({
@@ -229,11 +229,11 @@ fn national_seats(rules: &ElectionRules, audit: &AuditResult) -> Vec<(String, u6
 /// The report for people: the totals, how well the rules explain the awards, and every contradiction, the most serious
 /// first.
 fn audit_text(audit: &AuditResult, rules: &ElectionRules, show_all: bool) -> String {
-    let share = |fraction: Fraction| match fraction.percent() {
+    let share = |fraction: MatchRate| match fraction.percent() {
         Some(percent) => format!("{fraction} ({percent} %)"),
         None => fraction.to_string(),
     };
-    let errors = Fraction {
+    let errors = MatchRate {
         matching: u64::try_from(audit.error_units().len()).unwrap_or(u64::MAX),
         total: audit.units.matching,
     };

@@ -87,7 +87,7 @@ pub(crate) async fn fetch(connections: &Connections, local: bool) -> CliResult<C
         local,
         unreleased: true,
     };
-    let answer = connections.any_file(|channel| async move {
+    let answer = connections.ask_any_file(|channel| async move {
         v1::canvass_client::CanvassClient::new(channel)
             .max_decoding_message_size(MAX_ANSWER_BYTES)
             .get_canvass(connections.request(request))

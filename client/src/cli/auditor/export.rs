@@ -297,7 +297,8 @@ async fn download(
     connections: &Connections,
     request: v1::GetExportRequest,
 ) -> CliResult<(String, Vec<ExportFile>)> {
-    let answer = connections.any_file_from(|channel| open_stream(connections, channel, &request));
+    let answer =
+        connections.ask_any_file_from(|channel| open_stream(connections, channel, &request));
     let (source, stream) = answer
         .await
         .map_err(|error| contest::no_answer("fetch the export", &error))?;
@@ -369,7 +370,7 @@ impl Feed {
                 contest: self.contest.id(),
             };
             let page = connections
-                .any_file(|channel| async {
+                .ask_any_file(|channel| async {
                     v1::exports_client::ExportsClient::new(channel)
                         .max_decoding_message_size(MAX_PAGE_BYTES)
                         .get_feed(connections.request(request.clone()))

@@ -170,7 +170,7 @@ fn check_receipt(
     };
     match verify_receipt(unverified, election) {
         Ok(receipt) if *receipt.leaf_hash().as_bytes() == *current_report.leaf_hash => {
-            let signers = receipt.signers().iter();
+            let signers = receipt.cosigners().iter();
             ReceiptState::Verified {
                 code: receipt.code().to_string(),
                 cosigned_by: signers.map(|it| it.id.as_str().to_owned()).collect(),

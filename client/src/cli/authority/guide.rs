@@ -11,7 +11,7 @@ use clap::{Args, ValueEnum};
 use cluster_client::chair;
 use jiff::ZonedDateTime;
 use print::pdf;
-use print::pdf::{Guide as GuidePage, Section, banner};
+use print::pdf::{Guide as GuidePage, GuideSection, banner};
 
 use crate::cli::shared::card_addresses::{
     ReadersFlag, ReportTelephoneFlag, SecondPagesFlag, parse_web_address,
@@ -176,9 +176,9 @@ fn with_advice(
     pages
 }
 
-fn steps_section<const STEPS: usize>(title: &str, texts: [&str; STEPS]) -> Section {
+fn steps_section<const STEPS: usize>(title: &str, texts: [&str; STEPS]) -> GuideSection {
     let items = (1..).zip(texts);
-    Section {
+    GuideSection {
         title: title.to_owned(),
         items: items
             .map(|(number, text): (u8, _)| (number.to_string(), text.to_owned()))
@@ -187,8 +187,11 @@ fn steps_section<const STEPS: usize>(title: &str, texts: [&str; STEPS]) -> Secti
 }
 
 /// The page's messages, each with its meaning for the reader.
-fn answers_section<const ANSWERS: usize>(title: &str, texts: [(&str, &str); ANSWERS]) -> Section {
-    Section {
+fn answers_section<const ANSWERS: usize>(
+    title: &str,
+    texts: [(&str, &str); ANSWERS],
+) -> GuideSection {
+    GuideSection {
         title: title.to_owned(),
         items: labelled_rows(texts),
     }

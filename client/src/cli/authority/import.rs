@@ -91,7 +91,7 @@ pub(crate) struct ImportPrecincts {
 #[derive(Debug, Clone, Default, PartialEq, Eq, Args)]
 pub(crate) struct ImportOptions {
     /// What the precincts report. The command asks if it is missing.
-    #[arg(long, value_name = "KIND", value_parser = questions::night_parser())]
+    #[arg(long, value_name = "KIND", value_parser = questions::template_parser())]
     night: Option<NightTemplate>,
     /// A candidate; repeat it for each. The command asks if there is none.
     #[arg(long = "candidate", value_name = "NAME")]
@@ -175,12 +175,14 @@ impl ImportOptions {
         old_rules: &ElectionRules,
         rules: &ElectionRules,
     ) -> CliResult<()> {
-        let old = old_rules.only_contest().and_then(|it| it.delegate_rule());
+        let old = old_rules
+            .only_contest()
+            .and_then(|it| it.count_delegate_rule());
         let Some((old, rules)) = old.zip(rules.only_contest()) else {
             return Ok(());
         };
         let flags = self.delegates.flag_values();
-        let is_lost = rules.delegate_rule().map_or_else(
+        let is_lost = rules.count_delegate_rule().map_or_else(
             || flags.allocation.is_none(),
             |new| {
                 new.threshold.or(old.threshold) != new.threshold && flags.threshold.is_none()
@@ -247,32 +249,32 @@ impl ImportOptions {
         output: Output,
     ) -> CliResult<ImportResult> {
         let dialogue = self.dialogue(output);
-        let night = self.choose_night(dialogue)?;
-        self.ballot.check(night)?;
+        let template = self.choose_template(dialogue)?;
+        self.ballot.check(template)?;
         let contests = self.contests.as_deref();
         let contests = contests.map(|it| ContestFile::read(it, tab, warn));
         let contests = contests.transpose()?;
         let contests = contests.as_ref();
         let (parsed_list, roster, (mut contest_list, sheets)) =
-            self.read_precincts(file, night, contests, output)?;
-        let mut roster = self.checked_roster(roster, night)?;
+            self.read_precincts(file, template, contests, output)?;
+        let mut roster = self.checked_roster(roster, template)?;
         let (rules, mut settings) = match contests {
             Some(_) => {
                 contest_file::warn_of_unassigned_districts(&contest_list, &sheets, warn);
                 winning_rule::ask_thresholds(&mut contest_list, dialogue)?;
-                let ballot = self.ballot.ballot(night, dialogue)?;
+                let ballot = self.ballot.ask_ballot(template, dialogue)?;
                 let names = contest_list.iter().flat_map(|it| &it.candidates);
-                let kinds = self.lines.choose(night, names, None, dialogue)?;
+                let kinds = self.lines.choose(template, names, None, dialogue)?;
                 let lines = (&ballot, &kinds);
                 let rules =
-                    candidates::rules_of_contests(night, &contest_list, &sheets, lines, warn)?;
+                    candidates::rules_of_contests(template, &contest_list, &sheets, lines, warn)?;
                 (rules, self.delegates_of(&contest_list)?)
             }
-            None => self.single_contest_rules(night, dialogue)?,
+            None => self.single_contest_rules(template, dialogue)?,
         };
         let rules = self
             .partial
-            .apply_or_ask(rules, night, &settings, dialogue)?;
+            .apply_or_ask(rules, template, &settings, dialogue)?;
         delegates::ask(&rules, &roster, &mut settings, dialogue, output)?;
         let rules = delegates::apply(rules, &roster, &settings, None)?;
         delegates::check_district_cells(&rules, &parsed_list)?;
@@ -283,7 +285,7 @@ impl ImportOptions {
         }
         questions::show_ballot(output, &rules, &roster);
         let imported = ImportResult {
-            night,
+            template,
             parsed_list,
             roster,
             rules,
@@ -293,15 +295,15 @@ impl ImportOptions {
     }
 
     /// The roster with the test line, if it gets one. Refuses one that is too long.
-    fn checked_roster(&self, mut roster: Roster, night: NightTemplate) -> CliResult<Roster> {
+    fn checked_roster(&self, mut roster: Roster, template: NightTemplate) -> CliResult<Roster> {
         if self.ballot.has_canary() {
-            roster = election::with_canary(&roster, night).map_err(|why| {
+            roster = election::with_canary(&roster, template).map_err(|why| {
                 CliError::usage("cannot add the canary")
                     .why(why)
                     .advise("give --no-canary")
             })?;
         }
-        size::check_units(&roster, DEFAULT_NAME, DEFAULT_VOUCHERS)
+        size::check_roster_size(&roster, DEFAULT_NAME, DEFAULT_VOUCHERS)
             .or_fail(Exit::Usage, "the list is too long for one election")?;
         Ok(roster)
     }
@@ -315,26 +317,26 @@ impl ImportOptions {
         allocations.any(|it| it.to_lowercase().contains("district"))
     }
 
-    fn choose_night(&self, dialogue: Dialogue) -> CliResult<NightTemplate> {
+    fn choose_template(&self, dialogue: Dialogue) -> CliResult<NightTemplate> {
         match (self.night, &self.contests) {
-            (Some(night), Some(_)) if night.elects_delegates() => {
+            (Some(template), Some(_)) if template.elects_delegates() => {
                 let what = format!(
                     "a night of the kind `{}` elects delegates, and cannot have several contests",
-                    night.as_str()
+                    template.as_str()
                 );
                 Err(CliError::usage(what).advise(
                     "give --night vote to count votes, or hold the caucus as an election of its own with --candidates",
                 ))
             }
-            (Some(night), _) => Ok(night),
-            (None, Some(_)) => questions::ask_night_of_contests(dialogue),
-            (None, None) => questions::ask_night(dialogue),
+            (Some(template), _) => Ok(template),
+            (None, Some(_)) => questions::ask_template_of_contests(dialogue),
+            (None, None) => questions::ask_template(dialogue),
         }
     }
 
     fn single_contest_rules(
         &self,
-        night: NightTemplate,
+        template: NightTemplate,
         dialogue: Dialogue,
     ) -> CliResult<(ElectionRules, Vec<DelegateSettings>)> {
         let list = self.read_candidates(dialogue)?;
@@ -343,17 +345,17 @@ impl ImportOptions {
         let delegates = self
             .delegates
             .flag_values()
-            .or(if night.elects_delegates() {
+            .or(if template.elects_delegates() {
                 DelegateSettings::default()
             } else {
                 list.delegates
             });
-        let ballot = self.ballot.ballot(night, dialogue)?;
-        let kinds = self.lines.choose(night, names.iter(), None, dialogue)?;
-        let is_question = election::is_question(&names) && !night.elects_delegates();
+        let ballot = self.ballot.ask_ballot(template, dialogue)?;
+        let kinds = self.lines.choose(template, names.iter(), None, dialogue)?;
+        let is_question = election::is_question(&names) && !template.elects_delegates();
         // The text of a question may speak of seats, and a caucus has none.
         let title = ballot.title.as_deref();
-        let title = title.filter(|_| !is_question && !night.elects_delegates());
+        let title = title.filter(|_| !is_question && !template.elects_delegates());
         let mut winning = self
             .winning
             .merge(title, list.winning, list.seats_doubt.as_deref())?;
@@ -365,7 +367,7 @@ impl ImportOptions {
             winning_rule::ask_threshold(&mut winning, name, dialogue)?;
         }
         let rules =
-            candidates::rules_of_one_contest(night, &names, (&ballot, &kinds), winning, warn)?;
+            candidates::rules_of_one_contest(template, &names, (&ballot, &kinds), winning, warn)?;
         Ok((rules, vec![delegates]))
     }
 

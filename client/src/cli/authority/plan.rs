@@ -243,7 +243,7 @@ pub(crate) fn parse_node_line(text: &str) -> Option<NodeLine> {
     Some(NodeLine {
         ordinal: ordinal.parse().ok()?,
         id: NodeId::parse(id)?,
-        log: VerifierKey::parse(log).ok()?,
+        log_key: VerifierKey::parse(log).ok()?,
         cosigner: VerifierKey::parse(cosigner).ok()?,
     })
 }

@@ -173,7 +173,7 @@ fn spare_sheet_rules<'r>(
     rules: &'r ElectionRules,
     sheets: &[ReportingSheet<'_>],
 ) -> Vec<&'r ElectionRules> {
-    let sheet_ids: BTreeSet<_> = sheets.iter().filter_map(|it| it.unit?.sheet()).collect();
+    let sheet_ids: BTreeSet<_> = sheets.iter().filter_map(|it| it.unit?.sheet_id()).collect();
     let kinds = rules
         .sheets()
         .filter(|(id, _)| sheet_ids.is_empty() || sheet_ids.contains(id));

@@ -64,7 +64,7 @@ fn warn_if_spare_was_used(session: &SigningSession, current: &CurrentReport) {
     let mut own_names = session.keys.iter().map(|key| key.verifier().name());
     if own_names.any(|name| slot_of(name.as_str()) == Some(Slot::A))
         && current
-            .reporters()
+            .report_signers()
             .any(|name| slot_of(name) == Some(Slot::B))
     {
         warn(

@@ -183,7 +183,7 @@ impl ReceiptVerdict {
     ) -> ReceiptVerdict {
         let (verdict, exit) = match &verification.verdict {
             Verdict::Recorded(_) | Verdict::RecordedHashOnly(_) => ("recorded", Exit::Done),
-            Verdict::NotYetWitnessed { .. } => ("not_yet_witnessed", Exit::CannotVerify),
+            Verdict::TooFewCosigners { .. } => ("not_yet_witnessed", Exit::CannotVerify),
             Verdict::NeedsNewerBundle { .. } if verification.needs_newer_program() => {
                 ("needs_newer_program", Exit::CannotVerify)
             }
@@ -203,9 +203,14 @@ impl ReceiptVerdict {
             ..ReceiptVerdict::default()
         };
         let (index, level, signers, lost) = match &verification.verdict {
-            Verdict::Recorded(it) => (it.index(), it.level(), it.signers(), it.lost()),
-            Verdict::RecordedHashOnly(it) => (it.index, it.level, &*it.signers, it.lost.as_ref()),
-            Verdict::NotYetWitnessed { .. }
+            Verdict::Recorded(it) => (
+                it.index(),
+                it.level(),
+                it.cosigners(),
+                it.lost_in_recovery(),
+            ),
+            Verdict::RecordedHashOnly(it) => (it.index, it.level, &*it.cosigners, it.lost.as_ref()),
+            Verdict::TooFewCosigners { .. }
             | Verdict::NeedsNewerBundle { .. }
             | Verdict::Invalid(_) => return result,
         };

@@ -6,7 +6,7 @@ use clap::Args;
 use cluster_client::connection::Connections;
 use proto::v1;
 use receipt::Leaf;
-use receipt::leaf::{CertifiedTotals, Close, DerivedTotals, TotalsRow};
+use receipt::leaf::{Close, DerivedTotals, TotalsRef, TotalsRow};
 use tlog::{LeafIndex, leaf_hash};
 
 use super::checked_log;
@@ -59,7 +59,7 @@ impl ActArgs for Certify {
     }
 }
 
-fn certification(session: &SigningSession, totals: &CertifiedTotals) -> Leaf {
+fn certification(session: &SigningSession, totals: &TotalsRef) -> Leaf {
     Leaf::Close(Close {
         header: session.header(),
         reason: totals.reason(),
@@ -101,7 +101,7 @@ async fn fetch_results(
 }
 
 /// Finds the newest totals among the first `leaves` leaves, searching backwards.
-async fn newest_totals(connections: &Connections, tree_size: u64) -> CliResult<CertifiedTotals> {
+async fn newest_totals(connections: &Connections, tree_size: u64) -> CliResult<TotalsRef> {
     let mut end = tree_size;
     while end > 0 {
         let from = end.saturating_sub(PAGE_SIZE);
@@ -112,7 +112,7 @@ async fn newest_totals(connections: &Connections, tree_size: u64) -> CliResult<C
             let page = fetch_entries(connections, next, end.saturating_sub(next)).await?;
             for entry in &page.entries {
                 if parse_totals(entry).is_some() {
-                    newest = Some(CertifiedTotals {
+                    newest = Some(TotalsRef {
                         index: LeafIndex::new(next),
                         hash: leaf_hash(entry),
                     });
@@ -142,7 +142,7 @@ fn parse_totals(entry: &[u8]) -> Option<DerivedTotals> {
 async fn show_results(
     session: &SigningSession,
     connections: &Connections,
-    certified: &CertifiedTotals,
+    certified: &TotalsRef,
     results: v1::ResultsSnapshot,
 ) -> CliResult<()> {
     let entry = current_report::fetch_entry(connections, certified.index.get()).await?;

@@ -99,7 +99,7 @@ impl SendChairList {
             })?;
         }
         drop(progress);
-        let precincts = election.latest().roster().precincts().count();
+        let precincts = election.latest().roster().real_units().count();
         let people = chairs.iter().map(|chair| chair.people.len()).sum::<usize>();
         let with_chair = chairs.iter().filter(|chair| !chair.people.is_empty());
         let with_end = chairs.iter().filter(|chair| chair.ends.is_some());

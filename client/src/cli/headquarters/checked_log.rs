@@ -6,7 +6,7 @@ use admin::auditor::log::source::LogLocation;
 use admin::auditor::log::verify::verify_and_read;
 use cluster_client::connection::Connections;
 use ledger::{Fault, LeafChange, Tables, UnitChange, UnitEvent, View};
-use receipt::leaf::CertifiedTotals;
+use receipt::leaf::TotalsRef;
 use receipt::{Fingerprint, Leaf};
 use results::{Announcement, Visibility};
 use tlog::{LeafIndex, leaf_hash};
@@ -20,7 +20,7 @@ use crate::cli::shared::{CliError, CliResult, Exit, OrFail, SigningSession, Word
 pub(super) async fn verify_and_describe(
     session: &SigningSession,
     connections: &Connections,
-    totals: &CertifiedTotals,
+    totals: &TotalsRef,
 ) -> CliResult<String> {
     let temporary = temporary_folder()?;
     let path = temporary.path();

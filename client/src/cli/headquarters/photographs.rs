@@ -4,7 +4,7 @@ use std::path::{Path, PathBuf};
 
 use admin::desks::{DeskClient, DeskError};
 use caucus::UnitId;
-use cluster_client::chair::read_request;
+use cluster_client::chair::sign_read_request;
 use files::dates::timestamp;
 use headquarters::Photograph;
 use tlog::{Hash, UnixSeconds, b64, sha256};
@@ -28,8 +28,9 @@ pub(super) async fn save(
     let what = "the photographs were not saved, and nothing was deleted";
     let failure = |error: DeskError| desk_failure(what, &error);
     // A request expires after some minutes, so each call gets its own.
-    let request =
-        || read_request(session.header(), registrar).or_fail(Exit::Usage, "this cannot be signed");
+    let request = || {
+        sign_read_request(session.header(), registrar).or_fail(Exit::Usage, "this cannot be signed")
+    };
     let photographs = desks.photographs(&request()?).await.map_err(failure)?;
     file_io::make_private_folder(folder)?;
     let _progress = Progress::start(session.output, "saving", photographs.len(), "photographs");

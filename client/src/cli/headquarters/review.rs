@@ -3,7 +3,7 @@
 use caucus::{Cell, FindingCode, UnitId};
 use clap::{ArgGroup, Args};
 use receipt::Leaf;
-use receipt::leaf::{ClaimedCell, Correction, Decision, Figures, FindingName};
+use receipt::leaf::{CellCorrection, ClaimedCell, Decision, Figures, FindingName};
 
 use super::dispute::{check_claims, checked_cells, parse_cell};
 use crate::cli::shared::chosen_report::ChosenReport;
@@ -80,7 +80,7 @@ impl ActArgs for Review {
             let was = cells
                 .iter()
                 .map(|it| (it.cell.clone(), old_number(&it.cell)));
-            return Ok(Leaf::Correction(Box::new(Correction {
+            return Ok(Leaf::CellCorrection(Box::new(CellCorrection {
                 header: session.header(),
                 unit,
                 of: report_hash,

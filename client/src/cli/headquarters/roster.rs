@@ -285,7 +285,7 @@ impl Merge {
             return Ok(());
         }
         let units = [session.unit(from).await, session.unit(into).await];
-        match units.each_ref().map(|unit| unit.as_ref()?.sheet()) {
+        match units.each_ref().map(|unit| unit.as_ref()?.sheet_id()) {
             [Some(one), Some(other)] if one != other => {
                 let why = format!("`{from}` has the sheet `{one}`, and `{into}` has `{other}`");
                 let what = "precincts with different contests cannot be merged";

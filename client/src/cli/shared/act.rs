@@ -117,7 +117,7 @@ fn pending_acts(session: &SigningSession, leaf: Leaf, answer: Option<&ActEffect>
                 | Leaf::Void(_)
                 | Leaf::Recanvass(_)
                 | Leaf::Recount(_)
-                | Leaf::Correction(_)
+                | Leaf::CellCorrection(_)
                 | Leaf::Roster(_)
                 | Leaf::Amend(_)
                 | Leaf::Close(_)

@@ -9,7 +9,7 @@ use clap::Args;
 use cluster_client::connection::{Connections, NodeAddress};
 use cluster_client::disk::Directory;
 use cluster_client::outbox::Outbox;
-use cluster_client::retry::Schedule;
+use cluster_client::retry::RetrySchedule;
 use receipt::Fingerprint;
 
 use super::expected_election::ExpectedElection;
@@ -187,10 +187,10 @@ pub(crate) struct RetryFlag {
 
 impl RetryFlag {
     /// The schedule of retries within these seconds.
-    pub(crate) fn schedule(self) -> Schedule {
-        Schedule {
+    pub(crate) fn schedule(self) -> RetrySchedule {
+        RetrySchedule {
             budget: Duration::from_secs(self.wait),
-            ..Schedule::default()
+            ..RetrySchedule::default()
         }
     }
 }

@@ -49,7 +49,7 @@ pub(crate) struct ReadersFlag {
         hide_env_values = true,
         value_name = "URL"
     )]
-    readers: Option<health::Site>,
+    readers: Option<health::WebSite>,
 }
 
 impl ReadersFlag {

@@ -68,7 +68,7 @@ impl SigningSession {
         };
         let answer = effect::fetch_for_request(connections, request.clone()).await;
         let hides_totals = |it: &ActEffect| {
-            let is_embargoed = it.before.as_ref().is_some_and(|night| night.embargoed);
+            let is_embargoed = it.before.as_ref().is_some_and(|state| state.embargoed);
             is_embargoed
                 && matches!(leaf, Leaf::Publish(_))
                 && it.refusal.is_empty()

@@ -21,12 +21,12 @@ pub(crate) fn candidates(rules: &ElectionRules) -> Vec<String> {
 }
 
 /// How each contest is won and where, in one line each. Empty for one contest in which the most votes win.
-pub(crate) fn winning_rules(rules: &ElectionRules, roster: &Roster) -> Vec<String> {
+pub(crate) fn how_won_lines(rules: &ElectionRules, roster: &Roster) -> Vec<String> {
     const MAX_NAMES: usize = 8;
     let contests = rules.parts().filter(|contest_rules| {
         rules.has_contests()
             || contest_rules.method() != Method::default()
-            || contest_rules.delegate_rule().is_some()
+            || contest_rules.count_delegate_rule().is_some()
             || non_candidate_remarks(contest_rules).next().is_some()
     });
     let lines = contests.map(|contest_rules| {
@@ -40,7 +40,7 @@ pub(crate) fn winning_rules(rules: &ElectionRules, roster: &Roster) -> Vec<Strin
         };
         let contest_roster = roster.part(rules, contest_rules);
         let split = contest_roster
-            .precincts()
+            .real_units()
             .filter(|unit| contest_rules.is_split_in(unit));
         let mut split: Vec<String> = split.map(|unit| unit.name.clone()).collect();
         let more = split.len().saturating_sub(MAX_NAMES);
@@ -48,7 +48,7 @@ pub(crate) fn winning_rules(rules: &ElectionRules, roster: &Roster) -> Vec<Strin
         split.extend((more > 0).then(|| format!("{more} more")));
         let split = (!split.is_empty())
             .then(|| format!("; only some voters have it in {}", listed(&split, "and")));
-        let precincts = counted(contest_roster.precincts().count(), "precinct");
+        let precincts = counted(contest_roster.real_units().count(), "precinct");
         let remark = if contest_rules.method().is_partial() {
             "; this count does NOT decide it"
         } else {
@@ -56,7 +56,7 @@ pub(crate) fn winning_rules(rules: &ElectionRules, roster: &Roster) -> Vec<Strin
         };
         let split = split.unwrap_or_default();
         let line_remarks: String = non_candidate_remarks(contest_rules).collect();
-        match contest_rules.delegate_rule() {
+        match contest_rules.count_delegate_rule() {
             Some(it) => format!(
                 "{name}: {} The votes are those of {precincts}{split}{line_remarks}.",
                 it.in_words()
@@ -101,8 +101,8 @@ pub(crate) fn with_contests(facts: Facts, rules: &ElectionRules, roster: &Roster
 /// Each sheet with its number of precincts and its contests. The canary is not counted.
 pub(crate) fn describe_sheets(rules: &ElectionRules, roster: &Roster) -> Vec<String> {
     let mut counts: BTreeMap<Option<&SheetId>, usize> = BTreeMap::new();
-    for unit in roster.precincts() {
-        let count = counts.entry(unit.sheet()).or_default();
+    for unit in roster.real_units() {
+        let count = counts.entry(unit.sheet_id()).or_default();
         *count = count.saturating_add(1);
     }
     let precincts = |id| counted(counts.get(&id).copied().unwrap_or_default(), "precinct");

@@ -42,7 +42,7 @@ impl CurrentReport {
             .skip_while(|it| leaf_hash(&it.note) != *hash);
         let mut corrected_cells = Vec::new();
         for entry in later {
-            if let Ok((Leaf::Correction(correction), _)) = Leaf::parse_entry(&entry.note) {
+            if let Ok((Leaf::CellCorrection(correction), _)) = Leaf::parse_entry(&entry.note) {
                 corrected_cells.extend(correction.was.into_iter().map(|(cell, _)| cell));
             }
         }
@@ -228,7 +228,7 @@ impl CurrentReport {
     }
 
     /// The names of the keys that have signed reports of the unit.
-    pub(crate) fn reporters(&self) -> impl Iterator<Item = &str> {
+    pub(crate) fn report_signers(&self) -> impl Iterator<Item = &str> {
         let reports = self.trail.iter().filter(|it| it.r#type == "submission");
         reports.flat_map(|it| &it.signers).map(String::as_str)
     }

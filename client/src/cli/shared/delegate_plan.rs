@@ -12,7 +12,7 @@ pub(crate) fn district_sizes<'r>(
     roster: &'r Roster,
 ) -> BTreeMap<Option<&'r DistrictId>, (u64, Option<u64>)> {
     let mut sizes = BTreeMap::new();
-    for unit in roster.precincts() {
+    for unit in roster.real_units() {
         let (precincts, voters) = sizes
             .entry(roster.district_of(rules, unit))
             .or_insert((0_u64, Some(0_u64)));
@@ -31,7 +31,7 @@ pub(crate) fn delegate_plans(rules: &ElectionRules, roster: &Roster) -> Vec<Stri
             .map_or_else(String::new, |it| format!(" for {}", it.name));
         Some(format!(
             "the delegates{name}:\n{}",
-            delegate_plan(part.delegate_rule()?, part, &roster.part(rules, part))
+            delegate_plan(part.count_delegate_rule()?, part, &roster.part(rules, part))
         ))
     });
     plans.collect()

@@ -240,7 +240,7 @@ impl Describer<'_> {
                     row("dispute", leaf_code(&answer.to)),
                 ]
             }
-            Leaf::Correction(correction) => self.correction(correction),
+            Leaf::CellCorrection(correction) => self.correction(correction),
             Leaf::Recanvass(recount) => self.recount("Recanvass", recount),
             Leaf::Recount(recount) => self.recount("Recount", recount),
             Leaf::Publish(publish) => vec![format!(
@@ -385,7 +385,7 @@ impl Describer<'_> {
         self.with_sheet(vec![heading], &recount.figures.attested())
     }
 
-    fn correction(&self, correction: &receipt::leaf::Correction) -> Vec<String> {
+    fn correction(&self, correction: &receipt::leaf::CellCorrection) -> Vec<String> {
         let after = &correction.figures.worksheet;
         let before = after.clone().with(correction.was.iter().cloned());
         let changes = super::current_report::change_lines(self.rules(), &before, after);
@@ -401,14 +401,14 @@ impl Describer<'_> {
         for file in &figures.evidence {
             let media_type = file.media_type.as_str();
             let hash = file.hash.to_hex();
-            let text = format!("{media_type}, {} bytes, sha256 {hash}", file.bytes);
+            let text = format!("{media_type}, {} bytes, sha256 {hash}", file.byte_count);
             lines.push(row("evidence", text));
         }
         lines
     }
 
-    fn roster_change(&self, amendment: &RosterEdit) -> String {
-        match amendment {
+    fn roster_change(&self, edit: &RosterEdit) -> String {
+        match edit {
             RosterEdit::Add(unit) => format!("Add to the roster: {}", unit.to_line()),
             RosterEdit::Close(unit) => format!(
                 "{} does not meet; reports for it do not count",

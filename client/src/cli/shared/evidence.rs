@@ -36,6 +36,6 @@ fn from_file(file: &Path) -> CliResult<Evidence> {
     Ok(Evidence {
         hash: sha256(&bytes),
         media_type,
-        bytes: u64::try_from(bytes.len()).unwrap_or(u64::MAX),
+        byte_count: u64::try_from(bytes.len()).unwrap_or(u64::MAX),
     })
 }

@@ -33,7 +33,7 @@ pub(crate) fn parse_lines<T>(
     path: &Path,
     parse: impl FnOnce(&str) -> Result<T, LineError>,
 ) -> CliResult<Result<T, LineError>> {
-    let lines = text::lines(&read_text(path)?);
+    let lines = text::normalize_lines(&read_text(path)?);
     Ok(parse(&lines.text).map_err(|error| LineError {
         line: lines.file_line(error.line),
         what: error.what,

@@ -2,7 +2,7 @@
 
 use std::path::Path;
 
-use assets::pages::{PageFiles, policy};
+use assets::pages::{PageFiles, security_policy};
 
 use super::warn;
 
@@ -49,7 +49,7 @@ fn with_nodes(html: &str, nodes: &[String]) -> String {
         "{charset}\n<meta http-equiv=\"Content-Security-Policy\" content=\"{}\">\n\
          <meta name=\"referrer\" content=\"no-referrer\">\n\
          <meta name=\"tally-nodes\" content=\"{}\">",
-        policy(nodes),
+        security_policy(nodes),
         nodes.join(" ")
     );
     html.replacen(charset, &head, 1)

@@ -45,7 +45,7 @@ impl SigningSession {
         let key = self.first_key()?;
         let mut header = self.header();
         header.time = UnixSeconds::new(header.time.get().saturating_sub(BACKDATE_SECONDS));
-        let note = chair::read_request(header, key)
+        let note = chair::sign_read_request(header, key)
             .or_fail(Exit::Failed, "cannot ask the nodes about the reason")?;
         let request = GetEffectRequest {
             text: leaf.text(),

@@ -48,17 +48,17 @@ pub(crate) async fn compare_second_entry(client: &Client, leaf: &Leaf) -> Option
     let rules = client.election().latest().rules();
     let changes = current_report::change_lines(rules, &current.worksheet, &worksheet).join("\n  ");
     let is_irreplaceable = rules.has_safeguards() && rules.has_embargo();
-    let note = if is_irreplaceable && current.state == "held" {
+    let caveat = if is_irreplaceable && current.state == "held" {
         "\nA secretary's new entry does not replace one from the time of the embargo that differed: reviewers decide."
     } else {
         ""
     };
     Some(if changes.is_empty() {
-        format!("\nYour numbers agree with the current report. The precinct is {state}.{note}")
+        format!("\nYour numbers agree with the current report. The precinct is {state}.{caveat}")
     } else {
         format!(
             "\nYour numbers DIFFER from the current report (report -> yours). The precinct is {state}.\n  {changes}\n\
-             Compare both with the paper. If yours are wrong, run `tally attest` again; otherwise the chair corrects her report.{note}"
+             Compare both with the paper. If yours are wrong, run `tally attest` again; otherwise the chair corrects her report.{caveat}"
         )
     })
 }

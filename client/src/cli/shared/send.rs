@@ -100,7 +100,7 @@ pub(crate) fn save(outbox: &Outbox<Directory>, note: &SignedNote) -> CliResult<E
     let mut name = base_name.clone();
     let mut copies: u32 = 1;
     loop {
-        match outbox.keep(&name, note.bytes()) {
+        match outbox.store(&name, note.bytes()) {
             Ok(()) => return Ok(name),
             Err(OutboxError::NameTaken(_))
                 if copies < MAX_COPIES && has_same_text(outbox, &name, note) =>
@@ -138,7 +138,7 @@ pub(crate) async fn deliver(
     match client.submit_signed(note).await {
         Delivery::Receipted(delivery) => {
             // The receipt has been verified. The note is delivered once the receipt is saved.
-            outbox.keep_receipt(name, &delivery.bytes)?;
+            outbox.store_receipt(name, &delivery.bytes)?;
             let rival_status = rival::fetch_status(&client, &delivery).await;
             let path = outbox.disk().path().join(format!("{name}.receipt"));
             let mut result = receipted_result(result, &path, &delivery, rival_status);
@@ -198,7 +198,7 @@ fn receipted_result(
     } else {
         ""
     };
-    let nodes: Vec<&str> = proof.signers().iter().map(|it| it.id.as_str()).collect();
+    let nodes: Vec<&str> = proof.cosigners().iter().map(|it| it.id.as_str()).collect();
     SendResult {
         message: format!(
             "{verdict}\n  leaf     {}\n  code     {}{paper_hint}\n  cosigned by {}\n  receipt  {}",

@@ -47,7 +47,7 @@ pub(crate) fn check(
         // A key of the same name that was enrolled on the night has another id and is not in the
         // bundle.
         let known_key = find_key(election, line.name.as_str());
-        if let Some((key, holder)) = known_key.filter(|(key, _)| key.is_claimed_by(line)) {
+        if let Some((key, purpose)) = known_key.filter(|(key, _)| key.is_claimed_by(line)) {
             if !key.verifies(&text, line) {
                 return Err(CliError::invalid(format!(
                     "the signature by `{}` is not valid",
@@ -55,7 +55,7 @@ pub(crate) fn check(
                 ))
                 .advise("the note was changed after it was signed; create it again"));
             }
-            check_allowed(&required, leaf.unit(), &holder, line.name.as_str())?;
+            check_allowed(&required, leaf.unit(), &purpose, line.name.as_str())?;
         }
     }
     let mut signers: Vec<String> = signatures.iter().map(|it| it.name.to_string()).collect();
@@ -68,9 +68,9 @@ pub(crate) fn check(
         let listed = find_key(election, name).filter(|(known, _)| known == key.verifier());
         let by_name =
             || slot_of(election, name).map(|(unit, slot)| KeyPurpose::Slot { unit, slot });
-        let holder = listed.map(|(_, holder)| holder).or_else(by_name);
-        if let Some(holder) = holder {
-            check_allowed(&required, leaf.unit(), &holder, name)?;
+        let purpose = listed.map(|(_, purpose)| purpose).or_else(by_name);
+        if let Some(purpose) = purpose {
+            check_allowed(&required, leaf.unit(), &purpose, name)?;
         }
         signers.push(name.to_owned());
     }
@@ -110,13 +110,13 @@ fn needed_signatures(election: &Election, leaf: &Leaf) -> usize {
 fn check_allowed(
     required: &Signers,
     unit: Option<&UnitId>,
-    holder: &KeyPurpose,
+    purpose: &KeyPurpose,
     name: &str,
 ) -> CliResult<()> {
-    if required.allows(unit, holder) {
+    if required.allows(unit, purpose) {
         return Ok(());
     }
-    let owner = match holder {
+    let owner = match purpose {
         KeyPurpose::Role(role) => format!("a key of role {role}"),
         KeyPurpose::Slot { unit, slot } => {
             format!("the key of {} of {unit}", describe::slot_holder(*slot))
@@ -151,7 +151,7 @@ pub(crate) fn find_key(election: &Election, name: &str) -> Option<(VerifierKey, 
     };
     Role::ALL.iter().copied().find_map(key_of_role).or_else(|| {
         let (unit, slot) = slot_of(election, name)?;
-        let key = election.latest().chair_key(&unit, slot)?;
+        let key = election.latest().key_of_slot(&unit, slot)?;
         Some((key, KeyPurpose::Slot { unit, slot }))
     })
 }

@@ -133,7 +133,7 @@ fn explain_fallback(output: Output, error: &FetchError) {
 /// The folder of a fetched bundle. Its name has the short code, for either form of the fingerprint. The full
 /// fingerprint is checked when the bundle is opened.
 fn cache_folder(outbox: &Path, fingerprint: &Fingerprint) -> PathBuf {
-    outbox.join(format!("bundle-{}", fingerprint.code()))
+    outbox.join(format!("bundle-{}", fingerprint.short_code()))
 }
 
 fn saved_bundle(flags: &BundleFlags, outbox: &Path) -> CliResult<Option<VerifiedElection>> {

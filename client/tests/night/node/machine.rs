@@ -89,7 +89,7 @@ impl v1::cluster_server::Cluster for Api {
             responses.status.run += 1;
         }
         self.requests.lock().unwrap().orders.push(order);
-        let result = match responses.order.clone() {
+        let result = match responses.order_answer.clone() {
             Ok(obeyed) => Result::Obeyed(obeyed),
             Err(refusal) => Result::Refused(refusal),
         };

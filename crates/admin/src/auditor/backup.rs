@@ -35,7 +35,7 @@ pub use inventory::{INVENTORY, Inventory, ListedFile};
 pub use read::{Damage, FileRetention, ReadError, read, read_inventory};
 pub use write::{BackupFacts, WriteError, write};
 
-pub use tar::archive;
+pub use tar::tar_of_texts;
 
 /// An operation on a file or a folder failed.
 #[derive(Debug, thiserror::Error)]

@@ -14,7 +14,7 @@ impl DeskClient {
     }
 
     /// Sends an administrator's findings to every node. Each answers with the list that supervisors now see.
-    pub async fn share_findings(
+    pub async fn share_checks(
         &self,
         findings: &Findings,
         key: &SignerKey,

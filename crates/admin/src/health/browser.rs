@@ -16,14 +16,14 @@ use reqwest::{Certificate, Client, ClientBuilder, Response};
 use tokio::time::timeout;
 
 use crate::health::observation::{MachineProbe, SiteProbe};
-use crate::health::site::Site;
+use crate::health::site::WebSite;
 use crate::health::wording;
 
 /// How long a machine may take to send a page.
 const PAGE_TIMEOUT: Duration = Duration::from_secs(4);
 
 /// Checks that readers get current results at this address. The error says what they get instead.
-pub async fn check_results(site: &Site, ca_pem: &[u8]) -> Result<(), String> {
+pub async fn check_results(site: &WebSite, ca_pem: &[u8]) -> Result<(), String> {
     match Browser::new(ca_pem).results_age(site).await {
         Ok(age) if age > limits::RESULTS_AGE_SECONDS => Err(format!(
             "the results are {} old",
@@ -70,12 +70,12 @@ impl Browser {
         }
     }
 
-    pub(crate) async fn probe_site(&self, site: &Site) -> SiteProbe {
+    pub(crate) async fn probe_site(&self, site: &WebSite) -> SiteProbe {
         probe_each(site, |address| self.probe_machine(site, address)).await
     }
 
     /// Reads only the certificates of the machines behind an address.
-    pub(crate) async fn certificates_at(&self, site: &Site) -> SiteProbe {
+    pub(crate) async fn certificates_at(&self, site: &WebSite) -> SiteProbe {
         let probe = async |address| MachineProbe {
             address,
             node: None,
@@ -85,12 +85,12 @@ impl Browser {
         probe_each(site, probe).await
     }
 
-    async fn expiry_at(&self, site: &Site, address: SocketAddr) -> Option<u64> {
+    async fn expiry_at(&self, site: &WebSite, address: SocketAddr) -> Option<u64> {
         let host = site.0.host_str().filter(|_| site.0.scheme() == "https")?;
         Some(self.certificate_reader.expiry(host, address).await?.get())
     }
 
-    async fn probe_machine(&self, site: &Site, address: SocketAddr) -> MachineProbe {
+    async fn probe_machine(&self, site: &WebSite, address: SocketAddr) -> MachineProbe {
         let page = with_retry(|| self.load_page(site, address));
         let expiry = self.expiry_at(site, address);
         let (load_result, node, expiry) =
@@ -105,7 +105,7 @@ impl Browser {
         }
     }
 
-    async fn load_page(&self, site: &Site, machine: SocketAddr) -> Result<(), String> {
+    async fn load_page(&self, site: &WebSite, machine: SocketAddr) -> Result<(), String> {
         let page = self.get(site, machine, "/report").await?;
         if let Some(served) = page.headers().get("tally-genesis")
             && self.genesis.as_ref().is_some_and(|own| served != own)
@@ -119,14 +119,14 @@ impl Browser {
     }
 
     /// A web server with exported pages has no status.
-    async fn node_at(&self, site: &Site, machine: SocketAddr) -> Result<String, String> {
+    async fn node_at(&self, site: &WebSite, machine: SocketAddr) -> Result<String, String> {
         let status = self.text(site, machine, "/v1/status").await?;
         let node = between(&status, "\"node\":\"", '"').ok_or("no node")?;
         Ok(node.to_owned())
     }
 
     /// The age of the oldest results. A reader may meet any machine behind the address, and some browsers try no other.
-    pub(crate) async fn results_age(&self, site: &Site) -> Result<u64, String> {
+    pub(crate) async fn results_age(&self, site: &WebSite) -> Result<u64, String> {
         let machines = resolve(site).await?;
         let ages = join_all(machines.iter().map(|it| self.results_age_at(site, *it))).await;
         let mut oldest = 0;
@@ -137,7 +137,7 @@ impl Browser {
     }
 
     /// A cache keeps the header with the time at which a leader last confirmed the results.
-    async fn results_age_at(&self, site: &Site, machine: SocketAddr) -> Result<u64, String> {
+    async fn results_age_at(&self, site: &WebSite, machine: SocketAddr) -> Result<u64, String> {
         let answer = with_retry(|| self.get(site, machine, "/v1/page/totals")).await?;
         let as_of = answer.headers().get("tally-as-of");
         let as_of = as_of.and_then(|it| it.to_str().ok()?.parse().ok());
@@ -145,12 +145,22 @@ impl Browser {
         Ok(SystemClock::start().unix().get().saturating_sub(as_of))
     }
 
-    async fn text(&self, site: &Site, machine: SocketAddr, path: &str) -> Result<String, String> {
+    async fn text(
+        &self,
+        site: &WebSite,
+        machine: SocketAddr,
+        path: &str,
+    ) -> Result<String, String> {
         let answer = self.get(site, machine, path).await?;
         answer.text().await.map_err(describe_error)
     }
 
-    async fn get(&self, site: &Site, machine: SocketAddr, path: &str) -> Result<Response, String> {
+    async fn get(
+        &self,
+        site: &WebSite,
+        machine: SocketAddr,
+        path: &str,
+    ) -> Result<Response, String> {
         let request = self.client(site, machine)?.get(format!("{site}{path}"));
         let answer = request.send().await.map_err(describe_error)?;
         if answer.status().is_success() {
@@ -159,7 +169,7 @@ impl Browser {
         Err(format!("it answers {}", answer.status()))
     }
 
-    fn client(&self, site: &Site, machine: SocketAddr) -> Result<Client, String> {
+    fn client(&self, site: &WebSite, machine: SocketAddr) -> Result<Client, String> {
         let host = site.0.host_str().unwrap_or_default();
         let mut clients = self.clients.lock();
         let key = (host.to_owned(), machine);
@@ -172,7 +182,7 @@ impl Browser {
     }
 
     /// The settings for one machine behind a site.
-    pub(crate) fn builder(&self, site: &Site, machine: SocketAddr) -> ClientBuilder {
+    pub(crate) fn builder(&self, site: &WebSite, machine: SocketAddr) -> ClientBuilder {
         let host = site.0.host_str().unwrap_or_default();
         // A node that is empty or behind redirects only a visitor, so it cannot pass for the node that it names.
         let mode = HeaderValue::from_static("no-cors");
@@ -186,7 +196,7 @@ impl Browser {
     }
 }
 
-async fn probe_each<F>(site: &Site, probe: impl Fn(SocketAddr) -> F) -> SiteProbe
+async fn probe_each<F>(site: &WebSite, probe: impl Fn(SocketAddr) -> F) -> SiteProbe
 where
     F: Future<Output = MachineProbe>,
 {
@@ -198,7 +208,7 @@ where
     SiteProbe { site, machines }
 }
 
-pub(crate) async fn resolve(site: &Site) -> Result<Vec<SocketAddr>, String> {
+pub(crate) async fn resolve(site: &WebSite) -> Result<Vec<SocketAddr>, String> {
     let host = site.0.host_str().unwrap_or_default();
     let port = site.0.port_or_known_default().unwrap_or_default();
     let machines = machines_behind(&format!("{host}:{port}")).await;

@@ -14,7 +14,7 @@ use assets::runbooks;
 
 use crate::health::history::{CHART_MINUTES, History};
 use crate::health::observation::Observation;
-use crate::health::report::{ChartData, Health, Progress};
+use crate::health::summary::{ChartData, Health, Progress};
 use crate::health::verdict::{Problem, State, UNKNOWN_HEADLINE, Verdict};
 use crate::health::wording;
 

@@ -7,7 +7,7 @@ use futures::{StreamExt as _, TryStreamExt as _, stream};
 use reqwest::{Client, StatusCode};
 
 use crate::health::browser::{Browser, describe_error, resolve, with_retry};
-use crate::health::site::Site;
+use crate::health::site::WebSite;
 
 /// Files that are requested from one machine at a time.
 const PARALLEL_REQUESTS: usize = 8;
@@ -30,7 +30,7 @@ pub type Download = Result<BTreeMap<String, FileResponse>, String>;
 
 /// Requests these paths from each machine. It trusts `ca_pem` beside this machine's authorities.
 pub async fn download(
-    site: &Site,
+    site: &WebSite,
     ca_pem: &[u8],
     paths: &[String],
 ) -> Result<Vec<(SocketAddr, Download)>, String> {
@@ -49,7 +49,11 @@ pub async fn download(
     Ok(downloads)
 }
 
-async fn get(client: &Client, site: &Site, path: &str) -> Result<(String, FileResponse), String> {
+async fn get(
+    client: &Client,
+    site: &WebSite,
+    path: &str,
+) -> Result<(String, FileResponse), String> {
     let url = format!("{site}{path}");
     let response = with_retry(|| fetch_file(client, &url)).await?;
     Ok((path.to_owned(), response))

@@ -6,7 +6,7 @@ use crate::members::outage::Outage;
 use jiff::tz::TimeZone;
 
 use crate::health::observation::Observation;
-use crate::health::report::ChartMinute;
+use crate::health::summary::ChartMinute;
 
 pub(crate) const CHART_MINUTES: u64 = 60;
 

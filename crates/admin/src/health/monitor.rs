@@ -17,9 +17,9 @@ use crate::health::members::Members;
 use crate::health::observation::{
     BackupState, CanaryState, Comparison, Comparisons, ExternalChecks,
 };
-use crate::health::report::Health;
 use crate::health::server::LatestHealth;
-use crate::health::site::Site;
+use crate::health::site::WebSite;
+use crate::health::summary::Health;
 use crate::health::verdict::Verdict;
 use crate::health::{diagnosis, metrics};
 
@@ -34,9 +34,9 @@ pub struct Targets {
     /// The authority of the nodes' certificates, in PEM.
     pub ca_pem: Vec<u8>,
     /// The first and the second address on the cards.
-    pub card_sites: [Option<Site>; 2],
+    pub card_sites: [Option<WebSite>; 2],
     /// The address for readers of the results.
-    pub results_site: Option<Site>,
+    pub results_site: Option<WebSite>,
     pub backups: Option<PathBuf>,
 }
 
@@ -135,7 +135,11 @@ async fn probe_external(browser: &Browser, targets: &Targets) -> ExternalChecks 
         futures::join!(probe(first), probe(second), results_age, certificates);
     ExternalChecks {
         card_sites: [first, second],
-        results_url: targets.results_site.iter().map(Site::to_string).collect(),
+        results_url: targets
+            .results_site
+            .iter()
+            .map(WebSite::to_string)
+            .collect(),
         results_probe,
         results_age,
         backup: targets.backups.as_deref().map(newest_backup),

@@ -8,7 +8,7 @@ use crate::members::links::name_at;
 use cluster_client::clock::{Clock as _, SystemClock};
 use proto::v1::{NodeActivity, NodeStatus};
 
-use crate::health::site::Site;
+use crate::health::site::WebSite;
 
 /// All answers at one time.
 #[derive(Debug)]
@@ -84,7 +84,7 @@ impl ExternalChecks {
 
 #[derive(Debug, Clone)]
 pub(crate) struct SiteProbe {
-    pub(crate) site: Site,
+    pub(crate) site: WebSite,
     /// The machines behind its name, or why the name leads to none.
     pub(crate) machines: Result<Vec<MachineProbe>, String>,
 }

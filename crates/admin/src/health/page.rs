@@ -8,7 +8,7 @@ use assets::runbooks;
 use caucus::with_commas;
 use maud::{DOCTYPE, Html, html};
 
-use crate::health::report::{Badge, Health, NodePanel, Progress, Row};
+use crate::health::summary::{Badge, Health, NodePanel, Progress, Row};
 use crate::health::text::{
     NO_FIGURE, PROGRESS_TITLE, QUEUES_TITLE, RECEIPTS_TITLE, SERVICES_TITLE, WAIT_TITLE,
 };
@@ -157,7 +157,7 @@ fn rows(title: &str, rows: &[Row]) -> Html {
 fn badge(Badge { state, label }: Badge) -> Html {
     html! {
         span class={ "badge " (css_class(state)) } {
-            @if state != State::NotChecked { span aria-hidden="true" { (state.mark()) " " } }
+            @if state != State::NotChecked { span aria-hidden="true" { (state.symbol()) " " } }
             (label)
         }
     }

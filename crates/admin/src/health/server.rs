@@ -12,7 +12,7 @@ use axum::routing::get;
 use parking_lot::Mutex;
 
 use crate::health::page::{self, MAX_AGE};
-use crate::health::report::Health;
+use crate::health::summary::Health;
 
 const CSP: &str = "default-src 'none'; script-src 'self'; style-src 'self'; connect-src 'self'; \
                       base-uri 'none'; form-action 'none'";

@@ -7,9 +7,9 @@ use reqwest::Url;
 
 /// The address of a web site, such as `https://report.example`.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub struct Site(pub(crate) Url);
+pub struct WebSite(pub(crate) Url);
 
-impl FromStr for Site {
+impl FromStr for WebSite {
     type Err = &'static str;
 
     fn from_str(text: &str) -> Result<Self, Self::Err> {
@@ -22,7 +22,7 @@ impl FromStr for Site {
     }
 }
 
-impl fmt::Display for Site {
+impl fmt::Display for WebSite {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.write_str(self.0.as_str().trim_end_matches('/'))
     }

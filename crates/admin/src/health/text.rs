@@ -4,7 +4,7 @@ use std::fmt;
 
 use caucus::with_commas;
 
-use crate::health::report::{Badge, Health, Row};
+use crate::health::summary::{Badge, Health, Row};
 
 impl fmt::Display for Health {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
@@ -52,7 +52,7 @@ fn write_section(f: &mut fmt::Formatter<'_>, title: &str, rows: &[Row]) -> fmt::
 }
 
 fn write_row(f: &mut fmt::Formatter<'_>, name: &str, badge: Badge, message: &str) -> fmt::Result {
-    let mark = badge.state.mark();
+    let mark = badge.state.symbol();
     let label = badge.label;
     writeln!(f, "  {name:<21} {mark} {label:<16} {message}")
 }

@@ -40,7 +40,7 @@ pub(crate) enum State {
 }
 
 impl State {
-    pub(crate) const fn mark(self) -> &'static str {
+    pub(crate) const fn symbol(self) -> &'static str {
         match self {
             Self::Good => "✓",
             Self::NotChecked => "?",
@@ -60,7 +60,7 @@ impl Verdict {
 
 impl fmt::Display for Verdict {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "{} {}", self.state.mark(), self.headline)?;
+        write!(f, "{} {}", self.state.symbol(), self.headline)?;
         for problem in &self.problems {
             let message = &problem.message;
             let runbook = problem.runbook;

@@ -175,7 +175,7 @@ pub fn restartable(view: &View) -> Vec<String> {
 }
 
 /// The nodes that a check covers.
-fn scope_text(view: &View) -> &'static str {
+fn coverage_text(view: &View) -> &'static str {
     if view.responding().count() < view.nodes.len() {
         "every node that answers"
     } else {
@@ -283,7 +283,7 @@ fn check_disks(view: &View) -> Check {
         (free < limits::FREE_BYTES)
             .then(|| format!("{} has {} MiB left on its disk", status.node, free >> 20))
     });
-    let passed = format!("{} has room on its disk", scope_text(view));
+    let passed = format!("{} has room on its disk", coverage_text(view));
     let remedy = "ops/runbooks/TallyDiskFilling.md says what may be deleted, and what may not";
     Check::passed("room", passed).unless(Verdict::Failed, problems, remedy)
 }
@@ -326,7 +326,7 @@ fn check_versions(view: &View) -> Check {
     let names = versions.iter().copied().collect::<Vec<_>>().join(", ");
     let problems =
         (versions.len() > 1).then(|| format!("the nodes run different versions: {names}"));
-    let passed = format!("{} runs version {names}", scope_text(view));
+    let passed = format!("{} runs version {names}", coverage_text(view));
     let remedy = "finish the upgrade, or undo it, before the night: `tally cluster restart`";
     Check::passed("versions", passed).unless(Verdict::Warning, problems, remedy)
 }

@@ -126,7 +126,7 @@ pub fn unreachable_messages(view: &View) -> impl Iterator<Item = String> {
 
 /// The faults that a node reports about itself, without those that [`why_leaderless`] covers or that follow from broken
 /// links.
-pub fn root_faults(status: &NodeStatus, leaderless: bool) -> Vec<Fault<'_>> {
+pub fn primary_faults(status: &NodeStatus, leaderless: bool) -> Vec<Fault<'_>> {
     let mut faults = faults::list(status);
     let is_cut = |it: &Fault<'_>| it.cause == Cause::LinkBroken && it.severity == Severity::Failed;
     let is_unlinked = faults.iter().any(is_cut);
@@ -145,9 +145,9 @@ pub fn root_faults(status: &NodeStatus, leaderless: bool) -> Vec<Fault<'_>> {
     faults
 }
 
-/// The [`root_faults`] that concern this node alone. A drain is no fault, and [`links::faults`] judges the links.
+/// The [`primary_faults`] that concern this node alone. A drain is no fault, and [`links::faults`] judges the links.
 pub fn local_faults(status: &NodeStatus, leaderless: bool) -> impl Iterator<Item = Fault<'_>> {
-    let faults = root_faults(status, leaderless).into_iter();
+    let faults = primary_faults(status, leaderless).into_iter();
     faults.filter(|fault| ![Cause::Drained, Cause::LinkBroken].contains(&fault.cause))
 }
 
@@ -213,7 +213,7 @@ mod tests {
     }
 
     fn root_causes(status: &NodeStatus, leaderless: bool) -> Vec<Cause> {
-        let faults = root_faults(status, leaderless).into_iter();
+        let faults = primary_faults(status, leaderless).into_iter();
         faults.map(|fault| fault.cause).collect()
     }
 

@@ -6,7 +6,7 @@ use cluster_client::answer::NodeFailure;
 use cluster_client::clock::Clock;
 use cluster_client::connection::{self, Connections, NodeAddress};
 use futures::future::join_all;
-use proto::health::TEST_AGE_HEADER;
+use proto::health::SELF_TEST_HEADER;
 use proto::v1::node_status::Member;
 use proto::v1::{self, NodeStatus};
 use tonic::transport::Channel;
@@ -169,7 +169,7 @@ async fn fetch_status(
     if let Some(seconds) = test_age_seconds {
         request
             .metadata_mut()
-            .insert(TEST_AGE_HEADER, seconds.into());
+            .insert(SELF_TEST_HEADER, seconds.into());
     }
     let mut client = v1::status_client::StatusClient::new(channel);
     client.get_status(request).await

@@ -6,8 +6,8 @@ use core::cmp::Ordering;
 
 use super::{Award, TieToBreak, adjust_by_one};
 use crate::award_steps::{self, StepLog};
-use crate::count::{Delegates, People};
 use crate::id::GroupId;
+use crate::quantity::{Delegates, People};
 use crate::rules::HalfRounding;
 use crate::tie::TieKind;
 

@@ -8,9 +8,9 @@ use alloc::collections::BTreeSet;
 use alloc::vec::Vec;
 
 use super::open_questions::OpenUnit;
-use crate::count::Delegates;
 use crate::id::{DistrictId, GroupId};
 use crate::national_delegates::{Apportionment, OpenSeats, Votes};
+use crate::quantity::Delegates;
 use crate::results::Results;
 use crate::roster::Roster;
 use crate::rules::{ContestRules, DelegateRounding, DelegateRule};

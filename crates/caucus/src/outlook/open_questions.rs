@@ -5,9 +5,9 @@ use alloc::vec::Vec;
 
 use super::{OpenReason, UnitInput};
 use crate::ballots::BaseTerms;
-use crate::count::Delegates;
 use crate::delegates::{Award, award, delegates_to_elect};
 use crate::id::UnitId;
+use crate::quantity::Delegates;
 use crate::results::ResultRow;
 use crate::roster::{Unit, UnitKind};
 use crate::rules::{ContestRules, Pool, SheetRules};

@@ -29,9 +29,12 @@ pub fn lead_and_delegates_can_change(
         .filter_map(|it| OpenUnit::new(rules, it, claims))
         .collect();
     let open = Vec::from_iter(&open);
-    let delegates = delegate_bounds::can_change((rules, roster), results, &open);
+    let delegates_may_move = delegate_bounds::can_change((rules, roster), results, &open);
     if rules.award().is_none() {
-        return Ok((vote_bounds::can_change(rules, ranking, &open), delegates));
+        return Ok((
+            vote_bounds::can_change(rules, ranking, &open),
+            delegates_may_move,
+        ));
     }
     let totals = reported_totals(rules, roster, units)?;
     let scale = Scale::of(roster.sections());
@@ -39,7 +42,7 @@ pub fn lead_and_delegates_can_change(
     let can_overtake = input.can_overtake(&OutlookArea::Statewide, ranking);
     Ok((
         can_overtake || !ranking.doubtful_units().is_empty(),
-        delegates,
+        delegates_may_move,
     ))
 }
 
@@ -47,7 +50,7 @@ impl OutlookInput<'_> {
     pub(super) fn with_outcome(&self, mut outlook: Outlook) -> Outlook {
         let area = outlook.area.clone();
         let results = self.results;
-        let open = self.open_precincts(&area);
+        let open = self.open_units_in(&area);
         let ranking = match &area {
             OutlookArea::Statewide => Ranking::of(self.rules, &results.statewide, &[]),
             OutlookArea::District(id) => {
@@ -64,7 +67,7 @@ impl OutlookInput<'_> {
             let is_open = |it: &super::Rival| {
                 it.decision != Decision::Decided && it.open.total() > Score::zero()
             };
-            let is_decided = outlook.decision == Decision::Decided && !delegates_can_change;
+            let is_decided = outlook.lead_decision == Decision::Decided && !delegates_can_change;
             return Outlook {
                 can_change: delegates_can_change
                     || can_end_tie
@@ -82,16 +85,16 @@ impl OutlookInput<'_> {
         }
         // The questions are sized against one rival. Write-ins and a threshold are none.
         let has_other_rival =
-            is_simple_plurality && can_change && outlook.decision == Decision::Decided;
+            is_simple_plurality && can_change && outlook.lead_decision == Decision::Decided;
         if has_other_rival
             || national.is_some()
-            || ranking.threshold().is_some()
+            || ranking.votes_needed().is_some()
             || outlook.questions.is_empty()
         {
             outlook.questions = questions_by_max_votes(&open);
         }
         if has_other_rival {
-            outlook.decision = Decision::NotDecidableYet;
+            outlook.lead_decision = Decision::NotDecidableYet;
         }
         let can_change = can_change || delegates_can_change;
         let is_tied = match &national {
@@ -142,7 +145,7 @@ impl OutlookInput<'_> {
         })
     }
 
-    fn open_precincts(&self, area: &OutlookArea) -> Vec<&OpenUnit<'_>> {
+    fn open_units_in(&self, area: &OutlookArea) -> Vec<&OpenUnit<'_>> {
         let counties = self.counties.values();
         let counties = counties.filter(|(county, ..)| area.includes(county.district.as_ref()));
         let units = counties.flat_map(|(_, _, units)| units);

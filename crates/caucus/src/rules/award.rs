@@ -5,9 +5,9 @@ use alloc::vec::Vec;
 use core::fmt;
 
 use crate::column::ColumnId;
-use crate::count::{Delegates, People};
 use crate::form::Sum;
 use crate::id::{DistrictId, PoolId};
+use crate::quantity::{Delegates, People};
 use crate::tie::Chance;
 
 /// How delegates are awarded.

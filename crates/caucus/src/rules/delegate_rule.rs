@@ -9,9 +9,9 @@ use alloc::vec::Vec;
 use core::fmt;
 
 use super::RequiredShare;
-use crate::count::Delegates;
 use crate::id::{DistrictId, GroupId};
 use crate::phrases::{counted, listed, with_full_stops};
+use crate::quantity::Delegates;
 
 /// The national delegates of a count, and the rule that divides them. Both shares are of the votes.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]

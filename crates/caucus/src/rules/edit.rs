@@ -153,7 +153,7 @@ fn contest_of<'o>(
     row: &GroupId,
 ) -> Option<(&'o mut ContestOutline, Option<GroupId>)> {
     let (id, group) = match outline.contests.first()?.heading {
-        Some(_) => ContestId::split_row(row).map(|(id, group)| (Some(id), group))?,
+        Some(_) => ContestId::parse_row(row).map(|(id, group)| (Some(id), group))?,
         None => (None, Some(row.clone())),
     };
     let contest = outline.contests.iter_mut().find(|it| it.id() == id)?;

@@ -17,12 +17,12 @@ use super::{
     AwardInputs, AwardRules, AwardVariant, ElectionRules, Group, HEADING, HalfRounding, MAX_GROUPS,
     NationalRules, Pool, Rounding, SatelliteStep, Share, ViabilityRule, ViabilityStep,
 };
-use crate::count::{Delegates, MAX_DELEGATES, People, parse_number};
 use crate::form::Form;
 use crate::id::{DistrictId, GroupId, PoolId};
 use crate::line_kind::{LineKind, LineKinds};
 use crate::line_reader::{LineError, Lines, field, parse_name};
 use crate::local_time::LocalTime;
+use crate::quantity::{Delegates, MAX_DELEGATES, People, parse_number};
 use crate::telephone::Telephone;
 
 /// The most lines of one kind: as many as there may be groups, and far more than any contest has
@@ -112,8 +112,11 @@ fn check_counts(rules: &ElectionRules, text: &str) -> Result<(), LineError> {
         return Err(LineError::new(line, what));
     }
     // Each count with delegates has one such line.
-    let mut delegate_lines = line_numbers("delegates at-large ")
-        .zip(rules.parts().filter(|it| it.delegate_rule().is_some()));
+    let mut delegate_lines = line_numbers("delegates at-large ").zip(
+        rules
+            .parts()
+            .filter(|it| it.count_delegate_rule().is_some()),
+    );
     let error = delegate_lines
         .find_map(|(line, part)| Some(LineError::new(line, delegate_rule::why_invalid(part)?)));
     error.map_or(Ok(()), Err)

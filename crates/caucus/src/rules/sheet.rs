@@ -9,10 +9,10 @@ use super::{
     ViabilityRule,
 };
 use crate::column::{Cell, Column};
-use crate::count::{Delegates, People};
 use crate::form::Form;
 use crate::id::{ContestId, GroupId, PoolId};
 use crate::local_time::LocalTime;
+use crate::quantity::{Delegates, People};
 use crate::telephone::Telephone;
 
 /// The cells of a sheet, and how a caucus awards delegates by them.

@@ -60,7 +60,7 @@ impl ElectionRules {
                 }
             }
             write!(f, "{}", part.method())?;
-            if let Some(delegate_rule) = part.delegate_rule() {
+            if let Some(delegate_rule) = part.count_delegate_rule() {
                 write!(f, "{delegate_rule}")?;
             }
             for (id, kind) in &part.settings.line_kinds {

@@ -22,6 +22,7 @@ use serde::{Deserialize, Serialize};
 use crate::sheet::{BadSheet, CellValue, Game, Row, Sheet};
 use crate::typed;
 
+/// What a second entry has in one cell; a `caucus::Cell` is the cell's place on the sheet.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize)]
 #[serde(untagged)]
 pub enum Cell {

@@ -87,7 +87,7 @@ pub fn sign_report(
 }
 
 /// A signed request to read, for figures under an embargo and for headquarters' own data.
-pub fn read_request(header: Header, key: &SignerKey) -> Result<SignedNote, NoteError> {
+pub fn sign_read_request(header: Header, key: &SignerKey) -> Result<SignedNote, NoteError> {
     let text = ReadRequest::new(header).to_string();
     SignedNote::assemble(&text, vec![key.sign(&text)])
 }

@@ -16,7 +16,7 @@ use tokio::sync::Notify;
 use crate::bundle;
 use crate::clock::{Clock as _, SystemClock};
 use crate::connection::Connections;
-use crate::retry::{Delivery, Schedule, SlowNodes, deliver};
+use crate::retry::{Delivery, RetrySchedule, SlowNodes, deliver};
 
 /// Connections, and the election that verifies receipts. Clones share both, and what is known of slow
 /// nodes. Any number of notes may be sent at the same time.
@@ -26,7 +26,7 @@ pub struct Client {
     election: Arc<Election>,
     /// The same election with the newest versions that were fetched.
     newest: Arc<RwLock<Arc<Election>>>,
-    schedule: Schedule,
+    schedule: RetrySchedule,
     clock: SystemClock,
     slow_nodes: Arc<SlowNodes>,
 }
@@ -42,14 +42,14 @@ impl Client {
             connections,
             newest: Arc::new(RwLock::new(Arc::clone(&election))),
             election,
-            schedule: Schedule::default(),
+            schedule: RetrySchedule::default(),
             clock: SystemClock::start(),
             slow_nodes: Arc::default(),
         }
     }
 
     #[must_use]
-    pub fn with_schedule(mut self, schedule: Schedule) -> Client {
+    pub fn with_schedule(mut self, schedule: RetrySchedule) -> Client {
         self.schedule = schedule;
         self
     }
@@ -73,7 +73,7 @@ impl Client {
             &self.slow_nodes,
             note.bytes(),
             |receipt| {
-                check_receipt(&self.newest(), note, receipt)
+                verify_receipt_for(&self.newest(), note, receipt)
                     .inspect_err(|_| bad_receipt.notify_one())
             },
         );
@@ -108,7 +108,7 @@ impl Client {
 
 /// Verifies a receipt and checks that it is for this note. It compares texts, not bytes, because the same
 /// text signed twice is one leaf.
-pub fn check_receipt(
+pub fn verify_receipt_for(
     election: &Election,
     note: &SignedNote,
     bytes: &[u8],

@@ -290,12 +290,15 @@ impl Connections {
     }
 
     /// The same as [`ask_any`](Self::ask_any), for a file that a node may have to write first.
-    pub async fn any_file<T, F: Call<T>>(&self, ask: impl Fn(Channel) -> F) -> Result<T, Error> {
-        Ok(self.any_file_from(ask).await?.1)
+    pub async fn ask_any_file<T, F: Call<T>>(
+        &self,
+        ask: impl Fn(Channel) -> F,
+    ) -> Result<T, Error> {
+        Ok(self.ask_any_file_from(ask).await?.1)
     }
 
-    /// The same as [`any_file`](Self::any_file), with the node that has answered.
-    pub async fn any_file_from<T, F: Call<T>>(
+    /// The same as [`ask_any_file`](Self::ask_any_file), with the node that has answered.
+    pub async fn ask_any_file_from<T, F: Call<T>>(
         &self,
         ask: impl Fn(Channel) -> F,
     ) -> Result<(&NodeAddress, T), Error> {

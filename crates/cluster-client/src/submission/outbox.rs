@@ -134,7 +134,7 @@ impl<D: Disk> Outbox<D> {
 
     /// Stores a note. When this returns, the note survives a power cut; send it only then. Storing the
     /// same bytes again does nothing.
-    pub fn keep(&self, name: &EntryName, note: &[u8]) -> Result<(), Error> {
+    pub fn store(&self, name: &EntryName, note: &[u8]) -> Result<(), Error> {
         let file = name.file(NOTE_SUFFIX);
         let stored = match read_if_any(&self.disk, &file).map_err(disk_error("look for a note"))? {
             None => write_durably(&self.disk, &file, note),
@@ -156,7 +156,7 @@ impl<D: Disk> Outbox<D> {
     }
 
     /// Stores a receipt beside its note. The caller must have verified it.
-    pub fn keep_receipt(&self, name: &EntryName, receipt: &[u8]) -> Result<(), Error> {
+    pub fn store_receipt(&self, name: &EntryName, receipt: &[u8]) -> Result<(), Error> {
         self.mark(name, RECEIPT_SUFFIX, receipt)
     }
 

@@ -39,7 +39,7 @@ impl ReadKey {
             id: SubmissionId::from_bytes(SystemRandom.id()),
             time: notice.time,
         };
-        let note = super::chair::read_request(header, &self.key).ok()?;
+        let note = super::chair::sign_read_request(header, &self.key).ok()?;
         let mut value: AsciiMetadataValue =
             format!("Note {}", b64::encode(note.bytes())).parse().ok()?;
         value.set_sensitive(true);

@@ -39,7 +39,7 @@ pub trait Courier: Sync {
 
 /// The time limits and pauses of a delivery.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub struct Schedule {
+pub struct RetrySchedule {
     /// How long to try before the delivery ends with [`Delivery::NotYet`].
     pub budget: Duration,
     /// How long a node may wait for the cosignatures of one note.
@@ -51,10 +51,10 @@ pub struct Schedule {
     pub longest_pause: Duration,
 }
 
-impl Default for Schedule {
+impl Default for RetrySchedule {
     /// For a person at a keyboard: twenty seconds.
-    fn default() -> Schedule {
-        Schedule {
+    fn default() -> RetrySchedule {
+        RetrySchedule {
             budget: Duration::from_secs(20),
             cosignature_wait: Duration::from_secs(2),
             hedge_delay: Duration::from_millis(700),
@@ -144,7 +144,7 @@ pub struct NotYet {
 pub async fn deliver<T>(
     courier: &impl Courier,
     clock: &impl Clock,
-    schedule: &Schedule,
+    schedule: &RetrySchedule,
     slow_nodes: &SlowNodes,
     note: &[u8],
     verify: impl Fn(&[u8]) -> Result<T, String>,
@@ -345,7 +345,7 @@ impl DeliveryState {
     /// How long to wait before the next attempt. There is no pause while some nodes were not asked since
     /// the last one. After that the pause gets longer each time, and is never shorter than a busy node
     /// asked for.
-    fn pause(&mut self, schedule: &Schedule, node: usize) -> Duration {
+    fn pause(&mut self, schedule: &RetrySchedule, node: usize) -> Duration {
         self.failures_since_pause = self.failures_since_pause.saturating_add(1);
         if self.failures_since_pause < self.node_count {
             return Duration::ZERO;

@@ -76,7 +76,7 @@ impl ContestDelegates {
         let parts = records
             .rules
             .parts()
-            .filter(|it| it.delegate_rule().is_some());
+            .filter(|it| it.count_delegate_rule().is_some());
         let describe = |part, sheets| {
             let ranking = ranking(records, part, sheets);
             with_full_stops(ranking.iter().flat_map(|it| it.national_sentences(true)))

@@ -71,8 +71,8 @@ fn sum_reports(records: &Records, part: &ContestRules) -> (usize, Sums) {
         let Some(sheet) = record.and_then(|record| record.current()) else {
             continue;
         };
-        let is_precinct = !records.roster.is_test_line(unit);
-        reports += usize::from(is_precinct);
+        let is_real = !records.roster.is_test_line(unit);
+        reports += usize::from(is_real);
         let Some(sheet) = sheet.part(part) else {
             continue;
         };
@@ -86,7 +86,7 @@ fn sum_reports(records: &Records, part: &ContestRules) -> (usize, Sums) {
                 continue;
             }
             let group = cell.group.as_ref().map_or("", GroupId::as_str);
-            let state = is_precinct.then_some(("state", "")).into_iter();
+            let state = is_real.then_some(("state", "")).into_iter();
             for (level, area) in state.chain([(level, records.roster.area_of(unit))]) {
                 let key = [level, area, group, cell.column.as_str()].map(str::to_owned);
                 *sums.entry(key).or_default() += u128::from(*number);

@@ -17,7 +17,7 @@ pub struct Lines {
 /// become one character.
 ///
 /// `text` is the result of [`crate::text::decode`].
-pub fn lines(text: &str) -> Lines {
+pub fn normalize_lines(text: &str) -> Lines {
     let mut result = Lines {
         text: String::with_capacity(text.len()),
         numbers: Vec::new(),
@@ -54,7 +54,7 @@ mod tests {
     #[test]
     fn lines_drop_invisible_characters_and_keep_their_numbers() {
         let saved = "heading \n\n \t\ncounty\t1\u{a0}2\n  unit Jose\u{301}";
-        let lines = lines(saved);
+        let lines = normalize_lines(saved);
         assert_eq!(lines.text, "heading\ncounty 1 2\nunit Jos\u{e9}\n");
         let numbers: Vec<u32> = (1..=4).map(|line| lines.file_line(line)).collect();
         assert_eq!(numbers, [1, 4, 5, 6]);
@@ -63,7 +63,7 @@ mod tests {
     #[test]
     fn a_text_in_its_own_grammar_stays_as_it_is() {
         let text = "heading\nname  with two spaces\n";
-        assert_eq!(lines(text).text, text);
-        assert_eq!(lines("").text, "");
+        assert_eq!(normalize_lines(text).text, text);
+        assert_eq!(normalize_lines("").text, "");
     }
 }

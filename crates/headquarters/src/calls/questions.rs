@@ -33,7 +33,7 @@ impl<T: Tables> Actor<'_, '_, T> {
         let open_call = self.rows.open_call_of(&unit)?.filter(|call| call.id != id);
         let mut call = match open_call {
             Some(call) => call,
-            None => self.rows.question_call(unit, item_waits)?,
+            None => self.rows.new_question_call(unit, item_waits)?,
         };
         if self.rows.is_answered_by_report(&call)? {
             call.remarks.retain(|remark| !remark.is_question);
@@ -111,7 +111,7 @@ impl<T: Tables> Actor<'_, '_, T> {
 impl<T: Tables> Rows<'_, T> {
     /// Creates a call for a question. A call that consists only of questions gets the phone number of the chair's last
     /// call.
-    fn question_call(&mut self, unit: String, is_only_questions: bool) -> Result<Item, Fault> {
+    fn new_question_call(&mut self, unit: String, is_only_questions: bool) -> Result<Item, Fault> {
         let ended_items = if is_only_questions {
             self.all(ENDED_ITEMS)?
         } else {

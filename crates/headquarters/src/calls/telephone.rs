@@ -15,7 +15,7 @@ use crate::state::item::{Caller, Ending, Item, ItemContent};
 impl<T: Tables> Actor<'_, '_, T> {
     /// Creates a call for the person who is on the actor's telephone now.
     pub(crate) fn start_call(&mut self) -> Result<DeskReply, CommandError> {
-        self.rows.release_item(self.person.number)?;
+        self.rows.requeue_item_of(self.person.number)?;
         let content = ItemContent::call(String::new(), String::new(), Caller::Other);
         let mut item = self.rows.new_item(content, None)?;
         self.take_item(&mut item)

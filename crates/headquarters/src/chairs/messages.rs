@@ -134,7 +134,7 @@ impl<T: Tables> Headquarters<'_, T> {
     /// Messages to many chairs, the newest first, with the number of chairs who have read them.
     pub fn broadcasts(&self) -> Result<Vec<MessageView>, Fault> {
         let roster = self.rows.ledger().shared_roster()?;
-        let precincts = roster.iter().flat_map(|it| it.precincts());
+        let precincts = roster.iter().flat_map(|it| it.real_units());
         let precincts: BTreeSet<&str> = precincts.map(|it| it.id.as_str()).collect();
         let mut views = Vec::new();
         for sent in self.rows.all(MESSAGES)?.into_iter().rev() {
@@ -169,7 +169,7 @@ impl<T: Tables> Actor<'_, '_, T> {
     /// Sends a message that the actor has signed. If it answers the question that the actor works on, that question
     /// ends.
     pub(crate) fn send_message(&mut self, note: String) -> Result<DeskReply, CommandError> {
-        let (message, key) = self.signed_message(&note)?;
+        let (message, key) = self.verify_message(&note)?;
         check_message(&message.text)?;
         let own_item = self.rows.current_item(self.person.number)?;
         let answered_item = match &message.to {
@@ -205,7 +205,7 @@ impl<T: Tables> Actor<'_, '_, T> {
     }
 
     /// Parses a message and finds the actor's key that has signed it.
-    fn signed_message(&self, note: &str) -> Result<(ChairMessage, String), CommandError> {
+    fn verify_message(&self, note: &str) -> Result<(ChairMessage, String), CommandError> {
         let ledger = self.rows.ledger();
         let in_force = ledger.keys_of(self.person.role.signs_as())?;
         let own_keys = self.person.keys.iter().filter(|key| in_force.contains(key));
@@ -245,7 +245,7 @@ impl<T: Tables> Rows<'_, T> {
         question: String,
     ) -> Result<Item, CommandError> {
         check_message(&question)?;
-        let mut item = self.call_to_chair(unit)?;
+        let mut item = self.find_or_new_call(unit)?;
         if item.chair_questions.len() >= MAX_QUESTIONS {
             let what =
                 "headquarters has not answered your other questions yet; ask to be called instead";

@@ -142,7 +142,7 @@ impl<T: Tables> Actor<'_, '_, T> {
             let is_reminder = self.rows.has_rule_level(RuleLevel::NEEDLESS_CALLS_END)?
                 && self.rows.ledger().head(&unit)?.is_none()
                 && self.rows.open_call_of(unit.as_str())?.is_none();
-            let mut item = self.rows.call_to_chair(unit.to_string())?;
+            let mut item = self.rows.find_or_new_call(unit.to_string())?;
             if is_reminder {
                 // It only asks for her report, so the report ends it.
                 item.is_only_questions = true;
@@ -239,7 +239,7 @@ impl<T: Tables> Rows<'_, T> {
 
     /// The open call of a unit's chair, or a new one. A new call needs no number, because the chairs' phone list has
     /// hers.
-    pub(crate) fn call_to_chair(&mut self, unit: String) -> Result<Item, Fault> {
+    pub(crate) fn find_or_new_call(&mut self, unit: String) -> Result<Item, Fault> {
         if let Some(call) = self.open_call_of(&unit)? {
             return Ok(call);
         }

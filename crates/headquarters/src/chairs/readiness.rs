@@ -27,7 +27,7 @@ impl<T: Tables> Headquarters<'_, T> {
             .filter_map(|call| Some((call.unit.clone()?, call)))
             .collect();
         let mut views = Vec::new();
-        for unit in roster.precincts() {
+        for unit in roster.real_units() {
             let mut view = self.rows.chair_view(&unit.id)?;
             let area_id = roster.area_of(unit);
             view.name.clone_from(&unit.name);

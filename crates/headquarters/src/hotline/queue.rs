@@ -54,7 +54,7 @@ pub struct CallStatistics {
 
 /// All calls that wait or are being answered.
 #[derive(Debug, Clone, Default)]
-pub struct Queue {
+pub struct CallQueue {
     chairs: LaneState,
     others: LaneState,
     waiting: BTreeMap<CallId, (Lane, Position)>,
@@ -62,7 +62,7 @@ pub struct Queue {
     turns: u32,
 }
 
-impl Queue {
+impl CallQueue {
     /// An empty queue that continues after earlier calls.
     pub fn restore(history: CallStatistics) -> Self {
         let mut queue = Self {
@@ -210,8 +210,8 @@ mod tests {
         Duration::from_secs(seconds)
     }
 
-    fn queue(calls: impl IntoIterator<Item = (u64, Lane)>) -> Queue {
-        let mut queue = Queue::default();
+    fn queue(calls: impl IntoIterator<Item = (u64, Lane)>) -> CallQueue {
+        let mut queue = CallQueue::default();
         for (number, lane) in calls {
             queue.request(CallId(number), lane, at(number));
         }
@@ -228,7 +228,7 @@ mod tests {
 
     #[test]
     fn a_caller_who_is_called_back_keeps_the_place() {
-        let mut queue = Queue::default();
+        let mut queue = CallQueue::default();
         let first = CallId(0);
         queue.add_waiting(first, Lane::Chair, at(0), at(60));
         queue.add_waiting(CallId(1), Lane::Chair, at(1), at(1));
@@ -266,7 +266,7 @@ mod tests {
             turns: 12,
             ..CallStatistics::default()
         };
-        let mut after = Queue::restore(history);
+        let mut after = CallQueue::restore(history);
         for (number, lane) in calls {
             if taken.contains(&CallId(number)) {
                 after.add_taken(CallId(number), lane, at(50));

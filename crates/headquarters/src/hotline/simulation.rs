@@ -5,7 +5,7 @@ use std::num::NonZeroU32;
 use std::time::Duration;
 use std::vec::Vec;
 
-use crate::hotline::queue::{CallId, Lane, Queue};
+use crate::hotline::queue::{CallId, CallQueue, Lane};
 
 /// A call that will come.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -29,13 +29,13 @@ pub struct ServedCall {
 pub fn simulate(
     calls: &[Call],
     stations: NonZeroU32,
-    mut on_wait: impl FnMut(&Queue, CallId, Duration),
+    mut on_wait: impl FnMut(&CallQueue, CallId, Duration),
 ) -> Vec<ServedCall> {
     let mut upcoming: Vec<(CallId, Call)> = (0..).map(CallId).zip(calls.iter().copied()).collect();
     upcoming.sort_by_key(|(_, call)| call.at);
     let mut upcoming = upcoming.into_iter().peekable();
     let stations = usize::try_from(stations.get()).unwrap_or(usize::MAX);
-    let mut queue = Queue::default();
+    let mut queue = CallQueue::default();
     let mut active_calls: BTreeSet<(Duration, CallId)> = BTreeSet::new();
     let mut waiting = BTreeMap::new();
     let mut served = Vec::with_capacity(calls.len());

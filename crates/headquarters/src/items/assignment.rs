@@ -149,7 +149,7 @@ impl<T: Tables> Actor<'_, '_, T> {
                 }
             }
         }
-        self.rows.release_item(me)?;
+        self.rows.requeue_item_of(me)?;
         self.take_item(&mut item)
     }
 
@@ -172,13 +172,13 @@ impl<T: Tables> Actor<'_, '_, T> {
             }) if by == me => at,
             Some(_) | None => return Err(Refusal::NotYours.into()),
         };
-        let mut counts = self.rows.counts()?;
+        let mut counts = self.rows.item_counts()?;
         if let Some(totals) = counts.totals_for(&item.content) {
             totals.items = totals.items.saturating_sub(1);
             totals.worked_ms = totals.worked_ms.saturating_sub(item.time_worked(ended_at));
         }
-        self.rows.put_counts(&counts);
-        self.rows.release_item(me)?;
+        self.rows.put_item_counts(&counts);
+        self.rows.requeue_item_of(me)?;
         if let Some(mut person) = self.rows.person(me)? {
             person.ended = person.ended.saturating_sub(1);
             self.rows.put_person(&person);
@@ -197,7 +197,7 @@ impl<T: Tables> Actor<'_, '_, T> {
         }
         item.not_before = 0;
         item.for_supervisor = false;
-        self.rows.release_item(me)?;
+        self.rows.requeue_item_of(me)?;
         self.take_item(&mut item)
     }
 }
@@ -241,7 +241,7 @@ impl<T: Tables> Rows<'_, T> {
         &self,
         items: impl Iterator<Item = &'i Item> + Clone,
     ) -> Result<Option<ItemId>, Fault> {
-        if self.has_rule_level(RuleLevel::SECOND_READERS_FIRST)?
+        if self.has_rule_level(RuleLevel::SECOND_READINGS_FIRST)?
             && let Some(begun) = items.clone().find(|item| !item.readings.is_empty())
         {
             return Ok(Some(begun.id));
@@ -267,7 +267,7 @@ impl<T: Tables> Rows<'_, T> {
         present: &BTreeSet<PersonNumber>,
         is_eligible: impl Fn(&Item) -> bool,
     ) -> Result<Option<ItemId>, CommandError> {
-        let mut counts = self.counts()?;
+        let mut counts = self.item_counts()?;
         let callable = items
             .iter()
             .filter(|item| item.is_being_worked_on(present) || is_eligible(item));
@@ -276,12 +276,12 @@ impl<T: Tables> Rows<'_, T> {
             return Ok(None);
         };
         counts.turns = counts.turns.wrapping_add(1);
-        self.put_counts(&counts);
+        self.put_item_counts(&counts);
         Ok(Some(ItemId(id)))
     }
 
     /// Puts back the item that a person works on.
-    pub(crate) fn release_item(&mut self, person: PersonNumber) -> Result<(), CommandError> {
+    pub(crate) fn requeue_item_of(&mut self, person: PersonNumber) -> Result<(), CommandError> {
         if let Some(item) = self.current_item(person)? {
             self.requeue(item)?;
         }

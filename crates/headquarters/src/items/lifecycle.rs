@@ -32,9 +32,9 @@ impl<T: Tables> Rows<'_, T> {
         content: ItemContent,
         unit: Option<String>,
     ) -> Result<Item, Fault> {
-        let mut counts = self.counts()?;
+        let mut counts = self.item_counts()?;
         counts.items = counts.items.saturating_add(1);
-        self.put_counts(&counts);
+        self.put_item_counts(&counts);
         let item = Item::new(ItemId(counts.items), self.now, content, unit);
         self.put_item(&item);
         Ok(item)

@@ -203,13 +203,13 @@ impl<T: Tables> Rows<'_, T> {
     }
 
     fn end_and_count(&mut self, item: Item, by: PersonNumber, how: Ending) -> Result<(), Fault> {
-        let mut counts = self.counts()?;
+        let mut counts = self.item_counts()?;
         let worked_ms = item.time_worked(self.now);
         if let Some(totals) = counts.totals_for(&item.content) {
             totals.items = totals.items.saturating_add(1);
             totals.worked_ms = totals.worked_ms.saturating_add(worked_ms);
         }
-        self.put_counts(&counts);
+        self.put_item_counts(&counts);
         self.mark_ended(item, Some(by), how);
         Ok(())
     }

@@ -83,7 +83,7 @@ impl<T: Tables> Rows<'_, T> {
                 && !units_with_item.contains(open_unit.unit.id.as_str())
         });
         let priority = |open_unit: &OpenUnit| {
-            let is_undecided = open_unit.held_for.contains(&FindingCode::HeldByReview);
+            let is_undecided = open_unit.review_codes.contains(&FindingCode::HeldByReview);
             // How much a precinct can change the result: its delegates, or the people who may vote there.
             (is_undecided, Reverse(open_unit.unit.size()))
         };
@@ -95,7 +95,7 @@ impl<T: Tables> Rows<'_, T> {
     }
 
     pub(crate) fn units_with_open_recounts(&self) -> Result<Vec<UnitId>, Fault> {
-        if !self.has_rule_level(RuleLevel::COUNTS_ARE_TASKS)? {
+        if !self.has_rule_level(RuleLevel::RECOUNTS_ARE_TASKS)? {
             return Ok(Vec::new());
         }
         self.ledger().units_with_open_recounts()
@@ -120,7 +120,7 @@ impl<T: Tables> Rows<'_, T> {
             }
         }
         other_units.retain(|unit| !units_with_item.contains(unit.as_str()));
-        let under_review = ledger.counts()?.held;
+        let under_review = ledger.unit_counts()?.held;
         let mut waiting_count = under_review.saturating_add(to_u64(other_units.len()));
         for unit in units_with_item {
             let id = UnitId::parse(unit).ok();
@@ -134,7 +134,7 @@ impl<T: Tables> Rows<'_, T> {
     /// The units that have a dispute without an answer.
     pub(crate) fn disputed_units(&self) -> Result<Vec<OpenUnit>, Fault> {
         // The list takes a pass over all units, and most nights have no dispute.
-        if self.ledger().counts()?.disputed == 0 {
+        if self.ledger().unit_counts()?.disputed == 0 {
             return Ok(Vec::new());
         }
         let mut units = self.ledger().open_units()?;
@@ -149,7 +149,7 @@ impl<T: Tables> Rows<'_, T> {
             return Ok(Vec::new());
         };
         let attests = unit_view.attests.iter().map(|attest| attest.leaf);
-        let rivals = unit_view.rivals.iter().map(|rival| rival.leaf.index);
+        let rivals = unit_view.other_records.iter().map(|rival| rival.leaf.index);
         let current_leaf = unit_view.source.iter().map(|source| source.figures_leaf);
         let leaves: BTreeSet<LeafIndex> = attests.chain(rivals).chain(current_leaf).collect();
         let mut images: Vec<Image> = Vec::new();
@@ -158,7 +158,7 @@ impl<T: Tables> Rows<'_, T> {
             let attachments = match Leaf::parse_entry(&entry) {
                 Ok((Leaf::Submission(submission), _)) => submission.figures.evidence,
                 Ok((Leaf::Attest(attest), _)) => attest.figures.evidence,
-                Ok((Leaf::Correction(correction), _)) => correction.figures.evidence,
+                Ok((Leaf::CellCorrection(correction), _)) => correction.figures.evidence,
                 Ok(_) | Err(_) => Vec::new(),
             };
             for evidence in attachments {
@@ -167,7 +167,7 @@ impl<T: Tables> Rows<'_, T> {
                 if is_new && let Some(known_image) = self.get(IMAGES, &hash)? {
                     images.push(Image {
                         media_type: evidence.media_type.as_str().to_owned(),
-                        bytes: evidence.bytes,
+                        bytes: evidence.byte_count,
                         stored: known_image.stored,
                         shown: DisplaySettings::default(),
                         hash,

@@ -18,7 +18,7 @@ impl<T: Tables> Actor<'_, '_, T> {
         let mut item = self.waiting_item(id)?;
         let me = self.person.number;
         if !item.is_worked_on_by(me) {
-            self.rows.release_item(me)?;
+            self.rows.requeue_item_of(me)?;
             self.take_item(&mut item)?;
         }
         Ok(DeskReply::with_item(id))

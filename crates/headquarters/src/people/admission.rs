@@ -101,7 +101,7 @@ impl<T: Tables> Actor<'_, '_, T> {
         person.dismissed = true;
         self.rows.put_person(&person);
         self.rows.remove_sessions_of(number)?;
-        self.rows.release_item(number)?;
+        self.rows.requeue_item_of(number)?;
         Ok(DeskReply::DONE)
     }
 }

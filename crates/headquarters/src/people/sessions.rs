@@ -18,7 +18,7 @@ impl<T: Tables> Actor<'_, '_, T> {
     /// including those of earlier runs that were killed. An abandoned session would otherwise make the mailbox look
     /// unattended.
     pub(crate) fn sign_out(&mut self, session: &SecretHash) -> Result<DeskReply, CommandError> {
-        self.rows.release_item(self.person.number)?;
+        self.rows.requeue_item_of(self.person.number)?;
         match self.person.role {
             Role::Mailbox => self.rows.remove_sessions_of(self.person.number)?,
             Role::Operator | Role::Reviewer | Role::Supervisor | Role::Publisher => {

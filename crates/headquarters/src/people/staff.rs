@@ -52,8 +52,8 @@ impl<T: Tables> Actor<'_, '_, T> {
 impl<T: Tables> Rows<'_, T> {
     /// Applies a registrar's list. A list that has a time never replaces a later one.
     pub(crate) fn apply_staff_list(&mut self, staff: Staff) -> Result<DeskReply, CommandError> {
-        let has_proofs = self.has_rule_level(RuleLevel::PROVEN_ACTS)?;
-        let time = staff.time.filter(|_| has_proofs);
+        let checks_proofs = self.has_rule_level(RuleLevel::PROVEN_ACTS)?;
+        let time = staff.time.filter(|_| checks_proofs);
         self.check_list_time(time.unwrap_or_default())?;
         for entry in staff.people {
             if entry.number.0 >= FIRST_GUEST_NUMBER {
@@ -61,7 +61,7 @@ impl<T: Tables> Rows<'_, T> {
                 return Err(Refusal::malformed(what).into());
             }
             let old_person = self.person(entry.number)?;
-            let (card, card_key) = card_identity(entry.card, has_proofs)?;
+            let (card, card_key) = card_identity(entry.card, checks_proofs)?;
             let mut queue = None;
             let mut ended_items = 0;
             let mut lost_keys = BTreeSet::new();
@@ -95,7 +95,7 @@ impl<T: Tables> Rows<'_, T> {
                 lost_keys,
                 ..Person::new(entry.number, check_short_text(entry.name)?, entry.role)
             };
-            if let (Some(note), true) = (entry.signing, has_proofs) {
+            if let (Some(note), true) = (entry.signing, checks_proofs) {
                 let vkey = DeskKey::key_in(&note).ok_or(Refusal::BadSignature)?;
                 self.add_signing_key(&mut person, vkey, Some(note))?;
             }
@@ -177,11 +177,11 @@ impl<T: Tables> Rows<'_, T> {
 /// How a listed card is identified: by the hash of its code or by its public key.
 fn card_identity(
     card: ListedCard,
-    has_proofs: bool,
+    checks_proofs: bool,
 ) -> Result<(Option<SecretHash>, Option<String>), Refusal> {
     match card {
         ListedCard::Code(hash) => Ok((Some(hash), None)),
-        ListedCard::Key(key) if has_proofs => {
+        ListedCard::Key(key) if checks_proofs => {
             parse_key(&key)?;
             Ok((None, Some(key)))
         }

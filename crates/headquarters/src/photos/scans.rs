@@ -166,7 +166,7 @@ impl<T: Tables> Rows<'_, T> {
     }
 
     /// Applies a note about a copy. With one signature the copy waits, with two it is released.
-    pub(crate) fn release_scan(&mut self, note: &str) -> Result<DeskReply, CommandError> {
+    pub(crate) fn apply_scan_note(&mut self, note: &str) -> Result<DeskReply, CommandError> {
         let mut keys = self.ledger().keys_of(KeyRole::Publisher)?;
         keys.extend(self.ledger().keys_of(KeyRole::Reviewer)?);
         let (release, signer_count) = self.verify_signers::<ScanRelease>(note, 1, |_| Ok(keys))?;

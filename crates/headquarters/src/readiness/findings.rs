@@ -56,11 +56,11 @@ pub enum UnusableFindings {
 
 /// The newest finding for each topic. Runs on several machines add up.
 #[derive(Debug, Default)]
-pub struct SharedFindings(BTreeMap<Topic, Check>);
+pub struct DoctorChecks(BTreeMap<Topic, Check>);
 
-impl SharedFindings {
+impl DoctorChecks {
     /// Keeps findings whose signature the caller has verified. A run without evidence leaves an earlier proof in place.
-    pub fn keep(
+    pub fn store(
         &mut self,
         findings: Findings,
         genesis: &str,

@@ -1,4 +1,4 @@
-//! The order in which calls are taken: builds a [`crate::hotline::Queue`] from the open items.
+//! The order in which calls are taken: builds a [`crate::hotline::CallQueue`] from the open items.
 
 use std::collections::BTreeSet;
 use std::time::Duration;
@@ -18,9 +18,9 @@ pub(crate) fn queue<'a>(
     items: impl IntoIterator<Item = &'a Item>,
     counts: &ItemCounts,
     present: &BTreeSet<PersonNumber>,
-) -> hotline::Queue {
+) -> hotline::CallQueue {
     let [chair_calls, other_calls, ..] = counts.ended;
-    let mut queue = hotline::Queue::restore(CallStatistics {
+    let mut queue = hotline::CallQueue::restore(CallStatistics {
         turns: counts.turns,
         chairs: count_and_duration(chair_calls),
         others: count_and_duration(other_calls),

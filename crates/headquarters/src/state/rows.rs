@@ -114,11 +114,11 @@ impl<'a, T: Tables> Rows<'a, T> {
         self.overlay.into_changes()
     }
 
-    pub(crate) fn counts(&self) -> Result<ItemCounts, Fault> {
+    pub(crate) fn item_counts(&self) -> Result<ItemCounts, Fault> {
         Ok(self.get(ITEM_COUNTS, "")?.unwrap_or_default())
     }
 
-    pub(crate) fn put_counts(&mut self, counts: &ItemCounts) {
+    pub(crate) fn put_item_counts(&mut self, counts: &ItemCounts) {
         self.put(ITEM_COUNTS, "", counts);
     }
 

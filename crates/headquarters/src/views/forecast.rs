@@ -64,7 +64,7 @@ pub struct Forecast {
 impl<T: Tables> Headquarters<'_, T> {
     /// Computes the forecast from the pace and the people who are present.
     pub fn forecast(&self, pace: Pace) -> Result<Forecast, Fault> {
-        let [chair_calls, other_calls, ..] = self.rows.counts()?.ended;
+        let [chair_calls, other_calls, ..] = self.rows.item_counts()?.ended;
         let missing_reports = MissingReports {
             missing: pace.expected.saturating_sub(pace.reported),
             recent_reports: if pace.has_stopped() {

@@ -12,7 +12,7 @@ const DONE: DeskReply = DeskReply::Done { item: None };
 
 #[test]
 fn an_item_is_in_one_pair_of_hands_and_a_person_holds_one_item() {
-    let mut room = Room::with_first_rules(&[(1, Role::Operator), (2, Role::Operator)]);
+    let mut room = Room::at_first_rule_level(&[(1, Role::Operator), (2, Role::Operator)]);
     room.sign_in(1);
     room.sign_in(2);
     room.request_call(0);
@@ -34,7 +34,7 @@ fn an_item_is_in_one_pair_of_hands_and_a_person_holds_one_item() {
 /// If a tablet's battery is empty, the next person continues with what was typed there.
 #[test]
 fn item_of_a_silent_desk_returns_to_the_queue_with_its_cells() {
-    let mut room = Room::with_first_rules(&[(1, Role::Operator), (2, Role::Operator)]);
+    let mut room = Room::at_first_rule_level(&[(1, Role::Operator), (2, Role::Operator)]);
     room.sign_in(1);
     room.request_call(0);
     let taken_item = room.take_next(1, Queue::Calls).unwrap();
@@ -55,7 +55,7 @@ fn item_of_a_silent_desk_returns_to_the_queue_with_its_cells() {
 
 #[test]
 fn a_caller_proves_the_precinct_and_other_callers_wait_apart() {
-    let mut room = Room::with_first_rules(&[(1, Role::Operator)]);
+    let mut room = Room::at_first_rule_level(&[(1, Role::Operator)]);
     room.sign_in(1);
     let request = room.request(0, ChairRequestKind::NoCall);
     let stranger = room
@@ -104,7 +104,7 @@ fn a_caller_proves_the_precinct_and_other_callers_wait_apart() {
 /// A chair who also telephones does not wait twice, and is called at her current number.
 #[test]
 fn a_chair_who_telephones_keeps_the_place_that_she_has() {
-    let mut room = Room::with_first_rules(&[(1, Role::Operator)]);
+    let mut room = Room::at_first_rule_level(&[(1, Role::Operator)]);
     room.sign_in(1);
     room.request_call(0);
     room.request_call(1);
@@ -135,7 +135,7 @@ fn a_chair_who_telephones_keeps_the_place_that_she_has() {
 /// ends.
 #[test]
 fn a_call_that_broke_off_begins_anew() {
-    let mut room = Room::with_first_rules(&[(1, Role::Operator), (2, Role::Operator)]);
+    let mut room = Room::at_first_rule_level(&[(1, Role::Operator), (2, Role::Operator)]);
     room.sign_in(1);
     room.sign_in(2);
     room.request_call(0);
@@ -165,7 +165,7 @@ fn a_call_that_broke_off_begins_anew() {
 /// A single key marks a call as a prank, and it is next to other keys.
 #[test]
 fn an_item_that_was_ended_by_mistake_can_be_reopened() {
-    let mut room = Room::with_first_rules(&[(1, Role::Operator), (2, Role::Operator)]);
+    let mut room = Room::at_first_rule_level(&[(1, Role::Operator), (2, Role::Operator)]);
     room.sign_in(1);
     room.sign_in(2);
     room.request_call(0);
@@ -193,7 +193,7 @@ fn an_item_that_was_ended_by_mistake_can_be_reopened() {
 
 #[test]
 fn nothing_is_called_recorded_whose_leaf_does_not_exist() {
-    let mut room = Room::with_first_rules(&[(1, Role::Operator)]);
+    let mut room = Room::at_first_rule_level(&[(1, Role::Operator)]);
     room.sign_in(1);
     room.raise_rule_level();
     room.request_call(0);
@@ -216,7 +216,7 @@ fn nothing_is_called_recorded_whose_leaf_does_not_exist() {
 
 #[test]
 fn a_chair_knows_her_place_and_may_change_her_mind() {
-    let mut room = Room::with_first_rules(&[(1, Role::Operator)]);
+    let mut room = Room::at_first_rule_level(&[(1, Role::Operator)]);
     room.sign_in(1);
     for unit_index in 0..4 {
         room.request_call(unit_index);
@@ -246,7 +246,7 @@ fn a_chair_knows_her_place_and_may_change_her_mind() {
 
 #[test]
 fn a_chair_learns_that_her_figures_are_signed() {
-    let mut room = Room::with_first_rules(&[(1, Role::Operator)]);
+    let mut room = Room::at_first_rule_level(&[(1, Role::Operator)]);
     room.sign_in(1);
     room.request_call(0);
     let item = room.take_next(1, Queue::Calls).unwrap().id;
@@ -267,7 +267,7 @@ fn a_chair_learns_that_her_figures_are_signed() {
 
 #[test]
 fn a_call_that_lacks_only_a_signature_comes_before_older_ones() {
-    let mut room = Room::with_first_rules(&[(1, Role::Operator), (2, Role::Operator)]);
+    let mut room = Room::at_first_rule_level(&[(1, Role::Operator), (2, Role::Operator)]);
     room.raise_rule_level();
     room.sign_in(1);
     room.sign_in(2);
@@ -299,7 +299,7 @@ fn a_call_that_lacks_only_a_signature_comes_before_older_ones() {
 /// down. Once both have the same figures, the second person signs too.
 #[test]
 fn two_people_hear_a_report_and_one_ends_the_call_for_both() {
-    let mut room = Room::with_first_rules(&[(1, Role::Operator), (2, Role::Operator)]);
+    let mut room = Room::at_first_rule_level(&[(1, Role::Operator), (2, Role::Operator)]);
     room.sign_in(1);
     room.sign_in(2);
     room.request_call(0);
@@ -362,7 +362,7 @@ fn two_people_hear_a_report_and_one_ends_the_call_for_both() {
 
 #[test]
 fn a_call_back_keeps_its_place_and_a_supervisor_gets_what_is_handed_over() {
-    let mut room = Room::with_first_rules(&[(1, Role::Operator), (2, Role::Supervisor)]);
+    let mut room = Room::at_first_rule_level(&[(1, Role::Operator), (2, Role::Supervisor)]);
     room.sign_in(1);
     room.sign_in(2);
     room.request_call(0);

@@ -22,7 +22,7 @@ fn room() -> Room {
         (2, Role::Operator),
         (3, Role::Operator),
     ];
-    let mut room = Room::with_current_rules(&people);
+    let mut room = Room::at_newest_rule_level(&people);
     for (person, _) in people {
         room.sign_in(person);
     }
@@ -125,7 +125,7 @@ fn send_progress(room: &mut Room, unit_index: usize, practised: bool, read: u64)
 
 #[test]
 fn nodes_of_older_rules_refuse_everything_about_chairs() {
-    let mut room = Room::with_first_rules(&[(1, Role::Supervisor)]);
+    let mut room = Room::at_first_rule_level(&[(1, Role::Supervisor)]);
     room.sign_in(1);
     let before = room.rows_text();
     let entry = listed_chair(&room, 0, "515 555 0101", None);

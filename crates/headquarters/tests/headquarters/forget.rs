@@ -13,7 +13,7 @@ const DONE: DeskReply = DeskReply::Done { item: None };
 
 /// A room with a chair's number, a sender, an operator and photographs.
 fn room() -> Room {
-    let mut room = Room::with_first_rules(&[(1, Role::Mailbox), (2, Role::Operator)]);
+    let mut room = Room::at_first_rule_level(&[(1, Role::Mailbox), (2, Role::Operator)]);
     room.raise_rule_level();
     room.sign_in(1);
     room.sign_in(2);

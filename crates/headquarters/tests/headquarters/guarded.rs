@@ -38,7 +38,7 @@ fn security_key(id: &str) -> String {
 
 #[test]
 fn a_supervisor_lets_in_operators_and_reviewers_and_no_supervisor() {
-    let mut room = Room::with_current_rules(&[(1, Role::Supervisor)]);
+    let mut room = Room::at_newest_rule_level(&[(1, Role::Supervisor)]);
     room.sign_in(1);
     room.apply(&ask_admission(3, "Zoë", "192.0.2.7"));
     for role in [Role::Supervisor, Role::Mailbox] {
@@ -54,7 +54,7 @@ fn a_supervisor_lets_in_operators_and_reviewers_and_no_supervisor() {
 
 #[test]
 fn admit_gives_a_returning_guest_her_number_and_role() {
-    let mut room = Room::with_current_rules(&[(1, Role::Supervisor)]);
+    let mut room = Room::at_newest_rule_level(&[(1, Role::Supervisor)]);
     room.sign_in(1);
     for (desk, name) in [(3, "Nina New"), (4, "nina  new"), (5, "Nina Other")] {
         room.apply(&ask_admission(desk, name, "192.0.2.7"));
@@ -73,7 +73,7 @@ fn admit_gives_a_returning_guest_her_number_and_role() {
 
 #[test]
 fn the_room_does_not_show_the_code_that_a_person_has_to_say() {
-    let mut room = Room::with_current_rules(&[(1, Role::Supervisor)]);
+    let mut room = Room::at_newest_rule_level(&[(1, Role::Supervisor)]);
     room.apply(&ask_admission(3, "Zoë", "192.0.2.7"));
     let requests = room.view().admission_requests().unwrap();
     assert_eq!(
@@ -84,7 +84,7 @@ fn the_room_does_not_show_the_code_that_a_person_has_to_say() {
 
 #[test]
 fn one_address_cannot_take_the_places_of_all_who_wait() {
-    let mut room = Room::with_current_rules(&[(1, Role::Supervisor)]);
+    let mut room = Room::at_newest_rule_level(&[(1, Role::Supervisor)]);
     room.sign_in(1);
     for person in 100..120 {
         assert_eq!(
@@ -104,7 +104,7 @@ fn one_address_cannot_take_the_places_of_all_who_wait() {
 
 #[test]
 fn a_stranger_cannot_turn_the_words_beside_a_name_around() {
-    let mut room = Room::with_current_rules(&[]);
+    let mut room = Room::at_newest_rule_level(&[]);
     let refusal = refusal_of(room.apply(&ask_admission(3, "Zoë \u{202e}rotarepo", "192.0.2.7")));
     assert!(refusal.to_string().contains("direction"), "{refusal}");
     assert_eq!(
@@ -115,7 +115,7 @@ fn a_stranger_cannot_turn_the_words_beside_a_name_around() {
 
 #[test]
 fn supervisors_see_who_admitted_and_who_dismissed_whom_and_when() {
-    let mut room = Room::with_current_rules(&[(1, Role::Supervisor), (2, Role::Supervisor)]);
+    let mut room = Room::at_newest_rule_level(&[(1, Role::Supervisor), (2, Role::Supervisor)]);
     room.sign_in(1);
     room.sign_in(2);
     room.apply(&ask_admission(3, "Zoë", "192.0.2.7"));
@@ -144,7 +144,7 @@ fn supervisors_see_who_admitted_and_who_dismissed_whom_and_when() {
 #[test]
 fn a_session_ends_when_nobody_is_there_and_its_item_goes_to_the_next() {
     let mut room =
-        Room::with_current_rules(&[(1, Role::Operator), (2, Role::Operator), (3, Role::Mailbox)]);
+        Room::at_newest_rule_level(&[(1, Role::Operator), (2, Role::Operator), (3, Role::Mailbox)]);
     for person in 1..=3 {
         room.sign_in(person);
     }
@@ -172,7 +172,7 @@ fn a_session_ends_when_nobody_is_there_and_its_item_goes_to_the_next() {
 
 #[test]
 fn decisions_about_people_and_keys_need_a_recent_pin() {
-    let mut room = Room::with_current_rules(&[(1, Role::Supervisor), (2, Role::Operator)]);
+    let mut room = Room::at_newest_rule_level(&[(1, Role::Supervisor), (2, Role::Operator)]);
     room.sign_in(1);
     room.apply(&ask_admission(3, "Zoë", "192.0.2.7"));
     for _ in 0..4 {
@@ -204,7 +204,7 @@ fn decisions_about_people_and_keys_need_a_recent_pin() {
 
 #[test]
 fn five_wrong_pins_lock_a_card_for_longer_each_time_until_a_supervisor_unlocks_it() {
-    let mut room = Room::with_current_rules(&[(1, Role::Operator), (2, Role::Supervisor)]);
+    let mut room = Room::at_newest_rule_level(&[(1, Role::Operator), (2, Role::Supervisor)]);
     room.sign_in(1);
     let lock_card = |room: &mut Room| {
         for left in (1..5).rev() {
@@ -239,7 +239,7 @@ fn five_wrong_pins_lock_a_card_for_longer_each_time_until_a_supervisor_unlocks_i
 
 #[test]
 fn one_lost_security_key_is_removed_and_the_others_stay() {
-    let mut room = Room::with_current_rules(&[(1, Role::Operator)]);
+    let mut room = Room::at_newest_rule_level(&[(1, Role::Operator)]);
     room.sign_in(1);
     for id in ["b25l", "dHdv"] {
         let credential = security_key(id);
@@ -260,7 +260,7 @@ fn one_lost_security_key_is_removed_and_the_others_stay() {
 /// Until the rule level is raised, this release judges everything as earlier releases do.
 #[test]
 fn before_the_rules_change_nothing_of_this_holds() {
-    let mut room = Room::with_first_rules(&[(1, Role::Supervisor), (2, Role::Operator)]);
+    let mut room = Room::at_first_rule_level(&[(1, Role::Supervisor), (2, Role::Operator)]);
     room.sign_in(1);
     room.advance_seconds(3600);
     room.apply(&ask_admission(3, "Zoë", "192.0.2.7"));
@@ -286,7 +286,7 @@ fn before_the_rules_change_nothing_of_this_holds() {
 
 #[test]
 fn somebody_without_a_card_comes_back_with_the_one_that_the_browser_has_drawn() {
-    let mut room = Room::with_current_rules(&[(1, Role::Supervisor)]);
+    let mut room = Room::at_newest_rule_level(&[(1, Role::Supervisor)]);
     room.sign_in(1);
     room.apply(&ask_admission(3, "Zoë", "192.0.2.7"));
     assert_eq!(room.act(1, admit(3, Role::Operator)), DONE);

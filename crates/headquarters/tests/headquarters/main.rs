@@ -4,6 +4,9 @@
 mod calls;
 #[cfg(test)]
 mod chairs;
+/// A simulated USB security key.
+#[cfg(test)]
+mod fake_security_key;
 #[cfg(test)]
 mod forget;
 /// Admission of guests, session timeouts and PIN locks.
@@ -32,8 +35,5 @@ mod shifts;
 mod supervision;
 #[cfg(test)]
 mod telephone;
-/// A simulated USB security key.
-#[cfg(test)]
-mod token;
 #[cfg(test)]
 mod typing;

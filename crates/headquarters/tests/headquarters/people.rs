@@ -13,7 +13,7 @@ const DONE: DeskReply = DeskReply::Done { item: None };
 
 #[test]
 fn the_first_use_of_a_card_chooses_its_pin_and_five_wrong_ones_lock_it() {
-    let mut room = Room::with_first_rules(&[(1, Role::Operator)]);
+    let mut room = Room::at_first_rule_level(&[(1, Role::Operator)]);
     assert_eq!(room.sign_in_with(1, "1234", "a tablet"), DONE);
     assert_eq!(room.sign_in_with(1, "1234", "another tablet"), DONE);
     for left in (0..5).rev() {
@@ -28,7 +28,7 @@ fn the_first_use_of_a_card_chooses_its_pin_and_five_wrong_ones_lock_it() {
 
 #[test]
 fn a_lost_card_ends_with_the_next_list_and_everything_signed_in_with_it() {
-    let mut room = Room::with_first_rules(&[(1, Role::Operator)]);
+    let mut room = Room::at_first_rule_level(&[(1, Role::Operator)]);
     room.sign_in(1);
     let new = ListedPerson {
         number: PersonNumber(1),
@@ -48,7 +48,7 @@ fn a_lost_card_ends_with_the_next_list_and_everything_signed_in_with_it() {
 
 #[test]
 fn staff_list_needs_a_registrars_signature() {
-    let mut room = Room::with_first_rules(&[]);
+    let mut room = Room::at_first_rule_level(&[]);
     let staff = Staff {
         election: room.fixture.election.to_string(),
         genesis: b64::encode_hash(&room.fixture.genesis()),
@@ -67,7 +67,7 @@ fn staff_list_needs_a_registrars_signature() {
 
 #[test]
 fn a_supervisor_lets_a_desk_in_by_its_code_and_nobody_else_does() {
-    let mut room = Room::with_first_rules(&[(1, Role::Supervisor), (2, Role::Operator)]);
+    let mut room = Room::at_first_rule_level(&[(1, Role::Supervisor), (2, Role::Operator)]);
     room.sign_in(1);
     room.sign_in(2);
     let knock = Command::AskAdmission {
@@ -101,7 +101,7 @@ fn a_supervisor_lets_a_desk_in_by_its_code_and_nobody_else_does() {
 
 #[test]
 fn a_supervisor_moves_people_and_sees_who_is_free() {
-    let mut room = Room::with_first_rules(&[
+    let mut room = Room::at_first_rule_level(&[
         (1, Role::Supervisor),
         (2, Role::Operator),
         (3, Role::Operator),
@@ -145,7 +145,7 @@ fn a_supervisor_moves_people_and_sees_who_is_free() {
 
 #[test]
 fn a_mailbox_that_nobody_looks_into_is_noticed_until_it_is_closed() {
-    let mut room = Room::with_first_rules(&[(1, Role::Mailbox), (2, Role::Operator)]);
+    let mut room = Room::at_first_rule_level(&[(1, Role::Mailbox), (2, Role::Operator)]);
     let silent_seconds = |room: &Room| room.view().mailbox_silent_seconds().unwrap();
     room.sign_in(2);
     assert_eq!(silent_seconds(&room), None);
@@ -167,7 +167,7 @@ fn a_mailbox_that_nobody_looks_into_is_noticed_until_it_is_closed() {
 
 #[test]
 fn a_dismissed_person_is_out_everywhere_and_what_was_held_goes_back() {
-    let mut room = Room::with_first_rules(&[(1, Role::Supervisor), (2, Role::Operator)]);
+    let mut room = Room::at_first_rule_level(&[(1, Role::Supervisor), (2, Role::Operator)]);
     room.sign_in(1);
     room.sign_in(2);
     room.request_call(0);
@@ -192,7 +192,7 @@ fn a_dismissed_person_is_out_everywhere_and_what_was_held_goes_back() {
 
 #[test]
 fn a_signing_key_has_the_number_of_the_person_who_offers_it() {
-    let mut room = Room::with_first_rules(&[(7, Role::Operator)]);
+    let mut room = Room::at_first_rule_level(&[(7, Role::Operator)]);
     room.sign_in(7);
     let key = |name: &str| {
         let name = tlog::KeyName::parse(name).unwrap();

@@ -34,7 +34,7 @@ fn send_photo(room: &mut Room, unit_index: usize, content: &str) {
 
 #[test]
 fn a_photograph_waits_until_a_majority_has_it() {
-    let mut room = Room::with_first_rules(&[(1, Role::Operator)]);
+    let mut room = Room::at_first_rule_level(&[(1, Role::Operator)]);
     room.sign_in(1);
     let images = vec![image("sheet")];
     room.send_wish(0, ChairRequestKind::Photo { images });
@@ -50,7 +50,7 @@ fn a_photograph_waits_until_a_majority_has_it() {
 
 #[test]
 fn review_has_the_photograph_that_a_supervisor_has_passed_on() {
-    let mut room = Room::with_current_rules(&[(1, Role::Supervisor), (2, Role::Reviewer)]);
+    let mut room = Room::at_newest_rule_level(&[(1, Role::Supervisor), (2, Role::Reviewer)]);
     room.sign_in(1);
     room.sign_in(2);
     send_photo(&mut room, 0, "sheet");
@@ -77,7 +77,7 @@ fn review_has_the_photograph_that_a_supervisor_has_passed_on() {
 /// A phone that was closed while it sent makes a new request when it continues.
 #[test]
 fn a_photograph_that_is_sent_again_is_the_same_item() {
-    let mut room = Room::with_first_rules(&[(1, Role::Operator)]);
+    let mut room = Room::at_first_rule_level(&[(1, Role::Operator)]);
     room.sign_in(1);
     let send = |room: &mut Room, unit_index: usize, content: &str| {
         room.advance_seconds(1);
@@ -101,7 +101,7 @@ fn a_photograph_that_is_sent_again_is_the_same_item() {
 /// it too.
 #[test]
 fn reading_for_another_precinct_is_discarded() {
-    let mut room = Room::with_first_rules(&[(1, Role::Operator), (2, Role::Operator)]);
+    let mut room = Room::at_first_rule_level(&[(1, Role::Operator), (2, Role::Operator)]);
     room.sign_in(1);
     room.sign_in(2);
     send_photo(&mut room, 0, "sheet");
@@ -132,7 +132,7 @@ fn reading_for_another_precinct_is_discarded() {
 
 #[test]
 fn a_message_that_is_fetched_twice_is_one_item() {
-    let mut room = Room::with_first_rules(&[(1, Role::Mailbox), (2, Role::Operator)]);
+    let mut room = Room::at_first_rule_level(&[(1, Role::Mailbox), (2, Role::Operator)]);
     room.sign_in(1);
     room.sign_in(2);
     let mail = |content: &str, unit: &str| {
@@ -162,7 +162,7 @@ fn a_message_that_is_fetched_twice_is_one_item() {
 /// differ.
 #[test]
 fn a_sheet_is_read_blind_by_two_and_they_sign_one_report() {
-    let mut room = Room::with_first_rules(&[
+    let mut room = Room::at_first_rule_level(&[
         (1, Role::Operator),
         (2, Role::Operator),
         (3, Role::Operator),
@@ -219,7 +219,7 @@ fn a_sheet_is_read_blind_by_two_and_they_sign_one_report() {
 
 #[test]
 fn a_cell_that_cannot_be_read_becomes_a_question_to_the_chair() {
-    let mut room = Room::with_first_rules(&[(1, Role::Operator), (2, Role::Operator)]);
+    let mut room = Room::at_first_rule_level(&[(1, Role::Operator), (2, Role::Operator)]);
     room.sign_in(1);
     room.sign_in(2);
     send_photo(&mut room, 0, "sheet");
@@ -249,7 +249,7 @@ fn room_with_operators(people: u32) -> Room {
     let listed: Vec<(u32, Role)> = (1..=people)
         .map(|person| (person, Role::Operator))
         .collect();
-    let mut room = Room::with_current_rules(&listed);
+    let mut room = Room::at_newest_rule_level(&listed);
     for person in 1..=people {
         room.sign_in(person);
     }
@@ -423,7 +423,7 @@ fn two_readers_settle_a_difference_with_both_figures_before_them() {
 /// Nodes of an earlier release have no limits, so the limits begin with a rule level.
 #[test]
 fn one_precinct_cannot_fill_the_disks() {
-    let mut room = Room::with_first_rules(&[]);
+    let mut room = Room::at_first_rule_level(&[]);
     let send_batch = |room: &mut Room, unit_index: usize, batch: usize| {
         let images = (0..10).map(|number| image(&format!("{unit_index} {batch} {number}")));
         let images = images.collect();
@@ -454,7 +454,7 @@ fn one_precinct_cannot_fill_the_disks() {
 
 #[test]
 fn photographs_of_known_senders_come_before_those_of_strangers() {
-    let mut room = Room::with_first_rules(&[(1, Role::Mailbox), (2, Role::Operator)]);
+    let mut room = Room::at_first_rule_level(&[(1, Role::Mailbox), (2, Role::Operator)]);
     room.sign_in(1);
     room.sign_in(2);
     let send_mail = |room: &mut Room, sender: &str, number: u32| {

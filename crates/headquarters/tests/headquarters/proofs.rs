@@ -10,8 +10,8 @@ use receipt::VoucherCode;
 use serde::Deserialize;
 use tlog::{KeyName, SignerKey, b64};
 
+use crate::fake_security_key::FakeSecurityKey;
 use crate::room::{Room, listed_person, refusal_of, session, signed};
-use crate::token::FakeSecurityKey;
 
 const DONE: DeskReply = DeskReply::Done { item: None };
 
@@ -57,7 +57,7 @@ fn new_session(room: &Room, person: u32, with: SignInWith) -> NewSession {
     }
 }
 
-fn sign_in(room: &Room, person: u32, pin: &str) -> Command {
+fn proven_sign_in(room: &Room, person: u32, pin: &str) -> Command {
     let with = SignInWith::Card {
         key: card_key_of(person).verifier().to_string(),
         pin: SecretHash::of_pin(&card_code(person).to_string(), pin),
@@ -83,7 +83,7 @@ fn proven_act(room: &Room, person: u32, number: u64, act: DeskAction) -> Command
 fn an_act_without_the_signature_of_its_session_is_refused() {
     let mut room = room(&[(1, Role::Supervisor), (2, Role::Operator)]);
     for person in [1, 2] {
-        let command = sign_in(&room, person, "5831");
+        let command = proven_sign_in(&room, person, "5831");
         assert_eq!(room.apply(&command), DONE);
     }
     let dismiss = || DeskAction::Dismiss {
@@ -113,7 +113,7 @@ fn people_sign_in_however_old_the_last_command_is() {
     let mut room = room(&[(1, Role::Operator)]);
     let last = room.now;
     room.now = last + 60 * 60 * 1000;
-    let command = sign_in(&room, 1, "5831");
+    let command = proven_sign_in(&room, 1, "5831");
     assert_eq!(room.find_refusal(room.now, &command), None);
     assert!(room.find_refusal(last, &command).is_some());
 }
@@ -157,7 +157,7 @@ fn sign_in_with_a_keyed_card_needs_its_signature() {
 #[test]
 fn a_session_that_ended_never_begins_again_and_nobody_takes_one_over() {
     let mut room = room(&[(1, Role::Operator)]);
-    let command = sign_in(&room, 1, "5831");
+    let command = proven_sign_in(&room, 1, "5831");
     assert_eq!(room.apply(&command), DONE);
     assert_eq!(
         room.apply(&command),
@@ -185,7 +185,7 @@ fn a_session_that_ended_never_begins_again_and_nobody_takes_one_over() {
 #[test]
 fn a_wrong_pin_that_comes_again_is_counted_once() {
     let mut room = room(&[(1, Role::Operator)]);
-    let first = sign_in(&room, 1, "5831");
+    let first = proven_sign_in(&room, 1, "5831");
     assert_eq!(room.apply(&first), DONE);
     let sign_out = proven_act(&room, 1, 1, DeskAction::SignOut);
     assert_eq!(room.apply(&sign_out), DONE);
@@ -213,7 +213,7 @@ fn a_wrong_pin_that_comes_again_is_counted_once() {
 fn an_act_that_comes_again_gets_its_answer_and_changes_nothing() {
     let mut room = room(&[(1, Role::Operator), (2, Role::Operator)]);
     for person in [1, 2] {
-        let command = sign_in(&room, person, "5831");
+        let command = proven_sign_in(&room, person, "5831");
         room.apply(&command);
     }
     let next = || DeskAction::Next {
@@ -242,7 +242,7 @@ fn an_act_that_comes_again_gets_its_answer_and_changes_nothing() {
 #[test]
 fn acts_may_overtake_each_other_and_none_is_older_than_all_that_are_remembered() {
     let mut room = room(&[(1, Role::Operator)]);
-    let command = sign_in(&room, 1, "5831");
+    let command = proven_sign_in(&room, 1, "5831");
     room.apply(&command);
     for number in [9, 8, 10] {
         let stay = proven_act(&room, 1, number, DeskAction::Stay);
@@ -263,7 +263,7 @@ fn acts_may_overtake_each_other_and_none_is_older_than_all_that_are_remembered()
 fn a_security_key_signs_the_session_that_it_begins() {
     let mut room = room(&[(1, Role::Operator), (2, Role::Operator)]);
     for person in [1, 2] {
-        let sign_in_command = sign_in(&room, person, "5831");
+        let sign_in_command = proven_sign_in(&room, person, "5831");
         room.apply(&sign_in_command);
     }
     let security_key = FakeSecurityKey::new();
@@ -296,7 +296,7 @@ fn a_security_key_signs_the_session_that_it_begins() {
 #[test]
 fn a_card_vouches_for_its_desks_signing_key() {
     let mut room = room(&[(7, Role::Operator)]);
-    let command = sign_in(&room, 7, "5831");
+    let command = proven_sign_in(&room, 7, "5831");
     room.apply(&command);
     let name = KeyName::parse("tally-2020/desk/7").unwrap();
     let vkey = SignerKey::from_seed(name, [7; 32]).verifier().to_string();
@@ -322,7 +322,7 @@ fn a_card_vouches_for_its_desks_signing_key() {
 #[test]
 fn a_supervisor_lets_in_the_key_that_her_page_has_shown() {
     let mut room = room(&[(1, Role::Supervisor)]);
-    let command = sign_in(&room, 1, "5831");
+    let command = proven_sign_in(&room, 1, "5831");
     room.apply(&command);
     let key = Some(session_key_of(3).verifier().to_string());
     let request_reply = room.apply(&Command::AskAdmission {
@@ -381,7 +381,7 @@ fn a_list_never_takes_the_place_of_a_later_one() {
 /// Cards and programs of the previous release sign in and act as before, and are displayed as unproven.
 #[test]
 fn an_unproven_card_works_as_before() {
-    let mut room = Room::with_first_rules(&[(1, Role::Supervisor), (2, Role::Operator)]);
+    let mut room = Room::at_first_rule_level(&[(1, Role::Supervisor), (2, Role::Operator)]);
     room.raise_rule_level();
     room.sign_in(1);
     assert_eq!(room.act(1, DeskAction::Stay), DONE);
@@ -399,11 +399,11 @@ fn an_unproven_card_works_as_before() {
 /// A node of the previous release ignores what it does not know, and must still compute the same state.
 #[test]
 fn nothing_is_proven_before_every_node_checks_it() {
-    let mut room = Room::with_first_rules(&[(1, Role::Operator)]);
+    let mut room = Room::at_first_rule_level(&[(1, Role::Operator)]);
     let before = room.view().people().unwrap();
     let keyed = room.apply_staff_at(Some(room.now), vec![keyed_person(2, Role::Operator)]);
     assert!(matches!(refusal_of(keyed), Refusal::Malformed { .. }));
-    let command = sign_in(&room, 1, "5831");
+    let command = proven_sign_in(&room, 1, "5831");
     assert!(matches!(
         refusal_of(room.apply(&command)),
         Refusal::Malformed { .. }
@@ -487,7 +487,7 @@ fn with_signing_key(
 #[test]
 fn a_card_that_is_lost_signs_no_longer_and_its_successor_does() {
     let mut room = room(&[(1, Role::Supervisor)]);
-    let command = sign_in(&room, 1, "5831");
+    let command = proven_sign_in(&room, 1, "5831");
     room.apply(&command);
     let (ana, lost_key) = with_signing_key(&room, 7, &card_code(7), Role::Operator);
     assert_eq!(room.apply_staff_at(Some(room.now), vec![ana]), DONE);

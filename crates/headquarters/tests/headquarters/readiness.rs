@@ -2,8 +2,8 @@
 
 use headquarters::readiness::State::{Missing, NotChecked, Proven};
 use headquarters::readiness::{
-    CanaryReports, Check, ClusterFacts, Findings, Headcount, Readiness, SharedFindings, State,
-    Topic, UnusableFindings, Verdict,
+    CanaryReports, Check, ClusterFacts, DoctorChecks, Findings, Headcount, Readiness, State, Topic,
+    UnusableFindings, Verdict,
 };
 use headquarters::{ChairRequestKind, DeskAction, NodeCounts, PersonNumber, Role};
 
@@ -102,7 +102,7 @@ fn readiness_names_each_fault_whatever_was_found_outside() {
 
 #[test]
 fn readiness_keeps_the_newest_evidence_for_a_day() {
-    let mut shared = SharedFindings::default();
+    let mut shared = DoctorChecks::default();
     for (time, sent, kept) in [
         (NOW, Missing, Missing),
         (NOW - 1, Proven, Missing),
@@ -112,7 +112,7 @@ fn readiness_keeps_the_newest_evidence_for_a_day() {
         (NOW + 4, Missing, Missing),
     ] {
         shared
-            .keep(findings(time, Topic::Alerts, sent), "ours", NOW)
+            .store(findings(time, Topic::Alerts, sent), "ours", NOW)
             .unwrap();
         assert_eq!(shared.current(NOW)[0].state, kept, "{time}");
     }
@@ -122,7 +122,7 @@ fn readiness_keeps_the_newest_evidence_for_a_day() {
 
 #[test]
 fn readiness_keeps_no_findings_of_another_election_time_or_topic() {
-    let mut shared = SharedFindings::default();
+    let mut shared = DoctorChecks::default();
     for (time, topic, genesis, expected) in [
         (
             NOW,
@@ -145,7 +145,7 @@ fn readiness_keeps_no_findings_of_another_election_time_or_topic() {
         (NOW, Topic::Chairs, "ours", Ok(())),
     ] {
         assert_eq!(
-            shared.keep(findings(time, topic, Proven), genesis, NOW),
+            shared.store(findings(time, topic, Proven), genesis, NOW),
             expected
         );
     }
@@ -154,7 +154,7 @@ fn readiness_keeps_no_findings_of_another_election_time_or_topic() {
 
 #[test]
 fn readiness_needs_practice_in_every_county() {
-    let mut room = Room::with_current_rules(&[(1, Role::Supervisor)]);
+    let mut room = Room::at_newest_rule_level(&[(1, Role::Supervisor)]);
     let chairs = room.view().chairs().unwrap();
     let county = &chairs[0].county_id;
     let mut waiting = Vec::new();
@@ -191,7 +191,7 @@ fn readiness_needs_practice_in_every_county() {
 
 #[test]
 fn readiness_counts_only_cards_that_can_sign() {
-    let mut room = Room::with_current_rules(&[
+    let mut room = Room::at_newest_rule_level(&[
         (1, Role::Supervisor),
         (2, Role::Operator),
         (3, Role::Operator),

@@ -11,7 +11,7 @@ use crate::room::Room;
 const DONE: DeskReply = DeskReply::Done { item: None };
 
 fn room() -> Room {
-    let mut room = Room::with_current_rules(&[(1, Role::Reviewer), (2, Role::Reviewer)]);
+    let mut room = Room::at_newest_rule_level(&[(1, Role::Reviewer), (2, Role::Reviewer)]);
     room.sign_in(1);
     room.sign_in(2);
     room
@@ -176,7 +176,7 @@ fn a_dispute_waits_for_reviewers_until_it_is_answered() {
 #[test]
 fn version_follows_the_log_and_the_work_but_no_heartbeat() {
     let mut room = room();
-    let version = |room: &Room| room.view().version().unwrap().unwrap();
+    let version = |room: &Room| room.view().desk_version().unwrap().unwrap();
     let idle = version(&room);
     room.advance_seconds(45);
     room.act(1, DeskAction::Stay);

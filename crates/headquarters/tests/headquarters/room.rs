@@ -32,7 +32,7 @@ pub(crate) fn figures(cells: &[(&str, u64)]) -> BTreeMap<String, String> {
 
 impl Room {
     /// A room with these people. The code of each card is its number, and the cards are unproven.
-    pub(crate) fn with_first_rules(people: &[(u32, Role)]) -> Self {
+    pub(crate) fn at_first_rule_level(people: &[(u32, Role)]) -> Self {
         let mut room = Self::empty();
         let people = people.iter().map(|(number, role)| {
             let hash = SecretHash::of_card(&number.to_string());
@@ -62,8 +62,8 @@ impl Room {
     }
 
     /// A room with these people, under the newest rules.
-    pub(crate) fn with_current_rules(people: &[(u32, Role)]) -> Self {
-        let mut room = Self::with_first_rules(people);
+    pub(crate) fn at_newest_rule_level(people: &[(u32, Role)]) -> Self {
+        let mut room = Self::at_first_rule_level(people);
         room.raise_rule_level();
         room
     }

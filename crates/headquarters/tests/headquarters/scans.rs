@@ -17,7 +17,7 @@ const PHOTOGRAPH: &[u8] = b"a sheet with names";
 
 /// A room in which the report of the first unit refers to a photograph that headquarters has.
 fn room() -> Room {
-    let mut room = Room::with_current_rules(&[(1, Role::Operator)]);
+    let mut room = Room::at_newest_rule_level(&[(1, Role::Operator)]);
     let report = room.fixture.night.reports[0].clone();
     let Ok(Leaf::Submission(mut submission)) = Leaf::parse(&room.fixture.submission(&report))
     else {
@@ -26,7 +26,7 @@ fn room() -> Room {
     submission.figures.evidence = vec![Evidence {
         hash: sha256(PHOTOGRAPH),
         media_type: MediaType::parse("image/jpeg").unwrap(),
-        bytes: 18,
+        byte_count: 18,
     }];
     let chair = Person::Unit(room.unit(0), Slot::A);
     room.record(&Leaf::Submission(submission), &[chair]);

@@ -22,7 +22,7 @@ const CODE_LETTERS: u64 = 18;
 #[test]
 fn fifty_people_without_a_phone_are_at_work_within_ten_minutes() {
     let people: Vec<(u32, Role)> = (1..=50).map(|number| (number, Role::Operator)).collect();
-    let mut room = Room::with_first_rules(&people);
+    let mut room = Room::at_first_rule_level(&people);
     let start_ms = room.now;
     let sign_in_ms = SETTLE_MS + 3 * PREPARE_MS + CODE_LETTERS * LETTER_MS + 2 * 4 * DIGIT_MS;
     let mut desk_free_at = [start_ms; 10];
@@ -46,7 +46,7 @@ fn fifty_people_without_a_phone_are_at_work_within_ten_minutes() {
 #[test]
 fn twelve_people_share_three_tablets_and_every_entry_has_the_right_name() {
     let people: Vec<(u32, Role)> = (1..=12).map(|number| (number, Role::Operator)).collect();
-    let mut room = Room::with_first_rules(&people);
+    let mut room = Room::at_first_rule_level(&people);
     let mut done: BTreeMap<PersonNumber, u32> = BTreeMap::new();
     let switch_ms = PREPARE_MS + 4 * DIGIT_MS;
     assert!(switch_ms < 5_000);
@@ -91,7 +91,7 @@ fn twelve_people_share_three_tablets_and_every_entry_has_the_right_name() {
 
 #[test]
 fn signing_out_also_ends_the_session_from_before_a_reload() {
-    let mut room = Room::with_current_rules(&[(1, Role::Operator)]);
+    let mut room = Room::at_newest_rule_level(&[(1, Role::Operator)]);
     room.sign_in(1);
     room.apply(&Command::SignIn {
         card: SecretHash::of_card("1"),

@@ -21,7 +21,7 @@ fn room(calls: usize) -> Room {
         (4, Role::Operator),
         (5, Role::Reviewer),
     ];
-    let mut room = Room::with_current_rules(&people);
+    let mut room = Room::at_newest_rule_level(&people);
     for (number, _) in people {
         room.sign_in(number);
     }
@@ -244,7 +244,7 @@ fn everybody_reads_what_somebody_writes_about_a_precinct() {
 /// Nodes of an earlier release do not know these acts.
 #[test]
 fn new_acts_wait_until_every_node_knows_them() {
-    let mut room = Room::with_first_rules(&[(1, Role::Supervisor), (2, Role::Operator)]);
+    let mut room = Room::at_first_rule_level(&[(1, Role::Supervisor), (2, Role::Operator)]);
     room.sign_in(1);
     room.request_call(0);
     let item = items(&room)[0].id;

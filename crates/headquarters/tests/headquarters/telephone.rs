@@ -33,7 +33,7 @@ fn item_id_of(answer: &DeskReply) -> ItemId {
 
 fn room_with_operators(count: u32) -> Room {
     let people: Vec<(u32, Role)> = (1..=count).map(|number| (number, Role::Operator)).collect();
-    let mut room = Room::with_current_rules(&people);
+    let mut room = Room::at_newest_rule_level(&people);
     (1..=count).for_each(|person| room.sign_in(person));
     room
 }
@@ -322,7 +322,7 @@ fn a_code_is_found_in_every_spelling_and_before_its_end() {
 /// Nodes of the previous release do not know these acts, and clear the readings of a call.
 #[test]
 fn nothing_changes_before_every_node_follows_the_new_rules() {
-    let mut room = Room::with_first_rules(&[(1, Role::Operator), (2, Role::Operator)]);
+    let mut room = Room::at_first_rule_level(&[(1, Role::Operator), (2, Role::Operator)]);
     room.sign_in(1);
     assert!(matches!(
         refusal_of(room.act(1, DeskAction::TakeCall)),

@@ -114,7 +114,7 @@ fn type_next_sheet(
 #[test]
 fn of_sixty_thousand_figures_fewer_than_five_stay_wrong() {
     let people: Vec<(u32, Role)> = (2..=13).map(|number| (number, Role::Operator)).collect();
-    let mut room = Room::with_first_rules(&[vec![(1, Role::Mailbox)], people.clone()].concat());
+    let mut room = Room::at_first_rule_level(&[vec![(1, Role::Mailbox)], people.clone()].concat());
     let mut random = Xorshift(88_172_645_463_325_252);
     room.sign_in(1);
     for (number, _) in &people {

@@ -8,14 +8,14 @@ use serde::Serialize;
 use spreadsheet::Row;
 
 use super::blank::is_blank;
+use super::breakdown::breakdown_label;
 use super::cells::{COMPUTED_REASON, CellError, CellFinder};
 use super::layout::Layout;
 use super::occurrences::{AddedRows, FigureResolver, Occurrence, RowRemarks, line_numbers};
-use super::splits::split_label;
 
 /// A campaign's figures.
 #[derive(Debug, Default)]
-pub struct Counts {
+pub struct ClaimedFigures {
     /// The stated cells of each unit that has any.
     pub units: BTreeMap<UnitId, BTreeMap<Cell, u64>>,
     /// What was not read, in the order of the file.
@@ -33,7 +33,7 @@ pub struct LeftOut {
 /// The index of a column of ways of voting, and the part that it names; `None` for the whole.
 type VotingMode = (usize, Option<Vec<String>>);
 
-struct CountsReader<'a> {
+struct FiguresReader<'a> {
     layout: &'a Layout<'a>,
     roster: &'a Roster,
     cells: CellFinder<'a>,
@@ -45,12 +45,12 @@ struct CountsReader<'a> {
     remarks: RowRemarks,
 }
 
-impl Counts {
+impl ClaimedFigures {
     /// Reads all rows, and adds those that split a count by way of voting or by party line. A cell that the table states
     /// twice with different figures is left out. Also returns the rows that were added.
     pub fn read(layout: &Layout<'_>, roster: &Roster) -> (Self, Vec<AddedRows>) {
         let mut finder = UnitFinder::new(layout.table, &layout.precinct_columns, roster);
-        let mut reader = CountsReader {
+        let mut reader = FiguresReader {
             layout,
             roster,
             cells: CellFinder::new(layout),
@@ -118,7 +118,7 @@ impl Counts {
     }
 }
 
-impl<'a> CountsReader<'a> {
+impl<'a> FiguresReader<'a> {
     fn read_row(&mut self, unit: &UnitId, row: Row<'a>) {
         for &(index, heading) in &self.layout.figures {
             let cell = self.cells.find(row, index, heading);
@@ -190,11 +190,11 @@ impl<'a> CountsReader<'a> {
             };
             let has_splits = |mode: &usize| {
                 let differs = |it: &Occurrence<'_>| {
-                    split_label(it.row.cell(*mode)) != split_label(first.row.cell(*mode))
+                    breakdown_label(it.row.cell(*mode)) != breakdown_label(first.row.cell(*mode))
                 };
                 later.iter().any(differs)
             };
-            if self.is_shared_figure(cell) && self.layout.splits.modes.iter().any(has_splits) {
+            if self.is_shared_figure(cell) && self.layout.breakdown.modes.iter().any(has_splits) {
                 let margin = split_margins.entry(cell.column).or_default();
                 if later.iter().any(|it| it.figure != first.figure) {
                     *margin += 1;
@@ -223,10 +223,10 @@ impl<'a> CountsReader<'a> {
     }
 
     fn modes_in(&self, occurrences: &[Occurrence<'_>]) -> BTreeSet<VotingMode> {
-        let columns = self.layout.splits.modes.iter();
+        let columns = self.layout.breakdown.modes.iter();
         let modes = columns.flat_map(|&column| {
             let values = occurrences.iter().map(move |it| it.row.cell(column));
-            values.map(move |value| (column, split_label(value)))
+            values.map(move |value| (column, breakdown_label(value)))
         });
         modes.collect()
     }
@@ -261,7 +261,7 @@ impl<'a> CountsReader<'a> {
         occurrences: &[Occurrence<'_>],
         is_shared_figure: bool,
     ) -> bool {
-        let splits = &self.layout.splits;
+        let splits = &self.layout.breakdown;
         let columns = if is_shared_figure {
             splits.modes.clone()
         } else {
@@ -269,7 +269,7 @@ impl<'a> CountsReader<'a> {
         };
         let split_labels = |row: Row<'_>| -> Vec<_> {
             let values = columns.iter().map(|it| row.cell(*it));
-            values.map(split_label).collect()
+            values.map(breakdown_label).collect()
         };
         let own_labels = split_labels(row);
         let text = row.cell(index);
@@ -300,7 +300,7 @@ impl<'a> CountsReader<'a> {
         shared_columns_by_mode: &BTreeSet<ColumnId>,
     ) -> BTreeMap<Cell, u64> {
         let layout = self.layout;
-        let split_columns = layout.splits.columns();
+        let split_columns = layout.breakdown.columns();
         let mut figures = BTreeMap::new();
         for (cell, occurrences) in cells {
             let write_ins = cell.group.clone().map(|group| (unit.clone(), group));
@@ -324,7 +324,7 @@ impl<'a> CountsReader<'a> {
             let is_split_by_mode = shared_columns_by_mode.contains(&cell.column);
             let columns: &[usize] = match (is_shared_figure, is_split_by_mode) {
                 (false, _) => &split_columns,
-                (true, true) => &layout.splits.modes,
+                (true, true) => &layout.breakdown.modes,
                 (true, false) => &[],
             };
             let resolver = FigureResolver {
@@ -340,7 +340,7 @@ impl<'a> CountsReader<'a> {
         figures
     }
 
-    fn finish(mut self) -> (Counts, Vec<AddedRows>) {
+    fn finish(mut self) -> (ClaimedFigures, Vec<AddedRows>) {
         self.drop_partial_figures();
         let shared_columns_by_mode = self.shared_columns_by_mode();
         let mut units = BTreeMap::new();
@@ -359,6 +359,6 @@ impl<'a> CountsReader<'a> {
             column: layout.label(index),
             ..rows
         });
-        (Counts { units, left_out }, added.collect())
+        (ClaimedFigures { units, left_out }, added.collect())
     }
 }

@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 
 use caucus::{Cell, Difference, Line, Ranking, TotalsError, Unit, Worksheet};
 
-use super::counts::Counts;
+use super::counts::ClaimedFigures;
 use super::effect::{UnitImpact, ranking};
 use super::published::PublishedSheets;
 
@@ -38,13 +38,16 @@ pub struct DifferingUnit<'a> {
 
 impl<'a> Comparison<'a> {
     /// Compares every stated cell of every published unit. Fails only if sums are too large.
-    pub fn of(counts: &Counts, published: &'a PublishedSheets) -> Result<Self, TotalsError> {
+    pub fn of(
+        claimed: &ClaimedFigures,
+        published: &'a PublishedSheets,
+    ) -> Result<Self, TotalsError> {
         let mut cell_counts = Vec::new();
         let mut differing = Vec::new();
         let mut withheld = Vec::new();
         let mut unreported = Vec::new();
         let units = published.roster.units();
-        let stated_units = units.filter_map(|unit| Some((unit, counts.units.get(&unit.id)?)));
+        let stated_units = units.filter_map(|unit| Some((unit, claimed.units.get(&unit.id)?)));
         for (unit, cells) in stated_units {
             match published.sheets.get(&unit.id) {
                 Some(sheet) => {

@@ -293,7 +293,7 @@ impl Headings {
     }
 
     /// Reads a table of figures. Its header may have two rows: candidates above columns, or columns above candidates.
-    pub fn open(
+    pub fn read_table(
         &self,
         file: &Path,
         tab: Option<&str>,

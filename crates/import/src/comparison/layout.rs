@@ -7,8 +7,8 @@ use caucus::{ColumnId, SheetRules};
 use files::text;
 use spreadsheet::{Row, Table};
 
+use super::breakdown::{BreakdownColumns, is_breakdown_heading};
 use super::headings::{Heading, Headings, PLACE_KINDS, cell_name, is_contest_heading};
-use super::splits::{SplitColumns, is_split_heading};
 
 /// Tally's own tables: headings that only they have, and their columns for [`PLACE_KINDS`].
 const EXPORT_LAYOUTS: [([&str; 2], [&str; 3]); 3] = [
@@ -44,7 +44,7 @@ pub struct Layout<'a> {
     /// The same column, which a table may also have if the election has no contests.
     pub(super) any_contest_column: Option<usize>,
     pub(super) district_column: Option<usize>,
-    pub(super) splits: SplitColumns,
+    pub(super) breakdown: BreakdownColumns,
     /// The sheet's column if neither heading nor row names one.
     pub(super) default_sheet_column: Option<ColumnId>,
     /// Whether the sheet has one figure for each candidate.
@@ -93,7 +93,7 @@ impl<'a> Layout<'a> {
             contest_column: index_of(Heading::ContestNames),
             any_contest_column: None,
             district_column: None,
-            splits: SplitColumns::default(),
+            breakdown: BreakdownColumns::default(),
             default_sheet_column: default_sheet_column(headings, rules, choices)?,
             form_has_one_column: rules.form().columns().len() == 1,
             is_export: export.is_some(),
@@ -120,7 +120,7 @@ impl<'a> Layout<'a> {
         self.any_contest_column = contest_column.or_else(|| find_heading(is_contest_heading));
         self.district_column = contest_column.and_then(|_| find_heading(is_district_heading));
         if !self.is_export {
-            self.splits = SplitColumns::new(self.table, self.other_columns().into_iter());
+            self.breakdown = BreakdownColumns::new(self.table, self.other_columns().into_iter());
         }
     }
 
@@ -134,7 +134,7 @@ impl<'a> Layout<'a> {
         ];
         let mut read_indexes: BTreeSet<usize> = label_columns.into_iter().flatten().collect();
         read_indexes.extend(self.figures.iter().map(|(index, _)| *index));
-        read_indexes.extend(self.splits.columns());
+        read_indexes.extend(self.breakdown.columns());
         let is_read =
             |index: usize| self.precinct_columns.uses(index) || read_indexes.contains(&index);
         let has_values = |index: usize| self.table.rows().any(|row| !row.cell(index).is_empty());
@@ -149,7 +149,7 @@ impl<'a> Layout<'a> {
             self.column_name_column,
             self.contest_column,
         ];
-        label_columns.iter().any(Option::is_some) || !self.splits.modes.is_empty()
+        label_columns.iter().any(Option::is_some) || !self.breakdown.modes.is_empty()
     }
 
     /// Whether rows supply what this heading lacks to name a cell.
@@ -275,7 +275,7 @@ fn guess_precinct_columns(
     // In a table that is sorted by way of voting, that column has blocks as counties do.
     let county = guess.index_of(ColumnKind::County);
     let county = county.and_then(|index| table.header().get(index));
-    let has_splits = county.is_some_and(|name| is_split_heading(name));
+    let has_splits = county.is_some_and(|name| is_breakdown_heading(name));
     let misread_kinds = PLACE_KINDS.iter().filter(|kind| {
         guess.indexes_of(**kind).iter().any(has_figures)
             || (has_splits && **kind == ColumnKind::County)

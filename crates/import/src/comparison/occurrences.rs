@@ -8,9 +8,9 @@ use files::text::words;
 use serde::Serialize;
 use spreadsheet::Row;
 
+use super::breakdown::breakdown_label;
 use super::layout::Layout;
 use super::names::{Name, split_brackets};
-use super::splits::split_label;
 
 /// One place at which the table states a cell.
 #[derive(Clone, Copy)]
@@ -108,7 +108,7 @@ impl FigureResolver<'_> {
         };
         let mut by_label: BTreeMap<Option<Vec<String>>, Vec<Occurrence<'_>>> = BTreeMap::new();
         for it in occurrences {
-            let name = split_label(it.row.cell(column));
+            let name = breakdown_label(it.row.cell(column));
             by_label.entry(name).or_default().push(*it);
         }
         if by_label.len() == 1 {
@@ -169,7 +169,7 @@ impl FigureResolver<'_> {
     fn possible_split_column(&self, one: Row<'_>, other: Row<'_>) -> Option<usize> {
         let differs = |index: &usize| words(one.cell(*index)) != words(other.cell(*index));
         let bracketed = |row: Row<'_>, index: usize| words(&split_brackets(row.cell(index)).1);
-        let mut unclassified = self.layout.splits.unclassified.iter().copied();
+        let mut unclassified = self.layout.breakdown.unclassified.iter().copied();
         let name_column = self.layout.group_column;
         unclassified.find(differs).or_else(|| {
             name_column.filter(|index| bracketed(one, *index) != bracketed(other, *index))

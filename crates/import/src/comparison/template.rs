@@ -32,7 +32,7 @@ fn write_csv(
     let names = cells.iter().map(|cell| csv_text(&cell_name(rules, cell)));
     let labels = ["Precinct ID", "County", "Precinct name"].map(str::to_owned);
     table.write_record(labels.into_iter().chain(names))?;
-    let mut units: Vec<_> = roster.precincts().collect();
+    let mut units: Vec<_> = roster.real_units().collect();
     units.sort_by_key(|unit| area_name(roster, rules, unit));
     for unit in units {
         let labels = [

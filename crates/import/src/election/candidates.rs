@@ -81,7 +81,7 @@ pub(super) fn is_blank_ballots(name: &str) -> bool {
 }
 
 /// Whether a line counts blank ballots, or is a sum.
-pub fn is_no_candidate(name: &str) -> bool {
+pub fn is_blank_or_sum(name: &str) -> bool {
     let sum_labels = "total totals totalvotes totalvotescast ballotscast registeredvoters";
     is_blank_ballots(name) || is_listed_word(&words(name).concat(), sum_labels)
 }
@@ -89,7 +89,7 @@ pub fn is_no_candidate(name: &str) -> bool {
 /// Whether a cell names somebody or something that can be elected.
 pub(super) fn is_electable_name(name: &str) -> bool {
     !is_write_ins(name)
-        && !is_no_candidate(name)
+        && !is_blank_or_sum(name)
         && guess_answer_id(name).is_none()
         && !caucus::is_answer(name)
 }
@@ -130,7 +130,7 @@ pub fn is_write_ins(name: &str) -> bool {
 }
 
 /// What the name of a line suggests: `Other candidates` are several people, and `None of these` never wins.
-pub fn proposed_kind(name: &str) -> LineKind {
+pub fn guess_line_kind(name: &str) -> LineKind {
     let words = words(name);
     let others = "other others otro otros otra otras else misc miscellaneous various remaining";
     let fillers = "all any the and or candidate candidates candidatos candidatas name names people person persons someone somebody \
@@ -152,7 +152,7 @@ pub fn proposed_kind(name: &str) -> LineKind {
 /// Whether these are the answers to a question, such as `Yes` and `No`.
 pub fn is_question(names: &[String]) -> bool {
     let mut names = names.to_vec();
-    names.retain(|name| !is_no_candidate(name) && !is_write_ins(name));
+    names.retain(|name| !is_blank_or_sum(name) && !is_write_ins(name));
     names.len() > 1 && names.iter().all(|name| caucus::is_answer(name))
         || answer_ids(&names).is_some()
 }

@@ -8,10 +8,10 @@ const EXTRA_WORDS_PENALTY: usize = 200;
 
 /// What some states call a precinct, and a county. These names count only where the usual ones do not identify the
 /// precincts, because other states use the same words for other things.
-const REGIONAL_PRECINCT_HEADINGS: &str = "election district, election district name, election dist, ed, ad ed, ed ad, voting district, \
+const FALLBACK_PRECINCT_HEADINGS: &str = "election district, election district name, election dist, ed, ad ed, ed ad, voting district, \
     voting district name, vtd, vtd name, polling district, reporting unit, reporting unit name, division, ward division, \
     beat, box, voting box, vote center, caucus, caucus name, caucus location";
-const REGIONAL_COUNTY_HEADINGS: &str = "co, cty, cnty, co name, cty name, cnty name, co code, cty code, cnty code, co no, co num, \
+const FALLBACK_COUNTY_HEADINGS: &str = "co, cty, cnty, co name, cty name, cnty name, co code, cty code, cnty code, co no, co num, \
     countyfp, county code, county id, fips, census area, independent city, island, boro";
 
 /// What a column of the list contains about a precinct.
@@ -136,15 +136,15 @@ impl ColumnKind {
     }
 
     /// Whether a header is what some states call such a column.
-    pub(super) fn is_regional_heading(self, header: &[String]) -> bool {
+    pub(super) fn is_fallback_heading(self, header: &[String]) -> bool {
         let letters = header.concat();
         let letters = ["text", "desc", "description"]
             .iter()
             .find_map(|it| letters.strip_suffix(it))
             .unwrap_or(&letters);
         let is_in = |names: &str| names.split(", ").any(|it| it.replace(' ', "") == letters);
-        self == Self::Name && is_in(REGIONAL_PRECINCT_HEADINGS)
-            || self == Self::County && is_in(REGIONAL_COUNTY_HEADINGS)
+        self == Self::Name && is_in(FALLBACK_PRECINCT_HEADINGS)
+            || self == Self::County && is_in(FALLBACK_COUNTY_HEADINGS)
     }
 
     /// Whether its cells are private. Private cells are not shown where they could be logged.

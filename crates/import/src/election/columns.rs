@@ -128,8 +128,8 @@ impl Columns {
         // `Precinct 12` is a value, but `Voters 2024` is a name.
         let is_short_number = |word: &String| word.len() < 4 && word.parse::<u16>().is_ok();
         let is_numbered = header.iter().any(is_short_number);
-        let is_regional = kinds.iter().any(|kind| kind.is_regional_heading(&header));
-        (is_regional
+        let is_fallback = kinds.iter().any(|kind| kind.is_fallback_heading(&header));
+        (is_fallback
             || header.len() <= MAX_HEADER_WORDS
                 && !is_numbered
                 && has_likeness(HeaderMatch::Partial))
@@ -197,13 +197,13 @@ impl Columns {
     }
 
     /// Says which column this kind of night needs, if the list lacks it.
-    pub fn describe_missing(&self, night: NightTemplate) -> Option<&'static str> {
+    pub fn describe_missing(&self, template: NightTemplate) -> Option<&'static str> {
         let lacks_column = |kind| self.index_of(kind).is_none();
         if lacks_column(Name) && lacks_column(Id) {
             Some("no column looks like the names of the precincts")
-        } else if night.elects_delegates() && lacks_column(ColumnKind::Delegates) {
+        } else if template.elects_delegates() && lacks_column(ColumnKind::Delegates) {
             Some("no column says how many delegates a precinct elects")
-        } else if night == NightTemplate::Iowa2020 && lacks_column(ColumnKind::StateDelegates) {
+        } else if template == NightTemplate::Iowa2020 && lacks_column(ColumnKind::StateDelegates) {
             Some(
                 "no column says how many delegates the precinct's county sends to the state convention",
             )

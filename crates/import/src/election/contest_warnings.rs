@@ -6,11 +6,11 @@ use std::collections::{BTreeMap, BTreeSet};
 use files::text::{has_listed_word, words};
 use spreadsheet::Table;
 
-use super::candidates::{is_electable_name, is_no_candidate, is_question, is_write_ins};
+use super::candidates::{is_blank_or_sum, is_electable_name, is_question, is_write_ins};
 use super::column_kind::header_words;
 use super::columns::Columns;
+use super::contest_assignment::parse_yes_no;
 use super::contest_ids::name_key;
-use super::contest_marks::parse_yes_no;
 use super::winning::{WinningRule, small_number, unsupported_method_warning};
 
 /// The beginnings of words about seats and marks.
@@ -81,11 +81,11 @@ pub(super) fn seats_doubt(
     unused: &[usize],
     rows: &[ParsedRow<'_>],
 ) -> Option<String> {
-    let names = rows.iter().filter(|row| !row.winning.has_seats());
+    let names = rows.iter().filter(|row| !row.winning.has_seats_or_marks());
     seats_warning(names.map(|row| (row.contest, row.winning))).or_else(|| {
         let index = unused.iter().find(|index| {
             let (heading, mut cells) = column_values(table, **index, rows);
-            cells.retain(|(_, row)| !row.winning.has_seats());
+            cells.retain(|(_, row)| !row.winning.has_seats_or_marks());
             may_have_seats(&heading, &cells)
         })?;
         Some(format!(
@@ -194,7 +194,7 @@ pub fn doubtful_line_warnings(contests: &[Vec<String>]) -> Vec<String> {
     };
     let is_abstention = |name: &str| words(name).first().is_some_and(|it| it.starts_with("abst"));
     let lines =
-        lines().filter(|it| !is_write_ins(it) && !is_no_candidate(it) && !is_abstention(it));
+        lines().filter(|it| !is_write_ins(it) && !is_blank_or_sum(it) && !is_abstention(it));
     let name_warning = quote_names(lines.filter(is_doubtful).map(String::as_str)).map(|names| {
         format!(
             "each of these lines counts as one candidate, who can win: {names}; if one stands for several people, give \

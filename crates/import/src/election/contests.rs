@@ -15,12 +15,12 @@ use files::text::words;
 use spreadsheet::Table;
 
 use super::Problem;
-use super::candidates::{groups, is_no_candidate, is_question, is_write_ins};
+use super::candidates::{groups, is_blank_or_sum, is_question, is_write_ins};
 use super::contest::Contest;
+use super::contest_assignment::parse_yes_no;
 use super::contest_columns::ContestColumns;
 use super::contest_counties::county_key;
 use super::contest_ids::{contest_ids, name_key};
-use super::contest_marks::parse_yes_no;
 use super::contest_row::ContestRow;
 use super::delegates::DelegateSettings;
 use super::list::invalid_name_reason;
@@ -212,7 +212,7 @@ fn check_candidates(contest: &DraftContest) -> Option<Problem> {
     let name = &contest.name;
     let all = &contest.candidates;
     let mut real_names: Vec<String> = all.iter().map(|(_, name)| name.clone()).collect();
-    real_names.retain(|name| !is_write_ins(name) && !is_no_candidate(name));
+    real_names.retain(|name| !is_write_ins(name) && !is_blank_or_sum(name));
     if real_names.is_empty() || all.len() > MAX_GROUPS {
         let what = if real_names.is_empty() && all.iter().any(|(_, name)| is_write_ins(name)) {
             "has only write-ins, which are not counted by name; add a row for each person who is expected, or leave \

@@ -14,15 +14,15 @@ impl Columns {
     /// with a choice.
     pub fn guess(
         table: &Table,
-        night: NightTemplate,
+        night_kind: NightTemplate,
         overrides: &[ColumnChoice],
     ) -> Result<Self, String> {
-        let kinds = [night.columns(), &[Contests]].concat();
+        let kinds = [night_kind.columns(), &[Contests]].concat();
         if let Some(choice) = overrides.iter().find(|it| !kinds.contains(&it.kind)) {
-            let night = night.as_str();
+            let night_kind = night_kind.as_str();
             let kind = choice.kind;
             return Err(format!(
-                "a night of the kind `{night}` has no use for `{kind}`"
+                "a night of the kind `{night_kind}` has no use for `{kind}`"
             ));
         }
         Self::guess_among(&kinds, table, overrides)
@@ -54,11 +54,11 @@ impl Columns {
         guesser.guess_first_names();
         guesser.prefer_name_to_ward();
         guesser.guess_by_values();
-        guesser.guess_by_regional_headings();
+        guesser.guess_by_fallback_headings();
         guesser.guess_areas_as_precincts();
         // A list of chairs may have several rows for a precinct, so its repeats prove less.
         guesser.resolve_repeats(!kinds.contains(&Phone));
-        guesser.guess_regional_county();
+        guesser.guess_fallback_county();
         Ok(guesser.columns)
     }
 }
@@ -103,7 +103,7 @@ impl<'a> ColumnGuesser<'a> {
         let has_precincts = self.column_for(Id).is_some()
             || self
                 .unused_columns()
-                .any(|it| it.has_regional_heading(Name));
+                .any(|it| it.has_fallback_heading(Name));
         let is_unchosen =
             self.unchosen_kinds.contains(&Name) && self.unchosen_kinds.contains(&Chair);
         if has_precincts
@@ -165,13 +165,13 @@ impl<'a> ColumnGuesser<'a> {
         }
     }
 
-    fn guess_by_regional_headings(&mut self) {
+    fn guess_by_fallback_headings(&mut self) {
         if self.column_for(self.columns.key_kind()).is_some() {
             return;
         }
-        self.assign_first(Name, |column| column.has_regional_heading(Name));
+        self.assign_first(Name, |column| column.has_fallback_heading(Name));
         if self.column_for(Name).is_some() && self.column_for(County).is_none() {
-            self.assign_first(County, |column| column.has_regional_heading(County));
+            self.assign_first(County, |column| column.has_fallback_heading(County));
         }
     }
 
@@ -194,8 +194,8 @@ impl<'a> ColumnGuesser<'a> {
     }
 
     /// Takes a column such as `CO` for the county, if that tells precincts apart.
-    fn guess_regional_county(&mut self) {
-        let is_county = |it: &&ColumnProfile<'_>| it.has_regional_heading(County);
+    fn guess_fallback_county(&mut self) {
+        let is_county = |it: &&ColumnProfile<'_>| it.has_fallback_heading(County);
         let column = self.unused_columns().find(is_county);
         if self.column_for(County).is_none()
             && let Some(columns) = column.and_then(|it| self.try_columns(County, vec![it.index]))

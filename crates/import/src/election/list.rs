@@ -55,12 +55,12 @@ pub enum HeadingUse {
 pub fn read_precincts(
     table: &Table,
     columns: &Columns,
-    night: NightTemplate,
+    night_kind: NightTemplate,
     join: Option<JoinRows>,
     name_fault: impl Fn(&str) -> Option<String>,
 ) -> Result<ParsedPrecincts, Vec<Problem>> {
     let classified_rows = classify_rows(table, columns);
-    let (rows, mut problems) = read_rows(table, columns, night, &classified_rows);
+    let (rows, mut problems) = read_rows(table, columns, night_kind, &classified_rows);
     let (sums, mut precinct_rows) = sums::split_off_sums(&rows);
     let unclear_districts = districts::unify_districts(&mut precinct_rows);
     let rows_by_precinct = RowsByPrecinct::new(table, &precinct_rows);
@@ -110,7 +110,7 @@ pub fn read_precincts(
 fn read_rows(
     table: &Table,
     columns: &Columns,
-    night: NightTemplate,
+    night_kind: NightTemplate,
     classified_rows: &[ClassifiedRow<'_>],
 ) -> (Vec<Precinct>, Vec<Problem>) {
     let mut rows = Vec::new();
@@ -127,7 +127,7 @@ fn read_rows(
         }
         let mut precinct = reader.read_classified(classified_row);
         precinct.row_index = index;
-        match read_numbers(precinct, row, columns, night) {
+        match read_numbers(precinct, row, columns, night_kind) {
             Ok(precinct) => rows.push(precinct),
             Err(problem) => problems.push(problem),
         }
@@ -189,7 +189,7 @@ fn read_numbers(
     mut precinct: Precinct,
     row: Row<'_>,
     columns: &Columns,
-    night: NightTemplate,
+    night_kind: NightTemplate,
 ) -> Result<Precinct, Problem> {
     // A ward may pass for the name, and a town without wards leaves it empty.
     let codes = columns.indexes_of(ColumnKind::Id);
@@ -197,7 +197,7 @@ fn read_numbers(
     if columns.index_of(ColumnKind::Name).is_none_or(is_code) {
         precinct.name.clone_from(&precinct.code);
     }
-    let size_column = if night.elects_delegates() {
+    let size_column = if night_kind.elects_delegates() {
         ColumnKind::Delegates
     } else {
         ColumnKind::Voters

@@ -3,7 +3,7 @@
 use caucus::{ContestId, ElectionRules, Group, GroupId, MAX_GROUPS, SheetId};
 
 use super::candidates::{
-    groups, is_blank_ballots, is_no_candidate, is_question, is_write_ins, keep_order, shorten_ids,
+    groups, is_blank_ballots, is_blank_or_sum, is_question, is_write_ins, keep_order, shorten_ids,
 };
 use super::column_kind::ColumnKind;
 use super::contest::{Contest, Sheets};
@@ -139,18 +139,18 @@ impl NightTemplate {
             keeps_order: true,
             has_votes_only: form.room().is_empty(),
         };
-        let makes_same_rules = |night: &Self| {
+        let makes_same_rules = |night_kind: &Self| {
             let text = if rules.has_contests() {
-                night.contests_form_text(&ballot)
+                night_kind.contests_form_text(&ballot)
                     + "contest a A\ngroup a A\ncontest b B\ngroup b B\n"
             } else {
-                night.form_text(&ballot) + "group a A\n"
+                night_kind.form_text(&ballot) + "group a A\n"
             };
             ElectionRules::parse(&text)
                 .is_ok_and(|it| it.form() == form && it.award() == rules.award())
         };
-        let night = Self::ALL.into_iter().find(makes_same_rules)?;
-        Some((night, ballot))
+        let night_kind = Self::ALL.into_iter().find(makes_same_rules)?;
+        Some((night_kind, ballot))
     }
 
     /// The template with the ballot's title and its line for blank ballots. Observers always have such a line.
@@ -267,7 +267,7 @@ impl NightTemplate {
         has_write_ins: bool,
         keeps_order: bool,
     ) -> Result<Vec<Group>, String> {
-        let names = candidates.iter().filter(|it| !is_no_candidate(it)).cloned();
+        let names = candidates.iter().filter(|it| !is_blank_or_sum(it)).cloned();
         let (write_ins, people): (Vec<_>, Vec<_>) =
             names.partition(|name| has_write_ins && is_write_ins(name));
         let mut groups = groups(&people)?;
@@ -326,33 +326,33 @@ mod tests {
     use super::*;
     use caucus::{ElectionRules, SheetRules};
 
-    fn rules(night: NightTemplate) -> ElectionRules {
+    fn rules(night_kind: NightTemplate) -> ElectionRules {
         let names = ["Joe Biden", "Bernie Sanders"].map(str::to_owned);
-        night
+        night_kind
             .rules(&names, &BallotOptions::default(), WinningRule::default())
             .unwrap()
     }
 
     #[test]
     fn every_kind_of_night_has_rules() {
-        for night in NightTemplate::ALL {
-            let rules = rules(night);
+        for night_kind in NightTemplate::ALL {
+            let rules = rules(night_kind);
             assert_eq!(
                 rules.award().is_some(),
-                night.elects_delegates(),
-                "{night:?}"
+                night_kind.elects_delegates(),
+                "{night_kind:?}"
             );
             let groups: Vec<&str> = rules
                 .groups()
                 .iter()
                 .map(|group| group.id.as_str())
                 .collect();
-            let expected: &[&str] = if night.elects_delegates() {
+            let expected: &[&str] = if night_kind.elects_delegates() {
                 &["biden", "sanders", "uncommitted"]
             } else {
                 &["biden", "sanders"]
             };
-            assert_eq!(groups, expected, "{night:?}");
+            assert_eq!(groups, expected, "{night_kind:?}");
         }
     }
 

@@ -85,8 +85,8 @@ impl<'a> ColumnProfile<'a> {
     }
 
     /// Whether it has values, and the name that some states use for this kind.
-    pub(super) fn has_regional_heading(&self, kind: ColumnKind) -> bool {
-        kind.is_regional_heading(&self.header) && (self.row_count == 0 || !self.values.is_empty())
+    pub(super) fn has_fallback_heading(&self, kind: ColumnKind) -> bool {
+        kind.is_fallback_heading(&self.header) && (self.row_count == 0 || !self.values.is_empty())
     }
 
     pub(super) fn header_has(&self, words: &str) -> bool {

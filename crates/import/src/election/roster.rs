@@ -17,7 +17,7 @@ use super::previous_ids::reuse_ids;
 /// The roster of these precincts for this kind of night. Precincts of an `previous` roster keep their ids.
 pub fn roster(
     precincts: &[Precinct],
-    night: NightTemplate,
+    night_kind: NightTemplate,
     previous: Option<&Roster>,
 ) -> Result<Roster, Vec<Problem>> {
     let ids = previous.map_or_else(
@@ -35,7 +35,7 @@ pub fn roster(
     for (name_words, precincts) in by_county {
         let listed_county =
             ListedCounty::new(name_words, precincts.iter().map(|(precinct, _)| *precinct));
-        let sections = match listed_county.precinct_sections(night) {
+        let sections = match listed_county.precinct_sections(night_kind) {
             Ok(sections) => sections,
             Err(problem) => {
                 problems.push(problem);
@@ -67,11 +67,11 @@ pub fn roster(
 }
 
 /// The roster with the unit for which `tally canary` reports. It is worth nothing, so it keeps no lead open.
-pub fn with_canary(roster: &Roster, night: NightTemplate) -> Result<Roster, String> {
+pub fn with_canary(roster: &Roster, night_kind: NightTemplate) -> Result<Roster, String> {
     if roster.units().any(|unit| unit.id.is_canary()) {
         return Ok(roster.clone());
     }
-    let elects_delegates = night.elects_delegates();
+    let elects_delegates = night_kind.elects_delegates();
     let (convention, size) = if elects_delegates { ("1", 1) } else { ("-", 0) };
     let county = County::parse_line(&format!("county canary {convention} 0 - Test line"))?;
     let unit = Unit::parse_line(&format!("unit canary precinct canary {size} Test line"))?;
@@ -106,15 +106,15 @@ impl<'a> ListedCounty<'a> {
         listed_county
     }
 
-    fn precinct_sections(&self, night: NightTemplate) -> Result<Vec<County>, Problem> {
-        let worth = self.county_worth(night)?;
+    fn precinct_sections(&self, night_kind: NightTemplate) -> Result<Vec<County>, Problem> {
+        let worth = self.county_worth(night_kind)?;
         let precincts = self.precincts.iter();
         precincts.map(|it| self.section_of(it, worth)).collect()
     }
 
     /// What its results are worth. A county's convention has the delegates that its precincts elect.
-    fn county_worth(&self, night: NightTemplate) -> Result<CountyWorth, Problem> {
-        if !night.elects_delegates() {
+    fn county_worth(&self, night_kind: NightTemplate) -> Result<CountyWorth, Problem> {
+        if !night_kind.elects_delegates() {
             return Ok(CountyWorth::Votes);
         }
         let mut elected: u64 = 0;
@@ -140,7 +140,7 @@ impl<'a> ListedCounty<'a> {
         }
         let state_delegates =
             self.stated_number("state-delegates", |precinct| precinct.state_delegates)?;
-        let state_delegates = match (state_delegates, night) {
+        let state_delegates = match (state_delegates, night_kind) {
             (Some((state_delegates, _)), _) => state_delegates,
             // Nevada's result was the delegates to the county conventions, each worth the same.
             (None, NightTemplate::Nevada2020) => elected,
@@ -270,7 +270,7 @@ mod tests {
     use super::*;
 
     /// Each line is `county,name,code,size,state delegates,district`.
-    fn roster_of(text: &str, night: NightTemplate) -> Result<String, String> {
+    fn roster_of(text: &str, night_kind: NightTemplate) -> Result<String, String> {
         let rows = (2..).zip(text.lines()).map(|(line, row)| {
             let cells: Vec<&str> = row.split(',').collect();
             Precinct {
@@ -285,7 +285,7 @@ mod tests {
                 ..Precinct::default()
             }
         });
-        let roster = roster(&rows.collect::<Vec<_>>(), night, None);
+        let roster = roster(&rows.collect::<Vec<_>>(), night_kind, None);
         let roster = roster.map_err(|problems| problems[0].to_string())?;
         let text = roster.to_string();
         assert_eq!(Roster::parse(&text).unwrap(), roster);

@@ -96,7 +96,7 @@ fn precinct_name_choices(
         return Vec::new();
     }
     let mut choices = Vec::new();
-    for column in unused.iter().filter(|it| it.has_regional_heading(Name)) {
+    for column in unused.iter().filter(|it| it.has_fallback_heading(Name)) {
         let areas = unused
             .iter()
             .filter(|it| is_local_area(it) && it.index < column.index);

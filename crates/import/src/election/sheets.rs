@@ -10,9 +10,9 @@ use super::Problem;
 use super::column_kind::ColumnKind;
 use super::columns::Columns;
 use super::contest::{Contest, SheetContest, Sheets};
+use super::contest_assignment::{ContestAssignment, means_split};
 use super::contest_counties::county_key;
 use super::contest_ids::name_key;
-use super::contest_marks::{ContestMarks, means_partial};
 use super::districts::District;
 use super::precinct::Precinct;
 
@@ -33,7 +33,7 @@ const MAX_LISTED: usize = 24;
 pub fn assign_sheets(
     precincts: &mut [Precinct],
     columns: &Columns,
-    marks: &ContestMarks,
+    marks: &ContestAssignment,
     contests: &mut [Contest],
 ) -> Result<Sheets, SheetProblems> {
     let has_column = columns.index_of(ColumnKind::Contests).is_some();
@@ -47,7 +47,9 @@ pub fn assign_sheets(
     let is_used = |id| distinct_lists.iter().any(|list| has_contest(list, id));
     let unused = contests.iter().filter(|it| !is_used(it.id)).map(|contest| {
         let Contest { line, name, id, .. } = contest;
-        let remedy = match District::from_name(name).filter(|_| *marks != ContestMarks::default()) {
+        let remedy = match District::from_name(name)
+            .filter(|_| *marks != ContestAssignment::default())
+        {
             _ if contest.is_local() => "write its county as the list of precincts does".to_owned(),
             Some(district) => format!("give a precinct the district {}", district.number),
             None => format!("write `{id}` into the list of precincts where it is asked"),
@@ -127,7 +129,7 @@ pub fn unassigned_districts<'c>(contests: &'c [Contest], sheets: &Sheets) -> Opt
 /// `marks` is `None` if the list has no column for the contests.
 fn contests_of(
     precincts: &[Precinct],
-    marks: Option<&ContestMarks>,
+    marks: Option<&ContestAssignment>,
     contests: &[Contest],
 ) -> Result<Vec<Vec<SheetContest>>, Vec<Problem>> {
     let mut contest_lists = Vec::new();
@@ -312,7 +314,7 @@ impl<'c> ContestNames<'c> {
                 }
                 None if matches!(*first, "and" | "y") => after_first,
                 None => {
-                    let last = ids.last_mut().filter(|_| means_partial(first));
+                    let last = ids.last_mut().filter(|_| means_split(first));
                     last.ok_or_else(|| rest.join(" "))?.is_split = true;
                     after_first
                 }

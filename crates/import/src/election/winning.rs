@@ -124,7 +124,7 @@ impl WinningRule {
         winning
     }
 
-    pub const fn has_seats(self) -> bool {
+    pub const fn has_seats_or_marks(self) -> bool {
         self.seats.is_some() || self.marks.is_some()
     }
 

@@ -58,7 +58,7 @@ impl<'a> CountedHead<'a> {
         }
     }
 
-    fn review_area(self) -> Option<Area> {
+    fn area_under_review(self) -> Option<Area> {
         match self.standing {
             Standing::UnderReview => Some(Area::from_kind(&self.unit.kind)),
             Standing::NotReported | Standing::ReportedOnce | Standing::Confirmed => None,
@@ -107,7 +107,7 @@ fn replace_in_contest<T: Tables>(
         }
     }
     sums.write(txn);
-    let [before, after] = [before, after].map(|head| head?.review_area());
+    let [before, after] = [before, after].map(|head| head?.area_under_review());
     Ok(update_review_count(txn, contest, before, after)?)
 }
 

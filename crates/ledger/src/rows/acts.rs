@@ -42,13 +42,13 @@ pub(crate) struct DisputeRow {
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) struct RecountRow {
     pub(crate) hash: LeafHash,
-    pub(crate) kind: CountKind,
+    pub(crate) kind: RecountKind,
     pub(crate) adopted: YesNo,
 }
 
 /// Whether a repeated count is a recanvass or a recount.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum CountKind {
+pub enum RecountKind {
     /// The party checks the sheets again.
     Recanvass,
     /// The cards are counted again because a campaign demands it.
@@ -80,7 +80,7 @@ pub(crate) struct ManifestRow {
 impl_codec!(enum Release { 0 => Withheld, 1 => Released });
 impl_codec!(struct GateRow { release, leaf, shown_until });
 impl_codec!(struct DisputeRow { hash, head_hash, signer, answer });
-impl_codec!(enum CountKind { 0 => Recanvass, 1 => Recount });
+impl_codec!(enum RecountKind { 0 => Recanvass, 1 => Recount });
 impl_codec!(struct RecountRow { hash, kind, adopted });
 impl_codec!(struct RemovedRow { roster_line, leaf, merged_into });
 impl_codec!(struct RefusedRow { time, refusal_code, note });

@@ -5,7 +5,7 @@ use caucus::Standing;
 use crate::codec::impl_codec;
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
-pub struct Counts {
+pub struct UnitCounts {
     /// Units with a head.
     pub reported: u64,
     /// Of these, units with an agreeing second entry or an accepting review, and no open reason for a review.
@@ -16,7 +16,7 @@ pub struct Counts {
     pub disputed: u64,
 }
 
-impl Counts {
+impl UnitCounts {
     /// The counts with one more unit of this standing. `None` if they would overflow.
     pub(crate) fn plus_unit(self, standing: Standing) -> Option<Self> {
         self.adjusted(standing, |count| count.checked_add(1))
@@ -40,4 +40,4 @@ impl Counts {
     }
 }
 
-impl_codec!(struct Counts { reported, verified, held, disputed });
+impl_codec!(struct UnitCounts { reported, verified, held, disputed });

@@ -35,7 +35,7 @@ pub enum HeadOrigin {
     /// A recanvass or recount was adopted: its leaf is the head.
     Adopted,
     /// A correction changed single cells: its leaf is the head.
-    Corrected,
+    CellsCorrected,
     /// A correction or recanvass changed the figures of a call without a code, and they still count only as such.
     ChangedCall,
 }
@@ -62,7 +62,7 @@ pub(crate) struct StatusRow {
     /// The last question about this head.
     pub(crate) question_leaf: Option<LeafIndex>,
     /// The last review that keeps the unit under review.
-    pub(crate) hold_leaf: Option<LeafIndex>,
+    pub(crate) review_hold_leaf: Option<LeafIndex>,
     /// The leaf that last changed figures which the result pages had shown.
     pub(crate) changed_after_shown: Option<LeafIndex>,
 }
@@ -104,7 +104,7 @@ pub(crate) struct AttestRow {
 }
 
 impl_codec!(struct HeadRow { leaf, figures_leaf, origin, signers });
-impl_codec!(enum HeadOrigin { 0 => Submitted, 1 => Taken, 2 => Adopted, 3 => Corrected, 4 => ChangedCall });
+impl_codec!(enum HeadOrigin { 0 => Submitted, 1 => Taken, 2 => Adopted, 3 => CellsCorrected, 4 => ChangedCall });
 impl_codec!(enum VoucherRow { 0 => Unused, 1 => Used(leaf) });
 impl_codec!(struct OtherRecordRow { hash, standing, signers });
 impl_codec!(enum RecordStanding { 0 => Agrees, 1 => Differs, 2 => Superseded, 3 => Voided, 4 => Stray, 5 => Repeat });
@@ -116,7 +116,7 @@ impl_codec!(struct StatusRow {
     settlements,
     acceptance_leaf,
     question_leaf,
-    hold_leaf,
+    review_hold_leaf,
     changed_after_shown,
 });
 

@@ -5,7 +5,7 @@ use alloc::vec::Vec;
 
 use caucus::{EditSubject, UnitId};
 use receipt::Leaf;
-use receipt::leaf::{CertifiedTotals, Scope};
+use receipt::leaf::{Scope, TotalsRef};
 use tlog::{LeafIndex, UnixSeconds};
 
 use super::{View, doubtful_sheets};
@@ -25,7 +25,7 @@ pub struct Certification {
     pub totals: LeafIndex,
     /// Whether a precinct's figures differ from those in these totals, or the roster, a name, the title, the
     /// withdrawals or an outcome have changed since the certification. The test line changes nothing.
-    pub is_corrected: bool,
+    pub has_changed_since: bool,
 }
 
 impl<T: Tables> View<'_, T> {
@@ -44,7 +44,7 @@ impl<T: Tables> View<'_, T> {
             leaf,
             signed_at,
             totals,
-            is_corrected,
+            has_changed_since: is_corrected,
         }))
     }
 
@@ -137,7 +137,7 @@ impl<T: Tables> View<'_, T> {
     }
 
     /// The newest totals in the log. They follow the newest publish, hold or close.
-    pub fn newest_totals(&self) -> Result<Option<CertifiedTotals>, Fault> {
+    pub fn newest_totals(&self) -> Result<Option<TotalsRef>, Fault> {
         let mut gates = rows::GATES.all(self.tables)?;
         // A recovery can set this gate too, and derives no totals.
         gates.retain(|(scope, _)| *scope != Scope::All);
@@ -154,12 +154,12 @@ impl<T: Tables> View<'_, T> {
             return Ok(None);
         };
         let hash = self.leaf(index)?.map(|entry| tlog::leaf_hash(&entry));
-        Ok(hash.map(|hash| CertifiedTotals { index, hash }))
+        Ok(hash.map(|hash| TotalsRef { index, hash }))
     }
 
     /// Whether the log has these totals, and no precinct's figures have changed since. With safeguards the roster, the
     /// names and the withdrawals must be unchanged too.
-    pub fn are_totals_current(&self, totals: &CertifiedTotals) -> Result<bool, Fault> {
+    pub fn are_totals_current(&self, totals: &TotalsRef) -> Result<bool, Fault> {
         let end = rows::next_index(self.tables)?;
         let cutoff = if self.has_safeguards()? {
             totals.index

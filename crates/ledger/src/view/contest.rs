@@ -10,7 +10,7 @@ use caucus::{Basis, Cell, ContestId, Roster, SheetRules, Unit, UnitId};
 
 use super::findings::{FindingState, UnitFinding};
 use super::{UnitView, View};
-use crate::rows::{self, Area, Counts};
+use crate::rows::{self, Area, UnitCounts};
 use crate::tables::{Fault, Tables};
 
 impl<T: Tables> View<'_, T> {
@@ -55,7 +55,7 @@ impl<T: Tables> View<'_, T> {
     }
 
     /// How many of the contest's units have each standing.
-    pub(super) fn counts_of_contest(&self) -> Result<Counts, Fault> {
+    pub(super) fn counts_of_contest(&self) -> Result<UnitCounts, Fault> {
         let unit_count = |basis: Basis| -> Result<u64, Fault> {
             let key = ((self.contest, basis), None);
             let total = rows::DISTRICT_TOTALS.get_shared(self.tables, &key)?;
@@ -71,7 +71,7 @@ impl<T: Tables> View<'_, T> {
             }
         }
         let held = self.held_units()?.counties.into_values();
-        Ok(Counts {
+        Ok(UnitCounts {
             reported: unit_count(Basis::Reported)?,
             verified: unit_count(Basis::Verified)?,
             held: held.fold(0, u64::saturating_add),

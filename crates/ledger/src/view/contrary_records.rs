@@ -41,7 +41,7 @@ pub enum RecordKind {
     UpheldDispute,
     Recanvass,
     Recount,
-    Correction,
+    CellCorrection,
 }
 
 impl core::fmt::Display for RecordKind {
@@ -55,7 +55,7 @@ impl core::fmt::Display for RecordKind {
             Self::UpheldDispute => "upheld dispute",
             Self::Recanvass => "recanvass",
             Self::Recount => "recount",
-            Self::Correction => "correction",
+            Self::CellCorrection => "correction",
         })
     }
 }
@@ -83,7 +83,7 @@ impl ContraryRecord {
     }
 
     /// Whether it is a recanvass or recount that contradicts figures which count.
-    pub const fn is_repeated_count(&self) -> bool {
+    pub const fn is_contrary_recount(&self) -> bool {
         matches!(self.kind, RecordKind::Recanvass | RecordKind::Recount)
             && self.current_sheet.is_some()
     }
@@ -111,14 +111,14 @@ struct Step {
 impl Step {
     /// Whether it puts other figures in place of the current ones. A correction must change one of these cells.
     fn replaces(&self, cells: &[&Cell]) -> bool {
-        if let Leaf::Correction(correction) = &*self.leaf {
+        if let Leaf::CellCorrection(correction) = &*self.leaf {
             return correction.was.iter().any(|(cell, _)| cells.contains(&cell));
         }
         self.changes_head
     }
 
     /// A count by reviewers that leaves the unit without figures.
-    fn is_refusal(&self) -> bool {
+    fn is_rejection(&self) -> bool {
         matches!(&*self.leaf, Leaf::Recanvass(it) | Leaf::Recount(it) if it.adopt == YesNo::No)
             && self.figures[1].is_none()
     }
@@ -145,7 +145,7 @@ impl<T: Tables> View<'_, T> {
     /// The contrary records of this view's contest, by precinct and then by leaf. The test line has none.
     pub fn contrary_records(&self) -> Result<Vec<ContraryRecord>, Fault> {
         let roster = self.shared_roster()?;
-        let precincts = roster.iter().flat_map(|it| it.precincts());
+        let precincts = roster.iter().flat_map(|it| it.real_units());
         let mut units: Vec<Unit> = precincts.cloned().collect();
         for (_, removed) in rows::REMOVED_UNITS.all(self.tables)? {
             units.push(removed.unit()?);
@@ -201,7 +201,7 @@ impl<T: Tables> View<'_, T> {
                 && self
                     .open_records_of(&unit)?
                     .iter()
-                    .any(ContraryRecord::is_repeated_count)
+                    .any(ContraryRecord::is_contrary_recount)
             {
                 units.push(id);
             }
@@ -326,13 +326,13 @@ impl<T: Tables> View<'_, T> {
         let next_change = later.iter().find(|it| it.replaces(&cells));
         let next_change = next_change.map(|it| it.index);
         let dispute_row = rows::DISPUTES.get(self.tables, &(unit.clone(), leaf))?;
-        let refusal = match record.current_sheet {
-            None => self.first_trusted(later, Step::is_refusal)?,
+        let rejection = match record.current_sheet {
+            None => self.first_trusted(later, Step::is_rejection)?,
             Some(_) => None,
         };
         let has_same_sheet = |it: &Step| it.leaf.worksheet() == own_step.leaf.worksheet();
         let settled_by = match record.kind {
-            _ if own_step.is_refusal()
+            _ if own_step.is_rejection()
                 && record.current_sheet.is_none()
                 && (own_step.is_stray || earlier.iter().any(has_same_sheet)) =>
             {
@@ -351,7 +351,7 @@ impl<T: Tables> View<'_, T> {
                     answer => answer.map(|it| it.0),
                 }
             }
-            RecordKind::Correction => next_change,
+            RecordKind::CellCorrection => next_change,
             RecordKind::Recanvass | RecordKind::Recount if own_step.changes_head => next_change,
             RecordKind::Recanvass | RecordKind::Recount => decision,
             RecordKind::Report
@@ -364,7 +364,7 @@ impl<T: Tables> View<'_, T> {
         let removal = rows::REMOVED_UNITS.get(self.tables, &record.unit.id)?;
         let removal = removal.map(|it| it.leaf).filter(|it| *it > leaf);
         let theft = self.theft_revocation_of_leaf(leaf)?;
-        record.settled_by = theft.or(settled_by).or(refusal).or(removal);
+        record.settled_by = theft.or(settled_by).or(rejection).or(removal);
         if record.settled_by.is_none() && record.kind != RecordKind::Dispute {
             record
                 .cells
@@ -433,13 +433,13 @@ fn stated_cells(leaf: &Leaf) -> Option<(RecordKind, Vec<(Cell, u64)>)> {
         let cells = dispute.cells.iter().map(|it| (it.cell.clone(), it.claimed));
         return Some((RecordKind::Dispute, cells.collect()));
     }
-    if let Leaf::Correction(correction) = leaf {
+    if let Leaf::CellCorrection(correction) = leaf {
         let sheet = &correction.figures.worksheet;
         let cells = correction
             .was
             .iter()
             .filter_map(|(cell, _)| Some((cell.clone(), *sheet.get(cell)?)));
-        return Some((RecordKind::Correction, cells.collect()));
+        return Some((RecordKind::CellCorrection, cells.collect()));
     }
     if let Leaf::Attest(attest) = leaf {
         let kind = if attest.channel == Channel::Paper {

@@ -96,7 +96,7 @@ impl<T: Tables> View<'_, T> {
                 let accepted = names.filter_map(|it| FindingCode::parse(it.as_str()));
                 codes.extend(accepted.filter(|code| lasting.iter().all(|it| it.contains(code))));
             }
-            if let Leaf::Correction(correction) = &*leaf
+            if let Leaf::CellCorrection(correction) = &*leaf
                 && rows::LEAF_HASHES.get(self.tables, &report_hash)? == Some(index)
                 && let Some(rules) = rows::rules(self.tables)?
             {

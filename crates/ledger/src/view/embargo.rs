@@ -83,7 +83,7 @@ impl<T: Tables> View<'_, T> {
         if reason.is_none() || !self.is_embargoed()? || self.is_about_published_unit(index)? {
             return Ok(reason);
         }
-        let closing_hold = embargo::CLOSING_HOLD.get(self.tables)?;
+        let closing_hold = embargo::EMBARGOING_HOLD.get(self.tables)?;
         let closing_reason = closing_hold.map(|hold| self.reason_of(hold)).transpose()?;
         Ok(reason.filter(|reason| closing_reason.flatten().as_ref() == Some(reason)))
     }

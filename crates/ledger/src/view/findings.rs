@@ -16,11 +16,11 @@ use receipt::Leaf;
 use receipt::leaf::KeyReference;
 use tlog::LeafIndex;
 
-use super::membership::Membership;
+use super::roster_status::RosterStatus;
 use super::{UnitView, View};
 use crate::correction::{CorrectedCells, UncorrectedSheet};
-use crate::count_hashes::{self, CountHashes};
 use crate::rows::{self, Area, HeadOrigin, HeadRow, RecordStanding, StatusRow};
+use crate::sheet_hashes::{self, SheetHashes};
 use crate::tables::{Fault, Tables};
 use crate::{added_groups, second_entry};
 
@@ -104,7 +104,7 @@ impl<T: Tables> View<'_, T> {
     pub(super) fn findings_of(
         &self,
         unit: &Unit,
-        membership: &Membership,
+        membership: &RosterStatus,
         status: &StatusRow,
         worksheet: Option<&Worksheet>,
     ) -> Result<Vec<UnitFinding>, Fault> {
@@ -136,9 +136,9 @@ impl<T: Tables> View<'_, T> {
     fn findings_without_report(
         &self,
         unit: &Unit,
-        membership: &Membership,
+        membership: &RosterStatus,
     ) -> Result<Vec<Finding>, Fault> {
-        let (UnitKind::Precinct { county, .. }, Membership::InForce) = (&unit.kind, membership)
+        let (UnitKind::Precinct { county, .. }, RosterStatus::InForce) = (&unit.kind, membership)
         else {
             return Ok(Vec::new());
         };
@@ -185,7 +185,7 @@ impl<T: Tables> View<'_, T> {
         if let Some(review) = status.question_leaf {
             findings.push(Finding::question_open(&self.review_reason(review)?));
         }
-        if let Some(review) = status.hold_leaf {
+        if let Some(review) = status.review_hold_leaf {
             findings.push(Finding::held_by_review(&self.review_reason(review)?));
         }
         if let Some(close) = self.preceding_close(status)? {
@@ -194,7 +194,7 @@ impl<T: Tables> View<'_, T> {
         Ok(findings)
     }
 
-    /// The findings for units with the same counts. For each hash only the first [`count_hashes::MAX_DUPLICATES`] units are
+    /// The findings for units with the same counts. For each hash only the first [`sheet_hashes::MAX_DUPLICATES`] units are
     /// compared.
     fn duplicate_findings(
         &self,
@@ -204,13 +204,13 @@ impl<T: Tables> View<'_, T> {
     ) -> Result<Vec<ComparedFinding>, Fault> {
         let mut findings = Vec::new();
         let duplicates = |hash| -> Result<Vec<UnitId>, Fault> {
-            let duplicates = count_hashes::duplicates(self.tables, &unit.id, hash)?;
+            let duplicates = sheet_hashes::duplicates(self.tables, &unit.id, hash)?;
             Ok(duplicates.into_iter().map(|(unit, _)| unit).collect())
         };
         let Some(head) = rows::status(self.tables, &unit.id)?.head else {
             return Ok(findings);
         };
-        let hashes = CountHashes::of_head(self.tables, rules, &head, worksheet)?;
+        let hashes = SheetHashes::of_head(self.tables, rules, &head, worksheet)?;
         let sheet_duplicates = duplicates(hashes.whole_sheet)?;
         for (column, hash) in hashes.columns {
             let mut column_duplicates = duplicates(Some(hash))?;
@@ -314,7 +314,7 @@ impl<T: Tables> View<'_, T> {
         };
         Ok(match row.origin {
             HeadOrigin::Adopted | HeadOrigin::ChangedCall => None,
-            HeadOrigin::Corrected => {
+            HeadOrigin::CellsCorrected => {
                 let report_leaf = CorrectedCells::of_head(self.tables, Some(row))?.uncorrected_leaf;
                 let close = rows::FIRST_CLOSE
                     .get(self.tables)?

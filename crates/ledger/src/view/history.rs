@@ -67,7 +67,7 @@ impl<T: Tables> View<'_, T> {
     }
 
     /// The reason that a leaf states, if its type has one. `None` if the leaf does not exist yet, as in the preview of
-    /// a decision by [`as_if_decided`](crate::as_if_decided).
+    /// a decision by [`as_if_gates_set`](crate::as_if_gates_set).
     pub fn reason_of(&self, index: LeafIndex) -> Result<Option<StatedReason>, Fault> {
         if index.get() >= self.tree_size()?.get() {
             return Ok(None);

@@ -173,7 +173,7 @@ impl<T: Tables> View<'_, T> {
             rules,
             scale,
         };
-        for unit in roster.precincts() {
+        for unit in roster.real_units() {
             if self.includes_unit(unit)? && self.is_in_doubt(unit)? {
                 let current_report = self.head(&unit.id)?;
                 scenario.set_doubt(unit, self.figures_of_optional(current_report)?);

@@ -12,8 +12,8 @@ use crate::trials;
 
 impl<T: Tables> View<'_, T> {
     /// When the night opens, by the manifest or by the publishers. `None` if the election has no trials.
-    pub fn opening(&self) -> Result<Option<UnixSeconds>, Fault> {
-        trials::opening(self.tables)
+    pub fn opening_time(&self) -> Result<Option<UnixSeconds>, Fault> {
+        trials::opening_time(self.tables)
     }
 
     /// Whether this hold opens a night that is not open yet.
@@ -23,7 +23,7 @@ impl<T: Tables> View<'_, T> {
 
     /// The units with a trial that counts if publishers open the night at this time, ascending by id.
     pub fn units_with_recent_trials(&self, time: UnixSeconds) -> Result<Vec<Unit>, Fault> {
-        if self.opening()? <= Some(time) {
+        if self.opening_time()? <= Some(time) {
             return Ok(Vec::new());
         }
         let trials = trials::recent(self.tables, time)?.into_iter();

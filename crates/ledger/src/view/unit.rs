@@ -10,10 +10,10 @@ use tlog::{LeafHash, LeafIndex};
 
 use super::View;
 use super::findings::UnitFinding;
-use super::membership::Membership;
+use super::roster_status::RosterStatus;
 use crate::outcome::{Head, LeafRef};
 use crate::rows::{
-    self, CountKind, HeadOrigin, OtherRecordRow, RecordSet, RecordStanding, Release, Signer,
+    self, HeadOrigin, OtherRecordRow, RecordSet, RecordStanding, RecountKind, Release, Signer,
     StatusRow,
 };
 use crate::tables::{Fault, Tables};
@@ -25,7 +25,7 @@ pub struct UnitView {
     /// The unit as it is on the roster in force, or was on it last.
     pub unit: Unit,
     /// Whether it is on the roster in force.
-    pub membership: Membership,
+    pub roster_status: RosterStatus,
     pub standing: Standing,
     /// Marks in addition to its standing.
     pub marks: Marks,
@@ -37,14 +37,14 @@ pub struct UnitView {
     /// The delegates that the rules give, to compare with the reported ones.
     pub recomputed: Option<AwardByRules>,
     /// Why it is under review, ascending.
-    pub held_for: Vec<FindingCode>,
+    pub review_codes: Vec<FindingCode>,
     pub findings: Vec<UnitFinding>,
     /// Leaves of other signers whose compared cells equal the head's, ascending.
     pub confirmations: Vec<LeafIndex>,
     /// The last review that settled a finding of this head and still counts.
     pub acceptance_leaf: Option<LeafIndex>,
     /// Recorded notes beside the head, ascending by leaf.
-    pub rivals: Vec<RivalView>,
+    pub other_records: Vec<OtherRecordView>,
     /// The newest attestation of each signer, ascending by leaf.
     pub attests: Vec<AttestView>,
     /// Campaigns' disputes, ascending by leaf.
@@ -105,7 +105,7 @@ pub struct HeadSource {
 
 /// A recorded note that is not the head.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub struct RivalView {
+pub struct OtherRecordView {
     pub leaf: LeafRef,
     /// How it relates to the head.
     pub standing: RecordStanding,
@@ -148,7 +148,7 @@ pub struct DisputeView {
 #[derive(Debug, Clone, PartialEq)]
 pub struct RecountView {
     pub leaf: LeafRef,
-    pub kind: CountKind,
+    pub kind: RecountKind,
     /// Whether its figures became the head.
     pub adopted: YesNo,
     pub worksheet: Worksheet,
@@ -186,7 +186,7 @@ impl<T: Tables> View<'_, T> {
             return Ok(is_included.then(|| unit.for_contest(&rules)));
         }
         if let Some(unit) = rows::UNITS.get(self.tables, id)? {
-            return self.unit_view(unit, Membership::InForce).map(Some);
+            return self.unit_view(unit, RosterStatus::InForce).map(Some);
         }
         let Some(removed) = rows::REMOVED_UNITS.get(self.tables, id)? else {
             return Ok(None);
@@ -195,8 +195,8 @@ impl<T: Tables> View<'_, T> {
         let by = removed.leaf;
         let into = removed.merged_into;
         let membership = match into {
-            None => Membership::Closed { by },
-            Some(into) => Membership::Merged { by, into },
+            None => RosterStatus::Closed { by },
+            Some(into) => RosterStatus::Merged { by, into },
         };
         self.unit_view(unit, membership).map(Some)
     }
@@ -212,7 +212,7 @@ impl<T: Tables> View<'_, T> {
         Ok(self.unit(id)?.map_or_default(|unit| unit.findings))
     }
 
-    fn unit_view(&self, unit: Unit, membership: Membership) -> Result<UnitView, Fault> {
+    fn unit_view(&self, unit: Unit, membership: RosterStatus) -> Result<UnitView, Fault> {
         let tables = self.tables;
         let status = rows::status(tables, &unit.id)?;
         let worksheet = match &status.head {
@@ -236,16 +236,16 @@ impl<T: Tables> View<'_, T> {
             recomputed: rules_and_sheet
                 .map(|(rules, sheet)| caucus::recompute_award(rules, &unit, sheet)),
             findings: self.findings_of(&unit, &membership, &status, worksheet.as_ref())?,
-            rivals: self.other_records(&unit.id, worksheet.as_ref())?,
+            other_records: self.other_records(&unit.id, worksheet.as_ref())?,
             attests: self.attests(&unit, worksheet.as_ref())?,
             release: publish_gates::release_of(tables, &unit)?,
             worksheet: worksheet.zip(rules).map(|(it, rules)| it.completed(rules)),
-            held_for: status.open_codes,
+            review_codes: status.open_codes,
             confirmations: status.confirmations,
             acceptance_leaf: status.acceptance_leaf,
             disputes,
             recounts,
-            membership,
+            roster_status: membership,
             unit,
         })
     }
@@ -260,8 +260,8 @@ impl<T: Tables> View<'_, T> {
         Ok(Marks {
             corrected: Mark::from_bool(status.head().is_some_and(|head| head.seq > 1)),
             disputed: Mark::from_bool(disputes.iter().any(|dispute| dispute.answer.is_none())),
-            recanvassed: has_kind(CountKind::Recanvass),
-            recounted: has_kind(CountKind::Recount),
+            recanvassed: has_kind(RecountKind::Recanvass),
+            recounted: has_kind(RecountKind::Recount),
             late: Mark::from_bool(self.preceding_close(status)?.is_some()),
         })
     }
@@ -270,7 +270,7 @@ impl<T: Tables> View<'_, T> {
         &self,
         unit: &UnitId,
         sheet: Option<&Worksheet>,
-    ) -> Result<Vec<RivalView>, Fault> {
+    ) -> Result<Vec<OtherRecordView>, Fault> {
         let mut rows = Vec::new();
         for record_set in [
             RecordSet::Rivals,
@@ -288,7 +288,7 @@ impl<T: Tables> View<'_, T> {
                 row.standing = RecordStanding::Differs;
             }
         }
-        let view = |(index, row): (LeafIndex, OtherRecordRow)| RivalView {
+        let view = |(index, row): (LeafIndex, OtherRecordRow)| OtherRecordView {
             leaf: LeafRef::new(index, row.hash),
             standing: row.standing,
             signers: row.signers,
@@ -371,7 +371,7 @@ impl<T: Tables> View<'_, T> {
                 open_units.push(OpenUnit {
                     unit,
                     standing,
-                    held_for: status.open_codes,
+                    review_codes: status.open_codes,
                     disputes,
                 });
             }
@@ -386,7 +386,7 @@ pub struct OpenUnit {
     pub unit: Unit,
     pub standing: Standing,
     /// Why it is under review, ascending.
-    pub held_for: Vec<FindingCode>,
+    pub review_codes: Vec<FindingCode>,
     /// How many of its disputes are open.
     pub disputes: u64,
 }

@@ -255,7 +255,7 @@ pub(crate) fn photograph() -> Evidence {
     Evidence {
         hash: sha256(b"a photograph"),
         media_type: MediaType::parse("image/jpeg").unwrap(),
-        bytes: 12,
+        byte_count: 12,
     }
 }
 
@@ -375,7 +375,7 @@ pub(crate) fn node_line(origin: &Origin, ordinal: u64) -> NodeLine {
     let cosigner = seed(&format!("{} {id} cosigner", origin.as_str()));
     NodeLine {
         ordinal,
-        log: SignerKey::from_seed(origin.key_name().clone(), log)
+        log_key: SignerKey::from_seed(origin.key_name().clone(), log)
             .verifier()
             .clone(),
         cosigner: CosignerKey::from_seed(origin.cosigner_name(&id).unwrap(), cosigner)

@@ -30,7 +30,7 @@
 //! `earlier=<word>`, `replaces=<key>`, `role=<word>`, `unit=<unit>`, `saw=<leaf>` (with safeguards; else the newest).
 
 mod acts;
-mod answers;
+mod descriptions;
 
 use std::collections::BTreeMap;
 
@@ -40,7 +40,7 @@ use tlog::SignedNote;
 
 use super::CheckedNight;
 use super::election::{self, Election};
-use answers::describe_outcome;
+use descriptions::describe_outcome;
 
 /// Runs a script. The panic lists the lines with another outcome than expected.
 pub(crate) fn run(script: &str) {

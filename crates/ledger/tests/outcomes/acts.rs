@@ -3,8 +3,8 @@
 use caucus::{Slot, Unit, Worksheet};
 use ledger::UnitView;
 use receipt::leaf::{
-    Attest, Channel, ClaimedCell, Correction, Dispute, Figures, NewCount, StatedReason, Submission,
-    YesNo,
+    Attest, CellCorrection, Channel, ClaimedCell, Dispute, Figures, NewCount, StatedReason,
+    Submission, YesNo,
 };
 use receipt::{Leaf, LeafKind};
 use tlog::{LeafHash, LeafIndex, b64, sha256};
@@ -58,7 +58,7 @@ pub(super) enum NightAct {
     Delay,
     DelayCall,
     SendDelayed,
-    Correct,
+    CorrectCells,
     UpholdAndCorrect,
     AdoptRecanvass,
     KeepUnderReview,
@@ -129,9 +129,9 @@ impl NightAct {
             LeafKind::Dispute => &[Self::Dispute, Self::Dispute, Self::Dispute],
             LeafKind::Answer => &[Uphold, Uphold, Self::Reject],
             LeafKind::Recanvass => &[Self::Recanvass, Self::AdoptRecanvass],
-            LeafKind::Correction => &[
-                Self::Correct,
-                Self::Correct,
+            LeafKind::CellCorrection => &[
+                Self::CorrectCells,
+                Self::CorrectCells,
                 Self::UpholdAndCorrect,
                 Self::UpholdAndCorrect,
             ],
@@ -163,12 +163,12 @@ impl NightAct {
             }
             Self::AgreeingEntry
             | Self::Repeat
-            | Self::Correct
+            | Self::CorrectCells
             | Self::KeepUnderReview
             | Self::AskChair
             | Self::Void
             | Self::Dispute => unit.head.is_some(),
-            Self::Accept => !unit.held_for.is_empty(),
+            Self::Accept => !unit.review_codes.is_empty(),
             Self::Take => unit.head.is_some() && !other_records(unit).is_empty(),
             Self::Uphold | Self::UpholdAndCorrect | Self::Reject => {
                 unit.disputes.iter().any(|it| it.answer.is_none())
@@ -239,7 +239,7 @@ impl NightAct {
                     .clone()
                     .with(dispute.cells.into_iter().map(|it| (it.cell, it.claimed)))
             }
-            (Self::Correct, Some(current)) => {
+            (Self::CorrectCells, Some(current)) => {
                 let other_figures = night
                     .choose(&other_records(view))
                     .and_then(|it| leaf_at(night, it).worksheet());
@@ -339,11 +339,11 @@ impl NightAct {
                     "observer1".to_owned(),
                 )
             }
-            Self::Correct | Self::UpholdAndCorrect => {
+            Self::CorrectCells | Self::UpholdAndCorrect => {
                 let mut was = view.worksheet.as_ref()?.cells().to_vec();
                 was.retain(|(cell, number)| figures.worksheet.get(cell) != Some(number));
                 let of = view.head.filter(|_| !was.is_empty())?.hash;
-                let correction = Correction {
+                let correction = CellCorrection {
                     header,
                     unit,
                     of,
@@ -351,7 +351,10 @@ impl NightAct {
                     figures,
                     reason,
                 };
-                (Leaf::Correction(Box::new(correction)), REVIEWERS.to_owned())
+                (
+                    Leaf::CellCorrection(Box::new(correction)),
+                    REVIEWERS.to_owned(),
+                )
             }
             Self::Recanvass | Self::AdoptRecanvass | Self::Recount | Self::AdoptRecount => {
                 let adopt = if matches!(self, Self::AdoptRecount | Self::AdoptRecanvass) {
@@ -397,7 +400,7 @@ impl NightAct {
             ),
             Self::Accept => {
                 let mut findings: Vec<String> = view
-                    .held_for
+                    .review_codes
                     .iter()
                     .map(|it| format!("finding {it}\n"))
                     .collect();
@@ -565,7 +568,7 @@ fn own_reports(night: &RandomNight, unit: &UnitView) -> Vec<Worksheet> {
 }
 
 fn other_records(unit: &UnitView) -> Vec<LeafIndex> {
-    let rivals = unit.rivals.iter().map(|it| it.leaf.index);
+    let rivals = unit.other_records.iter().map(|it| it.leaf.index);
     rivals
         .chain(unit.attests.iter().map(|it| it.leaf))
         .collect()

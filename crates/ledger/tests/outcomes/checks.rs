@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use caucus::{Basis, Cell, Ranking, Results, Standing, UnitId, Winners, Worksheet};
-use ledger::{Membership, Memory as State, View};
+use ledger::{Memory as State, RosterStatus, View};
 use receipt::Leaf;
 use results::{Summary, Visibility};
 use serde_json::{Value, json};
@@ -209,8 +209,8 @@ impl CertifiedOutcomes {
             }
         }
         for record in view.contrary_records().unwrap() {
-            if let Membership::Closed { by } | Membership::Merged { by, .. } =
-                view.unit(&record.unit.id).unwrap().unwrap().membership
+            if let RosterStatus::Closed { by } | RosterStatus::Merged { by, .. } =
+                view.unit(&record.unit.id).unwrap().unwrap().roster_status
             {
                 let is_left_open = record.leaf < by && record.settled_by.is_none();
                 expect_equal(

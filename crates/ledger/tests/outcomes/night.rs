@@ -75,11 +75,11 @@ impl RandomNight {
                 NightAct::DelayCall,
                 NightAct::CallWithoutCode,
                 NightAct::SendDelayed,
-                NightAct::Correct,
+                NightAct::CorrectCells,
             ],
             &[
                 NightAct::CallWithoutCode,
-                NightAct::Correct,
+                NightAct::CorrectCells,
                 NightAct::Report,
             ],
             &[
@@ -94,7 +94,7 @@ impl RandomNight {
                 NightAct::Copy,
                 NightAct::Copy,
                 NightAct::Accept,
-                NightAct::Correct,
+                NightAct::CorrectCells,
             ],
             &[NightAct::AddGroup],
         ];
@@ -157,7 +157,7 @@ impl RandomNight {
                     _ => self.choose(&[
                         NightAct::Report,
                         NightAct::Repeat,
-                        NightAct::Correct,
+                        NightAct::CorrectCells,
                         NightAct::Take,
                         NightAct::Reject,
                     ])?,

@@ -51,14 +51,14 @@ pub(super) fn check(
                 (is_repeat && report.channel.is_none() && open_rivals(&new) > open_rivals(&old))
                     .then_some(Check::RepeatIsNoRival)
             }
-            Leaf::Correction(_) if is_about_unit => {
+            Leaf::CellCorrection(_) if is_about_unit => {
                 let was_call = old
                     .head
                     .is_some_and(|it| before.is_call_without_code(&it).unwrap());
                 let has_paper = old.attests.iter().any(|it| matches!(leaf(after, it.leaf), Leaf::Attest(it) if it.channel == Channel::Paper));
                 let is_only_record = old.standing == Standing::ReportedOnce
                     && old.attests.is_empty()
-                    && old.rivals.is_empty()
+                    && old.other_records.is_empty()
                     && !was_call;
                 ((was_call && !has_paper || is_only_record) && new.standing == Standing::Confirmed)
                     .then_some(Check::CorrectionConfirmsNothing)
@@ -94,7 +94,7 @@ fn mistreats_call(
     let is_ignored = act.unit() == Some(id)
         && rests_on_a_call(&unit_entries)
         && matches!(act, Leaf::Submission(it) if it.channel.is_none())
-        && new.rivals.len() > old.rivals.len()
+        && new.other_records.len() > old.other_records.len()
         && is_listed
         && !has_certification(log.iter());
     is_confirmed || is_ignored
@@ -107,7 +107,7 @@ fn rests_on_a_call(unit_entries: &[&Entry]) -> bool {
     let is_change = |it: &&Entry| {
         matches!(
             it.leaf,
-            Leaf::Dispute(_) | Leaf::Correction(_) | Leaf::Recanvass(_)
+            Leaf::Dispute(_) | Leaf::CellCorrection(_) | Leaf::Recanvass(_)
         )
     };
     unit_entries.first().is_some_and(is_call)
@@ -121,7 +121,7 @@ fn has_certification<'a>(mut entries: impl Iterator<Item = &'a Entry>) -> bool {
 }
 
 fn open_rivals(unit: &UnitView) -> usize {
-    let standings = unit.rivals.iter().map(|it| it.standing);
+    let standings = unit.other_records.iter().map(|it| it.standing);
     standings
         .filter(|it| {
             [

@@ -53,7 +53,7 @@ pub(super) fn is_settled(log: &[Entry], index: usize, differing: &[Cell]) -> Opt
     let record = &log[index];
     let unit = record.leaf.unit()?;
     let later = &log[index + 1..];
-    if is_stolen(log, record) || later.iter().any(|it| removes(&it.leaf, unit)) {
+    if has_stolen_key(log, record) || later.iter().any(|it| removes(&it.leaf, unit)) {
         return Some(true);
     }
     let unit_entries: Vec<&Entry> = later
@@ -88,7 +88,7 @@ pub(super) fn is_settled(log: &[Entry], index: usize, differing: &[Cell]) -> Opt
             .iter()
             .rev()
             .take_while(|it| !matches!(it.leaf, Leaf::Void(_)));
-        let mut decisions = since_void.filter(|it| !is_stolen(log, it));
+        let mut decisions = since_void.filter(|it| !has_stolen_key(log, it));
         return Some(is_corrected() || decisions.any(|it| decides(it, &record.stated_cells())));
     }
     // A trial begins to count only when the night is opened.
@@ -102,7 +102,7 @@ pub(super) fn is_settled(log: &[Entry], index: usize, differing: &[Cell]) -> Opt
     }
     // A report or entry that never counted. If only corrections and other people's records follow, they decide.
     let is_undecided = unit_entries.iter().all(|it| match &it.leaf {
-        Leaf::Correction(_) | Leaf::Dispute(_) => true,
+        Leaf::CellCorrection(_) | Leaf::Dispute(_) => true,
         Leaf::Attest(_) => it.signers != record.signers,
         _ => false,
     });
@@ -116,10 +116,10 @@ fn are_corrected(log: &[Entry], later: &[&Entry], cells: &[Cell]) -> bool {
     let since_last_sheet = later
         .iter()
         .rev()
-        .take_while(|it| !it.changes_head() || matches!(it.leaf, Leaf::Correction(_)));
+        .take_while(|it| !it.changes_head() || matches!(it.leaf, Leaf::CellCorrection(_)));
     let mut changed = BTreeSet::new();
-    for entry in since_last_sheet.filter(|it| !is_stolen(log, it)) {
-        if let Leaf::Correction(correction) = &entry.leaf {
+    for entry in since_last_sheet.filter(|it| !has_stolen_key(log, it)) {
+        if let Leaf::CellCorrection(correction) = &entry.leaf {
             changed.extend(correction.was.iter().map(|(cell, _)| cell));
         }
     }
@@ -157,7 +157,7 @@ fn repeats_own_report(earlier: &[Entry], record: &Entry) -> bool {
     })
 }
 
-fn is_stolen(log: &[Entry], entry: &Entry) -> bool {
+fn has_stolen_key(log: &[Entry], entry: &Entry) -> bool {
     log.iter().any(|it| matches!(&it.leaf, Leaf::Revoke(revoke) if revoke.earlier == Earlier::Doubt && entry.signers.contains(&revoke.key.name.to_string())))
 }
 

@@ -43,7 +43,7 @@ pub(super) enum SearchAct {
     Answer,
     Recanvass,
     AdoptRecount,
-    Correct,
+    CorrectCells,
     PublishAll,
     PublishAllWithKeyAndCard,
     PublishA,
@@ -107,7 +107,7 @@ impl SearchAct {
             LeafKind::Answer => &[Self::Answer],
             LeafKind::Recanvass => &[Self::Recanvass],
             LeafKind::Recount => &[Self::AdoptRecount],
-            LeafKind::Correction => &[Self::Correct],
+            LeafKind::CellCorrection => &[Self::CorrectCells],
             LeafKind::Publish => &[
                 Self::PublishAll,
                 Self::PublishAllWithKeyAndCard,
@@ -149,7 +149,7 @@ impl SearchAct {
                 | Self::TakeWithTwoKeys
                 | Self::Void
                 | Self::AdoptRecount
-                | Self::Correct
+                | Self::CorrectCells
                 | Self::PublishA
         )
     }
@@ -248,7 +248,7 @@ impl SearchAct {
             }
             Self::Recanvass => (new_count(800 + step_number, "no"), REVIEWERS),
             Self::AdoptRecount => (new_count(900 + step_number, "yes"), REVIEWERS),
-            Self::Correct => {
+            Self::CorrectCells => {
                 let was = format!("was votes ash {}\n", ash_votes(state, "A")?);
                 (about_head(&(was + &cells(1_000 + step_number)))?, REVIEWERS)
             }
@@ -315,14 +315,14 @@ fn accept_lines(state: &UncheckedState) -> Option<String> {
     let unit = state.unit("A");
     Some(format!(
         "decision accept\nfinding {}\n",
-        unit.held_for.first()?
+        unit.review_codes.first()?
     ))
 }
 
 /// Takes the newest rival or second entry.
 fn take_lines(state: &UncheckedState) -> Option<String> {
     let unit = state.unit("A");
-    let rivals = unit.rivals.iter().map(|it| it.leaf.index);
+    let rivals = unit.other_records.iter().map(|it| it.leaf.index);
     let newest = rivals.chain(unit.attests.iter().map(|it| it.leaf)).max()?;
     let hash = tlog::leaf_hash(&state.view().leaf(newest).unwrap()?);
     Some(format!("decision take\ntakes {}\n", encode_hash(hash)))

@@ -40,7 +40,7 @@ type CertifiedFacts = ([Option<u64>; 2], Vec<String>, [usize; 2]);
 
 /// The kinds with which people decide about figures, precincts or names.
 const DECISIONS: [LeafKind; 8] = [
-    LeafKind::Correction,
+    LeafKind::CellCorrection,
     LeafKind::Review,
     LeafKind::Answer,
     LeafKind::Recanvass,
@@ -203,7 +203,7 @@ impl PathHistory {
     /// Whether the state says "certified" although figures or names differ from those at the signing.
     fn is_falsely_certified(&self, state: &UncheckedState) -> bool {
         let certification = state.view().certification().unwrap();
-        certification.is_some_and(|it| !it.is_corrected)
+        certification.is_some_and(|it| !it.has_changed_since)
             && self.certified != Some(certified_facts(state))
     }
 }

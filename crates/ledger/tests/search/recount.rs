@@ -56,30 +56,31 @@ fn elections() -> Vec<Value> {
     ];
     let starts = all
         .into_iter()
-        .flat_map(|guards| STARTS.map(|start| (guards, start)))
+        .flat_map(|rule_choice| STARTS.map(|start| (rule_choice, start)))
         .chain(CORRECTED_ENTRIES.map(|acts| (RuleChoice::NewElection, (true, acts))));
-    let election = |(number, (guards, (has_embargo, start))): (usize, (_, (_, &[SearchAct])))| {
-        let mut stage = SearchStage::new(guards, has_embargo, IdScheme::NameLeaves);
-        stage.has_real_signatures = true;
-        let mut search = Search::after(&stage, start);
-        let mut states = vec![state_of(&search)];
-        for path in 0..walks {
-            search.random_walk(number * walks + path, &acts, |it| states.push(state_of(it)));
-            search.back_to(start.len());
-        }
-        let files = stage
-            .election
-            .files
-            .values()
-            .map(|it| String::from_utf8_lossy(it));
-        json!({ "files": files.collect::<Vec<_>>(), "states": states })
-    };
+    let election =
+        |(number, (rule_choice, (has_embargo, start))): (usize, (_, (_, &[SearchAct])))| {
+            let mut stage = SearchStage::new(rule_choice, has_embargo, IdScheme::NameLeaves);
+            stage.has_real_signatures = true;
+            let mut search = Search::after(&stage, start);
+            let mut states = vec![state_of(&search)];
+            for path in 0..walks {
+                search.random_walk(number * walks + path, &acts, |it| states.push(state_of(it)));
+                search.back_to(start.len());
+            }
+            let files = stage
+                .election
+                .files
+                .values()
+                .map(|it| String::from_utf8_lossy(it));
+            json!({ "files": files.collect::<Vec<_>>(), "states": states })
+        };
     starts.enumerate().map(election).collect()
 }
 
 #[test]
 fn recount_confirms_every_state_and_refuses_every_changed_one() {
-    let mut verifier = crate::common::recount::start("states.mjs");
+    let mut verifier = crate::common::second_verifier::start("states.mjs");
     let elections = serde_json::to_vec(&elections()).unwrap();
     verifier
         .stdin

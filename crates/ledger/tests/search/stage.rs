@@ -97,13 +97,13 @@ pub(super) struct SearchStage {
 }
 
 impl SearchStage {
-    pub(super) fn new(guards: RuleChoice, has_embargo: bool, ids: IdScheme) -> Self {
+    pub(super) fn new(rule_choice: RuleChoice, has_embargo: bool, ids: IdScheme) -> Self {
         let text_if = |has, text| if has { text } else { "" };
         let embargo = text_if(
             has_embargo,
             "first-results 2028-01-31T21:00-06:00\nembargo\n",
         );
-        let (safeguards, level) = match guards {
+        let (safeguards, level) = match rule_choice {
             RuleChoice::NoSafeguards => ("", RuleLevel::NEWEST),
             RuleChoice::Safeguards(level) => ("safeguards\n", level),
             RuleChoice::NewElection => ("safeguards\nlevel 5\n", RuleLevel::NEWEST),

@@ -15,11 +15,11 @@ pub struct Guide {
     /// The election, addresses and telephone numbers.
     pub details: Vec<(String, String)>,
     /// The instructions, in the order in which people need them.
-    pub sections: Vec<Section>,
+    pub sections: Vec<GuideSection>,
 }
 
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
-pub struct Section {
+pub struct GuideSection {
     pub title: String,
     /// Steps or answers, each with a number or a word in front of it.
     pub items: Vec<(String, String)>,
@@ -93,7 +93,7 @@ mod tests {
         let step = |number: usize| (number.to_string(), "Copy the numbers. ".repeat(6));
         Guide {
             title: "How to report".to_owned(),
-            sections: vec![Section {
+            sections: vec![GuideSection {
                 title: "Report".to_owned(),
                 items: (1..=steps).map(step).collect(),
             }],

@@ -194,7 +194,7 @@ fn unsettled_text(source: &StatementFacts<'_>, record: &ContraryRecord) -> Resul
         RecordKind::Report
         | RecordKind::Paper
         | RecordKind::SecondEntry
-        | RecordKind::Correction => "Reviewers have not decided.",
+        | RecordKind::CellCorrection => "Reviewers have not decided.",
     };
     let reason = source.view.reason_of(record.leaf)?;
     let reason = reason.map(|it| format!(" Its reason: “{it}”"));
@@ -220,8 +220,8 @@ fn describe_settlement(
         caucus::listed(&disputes, "and")
     );
     let act = match (&leaf, leaf.kind()) {
-        (Leaf::Correction(_), _) if disputes.is_empty() => "Reviewers made a correction",
-        (Leaf::Correction(_), _) => &upheld_text,
+        (Leaf::CellCorrection(_), _) if disputes.is_empty() => "Reviewers made a correction",
+        (Leaf::CellCorrection(_), _) => &upheld_text,
         (Leaf::Review(it), _) if it.decision == Decision::Accept => {
             "A review kept the figures that count"
         }

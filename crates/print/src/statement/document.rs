@@ -52,7 +52,7 @@ impl<'v> Document<'v> {
             return Ok(None);
         };
         let certification = source.night.certification;
-        let was_certified = certification.is_some_and(|it| !it.is_corrected);
+        let was_certified = certification.is_some_and(|it| !it.has_changed_since);
         let is_outdated = was_certified && covered.official == OfficialStatus::Corrected;
         Ok(Some(Self {
             source,
@@ -71,7 +71,7 @@ impl<'v> Document<'v> {
         let zone = self.source.zone;
         let mut lines = vec![match self.source.night.certification {
             None => "DRAFT: the publishers have not certified this result.".to_owned(),
-            Some(it) if it.is_corrected => {
+            Some(it) if it.has_changed_since => {
                 "DRAFT: figures changed before the certification was recorded.".to_owned()
             }
             // The note has the time of its first signature.
@@ -176,7 +176,7 @@ impl<'v> Document<'v> {
     /// The code of the certification, and its section. `None` for a draft.
     fn certification(&self) -> Result<Option<(String, [Block; 3])>, Fault> {
         let StatementFacts { view, night, .. } = &self.source;
-        let Some(certification) = night.certification.filter(|it| !it.is_corrected) else {
+        let Some(certification) = night.certification.filter(|it| !it.has_changed_since) else {
             return Ok(None);
         };
         let Some(change) = view.changes(certification.leaf, 1)?.pop() else {

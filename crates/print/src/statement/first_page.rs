@@ -126,7 +126,7 @@ fn precincts_text(source: &StatementFacts<'_>) -> Result<String, Fault> {
 /// Names the precincts for which no card and no code vouches.
 fn calls_text(source: &StatementFacts<'_>) -> Result<String, Fault> {
     let mut names = Vec::new();
-    for unit in source.night.roster.precincts() {
+    for unit in source.night.roster.real_units() {
         if let Some(report) = source.view.head(&unit.id)?
             && source.view.is_call_without_code(&report)?
         {

@@ -78,7 +78,7 @@ impl<'v> StatementFacts<'v> {
         }
         let areas: Vec<&str> = night
             .roster
-            .precincts()
+            .real_units()
             .map(|it| night.roster.area_of(it))
             .collect();
         let is_multi_area = areas.iter().any(|it| Some(it) != areas.first());

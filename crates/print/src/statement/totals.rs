@@ -131,7 +131,7 @@ pub(crate) fn delegate_section(source: &StatementFacts<'_>, contest: &Contest<'_
         .map_or("Votes", |_| "State delegate equivalents");
     let districts = District::all(&contest.summary);
     let roster = source.night.roster.part(&source.night.rules, rules);
-    let districtless = roster.precincts();
+    let districtless = roster.real_units();
     let districtless = districtless.filter(|it| roster.district_of(rules, it).is_none());
     let districtless: Vec<String> = districtless.map(|it| source.unit_name(it)).collect();
     if !districts.is_empty() && !districtless.is_empty() {
@@ -211,12 +211,12 @@ fn footnotes(
                 .to_owned(),
         );
     }
-    if let Some(threshold) = contest.announcement.ranking.threshold() {
+    if let Some(threshold) = contest.announcement.ranking.votes_needed() {
         let base = with_commas(&threshold.base);
         notes.push(format!("Shares are of {base} {}", rules.base_name()));
     } else if rules.method().marks() > 1 {
         notes.push("Shares are of all marks".to_owned());
-    } else if rules.delegate_rule().is_some()
+    } else if rules.count_delegate_rule().is_some()
         && rules.groups().iter().any(|it| it.id.is_abstention())
     {
         notes.push("Shares leave out the abstentions".to_owned());
@@ -232,7 +232,7 @@ pub(crate) fn area_tables(
 ) -> Vec<Block> {
     let night = &source.night;
     let mut blocks = Vec::new();
-    let is_large = night.roster.precincts().count() > MAX_PRECINCTS && source.is_multi_area;
+    let is_large = night.roster.real_units().count() > MAX_PRECINCTS && source.is_multi_area;
     let mut has_asterisks = false;
     for contest in &source.contests {
         let roster = night.roster.part(&night.rules, &contest.rules);
@@ -356,7 +356,7 @@ fn counties(roster: &Roster, summary: &Summary) -> Vec<NamedSums> {
     let Some(results) = summary.results() else {
         return Vec::new();
     };
-    let has_unit = |area: &str| roster.precincts().any(|it| roster.area_of(it) == area);
+    let has_unit = |area: &str| roster.real_units().any(|it| roster.area_of(it) == area);
     let counties = roster.counties().filter(|it| has_unit(it.id.as_str()));
     let counties = counties.map(|it| (it.name.clone(), results.counties.get(&it.id)));
     let pools = summary.rules().pools().iter();

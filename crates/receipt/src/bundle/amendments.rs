@@ -53,7 +53,7 @@ fn verify_all(
     for receipt in receipts.take(MAX_RECEIPTS) {
         if let Some(receipt) = receipt.verify(election).receipt()
             && let Author::Known(_) = receipt.author()
-            && receipt.lost().is_some() == wants_lost
+            && receipt.lost_in_recovery().is_some() == wants_lost
         {
             by_leaf.insert(receipt.index(), receipt.clone());
         }

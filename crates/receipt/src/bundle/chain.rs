@@ -39,7 +39,7 @@ pub(super) fn verify(bundle: &Bundle, pinned: Fingerprint) -> Result<Vec<ChainLi
     };
     if !pinned.matches(&first.hash) {
         let found = ShortCode::of(&first.hash);
-        let pinned = pinned.code();
+        let pinned = pinned.short_code();
         return Err(BundleError::NotPinned { found, pinned });
     }
     check_authority_signatures(&first.manifest, first)?;
@@ -145,7 +145,7 @@ fn check_no_reuse(links: &[ChainLink], link: &ChainLink) -> Result<(), String> {
                 if same_origin {
                     (new.ordinal == old.ordinal || new.id == old.id) && *new != old
                 } else {
-                    new.log.public_bytes() == old.log.public_bytes()
+                    new.log_key.public_bytes() == old.log_key.public_bytes()
                         || new.cosigner.public_bytes() == old.cosigner.public_bytes()
                 }
             });

@@ -113,8 +113,8 @@ fn is_valid(election: &Election, receipt: &UnverifiedReceipt) -> Result<bool, Bu
     match &verification.verdict {
         Verdict::Recorded(_) => Ok(true),
         Verdict::NeedsNewerBundle { .. } | Verdict::Invalid(Reason::WrongLog) => Ok(false),
-        Verdict::NotYetWitnessed { .. } if has_pending() => Ok(false),
-        Verdict::RecordedHashOnly(_) | Verdict::NotYetWitnessed { .. } | Verdict::Invalid(_) => {
+        Verdict::TooFewCosigners { .. } if has_pending() => Ok(false),
+        Verdict::RecordedHashOnly(_) | Verdict::TooFewCosigners { .. } | Verdict::Invalid(_) => {
             Err(receipt_error(format!(
                 "a manifest's receipt is not valid: {}",
                 verification.summary()

@@ -21,7 +21,7 @@ use crate::lines::Lines;
 /// reason <text>
 /// ```
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub struct Correction {
+pub struct CellCorrection {
     pub header: Header,
     pub unit: UnitId,
     /// The current report that the reviewers looked at.
@@ -33,14 +33,14 @@ pub struct Correction {
     pub reason: StatedReason,
 }
 
-impl Correction {
+impl CellCorrection {
     /// Whether these bytes begin like such a leaf.
     pub fn has_heading(entry: &[u8]) -> bool {
         entry.starts_with(b"precinct-tally/correction/v1\n")
     }
 }
 
-fields!(Correction: unit, of, was, figures, reason);
+fields!(CellCorrection: unit, of, was, figures, reason);
 
 impl Field for Vec<(Cell, u64)> {
     fn read(lines: &mut Lines<'_>, keyword: &str) -> Result<Self, LineError> {

@@ -40,7 +40,7 @@ pub struct Evidence {
     /// SHA-256 of the file.
     pub hash: Hash,
     pub media_type: MediaType,
-    pub bytes: u64,
+    pub byte_count: u64,
 }
 
 impl Evidence {
@@ -49,7 +49,7 @@ impl Evidence {
         let evidence = Self {
             hash: lines::parse_hash(hash)?,
             media_type: MediaType::parse(media_type)?,
-            bytes: parse_number(bytes)?,
+            byte_count: parse_number(bytes)?,
         };
         Some((hash.to_string(), evidence))
     }
@@ -246,7 +246,7 @@ impl<N: CellNumber> fmt::Display for Figures<N> {
         for evidence in &self.evidence {
             let hash = b64::encode_hash(&evidence.hash);
             let kind = evidence.media_type.as_str();
-            writeln!(f, "evidence {hash} {kind} {}", evidence.bytes)?;
+            writeln!(f, "evidence {hash} {kind} {}", evidence.byte_count)?;
         }
         Ok(())
     }

@@ -88,8 +88,8 @@ fields!(Close: reason);
 
 impl Close {
     /// The totals that it certifies, if its reason names some.
-    pub fn certified_totals(&self) -> Option<CertifiedTotals> {
-        CertifiedTotals::from_reason(&self.reason)
+    pub fn certified_totals(&self) -> Option<TotalsRef> {
+        TotalsRef::from_reason(&self.reason)
     }
 }
 
@@ -101,12 +101,12 @@ impl Close {
 /// reason certified totals <leaf index> <leaf hash>
 /// ```
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub struct CertifiedTotals {
+pub struct TotalsRef {
     pub index: LeafIndex,
     pub hash: LeafHash,
 }
 
-impl CertifiedTotals {
+impl TotalsRef {
     /// The reason text that names these totals.
     pub fn reason(&self) -> StatedReason {
         let hash = b64::encode_hash(self.hash.as_hash());

@@ -115,7 +115,7 @@ pub struct NodeLine {
     pub id: NodeId,
     /// Signs checkpoints for the log; named like the origin. Either all machines have the same log key, or
     /// each has its own: see [`Manifest::log_key`].
-    pub log: VerifierKey,
+    pub log_key: VerifierKey,
     /// Cosigns checkpoints for this node; named `<origin>/<id>`.
     pub cosigner: VerifierKey,
 }
@@ -214,7 +214,7 @@ impl Manifest {
     /// checkpoint, whichever node leads. It does not show which node signed; the cosigner keys do. `None` if
     /// each machine has its own log key, as in elections of earlier releases.
     pub fn log_key(&self) -> Option<&VerifierKey> {
-        let mut log_keys = self.nodes_and_spares().map(|node| &node.log);
+        let mut log_keys = self.nodes_and_spares().map(|node| &node.log_key);
         let first = log_keys.next()?;
         log_keys.all(|log| log == first).then_some(first)
     }
@@ -226,7 +226,7 @@ impl Manifest {
         } else {
             self.nodes.len()
         };
-        self.nodes.iter().map(|node| &node.log).take(count)
+        self.nodes.iter().map(|node| &node.log_key).take(count)
     }
 
     /// The nodes, then the spares.

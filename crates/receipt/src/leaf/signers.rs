@@ -76,7 +76,9 @@ impl Leaf {
             Self::Attest(_) => Signers::OperatorOrSecretary,
             Self::Review(_) | Self::Answer(_) => keys(Role::Reviewer, 1),
             Self::Dispute(_) => keys(Role::Observer, 1),
-            Self::Recanvass(_) | Self::Recount(_) | Self::Correction(_) => keys(Role::Reviewer, 2),
+            Self::Recanvass(_) | Self::Recount(_) | Self::CellCorrection(_) => {
+                keys(Role::Reviewer, 2)
+            }
             Self::Publish(_) | Self::Hold(_) | Self::Close(_) => keys(Role::Publisher, 2),
             Self::Void(_)
             | Self::Enrol(_)

@@ -94,7 +94,7 @@ fn identify_author(
     let rule = leaf.signers();
     let got = note.signatures().len();
     if !(rule.min_keys()..=rule.max_keys()).contains(&got) {
-        return Err(Reason::WrongCount { got });
+        return Err(Reason::WrongSignerCount { got });
     }
     // A manifest is signed by the authority of the version before it, even if that version is not in force.
     let version = match leaf.manifest().map(|manifest| manifest.previous) {
@@ -127,7 +127,7 @@ fn identify_author(
     let threshold = version.manifest().authority.threshold;
     let has_quorum = u64::try_from(people.len()).unwrap_or(u64::MAX) >= threshold;
     if rule == Signers::Authority && !has_quorum {
-        return Err(Reason::WrongCount { got });
+        return Err(Reason::WrongSignerCount { got });
     }
     Ok(Author::Known(people))
 }
@@ -148,7 +148,7 @@ fn find_key(version: &Version, line: &SignatureLine) -> Option<(KeyPurpose, Veri
     let unit = UnitId::parse(unit).ok()?;
     let slot = Slot::parse(slot)?;
     let key = version
-        .chair_key(&unit, slot)
+        .key_of_slot(&unit, slot)
         .filter(|key| key.is_claimed_by(line))?;
     Some((KeyPurpose::Slot { unit, slot }, key))
 }

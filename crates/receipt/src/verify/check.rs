@@ -76,7 +76,7 @@ pub enum Reason {
     WrongSigner { name: KeyName },
     /// Fewer or more signatures than the report's type has.
     #[error("the report has {got} signatures, which is not as many as its type has")]
-    WrongCount { got: usize },
+    WrongSignerCount { got: usize },
 }
 
 impl Check {

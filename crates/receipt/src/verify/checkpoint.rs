@@ -100,9 +100,10 @@ impl LineChecker {
         if let Some(node) = manifest
             .nodes
             .iter()
-            .find(|node| node.log.is_claimed_by(line))
+            .find(|node| node.log_key.is_claimed_by(line))
         {
-            if node.log.verifies(&checkpoint.text(), line) && !signed.has_second_line_of(&node.log)
+            if node.log_key.verifies(&checkpoint.text(), line)
+                && !signed.has_second_line_of(&node.log_key)
             {
                 self.log_signers.push(match manifest.log_key() {
                     Some(_) => "with the log's own key".to_string(),
@@ -231,7 +232,7 @@ fn find_in_any_version<'e>(
     let claims = |key: &&VerifierKey| key.is_claimed_by(line);
     election.versions().iter().find_map(|version| {
         let manifest = version.manifest();
-        let keys = |node: &'e NodeLine| [&node.log, &node.cosigner];
+        let keys = |node: &'e NodeLine| [&node.log_key, &node.cosigner];
         let node_key = manifest.nodes_and_spares().flat_map(keys).find(claims);
         let node = node_key.map(|key| (key, true));
         let witness = || manifest.witnesses.iter().map(|it| &it.key).find(claims);

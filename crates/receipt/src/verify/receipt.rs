@@ -30,7 +30,7 @@ pub struct Receipt {
     pub(super) unverified: UnverifiedReceipt,
     pub(super) leaf: Leaf,
     pub(super) level: ReceiptLevel,
-    pub(super) signers: Vec<Cosigner>,
+    pub(super) cosigners: Vec<Cosigner>,
     pub(super) author: Author,
     pub(super) manifest_version: u64,
     pub(super) lost: Option<RecoveredPrefix>,
@@ -38,13 +38,13 @@ pub struct Receipt {
 
 /// A recorded leaf of which only the hash is known, not the content.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub struct UnreadLeaf {
+pub struct HashOnlyLeaf {
     pub leaf: LeafHash,
     pub index: LeafIndex,
     /// How much the receipt proves.
     pub level: ReceiptLevel,
     /// Nodes by ordinal, then witnesses, each once.
-    pub signers: Vec<Cosigner>,
+    pub cosigners: Vec<Cosigner>,
     /// The manifest version whose keys and quorum were used.
     pub manifest_version: u64,
     /// The recovery that continued the log without this leaf, if there was one.
@@ -102,8 +102,8 @@ impl Receipt {
     }
 
     /// Nodes by ordinal, then witnesses, each once.
-    pub fn signers(&self) -> &[Cosigner] {
-        &self.signers
+    pub fn cosigners(&self) -> &[Cosigner] {
+        &self.cosigners
     }
 
     /// Who signed the report, as far as the bundle shows.
@@ -118,13 +118,13 @@ impl Receipt {
 
     /// The recovery that continued this receipt's log without its leaf, if there was one. Then this receipt
     /// proves that the note was lost, and the note must be sent again.
-    pub const fn lost(&self) -> Option<&RecoveredPrefix> {
+    pub const fn lost_in_recovery(&self) -> Option<&RecoveredPrefix> {
         self.lost.as_ref()
     }
 
     /// The time of the earliest cosignature. The report was in the log by then.
     pub fn first_cosigned_at(&self) -> Option<UnixSeconds> {
-        self.signers.iter().map(|signer| signer.time).min()
+        self.cosigners.iter().map(|signer| signer.time).min()
     }
 
     pub fn to_bytes(&self) -> Vec<u8> {
@@ -147,21 +147,21 @@ impl Receipt {
             "RECORDED{}: {subject} is leaf {} of the log, confirmed by {}, as of manifest {}.{caveat}{}",
             level_suffix(self.level),
             self.index(),
-            node_count_text(&self.signers),
+            node_count_text(&self.cosigners),
             self.manifest_version,
             lost_notice(self.lost.as_ref()),
         )
     }
 }
 
-impl UnreadLeaf {
+impl HashOnlyLeaf {
     pub(super) fn summary(&self) -> String {
         format!(
             "RECORDED{}: a report with the code {} is leaf {} of the log, confirmed by {}, as of manifest {}. Its content is in the note, which was not given.{}",
             level_suffix(self.level),
             ShortCode::of_leaf(&self.leaf),
             self.index,
-            node_count_text(&self.signers),
+            node_count_text(&self.cosigners),
             self.manifest_version,
             lost_notice(self.lost.as_ref()),
         )

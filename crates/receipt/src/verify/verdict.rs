@@ -6,7 +6,7 @@ use alloc::string::String;
 use alloc::vec::Vec;
 
 use super::check::{Check, CheckResult, Reason};
-use super::receipt::{Receipt, UnreadLeaf};
+use super::receipt::{HashOnlyLeaf, Receipt};
 
 /// The outcome of all checks together.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -14,10 +14,10 @@ pub enum Verdict {
     /// The report is recorded, and the receipt proves it.
     Recorded(Box<Receipt>),
     /// A report is recorded, and the receipt proves it. Only the report's hash is known.
-    RecordedHashOnly(Box<UnreadLeaf>),
+    RecordedHashOnly(Box<HashOnlyLeaf>),
     /// Everything is valid, but too few nodes have cosigned. The report may be recorded, but this does not
     /// prove it yet.
-    NotYetWitnessed {
+    TooFewCosigners {
         /// How many nodes must cosign.
         need: usize,
         /// How many did.
@@ -47,7 +47,7 @@ impl Verification {
         match &self.verdict {
             Verdict::Recorded(receipt) => Some(receipt),
             Verdict::RecordedHashOnly(_)
-            | Verdict::NotYetWitnessed { .. }
+            | Verdict::TooFewCosigners { .. }
             | Verdict::NeedsNewerBundle { .. }
             | Verdict::Invalid(_) => None,
         }
@@ -64,7 +64,7 @@ impl Verification {
         match &self.verdict {
             Verdict::Recorded(receipt) => receipt.summary(),
             Verdict::RecordedHashOnly(unread) => unread.summary(),
-            Verdict::NotYetWitnessed { need, got } => format!(
+            Verdict::TooFewCosigners { need, got } => format!(
                 "NOT YET RECEIPTED: {got} of the {need} nodes needed have confirmed it. Keep the report and fetch the receipt again."
             ),
             Verdict::NeedsNewerBundle { .. } if self.needs_newer_program() => {

@@ -62,7 +62,7 @@ fn a_report_is_signed_by_its_own_chair() {
     let verification = verify_report(submission("P-1"), &two);
     assert_eq!(
         verification.verdict,
-        Verdict::Invalid(Reason::WrongCount { got: 2 })
+        Verdict::Invalid(Reason::WrongSignerCount { got: 2 })
     );
     let by_paper = Submission {
         channel: Some(Channel::Paper),

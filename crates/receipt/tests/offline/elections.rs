@@ -57,7 +57,7 @@ fn a_bundle_opens_with_its_hash_or_its_code() {
     let whole = Fingerprint::of(genesis());
     for pinned in [
         whole,
-        Fingerprint::parse(&whole.code().to_string()).unwrap(),
+        Fingerprint::parse(&whole.short_code().to_string()).unwrap(),
     ] {
         let election = Election::open(&bundle, pinned).unwrap();
         assert_eq!(election.genesis(), &genesis());
@@ -446,11 +446,11 @@ fn a_receipt_proves_what_a_recovery_lost() {
     log.push(crate::fixture::report().bytes());
     let late = log.receipt(7, sign_checkpoint(&log.checkpoint(ORIGIN), &["n1", "n2"]));
     let verification = late.verify(&election);
-    let lost = verification.receipt().unwrap().lost().unwrap();
+    let lost = verification.receipt().unwrap().lost_in_recovery().unwrap();
     assert_eq!(lost.size, TreeSize::new(5));
     assert!(verification.summary().contains("LOST SINCE"));
     let early = crate::fixture::receipt().verify(&election);
-    assert_eq!(early.receipt().unwrap().lost(), None);
+    assert_eq!(early.receipt().unwrap().lost_in_recovery(), None);
 }
 
 /// A leaf that the new log took over was signed under the versions of the old log.

@@ -71,7 +71,7 @@ pub(crate) fn node_line(origin: &str, ordinal: u64, id: &str) -> NodeLine {
     NodeLine {
         ordinal,
         id: NodeId::parse(id).unwrap(),
-        log: log_key_of(origin, id).verifier().clone(),
+        log_key: log_key_of(origin, id).verifier().clone(),
         cosigner: cosigner_of(origin, id).verifier().clone(),
     }
 }

@@ -198,7 +198,7 @@ fn evidence() -> impl Strategy<Value = Vec<Evidence>> {
             .map(|(hash, media_type, bytes)| Evidence {
                 hash: Hash::from_bytes(hash),
                 media_type: MediaType::parse(&media_type).unwrap(),
-                bytes,
+                byte_count: bytes,
             })
             .collect();
         evidence.sort_by_key(|evidence| tlog::b64::encode_hash(&evidence.hash));

@@ -19,7 +19,7 @@ fn first_manifest() -> Manifest {
 
 fn with_one_key(mut manifest: Manifest) -> Manifest {
     for node in manifest.nodes.iter_mut().chain(&mut manifest.spares) {
-        node.log = log_key("n1").verifier().clone();
+        node.log_key = log_key("n1").verifier().clone();
     }
     with_policies(manifest)
 }
@@ -84,7 +84,7 @@ fn one_pinned_key_is_enough_before_and_after_a_replacement() {
     }
     // A signature of the log's key is not enough for a receipt.
     let lonely = receipt(20, &["n4"]).verify(&election).verdict;
-    assert_eq!(lonely, Verdict::NotYetWitnessed { need: 2, got: 1 });
+    assert_eq!(lonely, Verdict::TooFewCosigners { need: 2, got: 1 });
 }
 
 #[test]
@@ -108,7 +108,7 @@ fn either_all_machines_have_the_logs_key_or_each_has_its_own() {
     mixed.spares = vec![node_line(ORIGIN, 4, "n4")];
     assert_listed_twice(&mixed);
     let mut mixed = separate_keys;
-    mixed.nodes[1].log = mixed.nodes[0].log.clone();
+    mixed.nodes[1].log_key = mixed.nodes[0].log_key.clone();
     assert_listed_twice(&mixed);
     // The log's key must not be used for a person either.
     let mut reused_key = shared_key;

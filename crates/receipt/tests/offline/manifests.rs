@@ -57,10 +57,10 @@ fn a_nodes_two_keys_are_two_keys_with_their_own_names() {
     assert_refused("is listed twice", |manifest| {
         let seed = cosigner("n1").seed();
         let log = SignerKey::from_seed(KeyName::parse(ORIGIN).unwrap(), seed);
-        manifest.nodes[0].log = log.verifier().clone();
+        manifest.nodes[0].log_key = log.verifier().clone();
     });
     assert_refused("the log key must be named", |manifest| {
-        manifest.nodes[0].log = slot_key("P-1", "a").verifier().clone();
+        manifest.nodes[0].log_key = slot_key("P-1", "a").verifier().clone();
     });
     assert_refused("the cosigner key must be named", |manifest| {
         manifest.nodes[0].cosigner = cosigner("n9").verifier().clone();
@@ -69,7 +69,7 @@ fn a_nodes_two_keys_are_two_keys_with_their_own_names() {
         manifest.nodes[0].cosigner = log_key("n1").verifier().clone();
     });
     assert_refused("expected `node ", |manifest| {
-        manifest.nodes[0].log = cosigner("n1").verifier().clone();
+        manifest.nodes[0].log_key = cosigner("n1").verifier().clone();
     });
     assert_refused("an outside witness has a node's name", |manifest| {
         manifest.witnesses[0].key = cosigner("w1").verifier().clone();

@@ -28,7 +28,7 @@ fn act_name(leaf: &Leaf) -> &'static str {
         Leaf::Manifest(_) => "sign a manifest",
         Leaf::Amend(_) => "correct a name, add a candidate",
         Leaf::Dispute(_) => "dispute",
-        Leaf::Correction(_) => "correct single figures",
+        Leaf::CellCorrection(_) => "correct single figures",
         Leaf::Recanvass(_) => "recanvass",
         Leaf::Recount(_) => "recount",
         Leaf::Totals(_) => "totals",

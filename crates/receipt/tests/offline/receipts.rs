@@ -78,7 +78,7 @@ fn the_minimal_receipt_holds() {
         Some(UnixSeconds::new(SIGNED_AT))
     );
     let cosigner_kinds: Vec<_> = recorded
-        .signers()
+        .cosigners()
         .iter()
         .map(|signer| signer.kind)
         .collect();
@@ -170,13 +170,13 @@ fn no_flipped_bit_of_a_final_receipt_changes_what_it_proves() {
         let flipped_checkpoint = recorded.checkpoint().checkpoint();
         let before = original.checkpoint();
         assert_eq!(flipped_checkpoint, before.checkpoint(), "bit {position}");
-        let lost = original.signers().len() - recorded.signers().len();
+        let lost = original.cosigners().len() - recorded.cosigners().len();
         assert_eq!(lost, 1, "bit {position}");
         assert!(
             recorded
-                .signers()
+                .cosigners()
                 .iter()
-                .all(|one| original.signers().contains(one))
+                .all(|one| original.cosigners().contains(one))
         );
         assert_eq!(verification.ignored.len(), 1, "bit {position}");
     }
@@ -190,11 +190,11 @@ fn no_flipped_bit_of_a_final_receipt_changes_what_it_proves() {
 fn one_cosignature_short_is_not_yet_a_receipt() {
     for node in ["n1", "n2", "n3"] {
         let verdict = verdict_with(&[node]);
-        assert_eq!(verdict, Verdict::NotYetWitnessed { need: 2, got: 1 });
+        assert_eq!(verdict, Verdict::TooFewCosigners { need: 2, got: 1 });
     }
     assert_eq!(
         verdict_with(&[]),
-        Verdict::NotYetWitnessed { need: 2, got: 0 }
+        Verdict::TooFewCosigners { need: 2, got: 0 }
     );
 }
 
@@ -206,7 +206,7 @@ fn one_key_twice_is_one_key() {
     parts.lines = vec![log, cosign_at(SIGNED_AT), cosign_at(SIGNED_AT + 1)];
     assert_eq!(
         parts.verdict(),
-        Verdict::NotYetWitnessed { need: 2, got: 1 }
+        Verdict::TooFewCosigners { need: 2, got: 1 }
     );
 }
 
@@ -285,7 +285,7 @@ fn a_witness_does_not_stand_for_a_node() {
         .to_vec();
     assert_eq!(
         parts.verdict(),
-        Verdict::NotYetWitnessed { need: 2, got: 1 }
+        Verdict::TooFewCosigners { need: 2, got: 1 }
     );
 }
 

@@ -11,7 +11,7 @@ use crate::samples::every_leaf;
 fn edited_text(kind: LeafKind, from: &str, to: &str) -> String {
     let leaf_text = every_leaf()
         .iter()
-        .filter(|leaf_text| leaf_text.kind() == kind)
+        .filter(|leaf| leaf.kind() == kind)
         .map(Leaf::text)
         .find(|text| text.contains(from))
         .unwrap_or_else(|| panic!("no {kind} contains {from:?}"));
@@ -30,7 +30,7 @@ fn assert_refused(kind: LeafKind, rows: &[(&str, &str)]) {
 /// Checks that the changed leaf is not of the form of Iowa 2020. Nodes of such an election refuse it.
 fn assert_not_of_iowa_2020(kind: LeafKind, rows: &[(&str, &str)]) {
     for (from, to) in rows {
-        let of_iowa_2020 = |text: &str| Leaf::parse_text(text).unwrap().is_of_iowa_2020();
+        let of_iowa_2020 = |text: &str| Leaf::parse_text(text).unwrap().fits_first_release();
         assert!(
             of_iowa_2020(&edited_text(kind, from, from)),
             "{kind}: {from:?}"

@@ -38,7 +38,7 @@ fn figures() -> Figures {
     let evidence = Evidence {
         hash: sha256(b"photo"),
         media_type: MediaType::parse("image/jpeg").unwrap(),
-        bytes: 1_048_576,
+        byte_count: 1_048_576,
     };
     Figures {
         worksheet,
@@ -75,10 +75,10 @@ fn gate(scope: Scope) -> Gate {
     }
 }
 
-fn roster_change(amendment: RosterEdit) -> Leaf {
+fn roster_change(roster_edit: RosterEdit) -> Leaf {
     Leaf::Roster(RosterChange {
         header: sample_header(),
-        edit: amendment,
+        edit: roster_edit,
         reason: reason(),
     })
 }
@@ -151,7 +151,7 @@ fn reports() -> Vec<Leaf> {
         attest(Channel::Room, figures().attested()),
         attest(Channel::Paper, illegible_figures),
         attest(Channel::Phone, count_figures().attested()),
-        Leaf::Correction(Box::new(receipt::leaf::Correction {
+        Leaf::CellCorrection(Box::new(receipt::leaf::CellCorrection {
             header: new_count().header,
             unit: unit("P-1"),
             of: tlog::leaf_hash(b"a report"),

@@ -70,7 +70,7 @@ impl PeerGuard {
         let to_incarnation = header(metadata, TO_INCARNATION)?;
         // Compared first: a node that has lost its directory is not admitted to the cluster yet, so
         // the next line refuses every caller.
-        let is_own = self.incarnations.is_own(to_incarnation);
+        let is_own = self.incarnations.check_is_own(to_incarnation);
         (self.check_certificate)(request.extensions(), from).map_err(Status::unauthenticated)?;
         if !is_own {
             let own = self.incarnations.own();

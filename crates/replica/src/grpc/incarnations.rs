@@ -48,7 +48,7 @@ impl Incarnations {
     }
 
     /// Whether a caller means this node's directory. If not, the `is_lost` flag is set.
-    pub(super) fn is_own(&self, to_incarnation: &str) -> bool {
+    pub(super) fn check_is_own(&self, to_incarnation: &str) -> bool {
         let is_own = to_incarnation == &*self.own;
         if !is_own {
             self.is_lost.store(true, Ordering::Relaxed);

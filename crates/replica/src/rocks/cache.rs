@@ -35,11 +35,11 @@ impl CommitCount {
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) struct NotCached;
 
-type Tables = BTreeMap<Table, CachedTable>;
+type CachedTables = BTreeMap<Table, CachedTable>;
 
 #[derive(Debug, Default)]
 pub(super) struct TableCache {
-    tables: RwLock<Tables>,
+    tables: RwLock<CachedTables>,
     /// The number of commits that the rows behind the cache have.
     written: AtomicU64,
 }
@@ -157,7 +157,7 @@ impl TableCache {
     /// Caches the tables of the first state, or of one that replaces it.
     pub(super) fn load(&self, database: &StateDb) -> Result<(), store::Error> {
         let commit = self.next_commit();
-        let mut tables = Tables::new();
+        let mut tables = CachedTables::new();
         for table in Table::ALL.iter().filter(|table| is_cached(**table)) {
             let mut cached = CachedTable::new(*table);
             database.scan(table.name(), &[], &mut |key, value| {
@@ -186,10 +186,10 @@ impl TableCache {
 
 impl CachedTable {
     fn new(table: Table) -> Self {
-        let is_only_scanned = matches!(table, Table::CountHash | Table::Trail);
+        let is_only_scanned = matches!(table, Table::SheetHash | Table::Trail);
         let is_only_read_by_key = matches!(
             table,
-            Table::UnitChange | Table::Node | Table::Text | Table::UnitStatus
+            Table::UnitChange | Table::TreeNode | Table::Text | Table::UnitStatus
         );
         Self {
             by_key: (!is_only_scanned).then(HashMap::default),
@@ -229,7 +229,7 @@ impl CachedTable {
 
 /// The table, if it is cached and has not changed after `as_of` commits.
 fn unchanged_since(
-    tables: &Tables,
+    tables: &CachedTables,
     as_of: CommitCount,
     table: Table,
 ) -> Result<&CachedTable, NotCached> {
@@ -238,7 +238,7 @@ fn unchanged_since(
     is_unchanged.then_some(cached).ok_or(NotCached)
 }
 
-fn apply_changes(tables: &mut Tables, changes: &Changes, commit: u64) {
+fn apply_changes(tables: &mut CachedTables, changes: &Changes, commit: u64) {
     for row in &changes.rows {
         if let Some(cached) = tables.get_mut(&row.table) {
             cached.put(&row.key, row.value.as_ref());
@@ -249,7 +249,7 @@ fn apply_changes(tables: &mut Tables, changes: &Changes, commit: u64) {
 }
 
 /// Removes the largest tables until the others fit. The units' statuses go last, because every results page reads all.
-fn evict_to(tables: &mut Tables, max_bytes: usize) {
+fn evict_to(tables: &mut CachedTables, max_bytes: usize) {
     while tables.values().map(|cached| cached.bytes).sum::<usize>() > max_bytes
         && let Some((&largest, _)) = tables
             .iter()

@@ -7,7 +7,7 @@ use std::sync::Arc;
 use bytes::Bytes;
 use tokio::sync::oneshot;
 
-use store::{LogDb, Recovery};
+use store::{LogDb, TailState};
 
 use crate::interfaces::{Bounds, FlushCallback, Log, MetaKey, Position, Record};
 
@@ -114,7 +114,7 @@ impl Log for RocksLog {
     }
 
     fn is_torn(&self) -> bool {
-        self.database.recovery() == Recovery::TornTail
+        self.database.tail_state() == TailState::TornTail
     }
 
     async fn set_repaired(&self) -> io::Result<()> {

@@ -87,13 +87,13 @@ impl RocksState {
         })
     }
 
-    /// The database behind it. It lacks the commits since the last [`write`](Self::write).
+    /// The database behind it. It lacks the commits since the last [`Self::write_pending`].
     pub fn database(&self) -> Arc<StateDb> {
         self.store.current()
     }
 
     /// Writes all commits so far to the database, in one batch. They then survive the end of the process.
-    pub fn write(&self) -> Result<(), store::Error> {
+    pub fn write_pending(&self) -> Result<(), store::Error> {
         self.write_buffer.write(|rows, applied| {
             let rows = rows.into_iter();
             let rows = rows.map(|row| (row.table.name(), &*row.key, row.value.as_deref()));
@@ -158,7 +158,7 @@ impl RocksState {
 impl Drop for RocksState {
     fn drop(&mut self) {
         // If this fails, the next start applies these commits again.
-        let _ = self.write();
+        let _ = self.write_pending();
     }
 }
 
@@ -308,18 +308,18 @@ impl State for RocksState {
     fn commit(&self, changes: Changes, applied: Bytes) -> io::Result<()> {
         let add = |changes| self.write_buffer.add(changes, applied);
         if self.cache.commit(changes, add) >= MAX_BUFFERED_ROWS {
-            self.write()?;
+            self.write_pending()?;
         }
         Ok(())
     }
 
     fn sync(&self) -> io::Result<()> {
-        self.write()?;
+        self.write_pending()?;
         Ok(self.store.current().sync_wal()?)
     }
 
     fn make_image(&self) -> io::Result<RocksImage> {
-        self.write()?;
+        self.write_pending()?;
         let path = self.new_path();
         // RocksDB flushes all tables for a copy. That makes the state durable, so the log
         // may be purged afterwards.
@@ -352,7 +352,7 @@ impl State for RocksState {
 
     fn install(&self, image: RocksImage) -> io::Result<()> {
         // Commits of the old state must not be written to the new one.
-        self.write()?;
+        self.write_pending()?;
         self.cache.clear();
         let installed = self.store.install(&image.folder.path);
         // Loads the new state, or the old one if the installation failed.

@@ -139,7 +139,7 @@ async fn a_torn_log_does_not_vote_before_it_goes_as_far_as_the_leaders() {
         "the next start must find the log recovered"
     );
     assert!(matches!(
-        replica.read_barrier().await,
+        replica.linearize_read().await,
         Err(Error::NotLeader { .. })
     ));
     replica.shutdown().await;

@@ -34,7 +34,7 @@ impl PaperStates {
         }
         self.states
             .retain(|id, _| !changed.contains(id) && roster.unit(id).is_some());
-        for unit in roster.precincts() {
+        for unit in roster.real_units() {
             if !self.states.contains_key(&unit.id) {
                 self.states.insert(unit.id.clone(), view.paper(unit)?.state);
             }

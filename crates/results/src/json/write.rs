@@ -195,7 +195,7 @@ pub(crate) fn write(publication: &Publication) -> Result<Vec<u8>, serde_json::Er
     let areas = areas(publication);
     let national = publication.national.iter().map(|(basis, rows)| {
         let rows = rows.iter().map(|row| NationalSeats {
-            part: &row.part,
+            part: &row.category,
             group: row.group.as_str(),
             delegates: row.delegates.get(),
         });
@@ -221,7 +221,7 @@ pub(crate) fn write(publication: &Publication) -> Result<Vec<u8>, serde_json::Er
         build: &publication.build,
         rules_hash: publication.rules_hash.to_hex(),
         log: log_json(publication.log),
-        result_status: publication.status(),
+        result_status: publication.file_status(),
         certified_at: publication.certified.map(|it| it.at.to_string()),
         outcome: publication
             .outcome(&publication.rules)

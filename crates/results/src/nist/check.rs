@@ -32,7 +32,7 @@ use super::input::File;
 use crate::Format;
 use crate::day::{Day, Moment};
 use crate::fault::{Difference, ExportFault};
-use tree::Tree;
+use tree::UnitTree;
 
 /// Maximum number of listed problems. A file with more of them cannot be fixed one by one.
 const MAX_PROBLEMS: usize = 1_000;
@@ -135,7 +135,7 @@ pub fn check(bytes: &[u8]) -> Vec<Problem> {
 
 fn check_contents(file: &File<'_>, problems: &mut Vec<Problem>) {
     check_header(file, problems);
-    let tree = Tree::new(file);
+    let tree = UnitTree::new(file);
     tree.check(file, problems);
     for election in &file.election {
         counts::check_ballots(&tree, election, problems);

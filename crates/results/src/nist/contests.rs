@@ -12,7 +12,7 @@ use super::output::{
 use super::values::{PARTY_ID, STATE_ID, count_type, gp_id, identifier, text};
 use super::{CONTEST_DISTRICT, other_type};
 use crate::areas::{Area, area_rows};
-use crate::cells::{Cell, area_cells, unit_group_cells};
+use crate::cells::{ExportCell, area_cells, unit_group_cells};
 use crate::decimal::Decimal;
 use crate::place::{Level, PlaceId};
 use crate::publication::{Publication, UnitRow};
@@ -211,7 +211,7 @@ fn vote_variation(method: Method, has_candidates: bool) -> Option<&'static str> 
 /// One group's cells at one place, and in a count its result.
 fn vote_counts(
     place: PlaceId<'_>,
-    cells: Vec<Cell>,
+    cells: Vec<ExportCell>,
     result: Option<String>,
 ) -> impl Iterator<Item = OutputVoteCounts> {
     let total = result.map(|count| OutputVoteCounts {

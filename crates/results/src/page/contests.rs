@@ -157,7 +157,7 @@ pub(super) fn concerns_contest<'c>(
     cells: impl Iterator<Item = &'c Cell>,
 ) -> bool {
     let mut contests = cells
-        .map(|cell| ContestId::split_row(cell.group.as_ref()?))
+        .map(|cell| ContestId::parse_row(cell.group.as_ref()?))
         .peekable();
     contests.peek().is_none() || contests.any(|entry| entry.is_none_or(|(id, _)| id == contest))
 }

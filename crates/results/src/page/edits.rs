@@ -113,7 +113,7 @@ fn withdrawals<T: Tables>(
 fn contest_of(rules: &SheetRules, subject: &EditSubject) -> Option<(ContestId, bool)> {
     match subject {
         EditSubject::Group(row_id) | EditSubject::NewGroup(row_id) => {
-            let (contest, group) = ContestId::split_row(row_id).filter(|_| rules.has_contests())?;
+            let (contest, group) = ContestId::parse_row(row_id).filter(|_| rules.has_contests())?;
             Some((contest, group.is_none()))
         }
         EditSubject::County(_)

@@ -54,7 +54,7 @@ impl CountySupport {
     pub(super) fn new(rules: &ContestRules, rows: &[ResultRow]) -> Option<Self> {
         let ranking = Ranking::of(rules, rows, &[]);
         let answer = ranking.yes_line()?;
-        let threshold = ranking.threshold()?;
+        let threshold = ranking.votes_needed()?;
         let distance = to_fixed_point(&answer.total, 0).abs_diff(threshold.votes);
         Some(Self {
             reaches: ranking.winners().passed?,
@@ -69,7 +69,7 @@ impl PageOutcome {
     pub(super) fn new(rules: &ContestRules, ranking: &Ranking) -> Option<Self> {
         let method = ranking.method();
         let threshold_rule = method.threshold();
-        let threshold = threshold_rule.zip(ranking.threshold());
+        let threshold = threshold_rule.zip(ranking.votes_needed());
         let lines = ranking.lines().iter();
         (!method.is_plurality()).then(|| Self {
             seats: method.seats(),

@@ -206,22 +206,22 @@ impl Precinct {
     /// The unit in the state that `view` shows, with all its contests. `None` if the roster never had it.
     pub fn read<T: Tables>(view: &View<'_, T>, id: &UnitId) -> Result<Option<Self>, Fault> {
         let view = &view.of_contest(None);
-        WorthInputs::read(view)?.map_or(Ok(None), |sde_calculator| {
-            Self::read_with_worth(view, &sde_calculator, id)
+        WorthInputs::read(view)?.map_or(Ok(None), |worth_inputs| {
+            Self::read_with_worth(view, &worth_inputs, id)
         })
     }
 
-    /// As [`Self::read`], for a caller that reads many units. `view` and `sde_calculator` cover the whole election.
+    /// As [`Self::read`], for a caller that reads many units. `view` and `worth_inputs` cover the whole election.
     pub fn read_with_worth<T: Tables>(
         view: &View<'_, T>,
-        sde_calculator: &WorthInputs,
+        worth_inputs: &WorthInputs,
         id: &UnitId,
     ) -> Result<Option<Self>, Fault> {
         let Some(unit_view) = view.unit(id)? else {
             return Ok(None);
         };
         let (reason, sheet) = match unit_view.release {
-            Release::Released => (None, PageSheet::read(view, sde_calculator, &unit_view)?),
+            Release::Released => (None, PageSheet::read(view, worth_inputs, &unit_view)?),
             Release::Withheld => {
                 let hold = view.gate(&Scope::Unit(id.clone()))?.leaf;
                 let reason = hold.map(|hold| view.public_reason_of(hold)).transpose()?;
@@ -230,7 +230,7 @@ impl Precinct {
         };
         let unit = &unit_view.unit;
         let paper = view.paper(unit)?;
-        let contests = sde_calculator
+        let contests = worth_inputs
             .rules
             .of_unit(unit)
             .parts()
@@ -240,8 +240,8 @@ impl Precinct {
             tree_size: view.tree_size()?.get(),
             id: id.to_string(),
             name: unit.name.clone(),
-            area: sde_calculator.roster.area_of(unit).to_owned(),
-            area_name: area_name(&sde_calculator.roster, &sde_calculator.rules, unit).to_owned(),
+            area: worth_inputs.roster.area_of(unit).to_owned(),
+            area_name: area_name(&worth_inputs.roster, &worth_inputs.rules, unit).to_owned(),
             contests: contests.map(|it| it.name.clone()).collect(),
             state: state_word(unit_view.standing, unit_view.release),
             withheld_because: reason.map(|reason| reason.to_string()),
@@ -264,7 +264,7 @@ const fn state_word(standing: Standing, release: Release) -> &'static str {
 impl PageSheet {
     fn read<T: Tables>(
         view: &View<'_, T>,
-        sde_calculator: &WorthInputs,
+        worth_inputs: &WorthInputs,
         unit_view: &UnitView,
     ) -> Result<Option<Self>, Fault> {
         let (Some(worksheet), Some(source)) = (&unit_view.worksheet, &unit_view.source) else {
@@ -277,16 +277,16 @@ impl PageSheet {
             };
             (name, *number)
         });
-        let groups = sde_calculator.rules.groups().iter().map(|group| &group.id);
-        let recomputed = sde_calculator
+        let groups = worth_inputs.rules.groups().iter().map(|group| &group.id);
+        let recomputed = worth_inputs
             .rules
             .award()
             .and(unit_view.recomputed.as_ref());
         let by_rules =
             groups.filter_map(|id| Some((id.to_string(), recomputed?.by_group.get(id).get())));
-        let equivalents = recomputed.map(|_| sde_calculator.unit_sdes(&unit_view.unit, worksheet));
+        let equivalents = recomputed.map(|_| worth_inputs.unit_sdes(&unit_view.unit, worksheet));
         let equivalents = equivalents.into_iter().flatten();
-        let rules = sde_calculator.rules.of_unit(&unit_view.unit);
+        let rules = worth_inputs.rules.of_unit(&unit_view.unit);
         let mut withdrawn = view.withdrawn_groups()?;
         withdrawn.retain(|id| rules.has_contests() && rules.group(id).is_some());
         let questions = rules.parts().filter(|question| question.is_question());

@@ -292,7 +292,7 @@ fn author_of(leaf: &Leaf) -> &'static str {
             | Leaf::Answer(_)
             | Leaf::Recanvass(_)
             | Leaf::Recount(_)
-            | Leaf::Correction(_)
+            | Leaf::CellCorrection(_)
     ) {
         "reviewers"
     } else {

@@ -19,7 +19,7 @@ use super::headline::Headline;
 use super::is_published;
 use super::outcome::CountySupport;
 use crate::canvass::PaperCounts;
-use crate::map::Map;
+use crate::map::CountyMap;
 use crate::summary::current_sheet;
 use crate::{Announcement, District, Progress, Summary, Visibility, precincts};
 
@@ -237,7 +237,7 @@ impl Totals {
             certified: view.certification()?.map(|it| Certification {
                 leaf: it.leaf.get(),
                 time: it.signed_at.get(),
-                corrected: it.is_corrected,
+                corrected: it.has_changed_since,
             }),
             revoked_certification: view.revoked_certification()?.map(LeafIndex::get),
             recovered: view.recovery()?.map(|it| it.signed_at.get()),
@@ -253,7 +253,7 @@ impl Totals {
                 .map_or(0, |it| it.total().get()),
             not_met: NonZeroUsize::new(view.closed_units()?.len()),
             national_rule: contest
-                .and_then(ContestRules::delegate_rule)
+                .and_then(ContestRules::count_delegate_rule)
                 .map(DelegateRule::in_words),
             whole,
             withheld: active_holds(view, &units)?,
@@ -318,7 +318,7 @@ impl Counties {
         };
         // A contest of a few counties is drawn on the map of the whole election.
         let whole_roster = view.of_contest(None).shared_roster()?;
-        let map = whole_roster.as_ref().and_then(|it| Map::of(it).ok());
+        let map = whole_roster.as_ref().and_then(|it| CountyMap::of(it).ok());
         let counties = roster.counties().filter_map(|it| {
             let rows = summary.results().and_then(|all| all.counties.get(&it.id));
             let ranked_rows = rows.zip(summary.county_ranking(&it.id));

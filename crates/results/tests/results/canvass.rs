@@ -64,7 +64,7 @@ impl Poll {
         let scan = Evidence {
             hash: tlog::sha256(b"scan"),
             media_type: MediaType::parse("image/jpeg").unwrap(),
-            bytes: 4,
+            byte_count: 4,
         };
         let figures = Figures {
             worksheet: self.sheet(12, votes),

@@ -6,7 +6,9 @@ use caucus::{
     AwardByRules, Basis, Cell, ColumnId, ElectionId, FindingCode, Scale, Standing, Totals, UnitId,
     Worksheet, findings, recompute_award, unit_sdes,
 };
-use results::{Day, Figures, Head, Issuer, LogHead, Mark, Moment, Publication, Report, UnitRow};
+use results::{
+    Day, Figures, Head, Issuer, LogHead, Mark, Moment, Publication, ShownReport, UnitRow,
+};
 use testkit::Night;
 use tlog::{LeafHash, LeafIndex, TreeSize, sha256};
 
@@ -168,15 +170,15 @@ fn report(
     stage: UnitStage,
     id: &UnitId,
     position: usize,
-) -> Report {
+) -> ShownReport {
     let head = Head {
         leaf: LeafIndex::new(u64::try_from(position).unwrap() + 1),
         hash: LeafHash::from_hash(sha256(id.as_str().as_bytes())),
         seq: u64::try_from(position % 3).unwrap() + 1,
     };
     match (stage, sheet) {
-        (UnitStage::Silent, _) => Report::Silent,
-        (UnitStage::Withheld(_), _) | (UnitStage::Released(_), None) => Report::Withheld(head),
+        (UnitStage::Silent, _) => ShownReport::Silent,
+        (UnitStage::Withheld(_), _) | (UnitStage::Released(_), None) => ShownReport::Withheld(head),
         (UnitStage::Released(_), Some(sheet)) => {
             let unit = night.roster.unit(id).unwrap();
             let worth = |basis, worksheet| {
@@ -194,7 +196,7 @@ fn report(
                 recomputed: sheet.award.clone(),
                 recomputed_sde: worth(Basis::Recomputed, &sheet.recomputed),
             };
-            Report::Released(head, Box::new(figures))
+            ShownReport::Released(head, Box::new(figures))
         }
     }
 }

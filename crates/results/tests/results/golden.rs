@@ -95,7 +95,7 @@ fn the_formats_are_what_they_were() {
     publication.national.insert(
         caucus::Basis::Reported,
         vec![results::NationalRow {
-            part: "at-large".to_owned(),
+            category: "at-large".to_owned(),
             group: publication.rules.groups()[0].id.clone(),
             delegates: Delegates::new(1).unwrap(),
         }],

@@ -1,7 +1,7 @@
 //! Which lists of counties get a map.
 
 use caucus::Roster;
-use results::page::Map;
+use results::page::CountyMap;
 
 /// The state and the outlines, or the reason for no map. Counties are separated by commas.
 fn describe_map(counties: &str) -> String {
@@ -10,7 +10,7 @@ fn describe_map(counties: &str) -> String {
     let units = names().map(|(at, _)| format!("unit u{at} precinct c{at} - Hall\n"));
     let lines: String = lines.chain(units).collect();
     let roster = Roster::parse(&format!("precinct-tally/roster/v1\n{lines}")).unwrap();
-    match Map::of(&roster) {
+    match CountyMap::of(&roster) {
         Ok(map) => {
             let fips_codes = roster.counties().map(|it| map.fips_code(&it.id).unwrap());
             format!(

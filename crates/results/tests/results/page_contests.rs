@@ -260,12 +260,12 @@ fn corrections_of_a_contest_leave_out_the_others() {
     assert_eq!(counts(&poll), [1, 1, 0]);
 }
 
-fn change_roster(poll: &mut Poll, amendment: RosterEdit) {
+fn change_roster(poll: &mut Poll, roster_edit: RosterEdit) {
     let header = poll.header();
     let reason = reason("by letter");
     let change = RosterChange {
         header,
-        edit: amendment,
+        edit: roster_edit,
         reason,
     };
     poll.sign(&Leaf::Roster(change), Role::Registrar);

@@ -74,7 +74,7 @@ fn check_previews(poll: &Poll) {
     let county = Scope::County(CountyId::parse("birch").unwrap());
     for scope in [Scope::All, county, Scope::Unit(id("depot"))] {
         for release in [Release::Released, Release::Withheld] {
-            let state = ledger::as_if_decided(&poll.state, [&scope], release).unwrap();
+            let state = ledger::as_if_gates_set(&poll.state, [&scope], release).unwrap();
             let view = View::new(&state);
             let mut totals = Totals::for_publishers(&view).unwrap().unwrap();
             totals.add_reasons(&view).unwrap();

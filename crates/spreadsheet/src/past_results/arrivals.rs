@@ -17,7 +17,7 @@ pub struct Arrival {
 pub fn arrivals(snapshot: &Snapshot) -> Vec<Arrival> {
     let units = snapshot.units.iter();
     let mut order: Vec<(u64, &UnitId)> = units
-        .map(|(id, it)| (it.first_published_at.ms(), id))
+        .map(|(id, it)| (it.first_published_at.ms_in_february(), id))
         .collect();
     order.sort();
     let start = order.first().map_or(0, |(first_ms, _)| *first_ms);

@@ -16,17 +16,17 @@ use caucus::{
     TotalsError, UnitId, UnitKind,
 };
 
-pub use counts::{ExactSdes, Fraction, ReproducedAwards};
+pub use counts::{ExactSdes, MatchRate, ReproducedAwards};
 
 use crate::past_results::series::{Series, Step};
-use crate::past_results::sheets::Sheets;
+use crate::past_results::sheets::InferredSheets;
 use crate::past_results::snapshot::Equivalents;
 
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Audit {
     pub name: String,
     /// How many units of the roster it shows.
-    pub units: Fraction,
+    pub units: MatchRate,
     /// Whether it has state delegate equivalents. If not, [`Self::reproduction`] and [`Self::exact_sdes`] are 0
     /// of 0, and the results contain only counts of people.
     pub equivalents: Equivalents,
@@ -89,7 +89,7 @@ impl Audit {
         let Some(Step { snapshot, .. }) = series.steps.last() else {
             return Ok(None);
         };
-        let sheets = &Sheets::infer(rules, roster, snapshot);
+        let sheets = &InferredSheets::infer(rules, roster, snapshot);
         let reported = sheets.units.iter().filter_map(|(id, worksheet)| {
             let unit = roster.unit(id)?;
             Some((unit, worksheet, Standing::ReportedOnce))
@@ -106,7 +106,7 @@ impl Audit {
         let findings = checks.all_findings();
         Ok(Some(Self {
             name: snapshot.name.clone(),
-            units: Fraction {
+            units: MatchRate {
                 matching: to_u64(snapshot.units.len()),
                 total: to_u64(roster.unit_count()),
             },

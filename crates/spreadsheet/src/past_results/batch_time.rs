@@ -28,8 +28,7 @@ impl BatchTime {
         &self.text
     }
 
-    /// Milliseconds from the beginning of February 2020.
-    pub const fn ms(&self) -> u64 {
+    pub const fn ms_in_february(&self) -> u64 {
         self.ms
     }
 }
@@ -40,7 +39,7 @@ mod tests {
 
     #[test]
     fn batch_time_is_milliseconds_of_february() {
-        let ms = |text| BatchTime::parse(text).map(|time| time.ms());
+        let ms = |text| BatchTime::parse(text).map(|time| time.ms_in_february());
         assert_eq!(ms("2020-02-01T00:00:00.000000"), Some(0));
         assert_eq!(
             ms("2020-02-06T01:00:19.232032"),

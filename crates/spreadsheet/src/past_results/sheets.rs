@@ -4,8 +4,8 @@
 use std::collections::BTreeMap;
 
 use caucus::{
-    Alignments, County, DelegateWorth, Delegates, Finding, People, Pool, PoolId, PublishedSite,
-    Reported, Roster, SheetRules, UnitId, UnitKind, Worksheet, explain_precinct, explain_site,
+    Alignments, County, DelegateWorth, Delegates, Finding, People, Pool, PoolId, Reported, Roster,
+    SheetRules, SiteExplanation, UnitId, UnitKind, Worksheet, explain_precinct, explain_site,
 };
 
 use crate::past_results::pools;
@@ -13,23 +13,23 @@ use crate::past_results::published::PublishedUnit;
 use crate::past_results::snapshot::{Equivalents, Snapshot};
 
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub struct Sheets {
+pub struct InferredSheets {
     /// The sheet of every unit that the snapshot shows.
     pub units: BTreeMap<UnitId, Worksheet>,
     /// The attendance that each pool's published figures were divided by.
     pub pool_attendance: BTreeMap<PoolId, People>,
     /// Errors in the published equivalents, by unit.
-    pub findings: BTreeMap<UnitId, Finding>,
+    pub sde_findings: BTreeMap<UnitId, Finding>,
 }
 
-impl Sheets {
+impl InferredSheets {
     /// Infers the sheets of a snapshot that was read with this roster and these rules. If it has no
     /// equivalents, the sheets have no delegates.
     pub fn infer(rules: &SheetRules, roster: &Roster, snapshot: &Snapshot) -> Self {
         let mut sheets = Self {
             units: BTreeMap::new(),
             pool_attendance: pools::infer_attendance(rules, roster, snapshot),
-            findings: BTreeMap::new(),
+            sde_findings: BTreeMap::new(),
         };
         for (id, published) in &snapshot.units {
             let inferred = roster.unit(id).and_then(|unit| match &unit.kind {
@@ -53,7 +53,9 @@ impl Sheets {
             // read with the rules' pools.
             if let Some((sheet, finding)) = inferred {
                 sheets.units.insert(id.clone(), sheet);
-                sheets.findings.extend(finding.map(|it| (id.clone(), it)));
+                sheets
+                    .sde_findings
+                    .extend(finding.map(|it| (id.clone(), it)));
             }
         }
         sheets
@@ -81,16 +83,16 @@ fn infer_site(
     let site = explain_site(rules, pool, pool_attendance, &[], &published.cells);
     let finding = site.finding();
     let (attendees, delegates) = match site {
-        PublishedSite::AsCounted { delegates: awards }
-        | PublishedSite::Stale {
+        SiteExplanation::AsCounted { delegates: awards }
+        | SiteExplanation::Stale {
             delegates: awards, ..
         } => (None, awards),
-        PublishedSite::OtherAttendance {
+        SiteExplanation::OtherAttendance {
             delegates: awards,
             attendees,
             ..
         } => (Some(attendees), awards),
-        PublishedSite::NotMultiple => {
+        SiteExplanation::NotMultiple => {
             let worth = pools::delegate_worth(rules, pool, pool_attendance.get(), published);
             (None, nearest_delegates(worth, published))
         }

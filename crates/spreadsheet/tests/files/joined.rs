@@ -2,7 +2,7 @@
 
 use spreadsheet::WorkbookError;
 
-use super::made::{sheet, xlsx};
+use super::builders::{sheet, xlsx};
 use super::workbooks::{read, refusal, rows};
 
 const COLUMN_NAMES: [&str; 4] = ["County", "Precinct", "Precincts", "Voters"];

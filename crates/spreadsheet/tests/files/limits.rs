@@ -2,7 +2,7 @@
 
 use spreadsheet::{HeaderMatch, Limit, Table, TableError, WorkbookError};
 
-use super::made::{archive, ods, record, sheet, text_record, xls, xlsx};
+use super::builders::{archive, ods, record, sheet, text_record, xls, xlsx};
 use super::workbooks::{read, refusal};
 
 const ROWS: Limit = Limit::Rows(1_048_576);

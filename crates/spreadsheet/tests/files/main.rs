@@ -7,7 +7,7 @@
 mod joined;
 mod limits;
 // Builds the smallest workbooks for these tests.
-mod made;
+mod builders;
 // Warnings about hidden cells, formulas and number formats.
 mod marks;
 mod workbooks;

@@ -1,6 +1,6 @@
 //! Warnings about what a spreadsheet shows differently from how it is read.
 
-use super::made::{ods, record, sheet, text_cell, text_record, xls, xlsx};
+use super::builders::{ods, record, sheet, text_cell, text_record, xls, xlsx};
 use super::workbooks::read;
 
 /// What the three formats say of one sheet, whose second row and second column are hidden.

@@ -13,7 +13,7 @@ use std::fs;
 use std::path::Path;
 
 use caucus::{Alignments, ElectionRules, UnitId};
-use spreadsheet::past_results::{RosterFiles, Series, Sheets, Snapshot, snapshot_files};
+use spreadsheet::past_results::{InferredSheets, RosterFiles, Series, Snapshot, snapshot_files};
 use spreadsheet::{FieldError, TableError};
 use tempfile::TempDir;
 
@@ -184,7 +184,7 @@ fn head_counts_and_delegates_are_inferred_from_what_they_were_worth() {
     let dir = edited_folder("counties.csv", "Adair", "Adair");
     let (roster_files, series) = read(dir.path()).unwrap();
     let snapshot = &series.steps.last().unwrap().snapshot;
-    let sheets = Sheets::infer(&rules(), &roster_files.roster, snapshot);
+    let sheets = InferredSheets::infer(&rules(), &roster_files.roster, snapshot);
     let pools: Vec<u64> = sheets
         .pool_attendance
         .values()
@@ -192,7 +192,7 @@ fn head_counts_and_delegates_are_inferred_from_what_they_were_worth() {
         .collect();
     assert_eq!(pools, [80]);
     let findings: Vec<(&str, &str)> = sheets
-        .findings
+        .sde_findings
         .iter()
         .map(|(unit, finding)| (unit.as_str(), finding.code.as_str()))
         .collect();
@@ -220,9 +220,9 @@ fn equivalents_of_no_whole_delegates_are_kept_beside_the_nearest() {
     let dir = edited_folder("snapshots/01_first.csv", "22,0.1569", "22,0.1769");
     let (roster_files, series) = read(dir.path()).unwrap();
     let snapshot = &series.steps.first().unwrap().snapshot;
-    let sheets = Sheets::infer(&rules(), &roster_files.roster, snapshot);
+    let sheets = InferredSheets::infer(&rules(), &roster_files.roster, snapshot);
     let id = unit("19001-1-NW");
-    let finding = sheets.findings.get(&id).unwrap();
+    let finding = sheets.sde_findings.get(&id).unwrap();
     assert_eq!(
         finding.for_headquarters(),
         "E_sde_not_multiple [biden]: biden 0.1769; one delegate is worth 4/51"

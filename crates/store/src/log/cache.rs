@@ -74,7 +74,7 @@ impl LogCache {
     }
 
     /// The first index that is not purged.
-    pub(super) fn first(&self) -> u64 {
+    pub(super) fn first_index(&self) -> u64 {
         self.purged
             .as_ref()
             .map_or(0, |purged| purged.position.index.saturating_add(1))
@@ -99,7 +99,7 @@ impl LogCache {
     /// The ends, and the index of the last entry if its term must be read from the disk.
     pub(super) fn bounds(&self) -> (Bounds, Option<u64>) {
         let purged = self.purged.clone();
-        if self.first() >= self.end {
+        if self.first_index() >= self.end {
             let last = purged.as_ref().map(|purged| purged.position);
             return (Bounds { purged, last }, None);
         }
@@ -109,7 +109,7 @@ impl LogCache {
     }
 
     /// Checks that `entries` may follow: no gap, no falling term, no payload beyond the limit.
-    pub(super) fn check(&self, entries: &[Entry]) -> Result<(), Error> {
+    pub(super) fn check_append(&self, entries: &[Entry]) -> Result<(), Error> {
         let (bounds, _) = self.bounds();
         let mut expected = self.end;
         let mut term = bounds.last.map_or(0, |last| last.term);
@@ -162,7 +162,7 @@ impl LogCache {
     /// Removes everything from `end` on, but nothing below the purged part, and returns the removed
     /// range.
     pub(super) fn truncate(&mut self, end: u64) -> Range<u64> {
-        let end = end.clamp(self.first(), self.end);
+        let end = end.clamp(self.first_index(), self.end);
         let cut = end..self.end;
         self.end = end;
         while let Some(entry) = self.cached.pop_back_if(|last| last.index >= end) {
@@ -176,7 +176,7 @@ impl LogCache {
     /// Removes everything up to `upto` and returns the removed range; `None` if all of that was
     /// removed before.
     pub(super) fn purge(&mut self, upto: &PurgePoint) -> Option<Range<u64>> {
-        let first = self.first();
+        let first = self.first_index();
         let new_first = upto.position.index.saturating_add(1);
         if new_first <= first {
             return None;
@@ -219,7 +219,7 @@ impl LogCache {
     }
 
     pub(super) fn plan_read(&self, range: Range<u64>, max_bytes: usize) -> ReadPlan {
-        let start = range.start.max(self.first());
+        let start = range.start.max(self.first_index());
         let end = range.end.min(self.end);
         let first_cached = self.cached.front().map_or(self.end, |oldest| oldest.index);
         let disk_end = end.min(first_cached);
@@ -318,12 +318,12 @@ mod tests {
         cache.append(&entries(0..4, 1));
         assert_eq!(cache.purge(&purged(9, 3)), Some(0..10));
         assert_eq!(cache.bounds().0.last, Some(Position { index: 9, term: 3 }));
-        assert!(cache.check(&[entry(4, 3)]).is_err());
+        assert!(cache.check_append(&[entry(4, 3)]).is_err());
         assert!(
-            cache.check(&[entry(10, 2)]).is_err(),
+            cache.check_append(&[entry(10, 2)]).is_err(),
             "a term below the snapshot's"
         );
-        assert!(cache.check(&[entry(10, 3)]).is_ok());
+        assert!(cache.check_append(&[entry(10, 3)]).is_ok());
         cache.record_purged(Position { index: 9, term: 3 });
         assert_eq!(cache.flushed_end(), 10);
         assert_eq!(cache.purge(&purged(9, 3)), None);

@@ -12,7 +12,7 @@
 //!    the page cache had everything, so nothing can be half-written, and the disk has altered something.
 //! 4. If the machine has restarted, a power cut tore writes that were not flushed, or the very last write,
 //!    whose fsync may or may not have returned. Record in the mark that the log is torn, end the log there,
-//!    read every entry, compare the log with the mark, and run as [`Recovery::TornTail`].
+//!    read every entry, compare the log with the mark, and run as [`TailState::TornTail`].
 
 use std::collections::BTreeMap;
 use std::path::Path;
@@ -23,7 +23,7 @@ use super::cache::StoredBounds;
 use super::database::LogDatabase;
 use super::mark::{BootId, LogMark};
 use super::wal::{self, WalCondition};
-use super::{Entry, Position, Recovery};
+use super::{Entry, Position, TailState};
 use crate::directory::{DataDir, make_directory};
 use crate::error::{self, Error, REPLACE_NODE};
 use crate::files;
@@ -55,7 +55,7 @@ pub(super) fn open(
         }
     }
     make_directory(&path)?;
-    let (disk, recovery) = open_database(directory, old_mark.as_ref(), &boot)?;
+    let (disk, tail_state) = open_database(directory, old_mark.as_ref(), &boot)?;
     check_owner(&disk, identity, old_mark.is_some())?;
     let (stored_bounds, metas) = read_all(&disk, old_mark.as_ref())?;
     check_against_mark(
@@ -69,11 +69,11 @@ pub(super) fn open(
     let mut mark = LogMark::new(identity, boot);
     mark.position = stored_bounds.last_position();
     mark.sequence = disk.sequence();
-    let was_torn = old_mark.is_some_and(|old| old.recovery == Recovery::TornTail);
-    mark.recovery = if was_torn {
-        Recovery::TornTail
+    let was_torn = old_mark.is_some_and(|old| old.tail_state == TailState::TornTail);
+    mark.tail_state = if was_torn {
+        TailState::TornTail
     } else {
-        recovery
+        tail_state
     };
     // Opening has replayed the write-ahead log into table files and synced them. So all of this is
     // durable, and the mark may cover it.
@@ -104,7 +104,7 @@ fn open_database(
     directory: &DataDir,
     mark: Option<&LogMark>,
     boot: &BootId,
-) -> Result<(LogDatabase, Recovery), Error> {
+) -> Result<(LogDatabase, TailState), Error> {
     let path = directory.log_path();
     let open = |create, tail| LogDatabase::open(&path, directory.cache(), create, tail);
     let open_error = |error| Error::database("open", &path, REPLACE_NODE, error);
@@ -114,7 +114,7 @@ fn open_database(
     };
     let Some(mark) = mark else {
         let disk = open(true, TornTailPolicy::Strict).map_err(open_error)?;
-        return Ok((disk, Recovery::Clean));
+        return Ok((disk, TailState::Clean));
     };
     let damage = match wal::check_condition(&path)? {
         WalCondition::Lost(change) => {
@@ -124,7 +124,7 @@ fn open_database(
         }
         WalCondition::Torn => damaged("writes are missing before later ones"),
         WalCondition::Intact => match open(false, TornTailPolicy::Strict) {
-            Ok(disk) => return Ok((disk, Recovery::Clean)),
+            Ok(disk) => return Ok((disk, TailState::Clean)),
             Err(cause) if error::is_damage(&cause) => open_error(cause),
             Err(cause) => return Err(open_error(cause)),
         },
@@ -137,12 +137,12 @@ fn open_database(
     // would not know that the log was torn. The mark keeps the boot id of the torn writes, so that
     // such a start decides as this one does.
     let torn = LogMark {
-        recovery: Recovery::TornTail,
+        tail_state: TailState::TornTail,
         ..mark.clone()
     };
     torn.save(&directory.log_mark_file())?;
     let disk = open(false, TornTailPolicy::CutAtDamage).map_err(open_error)?;
-    Ok((disk, Recovery::TornTail))
+    Ok((disk, TailState::TornTail))
 }
 
 /// The database names its owner too, so that a log folder copied from another node is found.

@@ -20,7 +20,7 @@
 
 use std::fs;
 
-use super::{Position, Recovery};
+use super::{Position, TailState};
 use crate::error::Error;
 use crate::files::DurableFile;
 use crate::identity::{Identity, Incarnation, parse_number};
@@ -59,7 +59,7 @@ pub(crate) struct LogMark {
     pub(crate) boot: BootId,
     pub(crate) position: Option<Position>,
     pub(crate) sequence: u64,
-    pub(crate) recovery: Recovery,
+    pub(crate) tail_state: TailState,
 }
 
 impl LogMark {
@@ -71,7 +71,7 @@ impl LogMark {
             boot,
             position: None,
             sequence: 0,
-            recovery: Recovery::Clean,
+            tail_state: TailState::Clean,
         }
     }
 
@@ -104,9 +104,9 @@ impl LogMark {
             Some(Position { index, term }) => format!("{index} {term}"),
             None => "-".to_owned(),
         };
-        let tail = match self.recovery {
-            Recovery::Clean => "whole",
-            Recovery::TornTail => "torn",
+        let tail = match self.tail_state {
+            TailState::Clean => "whole",
+            TailState::TornTail => "torn",
         };
         format!(
             "{HEADER}\ngenesis {}\nordinal {}\nincarnation {}\nboot {}\nposition {position}\nsequence {}\ntail {tail}\n",
@@ -133,9 +133,9 @@ impl LogMark {
                 }
             },
             sequence: parse_number(lines.next()?.strip_prefix("sequence ")?)?,
-            recovery: match lines.next()?.strip_prefix("tail ")? {
-                "whole" => Recovery::Clean,
-                "torn" => Recovery::TornTail,
+            tail_state: match lines.next()?.strip_prefix("tail ")? {
+                "whole" => TailState::Clean,
+                "torn" => TailState::TornTail,
                 _ => return None,
             },
         };

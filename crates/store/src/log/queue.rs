@@ -97,9 +97,9 @@ pub(super) enum NextWrite {
 pub(super) struct SharedQueue {
     state: Mutex<State>,
     /// Something was queued, or the log is closing.
-    has_work: Condvar,
+    work_signal: Condvar,
     /// The queue has become shorter, or the log has stopped.
-    has_space: Condvar,
+    space_signal: Condvar,
     flushed_end: AtomicU64,
     /// Whether a test of the disk waits for the next group.
     pub(super) is_log_mark_requested: AtomicBool,
@@ -147,8 +147,8 @@ impl SharedQueue {
                 phase: Phase::Open,
                 delays_lazy_saves: false,
             }),
-            has_work: Condvar::new(),
-            has_space: Condvar::new(),
+            work_signal: Condvar::new(),
+            space_signal: Condvar::new(),
         }
     }
 
@@ -156,7 +156,7 @@ impl SharedQueue {
     pub(super) fn submit(&self, operation: Operation) {
         let mut state = self.state.lock();
         while state.queued_bytes > QUEUE_BYTES && matches!(state.phase, Phase::Open) {
-            self.has_space.wait(&mut state);
+            self.space_signal.wait(&mut state);
         }
         match state.accept(&operation) {
             Ok(removed) => {
@@ -170,7 +170,7 @@ impl SharedQueue {
                     .store(state.cache.flushed_end(), Ordering::Release);
                 drop(state);
                 if !is_delayed {
-                    self.has_work.notify_one();
+                    self.work_signal.notify_one();
                 }
             }
             Err(error) => {
@@ -185,23 +185,23 @@ impl SharedQueue {
         let mut state = self.state.lock();
         if state.queue.is_empty() && matches!(state.phase, Phase::Open) {
             state.delays_lazy_saves = true;
-            self.has_work.wait_for(&mut state, LAZY_SAVE_DELAY);
+            self.work_signal.wait_for(&mut state, LAZY_SAVE_DELAY);
             state.delays_lazy_saves = false;
         }
         loop {
             if !state.queue.is_empty() {
                 let group = state.take_group();
                 drop(state);
-                self.has_space.notify_all();
+                self.space_signal.notify_all();
                 return NextWrite::Group(group);
             }
             if matches!(state.phase, Phase::Closing) {
                 return NextWrite::Closed;
             }
             match until {
-                None => self.has_work.wait(&mut state),
+                None => self.work_signal.wait(&mut state),
                 Some(until) if until <= Instant::now() => return NextWrite::Idle,
-                Some(until) => _ = self.has_work.wait_until(&mut state, until),
+                Some(until) => _ = self.work_signal.wait_until(&mut state, until),
             }
         }
     }
@@ -241,7 +241,7 @@ impl SharedQueue {
         state.queued_bytes = 0;
         let queued = state.queue.drain(..).collect();
         drop(state);
-        self.has_space.notify_all();
+        self.space_signal.notify_all();
         queued
     }
 
@@ -251,8 +251,8 @@ impl SharedQueue {
             state.phase = Phase::Closing;
         }
         drop(state);
-        self.has_work.notify_all();
-        self.has_space.notify_all();
+        self.work_signal.notify_all();
+        self.space_signal.notify_all();
     }
 
     /// Records that the writer has ended without an error.
@@ -311,7 +311,7 @@ impl State {
         }
         match operation {
             Operation::Append { entries, .. } => {
-                self.cache.check(entries)?;
+                self.cache.check_append(entries)?;
                 self.cache.append(entries);
             }
             Operation::SaveMeta { key, value, .. } | Operation::LazyMeta { key, value } => {

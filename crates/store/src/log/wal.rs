@@ -119,7 +119,7 @@ struct WalReader {
     header: Option<Vec<u8>>,
     /// Whether this file has bytes that are no record, and whether such bytes come after its last
     /// complete write.
-    unreadable: bool,
+    has_garbage: bool,
     has_trailing_garbage: bool,
     condition: WalCondition,
 }
@@ -133,7 +133,7 @@ impl WalReader {
             self.complete_to = None;
         }
         self.header = None;
-        self.unreadable = false;
+        self.has_garbage = false;
     }
 
     fn read_block(&mut self, block: &[u8]) {
@@ -144,7 +144,7 @@ impl WalReader {
                 RECORD_HEADER_BYTES.saturating_add(payload.len())
             } else {
                 // The length itself may be wrong, so the next record may begin anywhere.
-                self.unreadable = true;
+                self.has_garbage = true;
                 self.has_trailing_garbage = true;
                 self.header = None;
                 1
@@ -190,7 +190,7 @@ impl WalReader {
             Some(complete_to) => complete_to,
             // If something before the first write is unreadable, at least the change before it is
             // missing.
-            None if self.unreadable => previous_change.saturating_sub(1),
+            None if self.has_garbage => previous_change.saturating_sub(1),
             None => previous_change,
         };
         let complete_to = complete_to.max(watermark.opened);
@@ -198,7 +198,7 @@ impl WalReader {
         self.condition = match missing {
             Some(missing) if missing <= watermark.flushed => WalCondition::Lost(missing),
             Some(_) => WalCondition::Torn,
-            None if self.unreadable => WalCondition::Torn,
+            None if self.has_garbage => WalCondition::Torn,
             None => WalCondition::Intact,
         };
         self.complete_to = Some(if is_complete && missing.is_none() {

@@ -11,7 +11,7 @@ use rocksdb::WriteBatch;
 use super::database::LogDatabase;
 use super::queue::{AcceptedOperation, NextWrite, Operation, SharedQueue};
 use super::wal::WalWatermark;
-use super::{GroupCommit, LogObserver, Position, Recovery};
+use super::{GroupCommit, LogObserver, Position, TailState};
 use crate::error::Error;
 use crate::files::DurableFile;
 use crate::log::mark::LogMark;
@@ -226,7 +226,7 @@ impl Writer {
             self.is_mark_stale = true;
         }
         if is_repaired {
-            self.mark.recovery = Recovery::Clean;
+            self.mark.tail_state = TailState::Clean;
             self.mark.save(&self.log_mark_file)?;
         }
         Ok(())

@@ -3,7 +3,7 @@
 
 use std::path::{Path, PathBuf};
 
-use store::Recovery;
+use store::TailState;
 
 use crate::power::disk::{Disk, SurvivingData};
 use crate::power::journal::{Journal, Record};
@@ -12,7 +12,7 @@ use crate::power::{FOLDER_VARIABLE, journal_of, open, record_journal};
 /// In the child process: opens the log after a power cut, and closes it.
 fn open_and_close(folder: &Path) {
     let (log, _directory) = open(folder, "after").expect("open");
-    assert_eq!(log.recovery(), Recovery::TornTail);
+    assert_eq!(log.tail_state(), TailState::TornTail);
     log.close().expect("close");
 }
 
@@ -28,7 +28,7 @@ fn write_torn_image(journal: &Journal, data: &Path, to: &Path) {
             let image = scratch.path().join(number.to_string());
             disk.write_image(surviving, data, &image)
                 .expect("write an image");
-            if open(&image, "after").is_ok_and(|(log, _)| log.recovery() == Recovery::TornTail) {
+            if open(&image, "after").is_ok_and(|(log, _)| log.tail_state() == TailState::TornTail) {
                 disk.write_image(surviving, data, to)
                     .expect("write an image");
                 return;
@@ -42,7 +42,7 @@ fn write_torn_image(journal: &Journal, data: &Path, to: &Path) {
 /// What is wrong with the next start on this image, if anything.
 fn flaw(image: &Path, boot: &str) -> Option<String> {
     match open(image, boot) {
-        Ok((log, _)) if log.recovery() == Recovery::TornTail => None,
+        Ok((log, _)) if log.tail_state() == TailState::TornTail => None,
         Ok(_) => Some("it is taken for whole".to_owned()),
         Err(error) => Some(format!("refused: {error}")),
     }

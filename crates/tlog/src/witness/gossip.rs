@@ -78,8 +78,8 @@ impl Gossip {
             .collect();
         let result = self.heads.receive(&keys, own, head)?;
         self.distrust_equivocators(nodes);
-        if result.own == Some(Comparison::Differs) {
-            self.agreement.mark_disputed();
+        if result.with_own_tree == Some(Comparison::Differs) {
+            self.agreement.mark_contradicted();
             for node in self.peers_with_keys(nodes, &result.signers) {
                 self.agreement.record(node, Comparison::Differs, now);
             }
@@ -137,8 +137,8 @@ impl Gossip {
     }
 
     /// Whether a signed head has contradicted this node's own tree.
-    pub const fn is_disputed(&self) -> bool {
-        self.agreement.is_disputed()
+    pub const fn is_contradicted(&self) -> bool {
+        self.agreement.is_contradicted()
     }
 
     /// Records another result of an exchange with `peer`.

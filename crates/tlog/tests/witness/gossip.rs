@@ -74,7 +74,7 @@ fn two_heads_above_the_own_tree_name_who_signed_both() {
     let first = heads
         .receive(&keys(), None, &head(9, "x", &[1, 2]))
         .unwrap();
-    assert_eq!((first.own, first.contradiction), (None, None));
+    assert_eq!((first.with_own_tree, first.contradiction), (None, None));
     let second = heads
         .receive(&keys(), None, &head(9, "y", &[3, 1]))
         .unwrap();
@@ -95,7 +95,7 @@ fn the_heaviest_contradiction_is_told() {
     let own = head(9, "y", &[3]);
     let comparison = heads.receive(&keys(), Some(&own), &head(9, "x", &[1, 2]));
     let comparison = comparison.unwrap();
-    assert_eq!(comparison.own, Some(Comparison::Differs));
+    assert_eq!(comparison.with_own_tree, Some(Comparison::Differs));
     assert_eq!(
         accused_names(&comparison.contradiction.unwrap()),
         [format!("{ORIGIN}/n1")]
@@ -144,12 +144,12 @@ fn the_logs_own_key_accuses_nobody() {
     let mut gossip = Gossip::new(2, origin());
     let now = Duration::from_secs(7);
     let own = by_log("x", &[2]);
-    assert!(!gossip.is_disputed());
+    assert!(!gossip.is_contradicted());
     let comparison = gossip
         .receive_head(&nodes, Some(&own), &alone, now)
         .unwrap();
-    assert!(gossip.is_disputed());
-    assert_eq!(comparison.own, Some(Comparison::Differs));
+    assert!(gossip.is_contradicted());
+    assert_eq!(comparison.with_own_tree, Some(Comparison::Differs));
     assert!(nodes.iter().all(|node| !gossip.is_equivocator(node)));
     // A node that has the key lies, so a majority must actually agree. No majority has outvoted
     // this node.
@@ -199,7 +199,7 @@ fn a_head_is_compared_once_the_own_tree_reaches_it() {
     let comparison = gossip
         .receive_head(&nodes, Some(&own), &due[0], now)
         .unwrap();
-    assert_eq!(comparison.own, Some(Comparison::Differs));
+    assert_eq!(comparison.with_own_tree, Some(Comparison::Differs));
     assert_eq!(gossip.comparable_heads(TreeSize::new(99)), []);
     // Two nodes signed another root than this node's own.
     assert_eq!(gossip.majority_status(3, now), MajorityStatus::Outvoted);

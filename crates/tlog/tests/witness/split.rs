@@ -256,17 +256,17 @@ impl Node {
             };
             let peer = NodeSigners::of(from, self.log_keys).cosigner;
             if let Some(own) = comparison
-                .own
+                .with_own_tree
                 .filter(|_| comparison.signers.contains(peer.verifier()))
             {
                 self.gossip.record_comparison(from, own, at);
             }
-            if comparison.own == Some(Comparison::Differs)
+            if comparison.with_own_tree == Some(Comparison::Differs)
                 && self.gossip.majority_status(3, at) == MajorityStatus::Outvoted
             {
                 self.stopped = true;
             }
-            if comparison.own == Some(Comparison::Differs)
+            if comparison.with_own_tree == Some(Comparison::Differs)
                 && let Some(found) = self.find_contradiction(&head)
             {
                 self.gossip

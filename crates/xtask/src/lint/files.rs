@@ -50,7 +50,7 @@ impl Language {
     }
 }
 
-pub(crate) fn linted(shell: &Shell, language: Language) -> anyhow::Result<BTreeSet<String>> {
+pub(crate) fn files_to_lint(shell: &Shell, language: Language) -> anyhow::Result<BTreeSet<String>> {
     let mut files = BTreeMap::new();
     let listed = cmd!(
         shell,

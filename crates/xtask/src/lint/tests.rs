@@ -54,7 +54,7 @@ impl Checkout {
     }
 
     fn linted(&self, language: Language) -> Vec<String> {
-        Vec::from_iter(files::linted(&self.shell, language).unwrap())
+        Vec::from_iter(files::files_to_lint(&self.shell, language).unwrap())
     }
 
     fn failed(&self, checks: &[Check]) -> Vec<Check> {
@@ -165,7 +165,7 @@ fn list_refuses_new_file() {
     let checkout = Checkout::new();
     checkout.write("new.py", "import os\n");
     checkout.write(".config/lint-exempt.txt", "new.py\n");
-    let error = files::linted(&checkout.shell, Language::Python).unwrap_err();
+    let error = files::files_to_lint(&checkout.shell, Language::Python).unwrap_err();
     let expected = "`new.py` is not a file of commit 0c5a881";
     assert!(error.to_string().starts_with(expected), "{error}");
 }
@@ -175,7 +175,7 @@ fn clone_without_history_says_what_is_missing() {
     let checkout = Checkout::new();
     checkout.shell.remove_path(".git").unwrap();
     cmd!(checkout.shell, "git init --quiet").run().unwrap();
-    let error = files::linted(&checkout.shell, Language::Shell).unwrap_err();
+    let error = files::files_to_lint(&checkout.shell, Language::Shell).unwrap_err();
     assert!(
         error.to_string().contains("git fetch --unshallow"),
         "{error}"

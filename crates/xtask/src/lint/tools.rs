@@ -44,7 +44,7 @@ impl Linter {
             Self::Ruff => (install(shell, "ruff", "0.17.9")?, Language::Python),
             Self::Ty => (install(shell, "ty", "1.6.0")?, Language::Python),
         };
-        let paths = files::linted(shell, language)?;
+        let paths = files::files_to_lint(shell, language)?;
         if paths.is_empty() {
             return Ok(());
         }

@@ -178,7 +178,9 @@ impl<'r> Repository<'r> {
             if let Some(language) = language {
                 let linted = match linted.entry(language) {
                     Entry::Occupied(known) => known.into_mut(),
-                    Entry::Vacant(unknown) => unknown.insert(files::linted(self.shell, language)?),
+                    Entry::Vacant(unknown) => {
+                        unknown.insert(files::files_to_lint(self.shell, language)?)
+                    }
                 };
                 if linted.contains(path) {
                     changes.lints.extend(language.checks());

@@ -145,7 +145,8 @@ impl ChosenTests {
     fn draw<'t>(&mut self, shell: &Shell, all: &'t [Test]) -> anyhow::Result<Vec<&'t Test>> {
         check_tiers(shell, all, &self.list(shell, "first", "default()")?)?;
         let drawable = self.list(shell, "drawn", "default()")?;
-        let is_left_out = |test: &Test| !test.matches_filter && !requirement::needs_mode(test);
+        let is_left_out =
+            |test: &Test| !test.matches_filter && !requirement::needs_special_mode(test);
         let pairs = all.iter().zip(&drawable);
         let candidates =
             pairs.filter(|(test, drawable)| is_left_out(test) && drawable.matches_filter);
@@ -167,7 +168,7 @@ impl ChosenTests {
 
 /// The tiers neither run such a test nor call it skipped.
 fn is_beyond_tier(mode: Mode, test: &Test) -> bool {
-    let needs_mode = requirement::needs_mode(test);
+    let needs_mode = requirement::needs_special_mode(test);
     (mode == Mode::Ci && needs_mode)
         || (mode == Mode::FirstTier && (needs_mode || test.has_reason(NEEDS_SHARED_DATA)))
 }

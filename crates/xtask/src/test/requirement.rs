@@ -130,7 +130,7 @@ impl Environment {
 }
 
 /// Whether only a special mode runs the test.
-pub(super) fn needs_mode(test: &Test) -> bool {
+pub(super) fn needs_special_mode(test: &Test) -> bool {
     MODES.iter().any(|reason| test.has_reason(reason))
 }
 

@@ -28,7 +28,7 @@ pub(super) struct Summary {
     steps: Vec<(Duration, String)>,
     failed_steps: Vec<String>,
     /// The lines `figures {…}` that tests have printed.
-    figures: Vec<String>,
+    measurements: Vec<String>,
 }
 
 /// Both `testsuites` and `testsuite`, which Node.js nests.
@@ -109,7 +109,7 @@ impl Summary {
                 .output
                 .lines()
                 .filter_map(|line| line.get(line.find("figures {")?..));
-            self.figures.extend(figures.map(str::to_owned));
+            self.measurements.extend(figures.map(str::to_owned));
             // The tests that Node.js runs for these are in reports of their own.
             let runs_node = ["browser::", "javascript::"]
                 .iter()
@@ -139,7 +139,7 @@ impl fmt::Display for Summary {
                 writeln!(formatter)?;
             }
         }
-        for line in self.figures.iter().chain(&self.notes) {
+        for line in self.measurements.iter().chain(&self.notes) {
             writeln!(formatter, "{line}")?;
         }
         for name in self.failed.iter().chain(&self.failed_steps) {

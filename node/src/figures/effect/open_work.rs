@@ -45,7 +45,7 @@ impl<T: Tables> WarningList<'_, T> {
             self.check_late_reports()?;
             self.check_headquarters()?;
         } else if self.ends_embargo() {
-            self.add_reviews(night_state.under_review);
+            self.add_review_warning(night_state.under_review);
         }
         let early = self.effect.early.iter();
         let names = early.map(|it| format!("{} ({})", it.name, it.unit));
@@ -168,11 +168,11 @@ impl<T: Tables> WarningList<'_, T> {
                 reviews = reviews.saturating_add(1);
             }
         }
-        self.add_reviews(reviews);
+        self.add_review_warning(reviews);
         let text = "a report waits for reviewers, and does not count";
         self.add_counted_list(Code::RivalsWaiting, self.units_with_rivals()?, text);
         let decisions = count_open(&|it| it.kind == ItemKind::Review && !it.read_by.is_empty());
-        let disputes = self.view().counts()?.disputed;
+        let disputes = self.view().unit_counts()?.disputed;
         let [calls, photographs] =
             [ItemKind::Call, ItemKind::Photo].map(|kind| count_open(&|it| it.kind == kind));
         let text = format!("decisions that wait for a second reviewer: {decisions}");
@@ -190,14 +190,15 @@ impl<T: Tables> WarningList<'_, T> {
         let view = self.view();
         let roster = self.view().shared_roster()?;
         let open_units = view.open_units()?.into_iter();
-        let differing = open_units.filter(|it| it.held_for.contains(&FindingCode::RivalDiffers));
+        let differing =
+            open_units.filter(|it| it.review_codes.contains(&FindingCode::RivalDiffers));
         let ids = differing.map(|it| it.unit.id);
         let units = ids.chain(view.uncounted_units()?);
         let names = units.map(|id| scope_name(roster.as_deref(), &Scope::Unit(id)));
         Ok(names.collect())
     }
 
-    fn add_reviews(&mut self, number: u64) {
+    fn add_review_warning(&mut self, number: u64) {
         let reported = self.before.reported;
         let text = format!(
             "under review, or with a requested review: {number} of {reported} reported precincts; their figures may be wrong"

@@ -56,7 +56,7 @@ impl PreviewDetails {
                 .is_some_and(|it| it.origin == HeadOrigin::ChangedCall),
             refusal: None,
             broken_rules: errors.collect(),
-            review_reasons: unit_view.held_for,
+            review_reasons: unit_view.review_codes,
             keeps_figures,
         })
     }

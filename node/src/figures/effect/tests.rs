@@ -45,14 +45,14 @@ impl PreviewedNight {
         }
     }
 
-    fn close(&mut self, reason: Option<StatedReason>) -> Leaf {
+    fn close_leaf(&mut self, reason: Option<StatedReason>) -> Leaf {
         let gate = self.gate(Scope::All);
         let header = gate.header;
         let reason = reason.unwrap_or(gate.reason);
         Leaf::Close(Close { header, reason })
     }
 
-    fn void(&mut self, unit: &UnitId) -> Leaf {
+    fn void_leaf(&mut self, unit: &UnitId) -> Leaf {
         let Gate { header, reason, .. } = self.gate(Scope::All);
         let of = View::new(&self.state).head(unit).unwrap().unwrap().hash;
         let unit = unit.clone();
@@ -178,7 +178,7 @@ fn effect_names_the_later_act_that_an_old_one_would_undo() {
     let signed_at = everywhere.header.time.get();
     let undoes = |night: &PreviewedNight, leaf: Leaf, record_time: u64| {
         let recorded_at = |_| Some(UnixSeconds::new(record_time));
-        let undone = leaf_at_risk(&View::new(&night.state), &leaf, &recorded_at);
+        let undone = leaf_to_undo(&View::new(&night.state), &leaf, &recorded_at);
         undone.unwrap().is_some()
     };
     night.hold(Scope::All);
@@ -195,7 +195,7 @@ fn effect_names_the_later_act_that_an_old_one_would_undo() {
     let Gate { header, reason, .. } = night.gate(Scope::All);
     let signed_at = header.time.get();
     let (unit, _) = night.precinct();
-    let correction = Leaf::Recanvass(Box::new(NewCount {
+    let recanvass = Leaf::Recanvass(Box::new(NewCount {
         header,
         unit,
         figures: Figures {
@@ -205,8 +205,8 @@ fn effect_names_the_later_act_that_an_old_one_would_undo() {
         adopt: YesNo::Yes,
         reason,
     }));
-    assert!(undoes(&night, correction.clone(), signed_at + 1));
-    assert!(!undoes(&night, correction, signed_at));
+    assert!(undoes(&night, recanvass.clone(), signed_at + 1));
+    assert!(!undoes(&night, recanvass, signed_at));
 }
 
 #[test]
@@ -233,7 +233,7 @@ fn effect_names_the_later_rival_that_an_acceptance_would_settle() {
         })
     };
     let undoes =
-        |night: &PreviewedNight| leaf_at_risk(&View::new(&night.state), &acceptance, &recorded_at);
+        |night: &PreviewedNight| leaf_to_undo(&View::new(&night.state), &acceptance, &recorded_at);
     assert_eq!(undoes(&night).unwrap(), None);
 
     report.worksheet = night.fixture.night.reports[1].worksheet.clone();
@@ -254,7 +254,7 @@ fn certification_closes_an_open_night_and_is_outdated_by_a_changed_figure() {
     let mut night = PreviewedNight::all_reported();
     night.publish(Scope::All);
     let totals = View::new(&night.state).newest_totals().unwrap().unwrap();
-    let certify = night.close(Some(totals.reason()));
+    let certify = night.close_leaf(Some(totals.reason()));
     let effect = night.effect(&certify);
     let before = effect.before.unwrap();
     let after = effect.after.unwrap();
@@ -262,13 +262,13 @@ fn certification_closes_an_open_night_and_is_outdated_by_a_changed_figure() {
     assert_eq!(after.certification, "certified");
 
     let (unit, _) = night.precinct();
-    let void = night.void(&unit);
+    let void = night.void_leaf(&unit);
     let voided = night.sign_and_apply(&void, Role::Registrar);
     assert_eq!(voided.units[0].standing_after, "silent");
     assert!(night.effect(&certify).totals_outdated);
     assert_eq!(codes(&night.effect(&certify)), ["totals_outdated"]);
 
-    let close = night.close(None);
+    let close = night.close_leaf(None);
     night.sign_and_apply(&close, Role::Publisher);
     let view = View::new(&night.state);
     let newest = view.newest_totals().unwrap().unwrap();
@@ -281,8 +281,8 @@ fn certification_closes_an_open_night_and_is_outdated_by_a_changed_figure() {
 fn effect_has_the_refusal_of_an_act_that_comes_too_late() {
     let mut night = PreviewedNight::all_reported();
     let (unit, _) = night.precinct();
-    let first = night.void(&unit);
-    let second = night.void(&unit);
+    let first = night.void_leaf(&unit);
+    let second = night.void_leaf(&unit);
     night.sign_and_apply(&first, Role::Registrar);
     let effect = night.effect(&second);
     assert_eq!(codes(&effect), ["refused"]);
@@ -293,7 +293,7 @@ fn effect_has_the_refusal_of_an_act_that_comes_too_late() {
 fn effect_of_a_void_has_the_totals_and_the_headline() {
     let mut night = PreviewedNight::all_reported();
     let (unit, _) = night.precinct();
-    let void = night.void(&unit);
+    let void = night.void_leaf(&unit);
     let effect = night.sign_and_apply(&void, Role::Registrar);
     let after = Summary::read(&View::new(&night.state), Visibility::Everything);
     let headline = after.unwrap().unwrap().ranking().unwrap().headline_text();
@@ -379,7 +379,7 @@ fn effect_ranks_candidates_within_each_contest() {
         [&first.name, &first.before, &first.after],
         ["Governor: Ash", "0", "291"]
     );
-    let close = night.close(None);
+    let close = night.close_leaf(None);
     let effect = night.effect(&close);
     assert_eq!((effect.totals.len(), effect.leads.len()), (8, 4));
 
@@ -469,11 +469,11 @@ fn publish_without_a_named_leaf_is_warned_of_a_clock_that_is_ahead() {
 fn certification_lists_open_work_and_later_acts_say_what_they_do_to_it() {
     let mut night = PreviewedNight::all_reported();
     let (unit, _) = night.precinct();
-    let void = night.void(&unit);
+    let void = night.void_leaf(&unit);
     night.sign_and_apply(&void, Role::Registrar);
     night.hold(Scope::All);
     let totals = View::new(&night.state).newest_totals().unwrap().unwrap();
-    let certify = night.close(Some(totals.reason()));
+    let certify = night.close_leaf(Some(totals.reason()));
     let effect = night.sign_and_apply(&certify, Role::Publisher);
     let counts = effect
         .warnings
@@ -492,7 +492,7 @@ fn certification_lists_open_work_and_later_acts_say_what_they_do_to_it() {
     );
     let mut others = night.fixture.night.reports.iter().map(|it| it.unit.clone());
     let other = others.rfind(|it| *it != unit).unwrap();
-    let void = night.void(&other);
+    let void = night.void_leaf(&other);
     assert!(codes(&night.effect(&void)).contains(&"changes_certified"));
 }
 
@@ -501,7 +501,7 @@ fn close_names_the_reports_that_came_after_the_first_close() {
     let mut fixture = Fixture::small();
     let report = fixture.night.reports.remove(0);
     let mut night = PreviewedNight::of(fixture);
-    let close = night.close(None);
+    let close = night.close_leaf(None);
     let first = night.sign_and_apply(&close, Role::Publisher);
     assert!(!codes(&first).contains(&"late_reports"));
 
@@ -509,7 +509,7 @@ fn close_names_the_reports_that_came_after_the_first_close() {
     let command = Command::note(UnixMillis::new(3), note.bytes());
     let (_, changes) = ledger::apply(&night.state, &command).unwrap();
     night.state.absorb(changes);
-    let again = night.close(None);
+    let again = night.close_leaf(None);
     let mut warnings = night.effect(&again).warnings.into_iter();
     let late = warnings.find(|it| it.code == "late_reports").unwrap();
     let unit = night.fixture.night.roster.unit(&report.unit).unwrap();
@@ -536,7 +536,7 @@ impl PreviewedNight {
             header,
             unit: report.unit,
             of: unit.head.unwrap().hash,
-            decision: Decision::Take(unit.rivals[0].leaf.hash),
+            decision: Decision::Take(unit.other_records[0].leaf.hash),
             findings: Vec::new(),
             reason,
         })
@@ -561,14 +561,14 @@ fn taking_a_record_warns_only_if_it_has_the_same_figures() {
 fn close_names_an_earlier_report_that_reviewers_took_after_the_first_close() {
     let mut night = PreviewedNight::all_reported();
     let take = night.record_rival_to_take(1);
-    let close = night.close(None);
+    let close = night.close_leaf(None);
     night.sign_and_apply(&close, Role::Publisher);
     let unit = View::new(&night.state)
         .unit(take.unit().unwrap())
         .unwrap()
         .unwrap();
     night.sign_and_apply(&take, Role::Reviewer);
-    let again = night.close(None);
+    let again = night.close_leaf(None);
     let mut warnings = night.effect(&again).warnings.into_iter();
     let late = warnings.find(|it| it.code == "late_reports").unwrap();
     assert_eq!(late.names, [unit.unit.name]);

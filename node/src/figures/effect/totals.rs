@@ -131,7 +131,7 @@ fn leader_change(
 
 /// A change of a seat must show as a change of the names.
 fn seat_suffix(ranking: &Ranking, line: &Line) -> &'static str {
-    match (ranking.threshold(), line.seat) {
+    match (ranking.votes_needed(), line.seat) {
         (_, Seat::Tied) if !ranking.method().is_plurality() => " (tied)",
         _ if ranking.winners().challenged.contains(&line.group) => " (unless write-ins win)",
         (_, Seat::BelowThreshold) => " (not enough)",

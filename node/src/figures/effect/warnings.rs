@@ -6,7 +6,7 @@ use ledger::{Fault, Release, RuleLevel, Tables, View};
 use proto::v1::{ActEffect, NightState, Warning};
 use proto::warning::Code;
 use receipt::Leaf;
-use receipt::leaf::{CertifiedTotals, Decision, Gate, Role, RosterEdit, Scope, YesNo};
+use receipt::leaf::{Decision, Gate, Role, RosterEdit, Scope, TotalsRef, YesNo};
 use results::{Moment, OfficialStatus};
 use tlog::LeafIndex;
 
@@ -313,13 +313,13 @@ impl<T: Tables> WarningList<'_, T> {
 
     /// Says which open records a correction or a count settles, and which it leaves.
     fn check_records(&mut self) {
-        if self.details.undoes_correction && !matches!(self.leaf, Leaf::Correction(_)) {
+        if self.details.undoes_correction && !matches!(self.leaf, Leaf::CellCorrection(_)) {
             let text = "this undoes a correction: a figure that reviewers have corrected gets its old value again";
             self.add(Code::UndoesCorrection, text);
         }
         if !matches!(
             self.leaf,
-            Leaf::Correction(_) | Leaf::Recanvass(_) | Leaf::Recount(_)
+            Leaf::CellCorrection(_) | Leaf::Recanvass(_) | Leaf::Recount(_)
         ) {
             return;
         }
@@ -456,12 +456,9 @@ pub(super) fn warning(code: Code, text: impl Into<String>) -> Warning {
 }
 
 /// Whether current totals differ from the published sums, which leave out the test line.
-fn has_test_votes<T: Tables>(
-    view: &View<'_, T>,
-    certified: &CertifiedTotals,
-) -> Result<bool, Fault> {
+fn has_test_votes<T: Tables>(view: &View<'_, T>, certified: &TotalsRef) -> Result<bool, Fault> {
     let entry = view.leaf(certified.index)?.unwrap_or_default();
-    let counted = view.counted_results(Basis::Reported)?;
+    let counted = view.results_for_readers(Basis::Reported)?;
     let (Ok((Leaf::Totals(totals), _)), Some(counted)) = (Leaf::parse_entry(&entry), counted)
     else {
         return Ok(false);

@@ -21,7 +21,7 @@ use super::refusal::refusal_response;
 use super::sign_in::{self, CommandWithSession};
 use super::{access_log, desk_user, lookups};
 use crate::Core;
-use crate::consensus::barrier;
+use crate::consensus::read_barrier;
 use crate::front::claim::session;
 use crate::front::problem::Problem;
 use crate::front::{Caller, networks, response};
@@ -129,7 +129,7 @@ async fn execute(core: &Arc<Core>, command: Command) -> Result<DeskReply, Proble
     if matches!(answer, DeskReply::Done { .. }) {
         // The leader has recorded the action. This waits until this node has applied it as well, so that the answer
         // shows it.
-        let _ = barrier::wait(core).await;
+        let _ = read_barrier::wait(core).await;
     }
     access_log::log_command(core, command, &answer, author).await;
     Ok(answer)

@@ -60,7 +60,7 @@ pub(super) async fn desk_response(
     new_item: Option<ItemId>,
 ) -> Result<Response, Problem> {
     let waiting_work = cache.waiting_work(core).await?;
-    let reading = core.read_tables(ReadPriority::High, move |core, tables| {
+    let lookup = core.read_tables(ReadPriority::High, move |core, tables| {
         let hq = Headquarters::new(tables, core.now().get());
         let view = View::new(tables);
         let signed_in = session.map(|it| hq.signed_in(&it)).transpose()?.flatten();
@@ -105,7 +105,7 @@ pub(super) async fn desk_response(
             if person.role == Role::Publisher {
                 desk.proposals = hq.proposals()?;
             }
-            desk.version = hq.version()?;
+            desk.version = hq.desk_version()?;
             let queue_change = hq.decision_view(person.queue_change)?;
             desk.me = Some(own_profile(&view, person, queue_change, session)?);
         } else {
@@ -116,7 +116,7 @@ pub(super) async fn desk_response(
         }
         Ok(desk)
     });
-    Ok(response::json(&reading.await?))
+    Ok(response::json(&lookup.await?))
 }
 
 /// The keys that still need the signatures of two registrars.

@@ -48,12 +48,12 @@ pub(super) async fn person_and_key_status(
     session: SecretHash,
 ) -> Result<Option<(Person, KeyStatus)>, Problem> {
     let election = core.whoami.election.clone();
-    let reading = work::read(core, move |hq| {
+    let lookup = work::read(core, move |hq| {
         let Some((person, _)) = hq.signed_in(&session)? else {
             return Ok(None);
         };
         let key_status = hq.key_status(&election, person.number)?;
         Ok(Some((person, key_status)))
     });
-    Ok(reading.await?)
+    Ok(lookup.await?)
 }

@@ -28,7 +28,7 @@ pub(crate) async fn overview(
     let now = core.now_seconds();
     let (recent_count, window_seconds) = timeline.recent_reports(now);
     let seconds_since_report = timeline.seconds_since_last_report(now);
-    let reading = core.read_tables(ReadPriority::High, move |core, tables| {
+    let lookup = core.read_tables(ReadPriority::High, move |core, tables| {
         let hq = Headquarters::new(tables, core.now().get());
         let progress = Progress::read(&View::new(tables))?;
         let pace = Pace {
@@ -44,7 +44,7 @@ pub(crate) async fn overview(
             machines: node_counts(core),
         })
     });
-    Ok(response::json(&reading.await?))
+    Ok(response::json(&lookup.await?))
 }
 
 /// `GET /v1/headquarters/reviews`: the reviews that somebody has begun, for signed-in people.
@@ -53,12 +53,12 @@ pub(crate) async fn reviews(
     DeskUser(person): DeskUser,
 ) -> Result<Response, Problem> {
     person.ok_or(Refusal::SignedOut)?;
-    let reading = crate::headquarters::work::read(&core, |hq| {
+    let lookup = crate::headquarters::work::read(&core, |hq| {
         let mut items = hq.open_items()?;
         items.retain(|item| item.queue == headquarters::Queue::Review);
         Ok(items)
     });
-    Ok(response::json(&reading.await?))
+    Ok(response::json(&lookup.await?))
 }
 
 pub(crate) fn node_counts(core: &Core) -> NodeCounts {

@@ -8,14 +8,14 @@ use axum::extract::{Query, State};
 use axum::http::{HeaderMap, StatusCode};
 use axum::response::Response;
 use caucus::{CountyId, UnitId};
-use ledger::{Fault, Overlay, Release, Tables, View, as_if_decided};
+use ledger::{Fault, Overlay, Release, Tables, View, as_if_gates_set};
 use proto::v1::GetEffectRequest;
 use receipt::leaf::Scope;
 use results::Visibility;
 use serde::Serialize;
 use tlog::b64;
 
-use crate::consensus::barrier;
+use crate::consensus::read_barrier;
 use crate::figures::contest_query::ContestOrFirst;
 use crate::figures::paper_cache::PaperCache;
 use crate::figures::snapshot::cacheable_json;
@@ -31,12 +31,12 @@ pub(crate) async fn preview(
     Query(query): Query<BTreeMap<String, String>>,
 ) -> Result<Response, Problem> {
     let unsigned_act = ProposedRelease::from_query(&query)?;
-    let reading = core.read_tables(ReadPriority::High, move |core, tables| {
+    let lookup = core.read_tables(ReadPriority::High, move |core, tables| {
         let overlay = unsigned_act.apply(tables)?;
         let view = View::new(&overlay).of_contest(contest);
         snapshot::read(core, &view, Detail::Areas, Visibility::Released)
     });
-    Ok(response::json(&cacheable_json(&reading.await?)))
+    Ok(response::json(&cacheable_json(&lookup.await?)))
 }
 
 /// `GET /v1/headquarters/page?act=&county=&unit=&named=`: the same as the results page would get it.
@@ -46,7 +46,7 @@ pub(crate) async fn page(
     Query(query): Query<BTreeMap<String, String>>,
 ) -> Result<Response, Problem> {
     let unsigned_act = ProposedRelease::from_query(&query)?;
-    let reading = core.read_tables(ReadPriority::High, move |_, tables| {
+    let lookup = core.read_tables(ReadPriority::High, move |_, tables| {
         let overlay = unsigned_act.apply(tables)?;
         let mut totals = results::page::Totals::for_publishers(&View::new(&overlay))?;
         if let Some(totals) = &mut totals {
@@ -54,19 +54,19 @@ pub(crate) async fn page(
         }
         Ok(totals)
     });
-    Ok(response::json(&reading.await?))
+    Ok(response::json(&lookup.await?))
 }
 
 /// `GET /v1/headquarters/published`: the totals of the results page, with the reasons that an embargo hides there.
 pub(crate) async fn published_totals(State(core): State<Arc<Core>>) -> Result<Response, Problem> {
-    let reading = core.read_with(ReadPriority::High, |_, view| {
+    let lookup = core.read_with(ReadPriority::High, |_, view| {
         let mut totals = results::page::Totals::for_publishers(view)?;
         if let Some(totals) = &mut totals {
             totals.add_reasons(view)?;
         }
         Ok(totals)
     });
-    Ok(response::json(&reading.await?))
+    Ok(response::json(&lookup.await?))
 }
 
 /// A publish or hold that is not signed yet.
@@ -104,7 +104,7 @@ impl ProposedRelease {
             let exceptions = View::new(tables).scope_exceptions(&self.scope, self.release)?;
             scopes.extend(exceptions.into_iter().map(|exception| exception.scope));
         }
-        as_if_decided(tables, &scopes, self.release)
+        as_if_gates_set(tables, &scopes, self.release)
     }
 }
 
@@ -129,7 +129,7 @@ pub(crate) async fn effect(
     effect_query.is_for_cards = true;
     effect_query.session = claim::session(&headers);
     // Another node may have recorded an act a moment ago. Without a leader, this node's state is the best there is.
-    let _ = barrier::wait(&core).await;
+    let _ = read_barrier::wait(&core).await;
     let effect = effect::read(&core, ReadPriority::High, effect_query).await?;
     Ok(response::json(&effect))
 }

@@ -115,7 +115,7 @@ pub(crate) async fn list(
     caller: DeskUser,
 ) -> Result<Response, Problem> {
     check_viewer(&caller)?;
-    let reading = core.read_tables(ReadPriority::High, |core, tables| {
+    let lookup = core.read_tables(ReadPriority::High, |core, tables| {
         let scans = Headquarters::new(tables, core.now().get()).scans()?;
         let roster = View::new(tables).shared_roster()?;
         let listed = scans.into_iter().map(|scan| {
@@ -131,5 +131,5 @@ pub(crate) async fn list(
             scans: listed.collect(),
         })
     });
-    Ok(response::json(&reading.await?))
+    Ok(response::json(&lookup.await?))
 }

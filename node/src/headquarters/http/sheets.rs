@@ -48,7 +48,7 @@ pub(crate) async fn list(
 ) -> Result<Response, Problem> {
     person.ok_or(Refusal::NotYours)?;
     let history = timeline.read(&core).await?;
-    let reading = core.read_tables(ReadPriority::High, move |core, tables| {
+    let lookup = core.read_tables(ReadPriority::High, move |core, tables| {
         let hq = Headquarters::new(tables, core.now().get());
         let Some(roster) = View::new(tables).shared_roster()? else {
             return Ok(Vec::new());
@@ -56,7 +56,7 @@ pub(crate) async fn list(
         let comments = hq.comment_counts()?;
         let people = people_names(&hq)?;
         let papers = papers.read(&View::new(tables))?.clone();
-        let precincts = roster.precincts();
+        let precincts = roster.real_units();
         let rows = precincts.map(|unit| {
             let sheet = history.sheets.get(&unit.id);
             let signers = sheet.iter().flat_map(|sheet| &sheet.signers);
@@ -78,7 +78,7 @@ pub(crate) async fn list(
         });
         Ok(rows.collect())
     });
-    Ok(response::json(&reading.await?))
+    Ok(response::json(&lookup.await?))
 }
 
 fn people_names<T: Tables>(
@@ -95,7 +95,7 @@ pub(crate) async fn sheet(
     DeskUser(person): DeskUser,
 ) -> Result<Response, Problem> {
     person.ok_or(Refusal::NotYours)?;
-    let reading = work::read(&core, move |hq| {
+    let lookup = work::read(&core, move |hq| {
         let mut items = hq.open_items()?;
         items.retain(|item| item.unit.as_ref() == Some(&unit));
         Ok(SheetNotes {
@@ -104,5 +104,5 @@ pub(crate) async fn sheet(
             people: people_names(hq)?,
         })
     });
-    Ok(response::json(&reading.await?))
+    Ok(response::json(&lookup.await?))
 }

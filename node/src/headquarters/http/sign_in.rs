@@ -12,7 +12,7 @@ use serde::Serialize;
 use tlog::SignedNote;
 
 use crate::Core;
-use crate::consensus::barrier;
+use crate::consensus::read_barrier;
 use crate::front::problem::Problem;
 use crate::headquarters::work;
 
@@ -66,7 +66,7 @@ async fn is_card_listed(core: &Arc<Core>, key: &str) -> Result<bool, Problem> {
     if lookup().await? {
         return Ok(true);
     }
-    let _ = barrier::wait(core).await;
+    let _ = read_barrier::wait(core).await;
     Ok(lookup().await?)
 }
 

@@ -29,21 +29,21 @@ pub(crate) async fn certified(
         let message = "the statement is for publishers who are signed in";
         return Err(Problem::new(StatusCode::UNAUTHORIZED, message));
     }
-    let paper = match query.get("paper").map(String::as_str) {
+    let paper_size = match query.get("paper").map(String::as_str) {
         None | Some("letter") => Paper::Letter,
         Some("a4") => Paper::A4,
         Some(_) => return Err(Problem::invalid("`paper` is letter or a4")),
     };
     // Drawing replays the whole log, so it waits until the night is over.
-    let reading = core.read_tables(ReadPriority::Low, move |core, tables| {
+    let lookup = core.read_tables(ReadPriority::Low, move |core, tables| {
         let zone = core.publication_config.time_zone.as_ref();
         let zone = zone.and_then(|name| TimeZone::get(&name.0).ok());
         let certification = View::new(tables).certification()?;
         let site_url = core.publication_config.readers.clone();
         Ok(certification
-            .map(|_| render_pdf(tables, &zone.unwrap_or(TimeZone::UTC), paper, site_url)))
+            .map(|_| render_pdf(tables, &zone.unwrap_or(TimeZone::UTC), paper_size, site_url)))
     });
-    match reading.await? {
+    match lookup.await? {
         Some(Ok(pdf)) => Ok(response::build(MEDIA_TYPE, "no-store", pdf)),
         Some(Err(error)) => Err(Problem::internal(error.to_string())),
         None => Err(Problem::new(
@@ -56,7 +56,7 @@ pub(crate) async fn certified(
 fn render_pdf(
     tables: &impl Tables,
     zone: &TimeZone,
-    paper: Paper,
+    paper_size: Paper,
     site_url: Option<String>,
 ) -> Result<Vec<u8>, Box<dyn std::error::Error + Send + Sync>> {
     let log = CoveredLog::read(&View::new(tables))?;
@@ -64,5 +64,5 @@ fn render_pdf(
     let view = View::new(&state);
     let mut document = Document::read(&view, &log, zone)?.ok_or("the log is empty")?;
     document.site_url = site_url;
-    Ok(document.statement(paper)?.to_pdf(paper)?)
+    Ok(document.statement(paper_size)?.to_pdf(paper_size)?)
 }

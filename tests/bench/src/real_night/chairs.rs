@@ -8,7 +8,7 @@ use anyhow::{Context, bail};
 use bytes::Bytes;
 use cluster_client::clock::SystemClock;
 use cluster_client::random::{Random, SeededRandom};
-use cluster_client::retry::{Courier, Delivery, Schedule, SlowNodes, deliver};
+use cluster_client::retry::{Courier, Delivery, RetrySchedule, SlowNodes, deliver};
 use futures::stream::{FuturesUnordered, TryStreamExt};
 use tokio::time::{Instant, sleep_until};
 
@@ -16,7 +16,7 @@ use tokio::time::{Instant, sleep_until};
 #[derive(Debug)]
 pub(super) struct Exchange {
     /// The report's position in the night's list.
-    pub(super) report: usize,
+    pub(super) report_index: usize,
     /// When it was due, from the start of the night.
     pub(super) due: Duration,
     /// The time from then to its answer.
@@ -42,13 +42,13 @@ pub(super) async fn send_all(
         async move {
             sleep_until(start + due).await;
             let clock = SystemClock::start();
-            let schedule = Schedule::default();
+            let schedule = RetrySchedule::default();
             let slow_nodes = SlowNodes::default();
             // Receipts are verified after the night, so that this takes no processor time from the nodes.
             let sending = deliver(courier, &clock, &schedule, &slow_nodes, note, |_| Ok(()));
             match sending.await {
                 Delivery::Receipted(answer) => Ok(Exchange {
-                    report,
+                    report_index: report,
                     due,
                     latency: start.elapsed().saturating_sub(due),
                     node: answer.node,

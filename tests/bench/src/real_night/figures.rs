@@ -7,7 +7,7 @@ use anyhow::{Context, ensure};
 use serde_json::{Value, json};
 
 use super::chairs::Exchange;
-use super::sites::{FLUSH, ROUND_TRIP};
+use super::machines::{FLUSH, ROUND_TRIP};
 use crate::measurement::quantiles;
 use crate::{hundredths, milliseconds};
 

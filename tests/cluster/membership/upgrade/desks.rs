@@ -14,8 +14,8 @@ use headquarters::{ChairRequestKind, DeskAction, Ending, ItemId, Queue, Role};
 use receipt::Leaf;
 use receipt::leaf::{Attest, Channel};
 use tests::desks::{Headquarters, Person};
-use tests::figures::Figures;
-use tests::load::{LoadProgress, RESUMED_AFTER, STALL_LIMIT};
+use tests::figures::TestMeasurements;
+use tests::load::{LoadProgress, RECEIPTS_TO_RESUME, STALL_LIMIT};
 use tests::metrics::metric;
 use tests::programs;
 use tests::stage::Stage;
@@ -43,18 +43,18 @@ const DIFFERENCES: [&str; 3] = [
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 #[ignore = "runs with ./ops/test --only ops"]
 async fn desks_enter_sheets_while_released_and_current_nodes_lead_in_turn() {
-    let released = released_node::newest();
+    let released = released_node::newest_binary();
     let current = programs::path("tally-node").unwrap();
     let units = u64::try_from(2 * CHAIRS + SHEETS).unwrap();
     let mut stage = Stage::prepare(units, 3).unwrap();
     stage.cluster.set_node_binary(released.clone());
-    let stage = stage.run().await.unwrap();
+    let stage = stage.start().await.unwrap();
     let mut shift = Shift::begin(&stage).await;
     let ((), measurements) = under_load(&stage, CHAIRS, async |progress| {
-        for (order, program) in [([1, 2, 3], &current), ([3, 2, 1], &released)] {
-            for ordinal in order {
+        for (ordinals, program) in [([1, 2, 3], &current), ([3, 2, 1], &released)] {
+            for ordinal in ordinals {
                 replace_program(&stage, ordinal, program).await;
-                if ordinal != order[2] {
+                if ordinal != ordinals[2] {
                     shift.work_under_each_leader(progress).await;
                 }
             }
@@ -65,7 +65,7 @@ async fn desks_enter_sheets_while_released_and_current_nodes_lead_in_turn() {
     shift.check_every_node().await;
     shift.check_equal_states().await;
     every_receipt_verifies(&stage, &stage.cluster.connections).await;
-    Figures::of("desks in a mixed cluster")
+    TestMeasurements::of("desks in a mixed cluster")
         .count("sheets", shift.sheets)
         .count("receipts", measurements.receipts.len())
         .print();
@@ -116,7 +116,9 @@ impl<'a> Shift<'a> {
             self.finish_call(call, &typist, &listener, &note).await;
             self.sheets += 1;
             assert!(
-                progress.wait_for(RESUMED_AFTER, STALL_LIMIT).await,
+                progress
+                    .wait_for_receipts(RECEIPTS_TO_RESUME, STALL_LIMIT)
+                    .await,
                 "chairs are stuck"
             );
         }
@@ -127,7 +129,7 @@ impl<'a> Shift<'a> {
     async fn check_status(&self) {
         let cluster = &self.stage.cluster;
         let passed = cluster.wait("a status without problems", STALL_LIMIT, async || {
-            let status = cluster.tally().line("--json status").run_async().await;
+            let status = cluster.tally().arg_line("--json status").run_async().await;
             (status.code == 0).then_some(status)
         });
         let status = passed.await.unwrap();

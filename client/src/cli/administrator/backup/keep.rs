@@ -182,7 +182,7 @@ mod tests {
     use tlog::{Origin, TreeSize, sha256};
 
     use super::*;
-    use admin::auditor::backup::{INVENTORY, archive};
+    use admin::auditor::backup::{INVENTORY, tar_of_texts};
 
     /// The inventory of a backup with so many leaves.
     fn inventory(leaves: u64, origin: &str) -> Inventory {
@@ -191,7 +191,7 @@ mod tests {
             kind: ElectionKind::Rehearsal,
             genesis: sha256(b"genesis"),
             origin: Origin::parse_election(origin).unwrap(),
-            manifest: 1,
+            manifest_version: 1,
             taken_at: UnixSeconds::new(0),
             size: TreeSize::new(leaves),
             root: sha256(&leaves.to_be_bytes()),
@@ -219,7 +219,7 @@ mod tests {
     }
 
     fn write(file: &Path, inventory: &Inventory) {
-        let archive = archive(&[(INVENTORY.to_owned(), inventory.text())]).unwrap();
+        let archive = tar_of_texts(&[(INVENTORY.to_owned(), inventory.text())]).unwrap();
         fs::write(file, archive).unwrap();
     }
 

@@ -123,7 +123,7 @@ pub(super) async fn save(
     let (log_copy, _) =
         archive::download_log(temporary.path(), &sources, fingerprint, proof).await?;
     // The bundle was fetched again with the leaves, so it has every manifest version among them.
-    let (_, election) = auditor::log::packed::open(log_copy.folder(), Some(fingerprint))
+    let (_, election) = auditor::log::folder_bundle::open(log_copy.folder(), Some(fingerprint))
         .or_fail(Exit::Invalid, "the log is not valid")?;
     let checkpoint = log_copy
         .checkpoint()

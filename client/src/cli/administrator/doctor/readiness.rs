@@ -73,7 +73,7 @@ impl Doctor {
         responding_network.nodes = nodes.map(|it| it.address.clone()).collect();
         let desks = responding_network.desk_client()?;
         match key {
-            Some(key) => share_findings(output, &desks, node.status, own_checks, &key).await,
+            Some(key) => share_checks(output, &desks, node.status, own_checks, &key).await,
             None => Ok(fetch_checklist(&desks).await.with_checks(own_checks)),
         }
     }
@@ -106,7 +106,7 @@ async fn fetch_checklist(desks: &DeskClient) -> Readiness {
 }
 
 /// Sends the findings to the nodes, and returns the list that supervisors now see.
-async fn share_findings(
+async fn share_checks(
     output: Output,
     desks: &DeskClient,
     node: &NodeStatus,
@@ -120,7 +120,7 @@ async fn share_findings(
         time: SystemClock::start().unix().get(),
         checks: own_checks.iter().cloned().map(truncate_evidence).collect(),
     };
-    let answers = desks.share_findings(&findings, key).await;
+    let answers = desks.share_checks(&findings, key).await;
     let answers = answers.or_fail(Exit::Failed, NOT_SHARED)?;
     let stored_count = answers.iter().flatten().count();
     let list = first_checklist(answers).map_err(|error| {

@@ -195,7 +195,7 @@ impl Credentials {
         let log = self.key("log.key")?;
         let cosigner = self.key("cosigner.key")?;
         let has_our_keys =
-            |it: &&NodeLine| it.log == *log.verifier() && it.cosigner == *cosigner.verifier();
+            |it: &&NodeLine| it.log_key == *log.verifier() && it.cosigner == *cosigner.verifier();
         if lines.iter().any(has_our_keys) {
             return Ok(());
         }
@@ -207,7 +207,7 @@ impl Credentials {
                 );
             }
         };
-        compare("log.key", &log, &newest.log);
+        compare("log.key", &log, &newest.log_key);
         compare("cosigner.key", &cosigner, &newest.cosigner);
         Ok(())
     }

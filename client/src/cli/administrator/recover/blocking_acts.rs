@@ -42,6 +42,6 @@ const fn confirms(leaf: &Leaf) -> bool {
             | Leaf::Review(_)
             | Leaf::Recanvass(_)
             | Leaf::Recount(_)
-            | Leaf::Correction(_)
+            | Leaf::CellCorrection(_)
     )
 }

@@ -83,8 +83,8 @@ impl NoteSources {
         receipts.extend(opened.bundle.lost_amendments(election));
         let in_log = hashes(current_leaves);
         let in_other_logs = hashes(logs.iter().flat_map(|it| &it.leaves));
-        let is_wanted = |it: &Receipt| it.lost().is_some() || !in_log.contains(&it.leaf_hash());
-        receipts.retain(|it| is_wanted(it) && !in_other_logs.contains(&it.leaf_hash()));
+        receipts.retain(|it| it.lost_in_recovery().is_some() || !in_log.contains(&it.leaf_hash()));
+        receipts.retain(|it| !in_other_logs.contains(&it.leaf_hash()));
 
         // Copy `n` has the rank `2n + 1`. A receipt has the even rank after the copies that end before it.
         let mut ranked = Vec::new();
@@ -106,7 +106,7 @@ impl NoteSources {
                 .unwrap_or(&0);
             let name = format!("leaf {index} of the old log");
             let lost = ParsedNote::new(name, receipt.entry(), Some(index)).map(|note| ParsedNote {
-                follows_recovered_copy: receipt.lost().is_some(),
+                follows_recovered_copy: receipt.lost_in_recovery().is_some(),
                 follows_gap: (*gap_start..index).rev().any(|it| !indexes.contains(&it)),
                 ..note
             });

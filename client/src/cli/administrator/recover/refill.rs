@@ -216,7 +216,7 @@ impl Triage<'_> {
         units.contains(unit)
             && !matches!(
                 leaf,
-                Leaf::Recanvass(_) | Leaf::Recount(_) | Leaf::Correction(_)
+                Leaf::Recanvass(_) | Leaf::Recount(_) | Leaf::CellCorrection(_)
             )
     }
 }
@@ -254,8 +254,8 @@ impl RefillSummary {
     ) {
         let name = describe_note(lost);
         let is_new = !matches!(effect, Effect::AlreadyRecorded | Effect::Trial);
-        let is_counted = is_new || lost.follows_recovered_copy || lost.index.is_none();
-        self.sent = self.sent.saturating_add(is_counted.into());
+        let adds_to_sent = is_new || lost.follows_recovered_copy || lost.index.is_none();
+        self.sent = self.sent.saturating_add(adds_to_sent.into());
         if is_new {
             self.recorded = self.recorded.saturating_add(1);
             self.gap_before = self.gap_before.max(lost.index.filter(|_| lost.follows_gap));

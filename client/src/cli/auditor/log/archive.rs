@@ -47,8 +47,8 @@ impl Archive {
         let fingerprint = source::expected_fingerprint(&self.remote.trust, &self.folder)?;
         let addresses = self.from.as_slice();
         let sources = source::sources(output, addresses, &self.remote.network, &self.reader)?;
-        let is_secret = self.reader.reads_embargoed(&self.remote.network).await;
-        if is_secret {
+        let is_embargoed = self.reader.reads_embargoed(&self.remote.network).await;
+        if is_embargoed {
             file_io::restrict_folder(&self.folder)?;
         }
         let proof = ActivationProof::ByReceipt;
@@ -61,7 +61,7 @@ impl Archive {
         if let Err(error) = &page {
             warn(&format!("the archive has no results page: {error}"));
         }
-        if is_secret {
+        if is_embargoed {
             warn(
                 "the archive has all figures, and they are under embargo: only you can open the folder; keep it off web servers, and run this again after the release",
             );
@@ -82,7 +82,7 @@ impl Archive {
         });
         output.result("tally.log-archived/v1", &value, || {
             let summary = format!("{leaves} leaves in `{folder}`, {new_leaves} of them new");
-            if page.is_err() || is_secret {
+            if page.is_err() || is_embargoed {
                 return summary;
             }
             let advice = "put the folder on a web server";

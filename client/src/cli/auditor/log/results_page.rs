@@ -13,9 +13,9 @@ use std::io;
 use std::path::PathBuf;
 
 use admin::auditor::log::folder::{Folder, RESULTS};
-use admin::auditor::log::packed;
+use admin::auditor::log::folder_bundle;
 use admin::auditor::log::verify::{ValidLog, VerifyError, verify_and_read};
-use assets::pages::{PageFiles, policy};
+use assets::pages::{PageFiles, security_policy};
 use ledger::{Fault, Tables, View, WorthInputs};
 use receipt::{Fingerprint, Leaf, ShortCode};
 use results::canvass::{PaperCounts, PaperStates};
@@ -89,7 +89,7 @@ pub(super) fn write(folder: &Folder, fingerprint: Fingerprint) -> Result<(), Pag
         paths: HashSet::new(),
     };
     let mut write_all = || {
-        let (bundle, election) = packed::open(folder, Some(fingerprint))?;
+        let (bundle, election) = folder_bundle::open(folder, Some(fingerprint))?;
         verify_and_read(folder, &bundle, &election, |verified, state| {
             let as_of = cosigned_at(&verified);
             write_documents(&mut documents, &View::new(state), as_of).map(|()| as_of)
@@ -261,7 +261,7 @@ fn archive_page(html: &str, as_of: u64) -> String {
     let head = format!(
         "{charset}\n<meta http-equiv=\"Content-Security-Policy\" content=\"{}\">\n\
          <meta name=\"tally-archive\" content=\"{as_of}\">",
-        policy(&[])
+        security_policy(&[])
     );
     lines
         .join("\n")

@@ -54,7 +54,7 @@ pub(in crate::cli) fn expected_fingerprint(
     if let Some(fingerprint) = trust::expected_fingerprint(trust)? {
         return Ok(fingerprint);
     }
-    let bundle_folder = Folder::at(archive).bundle();
+    let bundle_folder = Folder::at(archive).bundle_path();
     if !bundle_folder.is_dir() {
         return Err(CliError::usage("no election to archive")
             .why("neither a fingerprint nor a bundle was given")

@@ -3,7 +3,7 @@
 use std::path::Path;
 
 use admin::auditor::log::folder::{FileError, Folder};
-use admin::auditor::log::packed;
+use admin::auditor::log::folder_bundle;
 use admin::auditor::log::verify::{ValidLog, VerifyError, verify};
 use caucus::{ContestRules, ResultRow};
 use clap::Args;
@@ -106,7 +106,7 @@ impl VerifiedLog {
             "checkpoint_size": verified.size.get(),
             "level": verified.level.as_str(),
             "signers": self.signers(),
-            "manifest": verified.manifest,
+            "manifest": verified.manifest_version,
             "pinned": trust.fingerprint.is_some(),
             "units_reported": verified.reported,
             "units_held": verified.held,
@@ -171,7 +171,7 @@ impl VerifiedLog {
 
     fn verdict_lines(&self, trust: &BundleFlags) -> Vec<String> {
         let leaves = self.verified.size;
-        let manifest = self.verified.manifest;
+        let manifest = self.verified.manifest_version;
         let cosigners = match self.verified.level {
             ReceiptLevel::Receipt => "a majority of the nodes",
             ReceiptLevel::Final => "a final quorum of nodes and outside witnesses",
@@ -208,12 +208,12 @@ pub(in crate::cli) fn election_of(
     folder: &Folder,
     trust: &BundleFlags,
 ) -> CliResult<(Bundle, Election)> {
-    let opened = if folder.bundle().is_dir() || trust.bundle.is_none() {
-        packed::open(folder, trust::expected_fingerprint(trust)?)
+    let opened = if folder.bundle_path().is_dir() || trust.bundle.is_none() {
+        folder_bundle::open(folder, trust::expected_fingerprint(trust)?)
     } else {
         let saved = trust::open_bundle(trust)?;
         let fingerprint = Fingerprint::of(*saved.election.genesis());
-        packed::open_with(folder, &saved.bundle, fingerprint)
+        folder_bundle::open_with(folder, &saved.bundle, fingerprint)
             .map(|election| (saved.bundle, election))
     };
     opened.map_err(|error| verify_failure(folder.path(), &error))

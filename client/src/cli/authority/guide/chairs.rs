@@ -1,7 +1,8 @@
 //! The instructions for chairs. The messages quoted here must match the chairs' page; a test compares them.
 
 use super::{
-    GuideInputs, GuidePage, Section, answers_section, labelled_rows, steps_section, with_advice,
+    GuideInputs, GuidePage, GuideSection, answers_section, labelled_rows, steps_section,
+    with_advice,
 };
 
 pub(super) fn pages(guide: &GuideInputs) -> [GuidePage; 2] {
@@ -126,7 +127,7 @@ fn spanish(guide: &GuideInputs) -> GuidePage {
 }
 
 /// The secretary's second entry.
-fn secretary_in_english() -> Section {
+fn secretary_in_english() -> GuideSection {
     steps_section(
         "The secretary",
         [
@@ -137,7 +138,7 @@ fn secretary_in_english() -> Section {
     )
 }
 
-fn secretary_in_spanish() -> Section {
+fn secretary_in_spanish() -> GuideSection {
     steps_section(
         "El secretario",
         [
@@ -149,7 +150,7 @@ fn secretary_in_spanish() -> Section {
 }
 
 /// The page's messages after sending.
-fn answers_in_english() -> Section {
+fn answers_in_english() -> GuideSection {
     answers_section(
         "What the page answers",
         [
@@ -178,7 +179,7 @@ fn answers_in_english() -> Section {
     )
 }
 
-fn answers_in_spanish() -> Section {
+fn answers_in_spanish() -> GuideSection {
     answers_section(
         "Lo que responde la página",
         [

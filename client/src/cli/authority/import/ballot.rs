@@ -66,19 +66,21 @@ impl BallotArgs {
     }
 
     /// Refuses options that this kind of night cannot follow.
-    pub(super) fn check(&self, night: NightTemplate) -> CliResult<()> {
-        let (why, advice) = if night.elects_delegates() && (self.blank_ballots || self.write_ins) {
+    pub(super) fn check(&self, template: NightTemplate) -> CliResult<()> {
+        let (why, advice) = if template.elects_delegates() && (self.blank_ballots || self.write_ins)
+        {
             (
                 "has no ballots",
                 "leave out --blank-ballots and --write-ins",
             )
-        } else if self.votes_only && (night.elects_delegates() || night == NightTemplate::Observers)
+        } else if self.votes_only
+            && (template.elects_delegates() || template == NightTemplate::Observers)
         {
             (
                 "needs more than the votes",
                 "leave out --votes-only, or give --night vote",
             )
-        } else if night == NightTemplate::Observers && self.no_blank_ballots {
+        } else if template == NightTemplate::Observers && self.no_blank_ballots {
             (
                 "always counts rejected ballots",
                 "leave out --no-blank-ballots",
@@ -86,33 +88,33 @@ impl BallotArgs {
         } else {
             return Ok(());
         };
-        let what = format!("a night of the kind `{}` {why}", night.as_str());
+        let what = format!("a night of the kind `{}` {why}", template.as_str());
         Err(CliError::usage(what).advise(advice))
     }
 
-    pub(super) fn ballot(
+    pub(super) fn ask_ballot(
         &self,
-        night: NightTemplate,
+        template: NightTemplate,
         dialogue: Dialogue,
     ) -> CliResult<BallotOptions> {
         let title = dialogue.text(
             self.title.clone(),
             "Title on pages and guides",
-            Some(default_title(night)),
+            Some(default_title(template)),
             questions::parse_title,
         )?;
         Ok(self.apply_to(BallotOptions {
             title: Some(title),
             blank: true,
-            write_ins: !night.elects_delegates(),
+            write_ins: !template.elects_delegates(),
             keeps_order: true,
             has_votes_only: false,
         }))
     }
 }
 
-const fn default_title(night: NightTemplate) -> &'static str {
-    match night {
+const fn default_title(template: NightTemplate) -> &'static str {
+    match template {
         NightTemplate::Vote => "Straw poll",
         NightTemplate::EarlyVote => "Party vote",
         NightTemplate::Observers => "Parallel vote tabulation",

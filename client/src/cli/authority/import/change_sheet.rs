@@ -26,18 +26,18 @@ impl ImportOptions {
         roster: &Roster,
         output: Output,
     ) -> CliResult<ElectionRules> {
-        let (night, ballot) = NightTemplate::detect(old_rules).ok_or_else(|| {
+        let (template, ballot) = NightTemplate::detect(old_rules).ok_or_else(|| {
             CliError::usage("options cannot change this sheet, because the import did not make it")
                 .advise("leave them out, and edit rules.txt in the new folder before it is signed")
         })?;
-        self.ballot.check(night)?;
+        self.ballot.check(template)?;
         let ballot = self.ballot.apply_to(ballot);
         let dialogue = self.dialogue(output);
         let keeps_contests = old_rules.has_contests() && !self.has_candidate_flags();
         let (rules, settings) = if self.contests.is_some() || keeps_contests {
-            self.rules_for_contests(night, old_rules, &ballot, dialogue)?
+            self.rules_for_contests(template, old_rules, &ballot, dialogue)?
         } else {
-            self.rules_for_single_contest(night, old_rules, &ballot, dialogue)?
+            self.rules_for_single_contest(template, old_rules, &ballot, dialogue)?
         };
         if old_rules.sheets().next().is_some() && !rules.has_contests() {
             return Err(list_required("the precincts have different sheets"));
@@ -53,7 +53,7 @@ impl ImportOptions {
 
     fn rules_for_single_contest(
         &self,
-        night: NightTemplate,
+        template: NightTemplate,
         old_rules: &ElectionRules,
         ballot: &BallotOptions,
         dialogue: Dialogue,
@@ -78,14 +78,14 @@ impl ImportOptions {
         };
         let kinds = self
             .lines
-            .choose(night, names.iter(), Some(old_rules), dialogue)?;
-        let rules = rules_of_one_contest(night, &names, (ballot, &kinds), winning, warn)?;
+            .choose(template, names.iter(), Some(old_rules), dialogue)?;
+        let rules = rules_of_one_contest(template, &names, (ballot, &kinds), winning, warn)?;
         Ok((rules, vec![self.delegates.flag_values().or(list.delegates)]))
     }
 
     fn rules_for_contests(
         &self,
-        night: NightTemplate,
+        template: NightTemplate,
         old_rules: &ElectionRules,
         ballot: &BallotOptions,
         dialogue: Dialogue,
@@ -120,8 +120,10 @@ impl ImportOptions {
         }
         winning_rule::ask_thresholds(&mut contests, dialogue)?;
         let names = contests.iter().flat_map(|it| &it.candidates);
-        let kinds = self.lines.choose(night, names, Some(old_rules), dialogue)?;
-        let rules = rules_of_contests(night, &contests, &sheets, (ballot, &kinds), warn)?;
+        let kinds = self
+            .lines
+            .choose(template, names, Some(old_rules), dialogue)?;
+        let rules = rules_of_contests(template, &contests, &sheets, (ballot, &kinds), warn)?;
         Ok((rules, self.delegates_of(&contests)?))
     }
 

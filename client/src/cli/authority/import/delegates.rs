@@ -51,7 +51,7 @@ pub(super) fn apply(
     let rules = with_settings(rules, roster, settings, old_rules)
         .map_err(|why| CliError::usage("cannot divide the delegates by this rule").why(why))?;
     let has_delegates =
-        |rules: &ElectionRules| rules.parts().any(|it| it.delegate_rule().is_some());
+        |rules: &ElectionRules| rules.parts().any(|it| it.count_delegate_rule().is_some());
     if old_rules.is_some_and(has_delegates) && !has_delegates(&rules) {
         warn(
             "this election awards NO national delegates, unlike the earlier one; to keep them, give the table of contests a column `delegates`, and columns for the rest of the rule",
@@ -81,7 +81,7 @@ pub(super) fn apply(
 }
 
 fn districts(contest_rules: &ContestRules) -> impl Iterator<Item = &DistrictId> {
-    let rule = contest_rules.delegate_rule().into_iter();
+    let rule = contest_rules.count_delegate_rule().into_iter();
     rule.flat_map(|it| &it.districts).map(|(id, _)| id)
 }
 
@@ -94,7 +94,7 @@ fn warn_of_districts(rules: &SheetRules, roster: &Roster) {
     const MAX_RATIO: u64 = 5;
     let precincts_in = |district: Option<&DistrictId>| -> Vec<&Unit> {
         let is_in = |unit: &&Unit| roster.district_of(rules, unit) == district;
-        roster.precincts().filter(is_in).collect()
+        roster.real_units().filter(is_in).collect()
     };
     let no_district = precincts_in(None);
     if let Some(example) = no_district.first() {
@@ -155,7 +155,7 @@ fn with_settings(
     for (contest_rules, settings) in rules.parts().zip(settings) {
         let id = |contest_rules: &ContestRules| contest_rules.contest().map(|it| it.id);
         let is_same = |other: &&ContestRules| id(other) == id(contest_rules);
-        let old_rule = old_rules.and_then(|it| it.parts().find(is_same)?.delegate_rule());
+        let old_rule = old_rules.and_then(|it| it.parts().find(is_same)?.count_delegate_rule());
         let districts = Vec::from_iter(roster.districts_of(&rules, contest_rules));
         let in_contest = |why: String| match contest_rules.contest() {
             Some(contest) => format!("in `{}`, {why}", contest.name),

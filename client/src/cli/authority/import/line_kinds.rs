@@ -4,7 +4,7 @@ use caucus::{ElectionRules, LineKind};
 use clap::Args;
 use files::text;
 use import::candidates::LineKinds;
-use import::election::{NightTemplate, is_write_ins, proposed_kind};
+use import::election::{NightTemplate, guess_line_kind, is_write_ins};
 
 use crate::cli::shared::contests::line_meaning;
 use crate::cli::shared::dialogue::Dialogue;
@@ -21,13 +21,13 @@ impl LineOptions {
     /// What these lines mean: by the options, by `old_rules`, or by their names and the answers in the `dialogue`.
     pub(super) fn choose<'n>(
         &self,
-        night: NightTemplate,
+        template: NightTemplate,
         names: impl Iterator<Item = &'n String>,
         old_rules: Option<&ElectionRules>,
         dialogue: Dialogue,
     ) -> CliResult<LineKinds> {
         let names: Vec<&String> = names
-            .filter(|it| !night.elects_delegates() && !is_write_ins(it))
+            .filter(|it| !template.elects_delegates() && !is_write_ins(it))
             .collect();
         let is_same = |one: &str, other: &str| text::words(one) == text::words(other);
         let is_on_ballot = |name: &str| names.iter().any(|it| is_same(it, name));
@@ -39,7 +39,7 @@ impl LineOptions {
         }
         let mut kinds = LineKinds::new();
         for name in names {
-            let proposed = proposed_kind(name);
+            let proposed = guess_line_kind(name);
             let line_flag = self.lines.iter().rfind(|(it, _)| is_same(it, name));
             let known_kind = line_flag
                 .map(|(_, kind)| *kind)

@@ -26,7 +26,7 @@ impl PartialOptions {
     pub(super) fn apply_or_ask(
         &self,
         rules: ElectionRules,
-        night: NightTemplate,
+        template: NightTemplate,
         settings: &[DelegateSettings],
         dialogue: Dialogue,
     ) -> CliResult<ElectionRules> {
@@ -37,7 +37,7 @@ impl PartialOptions {
         let with_delegates: Vec<_> = contests.map(|(it, _)| it.contest().cloned()).collect();
         let rules = if *self != Self::default() {
             return self.apply_flags(rules);
-        } else if night == NightTemplate::Observers {
+        } else if template == NightTemplate::Observers {
             rules.with_partial(|_| true)
         } else if with_delegates.len() < settings.len() {
             ask(rules, dialogue)?

@@ -36,7 +36,7 @@ impl ImportOptions {
     pub(super) fn read_precincts(
         &self,
         file: &Path,
-        night: NightTemplate,
+        template: NightTemplate,
         contests: Option<&ContestFile<'_>>,
         output: Output,
     ) -> CliResult<(ParsedPrecincts, Roster, ContestsAndSheets)> {
@@ -46,7 +46,7 @@ impl ImportOptions {
         let keep_ids = options.keep_ids.as_deref();
         let old_roster = keep_ids.map(earlier_roster).transpose()?;
         let selection = (options.sheet.as_deref(), options.columns.as_slice());
-        let mut list = PrecinctFile::open(file, selection, night, contests, warn)?;
+        let mut list = PrecinctFile::open(file, selection, template, contests, warn)?;
         while let Some(doubt) = list.doubt() {
             let kind = doubt.kind;
             let choices = doubt.columns.into_iter().map(|column| Alternative {
@@ -63,7 +63,7 @@ impl ImportOptions {
             list.choose_column(kind, dialogue.choose(&question, choices.collect())?);
         }
         if let Some(column) =
-            list.find_districts(self.needs_districts(contests) && !night.elects_delegates())
+            list.find_districts(self.needs_districts(contests) && !template.elects_delegates())
         {
             let option = shell::word(&column);
             output.say(&format!("the congressional districts in `{column}` are not used; if delegates go by district, give --column district={option}"));
@@ -73,7 +73,7 @@ impl ImportOptions {
             guessed_columns::show(&guess, output);
         }
         let (parsed_list, roster, sheets) = list.read(options.join_rows, old_roster.as_ref())?;
-        questions::show_summary(output, &parsed_list, &roster, night);
+        questions::show_summary(output, &parsed_list, &roster, template);
         names::warn_of_unprintable_roster(&roster);
         if list.has_telephones() {
             output.say(&format!(

@@ -6,7 +6,7 @@ use files::text;
 use import::election::{HeadingUse, JoinRows, NightTemplate, ParsedPrecincts, SumLine};
 use import::table::named_lines;
 
-use crate::cli::shared::contests::winning_rules;
+use crate::cli::shared::contests::how_won_lines;
 use crate::cli::shared::delegate_plan::delegate_plans;
 use crate::cli::shared::dialogue::{Alternative, Dialogue};
 use crate::cli::shared::output::counted;
@@ -15,13 +15,13 @@ use crate::cli::shared::{CliResult, Output, args, names, warn};
 /// The number of left-out lines that are listed one by one.
 const MAX_LISTED: usize = 5;
 
-pub(super) fn night_parser() -> impl TypedValueParser<Value = NightTemplate> {
+pub(super) fn template_parser() -> impl TypedValueParser<Value = NightTemplate> {
     let values = NightTemplate::ALL
-        .map(|night| PossibleValue::new(night.as_str()).help(night.description()));
+        .map(|template| PossibleValue::new(template.as_str()).help(template.description()));
     PossibleValuesParser::new(values).try_map(|name| {
-        let mut nights = NightTemplate::ALL.into_iter();
-        nights
-            .find(|night| night.as_str() == name)
+        let mut templates = NightTemplate::ALL.into_iter();
+        templates
+            .find(|template| template.as_str() == name)
             .ok_or("not a kind of night")
     })
 }
@@ -29,22 +29,25 @@ pub(super) fn night_parser() -> impl TypedValueParser<Value = NightTemplate> {
 const NIGHT_QUESTION: &str = "What do the precincts report?";
 
 /// The kinds of night count differently, so there is no default.
-pub(super) fn ask_night(dialogue: Dialogue) -> CliResult<NightTemplate> {
-    let choices = NightTemplate::ALL.map(|night| Alternative {
-        value: night,
-        option: format!("--night {}", night.as_str()),
-        meaning: night.description().to_owned(),
+pub(super) fn ask_template(dialogue: Dialogue) -> CliResult<NightTemplate> {
+    let choices = NightTemplate::ALL.map(|template| Alternative {
+        value: template,
+        option: format!("--night {}", template.as_str()),
+        meaning: template.description().to_owned(),
     });
     dialogue.choose(NIGHT_QUESTION, choices.into())
 }
 
 /// A table of contests shows that votes are counted.
-pub(super) fn ask_night_of_contests(dialogue: Dialogue) -> CliResult<NightTemplate> {
-    let mut nights = NightTemplate::ALL.to_vec();
-    nights.retain(|night| !night.elects_delegates());
-    let items: Vec<&str> = nights.iter().map(|night| night.description()).collect();
+pub(super) fn ask_template_of_contests(dialogue: Dialogue) -> CliResult<NightTemplate> {
+    let mut templates = NightTemplate::ALL.to_vec();
+    templates.retain(|template| !template.elects_delegates());
+    let items: Vec<&str> = templates
+        .iter()
+        .map(|template| template.description())
+        .collect();
     let index = dialogue.select(NIGHT_QUESTION, &items, 0)?;
-    Ok(nights.get(index).copied().unwrap_or(NightTemplate::Vote))
+    Ok(templates.get(index).copied().unwrap_or(NightTemplate::Vote))
 }
 
 pub(super) fn ask_candidates(dialogue: Dialogue) -> CliResult<Vec<String>> {
@@ -74,7 +77,7 @@ pub(super) fn show_ballot(output: Output, rules: &ElectionRules, roster: &Roster
     } else {
         show_sheet(output, rules);
     }
-    let lines = winning_rules(rules, roster);
+    let lines = how_won_lines(rules, roster);
     if !lines.is_empty() {
         let lines = lines.join("\n  ");
         output.say(&format!("how each contest is won:\n  {lines}"));
@@ -125,11 +128,11 @@ pub(super) fn show_summary(
     output: Output,
     parsed_list: &ParsedPrecincts,
     roster: &Roster,
-    night: NightTemplate,
+    template: NightTemplate,
 ) {
     let sizes = parsed_list.precincts.iter().map(|precinct| precinct.size);
     let total = sizes.clone().flatten().fold(0, u64::saturating_add);
-    let noun = if night.elects_delegates() {
+    let noun = if template.elects_delegates() {
         "delegates"
     } else {
         "voters"
@@ -184,7 +187,7 @@ fn warn_of_area_totals(roster: &Roster) {
         ["all wards", "all precincts", "statewide", "countywide"]
             .contains(&text::words(name).join(" ").as_str())
     };
-    if let Some(unit) = roster.precincts().find(|it| is_area(&it.name)) {
+    if let Some(unit) = roster.real_units().find(|it| is_area(&it.name)) {
         warn(&format!(
             "`{}` is read as a precinct; delete such lines if they add up others",
             unit.name
@@ -224,7 +227,7 @@ fn warn_of_unclear_lines(output: Output, parsed_list: &ParsedPrecincts) {
 }
 
 fn warn_of_zero_voters(roster: &Roster) {
-    let zeros = || roster.precincts().filter(|unit| unit.size() == Some(0));
+    let zeros = || roster.real_units().filter(|unit| unit.size() == Some(0));
     if let Some(example) = zeros().next() {
         warn(&format!(
             "the list has 0 voters for {}, such as {}, so any vote there will look impossible; if the cells have formulas, \

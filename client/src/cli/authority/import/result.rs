@@ -6,14 +6,14 @@ use std::path::Path;
 use caucus::{ElectionRules, Roster};
 use cluster_client::shell;
 use import::election::{NightTemplate, ParsedPrecincts, staff_template};
-use results::page::{Map, NoMap};
+use results::page::{CountyMap, NoMap};
 
 use crate::cli::authority::safeguards::Protections;
 use crate::cli::shared::contests::{describe_sheets, with_contests};
 use crate::cli::shared::{CliResult, Exit, Facts, Output, file_io, warn};
 
 pub(crate) struct ImportResult {
-    pub(crate) night: NightTemplate,
+    pub(crate) template: NightTemplate,
     pub(crate) parsed_list: ParsedPrecincts,
     pub(crate) roster: Roster,
     pub(crate) rules: ElectionRules,
@@ -37,7 +37,7 @@ impl ImportResult {
     }
 
     pub(super) fn say_county_map_status(&self, output: Output) {
-        let status = match Map::of(&self.roster) {
+        let status = match CountyMap::of(&self.roster) {
             Ok(map) => format!("the results page will show the counties of {}", map.state()),
             Err(why @ NoMap::SeveralStates(_)) => format!(
                 "none, because {why}; if the list has the counties' five-digit FIPS codes, name both columns, as in \
@@ -75,10 +75,10 @@ impl ImportResult {
         let other_lines = self.parsed_list.left_out.iter().map(|it| it.line);
         let mut left_out: Vec<u64> = sums.chain(other_lines).collect();
         left_out.sort_unstable();
-        let precincts = self.roster.precincts();
+        let precincts = self.roster.real_units();
         let counties: BTreeSet<&str> = precincts.map(|unit| self.roster.area_of(unit)).collect();
         let facts = Facts::default()
-            .with("night", self.night.as_str())
+            .with("night", self.template.as_str())
             .with("precincts", self.parsed_list.precincts.len())
             .with("counties", counties.len())
             .with("groups", groups.collect::<Vec<_>>());

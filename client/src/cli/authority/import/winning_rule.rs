@@ -47,7 +47,7 @@ impl WinningOptions {
         let what = "options, title and candidates disagree about the contest";
         let merged = merged.map_err(|why| CliError::usage(what).why(why))?;
         let title_doubt = seats_warning(title.map(|it| (it, merged)).into_iter());
-        if !merged.has_seats()
+        if !merged.has_seats_or_marks()
             && let Some(doubt) = file_doubt.or(title_doubt.as_deref())
         {
             return Err(

@@ -6,7 +6,7 @@ use receipt::{ElectionKind, Manifest};
 
 use crate::cli::authority::{embargo, safeguards};
 use crate::cli::shared::Facts;
-use crate::cli::shared::contests::{candidates, winning_rules, with_contests};
+use crate::cli::shared::contests::{candidates, how_won_lines, with_contests};
 use crate::cli::shared::delegate_plan::delegate_plans;
 use crate::cli::shared::time::in_words;
 
@@ -30,7 +30,7 @@ pub(super) fn screen_lines(
         ElectionKind::Live => "the real election",
         ElectionKind::Rehearsal => "a REHEARSAL",
     };
-    let precincts = roster.precincts().count();
+    let precincts = roster.real_units().count();
     let has_test_line = roster.units().count() > precincts;
     let test_line = if has_test_line {
         ", and a test line that counts in no result"
@@ -47,7 +47,7 @@ pub(super) fn screen_lines(
     });
     let other_lines = rules.form().room().iter().chain(rules.form().each());
     let other_lines: Vec<&str> = other_lines.map(|it| it.name.as_str()).collect();
-    let awards = |it: &ContestRules| it.award().is_some() || it.delegate_rule().is_some();
+    let awards = |it: &ContestRules| it.award().is_some() || it.count_delegate_rule().is_some();
     let delegates = (!rules.parts().any(awards)).then_some("NONE, and they cannot be added later");
     let facts = Facts::default()
         .with("title", rules.title())
@@ -91,7 +91,7 @@ fn with_rule_facts(facts: Facts, rules: &ElectionRules, roster: &Roster) -> Fact
         "none, and it cannot be added later: anybody can read each report at once";
     let embargo = embargo::in_words(rules);
     facts
-        .with_nonempty("how_won", winning_rules(rules, roster))
+        .with_nonempty("how_won", how_won_lines(rules, roster))
         .with("embargo", embargo.as_deref().unwrap_or(NO_EMBARGO))
         .with("safeguards", safeguards::in_words(rules))
 }

@@ -83,7 +83,9 @@ impl Current {
         let index = receipt.index().get();
         let current_index = find_leaf_index(&connections, election, receipt.leaf_hash()).await?;
         let verification = unverified.verify(election);
-        let was_lost = verification.receipt().is_some_and(|it| it.lost().is_some());
+        let was_lost = verification
+            .receipt()
+            .is_some_and(|it| it.lost_in_recovery().is_some());
         let lost = was_lost || current_index != Some(index);
         let report = match current_report::find(&connections, unit).await {
             Err(_) if current_index.is_none() => None,

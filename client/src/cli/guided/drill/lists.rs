@@ -8,7 +8,7 @@ use drill::Player;
 use import::comparison::{Headings, PLACE_KINDS};
 use import::election::{ColumnKind, Columns};
 use import::table::{check_table, read_list};
-use rehearsal::tables;
+use rehearsal::plan_tables;
 use spreadsheet::Table;
 
 use crate::cli::shared::{Advise, CliError, CliResult, file_io, warn};
@@ -18,19 +18,19 @@ const MAX_PROBLEMS: usize = 10;
 
 /// The people in a list of names and telephone numbers.
 pub(super) fn read_players(file: &Path) -> CliResult<Vec<Player>> {
-    let columns = tables::PLAYER_COLUMNS;
-    read_rows(file, "players", columns, tables::read_players)
+    let columns = plan_tables::PLAYER_COLUMNS;
+    read_rows(file, "players", columns, plan_tables::read_players)
         .advise("write the headings `Name` and `Phone`, and a row for each player")
 }
 
 /// The precincts in a list with their ids, or with county and name.
 pub(super) fn read_precincts(file: &Path, roster: &Roster) -> CliResult<BTreeSet<UnitId>> {
     let text = file_io::read_text(file).unwrap_or_default();
-    if let Some(ids) = tables::parse_bare_ids(&text, roster) {
+    if let Some(ids) = plan_tables::parse_bare_ids(&text, roster) {
         return Ok(ids);
     }
     let rows = read_rows(file, "precincts", PLACE_KINDS, |table, columns| {
-        tables::read_precincts(table, columns, roster)
+        plan_tables::read_precincts(table, columns, roster)
     });
     let rows = rows.advise(
         "write one id on each line, or a table with the headings `County` and `Precinct`",
@@ -50,9 +50,9 @@ pub(super) fn read_sheets(
             .advise("fill in the table that `tally compare new.csv --template` writes")
     };
     let headings = Headings::of(rules);
-    let table = check_table(headings.open(file, None, &[]), file, "figures", warn)?;
+    let table = check_table(headings.read_table(file, None, &[]), file, "figures", warn)?;
     let (sheets, problems) =
-        tables::read_true_sheets(&table, &headings, rules, roster).map_err(unusable)?;
+        plan_tables::read_true_sheets(&table, &headings, rules, roster).map_err(unusable)?;
     for problem in truncate_list(problems) {
         warn(&format!("`{}`: {problem}", file.display()));
     }

@@ -68,7 +68,7 @@ impl DrillMonitor<'_> {
         time: std::ops::Range<Duration>,
     ) -> Option<String> {
         let saved = &self.drill.saved;
-        let (off_time, on_time) = saved.outage.then(|| saved.plan.outage())?;
+        let (off_time, on_time) = saved.outage.then(|| saved.plan.planned_outage())?;
         if time.contains(&off_time) {
             let view = &View::fetch_with_self_test(self.chairs.client.connections()).await;
             return Some(match (view.leader(), restartable(view)) {

@@ -301,7 +301,7 @@ async fn send_all(
 fn show(output: Output, drill: &Drill, old_journal: &Journal) -> CliResult {
     let journal = drill.journal()?;
     let steps = journal.steps();
-    let receipts = journal.receipts();
+    let receipts = journal.receipt_count();
     let refused = steps
         .values()
         .filter(|(_, step)| step.refusal.is_some())

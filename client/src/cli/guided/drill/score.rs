@@ -131,8 +131,8 @@ fn score_log(
     let totals = match inputs.exports.first() {
         None => None,
         Some((export, _)) if export.tree_size > size => return Ok(None),
-        Some((export, _)) if export.tree_size == size => inputs.totals(&records),
-        Some((export, _)) => inputs.totals(&records_at(log, export.tree_size)?),
+        Some((export, _)) if export.tree_size == size => inputs.check_totals(&records),
+        Some((export, _)) => inputs.check_totals(&records_at(log, export.tree_size)?),
     };
     let score = inputs.score(drill, &log.view, log.election, &mut records, totals);
     let score = score.or_fail(Exit::Failed, READ_ERROR)?.ok_or_else(|| {

@@ -84,7 +84,9 @@ impl UnitOptions {
         let except = self.except.as_ref();
         let except = except.map(|file| lists::read_precincts(file, roster));
         let except = except.transpose()?.unwrap_or_default();
-        let units = roster.precincts().filter(|unit| !except.contains(&unit.id));
+        let units = roster
+            .real_units()
+            .filter(|unit| !except.contains(&unit.id));
         let units = units.filter(|unit| {
             counties.is_empty() || counties.iter().any(|id| roster.is_in_county(unit, id))
         });

@@ -280,9 +280,9 @@ impl<'r> Installer<'r> {
     fn inspect_machines(&mut self, package: &Package) -> CliResult<Inspection> {
         let output = self.setup.output;
         output.say("checking the machines");
-        let card_names = self.setup.answers.page_hosts();
-        let card_names = card_names.iter().map(|it| DnsName::resolve(it)).collect();
-        let mut inspection = self.inspect_all(self.servers()?, card_names, package);
+        let card_hosts = self.setup.answers.page_hosts();
+        let card_hosts = card_hosts.iter().map(|it| DnsName::resolve(it)).collect();
+        let mut inspection = self.inspect_all(self.servers()?, card_hosts, package);
         if self.has_cluster_started() {
             self.mark_lost_nodes(&mut inspection);
         } else {

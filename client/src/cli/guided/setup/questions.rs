@@ -106,7 +106,7 @@ impl AnswerOptions {
         )
     }
 
-    pub(super) fn answers(
+    pub(super) fn resolve(
         &self,
         dialogue: Dialogue,
         previous: Option<&Answers>,
@@ -123,7 +123,7 @@ impl AnswerOptions {
         let question = "Time zone of the caucuses, such as America/Chicago";
         let zone_name = preset(&self.time_zone, |it| it.time_zone.clone());
         let zone = dialogue.text(zone_name, question, None, parse_zone)?;
-        let [opens, closes] = self.opening_hours(dialogue, &zone, previous)?;
+        let [opens, closes] = self.ask_hours(dialogue, &zone, previous)?;
         let question = "Address of the pages on the cards, such as report.example.org";
         let pages = preset(&self.pages, |it| it.pages.clone());
         let pages = dialogue.text(pages, question, None, parse_address)?;
@@ -132,7 +132,7 @@ impl AnswerOptions {
         let machines = dialogue.text(machines, question, None, parse_hosts)?;
         let second_pages = match previous {
             Some(signed) if is_signed && self.second_pages.is_none() => signed.second_pages.clone(),
-            Some(_) | None => self.second_pages(dialogue, previous, &pages, &machines)?,
+            Some(_) | None => self.ask_second_pages(dialogue, previous, &pages, &machines)?,
         };
         let readers = preset(&self.readers, |it| it.readers.clone().unwrap_or_default());
         let card_urls: Vec<&String> = [&pages].into_iter().chain(&second_pages).collect();
@@ -163,12 +163,12 @@ impl AnswerOptions {
             paper: paper.unwrap_or(PaperSize::Letter),
             machines,
             spare,
-            holders: self.holders(dialogue, previous)?,
-            report_telephone: self.report_telephone(dialogue, previous)?,
+            holders: self.ask_holders(dialogue, previous)?,
+            report_telephone: self.ask_report_telephone(dialogue, previous)?,
         })
     }
 
-    fn report_telephone(
+    fn ask_report_telephone(
         &self,
         dialogue: Dialogue,
         previous: Option<&Answers>,
@@ -183,7 +183,7 @@ impl AnswerOptions {
     }
 
     /// The second address of cards that are not printed yet. If it was a machine's own name, it follows the machines.
-    fn second_pages(
+    fn ask_second_pages(
         &self,
         dialogue: Dialogue,
         previous: Option<&Answers>,
@@ -210,7 +210,7 @@ impl AnswerOptions {
     }
 
     /// The beginning and the end, each with its distance from UTC.
-    fn opening_hours(
+    fn ask_hours(
         &self,
         dialogue: Dialogue,
         zone: &TimeZone,
@@ -241,7 +241,11 @@ impl AnswerOptions {
         Ok([opens, closes].map(text))
     }
 
-    fn holders(&self, dialogue: Dialogue, previous: Option<&Answers>) -> CliResult<Vec<Holder>> {
+    fn ask_holders(
+        &self,
+        dialogue: Dialogue,
+        previous: Option<&Answers>,
+    ) -> CliResult<Vec<Holder>> {
         let earlier = previous.map(|it| &it.holders);
         let option = Some(&self.holders).filter(|holders| !holders.is_empty());
         if let Some(holders) = option.or(earlier) {

@@ -42,7 +42,7 @@ impl Setup {
         }
         let answers =
             self.answers
-                .answers(self.import.dialogue(output), previous.as_ref(), is_signed)?;
+                .resolve(self.import.dialogue(output), previous.as_ref(), is_signed)?;
         self.hosting.check(&answers)?;
         // The time of the release is read in the election's zone, so it follows the answers.
         let (opens, zone) = opening_time(&answers)?;

@@ -100,7 +100,7 @@ impl AddedUnitCards {
         reason: &StatedReason,
     ) -> CliResult<Vec<(Leaf, Card)>> {
         let election = &session.election;
-        let pages = self.layout.addresses(election)?;
+        let urls = self.layout.addresses(election)?;
         let telephone = self.layout.telephone.number(election);
         let mut secrets = Vec::new();
         for slot in SLOTS {
@@ -113,8 +113,7 @@ impl AddedUnitCards {
                 replaces: None,
                 reason: reason.clone(),
             };
-            let card =
-                card_text::unit_card(election, unit, slot, &key, (pages.as_ref(), telephone));
+            let card = card_text::unit_card(election, unit, slot, &key, (urls.as_ref(), telephone));
             secrets.push((Leaf::Enrol(enrol), card));
         }
         let codes: Vec<VoucherCode> = (0..self.vouchers).map(|_| telephone_code()).collect();

@@ -114,10 +114,10 @@ impl KeyCards {
     pub(super) fn run(self, output: Output) -> CliResult {
         let election = &trust::open_bundle(&self.trust)?.election;
         let units = self.units(election)?;
-        let pages = self.layout.addresses(election)?;
+        let urls = self.layout.addresses(election)?;
         let mut cards = Vec::new();
         for unit in units {
-            cards.extend(self.unit_cards(output, election, unit, pages.as_ref())?);
+            cards.extend(self.unit_cards(output, election, unit, urls.as_ref())?);
         }
         let progress = Progress::start(output, "drawing", cards.len(), "cards");
         file_io::write_private(&self.out, &self.layout.draw(&cards)?)?;
@@ -159,7 +159,7 @@ impl KeyCards {
         output: Output,
         election: &Election,
         unit: &Unit,
-        pages: Option<&CardAddresses>,
+        urls: Option<&CardAddresses>,
     ) -> CliResult<Vec<Card>> {
         let file = |extension| self.folder.join(format!("{}.{extension}", unit.id));
         let mut cards = Vec::new();
@@ -173,7 +173,7 @@ impl KeyCards {
                 unit,
                 slot,
                 &key,
-                (pages, telephone),
+                (urls, telephone),
             ));
         }
         let codes = file_io::read_text(&file("vouchers"))?;
@@ -195,7 +195,7 @@ fn check_roll_key(
     key: &VerifierKey,
     path: &Path,
 ) -> CliResult<()> {
-    let roll_key = election.latest().chair_key(unit, slot);
+    let roll_key = election.latest().key_of_slot(unit, slot);
     if roll_key.is_some_and(|roll_key| roll_key.to_string() == key.to_string()) {
         return Ok(());
     }

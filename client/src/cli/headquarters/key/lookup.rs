@@ -18,7 +18,7 @@ pub(crate) fn current_keys(
     let latest = election.latest();
     let mut owner_keys: Vec<KeyReference> = match owner {
         KeyPurpose::Slot { unit, slot } => {
-            let key = latest.chair_key(unit, *slot);
+            let key = latest.key_of_slot(unit, *slot);
             key.iter().map(KeyReference::from).collect()
         }
         KeyPurpose::Role(role) => {
@@ -49,7 +49,7 @@ pub(crate) fn known_keys(election: &Election, leaves: &[Leaf]) -> Vec<KeyReferen
         .flat_map(|role| latest.manifest().keys_of(*role));
     let mut keys: Vec<KeyReference> = role_keys.map(KeyReference::from).collect();
     for unit in latest.roster().units() {
-        let slots = [Slot::A, Slot::B, Slot::S].map(|slot| latest.chair_key(&unit.id, slot));
+        let slots = [Slot::A, Slot::B, Slot::S].map(|slot| latest.key_of_slot(&unit.id, slot));
         keys.extend(slots.iter().flatten().map(KeyReference::from));
     }
     for leaf in leaves {

@@ -201,8 +201,8 @@ impl NewKeyFiles {
         let card = match owner {
             KeyPurpose::Slot { unit, slot } => {
                 let unit = session.unit(unit).await.ok_or_else(|| unknown_unit(unit))?;
-                let pages = self.layout.addresses(election)?;
-                let contacts = (pages.as_ref(), self.layout.telephone.number(election));
+                let urls = self.layout.addresses(election)?;
+                let contacts = (urls.as_ref(), self.layout.telephone.number(election));
                 card_text::unit_card(election, &unit, *slot, key, contacts)
             }
             KeyPurpose::Role(role) => card_text::role_card(election, *role, key),

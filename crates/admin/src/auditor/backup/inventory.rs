@@ -35,7 +35,7 @@ pub struct Inventory {
     pub genesis: Hash,
     pub origin: Origin,
     /// The manifest version in force at the checkpoint.
-    pub manifest: u64,
+    pub manifest_version: u64,
     /// When it was taken, by the clock of the machine that took it.
     pub taken_at: UnixSeconds,
     /// How many leaves the checkpoint covers.
@@ -63,7 +63,7 @@ impl Inventory {
             format!("kind {}", self.kind),
             format!("genesis {}", b64::encode_hash(&self.genesis)),
             format!("origin {}", self.origin),
-            format!("manifest {}", self.manifest),
+            format!("manifest {}", self.manifest_version),
             format!("taken {}", self.taken_at.get()),
             format!("leaves {}", self.size),
             format!("root {}", b64::encode_hash(&self.root)),
@@ -87,7 +87,7 @@ impl Inventory {
             kind: ElectionKind::parse(value("kind")?)?,
             genesis: b64::decode_hash(value("genesis")?)?,
             origin: Origin::parse(value("origin")?).ok()?,
-            manifest: parse_decimal(value("manifest")?)?,
+            manifest_version: parse_decimal(value("manifest")?)?,
             taken_at: UnixSeconds::new(parse_decimal(value("taken")?)?),
             size: TreeSize::new(parse_decimal(value("leaves")?)?),
             root: b64::decode_hash(value("root")?)?,
@@ -101,7 +101,7 @@ impl Inventory {
         (is_sorted && inventory.text() == text).then_some(inventory)
     }
 
-    pub fn bytes(&self) -> u64 {
+    pub fn total_bytes(&self) -> u64 {
         self.files
             .iter()
             .fold(0, |sum: u64, item| sum.saturating_add(item.bytes))
@@ -142,7 +142,7 @@ mod tests {
             kind: ElectionKind::Rehearsal,
             genesis: sha256(b"genesis"),
             origin: Origin::parse_election("tally.example/caucus").unwrap(),
-            manifest: 2,
+            manifest_version: 2,
             taken_at: UnixSeconds::new(1_800_000_000),
             size: TreeSize::new(12),
             root: sha256(b"root"),

@@ -40,7 +40,7 @@ pub(super) fn frame(name: &str, bytes: &[u8]) -> Option<Vec<u8>> {
 }
 
 /// A whole archive of texts, in memory; `None` if a name does not fit.
-pub fn archive(texts: &[(String, String)]) -> Option<Vec<u8>> {
+pub fn tar_of_texts(texts: &[(String, String)]) -> Option<Vec<u8>> {
     let mut archive = Vec::new();
     for (name, text) in texts {
         archive.extend(frame(name, text.as_bytes())?);

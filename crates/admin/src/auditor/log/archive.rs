@@ -147,7 +147,7 @@ impl Archive {
                 size: checkpoint.size,
             });
         }
-        for leftovers in [UnsignedLeaves::Reuse, UnsignedLeaves::Refetch] {
+        for leftovers in [LeftoverLeaves::Reuse, LeftoverLeaves::Refetch] {
             let tree = self.fetch(source, checkpoint.size, leftovers).await?;
             if tree.root_at(checkpoint.size) == Some(checkpoint.root) {
                 self.write_tiles(&tree, from)?;
@@ -200,7 +200,7 @@ impl Archive {
         &self,
         source: &LogLocation,
         size: TreeSize,
-        leftovers: UnsignedLeaves,
+        leftovers: LeftoverLeaves,
     ) -> Result<HashTree, ArchiveError> {
         let mut tree = self.tree.clone();
         let known_leaves = tree.size().get();
@@ -229,9 +229,9 @@ impl Archive {
         &self,
         source: &LogLocation,
         entry_bundle: &EntryBundle,
-        leftovers: UnsignedLeaves,
+        leftovers: LeftoverLeaves,
     ) -> Result<Vec<Vec<u8>>, ArchiveError> {
-        if leftovers == UnsignedLeaves::Reuse
+        if leftovers == LeftoverLeaves::Reuse
             && entry_bundle.width == TILE_WIDTH
             && self.folder.has(&entry_bundle.path())
             && let Ok(entries) = self.folder.entries(entry_bundle)
@@ -310,7 +310,7 @@ impl Archive {
         }
         copy.files
             .retain(|_, file| Bundle::amendment_in(file).is_none());
-        bundle::write_folder(&copy, &self.folder.bundle())?;
+        bundle::write_folder(&copy, &self.folder.bundle_path())?;
         self.write_amendments(signed)?;
         let readme = super::readme::Readme::new(election, signed.checkpoint());
         self.folder.write("README.txt", readme.text().as_bytes())?;
@@ -370,7 +370,7 @@ pub(super) async fn valid_checkpoint(
 
 /// What to do with leaves that were written without a checkpoint.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-enum UnsignedLeaves {
+enum LeftoverLeaves {
     Reuse,
     Refetch,
 }
@@ -384,7 +384,7 @@ pub fn write_fork_evidence(folder: &Folder, fork: &Fork) -> io::Result<PathBuf> 
     let their_size = theirs.size;
     let their_root = theirs.root.to_hex();
     let name = format!("fork-{our_size}-{their_size}-{their_root:.8}.txt");
-    let finding = match fork.root.map(|root| root.to_hex()) {
+    let conclusion = match fork.root.map(|root| root.to_hex()) {
         Some(root) if our_size == their_size => {
             format!("Both cover {our_size} leaves but have different roots; ours is {root}.")
         }
@@ -396,7 +396,7 @@ pub fn write_fork_evidence(folder: &Folder, fork: &Fork) -> io::Result<PathBuf> 
         }
     };
     let heading = format!(
-        "Two checkpoints of one log, each with enough signatures, that contradict each other.\n{finding}"
+        "Two checkpoints of one log, each with enough signatures, that contradict each other.\n{conclusion}"
     );
     write_evidence(folder, &name, &heading, [&fork.ours, &fork.theirs])
 }

@@ -77,7 +77,7 @@ impl Folder {
         &self.0
     }
 
-    pub fn bundle(&self) -> PathBuf {
+    pub fn bundle_path(&self) -> PathBuf {
         self.0.join(BUNDLE)
     }
 

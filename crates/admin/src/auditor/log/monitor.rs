@@ -111,7 +111,7 @@ pub struct Monitor {
     bundle: Bundle,
     election: Election,
     watched: MonitorTarget,
-    night: NightPhase,
+    phase: NightPhase,
     /// Whether a source has refused its leaves in the last round.
     is_embargoed: bool,
 }
@@ -135,7 +135,7 @@ impl Monitor {
             bundle,
             election,
             watched,
-            night: NightPhase::Running,
+            phase: NightPhase::Running,
             is_embargoed: false,
         };
         monitor.read_new_leaves(TreeSize::new(0))?;
@@ -243,7 +243,7 @@ impl Monitor {
     fn is_open(&self, now: UnixSeconds) -> bool {
         let manifest = self.election.latest().manifest();
         let open_hours = manifest.opens..manifest.closes;
-        open_hours.contains(&now) && self.night == NightPhase::Running
+        open_hours.contains(&now) && self.phase == NightPhase::Running
     }
 
     async fn poll_witness(&self, witness: &WebSource) -> Result<Option<Event>, MonitorError> {
@@ -333,7 +333,7 @@ impl Monitor {
     fn read_leaf(&mut self, index: u64, entry: &[u8]) -> Option<Event> {
         let (leaf, _) = Leaf::parse_entry(entry).ok()?;
         if leaf.kind() == LeafKind::Close {
-            self.night = NightPhase::Closed;
+            self.phase = NightPhase::Closed;
         }
         let unit = leaf.unit().cloned();
         self.is_of_interest(unit.as_ref()).then(|| Event::Entry {

@@ -318,7 +318,7 @@ fn manifest_note(bytes: &[u8]) -> Result<SignedNote, NodeFailure> {
 /// The files that a manifest names; none if the note is not a manifest.
 fn named_files(note: &SignedNote) -> Vec<(&'static str, Hash)> {
     match Leaf::parse(note) {
-        Ok(Leaf::Manifest(manifest)) => bundle::files_by_role(&manifest).to_vec(),
+        Ok(Leaf::Manifest(manifest)) => bundle::files_by_kind(&manifest).to_vec(),
         Ok(_) | Err(_) => Vec::new(),
     }
 }

@@ -123,7 +123,7 @@ impl<'f> State<'f> {
             }
             (Table::LeafDigest, Some(value)) => self.digest = Some((row.key, value)),
             // The tiles provide the tree.
-            (Table::Node, _) => {}
+            (Table::TreeNode, _) => {}
             (Table::Trail | Table::UnitChange, _) if self.history == History::Dropped => {}
             (table, value) => self.memory.write(Row {
                 table,
@@ -162,7 +162,7 @@ impl Tables for State<'_> {
                 Some(leaf) => Ok(Some(leaf.into())),
                 None => self.memory.read(table, key),
             },
-            Table::Node => Ok(node_key(key)
+            Table::TreeNode => Ok(node_key(key)
                 .and_then(|(level, index)| self.tree.node(level, index).ok())
                 .map(|hash| hash.as_bytes().to_vec().into())),
             Table::LeafDigest => Ok(self

@@ -27,7 +27,7 @@ pub struct ValidLog {
     /// The nodes and witnesses that cosigned it, by the policy's names, and when.
     pub signers: Vec<(String, UnixSeconds)>,
     /// The manifest version whose policy it satisfies.
-    pub manifest: u64,
+    pub manifest_version: u64,
     /// Units with a current report.
     pub reported: u64,
     /// Units under review.
@@ -130,14 +130,14 @@ fn verify_with<R>(
         let what = "the state recomputed from the leaves is not the one that it covers";
         return Err(FileError::invalid(CHECKPOINT, what).into());
     }
-    let counts = view.counts()?;
-    let results = view.counted_results(Basis::Reported)?;
+    let counts = view.unit_counts()?;
+    let results = view.results_for_readers(Basis::Reported)?;
     let verified = ValidLog {
         size: checkpoint.size,
         root: checkpoint.root,
         level: cosignatures.level,
         signers: cosignatures.signers,
-        manifest: cosignatures.manifest,
+        manifest_version: cosignatures.manifest_version,
         reported: counts.reported,
         held: counts.held,
         edits: view.edits()?,
@@ -153,7 +153,7 @@ pub struct CosignedHead {
     /// The nodes and witnesses that cosigned it, by the policy's names, and when.
     pub signers: Vec<(String, UnixSeconds)>,
     /// The manifest version whose policy it satisfies.
-    pub manifest: u64,
+    pub manifest_version: u64,
 }
 
 /// Checks a checkpoint against the policies of the version that is in force at its size.
@@ -193,7 +193,7 @@ pub fn verify_checkpoint(
     Ok(CosignedHead {
         level,
         signers: signers.into_iter().collect(),
-        manifest: version.manifest().version,
+        manifest_version: version.manifest().version,
     })
 }
 

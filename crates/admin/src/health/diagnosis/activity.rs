@@ -6,7 +6,7 @@ use proto::v1::node_activity::{Desks, Queue};
 
 use super::{Diagnosis, Impact};
 use crate::health::observation::Observation;
-use crate::health::report::{Badge, Row};
+use crate::health::summary::{Badge, Row};
 use crate::health::verdict::State;
 use crate::health::wording::{counted, duration_text};
 

@@ -4,7 +4,7 @@ use assets::runbooks::limits;
 
 use super::{Diagnosis, Impact};
 use crate::health::observation::{ExternalChecks, MachineProbe, Observation, SiteProbe};
-use crate::health::report::{Badge, Row};
+use crate::health::summary::{Badge, Row};
 use crate::health::verdict::State;
 use crate::health::wording::duration_text;
 

@@ -16,7 +16,7 @@ use tlog::UnixSeconds;
 use super::{Diagnosis, Impact};
 use crate::health::history::History;
 use crate::health::observation::{NodeObservation, Observation};
-use crate::health::report::{Badge, NodePanel, Row};
+use crate::health::summary::{Badge, NodePanel, Row};
 use crate::health::verdict::State;
 use crate::health::wording::{duration_text, format_time, plain_cause};
 
@@ -164,7 +164,7 @@ fn responding_panel(
     history: &History,
 ) -> NodePanel {
     let is_leaderless = health::why_leaderless(&observation.view).is_some();
-    let faults = health::root_faults(status, is_leaderless);
+    let faults = health::primary_faults(status, is_leaderless);
     let has_fault = faults.iter().any(|it| it.cause != Cause::Drained);
     let badge = match (status.ready, status.role.as_str()) {
         _ if status.draining => State::Warning.badge("Drained"),

@@ -6,7 +6,7 @@ use super::{Diagnosis, Impact};
 use crate::health::observation::{
     BackupState, Comparison, Comparisons, ExternalChecks, Observation,
 };
-use crate::health::report::{Badge, Row};
+use crate::health::summary::{Badge, Row};
 use crate::health::verdict::State;
 use crate::health::wording::{counted, duration_text};
 

@@ -5,7 +5,7 @@ use caucus::with_commas;
 use maud::{Html, html};
 
 use crate::health::history::CHART_MINUTES;
-use crate::health::report::{ChartData, ChartMinute};
+use crate::health::summary::{ChartData, ChartMinute};
 use crate::health::text::NO_FIGURE;
 
 /// The top and the bottom of the drawing, in pixels.

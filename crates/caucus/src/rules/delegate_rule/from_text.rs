@@ -6,8 +6,8 @@ use alloc::string::String;
 use alloc::vec::Vec;
 
 use super::DelegateRule;
-use crate::count::Delegates;
 use crate::id::DistrictId;
+use crate::quantity::Delegates;
 
 const FILLER_WORDS: [&str; 7] = [
     "congressional",

@@ -3,8 +3,8 @@
 use alloc::vec::Vec;
 
 use super::{method, optional, parse_delegate_count, read_districts, required};
-use crate::count::{Delegates, MAX_DELEGATES};
 use crate::line_reader::{LineError, Lines};
+use crate::quantity::{Delegates, MAX_DELEGATES};
 use crate::rules::{Base, ContestRules, DelegateRounding, DelegateRule, Method};
 use crate::sde::Score;
 
@@ -32,7 +32,7 @@ pub(super) fn read(lines: &mut Lines<'_>) -> Result<Option<DelegateRule>, LineEr
 
 /// Why a count cannot have its delegates.
 pub(super) fn why_invalid(part: &ContestRules) -> Option<&'static str> {
-    let delegate_rule = part.delegate_rule()?;
+    let delegate_rule = part.count_delegate_rule()?;
     let has_state = delegate_rule
         .districts
         .iter()

@@ -2,9 +2,9 @@
 
 use super::optional;
 use crate::column::ColumnId;
-use crate::count::parse_number;
 use crate::form::Form;
 use crate::line_reader::{LineError, Lines};
+use crate::quantity::parse_number;
 use crate::rules::{Base, Method, RequiredShare, Share};
 
 /// The method above the groups of a file without contests. An award can only be partial.

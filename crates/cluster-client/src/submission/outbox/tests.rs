@@ -153,7 +153,7 @@ fn refused() -> NodeRefusal {
 /// One operation on the outbox.
 #[derive(Debug, Clone, Copy)]
 enum Step {
-    Keep(u8),
+    Store(u8),
     Record(u8),
     Refuse(u8),
     Receipt(u8),
@@ -161,7 +161,7 @@ enum Step {
 
 fn run(outbox: &Outbox<CrashingDisk>, step: Step) -> Result<(), Error> {
     match step {
-        Step::Keep(number) => outbox.keep(&name(number), &note(number)),
+        Step::Store(number) => outbox.store(&name(number), &note(number)),
         Step::Record(number) => outbox.mark_recorded(
             &name(number),
             &UnprovenRecord {
@@ -170,7 +170,7 @@ fn run(outbox: &Outbox<CrashingDisk>, step: Step) -> Result<(), Error> {
             },
         ),
         Step::Refuse(number) => outbox.mark_refused(&name(number), &refused()),
-        Step::Receipt(number) => outbox.keep_receipt(&name(number), &note(number)),
+        Step::Receipt(number) => outbox.store_receipt(&name(number), &note(number)),
     }
 }
 
@@ -184,11 +184,11 @@ fn check(steps: &[Step], crash_at: u32, seed: u64) {
     let mut receipted = BTreeSet::new();
     let mut attempted = BTreeSet::new();
     for step in steps {
-        if let Step::Keep(number) = step {
+        if let Step::Store(number) = step {
             attempted.insert(*number);
         }
         match (run(&outbox, *step), step) {
-            (Ok(()), Step::Keep(number)) => {
+            (Ok(()), Step::Store(number)) => {
                 kept.insert(*number);
             }
             (Ok(()), Step::Receipt(number)) => {
@@ -224,7 +224,7 @@ fn check(steps: &[Step], crash_at: u32, seed: u64) {
     }
     // The next run can continue where this one stopped.
     for number in attempted {
-        recovered.keep(&name(number), &note(number)).unwrap();
+        recovered.store(&name(number), &note(number)).unwrap();
     }
 }
 
@@ -235,9 +235,9 @@ fn number_of(entry: &Entry) -> u8 {
 #[test]
 fn a_power_cut_before_any_call_of_one_visit_loses_nothing_that_was_answered() {
     let scenario = [
-        Step::Keep(1),
+        Step::Store(1),
         Step::Record(1),
-        Step::Keep(2),
+        Step::Store(2),
         Step::Receipt(1),
         Step::Refuse(2),
     ];
@@ -250,7 +250,7 @@ fn a_power_cut_before_any_call_of_one_visit_loses_nothing_that_was_answered() {
 
 fn step() -> impl Strategy<Value = Step> {
     (0..6_u8, 0..8_u8).prop_map(|(kind, number)| match kind {
-        0..=2 => Step::Keep(number),
+        0..=2 => Step::Store(number),
         3 => Step::Record(number),
         4 => Step::Refuse(number),
         _ => Step::Receipt(number),
@@ -280,8 +280,8 @@ fn remains_of_an_unfinished_write_are_not_entries_and_do_not_stand_in_the_way() 
     )
     .unwrap();
     assert!(outbox.list().unwrap().is_empty());
-    outbox.keep(&name(1), &note(1)).unwrap();
-    outbox.keep(&name(1), &note(1)).unwrap();
+    outbox.store(&name(1), &note(1)).unwrap();
+    outbox.store(&name(1), &note(1)).unwrap();
     std::fs::write(
         folder
             .path()
@@ -300,7 +300,7 @@ fn remains_of_an_unfinished_write_are_not_entries_and_do_not_stand_in_the_way() 
         (entries[0].note.clone(), &entries[0].state),
         (note(1), &State::Waiting)
     );
-    outbox.keep_receipt(&name(1), b"proof").unwrap();
+    outbox.store_receipt(&name(1), b"proof").unwrap();
     assert_eq!(outbox.find("P-1").unwrap()[0].state.name(), "receipted");
 }
 
@@ -308,9 +308,9 @@ fn remains_of_an_unfinished_write_are_not_entries_and_do_not_stand_in_the_way() 
 fn a_name_holds_one_note_for_ever() {
     let folder = tempfile::tempdir().unwrap();
     let outbox = Outbox::new(Directory::open(folder.path()).unwrap());
-    outbox.keep(&name(1), &note(1)).unwrap();
+    outbox.store(&name(1), &note(1)).unwrap();
     assert!(matches!(
-        outbox.keep(&name(1), &note(2)),
+        outbox.store(&name(1), &note(2)),
         Err(Error::NameTaken(_))
     ));
     assert_eq!(outbox.list().unwrap()[0].note, note(1));
@@ -320,7 +320,7 @@ fn a_name_holds_one_note_for_ever() {
 fn outbox_keeps_answers_and_prefers_a_receipt() {
     let folder = tempfile::tempdir().unwrap();
     let outbox = Outbox::new(Directory::open(folder.path()).unwrap());
-    outbox.keep(&name(3), &note(3)).unwrap();
+    outbox.store(&name(3), &note(3)).unwrap();
     let state = || outbox.list().unwrap()[0].state.name();
     assert_eq!(state(), "waiting");
     outbox.mark_refused(&name(3), &refused()).unwrap();
@@ -331,10 +331,10 @@ fn outbox_keeps_answers_and_prefers_a_receipt() {
     };
     outbox.mark_recorded(&name(3), &recorded).unwrap();
     assert_eq!(state(), "recorded");
-    outbox.keep_receipt(&name(3), b"proof").unwrap();
+    outbox.store_receipt(&name(3), b"proof").unwrap();
     assert_eq!(state(), "receipted");
     assert!(matches!(
-        outbox.keep_receipt(&name(4), b"proof"),
+        outbox.store_receipt(&name(4), b"proof"),
         Err(Error::NoSuchEntry(_))
     ));
 }

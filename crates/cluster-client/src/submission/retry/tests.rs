@@ -140,7 +140,7 @@ fn run_delivery(network: &Network) -> (Delivery<()>, Duration) {
         let end = deliver(
             network,
             &clock,
-            &Schedule::default(),
+            &RetrySchedule::default(),
             &SlowNodes::default(),
             NOTE,
             verify,
@@ -213,7 +213,10 @@ fn a_hanging_node_costs_one_hedge_and_no_more() {
         scripts[hanging] = vec![Behaviour::Hang];
         let (end, elapsed) = run_delivery(&Network::new(scripts));
         assert!(matches!(end, Delivery::Receipted(_)), "{end:?}");
-        assert!(elapsed <= Schedule::default().hedge_delay, "{elapsed:?}");
+        assert!(
+            elapsed <= RetrySchedule::default().hedge_delay,
+            "{elapsed:?}"
+        );
     }
 }
 
@@ -234,13 +237,13 @@ fn a_hanging_node_is_asked_last_by_later_notes() {
         let clock = SystemClock::start();
         let slow_nodes = SlowNodes::default();
         for number in 0..30_u8 {
-            let schedule = Schedule::default();
+            let schedule = RetrySchedule::default();
             let end = deliver(&network, &clock, &schedule, &slow_nodes, &[number], verify).await;
             assert!(matches!(end, Delivery::Receipted(_)), "{end:?}");
         }
         clock.monotonic()
     });
-    assert_eq!(elapsed, Schedule::default().hedge_delay);
+    assert_eq!(elapsed, RetrySchedule::default().hedge_delay);
 }
 
 #[test]
@@ -316,7 +319,7 @@ fn a_refusal_by_the_one_node_that_is_left_is_not_final() {
     let Delivery::NotYet(known) = end else {
         panic!("{end:?}")
     };
-    assert_eq!(elapsed, Schedule::default().budget);
+    assert_eq!(elapsed, RetrySchedule::default().budget);
     let message = known.failures[&0].to_string();
     assert!(
         message.contains("`unknown_unit`") && message.contains("no such unit"),
@@ -362,7 +365,7 @@ fn when_nobody_answers_the_budget_is_kept_and_every_node_is_named() {
     };
     assert_eq!(known.failures.len(), 3);
     assert_eq!(known.recorded, None);
-    assert_eq!(elapsed, Schedule::default().budget);
+    assert_eq!(elapsed, RetrySchedule::default().budget);
     assert!(
         known.attempts > 30 && known.attempts < 400,
         "{}",
@@ -459,6 +462,6 @@ proptest! {
     ) {
         let (end, elapsed) = run_delivery(&Network::new(scripts));
         prop_assert!(matches!(end, Delivery::NotYet(_)));
-        prop_assert_eq!(elapsed, Schedule::default().budget);
+        prop_assert_eq!(elapsed, RetrySchedule::default().budget);
     }
 }

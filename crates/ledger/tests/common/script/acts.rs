@@ -3,9 +3,9 @@
 use caucus::{Cell, ColumnId, CountyId, Delegates, GroupId, Unit, UnitId, Worksheet};
 use ledger::View;
 use receipt::leaf::{
-    Activate, Answer, Attest, AttestedFigures, CertifiedTotals, ClaimedCell, Close, Decision,
-    Dispute, Earlier, Enrol, Figures, FindingName, Gate, KeyPurpose, KeyReference, NewCount,
-    Review, Revoke, Role, RosterChange, RosterEdit, Scope, StatedReason, Submission, Void, YesNo,
+    Activate, Answer, Attest, AttestedFigures, ClaimedCell, Close, Decision, Dispute, Earlier,
+    Enrol, Figures, FindingName, Gate, KeyPurpose, KeyReference, NewCount, Review, Revoke, Role,
+    RosterChange, RosterEdit, Scope, StatedReason, Submission, TotalsRef, Void, YesNo,
 };
 use receipt::{Header, Leaf};
 use tlog::{LeafHash, LeafIndex, SignedNote};
@@ -178,7 +178,7 @@ impl ScriptStage {
                     let index = LeafIndex::new(leaf.parse().unwrap());
                     let leaf = View::new(&self.night.state).leaf(index).unwrap().unwrap();
                     let hash = tlog::leaf_hash(&leaf);
-                    CertifiedTotals { index, hash }.reason()
+                    TotalsRef { index, hash }.reason()
                 });
                 (Leaf::Close(Close { header, reason }), publishers)
             }

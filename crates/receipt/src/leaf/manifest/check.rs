@@ -180,7 +180,7 @@ fn check_machine(
         return Err(LineError::new(line, what));
     }
     used.add_id(line, &node.id)?;
-    if node.log.name() != manifest.origin.key_name() {
+    if node.log_key.name() != manifest.origin.key_name() {
         let what = format!("the log key must be named `{}`", manifest.origin);
         return Err(LineError::new(line, what));
     }
@@ -192,7 +192,7 @@ fn check_machine(
     // All log keys have the origin as their name. Only the names of cosigner keys must be unique.
     used.add_name(line, &node.cosigner)?;
     if manifest.log_key().is_none() {
-        used.add_key(line, &node.log)?;
+        used.add_key(line, &node.log_key)?;
     }
     used.add_key(line, &node.cosigner)
 }

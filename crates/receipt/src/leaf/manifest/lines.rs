@@ -110,7 +110,11 @@ impl Manifest {
         for (keyword, node) in nodes.chain(spares) {
             let ordinal = node.ordinal;
             let id = &node.id;
-            writeln!(f, "{keyword} {ordinal} {id} {} {}", node.log, node.cosigner)?;
+            writeln!(
+                f,
+                "{keyword} {ordinal} {id} {} {}",
+                node.log_key, node.cosigner
+            )?;
         }
         for WitnessLine { id, key } in &self.witnesses {
             writeln!(f, "witness {id} {key}")?;
@@ -172,7 +176,7 @@ fn parse_node(text: &str) -> Option<(u64, NodeLine)> {
     let node = NodeLine {
         ordinal: lines::parse_positive(ordinal).filter(|ordinal| *ordinal <= MAX_ORDINAL)?,
         id: NodeId::parse(id)?,
-        log: parse_ed25519_key(log)?,
+        log_key: parse_ed25519_key(log)?,
         cosigner: parse_cosigner_key(cosigner)?,
     };
     Some((node.ordinal, node))

@@ -10,7 +10,12 @@ use crate::interfaces::{Image as _, State};
 use crate::rocks::RocksState;
 
 /// A table that is not cached, one that is cached for reads by key, one for both, and one for scans.
-const TABLES: [Table; 4] = [Table::Leaf, Table::Node, Table::Rival, Table::Trail];
+const TABLES: [Table; 4] = [
+    Table::Leaf,
+    Table::TreeNode,
+    Table::OtherRecord,
+    Table::Trail,
+];
 
 const KEYS: [&[u8]; 5] = [b"a", b"aa", b"ab", b"b", b"ba"];
 
@@ -57,7 +62,7 @@ fn readers_see_the_same_rows_before_and_after_a_write() {
         state.read_snapshot(|earlier| {
             commit(&state, number);
             if number.is_multiple_of(7) {
-                state.write().unwrap();
+                state.write_pending().unwrap();
             }
             assert_eq!(
                 visible_rows(earlier),

@@ -5,7 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use caucus::ColumnId;
 
 use super::number::{NumberKind, TenThousandths, parse_count};
-use super::tree::{Tree, total_status};
+use super::tree::{UnitTree, total_status};
 use super::{Problem, ProblemKind};
 use crate::nist::input::{Contest, DeviceClass, Election, Selection};
 use crate::nist::{ATTENDEES, other_type};
@@ -73,7 +73,11 @@ fn number_kind(count_type: CountType<'_>) -> NumberKind {
     }
 }
 
-pub(super) fn check_ballots(tree: &Tree<'_>, election: &Election<'_>, problems: &mut Vec<Problem>) {
+pub(super) fn check_ballots(
+    tree: &UnitTree<'_>,
+    election: &Election<'_>,
+    problems: &mut Vec<Problem>,
+) {
     let mut cells = Cells::default();
     let mut rejected = Cells::default();
     for ballots in &election.ballot_counts {
@@ -103,7 +107,7 @@ pub(super) fn check_ballots(tree: &Tree<'_>, election: &Election<'_>, problems: 
     }
 }
 
-pub(super) fn check_votes(tree: &Tree<'_>, contest: &Contest<'_>, problems: &mut Vec<Problem>) {
+pub(super) fn check_votes(tree: &UnitTree<'_>, contest: &Contest<'_>, problems: &mut Vec<Problem>) {
     let selections: Vec<(&Selection<'_>, Cells<'_>)> = contest
         .contest_selection
         .iter()
@@ -169,7 +173,7 @@ fn type_name((r#type, other): CountType<'_>) -> &str {
 /// Checks that each unit with parts has the sum of its parts. Of the contests' districts only `district` must
 /// have one.
 fn check_sums(
-    tree: &Tree<'_>,
+    tree: &UnitTree<'_>,
     owner: &str,
     district: Option<&str>,
     cells: &Cells<'_>,
@@ -244,7 +248,7 @@ fn decimal(count: TenThousandths) -> String {
 
 /// Checks that a completed unit of the district has every set, and that a unit that is not processed has none.
 fn check_complete(
-    tree: &Tree<'_>,
+    tree: &UnitTree<'_>,
     district: &str,
     cell_keys: &BTreeSet<(&str, CountType<'_>)>,
     problems: &mut Vec<Problem>,

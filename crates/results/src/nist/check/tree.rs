@@ -6,13 +6,13 @@ use super::{Problem, ProblemKind};
 use crate::nist::input::{File, GpUnit};
 
 /// All reporting units by id.
-pub(super) struct Tree<'a> {
+pub(super) struct UnitTree<'a> {
     units: BTreeMap<&'a str, &'a GpUnit>,
     /// The districts of contests that are neither the scope of an election nor a part of another unit.
     districts: BTreeSet<&'a str>,
 }
 
-impl<'a> Tree<'a> {
+impl<'a> UnitTree<'a> {
     /// Devices are left out, because they count votes for units but are not units.
     pub(super) fn new(file: &'a File<'a>) -> Self {
         let contests = file.election.iter().flat_map(|it| &it.contest);

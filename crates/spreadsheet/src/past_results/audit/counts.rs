@@ -12,13 +12,13 @@ use super::findings::{FindingsByCode, SnapshotChecks};
 /// How many out of how many.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, derive_more::Display)]
 #[display("{matching} of {total}")]
-pub struct Fraction {
+pub struct MatchRate {
     /// How many meet the condition.
     pub matching: u64,
     pub total: u64,
 }
 
-impl Fraction {
+impl MatchRate {
     fn record(&mut self, is_match: bool) {
         self.total = self.total.saturating_add(1);
         self.matching = self.matching.saturating_add(u64::from(is_match));
@@ -34,16 +34,16 @@ impl Fraction {
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
 pub struct ReproducedAwards {
     /// Precincts with groups and without contradictions in totals, alignments or sums of delegates.
-    pub clean: Fraction,
+    pub clean: MatchRate,
     /// Precincts with both alignments. A single delegate must have gone to a largest group.
-    pub all: Fraction,
+    pub all: MatchRate,
 }
 
 /// How many units with awards have exactly the published equivalents, to four decimals.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
 pub struct ExactSdes {
-    pub precincts: Fraction,
-    pub satellites: Fraction,
+    pub precincts: MatchRate,
+    pub satellites: MatchRate,
 }
 
 /// A precinct with any of these findings is not clean.
@@ -108,7 +108,7 @@ mod tests {
 
     #[test]
     fn a_share_is_a_percentage_with_two_decimals() {
-        let percent = |matching, total| Fraction { matching, total }.percent();
+        let percent = |matching, total| MatchRate { matching, total }.percent();
         assert_eq!(percent(1150, 1154).as_deref(), Some("99.65"));
         assert_eq!(percent(1364, 1421).as_deref(), Some("95.99"));
         assert_eq!(percent(1546, 1676).as_deref(), Some("92.24"));

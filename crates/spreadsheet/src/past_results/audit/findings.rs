@@ -11,7 +11,7 @@ use super::{FindingSubject, LocatedFinding};
 use crate::past_results::pools::sites_by_pool;
 use crate::past_results::published::PublishedUnit;
 use crate::past_results::series::Series;
-use crate::past_results::sheets::Sheets;
+use crate::past_results::sheets::InferredSheets;
 use crate::past_results::snapshot::{Equivalents, Snapshot};
 
 /// Checks against attendance. They are meaningless if the attendance was inferred from the first
@@ -61,7 +61,7 @@ pub(super) struct SnapshotChecks<'a> {
     pub(super) roster: &'a Roster,
     pub(super) series: &'a Series,
     pub(super) snapshot: &'a Snapshot,
-    pub(super) sheets: &'a Sheets,
+    pub(super) sheets: &'a InferredSheets,
 }
 
 pub(super) type FindingsByCode = BTreeMap<FindingCode, Vec<LocatedFinding>>;
@@ -84,7 +84,7 @@ impl<'a> SnapshotChecks<'a> {
             }
         }
         self.add_duplicates(&mut by_code);
-        for (id, finding) in self.sheets.findings.iter().chain(self.series.changed()) {
+        for (id, finding) in self.sheets.sde_findings.iter().chain(self.series.changed()) {
             self.add_finding(&mut by_code, id, finding.clone());
         }
         self.add_pool_findings(&mut by_code);

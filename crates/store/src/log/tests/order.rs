@@ -261,7 +261,7 @@ fn everything_acknowledged_is_there_after_a_kill() {
     log.append_and_wait(entries(18..19, 4));
 
     let reopened = test_dir.copy_as_if_killed().open_owning_directory();
-    assert_eq!(reopened.log.recovery(), Recovery::Clean);
+    assert_eq!(reopened.log.tail_state(), TailState::Clean);
     let caller_data = Bytes::from_static(b"label");
     let bounds = reopened.log.bounds().unwrap();
     assert_eq!(

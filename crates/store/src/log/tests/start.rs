@@ -122,20 +122,20 @@ fn a_torn_tail_without_a_power_cut_is_damage() {
 fn a_tail_torn_by_a_power_cut_is_cut_off_and_remembered_until_a_leader_has_filled_it() {
     let test_dir = with_a_torn_tail();
     let log = test_dir.open_after_power_cut().unwrap();
-    assert_eq!(log.recovery(), Recovery::TornTail);
+    assert_eq!(log.tail_state(), TailState::TornTail);
     assert_eq!(log.indexes(), (0..10).collect::<Vec<_>>());
     drop(log);
     let log = test_dir.open_after_power_cut().unwrap();
     assert_eq!(
-        log.recovery(),
-        Recovery::TornTail,
+        log.tail_state(),
+        TailState::TornTail,
         "a restart does not make it forget"
     );
     log.append_and_wait(entries(10..12, 2));
     wait(|done| log.set_repaired(done)).unwrap();
     drop(log);
     let log = test_dir.open_after_power_cut().unwrap();
-    assert_eq!(log.recovery(), Recovery::Clean);
+    assert_eq!(log.tail_state(), TailState::Clean);
     assert_eq!(log.indexes(), (0..12).collect::<Vec<_>>());
 }
 

@@ -57,12 +57,12 @@ impl Agreement {
 
     /// Records that a signed head contradicts this node's own tree. From now on a majority must
     /// actually agree.
-    pub const fn mark_disputed(&mut self) {
+    pub const fn mark_contradicted(&mut self) {
         self.contradicted = true;
     }
 
     /// Whether a signed head has contradicted this node's own tree.
-    pub const fn is_disputed(&self) -> bool {
+    pub const fn is_contradicted(&self) -> bool {
         self.contradicted
     }
 
@@ -154,7 +154,7 @@ mod tests {
     #[test]
     fn after_a_contradiction_silence_is_no_agreement() {
         let mut agreement = Agreement::default();
-        agreement.mark_disputed();
+        agreement.mark_contradicted();
         assert_eq!(agreement.status(3, MAX_ANSWER_AGE), MajorityStatus::InDoubt);
         agreement.record(2, Comparison::Agrees, MAX_ANSWER_AGE);
         assert_eq!(agreement.status(3, MAX_ANSWER_AGE), MajorityStatus::Sound);

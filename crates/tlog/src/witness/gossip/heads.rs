@@ -38,7 +38,7 @@ pub struct HeadComparison {
     /// The known keys that signed it: at least one.
     pub signers: BTreeSet<VerifierKey>,
     /// How it compares with the node's own tree; `None` if that is too small.
-    pub own: Option<Comparison>,
+    pub with_own_tree: Option<Comparison>,
     /// A contradiction with another signed head that the node knows. If there are several, it is
     /// one that identifies the most keys.
     pub contradiction: Option<Contradiction>,
@@ -92,7 +92,7 @@ impl Heads {
         }
         Some(HeadComparison {
             signers: signers.into_iter().cloned().collect(),
-            own: comparison,
+            with_own_tree: comparison,
             contradiction,
         })
     }

@@ -107,7 +107,7 @@ impl Installer<'_> {
         };
         let (new, _) = verify_file(&folder.path(UNVERIFIED_BACKUP), &trust)?;
         // A recovered log has a later manifest, and may be shorter than the one that it continues.
-        let rank = |it: &Inventory| (it.manifest, it.size);
+        let rank = |it: &Inventory| (it.manifest_version, it.size);
         if self
             .best_backup()
             .is_some_and(|(_, best)| rank(&best) >= rank(&new))

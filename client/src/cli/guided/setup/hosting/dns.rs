@@ -83,27 +83,27 @@ impl DnsName {
     }
 }
 
-pub(super) fn card_name_faults(card_names: &[DnsName], servers: &[PageServer<'_>]) -> Vec<String> {
+pub(super) fn card_host_faults(card_hosts: &[DnsName], servers: &[PageServer<'_>]) -> Vec<String> {
     let is_unused = |it: &&PageServer<'_>| {
         it.ipv6_addresses.is_some()
-            && !card_names
+            && !card_hosts
                 .iter()
-                .any(|card_name| card_name.same_machine(it.name))
+                .any(|card_host| card_host.same_machine(it.name))
     };
     let mut unused = servers.iter().filter(is_unused);
     let mut faults = Vec::new();
-    for (index, card_name) in card_names.iter().enumerate() {
-        let server = servers.iter().find(|it| card_name.same_machine(it.name));
+    for (index, card_host) in card_hosts.iter().enumerate() {
+        let server = servers.iter().find(|it| card_host.same_machine(it.name));
         let fault = match server.map(|it| (it.name, it.ipv6_addresses)) {
-            None if card_name.ipv4.is_empty() => "leads nowhere".to_owned(),
-            None if card_name.ipv4.len() > 1 => "leads to several machines".to_owned(),
+            None if card_host.ipv4.is_empty() => "leads nowhere".to_owned(),
+            None if card_host.ipv4.len() > 1 => "leads to several machines".to_owned(),
             None => "leads to a machine that runs no node".to_owned(),
             Some((host, None)) => format!("leads to {}, which does not answer", host.text),
             Some((host, Some(_)))
-                if card_names
+                if card_hosts
                     .iter()
                     .take(index)
-                    .any(|it| it.same_machine(card_name)) =>
+                    .any(|it| it.same_machine(card_host)) =>
             {
                 format!(
                     "leads to {} like the cards' first name, so one failure would block both",
@@ -111,16 +111,16 @@ pub(super) fn card_name_faults(card_names: &[DnsName], servers: &[PageServer<'_>
                 )
             }
             Some((_, Some(own_ipv6))) => {
-                faults.extend(card_name.ipv6_fault(own_ipv6));
+                faults.extend(card_host.ipv6_fault(own_ipv6));
                 continue;
             }
         };
         let target = unused.next().map_or("ANOTHER-NODE", |it| &it.name.text);
-        let name = &card_name.text;
+        let name = &card_host.text;
         let mut fault = format!(
             "{name} {fault}; set this record in the DNS: {name} CNAME {target}; then run setup at once, because phones refuse the name until that machine has its certificate"
         );
-        if server.is_none() && !card_name.ipv4.is_empty() {
+        if server.is_none() && !card_host.ipv4.is_empty() {
             fault.extend(["; ", PROXY_ADVICE]);
         }
         faults.push(fault);
@@ -198,7 +198,7 @@ mod tests {
             ("192.0.2.3 2001:db8::9", "b has the AAAA record 2001:db8::9"),
         ] {
             let faults =
-                card_name_faults(&[name("a", "192.0.2.1"), name("b", second)], &servers).concat();
+                card_host_faults(&[name("a", "192.0.2.1"), name("b", second)], &servers).concat();
             assert!(
                 faults.starts_with(expected) && faults.is_empty() == expected.is_empty(),
                 "{faults}"

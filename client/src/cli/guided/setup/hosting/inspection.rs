@@ -3,7 +3,7 @@
 use cluster_client::clock::{Clock as _, SystemClock};
 
 use super::Installer;
-use super::dns::{DnsName, PageServer, card_name_faults};
+use super::dns::{DnsName, PageServer, card_host_faults};
 use super::machine_facts::{MachineFacts, Requirements};
 use super::ports::{self, Phase};
 use super::server::Server;
@@ -13,7 +13,7 @@ use super::ssh::{Prober, Ssh, SshError};
 /// All machines and the names on the cards.
 pub(super) struct Inspection {
     pub(super) servers: Vec<Server>,
-    pub(super) card_names: Vec<DnsName>,
+    pub(super) card_hosts: Vec<DnsName>,
     /// The slowest between two machines.
     pub(super) round_trip_ms: u64,
 }
@@ -22,7 +22,7 @@ impl Installer<'_> {
     pub(super) fn inspect_all(
         &self,
         mut servers: Vec<Server>,
-        card_names: Vec<DnsName>,
+        card_hosts: Vec<DnsName>,
         package: &Package,
     ) -> Inspection {
         let arguments = inspect_arguments(&servers, package);
@@ -48,7 +48,7 @@ impl Installer<'_> {
         let round_trip_ms = ports::check(&mut servers, probers, Phase::BeforeInstall);
         Inspection {
             servers,
-            card_names,
+            card_hosts,
             round_trip_ms,
         }
     }
@@ -118,7 +118,7 @@ impl Inspection {
             let faults = it.faults.iter();
             faults.map(|fault| format!("{}: {fault}", it.label()))
         });
-        let name_faults = card_name_faults(&self.card_names, &self.page_servers());
+        let name_faults = card_host_faults(&self.card_hosts, &self.page_servers());
         server_faults.chain(name_faults).collect()
     }
 

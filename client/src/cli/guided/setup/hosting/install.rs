@@ -203,7 +203,7 @@ impl Installer<'_> {
         let answers = &self.setup.answers;
         let servers = inspection.servers.iter();
         let hosts: Vec<&str> = servers.map(|it| it.name.text.as_str()).collect();
-        let role = if self.is_watcher(server) {
+        let watch_mode = if self.is_watcher(server) {
             "canary"
         } else {
             ""
@@ -226,7 +226,7 @@ impl Installer<'_> {
             ("HOST", server.name.text.clone()),
             ("NODE_OPTIONS", self.node_options(inspection)),
             ("CERTIFICATE_NAMES", names),
-            ("WATCH", role.to_owned()),
+            ("WATCH", watch_mode.to_owned()),
             ("WATCHERS", self.watchers().join(" ")),
             ("ALERTS", self.hosting.alerts.clone()),
         ];
@@ -265,13 +265,13 @@ impl Installer<'_> {
 fn certificate_names<'s>(server: &'s Server, inspection: &'s Inspection) -> Vec<&'s str> {
     // A name that has no answer now may still be this machine's, so its certificate stays.
     let can_decide_names =
-        server.is_new() || inspection.card_names.iter().all(|it| !it.ipv4.is_empty());
+        server.is_new() || inspection.card_hosts.iter().all(|it| !it.ipv4.is_empty());
     if !can_decide_names || server.node_id.is_none() {
         return Vec::new();
     }
-    let card_names = inspection.card_names.iter();
+    let card_hosts = inspection.card_hosts.iter();
     let own_names =
-        card_names.filter(|it| it.same_machine(&server.name) && it.text != server.name.text);
+        card_hosts.filter(|it| it.same_machine(&server.name) && it.text != server.name.text);
     let names = own_names.chain([&server.name]);
     names.map(|it| it.text.as_str()).collect()
 }

@@ -116,7 +116,7 @@ impl Installer<'_> {
         let lines = all.map(|(keyword, it)| {
             format!(
                 "{keyword} {} {} {} {}",
-                it.ordinal, it.id, it.log, it.cosigner
+                it.ordinal, it.id, it.log_key, it.cosigner
             )
         });
         let old_lines = folder.read("machines.txt")?;

@@ -1,7 +1,7 @@
 //! Checks the address for the public. Its faults stop nothing, because chairs do not need it.
 
 use admin::health;
-use admin::health::{FileResponse, Site};
+use admin::health::{FileResponse, WebSite};
 
 use super::Installer;
 use super::dns::{DnsName, public_name_faults};
@@ -19,7 +19,7 @@ impl Installer<'_> {
     /// The faults, or a sentence that says where the address works.
     pub(super) fn check_public_name(&self, inspection: &Inspection) -> CliResult<Vec<String>> {
         let address = self.setup.answers.readers.as_deref().unwrap_or_default();
-        let (Some(host), Ok(site)) = (host_of(address), address.parse::<Site>()) else {
+        let (Some(host), Ok(site)) = (host_of(address), address.parse::<WebSite>()) else {
             let advice = "The public has no address that survives the loss of a machine. Add one with --readers URL.";
             return Ok(vec![advice.to_owned()]);
         };

@@ -55,11 +55,11 @@ pub fn reports_by_unit(
 }
 
 #[derive(Default)]
-pub struct Tally {
+pub struct CurrentReports {
     evaluations: u64,
 }
 
-impl Invariant for Tally {
+impl Invariant for CurrentReports {
     fn name(&self) -> &'static str {
         "I7 the tally is the fold of the log"
     }
@@ -80,7 +80,7 @@ impl Invariant for Tally {
                 ));
             }
         }
-        let reported = view.counts().unwrap().reported;
+        let reported = view.unit_counts().unwrap().reported;
         if reported != units.len() as u64 {
             return Err(format!(
                 "{} units by the fold, {reported} in the ledger",

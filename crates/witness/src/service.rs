@@ -28,14 +28,14 @@ const STALE_MEMORY: &str = "the witness found its own signature on a larger tree
 #[derive(Debug)]
 pub struct WitnessService<D> {
     memory: Memory<D>,
-    stopped: Option<&'static str>,
+    stop_reason: Option<&'static str>,
 }
 
 impl<D: Disk> WitnessService<D> {
     pub const fn new(memory: Memory<D>) -> Self {
         Self {
             memory,
-            stopped: None,
+            stop_reason: None,
         }
     }
 
@@ -43,9 +43,8 @@ impl<D: Disk> WitnessService<D> {
         &self.memory
     }
 
-    /// Why it signs nothing more, if it stopped.
-    pub const fn stopped(&self) -> Option<&'static str> {
-        self.stopped
+    pub const fn stop_reason(&self) -> Option<&'static str> {
+        self.stop_reason
     }
 
     pub fn add_checkpoint(
@@ -54,7 +53,7 @@ impl<D: Disk> WitnessService<D> {
         body: &[u8],
         now: UnixSeconds,
     ) -> WitnessReply {
-        if let Some(why) = self.stopped {
+        if let Some(why) = self.stop_reason {
             return WitnessReply::Stopped(why);
         }
         let request = match AddCheckpoint::parse(body) {
@@ -66,14 +65,14 @@ impl<D: Disk> WitnessService<D> {
             return WitnessReply::Declined(Decline::UnknownOrigin);
         };
         if self.is_memory_stale(signed) {
-            self.stopped = Some(STALE_MEMORY);
+            self.stop_reason = Some(STALE_MEMORY);
             return WitnessReply::Stopped(STALE_MEMORY);
         }
         if self.contradicts(signed)
             && policy.signed_by_log(signed)
             && self.memory.keep_contradiction(signed).is_err()
         {
-            self.stopped = Some(WRITE_FAILED);
+            self.stop_reason = Some(WRITE_FAILED);
             return WitnessReply::Stopped(WRITE_FAILED);
         }
         let last = self.memory.last_seen();
@@ -86,7 +85,7 @@ impl<D: Disk> WitnessService<D> {
                 let line = self.memory.key().cosign(&checkpoint, time);
                 let cosigned = with_own_line(&request.checkpoint, &line);
                 if self.memory.remember(cosigned).is_err() {
-                    self.stopped = Some(WRITE_FAILED);
+                    self.stop_reason = Some(WRITE_FAILED);
                     return WitnessReply::Stopped(WRITE_FAILED);
                 }
                 WitnessReply::Cosigned(line)

@@ -5,7 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use caucus::{ElectionRules, Roster, UnitId, Worksheet};
 use drill::Player;
 use drill::sheets::complete;
-use import::comparison::{Choices, Counts, Headings, Layout};
+use import::comparison::{Choices, ClaimedFigures, Headings, Layout};
 use import::election::ColumnKind::{self, Chair, Name, Phone, Surname};
 use import::election::{Columns, RowSubject, UnitFinder, phone_numbers};
 use spreadsheet::{Row, Table};
@@ -83,7 +83,7 @@ pub fn read_true_sheets(
     roster: &Roster,
 ) -> Result<(TrueSheets, Vec<String>), String> {
     let layout = Layout::of(table, headings, rules, &Choices::default())?;
-    let (counts, _) = Counts::read(&layout, roster);
+    let (counts, _) = ClaimedFigures::read(&layout, roster);
     let columns = layout.unread_columns().into_iter();
     let columns = columns.map(|name| format!("the column `{name}` is not read"));
     let lines = counts.left_out.iter().filter_map(|it| {

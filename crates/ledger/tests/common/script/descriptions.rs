@@ -1,7 +1,7 @@
 //! The results in a script: outcomes, and the state of units and of the night.
 
 use caucus::{Refusal, UnitId};
-use ledger::{Effect, FindingState, LeafChange, Marks, Membership, Outcome, Release, View};
+use ledger::{Effect, FindingState, LeafChange, Marks, Outcome, Release, RosterStatus, View};
 
 use super::ScriptStage;
 
@@ -11,16 +11,16 @@ impl ScriptStage {
         let unit = UnitId::parse(unit).unwrap();
         let view = View::new(&self.night.state).unit(&unit).unwrap().unwrap();
         let mut words = vec![view.standing.to_string()];
-        match &view.membership {
-            Membership::InForce => {}
-            Membership::Closed { .. } => words.push("closed".to_string()),
-            Membership::Merged { into, .. } => words.push(format!("into={into}")),
+        match &view.roster_status {
+            RosterStatus::InForce => {}
+            RosterStatus::Closed { .. } => words.push("closed".to_string()),
+            RosterStatus::Merged { into, .. } => words.push(format!("into={into}")),
         }
         if let Some(head) = view.head {
             words.push(format!("head={} seq={}", head.index.get(), head.seq));
         }
-        if !view.held_for.is_empty() {
-            let codes: Vec<_> = view.held_for.iter().map(ToString::to_string).collect();
+        if !view.review_codes.is_empty() {
+            let codes: Vec<_> = view.review_codes.iter().map(ToString::to_string).collect();
             words.push(format!("for={}", codes.join(",")));
         }
         if !view.confirmations.is_empty() {
@@ -63,7 +63,7 @@ impl ScriptStage {
         certification.map_or_else(
             || "no".to_owned(),
             |certification| {
-                let suffix = if certification.is_corrected {
+                let suffix = if certification.has_changed_since {
                     " corrected"
                 } else {
                     ""
@@ -89,7 +89,7 @@ impl ScriptStage {
     pub(super) fn describe_records(&self, unit: &str) -> String {
         let unit = UnitId::parse(unit).unwrap();
         let view = View::new(&self.night.state).unit(&unit).unwrap().unwrap();
-        let other_records = view.rivals.iter().map(|rival| {
+        let other_records = view.other_records.iter().map(|rival| {
             let standing = format!("{:?}", rival.standing).to_lowercase();
             format!("{standing}={}", rival.leaf.index.get())
         });
@@ -142,7 +142,7 @@ impl ScriptStage {
     /// The size of the log, and how many units have each standing.
     pub(super) fn describe_counts(&self) -> String {
         let view = View::new(&self.night.state);
-        let counts = view.counts().unwrap();
+        let counts = view.unit_counts().unwrap();
         let disputed = match counts.disputed {
             0 => String::new(),
             disputed => format!(" disputed={disputed}"),

@@ -147,7 +147,7 @@ impl<'a> Replayer<'a> {
                 Standing::UnderReview => &mut standings.held,
             };
             *count = count.saturating_add(1);
-            for code in unit.held_for {
+            for code in unit.review_codes {
                 let count = standings.held_for.entry(code.to_string()).or_default();
                 *count = count.saturating_add(1);
             }

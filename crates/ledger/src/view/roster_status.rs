@@ -11,7 +11,7 @@ use crate::tables::{Fault, Tables};
 
 /// Whether a unit is on the roster in force.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub enum Membership {
+pub enum RosterStatus {
     /// It meets.
     InForce,
     /// It was closed. Notes for it are strays.

@@ -20,14 +20,14 @@ pub(crate) const MAX_DUPLICATES: usize = 8;
 
 /// A sheet's hashes, as rows store them.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub(crate) struct CountHashes {
+pub(crate) struct SheetHashes {
     /// The hash of all columns. Units that share it are under review.
     pub(crate) whole_sheet: Option<Hash>,
     pub(crate) columns: Vec<(ColumnId, Hash)>,
     pub(crate) leaf: LeafIndex,
 }
 
-impl CountHashes {
+impl SheetHashes {
     pub(crate) fn of_head<T: Tables>(
         tables: &T,
         rules: &ElectionRules,
@@ -65,7 +65,7 @@ pub(crate) fn duplicates<T: Tables>(
     };
     // Read one more, because the unit itself may be among them.
     let limit = MAX_DUPLICATES.saturating_add(1);
-    let matches = rows::COUNT_HASHES.scan(tables, hash.as_bytes(), limit)?;
+    let matches = rows::SHEET_HASHES.scan(tables, hash.as_bytes(), limit)?;
     let duplicates = matches.into_iter().map(|((_, unit), leaf)| (unit, leaf));
     let other_units = duplicates.filter(|(duplicate, _)| duplicate != unit);
     Ok(other_units.take(MAX_DUPLICATES).collect())

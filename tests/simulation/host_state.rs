@@ -51,10 +51,10 @@ pub enum HostCommand {
 }
 
 /// A line of the trace: microseconds, node, incarnation and event.
-pub type Line = (u64, u64, u64, Event);
+pub type TracedEvent = (u64, u64, u64, Event);
 
 /// The events of all nodes, in order.
-pub type Trace = Arc<Mutex<Vec<Line>>>;
+pub type Trace = Arc<Mutex<Vec<TracedEvent>>>;
 
 /// The host of one node. The disk and the files survive the host's crashes.
 #[derive(Clone)]
@@ -63,7 +63,7 @@ pub struct HostState {
     pub disk: SimDisk,
     /// The cosigner's files: the last signed tree, and the reason if it has stopped.
     pub cosigner_files: (SimFile, SimFile),
-    pub running: Arc<Mutex<Option<Replica<SimState>>>>,
+    pub running_replica: Arc<Mutex<Option<Replica<SimState>>>>,
     pub starts: Arc<AtomicU64>,
     /// The reason why the node has exited by itself.
     pub exit_reason: Arc<Mutex<Option<String>>>,
@@ -108,7 +108,7 @@ impl HostState {
             ordinal,
             disk,
             cosigner_files: Default::default(),
-            running: Arc::default(),
+            running_replica: Arc::default(),
             starts: Arc::default(),
             exit_reason: Arc::default(),
             orders: Arc::default(),
@@ -132,7 +132,7 @@ impl HostState {
     }
 
     pub fn replica(&self) -> Option<Replica<SimState>> {
-        self.running.lock().unwrap().clone()
+        self.running_replica.lock().unwrap().clone()
     }
 
     /// Sends an order to the node.

@@ -19,12 +19,12 @@ use tlog::{Checkpoint, Hash, LeafIndex, SignatureLine, SignedCheckpoint, TreeSiz
 use tokio::time::{sleep, timeout};
 use turmoil::net::{TcpListener, TcpStream};
 
-use crate::place::{HostState, SimFile, Tracer};
+use crate::host_state::{HostState, SimFile, Tracer};
 use crate::sim::disk::SimState;
 use crate::sim::has_mutant;
 use crate::stage::SimulationStage;
 use crate::states;
-use crate::wire::{self, Head, PORT, Request, Response};
+use crate::wire::{self, PORT, Request, Response, TreeHead};
 
 /// How long a cosigner waits until its own disk has the tree.
 const DISK_PATIENCE: Duration = Duration::from_millis(250);
@@ -36,7 +36,6 @@ pub struct NodeService {
     cosigner: Cosigner<SimFile>,
     tracer: Arc<Tracer>,
     published: Mutex<BTreeMap<TreeSize, SignedCheckpoint>>,
-    news: tokio::sync::watch::Sender<u64>,
 }
 
 impl NodeService {
@@ -58,7 +57,6 @@ impl NodeService {
             cosigner,
             tracer,
             published: Mutex::default(),
-            news: tokio::sync::watch::Sender::new(0),
         }))
     }
 
@@ -98,7 +96,7 @@ impl NodeService {
             };
         }
         if request.read_index {
-            return match self.barrier().await {
+            return match self.read_barrier().await {
                 Ok(()) => Response {
                     index: self.replica.applied_watch().borrow().log_index,
                     ..Response::default()
@@ -191,7 +189,7 @@ impl NodeService {
     /// The receipt of a leaf. Waits until a published checkpoint covers it and this node has
     /// applied its tree.
     async fn receipt(&self, leaf: LeafIndex, patience: Duration) -> Option<Vec<u8>> {
-        let finding = async {
+        let waiting = async {
             loop {
                 if let Some(receipt) = self.find_receipt(leaf) {
                     return receipt;
@@ -199,7 +197,7 @@ impl NodeService {
                 sleep(Duration::from_millis(3)).await;
             }
         };
-        timeout(patience, finding).await.ok()
+        timeout(patience, waiting).await.ok()
     }
 
     fn find_receipt(&self, leaf: LeafIndex) -> Option<Vec<u8>> {
@@ -216,7 +214,7 @@ impl NodeService {
 
     /// The size and the root of the tree, confirmed by a majority.
     async fn read(&self) -> Response {
-        let is_confirmed = match self.barrier().await {
+        let is_confirmed = match self.read_barrier().await {
             Err(Error::NotLeader { hint: Some(leader) }) => self.catch_up_with(leader).await,
             is_confirmed => is_confirmed.is_ok(),
         };
@@ -224,7 +222,7 @@ impl NodeService {
             return error_response("no leader confirmed the state");
         }
         let view = View::new(&**self.replica.state());
-        let head = Head {
+        let head = TreeHead {
             size: view.tree_size().unwrap().get(),
             root: view.root().unwrap().as_bytes().to_vec(),
         };
@@ -234,11 +232,11 @@ impl NodeService {
         }
     }
 
-    async fn barrier(&self) -> Result<(), Error> {
+    async fn read_barrier(&self) -> Result<(), Error> {
         if has_mutant("read-without-barrier") {
             return Ok(());
         }
-        self.replica.read_barrier().await
+        self.replica.linearize_read().await
     }
 
     async fn catch_up_with(&self, leader: u64) -> bool {
@@ -259,7 +257,7 @@ impl NodeService {
     }
 
     /// Cosigns a tree if this node's own disk has it and the gate allows it.
-    async fn cosign(&self, head: Head) -> Response {
+    async fn cosign(&self, head: TreeHead) -> Response {
         let clock = self.host.clock_ms() / 1_000;
         let skewed = self.host.skew.load(Relaxed) != 0;
         self.host.skewed_requests.fetch_add(skewed.into(), Relaxed);
@@ -353,7 +351,6 @@ impl NodeService {
                 .fold(known, SignedCheckpoint::with_line),
         };
         published.insert(size, kept);
-        self.news.send_modify(|news| *news += 1);
     }
 
     fn published_size(&self) -> TreeSize {
@@ -393,7 +390,7 @@ impl NodeService {
         };
         let log = self.stage.fixture.log_key();
         let mut signed = SignedCheckpoint::new(checkpoint.clone(), log.sign(&checkpoint.text()));
-        let head = Head {
+        let head = TreeHead {
             size: size.get(),
             root: root.as_bytes().to_vec(),
         };
@@ -438,7 +435,7 @@ impl NodeService {
         true
     }
 
-    async fn ask_to_cosign(&self, ordinal: u64, head: Head) -> (u64, Option<SignatureLine>) {
+    async fn ask_to_cosign(&self, ordinal: u64, head: TreeHead) -> (u64, Option<SignatureLine>) {
         let response = if ordinal == self.host.ordinal {
             self.cosign(head).await
         } else {

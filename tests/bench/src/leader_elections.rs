@@ -55,7 +55,7 @@ pub(super) async fn run(
         let lines: Vec<String> = lines.collect();
         stage.configure(&format!("[raft]\n{}\n", lines.join("\n")))?;
     }
-    let stage = stage.run().await?;
+    let stage = stage.start().await?;
     say(&format!("killing {KILLS} leaders"));
     let (gaps, _) = ONE_CHAIR
         .during(&stage, async |progress| {

@@ -20,7 +20,7 @@ const SEED: u64 = 11;
 
 /// Three new nodes and the manifest version that names them. No node is started.
 #[derive(Debug)]
-pub struct Succession {
+pub struct RecoveryNodes {
     /// The version that continues the log from the copy.
     pub manifest: Manifest,
     /// The old bundle, extended by that version.
@@ -28,10 +28,10 @@ pub struct Succession {
     /// The new nodes' configurations.
     pub configs: Vec<PathBuf>,
     addresses: Vec<NodeAddress>,
-    authority: String,
+    ca_pem: String,
 }
 
-impl Succession {
+impl RecoveryNodes {
     /// Creates the nodes and the version for a copy of a cluster's log.
     pub fn prepare(cluster: &Cluster, copy: &[Vec<u8>], folder: &Path) -> anyhow::Result<Self> {
         let now = SystemClock::start().unix();
@@ -92,20 +92,17 @@ impl Succession {
             bundle,
             configs,
             addresses,
-            authority: authority.pair().certificate.clone(),
+            ca_pem: authority.pair().certificate.clone(),
         })
     }
 
     /// Connections to the new nodes.
     pub fn connect(&self) -> anyhow::Result<Connections> {
-        Ok(Connections::open(
-            &self.addresses,
-            self.authority.as_bytes(),
-        )?)
+        Ok(Connections::open(&self.addresses, self.ca_pem.as_bytes())?)
     }
 
     /// Number of leaves that the new log starts with.
-    pub fn size(&self) -> u64 {
+    pub fn recovered_size(&self) -> u64 {
         self.manifest
             .recovered
             .as_ref()

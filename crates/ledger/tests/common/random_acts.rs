@@ -398,7 +398,7 @@ impl CommandBuilder {
         let view = self.view(unit);
         let unknown_hash = LeafHash::from_bytes([2; 32]);
         let mut open_findings: Vec<FindingName> = view
-            .held_for
+            .review_codes
             .iter()
             .filter_map(|code| FindingName::parse(code.as_str()))
             .collect();
@@ -411,7 +411,7 @@ impl CommandBuilder {
             ),
             ReviewChoice::TakeRival => {
                 let rival = view
-                    .rivals
+                    .other_records
                     .last()
                     .map_or(unknown_hash, |rival| rival.leaf.hash);
                 (Decision::Take(rival), Vec::new())

@@ -30,7 +30,7 @@ pub enum Condition {
 /// Imposes exactly these conditions, and removes all others.
 pub fn impose(cluster: &mut Cluster, conditions: &[Condition]) {
     cluster.crash_exited_nodes();
-    cluster.stage.losing_large.lock().unwrap().clear();
+    cluster.stage.large_loss_nodes.lock().unwrap().clear();
     for node in cluster.stage.ordinals() {
         for other in 1..node {
             // This also repairs a cut.
@@ -62,7 +62,7 @@ pub fn impose(cluster: &mut Cluster, conditions: &[Condition]) {
             Condition::SlowDisk(node) => cluster.disk(node).set_slowness(30),
             Condition::WrongClock(node, seconds) => cluster.host(node).skew.store(seconds, Relaxed),
             Condition::LargeLoss(node) => {
-                cluster.stage.losing_large.lock().unwrap().insert(node);
+                cluster.stage.large_loss_nodes.lock().unwrap().insert(node);
             }
         }
     }

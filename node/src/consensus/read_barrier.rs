@@ -28,7 +28,7 @@ pub(crate) fn wait(core: &Arc<Core>) -> BoxFuture<'_, Result<(), replica::Error>
 }
 
 async fn catch_up(core: &Arc<Core>) -> Result<(), replica::Error> {
-    match core.replica.read_barrier().await {
+    match core.replica.linearize_read().await {
         Err(replica::Error::NotLeader { hint: Some(leader) }) => {
             let index = core.peers.read_index(leader).await?;
             core.observations().record_leader(index, core.uptime());

@@ -8,13 +8,13 @@ use tests::history::{Op, OperationKind};
 
 use crate::chairs::{REPEATER, SharedClientState};
 use crate::cluster::Cluster;
-use crate::harm::{self, Condition};
+use crate::conditions::{self, Condition};
 use crate::nemesis::{self, Counts, Fault, FaultKind};
 use crate::replacement::{self, Replacement};
 use crate::swarm::Plan;
 
 /// How often an operator looks whether a replacement is complete, in milliseconds.
-const OPERATOR_MS: u64 = 100;
+const REPLACEMENT_CHECK_MS: u64 = 100;
 
 /// The progress through the faults of a run, and the violations found.
 pub struct FaultSchedule {
@@ -35,7 +35,7 @@ pub struct FaultSchedule {
     /// the same.
     stable_leader: Option<(u64, u64, u64)>,
     /// When the operator looks next, in milliseconds.
-    operator_at: u64,
+    replacement_check_at: u64,
     pub violations: Vec<String>,
 }
 
@@ -60,7 +60,7 @@ impl FaultSchedule {
             overlaps: 0,
             last_group: Vec::new(),
             stable_leader: None,
-            operator_at: 0,
+            replacement_check_at: 0,
             violations: Vec::new(),
         }
     }
@@ -76,7 +76,7 @@ impl FaultSchedule {
             if ended.is_alone {
                 self.check_service(clients, ended.fault);
             }
-            harm::impose(cluster, &self.conditions());
+            conditions::impose(cluster, &self.conditions());
         } else if let Some(fault) = self.faults.front().copied()
             && now >= fault.at + self.delay_ms
         {
@@ -104,8 +104,8 @@ impl FaultSchedule {
         clients: &SharedClientState,
         now: u64,
     ) {
-        if now >= self.operator_at {
-            self.operator_at = now + OPERATOR_MS;
+        if now >= self.replacement_check_at {
+            self.replacement_check_at = now + REPLACEMENT_CHECK_MS;
             replacement::complete_if_agreed(cluster);
         }
         clients.promises.lock().unwrap().replacing = cluster.replacement == Replacement::UnderWay;
@@ -149,7 +149,7 @@ impl FaultSchedule {
             conditions,
             is_alone,
         });
-        harm::impose(cluster, &self.conditions());
+        conditions::impose(cluster, &self.conditions());
         true
     }
 

@@ -9,8 +9,8 @@ use proto::raft::snapshot_frame::Frame;
 use proto::raft::{self};
 use replica::interfaces::{AppendResponses, Peer, PeerFailure, SnapshotFrames};
 
+use crate::host_state::HostState;
 use crate::large_loss::LargeLoss;
-use crate::place::HostState;
 use crate::sim::has_mutant;
 use crate::sim::net::SimPeer;
 

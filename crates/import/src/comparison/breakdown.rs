@@ -33,7 +33,7 @@ const MAX_UNCLASSIFIED_COLUMNS: usize = 32;
 
 /// The indexes of the columns that have neither figures nor their names, by what they say about two rows.
 #[derive(Debug, Default)]
-pub(super) struct SplitColumns {
+pub(super) struct BreakdownColumns {
     /// They name a way of voting.
     pub(super) modes: Vec<usize>,
     /// They name a party.
@@ -42,15 +42,17 @@ pub(super) struct SplitColumns {
     pub(super) unclassified: Vec<usize>,
 }
 
-impl SplitColumns {
+impl BreakdownColumns {
     pub(super) fn new(table: &Table, columns: impl Iterator<Item = usize>) -> Self {
         let mut splits = Self::default();
         for index in columns {
             let name = words(table.header().get(index).map_or("", String::as_str));
             let cells = table.rows().map(|row| row.cell(index));
             let values = cells.filter(|cell| !is_blank(cell));
-            let values: Vec<Vec<String>> =
-                values.filter_map(split_label).take(SAMPLE_SIZE).collect();
+            let values: Vec<Vec<String>> = values
+                .filter_map(breakdown_label)
+                .take(SAMPLE_SIZE)
+                .collect();
             let mut all_words = values.iter().flatten();
             let has_words = all_words.any(|word| word.contains(char::is_alphabetic));
             let most_values_have = |known: &str| {
@@ -86,14 +88,14 @@ impl SplitColumns {
 }
 
 /// Whether a column's name says only that it splits counts.
-pub(super) fn is_split_heading(name: &str) -> bool {
+pub(super) fn is_breakdown_heading(name: &str) -> bool {
     let name = words(name);
     (has_listed_word(&name, PARTY_WORDS) || has_listed_word(&name, MODE_WORDS))
         && !has_listed_word(&name, "county condado")
 }
 
 /// The part that a value of a splitting column names. `None` for the whole: `Total`, `All`, or nothing.
-pub(super) fn split_label(value: &str) -> Option<Vec<String>> {
+pub(super) fn breakdown_label(value: &str) -> Option<Vec<String>> {
     let name = words(value);
     let is_whole =
         is_blank(value) || name.iter().any(is_sum_word) || has_listed_word(&name, "all combined");

@@ -31,7 +31,7 @@ fn add_site(generator: &mut Generator<'_, '_>) -> Result<(), Error> {
         kind: UnitKind::Satellite { pool },
         name: "A site added on the night".to_owned(),
     };
-    amend(generator, "a site added", RosterEdit::Add(site))?;
+    edit_roster(generator, "a site added", RosterEdit::Add(site))?;
     let name = KeyName::parse(&format!("{}/{id}/a", generator.replayer.keys.election));
     let name = name.map_err(|_| Error::UnsuitableNight)?;
     let key = SignerKey::from_seed(name, *b"the key of a site added at night");
@@ -50,7 +50,7 @@ fn withdraw_group(generator: &mut Generator<'_, '_>) -> Result<(), Error> {
         .min_by_key(|(_, size)| *size);
     let group = smallest.and_then(|(cell, _)| cell.group.clone());
     let group = group.ok_or(Error::UnsuitableNight)?;
-    amend(generator, "a group withdrawn", RosterEdit::Withdraw(group))
+    edit_roster(generator, "a group withdrawn", RosterEdit::Withdraw(group))
 }
 
 /// Two precincts of one county meet as one.
@@ -75,26 +75,26 @@ fn merge_precincts(generator: &mut Generator<'_, '_>) -> Result<(), Error> {
         into,
         delegates,
     };
-    amend(generator, "two precincts merged", merge)
+    edit_roster(generator, "two precincts merged", merge)
 }
 
 /// A site closes because no caucus was held there.
 fn close_site(generator: &mut Generator<'_, '_>) -> Result<(), Error> {
     let unit = generator.next_precinct()?;
     generator.void("nobody met there", &unit)?;
-    amend(generator, "a site closed", RosterEdit::Close(unit))
+    edit_roster(generator, "a site closed", RosterEdit::Close(unit))
 }
 
-fn amend(
+fn edit_roster(
     generator: &mut Generator<'_, '_>,
     what: &'static str,
-    amendment: RosterEdit,
+    roster_edit: RosterEdit,
 ) -> Result<(), Error> {
     let registrars = generator.replayer.keys.two(Role::Registrar)?;
     generator.replayer.record(what, &registrars, |header| {
         Leaf::Roster(RosterChange {
             header,
-            edit: amendment,
+            edit: roster_edit,
             reason: reason("decided on the night"),
         })
     })?;

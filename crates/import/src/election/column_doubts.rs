@@ -13,12 +13,12 @@ use super::profile::ColumnProfile;
 pub struct ColumnDoubt {
     /// What the column must contain.
     pub kind: ColumnKind,
-    pub columns: Vec<RivalColumn>,
+    pub columns: Vec<PossibleColumn>,
 }
 
 /// One answer to a [`ColumnDoubt`].
 #[derive(Debug)]
-pub struct RivalColumn {
+pub struct PossibleColumn {
     /// `None` for the answer that no column has the number.
     pub index: Option<usize>,
     pub label: Option<String>,
@@ -31,7 +31,7 @@ impl Columns {
     pub(crate) fn doubt(
         &self,
         table: &Table,
-        night: NightTemplate,
+        night_kind: NightTemplate,
         kind: ColumnKind,
     ) -> Option<ColumnDoubt> {
         let profiles = ColumnProfile::all(table);
@@ -51,12 +51,15 @@ impl Columns {
         if rivals.is_empty() && !may_be_votes {
             return None;
         }
-        let columns = [guessed].into_iter().chain(rivals).map(|it| RivalColumn {
-            index: Some(it.index),
-            label: Some(Self::label(table, it.index)),
-            contents: self.describe_contents(table, night, kind, it.index),
-        });
-        let none = (kind == ColumnKind::Voters).then(|| RivalColumn {
+        let columns = [guessed]
+            .into_iter()
+            .chain(rivals)
+            .map(|it| PossibleColumn {
+                index: Some(it.index),
+                label: Some(Self::label(table, it.index)),
+                contents: self.describe_contents(table, night_kind, kind, it.index),
+            });
+        let none = (kind == ColumnKind::Voters).then(|| PossibleColumn {
             index: None,
             label: None,
             contents: "no column: no lead is decided while a precinct is missing".to_owned(),
@@ -69,13 +72,13 @@ impl Columns {
     fn describe_contents(
         &self,
         table: &Table,
-        night: NightTemplate,
+        night_kind: NightTemplate,
         kind: ColumnKind,
         index: usize,
     ) -> String {
         let mut columns = self.clone();
         columns.set(kind, vec![index]);
-        let parsed = super::read_precincts(table, &columns, night, None, |_| None).ok();
+        let parsed = super::read_precincts(table, &columns, night_kind, None, |_| None).ok();
         let is_of_precinct = matches!(kind, ColumnKind::Voters | ColumnKind::Delegates);
         if let Some(parsed) = parsed.filter(|_| is_of_precinct) {
             let sizes = parsed.precincts.iter().filter_map(|it| it.size);
@@ -86,7 +89,7 @@ impl Columns {
     }
 
     /// The names of all columns that could have the congressional districts, if there are several.
-    pub(crate) fn district_rivals(table: &Table) -> Vec<String> {
+    pub(crate) fn district_options(table: &Table) -> Vec<String> {
         let columns = table.header().iter().zip(ColumnProfile::all(table));
         let rivals = columns.filter(|(name, it)| {
             let has_heading =

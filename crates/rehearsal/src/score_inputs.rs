@@ -37,7 +37,8 @@ impl ScoreInputs {
             records.units.remove(&unit);
         }
         let receipts = check_receipts(view, election, &self.outbox)?;
-        let is_complete = receipts.verified + receipts.problems.len() >= self.journal.receipts();
+        let is_complete =
+            receipts.verified + receipts.problems.len() >= self.journal.receipt_count();
         Ok(
             is_complete
                 .then(|| DrillScore::compute(plan, &self.journal, records, receipts, totals)),
@@ -46,7 +47,7 @@ impl ScoreInputs {
 
     /// Checks every contest against the records at the time of the export. If a contest's file is missing, all its
     /// sums are missing.
-    pub fn totals(&self, records: &Records) -> Option<TotalsCheck> {
+    pub fn check_totals(&self, records: &Records) -> Option<TotalsCheck> {
         let checks = records.rules.parts().map(|part| {
             let contest = part.contest().map(|contest| contest.id);
             let mut files = self.exports.iter();

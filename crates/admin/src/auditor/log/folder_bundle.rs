@@ -24,7 +24,7 @@ pub fn open(
     let receipts = receipts(&files, &manifests, &tree)?;
     let named_hashes: BTreeSet<Hash> = manifests
         .iter()
-        .flat_map(|(_, manifest)| bundle::files_by_role(manifest))
+        .flat_map(|(_, manifest)| bundle::files_by_kind(manifest))
         .map(|(_, hash)| hash)
         .collect();
     for (name, bytes) in &files {
@@ -97,7 +97,7 @@ fn read_files(folder: &Folder) -> Result<BTreeMap<String, Vec<u8>>, FileError> {
         source,
     };
     let mut files = BTreeMap::new();
-    for entry in std::fs::read_dir(folder.bundle()).map_err(unreadable)? {
+    for entry in std::fs::read_dir(folder.bundle_path()).map_err(unreadable)? {
         let entry = entry.map_err(unreadable)?;
         let name = entry.file_name().to_string_lossy().into_owned();
         let bytes = std::fs::read(entry.path()).map_err(unreadable)?;
@@ -149,20 +149,21 @@ fn receipts(
             let what = "it is not a receipt of a leaf of this log";
             return Err(bundle_file_error(name, what));
         }
-        let note = name.replace(RECEIPT, NOTE);
+        let note_name = name.replace(RECEIPT, NOTE);
         let is_of_later_kind = manifests.iter().any(|(manifest_note, manifest)| {
             let election = &manifest.header.election;
             UnknownKind::of(receipt.entry(), election, &manifest_note.text_hash()).is_some()
         });
         let is_of_manifest = !is_of_later_kind && !Amend::has_heading(receipt.entry());
-        if is_of_manifest && files.get(&note).map(Vec::as_slice) != Some(receipt.entry()) {
+        if is_of_manifest && files.get(&note_name).map(Vec::as_slice) != Some(receipt.entry()) {
             let what = format!("it is not leaf {index} of the log");
-            return Err(bundle_file_error(&note, what));
+            return Err(bundle_file_error(&note_name, what));
         }
         parsed.push((name.clone(), receipt));
     }
     // The first version must be leaf 0, with or without a receipt.
-    let first_leaf_hash = first_manifest(manifests).map(|note| *note.leaf_hash().as_hash());
+    let first_leaf_hash =
+        first_manifest(manifests).map(|note_name| *note_name.leaf_hash().as_hash());
     if first_leaf_hash.is_some() && first_leaf_hash != tree.leaf(0) {
         return Err(bundle_file_error(
             "manifest-1.note",

@@ -13,17 +13,17 @@ use super::districts::{District, numbers_in};
 
 /// What each such column says. Empty if the list has none.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
-pub struct ContestMarks(Vec<MarkColumn>);
+pub struct ContestAssignment(Vec<AssigningColumn>);
 
 #[derive(Debug, Clone, PartialEq, Eq)]
-enum MarkColumn {
+enum AssigningColumn {
     /// The column is named like this contest, and has `x` where it is asked.
     Contest(ContestId),
     /// The column has districts, and each of these contests has one of them.
     Districts(BTreeMap<ContestId, String>),
 }
 
-impl ContestMarks {
+impl ContestAssignment {
     /// Finds such columns, and makes them the columns of the contests. If `columns` has another column for the
     /// contests, that one stays.
     pub fn find(table: &Table, columns: &mut Columns, contests: &[Contest]) -> Self {
@@ -41,7 +41,7 @@ impl ContestMarks {
             let contest_column = mark_column_for_contest(heading, &cells, contests);
             Some((index, contest_column.or_else(district_column)?))
         });
-        let (indexes, mark_columns): (Vec<usize>, Vec<MarkColumn>) = found_columns.unzip();
+        let (indexes, mark_columns): (Vec<usize>, Vec<AssigningColumn>) = found_columns.unzip();
         let mut chosen_columns = columns.indexes_of(ColumnKind::Contests).iter();
         // The cells of a row are joined by `;`, so with several columns none of them may have one.
         let has_separator = |index: &usize| table.rows().any(|row| row.cell(*index).contains(';'));
@@ -61,22 +61,22 @@ impl ContestMarks {
             let mut has_column = false;
             let mut is_marked = false;
             let mut districts = BTreeSet::new();
-            let mut is_partial = false;
+            let mut is_for_some = false;
             for (cell, mark_column) in cells.split(';').zip(self.0.iter().cycle()) {
                 match mark_column {
-                    MarkColumn::Contest(column_id) if *column_id == id => {
-                        is_marked |= parse_yes_no(cell) == Some(true) || means_partial(cell);
-                        is_partial |= means_partial(cell);
+                    AssigningColumn::Contest(column_id) if *column_id == id => {
+                        is_marked |= parse_yes_no(cell) == Some(true) || means_split(cell);
+                        is_for_some |= means_split(cell);
                     }
-                    MarkColumn::Districts(numbers) if numbers.contains_key(&id) => {
+                    AssigningColumn::Districts(numbers) if numbers.contains_key(&id) => {
                         districts.extend(numbers_in(cell));
                         is_marked |= numbers.get(&id).is_some_and(|it| districts.contains(it));
                     }
-                    MarkColumn::Contest(_) | MarkColumn::Districts(_) => continue,
+                    AssigningColumn::Contest(_) | AssigningColumn::Districts(_) => continue,
                 }
                 has_column = true;
             }
-            let is_split = is_partial || districts.len() > 1;
+            let is_split = is_for_some || districts.len() > 1;
             (is_marked || !has_column).then_some(SheetContest { id, is_split })
         });
         (!self.0.is_empty()).then(|| entries.collect())
@@ -87,16 +87,16 @@ fn mark_column_for_contest(
     heading: &str,
     cells: &[&str],
     contests: &[Contest],
-) -> Option<MarkColumn> {
+) -> Option<AssigningColumn> {
     let contest = contests.iter().find(|it| is_contest_heading(it, heading))?;
-    let mark = |cell: &&str| parse_yes_no(cell).or_else(|| means_partial(cell).then_some(true));
+    let mark = |cell: &&str| parse_yes_no(cell).or_else(|| means_split(cell).then_some(true));
     let marks: Vec<bool> = cells.iter().map(mark).collect::<Option<_>>()?;
     let has_mark = marks.contains(&true);
-    has_mark.then_some(MarkColumn::Contest(contest.id))
+    has_mark.then_some(AssigningColumn::Contest(contest.id))
 }
 
 /// The heading must fit one office, or offices of single counties, and the cells must have a district of it.
-fn district_column(heading: &str, cells: &[&str], contests: &[Contest]) -> Option<MarkColumn> {
+fn district_column(heading: &str, cells: &[&str], contests: &[Contest]) -> Option<AssigningColumn> {
     let district = |contest: &Contest| District::from_name(&contest.name);
     let districts = contests.iter().filter_map(|it| Some((it, district(it)?)));
     let mut matches: Vec<_> = districts.collect();
@@ -111,7 +111,8 @@ fn district_column(heading: &str, cells: &[&str], contests: &[Contest]) -> Optio
         matches.iter().any(|(_, it)| in_cell.contains(&it.number))
     };
     let is_one_office = offices.len() <= 1 || District::is_legislative(heading);
-    (is_one_office && cells.iter().any(is_used)).then(|| MarkColumn::Districts(numbers.collect()))
+    (is_one_office && cells.iter().any(is_used))
+        .then(|| AssigningColumn::Districts(numbers.collect()))
 }
 
 fn is_contest_heading(contest: &Contest, heading: &str) -> bool {
@@ -121,7 +122,7 @@ fn is_contest_heading(contest: &Contest, heading: &str) -> bool {
 }
 
 /// Whether a text says that only some voters of a precinct have a contest.
-pub(super) fn means_partial(text: &str) -> bool {
+pub(super) fn means_split(text: &str) -> bool {
     ["part", "partly", "partial", "some", "split", "parte"]
         .contains(&name_key(text).concat().as_str())
 }
