@@ -154,7 +154,6 @@ enum TallyCommand {
     Completions(completions::Completions),
 }
 
-/// Runs the command line `tally` was started with.
 pub fn run(arguments: impl IntoIterator<Item = OsString>) -> ExitCode {
     let arguments: Vec<OsString> = arguments.into_iter().collect();
     let cli = match parse(&arguments) {

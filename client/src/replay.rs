@@ -29,7 +29,6 @@ use caucus::{Refusal, UnitId};
 use receipt::leaf::Role;
 use tlog::NoteError;
 
-/// Why a replay ends early.
 #[derive(Debug, thiserror::Error)]
 pub enum Error {
     /// A key is missing, because the election has another roster or was made by another tool.

@@ -302,7 +302,6 @@ pub struct Upgrade {
 pub enum ConfigError {
     #[error("configuration `{}` cannot be read: {source}", file.display())]
     Unreadable { file: PathBuf, source: io::Error },
-    /// The text is not a configuration.
     #[error("configuration `{}`, line {line}: {reason}", file.display())]
     Malformed {
         file: PathBuf,
@@ -311,7 +310,6 @@ pub enum ConfigError {
         /// What is wrong there.
         reason: String,
     },
-    /// Two values contradict each other.
     #[error("configuration `{}`: {reason}", file.display())]
     Contradictory {
         file: PathBuf,

@@ -368,7 +368,6 @@ impl Admission {
         Ok(())
     }
 
-    /// The number of open streams of results.
     pub(crate) fn stream_count(&self) -> usize {
         self.limits.watchers.saturating_sub(self.streams.free())
     }

@@ -175,7 +175,6 @@ pub(crate) enum ReadPriority {
     Low,
 }
 
-/// The state could not be read.
 #[derive(Debug, thiserror::Error)]
 pub(crate) enum ReadError {
     /// The state is damaged; the node ends.
@@ -392,7 +391,6 @@ impl Core {
         log_stall.max(self.disk.cosigner.flush_wait())
     }
 
-    /// Whether this node belongs to a cluster.
     pub(crate) fn is_initialized(&self) -> bool {
         self.replica
             .read_status(|status| !status.members.nodes.is_empty())

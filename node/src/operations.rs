@@ -25,7 +25,6 @@ use crate::config::Operations;
 use crate::process::node_error::NodeError;
 use crate::process::secrets::SecretFilePolicy;
 
-/// The content type of the Prometheus text format.
 const PROMETHEUS_TYPE: &str = "text/plain; version=0.0.4; charset=utf-8";
 
 /// How long `/livez` waits. The shipped probe of Kubernetes waits five seconds.

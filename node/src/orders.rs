@@ -44,7 +44,6 @@ impl OrderRefusal {
     }
 }
 
-/// Why an administrator's order was not carried out.
 #[derive(Debug, derive_more::From)]
 pub(crate) enum OrderError {
     /// The order was refused. This is an ordinary answer.

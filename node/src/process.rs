@@ -16,7 +16,6 @@ pub(crate) mod trace_file;
 
 use node_error::NodeError;
 
-/// Bytes from the system's source of randomness.
 pub(crate) fn random<const BYTES: usize>() -> Result<[u8; BYTES], NodeError> {
     let mut bytes = [0; BYTES];
     let result = getrandom::fill(&mut bytes);

@@ -48,7 +48,6 @@ macro_rules! codes {
         }
 
         impl Code {
-            /// Every code.
             pub const ALL: &'static [Self] = &[$(Self::$code,)+];
 
             /// Its name on the wire. It never changes.
@@ -66,7 +65,6 @@ macro_rules! codes {
                 match self { $(Self::$code => $doc.trim_ascii(),)+ }
             }
 
-            /// The code with this name.
             pub fn parse(name: &str) -> Option<Self> {
                 Self::ALL.iter().copied().find(|code| code.as_str() == name)
             }

@@ -8,7 +8,6 @@ use super::Error;
 use super::replayer::Replayer;
 use super::sheets::first_report;
 
-/// A figure that differs from the published one.
 #[derive(Debug, Clone, PartialEq, Eq, derive_more::Display)]
 #[display("{place} {group}: published {}, here {}", published_and_here[0], published_and_here[1])]
 pub struct Mismatch {

@@ -31,7 +31,6 @@ pub struct Replayer<'a> {
     notes: Vec<AppliedNote>,
 }
 
-/// How many units have each standing.
 #[derive(Debug, Clone, Default, PartialEq, Eq, serde::Serialize)]
 pub struct Standings {
     /// Units without a head.
@@ -132,7 +131,6 @@ impl<'a> Replayer<'a> {
         Ok(unit.and_then(|unit| unit.worksheet))
     }
 
-    /// How many units have each standing now.
     pub fn standings(&self) -> Result<Standings, Error> {
         let mut standings = Standings::default();
         let view = self.view();

@@ -40,7 +40,6 @@ pub struct CertificateAndKey {
     pub key: String,
 }
 
-/// Why no certificate could be made or read.
 #[derive(Debug, thiserror::Error)]
 pub enum Error {
     /// `rcgen` failed: a name is not valid, or a key does not parse.

@@ -17,7 +17,6 @@ use crate::members::view::STATUS_TIMEOUT;
 use crate::members::{View, poll_until, wait_for};
 use crate::order;
 
-/// How long the nodes may take to begin to answer.
 const STARTUP_TIMEOUT: Duration = Duration::from_secs(5);
 /// How long the nodes may take to elect a leader and apply leaf 0.
 const FIRST_LEAF_TIMEOUT: Duration = Duration::from_secs(20);

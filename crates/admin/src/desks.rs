@@ -41,10 +41,8 @@ pub use staff::{Card, enrolment_leaf, lists_with_codes, lists_with_keys};
 /// How long the nodes are asked, one after the other: longer than a change of leader takes.
 const RETRY_BUDGET: Duration = Duration::from_secs(15);
 
-/// The pause between two rounds.
 const RETRY_PAUSE: Duration = Duration::from_millis(200);
 
-/// How long one node may take.
 const NODE_TIMEOUT: Duration = Duration::from_secs(8);
 
 /// Bytes of an image that are sent at a time.
@@ -69,7 +67,6 @@ pub struct DeskClient {
     election: Option<Fingerprint>,
 }
 
-/// Why something was not done.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum DeskError {
     #[error("{message}")]

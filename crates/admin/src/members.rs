@@ -52,7 +52,6 @@ pub use view::View;
 pub const EMPTY_MEMBER_ADVICE: &str =
     "put its own data directory back, never a copy, or run `tally cluster replace NODE --by SPARE`";
 
-/// The pause between two looks at the cluster.
 const POLL_INTERVAL: Duration = Duration::from_millis(100);
 
 /// Calls `attempt` until it succeeds, for at most `timeout`. After that, returns its last error.
@@ -96,7 +95,6 @@ pub enum Error {
     },
     #[error(transparent)]
     NoNodeAnswers(#[from] connection::Error),
-    /// A node refused the order and gave this reason.
     #[error("refused ({}): {}", .0.code, .0.message)]
     Refused(NodeRefusal),
     #[error("a node's answer is empty; it runs another version")]

@@ -20,7 +20,6 @@ use self::secret_values::SecretBlock;
 
 pub use self::secret_values::is_secret as is_secret_name;
 
-/// Replaces a secret.
 const PLACEHOLDER: &str = "[a secret was here]";
 
 /// Redacts several texts in the same way.

@@ -40,7 +40,6 @@ pub enum Award {
         /// What a group needs.
         threshold: Threshold,
     },
-    /// No voter came, so there is nothing to award.
     NoAttendees,
 }
 

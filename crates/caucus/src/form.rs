@@ -39,7 +39,6 @@ pub struct Check {
     /// What happens if they do not agree.
     pub severity: CheckSeverity,
     pub left: Sum,
-    /// How the left side must compare with the right side.
     pub relation: Relation,
     pub right: Sum,
 }
@@ -52,11 +51,8 @@ crate::words! {
         Should "should",
     }
 
-    /// How two sums must compare.
     pub Relation {
-        /// They are the same.
         Equal "=",
-        /// The left is not larger.
         AtMost "<=",
     }
 }

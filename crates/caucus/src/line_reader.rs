@@ -92,7 +92,6 @@ impl<'a> Lines<'a> {
         self.number = self.number.saturating_add(1);
     }
 
-    /// Checks that no line follows.
     pub(crate) fn expect_end(&self, expected: &str) -> Result<(), LineError> {
         match self.next {
             None => Ok(()),

@@ -72,7 +72,6 @@ impl Line {
 crate::words! {
     /// Whether a line has a seat. In a question with a threshold, only the answer in favour can have one.
     pub Seat {
-        /// It has a seat.
         Winning "in",
         /// Equal totals lie across the last seat, and it has one of them.
         Tied "tied",

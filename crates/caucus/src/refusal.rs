@@ -10,7 +10,6 @@ use crate::id::UnitId;
 /// How a caller and a node treat a refusal.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum RefusalClass {
-    /// The note is too long, whatever the state.
     TooLarge,
     /// The note is not acceptable in any state.
     Invalid,
@@ -121,7 +120,6 @@ refusals! {
     }, Invalid, "wrong_election",
         "the note is for `{found}`, this cluster records `{expected}`",
         "check the election folder: this one belongs to another night or to a rehearsal";
-    /// The roster has no such unit.
     UnknownUnit {
         /// What the note names.
         unit: UnitId,
@@ -136,7 +134,6 @@ refusals! {
     WrongRole, Unfit, "wrong_role",
         "the note is signed in a role that may not sign it",
         "have it signed by a person with the right role; headquarters can tell you who that is";
-    /// The note has fewer signers than its type needs.
     TooFewSigners {
         /// How many it needs.
         need: u32,
@@ -145,11 +142,9 @@ refusals! {
     }, Unfit, "too_few_signers",
         "the note needs {need} different signers and has {got}",
         "have another person with the same role sign the same text; both must use key files, or both their cards";
-    /// A signature is by a key that was revoked.
     RevokedKey, Revoked, "revoked_key",
         "the note is signed with a revoked key",
         "open the sealed spare key, or call headquarters to enrol another";
-    /// A signature does not verify.
     BadSignature, Invalid, "bad_signature",
         "a signature does not fit the text",
         "sign the sheet again and send that; the text was changed after signing";
@@ -184,7 +179,6 @@ refusals! {
     WrongGroups, Unfit, "wrong_groups",
         "the sheet does not list exactly the candidates of this precinct",
         "fetch the election's files again and fill in every group, 0 where there is nobody";
-    /// A report from paper or a photograph names no evidence.
     EvidenceMissing, Unfit, "evidence_missing",
         "a report from paper or a photograph needs its evidence",
         "attach the photograph or scan of the sheet";
@@ -270,7 +264,6 @@ refusals! {
     SumTooLarge, Invalid, "sum_too_large",
         "the totals would be too large to record",
         "look for a figure with too many digits, in this note or in the reports so far";
-    /// A report or second entry has more than one signature.
     TooManySigners, Unfit, "too_many_signers",
         "this note takes only one signature",
         "sign it with one key, and let the other person send her own";

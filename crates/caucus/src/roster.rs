@@ -64,7 +64,6 @@ pub struct Unit {
     pub name: String,
 }
 
-/// What sort of site a unit is.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum UnitKind {
     Precinct {

@@ -42,7 +42,6 @@ pub use sheet::SheetRules;
 /// and 8,192 bytes of one note.
 pub const MAX_GROUPS: usize = 64;
 
-/// The most contests of an election.
 pub const MAX_CONTESTS: usize = 128;
 
 /// The most groups of all contests together. A totals leaf has a line for each.

@@ -82,7 +82,6 @@ impl Scale {
 }
 
 impl ScaledWorth {
-    /// The worth of this many delegates.
     pub fn times(&self, delegates: Delegates) -> ScaledScore {
         let count = Natural::Small(delegates.get().into());
         // There is no upper limit, so the product always exists.

@@ -56,7 +56,6 @@ impl SheetRules {
     }
 }
 
-/// Whether a sheet is added or subtracted.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Sign {
     Add,
@@ -98,7 +97,6 @@ impl Sign {
     }
 }
 
-/// Why a sheet cannot be added or subtracted.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, thiserror::Error)]
 pub enum TotalsError {
     /// A sum is beyond 64 bits. This takes at least two thousand sheets that each state the largest number.

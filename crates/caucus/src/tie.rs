@@ -41,7 +41,6 @@ pub struct Tie {
     by: Chance,
 }
 
-/// Why groups and a winner are not a tie.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, thiserror::Error)]
 pub enum BadTie {
     #[error("a tie is between at least two groups")]

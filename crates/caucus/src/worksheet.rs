@@ -53,7 +53,6 @@ pub struct RawTie {
     pub by: Chance,
 }
 
-/// One reason why a typed sheet is not a worksheet.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 #[error("{field}: {what}")]
 pub struct Problem {

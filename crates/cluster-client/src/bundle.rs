@@ -116,7 +116,6 @@ pub fn files_by_kind(manifest: &Manifest) -> [(&'static str, Hash); 5] {
     ]
 }
 
-/// Why no bundle could be fetched.
 #[derive(Debug, thiserror::Error)]
 pub enum FetchError {
     #[error("fetch the bundle")]
@@ -136,7 +135,6 @@ pub async fn closing_time(connections: &Connections) -> Option<UnixSeconds> {
     versions.map(|(_, manifest)| manifest.closes).max()
 }
 
-/// How long nodes may take to look up a receipt.
 const RECEIPT_TIMEOUT: Duration = Duration::from_secs(2);
 
 /// Fetches the bundle from the first node whose bundle is valid for the fingerprint. If a node sends

@@ -14,7 +14,6 @@ use tlog::UnixSeconds;
 
 use files::dates::timestamp;
 
-/// The most characters of a node's text that are shown.
 const MAX_CHARS: usize = 500;
 
 /// A node's text, made safe to show: on one line, and not longer than the nodes' own sentences are.

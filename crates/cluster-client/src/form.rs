@@ -18,7 +18,6 @@ pub enum ReceiptForm {
     Compact(CompactReceipt),
 }
 
-/// Why bytes are not a receipt in any form.
 #[derive(Debug, thiserror::Error)]
 pub enum FormError {
     /// It is not a `.tlog-proof`, and does not look like another form.

@@ -33,9 +33,7 @@ pub enum Event {
     Step(StepResult),
     /// The nodes were asked for their status.
     Nodes {
-        /// The address of the leading node.
         leader: Option<String>,
-        /// The addresses of nodes that did not respond.
         unreachable: Vec<String>,
     },
 }
@@ -48,7 +46,6 @@ pub struct StepResult {
     /// The time from the first attempt to the answer.
     pub took_ms: u64,
     pub leaf: Option<u64>,
-    /// Why the nodes refused it.
     pub refusal: Option<String>,
 }
 

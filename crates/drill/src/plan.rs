@@ -12,7 +12,6 @@ use crate::json;
 pub struct Plan {
     /// The seed that gives this plan again.
     pub seed: u64,
-    /// The length of the drill.
     pub minutes: u16,
     /// The units, in the order of their times.
     pub units: Vec<UnitPlan>,
@@ -27,7 +26,6 @@ pub struct UnitPlan {
     pub paper: Worksheet,
     /// When the chair reports, in milliseconds from the start.
     pub at_ms: u64,
-    /// How she reports.
     pub channel: Channel,
     pub mistake: Option<Mistake>,
     /// Her photograph of the true sheet.
@@ -36,7 +34,6 @@ pub struct UnitPlan {
     pub player: Option<Player>,
 }
 
-/// How a chair reports.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Channel {

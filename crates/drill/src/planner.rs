@@ -51,7 +51,6 @@ impl Workload {
     }
 }
 
-/// The amounts need more units than the drill has.
 #[derive(Debug, thiserror::Error)]
 #[error("{} mistakes, {} calls and {} photographs need one precinct each, and the drill has {units}", workload.mistakes, workload.calls, workload.photographs)]
 pub struct TooFewUnits {
@@ -65,7 +64,6 @@ pub struct Planner<'a> {
     pub rules: &'a ElectionRules,
     /// The source of all random choices.
     pub seed: u64,
-    /// The length of the drill.
     pub minutes: u16,
     pub workload: Workload,
     /// The people who take calls in turn; at least one.

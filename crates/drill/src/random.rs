@@ -60,7 +60,6 @@ impl Random {
         })
     }
 
-    /// Puts the items into random order.
     pub fn shuffle<T>(&mut self, items: &mut [T]) {
         for end in (1..items.len()).rev() {
             items.swap(end, self.index(end + 1));

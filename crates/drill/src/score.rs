@@ -36,7 +36,6 @@ pub struct DrillScore {
     pub receipt_p99_ms: Option<u64>,
     pub receipt_longest_ms: Option<u64>,
     pub refused: Vec<StepResult>,
-    /// When nodes did not respond.
     pub outages: Vec<Outage>,
     /// Units whose contradiction did not start a review at once.
     pub unflagged_contradictions: Vec<String>,

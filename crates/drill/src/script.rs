@@ -30,7 +30,6 @@ pub enum Action<'p> {
 }
 
 impl Action<'_> {
-    /// Its name in the journal and in messages.
     pub const fn name(self) -> &'static str {
         match self {
             Self::Report(_) => "report",

@@ -80,10 +80,8 @@ pub enum Error {
     /// The part below the public key is not an encrypted key of the expected form.
     #[error("the encrypted part is damaged or of another kind: {0}")]
     Damaged(&'static str),
-    /// The key is sealed, and no passphrase was given.
     #[error("the key `{name}` is encrypted; give its passphrase in a file")]
     NeedsPassphrase { name: String },
-    /// The passphrase does not open the key.
     #[error("wrong passphrase for the key `{name}`")]
     WrongPassphrase { name: String },
     /// The encrypted key does not match the public key on the first line.

@@ -5,11 +5,9 @@ use serde::{Deserialize, Serialize};
 use crate::item_id::ItemId;
 use crate::queue::Queue;
 
-/// The result of a command.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum DeskReply {
-    /// The command was carried out.
     Done {
         /// The item that was created or taken, if any.
         item: Option<ItemId>,
@@ -19,10 +17,8 @@ pub enum DeskReply {
 }
 
 impl DeskReply {
-    /// Success without an item.
     pub(crate) const DONE: Self = Self::Done { item: None };
 
-    /// Success with the item that was created or taken.
     pub(crate) const fn with_item(item: ItemId) -> Self {
         Self::Done { item: Some(item) }
     }

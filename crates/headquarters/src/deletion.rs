@@ -16,7 +16,6 @@ use crate::failure::CommandError;
 use crate::signed_requests::Signable;
 use crate::state::rows::{DELETIONS, Deletions, ITEM_COUNTS, Rows};
 
-/// How many registrars must sign the request.
 const MIN_REGISTRARS: usize = 2;
 
 /// A request to delete all personal data of headquarters.

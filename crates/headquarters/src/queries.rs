@@ -140,7 +140,6 @@ pub struct CallProgress {
     pub signatures: usize,
 }
 
-/// Whether a person at headquarters has a key that signs.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum KeyStatus {
     /// Two registrars have not admitted a key yet.

@@ -251,7 +251,6 @@ impl<T: Tables> Rows<'_, T> {
     }
 }
 
-/// Whether a note has a valid signature by this key.
 pub(crate) fn has_signed(key: &VerifierKey, note: &SignedNote) -> bool {
     let mut lines = note.signatures().iter();
     lines.any(|line| key.verifies(note.text(), line))

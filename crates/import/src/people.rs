@@ -23,7 +23,6 @@ pub struct ListedPerson {
     pub(crate) line: u64,
     pub name: String,
     pub role: Role,
-    /// The card number, if the list has one.
     pub number: Option<u32>,
 }
 

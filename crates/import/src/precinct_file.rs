@@ -18,7 +18,6 @@ use crate::table::{
 };
 use crate::{Warn, names};
 
-/// How many precincts or lines a message names.
 const MAX_LISTED: usize = 8;
 
 /// A list of precincts whose columns are guessed.

@@ -120,10 +120,8 @@ impl GuessedColumns {
     }
 }
 
-/// How many problems of a list are named.
 const MAX_LISTED: usize = 8;
 
-/// How many letters of a line's text are shown.
 const MAX_QUOTED_CHARS: usize = 40;
 
 /// Names every line by its number, and the first ones also by their text.

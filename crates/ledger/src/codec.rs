@@ -18,7 +18,6 @@ use alloc::vec::Vec;
 
 pub(crate) use values::RawBytes;
 
-/// What is wrong with bytes that cannot be decoded.
 pub(crate) type DecodeError = &'static str;
 
 /// A value that can be part of a row.

@@ -34,13 +34,9 @@ pub struct Command {
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum CommandBody {
     /// A signed note of any type. Its exact bytes become a leaf if it is accepted.
-    Note {
-        /// The note as received.
-        bytes: Vec<u8>,
-    },
+    Note { bytes: Vec<u8> },
     /// A manifest together with the files it binds by hash: roster, roll, rules and policies.
     Manifest {
-        /// The manifest's note as received.
         note: Vec<u8>,
         /// The files, in any order. Files that the manifest does not name are ignored. A manifest that recovers a log
         /// may also come with signed amendments, which are recorded directly after it, in their order.

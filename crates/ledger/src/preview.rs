@@ -11,7 +11,6 @@ use crate::tables::{Fault, Tables};
 use crate::transaction::Transaction;
 use crate::{apply, intake};
 
-/// What an act would do.
 #[derive(Debug)]
 pub enum Preview<'a, T> {
     /// It would be recorded. This is the state afterwards.

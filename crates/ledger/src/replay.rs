@@ -22,7 +22,6 @@ use crate::tables::{Fault, Table, Tables, Visit};
 use crate::value::Value;
 use crate::view::View;
 
-/// Why leaves cannot be replayed.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum ReplayError {
     /// The state machine would not have recorded this leaf here.

@@ -18,7 +18,6 @@ use crate::tables::{Fault, Tables};
 /// How many duplicates of a unit are compared. In 2020 no sheet had more than one.
 pub(crate) const MAX_DUPLICATES: usize = 8;
 
-/// A sheet's hashes, as rows store them.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(crate) struct SheetHashes {
     /// The hash of all columns. Units that share it are under review.

@@ -105,7 +105,6 @@ pub(crate) fn needs_key_files<T: Tables>(tables: &T, act: &Leaf) -> Result<bool,
     Ok(certifies || certification::newest(tables)?.is_some())
 }
 
-/// Where a signer's key is looked up.
 enum KeySource<'a, T> {
     Tables(&'a T),
     Manifest(BTreeMap<KeyReference, Arc<KeyRow>>),

@@ -92,12 +92,10 @@ impl<T: Tables> Transaction<'_, T> {
         Ok(Outcome::Recorded { effect, leaf, head })
     }
 
-    /// Records what the current leaf does to a unit.
     pub(crate) fn add_event(&mut self, unit: &UnitId, event: UnitEvent) {
         self.unit_changes.add_event(unit, event);
     }
 
-    /// Records a unit's state before and after the current leaf.
     pub(crate) fn set_states(&mut self, unit: &UnitId, before: UnitState, after: UnitState) {
         self.unit_changes.set_states(unit, before, after);
     }

@@ -119,7 +119,6 @@ impl<'a, T: Tables> View<'a, T> {
         Ok(row.is_some_and(|row| row.is_in_force()))
     }
 
-    /// How many leaves there are.
     pub fn tree_size(&self) -> Result<TreeSize, Fault> {
         Ok(self.frontier()?.size())
     }
@@ -230,7 +229,6 @@ impl<'a, T: Tables> View<'a, T> {
         Ok(units.map(|(_, unit)| unit).collect())
     }
 
-    /// How many units have each standing.
     pub fn unit_counts(&self) -> Result<UnitCounts, Fault> {
         if self.contest.is_some() {
             return self.counts_of_contest();
@@ -476,7 +474,6 @@ impl<'a, T: Tables> View<'a, T> {
         Ok(rows::SIDE_DIGEST.get(self.tables)?.unwrap_or(EMPTY_DIGEST))
     }
 
-    /// The rule level that applies to the next entry.
     pub fn rule_level(&self) -> Result<RuleLevel, Fault> {
         Ok(RuleLevel::new(rows::rule_level(self.tables)?))
     }

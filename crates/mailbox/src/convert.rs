@@ -16,7 +16,6 @@ use super::photo::PhotoError;
 /// The exit code of `timeout` if there is no such program.
 const NOT_FOUND_CODE: i32 = 127;
 
-/// The file with a program's error messages.
 const ERROR_FILE: &str = "errors";
 
 /// The most characters of such a message that an item shows.

@@ -12,7 +12,6 @@ use tlog::{b64, sha256};
 use super::one_line::one_line;
 use super::pictures::Pictures;
 
-/// The most remarks on one item.
 const MAX_REMARKS: usize = 12;
 
 /// The most bytes that are searched for a precinct. People write less than this with a photograph.

@@ -20,7 +20,6 @@ use self::fonts::{Fonts, OBJECTS_PER_FONT, Typeface};
 pub use guide::{Guide, GuideSection};
 pub use sheet::{PrintedSheets, ReportingSheet, banner, sheets, sheets_with_spare_kinds};
 
-/// The size of the sheets.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, serde::Serialize, serde::Deserialize)]
 #[serde(rename_all = "lowercase")]
 pub enum Paper {
@@ -134,7 +133,6 @@ impl PageContent for Card {
     }
 }
 
-/// Why cards cannot be drawn.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum Error {
     #[error("the code on page {page} would be too large to scan")]
@@ -150,7 +148,6 @@ pub enum Error {
     Unprintable { text: String, characters: Vec<char> },
     #[error("the fonts in this program cannot be used")]
     Font,
-    /// There are more sheets than one file can have.
     #[error("too many cards for one file")]
     TooMany,
 }

@@ -18,7 +18,6 @@ use crate::leaf::Header;
 use crate::lines::Lines;
 
 const HEADING: &str = "precinct-tally/freeze/v1";
-/// Allows every build.
 const ANY_BUILD: &str = "*";
 /// Maximum length of a build's name in bytes.
 const MAX_NAME_LEN: usize = 64;
@@ -27,7 +26,6 @@ const MAX_NAME_LEN: usize = 64;
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord, derive_more::Display)]
 pub struct BuildName(String);
 
-/// The builds that may take part.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum AllowedBuilds {
     Any,
@@ -39,7 +37,6 @@ pub enum AllowedBuilds {
 #[derive(Debug, Clone, PartialEq, Eq, derive_more::Display)]
 #[display("{HEADING}\n{header}builds {builds}\n")]
 pub struct BuildFreeze {
-    /// The election, the freeze's id and its time.
     pub header: Header,
     /// The builds that may take part.
     pub builds: AllowedBuilds,
@@ -58,7 +55,6 @@ impl BuildName {
 }
 
 impl AllowedBuilds {
-    /// Whether a build of this name may take part.
     pub fn allow(&self, build: &str) -> bool {
         match self {
             Self::Any => true,

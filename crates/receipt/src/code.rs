@@ -14,7 +14,6 @@ use tlog::{Hash, LeafHash, crockford, sha256};
 /// A text that is not a code, or a code whose check bits do not match.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, thiserror::Error)]
 pub enum BadCode {
-    /// It has too many or too few symbols.
     #[error("a code has 18 letters and digits, a fingerprint 34")]
     Length,
     /// A character that no code contains.

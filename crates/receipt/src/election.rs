@@ -90,7 +90,6 @@ impl Election {
         &self.versions
     }
 
-    /// Version 1.
     #[expect(
         clippy::expect_used,
         reason = "from_chain refuses versions that do not begin with it"

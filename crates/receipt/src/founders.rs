@@ -20,7 +20,6 @@ pub struct Founder<'f> {
     pub name: &'f str,
     /// The incarnation of its data directory, 32 lower-case hexadecimal digits.
     pub incarnation: &'f str,
-    /// The address for the other nodes.
     pub peer_address: &'f str,
     pub api_address: &'f str,
 }

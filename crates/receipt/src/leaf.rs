@@ -408,7 +408,6 @@ fn read_header(kind: LeafKind, lines: &mut Lines<'_>) -> Result<Header, LineErro
     Ok(header)
 }
 
-/// Refuses an entry that is longer than its kind allows.
 fn check_size(entry: &[u8], limits: Limits) -> Result<(), LineError> {
     let lines = memchr::memchr_iter(b'\n', entry).count();
     let check = |actual: usize, what: &str, limit: usize| {

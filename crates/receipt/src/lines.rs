@@ -56,7 +56,6 @@ impl<'t> Lines<'t> {
         lines
     }
 
-    /// The number of the line that is read next.
     pub(crate) fn number(&self) -> u32 {
         self.number
     }
@@ -223,7 +222,6 @@ fn split_around(text: &str, at: usize) -> Option<(&str, &str)> {
     Some((before, after.get(1..)?))
 }
 
-/// A number that is not zero.
 pub(crate) fn parse_positive(text: &str) -> Option<u64> {
     parse_number(text).filter(|number| *number > 0)
 }

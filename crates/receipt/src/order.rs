@@ -41,7 +41,6 @@ const MAX_ADDRESS_LEN: usize = 260;
 #[derive(Debug, Clone, PartialEq, Eq, derive_more::Display)]
 #[display("{HEADING}\n{header}until {until}\nexpects {expects}\n{verb}\n")]
 pub struct Order {
-    /// The election, the order's id and its time.
     pub header: Header,
     /// The order expires at this time. A `found` order does not expire, because the data directories that it
     /// names can found a cluster only once.
@@ -68,7 +67,6 @@ pub enum OrderVerb {
         ordinal: u64,
         /// The incarnation of its data directory, 32 lower-case hexadecimal digits.
         incarnation: String,
-        /// The address for the other nodes.
         peer_address: String,
         api_address: String,
     },

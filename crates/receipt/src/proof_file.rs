@@ -26,7 +26,6 @@ pub struct UnverifiedReceipt {
     checkpoint: SignedCheckpoint,
 }
 
-/// Why bytes are not a receipt.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum ReceiptError {
     /// More bytes than any receipt has. The content was not read.
@@ -36,7 +35,6 @@ pub enum ReceiptError {
         /// Bytes allowed.
         limit: usize,
     },
-    /// The text does not match the grammar.
     #[error(transparent)]
     Malformed(LineError),
 }

@@ -26,7 +26,6 @@ const SKEW_SECONDS: u64 = 60;
 #[derive(Debug, Clone, PartialEq, Eq, derive_more::Display)]
 #[display("{HEADING}\n{header}until {until}\n")]
 pub struct ReadRequest {
-    /// The election, the request's id and its time.
     pub header: Header,
     /// The request expires at this time.
     pub until: UnixSeconds,

@@ -29,7 +29,6 @@ pub use receipt::{Cosigner, CosignerKind, HashOnlyLeaf, Receipt, ReceiptLevel};
 pub use verdict::{Verdict, Verification};
 
 impl UnverifiedReceipt {
-    /// Makes every check and returns the verdict.
     pub fn verify(&self, election: &Election) -> Verification {
         let parts = ReceiptParts {
             entry: Some(self.entry()),

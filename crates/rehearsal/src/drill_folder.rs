@@ -37,9 +37,7 @@ pub struct SavedPlan {
     pub fingerprint: String,
     /// The size of the log when the plan was made. It keeps the ids of two drills with one seed apart.
     pub leaves: u64,
-    /// The folder with the chairs' keys.
     pub chairs: PathBuf,
-    /// The size of the printed pages.
     pub paper: Paper,
     /// Whether the leading node is to be switched off.
     pub outage: bool,

@@ -18,7 +18,6 @@ pub enum Error {
     /// A note cannot be signed, or a saved one is damaged.
     #[error("sign or read a note")]
     Note(#[from] tlog::NoteError),
-    /// The outbox cannot be written.
     #[error(transparent)]
     Outbox(#[from] outbox::Error),
     /// A photograph or a saved note cannot be read.
@@ -28,13 +27,11 @@ pub enum Error {
 
 type Cause = Box<dyn std::error::Error + Send + Sync>;
 
-/// A file of a drill cannot be read or made.
 #[derive(Debug, thiserror::Error)]
 pub enum FolderError {
     /// A file is missing or damaged.
     #[error("cannot read `{}`", .0.display())]
     Unreadable(PathBuf, #[source] Cause),
-    /// A photograph that the plan names is missing.
     #[error("cannot read `{}`", .0.display())]
     NoPhotograph(PathBuf, #[source] io::Error),
     #[error("cannot write `{}`", .0.display())]

@@ -19,7 +19,6 @@ pub(crate) fn read(keys_folder: &Path) -> BTreeSet<UnitId> {
     text.lines().flat_map(UnitId::parse).collect()
 }
 
-/// Adds units to the list in the folder `keys_folder`.
 pub fn mark_played<'u>(
     keys_folder: &Path,
     units: impl Iterator<Item = &'u UnitId>,

@@ -75,7 +75,6 @@ impl Candidacy {
         self.blockers.send_modify(|it| it.has_torn_log = true);
     }
 
-    /// Records that a torn log is complete again.
     pub(crate) fn set_repaired(&self) {
         self.blockers.send_modify(|it| it.has_torn_log = false);
     }

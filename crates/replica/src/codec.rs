@@ -17,7 +17,6 @@ pub const MAX_COMMAND_BYTES: usize = 15 * 1024 * 1024;
 /// Why bytes are not a valid command, or a command cannot be encoded.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum CodecError {
-    /// Not a protobuf message of this type.
     #[error("not a `tally.log.v1.Command`: {0}")]
     Malformed(#[from] prost::DecodeError),
     /// The act is missing, or it is one of a later version.
@@ -33,7 +32,6 @@ pub struct DecodedEntry {
     /// the ledger refuses. Releases without headquarters refuse it as well, so the state without
     /// leaves stays the same on all nodes.
     pub command: Command,
-    /// The command for headquarters, if there is one.
     pub headquarters: Option<Bytes>,
     /// The rule level for the entries after this one, if this one raises it.
     pub rule_level: Option<RuleLevel>,

@@ -19,7 +19,6 @@ pub struct ReplicaConfig {
     pub seed: u64,
     /// A name for the cluster in log lines; the election's id.
     pub cluster: String,
-    /// Where blocking work is done.
     pub blocking: BlockingExecutor,
     /// Accepts a log whose end a power cut tore off, and votes at once. An operator sets this if so
     /// many other nodes are torn as well, or lost, that this one cannot recover from them.
@@ -65,7 +64,6 @@ pub struct ReplicaConfig {
     /// How long a change of the membership may take, both its entries included.
     pub membership_deadline: Duration,
 
-    /// Most entries in one append request.
     pub max_request_entries: u64,
     /// Most bytes of entries in one append request. A single larger entry is still sent.
     pub max_append_bytes: usize,

@@ -4,7 +4,6 @@
 
 use std::fmt::Display;
 
-/// An error that the caller of a replica must handle.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum Error {
     /// This node does not lead, so nothing was proposed. Call the node in `hint`, once.

@@ -109,11 +109,9 @@ pub(crate) fn missing_entry<L: Log, S: State>(log: &L, state: &S) -> Result<Opti
     Ok(purged.filter(|purged| applied < Some(purged.index)))
 }
 
-/// Why no snapshot came from a member.
 enum FetchFailure {
     /// The member sent none, or an unusable one.
     Peer(String),
-    /// This node itself failed.
     Local(Error),
 }
 

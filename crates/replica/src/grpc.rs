@@ -47,7 +47,6 @@ pub fn server() -> Server {
 
 /// The election's genesis, as 44 characters of base64.
 const GENESIS: &str = "tally-genesis";
-/// The caller's ordinal.
 const FROM: &str = "tally-from";
 /// The ordinal of the node the caller means to reach.
 const TO: &str = "tally-to";

@@ -92,7 +92,6 @@ impl<S: State> Inbound<S> {
         self.ordinal
     }
 
-    /// Handles a candidate's request for a vote.
     pub async fn vote(
         &self,
         from: u64,

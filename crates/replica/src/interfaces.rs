@@ -28,7 +28,6 @@ pub struct Record {
     pub bytes: Bytes,
 }
 
-/// The first and last position of a log.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Bounds {
     /// The encoded log id of the last purge. All records up to that position were removed.
@@ -201,7 +200,6 @@ pub trait Transport: Send + Sync + 'static {
     fn peer(&self, ordinal: u64, node: &PeerNode, lane: Lane) -> Self::Peer;
 }
 
-/// Why a peer did not answer.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum PeerFailure {
     /// No connection, or it was refused. An immediate retry is pointless.
@@ -221,7 +219,6 @@ impl PeerFailure {
     }
 }
 
-/// The frames of a snapshot, as they arrive.
 pub type SnapshotFrames = BoxStream<'static, Result<raft::SnapshotFrame, PeerFailure>>;
 
 /// The answers to a stream of append requests, in the order of the requests.

@@ -110,7 +110,6 @@ impl<S: State> Replica<S> {
     }
 }
 
-/// Why `target` cannot take over from `leader`.
 fn takeover_problem(links: &LinkMap, leader: u64, target: u64) -> Option<&'static str> {
     if links.is_cut_off(target) || links.probes_fail(leader, target) {
         Some("it does not respond, or its links to the other nodes are broken")

@@ -53,7 +53,6 @@ pub(crate) fn check_initial(ordinal: u64, nodes: &BTreeMap<u64, PeerNode>) -> Re
     Ok(())
 }
 
-/// What makes a membership from a peer invalid, if anything.
 pub(crate) fn find_problem(membership: &Membership) -> Option<&'static str> {
     let count = membership.nodes().count();
     if count == 0 || count > MAX_NODES {

@@ -20,11 +20,9 @@ use crate::peer_node::PeerNode;
 use crate::types::LogId;
 use crate::{Replica, ReplicaStatus, Role};
 
-/// What happens to a voter that loses its vote.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum FormerVoter {
     Remove,
-    /// It stays a member without a vote.
     KeepAsLearner,
 }
 
@@ -81,7 +79,6 @@ impl<S: State> Replica<S> {
         self.change(expected_index, change, keep_as_learner).await
     }
 
-    /// Removes a node without a vote.
     pub async fn remove_learner(&self, expected_index: u64, ordinal: u64) -> Result<(), Error> {
         let status = self.leader_status()?;
         if !status.members.nodes.contains_key(&ordinal) {

@@ -135,7 +135,6 @@ pub(crate) struct PeerLink<P, S> {
 }
 
 impl<P, S> PeerLink<P, S> {
-    /// Waits for an answer, at most for `limit`.
     async fn with_timeout<R>(
         &self,
         limit: Duration,

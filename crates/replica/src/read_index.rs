@@ -14,7 +14,6 @@ const MIN_INTERVAL: Duration = Duration::from_millis(20);
 /// The shared rounds of one request whose answers are of type `T`.
 #[derive(Debug)]
 pub struct CoalescedReadIndex<T> {
-    /// How many callers have arrived.
     arrivals: AtomicU64,
     last_round: Mutex<Option<Round<T>>>,
 }

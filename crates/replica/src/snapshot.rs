@@ -303,7 +303,6 @@ struct SnapshotReceiver<I> {
 }
 
 struct OpenFile {
-    /// Bytes still to come.
     remaining: u64,
     hash: Sha256,
 }

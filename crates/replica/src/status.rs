@@ -17,7 +17,6 @@ use crate::state_machine::Raft;
 use crate::trace::Event;
 use crate::types::{LogId, Metrics};
 
-/// A node's current role in the cluster.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Role {
     /// It orders the commands.
@@ -60,7 +59,6 @@ pub struct ReplicaStatus {
     pub quorum_ack_ms_ago: Option<u64>,
     /// On the leader: milliseconds since each other node last answered.
     pub answered_ms_ago: BTreeMap<u64, Option<u64>>,
-    /// Why the replica has stopped, if it failed.
     pub failure: Option<String>,
 }
 

@@ -50,7 +50,6 @@ pub(crate) struct CommandBytes(pub(crate) Bytes);
 pub(crate) enum Reply {
     /// A blank entry or a membership, which the ledger does not see.
     Nothing,
-    /// A command, with the ledger's outcome.
     Outcome(Outcome),
     Headquarters(DeskReply),
 }

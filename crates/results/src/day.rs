@@ -24,7 +24,6 @@ const END_SECONDS: u64 = 253_402_300_800;
 
 const SECONDS_PER_DAY: u64 = 86_400;
 
-/// The largest offset of a local time from UTC.
 const MAX_OFFSET_SECONDS: i32 = 14 * 3600;
 
 impl Day {
@@ -84,7 +83,6 @@ impl Moment {
         Self::from_unix(time.as_second().try_into().ok()?)
     }
 
-    /// Its Unix seconds.
     pub const fn unix_seconds(self) -> u64 {
         self.0
     }

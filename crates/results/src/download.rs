@@ -11,7 +11,6 @@ pub enum Download {
     Press,
 }
 
-/// Why a file is not offered.
 #[derive(Debug, thiserror::Error)]
 pub enum DownloadFault {
     /// A format for programs failed its check.

@@ -32,7 +32,6 @@ words! {
         /// Live or rehearsal.
         Mode "mode",
         Day "day",
-        /// When the file was made.
         Generated "generated",
         LogSize "log_size",
         LogRoot "log_root",

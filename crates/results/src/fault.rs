@@ -22,13 +22,10 @@ pub struct ExportFault {
 pub enum Difference {
     #[error("`{meant}` is missing")]
     Missing { meant: String },
-    /// The file contains something that was not published.
     #[error("`{written}` was never published")]
     Unexpected { written: String },
-    /// The text in the file is different.
     #[error("the file has `{written}` instead of `{meant}`")]
     Differs { written: String, meant: String },
-    /// The file contains it more than once.
     #[error("is written twice")]
     Twice,
     #[error("cannot be read: {0}")]

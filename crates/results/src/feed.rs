@@ -48,13 +48,10 @@ words! {
         /// It is no longer verified or under review.
         Received "received",
         Disputed "disputed",
-        /// A dispute was answered.
         Answered "answered",
         Recanvassed "recanvassed",
         Recounted "recounted",
-        /// Its figures were released.
         Released "released",
-        /// Its figures were withheld.
         Withheld "withheld",
         /// The attendance of its pool changed, and with it the worth of its delegates (R9).
         PoolMoved "pool_moved",

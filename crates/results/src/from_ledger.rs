@@ -21,7 +21,6 @@ pub struct PublicationInfo {
     pub issuer: Issuer,
     /// The day of the caucuses in the local calendar.
     pub day: Day,
-    /// When the publication is created.
     pub generated: Moment,
     pub build: String,
 }

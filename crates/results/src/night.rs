@@ -12,7 +12,6 @@ use receipt::leaf::{Scope, StatedReason};
 
 use crate::publication::{Figures, Head, LogHead, Mark, ShownReport, UnitRow};
 
-/// Which reports the results include.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Visibility {
     /// Those that the publishers have released.

@@ -5,9 +5,7 @@ use std::fmt;
 use caucus::words;
 
 words! {
-    /// The kind of a place.
     pub(crate) Level {
-        /// The whole publication.
         Document "publication",
         State "state",
         District "district",

@@ -46,7 +46,6 @@ const EXTRA_HEADINGS: [&str; 6] = [
     "Final",
 ];
 
-/// Why the file is not offered.
 #[derive(Debug, thiserror::Error)]
 pub enum PressFault {
     /// It cannot be written or read as a table.

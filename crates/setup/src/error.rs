@@ -3,7 +3,6 @@
 use caucus::UnitId;
 use tlog::{Limits, NoteError};
 
-/// Why an election cannot be made from a plan.
 #[derive(Debug, thiserror::Error)]
 pub enum Error {
     #[error("unit `{0}` belongs to a pool that the rules do not have")]

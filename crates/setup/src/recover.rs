@@ -18,7 +18,6 @@ pub struct RecoveryVersion {
     pub policies: [String; 2],
 }
 
-/// Why this version cannot be made.
 #[derive(Debug, thiserror::Error)]
 pub enum RecoverError {
     #[error("the recovered leaves do not begin with the first manifest of this election")]

@@ -39,20 +39,17 @@ pub struct WrittenPaths {
     pub bundle: PathBuf,
 }
 
-/// Why the folder was not written completely.
 #[derive(Debug, thiserror::Error)]
 pub enum WriteError {
     /// The folder is not empty. Keys are never overwritten.
     #[error("`{}` is not empty", .0.display())]
     NotEmpty(PathBuf),
-    /// A file could not be written.
     #[error("write `{}`", .path.display())]
     Disk {
         path: PathBuf,
         #[source]
         source: io::Error,
     },
-    /// A certificate could not be made.
     #[error("make the certificates")]
     Certificate(#[from] certificate::Error),
 }

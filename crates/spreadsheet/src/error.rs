@@ -49,7 +49,6 @@ impl fmt::Display for SkippedLines {
     }
 }
 
-/// Why a release cannot be read.
 #[derive(Debug, thiserror::Error)]
 pub enum TableError {
     /// A file or folder does not exist or cannot be read.
@@ -91,12 +90,10 @@ pub enum TableError {
         /// What does not fit.
         what: String,
     },
-    /// A field is not valid.
     #[error("{}; {}", printable::line(&format!("{place}: {wrong}")), .wrong.advice())]
     Field { place: Location, wrong: FieldError },
 }
 
-/// Why a workbook gives no table.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum WorkbookError {
     #[error(
@@ -163,7 +160,6 @@ pub enum FieldError {
     RowTooShort,
     #[error("the row has more fields than the header")]
     RowTooLong,
-    /// A count that is below zero.
     #[error("`{0}` is negative")]
     Negative(String),
     /// A count above the maximum that a sheet can contain.

@@ -267,7 +267,6 @@ let lines = lines.join(", ");
     }
 }
 
-/// Whether a file's name says that it is a table.
 pub fn is_table(path: &Path) -> bool {
     let extension = path.extension().unwrap_or_default();
     let is_extension = |known| extension.eq_ignore_ascii_case(known);

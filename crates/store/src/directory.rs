@@ -174,7 +174,6 @@ impl DataDir {
             .collect())
     }
 
-    /// How much space is left on the file system.
     pub fn space(&self) -> Result<DiskSpace, Error> {
         let stats = statvfs(&self.root)
             .map_err(|error| Error::file("read the free space of", &self.root, error.into()))?;

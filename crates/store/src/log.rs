@@ -82,7 +82,6 @@ pub struct PurgePoint {
 /// The ends of the log as accepted, which may be ahead of what is durable.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Bounds {
-    /// The end of the purged part, if any.
     pub purged: Option<PurgePoint>,
     /// The last entry, or the last purged one if there is no entry; `None` for a log never written.
     pub last: Option<Position>,
@@ -344,7 +343,6 @@ impl LogDb {
             .store(true, Ordering::Relaxed);
     }
 
-    /// Why the writer stopped, if it has.
     pub fn stop_reason(&self) -> Option<String> {
         self.shared.stop_reason()
     }

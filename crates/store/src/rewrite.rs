@@ -16,7 +16,6 @@ use crate::files;
 /// How long to wait for readers of old rows, and for the removal of old files.
 const WAIT_TIMEOUT: Duration = Duration::from_secs(10);
 
-/// The pause between two checks.
 const POLL_PAUSE: Duration = Duration::from_millis(10);
 
 /// RocksDB's property with the number of the last change that the oldest snapshot includes; 0 without a snapshot.

@@ -73,7 +73,6 @@ struct Args {
     name: KeyName,
 }
 
-/// Why a witness does not run.
 #[derive(Debug, thiserror::Error)]
 enum StartFailure {
     #[error("read `{0}`")]

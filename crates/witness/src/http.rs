@@ -35,7 +35,6 @@ use super::service::{WitnessReply, WitnessService};
 /// How many bodies are read at the same time; further requests get the answer 503. A log sends one
 /// request at a time.
 const MAX_BODIES: usize = 8;
-/// How long a body may take to arrive.
 const BODY_TIMEOUT: Duration = Duration::from_secs(10);
 /// The media type of a 409's body, by the specification.
 const SIZE_TYPE: &str = "text/x.tlog.size";

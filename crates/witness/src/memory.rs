@@ -35,7 +35,6 @@ const LOCK: &str = "lock";
 const MAX_CONTRADICTIONS: usize = 64;
 const CONTRADICTION: &str = "contradiction-";
 
-/// Why a witness's memory cannot be used.
 #[derive(Debug, thiserror::Error)]
 pub enum MemoryError {
     #[error("use the witness's folder")]

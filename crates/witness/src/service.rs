@@ -11,7 +11,6 @@ use super::pin::FollowedLog;
 pub enum WitnessReply {
     /// This witness's line.
     Cosigned(SignatureLine),
-    /// The body is not a valid request.
     Malformed(RequestError),
     Declined(Decline),
     /// This witness signs nothing more until a person has checked it. The text says why.

@@ -110,7 +110,6 @@ impl Panel {
         self
     }
 
-    /// Sets the number of digits after the point.
     pub(crate) const fn decimals(mut self, decimals: u8) -> Self {
         self.decimals = Some(decimals);
         self

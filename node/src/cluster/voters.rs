@@ -13,7 +13,6 @@ use crate::orders::manifest_members::ManifestMembers;
 use crate::orders::members::{change, cluster_status};
 use crate::process::tasks::every;
 
-/// The interval between two checks.
 const PERIOD: Duration = Duration::from_secs(1);
 
 /// Checks the voters every second.

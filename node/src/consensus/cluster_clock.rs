@@ -38,7 +38,6 @@ impl Core {
             .map_or_else(|| self.clock.millis(), to_millis)
     }
 
-    /// [`Self::now`] in whole seconds.
     pub(crate) fn now_seconds(&self) -> u64 {
         self.now().get() / 1_000
     }
@@ -101,7 +100,6 @@ impl PeerClocks {
         }
     }
 
-    /// How long ago a peer last sent its time.
     pub(crate) fn last_contact_age(&self, peer: u64, uptime: Duration) -> Option<Duration> {
         self.samples.get(&peer).map(|sample| sample.age(uptime))
     }

@@ -56,7 +56,6 @@ impl<A> ForwardAnswer<A> {
     }
 }
 
-/// The client for the other nodes.
 #[derive(Debug)]
 pub(crate) struct PeerCalls {
     transport: Arc<GrpcTransport>,

@@ -108,7 +108,6 @@ pub(crate) enum InsertResult {
     Known,
 }
 
-/// A checkpoint could not be kept.
 #[derive(Debug, thiserror::Error)]
 pub(crate) enum InsertError {
     #[error("a checkpoint of size {size} with another root is published already")]

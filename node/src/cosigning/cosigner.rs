@@ -79,7 +79,6 @@ struct CosignerMemory {
     flush_start: Option<Instant>,
     /// When this process last signed a new tree.
     signed_at: Option<Instant>,
-    /// Why this node no longer signs.
     stopped: Option<CosigningStop>,
 }
 
@@ -92,10 +91,8 @@ pub enum SignOutcome {
     Stopped,
 }
 
-/// The request could not be decided.
 #[derive(Debug, thiserror::Error)]
 pub enum CosignError {
-    /// The tree cannot be read.
     #[error(transparent)]
     Tree(#[from] Fault),
     /// The decision could not be made durable, so nothing was signed.
@@ -259,7 +256,6 @@ impl<F: ChecksummedFile> Cosigner<F> {
         start.map_or(Duration::ZERO, |start| start.elapsed())
     }
 
-    /// How long ago this process last signed a new tree.
     pub(crate) fn signature_age(&self) -> Option<Duration> {
         self.memory.lock().signed_at.map(|at| at.elapsed())
     }

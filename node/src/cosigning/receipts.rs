@@ -15,7 +15,6 @@ use crate::consensus::read_barrier;
 use crate::cosigning::checkpoints::log_if_unreadable;
 use crate::{Core, ReadError, ReadPriority};
 
-/// The result of looking for a leaf's receipt.
 #[derive(Debug)]
 pub(crate) enum ReceiptLookup {
     /// The `.tlog-proof` file.

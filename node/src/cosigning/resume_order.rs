@@ -20,7 +20,6 @@ use crate::process::blocking;
 /// administrator's program waits for an answer.
 const COMPARE_TIMEOUT: Duration = Duration::from_secs(8);
 
-/// The pause between two comparisons.
 const RETRY_PAUSE: Duration = Duration::from_millis(250);
 
 /// Resumes cosigning on this node if its state equals that of a majority.

@@ -71,7 +71,6 @@ impl StopKind {
         matches!(self, Self::OtherState)
     }
 
-    /// How an operator fixes the problem.
     pub const fn advice(self) -> &'static str {
         match self {
             Self::OtherState => {

@@ -29,7 +29,6 @@ const SUCCESS_PAUSE: Duration = Duration::from_millis(250);
 /// The pause after a failed request, and the longest that it grows to.
 const MIN_RETRY_PAUSE: Duration = Duration::from_millis(500);
 const MAX_RETRY_PAUSE: Duration = Duration::from_secs(5);
-/// How long a witness may take to answer.
 const REQUEST_TIMEOUT: Duration = Duration::from_secs(5);
 /// The largest answer that is read, in bytes. An answer is a few signature lines.
 const MAX_RESPONSE_BYTES: usize = 16 * 1024;
@@ -49,7 +48,6 @@ pub(crate) struct WitnessClient {
     suspects_split_view: bool,
 }
 
-/// Why a witness did not sign.
 #[derive(Debug, thiserror::Error)]
 enum WitnessError {
     #[error("the request failed: {0}")]

@@ -14,7 +14,6 @@ use crate::orders::allowed_builds::AllowedBuilds;
 use crate::process::fatal_error::FatalError;
 use crate::submission::RecoveryGate;
 
-/// The files and databases of a node.
 #[derive(Debug)]
 pub(crate) struct Disk {
     pub(crate) directory: DataDir,
@@ -27,7 +26,6 @@ pub(crate) struct Disk {
     pub(crate) allowed_builds: AllowedBuilds,
     pub(crate) log: Arc<LogDb>,
     pub(crate) state: Arc<RocksState>,
-    /// The public halves of this node's keys.
     pub(crate) public_keys: PublicKeys,
     pub(crate) cosigner: Cosigner,
     pub(crate) checkpoints: Checkpoints,

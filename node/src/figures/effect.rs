@@ -28,7 +28,6 @@ use warnings::WarningList;
 
 const MAX_UNITS: usize = 20;
 
-/// The act that a caller asks about.
 #[derive(derive_more::Debug, Clone, Default)]
 pub(crate) struct EffectQuery {
     /// `None` asks for the state.

@@ -23,7 +23,6 @@ const PACE_WINDOW_SECONDS: u64 = 10 * 60;
 /// The history of the log up to `size`.
 #[derive(Debug, Clone, Default)]
 pub(crate) struct Timeline {
-    /// The number of leaves that it covers.
     pub(crate) size: TreeSize,
     moments: Vec<Moment>,
     /// The progress of each contest, by the time of the moment. Empty in an election without contests.

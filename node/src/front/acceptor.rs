@@ -22,7 +22,6 @@ use super::proxy::{self, ConnectionOrigin};
 use crate::config::Proxies;
 use crate::identity::tls::TlsIdentity;
 
-/// How long a client may take for its TLS handshake.
 const HANDSHAKE_TIMEOUT: Duration = Duration::from_secs(5);
 
 #[derive(Debug, Clone)]

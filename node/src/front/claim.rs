@@ -128,7 +128,6 @@ fn note_from_json(body: &[u8]) -> Result<Bytes, Problem> {
     Ok(wrapped.note.into())
 }
 
-/// Whether the content type of a request is JSON.
 fn is_json(headers: &HeaderMap) -> bool {
     headers
         .get(header::CONTENT_TYPE)

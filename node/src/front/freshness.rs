@@ -14,7 +14,6 @@ use crate::consensus::read_barrier;
 /// How long a leader's confirmation lasts. Nodes get one twice a second, and this outlasts an election of a leader.
 const MAX_AGE: Duration = Duration::from_secs(4);
 
-/// How often an open stream checks its node.
 const STREAM_CHECK_INTERVAL: Duration = Duration::from_secs(1);
 
 /// The state that a caller accepts. Admission adds it to every request that it has checked.

@@ -48,7 +48,6 @@ const HEADERS_TIMEOUT: Duration = Duration::from_secs(30);
 /// If a client sends nothing for this long, the node checks with a ping whether the client is still there.
 pub(crate) const PING_INTERVAL: Duration = Duration::from_secs(20);
 
-/// How long the client may take to answer the ping.
 pub(crate) const PING_TIMEOUT: Duration = Duration::from_secs(10);
 
 /// How long a new connection may take until its first call. This includes the handshake.
@@ -63,7 +62,6 @@ const MAX_OPERATIONS_CONNECTIONS: usize = 64;
 /// Connections from browsers on this machine. Each page uses six.
 const MAX_PAGES_CONNECTIONS: usize = 1_024;
 
-/// The interval between two checks for idle connections.
 const SWEEP_INTERVAL: Duration = Duration::from_secs(1);
 
 impl Listeners {

@@ -36,7 +36,6 @@ pub(crate) fn is_own_page(
     })
 }
 
-/// An address without its port.
 fn host_of(address: &str) -> &str {
     match address.rsplit_once(':') {
         Some((host, port)) if port.bytes().all(|byte| byte.is_ascii_digit()) => host,

@@ -29,7 +29,6 @@ const LIMITS: ConnectionLimits = ConnectionLimits {
     idle_timeout: Duration::from_mins(1),
 };
 
-/// How long a TLS handshake may take.
 const HANDSHAKE_TIMEOUT: Duration = Duration::from_secs(3);
 
 /// Connections with a finished handshake that wait to be served.

@@ -16,7 +16,6 @@ use tokio::time::timeout;
 
 use crate::config::Proxies;
 
-/// How long a proxy may take to send the header.
 const HEADER_TIMEOUT: Duration = Duration::from_secs(5);
 
 /// The shortest possible header: `PROXY UNKNOWN` with the end of its line.

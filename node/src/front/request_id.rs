@@ -8,7 +8,6 @@ use axum::http::{HeaderMap, HeaderName, HeaderValue};
 /// The header for the id, in requests from proxies and in responses.
 pub(crate) const REQUEST_ID: HeaderName = HeaderName::from_static("x-request-id");
 
-/// The longest id that is accepted from a caller.
 const MAX_LENGTH: usize = 64;
 
 #[derive(Debug)]

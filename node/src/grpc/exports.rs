@@ -13,7 +13,6 @@ use crate::figures::contest::{self, ContestNames};
 use crate::figures::export_cache::ExportSet;
 use crate::grpc::status;
 
-/// The number of file bytes in one message.
 const CHUNK_BYTES: usize = 256 * 1024;
 
 #[tonic::async_trait]

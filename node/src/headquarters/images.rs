@@ -18,7 +18,6 @@ use crate::process::node_error::error_chain;
 use crate::submission::RecordError;
 use crate::{Core, ReadError};
 
-/// The interval between two checks for missing images.
 const CHECK_INTERVAL: Duration = Duration::from_secs(5);
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -49,7 +48,6 @@ pub(crate) enum ImageError {
     /// This node or its cluster cannot record the image.
     #[error(transparent)]
     Record(#[from] RecordError),
-    /// The state cannot be read.
     #[error(transparent)]
     Read(#[from] ReadError),
 }

@@ -109,7 +109,6 @@ impl Route {
         Self { security, ..self }
     }
 
-    /// Adds an optional query parameter.
     pub(super) fn query(
         mut self,
         name: &'static str,

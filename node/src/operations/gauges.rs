@@ -21,7 +21,6 @@ const MAX_SILENCE_MS: u64 = 1_000;
 /// For how long before the caucuses begin the chairs are counted. That reads every precinct, so it stops for the night.
 const CHAIR_COUNT_SECONDS: u64 = 14 * 86_400;
 
-/// Sets every gauge to its current value.
 pub(crate) async fn measure(core: &Arc<Core>) {
     let metrics = &core.metrics;
     let status = core.replica.status();

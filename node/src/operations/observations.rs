@@ -82,7 +82,6 @@ impl Observations {
         self.peers_with_excluded_build.contains(&peer)
     }
 
-    /// Records the highest rule level that a node supports.
     pub(crate) fn record_rule_level(&mut self, peer: u64, level: RuleLevel, now: Duration) {
         self.rule_levels.insert(peer, (level, now));
     }

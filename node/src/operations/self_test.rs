@@ -28,7 +28,6 @@ const TEST_TIMEOUT: Duration = Duration::from_millis(2_500);
 /// The shortest time between the starts of two tests. Any caller may ask for one, and each costs an entry of the log.
 const MIN_GAP: Duration = Duration::from_millis(500);
 
-/// The pause before a step is tried again.
 const RETRY_PAUSE: Duration = Duration::from_millis(50);
 
 /// Stands in for the cosigner's record, whose lock every receipt needs.

@@ -165,7 +165,6 @@ fn parse_unexpired(core: &Core, bytes: &[u8]) -> Result<(Order, SignedNote), Ord
     Ok((order, note))
 }
 
-/// Reads an order of this election.
 fn parse_order(core: &Core, bytes: &[u8]) -> Result<(Order, SignedNote), OrderRefusal> {
     let note = SignedNote::parse(bytes).map_err(|error| malformed(error.to_string()))?;
     let order = Order::parse(note.text()).map_err(|error| malformed(error.to_string()))?;

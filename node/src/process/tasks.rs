@@ -13,7 +13,6 @@ use tokio_util::sync::CancellationToken;
 use crate::process::fatal_error::FatalError;
 use crate::process::node_error::NodeError;
 
-/// How long a task may take to stop.
 const STOP_TIMEOUT: Duration = Duration::from_secs(5);
 
 #[derive(Debug)]

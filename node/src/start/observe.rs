@@ -11,7 +11,6 @@ use crate::operations::{gauges, readiness};
 use crate::process::tasks::every;
 use crate::{Core, NodeError, grpc};
 
-/// The interval between two checks.
 const PERIOD: Duration = Duration::from_millis(500);
 
 /// Checks for as long as the node runs.

@@ -22,11 +22,9 @@ const BUCKET_SECONDS: [f64; 16] = [
 /// Registers metrics; the first failure stops the construction.
 pub(crate) struct Builder<'r>(pub(crate) &'r Registry);
 
-/// A number that only increases.
 #[derive(Debug, Clone)]
 pub struct Counter(IntCounter);
 
-/// The current value of a whole number.
 #[derive(Debug, Clone)]
 pub struct Gauge(IntGauge);
 

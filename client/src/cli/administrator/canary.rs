@@ -271,7 +271,6 @@ impl Reporter<'_> {
     }
 }
 
-/// The verified receipt, or the reason why there is none.
 fn receipt_of(delivery: Delivery<Receipt>) -> CliResult<Receipt> {
     match delivery {
         Delivery::Receipted(receipted) => Ok(receipted.receipt),

@@ -29,7 +29,6 @@ use tlog::{Checkpoint, Hash, SignedCheckpoint, TreeSize, UnixSeconds};
 
 use crate::cli::shared::{current_report, warn};
 
-/// The pause between two checks.
 const CHECK_INTERVAL: Duration = Duration::from_secs(2);
 
 #[derive(Debug)]
@@ -43,7 +42,6 @@ pub(crate) struct LogMonitor {
     saved_record: Option<Record>,
 }
 
-/// The content of the file.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
 struct Record {
     /// More than one only after a loss. Each stays until a recovery has replaced its log.

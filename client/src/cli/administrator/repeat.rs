@@ -15,7 +15,6 @@ use crate::cli::shared::{CliResult, Exit, Output};
 /// The content type of Prometheus' text format.
 const METRICS_TYPE: &str = "text/plain; version=0.0.4; charset=utf-8";
 
-/// The results so far.
 #[derive(Debug, Default)]
 pub(super) struct RunStats {
     pub(super) succeeded: u64,

@@ -32,7 +32,6 @@ pub(crate) struct ShowStatus {
     network: NetworkFlags,
 }
 
-/// The status of every node, and the problems.
 pub(super) struct StatusReport {
     view: View,
     verdict: Verdict,

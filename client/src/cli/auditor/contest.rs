@@ -36,7 +36,6 @@ impl ContestFlag {
         ))
     }
 
-    /// `text`, followed by the [hint](Self::hint).
     pub(crate) fn with_hint(&self, text: String, shown_id: &str, others: &[ContestName]) -> String {
         match self.hint(shown_id, others) {
             Some(hint) => format!("{text}\n\n{hint}"),

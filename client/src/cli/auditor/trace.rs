@@ -68,13 +68,13 @@ enum ReceiptState {
     Pending,
     /// The receipt was fetched, but there was no bundle to verify it.
     NotVerified,
-    /// The receipt is valid.
     Verified {
         code: String,
         cosigned_by: Vec<String>,
     },
-    /// The receipt is not valid.
-    Invalid { why: String },
+    Invalid {
+        why: String,
+    },
 }
 
 impl Trace {

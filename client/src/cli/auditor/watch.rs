@@ -116,7 +116,6 @@ impl Watch {
     }
 }
 
-/// The changes that were shown so far.
 #[derive(Default)]
 struct ShownChanges {
     changes: u64,

@@ -63,7 +63,6 @@ enum Audience {
     Volunteers,
 }
 
-/// The names and addresses printed on the sheets.
 struct GuideInputs {
     election: String,
     results_url: String,

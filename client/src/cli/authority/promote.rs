@@ -66,7 +66,6 @@ pub(crate) struct PromoteRehearsal {
     protections: ProtectionOptions,
 }
 
-/// The addresses in a node's configuration.
 #[derive(Deserialize)]
 struct Addresses {
     api: Listener,

@@ -199,7 +199,6 @@ async fn contests_text(
     Ok(texts.join("\n\n"))
 }
 
-/// The failure if there are no current totals to certify.
 fn no_totals_failure(what: &str) -> CliError {
     CliError::usage(what).advise(warnings::CLOSE_FIRST)
 }

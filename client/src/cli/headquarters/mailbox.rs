@@ -19,7 +19,6 @@ use crate::cli::shared::args::NetworkAndBundleFlags;
 use crate::cli::shared::{CliResult, Exit, OrFail, Output, ReadKeyFlag, causes, secrets, warn};
 use poll::{PollError, Poller};
 
-/// The pause between two checks of the mailbox.
 const POLL_INTERVAL: Duration = Duration::from_secs(10);
 
 /// Bring photographs from a mailbox to headquarters: one item for each message.

@@ -18,7 +18,6 @@ use crate::cli::shared::{Advise, CliResult, Exit, NetworkAndBundleFlags, OrFail,
 /// The PIN of the program. Its card is in a file, so a secret PIN would protect nothing.
 const MAILBOX_PIN: &str = "0000";
 
-/// A signed-in connection to headquarters.
 pub(super) struct Uploader {
     pub(super) desks: DeskClient,
     pub(super) election: Arc<Election>,

@@ -186,7 +186,6 @@ pub(crate) struct RetryFlag {
 }
 
 impl RetryFlag {
-    /// The schedule of retries within these seconds.
     pub(crate) fn schedule(self) -> RetrySchedule {
         RetrySchedule {
             budget: Duration::from_secs(self.wait),

@@ -107,7 +107,6 @@ impl Dialogue {
     }
 }
 
-/// One answer to [`Dialogue::choose`].
 pub(crate) struct Alternative<T> {
     pub(crate) value: T,
     /// The option that gives this answer, such as `--night vote`.

@@ -4,14 +4,12 @@ use std::process::ExitCode;
 
 use serde::Serialize;
 
-/// How a command ended.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize)]
 #[serde(into = "u8")]
 #[repr(u8)]
 pub(crate) enum Exit {
     #[default]
     Done = 0,
-    /// The command failed; the message says why.
     Failed = 1,
     /// The command line, a file given to it or the sheet is wrong; nothing was sent.
     Usage = 2,
@@ -32,7 +30,6 @@ pub(crate) enum Exit {
 }
 
 impl Exit {
-    /// [`Exit::Done`] if `is_ok`, else this exit.
     pub(crate) const fn or_done_if(self, is_ok: bool) -> Exit {
         if is_ok { Exit::Done } else { self }
     }

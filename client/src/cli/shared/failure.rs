@@ -25,7 +25,6 @@ pub(crate) struct CliError {
 pub(crate) type CliResult<T = Exit> = Result<T, CliError>;
 
 impl CliError {
-    /// A failure without causes.
     pub(crate) fn new(exit: Exit, what: impl Into<String>) -> CliError {
         CliError {
             exit,
@@ -75,7 +74,6 @@ impl CliError {
         self
     }
 
-    /// Sets what to do next.
     #[must_use]
     pub(crate) fn advise(mut self, advice: impl Into<String>) -> CliError {
         self.advice = Some(advice.into());
@@ -105,9 +103,7 @@ impl<T, E: Error> OrFail<T> for Result<T, E> {
     }
 }
 
-/// Adds advice to an outcome that may be a failure.
 pub(crate) trait Advise {
-    /// See [`CliError::advise`].
     #[must_use]
     fn advise(self, advice: impl Into<String>) -> Self;
 }

@@ -24,7 +24,6 @@ pub(crate) struct Output {
     pub(crate) is_nested_command: bool,
 }
 
-/// A JSON object with the name of its schema.
 #[derive(Serialize)]
 struct WithSchema<'a, T> {
     schema: &'a str,

@@ -12,7 +12,6 @@ use dialoguer::{Input, Select};
 
 use super::{CliError, CliResult, Exit, OrFail, Output, describe, remarks};
 
-/// The source of answers.
 pub(crate) trait Prompter {
     /// Asks for a number. `default` is the earlier answer.
     fn number(&mut self, question: &str, default: Option<i64>) -> CliResult<i64>;

@@ -290,7 +290,6 @@ fn passphrase_needed(path: &Path, file: &KeyFile) -> CliError {
         .advise("give --passphrase-file FILE, or run the command at a terminal")
 }
 
-/// Why a key file cannot be used.
 pub(crate) fn key_file_error(path: &Path, error: &keyfile::Error) -> CliError {
     let file_name = path.display();
     match error {

@@ -17,7 +17,6 @@ pub(crate) const SIGN_TOGETHER: &str = "give --key for each person; or use --sig
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(crate) struct NoteSigners {
     pub(crate) names: Vec<String>,
-    /// How many signatures the act needs.
     pub(crate) needed: usize,
 }
 
@@ -98,7 +97,6 @@ pub(crate) fn check(
     })
 }
 
-/// How many people must sign a leaf.
 fn needed_signatures(election: &Election, leaf: &Leaf) -> usize {
     if matches!(leaf, Leaf::Amend(_)) {
         let threshold = election.latest().manifest().authority.threshold;

@@ -203,7 +203,6 @@ pub(crate) fn embargo_failure(action: &str, notice: &str) -> CliError {
     )
 }
 
-/// The failure for a receipt that is not valid.
 pub(crate) fn invalid_receipt(file: &Path, why: String) -> CliError {
     CliError::invalid(format!("the receipt `{}` is not valid", file.display()))
         .why(why)

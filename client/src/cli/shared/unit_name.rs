@@ -5,7 +5,6 @@ use files::text::words;
 
 use super::{CliError, CliResult, Exit, SigningSession, current_report, warn};
 
-/// How many ids a message offers.
 const MAX_LISTED: usize = 8;
 
 /// The id for an id or a name, which may have its county before or behind it. An id that the roster lacks is returned
@@ -43,7 +42,6 @@ pub(crate) fn unit_id(roster: &Roster, input: &str) -> CliResult<UnitId> {
     }
 }
 
-/// As [`unit_id`], for each of these.
 pub(crate) fn unit_ids(roster: &Roster, inputs: &[String]) -> CliResult<Vec<UnitId>> {
     inputs.iter().map(|it| unit_id(roster, it)).collect()
 }
@@ -91,7 +89,6 @@ impl SigningSession {
         Ok(id)
     }
 
-    /// As [`Self::unit_id`], for an option that may be missing.
     pub(crate) async fn optional_unit_id(&self, input: Option<&str>) -> CliResult<Option<UnitId>> {
         match input {
             Some(input) => self.unit_id(input).await.map(Some),

@@ -37,7 +37,6 @@ pub use write::{BackupFacts, WriteError, write};
 
 pub use tar::tar_of_texts;
 
-/// An operation on a file or a folder failed.
 #[derive(Debug, thiserror::Error)]
 #[error("{action} `{}`", path.display())]
 pub struct DiskError {

@@ -17,7 +17,6 @@ use super::{sign_as_lists, sign_note};
 pub struct Card {
     pub number: PersonNumber,
     pub name: String,
-    /// What the person may do.
     pub role: Role,
     /// The code that is typed or scanned.
     pub code: VoucherCode,

@@ -19,7 +19,6 @@ use crate::health::observation::{MachineProbe, SiteProbe};
 use crate::health::site::WebSite;
 use crate::health::wording;
 
-/// How long a machine may take to send a page.
 const PAGE_TIMEOUT: Duration = Duration::from_secs(4);
 
 /// Checks that readers get current results at this address. The error says what they get instead.

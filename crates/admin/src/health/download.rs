@@ -9,17 +9,14 @@ use reqwest::{Client, StatusCode};
 use crate::health::browser::{Browser, describe_error, resolve, with_retry};
 use crate::health::site::WebSite;
 
-/// Files that are requested from one machine at a time.
 const PARALLEL_REQUESTS: usize = 8;
 
 /// Reading stops here. The largest script of the pages has a sixth of it.
 const MAX_FILE_BYTES: usize = 2 << 20;
 
-/// A machine's answer to the request for one file.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum FileResponse {
     File(Vec<u8>),
-    /// The machine says that it has no such file.
     Missing,
     /// This caller may not have it.
     Forbidden,

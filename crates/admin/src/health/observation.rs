@@ -186,7 +186,6 @@ pub(crate) struct AnswerCounts {
 }
 
 impl SiteProbe {
-    /// Whether the page loads from at least one machine.
     pub(crate) fn serves_page(&self) -> bool {
         self.machines.iter().flatten().any(|it| it.fault.is_none())
     }

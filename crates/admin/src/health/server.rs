@@ -18,7 +18,6 @@ const CSP: &str = "default-src 'none'; script-src 'self'; style-src 'self'; conn
                       base-uri 'none'; form-action 'none'";
 const HTML_TYPE: &str = "text/html; charset=utf-8";
 
-/// The result of a monitor's last poll. Clones share it.
 #[derive(Debug, Clone, Default)]
 pub struct LatestHealth(Arc<Mutex<Option<PollResult>>>);
 

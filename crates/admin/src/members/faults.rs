@@ -10,7 +10,6 @@ use proto::v1::NodeStatus;
 pub struct Fault<'a> {
     /// The check's name, such as `store`.
     pub name: &'a str,
-    /// Why it has not passed.
     pub cause: Cause,
     /// Whether the node is ready nevertheless.
     pub severity: Severity,

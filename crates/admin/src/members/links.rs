@@ -10,7 +10,6 @@ use proto::v1::node_status::Member;
 
 use super::{View, faults};
 
-/// What to do about broken links.
 pub const REMEDY: &str = "check the firewall for the peer port (usually 7101), and the MTU between these machines; \
                           ops/runbooks/TallyLinkBroken.md has the commands";
 

@@ -19,7 +19,6 @@ use crate::order;
 
 /// How long a node may take to carry out an order; a change of members is two entries in the log.
 const ORDER_TIMEOUT: Duration = Duration::from_secs(12);
-/// How long the nodes may take to choose a leader.
 const LEADER_CHANGE_TIMEOUT: Duration = Duration::from_secs(10);
 
 /// The controls of an administrator: the nodes, the election, and the key that signs.

@@ -20,7 +20,6 @@ use tokio_rustls::TlsConnector;
 
 use super::checkup::{Check, Verdict};
 
-/// How long a server may take to show its certificate.
 const HANDSHAKE_TIMEOUT: Duration = Duration::from_secs(3);
 
 /// Checks the certificates of these servers as browsers do. Leaves out addresses without a public name,

@@ -29,11 +29,9 @@ use tlog::{SignedNote, SignerKey};
 use super::orders::Controls;
 use super::{Error, poll_until, view, wait_for};
 
-/// How long a spare may take to replay a night.
 const REPLAY_TIMEOUT: Duration = Duration::from_mins(10);
 /// How long the spare may take to become ready after it has a vote.
 const READY_TIMEOUT: Duration = Duration::from_secs(30);
-/// How long one leaf may take to be recorded.
 const LEAF_TIMEOUT: Duration = Duration::from_secs(12);
 
 /// The name of a signed version's file in its folder.
@@ -42,9 +40,7 @@ const NOTE_FILE: &str = "manifest.note";
 /// Which node is replaced by which spare, and what this needs.
 #[derive(Debug, Clone)]
 pub struct Replacement {
-    /// The id of the node that is replaced.
     pub old_node: String,
-    /// The id of the spare.
     pub spare: String,
     /// Versions that the authority signed before the night.
     pub successors: Vec<Successor>,
@@ -62,7 +58,6 @@ pub struct Successor {
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum ReplaceStep {
-    /// The spare is receiving the log.
     Joining,
     CaughtUp,
     InForce(u64),

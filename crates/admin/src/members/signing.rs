@@ -37,7 +37,6 @@ const PENDING_ADVICE: &str = "follow ops/runbooks/TallyReceiptsPending.md";
 const CLOCK_ADVICE: &str = "set its clock (`chronyc tracking`); it then signs again by itself";
 const NETWORK_ADVICE: &str = "start all nodes, and check the network between their peer addresses";
 
-/// Why a node does not sign.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct NotSigning<'a> {
     pub reason: &'a str,

@@ -17,7 +17,6 @@ pub use proto::members::{
     MAX_LAG_ENTRIES, entries_behind, is_caught_up, is_responding, member, member_named, voters,
 };
 
-/// How long a request for the status may take.
 pub const STATUS_TIMEOUT: Duration = Duration::from_secs(3);
 
 /// The same with a test, which may take three seconds. A node that is late would count as safe to restart.

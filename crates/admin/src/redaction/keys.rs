@@ -1,6 +1,5 @@
 //! Private keys, in each form in which the product or its deployment writes them.
 
-/// Replaces a key.
 const PLACEHOLDER: &str = "[a private key was here]";
 
 /// The first and the last line of a key in PEM form.

@@ -27,7 +27,6 @@ struct ShareRow<'a> {
     delegates: Delegates,
 }
 
-/// Whether a delegate is taken or given.
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Direction {
     Take,

@@ -18,9 +18,7 @@ use crate::worksheet::Worksheet;
 /// The numbers that a unit's cells can have by its current report and its open records. Each claim may be right or wrong.
 #[derive(Debug, Clone)]
 pub struct Claims {
-    /// The least number of each cell.
     pub lowest: Worksheet,
-    /// The largest number of each cell.
     pub highest: Worksheet,
     /// Whether nothing else about the unit is open.
     pub is_complete: bool,

@@ -128,7 +128,6 @@ impl Share {
 }
 
 impl AwardRules {
-    /// The party rules that it follows.
     pub const fn variant(&self) -> AwardVariant {
         self.variant
     }

@@ -24,7 +24,6 @@ pub struct Method {
 /// The share that an answer or a candidate must reach.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct RequiredShare {
-    /// Whether exactly the share is enough.
     pub is_inclusive: bool,
     pub share: Share,
     /// The number of which it is a share.

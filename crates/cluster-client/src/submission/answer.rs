@@ -24,7 +24,6 @@ pub struct NodeRefusal {
 /// Why a node gave no usable answer. In every case the client tries another node.
 #[derive(Debug, Clone, PartialEq, Eq, derive_more::Display)]
 pub enum NodeFailure {
-    /// No connection.
     #[display("no connection ({_0})")]
     Unreachable(String),
     /// The node cannot serve now: it has no leader, it is shutting down, or the figures are under embargo.

@@ -31,7 +31,6 @@ pub struct Client {
     slow_nodes: Arc<SlowNodes>,
 }
 
-/// Pause between two fetches of the bundle.
 const REFETCH_PAUSE: Duration = Duration::from_millis(500);
 
 impl Client {

@@ -53,7 +53,6 @@ pub trait Call<T>: Future<Output = CallResult<T>> {}
 
 impl<T, F: Future<Output = CallResult<T>>> Call<T> for F {}
 
-/// How long to wait for nodes.
 #[derive(Clone, Copy)]
 struct Timeouts {
     /// After this time the next node is asked too.
@@ -99,7 +98,6 @@ impl std::str::FromStr for NodeAddress {
     }
 }
 
-/// Why there is no connection, or no usable answer.
 #[derive(Debug, thiserror::Error)]
 pub enum Error {
     #[error("no node addresses")]
@@ -480,7 +478,6 @@ pub fn election_client(channel: Channel) -> v1::election_client::ElectionClient<
         .max_encoding_message_size(MAX_ANSWER_BYTES)
 }
 
-/// Asks a node for the election's bundle.
 pub async fn get_bundle(channel: Channel) -> CallResult<v1::Bundle> {
     election_client(channel)
         .get_bundle(v1::GetBundleRequest {})

@@ -28,7 +28,6 @@ use crate::disk::{Disk, read_if_any, write_durably};
 pub struct EntryName(String);
 
 impl EntryName {
-    /// The name for this unit or act and this id.
     pub fn new(subject: &str, id: &SubmissionId) -> EntryName {
         EntryName(format!("{subject}.{id}"))
     }
@@ -48,7 +47,6 @@ impl EntryName {
     }
 }
 
-/// A stored note and its state.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Entry {
     pub name: EntryName,
@@ -100,7 +98,6 @@ pub struct UnprovenRecord {
     pub effect: Effect,
 }
 
-/// Why an operation on the outbox failed.
 #[derive(Debug, thiserror::Error)]
 pub enum Error {
     /// The disk failed. A note is sent only after it was stored.

@@ -37,7 +37,6 @@ pub trait Courier: Sync {
     ) -> impl Future<Output = Result<NodeAnswer, NodeFailure>> + Send;
 }
 
-/// The time limits and pauses of a delivery.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct RetrySchedule {
     /// How long to try before the delivery ends with [`Delivery::NotYet`].
@@ -120,7 +119,6 @@ pub struct DeliveryReceipt<T> {
     /// The unit's head, according to the node.
     pub head: Option<Head>,
     pub node: usize,
-    /// How many times the note was sent to a node.
     pub attempts: u32,
 }
 
@@ -131,7 +129,6 @@ pub struct NotYet {
     pub recorded: Option<(Effect, LeafRef)>,
     /// The last trouble with each node, by its place in the list.
     pub failures: BTreeMap<usize, NodeFailure>,
-    /// How many times the note was sent to a node.
     pub attempts: u32,
 }
 

@@ -143,7 +143,6 @@ impl<N: CellValue> Sheet<N> {
 }
 
 impl Sheet {
-    /// Converts a sheet as typed. Missing cells stay missing.
     pub fn of_raw(raw: &RawWorksheet) -> Sheet {
         let game = |tie: &RawTie| Game {
             kind: tie.kind.to_string(),
@@ -175,7 +174,6 @@ impl Sheet {
         })
     }
 
-    /// Converts a checked sheet to the file's shape.
     pub fn of(unit: &UnitId, worksheet: &Worksheet) -> Sheet {
         let mut sheet = Sheet {
             unit: unit.to_string(),

@@ -7,7 +7,6 @@ use serde::Serialize;
 
 use super::records::Records;
 
-/// Who leads in one of several contests.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize)]
 pub struct ContestLeaders {
     pub contest: String,

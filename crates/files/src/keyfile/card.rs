@@ -48,7 +48,6 @@ pub struct TypedCard {
     election: Option<[u8; 2]>,
 }
 
-/// Why a typed text is not a card.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum BadCard {
     /// Too few or too many symbols.

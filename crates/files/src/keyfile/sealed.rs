@@ -28,7 +28,6 @@ const SCRYPT_LOG_N: u8 = 15;
 pub struct SaltAndIv {
     /// Gives a different encryption key for the same passphrase.
     pub salt: [u8; 16],
-    /// The initialisation vector of the cipher.
     pub iv: [u8; 16],
 }
 

@@ -9,7 +9,6 @@ use std::os::unix::fs::MetadataExt as _;
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Priority {
     Error,
-    /// Something needs attention.
     Warning,
     Info,
     Debug,

@@ -81,7 +81,6 @@ pub fn without_exponent(text: &str) -> Option<String> {
     Some(plain.trim_end_matches('0').trim_end_matches('.').to_owned())
 }
 
-/// Whether a text has ASCII digits and nothing else.
 pub fn is_digits(text: &str) -> bool {
     !text.is_empty() && text.bytes().all(|byte| byte.is_ascii_digit())
 }

@@ -59,7 +59,6 @@ impl<T: Tables> Actor<'_, '_, T> {
         Ok(DeskReply::with_item(item.id))
     }
 
-    /// Records the caller's name and number.
     pub(crate) fn set_contact(
         &mut self,
         id: ItemId,

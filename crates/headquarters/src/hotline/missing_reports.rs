@@ -13,7 +13,6 @@ pub struct MissingReports {
     pub recent_reports: u64,
     /// The period in which they came.
     pub period: Duration,
-    /// How long one call takes.
     pub call_length: Duration,
 }
 

@@ -7,7 +7,6 @@ use std::vec::Vec;
 use crate::hotline::queue::Lane;
 use crate::hotline::simulation::{Call, ServedCall, simulate};
 
-/// The most stations that a plan considers.
 const MAX_STATIONS: u32 = 10_000;
 
 /// The expected calls, and the stations that answer them.

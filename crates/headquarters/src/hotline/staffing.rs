@@ -11,7 +11,6 @@ const CHAIRS_PER_CALL: u32 = 5;
 const CALL_LENGTH: Duration = Duration::from_mins(8);
 /// All calls come within this time.
 const CALL_PERIOD: Duration = Duration::from_hours(1);
-/// The longest time that a caller should wait.
 const MAX_WAIT: Duration = Duration::from_mins(15);
 /// One reviewer for this many precincts, to settle contradictory reports.
 const PRECINCTS_PER_REVIEWER: u32 = 100;

@@ -12,7 +12,6 @@ use crate::state::item::{EndRecord, Ending, Item, ItemContent, Remark};
 use crate::state::person::PersonNumber;
 use crate::state::rows::Rows;
 
-/// The longest remark, question or note.
 pub(crate) const MAX_TEXT_BYTES: usize = 8_192;
 
 impl<T: Tables> Actor<'_, '_, T> {

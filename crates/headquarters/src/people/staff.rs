@@ -39,7 +39,6 @@ impl<T: Tables> Actor<'_, '_, T> {
         }
     }
 
-    /// Refuses an actor who has another role.
     pub(crate) fn require_role(&self, role: Role) -> Result<(), Refusal> {
         if self.person.role == role {
             Ok(())

@@ -38,7 +38,6 @@ const TOTAL_QUOTA: Quota = Quota {
 const MAIL_PREFIX: &str = "mail ";
 
 impl<T: Tables> Rows<'_, T> {
-    /// Refuses photographs that would exceed a limit.
     pub(crate) fn check_quotas(
         &self,
         quota_owner: &str,

@@ -28,7 +28,6 @@ pub(crate) const SCANS: RowKind<Scan> = RowKind::new("work/scan/");
 /// The key of a released copy's row in [`SCANS`], by the copy's hash.
 pub(crate) const SCAN_COPIES: RowKind<String> = RowKind::new("work/scan-copy/");
 
-/// How many people must sign to release a copy.
 const SIGNERS_TO_RELEASE: usize = 2;
 
 const MAX_COPY_BYTES: u64 = 8 << 20;

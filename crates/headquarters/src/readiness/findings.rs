@@ -41,7 +41,6 @@ impl Signable for Findings {
     const FIRST_LINE: &'static str = "precinct-tally/findings/v1";
 }
 
-/// Why a node does not keep findings.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, thiserror::Error)]
 pub enum UnusableFindings {
     /// They name another genesis.

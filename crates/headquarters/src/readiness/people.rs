@@ -19,7 +19,6 @@ const MIN_PRACTISED_PERCENT: u64 = 80;
 pub struct Headcount {
     /// The chairs of each county, the least prepared county first.
     pub counties: Vec<CountyChairs>,
-    /// The people of each role.
     pub roles: Vec<RoleCards>,
 }
 

@@ -20,7 +20,6 @@ pub struct Item {
     /// When it arrived, in Unix milliseconds.
     #[serde(rename = "came")]
     pub arrived_at: u64,
-    /// What kind of work it is, with its details.
     #[serde(rename = "matter")]
     pub content: ItemContent,
     /// The precinct that it is about, as far as known.
@@ -280,7 +279,6 @@ pub struct Remark {
     /// The author; none for remarks by the system.
     pub by: Option<PersonNumber>,
     pub text: String,
-    /// Whether it is a question to the chair.
     #[serde(default)]
     pub is_question: bool,
     /// When, in Unix milliseconds.

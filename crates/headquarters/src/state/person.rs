@@ -72,7 +72,6 @@ pub struct Person {
     pub number: PersonNumber,
     /// The name, as its owner writes it.
     pub name: String,
-    /// What the person may do.
     pub role: Role,
     /// The queue to which a supervisor has assigned the person.
     pub queue: Option<Queue>,
@@ -131,7 +130,6 @@ pub struct Person {
 }
 
 impl Person {
-    /// A new person without any items or keys.
     pub(crate) const fn new(number: PersonNumber, name: String, role: Role) -> Self {
         Self {
             number,
@@ -183,7 +181,6 @@ impl Person {
     }
 }
 
-/// Who decided something, and when.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Decision {
     /// The supervisor or publisher.
@@ -211,7 +208,6 @@ pub struct Session {
     pub(crate) answers: BTreeMap<u64, DeskReply>,
 }
 
-/// A desk that waits for admission.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub(crate) struct AdmissionRequest {
     /// The code on its screen.

@@ -16,7 +16,6 @@ pub(super) const COMPUTED_REASON: &str = "totals and computed figures are on no 
 const BALLOT_WORDS: &str = "ballots blank blanks cast in ins over overvotes registered spoiled total under \
                           undervotes void voters votes write writein writeins";
 
-/// Why a figure has no cell.
 #[derive(Clone)]
 pub(super) struct CellError {
     /// The cause, and the remedy if one is needed.
@@ -25,7 +24,6 @@ pub(super) struct CellError {
     pub(super) write_ins: Option<GroupId>,
 }
 
-/// Finds the cells of a table's figures.
 pub(super) struct CellFinder<'a> {
     layout: &'a Layout<'a>,
     /// A long table repeats the same few names for each precinct.

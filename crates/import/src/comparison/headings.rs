@@ -334,7 +334,6 @@ impl Headings {
     }
 }
 
-/// Whether a column with this name has the row's contest.
 pub(super) fn is_contest_heading(name: &str) -> bool {
     CONTEST_NAMES
         .into_iter()

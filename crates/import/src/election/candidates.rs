@@ -80,7 +80,6 @@ pub(super) fn is_blank_ballots(name: &str) -> bool {
     !words.is_empty() && !is_answer_word && words.iter().all(means_blank)
 }
 
-/// Whether a line counts blank ballots, or is a sum.
 pub fn is_blank_or_sum(name: &str) -> bool {
     let sum_labels = "total totals totalvotes totalvotescast ballotscast registeredvoters";
     is_blank_ballots(name) || is_listed_word(&words(name).concat(), sum_labels)

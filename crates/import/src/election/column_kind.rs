@@ -41,7 +41,6 @@ pub enum ColumnKind {
 }
 
 impl ColumnKind {
-    /// The columns that a list of precincts may have.
     pub const OF_PRECINCTS: &'static [Self] = &[
         Self::Name,
         Self::Id,
@@ -53,7 +52,6 @@ impl ColumnKind {
         Self::District,
     ];
 
-    /// The columns that a list of chairs may have.
     pub const OF_CHAIRS: &'static [Self] = &[
         Self::Name,
         Self::Id,

@@ -10,7 +10,6 @@ use super::column_kind::header_words;
 use super::night::NightTemplate;
 use super::profile::{ColumnProfile, is_wordlike};
 
-/// A column that a person has chosen.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct ColumnChoice {
     pub(crate) kind: ColumnKind,

@@ -64,7 +64,6 @@ pub struct ContestColumns {
 pub struct TableDoubts {
     /// Why a contest without a stated number of seats may have several. One seat must not be assumed then.
     pub seats: Option<String>,
-    /// What a person should check.
     pub warnings: Vec<String>,
 }
 

@@ -3,7 +3,6 @@
 use caucus::ContestId;
 use files::text::words;
 
-/// The most bytes of a contest's id.
 const MAX_ID_BYTES: usize = 16;
 
 /// Words that tell no contests apart.

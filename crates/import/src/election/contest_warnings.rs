@@ -22,7 +22,6 @@ const NON_NAME_WORDS: &str = "no none not nobody any all other others of the and
                             ballots write writein candidate candidates filed preference total blank open vacant tbd \
                             withdrawn ninguno ninguna otros";
 
-/// How many names a warning lists.
 const MAX_LISTED: usize = 12;
 
 /// A warning if names have a number of seats or marks that their contests do not have.

@@ -31,9 +31,7 @@ pub enum NightTemplate {
 pub struct BallotOptions {
     /// The title of pages and guides, in place of the template's.
     pub title: Option<String>,
-    /// Whether there is a line for blank or rejected ballots.
     pub blank: bool,
-    /// Whether there is a line for write-ins.
     pub write_ins: bool,
     /// Whether candidates stay in the given order. Otherwise they are sorted by last name.
     pub keeps_order: bool,
@@ -89,7 +87,6 @@ impl NightTemplate {
         }
     }
 
-    /// Whether precincts elect delegates.
     pub const fn elects_delegates(self) -> bool {
         match self {
             Self::Vote | Self::EarlyVote | Self::Observers => false,

@@ -26,7 +26,6 @@ pub(super) struct ColumnProfile<'a> {
     header: Vec<String>,
     /// Its cells that are not empty.
     values: Vec<&'a str>,
-    /// How many different values it has.
     pub(super) distinct_count: usize,
     row_count: usize,
 }

@@ -14,7 +14,6 @@ use super::profile::ColumnProfile;
 const MAX_SINGLE_COLUMNS: usize = 24;
 const MAX_PAIRED_COLUMNS: usize = 6;
 
-/// How many ways are returned.
 const MAX_SEPARATIONS: usize = 3;
 
 /// Columns with these words are private or have results, so they are never part of a name.

@@ -16,7 +16,6 @@ use super::contest_ids::name_key;
 use super::districts::District;
 use super::precinct::Precinct;
 
-/// Why the precincts cannot get their sheets.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum SheetProblems {
     /// Lines of the list of precincts.
@@ -25,7 +24,6 @@ pub enum SheetProblems {
     OfContests(Vec<Problem>),
 }
 
-/// How many ids a message names.
 const MAX_LISTED: usize = 24;
 
 /// Gives each precinct its sheet, if the list has a column for its contests, or the contests have counties. It also

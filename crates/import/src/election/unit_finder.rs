@@ -18,7 +18,6 @@ pub enum RowSubject {
     Unknown(String),
 }
 
-/// Finds the units of a table's rows.
 #[derive(derive_more::Debug)]
 #[debug("UnitFinder {{ .. }}")]
 pub struct UnitFinder<'a> {

@@ -46,7 +46,6 @@ pub(crate) struct RecountRow {
     pub(crate) adopted: YesNo,
 }
 
-/// Whether a repeated count is a recanvass or a recount.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum RecountKind {
     /// The party checks the sheets again.
@@ -55,7 +54,6 @@ pub enum RecountKind {
     Recount,
 }
 
-/// A unit that was closed or merged.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(crate) struct RemovedRow {
     pub(crate) roster_line: String,

@@ -102,7 +102,6 @@ pub struct UnitState {
     pub standing: Standing,
 }
 
-/// What one leaf did to one unit.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct UnitChange {
     pub unit: UnitId,
@@ -126,7 +125,6 @@ struct PendingChange {
 }
 
 impl PendingChanges {
-    /// Records what the leaf does to a unit.
     pub(crate) fn add_event(&mut self, unit: &UnitId, event: UnitEvent) {
         let entry = self.units.entry(unit.clone()).or_default();
         if !entry.events.contains(&event) {

@@ -16,7 +16,6 @@ use crate::tables::{Fault, Tables};
 /// Whether a key may still sign for its place.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) enum GrantState {
-    /// It may.
     Active,
     /// A chair's key after the spare was used: what it signs is recorded as a rival.
     Suspended,
@@ -33,7 +32,6 @@ pub(crate) struct Grant {
     pub(crate) usage: Usage,
 }
 
-/// Whether a grant was ever used.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) enum Usage {
     Unused,

@@ -135,7 +135,6 @@ pub(crate) enum RecordSet {
 }
 
 impl RecordSet {
-    /// The set that contains a record with this standing.
     pub(crate) fn for_standing(standing: RecordStanding, unit: &UnitId) -> Self {
         match standing {
             RecordStanding::Agrees | RecordStanding::Differs => Self::Rivals(unit.clone()),

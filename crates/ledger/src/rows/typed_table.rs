@@ -10,7 +10,6 @@ use crate::codec::DecodeError;
 use crate::tables::{Fault, Table, Tables};
 use crate::value::{CacheableRow, Value};
 
-/// A table with keys `K` and rows `V`.
 pub(crate) struct TypedTable<K, V> {
     pub(crate) table: Table,
     decoding: Decoding,
@@ -26,7 +25,6 @@ enum Decoding {
     Once,
 }
 
-/// A row with a fixed name as its key.
 pub(crate) struct NamedRow<V> {
     pub(crate) table: Table,
     pub(crate) name: &'static str,

@@ -54,7 +54,6 @@ impl<T: Tables> View<'_, T> {
         Ok(rules.map(|(rules, contest_rules)| roster.part(&rules, &contest_rules)))
     }
 
-    /// How many of the contest's units have each standing.
     pub(super) fn counts_of_contest(&self) -> Result<UnitCounts, Fault> {
         let unit_count = |basis: Basis| -> Result<u64, Fault> {
             let key = ((self.contest, basis), None);
@@ -79,7 +78,6 @@ impl<T: Tables> View<'_, T> {
         })
     }
 
-    /// How many units of this view's `roster` each area has.
     pub(super) fn area_units(&self, roster: &Roster) -> Result<Vec<(Area, u64)>, Fault> {
         if self.contest.is_none() {
             return rows::AREA_UNITS.all(self.tables);

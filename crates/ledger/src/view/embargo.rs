@@ -19,7 +19,6 @@ pub enum ReadAccess {
 }
 
 impl ReadAccess {
-    /// Whether the caller may read this unit's records.
     pub fn allows_unit(&self, unit: &UnitId) -> bool {
         match self {
             Self::Nothing => false,

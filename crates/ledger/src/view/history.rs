@@ -176,7 +176,6 @@ impl<T: Tables> View<'_, T> {
         Ok(None)
     }
 
-    /// Whether a report was taken by telephone without a code.
     pub fn is_call_without_code(&self, report: &Head) -> Result<bool, Fault> {
         call_without_code::is_call_without_code(self.tables, report)
     }

@@ -77,7 +77,6 @@ impl<T: Tables> View<'_, T> {
             .any(|it| it.finding.code.is_impossible() && is_in_contest(&it.finding.cells)))
     }
 
-    /// The withdrawals of the whole election, each with its leaf.
     pub fn withdrawals(&self) -> Result<Vec<(GroupId, LeafIndex)>, Fault> {
         rows::WITHDRAWALS.all(self.tables)
     }

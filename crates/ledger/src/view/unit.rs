@@ -19,12 +19,10 @@ use crate::rows::{
 use crate::tables::{Fault, Tables};
 use crate::{publish_gates, second_entry};
 
-/// Everything recorded about one unit.
 #[derive(Debug, Clone, PartialEq)]
 pub struct UnitView {
     /// The unit as it is on the roster in force, or was on it last.
     pub unit: Unit,
-    /// Whether it is on the roster in force.
     pub roster_status: RosterStatus,
     pub standing: Standing,
     /// Marks in addition to its standing.
@@ -92,7 +90,6 @@ impl Marks {
     }
 }
 
-/// How a head came about.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct HeadSource {
     /// Whether it was submitted, taken or adopted.
@@ -387,6 +384,5 @@ pub struct OpenUnit {
     pub standing: Standing,
     /// Why it is under review, ascending.
     pub review_codes: Vec<FindingCode>,
-    /// How many of its disputes are open.
     pub disputes: u64,
 }

@@ -18,7 +18,6 @@ use reqwest::Url;
 use reqwest::header::CONTENT_TYPE;
 use serde::Deserialize;
 
-/// How long the token server may take.
 const RESPONSE_TIMEOUT: Duration = Duration::from_secs(30);
 
 /// What is sent to request a token.
@@ -34,7 +33,6 @@ pub struct TokenFile {
     scope: Option<String>,
 }
 
-/// Why there is no token.
 #[derive(Debug, thiserror::Error)]
 pub enum TokenError {
     #[error("the file for access tokens cannot be read")]

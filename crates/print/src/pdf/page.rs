@@ -27,7 +27,6 @@ const NUMBER_WIDTH: f32 = 22.0;
 /// Chunks in one column. Among so few, readers find their place again at a glance.
 const CHUNKS_PER_COLUMN: usize = 7;
 
-/// Space between two columns of chunks.
 const COLUMN_GAP: f32 = 30.0;
 
 /// The largest type size of chunks. Long codes in several columns get a smaller one, so that none runs off the paper.

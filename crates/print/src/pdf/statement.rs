@@ -30,7 +30,6 @@ pub enum Block {
     Paragraph(String),
     SmallPrint(String),
     PageBreak,
-    /// Labels, each beside its text.
     LabelledRows(Vec<LabelledRow>),
     /// As [`Block::Table`], with the rows that are marked `true` in bold.
     TableWithBold {

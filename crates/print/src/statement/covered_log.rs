@@ -6,7 +6,6 @@ use results::canvass::Canvass;
 use results::{Announcement, OfficialStatus, Summary, Visibility};
 use tlog::{Hash, LeafIndex, TreeSize};
 
-/// The part of a log that a statement covers.
 #[derive(Debug)]
 pub struct CoveredLog {
     /// The number of leaves up to the latest certification, or of all leaves if there is none.

@@ -152,7 +152,6 @@ impl<'v> StatementFacts<'v> {
     }
 }
 
-/// The same text with a capital first letter.
 pub(crate) fn capitalise(text: &str) -> String {
     let mut letters = text.chars();
     let first = letters.next().into_iter().flat_map(char::to_uppercase);

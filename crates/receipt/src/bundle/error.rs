@@ -8,13 +8,11 @@ use caucus::LineError;
 use crate::code::ShortCode;
 use crate::leaf::manifest::NotEndorsed;
 
-/// Why a bundle cannot be trusted.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum BundleError {
     /// There is no version 1, or there are two.
     #[error("the bundle needs exactly one manifest of version 1")]
     NoManifest,
-    /// Version 1 is not the one that was pinned.
     #[error("{}", not_pinned(found, pinned))]
     NotPinned {
         /// The code of the bundle's version 1.
@@ -45,7 +43,6 @@ pub enum BundleError {
     /// The SHA-256 of a file is not the hash under which the bundle lists it.
     #[error("a file of the bundle does not match its hash")]
     WrongHash,
-    /// A manifest's own receipt is not valid.
     #[error("{what}")]
     Receipt { what: String },
 }

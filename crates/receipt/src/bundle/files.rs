@@ -146,7 +146,6 @@ fn check_chair_keys(manifest: &Manifest, roll: &Roll, roster: &Roster) -> Result
     }
 }
 
-/// A file that a manifest version names.
 struct FileOfVersion<'b> {
     version: u64,
     what: &'static str,

@@ -20,7 +20,6 @@ use crate::lines::Lines;
 /// Notes are ASCII, so `%` and every other byte of a name's UTF-8 are written as in a URL: `Pe%C3%B1a`.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Amend {
-    /// The election, the note's id and its time.
     pub header: Header,
     /// Strictly ascending by subject.
     pub edits: Vec<Edit>,

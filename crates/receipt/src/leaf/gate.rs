@@ -19,7 +19,6 @@ use crate::lines::{self, Lines};
 /// ```
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Gate {
-    /// The election, the note's id and its time.
     pub header: Header,
     pub scope: Scope,
     pub reason: StatedReason,
@@ -78,9 +77,7 @@ fields!(Gate: scope, reason);
 /// ```
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Close {
-    /// The election, the note's id and its time.
     pub header: Header,
-    /// Why now.
     pub reason: StatedReason,
 }
 
@@ -131,7 +128,6 @@ impl TotalsRef {
 /// ```
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Activate {
-    /// The election, the note's id and its time.
     pub header: Header,
     /// SHA-256 of the manifest's text.
     pub manifest: Hash,

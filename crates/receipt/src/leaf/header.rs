@@ -102,7 +102,6 @@ impl Role {
 }
 
 caucus::words! {
-    /// `yes` or `no` in a note.
     pub YesNo {
         Yes "yes",
         No "no",

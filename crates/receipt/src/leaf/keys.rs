@@ -21,7 +21,6 @@ use crate::lines::Lines;
 /// ```
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Enrol {
-    /// The election, the note's id and its time.
     pub header: Header,
     /// The slot or role that the key is for.
     pub purpose: KeyPurpose,
@@ -108,7 +107,6 @@ pub(crate) fn parse_ed25519_key(text: &str) -> Option<VerifierKey> {
 /// ```
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Revoke {
-    /// The election, the note's id and its time.
     pub header: Header,
     pub key: KeyReference,
     /// What happens to the notes that it signed before.

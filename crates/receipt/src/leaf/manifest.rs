@@ -28,7 +28,6 @@ pub struct Manifest {
     pub previous: Option<Hash>,
     /// Whether the version waits for an `activate`.
     pub takes_effect: VersionStart,
-    /// Whether this is the real election or a rehearsal.
     pub kind: ElectionKind,
     pub origin: Origin,
     /// The log that this one continues, if a majority of its nodes was lost.
@@ -71,7 +70,6 @@ caucus::words! {
     }
 }
 
-/// When a version takes effect.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum VersionStart {
     /// As soon as its own leaf is recorded.

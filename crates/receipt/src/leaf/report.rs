@@ -23,7 +23,6 @@ use crate::lines::{self, Lines};
 /// ```
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Submission {
-    /// The election, the note's id and its time.
     pub header: Header,
     pub unit: UnitId,
     /// 1 for the first report of a unit, one more for each correction.
@@ -83,7 +82,6 @@ impl Submission {
 /// ```
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Attest {
-    /// The election, the note's id and its time.
     pub header: Header,
     pub unit: UnitId,
     /// How the signer read the sheet.
@@ -103,7 +101,6 @@ fields!(Attest: unit, channel, figures);
 /// ```
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct NewCount {
-    /// The election, the note's id and its time.
     pub header: Header,
     pub unit: UnitId,
     pub figures: Figures,

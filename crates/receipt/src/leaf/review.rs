@@ -26,7 +26,6 @@ const MAX_FINDINGS: usize = 256;
 /// ```
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Review {
-    /// The election, the note's id and its time.
     pub header: Header,
     pub unit: UnitId,
     /// The current report that the reviewer looked at.
@@ -37,7 +36,6 @@ pub struct Review {
     pub reason: StatedReason,
 }
 
-/// What a reviewer may decide.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Decision {
     /// The named findings of this report are settled.
@@ -136,7 +134,6 @@ fields!(Review: unit, of, decision, findings, reason);
 /// ```
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Void {
-    /// The election, the note's id and its time.
     pub header: Header,
     pub unit: UnitId,
     /// The report that is withdrawn.
@@ -156,7 +153,6 @@ fields!(Void: unit, of, reason);
 /// ```
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Dispute {
-    /// The election, the note's id and its time.
     pub header: Header,
     pub unit: UnitId,
     /// The current report that is disputed.
@@ -197,7 +193,6 @@ fields!(Dispute: unit, of, cells, reason);
 /// ```
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Answer {
-    /// The election, the note's id and its time.
     pub header: Header,
     /// The dispute that it answers.
     pub to: LeafHash,

@@ -17,7 +17,6 @@ use crate::lines::{self, Lines};
 /// ```
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct RosterChange {
-    /// The election, the note's id and its time.
     pub header: Header,
     pub edit: RosterEdit,
     pub reason: StatedReason,

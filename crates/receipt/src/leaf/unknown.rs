@@ -10,7 +10,6 @@ use super::LeafKind;
 
 const MAX_NAME_LEN: usize = 32;
 
-/// The most digits of a kind's version.
 const MAX_VERSION_LEN: usize = 4;
 
 /// The name and version of a kind of leaf that this release does not know, such as `candidates/v1`.

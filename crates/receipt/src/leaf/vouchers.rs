@@ -20,7 +20,6 @@ use crate::lines::{Lines, parse_hash};
 /// ```
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Vouchers {
-    /// The election, the note's id and its time.
     pub header: Header,
     pub unit: UnitId,
     /// The [hash](crate::VoucherCode::hash) of each code.

@@ -20,7 +20,6 @@ caucus::words! {
         Inclusion "inclusion",
         /// The report is of this election.
         Entry "report",
-        /// Who signed the report.
         Author "author",
     }
 }
@@ -74,7 +73,6 @@ pub enum Reason {
     BadSignature { name: KeyName },
     #[error("`{name}` may not sign this report")]
     WrongSigner { name: KeyName },
-    /// Fewer or more signatures than the report's type has.
     #[error("the report has {got} signatures, which is not as many as its type has")]
     WrongSignerCount { got: usize },
 }

@@ -55,13 +55,11 @@ pub struct HashOnlyLeaf {
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Cosigner {
     pub id: NodeId,
-    /// Node or outside witness.
     pub kind: CosignerKind,
     /// When it signed, by its own clock.
     pub time: UnixSeconds,
 }
 
-/// Node or outside witness.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub enum CosignerKind {
     /// A node of the election, by its ordinal.

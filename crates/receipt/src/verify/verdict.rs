@@ -8,7 +8,6 @@ use alloc::vec::Vec;
 use super::check::{Check, CheckResult, Reason};
 use super::receipt::{HashOnlyLeaf, Receipt};
 
-/// The outcome of all checks together.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum Verdict {
     /// The report is recorded, and the receipt proves it.
@@ -32,7 +31,6 @@ pub enum Verdict {
     Invalid(Reason),
 }
 
-/// All checks, the ignored lines, and the verdict.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Verification {
     pub checks: Vec<Check>,

@@ -54,7 +54,6 @@ pub struct TransportConfig {
     /// The election's genesis, as 44 characters of base64.
     pub genesis: String,
     pub own_ordinal: u64,
-    /// The incarnation of this node's data directory.
     pub incarnation: String,
     pub tls: PeerTls,
     /// The domain that follows a node's id in the name that its certificate must have.

@@ -12,7 +12,6 @@ use std::time::Duration;
 use openraft::network::Backoff;
 use parking_lot::Mutex;
 
-/// The pause between two attempts to reach a node.
 const RECONNECT_PAUSE: Duration = Duration::from_millis(100);
 
 /// The pause after the first snapshot that was not accepted. Each further one doubles it.

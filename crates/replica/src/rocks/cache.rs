@@ -27,7 +27,6 @@ const MAX_SCANNED: usize = 32;
 pub(super) struct CommitCount(u64);
 
 impl CommitCount {
-    /// All commits, however many there are.
     pub(super) const ALL: Self = Self(u64::MAX);
 }
 

@@ -52,7 +52,6 @@ words! {
         Unreadable "unreadable",
         /// A name is repeated in one object.
         DoubleName "double_name",
-        /// Two objects have the same id.
         DoubleId "double_id",
         /// An id that is not valid in XML.
         BadId "bad_id",
@@ -64,7 +63,6 @@ words! {
         OtherMissing "other_missing",
         /// An explanation without `other`.
         OtherUnexpected "other_unasked",
-        /// A time or day that is not valid.
         BadDate "bad_date",
         /// A test type in a file that is not a test.
         TestFlag "test_flag",

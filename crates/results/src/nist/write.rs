@@ -88,7 +88,6 @@ fn status(publication: &Publication, is_complete: bool) -> &'static str {
     }
 }
 
-/// How many units have a mark.
 fn count_marked(publication: &Publication, mark: Mark) -> usize {
     let units = publication.units.iter();
     units.filter(|row| row.marks.contains(&mark)).count()

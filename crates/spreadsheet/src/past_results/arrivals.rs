@@ -4,7 +4,6 @@ use caucus::UnitId;
 
 use crate::past_results::snapshot::Snapshot;
 
-/// When a unit arrived.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Arrival {
     pub unit: UnitId,

@@ -3,7 +3,6 @@
 use super::header::{Header, HeaderMatcher};
 use super::record::Record;
 
-/// A header and the rows below it.
 pub(super) struct Body {
     /// The first and the last line above the header.
     pub(super) skipped: Option<(u64, u64)>,

@@ -21,11 +21,9 @@ pub enum HeaderMatch {
 /// Judges a cell; `None` if it does not look like the name of a column.
 pub(super) type HeaderMatcher<'a> = &'a dyn Fn(&str) -> Option<HeaderMatch>;
 
-/// The row with the names of the columns.
 #[derive(Clone, Copy)]
 pub(super) struct Header {
     pub(super) index: usize,
-    /// How many of its names are known exactly.
     pub(super) exact_name_count: usize,
     name_count: usize,
 }

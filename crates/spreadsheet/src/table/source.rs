@@ -26,7 +26,6 @@ const ALL_SHEETS: &str = "all";
 /// A workbook with a sheet for each county may give the same warning for each.
 const MAX_WARNINGS: usize = 20;
 
-/// Where the rows of a table come from.
 #[derive(Debug, Default)]
 pub(super) struct TableSource {
     /// `None` for a workbook.

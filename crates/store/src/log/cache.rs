@@ -73,7 +73,6 @@ impl LogCache {
         cache
     }
 
-    /// The first index that is not purged.
     pub(super) fn first_index(&self) -> u64 {
         self.purged
             .as_ref()

@@ -30,7 +30,6 @@ pub(super) struct LogDatabase {
 pub(super) enum ReadEnd {
     EndOfRange,
     ByteLimit,
-    /// At an index that does not exist.
     Missing(u64),
 }
 

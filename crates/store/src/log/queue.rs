@@ -255,7 +255,6 @@ impl SharedQueue {
         self.space_signal.notify_all();
     }
 
-    /// Records that the writer has ended without an error.
     pub(super) fn record_closed(&self) {
         self.state.lock().phase = Phase::Closed;
     }

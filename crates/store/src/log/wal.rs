@@ -73,7 +73,6 @@ impl WalWatermark {
     }
 }
 
-/// The condition of the write-ahead logs of a database.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
 pub(super) enum WalCondition {
     /// Every write follows the one before it. RocksDB judges how the last file ends.

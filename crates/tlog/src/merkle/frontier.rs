@@ -31,7 +31,6 @@ impl Frontier {
         Self::default()
     }
 
-    /// The number of leaves that were pushed.
     pub const fn size(&self) -> TreeSize {
         TreeSize::new(self.size)
     }
@@ -64,7 +63,6 @@ impl Frontier {
         completed
     }
 
-    /// The root of all leaves pushed so far.
     pub fn root(&self) -> Hash {
         fold_peaks(self.peaks.iter().flatten().copied()).unwrap_or(EMPTY_ROOT)
     }

@@ -67,7 +67,6 @@ pub fn prove_consistency<N: Nodes>(
     Ok(ConsistencyProof { hashes })
 }
 
-/// Why a proof was not made.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum ProveError<E> {
     #[error("leaf {index} is not in a tree of {size}")]

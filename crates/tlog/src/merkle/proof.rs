@@ -131,7 +131,6 @@ impl ConsistencyProof {
     }
 }
 
-/// Why a proof is not valid.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum ProofError {
     /// A tree without leaves contains no leaf, and every tree extends it.

@@ -7,7 +7,6 @@
 pub struct TreeSize(u64);
 
 impl TreeSize {
-    /// The tree without leaves.
     pub const ZERO: Self = Self(0);
 
     /// The largest size that a signed text may state: 2^53, so that every reader represents it exactly, also

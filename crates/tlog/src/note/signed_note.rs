@@ -78,7 +78,6 @@ pub enum NoteError {
         /// Bytes allowed.
         limit: usize,
     },
-    /// The bytes do not match the grammar.
     #[error("line {line}: {what}")]
     Malformed {
         /// The line, counted from 1.

@@ -122,7 +122,6 @@ struct SecretKey {
     key: SigningKey,
 }
 
-/// The beginning of every secret key's text.
 const PREFIX: &str = "PRIVATE+KEY+";
 
 impl SecretKey {

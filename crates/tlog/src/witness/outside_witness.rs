@@ -47,7 +47,6 @@ pub enum WitnessDecision {
     Decline(Decline),
 }
 
-/// Why a witness does not cosign.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum Decline {
     /// The checkpoint belongs to another log.
@@ -226,7 +225,6 @@ fn check_growth(last: Option<&LastSeen>, request: &AddCheckpoint) -> Result<(), 
     }
 }
 
-/// Why keys do not make a witness.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum WitnessKeyError {
     /// There is none, or one does not sign texts or has another name than the origin.

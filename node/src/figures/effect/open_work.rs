@@ -15,7 +15,6 @@ use results::{Announcement, Summary, Visibility};
 use super::warnings::{WarningList, warning};
 use super::{certified_totals, scope_name, to_u64};
 
-/// How many precincts a warning names.
 const MAX_NAMED: usize = 10;
 
 impl<T: Tables> WarningList<'_, T> {

@@ -417,7 +417,6 @@ impl From<Error> for CliError {
     }
 }
 
-/// What to do next, and the exit code.
 fn exit_and_advice(error: &Error) -> (Exit, &str) {
     match error {
         Error::Refused(refused) => (Exit::Refused, &refused.advice),

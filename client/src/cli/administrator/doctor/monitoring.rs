@@ -11,7 +11,6 @@ use serde_json::Value;
 
 use crate::cli::shared::{CliResult, Exit, OrFail};
 
-/// How long one answer may take.
 const HTTP_TIMEOUT: Duration = Duration::from_secs(5);
 
 /// A Prometheus or an Alertmanager.

@@ -33,7 +33,6 @@ pub(crate) fn per_node_file_names() -> impl Iterator<Item = &'static str> {
     names.filter(|name| *name != "ca.crt")
 }
 
-/// A node's keys and certificates.
 #[derive(Debug)]
 pub(super) struct Credentials {
     files: Vec<NodeFile>,

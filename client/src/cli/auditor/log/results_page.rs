@@ -39,7 +39,6 @@ const CHECK_REDIRECT: &str = "<!doctype html>\n<meta charset=\"utf-8\">\n<title>
 const OPENED_AS_FILE_NOTICE: &str = "<p id=\"from-file\">Loading the results. If you have opened this page as a file, put its folder on a web server, \
     or read <a href=\"results/press.csv\">the results as a table</a>.</p>";
 
-/// Why an archive has no results page.
 #[derive(Debug, thiserror::Error)]
 pub(super) enum PageError {
     #[error("this program was built without the pages")]

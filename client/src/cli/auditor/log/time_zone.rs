@@ -49,7 +49,6 @@ async fn from_web(web: &WebSource) -> Option<String> {
     status.get("time_zone")?.as_str().map(str::to_owned)
 }
 
-/// Adds the zone to an archive.
 pub(super) fn write(folder: &Folder, zone: &TimeZone) -> std::io::Result<()> {
     folder.write(FILE, format!("{}\n", zone_name(zone)).as_bytes())
 }

@@ -83,7 +83,6 @@ impl VersionFiles {
         self.verify()
     }
 
-    /// Verifies the versions as every client does.
     fn verify(&self) -> CliResult<()> {
         let fingerprint = trust::bundle_fingerprint(&self.bundle).ok_or_else(|| {
             CliError::new(Exit::CannotVerify, "version 1 is missing")

@@ -75,7 +75,6 @@ enum Level {
     Final,
 }
 
-/// A receipt that is not final yet, and why.
 #[derive(Serialize)]
 struct PendingReceipt {
     file: String,

@@ -13,7 +13,6 @@ use spreadsheet::Table;
 
 use crate::cli::shared::{Advise, CliError, CliResult, file_io, warn};
 
-/// So many problems of a file are shown.
 const MAX_PROBLEMS: usize = 10;
 
 /// The people in a list of names and telephone numbers.

@@ -27,7 +27,6 @@ pub(super) fn expect_rehearsal(trust: &BundleFlags) -> CliResult<Fingerprint> {
     Ok(Fingerprint::of(*election.genesis()))
 }
 
-/// A log whose leaves were all verified.
 pub(super) struct VerifiedLog<'l> {
     pub(super) path: &'l Path,
     pub(super) bundle: &'l Bundle,

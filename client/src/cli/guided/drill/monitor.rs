@@ -13,10 +13,8 @@ use rehearsal::{Chairs, Drill, JournalWriter};
 use crate::cli::shared::output::counted;
 use crate::cli::shared::{CliResult, Output, warn};
 
-/// The time between two looks at the nodes.
 const POLL_INTERVAL: Duration = Duration::from_secs(1);
 
-/// The time between two lines of progress.
 const PROGRESS_INTERVAL: Duration = Duration::from_secs(15);
 
 /// A step that has no answer after this time is shown as waiting.

@@ -22,7 +22,6 @@ use crate::cli::shared::{Advise, CliError, CliResult, Exit, OrFail};
 /// Further connections wait. Each takes two of the 1,024 file descriptors that a process usually has.
 const MAX_CONNECTIONS: usize = 480;
 
-/// The pause after a connection could not be accepted.
 const ACCEPT_BACKOFF: Duration = Duration::from_millis(50);
 
 /// The pause between two requests to each node, and the time after which a node without an answer counts as frozen.

@@ -4,7 +4,6 @@ use caucus::{AppliedEdit, ContestRules, Edit, EditSubject, GroupId};
 use receipt::Election;
 use receipt::leaf::Amend;
 
-/// Each edit with the text that it replaces.
 pub(super) fn amendment_lines(amend: &Amend, election: &Election) -> Vec<String> {
     let latest = election.latest();
     let mut rules = latest.rules().clone();

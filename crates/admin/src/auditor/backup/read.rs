@@ -29,7 +29,6 @@ pub enum FileRetention<'p> {
     WriteSynced(&'p Path),
 }
 
-/// Why a backup cannot be used.
 #[derive(Debug, thiserror::Error)]
 pub enum ReadError {
     /// Reading the backup, or writing a file from it, failed.
@@ -39,7 +38,6 @@ pub enum ReadError {
     Damaged { part: String, damage: Damage },
 }
 
-/// What can be wrong with a part of a backup.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, thiserror::Error)]
 pub enum Damage {
     /// The backup ends within this part.

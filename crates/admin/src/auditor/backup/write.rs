@@ -25,7 +25,6 @@ pub struct BackupFacts<'f> {
     pub taken_at: UnixSeconds,
 }
 
-/// Why no backup was made.
 #[derive(Debug, thiserror::Error)]
 pub enum WriteError {
     /// A file of this name exists. It is not overwritten.

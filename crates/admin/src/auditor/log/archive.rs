@@ -50,7 +50,6 @@ pub enum ArchiveUpdate {
     NoCheckpoint,
 }
 
-/// Why a log was not archived.
 #[derive(Debug, thiserror::Error)]
 pub enum ArchiveError {
     /// The source gave no usable answer; another source may.

@@ -9,7 +9,6 @@ use proto::v1;
 use receipt::Bundle;
 use tlog::{Hash, TreeSize};
 
-/// How long one page of entries may take.
 const PAGE_TIMEOUT: Duration = Duration::from_secs(10);
 /// Entries that are requested at once; a node sends no more.
 const PAGE_SIZE: u64 = 256;

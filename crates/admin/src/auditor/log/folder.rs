@@ -22,7 +22,6 @@ const MAX_FILE_BYTES: u64 = 256 * (65_535 + 2);
 #[derive(Debug, Clone)]
 pub struct Folder(PathBuf);
 
-/// Why a file of the folder cannot be used.
 #[derive(Debug, thiserror::Error)]
 pub enum FileError {
     /// It does not exist, or reading it failed.

@@ -14,7 +14,6 @@ pub struct HashTree {
     frontier: Frontier,
 }
 
-/// A node that the tree is too small to have.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, thiserror::Error)]
 #[error("the tree has no node {index} on level {level}")]
 pub struct NoNode {

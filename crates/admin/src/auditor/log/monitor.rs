@@ -95,7 +95,6 @@ impl Event {
     }
 }
 
-/// Why the monitor cannot continue.
 #[derive(Debug, thiserror::Error)]
 pub enum MonitorError {
     /// A file of the archive is damaged.

@@ -21,7 +21,6 @@ use super::folder::{BUNDLE, CHECKPOINT, decode};
 /// How long one file or one page of leaves may take.
 const PAGE_TIMEOUT: Duration = Duration::from_secs(10);
 
-/// How long it may take to open a connection.
 const CONNECT_TIMEOUT: Duration = Duration::from_secs(2);
 
 /// The highest manifest version that is looked up in a folder.
@@ -44,7 +43,6 @@ pub struct WebSource {
     client: reqwest::Client,
 }
 
-/// Why a source cannot be set up.
 #[derive(Debug, thiserror::Error)]
 pub enum WebSourceError {
     #[error("`{0}` is not an address: write http://host/path or https://host:port")]

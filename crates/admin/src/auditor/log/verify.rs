@@ -38,7 +38,6 @@ pub struct ValidLog {
     pub edits: Vec<AppliedEdit>,
 }
 
-/// Why a log is not valid, or cannot be verified.
 #[derive(Debug, thiserror::Error)]
 pub enum VerifyError {
     /// A file is missing, damaged or not what the checkpoint covers.

@@ -292,7 +292,6 @@ fn add_node_faults(view: &View, diagnosis: &mut Diagnosis) {
     }
 }
 
-/// How many nodes report a fault with this cause.
 fn count_faulty(view: &View, cause: Cause) -> usize {
     let statuses = view.statuses();
     statuses.filter_map(|it| faults::find(it, &[cause])).count()

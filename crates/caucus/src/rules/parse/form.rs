@@ -11,7 +11,6 @@ use crate::form::{Check, CheckSeverity, Form, MAX_CELLS, MAX_COLUMNS, MAX_ROOM, 
 use crate::line_reader::{LineError, Lines, parse_name};
 use crate::rules::{AwardInputs, AwardRules, AwardVariant};
 
-/// The most checks of a form.
 const MAX_CHECKS: usize = 16;
 
 /// Ids that other files of this project use, and the column that identifies a sheet of Iowa 2020.

@@ -80,7 +80,6 @@ impl<'f> Canvas<'f> {
         }
     }
 
-    /// Writes digits in blue in the middle of a box.
     pub(super) fn write_digits(&mut self, area: Rect, digits: &str) {
         let width = 0.556 * f32::from(len_u16(digits.as_bytes()));
         let size = (0.85 * area.height).min(area.width / width);

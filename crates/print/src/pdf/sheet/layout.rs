@@ -106,7 +106,6 @@ pub(super) struct Grid {
     pub(super) rows: u16,
     /// The upper edge of the first row.
     pub(super) top: u16,
-    /// The height of a row.
     pub(super) pitch: u16,
     pub(super) column_width: u16,
     columns: u16,
@@ -119,7 +118,6 @@ impl Grid {
         self.page == self.pages
     }
 
-    /// The row with the columns' names.
     pub(super) fn header(self) -> Rect {
         let height = header_height(self.column_width);
         Rect::full_width(self.top - height, height)

@@ -15,16 +15,13 @@ use core::time::Duration;
 /// How long an answer counts: five rounds of gossip.
 pub const MAX_ANSWER_AGE: Duration = Duration::from_secs(5);
 
-/// The result of one exchange with a peer.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Comparison {
     /// There was something to compare, and all of it was equal.
     Agrees,
-    /// Something that could be compared differed.
     Differs,
 }
 
-/// Whether a node is on the side of the majority.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum MajorityStatus {
     /// No node differs and no signed head contradicts this node, or a majority agrees with it.

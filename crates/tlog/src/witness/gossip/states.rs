@@ -31,7 +31,6 @@ pub enum DigestPosition {
 pub enum StateComparison {
     /// There was no place with a digest from both nodes.
     NotCompared,
-    /// Everything that was compared is equal.
     Agrees,
     /// The states differ at this place for the first time. That does not count yet.
     Unconfirmed(DigestPosition),

@@ -134,7 +134,6 @@ impl HostingSettings {
     }
 }
 
-/// The Debian package that the machines get.
 pub(super) struct Package {
     pub(super) version: String,
     pub(super) architecture: String,
